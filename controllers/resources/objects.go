@@ -87,13 +87,14 @@ func New(in Input) (*Objects, error) {
 	for _, budget := range disruptionBudgets(in) {
 		o.Shared = append(o.Shared, budget)
 	}
+	networkID := in.Genesis.Network() // encodes up to 1 MiB
 	for _, n := range in.Topology.Nodes {
 		v := Validator{
 			Name:        n.Name,
 			Role:        in.role(n.Name),
 			Config:      nodeConfigMap(in.Network, n),
 			Claim:       volumeClaim(in.Network, n),
-			StatefulSet: statefulSet(in, n),
+			StatefulSet: statefulSet(in, n, networkID),
 		}
 		if keys, ok := in.Keys[n.Name]; ok {
 			v.Keys = KeysSecret(in.Network, n.Name, keys)

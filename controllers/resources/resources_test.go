@@ -2,6 +2,7 @@ package resources_test
 
 import (
 	"encoding/hex"
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -213,11 +215,11 @@ func TestServiceSelection(t *testing.T) {
 
 // A change of stake changes the role of the running pod only. Other changes of the template include it.
 func TestKeepRole(t *testing.T) {
-	genesis := input(t, network(t, alice)).Genesis
+	original := input(t, network(t, alice)).Genesis
 	set := func(stake, rule string) *appsv1.StatefulSet {
 		text := manifestHeader + "  validators: [{name: alice, stake: 1}, {name: api, stake: " + stake + "}]\n  builder: {when: '" + rule + "'}\n"
 		in := input(t, network(t, text))
-		in.Genesis = genesis
+		in.Genesis = original
 		return objects(t, in).Validators[1].StatefulSet
 	}
 	live := set("0", "true")
@@ -235,5 +237,20 @@ func TestKeepRole(t *testing.T) {
 	resources.KeepRole(again, live)
 	if !reflect.DeepEqual(again.Spec.Template, live.Spec.Template) {
 		t.Errorf("a template without a role changes to %+v", again.Spec.Template)
+	}
+}
+
+// Each reconcile builds all objects, so a large genesis must not be encoded for each validator.
+func TestGenesisCostDoesNotGrowWithValidators(t *testing.T) {
+	accountAllocations := func(validators int) float64 {
+		in := input(t, network(t, manifestHeader+fmt.Sprintf("  validators: [{name: v, stake: 1, replicas: %d}]\n", validators)))
+		without := testing.AllocsPerRun(1, func() { objects(t, in) })
+		for i := range 1000 {
+			in.Genesis.Accounts = append(in.Genesis.Accounts, genesis.Account{Account: types.KeyedAccount(key(fmt.Sprint(i)).Public()), Balance: 1})
+		}
+		return testing.AllocsPerRun(1, func() { objects(t, in) }) - without
+	}
+	if few, many := accountAllocations(2), accountAllocations(20); many > 2*few {
+		t.Errorf("the accounts take %.0f allocations with 20 validators and %.0f with 2, want about the same", many, few)
 	}
 }

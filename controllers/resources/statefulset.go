@@ -19,7 +19,7 @@ const revisionHistoryLimit = 1
 
 // statefulSet runs the pod of one validator. Each validator has its own, because the order of a
 // rollout depends on stake instead of the ordinal of a pod.
-func statefulSet(in Input, node topology.Node) *appsv1.StatefulSet {
+func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.StatefulSet {
 	n := in.Network
 	replicas := int32(1)
 	if n.Spec.Hibernate {
@@ -29,7 +29,7 @@ func statefulSet(in Input, node topology.Node) *appsv1.StatefulSet {
 	m := meta(n, StatefulSetName(n.Name, node.Name), ValidatorLabels(n.Name, node.Name))
 	m.Annotations = map[string]string{
 		AnnotationKey: node.Keys.Sign.String(), AnnotationVRFKey: node.Keys.VRF.String(), AnnotationTemplate: templateHash(&template),
-		AnnotationNetworkID: in.Genesis.Network().String(),
+		AnnotationNetworkID: networkID.String(),
 	}
 	template.Labels[LabelRole] = in.role(node.Name) // not part of the hash, see KeepRole
 	return &appsv1.StatefulSet{
