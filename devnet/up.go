@@ -75,10 +75,7 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 		watcher.Close()
 		return nil, errors.Join(err, network.Close())
 	}
-	last := m.last
-	if last == nil || !last.Starting { // otherwise, the poll would wait for validators that are starting
-		last = watcher.Poll(context.WithoutCancel(ctx), network.Targets())
-	}
+	last := watcher.Poll(context.WithoutCancel(ctx), network.Targets())
 	if err == nil && !o.Screen {
 		err = lines.Show(last) // the newest blocks
 	}

@@ -103,7 +103,7 @@ func exitMessage(n *v1alpha1.PosNetwork) string {
 	if n.Status.Phase == v1alpha1.PhaseHibernated {
 		return fmt.Sprintf("network %s is hibernated: set spec.hibernate to false to run it", n.Name)
 	}
-	if n.Status.Height == 0 { // unknown: no validator had started
+	if n.Status.Height == 0 { // the chain has no block, or no validator had started
 		return fmt.Sprintf("network %s stopped: the next posnet up continues its chain", n.Name)
 	}
 	return fmt.Sprintf("network %s stopped at height %d: the next posnet up continues from there", n.Name, n.Status.Height)
