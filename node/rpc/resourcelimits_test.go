@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -15,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 )
 
 // poolBackend is a node that implements only the operations of the pool.
@@ -84,10 +86,14 @@ func TestResourceLimits(t *testing.T) {
 	}
 	shares := func(of *quota.Quota, n int64) func() func() {
 		return func() func() {
-			share := of.Take("10.0.0.1:1", n, func() {})
-			if share == nil {
-				t.Fatal("a share was not released")
-			}
+			// The server releases a share after it has sent the response.
+			var share *quota.Share
+			await.NoError(t, "all shares are released", func() error {
+				if share = of.Take("10.0.0.1:1", n, func() {}); share == nil {
+					return errors.New("a share is in use")
+				}
+				return nil
+			})
 			share.Pin()
 			return share.Release
 		}
