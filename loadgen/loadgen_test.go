@@ -71,6 +71,24 @@ func TestClosedLoop(t *testing.T) {
 	}
 }
 
+// In a closed loop, the latency of a record does not include the wait for the previous commit.
+func TestClosedLoopLatency(t *testing.T) {
+	address, _ := newFakeChain(acceptAll).startNode(t)
+	ctx := testContext(t)
+	g, err := loadgen.Start(ctx, loadgen.Options{Nodes: []string{address}, Keys: newKeys(2), CommitTimeout: testTimeout})
+	if err != nil {
+		t.Fatal(err)
+	}
+	awaitCommitted(t, g, 50)
+	s, err := g.Stop(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := s.Latency.Mean(), s.AcceptedLatency.Mean(); got != want {
+		t.Errorf("the mean latency is %.0f µs, want the %.0f µs since the records were sent", got, want)
+	}
+}
+
 func TestRun(t *testing.T) {
 	address, _ := newFakeChain(acceptAll).startNode(t)
 	progress := 0

@@ -64,14 +64,15 @@ func (s *sender) send(ctx context.Context, c *client.Client) {
 	}
 }
 
-// awaitTurn waits until the next request is due, and returns when that was.
+// awaitTurn waits until the next request is due, and returns when that was. It returns the zero time
+// in a closed loop, where a record is due when it is sent.
 func (s *sender) awaitTurn(ctx context.Context) time.Time {
 	g := s.generator
 	if g.options.Rate == 0 {
 		if s.rejected.Swap(false) {
 			sleep(ctx, rejectionDelay)
 		}
-		return time.Now()
+		return time.Time{}
 	}
 	records := (s.requests*len(g.senders) + s.number) * g.options.BatchSize
 	due := g.began.Add(time.Duration(float64(records) / float64(g.options.Rate) * float64(time.Second)))
@@ -98,10 +99,14 @@ func (s *sender) nextBatch(a *account, due time.Time) []*transfer {
 	g := s.generator
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	now := time.Now()
+	if due.IsZero() {
+		due = now
+	}
 	var batch []*transfer
 	for {
 		if t := a.next(due, g.stopping); t != nil {
-			t.sent = time.Now()
+			t.sent = now
 			if t.firstSent.IsZero() {
 				t.firstSent = t.sent
 				g.stats.InFlight++
