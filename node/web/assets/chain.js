@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from "./vendor.js";
 import { draw, isAccount, isKeyed } from "./client.js";
 import { blocks, fairness, head, node, second, since, status, validators } from "./live.js";
 import { clean, duration, number, percent, short, t } from "./text.js";
-import { Account, Card, Chart, Copy, Pending, StakeBar, Summary, Table, Verdict, Who, byName, colorOf, download, html, initials, useNode } from "./ui.js";
+import { Account, Card, Chart, Copy, Pending, Progress, StakeBar, Summary, Table, Verdict, Who, byName, colorOf, download, html, initials, useNode } from "./ui.js";
 
 const listed = 30;
 
@@ -101,14 +101,7 @@ const Records = ({ items }) => html`
     <li key=${r.id}><span><${Summary} record=${r} /></span><b>${r.amount === undefined ? "" : number(r.amount)}</b><a href=${`#/record/${r.id}`}><code>${short(r.id)}</code></a></li>`)}
   </ul>`;
 
-/** The state of a record: in the pool, then in a block. */
-export const Progress = ({ state }) => html`
-  <ol class="way">
-    ${["pooled", "committed"].map((s) => {
-      const done = state === "committed" || state === s;
-      return html`<li class=${done ? "done" : ""} aria-current=${state === s ? "step" : undefined}><span aria-hidden="true">${done ? "✓" : ""}</span>${t(s)}</li>`;
-    })}
-  </ol>`;
+export { Progress };
 
 export function Record({ id }) {
   const [problem, setProblem] = useState(null);

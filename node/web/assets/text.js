@@ -3,7 +3,8 @@ const requested = new URLSearchParams(location.search).get("lang");
 export const languages = { en: "English", zh: "中文" };
 export const language = [requested, ...navigator.languages.map((l) => l.split("-")[0])].find((l) => l in languages) ?? "en";
 
-const texts = await (await fetch(new URL(`${language}.json`, import.meta.url))).json();
+const load = async (file) => (await fetch(new URL(file, import.meta.url))).json();
+const texts = Object.assign(...(await Promise.all([`${language}.json`, `explorer.${language}.json`].map(load))));
 
 /** Returns a text with its {values} filled in. */
 export const t = (key, values = {}) => texts[key].replace(/\{(\w+)\}/g, (_, name) => values[name]);

@@ -193,3 +193,12 @@ export function Summary({ record }) {
   if (type === "stake") return t("stakeOf", { name: clean(record.name), stake: number(record.stake) });
   return t(type === "entry" ? "guestEnters" : "guestLeaves", { name: short(record.session) });
 }
+
+/** The state of a record: in the pool, then in a block. */
+export const Progress = ({ state }) => html`
+  <ol class="way">
+    ${["pooled", "committed"].map((s) => {
+      const done = state === "committed" || state === s;
+      return html`<li class=${done ? "done" : ""} aria-current=${state === s ? "step" : undefined}><span aria-hidden="true">${done ? "✓" : ""}</span>${t(s)}</li>`;
+    })}
+  </ol>`;
