@@ -19,6 +19,9 @@ type Validator struct {
 	Key    types.PublicKey `json:"key"`
 	VRFKey types.PublicKey `json:"vrfKey"`
 	Stake  uint64          `json:"stake"` // tokens, 1 to types.MaxAmount
+
+	// CommissionPercent is the validator's part of its rewards, 0 to 100. It needs staking.
+	CommissionPercent uint64 `json:"commissionPercent,omitempty"`
 }
 
 // Account is the initial state of an account.
@@ -39,8 +42,15 @@ type Params struct {
 	MaxGuests            uint32 `json:"maxGuests"`       // maximum number of guests in the draw
 	MaxGuestBalance      uint64 `json:"maxGuestBalance"` // maximum tokens per guest
 
+	// The features of version 2 are omitted if they are off, because the network id is the hash of the JSON.
+	MaxDataBytes uint32  `json:"maxDataBytes,omitempty"` // per transfer, 0 to types.MaxDataBytes
+	Staking      Staking `json:"staking,omitzero"`
+
 	parsedVersion0 bool // the file has protocol version 0, which has no MaxUnsignedPerSecond
 }
+
+// MaxRecordBytes returns a limit for the size of the encoded records that the network accepts from clients.
+func (p Params) MaxRecordBytes() int { return types.MaxRecordBytes + int(p.MaxDataBytes) }
 
 // MaxUnsignedPerSecond is the largest value of Params.MaxUnsignedPerSecond. Nodes keep the id of
 // each unsigned record for two hours, in about 210 bytes of memory: 1.5 GB at this rate.
@@ -165,7 +175,11 @@ func (g *Genesis) Check() error {
 	if needsLimit && g.Params.MaxUnsignedPerSecond == 0 || g.Params.MaxUnsignedPerSecond > MaxUnsignedPerSecond {
 		return fmt.Errorf("genesis: params: maxUnsignedPerSecond is %d: it must be 1 to %d if the network has a faucet or open accounts", g.Params.MaxUnsignedPerSecond, MaxUnsignedPerSecond)
 	}
-	return g.checkAccounts()
+
+	if err := g.checkAccounts(); err != nil {
+		return err
+	}
+	return g.checkFeatures()
 }
 
 func (v Validator) check() error {

@@ -10,12 +10,13 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// ProtocolVersion is the version of the rules for new networks.
+// ProtocolVersion is the version of the rules for new networks without data and staking. See
+// Params.LowestVersion.
 const ProtocolVersion = 1
 
 // newestVersion is the newest version of the rules that this program implements. It implements all
 // earlier ones too. Rules get a new version if nodes with the old ones could disagree about a block.
-const newestVersion = 1
+const newestVersion = 2
 
 // ErrProtocolVersion is the error of a genesis with rules that this program does not implement.
 var ErrProtocolVersion = errors.New("unsupported protocol version")
@@ -39,8 +40,31 @@ func (g *Genesis) checkProtocolVersion() error {
 		return nil
 	}
 
-	return fmt.Errorf("genesis: %w: the network has protocol version %d, but this program implements version %d: "+
+	return fmt.Errorf("genesis: %w: the network has protocol version %d, but this program implements versions up to %d: "+
 		"use another version of posnet, or fork the network", ErrProtocolVersion, g.Version(), newestVersion)
+}
+
+// LowestVersion returns the version that a new genesis names: the lowest one with the features that it uses.
+// Networks without newer features thus keep their id, and run with older programs.
+func (p Params) LowestVersion() uint32 {
+	if p.MaxDataBytes > 0 || p.Staking.Enabled() {
+		return 2
+	}
+
+	return ProtocolVersion
+}
+
+// checkFeatures checks the parameters that version 2 added.
+func (g *Genesis) checkFeatures() error {
+	if needed := g.Params.LowestVersion(); needed > ProtocolVersion && g.Version() < needed {
+		return fmt.Errorf("genesis: protocolVersion is %d: it must be %d for maxDataBytes and staking", g.Version(), needed)
+	}
+
+	if size := g.Params.MaxDataBytes; size > types.MaxDataBytes {
+		return fmt.Errorf("genesis: params: maxDataBytes is %d: it must be 0 to %d", size, types.MaxDataBytes)
+	}
+
+	return g.checkStaking()
 }
 
 // version0Params is the encoding of Params in version 0. The network id depends on it.
@@ -57,7 +81,9 @@ type version0Params struct {
 // version0ParamCount is the number of fields of version0Params.
 const version0ParamCount = 7
 
-func (p Params) isVersion0() bool { return p.parsedVersion0 && p.MaxUnsignedPerSecond == 0 }
+func (p Params) isVersion0() bool {
+	return p.parsedVersion0 && p.MaxUnsignedPerSecond == 0 && p.LowestVersion() == ProtocolVersion
+}
 
 // MarshalJSON encodes the fields that the protocol version of the network has.
 func (p Params) MarshalJSON() ([]byte, error) {

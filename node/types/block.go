@@ -182,15 +182,15 @@ func DecodeRecords(raw []byte) ([]*Record, error) {
 	return records, d.Finish()
 }
 
-// minRecordBytes is the size of the smallest encoded record with its length prefix: a
-// reading of an open account.
-const minRecordBytes = 4 + 1 + 8 + 17 + 8
+// minRecordBytes is the size of the smallest encoded record with its length prefix: signers
+// without a certificate.
+const minRecordBytes = 4 + 1 + 8 + 8 + 4
 
 func decodeRecords(d *Decoder) ([]*Record, error) {
 	n := d.Count(minRecordBytes, MaxBlockRecords)
 	records := make([]*Record, 0, n)
 	for i := range n {
-		raw := d.Bytes(MaxRecordBytes)
+		raw := d.Bytes(MaxSystemRecordBytes)
 		if d.Err() != nil {
 			break
 		}

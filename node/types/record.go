@@ -17,11 +17,23 @@ const (
 	Leave                             // a guest leaves the draw
 )
 
-var recordNames = [...]string{"", "transfer", "reading", "stake", "entry", "leave"}
+// The record types of networks with staking.
+const (
+	Delegate     RecordType = iota + 8 // bonds tokens to a validator
+	Undelegate                         // starts to unbond them
+	Unjail                             // a jailed validator returns
+	Equivocation                       // evidence that a validator signed twice
+	Signers                            // the precommits for the parent of the block
+)
+
+var recordNames = [...]string{
+	Transfer: "transfer", Reading: "reading", StakeChange: "stake", Entry: "entry", Leave: "leave",
+	Delegate: "delegate", Undelegate: "undelegate", Unjail: "unjail", Equivocation: "evidence", Signers: "signers",
+}
 
 // String returns the name used in JSON.
 func (t RecordType) String() string {
-	if t == 0 || int(t) >= len(recordNames) {
+	if int(t) >= len(recordNames) || recordNames[t] == "" {
 		return fmt.Sprintf("type %d", uint8(t))
 	}
 	return recordNames[t]
@@ -30,9 +42,17 @@ func (t RecordType) String() string {
 // MaxNameBytes is the maximum length of a validator name: that of a DNS label.
 const MaxNameBytes = 63
 
-// MaxRecordBytes limits the size of an encoded record. The largest one, a stake change with
-// a long name, has 220 bytes.
+// MaxRecordBytes limits the size of an encoded record of a client, not counting its data. The largest
+// one, a stake change with a long name and a commission, has 229 bytes.
 const MaxRecordBytes = 256
+
+// MaxDataBytes limits the data of a transfer on every network. Records have no fee, and each node stores
+// them. The genesis has the limit of its network.
+const MaxDataBytes = 4096
+
+// MaxSystemRecordBytes limits the size of an encoded system record, and no other record is larger. The
+// signers of MaxValidators validators take 9,669 bytes.
+const MaxSystemRecordBytes = 10 << 10
 
 // typicalRecordBytes is the initial capacity for encoding a record. A signed transfer has
 // 155 bytes. The encoding stays in the pool, so spare capacity would waste memory.
@@ -46,13 +66,21 @@ const typicalRecordBytes = 160
 //	entry     Session, Validator (the host), Amount (the balance), BPM, Nonce; signed by Session
 //	leave     Session, Nonce; signed by Session
 //
+// Protocol version 2 adds Data to transfers, CommissionPercent and Maintenance to stake changes, and:
+//
+//	delegate    Sender, Validator, Amount, Nonce; signed by Sender
+//	undelegate  Sender, Validator, Amount or All, Nonce; signed by Sender
+//	unjail      Validator, Nonce; signed by Validator
+//	evidence    DoubleSign; a system record
+//	signers     Height, Certificate; a system record
+//
 // A record is immutable after Finalize, DecodeRecord or UnmarshalJSON.
 type Record struct {
 	Type      RecordType
 	Time      Time      // on open records set by the first node that receives them
 	Sender    Account   // transfer: the payer; reading: the author
 	Receiver  Account   // transfer: the payee
-	Amount    uint64    // 1 to MaxAmount tokens
+	Amount    uint64    // 1 to MaxAmount tokens; 0 is allowed with Data, and required with All
 	BPM       uint64    // 0 to MaxAmount beats per minute
 	Validator PublicKey // stake: the validator; entry: the validator that hosts the guest
 	VRFKey    PublicKey // stake: the validator's VRF key
@@ -62,21 +90,37 @@ type Record struct {
 	Nonce     uint64    // consecutive number per signer, from 0; 0 on open records
 	Signature Signature // zero on open records
 
+	Data              []byte       // transfer of a keyed sender: at most MaxDataBytes, which the ledger ignores
+	CommissionPercent uint64       // stake: the validator's part of its rewards, 0 to 100
+	Maintenance       bool         // stake: the validator's absences do not count
+	All               bool         // undelegate: the whole delegation
+	DoubleSign        *DoubleSign  // evidence
+	Height            uint64       // signers: of the parent
+	Certificate       *Certificate // signers: of the parent; nil if the block does not count for uptime
+
 	raw []byte // the canonical encoding
 	id  Hash
 }
 
 // Signer returns the key that must have signed the record, given the authority's key of the
-// network. ok is false for open records, which are not signed.
+// network. ok is false for open records and system records, which are not signed.
 func (r *Record) Signer(authority PublicKey) (key PublicKey, ok bool) {
 	switch r.Type {
 	case StakeChange:
 		return authority, true
 	case Entry, Leave:
 		return r.Session, true
+	case Unjail:
+		return r.Validator, true
+	case Equivocation, Signers:
+		return PublicKey{}, false
 	}
 	return r.Sender.Key()
 }
+
+// IsSystem reports whether only the proposer of a block can add the record. Such a record never enters a pool.
+// It has no time, nonce or signature, and the signatures in it are verified when its block is executed.
+func (r *Record) IsSystem() bool { return r.Type == Equivocation || r.Type == Signers }
 
 // IsMint reports whether the record mints tokens.
 func (r *Record) IsMint() bool { return r.Type == Transfer && r.Sender == Genesis }
@@ -90,7 +134,7 @@ func (r *Record) Raw() []byte { return r.raw }
 // Finalize computes the encoding and the id and returns r. Call it once, after setting all
 // fields.
 func (r *Record) Finalize() *Record {
-	e := NewEncoder("", typicalRecordBytes)
+	e := NewEncoder("", typicalRecordBytes+len(r.Data))
 	r.encodeBody(e)
 	if r.signed() {
 		e.Fixed(r.Signature[:])
@@ -111,7 +155,7 @@ const recordDomain = "posnet/record/v1"
 // SignBytes returns the bytes to sign: domain, network, and the canonical encoding without
 // the signature.
 func (r *Record) SignBytes(network Hash) []byte {
-	e := NewEncoder(recordDomain, len(network)+typicalRecordBytes)
+	e := NewEncoder(recordDomain, len(network)+typicalRecordBytes+len(r.Data))
 	e.Fixed(network[:])
 	r.encodeBody(e)
 	return e.Data()
@@ -121,68 +165,7 @@ func (r *Record) signed() bool {
 	if r.Type == Transfer || r.Type == Reading {
 		return r.Sender.Kind == Keyed
 	}
-	return true
-}
-
-func (r *Record) encodeBody(e *Encoder) {
-	e.Uint8(uint8(r.Type))
-	e.Uint64(uint64(r.Time))
-	for _, f := range bodyFields[r.Type] {
-		switch v := r.pointerTo(f).(type) {
-		case *Account:
-			e.account(*v)
-		case *PublicKey:
-			e.Fixed(v[:])
-		case *string:
-			e.Bytes([]byte(*v))
-		case *uint64:
-			e.Uint64(*v)
-		}
-	}
-	if r.signed() {
-		e.Uint64(r.Nonce)
-	}
-}
-
-// DecodeRecord decodes a record and checks formats and ranges, but not the signature. The
-// record shares raw, which must not change afterwards.
-func DecodeRecord(raw []byte) (*Record, error) {
-	if len(raw) > MaxRecordBytes {
-		return nil, fmt.Errorf("record of %d bytes: at most %d are allowed", len(raw), MaxRecordBytes)
-	}
-	d := NewDecoder(raw)
-	r := &Record{Type: RecordType(d.Uint8()), Time: Time(d.Uint64())}
-	r.decodeBody(d)
-	if r.signed() {
-		r.Nonce = d.Uint64()
-		d.Fixed(r.Signature[:])
-	}
-	if err := d.Finish(); err != nil {
-		return nil, err
-	}
-	if err := r.ValidateBasic(); err != nil {
-		return nil, err
-	}
-	r.raw, r.id = raw, SumHash(raw)
-	return r, nil
-}
-
-func (r *Record) decodeBody(d *Decoder) {
-	if r.Type == 0 || r.Type > Leave {
-		d.fail("record type %d: it must be 1 to %d", r.Type, Leave)
-	}
-	for _, f := range bodyFields[r.Type] {
-		switch v := r.pointerTo(f).(type) {
-		case *Account:
-			*v = d.account()
-		case *PublicKey:
-			d.Fixed(v[:])
-		case *string:
-			*v = string(d.Bytes(MaxNameBytes))
-		case *uint64:
-			*v = d.Uint64()
-		}
-	}
+	return !r.IsSystem()
 }
 
 // FieldError describes an invalid field of a record.
@@ -214,33 +197,6 @@ func (e *RecordError) Unwrap() error { return e.Err }
 
 func fieldError(field, format string, args ...any) error {
 	return &FieldError{Field: field, Reason: fmt.Sprintf(format, args...)}
-}
-
-// ValidateBasic checks what does not depend on the state, such as ranges. The error is a
-// *FieldError.
-func (r *Record) ValidateBasic() error {
-	if r.Time < 0 {
-		return fieldError("t", "is before 1970: it must be seconds since 1970, not negative")
-	}
-	if r.Nonce > MaxAmount {
-		return fieldError("nonce", "is %d: it must be an integer from 0 to %d", r.Nonce, MaxAmount)
-	}
-	switch {
-	case r.Receiver == Genesis:
-		return fieldError("receiver", "is GENESIS (%s), which cannot receive tokens", Genesis)
-	case r.Type == Reading && r.Sender == Genesis:
-		return fieldError("author", "is GENESIS (%s), which cannot have readings", Genesis)
-	case r.Type == StakeChange:
-		if err := CheckName(r.Name); err != nil {
-			return err
-		}
-	}
-	for _, f := range bodyFields[r.Type] {
-		if v, ok := r.pointerTo(f).(*uint64); ok && (*v < f.minimum() || *v > MaxAmount) {
-			return fieldError(fieldNames[f], "is %d: it must be an integer from %d to %d", *v, f.minimum(), MaxAmount)
-		}
-	}
-	return nil
 }
 
 // CheckName checks that a validator name is a DNS label of at most MaxNameBytes. The error

@@ -3,7 +3,7 @@ package types
 // field is a field of a record, with a name in JSON.
 type field int
 
-// The fields from fieldSender to fieldBalance exist in some record types only: see bodyFields. The
+// The fields from fieldSender to fieldCertificate exist in some record types only: see bodyFields. The
 // last three are added by RecordView and ignored in input.
 const (
 	fieldType field = iota
@@ -18,6 +18,13 @@ const (
 	fieldStake
 	fieldSession
 	fieldBalance
+	fieldDoubleSign
+	fieldHeight
+	fieldData
+	fieldCommissionPercent
+	fieldMaintenance
+	fieldAll
+	fieldCertificate
 	fieldNonce
 	fieldSignature
 	fieldT
@@ -29,7 +36,8 @@ const (
 
 var fieldNames = [fieldCount]string{
 	"type", "sender", "receiver", "amount", "author", "bpm", "validator", "vrfKey", "name", "stake",
-	"session", "balance", "nonce", "signature", "t", "prev_hash", "id", "time",
+	"session", "balance", "doubleSign", "height", "data", "commissionPercent", "maintenance", "all", "certificate",
+	"nonce", "signature", "t", "prev_hash", "id", "time",
 }
 
 // bodyFields lists the fields that only some types have, in the order of the binary encoding and of
@@ -40,10 +48,18 @@ var bodyFields = [1 << 8][]field{
 	StakeChange: {fieldValidator, fieldVRFKey, fieldName, fieldStake},
 	Entry:       {fieldSession, fieldValidator, fieldBalance, fieldBPM},
 	Leave:       {fieldSession},
+
+	transferWithData:     {fieldSender, fieldReceiver, fieldAmount, fieldData},
+	stakeChangeWithTerms: {fieldValidator, fieldVRFKey, fieldName, fieldStake, fieldCommissionPercent, fieldMaintenance},
+
+	Delegate:     {fieldSender, fieldValidator, fieldAmount},
+	Undelegate:   {fieldSender, fieldValidator, fieldAmount, fieldAll},
+	Unjail:       {fieldValidator},
+	Equivocation: {fieldDoubleSign},
+	Signers:      {fieldHeight, fieldCertificate},
 }
 
-// pointerTo returns a pointer to the value of a field of bodyFields: an *Account, *PublicKey, *string
-// or *uint64.
+// pointerTo returns a pointer to the value of a field of bodyFields.
 func (r *Record) pointerTo(f field) any {
 	switch f {
 	case fieldSender, fieldAuthor:
@@ -62,13 +78,31 @@ func (r *Record) pointerTo(f field) any {
 		return &r.Name
 	case fieldStake:
 		return &r.Stake
+	case fieldDoubleSign:
+		return &r.DoubleSign
+	case fieldHeight:
+		return &r.Height
+	case fieldData:
+		return &r.Data
+	case fieldCommissionPercent:
+		return &r.CommissionPercent
+	case fieldMaintenance:
+		return &r.Maintenance
+	case fieldAll:
+		return &r.All
+	case fieldCertificate:
+		return &r.Certificate
 	}
 	return &r.Session
 }
 
+// optional reports whether the field may be missing or null in JSON.
+func (f field) optional() bool { return f >= fieldData && f <= fieldCertificate }
+
 // minimum returns the smallest value of an integer field.
-func (f field) minimum() uint64 {
-	if f == fieldAmount || f == fieldBalance {
+func (r *Record) minimum(f field) uint64 {
+	needsAmount := len(r.Data) == 0 && (r.Type != Undelegate || !r.All)
+	if f == fieldAmount && needsAmount || f == fieldBalance {
 		return 1
 	}
 	return 0

@@ -31,27 +31,17 @@ func (r *Record) parse(m *rawFields) error {
 		return err
 	}
 	*r = Record{Type: kind}
-	for _, f := range bodyFields[kind] {
-		if err := m.parse(f, r.pointerTo(f)); err != nil {
-			return err
-		}
-	}
-	for f := fieldSender; f <= fieldBalance; f++ {
-		if m[f] == nil {
-			continue // only fields of other types remain
-		}
-		if err := m.reject(f, "a "+kind.String()+" has none"); err != nil {
-			return err
-		}
+	if err := r.parseBody(m); err != nil {
+		return err
 	}
 	timed := m[fieldT] != nil
 	if timed || r.signed() {
-		if err := m.parse(fieldT, &r.Time); err != nil {
+		if err := m.parse(fieldT, &r.Time, 0); err != nil {
 			return err
 		}
 	}
 	if r.signed() {
-		err = cmp.Or(m.parse(fieldNonce, &r.Nonce), m.parse(fieldSignature, &r.Signature))
+		err = cmp.Or(m.parse(fieldNonce, &r.Nonce, 0), m.parse(fieldSignature, &r.Signature, 0))
 	} else {
 		err = cmp.Or(m.reject(fieldNonce, "only signed records have one"), m.reject(fieldSignature, "an open account has no key"))
 	}
@@ -61,9 +51,35 @@ func (r *Record) parse(m *rawFields) error {
 	if err := r.ValidateBasic(); err != nil {
 		return err
 	}
-	if r.signed() || timed {
+	if r.signed() || timed || r.IsSystem() {
 		r.Finalize()
 	}
+	return nil
+}
+
+func (r *Record) parseBody(m *rawFields) error {
+	if err := r.parseOptional(m); err != nil {
+		return err
+	}
+
+	for _, f := range bodyFields[r.Type] {
+		if f.optional() || m[f] == nil && r.omitted(f) {
+			continue
+		}
+		if err := m.parse(f, r.pointerTo(f), r.minimum(f)); err != nil {
+			return err
+		}
+	}
+
+	for f := fieldSender; f <= fieldCertificate; f++ {
+		if m[f] == nil {
+			continue // only fields of other types remain
+		}
+		if err := m.reject(f, "a "+r.Type.String()+" has none"); err != nil {
+			return err
+		}
+	}
+
 	return nil
 }
 
@@ -110,32 +126,39 @@ func (m *rawFields) recordType() (RecordType, error) {
 	}
 	if raw[0] == '"' {
 		name, err := jsonscan.Unquote(raw)
-		for t := Transfer; t <= Leave; t++ {
-			if err == nil && string(name) == recordNames[t] {
+		for t := Transfer; t <= Signers; t++ {
+			if err == nil && len(name) > 0 && string(name) == recordNames[t] {
 				return t, nil
 			}
 		}
 	}
-	return 0, fieldError("type", `is %s: it must be "transfer", "reading", "stake", "entry" or "leave"`, truncate(string(raw)))
+	return 0, fieldError("type", `is %s: it must be "transfer", "reading", "stake", "entry" or "leave", `+
+		`or with staking "delegate", "undelegate" or "unjail"`, truncate(string(raw)))
 }
 
-// parse removes a field from m and parses it into v, a *uint64, *Time, *string or
-// encoding.TextUnmarshaler.
-func (m *rawFields) parse(f field, v any) error {
+// parse removes a field from m and parses it into v, which points to a field of a record. minimum
+// applies to integers.
+func (m *rawFields) parse(f field, v any, minimum uint64) error {
 	raw := m[f]
 	m[f] = nil
 	var err error
 	switch v := v.(type) {
 	case *uint64:
 		if raw == nil {
-			return fieldError(fieldNames[f], "is missing: it must be an integer from %d to %d", f.minimum(), MaxAmount)
+			return fieldError(fieldNames[f], "is missing: it must be an integer from %d to %d", minimum, MaxAmount)
 		}
-		*v, err = ParseInteger(string(raw), f.minimum())
+		*v, err = ParseInteger(string(raw), minimum)
 	case *Time:
 		if raw == nil {
 			return fieldError(fieldNames[f], "is missing: a signed record must have a time in seconds since 1970")
 		}
-		*v, err = ParseTime(string(raw))
+		*v, err = parseRecordTime(raw)
+	case *[]byte:
+		*v, err = parseHex(raw)
+	case *bool:
+		*v, err = parseBool(raw)
+	case **DoubleSign, **Certificate:
+		err = parseObject(raw, v)
 	default:
 		err = parseString(raw, v)
 	}
@@ -143,6 +166,22 @@ func (m *rawFields) parse(f field, v any) error {
 		return fieldError(fieldNames[f], "%v", err)
 	}
 	return nil
+}
+
+// parseRecordTime also accepts the number in a string, because many JSON libraries round it to a float.
+func parseRecordTime(raw []byte) (Time, error) {
+	if raw[0] != '"' {
+		return ParseTime(string(raw))
+	}
+
+	if text, err := jsonscan.Unquote(raw); err == nil {
+		if t, err := ParseTime(string(text)); err == nil {
+			return t, nil
+		}
+	}
+
+	return 0, fmt.Errorf(`is %s: it must be seconds since 1970 with at most nine decimals, such as "1700000000.5"`,
+		truncate(string(raw)))
 }
 
 func parseString(raw []byte, v any) error {
@@ -195,7 +234,7 @@ func (v *RecordView) UnmarshalJSON(b []byte) error {
 	}
 	*v = RecordView{Record: &Record{}, WithID: m[fieldID] != nil, WithTime: m[fieldTime] != nil}
 	if prev := m[fieldPrevHash]; prev != nil && string(prev) != "null" {
-		if err := m.parse(fieldPrevHash, &v.PrevRecordID); err != nil {
+		if err := m.parse(fieldPrevHash, &v.PrevRecordID, 0); err != nil {
 			return err
 		}
 	}
@@ -239,7 +278,11 @@ func (r *Record) appendFields(b []byte) []byte {
 	if r.Type != Transfer {
 		b = appendString(append(b, `"type":`...), r.Type.String())
 	}
-	for _, f := range bodyFields[r.Type] {
+	for _, f := range bodyFields[r.encodedType()] {
+		if r.omitted(f) {
+			continue
+		}
+
 		b = appendName(b, fieldNames[f])
 		switch v := r.pointerTo(f).(type) {
 		case *Account:
@@ -254,6 +297,14 @@ func (r *Record) appendFields(b []byte) []byte {
 			b = appendString(b, *v)
 		case *uint64:
 			b = strconv.AppendUint(b, *v, 10)
+		case *[]byte:
+			b = appendHex(b, *v)
+		case *bool:
+			b = strconv.AppendBool(b, *v)
+		case **DoubleSign:
+			b = appendObject(b, *v)
+		case **Certificate:
+			b = appendObject(b, *v)
 		}
 	}
 	if r.signed() {

@@ -153,7 +153,7 @@ const (
 	wantIntegerFrom0 = "it must be an integer from 0 to 9007199254740991"
 	wantTime         = "it must be seconds since 1970 as a plain JSON number, not negative, with at most nine decimals"
 	wantAccount      = "is not an account: it must be an ed25519 public key (64 hex digits) or a UUID (8-4-4-4-12 hex digits)"
-	wantRecordType   = `it must be "transfer", "reading", "stake", "entry" or "leave"`
+	wantRecordType   = `it must be "transfer", "reading", "stake", "entry" or "leave", or with staking "delegate", "undelegate" or "unjail"`
 )
 
 var invalidRecords = []struct{ text, want string }{

@@ -41,7 +41,7 @@ func VerifyMessage(m SignedMessage, network Hash, set *ValidatorSet) (Verified, 
 	return Verified{m}, nil
 }
 
-// VerifiedRecord is a record with a verified signature, or an open record. Only
+// VerifiedRecord is a record with a verified signature, an open record or a system record. Only
 // RecordVerifier and AssumeRecordVerified create it. The zero value has no record.
 type VerifiedRecord struct{ record *Record }
 
