@@ -25,7 +25,11 @@ type Block struct {
 	Guest    bool            `json:"guest,omitempty"` // the winner is a guest
 	Proposer types.PublicKey `json:"proposer"`        // the winner, or its host
 
-	Records *uint32 `json:"records,omitempty"` // the number of items, if these are omitted
+	// Records is the number of records without the signers record. It is present if the items are omitted
+	// or paged.
+	Records *uint32 `json:"records,omitempty"`
+	Offset  int     `json:"offset,omitempty"` // number of items before this page
+	More    int     `json:"more,omitempty"`   // number of items after this page
 
 	// The following fields are present if the client requested "certified".
 	Header      *Header            `json:"header,omitempty"`

@@ -33,6 +33,10 @@ const (
 	OpJoin                Op = "join"
 	OpChallenge           Op = "challenge"
 	OpFaults              Op = "faults"
+	OpHistory             Op = "history"
+	OpStaking             Op = "staking"
+	OpDelegations         Op = "delegations"
+	OpStakes              Op = "stakes"
 )
 
 // Topic is a stream of events to which a connection can subscribe.
@@ -43,6 +47,7 @@ const (
 	TopicBlocks  Topic = "blocks"  // each committed block, in order and without gaps
 	TopicWinners Topic = "winners" // the winner of each height, in order and without gaps
 	TopicPool    Topic = "pool"    // the size of the pool after changes; several changes can be combined
+	TopicRecords Topic = "records" // the committed records of one or all accounts, in order and without gaps
 )
 
 // Limits that clients need to know.
@@ -73,6 +78,11 @@ const (
 	MaxValidatorSetChanges, DefaultValidatorSetChanges = 500, 100
 	// MaxEvidence limits the pieces of evidence in a response. One is enough to prove equivocation.
 	MaxEvidence = 100
+	// MaxHistory and DefaultHistory limit the records in a page of an account's history.
+	MaxHistory, DefaultHistory = 1000, 20
+	// MaxStakeSamples and DefaultStakeSamples limit the heights in a response of op stakes. With a
+	// hundred validators each takes up to 9 kB.
+	MaxStakeSamples, DefaultStakeSamples = 100, 50
 )
 
 // Request is one frame of a client. Args and ID are optional.

@@ -57,6 +57,8 @@ type Status struct {
 	RuleError string `json:"ruleError,omitempty"`
 	// Equivocators are the validators against which the node stores evidence, sorted by name.
 	Equivocators []Equivocator `json:"equivocators,omitempty"`
+	// Index is nil if the node has no index.
+	Index *IndexStatus `json:"index,omitempty"`
 }
 
 // Equivocator is a validator that has signed conflicting votes or proposals.
@@ -140,13 +142,18 @@ type Event struct {
 	Block  *Block    `json:"block,omitempty"`
 	Winner *Winner   `json:"winner,omitempty"`
 	Pool   *PoolSize `json:"pool,omitempty"`
+
+	Records *BlockRecords `json:"records,omitempty"`
 }
 
 // Topics is the response of op subscribe and op unsubscribe: all current topics of the connection.
-// Events of blocks and winners start above Height.
+// Events of blocks, winners and records start above Height.
 type Topics struct {
 	Topics []Topic `json:"topics"`
 	Height uint64  `json:"height"`
+	// NetworkID is present if the request has "from" or the topic records. Heights of another network, as
+	// after a reset, are unrelated.
+	NetworkID types.Hash `json:"networkId,omitzero"`
 }
 
 // Version is the response of GET /version.
