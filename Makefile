@@ -1,4 +1,5 @@
-# The only requirement is Go. Tools such as controller-gen and golangci-lint are built from
+# Building requires only Go. The checks and tests of JavaScript also need Node and npm.
+# Tools such as controller-gen and golangci-lint are built from
 # hack/tools/go.mod on first use, which takes some minutes. No target installs a system package or starts a daemon.
 
 GO ?= go
@@ -24,6 +25,12 @@ IMAGE_DIR = dist/image
 # $(call installer,KUSTOMIZE) prints the CRDs and the operator, with IMAGE for the operator and the nodes.
 installer = objects=$$($(1) config/default) && printf '%s\n' "$$objects" | sed 's|: posnet/posnet:.*|: $(IMAGE)|'
 
+# npm writes this file when it has installed the tools for JavaScript.
+NODE_MODULES = hack/page/node_modules/.package-lock.json
+
+# Without npm, JavaScript is skipped with a message. In CI, that is an error.
+WITH_JS := $(or $(filter true,$(CI)),$(shell command -v npm))
+
 .DEFAULT_GOAL := help
 
 .PHONY: help
@@ -41,9 +48,15 @@ manifests: ## Generate the DeepCopy methods, the CRDs with their reference, and 
 .PHONY: generate
 generate: manifests # The name that projects with a Makefile of Kubebuilder use.
 
+$(NODE_MODULES): hack/page/package.json hack/page/package-lock.json
+	npm ci --prefix hack/page --include=dev --loglevel=error
+
+.PHONY: no-js
+no-js:
+	@echo 'npm is not installed: the checks and tests of JavaScript are skipped (on Debian, install npm)'
+
 .PHONY: page
-page: ## Bundle the libraries of the web page into node/web (needs npm).
-	npm ci --prefix hack/page
+page: $(NODE_MODULES) ## Bundle the libraries of the web page into node/web (needs npm).
 	node hack/page/build.mjs
 
 .PHONY: verify
@@ -58,11 +71,16 @@ fmt: ## Format the code.
 	$(GO) fmt ./...
 
 .PHONY: lint
-lint: ## Check the format and run the linters, including go vet.
-	@unformatted=$$(gofmt -l .) && test -z "$$unformatted" || \
+lint: $(if $(WITH_JS),lint-js,no-js) ## Check the format and run the linters, including go vet.
+	@unformatted=$$(find . -name node_modules -prune -o -name '*.go' -exec gofmt -l {} +) && test -z "$$unformatted" || \
 	{ echo "not formatted, run make fmt:" "$$unformatted" >&2; exit 1; }
 	$(TOOL) golangci-lint run ./...
 	$(GO) vet -C bench ./...
+
+.PHONY: lint-js
+lint-js: $(NODE_MODULES) ## Check JavaScript and TypeScript with ESLint and strict types (FILES=…; needs npm).
+	hack/page/node_modules/.bin/eslint --config hack/page/eslint.config.mjs --max-warnings 0 --no-warn-ignored $(FILES)
+	node hack/page/typecheck.mjs $(FILES)
 
 .PHONY: lint-workflows
 lint-workflows: ## Check the GitHub workflows.
@@ -93,7 +111,7 @@ control-plane: # Build the API server, the controllers and etcd for the tests. T
 .PHONY: unit
 unit: PACKAGES = $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 unit: export GOGC ?= 400
-unit: control-plane ## Run the tests. "make lint" runs go vet.
+unit: control-plane $(if $(WITH_JS),$(NODE_MODULES),no-js) ## Run the tests. "make lint" runs go vet.
 	@for b in chromium chromium-browser google-chrome; do command -v $$b >/dev/null && exit; done; \
 	echo 'no browser is installed: the tests of the web page are skipped (on Debian, install chromium)'
 	{ $(GO) test -C hack/artifacts ./... && $(GO) test -C test/prometheus ./...; } & others=$$!; \
