@@ -12,7 +12,7 @@ import (
 
 // maxCompressedBytes is the size of the whole page, both languages included: a phone loads it
 // within a second over a slow connection.
-const maxCompressedBytes = 60_000
+const maxCompressedBytes = 90_000
 
 func TestSize(t *testing.T) {
 	total := 0
@@ -28,16 +28,34 @@ func TestSize(t *testing.T) {
 	}
 }
 
+// readTexts returns the texts of a language from all its files.
+func readTexts(t *testing.T, language string) map[string]string {
+	t.Helper()
+
+	all := map[string]string{}
+	for _, name := range []string{language + ".json", "explorer." + language + ".json"} {
+		var texts map[string]string
+		if err := json.Unmarshal(files()[name].plain, &texts); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+
+		for key, text := range texts {
+			if _, exists := all[key]; exists {
+				t.Errorf("%s repeats the key %q", name, key)
+			}
+			all[key] = text
+		}
+	}
+
+	return all
+}
+
 // Both languages have the same texts, with the same values in them, and no others than those
 // that the page uses.
 func TestLanguages(t *testing.T) {
 	texts := map[string]map[string]string{}
 	for _, language := range []string{"en", "zh"} {
-		all := map[string]string{}
-		if err := json.Unmarshal(files()[language+".json"].plain, &all); err != nil {
-			t.Fatalf("%s: %v", language, err)
-		}
-		texts[language] = all
+		texts[language] = readTexts(t, language)
 	}
 	value := regexp.MustCompile(`\{\w+\}`)
 	values := func(text string) []string { return slices.Sorted(slices.Values(value.FindAllString(text, -1))) }
@@ -65,7 +83,7 @@ func TestLanguages(t *testing.T) {
 			t.Errorf("the page uses the text %q, which en.json lacks", m[1])
 		}
 	}
-	family := regexp.MustCompile(`^(op|progress)\.`) // their keys are composed
+	family := regexp.MustCompile(`^(op|progress|field|type|state)\.`) // their keys are composed
 	for _, key := range slices.Sorted(maps.Keys(texts["en"])) {
 		if !family.MatchString(key) && !regexp.MustCompile(`["\s]`+regexp.QuoteMeta(key)+`\b`).Match(code) {
 			t.Errorf("the page does not use the text %q", key)

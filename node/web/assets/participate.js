@@ -3,8 +3,7 @@ import { signal } from "./vendor.js";
 import { connect, createKey, isAccount, keyOf } from "./client.js";
 import { blocks, head, node, second, status } from "./live.js";
 import { clean, number, percent, short, t } from "./text.js";
-import { Card, Chart, Copy, StakeBar, Strip, Verdict, html, useNode } from "./ui.js";
-import { Progress } from "./chain.js";
+import { Card, Chart, Copy, Progress, StakeBar, Strip, Verdict, html, useNode } from "./ui.js";
 
 /** Shows a text or an error. Errors are in English. */
 const Message = ({ value }) => value && html`<p role="alert" lang=${value.message && "en"}>${value.message ?? value}</p>`;
