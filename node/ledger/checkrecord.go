@@ -17,6 +17,13 @@ const MaxNonceGap = 10_000
 // clock is the node's time, which t of an unsigned record is compared with, because the
 // newest block can be days old. The error is a *types.FieldError.
 func (s *State) CheckRecord(r *types.Record, clock types.Time) error {
+	if err := s.checkFeatures(r); err != nil {
+		return err
+	}
+	if r.IsSystem() {
+		return forbid("type", "is %s: only the proposer of a block adds such a record", r.Type)
+	}
+
 	e := BlockExecution{state: s, height: s.height + 1, guestTotals: s.guestTotals, minted: s.minted, rate: unsignedRate{time: s.NextTime(clock)}} // read-only
 	key, signed := r.Signer(s.authority)
 	if err := ignoreNotYetValid(r, e.checkReplay(r)); err != nil {

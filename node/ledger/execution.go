@@ -67,6 +67,9 @@ func (e *BlockExecution) Apply(rec types.VerifiedRecord) error {
 	if err := e.checkUsable(); err != nil {
 		return err
 	}
+	if err := e.state.checkFeatures(r); err != nil {
+		return err
+	}
 	if err := e.checkReplay(r); err != nil {
 		return err
 	}

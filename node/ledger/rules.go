@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/types"
 )
 
 // rules contains everything in which protocol versions differ. The ledger tests these fields and never
@@ -21,6 +22,7 @@ type rules struct {
 var rulesByVersion = map[uint32]rules{
 	0: {},
 	1: {unsignedExpire: true, validKeysOnly: true},
+	2: {unsignedExpire: true, validKeysOnly: true}, // the parameters of the genesis enable data and staking
 }
 
 func rulesOf(g *genesis.Genesis) (rules, error) {
@@ -30,4 +32,26 @@ func rulesOf(g *genesis.Genesis) (rules, error) {
 	}
 
 	return r, nil
+}
+
+// checkFeatures forbids the forms of records that the genesis does not enable.
+func (s *State) checkFeatures(r *types.Record) error {
+	const noStaking = "this network has no staking: fork it with spec.staking in its manifest"
+
+	switch size, limit := len(r.Data), int(s.params.MaxDataBytes); {
+	case size > 0 && limit == 0:
+		return forbid("data", "is not allowed: ledger.maxDataBytes of this network is 0")
+	case size > limit:
+		return forbid("data", "has %d bytes: ledger.maxDataBytes of this network allows at most %d", size, limit)
+	case s.params.Staking.Enabled():
+		return nil
+	case r.Type >= types.Delegate && r.Type <= types.Signers:
+		return forbid("type", "is %s: %s", r.Type, noStaking)
+	case r.CommissionPercent > 0:
+		return forbid("commissionPercent", "is %d: %s", r.CommissionPercent, noStaking)
+	case r.Maintenance:
+		return forbid("maintenance", "is true: %s", noStaking)
+	}
+
+	return nil
 }

@@ -1,0 +1,60 @@
+package ledger
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/node/types"
+)
+
+func newDataState(t *testing.T, limit uint32) *State {
+	g := newGenesis()
+	g.Params.MaxDataBytes = limit
+	g.ProtocolVersion = g.Params.LowestVersion()
+	return newTestState(t, g)
+}
+
+func withData(size int) types.Record {
+	return types.Record{Type: types.Transfer, Sender: keyed(carol), Receiver: keyed(dave), Data: make([]byte, size)}
+}
+
+func TestRecordsNeedTheirFeature(t *testing.T) {
+	for _, c := range []struct {
+		limit  uint32
+		record types.Record
+		want   string
+	}{
+		{0, withData(1), "data is not allowed: ledger.maxDataBytes"},
+		{8, withData(9), "data has 9 bytes: ledger.maxDataBytes"},
+		{8, types.Record{Type: types.Delegate, Sender: keyed(carol), Nonce: 3}, "type is delegate: this network has no"},
+		{0, types.Record{Type: types.Undelegate, Sender: keyed(carol)}, "type is undelegate"},
+		{0, types.Record{Type: types.Unjail}, "type is unjail"},
+		{0, types.Record{Type: types.Equivocation}, "type is evidence"},
+		{8, types.Record{Type: types.Signers}, "type is signers"},
+		{8, types.Record{Type: types.StakeChange, CommissionPercent: 1}, "commissionPercent is 1"},
+		{0, types.Record{Type: types.StakeChange, Maintenance: true}, "maintenance is true"},
+	} {
+		s := newDataState(t, c.limit)
+		r := assumeVerified(c.record)
+
+		for _, err := range []error{s.CheckRecord(r.Record(), 1), s.NewExecution(1, 1, key(alice), key(alice)).Apply(r)} {
+			var field *types.FieldError
+			if !errors.As(err, &field) || !field.Forbidden || !strings.HasPrefix(err.Error(), c.want) {
+				t.Errorf("got %v, want it forbidden with %q", err, c.want)
+			}
+		}
+	}
+}
+
+func TestDataWithoutAmountCreatesNoReceiver(t *testing.T) {
+	s := newDataState(t, 8)
+	commitBlock(t, s, assumeVerified(withData(8)))
+
+	if _, exists := s.accounts[keyed(dave)]; exists {
+		t.Error("the receiver has an entry")
+	}
+	if got := s.Account(keyed(carol)); got != (AccountState{Balance: 20, Nonce: 1}) {
+		t.Errorf("the sender is %+v", got)
+	}
+}
