@@ -33,7 +33,7 @@ type file struct {
 // contentTypes do not depend on what the host knows of file types.
 var contentTypes = map[string]string{
 	".html": "text/html; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",
-	".json": "application/json", ".svg": "image/svg+xml",
+	".json": "application/json", ".svg": "image/svg+xml", ".ts": "text/plain; charset=utf-8",
 }
 
 // files are the assets by name, compressed when the first is requested. The empty name is the page
@@ -50,6 +50,8 @@ var files = sync.OnceValue(func() map[string]file {
 		if err != nil {
 			panic("web: cannot read an embedded file: " + err.Error())
 		}
+		plain = compact(entry.Name(), plain)
+
 		var compressed bytes.Buffer
 		w.Reset(&compressed)
 		_, _ = w.Write(plain) // a buffer returns no errors
@@ -63,11 +65,16 @@ var files = sync.OnceValue(func() map[string]file {
 // Has reports whether the page has a file of a name; the empty name is the page itself.
 func Has(name string) bool {
 	_, err := fs.Stat(assets, "assets/"+name) // cheaper than files, because most nodes never serve the page
-	return err == nil || name == ""
+	return err == nil || name == "" || name == invitationName
 }
 
 // Serve sends a file of the page.
 func Serve(w http.ResponseWriter, r *http.Request, name string) {
+	if name == invitationName {
+		serveInvitation(w, r, hostAddresses)
+		return
+	}
+
 	f, ok := files()[name]
 	if !ok {
 		http.NotFound(w, r)

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -17,6 +18,10 @@ const maxCompressedBytes = 90_000
 func TestSize(t *testing.T) {
 	total := 0
 	for name, f := range files() {
+		if name == "" || strings.HasSuffix(name, ".d.ts") { // index.html again, and files that no page loads
+			continue
+		}
+
 		total += len(f.compressed)
 		t.Logf("%6d %s", len(f.compressed), name)
 		if f.contentType == "" {
@@ -112,5 +117,19 @@ func TestServe(t *testing.T) {
 	}
 	if Has("vendor") || Has("..") || get("missing.js", http.Header{}).Code != http.StatusNotFound {
 		t.Error("a file that does not exist is served")
+	}
+}
+
+func TestCompact(t *testing.T) {
+	const source = "// a\n/**\n * b\n */\n  f('http://c');\n  /** @type {D} */ (e).g = 2\n    * 3;\n"
+
+	for name, want := range map[string]string{
+		"app.js":      "\n\n\n\nf('http://c');\n (e).g = 2\n* 3;\n",
+		"vendor.js":   source,
+		"client.d.ts": source,
+	} {
+		if got := string(compact(name, []byte(source))); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
 	}
 }
