@@ -12,10 +12,10 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/devsample"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
@@ -29,13 +29,7 @@ const (
 
 // builtinManifest returns the manifest for a new chain of the network dev.
 func builtinManifest() (*v1alpha1.PosNetwork, error) {
-	file, err := samples.Files.Open("dev.yaml")
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-
-	return manifest.Read(builtinSource, file)
+	return manifest.Read(builtinSource, strings.NewReader(devsample.Manifest()))
 }
 
 // devManifest returns the manifest of the network dev in dir. An existing chain continues with the manifest of

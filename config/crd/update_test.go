@@ -45,12 +45,17 @@ func TestImmutableFields(t *testing.T) {
 		"an account":         {"", "ledger: {accounts: [{account: " + key + ", balance: 1}]}", "spec.ledger: ledger is " + genesis},
 		"a balance": {"ledger: {accounts: [{account: " + key + ", balance: 1}]}", "ledger: {accounts: [{account: " + key + ", balance: 2}]}",
 			"spec.ledger: ledger is " + genesis},
-		"reward":         {"", "ledger: {blockReward: 2}", "spec.ledger: ledger is " + genesis},
-		"faucet":         {"", "faucet: {enabled: false}", "spec.faucet: faucet is " + genesis},
-		"faucet limit":   {"", "faucet: {maxAmount: 1}", "spec.faucet: faucet is " + genesis},
-		"guests":         {"console: {enabled: true}", "console: {enabled: true, guests: true}", "spec.console.guests: guests is " + genesis},
-		"maximum guests": {"", "console: {maxGuests: 1}", "spec.console.maxGuests: maxGuests is " + genesis},
-		"guest weight":   {"", "console: {maxBalance: 1}", "spec.console.maxBalance: maxBalance is " + genesis},
+		"data":            {"", "ledger: {maxDataBytes: 1}", "spec.ledger: ledger is " + genesis},
+		"staking added":   {"", "staking: {}", "spec.staking: staking is " + genesis},
+		"staking removed": {"staking: {}", "", "spec.staking: staking is " + genesis},
+		"a penalty":       {"staking: {}", "staking: {doubleSign: {slashPercent: 0}}", "spec.staking: staking is " + genesis},
+		"default epoch":   {"staking: {}", "staking: {epochBlocks: 20}", ""},
+		"reward":          {"", "ledger: {blockReward: 2}", "spec.ledger: ledger is " + genesis},
+		"faucet":          {"", "faucet: {enabled: false}", "spec.faucet: faucet is " + genesis},
+		"faucet limit":    {"", "faucet: {maxAmount: 1}", "spec.faucet: faucet is " + genesis},
+		"guests":          {"console: {enabled: true}", "console: {enabled: true, guests: true}", "spec.console.guests: guests is " + genesis},
+		"maximum guests":  {"", "console: {maxGuests: 1}", "spec.console.maxGuests: maxGuests is " + genesis},
+		"guest weight":    {"", "console: {maxBalance: 1}", "spec.console.maxBalance: maxBalance is " + genesis},
 	} {
 		t.Run(name, func(t *testing.T) {
 			was, now := defaultedObject(t, structural, tt.was), defaultedObject(t, structural, tt.now)

@@ -29,6 +29,8 @@ spec:
   # The accounts dev0 to dev9 can spend tokens at once: posnet send --from dev0 --to dev1 50. Their keys are public.
   ledger:
     devAccounts: {count: 10, balance: 1000000}
+    # With this limit, transfers can carry signed data: posnet send --data TEXT.
+    # maxDataBytes: 1024
 
   # The faucet mints tokens for anyone, up to maxAmount per request: posnet mint dev0 100.
   faucet:

@@ -36,6 +36,8 @@ func ImmutableChanges(g *genesis.Genesis, name string, spec *v1alpha1.PosNetwork
 	compare("spec.ledger.openAccounts", a.OpenAccounts, b.OpenAccounts)
 	compare("spec.ledger.snapshot", snapshot, spec.Ledger.Snapshot)
 	compare("spec.ledger.blockReward", a.BlockReward, b.BlockReward)
+	compare("spec.ledger.maxDataBytes", a.MaxDataBytes, b.MaxDataBytes)
+	compareStaking(a.Staking, b.Staking, compare)
 	if a.MaxUnsignedPerSecond > 0 && b.MaxUnsignedPerSecond > 0 {
 		compare("spec.ledger.maxUnsignedPerSecond", a.MaxUnsignedPerSecond, b.MaxUnsignedPerSecond)
 	}

@@ -153,14 +153,15 @@ func peer(in Input, name string) config.Peer {
 }
 
 func newGenesis(in Input, validators []Validator) (*genesis.Genesis, error) {
+	rules := params(in.Spec)
 	g := &genesis.Genesis{
-		ProtocolVersion: genesis.ProtocolVersion,
+		ProtocolVersion: rules.LowestVersion(),
 
 		Name:      in.Name,
 		Time:      in.Time,
 		Nonce:     in.Nonce,
 		Authority: in.Authority,
-		Params:    params(in.Spec),
+		Params:    rules,
 	}
 	if in.Snapshot != nil {
 		origin := in.Snapshot.Origin
@@ -176,7 +177,9 @@ func newGenesis(in Input, validators []Validator) (*genesis.Genesis, error) {
 			continue // a full node, or a validator that is leaving
 		}
 		k := in.Keys[v.Name]
-		g.Validators = append(g.Validators, genesis.Validator{Name: v.Name, Key: k.Sign, VRFKey: k.VRF, Stake: v.Stake})
+		g.Validators = append(g.Validators, genesis.Validator{
+			Name: v.Name, Key: k.Sign, VRFKey: k.VRF, Stake: v.Stake, CommissionPercent: v.CommissionPercent,
+		})
 	}
 	var err error
 	if g.Accounts, err = initialAccounts(in); err != nil {
@@ -194,6 +197,8 @@ func params(spec *v1alpha1.PosNetworkSpec) genesis.Params {
 	p := genesis.Params{
 		OpenAccounts: spec.Ledger.OpenAccounts,
 		BlockReward:  uint64(ptr.Deref(spec.Ledger.BlockReward, 0)),
+		MaxDataBytes: uint32(ptr.Deref(spec.Ledger.MaxDataBytes, 0)),
+		Staking:      stakingParams(spec.Staking),
 	}
 	if ptr.Deref(spec.Faucet.Enabled, false) {
 		p.Faucet, p.FaucetMax = true, uint64(spec.Faucet.MaxAmount)

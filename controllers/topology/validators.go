@@ -20,6 +20,8 @@ type Validator struct {
 	RuleField  string         // field of the manifest with the builder rule, for errors
 	KeepBlocks uint64         // 0: all
 	VolumeSize resource.Quantity
+
+	CommissionPercent uint64
 }
 
 // newValidator returns replica 0 of a validator, with the builder and storage that apply to it.
@@ -27,6 +29,7 @@ func newValidator(spec *v1alpha1.PosNetworkSpec, v v1alpha1.Validator) Validator
 	out := Validator{
 		Name: v.Name, Stake: uint64(v.Stake), RuleField: "spec.builder.when", Builder: builder(spec.Builder, v.Builder),
 		KeepBlocks: uint64(ptr.Deref(spec.Storage.KeepBlocks, 0)), VolumeSize: spec.Storage.Size,
+		CommissionPercent: uint64(v.CommissionPercent),
 	}
 	if s := v.Storage; s != nil {
 		out.VolumeSize = ptr.Deref(s.Size, out.VolumeSize)

@@ -356,6 +356,14 @@ spec:
                         minimum: 1
                         type: integer
                     type: object
+                  maxDataBytes:
+                    description: |-
+                      maxDataBytes is the size limit of the signed data in a transfer. The default, 0, allows none.
+                      Other values require protocol version 2.
+                    format: int32
+                    maximum: 4096
+                    minimum: 0
+                    type: integer
                   maxUnsignedPerSecond:
                     default: 100
                     description: |-
@@ -402,6 +410,97 @@ spec:
                   paused prevents the operator from changing objects of the network. The chain continues.
                   A change of storage.whenDeleted to Retain takes effect nevertheless.
                 type: boolean
+              staking:
+                description: |-
+                  staking makes stakes bonded tokens, with delegation, rewards, slashing and jail. {} gives the
+                  defaults. It is part of the genesis and immutable, and requires protocol version 2.
+                properties:
+                  doubleSign:
+                    default: {}
+                    description: doubleSign is the penalty for signing two conflicting
+                      messages. The validator is also banned.
+                    properties:
+                      slashPercent:
+                        default: 5
+                        description: slashPercent of the validator's own and delegated
+                          tokens is burned.
+                        format: int32
+                        maximum: 100
+                        minimum: 0
+                        type: integer
+                    type: object
+                  downtime:
+                    default: {}
+                    description: downtime is the penalty for signing too few blocks.
+                    properties:
+                      jailBlocks:
+                        default: 60
+                        description: jailBlocks is the minimum time in jail. After
+                          it, a node that has caught up unjails itself.
+                        format: int64
+                        maximum: 10000000
+                        minimum: 1
+                        type: integer
+                      minSignedPercent:
+                        default: 50
+                        description: |-
+                          minSignedPercent of the window must have the signature of a validator, or it is jailed. 0 jails
+                          no validator.
+                        format: int32
+                        maximum: 100
+                        minimum: 0
+                        type: integer
+                      slashPercent:
+                        default: 0
+                        description: slashPercent of the validator's own and delegated
+                          tokens is burned when it is jailed.
+                        format: int32
+                        maximum: 100
+                        minimum: 0
+                        type: integer
+                      windowBlocks:
+                        default: 100
+                        description: windowBlocks is the number of recent blocks in
+                          which signatures are counted.
+                        format: int64
+                        maximum: 10000
+                        minimum: 1
+                        type: integer
+                    type: object
+                  epochBlocks:
+                    default: 20
+                    description: |-
+                      epochBlocks is the length of an epoch. Delegations, rewards and edits of a stake change the
+                      weights at its end.
+                    format: int64
+                    maximum: 10000000
+                    minimum: 1
+                    type: integer
+                  maxDelegationPercent:
+                    default: 100
+                    description: |-
+                      maxDelegationPercent limits the delegations to a validator, in percent of its own bond, so that
+                      tokens of the faucet cannot buy the chain. 0 allows none.
+                    format: int32
+                    maximum: 1000000
+                    minimum: 0
+                    type: integer
+                  unbondingBlocks:
+                    default: 200
+                    description: |-
+                      unbondingBlocks is the time from the last vote of a stake to its payout, in which it can still be
+                      slashed. It is at least epochBlocks.
+                    format: int64
+                    maximum: 10000000
+                    minimum: 1
+                    type: integer
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .unbondingBlocks
+                  message: an unbonding is shorter than an epoch; raise unbondingBlocks
+                    (default 200) to at least epochBlocks (default 20)
+                  rule: '!has(self.unbondingBlocks) || !has(self.epochBlocks) || self.unbondingBlocks
+                    >= self.epochBlocks'
               storage:
                 default: {}
                 description: storage configures the volume of each validator.
@@ -1766,6 +1865,14 @@ spec:
                           minLength: 1
                           type: string
                       type: object
+                    commissionPercent:
+                      description: |-
+                        commissionPercent is the part of each reward that the validator does not share with its
+                        delegators. It requires staking. A change does not restart the node.
+                      format: int32
+                      maximum: 100
+                      minimum: 0
+                      type: integer
                     name:
                       description: name of the validator, a DNS label of at most 24
                         characters.
@@ -1790,7 +1897,7 @@ spec:
                       description: |-
                         stake of the validator, and of each replica, in tokens. It is the weight in the lottery and
                         in the quorum. 0 makes it a full node, which follows the chain and serves clients, but does
-                        not vote. A change does not restart the node.
+                        not vote. A change does not restart the node. With staking it is the validator's own bond.
                       format: int64
                       maximum: 9007199254740991
                       minimum: 0
@@ -1847,6 +1954,39 @@ spec:
             required:
             - validators
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .staking
+              message: staking is part of the genesis and immutable; create a new
+                network to change it
+              rule: has(self.staking) == has(oldSelf.staking) && (!has(self.staking)
+                || self.staking == oldSelf.staking)
+            - fieldPath: .staking
+              message: guests have a weight without a stake; remove staking or console.guests
+              rule: '!has(self.staking) || !self.console.guests'
+            - fieldPath: .validators
+              message: 'commissionPercent requires staking; remove it, or create a
+                network with ''staking: {}'''
+              rule: has(self.staking) || self.validators.all(v, !has(v.commissionPercent)
+                || v.commissionPercent == 0)
+            - fieldPath: .validators
+              message: 'with staking, stakes are tokens: stakes and balances together
+                are more than 9007199254740991 (2^53 - 1), which is the most allowed'
+              rule: '!has(self.staking) || self.validators.map(v, has(v.replicas)
+                ? v.replicas : 1).sum() > 100 || self.validators.map(v, v.stake *
+                (has(v.replicas) ? v.replicas : 1)).sum() + (has(self.ledger.accounts)
+                ? self.ledger.accounts.map(a, a.balance).sum() : 0) + (has(self.ledger.devAccounts)
+                ? self.ledger.devAccounts.count * self.ledger.devAccounts.balance
+                : 0) <= 9007199254740991'
+            - fieldPath: .builder.maxBytes
+              message: a record with data would fit in no block; raise maxBytes to
+                at least 256 + ledger.maxDataBytes
+              rule: '!has(self.ledger.maxDataBytes) || self.builder.maxBytes >= 256
+                + self.ledger.maxDataBytes'
+            - fieldPath: .validators
+              message: a record with data would fit in no block of a validator; raise
+                its builder.maxBytes to at least 256 + ledger.maxDataBytes
+              rule: '!has(self.ledger.maxDataBytes) || self.validators.all(v, !has(v.builder)
+                || !has(v.builder.maxBytes) || v.builder.maxBytes >= 256 + self.ledger.maxDataBytes)'
           status:
             default:
               observedGeneration: -1

@@ -1,0 +1,82 @@
+package v1alpha1
+
+// Staking has the rules of bonding, slashing and jail. Fields for which 0 differs from the default are pointers.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.unbondingBlocks) || !has(self.epochBlocks) || self.unbondingBlocks >= self.epochBlocks",fieldPath=".unbondingBlocks",message="an unbonding is shorter than an epoch; raise unbondingBlocks (default 200) to at least epochBlocks (default 20)"
+type Staking struct {
+	// epochBlocks is the length of an epoch. Delegations, rewards and edits of a stake change the
+	// weights at its end.
+	// +optional
+	// +kubebuilder:default=20
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000000
+	EpochBlocks int64 `json:"epochBlocks,omitempty"`
+
+	// unbondingBlocks is the time from the last vote of a stake to its payout, in which it can still be
+	// slashed. It is at least epochBlocks.
+	// +optional
+	// +kubebuilder:default=200
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000000
+	UnbondingBlocks int64 `json:"unbondingBlocks,omitempty"`
+
+	// maxDelegationPercent limits the delegations to a validator, in percent of its own bond, so that
+	// tokens of the faucet cannot buy the chain. 0 allows none.
+	// +optional
+	// +kubebuilder:default=100
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=1000000
+	MaxDelegationPercent *int32 `json:"maxDelegationPercent,omitempty"`
+
+	// doubleSign is the penalty for signing two conflicting messages. The validator is also banned.
+	// +optional
+	// +kubebuilder:default={}
+	DoubleSign DoubleSignPenalty `json:"doubleSign,omitzero"`
+
+	// downtime is the penalty for signing too few blocks.
+	// +optional
+	// +kubebuilder:default={}
+	Downtime DowntimePenalty `json:"downtime,omitzero"`
+}
+
+// DoubleSignPenalty is the penalty for equivocation.
+type DoubleSignPenalty struct {
+	// slashPercent of the validator's own and delegated tokens is burned.
+	// +optional
+	// +kubebuilder:default=5
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=100
+	SlashPercent *int32 `json:"slashPercent,omitempty"`
+}
+
+// DowntimePenalty is the penalty for signing too few blocks.
+type DowntimePenalty struct {
+	// windowBlocks is the number of recent blocks in which signatures are counted.
+	// +optional
+	// +kubebuilder:default=100
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	WindowBlocks int64 `json:"windowBlocks,omitempty"`
+
+	// minSignedPercent of the window must have the signature of a validator, or it is jailed. 0 jails
+	// no validator.
+	// +optional
+	// +kubebuilder:default=50
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=100
+	MinSignedPercent *int32 `json:"minSignedPercent,omitempty"`
+
+	// slashPercent of the validator's own and delegated tokens is burned when it is jailed.
+	// +optional
+	// +kubebuilder:default=0
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=100
+	SlashPercent int32 `json:"slashPercent,omitempty"`
+
+	// jailBlocks is the minimum time in jail. After it, a node that has caught up unjails itself.
+	// +optional
+	// +kubebuilder:default=60
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000000
+	JailBlocks int64 `json:"jailBlocks,omitempty"`
+}
