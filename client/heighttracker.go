@@ -52,5 +52,7 @@ func (c *Client) observeEvent(e *message.Event) {
 		c.observeHeight(e.Block.Index)
 	case e.Winner != nil:
 		c.observeHeight(e.Winner.Height)
+	case e.Records != nil:
+		c.observeHeight(e.Records.Height)
 	}
 }

@@ -82,10 +82,7 @@ func (c *Client) Validators(ctx context.Context, height uint64) (out message.Val
 
 // Balance returns an account's balance and next nonce.
 func (c *Client) Balance(ctx context.Context, account types.Account) (out message.Balance, err error) {
-	err = c.Do(ctx, message.OpBalance, struct {
-		Account types.Account `json:"account"`
-		minHeightArgs
-	}{account, c.minHeightArgs()}, &out)
+	err = c.Do(ctx, message.OpBalance, accountArgs{account, c.minHeightArgs()}, &out)
 	c.observeHeight(out.Head)
 	return out, err
 }

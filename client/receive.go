@@ -144,6 +144,8 @@ func hasContent(e *message.Event) bool {
 		return e.Winner != nil
 	case message.TopicPool:
 		return e.Pool != nil
+	case message.TopicRecords:
+		return e.Records != nil && checkRecords(e.Records.Records) == nil
 	}
 	return false
 }
