@@ -110,7 +110,12 @@ func protocolVectors(t *testing.T) map[string]string {
 		Test: "byzantine", Equivocate: true, Censor: true, Duration: 20 * time.Second,
 	}, order.Challenge, key)
 
+	payment := *transfer
+	payment.Data = []byte("inv-1")
+	payment.Sign(network, key)
+
 	return map[string]string{
+		"data": lines("JSON", text(&payment), "encoding", payment.Raw(), "id", payment.ID()),
 		"misbehavior": lines("flags", "equivocate, censor", "duration", "20 s", "test", misbehavior.Test,
 			"signed bytes", misbehavior.SignBytes(), "signature", misbehavior.Signature),
 		"faults": lines("challenge", order.Challenge.Challenge, "disconnect", "carol, dave", "delay", "dave 200 ms", "duration", "20 s", "test", order.Test,

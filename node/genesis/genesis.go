@@ -86,6 +86,10 @@ func Parse(data []byte) (*Genesis, error) {
 		return nil, fmt.Errorf("genesis: %w", err)
 	}
 
+	if hasEmptyStaking(g, data) {
+		return nil, errEmptyStaking
+	}
+
 	g.Params.parsedVersion0 = isVersion0File(g, data)
 	if err := g.Check(); err != nil {
 		return nil, err

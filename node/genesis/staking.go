@@ -1,9 +1,12 @@
 package genesis
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/charset"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -52,6 +55,19 @@ func DefaultStaking() Staking {
 
 // Enabled reports whether the network has staking.
 func (s Staking) Enabled() bool { return s != Staking{} }
+
+var errEmptyStaking = errors.New("genesis: params: staking is empty: set its fields, which have no defaults here")
+
+// hasEmptyStaking reports whether data, from which g was decoded, asks for staking without enabling it.
+func hasEmptyStaking(g *Genesis, data []byte) bool {
+	data = charset.ToUTF8(data)
+	if g.Params.Staking.Enabled() || !bytes.Contains(data, []byte(`"staking"`)) { // large files are decoded once
+		return false
+	}
+
+	var file struct{ Params struct{ Staking *Staking } }
+	return json.Unmarshal(data, &file) == nil && file.Params.Staking != nil
+}
 
 func (s Staking) check() error {
 	for _, f := range []struct {

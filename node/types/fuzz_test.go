@@ -108,7 +108,7 @@ func FuzzRecordJSON(f *testing.F) {
 		var err error
 		fuzzcheck.CheckMemory(t, len(text), func() { r = Record{}; err = r.UnmarshalJSON(text) })
 		fuzzcheck.CheckError(t, err)
-		if reference := referenceCheckRecord(text); (err == nil) != (reference == nil) {
+		if reference := referenceCheckRecord(text); (err == nil) != (reference == nil) && !hasVersion2(&r, text) {
 			t.Fatalf("%s: error %v, reference %v", text, err, reference)
 		}
 		if err != nil {

@@ -187,7 +187,10 @@ var invalidRecords = []struct{ text, want string }{
 	{transferJSON("t", "1e9"), "t is 1e9: " + wantTime},
 	{transferJSON("t", "1.0000000001"), "t is 1.0000000001: " + wantTime},
 	{transferJSON("t", "9223372037"), "t is 9223372037: " + wantTime},
-	{transferJSON("t", `"1"`), `t is "1": ` + wantTime},
+	{
+		transferJSON("t", `"1e3"`),
+		`t is "1e3": it must be seconds since 1970 with at most nine decimals, such as "1700000000.5"`,
+	},
 	{transferJSON("t", "null"), "t is null: " + wantTime},
 	{transferJSON("nonce", "1"), "nonce is not allowed: only signed records have one"},
 	{transferJSON("signature", quoted(sigA)), "signature is not allowed: an open account has no key"},
@@ -309,6 +312,13 @@ func referenceCheckRecord(text []byte) error {
 	return nil
 }
 
+// hasVersion2 reports whether a record has a type or field that the reference lacks. FuzzRecordEncodings
+// covers those.
+func hasVersion2(r *Record, text []byte) bool {
+	_, values, _ := referenceFields(text)
+	return r.Type > Leave || values["data"] != nil || values["commissionPercent"] != nil || values["maintenance"] != nil
+}
+
 // referenceFields returns the members of an object and their names in order. It rejects
 // unknown and duplicate names.
 func referenceFields(text []byte) (names []string, values map[string]json.RawMessage, err error) {
@@ -335,6 +345,9 @@ func referenceText(raw json.RawMessage) (s string) {
 }
 
 func referenceIsTime(raw json.RawMessage) bool {
+	if raw[0] == '"' {
+		raw = []byte(referenceText(raw))
+	}
 	_, err := ParseTime(string(raw))
 	return err == nil
 }
