@@ -37,6 +37,8 @@ func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	g := testchain.Genesis(map[string]uint64{"v": 1}, "alice", "bob", "carol")
 	g.Time = types.TimeOf(time.Now()) // that of the bubble
+	g.Params.MaxDataBytes = types.MaxDataBytes
+	g.ProtocolVersion = g.Params.LowestVersion()
 	c := chaintest.Open(t, g)
 	f := &fixture{t: t, blocks: testchain.New(g)}
 	p := pool.New(g.Authority, c.AccountNonce)

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
+// The limits of gossip count a record with data several times: see gossipWeight.
 const (
 	// maxGossipRecords keeps a message below 300 kB, so that it does not delay those behind it.
 	maxGossipRecords = 1_000
@@ -44,7 +45,7 @@ func (c *Controller) decodeMissing(payload []byte) ([]*types.Record, error) {
 
 	var records []*types.Record
 	for i := range count {
-		raw := d.Bytes(types.MaxRecordBytes)
+		raw := d.Bytes(types.MaxRecordBytes + types.MaxDataBytes)
 		if d.Err() != nil {
 			break
 		}
@@ -95,14 +96,32 @@ func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs 
 
 // Announce sends the oldest records of the pool to a new peer.
 func (c *Controller) Announce(send func(records []byte)) {
-	gossip(c.Pool.Oldest(maxInitialGossipRecords), send)
+	gossip(firstByWeight(c.Pool.Oldest(maxInitialGossipRecords), maxInitialGossipRecords), send)
 }
 
 // gossip encodes records as messages of limited size.
 func gossip(records []*types.Record, send func(records []byte)) {
-	for batch := range slices.Chunk(records, maxGossipRecords) {
+	for len(records) > 0 {
+		batch := firstByWeight(records, maxGossipRecords)
 		send(types.EncodeRecords(batch))
+		records = records[len(batch):]
 	}
+}
+
+// gossipWeight returns the size of a record in units of the largest one without data: 1 to 17.
+func gossipWeight(r *types.Record) int {
+	return (len(r.Raw()) + types.MaxRecordBytes - 1) / types.MaxRecordBytes
+}
+
+// firstByWeight returns the first records, with a weight of at most limit together.
+func firstByWeight(records []*types.Record, limit int) []*types.Record {
+	for i, r := range records {
+		if limit -= gossipWeight(r); limit < 0 {
+			return records[:i]
+		}
+	}
+
+	return records
 }
 
 // detachRecords copies records if they are a small part of the message that they arrived in, which

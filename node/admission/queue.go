@@ -14,6 +14,8 @@ const (
 	// the pool holds. Further clients have to retry. Peers retry only after seconds, so their
 	// records have as much room again.
 	maxQueuedRecords = pool.MaxRecords
+	// maxQueuedDataBytes limits their data in the same way. The number alone would allow 400 MB.
+	maxQueuedDataBytes = types.MaxBlockBytes
 	// maxQueuedRequests is the number of requests of clients that contain them.
 	maxQueuedRequests = 4_096
 	// reservedStakeRequests is the number of requests with stake changes that a full queue
@@ -43,6 +45,7 @@ type queue struct {
 	requests []request
 	records  int                // in requests, or being verified
 	pending  map[types.Hash]int // how often each of them is
+	data     int                // bytes of their data
 	stopped  bool
 }
 
@@ -55,18 +58,26 @@ func (q *queue) push(r request) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	records, requests := maxQueuedRecords, maxQueuedRequests
+	maxData := maxQueuedDataBytes
 	switch {
 	case r.result == nil: // clients cannot take the second half, and messages of one record are frequent
 		records, requests = 2*records, 2*records
+		maxData *= 2
 	case r.stakeChanges:
 		records, requests = records+pool.ReservedForAuthority, requests+reservedStakeRequests
 	}
+
+	data := dataBytes(r.records)
 	switch {
 	case q.stopped:
 		return errdefs.ErrStopping
 	case q.records > 0 && q.records+len(r.records) > records || len(q.requests) >= requests:
 		return errQueueFull
+	case data > 0 && q.data > 0 && q.data+data > maxData:
+		return errQueueFull
 	}
+
+	q.data += data
 	q.requests = append(q.requests, r)
 	q.records += len(r.records)
 	for _, record := range r.records {
@@ -77,6 +88,15 @@ func (q *queue) push(r request) error {
 	default:
 	}
 	return nil
+}
+
+func dataBytes(records []*types.Record) int {
+	size := 0
+	for _, r := range records {
+		size += len(r.Data)
+	}
+
+	return size
 }
 
 // popBatch removes the oldest requests, up to the size of a batch.
@@ -97,6 +117,7 @@ func (q *queue) release(records []*types.Record) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.records -= len(records)
+	q.data -= dataBytes(records)
 	for _, r := range records {
 		id := r.ID()
 		if n := q.pending[id]; n > 1 {

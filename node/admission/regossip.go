@@ -11,7 +11,7 @@ const (
 	// regossipDelay is the number of calls of Regossip, one per second, that a record waits before it
 	// is sent again. Under load its block takes a fraction of that, so nothing is sent twice.
 	regossipDelay = 3
-	// maxRegossipRecords limits the records of one call: about 1 MB, and a full pool in 20 calls.
+	// maxRegossipRecords limits the gossipWeight of one call: about 1 MB, and a full pool in 20 calls.
 	maxRegossipRecords = 5 * maxGossipRecords
 )
 
@@ -36,9 +36,10 @@ func (c *Controller) Regossip(self types.PublicKey, send func(to types.PublicKey
 	}
 
 	var records []*types.Record
-	for ; len(s.ids) > 0 && len(records) < maxRegossipRecords; s.ids = s.ids[1:] {
+	for weight := 0; len(s.ids) > 0 && weight < maxRegossipRecords; s.ids = s.ids[1:] {
 		if r, ok := c.Pool.Get(s.ids[0]); ok {
 			records = append(records, r.Record())
+			weight += gossipWeight(r.Record())
 		}
 	}
 	if receivers := c.regossipReceivers(); len(receivers) > 0 {

@@ -10,8 +10,8 @@ import (
 // Add adds a record that State.CheckRecord accepted. If two records have the same signer and
 // nonce, the first one stays and the second one is refused.
 //
-// The errors are ErrDuplicate, ErrFull, ErrUnsignedFull, ErrSignerFull, or a *types.FieldError.
-// arrival is the time of this node's clock.
+// The errors are ErrDuplicate, ErrFull, ErrUnsignedFull, ErrSignerFull, one of their kind for too much
+// data, or a *types.FieldError. arrival is the time of this node's clock.
 func (p *Pool) Add(rec types.VerifiedRecord, arrival types.Time) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -67,6 +67,9 @@ func (b *batch) add(rec types.VerifiedRecord) error {
 	if b.full(len(r.Raw()), signed && key == p.authority) {
 		return ErrFull
 	}
+	if p.dataBytes+len(r.Data) > maxDataBytes {
+		return errDataFull
+	}
 	switch {
 	case signed:
 		if err := p.addToSigner(it); err != nil {
@@ -78,6 +81,7 @@ func (b *batch) add(rec types.VerifiedRecord) error {
 		b.unsigned++
 	}
 	p.byID[r.ID()] = it
+	p.dataBytes += len(r.Data)
 	b.items, b.added = append(b.items, it), append(b.added, rec)
 	b.bytes += len(r.Raw())
 	return nil

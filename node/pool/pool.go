@@ -24,6 +24,9 @@ const (
 	MaxRecords = 100_000
 	// MaxBytes limits their encoded size to two blocks of types.MaxBlockBytes.
 	MaxBytes = 2 * types.MaxBlockBytes
+	// maxDataBytes limits the data of ready and queued records together to one full block. Otherwise
+	// 4,000 records, which cost nothing, would leave no room for those without data.
+	maxDataBytes = types.MaxBlockBytes
 	// MaxQueued is the number of queued records above which the oldest are dropped.
 	// Anybody can create them for free, so they get a tenth of the pool.
 	MaxQueued = MaxRecords / 10
@@ -52,6 +55,8 @@ var (
 	ErrUnsignedFull = errdefs.ResourceExhausted.Errorf("the pool has too many unsigned records: try again later")
 	// ErrSignerFull means that the pool accepts no more records of this signer for now.
 	ErrSignerFull = errdefs.ResourceExhausted.Errorf("the pool has too many records of this signer: try again after the next block")
+
+	errDataFull = errdefs.ResourceExhausted.Errorf("the pool has too much data: try again after the next block")
 )
 
 // Pool contains the pending records of a node.
@@ -67,6 +72,7 @@ type Pool struct {
 	ready         list
 	queued        list
 	dropped       dropLog
+	dataBytes     int // of the records in byID
 }
 
 // signerNonce is a place in the records of one signer.

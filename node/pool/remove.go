@@ -137,6 +137,7 @@ func (p *Pool) dropQueued(reason string) {
 // remove removes a record from everything but its signer's run of ready nonces.
 func (p *Pool) remove(it *item) {
 	delete(p.byID, it.record.Record().ID())
+	p.dataBytes -= len(it.record.Record().Data)
 	if it.signed {
 		delete(p.bySignerNonce, it.signerNonce)
 		s := p.signers[it.signerNonce.key]
