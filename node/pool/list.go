@@ -20,7 +20,7 @@ type item struct {
 type list struct {
 	head, tail           *item
 	count, bytes, guests int
-	unsigned             int
+	unsigned, validators int
 }
 
 // push appends an item. Arrival times never decrease, even if the clock steps back.
@@ -61,6 +61,9 @@ func (l *list) updateStats(it *item, sign int) {
 	l.bytes += sign * len(r.Raw())
 	if r.Type == types.Entry || r.Type == types.Leave {
 		l.guests += sign
+	}
+	if r.Type == types.StakeChange || r.Type == types.Unjail {
+		l.validators += sign
 	}
 }
 

@@ -136,6 +136,14 @@ func (p *Pool) Stats() Stats {
 	return s
 }
 
+// HasValidatorRecords reports whether a stake or unjail record is ready.
+func (p *Pool) HasValidatorRecords() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	return p.ready.validators > 0
+}
+
 // Has reports whether the pool has a record.
 func (p *Pool) Has(id types.Hash) bool {
 	_, ok := p.Get(id)
