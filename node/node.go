@@ -40,6 +40,8 @@ type Options struct {
 	// ConfigFile is the source of Config. The node applies changes of its peers and of its
 	// config.FirstStartFile while it runs. nil: nothing changes.
 	ConfigFile *config.File
+
+	withoutIndex bool // for the benchmark of its cost
 }
 
 // Addresses are the listen addresses of a node, as host:port; empty if a port is disabled.
@@ -134,7 +136,12 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	links.Mesh, n.mesh = mesh, mesh
 	n.addresses.P2P = mesh.Addr().String()
 	n.addCloser(func() error { mesh.Close(); return nil })
-	servers, err := n.openPorts(ctx, o, registry)
+
+	apiBackend, err := n.startIndex(o, data.Store)
+	if err != nil {
+		return err
+	}
+	servers, err := n.openPorts(ctx, o, apiBackend, registry)
 	if err != nil {
 		return err
 	}
@@ -151,13 +158,15 @@ func (n *Node) start(ctx context.Context, o Options) error {
 }
 
 // openPorts opens the ports for clients and monitoring. It returns the functions that serve them.
-func (n *Node) openPorts(ctx context.Context, o Options, registry *prometheus.Registry) (servers []func(context.Context), err error) {
+func (n *Node) openPorts(
+	ctx context.Context, o Options, apiBackend rpc.Backend, registry *prometheus.Registry,
+) (servers []func(context.Context), err error) {
 	backend, listen := n.engine.Backend(), o.Config.Listen
 	guests := console.NewGuests(backend, 0)
 	injector := faults.New(n.network, o.Genesis.Authority, n.mesh, o.Logger)
 	injector.SetValidator(n.validator)
 	n.addCloser(injector.Close)
-	api := rpc.New(backend, rpc.Options{
+	api := rpc.New(apiBackend, rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts, Guests: guests, Faults: injector,
 	})
 	for _, port := range []struct {

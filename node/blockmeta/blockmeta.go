@@ -27,11 +27,11 @@ type BlockMeta struct {
 	Proposer     types.PublicKey
 	Hash         types.Hash
 	Time         types.Time
-	Records      uint32
+	Records      uint32 // without the signers record
 	TotalRecords uint64 // records in all blocks up to this one
 }
 
-// Key prefixes.
+// Key prefixes. The index of accounts uses 'x'.
 const (
 	KeyBlockMeta          = 'h' // + height: BlockMeta
 	KeyValidatorSet       = 'v' // + hash: validator set

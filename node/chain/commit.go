@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
@@ -17,10 +18,11 @@ func (c *Chain) Advance(b DecidedBlock) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := &b.Block.Header
+	records := blockstats.Records(b.Block)
 	meta := blockmeta.BlockMeta{
 		Seed: c.next.Seed, Participants: blockmeta.ParticipantsHash(c.next.Draw.Participants()), Round: h.Round,
-		Winner: h.Winner, Proposer: h.Proposer, Hash: h.Hash(), Time: h.Time, Records: h.Records,
-		TotalRecords: c.records + uint64(h.Records),
+		Winner: h.Winner, Proposer: h.Proposer, Hash: h.Hash(), Time: h.Time, Records: records,
+		TotalRecords: c.records + uint64(records),
 	}
 	commit := store.Commit{Height: h.Height, Block: b.Raw, Certificate: b.Certificate.Encode(), Records: b.Block.IDs()}
 	commit.Meta = append(c.pendingNames, store.Change{Key: blockmeta.BlockMetaKey(h.Height), Value: meta.Encode()})
@@ -68,7 +70,7 @@ func (c *Chain) Persist(onDurable func([]DecidedBlock)) ([]DecidedBlock, error) 
 	c.markDurable()
 	onDurable(blocks)
 	for _, b := range blocks {
-		c.recent.add(b.Block, b.Certificate)
+		c.recent.add(b.Block, b.Certificate, len(b.Raw))
 	}
 	return blocks, nil
 }

@@ -8,10 +8,12 @@ import (
 
 // maxRecentBlocks is how many of the newest blocks are cached decoded: all subscribers
 // request each block when it is committed. maxRecentRecords limits the records in them,
-// which take about 70 MB. The newest block is always cached.
+// which take about 70 MB, and maxRecentBytes their encoded size, which only records with
+// data reach first. The newest block is always cached.
 const (
 	maxRecentBlocks  = 16
 	maxRecentRecords = 100_000
+	maxRecentBytes   = 2 * types.MaxBlockBytes
 )
 
 // recentBlocks caches the newest blocks and announces new ones.
@@ -25,17 +27,18 @@ type recentBlocks struct {
 type recentBlock struct {
 	block       *types.Block
 	certificate *types.Certificate
+	size        int // encoded
 }
 
 func newRecentBlocks(height uint64) *recentBlocks {
 	return &recentBlocks{height: height, next: make(chan struct{})}
 }
 
-func (r *recentBlocks) add(b *types.Block, certificate *types.Certificate) {
+func (r *recentBlocks) add(b *types.Block, certificate *types.Certificate, size int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.height = b.Header.Height
-	r.blocks[r.height%maxRecentBlocks] = recentBlock{b, certificate}
+	r.blocks[r.height%maxRecentBlocks] = recentBlock{b, certificate, size}
 	r.evict()
 	r.announce()
 }
@@ -53,15 +56,18 @@ func (r *recentBlocks) announce() {
 	r.next = make(chan struct{})
 }
 
-// evict removes the oldest blocks that exceed maxRecentRecords.
+// evict removes the oldest blocks that exceed maxRecentRecords or maxRecentBytes.
 func (r *recentBlocks) evict() {
-	records := 0
+	var records, size int
 	for age := range uint64(maxRecentBlocks) {
 		b := &r.blocks[(r.height-age)%maxRecentBlocks]
 		if b.block == nil {
 			continue
 		}
-		if records += len(b.block.Records); records > maxRecentRecords && age > 0 {
+
+		records += len(b.block.Records)
+		size += b.size
+		if (records > maxRecentRecords || size > maxRecentBytes) && age > 0 {
 			*b = recentBlock{}
 		}
 	}

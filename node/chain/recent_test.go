@@ -9,9 +9,10 @@ import (
 // Fewer large blocks are cached, but always the newest.
 func TestRecentBlocksLimit(t *testing.T) {
 	c := &Chain{recent: newRecentBlocks(0)}
+	size := 0
 	add := func(height uint64, records int) {
 		b := &types.Block{Header: types.Header{Height: height}, Records: make([]*types.Record, records)}
-		c.recent.add(b, &types.Certificate{Height: height, Block: b.Header.Hash()})
+		c.recent.add(b, &types.Certificate{Height: height, Block: b.Header.Hash()}, size)
 	}
 	cached := func() (n int) {
 		for _, b := range c.recent.blocks {
@@ -39,5 +40,13 @@ func TestRecentBlocksLimit(t *testing.T) {
 	}
 	if records := c.RecentRecords((&types.Header{Height: 46}).Hash()); len(records) != maxRecentRecords+1 {
 		t.Errorf("the newest block has %d records", len(records))
+	}
+
+	size = types.MaxBlockBytes
+	for height := range uint64(5) {
+		add(height+47, 2000)
+	}
+	if n := cached(); n != 2 {
+		t.Errorf("%d blocks full of data are cached", n)
 	}
 }

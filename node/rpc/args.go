@@ -42,7 +42,7 @@ func readArguments(o *operation, args []byte) (*arguments, error) {
 		})
 	}
 	missing := slices.DeleteFunc(slices.Clone(o.required), func(name string) bool { return a.values[name] != nil })
-	if err == nil && len(missing) > 0 {
+	if err == nil && len(missing) > 0 && a.values[o.alternative] == nil {
 		err = message.Errorf(message.StatusInternalServerError, `Operation %q requires the following "args": %s`, o.name, quoteAll(missing))
 	}
 	return a, err

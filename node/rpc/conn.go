@@ -36,8 +36,10 @@ type conn struct {
 	merges      sync.WaitGroup
 	limiter     *rate.Limiter
 
-	events, eventBytes atomic.Int64      // not yet sent
+	events, eventBytes atomic.Int64      // not yet sent; the bytes of streams count in Server.streamQuota
 	poolSize           *message.PoolSize // of the last event, nil before the first; guarded by hub.mu
+
+	streams map[message.Topic]context.CancelFunc // guarded by hub.mu
 
 	// The following fields belong to the reader.
 	buffer bytes.Buffer  // of small frames
@@ -70,6 +72,7 @@ func newConn(ctx context.Context, cancel context.CancelCauseFunc, s *Server, ws 
 		limiter: rate.NewLimiter(rate.Limit(s.options.QueriesPerSecond), 2*s.options.QueriesPerSecond),
 	}
 	c.conn = c
+	c.streams = map[message.Topic]context.CancelFunc{}
 	c.evict = func(reason string) { c.closeWithReason(websocket.ClosePolicyViolation, reason) }
 	under.IdleTimeout = s.options.IdleTimeout
 	ws.SetPingHandler(c.pong)
@@ -316,9 +319,13 @@ func (c *conn) send(next <-chan response) error {
 		if err := c.writeFrame(out); err != nil {
 			return err
 		}
-		if out.weight > 0 {
+		switch {
+		case out.weight > 0:
 			c.window.Release(out.weight)
-		} else {
+		case out.sent != nil:
+			c.events.Add(-1)
+			close(out.sent)
+		default:
 			c.events.Add(-1)
 			c.eventBytes.Add(-int64(len(out.body)))
 		}
@@ -333,15 +340,28 @@ func (c *conn) send(next <-chan response) error {
 // pushEvent sends an event. It returns false if the subscriber has too many unsent ones. The caller holds
 // hub.mu.
 func (c *conn) pushEvent(event []byte) bool {
-	if n := c.events.Load(); n > 0 && (n >= maxQueuedEvents || c.eventBytes.Load()+int64(len(event)) > maxQueuedEventBytes) {
+	queued := c.eventBytes.Load()
+	if c.events.Load() >= maxQueuedEvents || queued > 0 && queued+int64(len(event)) > maxQueuedEventBytes {
 		return false
 	}
-	c.events.Add(1)
+
 	c.eventBytes.Add(int64(len(event)))
-	item := make(chan response, 1)
-	item <- response{body: event}
-	c.queue <- item
+	c.enqueueEvent(response{body: event})
 	return true
+}
+
+// enqueueEvent requires that the caller holds hub.mu, and that fewer than maxQueuedEvents are queued.
+func (c *conn) enqueueEvent(event response) {
+	c.events.Add(1)
+
+	item := make(chan response, 1)
+	item <- event
+	c.queue <- item
+}
+
+func (c *conn) closeSlowSubscriber() {
+	c.server.metrics.slowClients.Inc()
+	c.closeWithReason(websocket.ClosePolicyViolation, "the client reads events too slowly: connect and subscribe again")
 }
 
 // writeFrame sends a response. The share of a large one is in use while the client reads.

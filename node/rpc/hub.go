@@ -2,21 +2,22 @@ package rpc
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-var allTopics = []message.Topic{message.TopicBlocks, message.TopicWinners, message.TopicPool}
+var allTopics = []message.Topic{message.TopicBlocks, message.TopicWinners, message.TopicPool, message.TopicRecords}
 
 // poolEventInterval is the minimum interval of pool events.
 const poolEventInterval = 100 * time.Millisecond
 
-// hub sends events to subscribers. Each event is encoded once.
+// hub sends events to subscribers. Each event is encoded once. Subscribers with a position or a filter of their
+// own have a stream instead.
 type hub struct {
 	server *Server
 
@@ -31,32 +32,6 @@ func newHub(s *Server) *hub {
 		h.subscribers[t] = map[*conn]bool{}
 	}
 	return h
-}
-
-func runSubscribe(q *query) (any, error) { return q.server.hub.updateTopics(q, true) }
-
-func runUnsubscribe(q *query) (any, error) { return q.server.hub.updateTopics(q, false) }
-
-func (h *hub) updateTopics(q *query, subscribe bool) (any, error) {
-	topics := q.topics("topics")
-	if q.err != nil {
-		return nil, q.err
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.publishBlocks() // the new subscriber receives those above h.height
-	for _, t := range topics {
-		if subscribe {
-			h.subscribers[t][q.conn] = true
-		} else {
-			delete(h.subscribers[t], q.conn)
-		}
-		if t == message.TopicPool {
-			q.conn.poolSize = nil
-		}
-	}
-	subscribed := slices.DeleteFunc(slices.Clone(allTopics), func(t message.Topic) bool { return !h.subscribers[t][q.conn] })
-	return message.Topics{Topics: subscribed, Height: h.height}, nil
 }
 
 func (h *hub) remove(c *conn) {
@@ -114,8 +89,7 @@ func (h *hub) send(c *conn, event []byte, failure error) {
 	case c.pushEvent(event):
 		return
 	default:
-		h.server.metrics.slowClients.Inc()
-		c.closeWithReason(websocket.ClosePolicyViolation, "the client reads events too slowly: connect and subscribe again")
+		c.closeSlowSubscriber()
 	}
 	h.unsubscribe(c)
 }
@@ -128,6 +102,7 @@ func (h *hub) encodeBlockEvents(height uint64) (block, winner []byte, err error)
 	name := h.server.backend.Name(b.Header.Proposer)
 	view := message.NewBlock(b, nil, name, message.BlockOptions{})
 	won := message.NewWinner(&b.Header, view.Hash, name)
+	won.Records = blockstats.Records(b)
 	if block, err = encodeBlockEvent(view); err != nil {
 		return nil, nil, err
 	}

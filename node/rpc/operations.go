@@ -10,6 +10,7 @@ import (
 type operation struct {
 	name               message.Op
 	required, optional []string // names of the arguments
+	alternative        string   // an optional argument that replaces the required ones
 	run                func(*query) (any, error)
 	needsConnection    bool // the operation changes the state of a websocket
 }
@@ -20,23 +21,29 @@ const minHeight = "minHeight"
 
 // operations is the API. Two have no function here: merges run concurrently, and the genesis is cached.
 var operations = []*operation{
-	{name: message.OpPool, optional: []string{"limit", "ids", "times"}, run: runPool},
+	{name: message.OpPool, optional: []string{"limit", "ids", "times", "offset"}, run: runPool},
 	{name: message.OpMerge, required: []string{"pool"}, optional: []string{"details"}},
 	{name: message.OpBlocks, optional: []string{"start", "limit", "items", "ids", "times", "certified", minHeight}, run: runBlocks},
 	{name: message.OpPeers, run: runPeers},
 	{name: message.OpStatus, run: runStatus},
 	{name: message.OpValidators, optional: []string{"height"}, run: runValidators},
 	{name: message.OpBalance, required: []string{"account"}, optional: []string{minHeight}, run: runBalance},
-	{name: message.OpBlock, required: []string{"height"}, optional: []string{"items", "ids", "times", "certified", minHeight}, run: runBlock},
+	{
+		name: message.OpBlock, required: []string{"height"}, alternative: "hash", run: runBlock,
+		optional: []string{"items", "ids", "times", "certified", minHeight, "hash", "offset", "limit"},
+	},
 	{name: message.OpRecord, required: []string{"id"}, optional: []string{"times", minHeight}, run: runRecord},
-	{name: message.OpWinners, optional: []string{"height", "limit", minHeight}, run: runWinners},
+	{name: message.OpWinners, optional: []string{"height", "limit", minHeight, "empty"}, run: runWinners},
 	{name: message.OpDraw, optional: []string{"height", "limit"}, run: runDraw},
 	{name: message.OpFairness, run: runFairness},
 	{name: message.OpProof, required: []string{"id"}, optional: []string{minHeight}, run: runProof},
 	{name: message.OpEvidence, run: runEvidence},
 	{name: message.OpGenesis},
 	{name: message.OpValidatorSetChanges, optional: []string{"from", "limit"}, run: runValidatorSetChanges},
-	{name: message.OpSubscribe, required: []string{"topics"}, run: runSubscribe, needsConnection: true},
+	{
+		name: message.OpSubscribe, required: []string{"topics"}, optional: []string{"from", "account"},
+		run: runSubscribe, needsConnection: true,
+	},
 	{name: message.OpUnsubscribe, required: []string{"topics"}, run: runUnsubscribe, needsConnection: true},
 	{name: message.OpJoin, required: []string{"balance", "bpm"}, run: runJoin, needsConnection: true},
 	{name: message.OpChallenge, run: runChallenge},
@@ -44,6 +51,13 @@ var operations = []*operation{
 		name: message.OpFaults, required: []string{"network", "challenge", "signature"},
 		optional: []string{"test", "disconnect", "delay", "duration", "equivocate", "withhold", "censor"}, run: runFaults,
 	},
+	{
+		name: message.OpHistory, required: []string{"account"}, optional: []string{"limit", "cursor", minHeight},
+		run: runHistory,
+	},
+	{name: message.OpStaking, optional: []string{minHeight}, run: runStaking},
+	{name: message.OpDelegations, required: []string{"account"}, optional: []string{minHeight}, run: runDelegations},
+	{name: message.OpStakes, optional: []string{"from", "to", "limit"}, run: runStakes},
 }
 
 var operationNames string
@@ -59,21 +73,41 @@ func init() {
 	operationNames = quoteAll(names)
 }
 
+// maxPoolPageBytes limits the encoded records of a page of the pool. Only records with data can reach it.
+const maxPoolPageBytes = message.MaxPool * types.MaxRecordBytes
+
+// maxPoolOffset exceeds the size of any pool.
+const maxPoolOffset = 1_000_000
+
 func runPool(q *query) (any, error) {
-	limit := q.integer("limit", message.DefaultPool, 1, message.MaxPool)
-	ids, times := q.boolean("ids", false), q.boolean("times", false)
+	limit := int(q.integer("limit", message.DefaultPool, 1, message.MaxPool))
+	offset := int(q.integer("offset", 0, 0, maxPoolOffset))
+	ids := q.boolean("ids", false)
+	times := q.boolean("times", false)
 	if q.err != nil {
 		return nil, q.err
 	}
-	records, total, err := q.server.backend.Pool(q.ctx, int(limit))
-	if err == nil {
-		err = q.useListSlot(len(records))
+	if err := q.useListSlot(offset); err != nil {
+		return nil, err
 	}
-	out := message.Pool{Pool: make([]message.Item, len(records)), More: max(0, total-len(records))}
-	for i, r := range records {
-		out.Pool[i] = message.Item{Record: r, WithID: ids, WithTime: times}
+
+	records, total, err := q.server.backend.Pool(q.ctx, offset+limit)
+	if err != nil {
+		return nil, err
 	}
-	return out, err
+
+	out := message.Pool{Pool: []message.Item{}}
+	size := 0
+	for _, r := range records[min(offset, len(records)):] {
+		size += len(r.Raw())
+		if size > maxPoolPageBytes {
+			break
+		}
+		out.Pool = append(out.Pool, message.Item{Record: r, WithID: ids, WithTime: times})
+	}
+	out.More = max(0, total-offset-len(out.Pool))
+
+	return out, q.useListSlot(len(out.Pool))
 }
 
 func runPeers(q *query) (any, error) {
@@ -85,6 +119,9 @@ func runStatus(q *query) (any, error) {
 	status, err := q.server.backend.Status(q.ctx)
 	if faults := q.server.options.Faults; faults != nil {
 		status.Faults = faults.Status()
+	}
+	if backend, ok := q.server.backend.(indexBackend); ok {
+		status.Index = new(backend.Index().Status())
 	}
 	return status, err
 }
@@ -121,6 +158,7 @@ func runRecord(q *query) (any, error) {
 
 func runWinners(q *query) (any, error) {
 	height := uint64(q.integer("height", 0, 0, int64(types.MaxAmount)))
+	withEmpty := q.boolean("empty", true)
 	limit, err := q.listLimit(message.DefaultWinners, message.MaxWinners)
 	if err != nil {
 		return nil, err
@@ -128,6 +166,12 @@ func runWinners(q *query) (any, error) {
 	if head := q.server.backend.Head(); height > head {
 		return nil, message.Errorf(message.StatusNotFound, "There is no block at height %d: the newest has height %d", height, head)
 	}
+
+	if !withEmpty {
+		winners, err := q.nonEmptyWinners(height, limit)
+		return message.Winners{Winners: winners}, err
+	}
+
 	winners, err := q.server.backend.Winners(q.ctx, height, limit)
 	return message.Winners{Winners: winners}, err
 }
@@ -222,77 +266,6 @@ func runFaults(q *query) (any, error) {
 	return q.server.options.Faults.Apply(o)
 }
 
-// maxBlocksRecords is the maximum number of records in the blocks of one response, unless a single
-// block has more. It keeps the response within message.MaxResponseBytes.
-const maxBlocksRecords = types.MaxBlockRecords
-
-func runBlocks(q *query) (any, error) {
-	start := q.integer("start", 0, -int64(types.MaxAmount), int64(types.MaxAmount))
-	limit := q.integer("limit", message.DefaultBlocks, 1, message.MaxBlocks)
-	options := q.blockOptions()
-	if q.err != nil {
-		return nil, q.err
-	}
-	head := q.server.backend.Head()
-	if start < 0 {
-		start = max(0, int64(head)+start, int64(q.server.backend.EarliestHeight())-1)
-	}
-	q.blocks = int(min(limit, int64(head)-start))
-	out := message.Blocks{Blocks: []message.Block{}, Next: uint64(start)}
-	records := 0
-	for out.Next < head && len(out.Blocks) < int(limit) {
-		block, err := q.block(out.Next+1, options)
-		if err == nil {
-			err = q.useListSlot(len(out.Blocks) + records)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if records += block.Count(); records > maxBlocksRecords && len(out.Blocks) > 0 {
-			break
-		}
-		out.Blocks = append(out.Blocks, block)
-		out.Next++
-	}
-	return out, nil
-}
-
-func runBlock(q *query) (any, error) {
-	height := q.integer("height", 0, -int64(types.MaxAmount), int64(types.MaxAmount))
-	options := q.blockOptions()
-	if q.err != nil {
-		return nil, q.err
-	}
-	head := q.server.backend.Head()
-	if height < 0 {
-		height += int64(head) + 1
-	}
-	switch {
-	case height == 0 && q.values["height"][0] == '0':
-		return nil, message.Errorf(message.StatusNotFound, "Height 0 is genesis, which is no block: the first block has height 1")
-	case height < 1 || height > int64(head):
-		return nil, message.Errorf(message.StatusNotFound, "There is no block at height %s: the newest has height %d", q.values["height"], head)
-	}
-	return q.block(uint64(height), options)
-}
-
-func (q *query) blockOptions() message.BlockOptions {
-	return message.BlockOptions{
-		NoItems: !q.boolean("items", true), IDs: q.boolean("ids", false), Times: q.boolean("times", false), Certified: q.boolean("certified", false),
-	}
-}
-
-func (q *query) block(height uint64, o message.BlockOptions) (message.Block, error) {
-	b, certificate, err := q.server.backend.Block(q.ctx, height)
-	if err == nil {
-		err = q.useListSlot(len(b.Records))
-	}
-	if err != nil {
-		return message.Block{}, err
-	}
-	return message.NewBlock(b, certificate, q.server.backend.Name(b.Header.Proposer), o), nil
-}
-
 func runProof(q *query) (any, error) {
 	id := q.hash("id")
 	if q.err != nil {
@@ -305,10 +278,7 @@ func runProof(q *query) (any, error) {
 	if found.State != message.Committed {
 		return nil, message.Errorf(message.StatusNotFound, "The record %s is %s: only a committed one has a proof", id, found.State)
 	}
-	b, certificate, err := q.server.backend.Block(q.ctx, found.Height)
-	if err == nil {
-		err = q.useListSlot(len(b.Records))
-	}
+	b, certificate, err := q.readBlock(found.Height)
 	if err != nil {
 		return nil, err
 	}

@@ -68,7 +68,7 @@ const (
 	// maxLargeFrames is the number of requests above maxSmallFrameBytes in progress.
 	maxLargeFrames = 16
 	// maxSmallResponseBytes is the size above which a response counts toward maxLargeResponseBytes.
-	// Only lists exceed it.
+	// Only lists and records with much data exceed it.
 	maxSmallResponseBytes = 8 << 10
 	// maxLargeResponseBytes is the total size of large responses not yet sent, over all
 	// connections. It is twice the maximum size of one.

@@ -19,8 +19,9 @@ type response struct {
 	status int
 	prefix []byte // sent before body; immutable, because responses share it
 	body   []byte
-	share  *quota.Share // of the server's memory for large responses; nil for small ones
-	weight int64        // in conn.window; 0 for an event
+	share  *quota.Share  // of the server's memory for large responses; nil for small ones
+	weight int64         // in conn.window; 0 for an event
+	sent   chan struct{} // closed when the event of a stream is sent; nil for all others
 }
 
 // chunks returns the text in parts of at most progressBytes.

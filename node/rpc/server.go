@@ -41,6 +41,8 @@ type Server struct {
 	querySlots      *fairqueue.Semaphore // operations in progress, except merges and long lists
 	listSlots       *fairqueue.Semaphore // long lists in progress
 	stateDownloads  *quota.Quota         // requests for the state in progress
+	streamSlots     *fairqueue.Semaphore // streams that prepare an event
+	streamQuota     *quota.Quota         // bytes of their large events not yet sent
 
 	mu sync.Mutex // serializes wg.Add and the end of ctx
 	wg sync.WaitGroup
@@ -55,6 +57,8 @@ func New(backend Backend, options Options) *Server {
 		responseQuota:   quota.New(maxLargeResponseBytes, stallTimeout),
 		querySlots:      fairqueue.NewSemaphore(maxConcurrentQueries),
 		listSlots:       fairqueue.NewSemaphore(maxConcurrentLists),
+		streamSlots:     fairqueue.NewSemaphore(maxConcurrentStreams),
+		streamQuota:     quota.New(maxStreamBytes, stallTimeout),
 	}
 	s.stateDownloads = quota.New(maxStateDownloads, s.options.WriteTimeout)
 	s.connectionQuota = quota.New(int64(s.options.MaxConnections), s.options.ReplaceAfter)

@@ -3,6 +3,7 @@ package message
 import (
 	"fmt"
 
+	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -36,10 +37,13 @@ type Block struct {
 	Certificate *types.Certificate `json:"certificate,omitempty"`
 }
 
-// Count returns the number of records, even if the items are omitted.
+// Count returns the number of records without the signers record, even if the items are omitted.
 func (b *Block) Count() int {
 	if b.Records != nil {
 		return int(*b.Records)
+	}
+	if len(b.Items) > 0 && b.Items[0].Record != nil && b.Items[0].Type == types.Signers {
+		return len(b.Items) - 1
 	}
 	return len(b.Items)
 }
@@ -61,7 +65,7 @@ func NewBlock(b *types.Block, certificate *types.Certificate, name string, o Blo
 		Name: name, Guest: b.Header.Winner != b.Header.Proposer, Proposer: b.Header.Proposer,
 	}
 	if o.NoItems {
-		out.Records = &b.Header.Records
+		out.Records = new(blockstats.Records(b))
 	} else {
 		out.Items = newItems(b.Records, o)
 	}

@@ -28,10 +28,11 @@ type Winner struct {
 	Key       types.PublicKey `json:"key"`             // the key of a validator or the session of a guest
 	Hash      types.Hash      `json:"hash"`            // of the block
 	Time      Timestamp       `json:"time"`
-	Records   uint32          `json:"records"` // number of records in the block
+	Records   uint32          `json:"records"` // number of records in the block, without the signers record
 }
 
-// NewWinner returns the winner of a block. name is the name of the proposer.
+// NewWinner returns the winner of a block. name is the name of the proposer. Records is that of the header,
+// which counts a signers record.
 func NewWinner(h *types.Header, hash types.Hash, name string) Winner {
 	return Winner{
 		Height: h.Height, Round: h.Round, Validator: name, Guest: h.Winner != h.Proposer, Key: h.Winner,

@@ -61,8 +61,8 @@ const (
 	// MaxIDBytes is the maximum size of a request's id in JSON. The server keeps the ids of all
 	// pending requests in memory.
 	MaxIDBytes = 256
-	// MaxResponseBytes is the maximum size of a response: a block of types.MaxBlockRecords records,
-	// with ids, header and certificate.
+	// MaxResponseBytes is the maximum size of a response: a block of types.MaxBlockRecords records and
+	// types.MaxBlockBytes, with ids, header and certificate.
 	MaxResponseBytes = 64 << 20
 
 	// MaxBlocks and DefaultBlocks limit the number of blocks in a response.

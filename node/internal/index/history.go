@@ -1,0 +1,198 @@
+package index
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/types"
+)
+
+// A page ends early when it reaches one of these limits.
+const (
+	// maxPageBytes limits the encoded records, so that their JSON stays below 2 MiB.
+	maxPageBytes = 512 << 10
+	// maxReadBytes limits the blocks that are read for them, which takes some tens of milliseconds.
+	maxReadBytes = 32 << 20
+)
+
+// History returns a page of the records of an account, the newest first. The first page has no cursor.
+func (x *Index) History(account types.Account, cursor string, limit int) (message.History, error) {
+	status := x.Status()
+	start, err := x.pageStart(account, cursor, status)
+	if err != nil {
+		return message.History{}, err
+	}
+
+	found, err := x.find(accountTerm(account), status.From, start, limit+1)
+	if err != nil {
+		return message.History{}, err
+	}
+
+	records, err := x.readRecords(found[:min(limit, len(found))])
+	if err != nil {
+		return message.History{}, err
+	}
+
+	if earliest := x.store.EarliestHeight(); earliest > status.From { // pruned meanwhile
+		status = message.IndexStatus{From: earliest, Head: status.Head}
+	}
+	if cursor != "" && (len(records) == 0 || found[0] != start) {
+		if start.height() < status.From {
+			return message.History{}, prunedCursorError(start, status.From)
+		}
+		return message.History{}, errForgedCursor
+	}
+
+	page := message.History{Account: account, Exists: len(found) > 0, Records: records, Index: status}
+	if len(found) > len(records) {
+		page.Next = encodeCursor(x.network, account, found[len(records)])
+	}
+
+	return page, nil
+}
+
+// pageStart returns the greatest position that a page may contain.
+func (x *Index) pageStart(account types.Account, cursor string, status message.IndexStatus) (position, error) {
+	if cursor == "" {
+		return positionOf(status.Head, maxIndex), nil
+	}
+
+	start, err := decodeCursor(x.network, account, cursor)
+	if err != nil {
+		return 0, err
+	}
+
+	switch earliest := x.store.EarliestHeight(); {
+	case start.height() < earliest:
+		return 0, prunedCursorError(start, earliest)
+	case start.height() < status.From:
+		return 0, buildingError(status.From)
+	case start.height() > status.Head:
+		return 0, errdefs.Unavailable.Errorf(
+			"the cursor is at block %d, and this node has only reached block %d: try again, or use another node",
+			start.height(), status.Head)
+	}
+
+	return start, nil
+}
+
+func prunedCursorError(p position, earliest uint64) error {
+	return errdefs.Pruned.Errorf(
+		"the cursor is at block %d, which this node has pruned: its oldest is block %d; use a node that keeps all blocks",
+		p.height(), earliest)
+}
+
+// readRecords returns the records at the first positions. It stops at a limit, or at a pruned block.
+func (x *Index) readRecords(positions []position) ([]message.CommittedRecord, error) {
+	records := []message.CommittedRecord{}
+	var block splitBlock
+	var pageBytes, readBytes int
+
+	for _, p := range positions {
+		isRead := block.header != nil && block.header.Height == p.height()
+		if pageBytes >= maxPageBytes || !isRead && readBytes >= maxReadBytes {
+			break
+		}
+
+		if !isRead {
+			raw, _, err := x.store.Block(p.height())
+			if errors.Is(err, store.ErrNotFound) && p.height() < x.store.EarliestHeight() {
+				break
+			}
+			if err == nil {
+				err = block.split(raw)
+			}
+			if err != nil {
+				return nil, fmt.Errorf("cannot read block %d: %w", p.height(), err)
+			}
+			readBytes += len(raw)
+		}
+
+		record, err := block.record(p.index())
+		if err != nil {
+			return nil, fmt.Errorf("cannot read block %d: %w: %w", p.height(), err, blockmeta.ErrCorrupt)
+		}
+		records = append(records, record)
+		pageBytes += len(record.Record.Raw())
+	}
+
+	return records, nil
+}
+
+// splitBlock is a block whose records are still encoded. Decoding and hashing all of them would take far longer
+// than the rest of a query.
+type splitBlock struct {
+	header  *types.Header
+	records [][]byte
+}
+
+// An encoded block begins with its header, but without the header's domain. The number of records follows.
+var (
+	headerBytes  = len(new(types.Block).Encode()) - 4
+	headerDomain = string(bytes.TrimSuffix(new(types.Header).Encode(), make([]byte, headerBytes)))
+)
+
+func (b *splitBlock) split(raw []byte) (err error) {
+	b.header, err = types.DecodeHeader(append([]byte(headerDomain), raw[:min(headerBytes, len(raw))]...))
+	if err != nil {
+		return err
+	}
+
+	d := types.NewDecoder(raw[headerBytes:])
+	b.records = b.records[:0]
+	for range d.Count(4, types.MaxBlockRecords) {
+		b.records = append(b.records, d.Bytes(len(raw)))
+	}
+
+	return d.Finish()
+}
+
+func (b *splitBlock) record(index int) (message.CommittedRecord, error) {
+	if index >= len(b.records) {
+		return message.CommittedRecord{}, fmt.Errorf("it has no record %d", index)
+	}
+
+	r, err := types.DecodeRecord(bytes.Clone(b.records[index])) // the page must not retain the block
+	if err != nil {
+		return message.CommittedRecord{}, err
+	}
+
+	var previous types.Hash
+	if index > 0 {
+		previous = types.SumHash(b.records[index-1])
+	}
+
+	return committedRecord(b.header, index, r, previous), nil
+}
+
+// Filter returns the records of a block that are in the history of an account. The zero account stands for all.
+func Filter(b *types.Block, account types.Account) []message.CommittedRecord {
+	records := []message.CommittedRecord{}
+	var previous types.Hash
+
+	for i, r := range b.Records {
+		first, second := Accounts(r)
+		matches := account.Kind == types.NoAccount || account == first || account == second
+		if matches && r.Type != types.Signers {
+			records = append(records, committedRecord(&b.Header, i, r, previous))
+		}
+		previous = r.ID()
+	}
+
+	return records
+}
+
+func committedRecord(h *types.Header, index int, r *types.Record, previous types.Hash) message.CommittedRecord {
+	return message.CommittedRecord{
+		ID:     r.ID(),
+		Height: h.Height,
+		Index:  uint32(index),
+		Time:   message.Timestamp(h.Time),
+		Record: message.Item{Record: r, PrevRecordID: previous, WithID: true, WithTime: true},
+	}
+}

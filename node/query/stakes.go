@@ -1,0 +1,42 @@
+package query
+
+import (
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// StakeSample returns the effective stakes of a height from 1 to the next one, even if its block is pruned.
+func (r *Reader) StakeSample(height uint64) (message.StakeSample, error) {
+	set, err := r.validatorSetFromChanges(height)
+	if err != nil {
+		return message.StakeSample{}, err
+	}
+
+	sample := message.StakeSample{Height: height, TotalStake: set.Total(), Stakes: map[string]uint64{}}
+	for _, v := range set.List() {
+		sample.Stakes[v.Name] += v.Stake
+	}
+
+	return sample, nil
+}
+
+// validatorSetFromChanges returns the validators of a height: those that the next change replaces.
+func (r *Reader) validatorSetFromChanges(height uint64) (*types.ValidatorSet, error) {
+	current := r.head().Next.Validators // first, so that no change is missed
+
+	changes, err := r.config.Chain.ValidatorSetChanges(height, 1)
+	if err != nil || len(changes) == 0 {
+		return current, err
+	}
+
+	hash := changes[0].Header.Validators
+	set, err := r.config.Chain.ValidatorSet(hash)
+	if err != nil {
+		// State sync stores only the sets after each change.
+		if first, _ := r.config.Genesis.ValidatorSet(); first != nil && first.Hash() == hash {
+			return first, nil
+		}
+	}
+
+	return set, err
+}

@@ -1,0 +1,136 @@
+package rpc
+
+import (
+	"github.com/posnet/posnet/node/internal/blockstats"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// The blocks of one response together have no more records and bytes than the largest block. This keeps the
+// response within message.MaxResponseBytes.
+const (
+	maxBlocksRecords = types.MaxBlockRecords
+	maxBlocksBytes   = types.MaxBlockBytes
+)
+
+func runBlocks(q *query) (any, error) {
+	start := q.integer("start", 0, -int64(types.MaxAmount), int64(types.MaxAmount))
+	limit := q.integer("limit", message.DefaultBlocks, 1, message.MaxBlocks)
+	options := q.blockOptions()
+	if q.err != nil {
+		return nil, q.err
+	}
+
+	head := q.server.backend.Head()
+	if start < 0 {
+		start = max(0, int64(head)+start, int64(q.server.backend.EarliestHeight())-1)
+	}
+	q.blocks = int(min(limit, int64(head)-start))
+
+	out := message.Blocks{Blocks: []message.Block{}, Next: uint64(start)}
+	var records, size int
+	for out.Next < head && len(out.Blocks) < int(limit) {
+		b, certificate, err := q.readBlock(out.Next + 1)
+		if err == nil {
+			err = q.useListSlot(len(out.Blocks) + records)
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		records += len(b.Records)
+		size += blockstats.Bytes(b)
+		if (records > maxBlocksRecords || size > maxBlocksBytes) && len(out.Blocks) > 0 {
+			break
+		}
+
+		out.Blocks = append(out.Blocks, message.NewBlock(b, certificate, q.server.backend.Name(b.Header.Proposer), options))
+		out.Next++
+	}
+
+	return out, nil
+}
+
+func runBlock(q *query) (any, error) {
+	options := q.blockOptions()
+	offset := int(q.integer("offset", 0, -types.MaxBlockRecords, types.MaxBlockRecords))
+	limit := int(q.integer("limit", types.MaxBlockRecords, 1, types.MaxBlockRecords))
+
+	isPaged := q.values["offset"] != nil || q.values["limit"] != nil
+	if isPaged && options.NoItems {
+		q.fail("items", `is false: "offset" and "limit" need the items`)
+	}
+
+	height, err := q.blockHeight()
+	if err != nil {
+		return nil, err
+	}
+	b, certificate, err := q.readBlock(height)
+	if err != nil {
+		return nil, err
+	}
+
+	out := message.NewBlock(b, certificate, q.server.backend.Name(b.Header.Proposer), options)
+	if isPaged {
+		total := len(out.Items)
+		if offset < 0 {
+			offset = max(0, total+offset)
+		}
+		end := min(offset+limit, total)
+
+		out.Records = new(blockstats.Records(b))
+		out.Offset = min(offset, total)
+		out.More = total - end
+		out.Items = out.Items[out.Offset:end]
+	}
+
+	return out, nil
+}
+
+// blockHeight returns the height of the block that op block requests. The error can be that of an argument that
+// was read before.
+func (q *query) blockHeight() (uint64, error) {
+	if q.values["hash"] != nil {
+		return q.heightOfHash()
+	}
+
+	height := q.integer("height", 0, -int64(types.MaxAmount), int64(types.MaxAmount))
+	if q.err != nil {
+		return 0, q.err
+	}
+
+	head := q.server.backend.Head()
+	if height < 0 {
+		height += int64(head) + 1
+	}
+
+	switch {
+	case height == 0 && q.values["height"][0] == '0':
+		return 0, message.Errorf(message.StatusNotFound,
+			"Height 0 is genesis, which is no block: the first block has height 1")
+	case height < 1 || height > int64(head):
+		return 0, message.Errorf(message.StatusNotFound,
+			"There is no block at height %s: the newest has height %d", q.values["height"], head)
+	}
+
+	return uint64(height), nil
+}
+
+func (q *query) blockOptions() message.BlockOptions {
+	return message.BlockOptions{
+		NoItems:   !q.boolean("items", true),
+		IDs:       q.boolean("ids", false),
+		Times:     q.boolean("times", false),
+		Certified: q.boolean("certified", false),
+	}
+}
+
+// readBlock returns a block, and waits for a list slot if it is large.
+func (q *query) readBlock(height uint64) (*types.Block, *types.Certificate, error) {
+	b, certificate, err := q.server.backend.Block(q.ctx, height)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	return b, certificate, q.useListSlot(len(b.Records))
+}

@@ -1,0 +1,129 @@
+package rpc
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/index"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// indexBackend is an optional extension of Backend.
+type indexBackend interface {
+	Index() *index.Index
+}
+
+// currentIndex returns the index once it has the newest block, so that a client finds every record that it has
+// seen committed. The error can be that of an argument that was read before.
+func (q *query) currentIndex() (*index.Index, error) {
+	if q.err != nil {
+		return nil, q.err
+	}
+
+	backend, ok := q.server.backend.(indexBackend)
+	if !ok {
+		return nil, message.Errorf(message.StatusForbidden, "This node has no index of accounts and blocks")
+	}
+
+	ctx, cancel := context.WithTimeout(q.ctx, q.server.options.QueueTimeout)
+	defer cancel()
+
+	q.releaseSlot()
+	if err := backend.Index().Wait(ctx); err != nil {
+		return nil, err
+	}
+
+	return backend.Index(), q.acquireSlot(q.server.querySlots, 0)
+}
+
+func runHistory(q *query) (any, error) {
+	account := q.account("account")
+	limit := int(q.integer("limit", message.DefaultHistory, 1, message.MaxHistory))
+
+	var cursor string
+	q.text("cursor", func(text []byte) error {
+		cursor = string(text)
+		return nil
+	})
+
+	x, err := q.currentIndex()
+	if err != nil {
+		return nil, err
+	}
+
+	// Even a short page can need many large blocks.
+	if err := q.acquireSlot(q.server.listSlots, limit); err != nil {
+		return nil, err
+	}
+
+	page, err := x.History(account, cursor, limit)
+	if err != nil || page.Exists {
+		return page, err
+	}
+
+	balance, err := q.server.backend.Balance(q.ctx, account)
+	page.Exists = balance.Balance > 0 || balance.Nonce > 0
+
+	return page, err
+}
+
+// heightOfHash returns the height of the block that the argument hash names.
+func (q *query) heightOfHash() (uint64, error) {
+	hash := q.hash("hash")
+	if q.values["height"] != nil {
+		q.fail("hash", `cannot be combined with "height": pass one of them`)
+	}
+
+	x, err := q.currentIndex()
+	if err != nil {
+		return 0, err
+	}
+
+	return x.BlockHeight(hash)
+}
+
+// nonEmptyWinners is Backend.Winners for the blocks with records.
+func (q *query) nonEmptyWinners(height uint64, limit int) ([]message.Winner, error) {
+	backend := q.server.backend
+	if height == 0 {
+		height = backend.Head()
+	} else if err := checkNotPruned(backend, height); err != nil {
+		return nil, err
+	}
+
+	x, err := q.currentIndex()
+	if err != nil {
+		return nil, err
+	}
+	if err := q.useListSlot(limit); err != nil {
+		return nil, err
+	}
+
+	heights, err := x.NonEmptyBlocks(height, limit)
+	if err != nil {
+		return nil, err
+	}
+
+	winners := []message.Winner{}
+	for _, height := range heights {
+		winner, err := backend.Winners(q.ctx, height, 1)
+		if errdefs.KindOf(err) == errdefs.Pruned {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		winners = append(winners, winner...)
+	}
+
+	return winners, nil
+}
+
+func checkNotPruned(backend Backend, height uint64) error {
+	if earliest := backend.EarliestHeight(); height < earliest {
+		return errdefs.Pruned.Errorf("this node has pruned block %d: its oldest is block %d; use a node that keeps all blocks",
+			height, earliest)
+	}
+
+	return nil
+}

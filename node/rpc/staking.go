@@ -1,0 +1,78 @@
+package rpc
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// stakingBackend is an optional extension of Backend.
+type stakingBackend interface {
+	// Staking returns all validators with their pools.
+	Staking(ctx context.Context) (message.Staking, error)
+	// Delegations returns the tokens that an account has with validators.
+	Delegations(ctx context.Context, account types.Account) (message.Delegations, error)
+}
+
+// stakesBackend is an optional extension of Backend.
+type stakesBackend interface {
+	// StakeSample returns the stakes of a height from 1 to Head+1, even if its block is pruned.
+	StakeSample(height uint64) (message.StakeSample, error)
+}
+
+var errNoStaking = message.Errorf(message.StatusForbidden, "This node does not support staking")
+
+func runStaking(q *query) (any, error) {
+	backend, ok := q.server.backend.(stakingBackend)
+	if !ok {
+		return nil, errNoStaking
+	}
+
+	return backend.Staking(q.ctx)
+}
+
+func runDelegations(q *query) (any, error) {
+	account := q.account("account")
+	if q.err != nil {
+		return nil, q.err
+	}
+
+	backend, ok := q.server.backend.(stakingBackend)
+	if !ok {
+		return nil, errNoStaking
+	}
+
+	return backend.Delegations(q.ctx, account)
+}
+
+func runStakes(q *query) (any, error) {
+	from := q.integer("from", 1, 1, int64(types.MaxAmount))
+	to := q.integer("to", int64(types.MaxAmount), from, int64(types.MaxAmount))
+	limit, err := q.listLimit(message.DefaultStakeSamples, message.MaxStakeSamples)
+	if err != nil {
+		return nil, err
+	}
+
+	backend, ok := q.server.backend.(stakesBackend)
+	if !ok {
+		return nil, errNoStaking
+	}
+
+	to = min(to, int64(q.server.backend.Head())+1)
+	if from > to {
+		return nil, message.Errorf(message.StatusNotFound, "Height %d is not known yet: the current height is %d", from, to)
+	}
+
+	var out message.Stakes
+	intervals := min(int64(limit)-1, to-from)
+	for remaining := intervals; remaining >= 0; remaining-- {
+		sample, err := backend.StakeSample(uint64(to - (to-from)*remaining/max(intervals, 1)))
+		if err != nil {
+			return nil, err
+		}
+		out.Samples = append(out.Samples, sample)
+	}
+
+	return out, nil
+}
