@@ -32,6 +32,11 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 	defer view.Close()
 	pool := r.config.Pool.Stats()
 	s.PoolSize, s.PoolBytes, s.PoolQueued = pool.Size, pool.Bytes, pool.Queued
+	if pool.Size > 0 {
+		s.PoolOldest = message.Timestamp(pool.Oldest)
+		s.PoolNewest = message.Timestamp(pool.Newest)
+	}
+
 	head := view.Head()
 	s.Height, s.HeadHash, s.EarliestHeight = head.Height, head.Hash, r.EarliestHeight()
 	if s.Height > 0 {

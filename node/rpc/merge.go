@@ -116,7 +116,8 @@ func readRecord(value []byte, index int) (*types.Record, error) {
 	}
 	if _, name, ok := strings.Cut(err.Error(), "unknown field "); ok {
 		if field, err := strconv.Unquote(name); err == nil {
-			return nil, badRequest(`pool[%d] has a field %s, which no record has: a transfer has "sender", "receiver" and "amount", and a signed one "nonce", "t" and "signature"`, index, quote(field))
+			return nil, badRequest(`pool[%d] has a field %s, which no record has: a transfer has "sender", "receiver" and "amount", and a signed one "nonce", "t" and "signature"`+
+				`; your own content belongs in "data", as hex`, index, quote(field))
 		}
 	}
 	return nil, badRequest("pool[%d] %v", index, err)

@@ -198,9 +198,10 @@ type Participant struct {
 
 // Guest is the response of op join: the client takes part in the draw.
 type Guest struct {
-	Session types.PublicKey `json:"session"` // identifies the guest in draws and blocks
-	Balance uint64          `json:"balance"` // the weight in the draw, in tokens
-	BPM     uint64          `json:"bpm"`     // the newest reading
+	Session types.PublicKey `json:"session"`         // identifies the guest in draws and blocks
+	Balance uint64          `json:"balance"`         // the weight in the draw, in tokens
+	BPM     uint64          `json:"bpm"`             // the newest reading
+	Token   string          `json:"token,omitempty"` // of the lease; a secret
 }
 
 // Slot is one entry in the order of a draw.
@@ -225,6 +226,20 @@ type Fairness struct {
 	Serial        TestResult         `json:"serial"`       // correlation of consecutive draws
 	Participants  []ParticipantStats `json:"participants"`
 	Others        ParticipantStats   `json:"others"` // guests, and validators after the first thousand
+
+	// Guests are counted since the draw last had none; at most 200.
+	Guests []GuestStats `json:"guests,omitempty"`
+}
+
+// GuestStats counts the draws of one guest.
+type GuestStats struct {
+	Session  types.PublicKey `json:"session"`
+	Balance  uint64          `json:"balance"`        // the weight in the draw, in tokens
+	Heights  uint64          `json:"heights"`        // number of draws in which it took part
+	Expected float64         `json:"expected"`       // draws
+	Observed uint64          `json:"observed"`       // draws
+	Won      uint64          `json:"won"`            // blocks
+	Left     bool            `json:"left,omitempty"` // it is no longer in the draw
 }
 
 // TestResult is the outcome of one statistical test.

@@ -37,6 +37,7 @@ const (
 	OpStaking             Op = "staking"
 	OpDelegations         Op = "delegations"
 	OpStakes              Op = "stakes"
+	OpLeave               Op = "leave"
 )
 
 // Topic is a stream of events to which a connection can subscribe.

@@ -59,6 +59,9 @@ type Status struct {
 	Equivocators []Equivocator `json:"equivocators,omitempty"`
 	// Index is nil if the node has no index.
 	Index *IndexStatus `json:"index,omitempty"`
+
+	PoolOldest Timestamp `json:"poolOldest,omitzero"` // arrival of the oldest record that counts in PoolSize
+	PoolNewest Timestamp `json:"poolNewest,omitzero"` // arrival of the newest one
 }
 
 // Equivocator is a validator that has signed conflicting votes or proposals.
