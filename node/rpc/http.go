@@ -40,7 +40,13 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Access-Control-Allow-Origin", origin)
 	}
 	name := r.URL.Path[strings.LastIndexByte(r.URL.Path, '/')+1:]
-	endpoint := map[string]http.HandlerFunc{"ws": s.handleWebsocket, "version": s.handleVersion, "state": s.handleState}[name]
+	endpoint := map[string]http.HandlerFunc{
+		"ws":            s.handleWebsocket,
+		"version":       s.handleVersion,
+		"state":         s.handleState,
+		"openapi.json":  handleSchema,
+		"asyncapi.json": handleSchema,
+	}[name]
 	reads, exists := r.Method == http.MethodGet || r.Method == http.MethodHead, endpoint != nil || web.Has(name)
 	switch {
 	case name == "" && r.Method == http.MethodPost:

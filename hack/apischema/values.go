@@ -1,0 +1,88 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+
+	"github.com/invopop/jsonschema"
+
+	"github.com/posnet/posnet/node/types"
+)
+
+const maxInteger = int64(types.MaxAmount)
+
+// scalars returns the schemas of the types that encode themselves as a string or a number.
+func scalars() jsonschema.Definitions {
+	hex := func(digits int) string { return fmt.Sprintf("[0-9a-fA-F]{%d}", digits) }
+	uuid := hex(8) + "(-" + hex(4) + "){3}-" + hex(12)
+
+	return jsonschema.Definitions{
+		"Hash":      text(hex(64), "A SHA-256 digest."),
+		"PublicKey": text(hex(64), "An ed25519 public key."),
+		"Signature": text(hex(128), "An ed25519 signature."),
+		"Account":   text(hex(64)+"|"+uuid, "A public key, or the UUID of an open account. The nil UUID is the faucet."),
+		"Hex":       text("("+hex(2)+")*", "Bytes, with two hex digits each."),
+		"ExactTime": text(`[0-9]+(\.[0-9]{1,9})?`, "Seconds since 1970, which no JSON library rounds."),
+		"Time":      {Type: "number", Minimum: "0", Description: "Seconds since 1970, with up to nine decimals."},
+		"Timestamp": orNull(&schema{Type: "string", Format: "date-time"}),
+	}
+}
+
+func text(pattern, description string) *schema {
+	return &schema{Type: "string", Pattern: "^(" + pattern + ")$", Description: description}
+}
+
+func integer(low, high int64) *schema {
+	number := func(n int64) json.Number { return json.Number(strconv.FormatInt(n, 10)) }
+	return &schema{Type: "integer", Minimum: number(low), Maximum: number(high)}
+}
+
+func enum(values ...any) *schema { return &schema{Type: "string", Enum: values} }
+
+func orNull(s *schema) *schema { return &schema{AnyOf: []*schema{s, {Type: "null"}}} }
+
+// property is a field of an object that no Go struct describes.
+type property struct {
+	name     string
+	schema   schema
+	required bool
+}
+
+func optional(name string, s *schema, description string) property {
+	p := property{name: name, schema: *s}
+	p.schema.Description = description
+
+	return p
+}
+
+func required(name string, s *schema, description string) property {
+	p := optional(name, s, description)
+	p.required = true
+
+	return p
+}
+
+func flag(name, description string) property {
+	return optional(name, &schema{Type: "boolean"}, description)
+}
+
+func objectOf(properties ...property) *schema {
+	s := &schema{Type: "object", Properties: jsonschema.NewProperties()}
+	for _, p := range properties {
+		s.Properties.Set(p.name, &p.schema)
+		if p.required {
+			s.Required = append(s.Required, p.name)
+		}
+	}
+
+	return s
+}
+
+// closedObjectOf is for requests, in which nodes reject unknown fields.
+func closedObjectOf(properties ...property) *schema {
+	s := objectOf(properties...)
+	s.AdditionalProperties = jsonschema.FalseSchema
+
+	return s
+}
