@@ -7,8 +7,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/releasetest"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/test/releases"
 )
 
 func TestReplicasKeepTheNamesOfTheirRelease(t *testing.T) {
@@ -19,7 +19,7 @@ func TestReplicasKeepTheNamesOfTheirRelease(t *testing.T) {
 	}}
 
 	for release, want := range map[string]string{"8bc7d42": "a b-0 c-0 c-1", "f1d728b": "a b c c-1"} {
-		g, err := genesis.Load(filepath.Join(releases.Unpack(t, release), ".posnet", "stored", "genesis.json"))
+		g, err := genesis.Load(filepath.Join(releasetest.Unpack(t, release), ".posnet", "stored", "genesis.json"))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,9 +13,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/releasetest"
 	"github.com/posnet/posnet/internal/windowsfstest"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/releases"
 )
 
 // format4Dir is a data directory that release 8bc7d42 wrote.
@@ -28,7 +28,7 @@ type format4Dir struct {
 func newFormat4Dir(t testing.TB, validator string) format4Dir {
 	t.Helper()
 
-	path := filepath.Join(releases.Unpack(t, "8bc7d42"), ".posnet", "stored", validator, "data")
+	path := filepath.Join(releasetest.Unpack(t, "8bc7d42"), ".posnet", "stored", validator, "data")
 	s, err := readIdentity(vfs.Default, path)
 	if err != nil || s.Format != 4 {
 		t.Fatal(s, err)
@@ -203,7 +203,7 @@ func TestNewerFormatIsUntouched(t *testing.T) {
 
 func TestPebbleFormatIsThatOfTheReleases(t *testing.T) {
 	for _, release := range []string{"8bc7d42", "f1d728b"} {
-		marker := matches(t, releases.Unpack(t, release), ".posnet/stored/alice/data/chain/marker.format-version.*")[0]
+		marker := matches(t, releasetest.Unpack(t, release), ".posnet/stored/alice/data/chain/marker.format-version.*")[0]
 		if filepath.Ext(marker) != "."+pebbleFormat.String() {
 			t.Errorf("%s wrote %s, but the format is %v", release, filepath.Base(marker), pebbleFormat)
 		}

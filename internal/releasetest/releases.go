@@ -1,4 +1,4 @@
-// Package releases provides the files that the programs of each release have written, for tests of
+// Package releasetest provides the files that the programs of each release have written, for tests of
 // upgrades. write-fixture.sh creates a fixture. That of a release never changes.
 //
 //	network.yaml     the manifest: alice is a quorum without bob
@@ -7,7 +7,7 @@
 //	proof.json       a proof of the last record
 //	snapshot.yaml    the accounts, from f1d728b on
 //	config/          the key store with the key "mine", from f1d728b on
-package releases
+package releasetest
 
 import (
 	"archive/tar"

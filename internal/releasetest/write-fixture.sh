@@ -2,7 +2,7 @@
 # Runs a small network with the posnet command of a release, and stores its files in testdata/RELEASE.tar.gz.
 # An archive keeps file modes, empty files and line ends in every clone.
 #
-#   test/releases/write-fixture.sh RELEASE POSNET
+#   internal/releasetest/write-fixture.sh RELEASE POSNET
 #
 # POSNET is cmd/posnet, built from the release. Needs Go, jq, GNU tar, and free ports PORT to PORT+2.
 set -euo pipefail
