@@ -89,11 +89,6 @@ func checkOptions(o Options) error {
 	if err := o.Config.Check(); err != nil {
 		return err
 	}
-	if needed := o.Genesis.Params.MaxRecordBytes(); o.Config.Builder.MaxBytes < needed {
-		return fmt.Errorf("config: builder.maxBytes is %d: it must be at least %d, so that a block has room for a "+
-			"record with data", o.Config.Builder.MaxBytes, needed)
-	}
-
 	key := o.Keys.Sign.Public()
 	if !o.Config.Key.IsZero() && o.Config.Key != key {
 		return fmt.Errorf("keys: they are not those that the config file names for validator %s: use its key file", o.Config.Name)
