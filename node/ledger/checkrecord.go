@@ -40,6 +40,8 @@ func (s *State) CheckRecord(r *types.Record, clock types.Time) error {
 		return s.checkValidatorKeys(r)
 	case types.Entry:
 		return e.checkEntry(r)
+	case types.Delegate, types.Undelegate, types.Unjail:
+		return s.checkStakingRecord(r, key)
 	}
 	return nil
 }

@@ -26,10 +26,14 @@
 // "time" is the header time of the last block. "unsigned" counts the unsigned records of all
 // blocks whose header time is in the same second, up to the last one.
 //
+// A network with staking also has "v" 0[1], the validators of the last block, and the entries of
+// docs/protocol-staking.md, whose keys start with "s".
+//
 // # Protocol versions
 //
 // The genesis selects the rules. In version 0, the entries have no "time", "unsigned" and "t":
 // unsigned records have no rate limit and never expire. Any 32 bytes can receive tokens.
+// Version 2 adds data in transfers and staking, each only if the genesis enables it.
 //
 // # Digest
 //

@@ -20,12 +20,13 @@ const (
 
 // Second bytes of validator set keys.
 const (
+	lastValidatorsSubkey = 0 // of height; only with staking
 	validatorsSubkey     = 1 // of height+1
 	nextValidatorsSubkey = 2 // of height+2
 )
 
-// maxEntryBytes is the maximum size of key and value, that of a guest. Validator sets are
-// larger but do not use the arena.
+// maxEntryBytes is the maximum size of key and value, that of a guest. Validator sets and
+// staking entries are larger but do not use the arena.
 const maxEntryBytes = 1 + 32 + 32 + 8 + 8 + 1 + 8 + 8
 
 // changeBuffer collects changes. Their bytes are stored in shared arenas to save allocations.

@@ -28,6 +28,8 @@ type BlockExecution struct {
 	guests            map[types.PublicKey]guestChange
 	guestTotals       guestTotals
 	hasWinnerReading  bool // the winner is a guest and its reading was applied
+
+	staking *stakingExecution // nil without staking
 }
 
 type accountChange struct {
@@ -43,7 +45,7 @@ type guestChange struct {
 // NewExecution starts the execution of the next block. proposer is the winner itself, or the
 // host if the winner is a guest.
 func (s *State) NewExecution(height uint64, time types.Time, winner, proposer types.PublicKey) *BlockExecution {
-	return &BlockExecution{
+	e := &BlockExecution{
 		state:        s,
 		height:       height,
 		winner:       winner,
@@ -55,6 +57,11 @@ func (s *State) NewExecution(height uint64, time types.Time, winner, proposer ty
 		guests:       map[types.PublicKey]guestChange{},
 		guestTotals:  s.guestTotals,
 	}
+	if s.staking != nil {
+		e.staking = &stakingExecution{Block: s.staking.Begin(e.credit)}
+	}
+
+	return e
 }
 
 // errFinalized means that a BlockExecution was used after Finalize.
@@ -70,6 +77,9 @@ func (e *BlockExecution) Apply(rec types.VerifiedRecord) error {
 	if err := e.state.checkFeatures(r); err != nil {
 		return err
 	}
+	if r.IsSystem() {
+		return e.applySystemRecord(r)
+	}
 	if err := e.checkReplay(r); err != nil {
 		return err
 	}
@@ -84,6 +94,8 @@ func (e *BlockExecution) Apply(rec types.VerifiedRecord) error {
 		return e.applyEntry(r)
 	case types.Leave:
 		return e.applyLeave(r)
+	case types.Delegate, types.Undelegate, types.Unjail:
+		return e.applyStakingRecord(r)
 	}
 	return reject("type", "is %s: it must be transfer, reading, stake, entry or leave", r.Type)
 }
@@ -124,6 +136,10 @@ func openAccountError(field string, a types.Account) error {
 
 // markApplied records the nonce or the id as used.
 func (e *BlockExecution) markApplied(r *types.Record) {
+	if e.staking != nil {
+		e.staking.hasRecords = true
+	}
+
 	key, signed := r.Signer(e.state.authority)
 	if !signed {
 		id := e.state.replayID(r)

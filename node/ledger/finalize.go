@@ -21,7 +21,7 @@ type StateDelta struct {
 // unless the supply would exceed types.MaxAmount.
 //
 // The error means that the block is invalid: the winner is not in the draw, the proposer is
-// neither the winner nor its host, or the reading of a winning guest is missing.
+// neither the winner nor its host, or the reading of a winning guest or the signers record is missing.
 func (e *BlockExecution) Finalize(out lottery.Output) (*StateDelta, error) {
 	if err := e.checkUsable(); err != nil {
 		return nil, err
@@ -29,6 +29,12 @@ func (e *BlockExecution) Finalize(out lottery.Output) (*StateDelta, error) {
 	if err := e.checkWinner(); err != nil {
 		return nil, err
 	}
+	if e.staking != nil {
+		if err := e.finishStaking(); err != nil {
+			return nil, err
+		}
+	}
+
 	d := &StateDelta{execution: e, seed: lottery.NextSeed(e.state.seed, e.height, out), nextValidators: e.state.nextValidators}
 	if e.changedValidators != nil {
 		set, err := types.NewValidatorSet(e.changedValidators)
@@ -40,11 +46,20 @@ func (e *BlockExecution) Finalize(out lottery.Output) (*StateDelta, error) {
 	e.finalized = true
 	d.expired = e.expiredIDs()
 	e.deleteLeavingGuests()
-	if reward := e.state.params.BlockReward; reward <= types.MaxAmount-e.minted && reward > 0 {
+	if reward := e.reward(); reward > 0 && e.staking == nil {
 		e.minted += reward
 		e.mutableAccount(types.KeyedAccount(e.winner)).Balance += reward
 	}
 	return d, nil
+}
+
+// reward returns the block reward, or 0 if no more tokens can be minted for it.
+func (e *BlockExecution) reward() uint64 {
+	if reward := e.state.params.BlockReward; reward <= types.MaxAmount-e.minted {
+		return reward
+	}
+
+	return 0
 }
 
 // checkWinner checks the winner and the proposer.
@@ -92,6 +107,9 @@ func (s *State) Commit(d *StateDelta) []Change {
 	c := newChangeBuffer(3 + len(e.changedAccounts) + len(e.addedUnsigned) + len(d.expired) + len(e.guests))
 	s.height, s.seed, s.minted, s.rate = e.height, d.seed, e.minted, e.rate
 	c.addMeta(s)
+	if e.staking != nil {
+		s.commitStaking(c, e.staking.State)
+	}
 	s.commitValidators(c, d.nextValidators)
 	s.commitAccounts(c, e.changedAccounts)
 	s.commitUnsigned(c, d.expired, e.addedUnsigned)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -18,8 +19,13 @@ func Load(g *genesis.Genesis, iterate func(yield func(key, value []byte) error) 
 		return nil, err
 	}
 
+	var pools *staking.Loader
+	if g.Params.Staking.Enabled() {
+		pools = staking.NewLoader(g.Params.Staking)
+	}
+
 	err = iterate(func(key, value []byte) error {
-		if err := s.loadEntry(key, value); err != nil {
+		if err := s.loadEntry(key, value, pools); err != nil {
 			return fmt.Errorf("ledger: the stored state is corrupt or belongs to another network: %w", err)
 		}
 		s.trie.addLeaf(key, value)
@@ -28,7 +34,7 @@ func Load(g *genesis.Genesis, iterate func(yield func(key, value []byte) error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkLoaded(); err != nil {
+	if err := s.checkLoaded(pools); err != nil {
 		return nil, fmt.Errorf("ledger: the stored state is corrupt: %w", err)
 	}
 	s.computeGuestTotals()
@@ -85,7 +91,7 @@ func StoredDigest(iterate func(yield func(key, value []byte) error) error) (heig
 var errDuplicateEntry = errors.New("it has a duplicate entry")
 
 // checkLoaded builds the trie and checks invariants that involve several entries.
-func (s *State) checkLoaded() error {
+func (s *State) checkLoaded(pools *staking.Loader) error {
 	if !s.trie.build() {
 		return errDuplicateEntry
 	}
@@ -95,18 +101,17 @@ func (s *State) checkLoaded() error {
 	if s.validators == nil || s.nextValidators == nil {
 		return fmt.Errorf("a validator set is missing")
 	}
-	var sum uint64
-	for _, v := range s.accounts {
-		sum += v.Balance
+	if pools != nil {
+		if err := s.loadStaking(pools); err != nil {
+			return err
+		}
 	}
-	if sum != s.minted {
-		return fmt.Errorf("the balances add up to %d, but the supply is %d", sum, s.minted)
-	}
-	return nil
+
+	return s.checkTotals()
 }
 
-// loadEntry adds one stored entry to the state.
-func (s *State) loadEntry(key, value []byte) error {
+// loadEntry adds one stored entry to the state. pools is nil without staking.
+func (s *State) loadEntry(key, value []byte, pools *staking.Loader) error {
 	if len(key) == 0 {
 		return fmt.Errorf("an entry has no key")
 	}
@@ -122,6 +127,8 @@ func (s *State) loadEntry(key, value []byte) error {
 		return s.loadUnsigned(unsignedID{id: types.Hash(rest)}, d)
 	case kind == validatorKey && len(rest) == 1:
 		return s.loadValidators(rest[0], value)
+	case kind == staking.KeyPrefix && pools != nil:
+		return pools.Add(key, value)
 	case kind == guestKey && len(rest) == 32:
 		return s.loadGuest(types.PublicKey(rest), d)
 	}
@@ -188,10 +195,12 @@ func (s *State) loadValidators(subkey byte, value []byte) error {
 	if err != nil {
 		return err
 	}
-	switch subkey {
-	case validatorsSubkey:
+	switch {
+	case subkey == lastValidatorsSubkey && s.params.Staking.Enabled():
+		s.lastValidators = set
+	case subkey == validatorsSubkey:
 		s.validators = set
-	case nextValidatorsSubkey:
+	case subkey == nextValidatorsSubkey:
 		s.nextValidators = set
 	default:
 		return fmt.Errorf("unknown validator set %d: it must be 1 or 2", subkey)

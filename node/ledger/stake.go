@@ -13,19 +13,12 @@ const eligibilityDelay = 16
 
 // applyStakeChange adds, changes or removes a validator, which takes effect in two heights.
 func (e *BlockExecution) applyStakeChange(r *types.Record) error {
-	list := e.nextValidators()
-	i, known := slices.BinarySearchFunc(list, r.Validator, func(v types.Validator, key types.PublicKey) int {
-		return bytes.Compare(v.Key[:], key[:])
-	})
-	var err error
-	switch {
-	case !known && r.Stake == 0:
-		err = reject("validator", "is %s, which is not a validator and cannot be removed", r.Validator.Short())
-	case !known:
-		err = e.checkNewValidator(r, list)
-	default:
-		err = checkImmutableFields(r, list[i])
+	if e.staking != nil {
+		return e.applyOwnBond(r)
 	}
+
+	list := e.nextValidators()
+	i, known, err := e.checkIdentity(r, list)
 	if err == nil {
 		err = checkTotalStake(r, list, known)
 	}
@@ -47,6 +40,24 @@ func (e *BlockExecution) applyStakeChange(r *types.Record) error {
 	e.changedValidators = list
 	e.markApplied(r)
 	return nil
+}
+
+// checkIdentity checks the name and the keys of a stake change, and returns its place in a sorted list.
+func (e *BlockExecution) checkIdentity(r *types.Record, list []types.Validator) (i int, known bool, err error) {
+	i, known = slices.BinarySearchFunc(list, r.Validator, func(v types.Validator, key types.PublicKey) int {
+		return bytes.Compare(v.Key[:], key[:])
+	})
+
+	switch {
+	case !known && r.Stake == 0:
+		err = reject("validator", "is %s, which is not a validator and cannot be removed", r.Validator.Short())
+	case !known:
+		err = e.checkNewValidator(r, list)
+	default:
+		err = checkImmutableFields(r, list[i])
+	}
+
+	return i, known, err
 }
 
 // nextValidators returns the validators of the height after the next, sorted by key.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/RaduBerinde/btreemap"
 
+	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
@@ -40,6 +41,10 @@ type State struct {
 	leavingGuests   map[types.PublicKey]struct{} // guests that the next block deletes
 	guestTotals     guestTotals                  // without leavingGuests
 	trie            trie                         // over all entries
+
+	// Both are nil without staking.
+	staking        *staking.State
+	lastValidators *types.ValidatorSet // of height; at genesis, of height 1
 }
 
 // guestTotals is the number of guests and their total balance.
@@ -79,6 +84,12 @@ func New(g *genesis.Genesis) (*State, error) {
 	for _, a := range g.Accounts {
 		s.accounts[a.Account] = AccountState{Balance: a.Balance, Nonce: a.Nonce}
 		s.minted += a.Balance
+	}
+
+	if g.Params.Staking.Enabled() {
+		s.staking = staking.New(g)
+		s.lastValidators = set
+		s.minted += set.Total()
 	}
 
 	for _, e := range s.unsortedEntries() {
@@ -133,7 +144,8 @@ func (s *State) NextTime(clock types.Time) types.Time { return max(s.rate.time, 
 // Seed returns the beacon seed of height+1.
 func (s *State) Seed() lottery.Seed { return s.seed }
 
-// Minted returns the total supply, which is the sum of all balances.
+// Minted returns all tokens that were created, including those of the genesis. Without staking, this is
+// the sum of all balances. With staking, it includes staked and burned tokens: see CheckSupply.
 func (s *State) Minted() uint64 { return s.minted }
 
 // Params returns the network's rules.
@@ -145,9 +157,12 @@ func (s *State) Network() types.Hash { return s.network }
 // Authority returns the key that signs stake changes.
 func (s *State) Authority() types.PublicKey { return s.authority }
 
-// Validators returns the validators of height+1 or height+2, and nil for any other height.
+// Validators returns the validators of height+1 or height+2, with staking also those of the last block,
+// and nil for any other height.
 func (s *State) Validators(height uint64) *types.ValidatorSet {
 	switch height {
+	case s.height:
+		return s.lastValidators
 	case s.height + 1:
 		return s.validators
 	case s.height + 2:
@@ -184,6 +199,10 @@ func (s *State) unsortedEntries() []Change {
 	for session, g := range s.guests {
 		c.addGuest(session, g, false)
 	}
+	if s.staking != nil {
+		c.addValidators(lastValidatorsSubkey, s.lastValidators)
+		c.changes = append(c.changes, s.staking.Entries()...)
+	}
 	return c.changes
 }
 
@@ -193,9 +212,11 @@ func sortedKeys[V any](m map[types.PublicKey]V) []types.PublicKey {
 }
 
 // Accounts returns all accounts in the order of genesis.SortAccounts.
-func (s *State) Accounts() []genesis.Account {
-	list := make([]genesis.Account, 0, len(s.accounts))
-	for a, v := range s.accounts {
+func (s *State) Accounts() []genesis.Account { return sortedAccounts(s.accounts) }
+
+func sortedAccounts(accounts map[types.Account]AccountState) []genesis.Account {
+	list := make([]genesis.Account, 0, len(accounts))
+	for a, v := range accounts {
 		list = append(list, genesis.Account{Account: a, Balance: v.Balance, Nonce: v.Nonce})
 	}
 	genesis.SortAccounts(list)

@@ -31,6 +31,13 @@ func (n *HeightContext) Execute(header types.Header, records []types.VerifiedRec
 // Apply executes the records of a block after CheckHeader. It does not modify the state. output is
 // that of the block's VRF proof. The error is a *ValidationError.
 func (n *HeightContext) Apply(header types.Header, records []types.VerifiedRecord, output lottery.Output) (*ExecutedBlock, error) {
+	// The ledger checks the rest of the signers record, and that no other record is one.
+	if len(records) > 0 {
+		if c := records[0].Record().Certificate; c != nil && c.Block != header.Prev {
+			return nil, mismatch(n.Height, "records[0]", "the signers are not those of the parent", header.Prev, c.Block)
+		}
+	}
+
 	exec := n.state.NewExecution(header.Height, header.Time, header.Winner, header.Proposer)
 	for i, r := range records {
 		if err := exec.Apply(r); err != nil {

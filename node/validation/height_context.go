@@ -45,7 +45,7 @@ func NewHeightContext(state *ledger.State, head Head) (*HeightContext, error) {
 		Head: head, Height: height, Validators: state.Validators(height), NextValidators: state.Validators(height + 1), Seed: state.Seed(),
 		network: state.Network(), state: state,
 	}
-	if n.Validators == nil {
+	if state.Height() != head.Height {
 		return nil, fmt.Errorf("the state has height %d, but the newest block has height %d", state.Height(), head.Height)
 	}
 	var err error

@@ -1,0 +1,159 @@
+package staking
+
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/types"
+)
+
+// Block executes the next block on a copy of a state. Its height is that of the parent until Finish.
+type Block struct {
+	*State
+	credit func(account types.PublicKey, tokens uint64)
+	events []Event
+}
+
+// EventKind says what happened to a validator.
+type EventKind string
+
+// The kinds of events. The first two have an amount.
+const (
+	EventRewarded EventKind = "rewarded"
+	EventSlashed  EventKind = "slashed"
+	EventJailed   EventKind = "jailed"
+	EventUnjailed EventKind = "unjailed"
+	EventBanned   EventKind = "banned"
+)
+
+// Event is something that a block did to a validator.
+type Event struct {
+	Kind      EventKind
+	Validator types.PublicKey
+	Name      string
+	Amount    uint64
+}
+
+// Begin starts the next block. It calls credit for the tokens that it pays to an account.
+func (s *State) Begin(credit func(account types.PublicKey, tokens uint64)) *Block {
+	next := *s
+	next.validators = slices.Clone(s.validators)
+	next.delegations = s.delegations.copy()
+	next.batches = s.batches.copy()
+	next.queue = s.queue.copy()
+
+	return &Block{State: &next, credit: credit}
+}
+
+// Events returns the events so far, in order.
+func (b *Block) Events() []Event { return b.events }
+
+func (b *Block) emit(kind EventKind, v *validator, amount uint64) {
+	b.events = append(b.events, Event{Kind: kind, Validator: v.key, Name: v.name, Amount: amount})
+}
+
+// Reward pays the commission to the winner's account, and the rest into its pool. It returns the tokens
+// that the caller must mint: none unless the winner is active.
+func (b *Block) Reward(winner types.PublicKey, reward uint64) (minted uint64) {
+	v := b.find(winner)
+	if v == nil || v.status() != Active || reward == 0 {
+		return 0
+	}
+
+	// Without the carry, the commission on a reward of 1 would always be 0.
+	hundredths := reward*v.CommissionPercent + v.Carry
+	commission := hundredths / 100
+	v.Carry = hundredths % 100
+
+	b.credit(winner, commission)
+	v.Pool.Tokens += reward - commission
+	v.Rewards += reward
+
+	b.emit(EventRewarded, v, reward)
+	return reward
+}
+
+// Finish does the scheduled work, and returns the state after the block. The block must not change afterwards.
+func (b *Block) Finish() *State {
+	b.height++
+	if b.height%b.params.EpochBlocks == 0 {
+		b.endEpoch()
+	}
+
+	b.payDue()
+	b.updateMembers()
+	return b.State
+}
+
+// endEpoch moves the batch of each validator out of its pool and into it, and updates the weights.
+func (b *Block) endEpoch() {
+	for i := range b.validators {
+		v := &b.validators[i]
+		at := batchKey{v.key, b.height}
+
+		if sum := b.batches.get(at); !sum.isEmpty() {
+			sum.ExitRate = v.Pool
+			v.Unbonding += v.Pool.withdraw(sum.Exits)
+
+			// The validator may have been punished or removed since the deposits were made.
+			sum.DepositRate = v.Pool
+			sum.Refused = v.BannedAt != 0 || v.ReturnAt != 0 || !v.Pool.accepts(sum.Deposits)
+			if !sum.Refused {
+				v.Pool.deposit(sum.Deposits)
+				v.Pending -= sum.Deposits
+			}
+
+			b.putBatch(at, sum)
+		}
+
+		v.updateWeight()
+	}
+}
+
+// updateMembers releases a kept validator as soon as another one is active, and notes who stops voting.
+func (b *Block) updateMembers() {
+	anyActive := slices.ContainsFunc(b.validators, func(v validator) bool { return v.status() == Active })
+
+	for i := range b.validators {
+		v := &b.validators[i]
+		v.Kept = v.Kept && !anyActive
+
+		if v.votes() {
+			v.VotesUntil = 0
+		} else if v.VotesUntil == 0 {
+			v.VotesUntil = b.height + setDelay
+		}
+	}
+}
+
+// Voters returns the validator set of Height()+2, sorted by key. It is never empty.
+func (s *State) Voters() []types.Validator { return s.list((*validator).votes) }
+
+// Members returns the validators that are not removed, sorted by key.
+func (s *State) Members() []types.Validator {
+	return s.list(func(v *validator) bool { return v.status() != Removed })
+}
+
+func (s *State) list(include func(*validator) bool) []types.Validator {
+	list := make([]types.Validator, 0, len(s.validators))
+	for i := range s.validators {
+		if v := &s.validators[i]; include(v) {
+			list = append(list, types.Validator{
+				Name: v.name, Key: v.key, VRFKey: v.VRFKey, Stake: v.Weight, EligibleFrom: v.EligibleFrom,
+			})
+		}
+	}
+
+	return list
+}
+
+// NeedsBlocks reports whether a deposit, a payout or the end of a jail term waits for a later height.
+func (s *State) NeedsBlocks() bool {
+	for i := range s.validators {
+		v := &s.validators[i]
+		if v.status() == Jailed && v.JailedUntil > s.height+1 || v.status() == Removed && !s.isGone(v) {
+			return true
+		}
+	}
+
+	return s.queue.tree.Len() > 0
+}

@@ -1,0 +1,107 @@
+package staking
+
+import "github.com/posnet/posnet/node/types"
+
+// Configure applies a stake record, whose name and keys the caller has checked. Only the difference to
+// the last configured stake moves tokens, so a repeated record never undoes a slash.
+//
+// It returns the tokens that the caller must mint, at most mintable. A validator that it adds can be drawn
+// from the height eligibleFrom.
+func (b *Block) Configure(r *types.Record, mintable, eligibleFrom uint64) (minted uint64, err error) {
+	if r.Stake == 0 {
+		return 0, b.remove(r.Validator)
+	}
+
+	v := b.find(r.Validator)
+	isNew := v == nil
+	if isNew {
+		v = &validator{key: r.Validator, name: r.Name}
+		v.VotesFrom = b.height + 1 + setDelay
+	}
+
+	joins := isNew || v.status() == Removed
+	minted = r.Stake - min(r.Stake, v.Configured)
+	if err := v.checkBond(joins, minted, mintable); err != nil {
+		return 0, err
+	}
+	if r.Stake < v.Configured {
+		if err := b.lowerBond(v, v.Configured-r.Stake); err != nil {
+			return 0, err
+		}
+	}
+
+	if isNew {
+		v = b.insert(*v)
+	}
+	v.Configured = r.Stake
+	v.CommissionPercent = r.CommissionPercent
+	v.Maintenance = r.Maintenance
+
+	if joins {
+		v.name = r.Name
+		v.VRFKey = r.VRFKey
+		v.EligibleFrom = eligibleFrom
+		b.join(v, minted)
+	} else if minted > 0 {
+		b.addDeposit(v.ownBond(), minted)
+	}
+
+	return minted, nil
+}
+
+func (v *validator) checkBond(joins bool, added, mintable uint64) error {
+	switch {
+	case !joins && added == 0:
+		return nil
+	case v.BannedAt != 0:
+		return reject("validator", "is %s, which is banned for double signing: replace it with a new validator", v.name)
+	case added > mintable:
+		return reject("stake", "adds %d tokens: only %d more can exist", added, mintable)
+	case added > 0 || v.Pool.isWiped():
+		return v.checkDeposit("stake", added)
+	}
+
+	return nil
+}
+
+// join bonds tokens without waiting for the epoch, because a member of the set needs a weight. A removed
+// validator resumes its pool, with all that it has not returned yet.
+func (b *Block) join(v *validator, bond uint64) {
+	d := b.delegations.get(v.ownBond())
+	d.shares = d.shares.plus(v.Pool.deposit(bond))
+	b.putDelegation(v.ownBond(), d)
+
+	v.activate()
+}
+
+// lowerBond unbonds a part of the own bond. After a slash, that may be smaller than the amount. The
+// validator keeps one token and one share, so that the rewards in its pool always have an owner.
+func (b *Block) lowerBond(v *validator, amount uint64) error {
+	own := b.describe(v, v.key)
+	if own.available() <= 1 {
+		return nil
+	}
+
+	pending, shares := own.split(v.Pool, min(amount, own.available()-1))
+	if shares == own.staying && !shares.isZero() {
+		shares = shares.minus(toShares(wide(1)))
+	}
+
+	return b.takeBack(v.ownBond(), pending, shares)
+}
+
+// remove takes a validator out of the set. Its whole pool unbonds, like an exit of this epoch.
+func (b *Block) remove(key types.PublicKey) error {
+	v := b.find(key)
+	switch {
+	case v == nil || v.status() == Removed:
+		return unknownValidator(key)
+	case b.isLast(v):
+		return reject("stake", "is 0: %q is the last validator that votes, so add another one first", v.name)
+	}
+
+	v.ReturnAt = b.payoutHeight(b.EpochEnd())
+	v.JailedUntil = 0
+	v.Kept = false
+	return nil
+}

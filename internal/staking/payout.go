@@ -1,0 +1,195 @@
+package staking
+
+import (
+	"math"
+	"slices"
+
+	"github.com/posnet/posnet/node/types"
+)
+
+// maxPayouts limits the delegations that a block settles without a record, to about 2 ms of work. The
+// others wait for the next blocks.
+const maxPayouts = 100
+
+// takeDeposit removes tokens from the batch and returns their shares. Here and in takeExit, a part is
+// the difference between the batch before and after. The parts thus add up to exactly what was booked.
+func (b *batch) takeDeposit(tokens uint64) Shares {
+	b.Deposits -= tokens
+	if b.Refused {
+		return Shares{}
+	}
+
+	before := toShares(b.DepositRate.issue(b.Deposits + tokens))
+	return before.minus(toShares(b.DepositRate.issue(b.Deposits)))
+}
+
+// takeExit removes shares from the batch and returns their tokens.
+func (b *batch) takeExit(shares Shares) uint64 {
+	before := b.unbonding()
+	b.Exits = b.Exits.minus(shares)
+	return before - b.unbonding()
+}
+
+// unbonding returns the tokens of the exits, after the end of the epoch.
+func (b *batch) unbonding() uint64 { return b.ExitRate.value(b.Exits) }
+
+// settleDeposit exchanges a deposit of a past epoch for its shares or its refund, and returns the delegation.
+func (b *Block) settleDeposit(key pair) delegation {
+	d := b.delegations.get(key)
+	if d.deposit == 0 || !b.hasEnded(d.depositEpoch) {
+		return d
+	}
+
+	at := batchKey{key.Validator, d.depositEpoch}
+	sum := b.batches.get(at)
+	d.shares = d.shares.plus(sum.takeDeposit(d.deposit))
+	b.putBatch(at, sum)
+
+	if sum.Refused {
+		b.find(key.Validator).Pending -= d.deposit
+		b.credit(key.Owner, d.deposit)
+	}
+
+	d.deposit = 0
+	b.putDelegation(key, d)
+	return d
+}
+
+// settle settles the deposit of a delegation, pays its exits that are due, and returns it.
+func (b *Block) settle(key pair) delegation {
+	d := b.settleDeposit(key)
+
+	for len(d.exits) > 0 && b.payoutHeight(d.exits[0].Epoch) <= b.height {
+		at := batchKey{key.Validator, d.exits[0].Epoch}
+		sum := b.batches.get(at)
+		tokens := sum.takeExit(d.exits[0].Shares)
+		b.putBatch(at, sum)
+
+		b.find(key.Validator).Unbonding -= tokens
+		b.credit(key.Owner, tokens)
+
+		d.exits = d.exits[1:]
+		b.putDelegation(key, d)
+	}
+
+	return d
+}
+
+// dissolve pays all of a delegation, whose exits must be due.
+func (b *Block) dissolve(key pair) {
+	d := b.settle(key)
+	v := b.find(key.Validator)
+	b.credit(key.Owner, v.Pool.withdraw(d.shares))
+	b.putDelegation(key, delegation{})
+
+	if key == v.ownBond() {
+		v.Configured = 0
+	}
+}
+
+// payDue dissolves the pools of removed validators, and then works off the queue, oldest first.
+func (b *Block) payDue() {
+	budget := maxPayouts
+
+	for i := range b.validators {
+		v := &b.validators[i]
+		for ; budget > 0 && v.ReturnAt != 0 && v.ReturnAt <= b.height; budget-- {
+			key, found := b.firstDelegation(v)
+			if !found {
+				break
+			}
+			b.dissolve(key)
+		}
+	}
+
+	for ; budget > 0; budget-- {
+		next, _, found := b.queue.tree.Min()
+		if !found || next.due > b.height {
+			break
+		}
+		b.settle(next.pair)
+	}
+
+	b.validators = slices.DeleteFunc(b.validators, func(v validator) bool { return v.BannedAt == 0 && b.isGone(&v) })
+}
+
+func (s *State) firstDelegation(v *validator) (first pair, found bool) {
+	for key := range s.delegations.from(pair{Validator: v.key}) {
+		first = key
+		break
+	}
+
+	return first, first.Validator == v.key
+}
+
+// isGone reports whether a validator is removed and has returned everything.
+func (s *State) isGone(v *validator) bool {
+	if v.status() != Removed {
+		return false
+	}
+
+	_, found := s.firstDelegation(v)
+	return !found
+}
+
+// nextTask returns when a delegation must be settled, if ever.
+func (s *State) nextTask(key pair, d delegation) (t task, scheduled bool) {
+	t = task{due: math.MaxUint64, pair: key}
+	if d.deposit > 0 {
+		t.due = d.depositEpoch + 1 // an idle chain thus continues until the new weight is in effect
+	}
+	if len(d.exits) > 0 {
+		t.due = min(t.due, s.payoutHeight(d.exits[0].Epoch))
+	}
+
+	return t, t.due != math.MaxUint64
+}
+
+// putDelegation stores or deletes a delegation, and updates its place in the queue.
+func (s *State) putDelegation(key pair, d delegation) {
+	if old, scheduled := s.nextTask(key, s.delegations.get(key)); scheduled {
+		s.queue.delete(old)
+	}
+	if next, scheduled := s.nextTask(key, d); scheduled {
+		s.queue.set(next, struct{}{})
+	}
+
+	if d.deposit == 0 {
+		d.depositEpoch = 0
+	}
+
+	if d.isEmpty() {
+		s.delegations.delete(key)
+	} else {
+		s.delegations.set(key, d)
+	}
+}
+
+func (s *State) putBatch(key batchKey, b batch) {
+	if b.isEmpty() {
+		s.batches.delete(key)
+	} else {
+		s.batches.set(key, b)
+	}
+}
+
+// Holdings returns what each account would get if all bonded, pending and unbonding tokens were paid now.
+// It visits every delegation.
+func (s *State) Holdings() map[types.PublicKey]uint64 {
+	paid := map[types.PublicKey]uint64{}
+	b := s.Begin(func(account types.PublicKey, tokens uint64) { paid[account] += tokens })
+
+	for key, d := range s.delegations.all() {
+		b.cancelDeposit(key, d.deposit)
+	}
+
+	b.height = s.EpochEnd()
+	b.endEpoch()
+
+	b.height = s.payoutHeight(b.height)
+	for key := range s.delegations.all() {
+		b.dissolve(key)
+	}
+
+	return paid
+}

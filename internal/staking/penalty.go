@@ -1,0 +1,168 @@
+package staking
+
+import (
+	"math/big"
+	"math/bits"
+
+	"github.com/posnet/posnet/node/types"
+)
+
+// CheckEvidence checks that the next block can punish a validator for signing twice at a height.
+func (s *State) CheckEvidence(validator types.PublicKey, offense uint64) error {
+	const field = "doubleSign"
+
+	switch v, next := s.find(validator), s.height+1; {
+	case v == nil:
+		return reject(field, "is of %s, which is not a validator of this network", validator.Short())
+	case v.BannedAt != 0:
+		return reject(field, "is of %s, which was already banned at height %d", v.name, v.BannedAt)
+	case offense > next:
+		return reject(field, "is of height %d, which is after this block's height %d", offense, next)
+	case next-offense > s.params.UnbondingBlocks:
+		return reject(field, "is of height %d: evidence expires after %d blocks", offense, s.params.UnbondingBlocks)
+	case offense < v.VotesFrom || v.VotesUntil != 0 && offense >= v.VotesUntil:
+		return reject(field, "is of height %d, at which %s was not in the validator set", offense, v.name)
+	}
+
+	return nil
+}
+
+// Ban slashes and bans a validator that signed twice at a height. The caller has verified the signatures
+// in the record with the id evidence.
+func (b *Block) Ban(validator types.PublicKey, offense uint64, evidence types.Hash) error {
+	if err := b.CheckEvidence(validator, offense); err != nil {
+		return err
+	}
+
+	v := b.find(validator)
+	b.slash(v, offense, b.params.DoubleSign.SlashPercent)
+
+	v.Kept = b.isLast(v)
+	v.BannedAt = b.height + 1
+	v.Evidence = evidence
+	v.JailedUntil = 0
+
+	b.emit(EventBanned, v, 0)
+	return nil
+}
+
+// slash burns a percentage of the pool, and of the unbondings that still voted at the offense.
+func (b *Block) slash(v *validator, offense, percent uint64) {
+	if percent == 0 {
+		return
+	}
+
+	// The exits of an epoch vote for the last time one height after its end.
+	var liable []batchKey
+	for at, sum := range b.batches.from(batchKey{v.key, offense - (setDelay - 1)}) {
+		if at.Validator != v.key || !b.hasEnded(at.Epoch) {
+			break
+		}
+		if !sum.Exits.isZero() {
+			liable = append(liable, at)
+		}
+	}
+
+	var burned uint64
+	for _, at := range liable {
+		sum := b.batches.get(at)
+		sum.ExitRate = pool{Tokens: sum.unbonding(), Shares: sum.Exits}
+		burned += sum.ExitRate.burn(percent)
+		b.putBatch(at, sum)
+	}
+	v.Unbonding -= burned
+
+	burned += v.Pool.burn(percent)
+	v.updateWeight()
+	v.Slashed += burned
+	b.burned += burned
+
+	b.emit(EventSlashed, v, burned)
+}
+
+// window has the newest blocks that counted for the uptime of a validator. It counts blocks and not
+// time, so a halt jails no validator.
+type window struct {
+	blocks uint64
+	// absences is a big-endian integer with a 1 for each missed block, the newest in bit 0. It is empty for
+	// a reliable validator, whose entry then does not change.
+	absences string
+}
+
+func (w *window) add(signed bool, size uint64) {
+	w.blocks = min(w.blocks+1, size)
+
+	n := new(big.Int).SetBytes([]byte(w.absences))
+	n.Lsh(n, 1)
+	n.SetBit(n, int(size), 0)
+	if !signed {
+		n.SetBit(n, 0, 1)
+	}
+
+	w.absences = string(n.Bytes())
+}
+
+func (w *window) signed() uint64 {
+	signed := w.blocks
+	for _, b := range []byte(w.absences) {
+		signed -= uint64(bits.OnesCount8(b))
+	}
+
+	return signed
+}
+
+// CountSignature notes whether a validator of the parent block signed it, and jails the validator if it
+// has signed too little of a full window.
+func (b *Block) CountSignature(validator types.PublicKey, signed bool) {
+	v := b.find(validator)
+	if v == nil || v.status() != Active || v.Maintenance {
+		return
+	}
+
+	rule := b.params.Downtime
+	v.window.add(signed, rule.WindowBlocks)
+	if v.window.blocks < rule.WindowBlocks || 100*v.window.signed() >= rule.MinSignedPercent*rule.WindowBlocks {
+		return
+	}
+
+	b.slash(v, b.height, rule.SlashPercent)
+	v.Kept = b.isLast(v)
+	v.JailedUntil = b.height + 1 + rule.JailBlocks
+	b.emit(EventJailed, v, 0)
+}
+
+// CheckUnjail checks that the next block can unjail a validator.
+func (s *State) CheckUnjail(validator types.PublicKey) error {
+	switch v := s.find(validator); {
+	case v == nil:
+		return unknownValidator(validator)
+	case v.status() != Jailed:
+		return reject("validator", "is %s, which is %s: only a jailed validator can unjail", v.name, v.status())
+	case v.Pool.isWiped():
+		return reject("validator", "is %s, whose pool was slashed to zero: replace it with a new validator", v.name)
+	case s.height+1 < v.JailedUntil:
+		return reject("validator", "is %s, which is jailed until height %d: try again then", v.name, v.JailedUntil)
+	}
+
+	return nil
+}
+
+// Unjail returns a validator to the set, with an empty window.
+func (b *Block) Unjail(validator types.PublicKey) error {
+	if err := b.CheckUnjail(validator); err != nil {
+		return err
+	}
+
+	v := b.find(validator)
+	v.activate()
+	b.emit(EventUnjailed, v, 0)
+	return nil
+}
+
+func (v *validator) activate() {
+	v.JailedUntil = 0
+	v.ReturnAt = 0
+	v.Kept = false
+	v.window = window{}
+	v.updateWeight()
+}

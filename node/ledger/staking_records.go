@@ -1,0 +1,183 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/node/lottery"
+	"github.com/posnet/posnet/node/types"
+)
+
+// stakingExecution is the part of a BlockExecution that only networks with staking have.
+type stakingExecution struct {
+	*staking.Block
+	hasRecords bool
+	hasSigners bool
+	// firstDrawn says that the winner is the first of the draw. Only such blocks pay a reward and count
+	// absences. Otherwise a validator with an eager builder rule would take all rewards and judge all others.
+	firstDrawn bool
+}
+
+func (e *BlockExecution) credit(account types.PublicKey, tokens uint64) {
+	if tokens > 0 {
+		e.mutableAccount(types.KeyedAccount(account)).Balance += tokens
+	}
+}
+
+// checkStakingRecord is the part of CheckRecord for delegate, undelegate and unjail.
+func (s *State) checkStakingRecord(r *types.Record, signer types.PublicKey) error {
+	switch r.Type {
+	case types.Delegate:
+		return s.staking.CheckDelegate(signer, r.Validator)
+	case types.Undelegate:
+		return s.staking.CheckUndelegate(signer, r.Validator)
+	}
+
+	// The term is not checked, because this node may be a block behind the validator.
+	if v, _ := s.staking.Validator(r.Validator); v.Status == staking.Jailed {
+		return nil
+	}
+
+	return s.staking.CheckUnjail(r.Validator)
+}
+
+// applyStakingRecord applies a record of type delegate, undelegate or unjail.
+func (e *BlockExecution) applyStakingRecord(r *types.Record) (err error) {
+	switch owner, _ := r.Sender.Key(); r.Type {
+	case types.Delegate:
+		err = e.delegate(owner, r)
+	case types.Undelegate:
+		err = e.staking.Undelegate(owner, r.Validator, r.Amount, r.All)
+	default:
+		err = e.staking.Unjail(r.Validator)
+	}
+
+	if err == nil {
+		e.markApplied(r)
+	}
+	return err
+}
+
+func (e *BlockExecution) delegate(owner types.PublicKey, r *types.Record) error {
+	if balance := e.Account(r.Sender).Balance; balance < r.Amount {
+		return reject("amount", "is %d: the sender has %d", r.Amount, balance)
+	}
+	if err := e.staking.Delegate(owner, r.Validator, r.Amount); err != nil {
+		return err
+	}
+
+	e.mutableAccount(r.Sender).Balance -= r.Amount
+	return nil
+}
+
+// applyOwnBond applies a stake change on a network with staking.
+func (e *BlockExecution) applyOwnBond(r *types.Record) error {
+	if _, _, err := e.checkIdentity(r, e.staking.Members()); err != nil {
+		return err
+	}
+
+	minted, err := e.staking.Configure(r, types.MaxAmount-e.minted, e.height+eligibilityDelay)
+	if err != nil {
+		return err
+	}
+
+	e.minted += minted
+	e.markApplied(r)
+	return nil
+}
+
+// applySystemRecord verifies and applies signers or evidence. Neither needs replay protection: signers name
+// their height, and a validator is banned only once.
+func (e *BlockExecution) applySystemRecord(r *types.Record) error {
+	err := r.ValidateBasic() // the proposer's own records were never decoded
+	if err != nil {
+		return err
+	}
+
+	switch {
+	case r.Type == types.Signers:
+		err = e.applySigners(r)
+	case r.DoubleSign.Valid(e.state.network):
+		err = e.staking.Ban(r.DoubleSign.Validator, r.DoubleSign.Height, r.ID())
+	default:
+		err = reject("doubleSign", "is invalid: %s must have signed both messages for this network",
+			r.DoubleSign.Validator.Short())
+	}
+
+	if err == nil {
+		e.staking.hasRecords = true
+	}
+	return err
+}
+
+// applySigners counts who signed the parent. The state does not know the parent's hash, so package
+// validation compares it with the certificate.
+func (e *BlockExecution) applySigners(r *types.Record) error {
+	if err := e.checkSigners(r); err != nil {
+		return err
+	}
+
+	draw, err := lottery.NewDraw(e.state.seed, e.height, e.state.Participants())
+	if err != nil {
+		return err
+	}
+
+	e.staking.hasSigners = true
+	e.staking.firstDrawn = draw.Winner(0) == e.winner
+	if r.Certificate == nil || !e.staking.firstDrawn {
+		return nil
+	}
+
+	signatures := r.Certificate.Signatures // sorted by key, like the set
+	for i := range e.state.lastValidators.Len() {
+		key := e.state.lastValidators.At(i).Key
+		signed := len(signatures) > 0 && signatures[0].Validator == key
+		if signed {
+			signatures = signatures[1:]
+		}
+		e.staking.CountSignature(key, signed)
+	}
+
+	return nil
+}
+
+func (e *BlockExecution) checkSigners(r *types.Record) error {
+	switch {
+	case e.staking.hasRecords:
+		return reject("type", "is signers: only the first record of a block has this type")
+	case r.Height != e.state.height:
+		return reject("height", "is %d: it must be %d, the height of the parent", r.Height, e.state.height)
+	case r.Certificate == nil:
+		return nil
+	case r.Height == 0:
+		return reject("certificate", "is not allowed: no validator signs the genesis")
+	}
+
+	err := r.Certificate.CheckQuorum(e.state.lastValidators)
+	if err == nil {
+		err = types.VerifyCertificates(e.state.network, []*types.Certificate{r.Certificate})[0]
+	}
+	if err != nil {
+		return reject("certificate", "is invalid: %v", err)
+	}
+
+	return nil
+}
+
+// finishStaking pays the reward, does the scheduled work and derives the validators from the pools.
+func (e *BlockExecution) finishStaking() error {
+	if !e.staking.hasSigners {
+		return fmt.Errorf("the block at height %d does not start with a record of type signers", e.height)
+	}
+
+	if e.staking.firstDrawn {
+		e.minted += e.staking.Reward(e.winner, e.reward())
+	}
+
+	if voters := e.staking.Finish().Voters(); !slices.Equal(voters, e.state.nextValidators.List()) {
+		e.changedValidators = voters
+	}
+
+	return nil
+}
