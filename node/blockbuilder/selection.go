@@ -65,7 +65,7 @@ func SelectRecords(exec *ledger.BlockExecution, records iter.Seq[types.VerifiedR
 	return selection, nil
 }
 
-// unpayable reports whether the balance of the sender is too low for a transfer.
+// unpayable reports whether the balance of the sender is too low for a transfer or a delegation.
 func unpayable(exec *ledger.BlockExecution, r *types.Record) bool {
-	return r.Type == types.Transfer && exec.Account(r.Sender).Balance < r.Amount
+	return (r.Type == types.Transfer || r.Type == types.Delegate) && exec.Account(r.Sender).Balance < r.Amount
 }

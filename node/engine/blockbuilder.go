@@ -53,7 +53,7 @@ func (e *Engine) nextTime() types.Time {
 func (e *Engine) draftBlock(winner types.PublicKey, at types.Time, output lottery.Output) (*validation.ExecutedBlock, error) {
 	height := e.chain.Head().Height + 1
 	execution := e.chain.State().NewExecution(height, at, winner, e.self)
-	limits := blockbuilder.Limits{Records: e.options.Config.Builder.MaxRecords, Bytes: e.options.Config.Builder.MaxBytes}
+	limits := e.blockLimits()
 	if winner != e.self { // room for the guest's reading
 		limits.Records--
 		limits.Bytes = max(0, limits.Bytes-types.MaxRecordBytes)
@@ -82,6 +82,18 @@ func (e *Engine) draftBlock(winner types.PublicKey, at types.Time, output lotter
 	}
 	delta, err := execution.Finalize(output)
 	return &validation.ExecutedBlock{Block: block, Delta: delta}, err
+}
+
+// blockLimits returns the limits for the records from the pool. The largest record always fits: otherwise it
+// would hold up all later ones.
+func (e *Engine) blockLimits() blockbuilder.Limits {
+	builder := &e.options.Config.Builder
+	limits := blockbuilder.Limits{
+		Records: builder.MaxRecords,
+		Bytes:   max(builder.MaxBytes, e.options.Genesis.Params.MaxRecordBytes()),
+	}
+
+	return limits
 }
 
 // selectRecords applies records of the pool to a block, and drops those that no block can include.

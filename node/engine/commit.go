@@ -3,7 +3,6 @@ package engine
 import (
 	"time"
 
-	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/types"
@@ -75,7 +74,7 @@ func (e *Engine) clearPool(blocks []chain.DecidedBlock) {
 // After most blocks there are none. Comparing the balances of the senders shows that in a fraction of the
 // time that it takes to execute the records.
 func (e *Engine) dropUnpayable(newest *types.Block) {
-	limits := blockbuilder.Limits{Records: e.options.Config.Builder.MaxRecords, Bytes: e.options.Config.Builder.MaxBytes}
+	limits := e.blockLimits()
 	if len(newest.Records) >= limits.Records {
 		return
 	}

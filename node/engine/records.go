@@ -21,7 +21,7 @@ func (e *Engine) initRecords() {
 		OnInvalidGossip: e.metrics.invalidMessages.Inc,
 	})
 	e.recordClient = recordfetch.NewClient(recordfetch.Config{
-		Links: o.Links, Peers: e.peers, Clock: o.Clock,
+		Links: o.Links, Peers: e.peers, Clock: o.Clock, MaxDataBytes: int(o.Genesis.Params.MaxDataBytes),
 		Verify: e.verifier.Verify, IsVerifying: e.admission.IsVerifying, Enqueue: e.enqueueCall, Retry: e.retryProposal,
 	})
 	e.recordServer = recordfetch.Server{Pool: e.pool, Links: o.Links, Enqueue: e.enqueueCall, BlockRecords: e.blockRecords}

@@ -75,7 +75,7 @@ func (e *Engine) guestsNeedBlock() bool {
 func (e *Engine) canFillBlock() bool {
 	if e.pool.Stats().Size > 0 {
 		execution := e.chain.State().NewExecution(e.chain.Head().Height+1, e.nextTime(), e.self, e.self)
-		if len(e.selectRecords(execution, blockbuilder.Limits{Records: 1, Bytes: types.MaxRecordBytes})) > 0 {
+		if len(e.selectRecords(execution, blockbuilder.Limits{Records: 1, Bytes: types.MaxBlockBytes})) > 0 {
 			return true
 		}
 	}

@@ -16,20 +16,24 @@ import (
 
 const (
 	// requestTimeout is how long the first peer has to respond before the client sends the
-	// request to another, plus requestTimeoutPerRecord for each record: 10 MB/s is slow. The
+	// request to another, plus requestTimeoutPerByte for the response: 10 MB/s is slow. The
 	// timeout grows with each request. Later responses are used all the same.
-	requestTimeout          = 50 * time.Millisecond
-	requestTimeoutPerRecord = 20 * time.Microsecond
+	requestTimeout        = 50 * time.Millisecond
+	requestTimeoutPerByte = 100 * time.Nanosecond
+	// typicalRecordBytes estimates the size of a record without data.
+	typicalRecordBytes = 200
 	// maxRequests is the number of requests, during six seconds or more, after which the
 	// proposal counts as invalid. Consensus asks for it again in a later round.
 	maxRequests = 15
 )
 
-// Config is the configuration of a Client. All fields are required.
+// Config is the configuration of a Client. All fields are required but MaxDataBytes.
 type Config struct {
 	Links p2p.Sender
 	Peers *peers.Tracker
 	Clock clock.Clock
+	// MaxDataBytes is the network's limit for the data of a record.
+	MaxDataBytes int
 	// Verify verifies the signatures of records.
 	Verify func([]*types.Record) ([]types.VerifiedRecord, []error)
 	// IsVerifying reports whether a record is about to enter the pool.
@@ -53,6 +57,7 @@ type Client struct {
 type fetch struct {
 	proposal    *types.Proposal
 	records     map[types.Hash]types.VerifiedRecord // received so far
+	bytes       int                                 // of these records
 	requests    int
 	nextRequest time.Time
 
@@ -75,9 +80,13 @@ func (c *Client) find(block types.Hash) *fetch {
 
 // Fetch requests the missing records of a proposal, from its proposer first, then from other peers in
 // turn. It does not request records that are about to enter the pool. The error means that no peer
-// has the records.
+// has the records, or that they do not fit a block.
 func (c *Client) Fetch(p *types.Proposal, missing []types.Hash) error {
 	f := c.start(p, missing)
+	if f.bytes > types.MaxBlockBytes {
+		return fmt.Errorf("its records have more than %d bytes", types.MaxBlockBytes)
+	}
+
 	missing = slices.DeleteFunc(missing, c.IsVerifying)
 	now := c.Clock.Now()
 	if len(missing) == 0 || now.Before(f.nextRequest) {
@@ -87,7 +96,8 @@ func (c *Client) Fetch(p *types.Proposal, missing []types.Hash) error {
 		return fmt.Errorf("no peer has %d of its %d records", len(missing), len(p.RecordIDs))
 	}
 	f.requests++
-	timeout := time.Duration(f.requests) * (requestTimeout + time.Duration(len(missing))*requestTimeoutPerRecord)
+	responseBytes := min(len(missing)*(typicalRecordBytes+c.MaxDataBytes), types.MaxBlockBytes)
+	timeout := time.Duration(f.requests) * (requestTimeout + time.Duration(responseBytes)*requestTimeoutPerByte)
 	f.nextRequest = now.Add(timeout)
 	if peer, ok := c.choosePeer(p.Validator, f.requests); ok {
 		c.mu.Lock()
@@ -199,7 +209,10 @@ func (c *Client) HandleResponse(from types.PublicKey, payload []byte) error {
 	}
 	c.Enqueue(func() {
 		for _, r := range valid {
-			f.records[r.Record().ID()] = r
+			if _, known := f.records[r.Record().ID()]; !known {
+				f.records[r.Record().ID()] = r
+				f.bytes += len(r.Record().Raw())
+			}
 		}
 		c.retry(f)
 	})

@@ -204,3 +204,59 @@ func TestResponseLimit(t *testing.T) {
 		}
 	}
 }
+
+// largeRecords returns transfers with the most data. Their signatures are missing.
+func largeRecords(count int) []*types.Record {
+	sender, receiver := testchain.Account("sender"), testchain.Account("receiver")
+
+	records := make([]*types.Record, count)
+	for i := range records {
+		r := &types.Record{Type: types.Transfer, Sender: sender, Receiver: receiver, Nonce: uint64(i)}
+		r.Data = make([]byte, types.MaxDataBytes)
+		records[i] = r.Finalize()
+	}
+
+	return records
+}
+
+// A proposal can list 200 MB of records. Each response fits a message, the client gives it time to arrive, and
+// the fetch ends once the records exceed a block.
+func TestProposalLargerThanABlock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture()
+		f.MaxDataBytes = types.MaxDataBytes
+		f.Verify = func(records []*types.Record) (verified []types.VerifiedRecord, errs []error) {
+			for _, r := range records {
+				verified = append(verified, types.AssumeRecordVerified(r))
+			}
+			return verified, make([]error, len(records))
+		}
+
+		records := largeRecords(5000)
+		p := proposal("b", records...)
+		received := func() int { return len(f.Records(p.Block())) }
+		fetch := func() error { return f.Fetch(p, slices.Clone(p.RecordIDs[received():])) }
+
+		for request := range 2 {
+			for range 2 {
+				if err := fetch(); err != nil || len(f.sent.to) != request+1 {
+					t.Fatalf("%d requests, want %d: %v", len(f.sent.to), request+1, err)
+				}
+				time.Sleep(500 * time.Millisecond)
+				synctest.Wait()
+			}
+
+			server := &sentMessages{}
+			(&Server{Links: server}).respond(peer("a"), p.Block(), records[received():])
+			response := server.payloads[0]
+			err := f.HandleResponse(f.sent.to[request], response)
+			if err != nil || len(response) > p2p.KindRecordsResponse.MaxBytes() {
+				t.Fatalf("a response of %d bytes: %v", len(response), err)
+			}
+		}
+
+		if err := fetch(); err == nil || !strings.Contains(err.Error(), "bytes") {
+			t.Errorf("after %d records the error is %v", received(), err)
+		}
+	})
+}
