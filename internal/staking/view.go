@@ -43,6 +43,7 @@ type Validator struct {
 	Own       uint64 // its part of the pool
 	Delegated uint64 // the rest of the pool
 	Pending   uint64
+	Exiting   uint64 // the part of Own and Delegated that leaves the pool at the end of the epoch
 	Weight    uint64 // at Height()+2; 0 outside the validator set
 	Rewards   uint64 // including the commission
 	Slashed   uint64
@@ -95,6 +96,7 @@ func (s *State) Validator(key types.PublicKey) (Validator, bool) {
 		view.Configured = v.Configured
 		view.Own = s.describe(v, v.key).Tokens
 		view.Delegated = v.Pool.Tokens - view.Own
+		view.Exiting = v.Pool.value(s.batches.get(batchKey{v.key, s.EpochEnd()}).Exits)
 	}
 	if v.votes() {
 		view.Weight = v.Weight
