@@ -29,6 +29,7 @@ linters:
           list-mode: lax
           files:
             - "!$test"
+            - "${base-path}/internal/staking/**"
             - "${base-path}/node/lottery/**"
             - "${base-path}/node/consensus/**"
             - "${base-path}/node/ledger/**"
@@ -99,12 +100,18 @@ linters:
           allow: [github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/lottery, github.com/posnet/posnet/node/ledger, github.com/posnet/posnet/node/store]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "programs other than the node use this package to read a data directory"}
+        staking:
+          list-mode: lax
+          files: ["${base-path}/internal/staking/**", "!$test"]
+          allow: [github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis]
+          deny:
+            - {pkg: github.com/posnet/posnet, desc: "the rules of staking depend only on records and the genesis"}
         ledger:
           list-mode: lax
           files: ["${base-path}/node/ledger/**", "!$test"]
-          allow: [github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis, github.com/posnet/posnet/node/lottery]
+          allow: [github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis, github.com/posnet/posnet/node/lottery, github.com/posnet/posnet/internal/staking]
           deny:
-            - {pkg: github.com/posnet/posnet, desc: "within this module, the ledger imports only node/types, node/genesis and node/lottery"}
+            - {pkg: github.com/posnet/posnet, desc: "within this module, the ledger imports only node/types, node/genesis, node/lottery and internal/staking"}
         validation:
           list-mode: lax
           files: ["${base-path}/node/validation/**", "!$test"]
@@ -165,6 +172,8 @@ linters:
             - github.com/posnet/posnet/node/errdefs
             - github.com/posnet/posnet/node/failpoint
             - github.com/posnet/posnet/node/genesis
+            - github.com/posnet/posnet/internal/staking
+            - github.com/posnet/posnet/node/internal/blockstats
             - github.com/posnet/posnet/node/internal/equivocation
             - github.com/posnet/posnet/node/ledger
             - github.com/posnet/posnet/node/lottery
@@ -411,7 +420,7 @@ linters:
         source: "defer .*\\.Close\\(\\)"
       # forbidigo applies only to the packages that the simulator runs, and to pure packages.
       - linters: [forbidigo]
-        path-except: "(node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(equivocation|misbehavior))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
+        path-except: "(internal/staking|node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(equivocation|misbehavior))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
       # Tests may be long and need no doc comments.
       - path: _test\.go$
         linters: [errcheck, errorlint, forbidigo, funlen, gocognit, revive]
