@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"sync"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -19,11 +20,20 @@ import (
 type Guests struct {
 	backend Backend
 	places  *quota.Quota // unlimited; selects the guest to evict when the network is full
+
+	newLeases *rate.Limiter // each writes a key to disk, and needs no connection of its own
+	mu        sync.Mutex
+	leases    map[string]*lease // by token
 }
 
 // NewGuests returns the guests of one node. replaceAfter is as in Options.
 func NewGuests(backend Backend, replaceAfter time.Duration) *Guests {
-	return &Guests{backend: backend, places: quota.New(math.MaxInt64, cmp.Or(replaceAfter, defaultReplaceAfter))}
+	return &Guests{
+		backend:   backend,
+		places:    quota.New(math.MaxInt64, cmp.Or(replaceAfter, defaultReplaceAfter)),
+		newLeases: newLimiter(),
+		leases:    map[string]*lease{},
+	}
 }
 
 // Params returns the parameters of the network.

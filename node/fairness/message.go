@@ -21,6 +21,14 @@ func ToMessage(r audit.Report, name func(types.PublicKey) string) message.Fairne
 		row.Key, row.Name = &key, name(key)
 		out.Participants = append(out.Participants, row)
 	}
+
+	for _, g := range r.Guests {
+		out.Guests = append(out.Guests, message.GuestStats{
+			Session: g.ID, Balance: g.Weight, Left: g.Left,
+			Heights: g.Heights, Expected: g.Expected, Observed: g.Observed, Won: g.Won,
+		})
+	}
+
 	return out
 }
 

@@ -69,12 +69,15 @@ type session struct {
 	bpm             uint64
 	lastReading     int       // number of the newest reading
 	lastUsedReading int       // number of the newest reading in a block
+	repeats         bool      // a win does not use up the reading
 	leftAt          time.Time // when the guest left; zero before
 }
 
 func (s *session) isLeaving() bool { return !s.leftAt.IsZero() }
 
-func (s *session) hasUnusedReading() bool { return s.lastReading > s.lastUsedReading && !s.isLeaving() }
+func (s *session) hasUnusedReading() bool {
+	return (s.repeats || s.lastReading > s.lastUsedReading) && !s.isLeaving()
+}
 
 // NewManager returns a manager without guests.
 func NewManager(c Config) *Manager {
@@ -101,6 +104,14 @@ func (m *Manager) Enter(key types.PrivateKey, balance, bpm uint64) error {
 		*s = before
 	}
 	return err
+}
+
+// RepeatReading enters the newest reading of a guest again after each of its wins, in time for the next height.
+func (m *Manager) RepeatReading(guest types.PublicKey) {
+	if s := m.sessions[guest]; s != nil {
+		s.repeats = true
+		m.tryReconcile(s)
+	}
 }
 
 // Leave takes a guest out of the draw.

@@ -144,6 +144,41 @@ func TestGuest(t *testing.T) {
 	})
 }
 
+// A guest with a repeated reading can win consecutive heights without any help from its client.
+func TestRepeatReading(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		guest := testchain.Key("guest").Public()
+		f.enter("guest", 70)
+		f.RepeatReading(guest)
+		f.commit()
+		f.commit()
+
+		for win := range 3 {
+			records := f.Pool.Oldest(10)
+			execution := f.Chain.State().NewExecution(f.Chain.Next().Height, types.TimeOf(time.Now()), guest, f.Host)
+			for _, r := range records {
+				if err := execution.Apply(types.AssumeRecordVerified(r)); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			reading, err := f.ApplyReading(guest, execution)
+			if err != nil || !f.HasReading(guest) {
+				t.Fatalf("no reading after %d wins: %v", win, err)
+			}
+			f.commitFor(guest, append(records, reading.Record())...)
+		}
+
+		f.Leave(guest)
+		for range 4 {
+			f.commit()
+		}
+		if f.NeedBlock() || f.storedKeys() != 0 {
+			t.Error("the guest is still there")
+		}
+	})
+}
+
 func TestGuestLimit(t *testing.T) {
 	run(t, func(t *testing.T, f *fixture) {
 		f.enter("a", 70)

@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -20,17 +21,66 @@ type guestSession struct {
 	idle    *time.Timer // closes the connection of a guest that enters no readings
 }
 
+var errNoGuests = message.Errorf(message.StatusForbidden,
+	"Guests are disabled on this network: set spec.console.guests in its manifest to allow them")
+
 // runJoin adds the client to the draw as a guest, or updates its reading.
 func runJoin(q *query) (any, error) {
-	c, guests, timeout := q.conn, q.server.options.Guests, q.server.options.GuestIdleTimeout
+	guests := q.server.options.Guests
 	if guests == nil || !guests.Params().Guests {
-		return nil, message.Errorf(message.StatusForbidden, "Guests are disabled on this network: set spec.console.guests in its manifest to allow them")
+		return nil, errNoGuests
 	}
+
 	balance := uint64(q.integer("balance", 0, 1, int64(guests.Params().MaxGuestBalance)))
 	bpm := uint64(q.integer("bpm", 0, 0, int64(types.MaxAmount)))
+	wantsLease := q.boolean("lease", false)
+	token := leaseToken(q)
+
+	switch {
+	case q.err != nil:
+		return nil, q.err
+	case token != "":
+		return guests.Renew(q.ctx, token, balance, bpm)
+	case wantsLease:
+		return joinResponse(guests.Lease(q.ctx, q.address, balance, bpm))
+	}
+
+	return q.conn.joinDraw(balance, bpm)
+}
+
+// runLeave ends the lease of a guest.
+func runLeave(q *query) (any, error) {
+	guests := q.server.options.Guests
+	if guests == nil || !guests.Params().Guests {
+		return nil, errNoGuests
+	}
+
+	token := leaseToken(q)
 	if q.err != nil {
 		return nil, q.err
 	}
+
+	return guests.Release(token)
+}
+
+func leaseToken(q *query) (token string) {
+	q.text("token", func(text []byte) error {
+		token = string(text)
+		if token == "" {
+			return errors.New("it is empty")
+		}
+
+		return nil
+	})
+
+	return token
+}
+
+// joinDraw enters a reading of the guest that belongs to this connection.
+func (c *conn) joinDraw(balance, bpm uint64) (any, error) {
+	guests := c.server.options.Guests
+	timeout := c.server.options.GuestIdleTimeout
+
 	if c.guest != nil && c.guest.balance != balance {
 		return nil, badRequest("The balance of this session is %d and cannot change: open another connection for another balance", c.guest.balance)
 	}
@@ -49,6 +99,11 @@ func runJoin(q *query) (any, error) {
 	if err != nil && first {
 		c.leaveDraw()
 	}
+
+	return joinResponse(out, err)
+}
+
+func joinResponse(out message.Guest, err error) (any, error) {
 	switch {
 	case err == nil:
 		return out, nil

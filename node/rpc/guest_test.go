@@ -87,6 +87,31 @@ func TestJoin(t *testing.T) {
 	eventually(t, "the guest leaves the draw", func() bool { return f.readings() == "" })
 }
 
+func (*fakeGuests) RepeatReading(types.PublicKey) {}
+
+func TestLeaseOutlastsConnection(t *testing.T) {
+	f, address := serveGuests(t, 2, 0, 0)
+	first := connect(t, address)
+	_, token, _ := strings.Cut(first.request(`{"op":"join","args":{"balance":100,"bpm":60,"lease":true}}`), `"token":"`)
+	token, _, _ = strings.Cut(token, `"`)
+	first.Close()
+
+	second := connect(t, address)
+	for _, step := range []struct{ request, status, readings string }{
+		{`{"op":"join","args":{"balance":100,"bpm":61,"token":"TOKEN"}}`, "200", "100 61"},
+		{`{"op":"join","args":{"balance":101,"bpm":62,"token":"TOKEN"}}`, "400", "100 61"},
+		{`{"op":"join","args":{"balance":100,"bpm":62,"token":""}}`, "400", "100 61"},
+		{`{"op":"leave","args":{"token":"other"}}`, "404", "100 61"},
+		{`{"op":"leave","args":{"token":"TOKEN"}}`, "200", ""},
+		{`{"op":"join","args":{"balance":100,"bpm":61,"token":"TOKEN"}}`, "404", ""},
+	} {
+		got := second.request(strings.Replace(step.request, "TOKEN", token, 1))
+		if !strings.HasPrefix(got, `{"status":`+step.status) || f.readings() != step.readings {
+			t.Errorf("%s: got %s, and the node has %q", step.request, got, f.readings())
+		}
+	}
+}
+
 func TestJoinWithoutGuests(t *testing.T) {
 	_, address := serveGuests(t, 0, 0, 0)
 	if got := connect(t, address).request(fmt.Sprintf(joinRequest, 1, 60)); !strings.Contains(got, `"status":403`) {

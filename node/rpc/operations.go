@@ -45,7 +45,11 @@ var operations = []*operation{
 		run: runSubscribe, needsConnection: true,
 	},
 	{name: message.OpUnsubscribe, required: []string{"topics"}, run: runUnsubscribe, needsConnection: true},
-	{name: message.OpJoin, required: []string{"balance", "bpm"}, run: runJoin, needsConnection: true},
+	{
+		name: message.OpJoin, required: []string{"balance", "bpm"}, optional: []string{"lease", "token"},
+		run: runJoin, needsConnection: true,
+	},
+	{name: message.OpLeave, required: []string{"token"}, run: runLeave, needsConnection: true},
 	{name: message.OpChallenge, run: runChallenge},
 	{
 		name: message.OpFaults, required: []string{"network", "challenge", "signature"},

@@ -40,6 +40,7 @@ type Audit struct {
 
 	positions  positionStats
 	martingale fairnessMartingale
+	guests     guestTally
 }
 
 // row contains the counts of one participant, or of all pooled ones.
@@ -75,6 +76,7 @@ func (a *Audit) Add(d Draw, round uint32) error {
 
 	a.countDraw(a.rowOf[d.WinnerIndex(0)])
 	a.countOutcome(d, round)
+	a.guests.count(d, round)
 	position := d.Position(0)
 	a.martingale.addPosition(position)
 	a.positions.add(position)
@@ -107,6 +109,7 @@ func (a *Audit) countOutcome(d Draw, round uint32) {
 // setParticipants assigns rows and computes the shares.
 func (a *Audit) setParticipants(participants []lottery.Participant) {
 	a.participants, a.rowOf, a.shares = participants, a.rowOf[:0], a.shares[:0]
+	a.guests.setParticipants(participants)
 	for _, p := range participants {
 		a.rowOf = append(a.rowOf, a.rowFor(p))
 	}

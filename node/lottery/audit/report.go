@@ -56,6 +56,8 @@ type Report struct {
 	LifetimePValue float64
 	// Fair is LifetimePValue >= Significance.
 	Fair bool
+	// Guests are those since the draw last had no guests, at most 200, in the order of their entry.
+	Guests []GuestStats
 }
 
 // Report evaluates the draws so far. It takes about a millisecond for a hundred validators.
@@ -66,6 +68,7 @@ func (a *Audit) Report() Report {
 		Uniformity:     a.positions.uniformity(),
 		Serial:         a.positions.serialCorrelation(),
 		Others:         a.rows[pooledRow].stats(),
+		Guests:         slices.Clone(a.guests.rows),
 		LifetimePValue: min(1, 1/a.martingale.capital(a.rows)),
 	}
 	for i := range a.rows[1:] {
