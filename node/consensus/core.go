@@ -30,6 +30,8 @@ type heightState struct {
 	schedule   ProposerSchedule
 	selfIndex  int // index in the validator set, or -1
 
+	followThird bool // see NewHeight
+
 	step   Step
 	round  int64 // round_p of the paper
 	active bool  // a message of this height implies that there is a candidate

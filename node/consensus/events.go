@@ -20,6 +20,9 @@ type NewHeight struct {
 	// Restored is set for the first height after a restart. It contains the double-sign state of
 	// this height. These messages are processed before any action is emitted.
 	Restored []types.SignedMessage
+	// FollowThird lets exactly a third of the stake lead this node to a later round, instead of more than
+	// a third. Then it follows every validator that a quorum needs. Skipping rounds cannot affect safety.
+	FollowThird bool
 }
 
 // ProposerSchedule is the result of the draw of one height. Rounds can be drawn on demand, because

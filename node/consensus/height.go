@@ -5,7 +5,7 @@ import "github.com/posnet/posnet/node/types"
 func (c *Core) onNewHeight(e NewHeight) {
 	n := e.Validators.Len()
 	c.heightState = heightState{
-		height: e.Height, validators: e.Validators, schedule: e.Schedule, selfIndex: -1,
+		height: e.Height, validators: e.Validators, schedule: e.Schedule, selfIndex: -1, followThird: e.FollowThird,
 		lockedRound: types.NoRound, validRound: types.NoRound, polRound: types.NoRound,
 		ownHighestRound: types.NoRound, lastTimedOutRound: types.NoRound,
 		rounds: map[int64]*round{}, highestRounds: make([]int64, n), candidates: make([]*types.Candidate, n),

@@ -166,11 +166,16 @@ func (c *Core) trySkipRound() bool {
 // different rounds lets a slow node follow validators that are not in the same round.
 func (c *Core) roundReachedByThird(floor int64) int64 {
 	for _, round := range c.highestRounds {
-		if round > floor && c.validators.ExceedsThird(c.stakeAtOrAbove(round)) {
+		if round > floor && c.mayLead(c.stakeAtOrAbove(round)) {
 			floor = round
 		}
 	}
 	return floor
+}
+
+// mayLead reports whether this node follows validators with this stake to a later round.
+func (c *Core) mayLead(stake uint64) bool {
+	return c.validators.ExceedsThird(stake) || c.followThird && !c.validators.IsQuorum(c.validators.Total()-stake)
 }
 
 // stakeAtOrAbove returns the stake of the validators that have reached a round.

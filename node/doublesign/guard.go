@@ -30,7 +30,7 @@ const (
 	firstStartDelay = 5 * time.Second
 )
 
-// Config is the configuration of a Guard. All fields are required but FirstStart and RequestVotes.
+// Config is the configuration of a Guard. All fields are required but FirstStart, RequestVotes and Permit.
 // Configured and FirstStart may change between calls of Check.
 type Config struct {
 	Self           types.PublicKey
@@ -42,6 +42,9 @@ type Config struct {
 	Logger         *slog.Logger
 	Recheck        func() // called when it is time to call Check again
 	RequestVotes   func() // asks all peers for their votes of the height above the head
+	// Permit replaces the second condition of a Guard and its timeout, except for a first start. If it
+	// returns true, the suspension ends.
+	Permit func() bool
 }
 
 // Guard suspends the voting of a validator without double-sign state. It has two conditions:
@@ -167,6 +170,8 @@ func (g *Guard) mayVote(head uint64, validators *types.ValidatorSet) bool {
 		return true // a new network, or one without other nodes
 	case !g.elapsed(g.witnessesAt, voteEchoTimeout):
 		return false
+	case g.Permit != nil && !firstStart:
+		return g.Permit()
 	case head >= g.maxSignedHeight:
 		return true
 	case !caughtUp || !g.elapsed(g.caughtUpAt, voteEchoTimeout):

@@ -6,7 +6,8 @@
 //   - Nothing is returned before it is on disk. What a caller sends, a restart
 //     remembers.
 //   - A Signer signs at one height only, the one above the newest synced block. So
-//     an older block can never be needed to justify a newer vote.
+//     an older block can never be needed to justify a newer vote. The exception is
+//     PrecommitDecided, for that newest block itself.
 //   - Within a height it never goes back: to an earlier round, or to an earlier step
 //     of a round (proposal, prevote, precommit). For the step signed last it returns
 //     the stored message or refuses.
@@ -44,11 +45,12 @@ type Signer struct {
 	network types.Hash
 	state   store.SignState
 	height  uint64 // the only height at which it signs
+	floor   Floor
 
 	// The last message of each kind, or nil. It can be of another height.
 	proposal  *types.Proposal
 	prevote   *types.Vote
-	precommit *types.Vote // for nil
+	precommit *types.Vote // for nil, or for a block that was already final
 	lock      *Lock       // with the precommit for a block
 }
 
@@ -140,6 +142,9 @@ func (s *Signer) check(at position) error {
 	if at.height != s.height {
 		return fmt.Errorf("%w a %v: the current height is %d", ErrRefused, at, s.height)
 	}
+	if s.floor.forbids(at) {
+		return fmt.Errorf("%w a %v: the double-sign state of that round was lost", ErrRefused, at)
+	}
 	if last := s.lastPosition(); at.before(last) {
 		return fmt.Errorf("%w a %v after a %v", ErrRefused, at, last)
 	}
@@ -196,10 +201,9 @@ func (s *Signer) vote(v *types.Vote, justification *consensus.Lock, records []by
 	if v.Kind == types.Precommit {
 		prevote, precommit = s.prevote, v
 	}
-	if err := s.save(store.LastVotes, encodeVotes(prevote, precommit)); err != nil {
+	if err := s.saveVotes(prevote, precommit); err != nil {
 		return nil, err
 	}
-	s.prevote, s.precommit = prevote, precommit
 	return v, nil
 }
 

@@ -337,8 +337,8 @@ func FuzzStoredValue(f *testing.F) {
 	mustVote(f, s, precommit(p, 3))
 	f.Add(uint8(store.LastProposal), p.Encode())
 	f.Add(uint8(store.LastLock), s.lock.encode())
-	f.Add(uint8(store.LastVotes), encodeVotes(&types.Vote{Kind: types.Prevote, Height: 7}, nil))
-	f.Add(uint8(store.LastVotes), encodeVotes(nil, &types.Vote{Kind: types.Precommit, Height: 7}))
+	f.Add(uint8(store.LastVotes), encodeVotes(&types.Vote{Kind: types.Prevote, Height: 7}, nil, Floor{}))
+	f.Add(uint8(store.LastVotes), encodeVotes(nil, &types.Vote{Kind: types.Precommit, Height: 7}, Floor{Height: 8, Round: 2}))
 	f.Fuzz(func(t *testing.T, which uint8, raw []byte) {
 		value := store.SignValue(which % 3)
 		state := store.NewMemory().SignState
@@ -354,7 +354,7 @@ func FuzzStoredValue(f *testing.F) {
 		}
 		again := map[store.SignValue]func() []byte{
 			store.LastProposal: func() []byte { return s.proposal.Encode() },
-			store.LastVotes:    func() []byte { return encodeVotes(s.prevote, s.precommit) },
+			store.LastVotes:    func() []byte { return encodeVotes(s.prevote, s.precommit, s.floor) },
 			store.LastLock:     func() []byte { return s.lock.encode() },
 		}[value]()
 		if !bytes.Equal(again, raw) {

@@ -68,8 +68,9 @@ func readVote(d *types.Decoder, err *error) *types.Vote {
 	return &v
 }
 
-// encodeVotes encodes the last prevote and the last precommit for nil. Both can be nil.
-func encodeVotes(prevote, precommit *types.Vote) []byte {
+// encodeVotes encodes the last prevote and the last precommit without a lock. Both can be nil. A floor
+// follows only if there is one, so that older versions can read the state of a network without staking.
+func encodeVotes(prevote, precommit *types.Vote, floor Floor) []byte {
 	e := types.NewEncoder("", 2*(4+maxVoteBytes))
 	for _, v := range []*types.Vote{prevote, precommit} {
 		if v == nil {
@@ -78,23 +79,38 @@ func encodeVotes(prevote, precommit *types.Vote) []byte {
 			e.Bytes(v.Encode())
 		}
 	}
+
+	if floor != (Floor{}) {
+		e.Uint64(floor.Height)
+		e.Uint32(floor.Round)
+	}
 	return e.Data()
 }
 
-func decodeVotes(raw []byte) (prevote, precommit *types.Vote, err error) {
+func decodeVotes(raw []byte) (prevote, precommit *types.Vote, floor Floor, err error) {
 	d := types.NewDecoder(raw)
 	prevote, precommit = readVote(d, &err), readVote(d, &err)
 	if err == nil && (prevote != nil && prevote.Kind != types.Prevote || precommit != nil && precommit.Kind != types.Precommit) {
 		err = errors.New("a vote has the wrong kind")
 	}
-	return prevote, precommit, cmp.Or(d.Finish(), err)
+
+	if len(raw) > len(encodeVotes(prevote, precommit, Floor{})) {
+		floor = Floor{Height: d.Uint64(), Round: d.Uint32()}
+		if floor.Height == 0 {
+			err = cmp.Or(err, errors.New("the floor has no height"))
+		}
+	}
+	return prevote, precommit, floor, cmp.Or(d.Finish(), err)
 }
 
 func (s *Signer) load() error {
 	for value, decode := range map[store.SignValue]func(raw []byte) error{
 		store.LastProposal: func(raw []byte) (err error) { s.proposal, err = types.DecodeProposal(raw); return err },
-		store.LastVotes:    func(raw []byte) (err error) { s.prevote, s.precommit, err = decodeVotes(raw); return err },
-		store.LastLock:     func(raw []byte) (err error) { s.lock, err = decodeLock(raw); return err },
+		store.LastVotes: func(raw []byte) (err error) {
+			s.prevote, s.precommit, s.floor, err = decodeVotes(raw)
+			return err
+		},
+		store.LastLock: func(raw []byte) (err error) { s.lock, err = decodeLock(raw); return err },
 	} {
 		raw, err := s.state.Load(value)
 		if err == nil && len(raw) > 0 {
