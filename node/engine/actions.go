@@ -16,18 +16,19 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 	case consensus.Sign:
 		return e.sign(a)
 	case consensus.BuildBlock:
-		return []consensus.Event{e.buildBlock(a)}
+		if !e.deferBuild(a) {
+			return []consensus.Event{e.buildBlock(a)}
+		}
 	case consensus.CheckBlock:
 		return e.checkProposal(a.Proposal, a.HasQuorum)
 	case consensus.Decide:
 		return e.decide(&a.Certificate)
 	case consensus.SetTimer:
-		e.clock.AfterFunc(a.After, func() { e.postEvent(consensus.TimerFired{Timer: a.Timer}) })
+		e.clock.AfterFunc(e.timerDelay(a), func() { e.postEvent(consensus.TimerFired{Timer: a.Timer}) })
 	case consensus.BroadcastRoundStatus:
 		e.options.Links.Broadcast(EncodeMessage(a.Status))
 	case consensus.SendTo:
-		kind, payload := EncodeMessage(a.Message)
-		e.options.Links.Send(a.To, kind, payload)
+		e.sendMessage(a.To, a.Message)
 	case consensus.PeerAhead:
 		e.peers.RaiseHeight(a.From, a.Height-1)
 		e.onPeerHeight(a.Height - 1)
@@ -62,10 +63,9 @@ func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 		e.proposedBlocks.locked = a.Lock.Proposal.Block()
 	}
 
-	if kind, payload := EncodeMessage(message); a.To.IsZero() {
-		e.options.Links.Broadcast(kind, payload)
-	} else {
-		e.options.Links.Send(a.To, kind, payload)
+	e.sendMessage(a.To, message)
+	if v := e.ownPrecommit(e.self, message); v != nil {
+		e.staking.attendance.Observe(v, e.clock.Now())
 	}
 
 	failpoint.Hit(failpoint.Sent)
@@ -88,4 +88,5 @@ func (e *Engine) addEvidence(evidence types.Evidence) {
 		"height", first.Height, "round", first.Round, "kind", first.Kind.String())
 	e.options.Links.Broadcast(EncodeMessage(first))
 	e.options.Links.Broadcast(EncodeMessage(&evidence.Second))
+	e.onNewEvidence(first.Validator)
 }

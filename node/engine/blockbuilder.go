@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/consensus"
@@ -39,6 +40,7 @@ func (e *Engine) buildBlock(a consensus.BuildBlock) consensus.Event {
 	block.Header.RecordsRoot, block.Header.Records = types.MerkleRoot(ids), uint32(len(ids))
 	block.Header.Proof = proof
 	e.proposedBlocks.getOrCreate(block.Header.Hash()).executed = draft
+	e.keepSystemRecords(block.Records)
 	return consensus.BlockBuilt{Height: a.Height, Round: a.Round, Block: &block.Header, RecordIDs: ids}
 }
 
@@ -52,7 +54,11 @@ func (e *Engine) nextTime() types.Time {
 // header is missing. It returns nil if there are no records and the block may not be empty.
 func (e *Engine) draftBlock(winner types.PublicKey, at types.Time, output lottery.Output) (*validation.ExecutedBlock, error) {
 	height := e.chain.Head().Height + 1
-	execution := e.chain.State().NewExecution(height, at, winner, e.self)
+	execution, records, err := e.beginBlock(winner, at)
+	if err != nil {
+		return nil, err
+	}
+
 	limits := e.blockLimits()
 	if winner != e.self { // room for the guest's reading
 		limits.Records--
@@ -63,7 +69,9 @@ func (e *Engine) draftBlock(winner types.PublicKey, at types.Time, output lotter
 	censored := len(selected) > 0 && e.options.Censor != nil && e.options.Censor(height)
 	if censored {
 		selected = nil
-		execution = e.chain.State().NewExecution(height, at, winner, e.self)
+		if execution, records, err = e.beginBlock(winner, at); err != nil {
+			return nil, err
+		}
 	}
 
 	if winner != e.self {
@@ -76,9 +84,10 @@ func (e *Engine) draftBlock(winner types.PublicKey, at types.Time, output lotter
 	if len(selected) == 0 && !censored && !e.allowsEmptyBlock(winner) {
 		return nil, nil
 	}
-	block := &types.Block{Records: make([]*types.Record, len(selected))}
-	for i, r := range selected {
-		block.Records[i] = r.Record()
+
+	block := &types.Block{Records: slices.Grow(records, len(selected))}
+	for _, r := range selected {
+		block.Records = append(block.Records, r.Record())
 	}
 	delta, err := execution.Finalize(output)
 	return &validation.ExecutedBlock{Block: block, Delta: delta}, err
@@ -91,6 +100,11 @@ func (e *Engine) blockLimits() blockbuilder.Limits {
 	limits := blockbuilder.Limits{
 		Records: builder.MaxRecords,
 		Bytes:   max(builder.MaxBytes, e.options.Genesis.Params.MaxRecordBytes()),
+	}
+
+	if e.staking != nil { // room for the system records
+		limits.Records = min(limits.Records, types.MaxBlockRecords-maxSystemRecords)
+		limits.Bytes = min(limits.Bytes, types.MaxBlockBytes-maxSystemRecords*types.MaxSystemRecordBytes)
 	}
 
 	return limits

@@ -44,9 +44,14 @@ func (e *Engine) afterCommit(start time.Time, blocks []chain.DecidedBlock) error
 	}
 	for _, b := range blocks {
 		e.metrics.observeBlock(b.Block, b.Certificate, now, took)
-		e.log.Debug("committed", "height", b.Block.Header.Height, "records", len(b.Block.Records), "round", b.Certificate.Round, "hash", b.Certificate.Block.Short())
+		e.logPenalties(b)
+		e.log.Debug("committed", "height", b.Block.Header.Height, "records", countRecords(b.Block), "round", b.Certificate.Round, "hash", b.Certificate.Block.Short())
 	}
 	e.guests.OnCommit(blocks)
+
+	if e.staking != nil {
+		return e.trackCommit(blocks[len(blocks)-1])
+	}
 	return nil
 }
 
@@ -75,7 +80,7 @@ func (e *Engine) clearPool(blocks []chain.DecidedBlock) {
 // time that it takes to execute the records.
 func (e *Engine) dropUnpayable(newest *types.Block) {
 	limits := e.blockLimits()
-	if len(newest.Records) >= limits.Records {
+	if countRecords(newest) >= limits.Records {
 		return
 	}
 	seen := 0

@@ -77,6 +77,8 @@ func (e *Engine) suspensionReason() string {
 
 	awaited := e.doubleSignGuard.Awaited(e.chain.Head().Height, validators)
 	switch {
+	case len(awaited) == 0 && e.staking != nil:
+		return e.rejoinReason()
 	case len(awaited) == 0:
 		return "this validator has no double-sign state: once it has caught up, " +
 			"it votes after two more blocks or ten propose timeouts"

@@ -94,6 +94,7 @@ type Engine struct {
 
 	detector         *equivocation.Detector
 	proposalEvidence *equivocation.ProposalPool
+	staking          *stakingState // nil without staking
 
 	calls    chan func()     // for the main loop
 	wake     chan struct{}   // holds one: there may be maintenance work
@@ -178,6 +179,7 @@ func New(o Options) (*Engine, error) {
 	e.voteBatcher = e.newVoteBatcher()
 	e.initSync()
 	e.initRecords()
+	e.initStaking()
 	e.guests = guests.NewManager(guests.Config{
 		Host: e.self, Chain: c, Pool: e.pool, Store: o.Data.Store, Peers: e.peers, Clock: o.Clock, Logger: o.Logger,
 		NextTimestamp: e.admission.NextTimestamp, Gossip: e.gossip, Fail: e.fail,
@@ -274,11 +276,15 @@ func (e *Engine) newHeightEvent() consensus.NewHeight {
 
 	e.admission.StartHeight()
 	e.admission.SetMinTimestamp(e.chain.Head().Time)
+	if e.staking != nil {
+		e.startStakingHeight()
+	}
 	if err := e.restoreLock(); err != nil {
 		e.fail(err)
 	}
 	event := consensus.NewHeight{
 		Height: e.chain.Head().Height + 1, Validators: e.chain.Next().Validators, Schedule: proposerSchedule{e.chain.Next()}, Restored: e.signer.Restored(),
+		FollowThird: e.staking != nil,
 	}
 	if event.Height > 1 { // the first block does not wait
 		event.StartDelay = max(0, time.Duration(e.options.Config.Consensus.MinBlockInterval)-e.clock.Now().Sub(e.lastCommit))

@@ -25,6 +25,7 @@ func (e *Engine) detectEquivocation(m types.SignedMessage) {
 }
 
 // addProposalEvidence stores two conflicting proposals, and sends the peers those that it has in full.
+// second is nil if a peer has sent the evidence.
 func (e *Engine) addProposalEvidence(evidence types.ProposalEvidence, second *types.Proposal) {
 	stored := len(e.proposalEvidence.List())
 	added, err := e.proposalEvidence.Add(evidence)
@@ -37,9 +38,10 @@ func (e *Engine) addProposalEvidence(evidence types.ProposalEvidence, second *ty
 
 	e.log.Warn("validator equivocated", "validator", e.chain.Name(evidence.Validator), "key", evidence.Validator.Short(),
 		"height", evidence.Height, "round", evidence.Round, "kind", "proposal")
+	e.onNewEvidence(evidence.Validator)
 
 	// Proposals are large: a validator must not make all nodes relay two of them at every height.
-	if replaced := len(e.proposalEvidence.List()) == stored; replaced {
+	if replaced := len(e.proposalEvidence.List()) == stored; replaced || second == nil {
 		return
 	}
 

@@ -22,6 +22,7 @@ type memoryLinks struct {
 	disconnected map[types.PublicKey]bool
 	dropMessage  func(to *testNode, kind p2p.Kind, payload []byte) bool // messages that get lost
 	queues       map[types.PublicKey]chan queuedMessage
+	delay        time.Duration // in addition to latency; of messages from and to this node
 	sent         map[p2p.Kind]int
 	wg           sync.WaitGroup
 }
@@ -82,7 +83,7 @@ func (l *memoryLinks) Send(to types.PublicKey, kind p2p.Kind, payload []byte) bo
 	}
 	from := l.node.key()
 	select {
-	case l.queues[to] <- queuedMessage{time.Now().Add(latency), func() { at.Message(from, kind, payload) }}:
+	case l.queues[to] <- queuedMessage{time.Now().Add(latency + l.delay + peer.links.delay), func() { at.Message(from, kind, payload) }}:
 		return true
 	default:
 		return false

@@ -61,6 +61,9 @@ func (e *Engine) processNext() (busy bool) {
 	}
 	if e.ruleDue && !e.stopping() {
 		e.ruleDue, busy = false, true
+		if e.isRejoining() {
+			e.checkDoubleSignGuard() // a fast chain could jail the validator before the next tick
+		}
 		e.evaluateRule(false)
 	}
 	return busy
@@ -126,6 +129,9 @@ func (e *Engine) tick() {
 	e.admission.Regossip(e.self, e.sendRecords)
 	e.logStall()
 	e.checkClock()
+	if e.staking != nil {
+		e.tickStaking()
+	}
 	e.evaluateRule(false) // the next second has room for more unsigned records
 }
 

@@ -23,9 +23,33 @@ func FuzzMessage(f *testing.F) {
 	f.Fuzz(func(t *testing.T, kind uint8, raw []byte) {
 		runSynctest(t, func(t *testing.T) {
 			w := newTestCluster(t, []uint64{25, 25, 25, 25}, nil)
-			w.nodes[0].Message(w.nodes[1].key(), p2p.Kind(kind%uint8(p2p.KindNodeInfo+2)), raw)
+			w.nodes[0].Message(w.nodes[1].key(), p2p.Kind(kind%uint8(p2p.KindBlockNeeded+2)), raw)
 			advanceTime(time.Second)
 			w.commitBlocks(1, 0, 1, 2, 3)
+		})
+	})
+}
+
+// No message of a peer stops a network with staking or burns a token.
+func FuzzStakingMessage(f *testing.F) {
+	signers := &types.Record{Type: types.Signers, Height: 1}
+	stranger := doubleSign(testKey("stranger"), testNetworkID, 1)
+
+	for _, kind := range []p2p.Kind{p2p.KindSystemRecords, p2p.KindEvidence} {
+		for _, r := range []*types.Record{signers.Finalize(), stranger, testRecord("r")} {
+			f.Add(uint8(kind), types.EncodeRecords([]*types.Record{r}))
+		}
+	}
+	f.Add(uint8(p2p.KindBlockNeeded), []byte{0, 0, 0, 0, 0, 0, 0, 1})
+
+	f.Fuzz(func(t *testing.T, kind uint8, raw []byte) {
+		runSynctest(t, func(t *testing.T) {
+			w := newStakingCluster(t, fourEqual, onDemand)
+			w.nodes[0].Message(w.nodes[1].key(), p2p.Kind(kind%uint8(p2p.KindBlockNeeded+2)), raw)
+			advanceTime(time.Second)
+
+			w.commitBlocks(1, 0, 1, 2, 3)
+			w.expectNoPenalty(0)
 		})
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/p2p"
@@ -11,12 +12,19 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Allowed reports whether a node may connect: the validators of the next two heights may. The
-// mesh itself accepts the configured peers.
+// Allowed reports whether a node may connect: the validators of the next two heights may, and jailed and banned
+// ones. The mesh itself accepts the configured peers.
 func (e *Engine) Allowed(key types.PublicKey) bool {
 	view := e.chain.View()
 	defer view.Close()
 	state := view.State()
+
+	if pools := state.Staking(); pools != nil {
+		if v, ok := pools.Validator(key); ok && v.Status != staking.Removed {
+			return true
+		}
+	}
+
 	for above := uint64(1); above <= 2; above++ {
 		if _, ok := state.Validators(state.Height() + above).Find(key); ok {
 			return true
@@ -41,6 +49,11 @@ func (e *Engine) LinkDown(peer types.PublicKey) {
 	e.enqueueCall(func() {
 		e.stateSync.OnDisconnect(peer)
 		e.blockSync.OnDisconnect(peer)
+
+		if e.staking != nil {
+			e.detectHalt()
+			e.resumeBuild()
+		}
 	})
 }
 
@@ -99,6 +112,20 @@ func (e *Engine) reportMissingLinks() {
 			e.step(consensus.PeerConnectionChanged{Validator: v.Key})
 		}
 	}
+}
+
+// onlineStake returns the stake of this node and of the connected validators.
+func (e *Engine) onlineStake() uint64 {
+	validators := e.chain.Next().Validators
+	own, _ := validators.ByKey(e.self)
+
+	online := own.Stake
+	for _, p := range e.peers.Connected() {
+		v, _ := validators.ByKey(p.Key)
+		online += v.Stake
+	}
+
+	return online
 }
 
 // SetPeers replaces the configured peers, which double-sign protection and state sync wait for.

@@ -74,6 +74,7 @@ func (e *Engine) restoreLock() error {
 	for i, r := range records {
 		verified[i] = types.AssumeRecordVerified(r) // before it was stored
 	}
+	e.keepSystemRecords(records)
 	w := e.proposedBlocks.getOrCreate(lock.Precommit.Block)
 	w.proposal, e.proposedBlocks.locked = lock.Proposal, lock.Precommit.Block
 	if w.executed, err = e.chain.Next().Execute(lock.Proposal.Header, verified); err != nil {
@@ -113,6 +114,7 @@ func (e *Engine) tryProposal(p *types.Proposal) []consensus.Event {
 	}
 	e.recordClient.Cancel(p.Block())
 	e.proposedBlocks.getOrCreate(p.Block()).executed = x
+	e.keepSystemRecords(x.Block.Records)
 	events := []consensus.Event{consensus.BlockChecked{Block: p.Block(), Valid: true}}
 	if e.pendingCertificate != nil && e.pendingCertificate.Block == p.Block() {
 		events = append(events, e.decide(e.pendingCertificate)...)
@@ -146,6 +148,11 @@ func (e *Engine) collectRecords(p *types.Proposal) (records []types.VerifiedReco
 	if len(missing) == 0 {
 		return records, nil
 	}
+
+	for i, r := range e.systemRecordsOf(p) {
+		records[i] = types.AssumeRecordVerified(r) // it has no signature of its own
+	}
+
 	fetched := e.recordClient.Records(p.Block())
 	missing = missing[:0]
 	for i, id := range p.RecordIDs {
@@ -180,7 +187,7 @@ func (e *Engine) decide(cert *types.Certificate) []consensus.Event {
 
 	left := e.pool.Stats().Size - e.pool.UnsignedBacklog(e.options.Genesis.Params.MaxUnsignedPerSecond)
 	e.admission.FinishHeight(admission.BlockLoad{
-		Records: len(w.executed.Block.Records), Left: left, Round: cert.Round,
+		Records: countRecords(w.executed.Block), Left: left, Round: cert.Round,
 		Arrival: e.recordArrival, Interval: time.Duration(e.options.Config.Consensus.MinBlockInterval),
 	})
 	return []consensus.Event{e.startNextHeight()}

@@ -45,6 +45,8 @@ func (e *Engine) receive(from types.PublicKey, kind p2p.Kind, payload []byte) er
 		return e.receiveInfo(from, payload)
 	case p2p.KindStatus:
 		return e.receiveStatus(from, payload)
+	case p2p.KindSystemRecords, p2p.KindEvidence, p2p.KindBlockNeeded:
+		return e.receiveStaking(from, kind, payload)
 	}
 	return nil
 }
@@ -57,11 +59,16 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 		return err
 	}
 	e.detectEquivocation(m)
+	if v := e.ownPrecommit(from, m); v != nil {
+		e.enqueueCall(func() { e.observePrecommit(v) })
+	}
+
 	height, signer, _ := m.Signed()
 	view := e.chain.View()
 	validators := view.State().Validators(height)
+	isDecided := height <= view.State().Height()
 	view.Close()
-	if validators == nil {
+	if validators == nil || isDecided {
 		return nil
 	}
 
@@ -117,6 +124,10 @@ func (e *Engine) receiveRoundStatus(from types.PublicKey, payload []byte) error 
 	}
 	if err := types.CheckHeight(s.Height); err != nil {
 		return err
+	}
+
+	if e.isRejoining() {
+		e.enqueueCall(func() { e.staking.rejoin.Observe(from, s) })
 	}
 
 	// The response must contain all votes: a validator that has lost its disk looks for its own in it.

@@ -19,11 +19,11 @@ func (e *Engine) evaluateRule(force bool) {
 	}
 }
 
-// shouldBuild reports whether there is a reason for a block of this validator: its builder rule, or
-// guests that wait.
+// shouldBuild reports whether there is a reason for a block of this validator: its builder rule,
+// guests that wait, or staking.
 func (e *Engine) shouldBuild() bool {
 	holds := e.ruleSatisfied()
-	if !holds && !e.guestsNeedBlock() || !e.canFillBlock() {
+	if !holds && !e.guestsNeedBlock() && !e.isStakingBlockDue() || !e.canFillBlock() {
 		return false
 	}
 	if holds {
@@ -52,17 +52,17 @@ func (e *Engine) ruleSatisfied() bool {
 }
 
 // shouldBuildFor reports whether there is a reason for the block of a winner: the reading of a guest, or
-// the builder rule and the guests for this validator.
+// the builder rule, the guests and staking for this validator.
 func (e *Engine) shouldBuildFor(winner types.PublicKey) bool {
 	if winner != e.self {
 		return e.guests.HasReading(winner)
 	}
-	return e.guestsNeedBlock() || e.ruleSatisfied()
+	return e.guestsNeedBlock() || e.ruleSatisfied() || e.stakingNeedsBlock() || e.hasValidatorRecords()
 }
 
 // allowsEmptyBlock reports whether there is a reason for a block without records.
 func (e *Engine) allowsEmptyBlock(winner types.PublicKey) bool {
-	return winner != e.self || e.guestsNeedBlock() || e.ruleHolds(e.emptyPoolInputs())
+	return winner != e.self || e.guestsNeedBlock() || e.stakingNeedsBlock() || e.ruleHolds(e.emptyPoolInputs())
 }
 
 // guestsNeedBlock reports whether guests are a reason for a block: an entry or leave in the pool, or an

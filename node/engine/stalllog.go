@@ -24,15 +24,9 @@ func (e *Engine) logStall() {
 	}
 	e.nextStallLog = stalled + min(stalled, maxStallLogInterval)
 	view, validators := e.consensusStatus.Load(), e.chain.Next().Validators
-	own, _ := validators.ByKey(e.self)
-	online := own.Stake
-	for _, p := range e.peers.Connected() {
-		v, _ := validators.ByKey(p.Key)
-		online += v.Stake
-	}
 	args := []any{
 		"height", view.Height, "round", view.Round, "for", stalled.Round(time.Second),
-		"onlineStake", online, "totalStake", validators.Total(),
+		"onlineStake", e.onlineStake(), "totalStake", validators.Total(),
 	}
 	if len(view.Withholding) > 0 {
 		args = append(args, "withholding", e.validatorNames(view.Withholding))

@@ -26,6 +26,12 @@ const (
 	KindSnapshotRequest                  // asks for a part of a state snapshot
 	KindSnapshotResponse                 // the response
 	KindNodeInfo                         // the sender's version and connections, for monitoring
+
+	// Only networks with staking use the following kinds. Older nodes close the link for them.
+
+	KindSystemRecords // the system records of the proposal that follows
+	KindEvidence      // evidence records that no block contains yet
+	KindBlockNeeded   // the height that must be decided before the sender can vote
 )
 
 // LinkKind is one of the two links of a pair of validators.
@@ -84,6 +90,10 @@ var kindTable = [...]kindInfo{
 	KindSnapshotRequest:  {"snapshotWanted", BulkLink, maxSmallMessageBytes},
 	KindNodeInfo:         {"nodeInfo", BulkLink, 4 << 10},
 	KindSnapshotResponse: {"snapshotFound", BulkLink, 1 << 20}, // the largest manifest or part of a snapshot has 600 kB
+
+	KindSystemRecords: {"systemRecords", VoteLink, 2 * types.MaxSystemRecordBytes}, // signers, and some evidence
+	KindEvidence:      {"evidence", VoteLink, 4 << 10},
+	KindBlockNeeded:   {"blockNeeded", VoteLink, maxSmallMessageBytes},
 }
 
 // info returns the zero value for an unknown kind.

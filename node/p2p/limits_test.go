@@ -46,6 +46,9 @@ func TestKinds(t *testing.T) {
 		{KindSnapshotRequest, "snapshotWanted", BulkLink, 100},
 		{KindSnapshotResponse, "snapshotFound", BulkLink, 700 << 10},
 		{KindNodeInfo, "nodeInfo", BulkLink, 100 + 32*types.MaxValidators},
+		{KindSystemRecords, "systemRecords", VoteLink, types.MaxSystemRecordBytes + 2<<10},
+		{KindEvidence, "evidence", VoteLink, 2 << 10},
+		{KindBlockNeeded, "blockNeeded", VoteLink, 8},
 	} {
 		if c.kind.String() != c.name || c.kind.Link() != c.link {
 			t.Errorf("%v is on the %v link, want %s on the %v link", c.kind, c.kind.Link(), c.name, c.link)
@@ -57,7 +60,7 @@ func TestKinds(t *testing.T) {
 			t.Errorf("%v of %d bytes hardly fits into a queue of %d", c.kind, c.kind.MaxBytes(), limit)
 		}
 	}
-	for _, k := range []Kind{0, KindNodeInfo + 1, 255} {
+	for _, k := range []Kind{0, KindBlockNeeded + 1, 255} {
 		if k.Link() != 0 || k.MaxBytes() != 0 || k.String() != fmt.Sprintf("kind %d", k) {
 			t.Errorf("%v is known: link %v, %d bytes", k, k.Link(), k.MaxBytes())
 		}

@@ -1,0 +1,130 @@
+package engine
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/types"
+)
+
+// wipe restarts nodes with empty disks.
+func (w *testCluster) wipe(nodes ...int) {
+	for _, i := range nodes {
+		w.stop(i)
+		w.nodes[i].resetDisk()
+	}
+	for _, i := range nodes {
+		w.start(i)
+	}
+}
+
+// expectNoConflict checks all votes that a node has ever signed, also those that no honest peer has received.
+func (w *testCluster) expectNoConflict(i int) {
+	w.t.Helper()
+	signed := &w.nodes[i].signedMessages
+	signed.mu.Lock()
+	defer signed.mu.Unlock()
+
+	slots := map[string]bool{}
+	for raw := range signed.messages {
+		if v, err := types.DecodeVote([]byte(raw)); err == nil {
+			slot := fmt.Sprintf("%v at height %d, round %d", v.Kind, v.Height, v.Round)
+			if slots[slot] {
+				w.t.Errorf("node %d has signed a second %s", i, slot)
+			}
+			slots[slot] = true
+		}
+	}
+}
+
+// The validators vote, but their votes reach no honest peer. Then they lose their disks.
+func TestChainWaitsForWipedValidator(t *testing.T) {
+	for name, c := range map[string]struct {
+		stakes []uint64
+		wiped  []int
+	}{
+		"half of the stake": {[]uint64{1000, 2000, 1000}, []int{1}},
+		"exactly a third":   {[]uint64{1000, 1000, 1000}, []int{1}},
+		"two quarters":      {fourEqual, []int{1, 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runSynctest(t, func(t *testing.T) {
+				w := prepareStakingCluster(t, c.stakes, onDemand)
+				w.genesis.Params.BlockReward = 0
+				w.startAll()
+				w.commitBlocks(3, 0, 1, 2)
+
+				for _, i := range c.wiped {
+					w.nodes[i].links.setDropMessage(func(_ *testNode, kind p2p.Kind, _ []byte) bool { return kind == p2p.KindVote })
+				}
+				w.mint(0, openAccount(t, 1), 1)
+				advanceTime(time.Second)
+
+				// Without the proposal, they would now vote for nil.
+				for _, i := range c.wiped {
+					w.stop(i)
+				}
+				w.setLostKind(p2p.KindProposal)
+				w.wipe(c.wiped...)
+				w.waitFor("it votes", func() bool { return w.status(1).Voting })
+
+				w.stop(1)
+				w.start(1)
+				w.setLostKind(0)
+				w.waitHeight(5, 0, 1, 2)
+				w.expectIdle()
+
+				w.commitBlocks(2, 0, 1, 2)
+				w.expectNoPenalty(0)
+				for _, i := range c.wiped {
+					w.expectNoConflict(i)
+				}
+			})
+		})
+	}
+}
+
+func TestWipedValidatorReturnsOnAnIdleChain(t *testing.T) {
+	for name, stakes := range map[string][]uint64{"dispensable": fourEqual, "a quorum by itself": {100, 5000, 100}} {
+		t.Run(name, func(t *testing.T) {
+			runSynctest(t, func(t *testing.T) {
+				w := newStakingCluster(t, stakes, onDemand)
+				w.commitBlocks(3, 0, 1, 2)
+
+				w.wipe(1)
+				w.waitFor("it votes", func() bool { return w.status(1).Voting })
+				w.expectIdle()
+				if head := w.nodes[1].Head(); head != 5 {
+					t.Errorf("the chain ends with block %d, want 5", head)
+				}
+
+				w.stop(2)
+				w.commitBlocks(2, 0, 1)
+			})
+		})
+	}
+}
+
+func TestWipedValidatorWaitsForAMissingReport(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := newStakingCluster(t, fourEqual, onDemand)
+		w.commitBlocks(3, 0, 1, 2, 3)
+
+		w.stop(3)
+		w.wipe(1)
+		w.mint(0, openAccount(t, 1), 1)
+		advanceTime(30 * time.Second)
+
+		s, err := w.nodes[1].Status(t.Context())
+		if err != nil || s.Voting || !strings.Contains(s.Warning, "it waits for v3: start or reconnect") {
+			t.Fatalf("voting is %v with the warning %q: %v", s.Voting, s.Warning, err)
+		}
+
+		w.start(3)
+		w.waitFor("it votes", func() bool { return w.status(1).Voting })
+		w.expectNoPenalty(0)
+	})
+}
