@@ -7,6 +7,7 @@ package chain
 import (
 	"sync"
 
+	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/store"
@@ -55,6 +56,7 @@ type Head struct {
 	Next    *validation.HeightContext // its Draw is for the writer alone
 	Records uint64                    // committed since genesis, or since the installed snapshot
 	Minted  uint64
+	Staking *staking.State // nil on a network without staking
 }
 
 // DecidedBlock is a valid block with the certificate that makes it final.

@@ -105,7 +105,9 @@ func (c *Chain) InstallSnapshot(header *types.Header, digest types.Hash, onInsta
 
 // markDurable makes the head the durable one.
 func (t *tip) markDurable() {
-	t.durable = &Head{Head: t.next.Head, Next: t.next, Records: t.records, Minted: t.state.Minted()}
+	t.durable = &Head{
+		Head: t.next.Head, Next: t.next, Records: t.records, Minted: t.state.Minted(), Staking: t.state.Staking(),
+	}
 	t.unpersisted, t.commits = nil, nil
 }
 

@@ -109,7 +109,9 @@ func (r *Reader) waitReason(view chain.View, record *types.Record) string {
 			return fmt.Sprintf("nonce is %d: the record waits for one of its signer with nonce %d", record.Nonce, next)
 		}
 	}
-	if balance := view.Account(record.Sender).Balance; record.Type == types.Transfer && !record.IsMint() && balance < record.Amount {
+
+	spends := record.Type == types.Transfer && !record.IsMint() || record.Type == types.Delegate
+	if balance := view.Account(record.Sender).Balance; spends && balance < record.Amount {
 		return fmt.Sprintf("amount is %d: the sender has %d after block %d", record.Amount, balance, view.Head().Height)
 	}
 

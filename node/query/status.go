@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -50,6 +51,9 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 		}
 	}
 	s.Warning = stakeWarning(s.OnlineStake, s.TotalStake)
+	if penalty := penaltyWarning(head.Staking, r.config.Validator); penalty != "" {
+		s.Warning = strings.TrimPrefix(s.Warning+"; "+penalty, "; ")
+	}
 	for _, p := range head.Next.Draw.Participants() {
 		if p.Guest {
 			s.Guests++

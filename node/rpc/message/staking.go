@@ -35,6 +35,7 @@ type StakingValidator struct {
 	Key    types.PublicKey `json:"key"`
 	VRFKey types.PublicKey `json:"vrfKey"`
 	State  ValidatorState  `json:"state"`
+	Kept   bool            `json:"kept,omitempty"` // jailed or banned, but votes because no validator is active
 
 	// The authority sets these three with a stake record.
 	ConfiguredStake   uint64 `json:"configuredStake"`
@@ -44,6 +45,7 @@ type StakingValidator struct {
 	OwnStake       uint64 `json:"ownStake"`       // the validator's part of the pool
 	DelegatedStake uint64 `json:"delegatedStake"` // the rest of the pool
 	PendingStake   uint64 `json:"pendingStake"`   // deposits that wait for the end of the epoch
+	ExitingStake   uint64 `json:"exitingStake"`   // the part of the pool that leaves it then
 	EffectiveStake uint64 `json:"effectiveStake"` // weight at Head+1; 0 outside the validator set
 	NextStake      uint64 `json:"nextStake"`      // weight at Head+2
 
@@ -51,6 +53,7 @@ type StakingValidator struct {
 	Slashed     uint64 `json:"slashed"` // since genesis
 	Uptime      Uptime `json:"uptime"`
 	JailedUntil uint64 `json:"jailedUntil,omitempty"` // the first height at which it can be unjailed
+	BannedAt    uint64 `json:"bannedAt,omitempty"`    // height of the block with the evidence
 	// Evidence is the id of the record that banned the validator.
 	Evidence types.Hash `json:"evidence,omitzero"`
 }

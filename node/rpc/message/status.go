@@ -46,7 +46,8 @@ type Status struct {
 	Totals Totals         `json:"totals"`
 	Params genesis.Params `json:"params"`
 
-	// Warning says that no block can be committed, because too little stake is online.
+	// Warning says that no block can be committed, because too little stake is online, or why this
+	// validator does not vote.
 	Warning string `json:"warning,omitempty"`
 	// Faults are those that a test has ordered; nil: none.
 	Faults *FaultStatus `json:"faults,omitempty"`
