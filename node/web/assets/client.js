@@ -1,13 +1,22 @@
-// A client for web pages and programs. It connects, signs and verifies:
+// The client of posnet. It connects, signs and verifies; client.d.ts has its types. In a web page:
 //
-//   import { connect, createKey } from "http://localhost:9000/client.js";
-//   const node = await connect();
-//   const key = createKey();
-//   await node.committed(await node.mint(key.account, 1000));
-//   console.log(await node.call("balance", { account: key.account }));
+//   import { Network } from "http://localhost:9000/client.js";
+//   const network = new Network();
+//   console.log(await network.transfer("dev0", "dev1", 50));
+//
+// For Node and bundlers, install the archive posnet-client-VERSION.tgz of a release with npm.
+import { parseAccount, parseKey } from "./accounts.js";
+import { websocketURL } from "./address.js";
+import { maxDelay } from "./failover.js";
+import { fillNonce } from "./submission.js";
+import { newTransfer } from "./transfers.js";
 import { GENESIS, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId, signRecord, validatorSetHash, verifyPath, verifyProof } from "./protocol.js";
 
 export * from "./protocol.js";
+export { accountOf, devKey, devName, isPublicKey, parseAccount } from "./accounts.js";
+export { verifyDoubleSign } from "./doublesign.js";
+export { Network } from "./network.js";
+export { dataText } from "./transfers.js";
 
 /** The error response of a node. */
 export class RejectedError extends Error {
@@ -20,18 +29,48 @@ export class RejectedError extends Error {
 /** The error for inconsistent data from a node. */
 export class VerificationError extends Error {}
 
+/** The error for a request without a response. The node may have processed it. */
+export class ConnectionError extends Error {}
+
+/** The error for a node with another chain than expected. */
+export class ResetError extends Error {
+  constructor(expected, found) {
+    super(`the network was reset, or the node belongs to another: its id is ${found}, not ${expected}`);
+  }
+}
+
 const check = (holds, message) => {
   if (!holds) throw new VerificationError(message);
 };
 
 /** Connects to a node: by default to that of this module. */
-export function connect(url = new URL("./", import.meta.url)) {
-  const address = new URL("ws", url);
-  address.protocol = address.protocol.replace("http", "ws");
+export function connect(url = new URL("./", import.meta.url), { timeout = 30_000, signal } = {}) {
+  const address = websocketURL(url);
+
   return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+
     const socket = new WebSocket(address);
-    socket.onopen = () => resolve(new Client(socket));
-    socket.onerror = () => reject(new Error(`cannot connect to ${address}`));
+    const client = new Client(socket);
+    const close = () => client.close();
+    const timer = setTimeout(close, Math.min(timeout, maxDelay));
+    signal?.addEventListener("abort", close);
+
+    let detail = "";
+    socket.onerror = ({ message }) => {
+      if (message) detail = `: ${message}`; // browsers hide it
+      socket.onclose({ reason: "" });
+    };
+    socket.onopen = () => {
+      clearTimeout(timer);
+      resolve(client);
+    };
+
+    client.closed.then(() => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", close);
+      reject(new ConnectionError(`cannot connect to ${address.origin}${address.pathname}${detail}`));
+    });
   });
 }
 
@@ -41,6 +80,7 @@ export class Client {
   #waiting = new Map();
   #lastId = 0;
   #lastSend = Promise.resolve();
+  #keys = new Map(); // of the accounts whose nonces this client chooses
   #genesis;
   #sets; // trusted validator sets, each from a height on
 
@@ -51,7 +91,7 @@ export class Client {
     /** Resolves with the reason when the connection has ended. */
     this.closed = new Promise((resolve) => {
       socket.onclose = (event) => {
-        for (const { reject } of this.#waiting.values()) reject(new Error("the connection has ended"));
+        for (const { reject } of this.#waiting.values()) reject(new ConnectionError("the connection has ended"));
         this.#waiting.clear();
         resolve(event.reason);
       };
@@ -69,13 +109,18 @@ export class Client {
 
   close() {
     this.#socket.close();
+
+    // A node that hangs does not confirm the end.
+    this.#socket.onmessage = null;
+    this.#socket.onclose({ reason: "" });
   }
 
   /** Processes an operation of docs/api.md and returns the response; raw returns all of its text. */
   call(op, args = {}, raw = false) {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      if (this.#socket.readyState !== WebSocket.OPEN) return reject(new Error("the connection has ended"));
+      if (this.#socket.readyState !== WebSocket.OPEN) return reject(new ConnectionError("the connection has ended"));
+      if (/^dev\d+$/.test(args?.account)) args = { ...args, account: parseAccount(args.account) };
       this.#waiting.set(id, { resolve, reject, raw });
       this.#socket.send(JSON.stringify({ op, args, id }));
     });
@@ -86,7 +131,7 @@ export class Client {
   /** Sends a record and returns its id. A keyed sender signs with its key. */
   send(record, key) {
     // One record after another: a node counts a record into the next nonce once it has it.
-    const id = this.#lastSend.then(() => this.#send(record, key));
+    const id = this.#lastSend.then(() => this.#send(record, key && parseKey(key)));
     this.#lastSend = id.catch(() => {});
     return id;
   }
@@ -94,6 +139,7 @@ export class Client {
   async #send(record, key) {
     if (key) {
       const [{ pendingNonce }, { networkId }] = [await this.call("balance", { account: key.account }), await this.genesis()];
+      this.#keys.set(key.account, record.nonce === undefined ? key : undefined);
       record = signRecord({ nonce: pendingNonce, ...record }, key, networkId);
     }
     const { records } = await this.call("merge", { pool: [record], details: true });
@@ -101,23 +147,44 @@ export class Client {
     return records[0].id;
   }
 
-  transfer(key, receiver, amount) {
-    return this.send({ sender: key.account, receiver, amount }, isKeyed(key.account) ? key : undefined);
+  async transfer(key, receiver, amount, { data } = {}) {
+    const { account } = parseKey(key);
+    return this.send(newTransfer(account, receiver, amount, data), isKeyed(account) ? key : undefined);
   }
 
   /** Gets tokens from the faucet. */
-  mint(receiver, amount) {
-    return this.send({ sender: GENESIS, receiver, amount });
+  async mint(receiver, amount) {
+    return this.send(newTransfer(GENESIS, receiver, amount));
   }
 
-  /** Returns a record once it is in a block. It throws if the record was dropped. */
-  async committed(id) {
+  /** Returns a record once it is in a block. It throws if the record was dropped, or after the timeout. */
+  async committed(id, { timeout = Infinity } = {}) {
+    const deadline = Date.now() + timeout;
+
     for (;;) {
       const record = await this.call("record", { id });
       if (record.state === "committed") return record;
       if (record.state === "dropped") throw new RejectedError(409, record.reason);
+      if (Date.now() >= deadline) {
+        throw new Error(`record ${id} is still pooled after ${timeout} ms: ${record.reason ?? "it waits for a block"}`);
+      }
+
+      if (record.reason?.startsWith("nonce ")) await this.#fillGap(record.record);
       await new Promise((resolve) => setTimeout(resolve, 200));
     }
+  }
+
+  /** Uses up the nonce of a dropped record for which this one waits. It takes its turn among the sends. */
+  #fillGap({ sender, author, nonce }) {
+    const key = this.#keys.get(sender ?? author);
+    if (!key) return;
+
+    const fill = async () => {
+      const { pendingNonce } = await this.call("balance", { account: key.account });
+      if (pendingNonce < nonce) await fillNonce(this, key, pendingNonce, (await this.genesis()).networkId);
+    };
+    this.#lastSend = this.#lastSend.then(fill).catch(() => {}); // the next poll tries again
+    return this.#lastSend;
   }
 
   // Verification: docs/protocol.md, "Proofs".

@@ -61,22 +61,51 @@ const encodeAccount = (account) =>
 
 // Records.
 
-const encodeName = (name) => {
-  const text = concat(name);
-  return concat(u32(text.length), text);
+const encodeBytes = (value) => {
+  const bytes = concat(value);
+  return concat(u32(bytes.length), bytes);
 };
 
+/** The kinds of messages in evidence, in the order of their numbers from 1. */
+export const DOUBLE_SIGN_KINDS = ["prevote", "precommit", "proposal"];
+
+const encodeDoubleSign = (s) => concat(
+  unhex(s.validator, 32), u8(DOUBLE_SIGN_KINDS.indexOf(s.kind) + 1), u64(s.height), u32(s.round),
+  ...[s.first, s.second].flatMap((m) => [u64(m.validRound), unhex(m.block, 32), unhex(m.signature, 64)]),
+);
+
+const encodeCertificate = (c) => concat(
+  u64(c.height), u32(c.round), unhex(c.block, 32), u32(c.signatures.length),
+  ...c.signatures.flatMap((s) => [unhex(s.validator, 32), unhex(s.signature, 64)]),
+);
+
+// In the order of the type numbers, from 1.
 const bodies = {
   transfer: (r) => [encodeAccount(r.sender), encodeAccount(r.receiver), u64(r.amount)],
   reading: (r) => [encodeAccount(r.author), u64(r.bpm)],
-  stake: (r) => [unhex(r.validator, 32), unhex(r.vrfKey, 32), encodeName(r.name), u64(r.stake)],
+  stake: (r) => [unhex(r.validator, 32), unhex(r.vrfKey, 32), encodeBytes(r.name), u64(r.stake)],
   entry: (r) => [unhex(r.session, 32), unhex(r.validator, 32), u64(r.balance), u64(r.bpm)],
   leave: (r) => [unhex(r.session, 32)],
+  transferWithData: (r) => [...bodies.transfer(r), encodeBytes(unhex(r.data))],
+  stakeWithTerms: (r) => [...bodies.stake(r), u64(r.commissionPercent ?? 0), u8(r.maintenance ?? false)],
+  delegate: (r) => [encodeAccount(r.sender), unhex(r.validator, 32), u64(r.amount ?? 0)],
+  undelegate: (r) => [...bodies.delegate(r), u8(r.all ?? false)],
+  unjail: (r) => [unhex(r.validator, 32)],
+  evidence: (r) => [encodeDoubleSign(r.doubleSign)],
+  signers: (r) => [u64(r.height), encodeBytes(r.certificate ? encodeCertificate(r.certificate) : "")],
 };
+
+/** Returns the key in bodies. A record without optional fields has its encoding of protocol version 1. */
+function encodedType(record) {
+  const type = record.type ?? "transfer";
+  if (type === "transfer" && record.data) return "transferWithData";
+  if (type === "stake" && (record.commissionPercent || record.maintenance)) return "stakeWithTerms";
+  return type;
+}
 
 /** Encodes a record without its signature. time, a string, counts before the number t. */
 function encodeUnsigned(record) {
-  const type = record.type ?? "transfer";
+  const type = encodedType(record);
   const nonce = record.nonce === undefined ? [] : [u64(record.nonce)];
   const number = Object.keys(bodies).indexOf(type) + 1;
   if (!number) throw new Error(`no record has the type ${type}`);
@@ -116,7 +145,7 @@ const byKey = (a, b) => (a.key < b.key ? -1 : 1);
 
 export const validatorSetHash = (set) =>
   hex(hash("posnet/validators/v1", ...[...set].sort(byKey).flatMap((v) =>
-    [encodeName(v.name), unhex(v.key, 32), unhex(v.vrfKey, 32), u64(v.stake), u64(v.drawFrom)])));
+    [encodeBytes(v.name), unhex(v.key, 32), unhex(v.vrfKey, 32), u64(v.stake), u64(v.drawFrom)])));
 
 export const networkId = (genesisText) => hex(hash("posnet/network/v1", genesisText));
 

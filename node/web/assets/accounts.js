@@ -1,0 +1,57 @@
+// Names of accounts. client.d.ts documents the functions that client.js exports.
+/** @import * as api from "./client.js" */
+import { hash, hex, isAccount, keyOf, u32, unhex } from "./protocol.js";
+import { Point } from "./vendor.js";
+
+/** The names of as many accounts as spec.ledger.devAccounts can fund. */
+const devNames = Array.from({ length: 100 }, (_, i) => `dev${i}`);
+
+/** @type {Map<string, api.Key>} */
+const devKeys = new Map();
+
+/** @type {typeof api.devKey} */
+export const devKey = (name) => {
+  if (!devNames.includes(name)) {
+    // The value may be a secret, so it is not quoted.
+    throw new TypeError("a key must be a name from dev0 to dev99, or the result of createKey or keyOf");
+  }
+
+  const key = devKeys.get(name) ?? keyOf(hex(hash(`posnet/dev/${devNames.indexOf(name)}`)));
+  devKeys.set(name, key);
+  return { ...key };
+};
+
+/** @type {typeof api.devName} */
+export const devName = (account) => devNames.find((name) => devKey(name).account === account);
+
+/** @param {api.Signer} key */
+export const parseKey = (key) => (typeof key === "string" ? devKey(key) : key);
+
+/** @type {typeof api.parseAccount} */
+export const parseAccount = (text) => {
+  const account = String(text).trim().toLowerCase();
+  if (devNames.includes(account)) return devKey(account).account;
+  if (isAccount(account)) return account;
+
+  const value = JSON.stringify(String(text).slice(0, 80));
+  throw new TypeError(`${value} is not an account: use 64 hex digits, a UUID, dev0 to dev99, or accountOf(label)`);
+};
+
+/** @type {typeof api.isPublicKey} */
+export const isPublicKey = (text) => {
+  try {
+    return !Point.fromBytes(unhex(text, 32)).isSmallOrder();
+  } catch {
+    return false;
+  }
+};
+
+/** @type {typeof api.accountOf} */
+export const accountOf = (label) => {
+  if (typeof label !== "string") throw new TypeError(`label is ${label}: it must be a string`);
+
+  for (let counter = 0; ; counter++) {
+    const account = hex(hash("posnet/label/v1", u32(counter), label));
+    if (isPublicKey(account)) return account;
+  }
+};

@@ -1,0 +1,205 @@
+// The types of client.js and of the package posnet-client.
+import type {
+  Balance, CommittedRecord, Delegations, History, NodeEvent, Participant, Proof, RecordState, Requests, Responses,
+} from "./messages.js";
+import type { ChainRecord, DoubleSign, Header, Key, Place, RecordBody, SignedStake, Validator } from "./protocol.js";
+
+export type * from "./messages.js";
+export * from "./protocol.js";
+
+/** HOST:PORT, a port of this host, or the URL of a node's page or websocket. */
+export type Address = string | URL;
+
+/** A key, or the name of a dev account. */
+export type Signer = Key | `dev${number}`;
+
+export type Op = keyof Requests;
+export type ReadOp = Exclude<Op, "merge" | "subscribe" | "unsubscribe" | "join" | "leave" | "faults">;
+
+/** The parameters after an operation. Its arguments are optional if it requires none. */
+export type Arguments<O extends Op, Last = false> = Record<string, never> extends Requests[O]
+  ? [args?: Requests[O], options?: Last]
+  : [args: Requests[O], options?: Last];
+
+export interface NetworkOptions {
+  /** The id that nodes must have. By default, that of the first node that responds. */
+  networkId?: string;
+  /** The default timeout of all methods but follow, in milliseconds: 60,000 unless set. */
+  timeout?: number;
+}
+
+export interface WaitOptions {
+  /** In milliseconds, or Infinity. */
+  timeout?: number;
+  signal?: AbortSignal;
+}
+
+export interface SendOptions extends WaitOptions {
+  /**
+   * Is awaited before the record is sent, to store it for resolve. If it throws, the record is not sent.
+   * A further call replaces the record, such as when another program has used its nonce.
+   */
+  onpending?: (pending: Pending) => unknown;
+  onprogress?: (progress: Progress) => void;
+}
+
+export interface TransferData {
+  /** A string is sent as UTF-8. The limit is ledger.maxDataBytes of the network. */
+  data?: string | Uint8Array;
+}
+
+/** A record whose outcome is open. It contains no secret, and can be stored as JSON. */
+export interface Pending {
+  id: string;
+  networkId: string;
+  /** The record can only be in a block above this height. */
+  height: number;
+  record: ChainRecord;
+  /** The account whose nonce the record has. */
+  signer?: string;
+}
+
+export interface Progress {
+  id: string;
+  /** unknown: no node is reachable, or it accepts no records now. */
+  state: "pooled" | "unknown";
+  reason?: string;
+}
+
+/** After dropped, it is safe to pay again. After unknown it is not: pass pending to resolve. */
+export type Outcome =
+  | { state: "committed"; id: string; height: number; index: number }
+  | { state: "dropped"; id?: string; reason: string }
+  | { state: "unknown"; id: string; reason: string; pending: Pending; reset?: boolean };
+
+export interface FollowOptions {
+  /** Only the records of this account. */
+  account?: string;
+  /** The first height, from 1. By default, that of the next block once the loop has connected. */
+  from?: number;
+  /** Instead of from: the last record that was processed. */
+  after?: { height: number; index: number };
+  /** Is awaited when the loop has processed all records up to a height, also if none matched. */
+  onheight?: (height: number) => unknown;
+  /** Ends the loop without an error. */
+  signal?: AbortSignal;
+}
+
+/** A client that connects on first use, reconnects, and moves on when a node fails. */
+export class Network {
+  /**
+   * A string can list addresses with commas. The default is the node that served this module, and in the package
+   * localhost:9000.
+   */
+  constructor(addresses?: Address | readonly Address[], options?: NetworkOptions);
+
+  /** Ends all connections, waits and loops. */
+  close(): void;
+  /** Returns the current connection, such as for verifyRecord. */
+  client(options?: WaitOptions): Promise<Client>;
+
+  /** Reads from any node. Operations with minHeight include the records that this client has seen committed. */
+  call<O extends ReadOp>(op: O, ...rest: Arguments<O, WaitOptions>): Promise<Responses[O]>;
+  balance(account: string): Promise<Balance>;
+  /** Returns a page of records, the newest first. Its field next is the cursor of the next page. */
+  history(account: string, page?: { limit?: number; cursor?: string }): Promise<History>;
+  delegations(account: string): Promise<Delegations>;
+  /** Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. */
+  follow(options?: FollowOptions): AsyncGenerator<CommittedRecord, void, undefined>;
+
+  /** Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect. */
+  send(record: RecordBody, key?: Signer, options?: SendOptions): Promise<Outcome>;
+  transfer(key: Signer, receiver: string, amount: number, options?: SendOptions & TransferData): Promise<Outcome>;
+  /** Gets tokens from the faucet. */
+  mint(receiver: string, amount: number, options?: SendOptions): Promise<Outcome>;
+  /** validator is a name or a key. */
+  delegate(key: Signer, validator: string, amount: number, options?: SendOptions): Promise<Outcome>;
+  undelegate(key: Signer, validator: string, amount: number | "all", options?: SendOptions): Promise<Outcome>;
+  /**
+   * Waits for a stored record, and sends the same bytes again if necessary. With the key, it also fills a nonce gap
+   * before the record, and cancels it if a node has dropped it.
+   */
+  resolve(pending: Pending, options?: SendOptions & { key?: Signer }): Promise<Outcome>;
+}
+
+export interface VerifiedBlock {
+  header: Header;
+  hash: string;
+  set: Validator[];
+  stake: SignedStake;
+}
+
+export interface VerifiedDraw extends Omit<VerifiedBlock, "hash"> {
+  seed: string;
+  participants: Participant[];
+  order: Place<Participant>[];
+}
+
+/** Connects to one node, within 30 s by default. The signal closes the connection, also later. */
+export function connect(address?: Address, options?: WaitOptions): Promise<Client>;
+
+/** One connection to one node. */
+export class Client {
+  /** socket is a WebSocket. */
+  constructor(socket: { readonly readyState: number; send(text: string): void; close(): void });
+
+  /** Is called with each event of a subscribed topic. */
+  onevent: (event: NodeEvent) => void;
+  /** Resolves with the reason when the connection has ended. */
+  readonly closed: Promise<string>;
+  close(): void;
+
+  /** Returns the whole text of the response. */
+  call<O extends Op>(op: O, args: Requests[O], raw: true): Promise<string>;
+  call<O extends Op>(op: O, ...rest: Arguments<O>): Promise<Responses[O]>;
+
+  /** Returns the id of the record once it is in the pool. */
+  send(record: ChainRecord, key?: Signer): Promise<string>;
+  transfer(key: Signer, receiver: string, amount: number, options?: TransferData): Promise<string>;
+  mint(receiver: string, amount: number): Promise<string>;
+  /** Throws if this node has dropped the record, or still has it in its pool after the timeout. */
+  committed(id: string, options?: { timeout?: number }): Promise<RecordState & { state: "committed" }>;
+
+  genesis(): Promise<Responses["genesis"] & { text: string }>;
+  /** Throws unless a quorum has signed the block. */
+  verifyBlock(height: number): Promise<VerifiedBlock>;
+  /** Throws if the draw has another winner than the block. */
+  verifyDraw(height: number): Promise<VerifiedDraw>;
+  /** Throws unless the record is in a block that a quorum has signed. */
+  verifyRecord(id: string): Promise<Proof>;
+  /** Returns the content of a file for "posnet proof --check". */
+  proofFile(id: string): Promise<string>;
+}
+
+/** The error response of a node. */
+export class RejectedError extends Error {
+  constructor(status: number, message: string);
+  status: number;
+}
+
+/** A node has sent inconsistent data. */
+export class VerificationError extends Error {}
+
+/** A request got no response. */
+export class ConnectionError extends Error {}
+
+/** The nodes have another network id. To use the new chain, make a new Network. */
+export class ResetError extends Error {
+  constructor(expected: string, found: string);
+}
+
+/** Returns the key of dev0 to dev99. These keys are the same on all networks, and not secret. */
+export function devKey(name: string): Key;
+export function devName(account: string): string | undefined;
+/** Returns the account of a dev name, 64 hex digits or a UUID. Throws for any other text. */
+export function parseAccount(text: string): string;
+/** Derives a valid account whose key is unknown: its tokens cannot be spent. */
+export function accountOf(label: string): string;
+/** Reports whether 64 hex digits can receive tokens. About half of all values can. */
+export function isPublicKey(text: string): boolean;
+
+/** Decodes the data of a transfer. Returns undefined for invalid UTF-8 and for control characters. */
+export function dataText(data: string | undefined): string | undefined;
+
+/** Throws unless the messages conflict and the validator has signed both for the network with this id. */
+export function verifyDoubleSign(doubleSign: DoubleSign, network: string): void;

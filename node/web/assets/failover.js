@@ -1,0 +1,134 @@
+// A connection that moves to another node when its node fails.
+/** @import { Client } from "./client.js" */
+import { ConnectionError, RejectedError, ResetError, connect } from "./client.js";
+
+/** Milliseconds between two checks of the node. */
+const checkInterval = 3000;
+/** Milliseconds until a silent node counts as failed. A request with minHeight can delay a check by 5 s. */
+const responseTimeout = 8000;
+/** A longer delay, in milliseconds, makes setTimeout fire at once. */
+export const maxDelay = 2 ** 31 - 1;
+
+/**
+ * Waits for a promise, or throws the reason of the signal.
+ * @template T
+ * @param {T | Promise<T>} promise
+ * @param {AbortSignal} signal
+ * @returns {Promise<T>}
+ */
+export function abortable(promise, signal) {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    if (signal.aborted) abort();
+
+    signal.addEventListener("abort", abort);
+    Promise.resolve(promise).then(resolve, reject).finally(() => signal.removeEventListener("abort", abort));
+  });
+}
+
+/**
+ * Waits longer with each attempt, up to half a second. The jitter separates programs that compete for a nonce.
+ * @param {number} attempt
+ * @param {AbortSignal} signal
+ */
+export function backoff(attempt, signal) {
+  const delay = Math.min(20 * 1.5 ** attempt, 500) * (1 - Math.random() / 2);
+  return abortable(new Promise((resolve) => setTimeout(resolve, delay)), signal);
+}
+
+/**
+ * Reports whether an error is a response with one of the statuses.
+ * @param {unknown} error
+ * @param {number[]} statuses
+ */
+export const hasStatus = (error, ...statuses) => error instanceof RejectedError && statuses.includes(error.status);
+
+/** @param {unknown} error */
+export const isTemporary = (error) => error instanceof ConnectionError || hasStatus(error, 429, 503);
+
+/** @param {unknown} error */
+export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/**
+ * What the connections of a Network share: its id, and the greatest height that a response has shown.
+ * @typedef {{ urls: URL[], networkId?: string, height: number }} Chain
+ */
+
+export class Failover {
+  /** @type {Promise<Client> | undefined} */
+  #client;
+  #attempts = 0;
+  #closed = new AbortController();
+
+  /** @param {Chain} chain */
+  constructor(chain) {
+    this.chain = chain;
+  }
+
+  close() {
+    this.#closed.abort();
+  }
+
+  /** Returns the connection. Without one, it tries each node once, starting after the last one. */
+  client() {
+    this.#client ??= this.#connectToAny().catch((error) => {
+      this.#client = undefined;
+      throw error;
+    });
+    return this.#client;
+  }
+
+  async #connectToAny() {
+    const { urls } = this.chain;
+    const errors = [];
+
+    while (errors.length < urls.length) {
+      try {
+        return await this.#connect(urls[this.#attempts++ % urls.length]);
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+
+    throw errors.find((error) => error instanceof ResetError) ?? new ConnectionError(errors.map(messageOf).join("; "));
+  }
+
+  /** @param {URL} url */
+  async #connect(url) {
+    const client = await connect(url, { timeout: responseTimeout, signal: this.#closed.signal });
+
+    try {
+      const { networkId } = await readStatus(client);
+      this.chain.networkId ??= networkId;
+      if (networkId !== this.chain.networkId) throw new ResetError(this.chain.networkId, networkId);
+    } catch (error) {
+      client.close();
+      throw error;
+    }
+
+    const timer = setInterval(() => this.#check(client), checkInterval);
+    client.closed.then(() => {
+      clearInterval(timer);
+      this.#client = undefined;
+    });
+    return client;
+  }
+
+  /**
+   * Leaves a node that is behind or cut off from a quorum: it responds, but shows no new blocks.
+   * @param {Client} client
+   */
+  async #check(client) {
+    const status = await readStatus(client).catch(() => undefined);
+    if (this.chain.urls.length > 1 && (!status?.ready || status.warning)) client.close();
+  }
+}
+
+/**
+ * Closes the connection if the node does not respond, which also ends all other requests.
+ * @param {Client} client
+ */
+function readStatus(client) {
+  const timer = setTimeout(() => client.close(), responseTimeout);
+  return client.call("status").finally(() => clearTimeout(timer));
+}

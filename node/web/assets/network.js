@@ -1,0 +1,239 @@
+// The client for applications. client.d.ts documents its methods.
+/** @import * as api from "./client.js" */
+/** @import { SignerQueue } from "./submission.js" */
+import { parseAccount, parseKey } from "./accounts.js";
+import { websocketURL } from "./address.js";
+import { ConnectionError } from "./client.js";
+import { Failover, abortable, backoff, isTemporary, maxDelay, messageOf } from "./failover.js";
+import { followRecords } from "./follower.js";
+import { GENESIS, isKeyed, recordId } from "./protocol.js";
+import { Submission } from "./submission.js";
+import { checkAmount, newTransfer } from "./transfers.js";
+
+/** Operations that must not be repeated, or that belong to one connection. */
+const writes = ["merge", "subscribe", "unsubscribe", "join", "leave", "faults"];
+const readsWithMinHeight = [
+  "balance", "block", "blocks", "delegations", "history", "proof", "record", "staking", "winners",
+];
+
+/** @implements {api.Network} */
+export class Network {
+  #failover;
+  #timeout;
+  /** @type {Map<string | undefined, SignerQueue>} */
+  #queues = new Map();
+  /** @type {Set<AbortController>} */
+  #running = new Set();
+  /** @type {Error | undefined} */
+  #closed;
+
+  /**
+   * @param {api.Address | readonly api.Address[]} [addresses]
+   * @param {api.NetworkOptions} [options]
+   */
+  constructor(addresses = new URL("./", import.meta.url), { networkId, timeout = 60_000 } = {}) {
+    const urls = (typeof addresses === "string" ? addresses.split(",") : [addresses].flat()).map(websocketURL);
+    if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
+
+    this.#failover = new Failover({ urls, networkId, height: 0 });
+    this.#timeout = timeout;
+  }
+
+  close() {
+    this.#closed = new Error("the client is closed");
+    for (const controller of this.#running) controller.abort(this.#closed);
+    this.#failover.close();
+  }
+
+  /** @type {api.Network["client"]} */
+  client(options) {
+    return this.#retry(async (client) => client, options);
+  }
+
+  /** @type {api.Network["call"]} */
+  async call(op, ...[args, options]) {
+    if (writes.includes(op)) throw new TypeError(`call only reads: for ${op}, use send, follow or connect`);
+
+    const { chain } = this.#failover;
+    const all = { ...(readsWithMinHeight.includes(op) && { minHeight: chain.height }), ...args };
+    const rest = /** @type {api.Arguments<typeof op>} */ (/** @type {unknown} */ ([all]));
+    const response = await this.#retry((client) => client.call(op, ...rest), options);
+
+    if ("head" in response) chain.height = Math.max(chain.height, response.head);
+    return response;
+  }
+
+  /** @type {api.Network["balance"]} */
+  balance(account) {
+    return this.call("balance", { account });
+  }
+
+  /** @type {api.Network["history"]} */
+  history(account, page) {
+    return this.call("history", { account, ...page });
+  }
+
+  /** @type {api.Network["delegations"]} */
+  delegations(account) {
+    return this.call("delegations", { account });
+  }
+
+  /** @param {api.FollowOptions} [options] */
+  async *follow(options = {}) {
+    const { signal, end } = this.#begin({ signal: options.signal, timeout: Infinity });
+    try {
+      yield* followRecords(this.#failover.chain, options, signal);
+    } finally {
+      end();
+    }
+  }
+
+  /** @type {api.Network["transfer"]} */
+  async transfer(key, receiver, amount, options = {}) {
+    if (typeof options !== "object") throw new TypeError("the options must be an object, such as { data }");
+
+    const { account } = parseKey(key);
+    const transfer = newTransfer(account, receiver, amount, options.data);
+    return this.send(transfer, isKeyed(account) ? key : undefined, options);
+  }
+
+  /** @type {api.Network["mint"]} */
+  async mint(receiver, amount, options) {
+    return this.send(newTransfer(GENESIS, receiver, amount), undefined, options);
+  }
+
+  /** @type {api.Network["delegate"]} */
+  async delegate(key, validator, amount, options) {
+    const parties = await this.#parties(key, validator, options);
+    return this.send({ type: "delegate", ...parties, amount }, key, options);
+  }
+
+  /** @type {api.Network["undelegate"]} */
+  async undelegate(key, validator, amount, options) {
+    const parties = await this.#parties(key, validator, options);
+    const part = amount === "all" ? { all: true } : { amount };
+    return this.send({ type: "undelegate", ...parties, ...part }, key, options);
+  }
+
+  /**
+   * Returns the sender and the validator of a staking record.
+   * @param {api.Signer} key
+   * @param {string} name
+   * @param {api.WaitOptions} [options]
+   */
+  async #parties(key, name, options) {
+    const sender = parseKey(key).account;
+    if (isKeyed(name)) return { sender, validator: name };
+
+    // A validator that got a new key is listed twice for a while.
+    const { validators } = await this.call("staking", {}, options);
+    const named = validators.filter((v) => v.name === name);
+    const found = named.find((v) => v.state === "active" || v.state === "jailed") ?? named[0];
+    if (found) return { sender, validator: found.key };
+
+    throw new Error(`there is no validator ${JSON.stringify(name)}: use ${validators.map((v) => v.name).join(", ")}`);
+  }
+
+  /** @type {api.Network["send"]} */
+  async send(record, key, options) {
+    const reserved = ["t", "time", "nonce", "signature"].find((field) => field in record);
+    if (reserved) throw new TypeError(`the record has a ${reserved}: omit it, or use resolve for a stored record`);
+
+    const body = { ...record };
+    if ("amount" in body) checkAmount(/** @type {number} */ (body.amount));
+    if ("sender" in body) body.sender = parseAccount(body.sender);
+    if ("receiver" in body) body.receiver = parseAccount(body.receiver);
+    if ("author" in body) body.author = parseAccount(body.author);
+
+    const signer = key && parseKey(key);
+    return this.#submit(signer?.account, { ...options, key: signer }, (submission) => submission.send(body));
+  }
+
+  /** @type {api.Network["resolve"]} */
+  async resolve(pending, options = {}) {
+    const isComplete = pending?.record && pending.networkId && pending.height >= 0;
+    if (!isComplete || recordId(pending.record) !== pending.id || !pending.signer !== !pending.record.signature) {
+      throw new TypeError("the pending record is damaged: store all that onpending receives");
+    }
+
+    const key = options.key && parseKey(options.key);
+    if (key && pending.signer && key.account !== pending.signer) {
+      throw new TypeError(`the key must be that of ${pending.signer}`);
+    }
+
+    return this.#submit(pending.signer, { ...options, key }, (submission) => submission.resolve(pending));
+  }
+
+  /**
+   * @param {string | undefined} signer
+   * @param {api.SendOptions & { key?: api.Key }} options
+   * @param {(submission: Submission) => Promise<api.Outcome>} run
+   */
+  async #submit(signer, options, run) {
+    const { signal, end } = this.#begin(options);
+    const queue = this.#queues.get(signer) ?? { open: new Set(), turn: Promise.resolve() };
+    const submission = new Submission(this.#failover, queue, { ...options, signal });
+
+    this.#queues.set(signer, queue);
+    queue.open.add(submission);
+
+    try {
+      return await run(submission);
+    } finally {
+      end();
+      queue.open.delete(submission);
+      if (queue.open.size === 0) this.#queues.delete(signer);
+    }
+  }
+
+  /**
+   * @template T
+   * @param {(client: api.Client) => Promise<T>} read
+   * @param {api.WaitOptions} [options]
+   */
+  async #retry(read, options) {
+    const { signal, end } = this.#begin(options);
+    let reason = "no node has responded";
+
+    try {
+      for (let attempt = 0; ; attempt++) {
+        try {
+          return await abortable(this.#failover.client().then(read), signal);
+        } catch (error) {
+          if (!isTemporary(error)) throw error;
+          reason = messageOf(error);
+        }
+        await backoff(attempt, signal);
+      }
+    } catch (error) {
+      throw signal.aborted ? new ConnectionError(`${messageOf(error)}: ${reason}`, { cause: error }) : error;
+    } finally {
+      end();
+    }
+  }
+
+  /**
+   * Returns a signal that aborts with the caller's, at the timeout, on close, and when end is called.
+   * @param {api.WaitOptions} [options]
+   */
+  #begin({ timeout = this.#timeout, signal } = {}) {
+    if (!(timeout > 0)) throw new TypeError(`timeout is ${timeout}: it must be a positive number of milliseconds`);
+
+    const controller = new AbortController();
+    const abort = () => controller.abort(this.#closed ?? signal?.reason);
+    const expire = () => controller.abort(new Error(`timeout after ${timeout} ms`));
+    const timer = timeout <= maxDelay ? setTimeout(expire, timeout) : undefined;
+
+    this.#running.add(controller);
+    signal?.addEventListener("abort", abort);
+    if (this.#closed || signal?.aborted) abort();
+
+    const end = () => {
+      abort();
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+      this.#running.delete(controller);
+    };
+    return { signal: controller.signal, end };
+  }
+}

@@ -1,0 +1,315 @@
+// The way of one record into a block.
+//
+// A record that a node may have received can be in any pool, so only a block settles it. Until a block has used
+// its nonce, the same bytes are sent again. It is not signed again, and not reported as dropped.
+/** @import * as api from "./client.js" */
+/** @import { Failover } from "./failover.js" */
+import { ResetError } from "./client.js";
+import { abortable, backoff, hasStatus, isTemporary, messageOf } from "./failover.js";
+import { recordId, signRecord } from "./protocol.js";
+
+/** Seconds after its time t in which a block can include an unsigned record. */
+const unsignedMaxAge = 2 * 60 * 60;
+
+let lastTime = 0;
+
+/** Returns the time in seconds. Two equal payments with the same time would be one record. */
+function uniqueTime() {
+  lastTime = Math.max(lastTime + 1e-6, (Date.now() + Math.random()) / 1000);
+  return lastTime;
+}
+
+/**
+ * Uses up a nonce with a reading, which moves no token and is valid without a balance.
+ * @param {api.Client} client
+ * @param {api.Key} key
+ * @param {number} nonce
+ * @param {string} networkId
+ */
+export async function fillNonce(client, key, nonce, networkId) {
+  const filler = signRecord({ type: "reading", author: key.account, bpm: 0, nonce }, key, networkId);
+
+  try {
+    await client.call("merge", { pool: [filler] });
+  } catch (error) {
+    if (!hasStatus(error, 400)) throw error; // otherwise another record has the nonce by now
+  }
+}
+
+/** @param {api.RecordBody} record */
+const costOf = (record) => ("receiver" in record || record.type === "delegate" ? record.amount : 0);
+
+/**
+ * @param {api.Client} client
+ * @param {api.ChainRecord} unsigned
+ */
+async function isExpired(client, unsigned) {
+  const { headTime } = await client.call("status");
+  return headTime !== null && Date.parse(headTime) / 1000 > Number(unsigned.t) + unsignedMaxAge;
+}
+
+/**
+ * The unfinished submissions of one signer. They take turns to get a nonce.
+ * @typedef {{ open: Set<Submission>, turn: Promise<unknown> }} SignerQueue
+ */
+
+export class Submission {
+  #failover;
+  #queue;
+  #options;
+
+  /** @type {api.RecordBody | undefined} What to sign. A stored record has none, and is never signed again. */
+  #body;
+  /** @type {api.Pending | undefined} */
+  #pending;
+  /** Whether a node may have received the pending record. */
+  #sent = false;
+  /** Why a node has refused the record after that. Its nonce is then used up, which cancels it. */
+  #refusal = "";
+  /** Why there is no outcome yet. */
+  #reason = "no node has responded";
+  #lastProgress = "";
+  #hasWrongClock = false;
+
+  /**
+   * @param {Failover} failover
+   * @param {SignerQueue} queue
+   * @param {api.SendOptions & { key?: api.Key, signal: AbortSignal }} options
+   */
+  constructor(failover, queue, options) {
+    this.#failover = failover;
+    this.#queue = queue;
+    this.#options = options;
+  }
+
+  /** @param {api.RecordBody} body */
+  send(body) {
+    this.#body = body;
+    return this.#run();
+  }
+
+  /** @param {api.Pending} pending */
+  resolve(pending) {
+    this.#pending = pending;
+    this.#sent = true;
+    return this.#run();
+  }
+
+  /** @returns {Promise<api.Outcome>} */
+  async #run() {
+    const { signal } = this.#options;
+
+    try {
+      for (let attempt = 0; ; attempt++) {
+        const outcome = await abortable(this.#step(), signal);
+        if (outcome) return outcome;
+
+        await backoff(attempt, signal);
+      }
+    } catch (error) {
+      const pending = this.#pending;
+      const reason = messageOf(error) + (signal.aborted ? `: ${this.#refusal || this.#reason}` : "");
+
+      if (!pending) throw signal.aborted ? new Error(`nothing was sent: ${reason}`, { cause: error }) : error;
+      if (!this.#sent) return this.#dropped(reason);
+      return { state: "unknown", id: pending.id, reason, pending, ...(error instanceof ResetError && { reset: true }) };
+    }
+  }
+
+  async #step() {
+    try {
+      const client = await this.#failover.client();
+      if (this.#pending && this.#sent) return await this.#check(client, this.#pending);
+      if (this.#pending) return await this.#merge(client, this.#pending);
+
+      const turn = this.#queue.turn.then(() => abortable(this.#start(client), this.#options.signal));
+      this.#queue.turn = turn.catch(() => {});
+      return await turn;
+    } catch (error) {
+      if (!isTemporary(error)) throw error;
+      this.#report("unknown", messageOf(error));
+    }
+  }
+
+  /**
+   * Makes the record and sends it.
+   * @param {api.Client} client
+   */
+  async #start(client) {
+    const { key, onpending, signal } = this.#options;
+    const { networkId = "", height } = this.#failover.chain;
+    const body = /** @type {api.RecordBody} */ (this.#body);
+
+    /** @type {api.ChainRecord} */
+    let record = { ...body, t: uniqueTime() };
+    let head;
+
+    if (key) {
+      const account = await client.call("balance", { account: key.account, minHeight: height });
+      const others = this.#others().filter(({ nonce = 0 }) => nonce >= account.nonce);
+
+      const outgoing = others.filter((other) => !("receiver" in other && other.receiver === key.account));
+      const spent = outgoing.reduce((sum, other) => sum + costOf(other), 0);
+      const left = Math.max(0, account.balance - spent);
+      if (costOf(body) > left) {
+        const after = spent > 0 ? "its pending records" : `block ${account.head}`;
+        return this.#dropped(`amount is ${costOf(body)}: the sender has ${left} after ${after}`);
+      }
+
+      // This node may lack records that were sent to another one.
+      let nonce = account.pendingNonce;
+      while (others.some((other) => other.nonce === nonce)) nonce++;
+
+      record = signRecord({ ...record, nonce }, key, networkId);
+      head = account.head;
+    } else {
+      const status = await client.call("status");
+      if (this.#hasWrongClock) {
+        const times = [status.headTime, status.startedAt].map((time) => (time ? Date.parse(time) : 0));
+        record.t = Math.max(...times) / 1000 + 1 + Math.random();
+      }
+      head = status.height;
+    }
+
+    const pending = { id: recordId(record), networkId, height: head, record, ...(key && { signer: key.account }) };
+    signal.throwIfAborted();
+    await onpending?.(structuredClone(pending));
+
+    this.#pending = pending;
+    return this.#merge(client, pending);
+  }
+
+  /**
+   * @param {api.Client} client
+   * @param {api.Pending} pending
+   */
+  async #merge(client, pending) {
+    // After an abort, the caller has been told that nothing was sent.
+    this.#options.signal.throwIfAborted();
+
+    const wasSent = this.#sent;
+    this.#sent = true;
+
+    try {
+      await client.call("merge", { pool: [pending.record], details: false });
+    } catch (error) {
+      // A node that stops responds with 503 even if it has forwarded the record.
+      if (hasStatus(error, 400, 403, 413, 429)) this.#sent = wasSent;
+      if (!hasStatus(error, 400, 403, 413)) throw error;
+
+      return this.#rejected(messageOf(error).replace(/^pool\[0]\./, ""));
+    }
+
+    this.#report("pooled");
+  }
+
+  /** @param {string} reason */
+  #rejected(reason) {
+    const isConflict = reason.startsWith("nonce ") && this.#pending?.signer;
+    this.#reason = reason;
+
+    if (this.#sent) {
+      if (!isConflict) this.#refusal = reason;
+    } else if (isConflict) {
+      this.#pending = undefined;
+    } else if (reason.startsWith("t ") && !this.#hasWrongClock) {
+      // The time of an unsigned record must fit the node's clock. The next attempt takes one from the node.
+      this.#hasWrongClock = true;
+      this.#pending = undefined;
+    } else {
+      return this.#dropped(reason);
+    }
+  }
+
+  /**
+   * Returns the outcome of a record that was sent, or removes what keeps it from having one.
+   * @param {api.Client} client
+   * @param {api.Pending} pending
+   * @returns {Promise<api.Outcome | undefined>}
+   */
+  async #check(client, pending) {
+    const { chain } = this.#failover;
+    const { id, signer, networkId, record: { nonce = 0 } } = pending;
+    if (networkId !== chain.networkId) throw new ResetError(networkId, String(chain.networkId));
+
+    // The order matters: a record that is too late first, and in no block then, never will be in one.
+    const account = signer ? await client.call("balance", { account: signer }) : undefined;
+    const isTooLate = account ? account.nonce > nonce : await isExpired(client, pending.record);
+    const found = await client.call("record", { id }).catch((error) => {
+      if (!hasStatus(error, 404)) throw error;
+    });
+
+    if (found?.state === "committed") {
+      chain.height = Math.max(chain.height, found.height);
+      return { state: "committed", id, height: found.height, index: found.index };
+    }
+
+    // A record that was dropped because of a nonce is valid in itself.
+    if (found?.state === "dropped" && !found.reason.includes("nonce")) this.#refusal = found.reason;
+
+    if (found?.state === "pooled") {
+      this.#report("pooled", found.reason);
+    } else if (isTooLate) {
+      return this.#settle(client, pending);
+    } else if (!this.#refusal) {
+      return this.#merge(client, pending);
+    } else if (!signer || !this.#options.key) {
+      throw new Error(`a node has dropped the record, but without a key it cannot be canceled: ${this.#refusal}`);
+    }
+
+    const lastToFill = this.#refusal ? nonce : nonce - 1;
+    const { key } = this.#options;
+    if (key && account && account.pendingNonce <= lastToFill) {
+      const isReserved = this.#others().some((other) => other.nonce === account.pendingNonce);
+      if (!isReserved) await fillNonce(client, key, account.pendingNonce, networkId);
+    }
+  }
+
+  /**
+   * Decides about a record that is in none of the node's blocks, and cannot be in a later one.
+   * @param {api.Client} client
+   * @param {api.Pending} pending
+   */
+  async #settle(client, pending) {
+    const { oldest } = await client.call("status");
+    if (oldest > pending.height + 1) {
+      throw new Error(`the node has pruned the blocks before ${oldest}: ask one that has block ${pending.height + 1}`);
+    }
+
+    if (!pending.signer) return this.#dropped("the record has expired");
+    if (this.#refusal || !this.#body) {
+      return this.#dropped(this.#refusal || `another record has used nonce ${pending.record.nonce}`);
+    }
+
+    this.#pending = undefined;
+    this.#sent = false;
+  }
+
+  /** Returns the other records of the signer that are on their way. */
+  #others() {
+    return [...this.#queue.open].flatMap((s) => (s !== this && s.#pending && !s.#refusal ? [s.#pending.record] : []));
+  }
+
+  /**
+   * @param {string} reason
+   * @returns {api.Outcome}
+   */
+  #dropped(reason) {
+    this.#refusal = reason;
+    return { state: "dropped", id: this.#pending?.id, reason };
+  }
+
+  /**
+   * @param {api.Progress["state"]} state
+   * @param {string} [reason]
+   */
+  #report(state, reason) {
+    this.#reason = reason ?? "the record waits for a block";
+    if (!this.#pending || this.#options.signal.aborted) return;
+
+    const progress = { id: this.#pending.id, state, reason };
+    const text = JSON.stringify(progress);
+    if (text !== this.#lastProgress) this.#options.onprogress?.(progress);
+    this.#lastProgress = text;
+  }
+}

@@ -1,0 +1,37 @@
+// Transfers and their data.
+/** @import * as api from "./client.js" */
+import { parseAccount } from "./accounts.js";
+import { concat, hex, unhex } from "./protocol.js";
+
+/** @param {number} amount */
+export function checkAmount(amount) {
+  if (Number.isSafeInteger(amount) && amount >= 0) return amount;
+
+  throw new TypeError(`amount is the ${typeof amount} ${amount}: it must be an integer from 0 to 2^53 - 1`);
+}
+
+/**
+ * @param {string} sender
+ * @param {string} receiver
+ * @param {number} amount
+ * @param {string | Uint8Array} [data]
+ * @returns {api.Transfer}
+ */
+export function newTransfer(sender, receiver, amount, data = "") {
+  if (typeof data !== "string" && !(data instanceof Uint8Array)) {
+    throw new TypeError(`data is ${data}: it must be a string or a Uint8Array`);
+  }
+
+  const transfer = { sender, receiver: parseAccount(receiver), amount };
+  return data.length > 0 ? { ...transfer, data: hex(concat(data)) } : transfer;
+}
+
+/** @type {typeof api.dataText} */
+export const dataText = (data = "") => {
+  try {
+    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(unhex(data));
+    return /[\p{Cc}\p{Bidi_Control}\u200b\u2028\u2029\ufeff]/u.test(text) ? undefined : text;
+  } catch {
+    return undefined;
+  }
+};
