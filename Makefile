@@ -14,7 +14,7 @@ export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 # $(call generate,DIR) writes the generated files below DIR, which contains config and charts.
 generate = $(TOOL) controller-gen object crd rbac:roleName=posnet-operator paths=./api/... paths=./controllers/... \
 	output:object:dir=$(1)/api/v1alpha1 output:crd:dir=$(1)/config/crd/bases output:rbac:dir=$(1)/config/rbac && \
-	$(GO) run ./hack/chart $(1)
+	$(GO) run ./hack/chart $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas
 
 # "make image" builds the image that the chart refers to, unless VERSION or IMAGE is set. IMG is Kubebuilder's name.
 VERSION ?= $(shell sed -n 's/^appVersion: *\([^ ]*\).*/\1/p' charts/posnet/Chart.yaml)
@@ -42,7 +42,7 @@ build: ## Build the programs into bin/.
 	$(GO) build -o bin/ ./cmd/...
 
 .PHONY: manifests
-manifests: ## Generate the DeepCopy methods, the CRDs with their reference, and the manifests in config and charts.
+manifests: ## Generate the DeepCopy methods, the CRDs with their reference, the API schemas, config and charts.
 	$(call generate,.)
 
 .PHONY: generate
@@ -59,10 +59,15 @@ no-js:
 page: $(NODE_MODULES) ## Bundle the libraries of the web page into node/web (needs npm).
 	node hack/page/build.mjs
 
+.PHONY: npm
+npm: $(NODE_MODULES) ## Pack the JavaScript client as dist/extra/posnet-client-VERSION.tgz (needs npm).
+	node hack/page/pack.mjs $(VERSION) dist/extra
+
 .PHONY: verify
 verify: ## Check that the generated files are up to date.
 	@fresh=$$(mktemp -d) && trap 'rm -rf "$$fresh"' EXIT && cp -r config charts "$$fresh" && $(call generate,"$$fresh") && \
 	{ diff -u api/v1alpha1/zz_generated.deepcopy.go "$$fresh/api/v1alpha1/zz_generated.deepcopy.go" && \
+	diff -ur node/rpc/schemas "$$fresh/node/rpc/schemas" && \
 	diff -ur docs/reference "$$fresh/docs/reference" && diff -ur config "$$fresh/config" && diff -ur charts "$$fresh/charts"; } || \
 	{ echo 'generated files are out of date: run "make manifests" and commit the result' >&2; exit 1; }
 
@@ -235,6 +240,7 @@ release: export SOURCE_DATE_EPOCH = $(shell git log -1 --format=%ct)
 release: ## Build the files of a release into dist/release (VERSION=… GORELEASER=/path/to/goreleaser).
 	rm -rf dist/extra
 	mkdir -p dist/extra
+	$(MAKE) npm VERSION=$(VERSION)
 	$(TOOL) helm package charts/posnet --version $(VERSION) --app-version $(VERSION) --destination dist/extra
 	$(call installer,$(TOOL) kustomize build) >dist/extra/install.yaml
 	$(GO) build -C hack/artifacts -o $(CURDIR)/bin/artifacts .

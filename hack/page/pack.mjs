@@ -1,0 +1,86 @@
+// Packs the client of node/web/assets for npm. The libraries are bundled, so the archive installs without a registry.
+import { execFileSync } from "node:child_process";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { build } from "esbuild";
+
+const here = import.meta.dirname;
+const root = path.join(here, "../..");
+
+const copied = [
+  "LICENSE",
+  "client/js/README.md",
+  "node/web/assets/client.d.ts",
+  "node/web/assets/messages.d.ts",
+  "node/web/assets/protocol.d.ts",
+];
+const libraries = ["@noble/ed25519", "@noble/hashes", "ws"];
+
+/**
+ * Replaces vendor.js, which also contains the libraries of the page.
+ * @type {import("esbuild").Plugin}
+ */
+const cryptographyOnly = {
+  name: "cryptography-only",
+  setup(bundler) {
+    bundler.onLoad({ filter: /assets.vendor\.js$/ }, () => ({
+      contents: 'export * from "@noble/ed25519"; export * from "@noble/hashes/sha2.js";',
+      resolveDir: here,
+    }));
+  },
+};
+
+/** @param {string} directory */
+async function writeBundles(directory) {
+  /** @type {import("esbuild").BuildOptions} */
+  const common = {
+    absWorkingDir: root,
+    entryPoints: ["node/web/assets/client.js"],
+    bundle: true,
+    format: "esm",
+    target: "es2022",
+    plugins: [cryptographyOnly],
+    // The default address is that of the module, but no node serves this one.
+    define: { "import.meta.url": '"http://localhost:9000/client.js"' },
+  };
+
+  await build({ ...common, outfile: path.join(directory, "client.js") });
+  await build({
+    ...common,
+    outfile: path.join(directory, "node.js"),
+    platform: "node",
+    inject: [path.join(here, "websocket.mjs")],
+    // ws is CommonJS.
+    banner: { js: 'import { createRequire } from "node:module";\nconst require = createRequire(import.meta.url);' },
+  });
+}
+
+/** @param {string} library */
+function licenseOf(library) {
+  const directory = path.join(here, "node_modules", library);
+  const { version } = JSON.parse(readFileSync(path.join(directory, "package.json"), "utf8"));
+  return `${library} ${version}\n\n${readFileSync(path.join(directory, "LICENSE"), "utf8")}\n`;
+}
+
+const [tag, destination] = process.argv.slice(2);
+if (!destination || !/^v?\d+\.\d+\.\d+([-+].+)?$/.test(tag)) {
+  console.error("usage: pack.mjs VERSION DIRECTORY, with a version such as 1.2.3");
+  process.exit(2);
+}
+
+const content = mkdtempSync(path.join(tmpdir(), "posnet-client-"));
+try {
+  const manifest = JSON.parse(readFileSync(path.join(root, "client/js/package.json"), "utf8"));
+  manifest.version = tag.replace(/^v/, "");
+
+  await writeBundles(content);
+  writeFileSync(path.join(content, "package.json"), JSON.stringify(manifest, null, 2));
+  writeFileSync(path.join(content, "THIRD-PARTY-LICENSES"), libraries.map(licenseOf).join("\n"));
+  for (const file of copied) copyFileSync(path.join(root, file), path.join(content, path.basename(file)));
+
+  mkdirSync(destination, { recursive: true });
+  execFileSync("npm", ["pack", "--offline", "--loglevel=error", content], { cwd: destination, stdio: "inherit" });
+} finally {
+  rmSync(content, { recursive: true });
+}
