@@ -18,6 +18,8 @@ type Engines struct {
 	IdleTime         time.Duration // until the clients start
 	Spam             int           // records with nonce gaps that an attacker sends at once; 0: no attacker
 	Defect           Defect        // of all nodes; nil: none
+
+	staking genesis.Staking
 }
 
 const (
@@ -56,6 +58,10 @@ func (w *Simulation) startEngines() error {
 		Name: "sim", Time: epoch, Nonce: types.SumHash(fmt.Append(nil, w.Seed)), Authority: w.privateKey("authority", 0).Public(),
 		Params: genesis.Params{OpenAccounts: true, BlockReward: 1, Faucet: true, FaucetMax: initialBalance, MaxUnsignedPerSecond: maxUnsignedPerSecond},
 	}
+	if g.Params.Staking = w.Engines.staking; g.Params.Staking.Enabled() {
+		g.ProtocolVersion = g.Params.LowestVersion()
+	}
+
 	for i := range w.Keys {
 		if v, ok := w.Epochs[0].Set.ByKey(w.Keys[i]); ok && i == w.nodesOf(v.Key)[0] {
 			g.Validators = append(g.Validators, genesis.Validator{Name: v.Name, Key: v.Key, VRFKey: w.engineNodes[i].Keys.VRF.Public(), Stake: v.Stake})
@@ -94,13 +100,17 @@ const (
 	maxUnsignedPerSecond = 3
 )
 
-// nextTransfer returns a transfer to a client, or sometimes a mint. It returns nil when the
+// nextTransfer returns a transfer to a client, or sometimes a mint or a delegation. It returns nil when the
 // nodes have committed enough blocks.
 func (c *client) nextTransfer(p *engineProcess) *types.Record {
 	rng := c.w.rng
 	if c.w.reachedHeights() {
 		return nil
 	}
+	if c.w.pools() != nil && rng.IntN(2) == 0 {
+		return c.nextDelegation(p)
+	}
+
 	to := c.w.clients[rng.IntN(len(c.w.clients))].account
 	r := &types.Record{Type: types.Transfer, Time: p.now(), Sender: types.Genesis, Receiver: to, Amount: 1 + rng.Uint64N(initialBalance/2)}
 	if rng.IntN(5) == 0 {
@@ -132,10 +142,8 @@ func (w *Simulation) spam() {
 // or nil. The next epoch begins when the stakes are reached.
 func (c *client) nextStakeChange(p *engineProcess) *types.Record {
 	w := c.w
-	current := w.reference.validators[w.reference.height()+2]
 	for i, key := range w.Keys {
-		has, _ := current.ByKey(key)
-		if want, _ := w.Epochs[w.epoch].Set.ByKey(key); want.Stake != has.Stake {
+		if want, _ := w.Epochs[w.epoch].Set.ByKey(key); want.Stake != w.configuredStake(key) {
 			return c.sign(p, &types.Record{
 				Type: types.StakeChange, Time: p.now(), Validator: key, VRFKey: w.engineNodes[i].Keys.VRF.Public(), Name: w.nodes[i].name, Stake: want.Stake,
 			})

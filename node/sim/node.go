@@ -70,6 +70,10 @@ func (n *node) loseDisk() {
 	n.log("loses its disk", nil)
 	n.newDisk()
 	n.diskLost = true
+	n.w.counts.LostDisks++
+	if n.w.pools() != nil {
+		delete(n.w.checker.locks, n.index) // it may continue in later rounds of the same height
+	}
 	n.w.updateProgress()
 }
 

@@ -18,7 +18,8 @@ type reference struct {
 	records    map[types.Hash]uint64 // height of each committed record
 	unsigned   []types.Time          // times of the committed unsigned records that have not expired, in order
 	balances   map[types.Account]uint64
-	entries    []int // by height: how many entries the state may have
+	stakers    map[types.Account]bool // validators and delegators, with staking
+	entries    []int                  // by height: how many entries the state may have
 }
 
 // fixedEntries is how many entries of a state belong to no account and no record.
@@ -30,6 +31,7 @@ func newReference(g *genesis.Genesis) (*reference, error) {
 		return nil, err
 	}
 	r := &reference{genesis: g, chain: chain, validators: map[uint64]*types.ValidatorSet{}, records: map[types.Hash]uint64{}, balances: map[types.Account]uint64{}}
+	r.stakers = map[types.Account]bool{}
 	for _, a := range g.Accounts {
 		r.balances[a.Account] = a.Balance
 	}
@@ -41,7 +43,12 @@ func (r *reference) height() uint64 { return r.chain.State().Height() }
 
 // recordState records what is compared with later heights.
 func (r *reference) recordState() {
-	r.entries = append(r.entries, fixedEntries+len(r.balances)+len(r.unsigned))
+	entries := fixedEntries + len(r.balances) + len(r.unsigned)
+	if pools := r.chain.State().Staking(); pools != nil {
+		entries += 1 + len(pools.Entries()) // with the validators of the newest block
+	}
+	r.entries = append(r.entries, entries)
+
 	for height := r.height() + 1; height <= r.height()+2; height++ {
 		r.validators[height] = r.chain.State().Validators(height)
 	}
@@ -50,6 +57,7 @@ func (r *reference) recordState() {
 // apply checks and executes the next block.
 func (r *reference) apply(w *Simulation, block *types.Block) {
 	h := &block.Header
+	minted := r.chain.State().Minted()
 	b := &replay.Block{Block: block}
 	err := r.chain.Check(b)
 	if err == nil {
@@ -72,12 +80,17 @@ func (r *reference) apply(w *Simulation, block *types.Block) {
 		}
 	}
 	r.expireUnsigned(block)
-	r.balances[types.KeyedAccount(h.Winner)] += r.genesis.Params.BlockReward
+	if r.genesis.Params.Staking.Enabled() {
+		r.applyStaking(w, block, minted)
+	} else {
+		r.balances[types.KeyedAccount(h.Winner)] += r.genesis.Params.BlockReward
+	}
 	r.checkBalances(w)
 	r.recordState()
 }
 
-// checkBalances compares the state with the balances, whose sum must be what was minted.
+// checkBalances compares the state with the balances. With the staked and burned tokens, their sum must be what
+// was minted.
 func (r *reference) checkBalances(w *Simulation) {
 	sum := uint64(0)
 	for account, want := range r.balances {
@@ -85,6 +98,10 @@ func (r *reference) checkBalances(w *Simulation) {
 			w.fail("account %v has %d after block %d, want %d", account, balance, r.height(), want)
 		}
 		sum += want
+	}
+	if pools := w.pools(); pools != nil {
+		t := pools.Totals()
+		sum += t.Bonded + t.Pending + t.Unbonding + t.Burned
 	}
 	if minted := r.chain.State().Minted(); sum != minted {
 		w.fail("all accounts have %d after block %d, but %d were minted", sum, r.height(), minted)
@@ -99,7 +116,7 @@ func (r *reference) expireUnsigned(block *types.Block) {
 		r.unsigned = r.unsigned[1:]
 	}
 	for _, record := range block.Records {
-		if _, signed := record.Signer(r.genesis.Authority); !signed {
+		if _, signed := record.Signer(r.genesis.Authority); !signed && !record.IsSystem() {
 			r.unsigned = append(r.unsigned, record.Time)
 		}
 	}

@@ -34,6 +34,7 @@ type Simulation struct {
 	reference   *reference
 	clients     []*client
 	epoch       int                // index in Scenario.Epochs
+	healHeight  uint64             // of the chain at Scenario.HealTime
 	spammers    int                // counts the keys of the attacker
 	onCommit    func(*types.Block) // called for each block of the chain, if not nil
 
@@ -59,6 +60,13 @@ type Counts struct {
 	Dropped    int // of clients, reported as dropped
 	Invalid    int // of clients, refused as invalid
 	StateSyncs int
+	LostDisks  int
+
+	// With staking:
+	Delegations int
+	Payouts     int // including refunds
+	Banned      int
+	Unjailed    int
 }
 
 // Add adds the counts of another run.
@@ -110,13 +118,17 @@ func Run(s *Scenario, trace io.Writer) Result {
 	for _, n := range w.nodes {
 		w.after(w.Start.pick(w.rng), n.start)
 	}
-	w.after(s.HealTime, func() { w.log("all faults are over") })
+	w.after(s.HealTime, func() {
+		w.log("all faults are over")
+		w.healHeight = uint64(len(w.checker.chain))
+	})
 	for w.failure == nil && !w.done() {
 		if !w.runNext(math.MaxInt64) {
 			w.fail("no event is scheduled")
 		}
 		w.checkProgress()
 	}
+	w.settle()
 	if w.failure == nil {
 		w.checkEnd()
 	}
