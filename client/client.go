@@ -105,6 +105,8 @@ type Client struct {
 	topics      []message.Topic           // of Subscribe; events of others are invalid
 	eventBuffer int                       // capacity of events
 
+	stream atomic.Pointer[chan *message.BlockRecords] // of Network.Follow; it replaces events
+
 	heightTracker  *HeightTracker // nil: none
 	limits         atomic.Pointer[Limits]
 	maxReusedBytes int // larger receive buffers are not reused

@@ -1,7 +1,11 @@
-// Package client is a client of a node's websocket API. Requests of one Client are pipelined. When
-// the connection is lost, all calls fail; the client does not reconnect, since only the caller
-// knows which requests may be repeated.
+// Package client is a client of the websocket API of nodes.
 //
-// Nodes may be at different heights. Clients that share a HeightTracker never read an older state
-// than any of them has seen.
+// Applications use a [Network]. It sends a record and waits until it is final, follows the committed records,
+// and continues on another node when one fails.
+//
+// A [Client] is one connection to one node, with all operations. Its requests are pipelined. When the
+// connection is lost, all calls fail.
+//
+// Nodes may be at different heights. A Network, and Clients that share a [HeightTracker], never read an older
+// state than they have seen.
 package client

@@ -153,6 +153,16 @@ func hasContent(e *message.Event) bool {
 // publish sends an event to the subscription.
 func (c *Client) publish(e message.Event) error {
 	c.observeEvent(&e)
+
+	// The node sends this stream at the pace of its reader, so a full buffer is no error.
+	if stream := c.stream.Load(); stream != nil && e.Topic == message.TopicRecords {
+		select {
+		case *stream <- e.Records:
+		case <-c.done:
+		}
+		return nil
+	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.events == nil || c.err != nil {

@@ -1,0 +1,217 @@
+package client_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/test/topologytest"
+)
+
+const (
+	funds   = 1000 // of dev0 and dev1
+	atOnce  = "pool.size >= 1"
+	inPairs = "pool.size >= 2"
+)
+
+var (
+	payer        = topology.DevKey(0)
+	payerAccount = types.KeyedAccount(payer.Public())
+	shop         = client.AccountOf("shop")
+)
+
+// startNodes starts a real network, and returns it with its URLs. fields are added to its spec.
+func startNodes(t testing.TB, count int, rule string, fields ...string) (*inprocess.Network, []string) {
+	t.Helper()
+
+	m, err := manifest.Read("test", strings.NewReader(fmt.Sprintf(`
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: test}
+spec:
+  validators: [{name: v, stake: 500, replicas: %d}]
+  builder: {when: %q, interval: 100ms}
+  consensus: {minBlockInterval: 0s}
+  ledger: {maxDataBytes: 16, devAccounts: {count: 2, balance: %d}}
+  %s`, count, rule, funds, strings.Join(fields, "\n  "))))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	nodes := inprocess.Start(t, topologytest.New(m), 0)
+
+	var urls []string
+	for _, node := range nodes.Nodes {
+		urls = append(urls, node.Addresses().API)
+	}
+
+	return nodes, urls
+}
+
+func connect(t testing.TB, urls ...string) *client.Network {
+	t.Helper()
+
+	n, err := client.Connect(t.Context(), urls, client.NetworkOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(n.Close)
+
+	return n
+}
+
+// result has the results of Send.
+type result struct {
+	client.Outcome
+	err error
+}
+
+func resultOf(o client.Outcome, err error) result { return result{o, err} }
+
+func (r result) want(t testing.TB, state client.OutcomeState, reason string) result {
+	t.Helper()
+
+	if r.State != state || (r.err == nil) != (state == client.Committed) || !strings.Contains(r.Reason, reason) {
+		t.Fatalf("got %+v, %v; want %s with the reason %q", r.Outcome, r.err, state, reason)
+	}
+	return r
+}
+
+func pay(ctx context.Context, n *client.Network, amount uint64) result {
+	return resultOf(n.Transfer(ctx, payer, shop, amount, nil))
+}
+
+func startPayment(ctx context.Context, n *client.Network, amount uint64) <-chan result {
+	done := make(chan result, 1)
+	go func() { done <- pay(ctx, n, amount) }()
+
+	return done
+}
+
+func wantBalance(t *testing.T, n *client.Network, account types.Account, want uint64) {
+	t.Helper()
+
+	if b, err := n.Balance(t.Context(), account); err != nil || b.Balance != want {
+		t.Fatalf("got %+v, %v; want a balance of %d", b, err, want)
+	}
+}
+
+func awaitPool(t *testing.T, node *inprocess.Node, size int) {
+	t.Helper()
+
+	await.NoError(t, fmt.Sprintf("the pool has %d records", size), func() error {
+		if s, err := node.Backend().Status(t.Context()); err != nil || s.PoolSize+s.PoolQueued != size {
+			return fmt.Errorf("%d ready, %d queued, %v", s.PoolSize, s.PoolQueued, err)
+		}
+		return nil
+	})
+}
+
+// relay forwards websockets to a node, and lets a test edit the responses.
+type relay struct {
+	url string
+
+	mu     sync.Mutex
+	target string
+	edit   func(op message.Op, response *message.Response)
+}
+
+// lostResponse is a status that makes a relay close the connection instead.
+const lostResponse = -1
+
+func startRelay(t *testing.T, target string, edit func(message.Op, *message.Response)) *relay {
+	r := &relay{target: target, edit: edit}
+
+	server := httptest.NewServer(r)
+	t.Cleanup(server.Close)
+	r.url = server.URL
+
+	return r
+}
+
+func (r *relay) redirect(target string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	r.target = target
+}
+
+func (r *relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+	r.mu.Lock()
+	node, _, err := websocket.DefaultDialer.Dial("ws://"+r.target+"/ws", nil)
+	r.mu.Unlock()
+	if err != nil {
+		return
+	}
+	defer node.Close()
+
+	caller, err := new(websocket.Upgrader).Upgrade(w, request, nil)
+	if err != nil {
+		return
+	}
+	defer caller.Close()
+
+	ops := make(chan message.Op, 1024) // responses have the order of the requests
+	go func() {
+		defer node.Close()
+		for {
+			var parsed message.Request
+			_, frame, _ := caller.ReadMessage()
+			if json.Unmarshal(frame, &parsed) != nil {
+				return
+			}
+
+			ops <- parsed.Op
+			node.WriteMessage(websocket.TextMessage, frame)
+		}
+	}()
+
+	for {
+		var response message.Response
+		_, frame, _ := node.ReadMessage()
+		if json.Unmarshal(frame, &response) != nil {
+			return
+		}
+
+		if response.Topic == "" {
+			r.mu.Lock()
+			r.edit(<-ops, &response)
+			r.mu.Unlock()
+			frame, _ = json.Marshal(response)
+		}
+		if response.Status == lostResponse {
+			return
+		}
+		caller.WriteMessage(websocket.TextMessage, frame)
+	}
+}
+
+func unchanged(message.Op, *message.Response) {}
+
+func replaceIn(r *message.Response, from, to string) {
+	r.Response = json.RawMessage(strings.Replace(string(r.Response), from, to, 1))
+}
+
+// pruned makes a node respond as if it had pruned all blocks of the test. A real one keeps at least 1,000.
+func pruned(op message.Op, r *message.Response) {
+	switch op {
+	case message.OpStatus:
+		replaceIn(r, `"oldest":1,`, `"oldest":100,`)
+	case message.OpRecord, message.OpSubscribe:
+		r.Status = message.StatusNotFound
+	}
+}

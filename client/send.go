@@ -1,0 +1,138 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/posnet/posnet/node/types"
+)
+
+// OutcomeState says whether a record is in the chain.
+type OutcomeState string
+
+// The states of an outcome.
+const (
+	// Committed means that the record is in a block, which is final.
+	Committed OutcomeState = "committed"
+	// Dropped means that no block will include the record, so it is safe to send a new one. Either no node has
+	// accepted it, or a block has used its nonce for another record, or it has expired.
+	Dropped OutcomeState = "dropped"
+	// Unknown means that the record may be in a block, now or later. Use Resolve: a new record could pay twice.
+	Unknown OutcomeState = "unknown"
+)
+
+// Outcome is the result of sending a record.
+type Outcome struct {
+	State   OutcomeState `json:"state"`
+	ID      types.Hash   `json:"id,omitzero"`      // zero if no record was signed
+	Height  uint64       `json:"height,omitempty"` // committed: of the block
+	Index   uint32       `json:"index"`            // committed: position in the block
+	Reason  string       `json:"reason,omitempty"` // dropped, unknown: why
+	Pending Pending      `json:"pending,omitzero"` // unknown: the argument of Resolve
+}
+
+// Pending is a record whose outcome is not known yet. It can be stored as JSON, and contains no secret.
+type Pending struct {
+	NetworkID types.Hash    `json:"networkId"`
+	Height    uint64        `json:"height"` // no block up to this height has the record, or uses its nonce
+	Record    *types.Record `json:"record"`
+}
+
+// SendOptions are the options of Send and Resolve. The functions run in the caller's goroutine.
+type SendOptions struct {
+	// Key signs the record. It is nil for a mint and for an open account.
+	Key *types.PrivateKey
+	// OnPending, if set, is called before a record is sent. Store its argument to call Resolve after a crash.
+	// It is called again, with a replacement, if another record takes the nonce. After an error, nothing is
+	// sent. Other records of the key wait while it runs.
+	OnPending func(Pending) error
+	// OnWait, if set, is called with each new reason why the record takes longer than a few seconds.
+	OnWait func(reason string)
+}
+
+// Transfer sends tokens and data, and waits as Send does. data may be nil; otherwise amount may be 0.
+func (n *Network) Transfer(
+	ctx context.Context, key types.PrivateKey, receiver types.Account, amount uint64, data []byte,
+) (Outcome, error) {
+	record := &types.Record{Type: types.Transfer, Receiver: receiver, Amount: amount, Data: data}
+	return n.Send(ctx, record, SendOptions{Key: &key})
+}
+
+// Mint requests tokens from the faucet, and waits as Send does.
+func (n *Network) Mint(ctx context.Context, receiver types.Account, amount uint64) (Outcome, error) {
+	return n.Send(ctx, Mint(receiver, amount), SendOptions{})
+}
+
+// Send signs a copy of a record, sends it, and waits until it is final. It sets time, nonce, and a missing
+// sender. The error is nil only if the record is committed. With an error, the outcome is Dropped or Unknown.
+//
+// A call takes effect at most once, also if goroutines or programs share a key. After a failure it sends the
+// same bytes again. It signs with another nonce only if no block can include the previous record.
+//
+// A signed record never expires. If one node drops it, another may still include it. Send therefore cancels it
+// with a reading of 0 that has the same nonce, and reports what the next blocks decide. Such readings also
+// replace missing records with lower nonces.
+func (n *Network) Send(ctx context.Context, record *types.Record, o SendOptions) (Outcome, error) {
+	s := &submission{network: n, options: o, template: new(*record)}
+	if o.Key != nil && record.Sender.Kind == types.NoAccount {
+		s.template.Sender = types.KeyedAccount(o.Key.Public())
+	}
+
+	if err := s.template.ValidateBasic(); err != nil {
+		return unsent(err)
+	}
+	if err := s.setSigner(s.template); err != nil {
+		return unsent(err)
+	}
+	if s.isSigned && o.Key == nil {
+		return unsent(fmt.Errorf("a record of %s must be signed: set SendOptions.Key", s.signer))
+	}
+
+	return s.run(ctx)
+}
+
+// Resolve continues to wait for a record after Send has ended, with the results of Send. It sends the same bytes
+// again if needed, and never signs them with another nonce, so it is safe to repeat. Without SendOptions.Key it
+// cannot cancel a record that a node has dropped, whose outcome stays unknown.
+func (n *Network) Resolve(ctx context.Context, p Pending, o SendOptions) (Outcome, error) {
+	if p.Record == nil || p.Record.ID().IsZero() {
+		err := errors.New("nothing to resolve: pass the Pending of an unknown outcome, or of SendOptions.OnPending")
+		return Outcome{State: Unknown, Reason: err.Error()}, err
+	}
+
+	s := &submission{network: n, options: o, pending: p, isExposed: true}
+	if p.NetworkID != n.ID() {
+		return s.giveUp(fmt.Errorf("%w: the record is of network %s, not %s", ErrOtherNetwork, p.NetworkID, n.ID()))
+	}
+	if err := s.setSigner(p.Record); err != nil {
+		return s.giveUp(err)
+	}
+
+	return s.run(ctx)
+}
+
+// unsent returns the results of a call that has failed before it sent anything.
+func unsent(err error) (Outcome, error) { return Outcome{State: Dropped, Reason: err.Error()}, err }
+
+var (
+	// clockOffset separates the records of programs on a host whose clock is coarse.
+	clockOffset = rand.N(10 * time.Millisecond)
+	lastTime    atomic.Int64
+)
+
+// uniqueTime returns the time for a new record. Equal payments must have different ids, or one record would
+// count as both.
+func uniqueTime() types.Time {
+	for {
+		last := lastTime.Load()
+		next := max(last+1, int64(types.TimeOf(time.Now().Add(-clockOffset))))
+
+		if lastTime.CompareAndSwap(last, next) {
+			return types.Time(next)
+		}
+	}
+}

@@ -1,0 +1,300 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+const (
+	// pollInterval is the time between two checks without a new block: a node can drop a record at any time.
+	pollInterval = 200 * time.Millisecond
+	// conflictBackoff times the number of lost nonces is the longest pause before the next attempt. It is about
+	// the time of one attempt.
+	conflictBackoff = 5 * time.Millisecond
+	// gapTimeout is how long a record waits for a lower nonce, which may be on its way from another node.
+	gapTimeout = time.Second
+)
+
+// submission is one call of Send or Resolve. Invariant: of all versions of the record that it has signed, only
+// the one in pending can be in a block.
+type submission struct {
+	network  *Network
+	options  SendOptions
+	template *types.Record // nil in Resolve
+	signer   types.PublicKey
+	isSigned bool
+	shared   *signerState
+
+	pending   Pending   // without a record: it has to be signed
+	isExposed bool      // a node may have accepted the record
+	dropped   error     // why a node has dropped it; it is being canceled
+	conflicts int       // nonces that were lost to other records
+	gapSince  time.Time // when a lower nonce was first missing
+
+	noticeTime time.Time // a shorter wait needs no explanation
+	reason     string    // why the record waits
+	reported   string    // the last reason that OnWait has received
+
+	outcome Outcome // its state is set at the end
+	err     error
+}
+
+// setSigner checks that the key, if there is one, belongs to a record.
+func (s *submission) setSigner(r *types.Record) error {
+	var own types.PublicKey
+	if s.options.Key != nil {
+		own = s.options.Key.Public()
+	}
+	s.signer, s.isSigned = r.Signer(own)
+
+	switch {
+	case s.isSigned && s.signer.IsZero():
+		return fmt.Errorf("a %s record needs a key: set SendOptions.Key", r.Type)
+	case s.options.Key != nil && (!s.isSigned || s.signer != own):
+		return fmt.Errorf("the key of %s cannot sign this %s record: use that of its sender, if any", own, r.Type)
+	}
+
+	return nil
+}
+
+// run repeats step until the outcome is final, an error is permanent, or the time is up.
+func (s *submission) run(ctx context.Context) (Outcome, error) {
+	ctx, cancel := s.network.withTimeout(ctx)
+	defer cancel()
+
+	deadline, _ := ctx.Deadline()
+	s.noticeTime = time.Now().Add(min(stallTimeout, time.Until(deadline)/2))
+
+	s.shared = s.network.signers.join(s.signer)
+	defer s.network.signers.leave(s.signer)
+
+	for ctx.Err() == nil {
+		nextBlock := s.network.nextBlock()
+		retry, err := s.step(ctx)
+
+		switch {
+		case s.outcome.State != "":
+			return s.outcome, s.err
+		case ctx.Err() != nil:
+		case retry:
+			s.explain(err.Error())
+			pause(ctx, retryDelay, nil)
+		case err != nil:
+			return s.giveUp(err)
+		case s.pending.Record == nil:
+			s.conflicts++
+			pause(ctx, rand.N(time.Duration(s.conflicts)*conflictBackoff), nil)
+		default:
+			pause(ctx, pollInterval, nextBlock)
+		}
+	}
+
+	reason := cmp.Or(s.reason, "the wait has ended too early")
+	outcome, err := s.giveUp(fmt.Errorf("%w: %s", context.Cause(ctx), reason))
+	outcome.Reason = reason
+
+	return outcome, err
+}
+
+// giveUp returns the results of a call that ends without a decision of the chain.
+func (s *submission) giveUp(err error) (Outcome, error) {
+	if !s.isExposed {
+		return unsent(err)
+	}
+
+	id := s.pending.Record.ID()
+	return Outcome{State: Unknown, ID: id, Reason: err.Error(), Pending: s.pending},
+		fmt.Errorf("the result of record %s is unknown: %w", id, err)
+}
+
+func (s *submission) step(ctx context.Context) (retry bool, err error) {
+	if s.isExposed {
+		return s.network.attempt(ctx, s.check)
+	}
+
+	// The node assigns the nonces, so the next record of the key must wait until the node has this one.
+	if err := s.shared.turn.acquire(ctx); err != nil {
+		return false, err
+	}
+	defer s.shared.turn.release()
+
+	return s.network.attempt(ctx, s.submit)
+}
+
+// submit sends a record that no node has accepted.
+func (s *submission) submit(ctx context.Context, c *connection) error {
+	if s.pending.Record == nil {
+		if err := s.sign(ctx, c); err != nil {
+			return err
+		}
+	}
+
+	// A node that stops responds with 503 even if it has forwarded the record.
+	err := c.Merge(ctx, s.pending.Record)
+	s.isExposed = statusOf(err)/100 != 4
+
+	if err == nil && s.isSigned {
+		s.shared.costs[s.pending.Record.Nonce] = cost(s.pending.Record)
+	}
+	if !s.isSigned || !isNonceError(err) {
+		return err
+	}
+
+	s.reason = err.Error()
+	if s.network.options.Verify == nil || s.hasPooledRival(ctx, c) {
+		s.pending = Pending{}
+	} else {
+		s.isExposed = true // a node could claim conflicts to collect several payments
+	}
+
+	return nil
+}
+
+func isNonceError(err error) bool {
+	return statusOf(err) == message.StatusBadRequest && strings.HasPrefix(err.Error(), "pool[0].nonce ")
+}
+
+// sign checks the balance, and creates the record with the next free nonce.
+func (s *submission) sign(ctx context.Context, c *connection) error {
+	record := new(*s.template)
+	account := record.Sender
+	if s.isSigned {
+		account = types.KeyedAccount(s.signer)
+	}
+
+	balance, err := s.shared.checkFunds(ctx, c.Client, account, requiredTokens(record))
+	if err != nil {
+		return err
+	}
+
+	record.Time = uniqueTime()
+	record.Nonce = balance.PendingNonce
+	if s.isSigned {
+		record.Sign(s.network.ID(), *s.options.Key)
+	} else {
+		record.Finalize()
+	}
+
+	pending := Pending{NetworkID: s.network.ID(), Height: balance.Head, Record: record}
+	if s.options.OnPending != nil {
+		if err := s.options.OnPending(pending); err != nil {
+			s.outcome, s.err = unsent(err)
+			return err
+		}
+	}
+
+	s.pending = pending
+	return nil
+}
+
+// check looks for a record that a node may have, and removes what keeps it from a decision.
+func (s *submission) check(ctx context.Context, c *connection) error {
+	found, err := s.lookUp(ctx, c)
+	switch {
+	case err != nil:
+		return err
+	case found.State == message.Committed:
+		return s.commit(ctx, c, found)
+	case found.State == message.Pooled:
+		s.pending.Height = max(s.pending.Height, found.Head)
+		return s.awaitBlock(ctx, c, found.Reason)
+	case s.isSigned:
+		return s.recoverSigned(ctx, c, found)
+	}
+
+	return s.recoverUnsigned(ctx, c, found)
+}
+
+// lookUp returns what a node knows about the record. The state is empty if it knows nothing.
+func (s *submission) lookUp(ctx context.Context, c *connection) (message.Record, error) {
+	found, err := c.Record(ctx, s.pending.Record.ID())
+	if statusOf(err) == message.StatusNotFound {
+		return message.Record{}, nil
+	}
+
+	found.Reason = sanitizeText(found.Reason)
+	return found, err
+}
+
+func (s *submission) commit(ctx context.Context, c *connection, found message.Record) error {
+	id := s.pending.Record.ID()
+	if err := s.verify(ctx, c, id, found.Height); err != nil {
+		return err
+	}
+
+	s.outcome = Outcome{State: Committed, ID: id, Height: found.Height, Index: found.Index}
+	return nil
+}
+
+func (s *submission) verify(ctx context.Context, c *connection, id types.Hash, height uint64) error {
+	if s.network.options.Verify == nil {
+		return nil
+	}
+
+	if err := s.network.options.Verify(ctx, c.Client, id); err != nil {
+		return fmt.Errorf("the node reports record %s in block %d, which cannot be verified: %w", id, height, err)
+	}
+	return nil
+}
+
+// awaitBlock handles a record whose fate the next blocks decide. obstacle is why they may not include it, if known.
+func (s *submission) awaitBlock(ctx context.Context, c *connection, obstacle string) error {
+	if obstacle != "" && s.options.Key != nil {
+		if err := s.closeGap(ctx, c); err != nil {
+			return err
+		}
+	}
+	if time.Now().Before(s.noticeTime) {
+		return nil
+	}
+
+	status, err := c.Status(ctx)
+	if err != nil {
+		return err
+	}
+	if c.isStalled(status) {
+		c.fail(errNodeGivenUp)
+	}
+
+	reason := cmp.Or(obstacle, sanitizeText(delayReason(status, s.isSigned)))
+	if s.dropped != nil {
+		reason = fmt.Sprintf("a node has dropped the record (%v), and its cancellation waits: %s", s.dropped, reason)
+	}
+	s.explain(reason)
+
+	return nil
+}
+
+func (s *submission) explain(reason string) {
+	s.reason = reason
+
+	if s.options.OnWait != nil && reason != s.reported && time.Now().After(s.noticeTime) {
+		s.reported = reason
+		s.options.OnWait(reason)
+	}
+}
+
+// delayReason returns why a record in the pool is not in a block yet, if the node gives no reason.
+func delayReason(status message.Status, isSigned bool) string {
+	limit := int(status.Params.MaxUnsignedPerSecond)
+
+	switch {
+	case status.Warning != "":
+		return "no quorum: " + status.Warning
+	case !status.Ready:
+		return status.NotReadyReason
+	case !isSigned && limit > 0 && status.PoolSize > limit:
+		return fmt.Sprintf("the network includes at most %d unsigned records per second (maxUnsignedPerSecond); "+
+			"records in the pool: %d", limit, status.PoolSize)
+	}
+
+	return fmt.Sprintf("the builder rule of the network, %s, determines when a block is built; records in the pool: %d",
+		status.BuilderRule, status.PoolSize)
+}
