@@ -86,8 +86,12 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 	addGroup(root, "wallet", "Use accounts:",
 		wallet.NewSend(&endpoint.Flags{}),
 		wallet.NewBalance(&endpoint.Flags{}),
+		wallet.NewHistory(&endpoint.Flags{}),
 		wallet.NewMint(),
 		wallet.NewKey(),
+		wallet.NewDelegate(&endpoint.Flags{}),
+		wallet.NewUndelegate(&endpoint.Flags{}),
+		wallet.NewDelegations(&endpoint.Flags{}),
 	)
 	addGroup(root, "chain", "Inspect a chain:",
 		chain.NewStatus(),

@@ -26,6 +26,7 @@ type report struct {
 	Winners    []message.Winner   `json:"winners"`
 	Fairness   message.Fairness   `json:"fairness"`
 	Peers      []message.Peer     `json:"peers"`
+	Staking    *message.Staking   `json:"staking,omitempty"`
 }
 
 // NewStatus returns the command status.
@@ -71,11 +72,15 @@ func fetchReport(ctx context.Context, node endpoint.Endpoint) (*report, error) {
 	defer c.Close()
 
 	r := &report{Status: c.Node}
-	var errs [4]error
+	var errs [5]error
 	r.Validators, errs[0] = c.Validators(ctx, 0)
 	r.Winners, errs[1] = c.Winners(ctx, 0)
 	r.Fairness, errs[2] = c.Fairness(ctx)
 	r.Peers, errs[3] = c.Peers(ctx)
+	if r.Status.Params.Staking.Enabled() {
+		r.Staking = new(message.Staking)
+		*r.Staking, errs[4] = c.Staking(ctx)
+	}
 
 	return r, cmp.Or(errs[:]...)
 }
@@ -86,6 +91,19 @@ func (r *report) fullNodes() []message.Peer {
 	return slices.DeleteFunc(append([]message.Peer{self}, r.Peers...), func(p message.Peer) bool {
 		return slices.ContainsFunc(r.Validators.Validators, func(v message.Validator) bool { return v.Key == p.Key })
 	})
+}
+
+// role says why a node is not in the validator set.
+func (r *report) role(node message.Peer) string {
+	if r.Staking != nil {
+		for _, v := range r.Staking.Validators {
+			if v.Key == node.Key && (v.State == message.ValidatorJailed || v.State == message.ValidatorBanned) {
+				return string(v.State)
+			}
+		}
+	}
+
+	return "full node"
 }
 
 // print writes the report as tables in the style of kubectl.
@@ -101,7 +119,10 @@ func (r *report) print(out io.Writer, now time.Time) error {
 		fmt.Fprintf(w, "%s\t%d\t%v\t%s\t%d\t%d\t%d\n", v.Name, v.EffectiveStake, v.Online, nodeHeight(v.Online, v.Height), v.Drawn, v.Won, v.Missed)
 	}
 	for _, n := range r.fullNodes() {
-		fmt.Fprintf(w, "%s\tfull node\t%v\t%s\t-\t-\t-\n", n.Name, n.Online, nodeHeight(n.Online, n.Height))
+		fmt.Fprintf(w, "%s\t%s\t%v\t%s\t-\t-\t-\n", n.Name, r.role(n), n.Online, nodeHeight(n.Online, n.Height))
+	}
+	if r.Staking != nil {
+		printStaking(w, r.Staking)
 	}
 	if len(r.Winners) > 0 {
 		fmt.Fprintln(w, "\nHEIGHT\tWINNER\tROUND\tRECORDS\tHASH\tAGE")

@@ -107,11 +107,8 @@ func (c *Connection) Reconnect(ctx context.Context) error {
 
 // dialNetwork connects to the first node that is ready, or else to the first one that responds.
 func (c *Connection) dialNetwork(ctx context.Context) (err error) {
-	c.URLs = []string{c.URL}
-	if flags, ok := c.endpoint.(*Flags); ok {
-		if c.URLs, err = flags.nodes(ctx, c.URL); err != nil {
-			return err
-		}
+	if c.URLs, err = c.discover(ctx); err != nil {
+		return err
 	}
 
 	isConnected := false
@@ -140,6 +137,14 @@ func (c *Connection) dialNetwork(ctx context.Context) (err error) {
 		return nil
 	}
 	return err
+}
+
+// discover returns the current addresses of the network's nodes.
+func (c *Connection) discover(ctx context.Context) ([]string, error) {
+	if flags, ok := c.endpoint.(*Flags); ok {
+		return flags.nodes(ctx, c.URL)
+	}
+	return []string{c.URL}, nil
 }
 
 func (c *Connection) use(next *client.Client, url string, status message.Status) {
@@ -181,15 +186,19 @@ func (c *Connection) Close() {
 	c.closeEndpoint()
 }
 
-// VerifyInclusion verifies with a proof that a record is in a block of the required network. Without a
-// required network, it relies on the node.
-func (c *Connection) VerifyInclusion(ctx context.Context, record types.Hash) error {
-	if c.Network.IsZero() {
-		return nil
+// OpenNetwork returns a client of the connected network, which must be closed before c. If a network is required,
+// it verifies a proof of each record. Otherwise it relies on the nodes.
+func (c *Connection) OpenNetwork(ctx context.Context, timeout time.Duration) (*client.Network, error) {
+	o := client.NetworkOptions{ID: c.Node.NetworkID, Timeout: timeout, Discover: c.discover}
+	if !c.Network.IsZero() {
+		o.Verify = c.verifyInclusion
 	}
-	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
-	defer cancel()
-	_, verified, err := light.Fetch(ctx, c.Client, record)
+
+	return client.Connect(ctx, nil, o)
+}
+
+func (c *Connection) verifyInclusion(ctx context.Context, node *client.Client, record types.Hash) error {
+	_, verified, err := light.Fetch(ctx, node, record)
 	if err == nil && verified.Network != c.Network {
 		err = fmt.Errorf("the proof is valid for network %s, expected %s", verified.Network, c.Network)
 	}

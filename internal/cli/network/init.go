@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"strings"
 
@@ -14,7 +15,10 @@ import (
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/devsample"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/node/genesis"
 )
 
 // NewInit returns the command init.
@@ -46,7 +50,7 @@ Samples (default dev):` + list.String(),
 	file := cmd.Flags().StringP("filename", "f", "", "file to write; - for standard output")
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		name := "dev"
+		name := devName
 		if len(args) > 0 {
 			name = args[0]
 		}
@@ -55,11 +59,23 @@ Samples (default dev):` + list.String(),
 		if err != nil {
 			return err
 		}
+		if s.name == devName && !hasDevChainWithoutData() {
+			s.text = devsample.Manifest()
+		}
 
 		return s.write(cmd, *file)
 	}
 
 	return cmd
+}
+
+// devName is the name of the built-in network, and of its sample.
+const devName = "dev"
+
+// hasDevChainWithoutData reports whether posnet up would find a chain that cannot continue with data enabled.
+func hasDevChainWithoutData() bool {
+	g, err := genesis.Load(filepath.Join(defaultDir(), devName, layout.Genesis))
+	return err == nil && g.Params.MaxDataBytes == 0
 }
 
 type sample struct {

@@ -9,13 +9,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
 )
 
 // accountFormats completes an error about an account.
-const accountFormats = "use dev0 to dev99, a name of posnet key list, or 64 hex digits"
+const accountFormats = "use dev0 to dev99, a name of posnet key list, label:TEXT, or 64 hex digits"
 
 // cleanName returns a name as it is stored. Valid names have no capitals.
 func cleanName(text string) string { return strings.ToLower(usage.Clean(text)) }
@@ -39,8 +40,11 @@ func parseAccount(text string) (types.Account, error) {
 	return types.ParseAccount(strings.Trim(usage.CleanHex(text), "{}"))
 }
 
-// findAccount returns the account of an argument: the name of a key, or an account itself.
+// findAccount returns the account of an argument: the name of a key, a label, or an account itself.
 func findAccount(text string) (types.Account, error) {
+	if label, ok := strings.CutPrefix(text, "label:"); ok && label != "" {
+		return client.AccountOf(label), nil // not cleaned: programs must derive the same account
+	}
 	if account, err := parseAccount(text); err == nil {
 		if err := account.Check(); err != nil {
 			return account, usage.Invalid(err)

@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/types"
 )
 
 // NewBalance returns the command balance.
@@ -17,7 +18,7 @@ func NewBalance(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "balance ACCOUNT",
 		Short: "Print the tokens of an account",
-		Long:  "Print the tokens of an account: dev0, the name of a key, or 64 hex digits.",
+		Long:  "Print the tokens of an account: dev0, the name of a key, label:TEXT, or 64 hex digits.",
 		Example: `  posnet balance dev0
   posnet balance mine -o json`,
 		Args:              usage.Args("ACCOUNT"),
@@ -26,26 +27,15 @@ func NewBalance(node endpoint.Endpoint) *cobra.Command {
 			if err := usage.CheckOutput(format, "", "json", "yaml"); err != nil {
 				return err
 			}
-			account, err := findAccount(args[0])
-			if err != nil {
-				return err
+
+			query := func(ctx context.Context, c *endpoint.Connection, account types.Account) error {
+				balance, err := c.Balance(ctx, account)
+				if err != nil {
+					return err
+				}
+				return output.Format(format).Print(cmd, balance, fmt.Sprint(balance.Balance))
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
-			defer cancel()
-			c, err := endpoint.Connect(ctx, node)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			balance, err := c.Balance(ctx, account)
-			if err != nil {
-				return err
-			}
-			if format != "" {
-				return output.PrintObject(cmd.OutOrStdout(), format, balance)
-			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), balance.Balance)
-			return err
+			return queryAccount(cmd, node, args[0], query)
 		},
 	}
 	node.AddFlags(cmd)

@@ -1,41 +1,25 @@
 package wallet
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
-	"io/fs"
-	"math/rand/v2"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/cli/endpoint"
-	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
 )
 
 type sendFlags struct {
-	node     endpoint.Endpoint
-	from, to string
-	timeout  time.Duration
-	format   output.Format
-}
-
-// transferResult is the output of send and mint.
-type transferResult struct {
-	ID        types.Hash    `json:"id"`
-	State     string        `json:"state"` // committed, or unknown with exit code 3
-	Height    uint64        `json:"height,omitempty"`
-	Sender    types.Account `json:"sender"`
-	Receiver  types.Account `json:"receiver"`
-	Amount    uint64        `json:"amount"`
-	NetworkID types.Hash    `json:"networkId"`
+	submitFlags
+	to   string
+	data dataFlags
 }
 
 // NewSend returns the command send.
 func NewSend(node endpoint.Endpoint) *cobra.Command {
-	f := sendFlags{node: node}
+	f := sendFlags{submitFlags: submitFlags{node: node}}
 	cmd := &cobra.Command{
 		Use:   "send --from NAME --to ACCOUNT AMOUNT",
 		Short: "Transfer tokens and wait until the transfer is final",
@@ -44,42 +28,72 @@ the error says why. Several commands can send from one account at the same time.
 
 NAME is dev0, dev1 and so on, if the network has spec.ledger.devAccounts, or a key of posnet
 key list. ACCOUNT is such a name or an ed25519 public key (64 hex digits). In a network with
-open accounts, both can also be a UUID.
+open accounts, both can also be a UUID. label:TEXT is an account that no one can spend from.
+
+--data and --data-file store bytes in the transfer, up to the network's ledger.maxDataBytes.
+Everyone can read them. With data, AMOUNT may be 0 or omitted; --to is then optional, too.
 
 The command relies on what the node reports. With --network, the transfer is valid in that
 network only, and the node must prove that a block of it includes the transfer.
 
 The exit code is 3 if the transfer may still be included after --timeout.`,
-		Example:           `  posnet send --from dev0 --to dev1 50`,
-		Args:              usage.Args("AMOUNT"),
+		Example: `  posnet send --from dev0 --to dev1 50
+  posnet send --from dev0 --to dev1 50 --data order-17
+  sha256sum contract.pdf | posnet send --from dev0 --data-file -`,
+		Args:              usage.Args("[AMOUNT]"),
 		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if f.from == "" || f.to == "" {
-				return usage.Errorf("--from and --to are required, such as --from dev0 --to dev1")
-			}
-			f.from = cleanName(f.from)
-			receiver, err := findAccount(f.to)
-			if err != nil {
-				return fmt.Errorf("--to: %w", err)
-			}
-			return f.run(cmd, receiver, args[0], "sent", fmt.Sprintf("from %s to %s", f.from, usage.Clean(f.to)))
-		},
+		RunE:              f.run,
 	}
-	node.AddFlags(cmd)
-	flags := cmd.Flags()
-	flags.StringVar(&f.from, "from", "", "name of the key that pays (required)")
-	flags.StringVar(&f.to, "to", "", "account that receives the tokens (required)")
-	flags.DurationVar(&f.timeout, "timeout", time.Minute, "time to wait for the block")
-	f.format.AddFlag(cmd)
+
+	f.add(cmd)
+	f.data.add(cmd)
+	cmd.Flags().StringVar(&f.from, "from", "", "name of the key that pays (required)")
+	cmd.Flags().StringVar(&f.to, "to", "", "account that receives the tokens (required)")
 	usage.CompleteFlag(cmd, "from", CompleteKeys)
 	usage.CompleteFlag(cmd, "to", CompleteKeys)
 
 	return cmd
 }
 
+func (f *sendFlags) run(cmd *cobra.Command, args []string) (err error) {
+	record := types.Record{Type: types.Transfer}
+	if record.Data, err = f.data.read(cmd); err != nil {
+		return err
+	}
+
+	isDataOnly := record.Data != nil && (len(args) == 0 || usage.Clean(args[0]) == "0")
+	if isDataOnly && !cmd.Flags().Changed("to") {
+		f.to = f.from
+	}
+	if f.from == "" || f.to == "" {
+		return usage.Errorf("--from and --to are required, such as --from dev0 --to dev1")
+	}
+
+	if !isDataOnly {
+		if err := usage.Args("AMOUNT")(cmd, args); err != nil {
+			return err
+		}
+		if record.Amount, err = parseAmount(args[0]); err != nil {
+			return err
+		}
+	}
+	if cmd.Flags().Changed("to") {
+		if record.Receiver, err = findAccount(f.to); err != nil {
+			return fmt.Errorf("--to: %w", err)
+		}
+	}
+
+	content := formatTokens(record.Amount)
+	if record.Data != nil {
+		content += " and " + formatCount(uint64(len(record.Data)), "byte") + " of data"
+	}
+
+	return f.transfer(cmd, record, fmt.Sprintf("sent %s from %s to %s", content, cleanName(f.from), usage.Clean(f.to)))
+}
+
 // NewMint returns the command for transfers from the account GENESIS, which needs no key.
 func NewMint() *cobra.Command {
-	f := sendFlags{node: &endpoint.Flags{}, from: types.Genesis.String()}
+	f := submitFlags{node: &endpoint.Flags{}, from: types.Genesis.String()}
 	cmd := &cobra.Command{
 		Use:   "mint ACCOUNT AMOUNT",
 		Short: "Transfer tokens from the faucet to an account",
@@ -96,86 +110,46 @@ or, in a network with open accounts, a UUID.`,
 			if err != nil {
 				return err
 			}
-			return f.run(cmd, receiver, args[1], "minted", "for "+usage.Clean(args[0]))
+			amount, err := parseAmount(args[1])
+			if err != nil {
+				return err
+			}
+
+			summary := fmt.Sprintf("minted %s for %s", formatTokens(amount), usage.Clean(args[0]))
+			return f.transfer(cmd, types.Record{Type: types.Transfer, Receiver: receiver, Amount: amount}, summary)
 		},
 	}
-	f.node.AddFlags(cmd)
-	cmd.Flags().DurationVar(&f.timeout, "timeout", time.Minute, "time to wait for the block")
-	f.format.AddFlag(cmd)
+	f.add(cmd)
 
 	return cmd
 }
 
-// run sends a transfer and waits until it is in a block. verb and accounts are parts of the output.
-func (f *sendFlags) run(cmd *cobra.Command, receiver types.Account, amountText, verb, accounts string) error {
-	if err := usage.CheckTimeout(f.timeout); err != nil {
-		return err
-	}
-	amount, err := parseAmount(amountText)
+// transfer sends a transfer and waits until it is in a block. Without a receiver, it goes to the sender.
+func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, summary string) error {
+	s, err := f.connect(cmd)
 	if err != nil {
 		return err
 	}
-	key, sender, err := f.signer()
+	defer s.close()
+
+	if err := checkDataSize(record.Data, s.params.MaxDataBytes); err != nil {
+		return err
+	}
+
+	record.Receiver = cmp.Or(record.Receiver, s.sender)
+	r, err := s.submit(record)
 	if err != nil {
 		return err
 	}
 
-	c, err := endpoint.Connect(cmd.Context(), f.node)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-
-	// Equal transfers of concurrent commands must have different ids, also where the clock is coarse.
-	now := types.TimeOf(time.Now().Add(-rand.N(10 * time.Millisecond)))
-	s := submission{
-		c:        c,
-		transfer: types.Record{Type: types.Transfer, Sender: sender, Receiver: receiver, Amount: amount, Time: now},
-		key:      key,
-		from:     f.from,
-		errs:     output.Escaping(cmd.ErrOrStderr()),
-	}
-	height, err := s.run(cmd.Context(), f.timeout)
-	if err != nil && (f.format == "" || usage.ExitCode(err) != usage.ExitUnknown) {
-		return err
-	}
-
-	result := transferResult{
-		ID: s.record.ID(), State: "committed", Height: height,
-		Sender: sender, Receiver: receiver, Amount: amount, NetworkID: c.Node.NetworkID,
-	}
-	if err != nil {
-		result.State = "unknown"
-		return errors.Join(err, f.format.Print(cmd, result, ""))
-	}
-
-	text := fmt.Sprintf("%s %s %s: record %s in block %d", verb, formatTokens(amount), accounts, result.ID, height)
-	if err := f.format.Print(cmd, result, text); err != nil {
-		return fmt.Errorf("%s, but the output failed: %w", text, err) // the user must not pay again
-	}
-	return nil
+	return s.print(r, summary)
 }
 
-// signer returns the key of --from and its account. The key is nil for an open account.
-func (f *sendFlags) signer() (*types.PrivateKey, types.Account, error) {
-	account, err := parseAccount(f.from)
-	if err == nil && account.Kind == types.Open {
-		return nil, account, nil
-	}
-	if err == nil { // not quoted: it could be a secret
-		return nil, account, usage.Errorf("--from is 64 hex digits: use the name of a key, see posnet key --help")
-	}
-	key, err := FindKey(f.from)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, account, usage.Errorf(
-			"--from %.80q has no key: use dev0, or create a key with posnet key new", f.from)
-	}
-	return &key, types.KeyedAccount(key.Public()), err
-}
+func formatTokens(amount uint64) string { return formatCount(amount, "token") }
 
-func formatTokens(amount uint64) string {
-	if amount == 1 {
-		return "1 token"
+func formatCount(count uint64, unit string) string {
+	if count == 1 {
+		return "1 " + unit
 	}
-	return fmt.Sprintf("%d tokens", amount)
+	return fmt.Sprintf("%d %ss", count, unit)
 }

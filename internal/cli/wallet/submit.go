@@ -4,236 +4,191 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"strings"
+	"io/fs"
+	"sync"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
 
-const (
-	// recordPollInterval is the time between two checks without a new block: a node can drop a record at any time.
-	recordPollInterval = 200 * time.Millisecond
-	// delayNoticeTime is how long a record may wait before the command says why.
-	delayNoticeTime = 3 * time.Second
-)
-
-// submission brings a transfer into a block exactly once. After a broken connection it sends the same record
-// again, which the chain includes at most once. It signs with another nonce only when no block can include
-// the previous record.
-type submission struct {
-	c        *endpoint.Connection
-	transfer types.Record      // without nonce and signature
-	key      *types.PrivateKey // nil for an open account
-	from     string            // the name of the sender
-	errs     io.Writer         // receives the first reason why the record waits
-
-	record     *types.Record // nil: it has to be signed
-	isReceived bool          // a node may have accepted the record
-	isPooled   bool          // the current node has accepted it
-	searched   uint64        // no block up to this height uses its nonce
-	conflicts  int           // nonces that were lost to other records
-
-	blocks     <-chan message.Event // nil: the connection has no subscription
-	noticeTime time.Time
-	reason     string // why the record waits
+// submitFlags are the flags of all commands that send a record.
+type submitFlags struct {
+	node    endpoint.Endpoint
+	from    string
+	timeout time.Duration
+	format  output.Format
 }
 
-// failure is an error after which the transfer is known not to be included, unless its text says otherwise.
-type failure struct{ error }
+func (f *submitFlags) add(cmd *cobra.Command) {
+	f.node.AddFlags(cmd)
+	cmd.Flags().DurationVar(&f.timeout, "timeout", time.Minute, "time to wait for the block")
+	f.format.AddFlag(cmd)
+}
 
-// run returns the height of the transfer's block, which is final. The error says why there is none.
-func (s *submission) run(ctx context.Context, timeout time.Duration) (uint64, error) {
-	waitCtx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	s.noticeTime = time.Now().Add(min(delayNoticeTime, timeout/2))
-	s.c.KeepNetwork()
+// receipt is the output of a command that has sent a record.
+type receipt struct {
+	ID        types.Hash          `json:"id"`
+	State     client.OutcomeState `json:"state"` // committed, or unknown with exit code 3
+	Height    uint64              `json:"height,omitempty"`
+	Sender    types.Account       `json:"sender"`
+	Receiver  types.Account       `json:"receiver,omitzero"`
+	Validator types.PublicKey     `json:"validator,omitzero"`
+	Amount    uint64              `json:"amount"`
+	All       bool                `json:"all,omitempty"`
+	Data      string              `json:"data,omitempty"` // hex
+	NetworkID types.Hash          `json:"networkId"`
 
-	height, err := s.await(waitCtx)
+	schedule
+}
+
+// submitter sends the record of a command.
+type submitter struct {
+	*submitFlags
+	cmd        *cobra.Command
+	connection *endpoint.Connection
+	network    *client.Network
+	params     genesis.Params
+	sender     types.Account
+	key        *types.PrivateKey // nil for an open account
+}
+
+// connect loads the key of --from, and connects to the network.
+func (f *submitFlags) connect(cmd *cobra.Command) (_ *submitter, err error) {
+	if err := usage.CheckTimeout(f.timeout); err != nil {
+		return nil, err
+	}
+
+	f.from = cleanName(f.from)
+	s := &submitter{submitFlags: f, cmd: cmd}
+	if s.key, s.sender, err = f.signer(); err != nil {
+		return nil, err
+	}
+
+	if s.connection, err = endpoint.Connect(cmd.Context(), f.node); err != nil {
+		return nil, err
+	}
+	if s.network, err = s.connection.OpenNetwork(cmd.Context(), f.timeout); err != nil {
+		s.connection.Close()
+		return nil, err
+	}
+
+	s.params = s.connection.Node.Params
+	return s, nil
+}
+
+func (s *submitter) close() {
+	s.network.Close()
+	s.connection.Close()
+}
+
+// submit waits until a record is in a block. With --output, it prints the receipt of an unknown result.
+func (s *submitter) submit(record types.Record) (receipt, error) {
+	var once sync.Once
+	explain := func(reason string) {
+		once.Do(func() { fmt.Fprintf(output.Escaping(s.cmd.ErrOrStderr()), "waiting for a block: %s\n", reason) })
+	}
+
+	record.Sender = s.sender
+	outcome, err := s.network.Send(s.cmd.Context(), &record, client.SendOptions{Key: s.key, OnWait: explain})
+	r := receipt{
+		ID: outcome.ID, State: outcome.State, Height: outcome.Height, NetworkID: s.network.ID(),
+		Sender: s.sender, Receiver: record.Receiver, Validator: record.Validator,
+		Amount: record.Amount, All: record.All, Data: fmt.Sprintf("%x", record.Data),
+	}
+
+	switch outcome.State {
+	case client.Committed:
+		return r, nil
+	case client.Dropped:
+		return r, s.droppedError(outcome, err)
+	}
+
+	err = usage.Unknown(s.unknownError(outcome, err))
+	if s.format != "" {
+		err = errors.Join(err, s.format.Print(s.cmd, r, ""))
+	}
+	return r, err
+}
+
+// print prints the receipt of a committed record. In text, it has a summary and further lines.
+func (s *submitter) print(r receipt, summary string, lines ...string) error {
+	summary = fmt.Sprintf("%s: record %s in block %d", summary, r.ID, r.Height)
+
+	text := summary
+	for _, line := range lines {
+		text += "\n" + line
+	}
+
+	if err := s.format.Print(s.cmd, r, text); err != nil {
+		return fmt.Errorf("%s, but the output failed: %w", summary, err) // the user must not pay again
+	}
+	return nil
+}
+
+func (s *submitter) droppedError(outcome client.Outcome, err error) error {
+	if funds, ok := errors.AsType[*client.FundsError](err); ok {
+		return s.fundsError(funds)
+	}
+
 	switch {
-	case err == nil:
-		if err := s.c.VerifyInclusion(ctx, s.record.ID()); err != nil {
-			return 0, unknownf("the node reports record %s in block %d, which cannot be verified: %w",
-				s.record.ID(), height, err)
-		}
-		return height, nil
-	case errors.As(err, new(failure)), !s.isReceived && waitCtx.Err() == nil:
-		return 0, err
-	case !s.isReceived && ctx.Err() != nil:
-		return 0, errors.New("interrupted: nothing was transferred")
-	case !s.isReceived:
-		return 0, fmt.Errorf("the node did not accept the transfer within %v: %s", timeout, s.lastReason())
-	case ctx.Err() != nil:
-		return 0, unknownf("interrupted: record %s may still be included", s.record.ID())
-	case waitCtx.Err() == nil:
-		return 0, unknownf("the result of record %s is unknown: %w", s.record.ID(), err)
+	case s.cmd.Context().Err() != nil:
+		return errors.New("interrupted: nothing was transferred")
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("the node did not accept the record within %v: %s", s.timeout, outcome.Reason)
 	}
 
-	return 0, unknownf("record %s is not in a block after %v, and may still be included: %s",
-		s.record.ID(), timeout, s.lastReason())
-}
-
-func unknownf(format string, args ...any) error { return usage.Unknown(fmt.Errorf(format, args...)) }
-
-// await repeats step until there is a block, a permanent error, or ctx ends.
-func (s *submission) await(ctx context.Context) (uint64, error) {
-	for {
-		height, err := s.step(ctx)
-		switch {
-		case height > 0 || errors.As(err, new(failure)) || endpoint.IsRejected(err):
-			return height, err
-		case ctx.Err() != nil:
-			return 0, ctx.Err()
-		case err != nil:
-			s.explain(err.Error())
-			if err := s.reconnect(ctx); err != nil {
-				return 0, err
-			}
-		case s.record != nil:
-			select {
-			case <-s.blocks:
-			case <-time.After(recordPollInterval):
-			case <-ctx.Done():
-			}
-		}
-	}
-}
-
-// reconnect continues with a new connection, which can lead to a node that is less busy.
-func (s *submission) reconnect(ctx context.Context) error {
-	s.c.Client.Close()
-	s.blocks = nil
-	s.isPooled = false
-
-	return s.c.Reconnect(ctx)
-}
-
-// step signs and sends the record as far as needed, and returns the height of its block, or 0.
-func (s *submission) step(ctx context.Context) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
-	defer cancel()
-
-	if s.blocks == nil {
-		subscription, err := s.c.Subscribe(ctx, message.TopicWinners)
-		if err != nil {
-			return 0, err
-		}
-		s.blocks = subscription.Events
-	}
-	for len(s.blocks) > 0 { // one check covers all blocks so far
-		<-s.blocks
-	}
-
-	if s.record == nil {
-		if err := s.sign(ctx); err != nil {
-			return 0, err
-		}
-	}
-	if !s.isPooled {
-		if err := s.merge(ctx); !s.isPooled {
-			return 0, err
-		}
-	}
-
-	return s.check(ctx)
-}
-
-func (s *submission) merge(ctx context.Context) error {
-	err := s.c.Merge(ctx, s.record)
-	s.isPooled = err == nil
-
-	// A node that stops responds with 503 even if it has forwarded the record.
-	rejection, isRejected := errors.AsType[*client.Error](err)
-	if !isRejected || rejection.Status >= http.StatusInternalServerError {
-		s.isReceived = true
-		return err
-	}
-
-	if s.key != nil && isNonceError(rejection) {
-		s.explainDelay(rejection.Message)
-		return s.resolveConflict(ctx)
-	}
 	return err
 }
 
-func isNonceError(e *client.Error) bool {
-	return e.Status == message.StatusBadRequest && strings.HasPrefix(e.Message, "pool[0].nonce ")
-}
-
-// check returns the height of the record's block, or removes what keeps it from getting one.
-func (s *submission) check(ctx context.Context) (uint64, error) {
-	r, err := s.c.Record(ctx, s.record.ID())
-	if rejection, ok := errors.AsType[*client.Error](err); ok && rejection.Status == message.StatusNotFound {
-		s.isPooled = false
-		s.explainDelay(rejection.Message)
-		return 0, nil
-	}
-
+func (s *submitter) unknownError(outcome client.Outcome, err error) error {
 	switch {
-	case err != nil:
-		return 0, err
-	case r.State == message.Committed:
-		return r.Height, nil
-	case r.State == message.Dropped:
-		if err := s.resolveConflict(ctx); err != nil || s.record == nil {
-			return 0, err
-		}
-		return 0, failure{fmt.Errorf("the record was dropped: %s; another node may still have record %s "+
-			"and include it later: look it up before you send the transfer again", r.Reason, s.record.ID())}
-	case r.Reason != "":
-		s.explainDelay(r.Reason)
-		return 0, s.fillNonceGap(ctx)
-	case time.Now().After(s.noticeTime):
-		status, err := s.c.Status(ctx)
-		if err != nil {
-			return 0, err
-		}
-		s.explain(delayReason(status, s.key != nil))
+	case s.cmd.Context().Err() != nil:
+		return fmt.Errorf("interrupted: record %s may still be included", outcome.ID)
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("record %s is not in a block after %v, and may still be included: %s",
+			outcome.ID, s.timeout, outcome.Reason)
 	}
 
-	return 0, nil
+	return err
 }
 
-func (s *submission) explain(reason string) {
-	if s.reason == "" {
-		fmt.Fprintf(s.errs, "waiting for a block: %s\n", reason)
+func (s *submitter) fundsError(e *client.FundsError) error {
+	has := formatTokens(e.Available)
+	if e.Available < e.Balance {
+		has += " after its pending transfers"
 	}
-	s.reason = reason
+	text := fmt.Sprintf("%s has %s, %d are needed: the account is %s", s.from, has, e.Amount, e.Account)
+
+	if e.Balance == 0 && s.params.Faucet {
+		text += fmt.Sprintf("; get tokens with posnet mint %s %d", s.from, min(e.Amount, s.params.FaucetMax))
+	}
+	if _, err := client.DevKey(s.from); e.Balance == 0 && err == nil {
+		text += "; spec.ledger.devAccounts funds dev accounts in a new chain"
+	}
+
+	return errors.New(text)
 }
 
-// explainDelay is like explain for what usually passes in a moment.
-func (s *submission) explainDelay(reason string) {
-	if time.Now().After(s.noticeTime) {
-		s.explain(reason)
+// signer returns the key of --from and its account. The key is nil for an open account.
+func (f *submitFlags) signer() (*types.PrivateKey, types.Account, error) {
+	account, err := parseAccount(f.from)
+	if err == nil && account.Kind == types.Open {
+		return nil, account, nil
 	}
-}
-
-func (s *submission) lastReason() string {
-	if s.reason == "" {
-		return "increase --timeout"
+	if err == nil { // not quoted: it could be a secret
+		return nil, account, usage.Errorf("--from is 64 hex digits: use the name of a key, see posnet key --help")
 	}
-	return s.reason
-}
-
-// delayReason returns why a record in the pool is not in a block yet, if the node gives no reason.
-func delayReason(status message.Status, isSigned bool) string {
-	limit := int(status.Params.MaxUnsignedPerSecond)
-
-	switch {
-	case status.Warning != "":
-		return "no quorum: " + status.Warning
-	case !status.Ready:
-		return status.NotReadyReason
-	case !isSigned && limit > 0 && status.PoolSize > limit:
-		return fmt.Sprintf("the network includes at most %d unsigned records per second (maxUnsignedPerSecond); "+
-			"records in the pool: %d", limit, status.PoolSize)
+	key, err := FindKey(f.from)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, account, usage.Errorf(
+			"--from %.80q has no key: use dev0, or create a key with posnet key new", f.from)
 	}
-
-	return fmt.Sprintf("the builder rule of the network, %s, determines when a block is built; records in the pool: %d",
-		status.BuilderRule, status.PoolSize)
+	return &key, types.KeyedAccount(key.Public()), err
 }

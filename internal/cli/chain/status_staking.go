@@ -1,0 +1,39 @@
+package chain
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// printStaking writes the tables of a network with staking to a tabwriter.
+func printStaking(w io.Writer, s *message.Staking) {
+	fmt.Fprintln(w, "\nVALIDATOR\tSTATE\tOWN\tDELEGATED\tPENDING\tCOMMISSION\tREWARDS\tSLASHED\tUPTIME")
+	for _, v := range s.Validators {
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d%%\t%d\t%d\t%s\n", v.Name, validatorState(v, s.Head), v.OwnStake,
+			v.DelegatedStake, v.PendingStake, v.CommissionPercent, v.Rewards, v.Slashed, formatUptime(v.Uptime))
+	}
+
+	t := s.Totals
+	fmt.Fprintln(w, "\nBONDED\tPENDING\tUNBONDING\tBURNED\tEPOCH ENDS")
+	fmt.Fprintf(w, "%d\t%d\t%d\t%d\tblock %d\n", t.Bonded, t.Pending, t.Unbonding, t.Burned, s.EpochEnd)
+}
+
+func validatorState(v message.StakingValidator, head uint64) string {
+	switch {
+	case v.State == message.ValidatorJailed && v.JailedUntil > head:
+		return fmt.Sprintf("jailed until block %d", v.JailedUntil)
+	case v.State == message.ValidatorActive && v.Maintenance:
+		return "maintenance"
+	}
+
+	return string(v.State)
+}
+
+func formatUptime(u message.Uptime) string {
+	if u.Blocks == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%d%%", 100*u.Signed/u.Blocks)
+}

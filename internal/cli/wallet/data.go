@@ -1,0 +1,95 @@
+package wallet
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/node/types"
+)
+
+// dataFlags select the data of a transfer.
+type dataFlags struct{ text, file string }
+
+func (f *dataFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.text, "data", "", "text to store in the transfer, such as a reference")
+	cmd.Flags().StringVar(&f.file, "data-file", "", "file whose bytes are stored in the transfer; - for standard input")
+	usage.CompleteFlag(cmd, "data", cobra.NoFileCompletions)
+}
+
+// read returns the data unchanged, or nil without a flag.
+func (f *dataFlags) read(cmd *cobra.Command) (data []byte, err error) {
+	var source string
+	switch flags := cmd.Flags(); {
+	case flags.Changed("data") && flags.Changed("data-file"):
+		return nil, usage.Errorf("--data and --data-file exclude each other: a transfer has one data field")
+	case flags.Changed("data"):
+		source = "--data"
+		data = []byte(f.text)
+	case flags.Changed("data-file"):
+		source = fmt.Sprintf("--data-file %q", f.file)
+		data, err = f.readFile(cmd.InOrStdin())
+	default:
+		return nil, nil
+	}
+
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("--data-file: %w", err)
+	case len(data) == 0: // an unset variable in a script must not pay without the reference
+		return nil, usage.Errorf("%s is empty: omit the flag for a transfer without data", source)
+	case len(data) > types.MaxDataBytes:
+		return nil, usage.Errorf("%s has more than %d bytes, the greatest ledger.maxDataBytes: send its hash instead",
+			source, types.MaxDataBytes)
+	}
+
+	return data, nil
+}
+
+// readFile reads at most one byte more than any network accepts.
+func (f *dataFlags) readFile(input io.Reader) ([]byte, error) {
+	if f.file != "-" {
+		file, err := os.Open(f.file)
+		if err != nil {
+			return nil, err
+		}
+		defer file.Close()
+
+		input = file
+	}
+
+	return io.ReadAll(io.LimitReader(input, types.MaxDataBytes+1))
+}
+
+// checkDataSize compares data with the limit of a network. A node that does not know data cannot name the limit.
+func checkDataSize(data []byte, limit uint32) error {
+	switch {
+	case len(data) <= int(limit):
+		return nil
+	case limit == 0:
+		return errors.New("this network allows no data: set spec.ledger.maxDataBytes in a new chain or a fork")
+	}
+
+	return fmt.Errorf("the data has %d bytes: ledger.maxDataBytes of this network allows at most %d", len(data), limit)
+}
+
+// maxShownData is the number of bytes that a table shows of formatted data. A SHA-256 hash fits, with a prefix.
+const maxShownData = 80
+
+// formatData returns printable text in quotes, and all other data as hex.
+func formatData(data []byte) string {
+	text := string(data)
+	switch {
+	case text == "":
+		return "-"
+	case printable.Escape(text) == text:
+		return printable.Quote(text, maxShownData)
+	}
+
+	return printable.Truncate(fmt.Sprintf("%#x", data), maxShownData)
+}

@@ -1,0 +1,195 @@
+package wallet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/types"
+)
+
+var errNoStaking = errors.New("this network has no staking: set spec.staking in a new chain or a fork, " +
+	"or start from posnet init staking")
+
+type delegateFlags struct {
+	submitFlags
+	validator string
+}
+
+// NewDelegate returns the command delegate.
+func NewDelegate(node endpoint.Endpoint) *cobra.Command {
+	f := delegateFlags{submitFlags: submitFlags{node: node}}
+	cmd := &cobra.Command{
+		Use:   "delegate --from NAME --to VALIDATOR AMOUNT",
+		Short: "Bond tokens to a validator, for a share of its rewards",
+		Long: `Bond tokens of the key NAME to a validator, and wait until the record is in a block. The
+network must have spec.staking.
+
+The tokens leave the balance at once, and enter the validator's pool at the end of the epoch.
+There they share its rewards, less the commission, and its penalties.
+
+The exit code is 3 if the record may still be included after --timeout.`,
+		Example:           "  posnet delegate --from dev0 --to dave 1000",
+		Args:              usage.Args("AMOUNT"),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.from == "" || f.validator == "" {
+				return usage.Errorf("--from and --to are required, such as --from dev0 --to dave")
+			}
+			if cmd.Flags().Changed("to") && cmd.Flags().Changed("validator") {
+				return usage.Errorf("--to and --validator mean the same: set one of them")
+			}
+			return f.run(cmd, types.Record{Type: types.Delegate}, args[0])
+		},
+	}
+
+	f.add(cmd)
+	cmd.Flags().StringVar(&f.validator, "to", "", "the same as --validator")
+	usage.CompleteFlag(cmd, "to", f.completeValidators)
+
+	return cmd
+}
+
+// NewUndelegate returns the command undelegate.
+func NewUndelegate(node endpoint.Endpoint) *cobra.Command {
+	f := delegateFlags{submitFlags: submitFlags{node: node}}
+	cmd := &cobra.Command{
+		Use:   "undelegate --from NAME --validator VALIDATOR AMOUNT|all",
+		Short: "Start to unbond delegated tokens",
+		Long: `Unbond tokens that the key NAME has delegated, and wait until the record is in a block.
+"all" includes the rewards.
+
+The tokens leave the validator's pool at the end of the epoch, and return to the balance after
+staking.unbondingBlocks. They can be slashed until then. Tokens that have not entered the pool
+yet are taken first, and return at once.
+
+The exit code is 3 if the record may still be included after --timeout.`,
+		Example: `  posnet undelegate --from dev0 --validator dave 400
+  posnet undelegate --from dev0 --validator dave all`,
+		Args: usage.Args("AMOUNT"),
+		ValidArgsFunction: usage.CompleteFirstArg(
+			cobra.FixedCompletions([]string{"all"}, cobra.ShellCompDirectiveNoFileComp)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.from == "" || f.validator == "" {
+				return usage.Errorf("--from and --validator are required, such as --from dev0 --validator dave")
+			}
+			return f.run(cmd, types.Record{Type: types.Undelegate, All: cleanName(args[0]) == "all"}, args[0])
+		},
+	}
+	f.add(cmd)
+
+	return cmd
+}
+
+func (f *delegateFlags) add(cmd *cobra.Command) {
+	f.submitFlags.add(cmd)
+
+	cmd.Flags().StringVar(&f.from, "from", "", "name of the key that owns the tokens (required)")
+	cmd.Flags().StringVar(&f.validator, "validator", "", "name or key of the validator (required)")
+	usage.CompleteFlag(cmd, "from", CompleteKeys)
+	usage.CompleteFlag(cmd, "validator", f.completeValidators)
+}
+
+func (f *delegateFlags) run(cmd *cobra.Command, record types.Record, amount string) (err error) {
+	tokens := "all tokens"
+	if !record.All {
+		if record.Amount, err = parseAmount(amount); err != nil {
+			return err
+		}
+		tokens = formatTokens(record.Amount)
+	}
+
+	s, err := f.connect(cmd)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+
+	if s.params.Staking.EpochBlocks == 0 {
+		return errNoStaking
+	}
+	validator, err := s.network.Validator(cmd.Context(), cleanValidator(f.validator))
+	if err != nil {
+		return err
+	}
+
+	record.Validator = validator.Key
+	r, err := s.submit(record)
+	if err != nil {
+		return err
+	}
+
+	r.schedule = scheduleOf(record.Type, r.Height, s.params.Staking)
+	if record.Type == types.Delegate {
+		return s.print(r, fmt.Sprintf("delegated %s of %s to %s", tokens, f.from, validator.Name),
+			fmt.Sprintf("the tokens enter the pool when the epoch ends with block %d, and count as stake from block %d",
+				r.EpochEnd, r.EffectiveHeight))
+	}
+
+	return s.print(r, fmt.Sprintf("undelegated %s of %s from %s", tokens, f.from, validator.Name),
+		fmt.Sprintf("bonded tokens leave the pool when the epoch ends with block %d, and are paid out from block %d",
+			r.EpochEnd, r.PayoutHeight),
+		"tokens that had not entered the pool yet are back in the balance")
+}
+
+func cleanValidator(text string) string {
+	if key, err := parseAccount(text); err == nil {
+		return key.String()
+	}
+	return cleanName(text)
+}
+
+// schedule has the heights at which a change of a delegation takes effect.
+type schedule struct {
+	EpochEnd        uint64 `json:"epochEnd,omitempty"`        // the pool changes with this block
+	EffectiveHeight uint64 `json:"effectiveHeight,omitempty"` // the first one with the new weight
+	PayoutHeight    uint64 `json:"payoutHeight,omitempty"`    // the first one that can pay unbonded tokens
+}
+
+// weightDelay is the number of heights after which the validator set of a state votes.
+const weightDelay = 2
+
+func scheduleOf(kind types.RecordType, height uint64, rules genesis.Staking) schedule {
+	epochs := (height + rules.EpochBlocks - 1) / rules.EpochBlocks
+
+	s := schedule{EpochEnd: epochs * rules.EpochBlocks}
+	s.EffectiveHeight = s.EpochEnd + weightDelay
+	if kind == types.Undelegate {
+		s.PayoutHeight = s.EffectiveHeight + rules.UnbondingBlocks
+	}
+
+	return s
+}
+
+// completionTimeout limits the time for which a completion blocks the shell.
+const completionTimeout = 3 * time.Second
+
+// completeValidators asks the network. A completion cannot report errors.
+func (f *delegateFlags) completeValidators(
+	cmd *cobra.Command, _ []string, prefix string,
+) (names []string, _ cobra.ShellCompDirective) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
+	defer cancel()
+
+	c, err := endpoint.Connect(ctx, f.node)
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	defer c.Close()
+
+	staking, _ := c.Staking(ctx)
+	for _, v := range staking.Validators {
+		if strings.HasPrefix(v.Name, prefix) && types.CheckName(v.Name) == nil {
+			names = append(names, v.Name)
+		}
+	}
+
+	return names, cobra.ShellCompDirectiveNoFileComp
+}

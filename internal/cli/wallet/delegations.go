@@ -1,0 +1,71 @@
+package wallet
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// NewDelegations returns the command delegations.
+func NewDelegations(node endpoint.Endpoint) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "delegations ACCOUNT",
+		Short: "Print the bonded and unbonding tokens of an account",
+		Long: `Print the tokens that an account has with each validator.
+
+BONDED is the value of its shares, with rewards and slashing. At the end of the epoch, PENDING
+enters the pool, and EXITING, a part of BONDED, leaves it. UNBONDING waits for its payout.`,
+		Example:           "  posnet delegations dev0",
+		Args:              usage.Args("ACCOUNT"),
+		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
+	}
+
+	var format output.Format
+	node.AddFlags(cmd)
+	format.AddFlag(cmd)
+
+	query := func(ctx context.Context, c *endpoint.Connection, account types.Account) error {
+		if !c.Node.Params.Staking.Enabled() {
+			return errNoStaking
+		}
+
+		list, err := c.Delegations(ctx, account)
+		if err != nil {
+			return err
+		}
+
+		return format.Print(cmd, list, formatDelegations(list))
+	}
+	cmd.RunE = func(_ *cobra.Command, args []string) error { return queryAccount(cmd, node, args[0], query) }
+
+	return cmd
+}
+
+func formatDelegations(list message.Delegations) string {
+	if len(list.Delegations) == 0 {
+		return fmt.Sprintf("no delegations after block %d", list.Head)
+	}
+
+	rows := []string{"VALIDATOR\tSTATE\tBONDED\tPENDING\tEXITING\tUNBONDING"}
+	for _, d := range list.Delegations {
+		var payouts []string
+		for _, u := range d.Unbonding {
+			payouts = append(payouts, fmt.Sprintf("%d until block %d", u.Amount, u.Due))
+		}
+
+		rows = append(rows, fmt.Sprintf("%s\t%s\t%d\t%d\t%d\t%s",
+			d.Name, d.State, d.Tokens, d.Pending, d.Exiting, cmp.Or(strings.Join(payouts, ", "), "0")))
+	}
+
+	return fmt.Sprintf("%s\n\nafter block %d; the epoch ends with block %d",
+		formatTable(rows), list.Head, list.EpochEnd)
+}

@@ -1,0 +1,187 @@
+package wallet
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// NewHistory returns the command history.
+func NewHistory(node endpoint.Endpoint) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "history ACCOUNT",
+		Short: "Print the records of an account, newest first",
+		Long: `Print the committed records of an account: dev0, the name of a key, label:TEXT, or 64 hex
+digits. Block rewards, payouts and the tokens of the genesis are not records.
+
+Data is shown in quotes if it is printable text, and otherwise as hex. -o json has all of it,
+always as hex. Standard error says if there are older records, or if the node lacks some.`,
+		Example: `  posnet history dev0
+  posnet history label:shop --limit 100 -o json`,
+		Args:              usage.Args("ACCOUNT"),
+		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
+	}
+
+	var format output.Format
+	var page client.HistoryArgs
+	node.AddFlags(cmd)
+	format.AddFlag(cmd)
+	cmd.Flags().IntVar(&page.Limit, "limit", message.DefaultHistory, "maximum number of records")
+	cmd.Flags().StringVar(&page.Cursor, "cursor", "", "continue after an earlier result, which names this value")
+
+	query := func(ctx context.Context, c *endpoint.Connection, account types.Account) error {
+		history, err := fetchHistory(ctx, c, account, page)
+		if err != nil {
+			return err
+		}
+		if format != "" {
+			return format.Print(cmd, history, "")
+		}
+
+		err = format.Print(cmd, nil, knownNames(ctx, c).formatHistory(history.Records, time.Now()))
+		if note := historyNote(history); note != "" {
+			fmt.Fprintln(output.Escaping(cmd.ErrOrStderr()), note)
+		}
+		return err
+	}
+
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		if page.Limit < 1 || page.Limit > message.MaxHistory {
+			return usage.Errorf("--limit %d is invalid: must be 1 to %d; --cursor continues",
+				page.Limit, message.MaxHistory)
+		}
+
+		page.Cursor = usage.Clean(page.Cursor)
+		return queryAccount(cmd, node, args[0], query)
+	}
+
+	return cmd
+}
+
+// fetchHistory joins short pages until it has page.Limit records, or all of them.
+func fetchHistory(
+	ctx context.Context, c *endpoint.Connection, account types.Account, page client.HistoryArgs,
+) (message.History, error) {
+	records := []message.CommittedRecord{}
+	for {
+		history, err := c.History(ctx, account, page)
+		if endpoint.IsRejected(err) && c.Node.Index == nil {
+			return history, fmt.Errorf("node %s of version %s has no history: upgrade it", c.Node.Name, c.Node.Version)
+		}
+		if err != nil {
+			return history, err
+		}
+
+		records = append(records, history.Records...)
+		page.Limit -= len(history.Records)
+		page.Cursor = history.Next
+
+		if page.Limit <= 0 || page.Cursor == "" {
+			history.Records = records
+			return history, nil
+		}
+	}
+}
+
+// historyNote says why a result is not the whole history, or is empty.
+func historyNote(h message.History) string {
+	switch {
+	case h.Next != "":
+		return "for older records, add --cursor=" + output.ShellWords(h.Next)
+	case h.Index.Building:
+		return fmt.Sprintf("the node is still indexing the blocks below %d: try again for older records", h.Index.From)
+	case !h.Index.Complete:
+		return fmt.Sprintf("the history of this node begins with block %d: it lacks older blocks", h.Index.From)
+	}
+
+	return ""
+}
+
+// accountNames has the names that a table shows instead of accounts.
+type accountNames map[types.Account]string
+
+// knownNames names validators, dev accounts and stored keys. After an error, an account is shown by its digits.
+func knownNames(ctx context.Context, c *endpoint.Connection) accountNames {
+	names := accountNames{types.Genesis: "GENESIS"}
+
+	if c.Node.Params.Staking.Enabled() {
+		staking, _ := c.Staking(ctx)
+		for _, v := range staking.Validators {
+			names[types.KeyedAccount(v.Key)] = printable.Line(v.Name, types.MaxNameBytes)
+		}
+	}
+
+	keys := devNames(topology.MaxDevAccounts)
+	if store, err := openKeyStore(); err == nil {
+		stored, _ := store.list()
+		keys = append(keys, stored...)
+	}
+	for _, name := range keys {
+		if key, err := FindKey(name); err == nil {
+			names[types.KeyedAccount(key.Public())] = name
+		}
+	}
+
+	return names
+}
+
+// shortAccountDigits is the length of an account without a name in a table.
+const shortAccountDigits = 8
+
+func (n accountNames) of(account types.Account) string {
+	return cmp.Or(n[account], printable.Truncate(account.String(), shortAccountDigits), "-")
+}
+
+func (n accountNames) formatHistory(records []message.CommittedRecord, now time.Time) string {
+	if len(records) == 0 {
+		return "no records"
+	}
+
+	rows := []string{"HEIGHT\tAGE\tTYPE\tFROM\tTO\tAMOUNT\tID\tDATA"}
+	for _, committed := range records {
+		r := committed.Record.Record
+		from, to := parties(r)
+
+		rows = append(rows, fmt.Sprintf("%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s", committed.Height,
+			output.Age(committed.Time, now), r.Type, n.of(from), n.of(to), formatAmount(r), r.ID(), formatData(r.Data)))
+	}
+
+	return formatTable(rows)
+}
+
+// parties returns the accounts of a record, in the direction of its tokens.
+func parties(r *types.Record) (from, to types.Account) {
+	switch r.Type {
+	case types.Delegate, types.StakeChange:
+		return r.Sender, types.KeyedAccount(r.Validator)
+	case types.Undelegate, types.Unjail:
+		return types.KeyedAccount(r.Validator), r.Sender
+	}
+
+	return r.Sender, r.Receiver
+}
+
+func formatAmount(r *types.Record) string {
+	switch {
+	case r.All:
+		return "all"
+	case r.Type == types.StakeChange:
+		return fmt.Sprint(r.Stake)
+	case r.Type == types.Transfer || r.Type == types.Delegate || r.Type == types.Undelegate:
+		return fmt.Sprint(r.Amount)
+	}
+
+	return "-"
+}

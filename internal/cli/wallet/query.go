@@ -1,0 +1,46 @@
+package wallet
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/node/types"
+)
+
+// queryAccount connects to a node, and calls query with the account of an argument.
+func queryAccount(
+	cmd *cobra.Command, node endpoint.Endpoint, argument string,
+	query func(context.Context, *endpoint.Connection, types.Account) error,
+) error {
+	account, err := findAccount(argument)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
+
+	c, err := endpoint.Connect(ctx, node)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+
+	return query(ctx, c, account)
+}
+
+// formatTable aligns rows whose cells are separated by tabs. The result has no final newline.
+func formatTable(rows []string) string {
+	var text strings.Builder
+
+	w := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
+	fmt.Fprint(w, strings.Join(rows, "\n"))
+	_ = w.Flush() // a strings.Builder does not fail
+
+	return text.String()
+}
