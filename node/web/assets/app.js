@@ -1,24 +1,52 @@
 // The page: navigation, and one view at a time by the URL's fragment.
 import { effect, render, signal } from "./vendor.js";
-import { node, problem, start, status } from "./live.js";
+import { node, start, status } from "./live.js";
 import { clean, duration, language, languages, number, t } from "./text.js";
 import { html } from "./ui.js";
 import { Home } from "./home.js";
-import { AccountView, Block, Blocks, Draw, Record, Validators } from "./chain.js";
+import { ConnectionNotice } from "./notice.js";
 import { GetTokens, Join, Wallet } from "./participate.js";
+import { AccountView } from "./account.js";
 import { Api } from "./api.js";
+import { Block } from "./block.js";
+import { Blocks } from "./blocks.js";
+import { Draw } from "./draw.js";
+import { Pool } from "./pool.js";
+import { RecordView } from "./record.js";
+import { Search, SearchBox } from "./search.js";
+import { Slash } from "./slash.js";
+import { ValidatorView } from "./validator.js";
+import { Validators } from "./validators.js";
 
+// A route is #/VIEW/ID/PAGE.
 const views = {
-  "": Home, blocks: Blocks, draw: Draw, block: Block, record: Record, account: AccountView,
-  validators: Validators, join: Join, wallet: Wallet, api: Api,
+  "": Home, blocks: Blocks, draw: Draw, block: Block, record: RecordView, account: AccountView, guest: AccountView,
+  pool: Pool, validators: Validators, validator: ValidatorView, slash: Slash, search: Search,
+  join: Join, wallet: Wallet, api: Api,
 };
-const tabs = { "": "live", blocks: "blocks", validators: "validators", join: "join", wallet: "wallet", api: "api" };
-const tabOf = { draw: "blocks", block: "blocks", record: "blocks", account: "blocks" };
+const tabs = {
+  "": "live", blocks: "blocks", pool: "pool", validators: "validators", join: "join", wallet: "wallet", api: "api",
+};
+const tabOf = {
+  draw: "blocks", block: "blocks", record: "blocks", account: "blocks", guest: "blocks",
+  validator: "validators", slash: "validators",
+};
 
-const readPath = () => location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
+function readPath() {
+  try {
+    const parts = location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
+    return Object.hasOwn(views, parts[0]) ? parts : [""];
+  } catch {
+    return [""]; // a broken escape, such as a single %
+  }
+}
+
 const path = signal(readPath());
 addEventListener("hashchange", () => {
+  const [view, id] = path.value;
   path.value = readPath();
+  if (view === path.value[0] && id === path.value[1]) return; // another page of the same list
+
   scrollTo(0, 0);
   document.querySelector("main")?.focus({ preventScroll: true });
 });
@@ -40,6 +68,7 @@ function Navigation({ view }) {
         ${Object.entries(tabs).map(([name, label]) => (name !== "join" || status.value?.params.guests) && html`
           <a key=${name} href=${`#/${name}`} aria-current=${name === current ? "page" : undefined}>${t(label)}</a>`)}
       </nav>
+      <${SearchBox} />
       <a class="language" lang=${other} hreflang=${other} href=${`?lang=${other}${location.hash}`}>${languages[other]}</a>
       <${GetTokens} />
     </header>`;
@@ -62,22 +91,24 @@ const halted = ({ warning, onlineStake: stake, totalStake: total }) =>
 /** Says what is wrong, if anything is. */
 function Notice() {
   const s = status.value;
-  const text = !node.value ? problem.value || t(s ? "reconnecting" : "connecting") : faults(s) || halted(s) || s.notReady;
-  return html`<div role="status" class=${s ? "notice bad" : "notice"} hidden=${!text}>${text}</div>`;
+  const text = node.value && (faults(s) || halted(s) || s.notReady);
+  return html`<div role="status" class="notice bad" hidden=${!text}>${text}</div>`;
 }
 
 function Page() {
-  const [view, id] = path.value;
-  const View = views[view] ?? Home;
+  const [view, id, page] = path.value;
   return html`
     <${Navigation} view=${view} />
+    <${ConnectionNotice} />
     <${Notice} />
-    <main id="main" tabindex="-1">${status.value && html`<${View} key=${view} id=${id} />`}</main>`;
+    <main id="main" tabindex="-1">
+      ${status.value && html`<${views[view]} key="${view}/${id}" view=${view} id=${id} page=${page} />`}
+    </main>`;
 }
 
 document.documentElement.lang = language;
 effect(() => {
-  document.title = status.value ? `${status.value.network} · ${t(tabs[tabOf[path.value[0]] ?? path.value[0]] ?? "live")}` : "posnet";
+  document.title = status.value ? `${status.value.network} · ${t(tabs[tabOf[path.value[0]] ?? path.value[0]] ?? "search")}` : "posnet";
 });
 render(html`<${Page} />`, document.body);
 start();

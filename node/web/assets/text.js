@@ -6,8 +6,11 @@ export const language = [requested, ...navigator.languages.map((l) => l.split("-
 const load = async (file) => (await fetch(new URL(file, import.meta.url))).json();
 const texts = Object.assign(...(await Promise.all([`${language}.json`, `explorer.${language}.json`].map(load))));
 
+/** Returns the parts of a text, with what fill returns for each {name}: a link, for example. */
+export const compose = (key, fill) => texts[key].split(/\{(\w+)\}/).map((part, i) => (i % 2 ? fill(part) : part));
+
 /** Returns a text with its {values} filled in. */
-export const t = (key, values = {}) => texts[key].replace(/\{(\w+)\}/g, (_, name) => values[name]);
+export const t = (key, values = {}) => compose(key, (name) => values[name]).join("");
 
 const formats = [0, 1, 2].map((digits) => new Intl.NumberFormat(language, { maximumFractionDigits: digits, minimumFractionDigits: digits }));
 export const number = (value, digits = 0) => formats[digits].format(value);

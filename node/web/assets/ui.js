@@ -1,23 +1,51 @@
 // Parts that the views share. Behind each chart is a table.
-import { h, htm, useEffect, useState } from "./vendor.js";
-import { blocks, node, rate, validators } from "./live.js";
-import { GENESIS, VerificationError } from "./client.js";
-import { clean, number, short, t } from "./text.js";
+import { computed, h, htm, useEffect, useRef, useState } from "./vendor.js";
+import { blocks, node, rate, staking, status, validators } from "./live.js";
+import { ConnectionError, GENESIS, VerificationError, devName } from "./client.js";
+import { guestColor, guestName } from "./names.js";
+import { clean, compose, number, short, t } from "./text.js";
+
+/** @import { Client, StakingValidator, ValidatorStatus } from "./client.js" */
 
 export const html = htm.bind(h);
 
-/** Loads something from the node: {data} or {error}, and neither until then. */
+/**
+ * Loads something from the node: {data} or {error}, and neither until then. It loads again when an input changes.
+ * The previous result stays meanwhile, and while there is no connection.
+ * @template T
+ * @param {(client: Client) => Promise<T>} load
+ * @param {...unknown} inputs
+ * @returns {{data?: T, error?: Error}}
+ */
 export function useNode(load, ...inputs) {
-  const [state, setState] = useState({});
+  const [state, setState] = useState({ request: 0 });
+  const requests = useRef(0);
   const client = node.value;
+
   useEffect(() => {
-    let current = true;
-    const set = (next) => current && setState(next);
-    if (client) load(client).then((data) => set({ data }), (error) => set({ error }));
-    return () => (current = false);
+    if (!client) return;
+
+    // An outdated result counts until a newer one arrives. Otherwise a view that polls a slow node would stay empty.
+    const request = ++requests.current;
+    const set = (result) => setState((old) => (old.request < request ? { ...result, request } : old));
+    load(client).then((data) => set({ data }), (error) => error instanceof ConnectionError || set({ error }));
   }, [client, ...inputs]);
+
   return state;
 }
+
+/**
+ * @typedef {Partial<ValidatorStatus & StakingValidator> & Pick<ValidatorStatus, "key" | "name" | "effectiveStake">}
+ *   KnownValidator
+ */
+
+/** @type {{value: KnownValidator[]}} The validator set, and with staking also those outside of it. */
+export const allValidators = computed(() => {
+  const byKey = new Map(validators.value.map((v) => [v.key, v]));
+  for (const v of staking.value?.validators ?? []) byKey.set(v.key, { ...byKey.get(v.key), ...v, name: clean(v.name) });
+
+  return [...byKey.values()];
+});
 
 // A validator has one color on the whole page, and one or two letters for those who do not
 // see it. Beyond eight validators colors repeat.
@@ -27,13 +55,18 @@ export const byName = (a, b) => a.name.localeCompare(b.name, "en", { numeric: tr
 const colors = 8;
 const places = new Map();
 
-/** Returns the class that colors a key. Guests share one color. */
+/** Returns the class that colors the key of a validator or guest. */
 export function colorOf(key) {
-  if (!places.size || !places.has(key)) {
-    const byAge = (a, b) => a.drawFrom - b.drawFrom || byName(a, b);
-    for (const v of [...validators.value].sort(byAge)) if (!places.has(v.key)) places.set(v.key, places.size % colors);
+  if (!places.has(key)) {
+    // Jail changes drawFrom, and must not change the color.
+    const byAge = (a, b) => (staking.value ? 0 : a.drawFrom - b.drawFrom) || byName(a, b);
+    for (const v of [...allValidators.value].sort(byAge)) {
+      if (!places.has(v.key)) places.set(v.key, places.size % colors);
+    }
   }
-  return places.has(key) ? `c${places.get(key)}` : "guest";
+
+  if (places.has(key)) return `c${places.get(key)}`;
+  return key?.length === 64 && status.value.params.guests ? guestColor(key) : "guest";
 }
 
 /** "A" for alice, "N2" for node-2. */
@@ -41,7 +74,8 @@ export const initials = (name) => (name[0] ?? "?").toUpperCase() + (name.match(/
 
 /** The name of a validator, or undefined. */
 export const validatorName = (key) =>
-  validators.value.find((v) => v.key === key)?.name ?? blocks.value.find((b) => b.key === key && !b.guest)?.validator;
+  allValidators.value.find((v) => v.key === key)?.name ??
+  blocks.value.find((b) => b.key === key && !b.guest)?.validator;
 
 export const Card = ({ title, lead, children, action }) => html`
   <section class="card">
@@ -51,6 +85,10 @@ export const Card = ({ title, lead, children, action }) => html`
 
 export const Who = ({ id, name, strong }) => html`
   <span class=${strong ? "who strong" : "who"}><i class=${`dot ${colorOf(id)}`} aria-hidden="true"></i><bdi>${clean(name ?? validatorName(id) ?? short(id))}</bdi></span>`;
+
+/** A link to a validator or a guest. */
+export const Participant = ({ id, name, guest }) => html`
+  <a href="#/${guest ? "guest" : "validator"}/${id}"><${Who} id=${id} name=${guest ? guestName(id) : name} /></a>`;
 
 /** What a view shows without data: why there is none. */
 export const Pending = ({ error }) =>
@@ -77,11 +115,16 @@ export function Chart({ label, head, rows, children }) {
     </figure>`;
 }
 
-/** On a phone, a stacked table shows each row as a block. */
-export const Table = ({ head, rows, label, stacked }) => html`
-  <div class="scroll" tabindex="0" role="region" aria-label=${label ?? head[0]}><table class=${stacked ? "stacked" : ""}>
-    <thead><tr>${head.map((text) => html`<th scope="col">${text}</th>`)}</tr></thead>
-    <tbody>${rows.map((row) => html`<tr>${row.map((cell, i) => html`<td data-head=${head[i]}>${cell}</td>`)}</tr>`)}</tbody>
+/**
+ * On a phone, a stacked table shows each row as a block. classes are by column: "numeric", "wrapped", and "optional"
+ * for those that a phone leaves out.
+ */
+export const Table = ({ head, rows, label, stacked, classes = [] }) => html`
+  <div class="scroll" tabindex="0" role="group" aria-label=${label ?? head[0]}><table class=${stacked ? "stacked" : ""}>
+    <thead><tr>${head.map((text, i) => html`<th scope="col" class=${classes[i]}>${text}</th>`)}</tr></thead>
+    <tbody>${rows.map((row) => html`
+      <tr>${row.map((cell, i) => html`<td data-head=${head[i]} class=${classes[i]}>${cell}</td>`)}</tr>`)}
+    </tbody>
   </table></div>`;
 
 const share = (value, total) => `${total ? (100 * Number(value)) / Number(total) : 0}%`;
@@ -128,15 +171,16 @@ function labels(name, part) {
   return narrow === wide ? [[narrow, ""]] : [[narrow, "on-phone"], [wide, "on-desktop"]];
 }
 
-const anchor = (part) => (part < 0.04 ? "start" : part > 0.96 ? "end" : "middle");
+const anchor = (part) => (part < 0.1 ? "start" : part > 0.9 ? "end" : "middle");
 
 /** The ends of segments that have room for a number on a phone. */
 function scale(segments, total) {
-  const [shown, room] = [[0], total / 9];
+  const shown = [0];
+  const room = (total * (1 + number(total).length)) / 40; // 40 digits fit, and the last number is not centered
   let end = 0;
   for (const s of segments) {
     end += Number(s.weight);
-    if (end - shown.at(-1) >= room && total - end >= room) shown.push(end);
+    if (end - shown.at(-1) >= room && total - end >= 1.5 * room) shown.push(end);
   }
   return [...shown, total];
 }
@@ -148,7 +192,7 @@ export function Strip({ list, selected, mine }) {
     <ol class=${`strip ${rate.value < 2 ? `slide-${last % 2}` : ""}`}>
       ${list.map((b) => html`
         <li key=${b.height} class=${b.height === (selected ?? last) ? "newest" : ""}>
-          <a href=${`#/draw/${b.height}`} class=${b.key === mine ? "own" : colorOf(b.key)} aria-label=${t("wonBy", { height: number(b.height), name: b.validator })}>${b.key === mine ? "★" : b.guest ? "♥" : initials(b.validator)}</a>
+          <a href=${`#/draw/${b.height}`} class=${b.key === mine ? "own" : colorOf(b.key)} aria-label=${t("wonBy", { height: number(b.height), name: b.guest ? guestName(b.key) : b.validator })}>${b.key === mine ? "★" : b.guest ? "♥" : initials(b.validator)}</a>
           <span aria-hidden="true">${b.height === last || (b.height % 5 === 0 && last - b.height > 1) ? b.height : ""}</span>
         </li>`)}
     </ol>`;
@@ -164,6 +208,10 @@ export function Copy({ text, label, children }) {
   };
   return html`<button type="button" class="copy" title=${text.slice(0, 200)} aria-label=${label ?? t("copyText", { text: short(text) })} onClick=${copy}>${done ? t("copied") : children ?? html`<code>${short(text)}</code>`}</button>`;
 }
+
+/** A hash or a key to copy: whole where there is room. */
+export const Hash = ({ text }) => html`
+  <${Copy} text=${text}><code class="on-desktop">${text}</code><code class="on-phone">${short(text)}</code><//>`;
 
 /** Copies a text. Over plain http the clipboard API does not exist. */
 async function copyText(text) {
@@ -181,17 +229,34 @@ export function download(name, text) {
   setTimeout(() => URL.revokeObjectURL(url), 1000);
 }
 
-/** A link to an account, by the validator's name if it has one. */
+/**
+ * Returns the name of the faucet, a validator, a guest who has won lately, or a dev account.
+ * @returns {string | undefined}
+ */
+export function accountName(id) {
+  if (id === GENESIS) return t("faucet");
+  if (blocks.value.some((b) => b.guest && b.key === id)) return guestName(id);
+
+  return validatorName(id) ?? devName(id);
+}
+
+/** A link to an account, by its name if it has one. */
 export const Account = ({ id }) =>
-  id === GENESIS ? t("faucet") : html`<a href=${`#/account/${encodeURIComponent(id)}`}>${validatorName(id) ?? short(id)}</a>`;
+  id === GENESIS ? t("faucet") : html`<a href="#/account/${encodeURIComponent(id)}">${accountName(id) ?? short(id)}</a>`;
 
 /** What a record does, in a line. */
-export function Summary({ record }) {
-  const type = record.type ?? "transfer";
-  if (type === "transfer") return html`<${Account} id=${record.sender} /> → <${Account} id=${record.receiver} />`;
-  if (type === "reading") return t("readingOf", { name: short(record.author), bpm: number(record.bpm) });
-  if (type === "stake") return t("stakeOf", { name: clean(record.name), stake: number(record.stake) });
-  return t(type === "entry" ? "guestEnters" : "guestLeaves", { name: short(record.session) });
+export function Summary({ record: r }) {
+  const validator = r.validator ?? r.doubleSign?.validator;
+  const parts = {
+    sender: () => html`<${Account} id=${r.sender ?? r.author} />`,
+    receiver: () => html`<${Account} id=${r.receiver} />`,
+    validator: () => html`
+      <a href="#/validator/${validator}">${clean(r.name ?? validatorName(validator) ?? short(validator))}</a>`,
+    guest: () => html`<a href="#/guest/${r.session}">${guestName(r.session)}</a>`,
+    n: () => number(r.bpm ?? r.stake ?? r.doubleSign?.height ?? r.height),
+  };
+
+  return compose(`type.${r.type ?? "transfer"}.summary`, (name) => parts[name]());
 }
 
 /** The state of a record: in the pool, then in a block. */

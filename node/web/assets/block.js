@@ -1,0 +1,93 @@
+// One block: its verified header, its signers and its records.
+import { Facts, Heading, Neighbors, Pager, blockLink, dateAndTime, offsetOf, pageSize } from "./layout.js";
+import { status } from "./live.js";
+import { RecordTable } from "./records.js";
+import { number, percent, t } from "./text.js";
+import { Card, Hash, Participant, Pending, StakeBar, Table, Verdict, html, useNode } from "./ui.js";
+
+/** @import { Client } from "./client.js" */
+/** @typedef {Awaited<ReturnType<Client["verifyBlock"]>>} VerifiedBlock */
+
+/** With staking, each block begins with a signers record, which counts leave out. */
+const firstCounted = () => (status.value?.params.staking ? 1 : 0);
+
+/**
+ * Returns the round and the number of records, for a heading.
+ * @param {VerifiedBlock["header"]} header
+ */
+export function blockFacts({ round, records }) {
+  const n = records - firstCounted();
+  return [t("round", { round: number(round) }), t(n === 1 ? "oneRecord" : "nRecords", { n: number(n) })];
+}
+
+/** @param {{id: string, page?: string}} props */
+export function Block({ id, page }) {
+  const height = Number(id);
+  const { data, error } = useNode((client) => client.verifyBlock(height));
+
+  return html`
+    <${Heading} title=${t("block", { height: number(height) })} facts=${data ? blockFacts(data.header) : []}>
+      <${Neighbors} view="block" height=${height} />
+    <//>
+    ${!data ? html`<${Pending} error=${error} />` : html`
+      <div class="columns"><${Details} ...${data} /><${Signers} ...${data} /></div>
+      <${Records} height=${height} total=${data.header.records - firstCounted()} page=${page} />`}`;
+}
+
+/** @param {VerifiedBlock} props */
+function Details({ header, hash, set }) {
+  const { height, winner, proposer } = header;
+  const name = set.find((v) => v.key === proposer)?.name;
+  const why = html`<a class="button" href="#/draw/${height}">${t("whyWinner")}</a>`;
+
+  const { data } = useNode((client) => client.call("block", { height, ids: true, limit: 1 }));
+  const first = data?.items?.[0];
+  const signers = first?.type === "signers" && html` · <a href="#/record/${first.id}">${t("type.signers")}</a>`;
+
+  return html`
+    <${Card} title=${t("details")} action=${why}>
+      <${Facts} list=${[
+        winner !== proposer && [t("winner"), html`<${Participant} id=${winner} guest />`],
+        [t("proposer"), html`<${Participant} id=${proposer} name=${name} />`],
+        [t("time"), dateAndTime(header.time)],
+        [t("parent"), height > 1 ? [blockLink(height - 1), signers] : t("genesis")],
+        [t("hash"), html`<${Hash} text=${hash} />`],
+        [t("recordsRoot"), html`<${Hash} text=${header.recordsRoot} />`],
+        [t("stateDigest"), html`<${Hash} text=${header.state} />`],
+      ]} />
+    <//>`;
+}
+
+/** @param {VerifiedBlock} props */
+function Signers({ set, stake }) {
+  const list = set
+    .map(({ key, name, stake: weight }) => ({ key, name, weight, off: !stake.signers.includes(key) }))
+    .sort((a, b) => Number(a.off) - Number(b.off) || b.weight - a.weight);
+
+  const rows = list.map((v) => [
+    html`<${Participant} id=${v.key} name=${v.name} />`,
+    percent(v.weight / stake.total, 0),
+    t(v.off ? "no" : "yes"),
+  ]);
+
+  return html`
+    <${Card} title=${t("whoSigned")} lead=${t("whoSignedLead")}>
+      <${StakeBar} segments=${list} mark=${{ at: (2 * stake.total) / 3, label: t("twoThirds") }} />
+      <${Table} head=${[t("validator"), t("stake"), t("signed")]} classes=${["", "numeric", "numeric"]} rows=${rows} />
+      <${Verdict} good>${t("signedBy", { share: percent(stake.signed / stake.total, 0) })}<//>
+    <//>`;
+}
+
+/** @param {{height: number, total: number, page?: string}} props */
+function Records({ height, total, page }) {
+  const offset = offsetOf(page, total);
+  const args = { height, ids: true, offset: offset + firstCounted(), limit: pageSize };
+  const { data, error } = useNode(async (client) => (total && (await client.call("block", args)).items) || [], offset);
+  if (!data) return html`<${Pending} error=${error} />`;
+
+  return html`
+    <${Card} title=${t("records")}>
+      <${Pager} route="block/${height}" offset=${offset} total=${total} />
+      <${RecordTable} list=${data.map((record) => ({ record }))} />
+    <//>`;
+}

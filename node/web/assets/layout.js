@@ -1,0 +1,97 @@
+// Parts that the views of the explorer share.
+import { head, status } from "./live.js";
+import { language, number, t } from "./text.js";
+import { html } from "./ui.js";
+
+/** Rows in a page of a list. */
+export const pageSize = 25;
+
+/** @typedef {([label: string, value: unknown] | false | undefined)[]} Labeled */
+
+/** @param {Labeled} list */
+const terms = (list) => list.map((row) => row && html`<div><dt>${row[0]}</dt><dd>${row[1]}</dd></div>`);
+
+/** @param {{list: Labeled}} props */
+export const Facts = ({ list }) => html`<dl class="labeled">${terms(list)}</dl>`;
+
+/** @param {{list: Labeled}} props */
+export const KeyFigures = ({ list }) => html`<dl class="card key-figures">${terms(list)}</dl>`;
+
+/** @param {{title: unknown, lead?: string, facts?: unknown[], children?: unknown}} props */
+export const Heading = ({ title, lead, facts, children }) => html`
+  <div class="heading">
+    ${facts && html`<p class="facts">${facts.map((fact) => html`<span>${fact}</span>`)}${children}</p>`}
+    <h1>${title}</h1>
+    ${lead && html`<p class="lead">${lead}</p>`}
+  </div>`;
+
+/**
+ * Links to the same view of the previous and the next block.
+ * @param {{view: string, height: number}} props
+ */
+export function Neighbors({ view, height }) {
+  const oldest = status.value?.oldest ?? 1;
+
+  return html`
+    <span class="steps">
+      ${height > oldest && html`<a href="#/${view}/${height - 1}" aria-label=${t("previous")}>←</a>`}
+      ${height < head.value && html`<a href="#/${view}/${height + 1}" aria-label=${t("next")}>→</a>`}
+    </span>`;
+}
+
+/**
+ * Returns the offset of a page, which a URL counts from 1. For a page that does not exist, it takes the nearest.
+ * @param {string | undefined} page
+ * @param {number} total
+ */
+export const offsetOf = (page, total) =>
+  pageSize * Math.max(0, Math.min(parseInt(page ?? "") || 1, Math.ceil(total / pageSize)) - 1);
+
+/** @param {{route: string, offset: number, total: number}} props */
+export function Pager({ route, offset, total }) {
+  const page = offset / pageSize + 1;
+  const last = Math.ceil(total / pageSize);
+  const range = `${number(offset + 1)}–${number(Math.min(total, offset + pageSize))}`;
+
+  /** @type {(to: number, sign: string) => unknown} */
+  const link = (to, sign) => html`<a href="#/${route}/${to}" aria-label=${t("pageNumber", { n: to })}>${sign}</a>`;
+
+  return last > 1 && html`
+    <p class="facts pager">
+      <span>${t("of", { value: range, total: number(total) })}</span>
+      <span class="steps">
+        ${page > 1 && [link(1, "«"), link(page - 1, "‹")]}
+        ${page < last && [link(page + 1, "›"), link(last, "»")]}
+      </span>
+    </p>`;
+}
+
+/**
+ * Pages a list that begins with its newest row.
+ * @template Cursor
+ * @param {{cursors: Cursor[], next?: Cursor, onChange: (cursors: Cursor[]) => void}} props
+ *   cursors has one entry for each page after the first, up to the current one.
+ */
+export function CursorPager({ cursors, next, onChange }) {
+  /** @type {(label: string, to: Cursor[]) => unknown} */
+  const button = (label, to) => html`<button class="button" onClick=${() => onChange(to)}>${t(label)}</button>`;
+
+  // Until a page has loaded, next is still its own cursor.
+  const earlier = cursors.filter((cursor) => cursor !== next);
+
+  return html`
+    <p class="buttons">
+      ${cursors.length > 1 && button("newest", [])}
+      ${cursors.length > 0 && button("newer", cursors.slice(0, -1))}
+      ${!!next && button("older", [...earlier, next])}
+    </p>`;
+}
+
+/** @param {number} height */
+export const blockLink = (height) => html`<a href="#/block/${height}">${t("block", { height: number(height) })}</a>`;
+
+/** @param {string | number} time RFC 3339, or milliseconds since 1970 */
+export const dateAndTime = (time) => new Date(time).toLocaleString(language);
+
+/** @param {number} amount */
+export const tokens = (amount) => t(amount === 1 ? "oneToken" : "tokens", { n: number(amount) });

@@ -1,0 +1,31 @@
+// The records that wait for a block.
+import { Heading, KeyFigures, Pager, offsetOf, pageSize } from "./layout.js";
+import { second } from "./live.js";
+import { RecordTable } from "./records.js";
+import { clean, number, t } from "./text.js";
+import { Card, Pending, html, useNode } from "./ui.js";
+
+/** @param {{id?: string}} props id is the page. */
+export function Pool({ id }) {
+  const { data, error } = useNode(async (client) => {
+    const status = await client.call("status");
+    const offset = offsetOf(id, status.poolSize + status.poolQueued);
+    return { status, offset, ...(await client.call("pool", { offset, limit: pageSize, ids: true })) };
+  }, second.value);
+  if (!data) return html`<${Heading} title=${t("pool")} /><${Pending} error=${error} />`;
+
+  const { status, offset, pool, more = 0 } = data;
+  const rule = html`${t("nextBlockLead", { name: clean(status.name) })} <code>${status.rule}</code>`;
+
+  return html`
+    <${Heading} title=${t("pool")} lead=${t("poolLead")} />
+    <${KeyFigures} list=${[
+      [t("poolReady"), number(status.poolSize)],
+      [t("poolQueued"), number(status.poolQueued)],
+      [t("poolBytes"), number(status.poolBytes)],
+    ]} />
+    <${Card} title=${t("records")} lead=${rule}>
+      <${Pager} route="pool" offset=${offset} total=${offset + pool.length + more} />
+      <${RecordTable} list=${pool.map((record) => ({ record }))} />
+    <//>`;
+}

@@ -1,0 +1,158 @@
+// The search box, and the view of its result.
+import { useEffect } from "./vendor.js";
+import { RejectedError, isAccount, isKeyed, parseAccount } from "./client.js";
+import { Heading } from "./layout.js";
+import { blocks, node } from "./live.js";
+import { guestName } from "./names.js";
+import { clean, number, short, t } from "./text.js";
+import { Card, Pending, allValidators, html, useNode } from "./ui.js";
+
+/** @import { Client, Status } from "./client.js" */
+/** @typedef {{view: string, id: string | number, name?: string}} Match */
+
+export function SearchBox() {
+  /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
+  const submit = (event) => {
+    event.preventDefault();
+
+    const text = event.currentTarget.search.value.trim();
+    if (!text) return;
+
+    location.hash = `#/search/${encodeURIComponent(text)}/${Date.now()}`; // the same text searches again
+    event.currentTarget.reset();
+  };
+
+  return html`
+    <form class="search" role="search" onSubmit=${submit}>
+      <input name="search" type="search" aria-label=${t("search")} placeholder=${t("searchFor")}
+        autocomplete="off" autocapitalize="off" spellcheck=${false} />
+    </form>`;
+}
+
+/**
+ * Accepts "#1,234", "0xAB…", "otter42", and the full-width characters of Chinese keyboards.
+ * @param {string} text
+ */
+const normalize = (text) => text.normalize("NFKC").toLowerCase().replace(/[\s,#]|^0x/g, "");
+
+/** @param {string} text */
+const heightOf = (text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0);
+
+/**
+ * Ignores "not found". Any other error does not show that there is nothing.
+ * @param {unknown} error
+ */
+function ignoreMissing(error) {
+  if (error instanceof RejectedError && error.status === 404) return null;
+  throw error;
+}
+
+/**
+ * Finds validators and guests by name or key, and dev accounts by name.
+ * @param {Client} client
+ * @param {string} text
+ * @returns {Promise<Match[]>}
+ */
+async function findNames(client, text) {
+  const { participants } = await client.call("draw", { limit: 1 });
+  const guests = [...participants.filter((p) => p.host), ...blocks.value.filter((b) => b.guest)].map((g) => g.key);
+
+  const known = [
+    ...allValidators.value.map((v) => ({ view: "validator", id: v.key, name: v.name })),
+    ...[...new Set(guests)].map((id) => ({ view: "guest", id, name: guestName(id) })),
+  ];
+  if (/^dev[1-9]?\d$/.test(text)) known.push({ view: "account", id: parseAccount(text), name: text });
+
+  return known.filter(({ id, name }) => id === text || normalize(name) === text);
+}
+
+/**
+ * Asks the node what a text is: block hashes, record ids and accounts look the same.
+ * @param {Client} client
+ * @param {string} id
+ * @returns {Promise<Match[]>}
+ */
+async function findId(client, id) {
+  const [block, record, history] = await Promise.all([
+    isKeyed(id) && client.call("block", { hash: id, items: false }).catch(ignoreMissing),
+    isKeyed(id) && client.call("record", { id }).catch(ignoreMissing),
+    client.call("history", { account: id, limit: 1 }),
+  ]);
+
+  if (block) return [{ view: "block", id: block.index }];
+  if (record) return [{ view: "record", id }];
+  return history.exists ? [{ view: "account", id }] : [];
+}
+
+/**
+ * Returns why the node may have missed a match, or "" if it has searched everything.
+ * @param {Status} status
+ * @param {string} text
+ */
+function doubtOf({ ready, oldest, index }, text) {
+  const height = heightOf(text);
+
+  if (!ready) return t("searchBehind");
+  if (height && height < oldest) return t("prunedBelow", { height: number(oldest) });
+  return isAccount(text) ? indexGap(index) : "";
+}
+
+/**
+ * Says which blocks the index lacks, or returns "".
+ * @param {Status["index"]} index
+ */
+export const indexGap = (index) =>
+  !index || index.complete ? "" : t(index.building ? "indexingBelow" : "prunedBelow", { height: number(index.from) });
+
+/**
+ * @param {Client} client
+ * @param {string} text
+ */
+async function search(client, text) {
+  const status = await client.call("status");
+  const matches = await findNames(client, text);
+  const height = heightOf(text);
+
+  if (height && height >= status.oldest && height <= status.height) matches.push({ view: "block", id: height });
+  if (!matches.length && isAccount(text)) matches.push(...(await findId(client, text)));
+
+  return { matches, status };
+}
+
+/** @param {Match} match */
+const routeOf = ({ view, id }) => `#/${view}/${id}`;
+
+/** @param {{id?: string, page?: string}} props */
+export function Search({ id = "", page }) {
+  const text = normalize(id);
+  const { data, error } = useNode((client) => search(client, text), page);
+  const only = data?.matches.length === 1 && routeOf(data.matches[0]);
+  const facts = [t("search"), html`<bdi>${isAccount(text) ? text : clean(id)}</bdi>`];
+
+  useEffect(() => {
+    if (only) location.replace(only);
+  }, [only]);
+
+  if (!node.value || error) {
+    const lead = node.value ? error?.message : t("searchOffline");
+    return html`<${Heading} facts=${facts} title=${t("searchUnsure")} lead=${lead} />`;
+  }
+  if (!data || only) return html`<${Pending} />`;
+
+  const { matches, status } = data;
+  if (matches.length) {
+    return html`
+      <${Heading} facts=${facts} title=${t("searchSeveral")} />
+      <${Card}>${matches.map((m) => html`
+        <p><a href=${routeOf(m)}>${t(m.view, { height: m.id })} ${m.name && `${m.name} (${short(m.id)})`}</a></p>`)}
+      <//>`;
+  }
+
+  const doubt = doubtOf(status, text);
+  return html`
+    <${Heading} facts=${facts} title=${t(doubt ? "searchUnsure" : "searchNothing")} lead=${doubt} />
+    <${Card}>
+      <p>${t("searchHelp", { height: number(status.height) })} ${status.params.guests && t("searchGuests")}</p>
+      ${isAccount(text) && html`<p><a href="#/account/${text}">${t("openAccount")}</a></p>`}
+    <//>`;
+}

@@ -1,0 +1,47 @@
+// The chart of each validator's share of the stake since the genesis.
+import { second, status } from "./live.js";
+import { clean, number, percent, t } from "./text.js";
+import { Card, Chart, Pending, Who, allValidators, colorOf, html, useNode } from "./ui.js";
+
+const refreshSeconds = 3;
+
+/** Without staking, it shows nothing. */
+export const StakeShares = () => status.value?.params.staking && html`<${Shares} />`;
+
+function Shares() {
+  const tick = Math.floor(second.value / refreshSeconds);
+  const { data, error } = useNode((client) => client.call("stakes", { limit: 100 }), tick);
+  if (!data) return error && html`<${Pending} error=${error} />`;
+
+  const { samples } = data;
+  const last = samples.length - 1;
+  const names = [...new Set(samples.flatMap((s) => Object.keys(s.stakes)))].sort();
+
+  // Each band reaches from its upper edge to the bottom, and the next covers the rest of it.
+  const edges = samples.map(() => 0);
+  const bands = names.map((name) => {
+    const shares = samples.map((s) => s.stakes[name] / s.totalStake || 0);
+    const path = `M0 1${edges.map((edge) => `V${edge}h1`).join("")}V1`;
+    shares.forEach((share, i) => (edges[i] += share));
+
+    return { name: clean(name), key: allValidators.value.find((v) => v.name === name)?.key ?? "", shares, path };
+  });
+
+  const title = t("stake.shares");
+  const rows = () => samples.map((s, i) => [number(s.height), ...bands.map((band) => percent(band.shares[i]))]);
+
+  return html`
+    <${Card} title=${title} lead=${t("stake.sharesLead")}>
+      <ul class="names">${bands.map(({ key, name, shares }) => html`
+        <li><${Who} id=${key} name=${name} /> <small>${percent(shares[0])} → ${percent(shares[last])}</small></li>`)}
+      </ul>
+      <${Chart} label=${title} head=${[t("height"), ...bands.map((band) => band.name)]} rows=${rows}>
+        <svg class="bands" viewBox="0 0 ${samples.length} 1" preserveAspectRatio="none">
+          ${bands.map(({ key, name, path }) => html`<path class=${colorOf(key)} d=${path}><title>${name}</title><//>`)}
+        </svg>
+        <p class="plot-axis">
+          ${[0, last].map((i) => html`<span>${t("block", { height: number(samples[i].height) })}</span>`)}
+        </p>
+      <//>
+    <//>`;
+}

@@ -1,0 +1,99 @@
+// Why a validator was slashed: the evidence, verified in the browser.
+import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
+import { Facts, Heading, KeyFigures, blockLink, tokens } from "./layout.js";
+import { status } from "./live.js";
+import { clean, number, percent, t } from "./text.js";
+import { Card, Copy, Hash, Participant, Pending, Verdict, html, useNode } from "./ui.js";
+import { NoValidator, State, findValidators } from "./validator.js";
+
+/** @import { Client, DoubleSign } from "./client.js" */
+/** @import { KnownValidator } from "./ui.js" */
+
+/**
+ * Verifies that a final block has the record, and that it proves a double sign of the key.
+ * @param {Client} client
+ * @param {string} key
+ * @param {string} id of the record
+ */
+async function verifyEvidence(client, key, id) {
+  const { networkId, genesis } = await client.genesis();
+  const { record } = await client.call("record", { id, times: true });
+  const doubleSign = record?.type === "evidence" ? record.doubleSign : null;
+
+  try {
+    if (!record || doubleSign?.validator !== key) throw new Error("the evidence is not against this validator");
+    verifyDoubleSign(doubleSign, networkId);
+    if (recordId(record) !== id) throw new Error("the evidence is not the record in the block");
+  } catch (error) {
+    throw new VerificationError(/** @type {Error} */ (error).message);
+  }
+
+  const { height } = (await client.verifyRecord(id)).header;
+  const { set, stake } = await client.verifyBlock(height);
+
+  // The node could give the key the name of an innocent validator.
+  const name = clean([...set, ...genesis.validators].find((v) => v.key === key)?.name ?? key);
+
+  return { doubleSign, height, name, share: percent(stake.signed / stake.total, 0) };
+}
+
+/** @param {{id: string}} props */
+export function Slash({ id }) {
+  const named = findValidators(id);
+  const v = named.find((one) => one.evidence) ?? named[0];
+
+  if (!v) return html`<${NoValidator} id=${id} />`;
+  if (v.evidence) return html`<${Equivocation} v=${v} id=${v.evidence} />`;
+  if (!v.slashed) return html`<${Heading} title=${t("notSlashed", v)} />`;
+
+  const downtime = status.value?.params.staking?.downtime;
+  return html`
+    <${Heading} title=${t("whySlashed", v)} lead=${t("downtimeLead", downtime)} />
+    <${Penalty} v=${v} slashPercent=${downtime?.slashPercent} />`;
+}
+
+/** @param {{v: KnownValidator, id: string}} props */
+function Equivocation({ v, id }) {
+  const { data, error } = useNode((client) => verifyEvidence(client, v.key, id), id);
+  if (!data) return html`<${Heading} title=${t("whySlashed", v)} /><${Pending} error=${error} />`;
+
+  const { doubleSign, name, height, share } = data;
+  const place = { name, height: number(doubleSign.height), round: number(doubleSign.round) };
+  const offense = t(doubleSign.kind === "proposal" ? "proposedTwice" : "votedTwice", place);
+
+  return html`
+    <${Heading} title=${t("whySlashed", { name })} lead="${offense} ${t("doubleSignLead")}"
+      facts=${[blockLink(height), html`<a href="#/record/${id}">${t("type.evidence")}</a>`]} />
+    <div class="halves">
+      ${[doubleSign.first, doubleSign.second].map((message, i) => html`
+        <${Message} n=${i + 1} name=${name} ...${doubleSign} ...${message} />`)}
+    </div>
+    <${Card} title=${t("verifiedHere")}>
+      <${Verdict} good>${t("verifiedSignatures", { name })}<//>
+      <${Verdict} good>${t("verifiedConflict")}<//>
+      <${Verdict} good>${t("verifiedInclusion", { height: number(height), share })}<//>
+      <p>${t("penaltyLead")}</p>
+    <//>
+    <${Penalty} v=${v} slashPercent=${status.value?.params.staking?.doubleSign.slashPercent} />`;
+}
+
+/** @param {DoubleSign & DoubleSign["first"] & {n: number, name: string}} props */
+const Message = ({ n, name, kind, validator, height, round, block, validRound, signature }) => html`
+  <${Card} title="${t(`type.${kind}`)} ${n}">
+    <${Facts} list=${[
+      [t("validator"), html`<${Participant} id=${validator} name=${name} />`],
+      [t("height"), number(height)],
+      [t("field.round"), number(round)],
+      [t("forBlock"), html`<b class="bad">${/^0+$/.test(block) ? t("nilBlock") : html`<${Hash} text=${block} />`}</b>`],
+      kind === "proposal" && [t("validRound"), validRound < 0 ? "–" : number(validRound)],
+      [t("field.signature"), html`<${Copy} text=${signature} />`],
+    ]} />
+  <//>`;
+
+/** @param {{v: KnownValidator, slashPercent: number}} props */
+const Penalty = ({ v, slashPercent }) => html`
+  <${KeyFigures} list=${[
+    [t("penalty"), `${slashPercent}%`],
+    [t("stake.burned"), tokens(v.slashed ?? 0)],
+    [t("state"), html`<${State} v=${v} />`],
+  ]} />`;

@@ -1,0 +1,99 @@
+// One validator: its stake, its performance and its newest blocks.
+import { History } from "./account.js";
+import { BlockTable } from "./blocks.js";
+import { Facts, Heading, KeyFigures } from "./layout.js";
+import { blocks, fairness, second, status } from "./live.js";
+import { clean, number, percent, t } from "./text.js";
+import { Account, Card, Hash, Verdict, Who, allValidators, html, useNode } from "./ui.js";
+
+/** @import { Peer } from "./client.js" */
+/** @import { KnownValidator } from "./ui.js" */
+
+const shownBlocks = 5;
+
+/** @param {{v: KnownValidator}} props */
+export function State({ v }) {
+  if (v.state && v.state !== "active") return html`<span class="bad">✕ ${t(`state.${v.state}`)}</span>`;
+  if (v.maintenance) return t("field.maintenance");
+  if (v.online === undefined) return t("state.waiting");
+
+  return v.online ? html`<span class="good">● ${t("online")}</span>` : html`<span class="bad">○ ${t("offline")}</span>`;
+}
+
+/** @param {{v: KnownValidator}} props */
+export const SlashLink = ({ v }) => html`<a href="#/slash/${v.key}">${t("whySlashed", { name: v.name })}</a>`;
+
+/** @type {(value?: number, digits?: number) => string} */
+const known = (value, digits) => (value === undefined ? "–" : number(value, digits));
+
+/**
+ * Returns what is known of a validator, by the key of its label.
+ * @param {KnownValidator} v
+ * @param {Peer[]} peers
+ * @returns {Record<string, unknown>}
+ */
+export function describe(v, peers) {
+  const total = allValidators.value.reduce((n, other) => n + other.effectiveStake, 0);
+  const draws = fairness.value?.participants.find((p) => p.key === v.key);
+  const report = [status.value, ...peers].find((p) => p?.key === v.key);
+
+  return {
+    "stake": html`<span>${number(v.effectiveStake)} <small>${percent(v.effectiveStake / total, 0)}</small></span>`,
+    "expected": known(draws?.expected, 1),
+    "won": known(v.won ?? draws?.won),
+    "missed": known(v.missed ?? draws?.missed),
+    "height": known(v.height ?? report?.height),
+    "version": clean(report?.version) || "–",
+    "account": html`<${Account} id=${v.key} />`,
+    "stake.next": known(v.nextStake ?? v.stake),
+    "stake.own": known(v.ownStake),
+    "stake.delegated": known(v.delegatedStake),
+    "stake.pending": known(v.pendingStake),
+    "stake.rewards": known(v.rewards),
+    "stake.uptime": v.uptime?.blocks ? percent(v.uptime.signed / v.uptime.blocks, 0) : "–",
+    "stake.slashed": v.slashed ? html`<a class="bad" href="#/slash/${v.key}">${number(v.slashed)}</a>` : "0",
+    "field.commissionPercent": `${v.commissionPercent}%`,
+  };
+}
+
+/**
+ * Returns the validators with a key or a name. A new key can take the name of a banned one.
+ * @param {string} id
+ */
+export const findValidators = (id) =>
+  allValidators.value.filter((v) => v.key === id || v.name === id).sort((a, b) => b.effectiveStake - a.effectiveStake);
+
+/** @param {{id: string}} props */
+export const NoValidator = ({ id }) =>
+  html`<${Heading} title=${t("searchNothing")} lead=${t("noSuchValidator", { name: clean(id) })} />`;
+
+const bondFacts = [
+  "stake.own", "stake.delegated", "stake.pending", "field.commissionPercent", "stake.rewards", "stake.slashed",
+];
+
+/** @param {{id: string}} props */
+export function ValidatorView({ id }) {
+  const { data } = useNode((client) => client.call("peers"), second.value);
+  const [v] = findValidators(id);
+  if (!v) return html`<${NoValidator} id=${id} />`;
+
+  const values = describe(v, data?.peers ?? []);
+  const won = blocks.value.filter((b) => b.key === v.key).slice(-shownBlocks).reverse();
+  const details = [...(v.state ? ["stake.uptime"] : []), "stake.next", "height", "version", "account"];
+
+  /** @param {string[]} keys */
+  const pick = (keys) => keys.map((key) => [t(key), values[key]]);
+
+  return html`
+    <${Heading} facts=${[t("validator"), html`<${Hash} text=${v.key} />`]} title=${html`<${Who} id=${v.key} />`}
+      lead=${html`<${State} v=${v} /> ${v.evidence && html`· <${SlashLink} v=${v} />`}`} />
+    ${v.state === "jailed" && html`
+      <${Card}><${Verdict}>${t("jailedFor", { height: known(v.jailedUntil) })}<//><//>`}
+    <${KeyFigures} list=${pick(["stake", "won", "expected", "missed"])} />
+    <div class="halves">
+      ${v.state && html`<${Card} title=${t("stake")}><${Facts} list=${pick(bondFacts)} /><//>`}
+      <${Card} title=${t("details")}><${Facts} list=${pick(details)} /><//>
+    </div>
+    ${won.length > 0 && html`<${Card} title=${t("latestWins")}><${BlockTable} list=${won} /><//>`}
+    <${History} account=${v.key} />`;
+}
