@@ -1,13 +1,20 @@
-import { blocks, fairness, head, lastBlockAt, now, pool, poolSince, rate, second, since, status, validators } from "./live.js";
-import { duration, number, percent, t } from "./text.js";
-import { Card, Chart, StakeBar, Strip, Summary, Verdict, Who, byName, colorOf, html, useNode } from "./ui.js";
+import { Invitation } from "./invitation.js";
+import { blocks, head, lastBlockAt, now, pool, rate, since, staking, stale, status, validators } from "./live.js";
+import { LatestRecords } from "./records.js";
+import { StakeShares } from "./shares.js";
+import { duration, number, t } from "./text.js";
+import { Card, StakeBar, Strip, Who, byName, html } from "./ui.js";
+import { GuestWins, Winners } from "./winners.js";
 
 export function Home() {
   return html`
     <${Top} />
     <div class="columns">
-      <div><${Winners} /><${LatestRecords} /></div>
-      <div><${NextBlock} /><${Quorum} /><${Invitation} /></div>
+      <div><${GuestWins} /><${StakeShares} /><${Winners} /><${LatestRecords} /></div>
+      <div>
+        <${Invitation} optional=${!status.value.params.guests} />
+        <div class="first"><${NextBlock} /><${Quorum} /></div>
+      </div>
     </div>`;
 }
 
@@ -15,55 +22,25 @@ const Figure = ({ label, children }) => html`<div><span>${label}</span><strong>$
 
 function Top() {
   const perMinute = 60 * rate.value;
+  const burned = staking.value?.totals.burned;
+
   return html`
     <div class="top">
       <h1 class="height"><span>${t("height")}</span> <strong>${number(head.value)}</strong></h1>
-      <p class="since">${head.value > 0 && t("sinceBlock", { time: duration(now.value - lastBlockAt.value) })}</p>
+      <p class="since">
+        ${head.value > 0 && !stale.value && t("sinceBlock", { time: duration(now.value - lastBlockAt.value) })}
+      </p>
       <div class="figures">
         <${Figure} label=${t("blocksPerMinute")}>${number(perMinute, perMinute > 0 && perMinute < 10 ? 1 : 0)}<//>
         <${Figure} label=${t("records")}>${number(status.value.totals.records)}<//>
+        ${burned > 0 && html`<${Figure} label=${t("burnedTotal")}>${number(burned)}<//>`}
       </div>
     </div>
     ${head.value > 0 ? html`<${Strip} list=${blocks.value.slice(-24)} />` : html`<p class="empty">${t("noBlocks")}</p>`}`;
 }
 
-/** Blocks won against those expected, on one scale for all validators. */
-function Winners() {
-  const f = fairness.value;
-  if (!f?.draws) return html`<${Card} title=${t("whoWins")}><p class="empty">${t("noDraws")}</p><//>`;
-  const list = f.participants.filter((p) => validators.value.some((v) => v.key === p.key)).sort((a, b) => b.expected - a.expected || byName(a, b));
-  const most = Math.max(...list.map((p) => Math.max(p.won, p.expected * 1.2, Math.min(p.high, p.expected * 2.5)) / p.heights));
-  const rows = () => list.map((p) => [p.name, number(p.won), number(p.expected, 1), `${number(p.low, 1)} – ${number(p.high, 1)}`, number(p.missed)]);
-  return html`
-    <${Card} title=${t("whoWins")} lead=${t("whoWinsLead", { confidence: percent(f.confidence, 0) })}>
-      <${Chart} label=${t("whoWins")} rows=${rows} head=${[t("validator"), t("won"), t("expected"), t("interval"), t("missed")]}>
-        ${list.map((p) => html`<${Won} key=${p.key} p=${p} scale=${most * p.heights} />`)}
-      <//>
-      <${Verdict} good=${f.fair}>${t(f.fair ? "fair" : "unfair")} <small>${t("fairness", { p: number(f.pValue, 2), draws: number(f.draws) })}</small><//>
-    <//>`;
-}
-
-function Won({ p, scale }) {
-  const x = (value) => `${Math.min(100, (100 * value) / scale)}%`;
-  return html`
-    <div class="won">
-      <${Who} id=${p.key} name=${p.name} />
-      <svg width="100%" height="28" aria-hidden="true" class=${colorOf(p.key)}>
-        <rect class="track" y="12" width="100%" height="10" rx="5" />
-        <rect y="12" width=${x(p.won)} height="10" rx="5" />
-        <g class="interval">
-          <line x1=${x(p.low)} x2=${x(p.high)} y1="5" y2="5" />
-          <line x1=${x(p.low)} x2=${x(p.low)} y1="4" y2="9" />
-          <line x1=${x(p.high)} x2=${x(p.high)} y1="4" y2="9" />
-        </g>
-        <line class="expected" x1=${x(p.expected)} x2=${x(p.expected)} y1="2" y2="26" />
-      </svg>
-      <span class="value">${percent(p.won / p.heights)} <small>/ ${percent(p.expected / p.heights, 0)}</small></span>
-    </div>`;
-}
-
 // A comparison in a builder rule. Other terms are shown as code.
-const term = /^\(*\s*(pool\.size|pool\.bytes|pool\.age|idle|height)\s*(>=|>)\s*(?:(\d+)|duration\(\s*['"]([\d.a-z]+)['"]\s*\))\s*\)*$/;
+const term = /^\(*\s*(pool\.size|pool\.bytes|pool\.age|pool\.span|idle|height)\s*(>=|>)\s*(?:(\d+)|duration\(\s*['"]([\d.a-z]+)['"]\s*\))\s*\)*$/;
 
 const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
@@ -82,26 +59,34 @@ export const alternatives = (rule) =>
   });
 
 /** The builder rule with its current values. */
-function NextBlock() {
+export function NextBlock() {
+  if (stale.value) return null;
+
+  const { poolOldest, poolNewest, guests, rule } = status.value;
+  const waiting = pool.value.records;
+  const conditions = alternatives(rule);
   const values = {
-    "pool.size": pool.value.records,
+    "pool.size": waiting,
     "pool.bytes": pool.value.bytes,
-    "pool.age": pool.value.records ? now.value - poolSince.value : 0,
+    "pool.age": waiting && poolOldest ? Math.max(0, since(poolOldest)) : 0,
+    "pool.span": waiting && poolOldest ? Date.parse(poolNewest) - Date.parse(poolOldest) : 0,
     idle: now.value - lastBlockAt.value,
     height: head.value + 1,
   };
   return html`
     <${Card} title=${t("nextBlock")} lead=${t("nextBlockLead", { name: status.value.name })}>
-      ${alternatives(status.value.rule).map((a, i) => html`
+      ${conditions.map((a, i) => html`
         <div class="condition" key=${a.code}>
           ${i > 0 && html`<small class="or">${t("or")}</small>`}
           <code>${a.code}</code>
           ${a.name && html`<${Progress} name=${a.name} value=${Math.min(values[a.name], a.limit)} limit=${a.limit} />`}
         </div>`)}
+      ${!conditions.some((a) => a.name === "pool.size") && html`<p>${t("poolCount", { n: number(waiting) })}</p>`}
+      ${guests > 0 && html`<p>${t("guestsCauseBlocks")}</p>`}
     <//>`;
 }
 
-const isTime = (name) => name === "idle" || name === "pool.age";
+const isTime = (name) => ["idle", "pool.age", "pool.span"].includes(name);
 
 function Progress({ name, value, limit }) {
   const parts = isTime(name) || limit > 12 ? 1 : limit;
@@ -113,50 +98,41 @@ function Progress({ name, value, limit }) {
 }
 
 function Quorum() {
-  const list = [...validators.value].filter((v) => v.effectiveStake > 0).sort((a, b) => b.online - a.online || b.effectiveStake - a.effectiveStake);
+  if (stale.value) return html`<${Card} title=${t("quorum")}><p>${t("quorumUnknown")}</p><//>`;
+
+  const list = validators.value
+    .filter((v) => v.effectiveStake > 0)
+    .sort((a, b) => b.online - a.online || b.effectiveStake - a.effectiveStake || byName(a, b));
   const total = list.reduce((n, v) => n + v.effectiveStake, 0);
   const online = list.filter((v) => v.online);
   const stake = online.reduce((n, v) => n + v.effectiveStake, 0);
   const quorum = (n) => 3 * n > 2 * total;
   const spare = quorum(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
   const values = { stake: number(stake), total: number(total), needed: number(Math.floor((2 * total) / 3) + 1) };
-  const rows = () => list.map((v) => [v.name, number(v.effectiveStake), t(v.online ? "online" : "offline")]);
+
+  const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !v.online }));
+  const punished = staking.value?.validators.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key)) ?? [];
+
   return html`
     <${Card} title=${t("quorum")}>
-      <${Chart} label=${t("quorumIs", values)} rows=${rows} head=${[t("validator"), t("stake"), t("state")]}>
-        <${StakeBar} segments=${list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !v.online }))} mark=${{ at: (2 * total) / 3, label: t("twoThirds") }} />
-      <//>
+      <${StakeBar} segments=${segments} mark=${{ at: (2 * total) / 3, label: t("twoThirds") }} />
       <p>${t("quorumIs", values)} ${t(!quorum(stake) ? "quorumLost" : spare ? "quorumSpare" : "quorumTight")}</p>
+      <ul class="voters">${[...list, ...punished].map((v) => html`<${Voter} key=${v.key} validator=${v} />`)}</ul>
     <//>`;
 }
 
-const fewRecords = 200; // blocks with more are not loaded for a glance
+const isPunished = (bond) => bond?.state === "jailed" || bond?.state === "banned";
 
-function LatestRecords() {
-  const recent = blocks.value.filter((b) => b.records > 0 && b.records <= fewRecords).slice(-5);
-  const newest = recent.at(-1)?.height;
-  const { data } = useNode(async (client) => {
-    const found = await Promise.all(recent.slice(-3).map(({ height }) => client.call("block", { height, ids: true })));
-    return found.reverse().flatMap((b) => b.items.toReversed().map((item) => ({ ...item, height: b.index, at: b.timestamp }))).slice(0, 6);
-  }, newest && rate.value > 1 ? second.value : newest);
-  if (!newest || !data?.length) return null;
+function Voter({ validator: { key, name, online, effectiveStake } }) {
+  const bond = staking.value?.validators.find((v) => v.key === key);
+  const problem = isPunished(bond) ? t(`state.${bond.state}`) : !online && t("offline");
+  const view = bond?.state === "banned" ? "slash" : "validator";
+
   return html`
-    <${Card} title=${t("latestRecords")}>
-      <ul class="records">
-        ${data.map((r) => html`
-          <li key=${r.id}>
-            <span><${Summary} record=${r} /></span>
-            <b>${r.amount === undefined ? "" : number(r.amount)}</b>
-            <a href=${`#/record/${r.id}`}>${t("ago", { time: duration(since(r.at)) })}</a>
-          </li>`)}
-      </ul>
-    <//>`;
-}
-
-const isLocal = /^(localhost|127\.|\[::1)/.test(location.host); // no phone gets there
-
-/** How to take part from a phone. */
-function Invitation() {
-  if (!status.value.params.guests) return null;
-  return html`<${Card} title=${t("joinTitle")} lead=${t("joinLead")}><p><a class="button" href="#/join">${t("join")}</a> ${!isLocal && html`<code>${location.host}</code>`}</p><//>`;
+    <li>
+      <a href=${`#/${view}/${encodeURIComponent(name)}`}><${Who} id=${key} name=${name} /></a>
+      <span class="bad">${problem}</span>
+      ${number(effectiveStake)}
+      ${bond?.delegatedStake > 0 && html`<small>${t("withDelegated", { n: number(bond.delegatedStake) })}</small>`}
+    </li>`;
 }

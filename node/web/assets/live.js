@@ -1,27 +1,43 @@
 // What the page knows of the network. Events are shown once per frame.
 import { batch, computed, signal } from "./vendor.js";
 import { connect } from "./client.js";
+import { stored } from "./storage.js";
 import { clean } from "./text.js";
+
+/** @import { Client, Fairness, Staking, Status, Validator, Winner } from "./client.js" */
 
 const keptBlocks = 500;
 const refreshInterval = 1000; // milliseconds between requests for what has no events
 const retryDelays = [250, 500, 1000, 2000, 4000];
+// A connection can die without closing, as when a phone leaves the Wi-Fi. These count refreshes without a response.
+const staleAfter = 5;
+const reconnectAfter = 15;
 
 /** The connection, or null while there is none. */
-export const node = signal(null);
+export const node = signal(/** @type {Client | null} */ (null));
 /** Why there is no connection, if the node says so. */
 export const problem = signal("");
-export const status = signal(null);
-export const validators = signal([]);
-export const fairness = signal(null);
+export const status = signal(/** @type {Status | null} */ (null));
+export const validators = signal(/** @type {Validator[]} */ ([]));
+export const fairness = signal(/** @type {Fairness | null} */ (null));
+/** Also has the jailed and banned validators. It is null on a network without staking. */
+export const staking = signal(/** @type {Staking | null} */ (null));
 export const pool = signal({ records: 0, bytes: 0 });
 /** The newest winners, the oldest first. */
-export const blocks = signal([]);
+export const blocks = signal(/** @type {Winner[]} */ ([]));
 export const now = signal(Date.now());
 /** When the newest block arrived, by this device's clock. */
 export const lastBlockAt = signal(0);
-/** When the pool was last empty. */
-export const poolSince = signal(0);
+/** When the node last reported its status, by this device's clock. */
+export const updatedAt = signal(0);
+/** Whether this tab showed another chain before. */
+export const wasReset = signal(false);
+
+const lastNetwork = stored("sessionStorage", `network${location.pathname}`, "");
+const missedRefreshes = signal(0);
+
+/** Whether the page has data that may no longer be true. */
+export const stale = computed(() => Boolean(status.value) && (!node.value || missedRefreshes.value >= staleAfter));
 
 /** Changes once per second, for views that ask the node again. */
 export const second = computed(() => Math.floor(now.value / refreshInterval));
@@ -35,9 +51,11 @@ export const head = computed(() => blocks.value.at(-1)?.height ?? status.value?.
 
 /** Blocks per second over the blocks of the last minute that the page knows. */
 export const rate = computed(() => {
-  const list = blocks.value;
-  const times = list.slice(-200).map((b) => Date.parse(b.time)).filter((time, _, all) => all.at(-1) - time < 60_000);
-  const span = (times.at(-1) - times[0]) / 1000;
+  const all = blocks.value.slice(-200).map((b) => Date.parse(b.time));
+  const end = Math.max(updatedAt.value - clockDifference, all.at(-1) ?? 0); // so that it falls when blocks stop
+  const times = all.filter((time) => end - time < 60_000);
+  const span = (end - times[0]) / 1000;
+
   return span > 0 ? (times.length - 1) / span : 0;
 });
 
@@ -64,7 +82,6 @@ function show() {
       lastBlockAt.value = now.value = Date.now();
     }
     if (newestPool) {
-      if (!pool.value.records || !newestPool.records) poolSince.value = Date.now();
       pool.value = newestPool;
       newestPool = null;
     }
@@ -82,8 +99,22 @@ function addBlocks(list) {
 /** Loads what has no events, and returns a function that shows it. */
 async function load(client) {
   const [s, v, f] = await Promise.all([client.call("status"), client.call("validators"), client.call("fairness")]);
+  if (status.value && status.value.networkId !== s.networkId) {
+    location.reload();
+    throw new Error("the network was reset");
+  }
+
+  const bonds = s.params.staking ? await client.call("staking") : null;
+
   return () => {
-    if (status.value && status.value.networkId !== s.networkId) location.reload(); // the network was reset
+    if (!status.value) {
+      wasReset.value = lastNetwork.value !== "" && lastNetwork.value !== s.networkId;
+      lastNetwork.value = s.networkId;
+    }
+
+    missedRefreshes.value = 0;
+    updatedAt.value = Date.now();
+    staking.value = bonds;
     status.value = { ...s, network: clean(s.network), name: clean(s.name), version: clean(s.version) };
     validators.value = v.validators.map((x) => ({ ...x, name: clean(x.name) }));
     fairness.value = f;
@@ -92,6 +123,8 @@ async function load(client) {
 
 /** Loads what was missed, and what came before the page was opened. */
 async function catchUp(client) {
+  await client.call("subscribe", { topics: ["winners", "pool"] });
+
   const [update, { winners }, { headers }] = await Promise.all([
     load(client), client.call("winners", { limit: keptBlocks }), fetch(new URL("version", import.meta.url), { method: "HEAD" }),
   ]);
@@ -109,33 +142,46 @@ async function catchUp(client) {
   });
 }
 
-let refreshing = false;
+let refreshing = null; // the connection with a refresh in progress
+let abandon = () => {}; // gives up the current connection
 
 async function refresh() {
   now.value = Date.now();
-  if (!node.value || refreshing || document.hidden) return;
-  refreshing = true;
+  if (document.hidden) return;
+  if (++missedRefreshes.value >= reconnectAfter) abandon();
+
+  const client = node.value;
+  if (!client || refreshing === client) return;
+
+  refreshing = client;
   try {
-    batch(await load(node.value));
+    batch(await load(client));
   } catch {
     // the connection has ended, or the node is busy: the next refresh tries again
   } finally {
-    refreshing = false;
+    if (refreshing === client) refreshing = null;
   }
 }
 
 /** Keeps a connection for as long as the page is open. */
 export async function start() {
   setInterval(refresh, refreshInterval);
+  document.addEventListener("visibilitychange", () => {
+    if (Date.now() - updatedAt.value > staleAfter * refreshInterval) missedRefreshes.value = staleAfter;
+    refresh();
+  });
+
   for (let attempt = 0; ; attempt++) {
     let client;
     try {
       client = await connect();
       client.onevent = onevent;
-      await client.call("subscribe", { topics: ["winners", "pool"] });
-      await catchUp(client);
+      missedRefreshes.value = 0;
+
+      const abandoned = new Promise((resolve) => (abandon = resolve));
+      await Promise.race([catchUp(client), abandoned]);
       attempt = 0;
-      await client.closed;
+      await Promise.race([client.closed, abandoned]);
     } catch {
       problem.value = await rejection();
     }

@@ -1,0 +1,105 @@
+// The view Join: guests take part in the draw from a phone.
+import { change, confirmed, enter, entering, guest, message } from "./guest.js";
+import { blocks, fairness, head, second, stale, status } from "./live.js";
+import { guestColor, guestName } from "./names.js";
+import { Message } from "./notice.js";
+import { number, percent, t } from "./text.js";
+import { Card, Chart, StakeBar, Strip, html, useNode } from "./ui.js";
+
+/** @import { Lease } from "./guest.js" */
+/** @typedef {{ key: string, name: string, weight: number, host?: string }} Participant */
+
+/** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
+function submit(event) {
+  event.preventDefault();
+
+  const form = event.currentTarget;
+  const bpm = Number(form.bpm.value);
+
+  return guest.value ? change({ bpm }) : enter(Number(form.balance.value), bpm);
+}
+
+/** @param {{ name: string }} props */
+const Field = ({ name, ...rest }) => html`
+  <label>${t(name)}<input name=${name} type="number" inputmode="numeric" required ...${rest} /></label>`;
+
+export function Join() {
+  const params = status.value?.params;
+  const own = guest.value;
+  const heading = html`
+    <div class="heading">
+      <h1>${t("joinTitle")}</h1>
+      <p class="lead">${t(params?.guests ? "joinLead" : "joinOff")}</p>
+    </div>`;
+  if (!params?.guests) return heading;
+
+  const most = params.maxGuestBalance;
+
+  return html`
+    ${own ? html`<${Chances} own=${own} />` : heading}
+    <${Card}>
+      <form class="fields" onSubmit=${submit}>
+        ${!own && html`<${Field} name="balance" min="1" max=${most} defaultValue=${Math.min(10, most)} />`}
+        <${Field} name="bpm" min="0" max="1000000" defaultValue=${own?.bpm ?? 72} />
+        <button class="button primary" disabled=${entering.value || stale.value}>
+          ${t(entering.value ? "entering" : own ? "changeBpm" : "enterDraw")}
+        </button>
+        ${own && html`
+          <button type="button" class="button" onClick=${() => change({ leaving: true })}>${t("leave")}</button>`}
+      </form>
+      <${Message} value=${message.value} />
+      <p>${own ? t("leaseRules") : t("guestRules", { guests: number(params.maxGuests), balance: number(most) })}</p>
+    <//>`;
+}
+
+/**
+ * @param {Lease} own
+ * @param {boolean} isDrawn
+ */
+function title(own, isDrawn) {
+  if (own.leaving) return t("leaving");
+  if (stale.value || !confirmed.value) return t("checking");
+  return t(isDrawn ? "youAreIn" : "soonIn");
+}
+
+/** @param {{ own: Lease }} props */
+function Chances({ own }) {
+  const { data } = useNode((client) => client.call("draw", { limit: 1 }), second.value);
+  /** @type {Participant[]} */
+  const participants = data?.participants ?? [];
+  const mine = participants.find((p) => p.key === own.session);
+  const counts = fairness.value?.guests?.find((g) => g.session === own.session);
+  const wins = counts ? t("of", { value: number(counts.won), total: number(counts.heights) }) : "…";
+  const hasWon = blocks.value.at(-1)?.key === own.session;
+
+  const segments = participants
+    .map((p) => ({ ...p, name: p.host ? guestName(p.key) : p.name, own: p === mine }))
+    .sort((a, b) => Number(b.own) - Number(a.own) || b.weight - a.weight);
+  const rows = () => segments.map((p) => [p.name, number(p.weight)]);
+  const needle = mine && { at: mine.weight / 2, label: t("you") };
+
+  return html`
+    <div class="heading">
+      <h1>${title(own, Boolean(mine))}</h1>
+      <p class="lead">${t("youAreInLead", { bpm: number(own.bpm) })}</p>
+    </div>
+    <p class=${`badge ${guestColor(own.session)}`}>
+      <b>${guestName(own.session)}</b>
+      <span role="status">${hasWon && t("youWon", { height: number(head.value) })}</span>
+    </p>
+    <${Card}>
+      <div class="figures">
+        <div><span>${t("balance")}</span><strong>${number(own.balance)}</strong></div>
+        <div>
+          <span>${t("yourShare")}</span>
+          <strong>${data && mine ? percent(mine.weight / data.totalWeight) : "…"}</strong>
+        </div>
+        <div><span>${t("yourWins")}</span><strong>${wins}</strong></div>
+      </div>
+      ${data && html`
+        <${Chart} label=${t("nextDraw")} head=${[t("participant"), t("balance")]} rows=${rows}>
+          <${StakeBar} height=${48} segments=${segments} needle=${needle} />
+        <//>`}
+      <${Strip} list=${blocks.value.slice(-24)} mine=${own.session} />
+    <//>`;
+}

@@ -1,0 +1,36 @@
+// What the page says when it does not know the state of the network.
+import { effect } from "./vendor.js";
+import { node, now, problem, stale, status, updatedAt, wasReset } from "./live.js";
+import { duration, t } from "./text.js";
+import { html } from "./ui.js";
+
+effect(() => {
+  document.documentElement.classList.toggle("stale", stale.value);
+});
+
+export function ConnectionNotice() {
+  if (!status.value) return html`<div role="status" class="notice">${problem.value || t("connecting")}</div>`;
+
+  if (stale.value) {
+    return html`
+      <div class="notice bad connection">
+        <b role="status">${problem.value || t(node.value ? "noResponse" : "reconnecting")}</b>
+        <span>${t("staleData", { time: duration(now.value - updatedAt.value), name: status.value.name })}</span>
+      </div>`;
+  }
+
+  return wasReset.value && html`
+    <div class="notice connection">
+      <span role="status">${t("wasReset")}</span>
+      <button type="button" class="button" onClick=${() => (wasReset.value = false)}>${t("dismiss")}</button>
+    </div>`;
+}
+
+/**
+ * Shows a text or an error. Errors are in English.
+ * @param {{ value: unknown }} props
+ */
+export const Message = ({ value }) =>
+  value instanceof Error
+    ? html`<p role="alert" lang="en">${value.message.slice(0, 300)}</p>`
+    : value && html`<p role="alert">${value}</p>`;

@@ -1,0 +1,144 @@
+// The view Wallet.
+import { GENESIS, dataText, devName, parseAccount } from "./client.js";
+import { NextBlock } from "./home.js";
+import { second, staking, stale, status } from "./live.js";
+import { Message } from "./notice.js";
+import { ensureKey, key, message, pay, payments, signing } from "./payments.js";
+import { Delegations } from "./delegations.js";
+import { clean, number, short, t } from "./text.js";
+import { Card, Copy, Progress, html, useNode } from "./ui.js";
+
+/** @import { Payment } from "./payments.js" */
+
+const gift = 1000; // tokens of one request, if the faucet gives so many
+
+function getTokens() {
+  const amount = Math.min(gift, status.value?.params.faucetMax ?? gift);
+  location.hash = "#/wallet";
+
+  return pay((network, options) => network.mint(ensureKey().account, amount, options));
+}
+
+export const GetTokens = () => status.value?.params.faucet && html`
+  <button type="button" class="button primary" disabled=${stale.value} onClick=${getTokens}>${t("getTokens")}</button>`;
+
+const maxDataBytes = () => status.value?.params.maxDataBytes ?? 0;
+
+/** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
+function send(event) {
+  event.preventDefault();
+
+  const form = event.currentTarget;
+  const amount = Number(form.amount.value);
+  const data = new TextEncoder().encode(form.data?.value ?? "");
+
+  let receiver = "";
+  try {
+    receiver = parseAccount(form.receiver.value.trim().toLowerCase());
+  } catch {
+    message.value = t("noAccount");
+    return;
+  }
+
+  if (data.length > maxDataBytes()) {
+    message.value = t("dataTooLong", { size: number(data.length), limit: number(maxDataBytes()) });
+  } else if (!amount && !data.length) {
+    message.value = t("nothingToSend");
+  } else {
+    pay((network, options) => network.transfer(ensureKey(), receiver, amount, { ...options, data }), form);
+  }
+}
+
+/** @param {{ balance: number }} props */
+function Transfer({ balance }) {
+  const least = maxDataBytes() ? 0 : 1;
+
+  return html`
+    <${Card} title=${t("sendTokens")}>
+      <form class="fields" onSubmit=${send}>
+        <label class="long">
+          ${t("receiver")}
+          <input name="receiver" required autocomplete="off" spellcheck=${false} placeholder=${t("accountHint")} />
+        </label>
+        ${maxDataBytes() > 0 && html`
+          <label class="long">
+            ${t("dataLabel", { limit: number(maxDataBytes()) })}<input name="data" autocomplete="off" />
+          </label>`}
+        <label>
+          ${t("amount")}
+          <input name="amount" type="number" inputmode="numeric" min=${least} max=${balance} required=${least > 0} />
+        </label>
+        <button class="button primary" disabled=${stale.value || signing.value || balance < least}>${t("send")}</button>
+      </form>
+      <${Message} value=${message.value} />
+    <//>`;
+}
+
+export function Wallet() {
+  const account = key.value?.account;
+  const { data } = useNode(
+    async (client) => (account ? client.call("balance", { account }) : undefined), account, second.value);
+
+  if (!key.value) {
+    return html`
+      <div class="heading"><h1>${t("wallet")}</h1><p class="lead">${t("walletLead")}</p></div>
+      <${Card}><button type="button" class="button primary" onClick=${ensureKey}>${t("createKey")}</button><//>`;
+  }
+
+  const list = payments.value;
+  const isWaiting = !stale.value && list.some((p) => p.state === "pooled");
+
+  return html`
+    <div class="heading">
+      <p class="facts">
+        <a href=${`#/account/${account}`}>${t("yourAccount")}</a><span><${Copy} text=${account} /></span>
+      </p>
+      <h1>${data ? t("tokens", { n: number(data.balance) }) : "…"}</h1>
+    </div>
+    <div class="columns">
+      <div>
+        ${staking.value && data && html`<${Delegations} ...${data} />`}
+        <${Transfer} balance=${data?.balance ?? 0} />
+        ${list.length > 0 && html`
+          <${Card} title=${t("sentRecords")}>${list.map((p) => html`<${Sent} key=${p.pending.id} ...${p} />`)}<//>`}
+      </div>
+      <div>
+        ${isWaiting && html`<div class=${data?.balance ? "" : "first"}><${NextBlock} /></div>`}
+        <${Card} title=${t("yourKey")} lead=${t("yourKeyLead")}>
+          <p><${Copy} text=${key.value.secret} label=${t("copySecret")}>${t("copySecret")}<//></p>
+        <//>
+      </div>
+    </div>`;
+}
+
+/** @param {Payment["pending"]["record"]} record */
+function describe({ type, sender, receiver = "", validator }) {
+  if (!validator) return sender === GENESIS ? t("fromFaucet") : `→ ${devName(receiver) ?? short(receiver)}`;
+
+  const name = staking.value?.validators.find((v) => v.key === validator)?.name ?? short(validator);
+
+  return t(type === "delegate" ? "sentDelegate" : "sentUndelegate", { name: clean(name) });
+}
+
+/** @param {Omit<Payment, "pending">} props */
+function State({ state, reason }) {
+  const why = reason && html`<span lang="en">${reason.slice(0, 300)}</span>`;
+
+  if (state === "dropped") return html`<p class="bad">✕ ${t("dropped")} ${why}</p>`;
+  if (state === "committed") return html`<${Progress} state=${state} />`;
+  if (state === "unknown" || stale.value) return html`<p>${t("outcomeUnknown")}</p>`;
+  if (state === "sending") return html`<p>${t("sending")}</p>`;
+
+  return html`<${Progress} state=${state} /><small>${why}</small>`;
+}
+
+/** @param {Payment} props */
+const Sent = ({ pending: { id, record }, state, reason }) => html`
+  <div class="sent">
+    <p>
+      <a href=${`#/record/${id}`}>${describe(record)}</a>
+      ${record.data && html`<bdi>${clean(dataText(record.data) ?? record.data)}</bdi>`}
+      <b>${record.all ? t("everything") : number(record.amount ?? 0)}</b>
+    </p>
+    <${State} state=${state} reason=${reason} />
+  </div>`;
