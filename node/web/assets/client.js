@@ -10,7 +10,8 @@ import { websocketURL } from "./address.js";
 import { maxDelay } from "./failover.js";
 import { fillNonce } from "./submission.js";
 import { newTransfer } from "./transfers.js";
-import { GENESIS, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId, signRecord, validatorSetHash, verifyPath, verifyProof } from "./protocol.js";
+import { ValidatorSets, handoversBelow } from "./validatorsets.js";
+import { GENESIS, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId, signRecord, verifyPath, verifyProof } from "./protocol.js";
 
 export * from "./protocol.js";
 export { accountOf, devKey, devName, isPublicKey, parseAccount } from "./accounts.js";
@@ -82,7 +83,7 @@ export class Client {
   #lastSend = Promise.resolve();
   #keys = new Map(); // of the accounts whose nonces this client chooses
   #genesis;
-  #sets; // trusted validator sets, each from a height on
+  #sets;
 
   constructor(socket) {
     this.#socket = socket;
@@ -197,31 +198,15 @@ export class Client {
       const exact = text.slice(text.indexOf('"genesis":') + '"genesis":'.length, text.lastIndexOf('},"id":'));
       check(networkId(exact) === response.networkId, "the network's id is not the hash of its genesis");
       this.#genesis = { ...response, text: exact };
-      this.#sets = [{ from: 1, set: response.genesis.validators.map((v) => ({ ...v, drawFrom: 1 })) }];
+      const first = response.genesis.validators.map((v) => ({ ...v, drawFrom: 1 }));
+      this.#sets = new ValidatorSets(this, response.networkId, first);
     }
     return this.#genesis;
   }
 
-  /** Returns the validators of a header's height, proved by those before them. */
-  async #validatorsOf(header) {
-    const { networkId } = await this.genesis();
-    for (;;) {
-      const { set } = this.#sets.findLast((s) => s.from <= header.height);
-      if (validatorSetHash(set) === header.validators) return set;
-      const newest = this.#sets.at(-1);
-      const { handovers } = await this.call("handovers", { from: newest.from });
-      check(handovers.length && newest.from <= header.height, `block ${header.height} has a validator set without a proof`);
-      for (const h of handovers) {
-        const stake = certifiedStake(networkId, this.#sets.at(-1).set, h.header, h.certificate);
-        check(isQuorum(stake) && validatorSetHash(h.validators) === h.header.nextValidators, `the validators changed at height ${h.header.height} without a quorum`);
-        this.#sets.push({ from: h.header.height + 1, set: h.validators, handover: h });
-      }
-    }
-  }
-
   async #verifyHeader(header, certificate) {
     const { networkId } = await this.genesis();
-    const set = await this.#validatorsOf(header);
+    const set = await this.#sets.of(header, certificate);
     let stake;
     try {
       stake = certifiedStake(networkId, set, header, certificate);
@@ -271,7 +256,7 @@ export class Client {
   async proofFile(id) {
     const proof = await this.verifyRecord(id);
     const { record } = await this.call("record", { id, times: true });
-    const handovers = this.#sets.filter((s) => s.handover && s.from <= proof.height).map((s) => s.handover);
+    const handovers = await handoversBelow(this, proof.height);
     // Times are copied as text: numbers have too few digits.
     const exact = JSON.stringify(record).replace(/"t":[^,}]+/, `"t":${record.time}`);
     return `{"genesis":${this.#genesis.text},"handovers":${JSON.stringify(handovers)},"proof":${JSON.stringify(proof)},"record":${exact}}`;
