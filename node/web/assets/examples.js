@@ -10,26 +10,26 @@ const ofAccount = () => ({ account: devKey("dev0").account });
 const ofTopic = () => ({ topics: ["winners"] });
 
 /** @type {Source} */
-async function merge({ params, networkId }, client) {
+const merge = async ({ params, networkId }, client) => {
   const key = devKey("dev0");
   if (params.faucet) return { pool: [{ sender: GENESIS, receiver: key.account, amount: 1 }] };
 
   const { balance, pendingNonce } = await client.call("balance", ofAccount());
   const transfer = { sender: key.account, receiver: devKey("dev1").account, amount: 1, nonce: pendingNonce };
   return balance ? { pool: [signRecord(transfer, key, networkId)] } : "needsTokens";
-}
+};
 
 /** @type {Source} */
-async function proof(_, client) {
+const proof = async (_, client) => {
   const [newest] = await newestRecords(client, 1);
   return newest ? { id: newest.record.id } : "needsRecord";
-}
+};
 
 /** @type {Source} */
-async function record(status, client) {
+const record = async (status, client) => {
   const { pool } = await client.call("pool", { limit: 1, ids: true });
   return pool.length ? { id: pool[0].id } : proof(status, client);
-}
+};
 
 /**
  * The other operations work without arguments.
