@@ -38,6 +38,12 @@ func (p *proxy) set(node string, rewrite func(string) string) {
 	p.node, p.rewrite = node, rewrite
 }
 
+// setDown cuts all connections, and rejects new ones until the next call of set.
+func (p *proxy) setDown() {
+	p.set("", nil)
+	p.disconnect()
+}
+
 func (p *proxy) disconnect() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -59,6 +65,10 @@ func (p *proxy) serve(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	node := p.node
 	p.mu.Unlock()
+	if node == "" {
+		w.WriteHeader(http.StatusBadGateway)
+		return
+	}
 	if !websocket.IsWebSocketUpgrade(r) {
 		httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: node}).ServeHTTP(w, r)
 		return

@@ -20,9 +20,6 @@ func TestFalseData(t *testing.T) {
 	x := newProxy(t, node)
 	p.open(x.url)
 	p.awaitText(`Height.*[3-9]\s.*Who wins`)
-	replace := func(pattern, with string) func(string) string {
-		return func(text string) string { return regexp.MustCompile(pattern).ReplaceAllString(text, with) }
-	}
 	for _, test := range []struct{ name, pattern, with, shown string }{
 		{"seed", `"seed":".{16}`, `"seed":"0000000000000000`, "names a false seed"},
 		{"stake", `"weight":30`, `"weight":60`, "names false stakes"},
@@ -35,7 +32,7 @@ func TestFalseData(t *testing.T) {
 			x.set(node, nil)
 			p.open(x.url + "#/draw/2")
 			p.awaitText("Recomputed in your browser")
-			x.set(node, replace(test.pattern, test.with))
+			x.set(node, replacing(test.pattern, test.with))
 			p.open(x.url + "?again#/draw/2")
 			p.awaitText(`This node shows false data\..*` + test.shown)
 		})
@@ -61,7 +58,8 @@ func TestHostileNames(t *testing.T) {
 		}
 		return names.ReplaceAllString(text, `"$1":`+strings.ReplaceAll(string(encoded), "$", "$$"))
 	})
-	for _, view := range []string{"", "blocks", "validators", "draw/2", "block/2", "wallet"} {
+	alice := "validator/" + n.Design.Keys["alice"].Sign.Public().String()
+	for _, view := range []string{"", "blocks", "validators", alice, "pool", "draw/2", "block/2", "wallet"} {
 		p.open(x.url + "#/" + view)
 		p.awaitText("<img src=x")
 		for _, s := range screens {
@@ -127,8 +125,7 @@ func TestReconnect(t *testing.T) {
 	p.open(x.url + "any/ingress/path/")
 	p.awaitText(`Height.*[3-9]\s.*Who wins`)
 	p.must("window.marker = true", nil)
-	x.set("127.0.0.1:1", nil) // a closed port
-	x.disconnect()
+	x.setDown()
 	p.awaitText("The connection was lost")
 	missed := n.Nodes[0].Backend().Head() + 3
 	await.NoError(t, "blocks that the page misses", func() error {

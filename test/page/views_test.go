@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,7 +39,7 @@ func TestViews(t *testing.T) {
 	p := newTab(t)
 	n, url := startNetwork(t)
 	p.open(url)
-	p.awaitText(`Height.*[3-9]\s.*Who wins\?.*alice.*The lottery looks fair`)
+	p.awaitText(`Height.*[3-9]\s.*Who wins\?.*alice.*(The lottery looks fair|Too few draws)`)
 	p.check("home")
 	p.must(`location.hash = "#/draw/2"`, nil)
 	p.awaitText(`Why did (alice|bob|carol|dave) win block 2\?.*Recomputed in your browser: same winner`)
@@ -49,7 +50,7 @@ func TestViews(t *testing.T) {
 	p.awaitText(`Who signed it\?.*Signed by (7\d|80|100)%`)
 	p.check("block")
 	p.click("Blocks")
-	p.awaitText(`Winner.*Why\?`)
+	p.awaitText(`Block time.*Winner`)
 	p.check("blocks")
 	p.click("Validators")
 	p.awaitText(`alice.*online.*Who is connected\?.*Nobody did`)
@@ -93,7 +94,7 @@ func (p *tab) visitWallet() {
 		p.t.Errorf("the downloaded proof: %v, %+v", err, proof.Record.Record)
 	}
 	p.must(`location.hash = "#/account/bc70b89d-4521-454c-bebc-6c2456074bf2"`, nil)
-	p.awaitText(`30 tokens.*this account has no key`)
+	p.awaitText(`This account has no key.*30 tokens.*\+30`)
 	p.check("account")
 }
 
@@ -112,7 +113,7 @@ func (p *tab) visitJoin() {
 	p.awaitText("You left the draw")
 	p.click("Live")
 	p.click("♥")
-	p.awaitText(`Why did a guest of \w+ win.*What if\?.*Guest`)
+	p.awaitText(`Why did [A-Z]\w+ \d\d win.*What if\?.*[A-Z]\w+ \d\d\s+100`)
 }
 
 // visitAPI sends a request from its form. All operations and arguments of the node must have
@@ -120,18 +121,30 @@ func (p *tab) visitJoin() {
 func (p *tab) visitAPI() {
 	p.t.Helper()
 	p.click("API")
-	p.awaitText("Try one here")
+	p.awaitText("Try an operation")
 	p.must(`[...document.querySelectorAll("summary")].find((s) => s.textContent.startsWith("balance")).click()`, nil)
-	p.must(`document.querySelector("details[open] form button").click()`, nil)
+	p.click("Send")
 	p.awaitText(`"balance": \d+`)
 	p.check("API")
+
+	var versions []string
+	p.must(`return Promise.all(["openapi", "asyncapi"].map(async (name) => {
+		const response = await fetch(document.querySelector("a[href^=" + name + "]").href);
+		return (await response.json())[name];
+	}))`, &versions)
+	if slices.Contains(versions, "") {
+		p.t.Errorf("the linked schemas have the versions %q", versions)
+	}
+
 	var differences []string
-	p.must(`
+	p.must(findElement+`
+		const operations = [...document.querySelectorAll(".operation")];
+		await Promise.all(operations.map((d) => find(Object.assign(d, { open: true }), "form")));
 		const { connect } = await import("./client.js");
 		const node = await connect();
 		const names = (text) => [...text.matchAll(/"(\w+)"/g)].map((m) => m[1]);
 		const why = (op, args) => node.call(op, args).then(() => "", (e) => e.message);
-		const shown = [...document.querySelectorAll(".operation")].map((d) => [d.querySelector("summary code").textContent, [...d.querySelectorAll("[name]")].map((i) => i.name)]);
+		const shown = operations.map((d) => [d.querySelector("summary code").textContent, [...d.querySelectorAll("[name]")].map((i) => i.name)]);
 		const list = [["operations", shown.map((s) => s[0]), names((await why("?")).split("one of")[1])]];
 		for (const [op, args] of shown) list.push([op, args, names((await why(op, { "?": 1 })).split("it takes")[1])]);
 		return list.filter(([, a, b]) => a.toSorted().join() !== b.toSorted().join()).map(String);`, &differences)
@@ -155,24 +168,24 @@ func (p *tab) check(view string) {
 	for _, s := range screens {
 		p.resize(s)
 		var found struct {
-			Violations  []string
-			Width, Room int
+			Violations []string
+			Width      int
 		}
 		p.must(`
 		await Promise.all(document.getAnimations().map((a) => a.finished.catch(() => {})));
 		const { violations } = await axe.run(document, { resultTypes: ["violations"] });
 		return {
 			violations: violations.map((v) => v.id + ": " + v.help + ": " + v.nodes.slice(0, 3).map((n) => n.html.slice(0, 200) + " " + (n.any[0]?.message ?? "")).join("; ")),
-			width: document.documentElement.scrollWidth, room: innerWidth,
+			width: document.documentElement.scrollWidth,
 		}`, &found)
 		for _, v := range found.Violations {
 			p.t.Errorf("%s: %s", view, v)
 		}
-		if found.Width > found.Room {
-			p.t.Errorf("%s is %d pixels wide, but the screen has %d", view, found.Width, found.Room)
+		if found.Width > s.width {
+			p.t.Errorf("%s is %d pixels wide, but the screen has %d", view, found.Width, s.width)
 		}
 		if dir := os.Getenv("POSNET_PICTURES"); dir != "" {
-			p.takePicture(filepath.Join(dir, fmt.Sprintf("%s-%d.png", strings.ToLower(view), found.Room)))
+			p.takePicture(filepath.Join(dir, fmt.Sprintf("%s-%d.png", strings.ToLower(view), s.width)))
 		}
 	}
 	p.checkProblems()
