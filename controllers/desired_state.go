@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -24,6 +25,8 @@ type desiredState struct {
 	objects      *resources.Objects // nil: no object may change
 	rolloutStep  rollout.Step
 	stakeChanges rollout.Changes
+	maintenance  stakeplan.Maintenance
+	stakeRecords []topology.StakeChange // to submit: stakeChanges.Send, with the changes of maintenance
 }
 
 func newDesiredState() *desiredState { return &desiredState{topology: &topology.Topology{}} }
@@ -60,14 +63,20 @@ func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
 	if !s.network.Spec.Hibernate {
 		r.planRollout(s, d, h)
 		if s.nodes.Validators != nil {
-			d.stakeChanges = rollout.NewChanges(rollout.Stakes{Chain: *s.nodes.Validators, Desired: t.Genesis.Validators, Online: s.nodes.Online()})
+			d.stakeChanges = rollout.NewChanges(rollout.Stakes{
+				Chain: *s.nodes.Validators, Staking: s.nodes.Staking, Desired: t.Genesis.Validators, Online: s.nodes.Online(),
+			})
 		}
 		reason := d.stakeChanges.BlockedReason
 		if reason != "" && slices.ContainsFunc(s.offlineValidators(d), s.awaitsScheduler) {
 			d.stakeChanges.Waiting = reason
 			d.stakeChanges.BlockedReason = ""
 		}
+	} else if s.usesMaintenance() {
+		s.planHibernation(d, h)
 	}
+
+	d.stakeRecords = s.chain().WithMaintenance(d.stakeChanges.Send, d.maintenance)
 	return d
 }
 
@@ -131,19 +140,6 @@ func planTopology(s *observedState) (*topology.Topology, error) {
 	})
 }
 
-// stakeRange returns the stakes that a validator has by the chain and by the spec.
-func stakeRange(s *observedState, n topology.Node) rollout.StakeRange {
-	if s.nodes.Validators == nil {
-		return rollout.NewStakeRange(n.Name, n.Stake)
-	}
-	for _, v := range s.nodes.Validators.Validators {
-		if v.Key == n.Keys.Sign {
-			return rollout.NewStakeRange(n.Name, v.EffectiveStake, v.Stake, n.Stake)
-		}
-	}
-	return rollout.NewStakeRange(n.Name, 0, n.Stake)
-}
-
 // isReadyFullNode reports whether a Service that selects full nodes forwards to the pod of a node.
 func (s *observedState) isReadyFullNode(name string) bool {
 	pod := s.cluster.Pods[name]
@@ -183,6 +179,9 @@ func (r *Reconciler) planRollout(s *observedState, d *desiredState, h *networkHi
 		}
 	}
 	d.rolloutStep = r.limitUpgrades(s, n, rollout.NextStep(n), h)
+	if s.usesMaintenance() {
+		s.planMaintenance(d, n, h)
+	}
 	for name, desired := range pending {
 		if !slices.Contains(d.rolloutStep.Apply, name) {
 			resources.HoldRevision(desired)

@@ -31,6 +31,10 @@ const (
 	eventResumed        = "Resumed"
 	eventChainContinued = "ChainContinued"
 	eventDataRetained   = "DataRetained"
+	eventSlashed        = "Slashed"
+	eventJailed         = "Jailed"
+	eventUnjailed       = "Unjailed"
+	eventBanned         = "Banned"
 )
 
 // maxEventNoteBytes is the limit of the API server.
@@ -136,7 +140,15 @@ func (s *observedState) continuesChain() bool {
 	return secret != nil && secret.CreationTimestamp.Before(&s.network.CreationTimestamp)
 }
 
-// recordValidatorEvents reports changes of effective stakes, and equivocations.
+// reportedStake returns the stake whose changes are Events. With staking, the effective one changes in each epoch.
+func reportedStake(v v1alpha1.ValidatorStatus) int64 {
+	if v.Staking.State != "" {
+		return v.Staking.ConfiguredStake
+	}
+	return v.EffectiveStake
+}
+
+// recordValidatorEvents reports changes of stakes, penalties and equivocations.
 func (r *Reconciler) recordValidatorEvents(ctx context.Context, old, now *v1alpha1.PosNetwork) {
 	before := map[string]v1alpha1.ValidatorStatus{}
 	for _, v := range old.Status.ValidatorStatuses {
@@ -154,14 +166,18 @@ func (r *Reconciler) recordValidatorEvents(ctx context.Context, old, now *v1alph
 			r.recordEvent(ctx, now, v.Name, eventType, reason, format, args...)
 		}
 		o, isKnown := before[v.Name]
+		r.recordPenalties(ctx, now, o, v)
+
+		was := reportedStake(o)
+		is := reportedStake(v)
 		switch {
-		case !stakesWereKnown || o.EffectiveStake == v.EffectiveStake:
-		case o.EffectiveStake == 0:
-			record(corev1.EventTypeNormal, eventStakeChanged, "validator %s has joined with a stake of %d", v.Name, v.EffectiveStake)
-		case v.EffectiveStake == 0:
-			record(corev1.EventTypeNormal, eventStakeChanged, "validator %s has left with its stake of %d", v.Name, o.EffectiveStake)
+		case !stakesWereKnown || was == is:
+		case was == 0:
+			record(corev1.EventTypeNormal, eventStakeChanged, "validator %s has joined with a stake of %d", v.Name, is)
+		case is == 0:
+			record(corev1.EventTypeNormal, eventStakeChanged, "validator %s has left with its stake of %d", v.Name, was)
 		default:
-			record(corev1.EventTypeNormal, eventStakeChanged, "the stake of %s has changed from %d to %d", v.Name, o.EffectiveStake, v.EffectiveStake)
+			record(corev1.EventTypeNormal, eventStakeChanged, "the stake of %s has changed from %d to %d", v.Name, was, is)
 		}
 		if isKnown && v.Evidence > o.Evidence {
 			record(corev1.EventTypeWarning, eventEquivocation, "validator %s has signed conflicting votes, %d times in total", v.Name, v.Evidence)

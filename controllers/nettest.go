@@ -75,6 +75,7 @@ func (r *Reconciler) monitorTest(t *networkTest, n *nodemonitor.Network) {
 		return
 	}
 	n.IsTested, n.Faults = true, t.orders.Faults
+	n.Ledger = t.orders.Ledger
 	if t.loadPod != nil {
 		n.Load = nodemonitor.LoadTarget{
 			Address: r.podAddress(t.loadPod), Pod: string(t.loadPod.UID),

@@ -38,6 +38,8 @@ func (s *observedState) testObservation(d *desiredState, h *testHistory) testrun
 		Network:   s.network.DeepCopy(),
 		Nodes:     s.nodes.TestNodes(),
 		Processes: map[string]testrun.Process{},
+		Staking:   s.nodes.Staking,
+		Ledger:    s.nodes.Ledger,
 	}
 	o.Load, o.LoadError = s.test.observeLoad(s.nodes)
 	if s.nodes.Head != nil {

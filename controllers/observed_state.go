@@ -73,7 +73,7 @@ func (r *Reconciler) observe(ctx context.Context, s *observedState, h *networkHi
 	if len(s.specErrors) > 0 && len(s.cluster.StatefulSets) == 0 {
 		return nil // the network does not exist yet
 	}
-	keys, err := r.loadOrCreateKeys(ctx, n, s.cluster, s.nodes.Validators)
+	keys, err := r.loadOrCreateKeys(ctx, n, s.cluster, s.members())
 	if !s.recordError(err) {
 		return nil
 	}
@@ -162,7 +162,7 @@ func (s *observedState) isOnline(n topology.Node) bool {
 // hasLeft reports whether the chain has no validator with this name, by its current and its newest
 // block.
 func (s *observedState) hasLeft(name string) bool {
-	v := s.nodes.Validators
+	v := s.members()
 	return v != nil && !slices.ContainsFunc(v.Validators, func(v message.Validator) bool { return v.Name == name })
 }
 

@@ -177,10 +177,19 @@ func crashLoopIssue(p *corev1.Pod, now time.Time) *conditions.Issue {
 	return nil
 }
 
+// olderThanGenesis matches the errors of releases f1d728b and 8bc7d42 about a genesis of a later protocol version.
+var olderThanGenesis = regexp.MustCompile(`has protocol version 2, but this program implements version 1|` +
+	`genesis: .*unknown field \W+protocolVersion`)
+
 func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issue {
 	cause := "no termination message"
 	if t := c.LastTerminationState.Terminated; t != nil {
 		cause = describeExit(t)
+	}
+	if olderThanGenesis.MatchString(cause) {
+		return newIssue(conditions.ReasonUnsupportedProtocol, "pod %s cannot run network %s, because image %s is too old: %s. "+
+			"Remove spec.image, or set it to a newer release. ledger.maxDataBytes and staking need protocol version 2",
+			p.Name, p.Labels[resources.LabelNetwork], c.Image, cause)
 	}
 	if strings.Contains(cause, genesis.ErrProtocolVersion.Error()) {
 		network := p.Labels[resources.LabelNetwork]

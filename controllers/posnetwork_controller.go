@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/rollout"
+	"github.com/posnet/posnet/internal/stakeplan"
 )
 
 // Reconciler reconciles PosNetworks.
@@ -50,6 +51,7 @@ type networkHistory struct {
 	initialGeneration int64
 	isChainEmpty      bool // the chain is known to have no block, so that its data may be deleted
 	started           startedValidators
+	maintenanceWait   stakeplan.Wait
 
 	tests testHistory
 }
@@ -157,7 +159,7 @@ func (r *Reconciler) monitorNodes(s *observedState, d *desiredState) {
 		n.Targets = append(n.Targets, t)
 	}
 	if !s.network.Spec.Paused && !s.keys.Authority.Public().IsZero() {
-		n.StakeChanges = d.stakeChanges.Send
+		n.StakeChanges = d.stakeRecords
 	}
 	r.monitorTest(s.test, &n)
 	r.monitor.Track(client.ObjectKeyFromObject(s.network), n)

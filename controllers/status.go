@@ -84,6 +84,9 @@ func statusEqual(a, b v1alpha1.PosNetworkStatus) bool {
 // withoutChainProgress returns a status without the fields that change with each block.
 func withoutChainProgress(s v1alpha1.PosNetworkStatus) v1alpha1.PosNetworkStatus {
 	s = *s.DeepCopy()
+	if s.Staking != nil {
+		clearStakingProgress(&s)
+	}
 	s.Height = min(s.Height, 1) // the first block is reported at once
 	s.HeadHash, s.HeadTime, s.Winners, s.Fairness = "", nil, nil, nil
 	for i := range s.ValidatorStatuses {
@@ -115,7 +118,7 @@ func (s *observedState) observation(d *desiredState, now time.Time) conditions.O
 		AcknowledgedHeight: conditions.AcknowledgedHeight(n), Endpoints: resources.Endpoints(n),
 		Blockers: s.allBlockers(d), Issues: s.validatorIssues(), Progress: s.progressMessage(d),
 		Nodes: s.conditionNodes(d), Validators: s.nodes.Validators, Fairness: s.nodes.Fairness, Evidence: s.nodes.Evidence,
-		ProposalEvidence: s.nodes.ProposalEvidence,
+		ProposalEvidence: s.nodes.ProposalEvidence, Staking: s.nodes.Staking,
 	}
 	if len(s.specErrors) > 0 {
 		o.InvalidSpec = &conditions.Issue{Reason: conditions.ReasonInvalidSpec, Message: s.specErrors.ToAggregate().Error()}

@@ -205,6 +205,10 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 
 // runAll starts the validators that should run, and updates the peers of the others.
 func (n *Network) runAll(isFirstStart bool) error {
+	if n.setup.manifest.Spec.Hibernate {
+		interruptAll(n.validators)
+	}
+
 	var errs []error
 	for _, v := range n.validators {
 		switch {

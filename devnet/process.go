@@ -186,13 +186,19 @@ func (n *Network) writePeers(v *validatorProcess) error {
 	return n.dir.WriteConfig(&c)
 }
 
-// closeAll stops validators that are not started again.
-func (n *Network) closeAll(validators []*validatorProcess) error {
+// interruptAll lets all processes shut down at the same time. Otherwise, the last ones could jail the first.
+func interruptAll(validators []*validatorProcess) {
 	for _, v := range validators {
 		if v.done != nil {
-			v.cancel(nil) // all at the same time
+			v.cancel(nil)
 		}
 	}
+}
+
+// closeAll stops validators that are not started again.
+func (n *Network) closeAll(validators []*validatorProcess) error {
+	interruptAll(validators)
+
 	var errs []error
 	for _, v := range validators {
 		errs = append(errs, n.halt(v, nil), v.log.Close())

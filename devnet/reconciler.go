@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/stakesync"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -22,6 +23,10 @@ import (
 
 // reconcileInterval is the interval at which the network is compared with its manifest until they are equal.
 const reconcileInterval = 100 * time.Millisecond
+
+// stakingInterval is the interval at which a network with staking is compared again. Its weights change without an
+// edit, and a record that begins maintenance can be committed late.
+const stakingInterval = 5 * time.Second
 
 // reconciler changes a running network until it is as in its manifest. It restarts validators with
 // an outdated configuration, one at a time. Then it changes the stakes of the chain with records
@@ -33,6 +38,10 @@ type reconciler struct {
 	restarted   *validatorProcess
 	restartedAt time.Time
 	lastWarning string
+
+	// With staking:
+	chain           stakeplan.Chain // as last seen
+	maintenanceWait stakeplan.Wait
 }
 
 // startReconciler starts the reconciler in the background, and sets stopReconciler.
@@ -49,7 +58,7 @@ func (n *Network) startReconciler() {
 	}()
 }
 
-// reconcile returns when the network is as in its manifest.
+// reconcile returns when the network is as in its manifest. With staking, it runs until ctx ends.
 func (n *Network) reconcile(ctx context.Context) {
 	spec := &n.setup.manifest.Spec
 	if spec.Paused || spec.Hibernate || len(n.validators) == 0 {
@@ -61,6 +70,16 @@ func (n *Network) reconcile(ctx context.Context) {
 	}
 	r := &reconciler{Network: n, poller: nodemonitor.NewPoller(nodemonitor.Options{Trusted: true})}
 	defer r.poller.Close()
+
+	if spec.Staking == nil {
+		r.converge(ctx)
+	} else {
+		wait.UntilWithContext(ctx, r.converge, stakingInterval)
+	}
+}
+
+// converge returns when the network is as in its manifest.
+func (r *reconciler) converge(ctx context.Context) {
 	_ = wait.PollUntilContextCancel(ctx, reconcileInterval, true, func(ctx context.Context) (done bool, err error) {
 		isRestarting, err := r.restartOutdated(ctx)
 		if !isRestarting && err == nil {
@@ -92,15 +111,55 @@ func (r *reconciler) restartOutdated(ctx context.Context) (restarting bool, err 
 		return false, nil
 	}
 
-	name, progress := plan.NextRestart(&r.setup.manifest.Spec, outdated)
+	name, progress := plan.NextRestart(&r.setup.manifest.Spec, r.chain.Staking, outdated)
+	if r.setup.manifest.Spec.Staking != nil && r.awaitMaintenance(ctx, name) {
+		return true, nil
+	}
+
 	r.setProgress(progress)
 	if name == "" {
 		return true, errors.New(progress)
 	}
+	r.maintenanceWait = stakeplan.Wait{}
 	r.restarted = r.findValidator(name)
 	r.restartedAt = time.Now()
 
 	return true, r.restart(r.restarted)
+}
+
+// awaitMaintenance begins the maintenance of the validator that restarts next, if there is one, and ends that of
+// others. It reports whether the restart has to wait.
+func (r *reconciler) awaitMaintenance(ctx context.Context, name string) bool {
+	m := stakeplan.Maintenance{Keep: r.starting(ctx)}
+	if v := r.findValidator(name); v != nil {
+		m.Begin = append(m.Begin, v.node.Key)
+	}
+
+	hadWeights := r.chain.Staking != nil // without them, the stakes of the spec have selected the validator
+	isExcused := false
+	progress, err := r.step(ctx, func(chain stakeplan.Chain) []topology.StakeChange {
+		isExcused = !slices.ContainsFunc(m.Begin, chain.CountsAbsences)
+		return chain.WithMaintenance(nil, m)
+	})
+	if err != nil {
+		r.node++ // try another one
+	}
+
+	isDone := hadWeights && isExcused && len(progress.Pending) == 0
+
+	return ctx.Err() != nil || !isDone && r.maintenanceWait.Continues("restart "+name, r.chain, time.Now())
+}
+
+// starting returns the keys of the validators that should run, but are not online.
+func (r *reconciler) starting(ctx context.Context) (keys []types.PublicKey) {
+	online := r.online(ctx)
+	for _, v := range r.validators {
+		if !v.node.Stopped && !online[v.node.Key] {
+			keys = append(keys, v.node.Key)
+		}
+	}
+
+	return keys
 }
 
 // online returns the keys of the validators that respond, vote and have caught up.
@@ -117,7 +176,7 @@ func (r *reconciler) online(ctx context.Context) map[types.PublicKey]bool {
 func (r *reconciler) selectNode(ctx context.Context) string {
 	current := func() *validatorProcess { return r.validators[r.node%len(r.validators)] }
 
-	if r.progress != "" {
+	if r.progress != "" || r.chain.HasMaintenance() {
 		online := r.online(ctx)
 		for len(online) > 0 && !online[current().node.Key] {
 			r.node++
@@ -127,36 +186,58 @@ func (r *reconciler) selectNode(ctx context.Context) string {
 	return current().node.Address
 }
 
-// syncStakes reports whether chain and manifest have the same validators.
-func (r *reconciler) syncStakes(ctx context.Context) (done bool, err error) {
+// step submits the changes that decide returns. It does not call decide while the selected node starts.
+func (r *reconciler) step(
+	ctx context.Context, decide func(stakeplan.Chain) []topology.StakeChange,
+) (stakesync.Progress, error) {
 	c, err := client.Dial(ctx, r.selectNode(ctx), client.Options{})
 	if err != nil {
 		r.node++
-		return false, nil // the validator is starting
+		return stakesync.Progress{}, nil
 	}
 	defer c.Close()
-	var stopErr, storeErr error
-	progress, err := r.syncer.Step(ctx, c, func(chain message.Validators) []topology.StakeChange {
-		var effective bool
-		effective, storeErr = storeStakes(r.dir, r.setup, chain)
-		stopErr = r.stopRemoved(chain)
-		desired := r.setup.topology.Genesis.Validators
-		if len(topology.StakeChanges(chain, desired)) == 0 {
-			done = effective && storeErr == nil && stopErr == nil && len(r.setup.leaving) == 0
-			progress := ""
-			if len(r.setup.leaving) > 0 {
-				progress = strings.Join(r.setup.leaving, ", ") + " leaving with the next blocks"
-			}
-			r.setProgress(progress)
-			return nil
-		}
-		changes := rollout.NewChanges(rollout.Stakes{Chain: chain, Desired: desired, Online: r.online(ctx)})
-		r.setProgress(plan.StakeProgress(changes))
-		return changes.Send
-	})
+
+	progress, err := r.syncer.StepWithStaking(ctx, c,
+		func(set message.Validators, staking *message.Staking) []topology.StakeChange {
+			r.chain = stakeplan.Chain{Set: set, Staking: staking}
+			return decide(r.chain)
+		})
 	if len(progress.Rejected) > 0 {
 		r.warnOnce(progress.Rejected[0])
 	}
+
+	return progress, err
+}
+
+// syncStakes reports whether chain and manifest have the same validators.
+func (r *reconciler) syncStakes(ctx context.Context) (done bool, err error) {
+	var stopErr, storeErr error
+	_, err = r.step(ctx, func(chain stakeplan.Chain) (send []topology.StakeChange) {
+		var effective bool
+		effective, storeErr = storeStakes(r.dir, r.setup, chain.Set)
+		stopErr = r.stopRemoved(chain)
+
+		switch desired := r.setup.topology.Genesis.Validators; {
+		case len(chain.Changes(desired)) > 0:
+			changes := rollout.NewChanges(rollout.Stakes{
+				Chain: chain.Set, Staking: chain.Staking, Desired: desired, Online: r.online(ctx),
+			})
+			r.setProgress(plan.StakeProgress(changes))
+			send = changes.Send
+		case len(r.setup.leaving) > 0:
+			r.setProgress(strings.Join(r.setup.leaving, ", ") + " leaving with the next blocks")
+		default:
+			r.setProgress("")
+			done = (effective || chain.Staking != nil) && storeErr == nil && stopErr == nil
+		}
+
+		if chain.HasMaintenance() {
+			done = false
+			send = chain.WithMaintenance(send, stakeplan.Maintenance{Keep: r.starting(ctx)})
+		}
+		return send
+	})
+
 	return done, errors.Join(err, stopErr, storeErr)
 }
 
@@ -173,10 +254,10 @@ func (r *reconciler) warnOnce(err error) {
 	}
 }
 
-func (r *reconciler) stopRemoved(chain message.Validators) error {
+func (r *reconciler) stopRemoved(chain stakeplan.Chain) error {
 	for _, name := range slices.Clone(r.setup.leaving) {
 		v := r.findValidator(name)
-		if slices.ContainsFunc(chain.Validators, func(c message.Validator) bool { return c.Key == v.node.Key }) {
+		if chain.IsMember(v.node.Key) {
 			continue
 		}
 		r.setup.leaving = slices.DeleteFunc(r.setup.leaving, func(leaving string) bool { return leaving == name })

@@ -37,6 +37,13 @@ const (
 
 	// ConditionLotteryFair is true if the draws so far match the stakes.
 	ConditionLotteryFair = "LotteryFair"
+
+	// ConditionValidatorJailed is true if a validator of the spec is jailed for downtime. Ready is
+	// then false. Only networks with staking have it.
+	ConditionValidatorJailed = "ValidatorJailed"
+
+	// ConditionValidatorBanned is the same for a validator that is banned for double signing.
+	ConditionValidatorBanned = "ValidatorBanned"
 )
 
 // Phase summarizes the conditions for users. Programs should use the conditions, because
@@ -51,7 +58,8 @@ const (
 	// PhaseRunning: all validators are online, and their chains match.
 	PhaseRunning Phase = "Running"
 
-	// PhaseDegraded: a quorum is online, but the condition Degraded is true.
+	// PhaseDegraded: a quorum is online, but the condition Degraded, ValidatorJailed or
+	// ValidatorBanned is true.
 	PhaseDegraded Phase = "Degraded"
 
 	// PhaseHalted: no blocks are committed. The conditions contain the reason.

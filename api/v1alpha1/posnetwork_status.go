@@ -12,7 +12,7 @@ type PosNetworkStatus struct {
 	Phase Phase `json:"phase,omitempty"`
 
 	// conditions are Ready, Progressing, Stalled, Degraded, QuorumLost, Diverged, StorageLow,
-	// StakeConcentrated and LotteryFair.
+	// StakeConcentrated and LotteryFair; with staking also ValidatorJailed and ValidatorBanned.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -51,7 +51,8 @@ type PosNetworkStatus struct {
 	// +optional
 	Validators int32 `json:"validators"`
 
-	// readyValidators is the number of validators that are online and have caught up.
+	// readyValidators is the number of validators that are online and have caught up, and are neither
+	// jailed nor banned.
 	// +optional
 	ReadyValidators int32 `json:"readyValidators"`
 
@@ -82,6 +83,10 @@ type PosNetworkStatus struct {
 	// fairness is the audit of the draws so far.
 	// +optional
 	Fairness *Fairness `json:"fairness,omitempty"`
+
+	// staking has the sums of a network with staking.
+	// +optional
+	Staking *StakingStatus `json:"staking,omitempty"`
 
 	// endpoints are the addresses of the network.
 	// +optional
@@ -153,6 +158,10 @@ type ValidatorStatus struct {
 	// evidence is the number of its equivocations.
 	// +optional
 	Evidence int64 `json:"evidence"`
+
+	// staking is its pool on a network with staking.
+	// +optional
+	Staking ValidatorStaking `json:"staking,omitzero"`
 }
 
 // Fairness is the audit of the draws so far.

@@ -343,7 +343,8 @@ type Disruption struct {
 	AllowQuorumLoss *bool `json:"allowQuorumLoss,omitempty"`
 
 	// allowDestructiveTests allows a PosTest in a cluster to use equivocate and wipe, which leave
-	// evidence against validators and delete their data.
+	// evidence against validators and delete their data. With staking, equivocate slashes and bans. If
+	// downtime is slashed, all faults need this consent.
 	// +optional
 	AllowDestructiveTests bool `json:"allowDestructiveTests,omitempty"`
 }

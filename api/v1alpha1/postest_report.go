@@ -80,6 +80,10 @@ type TestedNode struct {
 	// restarts since the test began, including those that it caused.
 	// +optional
 	Restarts int64 `json:"restarts"`
+
+	// staking is its pool on a network with staking.
+	// +optional
+	Staking ValidatorStaking `json:"staking,omitzero"`
 }
 
 // TestSample describes the period since the previous sample.

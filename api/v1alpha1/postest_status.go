@@ -159,6 +159,10 @@ type TestStepStatus struct {
 	// +listType=atomic
 	Wiped []string `json:"wiped,omitempty"`
 
+	// records is the number of committed entries of delegate and undelegate.
+	// +optional
+	Records int64 `json:"records,omitempty"`
+
 	// load is the load in this step.
 	// +optional
 	Load *TestLoadStatus `json:"load,omitempty"`
@@ -236,6 +240,23 @@ type TestedNetwork struct {
 	// load has the same for the load generator.
 	// +optional
 	Load *TestLoadCounters `json:"load,omitempty"`
+
+	// record is the encoded delegation or undelegation that is signed and not committed yet.
+	// +optional
+	Record []byte `json:"record,omitempty"`
+
+	// nonces of the next records of the dev accounts that the test has used.
+	// +optional
+	Nonces map[string]int64 `json:"nonces,omitempty"`
+
+	// stakeHeight is the height after which the stakes of the last edit count, with staking.
+	// +optional
+	StakeHeight int64 `json:"stakeHeight,omitempty"`
+
+	// termTime is the time of the last block at which the final check waited for stakeHeight, or for
+	// the end of a jail term.
+	// +optional
+	TermTime *metav1.MicroTime `json:"termTime,omitempty"`
 }
 
 // TestNodeCounters are the last observed counters of a node.

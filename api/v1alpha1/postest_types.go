@@ -83,7 +83,7 @@ type TestLoad struct {
 // next one lists them, too.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.stop) || !self.stop.exists(v, has(self.disconnect) && v in self.disconnect)",fieldPath=".stop",message="a stopped validator exchanges no messages: list it in stop or in disconnect, not in both"
-// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
+// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate) && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
 type TestStep struct {
 	// name of the step, for reports.
 	// +required
@@ -162,6 +162,24 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Wipe []string `json:"wipe,omitempty"`
 
+	// delegate lists delegations of dev accounts, which stay in place. The step does not end before
+	// they are committed. It requires a network with staking.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=10
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	// +kubebuilder:validation:XValidation:rule="self.all(d, has(d.amount))",message="each delegation needs an amount"
+	Delegate []TestDelegation `json:"delegate,omitempty"`
+
+	// undelegate lists delegations that are taken back, after those of delegate are committed.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=10
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	Undelegate []TestDelegation `json:"undelegate,omitempty"`
+
 	// apply is an edit of the network's spec. It is merged like in server-side apply, and stays in
 	// place. A step with until does not end before the network matches the new spec.
 	// +optional
@@ -190,6 +208,27 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(us|µs|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('24h')",message="for must be a duration from 1s to 24h, such as 30s or 5m"
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(oldSelf)",message="a test runs once and is immutable; create a new one with another name"
 	For metav1.Duration `json:"for,omitzero"`
+}
+
+// TestDelegation moves tokens between a dev account and the pool of a validator.
+type TestDelegation struct {
+	// account is the name of a dev account, such as dev0.
+	// +required
+	// +kubebuilder:validation:MaxLength=5
+	// +kubebuilder:validation:XValidation:rule="self.matches('^dev[1-9]?[0-9]$')",message="an account of a test is one of dev0 to dev99"
+	Account string `json:"account"`
+
+	// validator is the name of a validator.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=27
+	Validator string `json:"validator"`
+
+	// amount in tokens. Without it, undelegate takes back everything.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=9007199254740991
+	Amount int64 `json:"amount,omitempty"`
 }
 
 // TestDelay delays messages between validators.

@@ -80,3 +80,87 @@ type DowntimePenalty struct {
 	// +kubebuilder:validation:Maximum=10000000
 	JailBlocks int64 `json:"jailBlocks,omitempty"`
 }
+
+// StakingStatus has the sums over all validators, in tokens.
+type StakingStatus struct {
+	// bonded tokens are in the pools of validators.
+	// +optional
+	Bonded int64 `json:"bonded"`
+
+	// pending deposits wait for the end of the epoch.
+	// +optional
+	Pending int64 `json:"pending"`
+
+	// unbonding tokens have left the pools, and wait for their payout.
+	// +optional
+	Unbonding int64 `json:"unbonding"`
+
+	// burned by slashing since the genesis.
+	// +optional
+	Burned int64 `json:"burned"`
+}
+
+// ValidatorState says whether a validator may vote. Later releases may add states.
+type ValidatorState string
+
+// The states of a validator on a network with staking.
+const (
+	// ValidatorActive: it votes, or will within two blocks.
+	ValidatorActive ValidatorState = "Active"
+
+	// ValidatorJailed: it has signed too few blocks. Its node returns by itself after the term.
+	ValidatorJailed ValidatorState = "Jailed"
+
+	// ValidatorBanned: it has signed conflicting messages. Its key never returns.
+	ValidatorBanned ValidatorState = "Banned"
+
+	// ValidatorRemoved: it has no stake in the spec. Its delegations are returned.
+	ValidatorRemoved ValidatorState = "Removed"
+)
+
+// ValidatorStaking is the pool of a validator, with its penalties. Amounts are in tokens.
+type ValidatorStaking struct {
+	// state is Active, Jailed, Banned or Removed.
+	// +optional
+	State ValidatorState `json:"state,omitempty"`
+
+	// configuredStake is the stake of the spec, as the chain last received it.
+	// +optional
+	ConfiguredStake int64 `json:"configuredStake"`
+
+	// commissionPercent on the chain.
+	// +optional
+	CommissionPercent int64 `json:"commissionPercent"`
+
+	// ownStake is the validator's part of its pool, after rewards and slashing.
+	// +optional
+	OwnStake int64 `json:"ownStake"`
+
+	// delegatedStake is the rest of the pool.
+	// +optional
+	DelegatedStake int64 `json:"delegatedStake"`
+
+	// rewards since the genesis, including the commission.
+	// +optional
+	Rewards int64 `json:"rewards"`
+
+	// slashed tokens since the genesis, own and delegated.
+	// +optional
+	Slashed int64 `json:"slashed"`
+
+	// countedBlocks is the number of blocks in the downtime window. 0 means that the uptime is unknown.
+	// +optional
+	CountedBlocks int64 `json:"countedBlocks"`
+
+	// signedBlocks is how many of them the validator has signed.
+	// +optional
+	SignedBlocks int64 `json:"signedBlocks"`
+
+	// jailedUntil is the first height at which a jailed validator can return.
+	// +optional
+	JailedUntil int64 `json:"jailedUntil,omitempty"`
+
+	// maintenance is true while the operator restarts the node. Its absences do not count.
+	// +optional
+	Maintenance bool `json:"maintenance,omitempty"`
+}

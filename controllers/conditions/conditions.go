@@ -12,11 +12,13 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// conditionChecks are in the order of the status. Each returns the status, the reason and the message.
-var conditionChecks = []struct {
+type conditionCheck struct {
 	condition string
 	check     func(*evaluation) metav1.Condition
-}{
+}
+
+// conditionChecks are in the order of the status. Each returns the status, the reason and the message.
+var conditionChecks = []conditionCheck{
 	{v1alpha1.ConditionReady, ready},
 	{v1alpha1.ConditionProgressing, progressing},
 	{v1alpha1.ConditionStalled, stalled},
@@ -43,6 +45,7 @@ func conditionUnknown(reason, format string, args ...any) metav1.Condition {
 // ready is true if the spec is rolled out and the network is healthy. Deployment tools wait for it.
 func ready(e *evaluation) metav1.Condition {
 	unhealthy := degraded(e)
+	staking := e.findStakingIssue()
 	switch {
 	case e.InvalidSpec != nil:
 		return conditionFalse(e.InvalidSpec.Reason, "%s", e.InvalidSpec.Message)
@@ -58,6 +61,8 @@ func ready(e *evaluation) metav1.Condition {
 		return conditionFalse("QuorumLost", "%s", e.onlineStakeMessage())
 	case unhealthy.Status == metav1.ConditionTrue:
 		return conditionFalse(unhealthy.Reason, "%s", unhealthy.Message)
+	case staking != nil:
+		return conditionFalse(staking.Reason, "%s", staking.Message)
 	case e.Hibernated:
 		return conditionTrue("Hibernated", "the network is suspended: no node runs, and all data is kept")
 	}

@@ -30,11 +30,14 @@ type evaluation struct {
 	stallMessage     string   // why no block is committed; empty: blocks are
 	forkMessage      string   // which validators have different blocks, and what to do; empty: none
 	acknowledgedFork string   // the same up to the acknowledged height
+
+	pools map[string]v1alpha1.ValidatorStaking // by node
 }
 
 func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	e := &evaluation{Observation: o, stakes: newStakes(o.Nodes, o.Validators)}
 	e.head = e.stakes.confirmedHead(o.Nodes)
+	e.pools = findPools(o, previous.ValidatorStatuses)
 	for i := range o.Nodes {
 		e.addNode(&o.Nodes[i])
 	}
@@ -66,6 +69,8 @@ func (e *evaluation) addNode(n *Node) {
 		e.inconsistent = append(e.inconsistent, fmt.Sprintf("%s reports block %d, which no other validator has", n.Name, n.ClaimedHeight))
 	case !n.Status.Ready:
 		e.behind = append(e.behind, n.Name)
+	case e.isPenalized(n):
+		e.caughtUpStake += stake
 	default:
 		e.readyNodes++
 		e.caughtUpStake += stake

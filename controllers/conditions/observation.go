@@ -39,6 +39,7 @@ type Observation struct {
 	Endpoints  v1alpha1.Endpoints
 
 	ProposalEvidence []message.ProposalEvidence // like Evidence, which is that of votes
+	Staking          *message.Staking           // like Validators; also nil on a network without staking
 }
 
 // Issue is a problem that the user must know of.

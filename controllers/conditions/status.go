@@ -30,6 +30,7 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 		Evidence:           previous.Evidence,
 		Endpoints:          o.Endpoints,
 		Fairness:           previous.Fairness,
+		Staking:            stakingStatus(o.Staking, previous.Staking),
 	}
 	if e.head != nil {
 		s.Height = toInt64(e.head.Status.Height)
@@ -44,7 +45,10 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 	s.Validators, s.ReadyValidators = int32(len(o.Nodes)-e.fullNodes), int32(e.readyNodes)
 	s.FullNodes, s.ReadyFullNodes = int32(e.fullNodes), int32(e.fullNodes-len(e.unreadyFullNodes))
 	s.ValidatorStatuses = e.validatorStatuses(previous.ValidatorStatuses)
-	s.Conditions = e.conditions(previous.Conditions)
+	s.Conditions = e.conditions(conditionChecks, previous.Conditions)
+	if s.Staking != nil {
+		s.Conditions = append(s.Conditions, e.conditions(stakingChecks, previous.Conditions)...)
+	}
 	s.Phase = e.phase(s.Conditions)
 	return s
 }
@@ -107,13 +111,16 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		v := old[n.Name]
 		v.Name, v.Address, v.Stake, v.Online = n.Name, n.Address, toInt64(n.Stake), n.Status != nil
 		v.FullNode = e.stakes.isFullNode(n)
+		v.Staking = e.pools[n.Name]
 		if n.Status != nil {
 			v.Height = toInt64(n.Status.Height)
 		}
 		if e.Validators != nil {
-			chain := e.stakes.validators[n.Name]
+			chain, isListed := e.stakes.validators[n.Name]
 			v.EffectiveStake = toInt64(chain.EffectiveStake)
-			v.Drawn, v.Won, v.Missed = toInt64(chain.Drawn), toInt64(chain.Won), toInt64(chain.Missed)
+			if isListed || v.Staking.State == "" { // the chain has no counters of a jailed or banned validator
+				v.Drawn, v.Won, v.Missed = toInt64(chain.Drawn), toInt64(chain.Won), toInt64(chain.Missed)
+			}
 			v.Evidence = evidence[n.Name]
 		}
 		out = append(out, v)
@@ -121,9 +128,9 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 	return out
 }
 
-func (e *evaluation) conditions(previous []metav1.Condition) []metav1.Condition {
-	out := make([]metav1.Condition, 0, len(conditionChecks))
-	for _, c := range conditionChecks {
+func (e *evaluation) conditions(checks []conditionCheck, previous []metav1.Condition) []metav1.Condition {
+	out := make([]metav1.Condition, 0, len(checks))
+	for _, c := range checks {
 		now := c.check(e)
 		now.Type, now.Message = c.condition, printable.Truncate(now.Message, maxMessageBytes-len("…"))
 		now.ObservedGeneration, now.LastTransitionTime = e.Generation, metav1.NewTime(e.Time)
@@ -152,7 +159,8 @@ func (e *evaluation) phase(conditions []metav1.Condition) v1alpha1.Phase {
 		return v1alpha1.PhaseHalted
 	case e.Paused:
 		return v1alpha1.PhasePaused
-	case isTrue(v1alpha1.ConditionDegraded):
+	case isTrue(v1alpha1.ConditionDegraded), isTrue(v1alpha1.ConditionValidatorJailed),
+		isTrue(v1alpha1.ConditionValidatorBanned):
 		return v1alpha1.PhaseDegraded
 	}
 	return v1alpha1.PhaseRunning

@@ -11,7 +11,10 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/stakesync"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/loadgen/testload"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -172,6 +175,7 @@ func (w *worker) run(ctx context.Context) {
 		case w.monitor.slots <- struct{}{}:
 		}
 		s := poller.Poll(ctx, n)
+		s.Ledger = poller.PollLedger(ctx, n.Ledger)
 		w.syncStakes(ctx, poller, n)
 		<-w.monitor.slots
 		if ctx.Err() != nil {
@@ -198,8 +202,12 @@ func (w *worker) syncStakes(ctx context.Context, p *Poller, n Network) {
 	if w.syncer == nil || w.authority != n.Authority.Public() {
 		w.syncer, w.authority = stakesync.New(n.Authority, n.ID), n.Authority.Public()
 	}
+
+	current := func(set message.Validators, staking *message.Staking) []topology.StakeChange {
+		return stakeplan.Chain{Set: set, Staking: staking}.Current(n.StakeChanges)
+	}
 	err := p.withHead(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		w.progress, err = w.syncer.Step(ctx, c, stakesync.FilterCurrent(n.StakeChanges))
+		w.progress, err = w.syncer.StepWithStaking(ctx, c, current)
 		return err
 	})
 	if w.syncError = ""; err != nil {

@@ -35,8 +35,8 @@ var (
 	// statusLimits of a status, which has up to 7 KiB, 12 KiB of faults and 6 KiB of equivocators, and of
 	// ten winners.
 	statusLimits = client.Limits{Bytes: 32 << 10, Values: 2048}
-	// listLimits of the validators, the fairness audit and the evidence of the largest network.
-	listLimits = client.Limits{Bytes: 256 << 10, Values: 4096}
+	// listLimits of the validators, the pools, the fairness audit and the evidence of the largest network.
+	listLimits = client.Limits{Bytes: 256 << 10, Values: 8192}
 )
 
 // Options adapts a Poller to its caller.
@@ -64,6 +64,7 @@ type Poller struct {
 	listsHead     types.Hash
 	evidenceCount int
 	validators    *message.Validators
+	staking       *message.Staking
 	fairness      *message.Fairness
 	evidence      message.EvidenceList
 }
@@ -106,6 +107,7 @@ func (p *Poller) Poll(ctx context.Context, n Network) *Snapshot {
 
 func (p *Poller) snapshot() *Snapshot {
 	s := &Snapshot{Time: time.Now(), Nodes: make([]Node, len(p.nodes)), Validators: p.validators, Fairness: p.fairness}
+	s.Staking = p.staking
 	s.Evidence = p.evidence.Evidence
 	s.ProposalEvidence = p.evidence.Proposals
 
@@ -218,6 +220,13 @@ func (p *Poller) fetchLists(ctx context.Context, c *client.Client) error {
 		if err := p.fetchEvidence(ctx, c); err != nil {
 			return err
 		}
+	}
+	if status.Params.Staking.Enabled() {
+		staking, err := c.Staking(ctx)
+		if err != nil {
+			return err
+		}
+		p.staking = &staking
 	}
 	p.listsHead, p.evidenceCount, p.validators, p.fairness = status.HeadHash, status.Evidence, &validators, &fairness
 	return nil

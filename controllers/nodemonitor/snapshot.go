@@ -30,6 +30,7 @@ type Network struct {
 	Authority types.PrivateKey
 	IsTested  bool // the network is polled more often, and each poll is reported
 	Load      LoadTarget
+	Ledger    testrun.LedgerOrders // which a Monitor executes after each poll
 }
 
 // Target is a node to poll.
@@ -57,6 +58,7 @@ type Snapshot struct {
 
 	// Lists that the head returned. nil: none has yet.
 	Validators       *message.Validators
+	Staking          *message.Staking // also nil on a network without staking
 	Fairness         *message.Fairness
 	Evidence         []message.Evidence
 	ProposalEvidence []message.ProposalEvidence
@@ -64,6 +66,7 @@ type Snapshot struct {
 	Load      *testrun.Load // nil: it does not run
 	LoadError string        // why
 	LoadPod   string        // LoadTarget.Pod of this poll
+	Ledger    testrun.Ledger
 
 	StakeSync      stakesync.Progress
 	StakeSyncError string // why stake changes cannot be submitted; empty: they can
@@ -86,6 +89,7 @@ func (s *Snapshot) Fill(o *conditions.Observation) {
 		o.Nodes[i] = n.Node
 	}
 	o.Validators, o.Fairness, o.Evidence = s.Validators, s.Fairness, s.Evidence
+	o.Staking = s.Staking
 	o.ProposalEvidence = s.ProposalEvidence
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -16,7 +17,10 @@ type Stakes struct {
 	Chain   message.Validators       // as reported by a node that has caught up
 	Desired []genesis.Validator      // of the spec
 	Online  map[types.PublicKey]bool // keys of the nodes that are online
+	Staking *message.Staking         // from the same node; nil: the network has no staking
 }
+
+func (s Stakes) chain() stakeplan.Chain { return stakeplan.Chain{Set: s.Chain, Staking: s.Staking} }
 
 // Changes are the stake changes that a network needs.
 type Changes struct {
@@ -34,7 +38,7 @@ type Changes struct {
 // up, and before others leave. Nothing is submitted without an online quorum, because no block
 // would include it.
 func NewChanges(s Stakes) Changes {
-	all := topology.StakeChanges(s.Chain, s.Desired)
+	all := s.chain().Changes(s.Desired)
 	if len(all) == 0 {
 		return Changes{}
 	}
@@ -46,6 +50,7 @@ func NewChanges(s Stakes) Changes {
 	send, left := simulation.selectSendable(now)
 	out := Changes{Send: send}
 
+	simulation.beforeEpoch = nil
 	simulation.online = maps.Clone(s.Online) // once the joining validators are online too
 	for _, c := range later {
 		simulation.online[c.Key] = true
@@ -107,6 +112,8 @@ func waitingMessage(waiting []topology.StakeChange, online map[types.PublicKey]b
 	switch {
 	case len(waiting) == 0:
 		return ""
+	case len(first) == 0:
+		return topology.FormatChanges(then) + " after the end of the epoch"
 	case len(then) == 0:
 		return topology.FormatChanges(first) + " once caught up"
 	}

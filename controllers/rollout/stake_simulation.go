@@ -6,21 +6,34 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/types"
 )
 
-// stakeSimulation applies stake changes to the stakes of the newest block. The effect of a change
+// stakeSimulation applies stake changes to the weights of the newest block. The effect of a change
 // on the margin does not depend on earlier changes.
 type stakeSimulation struct {
 	validators map[types.PublicKey]topology.StakeChange // with the last change of each
+	chain      stakeplan.Chain
 	online     map[types.PublicKey]bool
 	stakeTotals
+
+	// With staking, validators join and leave at once, but the other weights change at the end of the epoch.
+	// beforeEpoch has the totals until then; nil: they do not matter.
+	beforeEpoch *stakeTotals
 }
 
 func newStakeSimulation(s Stakes) *stakeSimulation {
-	m := &stakeSimulation{validators: map[types.PublicKey]topology.StakeChange{}, online: s.Online}
-	for _, v := range s.Chain.Validators {
+	m := &stakeSimulation{validators: map[types.PublicKey]topology.StakeChange{}, chain: s.chain(), online: s.Online}
+	for _, v := range m.chain.Members().Validators {
 		m.apply(topology.StakeChange{Name: v.Name, Key: v.Key, Stake: v.Stake})
+	}
+
+	if s.Staking != nil {
+		m.beforeEpoch = &stakeTotals{}
+		for _, v := range s.Staking.Validators {
+			*m.beforeEpoch = m.add(*m.beforeEpoch, v.Key, v.NextStake)
+		}
 	}
 	return m
 }
@@ -53,20 +66,44 @@ func (m *stakeSimulation) isAllowed(c topology.StakeChange) bool {
 	case t.total == 0 || t.total > types.MaxAmount:
 		return false
 	}
+
+	if m.beforeEpoch != nil && c.Stake == 0 {
+		if early := m.totalsBeforeEpoch(c); !early.isQuorum() && early.margin() <= m.beforeEpoch.margin() {
+			return false
+		}
+	}
 	return t.isQuorum() || t.margin() > m.margin()
 }
 
 func (m *stakeSimulation) totalsAfter(c topology.StakeChange) stakeTotals {
-	t := m.stakeTotals
-	increase := c.Stake - m.validators[c.Key].Stake // modulo 2^64
+	old := m.chain.Weight(c.Key, m.validators[c.Key].Stake)
+
+	return m.add(m.stakeTotals, c.Key, m.chain.Weight(c.Key, c.Stake)-old)
+}
+
+func (m *stakeSimulation) totalsBeforeEpoch(c topology.StakeChange) stakeTotals {
+	switch {
+	case c.OldStake == 0:
+		return m.add(*m.beforeEpoch, c.Key, c.Stake)
+	case c.Stake == 0:
+		return m.add(*m.beforeEpoch, c.Key, -m.chain.Find(c.Key).NextStake)
+	}
+	return *m.beforeEpoch
+}
+
+// add returns totals in which the weight of a validator has increased, modulo 2^64.
+func (m *stakeSimulation) add(t stakeTotals, key types.PublicKey, increase uint64) stakeTotals {
 	t.total += increase
-	if m.online[c.Key] {
+	if m.online[key] {
 		t.online += increase
 	}
 	return t
 }
 
 func (m *stakeSimulation) apply(c topology.StakeChange) {
+	if m.beforeEpoch != nil {
+		*m.beforeEpoch = m.totalsBeforeEpoch(c)
+	}
 	m.stakeTotals = m.totalsAfter(c)
 	if m.validators[c.Key] = c; c.Stake == 0 {
 		delete(m.validators, c.Key)

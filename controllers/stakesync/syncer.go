@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -67,6 +68,15 @@ func New(authority types.PrivateKey, network types.Hash) *Syncer {
 // changes that can be submitted now, in their order, for the current validators of the chain. It is
 // not called if the node has not caught up. After an error, the next step can use another node.
 func (s *Syncer) Step(ctx context.Context, c *client.Client, decide func(message.Validators) []topology.StakeChange) (Progress, error) {
+	return s.StepWithStaking(ctx, c, func(set message.Validators, _ *message.Staking) []topology.StakeChange {
+		return decide(set)
+	})
+}
+
+// StepWithStaking is like Step. decide also receives the pools, which are nil on a network without staking.
+func (s *Syncer) StepWithStaking(
+	ctx context.Context, c *client.Client, decide func(message.Validators, *message.Staking) []topology.StakeChange,
+) (Progress, error) {
 	if err := s.refreshStates(ctx, c); err != nil {
 		return s.progress(), err
 	}
@@ -74,12 +84,12 @@ func (s *Syncer) Step(ctx context.Context, c *client.Client, decide func(message
 	if err != nil || !status.Ready {
 		return s.progress(), err
 	}
-	chain, err := c.Validators(ctx, 0)
+	chain, err := fetchChain(ctx, c, status.Params.Staking.Enabled())
 	if err != nil {
 		return s.progress(), err
 	}
 	s.markAlreadyApplied(chain)
-	changes := decide(chain)
+	changes := settingsFirst(decide(chain.Set, chain.Staking))
 	if len(changes) == 0 || time.Now().Before(s.retryAt) {
 		return s.progress(), nil
 	}
@@ -90,6 +100,17 @@ func (s *Syncer) Step(ctx context.Context, c *client.Client, decide func(message
 		err = s.signAndSubmit(ctx, c, changes)
 	}
 	return s.progress(), err
+}
+
+func fetchChain(ctx context.Context, c *client.Client, hasStaking bool) (stakeplan.Chain, error) {
+	set, err := c.Validators(ctx, 0)
+	if err != nil || !hasStaking {
+		return stakeplan.Chain{Set: set}, err
+	}
+
+	staking, err := c.Staking(ctx)
+
+	return stakeplan.Chain{Set: set, Staking: &staking}, err
 }
 
 // refreshStates requests the states of pending records. It submits records again that the node does
@@ -122,15 +143,29 @@ func (s *Syncer) refreshStates(ctx context.Context, c *client.Client) error {
 
 // markAlreadyApplied marks dropped changes as committed if the chain has the desired stake. This
 // happens if a change was submitted twice, for example after a restart of this process.
-func (s *Syncer) markAlreadyApplied(chain message.Validators) {
+func (s *Syncer) markAlreadyApplied(chain stakeplan.Chain) {
 	for _, one := range s.batch {
-		if one.state == message.Dropped && stakeOf(chain, one.change.Key) == one.change.Stake {
+		if one.state == message.Dropped && chain.Has(one.change) {
 			one.state = message.Committed
 		}
 	}
 	if !slices.ContainsFunc(s.batch, func(one *submission) bool { return one.state == message.Dropped }) {
 		s.retryAt = time.Time{}
 	}
+}
+
+// settingsFirst moves changes of maintenance and commission to the front. A record that the chain always rejects,
+// such as the return of a banned key, holds up all later nonces. The others keep their order, which the quorum needs.
+func settingsFirst(changes []topology.StakeChange) []topology.StakeChange {
+	var settings, stakes []topology.StakeChange
+	for _, c := range changes {
+		if c.Stake == c.OldStake {
+			settings = append(settings, c)
+		} else {
+			stakes = append(stakes, c)
+		}
+	}
+	return append(settings, stakes...)
 }
 
 func (s *Syncer) hasPending() bool {
@@ -189,24 +224,8 @@ func (s *Syncer) progress() (p Progress) {
 }
 
 // FilterCurrent returns a function for Step that selects the changes whose old stakes are those of
-// the chain. Others have been applied already, or were computed for an earlier state.
+// the chain. Others have been applied already, or were computed for an earlier state. It is for
+// networks without staking.
 func FilterCurrent(changes []topology.StakeChange) func(message.Validators) []topology.StakeChange {
-	return func(chain message.Validators) (current []topology.StakeChange) {
-		for _, c := range changes {
-			if stake := stakeOf(chain, c.Key); stake == c.OldStake && stake != c.Stake {
-				current = append(current, c)
-			}
-		}
-		return current
-	}
-}
-
-// stakeOf returns the stake of a validator by the newest block; 0: it is no validator.
-func stakeOf(chain message.Validators, key types.PublicKey) uint64 {
-	for _, v := range chain.Validators {
-		if v.Key == key {
-			return v.Stake
-		}
-	}
-	return 0
+	return func(set message.Validators) []topology.StakeChange { return stakeplan.Chain{Set: set}.Current(changes) }
 }

@@ -36,6 +36,9 @@ func (u *update) explainExpression(e *expression.Expression) string {
 	if uses(e, "equivocations") && u.status.Network.Equivocations > 0 {
 		cause = "the test made " + listNames(u.orderedEquivocators()) + " equivocate"
 	}
+	if penalties := u.describePenalties(); penalties != "" && (uses(e, "stake") || uses(e, stakingVariables...)) {
+		cause = cmp.Or(cause, penalties+u.describeFaults())
+	}
 	if uses(e, "lag", "heights", "onlineStake") {
 		cause = cmp.Or(cause, u.explainLag())
 	}

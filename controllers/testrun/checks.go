@@ -16,6 +16,8 @@ const (
 	checkWithhold   = "withhold"
 	checkCensor     = "censor"
 	checkApply      = "apply"
+	checkDelegate   = "delegate"
+	checkUndelegate = "undelegate"
 	checkAlways     = "always"
 	checkUntil      = "until"
 )
@@ -31,7 +33,7 @@ const (
 	checkRate       = "rate"
 )
 
-// maxEvidenceBytes keeps the status of the largest test, with 557 checks, far below the 1.5 MiB of etcd.
+// maxEvidenceBytes keeps the status of the largest test, with 657 checks, far below the 1.5 MiB of etcd.
 const maxEvidenceBytes = 512
 
 // Plan lists the steps and checks in a status that has none, as the first Update does. It completes the
@@ -85,6 +87,11 @@ func (s *step) checks() []v1alpha1.TestCheck {
 
 	if s.Apply != nil {
 		list = append(list, newCheck(s.Name, checkApply, "the edit is rolled out"))
+	}
+	for _, field := range []string{checkDelegate, checkUndelegate} {
+		if description := s.describeDelegations(field); description != "" {
+			list = append(list, newCheck(s.Name, field, description))
+		}
 	}
 	if s.always != nil {
 		list = append(list, newCheck(s.Name, checkAlways, s.Always))

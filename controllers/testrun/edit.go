@@ -112,6 +112,10 @@ func previewEdit(spec *v1alpha1.PosNetworkSpec, text []byte) (*v1alpha1.PosNetwo
 
 // findGenesisChange returns an immutable field in which two specs differ; empty: there is none.
 func findGenesisChange(before, after *v1alpha1.PosNetworkSpec) string {
+	if !equality.Semantic.DeepEqual(before.Staking, after.Staking) {
+		return "spec.staking"
+	}
+
 	console := after.Console
 	console.Enabled = before.Console.Enabled // the only mutable field
 
@@ -165,6 +169,10 @@ func (u *update) observeEdit() {
 // findPendingStake returns how the effective stakes differ from the spec; empty: they do not. A network is
 // reconciled as soon as its new stakes are committed, which is before they count.
 func (u *update) findPendingStake() string {
+	if u.Network.Spec.Staking != nil {
+		return u.findPendingBond()
+	}
+
 	reason := "a new stake counts two blocks after its record"
 	if u.isChainIdle() {
 		reason += ", and the chain is idle: add a load, and wait for the edit with until"

@@ -204,6 +204,10 @@ func (u *update) findEffect(current *step, s *v1alpha1.TestStepStatus, f fault) 
 			}
 		}
 		return listNames(f.validators) + " started without data and caught up", true
+	case checkEquivocate:
+		if u.Network.Spec.Staking != nil {
+			return u.findBans(f.validators)
+		}
 	}
 	return u.findMisbehavior(s, f)
 }
@@ -213,6 +217,10 @@ func (u *update) findMisbehavior(s *v1alpha1.TestStepStatus, f fault) (string, b
 	for _, name := range f.validators {
 		effect := effectOf(u.Nodes[name], f.field)
 		isInStep := effect != nil && toInt64(effect.LastHeight) > s.FromHeight
+		if effect != nil && effect.LastHeight > 0 && u.row(name).Staking.State == v1alpha1.ValidatorJailed {
+			isInStep = true // fast blocks have jailed it before its order was confirmed
+		}
+
 		switch {
 		case !isInStep && f.field == checkCensor:
 			return name + " proposed no block while records waited: add a load, or lengthen the step", false

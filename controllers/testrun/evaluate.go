@@ -17,6 +17,9 @@ func (u *update) evaluate(current *step, s *v1alpha1.TestStepStatus) outcome {
 	isConfirmed := u.progress == ""
 	if isConfirmed {
 		u.observeEffects(current, s)
+		if o := u.observeDelegations(current, s); o.verdict != "" {
+			return o
+		}
 	}
 
 	isOver := s.Duration.Duration >= current.For.Duration
@@ -82,6 +85,10 @@ func (u *update) evaluateUntil(current *step, s *v1alpha1.TestStepStatus, isOver
 		if isOver {
 			return u.failEdit(edit, limit)
 		}
+		return outcome{}
+	}
+
+	if len(current.delegationsLeft(s)) > 0 {
 		return outcome{}
 	}
 

@@ -18,19 +18,26 @@ import (
 // loadPrefix is that of the variables that require a load.
 const loadPrefix = "load."
 
-// perNode is the type of the variables that have a number for each node.
+// perNode is the type of the variables that have a number for each node, or for each dev account.
 var perNode = cel.MapType(cel.StringType, cel.IntType)
+
+var flagPerNode = cel.MapType(cel.StringType, cel.BoolType)
 
 var expressions = expression.New("expression", "blocks >= 5 && lag == 0",
 	"an expression is a CEL condition without macros. It can use the ints height, blocks, lag, maxRound, pool, "+
 		"equivocations, load.sent, load.committed and load.rejected, the doubles onlineStake and load.slowdown, "+
 		"the durations maxBlockTime, load.p50 and load.p99, which are compared with values such as duration('10s'), "+
-		"the bool fair, and won, missed, restarts and heights, which have a number per node, as in won.alice >= 1",
+		"the bool fair, and won, missed, restarts, heights and stake, which have a number per node, as in won.alice >= 1. "+
+		"With staking, there are also the int burned; jailed, banned, ownStake, rewards and slashed per node; "+
+		"and balance, delegated and unbonding per dev account",
 	map[string]*cel.Type{
 		"height": cel.IntType, "blocks": cel.IntType, "lag": cel.IntType, "equivocations": cel.IntType,
 		"maxRound": cel.IntType, "pool": cel.IntType,
 		"onlineStake": cel.DoubleType, "maxBlockTime": cel.DurationType, "fair": cel.BoolType,
-		"won": perNode, "missed": perNode, "restarts": perNode, "heights": perNode,
+		"won": perNode, "missed": perNode, "restarts": perNode, "heights": perNode, "stake": perNode,
+		"burned": cel.IntType, "jailed": flagPerNode, "banned": flagPerNode,
+		"ownStake": perNode, "rewards": perNode, "slashed": perNode,
+		"balance": perNode, "delegated": perNode, "unbonding": perNode,
 		"load.sent": cel.IntType, "load.committed": cel.IntType, "load.rejected": cel.IntType,
 		"load.p50": cel.DurationType, "load.p99": cel.DurationType, "load.slowdown": cel.DoubleType,
 	})
@@ -57,7 +64,9 @@ func (u *update) values(s *v1alpha1.TestStepStatus) map[string]any {
 		"missed":        byNode(func(n v1alpha1.TestedNode) int64 { return s.Missed[n.Name] }),
 		"restarts":      byNode(func(n v1alpha1.TestedNode) int64 { return n.Restarts }),
 		"heights":       byNode(func(n v1alpha1.TestedNode) int64 { return n.Height }),
+		"stake":         byNode(func(n v1alpha1.TestedNode) int64 { return n.Stake }),
 	}
+	u.addStakingValues(v)
 
 	if size, isKnown := u.largestPool(); isKnown {
 		v["pool"] = size
@@ -156,11 +165,17 @@ func formatValue(value any) string {
 	case time.Duration:
 		return value.Round(time.Millisecond).String()
 	case map[string]int64:
-		var list []string
-		for _, name := range slices.Sorted(maps.Keys(value)) {
-			list = append(list, fmt.Sprintf("%s: %d", name, value[name]))
-		}
-		return "{" + printable.Truncate(strings.Join(list, ", "), 200) + "}"
+		return formatMap(value)
+	case map[string]bool:
+		return formatMap(value)
 	}
 	return fmt.Sprint(value)
+}
+
+func formatMap[T any](values map[string]T) string {
+	var list []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		list = append(list, fmt.Sprintf("%s: %v", name, values[name]))
+	}
+	return "{" + printable.Truncate(strings.Join(list, ", "), 200) + "}"
 }

@@ -18,8 +18,11 @@ func (u *update) evaluateFinal(s *v1alpha1.TestStepStatus) outcome {
 	if u.progress != "" {
 		return outcome{}
 	}
+	if o := u.awaitTerm(s); o.verdict != "" {
+		return o
+	}
 	if edit := pendingEdit(u.status); edit != nil {
-		if limit := u.restartTimeout(); s.Duration.Duration >= limit {
+		if limit := u.restartTimeout(); u.waitedSince(s.StartTime.Time) >= limit {
 			return u.failEdit(edit, limit)
 		}
 		u.progress = edit.Evidence
@@ -41,7 +44,7 @@ func (u *update) evaluateFinal(s *v1alpha1.TestStepStatus) outcome {
 	}
 	for _, name := range order {
 		if c := u.check("", name); c.Result != v1alpha1.CheckHeld {
-			return u.awaitRecovery(c, next, u.Time.Sub(since))
+			return u.awaitRecovery(c, next, u.waitedSince(since))
 		}
 	}
 
@@ -87,8 +90,12 @@ func (u *update) observeRecovery() {
 	for _, name := range names {
 		issue = cmp.Or(issue, u.findNodeIssue(name))
 	}
+	issue = cmp.Or(issue, u.findJailIssue())
 
 	evidence := fmt.Sprintf("%d of %d nodes are online and have caught up", len(names), len(names))
+	if penalties := u.describePenalties(); penalties != "" {
+		evidence += "; " + penalties
+	}
 	u.holdIf(u.check("", checkRecovery), issue == "", cmp.Or(issue, evidence))
 }
 

@@ -1,6 +1,7 @@
 package testrun
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,7 +13,7 @@ import (
 
 // observeInvariants checks what must hold at every observation.
 func (u *update) observeInvariants() outcome {
-	equivocation := u.observeEvidence()
+	equivocation := cmp.Or(u.observeEvidence(), u.findUnorderedBan())
 	diverged := meta.FindStatusCondition(u.Network.Status.Conditions, v1alpha1.ConditionDiverged)
 
 	switch {

@@ -41,6 +41,7 @@ func (u *update) updateTable() {
 	for _, v := range u.Network.Status.ValidatorStatuses {
 		n := u.row(v.Name)
 		n.Stake = v.EffectiveStake
+		n.Staking = v.Staking
 		n.Height = v.Height
 	}
 
@@ -60,6 +61,7 @@ func (u *update) updateTable() {
 		case !slices.Contains(names, n.Name):
 			n.Step = stateRemoved
 			n.Stake = 0
+			n.Staking = v1alpha1.ValidatorStaking{}
 		case u.isKilledBy(len(u.status.Steps)-1, n.Name):
 			n.Step = stateStopped
 		case n.Step == stateStopped || n.Step == stateStarting:

@@ -31,6 +31,20 @@ type step struct {
 	isFinal       bool
 }
 
+func (s *step) expressions() []*expression.Expression {
+	both := []*expression.Expression{s.until, s.always}
+
+	return slices.DeleteFunc(both, func(e *expression.Expression) bool { return e == nil })
+}
+
+// keys returns the names that the expressions of a step look up.
+func (s *step) keys() (keys []expression.Key) {
+	for _, e := range s.expressions() {
+		keys = append(keys, expression.Keys(e)...)
+	}
+	return keys
+}
+
 // blocksStep is the step of a test without steps.
 var blocksStep = v1alpha1.TestStep{
 	Name: "blocks", Until: "blocks >= 5 && lag == 0", For: metav1.Duration{Duration: 5 * time.Minute},
@@ -133,6 +147,13 @@ func (t *Test) compile(text string, stepIndex int) (*expression.Expression, erro
 	if stepIndex == 0 && uses(e, "load.slowdown") {
 		return nil, fmt.Errorf("expression %q: load.slowdown is relative to the first step, where it is always 1: "+
 			"add a step without faults before this one", text)
+	}
+
+	for _, key := range expression.Keys(e) {
+		if key.IsIn && slices.Contains(stakingVariables, key.Map) {
+			return nil, fmt.Errorf("expression %q: every name is in %s: use its value, as in %s[%q]",
+				text, key.Map, key.Map, key.Name)
+		}
 	}
 	return e, nil
 }

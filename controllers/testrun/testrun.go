@@ -31,6 +31,9 @@ type Observation struct {
 	Winners []message.Winner
 	// Disposable says that the network exists for this test only, which allows destructive faults.
 	Disposable bool
+
+	Staking *message.Staking // nil: the network has none, or no node has reported it
+	Ledger  Ledger
 }
 
 // Process is what the supervisor of a node knows about it.
@@ -87,6 +90,8 @@ type Orders struct {
 
 	// Wipe lists validators whose data must be deleted. They are also in Stop. See RecordWipe.
 	Wipe []string
+
+	Ledger LedgerOrders
 }
 
 // Update advances a test by one observation: it changes the status. A finished test does not change.
@@ -116,6 +121,7 @@ func (t *Test) Update(status *v1alpha1.PosTestStatus, o Observation) Orders {
 func RecordEdit(status *v1alpha1.PosTestStatus, generation int64) {
 	status.Steps[len(status.Steps)-1].Generation = generation
 	status.Network.Generation = generation
+	status.Network.StakeHeight = 0
 }
 
 // RecordWipe records that a validator of Orders.Wipe has stopped, and that its data is gone.

@@ -174,6 +174,9 @@ func (u *update) beginStep() {
 	if seen.Load != nil {
 		seen.Load.LatencyBeforeStep = seen.Load.Latency
 	}
+	if err := u.validateWeights(next); err != nil {
+		u.finishStep(v1alpha1.VerdictError, err.Error())
+	}
 }
 
 // updateStep starts the current step when its faults have taken effect, or evaluates it.
@@ -251,6 +254,8 @@ func (u *update) finish(verdict v1alpha1.Verdict, message string) {
 	if seen := u.status.Network; seen != nil {
 		seen.Counters = nil
 		seen.Load = nil
+		seen.Record = nil
+		seen.Nonces = nil
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/expression"
 	"github.com/posnet/posnet/internal/printable"
 )
 
@@ -29,6 +28,11 @@ func (s *step) findContradictions(path *field.Path) field.ErrorList {
 		"a stopped validator cannot also be in equivocate, withhold, censor or wipe: use two steps")
 	exclude(checkWithhold, s.Withhold, slices.Concat(s.Equivocate, s.Censor),
 		"a validator that withholds its messages cannot also equivocate or censor: use two steps")
+
+	if len(s.Equivocate) > 0 && len(s.listDelegations()) > 0 {
+		errs = append(errs, field.Invalid(path.Child(checkEquivocate), s.Equivocate[0],
+			"delegations could give an equivocating validator a third of the stake: use two steps"))
+	}
 
 	listed := map[string]bool{}
 	for _, name := range slices.Concat(s.Partition...) {
@@ -52,6 +56,7 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 	nodes := topology.Validators(network)
 	rolledOut := nodes // until an edit is known to be complete, the chain can have the stakes from before
 	everKnown := topology.ValidatorNames(network)
+	var equivocators []string
 	for i := range t.steps {
 		s := &t.steps[i]
 		if s.Apply != nil {
@@ -68,7 +73,9 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 			return fmt.Errorf("step %q: network %s has no validator %s, only %s",
 				s.Name, t.network, printable.Line(name, maxWordBytes), strings.Join(names, ", "))
 		}
-		if err := cmp.Or(s.validateEffect(nodes, names), s.validateStake(nodes), s.validateArchive(nodes)); err != nil {
+		err := cmp.Or(s.validateStaking(network, equivocators),
+			s.validateEffect(nodes, names), s.validateStake(nodes), s.validateArchive(nodes))
+		if err != nil {
 			return fmt.Errorf("step %q: %w", s.Name, err)
 		}
 		if err := s.validateStake(rolledOut); err != nil {
@@ -76,6 +83,7 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 				s.Name, err)
 		}
 
+		equivocators = append(equivocators, s.Equivocate...)
 		if s.Apply != nil && s.until != nil {
 			rolledOut = nodes
 		}
@@ -93,14 +101,9 @@ func (s *step) findUnknownName(current, everKnown []string) (string, bool) {
 		}
 	}
 
-	for _, e := range []*expression.Expression{s.until, s.always} {
-		if e == nil {
-			continue
-		}
-		for _, name := range expression.Keys(e) {
-			if !slices.Contains(everKnown, name) {
-				return name, true
-			}
+	for _, key := range s.keys() {
+		if !slices.Contains(accountVariables, key.Map) && !slices.Contains(everKnown, key.Name) {
+			return key.Name, true
 		}
 	}
 	return "", false
@@ -191,6 +194,10 @@ func (u *update) findMistake() error {
 	for _, s := range u.test.steps {
 		if isProtected && len(s.Equivocate)+len(s.Wipe) > 0 {
 			return fmt.Errorf("step %q: equivocate and wipe do lasting harm: to allow them, "+
+				"set spec.disruption.allowDestructiveTests of network %s to true", s.Name, u.test.network)
+		}
+		if isProtected && burnsDowntime(&u.Network.Spec) && len(s.listFaults()) > 0 {
+			return fmt.Errorf("step %q: faults can burn tokens, because downtime is slashed: to allow them, "+
 				"set spec.disruption.allowDestructiveTests of network %s to true", s.Name, u.test.network)
 		}
 

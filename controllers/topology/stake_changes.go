@@ -92,13 +92,18 @@ func balances(accounts []genesis.Account) map[types.Account]uint64 {
 	return m
 }
 
-// StakeChange is the change of one validator's stake.
+// StakeChange is the change of one validator's stake. With staking, this is its configured stake.
 type StakeChange struct {
 	Name     string
 	Key      types.PublicKey
 	VRFKey   types.PublicKey
 	OldStake uint64 // tokens; 0: the validator joins
 	Stake    uint64 // tokens; 0: the validator leaves
+
+	// With staking, each record also sets the commission and the maintenance.
+	OldCommissionPercent uint64
+	CommissionPercent    uint64
+	Maintenance          bool
 }
 
 // StakeChanges returns the changes from the validators by the newest block to the desired ones: first
@@ -131,7 +136,10 @@ func StakeChanges(chain message.Validators, desired []genesis.Validator) []Stake
 
 // Record returns the stake record of the change, without time, nonce and signature.
 func (c StakeChange) Record() *types.Record {
-	return &types.Record{Type: types.StakeChange, Validator: c.Key, VRFKey: c.VRFKey, Name: c.Name, Stake: c.Stake}
+	return &types.Record{
+		Type: types.StakeChange, Validator: c.Key, VRFKey: c.VRFKey, Name: c.Name, Stake: c.Stake,
+		CommissionPercent: c.CommissionPercent, Maintenance: c.Maintenance,
+	}
 }
 
 // String describes the change in a clause.
@@ -141,6 +149,9 @@ func (c StakeChange) String() string {
 		return fmt.Sprintf("%s joins with a stake of %d", c.Name, c.Stake)
 	case c.Stake == 0:
 		return fmt.Sprintf("%s leaves with its stake of %d", c.Name, c.OldStake)
+	case c.Stake == c.OldStake && c.CommissionPercent != c.OldCommissionPercent:
+		return fmt.Sprintf("the commission of %s changes from %d%% to %d%%",
+			c.Name, c.OldCommissionPercent, c.CommissionPercent)
 	}
 	return fmt.Sprintf("the stake of %s changes from %d to %d", c.Name, c.OldStake, c.Stake)
 }

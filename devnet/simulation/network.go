@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/internal/transfers"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine"
@@ -42,12 +43,16 @@ type network struct {
 	restartedAt time.Time
 	progress    string    // the change that is being made; empty: none
 	stakesSent  time.Time // when stake changes were submitted last
+	sentChanges []topology.StakeChange
+
+	maintenanceWait stakeplan.Wait
 
 	history    map[string]*conditions.NodeHistory
 	heights    []uint64                 // confirmed heights of the last observations, see isOnline
 	online     map[types.PublicKey]bool // nodes that vote and have caught up
 	head       types.Hash
 	validators *message.Validators // of head
+	staking    *message.Staking    // nil: the network has none
 	fairness   *message.Fairness
 	evidence   []message.Evidence
 }

@@ -33,8 +33,11 @@ func (n *network) observe() testrun.Observation {
 		n.heights = append(n.heights, head.Status.Height)
 		n.updateLists(head)
 		out.Winners = head.Winners
+		out.Ledger = n.observeLedger(head.Name)
 	}
 	o.Validators, o.Fairness, o.Evidence = n.validators, n.fairness, n.evidence
+	o.Staking = n.staking
+	out.Staking = n.staking
 	n.manifest.Status = conditions.Status(o, n.manifest.Status)
 
 	n.online = map[types.PublicKey]bool{}
@@ -90,6 +93,14 @@ func (n *network) updateLists(head *conditions.Node) {
 		return
 	}
 	b, ctx := n.backend(head.Name), context.Background()
+	if head.Status.Params.Staking.Enabled() {
+		staking, err := b.Staking(ctx)
+		if err != nil {
+			return
+		}
+		n.staking = &staking
+	}
+
 	validators, validatorsErr := b.Validators(ctx, 0)
 	fairness, fairnessErr := b.Fairness(ctx)
 	evidence, evidenceErr := b.Evidence(ctx, message.MaxEvidence)

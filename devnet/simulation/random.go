@@ -167,6 +167,10 @@ func (g *testGenerator) setRequirements(s *v1alpha1.TestStep) bool {
 	}
 
 	s.For.Duration = time.Duration(10+g.rng.IntN(30)) * time.Second
+	if g.spec.Staking != nil && len(g.test.Spec.Steps) > 0 {
+		return g.setStakingRequirements(s, largest)
+	}
+
 	switch {
 	case g.mustCommit(largest):
 		s.Until = "blocks >= 3"
@@ -186,6 +190,17 @@ func (g *testGenerator) setRequirements(s *v1alpha1.TestStep) bool {
 	}
 
 	return cmp.Or(len(s.Equivocate), len(s.Withhold), len(s.Censor)) == 0 || g.mustCommit(honest)
+}
+
+// setStakingRequirements completes a step whose weights are unknown, because rewards and penalties have changed them.
+// It allows only faults that are safe with any weights, and requires blocks if a quorum is observed.
+func (g *testGenerator) setStakingRequirements(s *v1alpha1.TestStep, connected uint64) bool {
+	if g.mustCommit(connected) {
+		s.Until = "blocks >= 3 || onlineStake <= 2.0 / 3.0"
+		s.For = g.timeout
+	}
+
+	return len(s.Equivocate)+len(s.Withhold)+len(s.Censor)+len(s.Wipe) == 0
 }
 
 // mustCommit reports whether connected, honest validators with a stake are certain to commit blocks.

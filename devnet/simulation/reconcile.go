@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -40,7 +40,7 @@ func (n *network) obey(status *v1alpha1.PosTestStatus) error {
 		testrun.RecordWipe(status, name)
 	}
 
-	if n.progress != "" {
+	if n.progress != "" || n.chain().HasMaintenance() {
 		n.reconcile()
 	}
 
@@ -150,7 +150,14 @@ func (n *network) reconcile() {
 		return
 	}
 
-	n.restarted, n.progress = plan.NextRestart(&n.manifest.Spec, outdated)
+	var next string
+	next, n.progress = plan.NextRestart(&n.manifest.Spec, n.staking, outdated)
+	if n.awaitMaintenance(next) {
+		return
+	}
+
+	n.maintenanceWait = stakeplan.Wait{}
+	n.restarted = next
 	n.restartedAt = n.now()
 	for _, planned := range n.planned.Nodes {
 		if planned.Name == n.restarted {
@@ -159,26 +166,55 @@ func (n *network) reconcile() {
 	}
 }
 
+// chain returns the validators of the chain. It has none until a node has reported them.
+func (n *network) chain() stakeplan.Chain {
+	if n.validators == nil {
+		return stakeplan.Chain{}
+	}
+
+	return stakeplan.Chain{Set: *n.validators, Staking: n.staking}
+}
+
+// awaitMaintenance begins the maintenance of the validator that restarts next, if there is one, and ends that of
+// others. It reports whether the restart has to wait.
+func (n *network) awaitMaintenance(name string) bool {
+	chain := n.chain()
+	key := n.keys(name).Sign.Public()
+	n.submitStakes(chain.WithMaintenance(nil, stakeplan.Maintenance{Begin: []types.PublicKey{key}, Keep: n.starting()}))
+
+	isPending := chain.Staking != nil && len(chain.Current(n.sentChanges)) > 0
+
+	return (isPending || chain.CountsAbsences(key)) && n.maintenanceWait.Continues("restart "+name, chain, n.now())
+}
+
+// starting returns the keys of the validators that should run, but are not online.
+func (n *network) starting() (keys []types.PublicKey) {
+	for _, planned := range n.planned.Nodes {
+		if !slices.Contains(n.orders.Stop, planned.Name) && !n.online[planned.Keys.Sign] {
+			keys = append(keys, planned.Keys.Sign)
+		}
+	}
+
+	return keys
+}
+
 // syncStakes submits the stake changes that are possible now, and stops the nodes of validators that
 // have left the chain.
 func (n *network) syncStakes() {
 	if n.validators == nil {
 		return
 	}
+
+	chain := n.chain()
 	desired := n.planned.Genesis.Validators
-	if len(topology.StakeChanges(*n.validators, desired)) > 0 {
-		changes := rollout.NewChanges(rollout.Stakes{Chain: *n.validators, Desired: desired, Online: n.online})
+	changes := rollout.NewChanges(rollout.Stakes{Chain: chain.Set, Staking: n.staking, Desired: desired, Online: n.online})
+	n.submitStakes(chain.WithMaintenance(changes.Send, stakeplan.Maintenance{Keep: n.starting()}))
+	if len(chain.Changes(desired)) > 0 {
 		n.progress = plan.StakeProgress(changes)
-		if len(changes.Send) > 0 && n.now().Sub(n.stakesSent) >= stakeRetryDelay {
-			n.submitStakes(changes.Send)
-		}
 		return
 	}
-	n.stakesSent = time.Time{}
-	isInChain := func(name string) bool {
-		key := n.keys(name).Sign.Public()
-		return slices.ContainsFunc(n.validators.Validators, func(v message.Validator) bool { return v.Key == key })
-	}
+
+	isInChain := func(name string) bool { return chain.IsMember(n.keys(name).Sign.Public()) }
 	if slices.ContainsFunc(n.leaving, isInChain) {
 		n.progress = "validators are leaving with the next blocks"
 		return
@@ -191,8 +227,13 @@ func (n *network) syncStakes() {
 	n.leaving, n.progress = nil, ""
 }
 
-// submitStakes submits stake changes to the first online node that accepts them.
+// submitStakes submits stake changes to the first online node that accepts them, unless earlier ones wait.
 func (n *network) submitStakes(changes []topology.StakeChange) {
+	n.sentChanges = n.chain().Current(n.sentChanges)
+	if len(changes) == 0 || len(n.sentChanges) > 0 && n.now().Sub(n.stakesSent) < stakeRetryDelay {
+		return
+	}
+
 	for i, name := range n.names {
 		b := n.Backend(i)
 		if b == nil || !n.online[n.keys(name).Sign.Public()] {
@@ -210,6 +251,7 @@ func (n *network) submitStakes(changes []topology.StakeChange) {
 		}
 		if n.Merge(i, records...) == nil {
 			n.stakesSent = n.now()
+			n.sentChanges = changes
 			return
 		}
 	}

@@ -139,6 +139,7 @@ func (d *driver) observe(ctx context.Context) *testrun.Observation {
 	o := &testrun.Observation{
 		Time: s.Time, Network: s.Manifest.DeepCopy(), Nodes: s.Polled.TestNodes(),
 		Processes: d.processes(), Disposable: true,
+		Staking: s.Polled.Staking, Ledger: d.watcher.PollLedger(ctx, d.orders.Ledger),
 	}
 	o.Network.Status = s.Status
 	if head := s.Polled.Head; head != nil {

@@ -145,24 +145,31 @@ func (e *Expression) String() string { return e.text }
 // Variables returns the names of the variables in the expression, sorted.
 func (e *Expression) Variables() []string { return slices.Clone(e.variables) }
 
-// Keys returns the constant keys that the expression looks up in maps: a, b and c for m.a, m['b'] and 'c' in m.
-func Keys(e *Expression) []string {
-	var keys []string
-	lookUp := func(container, key celast.Expr) {
+// Key is a constant key that an expression looks up in a map.
+type Key struct {
+	Map  string // the variable; empty: the map is computed
+	Name string
+	IsIn bool // the expression asks only whether the map has the key
+}
+
+// Keys returns the keys of an expression: a, b and c for m.a, m['b'] and 'c' in m.
+func Keys(e *Expression) []Key {
+	var keys []Key
+	lookUp := func(container, key celast.Expr, isIn bool) {
 		text, isString := key.AsLiteral().(types.String)
 		if isString && e.ast.GetType(container.ID()).Kind() == types.MapKind {
-			keys = append(keys, string(text))
+			keys = append(keys, Key{Map: container.AsIdent(), Name: string(text), IsIn: isIn})
 		}
 	}
 
 	celast.PostOrderVisit(e.ast.Expr(), celast.NewExprVisitor(func(part celast.Expr) {
 		switch call := part.AsCall(); {
 		case part.Kind() == celast.SelectKind:
-			keys = append(keys, part.AsSelect().FieldName())
+			keys = append(keys, Key{Map: part.AsSelect().Operand().AsIdent(), Name: part.AsSelect().FieldName()})
 		case call.FunctionName() == operators.Index:
-			lookUp(call.Args()[0], call.Args()[1])
+			lookUp(call.Args()[0], call.Args()[1], false)
 		case call.FunctionName() == operators.In:
-			lookUp(call.Args()[1], call.Args()[0])
+			lookUp(call.Args()[1], call.Args()[0], true)
 		}
 	}))
 	return keys

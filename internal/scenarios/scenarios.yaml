@@ -250,3 +250,147 @@ scenarios:
     mistake: true
     reason: wipe.*stake
     steps: [{name: a, wipe: [alice, bob, carol, dave]}]
+
+  # Staking. Downtime is slashed, so that burned also shows a jail term between two polls.
+  - name: delegation-returns
+    verdict: Passed
+    network: &staking
+      validators: &bonds
+        - {name: alice, stake: 3000}
+        - {name: bob, stake: 2700}
+        - {name: carol, stake: 2300}
+        - {name: dave, stake: 2000}
+      ledger: &funds {blockReward: 0, devAccounts: {count: 2, balance: 5000}}
+      builder: {when: "true"}
+      consensus: {minBlockInterval: 200ms, proposeTimeout: 1s}
+      staking: &rules
+        epochBlocks: 5
+        unbondingBlocks: 20
+        downtime: {windowBlocks: 20, slashPercent: 1, jailBlocks: 20}
+    steps:
+      - name: a
+        delegate: [{account: dev0, validator: dave, amount: 300}, {account: dev0, validator: bob, amount: 100}]
+        until: "stake.dave == 2300 && delegated.dev0 == 400 && balance.dev0 == 4600"
+      - name: b
+        undelegate: [{account: dev0, validator: dave}, {account: dev0, validator: bob, amount: 40}]
+        until: "unbonding.dev0 + balance.dev0 == 4940 && stake.dave == 2000"
+      - {name: c, until: "balance.dev0 == 4940 && delegated.dev0 == 60 && balance.dev1 == 5000"}
+  - name: delegation-above-limit
+    verdict: Error
+    reason: rejected that dev0 delegates 2001 to dave.*maxDelegationPercent
+    network: *staking
+    steps: [{name: a, delegate: [{account: dev0, validator: dave, amount: 2001}], until: "true"}]
+  - name: nothing-to-undelegate
+    verdict: Error
+    reason: rejected that dev1 undelegates all from dave
+    network: *staking
+    steps: [{name: a, undelegate: [{account: dev1, validator: dave}], until: "true"}]
+  - name: delegation-without-quorum
+    verdict: Error
+    reason: delegate had no effect.*no quorum
+    network: *staking
+    steps:
+      - {name: a, disconnect: [carol, dave], delegate: [{account: dev0, validator: bob, amount: 1}], until: "true", for: 3s}
+  - name: delegation-makes-a-third
+    verdict: Error
+    reason: with delegations.*equivocate lists 4000 of 12000
+    network: *staking
+    steps:
+      - {name: a, delegate: [{account: dev0, validator: dave, amount: 2000}], until: "stake.dave == 4000"}
+      - {name: b, equivocate: [dave]}
+  - name: edit-keeps-delegation-and-slash
+    verdict: Passed
+    network: *staking
+    steps:
+      - {name: a, delegate: [{account: dev0, validator: dave, amount: 1000}], until: "stake.dave == 3000 && blocks >= 5"}
+      - {name: b, stop: [dave], until: "jailed.dave && burned == 30", for: 2m}
+      - {name: c, until: "stake.dave == 2970", for: 2m}
+      - {name: d, apply: {validators: [{name: dave, stake: 2500, commissionPercent: 7}]}, until: "true"}
+      - {name: e, always: "stake.dave == 3470 && delegated.dev0 == 990 && burned == 30", for: 2s}
+  - name: banned-is-replaced
+    verdict: Passed
+    network: *staking
+    steps:
+      - {name: a, delegate: [{account: dev0, validator: dave, amount: 1000}], until: "stake.dave == 3000"}
+      - {name: b, equivocate: [dave], until: "burned == 150"}
+      - name: c
+        apply: {validators: [{name: dave, stake: 0}, {name: eve, stake: 2000}]}
+        delegate: [{account: dev1, validator: eve, amount: 7}]
+        until: "balance.dev0 == 4950 && stake.eve == 2007"
+        for: 2m
+  - name: banned-is-not-raised
+    verdict: Failed
+    reason: did not match its new spec
+    network: *staking
+    steps:
+      - {name: a, equivocate: [dave], until: "banned.dave"}
+      - {name: b, apply: {validators: [{name: dave, stake: 2500}]}, until: "true", for: 4s}
+  - name: stop-jails
+    verdict: Failed
+    reason: "jailed for downtime: dave"
+    network: *staking
+    steps:
+      - {name: a, until: "blocks >= 5"}
+      - {name: b, stop: [dave], always: "!jailed.dave", for: 2m}
+  - name: final-check-awaits-unjail
+    verdict: Passed
+    network: *staking
+    steps: &jail
+      - {name: a, until: "blocks >= 5"}
+      - {name: b, withhold: [dave], until: "jailed.dave", for: 2m}
+  - name: jailed-for-weeks
+    verdict: Error
+    reason: dave can return from jail after height
+    network: {validators: *bonds, staking: {downtime: {windowBlocks: 10, jailBlocks: 5000000}}}
+    steps: *jail
+  - name: jailed-never-returns
+    verdict: Failed
+    reason: dave has not returned from jail
+    network: {validators: *bonds, staking: {downtime: {windowBlocks: 10, jailBlocks: 1, slashPercent: 100}}}
+    steps: *jail
+  - name: rollout-jails-no-one
+    verdict: Passed
+    network: &fast
+      validators: *bonds
+      ledger: *funds
+      builder: {when: "true"}
+      consensus: {minBlockInterval: 20ms, proposeTimeout: 1s}
+      staking: *rules
+    steps:
+      - {name: a, until: "blocks >= 25"}
+      - {name: b, apply: {builder: {maxRecords: 999}}, until: "restarts.alice == 1", always: "burned == 0", for: 3m}
+      - {name: c, until: "blocks >= 25 && lag == 0", always: "burned == 0"}
+      - {name: maintenance has ended, disconnect: [alice], until: "jailed.alice", for: 2m}
+  - name: halt-jails-no-one
+    verdict: Passed
+    network: *fast
+    steps:
+      - {name: a, until: "blocks >= 25"}
+      - {name: b, partition: [[alice], [bob], [carol]], always: "blocks <= 1", for: 15s}
+      - {name: dave is late, disconnect: [dave], until: "blocks >= 25", always: "burned == 0"}
+      - {name: d, until: "blocks >= 25 && lag == 0", always: "burned == 0"}
+  - name: rollout-repairs-a-halt
+    verdict: Passed
+    network: {validators: *bonds, staking: *rules, builder: {when: "false"}}
+    steps: [{name: a, apply: {builder: {when: "true"}}, until: "blocks >= 3", always: "burned == 0", for: 3m}]
+  - name: jailed-without-staking
+    verdict: Error
+    mistake: true
+    reason: jailed requires staking
+    steps: [{name: a, always: "!jailed.dave"}]
+  - name: every-name-is-in-jailed
+    verdict: Error
+    mistake: true
+    reason: every name is in jailed
+    steps: [{name: a, until: "'dave' in jailed"}]
+  - name: edit-adds-staking
+    verdict: Error
+    mistake: true
+    reason: staking is part of the genesis
+    steps: [{name: a, apply: {staking: {}}}]
+  - name: unknown-delegator
+    verdict: Error
+    mistake: true
+    reason: dave is no dev account
+    network: *staking
+    steps: [{name: a, until: "delegated.dave > 0"}]

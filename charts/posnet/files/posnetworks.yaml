@@ -242,7 +242,8 @@ spec:
                   allowDestructiveTests:
                     description: |-
                       allowDestructiveTests allows a PosTest in a cluster to use equivocate and wipe, which leave
-                      evidence against validators and delete their data.
+                      evidence against validators and delete their data. With staking, equivocate slashes and bans. If
+                      downtime is slashed, all faults need this consent.
                     type: boolean
                   allowQuorumLoss:
                     default: true
@@ -1997,7 +1998,7 @@ spec:
               conditions:
                 description: |-
                   conditions are Ready, Progressing, Stalled, Degraded, QuorumLost, Diverged, StorageLow,
-                  StakeConcentrated and LotteryFair.
+                  StakeConcentrated and LotteryFair; with staking also ValidatorJailed and ValidatorBanned.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2128,10 +2129,32 @@ spec:
                 format: int32
                 type: integer
               readyValidators:
-                description: readyValidators is the number of validators that are
-                  online and have caught up.
+                description: |-
+                  readyValidators is the number of validators that are online and have caught up, and are neither
+                  jailed nor banned.
                 format: int32
                 type: integer
+              staking:
+                description: staking has the sums of a network with staking.
+                properties:
+                  bonded:
+                    description: bonded tokens are in the pools of validators.
+                    format: int64
+                    type: integer
+                  burned:
+                    description: burned by slashing since the genesis.
+                    format: int64
+                    type: integer
+                  pending:
+                    description: pending deposits wait for the end of the epoch.
+                    format: int64
+                    type: integer
+                  unbonding:
+                    description: unbonding tokens have left the pools, and wait for
+                      their payout.
+                    format: int64
+                    type: integer
+                type: object
               totalStake:
                 description: totalStake is the stake of all validators.
                 format: int64
@@ -2183,6 +2206,58 @@ spec:
                       description: stake of the spec.
                       format: int64
                       type: integer
+                    staking:
+                      description: staking is its pool on a network with staking.
+                      properties:
+                        commissionPercent:
+                          description: commissionPercent on the chain.
+                          format: int64
+                          type: integer
+                        configuredStake:
+                          description: configuredStake is the stake of the spec, as
+                            the chain last received it.
+                          format: int64
+                          type: integer
+                        countedBlocks:
+                          description: countedBlocks is the number of blocks in the
+                            downtime window. 0 means that the uptime is unknown.
+                          format: int64
+                          type: integer
+                        delegatedStake:
+                          description: delegatedStake is the rest of the pool.
+                          format: int64
+                          type: integer
+                        jailedUntil:
+                          description: jailedUntil is the first height at which a
+                            jailed validator can return.
+                          format: int64
+                          type: integer
+                        maintenance:
+                          description: maintenance is true while the operator restarts
+                            the node. Its absences do not count.
+                          type: boolean
+                        ownStake:
+                          description: ownStake is the validator's part of its pool,
+                            after rewards and slashing.
+                          format: int64
+                          type: integer
+                        rewards:
+                          description: rewards since the genesis, including the commission.
+                          format: int64
+                          type: integer
+                        signedBlocks:
+                          description: signedBlocks is how many of them the validator
+                            has signed.
+                          format: int64
+                          type: integer
+                        slashed:
+                          description: slashed tokens since the genesis, own and delegated.
+                          format: int64
+                          type: integer
+                        state:
+                          description: state is Active, Jailed, Banned or Removed.
+                          type: string
+                      type: object
                     won:
                       description: won is the number of blocks that it won.
                       format: int64

@@ -155,6 +155,48 @@ spec:
                       - message: a test runs once and is immutable; create a new one
                           with another name
                         rule: has(self.validators) == has(oldSelf.validators)
+                    delegate:
+                      description: |-
+                        delegate lists delegations of dev accounts, which stay in place. The step does not end before
+                        they are committed. It requires a network with staking.
+                      items:
+                        description: TestDelegation moves tokens between a dev account
+                          and the pool of a validator.
+                        properties:
+                          account:
+                            description: account is the name of a dev account, such
+                              as dev0.
+                            maxLength: 5
+                            type: string
+                            x-kubernetes-validations:
+                            - message: an account of a test is one of dev0 to dev99
+                              rule: self.matches('^dev[1-9]?[0-9]$')
+                          amount:
+                            description: amount in tokens. Without it, undelegate
+                              takes back everything.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: 1
+                            type: integer
+                          validator:
+                            description: validator is the name of a validator.
+                            maxLength: 27
+                            minLength: 1
+                            type: string
+                        required:
+                        - account
+                        - validator
+                        type: object
+                      maxItems: 10
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      x-kubernetes-validations:
+                      - message: a test runs once and is immutable; create a new one
+                          with another name
+                        rule: self == oldSelf
+                      - message: each delegation needs an amount
+                        rule: self.all(d, has(d.amount))
                     disconnect:
                       description: disconnect lists validators that exchange messages
                         only with each other. Clients still reach them.
@@ -236,6 +278,45 @@ spec:
                       - message: a test runs once and is immutable; create a new one
                           with another name
                         rule: self == oldSelf
+                    undelegate:
+                      description: undelegate lists delegations that are taken back,
+                        after those of delegate are committed.
+                      items:
+                        description: TestDelegation moves tokens between a dev account
+                          and the pool of a validator.
+                        properties:
+                          account:
+                            description: account is the name of a dev account, such
+                              as dev0.
+                            maxLength: 5
+                            type: string
+                            x-kubernetes-validations:
+                            - message: an account of a test is one of dev0 to dev99
+                              rule: self.matches('^dev[1-9]?[0-9]$')
+                          amount:
+                            description: amount in tokens. Without it, undelegate
+                              takes back everything.
+                            format: int64
+                            maximum: 9007199254740991
+                            minimum: 1
+                            type: integer
+                          validator:
+                            description: validator is the name of a validator.
+                            maxLength: 27
+                            minLength: 1
+                            type: string
+                        required:
+                        - account
+                        - validator
+                        type: object
+                      maxItems: 10
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      x-kubernetes-validations:
+                      - message: a test runs once and is immutable; create a new one
+                          with another name
+                        rule: self == oldSelf
                     until:
                       description: until is a CEL expression that ends the step. It
                         must become true within the time of for.
@@ -291,10 +372,11 @@ spec:
                       && has(self.partition) == has(oldSelf.partition) && has(self.equivocate)
                       == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold)
                       && has(self.censor) == has(oldSelf.censor) && has(self.wipe)
-                      == has(oldSelf.wipe) && has(self.apply) == has(oldSelf.apply)
-                      && has(self.until) == has(oldSelf.until) && has(self.always)
-                      == has(oldSelf.always) && (!has(self.apply) || self.apply ==
-                      oldSelf.apply)
+                      == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate)
+                      && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply)
+                      == has(oldSelf.apply) && has(self.until) == has(oldSelf.until)
+                      && has(self.always) == has(oldSelf.always) && (!has(self.apply)
+                      || self.apply == oldSelf.apply)
                 maxItems: 50
                 type: array
                 x-kubernetes-list-map-keys:
@@ -541,10 +623,33 @@ spec:
                         - sent
                         type: object
                     type: object
+                  nonces:
+                    additionalProperties:
+                      format: int64
+                      type: integer
+                    description: nonces of the next records of the dev accounts that
+                      the test has used.
+                    type: object
+                  record:
+                    description: record is the encoded delegation or undelegation
+                      that is signed and not committed yet.
+                    format: byte
+                    type: string
                   round:
                     description: round of consensus for the next block.
                     format: int64
                     type: integer
+                  stakeHeight:
+                    description: stakeHeight is the height after which the stakes
+                      of the last edit count, with staking.
+                    format: int64
+                    type: integer
+                  termTime:
+                    description: |-
+                      termTime is the time of the last block at which the final check waited for stakeHeight, or for
+                      the end of a jail term.
+                    format: date-time
+                    type: string
                   time:
                     description: time of the observation.
                     format: date-time
@@ -597,6 +702,58 @@ spec:
                       description: stake on the chain.
                       format: int64
                       type: integer
+                    staking:
+                      description: staking is its pool on a network with staking.
+                      properties:
+                        commissionPercent:
+                          description: commissionPercent on the chain.
+                          format: int64
+                          type: integer
+                        configuredStake:
+                          description: configuredStake is the stake of the spec, as
+                            the chain last received it.
+                          format: int64
+                          type: integer
+                        countedBlocks:
+                          description: countedBlocks is the number of blocks in the
+                            downtime window. 0 means that the uptime is unknown.
+                          format: int64
+                          type: integer
+                        delegatedStake:
+                          description: delegatedStake is the rest of the pool.
+                          format: int64
+                          type: integer
+                        jailedUntil:
+                          description: jailedUntil is the first height at which a
+                            jailed validator can return.
+                          format: int64
+                          type: integer
+                        maintenance:
+                          description: maintenance is true while the operator restarts
+                            the node. Its absences do not count.
+                          type: boolean
+                        ownStake:
+                          description: ownStake is the validator's part of its pool,
+                            after rewards and slashing.
+                          format: int64
+                          type: integer
+                        rewards:
+                          description: rewards since the genesis, including the commission.
+                          format: int64
+                          type: integer
+                        signedBlocks:
+                          description: signedBlocks is how many of them the validator
+                            has signed.
+                          format: int64
+                          type: integer
+                        slashed:
+                          description: slashed tokens since the genesis, own and delegated.
+                          format: int64
+                          type: integer
+                        state:
+                          description: state is Active, Jailed, Banned or Removed.
+                          type: string
+                      type: object
                     step:
                       description: step of consensus, such as prevote. Without a response,
                         it is stopped or unreachable.
@@ -724,6 +881,11 @@ spec:
                     name:
                       description: name of the step.
                       type: string
+                    records:
+                      description: records is the number of committed entries of delegate
+                        and undelegate.
+                      format: int64
+                      type: integer
                     requestTime:
                       description: requestTime is when the faults of the step were
                         requested.

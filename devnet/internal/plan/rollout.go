@@ -13,7 +13,9 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // RestartTimeout is how long the next restart waits for the previous validator to be online. That takes
@@ -30,10 +32,10 @@ func IsOutdated(running, planned config.Config) bool {
 
 // NextRestart selects one of the outdated nodes, and describes the state of the rollout. The name is empty if
 // spec.disruption allows none of them to restart. Unlike in a cluster, nodes that are offline do not hold
-// up the others: on this host, the user has stopped them.
-func NextRestart(spec *v1alpha1.PosNetworkSpec, outdated []string) (name, progress string) {
+// up the others: on this host, the user has stopped them. staking is nil on a network without it.
+func NextRestart(spec *v1alpha1.PosNetworkSpec, staking *message.Staking, outdated []string) (name, progress string) {
 	for _, name := range outdated {
-		if progress = blockedReason(spec, name); progress == "" {
+		if progress = blockedReason(spec, staking, name); progress == "" {
 			return name, "restarting " + name + " with its new configuration"
 		}
 	}
@@ -42,10 +44,10 @@ func NextRestart(spec *v1alpha1.PosNetworkSpec, outdated []string) (name, progre
 }
 
 // blockedReason returns why the operator would not restart a node, even with all others online.
-func blockedReason(spec *v1alpha1.PosNetworkSpec, name string) string {
+func blockedReason(spec *v1alpha1.PosNetworkSpec, staking *message.Staking, name string) string {
 	n := rollout.Network{AllowQuorumLoss: ptr.Deref(spec.Disruption.AllowQuorumLoss, true)}
 	for _, v := range topology.Validators(spec) {
-		one := rollout.Validator{StakeRange: rollout.NewStakeRange(v.Name, v.Stake), Online: true, Pod: rollout.PodOld}
+		one := rollout.Validator{StakeRange: stakeRange(v, staking), Online: true, Pod: rollout.PodOld}
 		if v.Name != name {
 			one.Applied = true
 			one.Pod = rollout.PodCurrent
@@ -54,6 +56,22 @@ func blockedReason(spec *v1alpha1.PosNetworkSpec, name string) string {
 	}
 
 	return rollout.NextStep(n).BlockedReason
+}
+
+// stakeRange returns the weights of a validator during the restarts, which precede changes of its stake.
+func stakeRange(v topology.Validator, staking *message.Staking) rollout.StakeRange {
+	if staking == nil {
+		return rollout.NewStakeRange(v.Name, v.Stake)
+	}
+
+	chain := stakeplan.Chain{Staking: staking}
+	for _, member := range chain.Members().Validators {
+		if member.Name == v.Name {
+			return rollout.NewStakeRange(v.Name, chain.Weights(member.Key, member.Stake)...)
+		}
+	}
+
+	return rollout.NewStakeRange(v.Name, 0)
 }
 
 // StakeProgress describes stake changes for the condition Progressing.

@@ -27,7 +27,7 @@ const maxSpecBytes = 64 << 10
 
 // HTML returns a page that needs no other file and no script.
 func HTML(runs []*Run) ([]byte, error) {
-	functions := template.FuncMap{"duration": formatDuration, "load": describeLoad}
+	functions := template.FuncMap{"duration": formatDuration, "load": describeLoad, "withPool": withPool}
 	t, err := template.New("page").Funcs(functions).Parse(pageTemplate)
 	if err != nil {
 		return nil, err

@@ -121,6 +121,7 @@ func summary(r *Run, withDetails bool) []string {
 	if withDetails {
 		lines = append(lines, nodeTable(s.Nodes)...)
 	}
+	lines = append(lines, stakingTable(s.Nodes)...)
 
 	lines = append(lines, "", fmt.Sprintf("%s: %s", s.Verdict, r.Message()))
 	if cause := r.Cause(); cause != "" {
@@ -151,6 +152,20 @@ func nodeTable(nodes []v1alpha1.TestedNode) []string {
 		rows = append(rows, []any{n.Name, n.Stake, n.Height, n.Round, cmp.Or(n.Step, "-"), n.Peers, n.Restarts})
 	}
 	return table([]any{"NODE", "STAKE", "HEIGHT", "ROUND", "STEP", "PEERS", "RESTARTS"}, rows)
+}
+
+// stakingTable is empty on a network without staking.
+func stakingTable(nodes []v1alpha1.TestedNode) []string {
+	var rows [][]any
+	for _, n := range withPool(nodes) {
+		s := n.Staking
+		rows = append(rows, []any{n.Name, s.State, s.OwnStake, s.DelegatedStake, s.Rewards, s.Slashed})
+	}
+	return table([]any{"VALIDATOR", "STATE", "OWN", "DELEGATED", "REWARDS", "SLASHED"}, rows)
+}
+
+func withPool(nodes []v1alpha1.TestedNode) []v1alpha1.TestedNode {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n v1alpha1.TestedNode) bool { return n.Staking.State == "" })
 }
 
 // table returns an empty line and an indented table, or nothing without rows.

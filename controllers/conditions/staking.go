@@ -1,0 +1,163 @@
+package conditions
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// stakingChecks follow the others on a network with staking. A penalty does not make Degraded true: it lasts, and
+// would hide the failure of another node.
+var stakingChecks = []conditionCheck{
+	{v1alpha1.ConditionValidatorJailed, validatorJailed},
+	{v1alpha1.ConditionValidatorBanned, validatorBanned},
+}
+
+var validatorStates = map[message.ValidatorState]v1alpha1.ValidatorState{
+	message.ValidatorActive:  v1alpha1.ValidatorActive,
+	message.ValidatorJailed:  v1alpha1.ValidatorJailed,
+	message.ValidatorBanned:  v1alpha1.ValidatorBanned,
+	message.ValidatorRemoved: v1alpha1.ValidatorRemoved,
+}
+
+func stakingStatus(s *message.Staking, previous *v1alpha1.StakingStatus) *v1alpha1.StakingStatus {
+	if s == nil {
+		return previous
+	}
+
+	return &v1alpha1.StakingStatus{
+		Bonded:    toInt64(s.Totals.Bonded),
+		Pending:   toInt64(s.Totals.Pending),
+		Unbonding: toInt64(s.Totals.Unbonding),
+		Burned:    toInt64(s.Totals.Burned),
+	}
+}
+
+// findPools returns the pools by the name of their node. Until a node has reported them, they are the previous ones.
+func findPools(o Observation, previous []v1alpha1.ValidatorStatus) map[string]v1alpha1.ValidatorStaking {
+	pools := map[string]v1alpha1.ValidatorStaking{}
+	if o.Staking == nil {
+		for _, v := range previous {
+			pools[v.Name] = v.Staking
+		}
+		return pools
+	}
+
+	for _, n := range o.Nodes {
+		for _, v := range o.Staking.Validators {
+			// The chain also lists former keys of the name, which a node that does not respond cannot rule out.
+			isNode := v.ConfiguredStake > 0 || v.EffectiveStake > 0
+			if n.Status != nil {
+				isNode = n.Status.Key == v.Key
+			}
+			if isNode && v.Name == n.Name {
+				pools[n.Name] = poolStatus(v)
+			}
+		}
+	}
+	return pools
+}
+
+func poolStatus(v message.StakingValidator) v1alpha1.ValidatorStaking {
+	return v1alpha1.ValidatorStaking{
+		State:             validatorStates[v.State],
+		ConfiguredStake:   toInt64(v.ConfiguredStake),
+		CommissionPercent: toInt64(v.CommissionPercent),
+		OwnStake:          toInt64(v.OwnStake),
+		DelegatedStake:    toInt64(v.DelegatedStake),
+		Rewards:           toInt64(v.Rewards),
+		Slashed:           toInt64(v.Slashed),
+		CountedBlocks:     toInt64(v.Uptime.Blocks),
+		SignedBlocks:      toInt64(v.Uptime.Signed),
+		JailedUntil:       toInt64(v.JailedUntil),
+		Maintenance:       v.Maintenance,
+	}
+}
+
+// validatorsIn returns the validators of the spec that have a state.
+func (e *evaluation) validatorsIn(state v1alpha1.ValidatorState) (names []string) {
+	for _, n := range e.Nodes {
+		if n.Stake > 0 && e.pools[n.Name].State == state {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+func (e *evaluation) isPenalized(n *Node) bool {
+	state := e.pools[n.Name].State
+
+	return state == v1alpha1.ValidatorJailed || state == v1alpha1.ValidatorBanned
+}
+
+func validatorJailed(e *evaluation) metav1.Condition {
+	var terms []string
+	for _, name := range e.validatorsIn(v1alpha1.ValidatorJailed) {
+		pool := e.pools[name]
+		term := fmt.Sprintf("%s until height %d", name, pool.JailedUntil)
+		switch {
+		case pool.OwnStake == 0 && pool.DelegatedStake == 0:
+			term = name + " forever, because its pool is slashed to zero (replace it by one with another name)"
+		case e.isLastValidator(name):
+			term += " (it still votes, because it is the last validator)"
+		}
+		terms = append(terms, term)
+	}
+
+	switch {
+	case e.Hibernated:
+		return conditionFalse("Hibernated", "the network is suspended")
+	case len(terms) == 0:
+		return conditionFalse("NoneJailed", "no validator is jailed")
+	}
+	return conditionTrue("Downtime", "jailed for signing too few blocks: %s. "+
+		"After its term, a node that runs and has caught up returns by itself", strings.Join(terms, ", "))
+}
+
+func validatorBanned(e *evaluation) metav1.Condition {
+	const remedy = "remove it from spec.validators, which returns its delegations"
+
+	banned := e.validatorsIn(v1alpha1.ValidatorBanned)
+	last := slices.IndexFunc(banned, e.isLastValidator)
+
+	switch {
+	case e.Hibernated:
+		return conditionFalse("Hibernated", "the network is suspended")
+	case len(banned) == 0:
+		return conditionFalse("NoneBanned", "no validator is banned")
+	case last >= 0:
+		return conditionTrue("LastValidator", "%s is slashed for double signing, and still votes because it is the "+
+			"last validator. Add a validator with another name, and then %s", banned[last], remedy)
+	}
+	return conditionTrue("DoubleSigning", "banned for double signing: %s. "+
+		"A banned validator never votes again: %s, and add one with another name", strings.Join(banned, ", "), remedy)
+}
+
+// isLastValidator reports whether a jailed or banned validator votes, because no other one is active.
+func (e *evaluation) isLastValidator(name string) bool {
+	return e.Staking != nil && slices.ContainsFunc(e.Staking.Validators, func(v message.StakingValidator) bool {
+		return v.Name == name && v.Kept
+	})
+}
+
+// findStakingIssue returns why a validator of the spec does not vote although its node is healthy; nil: all do.
+func (e *evaluation) findStakingIssue() *Issue {
+	if e.Hibernated || e.head == nil || !e.head.Status.Params.Staking.Enabled() {
+		return nil
+	}
+	if e.Staking == nil {
+		return &Issue{Reason: "Reconciling", Message: "no node has reported the stakes"}
+	}
+
+	for _, one := range slices.Backward(stakingChecks) {
+		if c := one.check(e); c.Status == metav1.ConditionTrue {
+			return &Issue{Reason: one.condition, Message: c.Message}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,89 @@
+package testrun
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/stakeplan"
+)
+
+// validateStaking checks what a step needs of staking. equivocators are those of earlier steps.
+func (s *step) validateStaking(network *v1alpha1.PosNetworkSpec, equivocators []string) error {
+	if network.Staking == nil {
+		if name := s.findStakingUse(); name != "" {
+			return fmt.Errorf("%s requires staking: add \"staking: {}\" to the spec of a new network", name)
+		}
+		return nil
+	}
+
+	for _, name := range s.accountNames() {
+		if _, ok := topology.DevKeyByName(name); !ok {
+			return fmt.Errorf("%s is no dev account: use one of dev0 to dev%d",
+				printable.Line(name, maxWordBytes), topology.MaxDevAccounts-1)
+		}
+	}
+
+	for _, d := range s.listDelegations() {
+		isTarget := func(v topology.Validator) bool { return v.Name == d.Validator && v.Stake > 0 }
+		if !slices.ContainsFunc(topology.Validators(network), isTarget) {
+			return fmt.Errorf("%s: %s is no validator with a stake", d.field, printable.Line(d.Validator, maxWordBytes))
+		}
+	}
+
+	for _, name := range slices.Concat(s.Equivocate, s.Withhold, s.Censor) {
+		if slices.Contains(equivocators, name) {
+			return fmt.Errorf("%s cannot misbehave, because an earlier step gets it banned: list another validator", name)
+		}
+	}
+	return nil
+}
+
+// findStakingUse returns a field or variable that requires staking; empty: the step has none.
+func (s *step) findStakingUse() string {
+	if list := s.listDelegations(); len(list) > 0 {
+		return list[0].field
+	}
+
+	for _, e := range s.expressions() {
+		for _, name := range e.Variables() {
+			if slices.Contains(stakingVariables, name) {
+				return name
+			}
+		}
+	}
+	return ""
+}
+
+// burnsDowntime reports whether a network slashes validators that are absent.
+func burnsDowntime(network *v1alpha1.PosNetworkSpec) bool {
+	s := network.Staking
+
+	return s != nil && s.Downtime.SlashPercent > 0 && ptr.Deref(s.Downtime.MinSignedPercent, 0) > 0
+}
+
+// validateWeights repeats validateStake before a step orders its faults: delegations, rewards and penalties have
+// moved the weights away from the spec. It uses those of the newest block, and those after the epoch.
+func (u *update) validateWeights(next *step) error {
+	if u.Staking == nil {
+		return nil
+	}
+
+	chain := stakeplan.Chain{Staking: u.Staking}
+	var now, later []topology.Validator
+	for _, v := range u.Staking.Validators {
+		now = append(now, topology.Validator{Name: v.Name, Stake: v.NextStake})
+		later = append(later, topology.Validator{Name: v.Name, Stake: chain.Weight(v.Key, v.ConfiguredStake)})
+	}
+
+	for _, weights := range [][]topology.Validator{now, later} {
+		if err := next.validateStake(weights); err != nil {
+			return fmt.Errorf("with delegations, rewards and penalties, %w", err)
+		}
+	}
+	return nil
+}

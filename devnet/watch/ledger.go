@@ -1,0 +1,12 @@
+package watch
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/controllers/testrun"
+)
+
+// PollLedger submits the record of a test and reads its accounts, through the nodes of the last poll.
+func (w *Watcher) PollLedger(ctx context.Context, o testrun.LedgerOrders) testrun.Ledger {
+	return w.poller.PollLedger(ctx, o)
+}
