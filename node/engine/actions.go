@@ -65,7 +65,7 @@ func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 
 	e.sendMessage(a.To, message)
 	if v := e.ownPrecommit(e.self, message); v != nil {
-		e.staking.attendance.Observe(v, e.clock.Now())
+		e.staking.attendance.Observe(v)
 	}
 
 	failpoint.Hit(failpoint.Sent)

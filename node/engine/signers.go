@@ -42,7 +42,7 @@ func (e *Engine) trackCommit(head chain.DecidedBlock) (err error) {
 	}
 
 	e.options.Links.Broadcast(EncodeMessage(vote))
-	e.staking.attendance.Observe(vote, e.clock.Now())
+	e.staking.attendance.Observe(vote)
 	return nil
 }
 
@@ -58,7 +58,7 @@ func (e *Engine) ownPrecommit(from types.PublicKey, m types.SignedMessage) *type
 
 // observePrecommit takes the precommit of a peer, for any height.
 func (e *Engine) observePrecommit(v *types.Vote) {
-	e.staking.attendance.Observe(v, e.clock.Now())
+	e.staking.attendance.Observe(v)
 	e.resumeBuild()
 }
 
@@ -92,7 +92,7 @@ func (e *Engine) deferBuild(a consensus.BuildBlock) bool {
 	return true
 }
 
-// scheduleBuild sets the timer of a deferred block. The wait grows while a validator catches up.
+// scheduleBuild sets the timer of a deferred block. It repeats if the clock was set back meanwhile.
 func (e *Engine) scheduleBuild(a *consensus.BuildBlock) {
 	e.clock.AfterFunc(e.signersWait(), func() {
 		e.enqueueCall(func() {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/internal/attendance"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
@@ -33,6 +34,27 @@ func TestSlowValidatorSignsEveryBlock(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The validator starts late, so it has to catch up with a fast chain over its slow links.
+func TestSlowValidatorCatchesUp(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := prepareStakingCluster(t, threeAndTiny, always)
+		w.nodes[3].links.delay = 300 * time.Millisecond
+		for _, n := range w.nodes {
+			n.config.FirstStart = true
+			n.config.Consensus.MinBlockInterval = config.Duration(20 * time.Millisecond)
+		}
+
+		for i := range 3 {
+			w.start(i)
+		}
+		w.waitBlocks(60)
+		w.start(3)
+
+		advanceTime(20 * time.Second)
+		w.expectFullUptime(3)
+	})
 }
 
 // Without the prevotes of others, a validator learns each decision before it can precommit.

@@ -72,6 +72,7 @@ func (r *reference) applyStaking(w *Simulation, block *types.Block, minted uint6
 			r.stakers[record.Sender] = true
 			w.counts.Delegations++
 		case record.Type == types.Unjail:
+			r.balances[types.KeyedAccount(record.Validator)] += 0 // its nonce creates the account
 			w.counts.Unjailed++
 		case record.Type == types.Equivocation:
 			w.checker.checkBan(record.DoubleSign)

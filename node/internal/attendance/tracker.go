@@ -30,7 +30,7 @@ type Tracker struct {
 
 	certificate *types.Certificate  // of the newest block; nil before the first commit
 	validators  *types.ValidatorSet // of that block
-	commits     []commit            // of the last MaxWait, the oldest first
+	commits     []commit            // within MaxWait of that block, the oldest first
 	overdue     uint64              // precommits up to this height are no longer on time
 
 	halted    bool
@@ -41,6 +41,15 @@ type Tracker struct {
 type commit struct {
 	height uint64
 	at     time.Time
+}
+
+// timeLeft returns how long precommits are still on time. A clock that was set back does not prolong that.
+func (c commit) timeLeft(now time.Time) time.Duration {
+	if now.Before(c.at) {
+		return 0
+	}
+
+	return max(0, MaxWait-now.Sub(c.at))
 }
 
 type voter struct {
@@ -56,9 +65,7 @@ func New(network types.Hash) *Tracker {
 }
 
 // Observe records an unverified precommit. It must come from its own validator, which can then harm only itself.
-func (t *Tracker) Observe(precommit *types.Vote, now time.Time) {
-	t.expire(now)
-
+func (t *Tracker) Observe(precommit *types.Vote) {
 	v := t.voters[precommit.Validator]
 	v.settled = max(v.settled, precommit.Height)
 	if precommit.Height > t.overdue {
@@ -126,33 +133,29 @@ func contains(validators *types.ValidatorSet, key types.PublicKey) bool {
 }
 
 func (t *Tracker) expire(now time.Time) {
-	// If the clock was set back, a commit seems to be in the future. It must not prolong the wait.
-	for len(t.commits) > 0 && (now.Sub(t.commits[0].at) >= MaxWait || now.Before(t.commits[0].at)) {
+	for len(t.commits) > 0 && t.commits[0].timeLeft(now) == 0 {
 		t.overdue = t.commits[0].height
 		t.commits = t.commits[1:]
 	}
 }
 
 // Wait returns how much longer the next block should wait for precommits, at most MaxWait. It does not wait for
-// a validator that is disconnected or has an overdue precommit. So one that stops voting delays a single block.
-func (t *Tracker) Wait(now time.Time, isConnected func(types.PublicKey) bool) (wait time.Duration) {
-	t.expire(now)
-	if len(t.commits) == 0 {
+// a validator that is disconnected or has an overdue precommit. So one that stops voting delays a single block,
+// and one that has almost caught up gets the time for the rest.
+func (t *Tracker) Wait(now time.Time, isConnected func(types.PublicKey) bool) time.Duration {
+	if t.certificate == nil {
 		return 0
 	}
 
+	newest := t.commits[len(t.commits)-1]
 	for i := range t.validators.Len() {
 		key := t.validators.At(i).Key
-		settled := t.voters[key].settled
-		if settled >= t.certificate.Height || settled < t.overdue || !isConnected(key) {
-			continue
+		if settled := t.voters[key].settled; settled < newest.height && settled >= t.overdue && isConnected(key) {
+			return newest.timeLeft(now)
 		}
-
-		oldest := slices.IndexFunc(t.commits, func(c commit) bool { return c.height > settled })
-		wait = max(wait, t.commits[oldest].at.Add(MaxWait).Sub(now))
 	}
 
-	return min(wait, MaxWait)
+	return 0
 }
 
 // Certificate returns all valid precommits for the block of a height. It returns nil if the next block should
