@@ -42,14 +42,15 @@ func TestExchanges(t *testing.T) {
 	}
 }
 
-// startNetwork starts a validator with the default rule and returns the address of its API.
+// startNetwork starts a validator with the default rule and returns the address of its API. Like the sample
+// quickstart, the network has no open accounts.
 func startNetwork(t *testing.T) string {
 	keys := config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
 	g := &genesis.Genesis{
 		ProtocolVersion: genesis.ProtocolVersion,
 
-		Name: "classroom", Time: types.TimeOf(time.Now()), Authority: types.GenerateKey().Public(),
-		Params:     genesis.Params{OpenAccounts: true, BlockReward: 1, Faucet: true, FaucetMax: 1_000_000, MaxUnsignedPerSecond: 100},
+		Name: "quickstart", Time: types.TimeOf(time.Now()), Authority: types.GenerateKey().Public(),
+		Params:     genesis.Params{BlockReward: 1, Faucet: true, FaucetMax: 1_000_000, MaxUnsignedPerSecond: 100},
 		Validators: []genesis.Validator{{Name: "alice", Key: keys.Sign.Public(), VRFKey: keys.VRF.Public(), Stake: 100}},
 	}
 	n, err := node.Start(t.Context(), node.Options{Genesis: g, Keys: keys, Version: "v0.1.0", Config: &config.Config{
@@ -127,7 +128,7 @@ func (x *exchanger) send(request string) []byte {
 	if m := recordID.FindSubmatch(response); m != nil && x.current[firstID] == "" {
 		x.current[firstID] = string(m[1])
 	}
-	if strings.Contains(request, `"reading"`) {
+	if strings.Contains(request, `"amount":500`) {
 		x.awaitBlock()
 	}
 	return response
