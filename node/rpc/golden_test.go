@@ -1,9 +1,11 @@
 package rpc_test
 
 import (
+	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +19,7 @@ var update = flag.Bool("update", false, "write the responses to the golden files
 
 // TestGolden sends the lines of testdata/*.txt that start with >. The responses must equal the
 // following lines with <, byte for byte. Run it with -update to write the responses to the files.
+// A line that starts with < {"topic" waits for an event.
 func TestGolden(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -27,23 +30,46 @@ func TestGolden(t *testing.T) {
 	}
 }
 
+// These values are random, and have a fixed replacement in the files.
+var (
+	leaseToken   = regexp.MustCompile(`"token":"[^"]+"`)
+	guestSession = regexp.MustCompile(`("response":{"session":")\w+`)
+)
+
 func runGolden(t *testing.T, file string) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := connect(t, serve(t, newGoldenBackend(), rpc.Options{Version: "v1", QueueTimeout: 500 * time.Millisecond, Faults: &fakeFaults{}}))
+
+	var address string
+	if newChain := goldenChains[filepath.Base(file)]; newChain != nil {
+		address = serveChain(t, newChain(), "alice")
+	} else {
+		options := rpc.Options{Version: "v1", QueueTimeout: 500 * time.Millisecond, Faults: &fakeFaults{}}
+		address = serve(t, newGoldenBackend(), options)
+	}
+	s := connect(t, address)
+
 	var out strings.Builder
+	var token string // of the newest lease
 	for line := range strings.Lines(string(text)) {
 		line = strings.TrimSuffix(line, "\n")
-		if strings.HasPrefix(line, "< ") {
-			continue
-		}
-		out.WriteString(line + "\n")
-		if request, ok := strings.CutPrefix(line, "> "); ok {
-			out.WriteString("< " + s.request(request) + "\n")
+
+		switch {
+		case strings.HasPrefix(line, `< {"topic"`):
+			out.WriteString("< " + s.receive() + "\n")
+		case strings.HasPrefix(line, "> "):
+			response := s.request(strings.Replace(line[2:], `"token":"TOKEN"`, token, 1))
+			token = cmp.Or(leaseToken.FindString(response), token)
+			response = leaseToken.ReplaceAllString(response, `"token":"TOKEN"`)
+			response = guestSession.ReplaceAllString(response, "${1}"+strings.Repeat("5", 64))
+			out.WriteString(line + "\n< " + response + "\n")
+		case !strings.HasPrefix(line, "< "):
+			out.WriteString(line + "\n")
 		}
 	}
+
 	if *update {
 		if err := os.WriteFile(file, []byte(out.String()), 0o644); err != nil {
 			t.Fatal(err)

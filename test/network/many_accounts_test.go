@@ -77,6 +77,9 @@ func requestsOfAllOperations(t testing.TB, v *inprocess.Node) map[string]string 
 	args := map[string]string{
 		"merge":       fmt.Sprintf(`"pool":[%s]`, record),
 		"balance":     fmt.Sprintf(`"account":%q`, numberedAccount(0)),
+		"history":     fmt.Sprintf(`"account":%q`, numberedAccount(0)),
+		"delegations": fmt.Sprintf(`"account":%q`, numberedAccount(0)),
+		"leave":       fmt.Sprintf(`"token":%q`, mint.ID()),
 		"block":       `"height":1`,
 		"record":      fmt.Sprintf(`"id":%q`, mint.ID()),
 		"proof":       fmt.Sprintf(`"id":%q`, mint.ID()),
@@ -113,8 +116,11 @@ func TestAllOperationsWithManyAccounts(t *testing.T) {
 		}
 
 		want := `{"status":20`
-		if op == "faults" { // the order is not signed by the authority
+		switch op {
+		case "faults", "staking", "delegations": // the order is not signed, and the network has no staking
 			want = `{"status":403`
+		case "leave": // there is no such lease
+			want = `{"status":404`
 		}
 		if !strings.HasPrefix(got, want) || !json.Valid([]byte(got)) {
 			t.Errorf("%s: %.200s", op, got)
