@@ -1,0 +1,38 @@
+# Does the shop book each payment once if the chain pauses?
+#
+#   posnet test -f no-quorum.yaml -- npm test
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata:
+  name: shop-no-quorum
+spec:
+  validators:
+    - {name: alice, stake: 30}
+    - {name: bob, stake: 27}
+    - {name: carol, stake: 23}
+    - {name: dave, stake: 20}
+  builder:
+    when: "pool.size >= 1 || idle >= duration('1s')"
+    interval: 250ms
+  consensus:
+    minBlockInterval: 500ms
+  ledger:
+    maxDataBytes: 64
+  storage:
+    whenDeleted: Delete
+---
+apiVersion: posnet.dev/v1alpha1
+kind: PosTest
+metadata:
+  name: shop-no-quorum
+spec:
+  network: shop-no-quorum
+  steps:
+    - name: warm up
+      until: "height >= 5"
+    - name: no quorum
+      disconnect: [carol, dave]
+      for: 20s
+      always: "blocks <= 1"
+    - name: recovery
+      until: "blocks >= 5 && lag == 0"

@@ -1,0 +1,86 @@
+package javascript_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/test/processes"
+)
+
+const shopSource = "../../examples/shop"
+
+func TestShop(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+
+	check(t, os.CopyFS(filepath.Join(dir, "src"), os.DirFS(filepath.Join(shopSource, "src"))))
+	write(t, dir, "tsconfig.json", read(t, shopSource, "tsconfig.json"))
+	mustRun(t, dir, nil, tsc(), "--typeRoots", filepath.Join(tools, "node_modules/@types"))
+
+	posnet, err := processes.Build(t.Context(), "posnet", dir)
+	check(t, err)
+
+	for _, file := range []string{"no-quorum.yaml", "restarts.yaml"} {
+		t.Run(file, func(t *testing.T) {
+			t.Parallel()
+
+			shorter := strings.NewReplacer("for: 20s", "for: 3s", "height >= 5", "height >= 3")
+			write(t, dir, file, shorter.Replace(read(t, shopSource, file)))
+
+			output := mustRun(t, dir, nil, posnet, "test", "-f", file, "--", "node", "dist/check.js", "6")
+			if !strings.Contains(output, "payments booked once each") {
+				t.Errorf("the check reported no payments:\n%s", output)
+			}
+		})
+	}
+
+	t.Run("defects", func(t *testing.T) { testDefectiveShops(t, filepath.Join(dir, "dist")) })
+	t.Run("refusals", func(t *testing.T) { testShopRefusesToStart(t, dir) })
+}
+
+func expectFailure(t *testing.T, want, dir string, env []string, args ...string) {
+	t.Helper()
+
+	if output, err := run(dir, env, args...); err == nil || !strings.Contains(output, want) {
+		t.Errorf("%v: want a failure with %q, got:\n%s", args, want, output)
+	}
+}
+
+func testDefectiveShops(t *testing.T, compiled string) {
+	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
+
+	for _, defect := range []struct{ file, right, wrong, want string }{
+		{"shop.js", "after: books.position,", "", "is lost"},
+		{"shop.js", "after: books.position,", "from: 1,", "is booked 2 times"},
+		{"books.js", "refund: amount - due", "refund: 0", "orders and refunds add up to"},
+	} {
+		dir := newDirectory(t)
+		check(t, os.CopyFS(dir, os.DirFS(compiled)))
+		write(t, dir, defect.file, strings.Replace(read(t, dir, defect.file), defect.right, defect.wrong, 1))
+
+		expectFailure(t, defect.want, dir, env, "node", "check.js", "0")
+	}
+}
+
+func testShopRefusesToStart(t *testing.T, dir string) {
+	design := newDesign(t, 1)
+	design.Spec.Ledger.MaxDataBytes = nil
+	env := []string{"PORT=0", "POSNET_URLS=" + addresses(inprocess.Start(t, design, 0))}
+
+	expectFailure(t, "spec.ledger.maxDataBytes is 0", dir, env, "node", "dist/shop.js")
+
+	for want, books := range map[string]string{
+		"cannot read books.json": `{"networkId":`,
+		"the network was reset":  `{"networkId":"01","account":"dev0","position":{},"orders":[],"payments":[]}`,
+	} {
+		write(t, dir, "books.json", books)
+		expectFailure(t, want, dir, env, "node", "dist/shop.js")
+
+		if got := read(t, dir, "books.json"); got != books {
+			t.Errorf("the shop has replaced %s with %s", books, got)
+		}
+	}
+}
