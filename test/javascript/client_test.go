@@ -1,15 +1,22 @@
 package javascript_test
 
 import (
+	"errors"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
 	"testing"
+	"time"
 
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/test/topologytest"
 )
 
-// serveControl lets a script stop and start nodes. It returns the URL.
+// serveControl lets a script stop and start nodes, and isolate or prune the first one. It returns the URL.
 func serveControl(t *testing.T, network *inprocess.Network) string {
 	t.Helper()
 
@@ -19,17 +26,44 @@ func serveControl(t *testing.T, network *inprocess.Network) string {
 		routes.HandleFunc("POST /start/"+strconv.Itoa(i), func(http.ResponseWriter, *http.Request) { node.Start() })
 	}
 
+	routes.HandleFunc("POST /isolate/0", func(w http.ResponseWriter, r *http.Request) {
+		faults := message.Faults{Test: "cut", Disconnect: network.Design.Names()[1:], Duration: 30 * time.Second}
+		if _, err := network.Nodes[0].Dial().SetFaults(r.Context(), network.Design.Authority, faults); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
+
+	routes.HandleFunc("POST /prune/0", func(w http.ResponseWriter, _ *http.Request) {
+		if err := pruneOldestBlock(network, network.Nodes[0]); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
+
 	server := httptest.NewServer(routes)
 	t.Cleanup(server.Close)
 
 	return server.URL
 }
 
+// pruneOldestBlock changes the data of a stopped node. A running one prunes only after a thousand blocks.
+func pruneOldestBlock(network *inprocess.Network, node *inprocess.Node) error {
+	key := network.Design.Keys[node.Name].Sign.Public()
+	id := store.Identity{Network: network.Genesis.Network(), Validator: key, Name: node.Name}
+
+	data, err := store.Open(node.Config.DataDir, id, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return err
+	}
+
+	_, err = chain.NewHistory(data.Store).Prune(1)
+	return errors.Join(err, data.Close())
+}
+
 // Each script gets a network with data, and another one without. Node must exit by itself.
 func TestClient(t *testing.T) {
 	t.Parallel()
 
-	for script, validators := range map[string]int{"send": 2, "failover": 4, "follow": 1} {
+	for script, validators := range map[string]int{"send": 2, "failover": 4, "follow": 1, "pruning": 2} {
 		t.Run(script, func(t *testing.T) {
 			t.Parallel()
 			dir := newDirectory(t)
@@ -46,4 +80,18 @@ func TestClient(t *testing.T) {
 			t.Log(mustRun(t, dir, env, "node", "--test-reporter=spec", script+".test.js"))
 		})
 	}
+}
+
+func TestStaking(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+
+	design, err := topologytest.Sample("staking")
+	check(t, err)
+	design.Spec.Validators = design.Spec.Validators[:1]
+	design.Spec.Consensus.MinBlockInterval.Duration = 20 * time.Millisecond
+	design.Spec.Staking.EpochBlocks = 2
+
+	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, design, 0))}
+	mustRun(t, dir, env, "node", "--test-reporter=spec", "staking.test.js")
 }

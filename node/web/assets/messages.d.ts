@@ -264,18 +264,21 @@ export interface StakingValidator {
   key: string;
   vrfKey: string;
   state: ValidatorState;
+  kept?: boolean;
   configuredStake: number;
   commissionPercent: number;
   maintenance: boolean;
   ownStake: number;
   delegatedStake: number;
   pendingStake: number;
+  exitingStake: number;
   effectiveStake: number;
   nextStake: number;
   rewards: number;
   slashed: number;
   uptime: { signed: number; blocks: number };
   jailedUntil?: number;
+  bannedAt?: number;
   evidence?: string;
 }
 
@@ -406,7 +409,7 @@ export interface Responses {
   handovers: { handovers: Handover[] };
   history: History;
   join: { session: string; balance: number; bpm: number; token?: string };
-  leave: Record<string, never>;
+  leave: Responses["join"];
   merge: { records: { id: string; state: RecordState["state"]; reason?: string }[] } | undefined;
   peers: { peers: Peer[] };
   pool: { pool: Item[]; more?: number };

@@ -70,6 +70,7 @@ export class Submission {
   #reason = "no node has responded";
   #lastProgress = "";
   #hasWrongClock = false;
+  #prunedNodes = 0;
 
   /**
    * @param {Failover} failover
@@ -273,6 +274,10 @@ export class Submission {
   async #settle(client, pending) {
     const { oldest } = await client.call("status");
     if (oldest > pending.height + 1) {
+      if (++this.#prunedNodes < this.#failover.chain.urls.length) {
+        client.close();
+        return;
+      }
       throw new Error(`the node has pruned the blocks before ${oldest}: ask one that has block ${pending.height + 1}`);
     }
 

@@ -61,6 +61,21 @@ test("a reset ends waits, reads and loops, and nothing is paid on the new chain"
   assert.equal((await pinned.call("status")).name, "bob");
 });
 
+test("payment and loop leave a node that is cut off from the others", async (t) => {
+  const network = open(t);
+  const key = await fundedKey(10, network);
+  const { head } = await network.balance(key.account);
+  await control("isolate", 0);
+
+  const next = network.follow({ account: key.account, from: head + 1 }).next();
+  const { id } = expect(await network.transfer(key, "dev1", 3), "committed");
+  assert.equal((await next).value.id, id);
+  await assert.rejects(open(t, urls[0]).call("proof", { id }), { status: 404 });
+
+  await control("stop", 0);
+  await control("start", 0);
+});
+
 test("payments are unknown without a quorum, and commit once after all pools were lost", async (t) => {
   const network = open(t);
   const closing = open(t);

@@ -43,7 +43,7 @@ export async function storedTransfer(network, key, amount) {
   return JSON.parse(stored);
 }
 
-/** Stops or starts nodes by their index. */
+/** Stops, starts, isolates or prunes nodes by their index. */
 export async function control(action, ...nodes) {
   for (const node of nodes) {
     const response = await fetch(`${process.env.CONTROL_URL}/${action}/${node}`, { method: "POST" });
