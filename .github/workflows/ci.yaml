@@ -25,6 +25,11 @@ jobs:
         with:
           go-version-file: hack/tools/go.mod # the tools need a newer Go than posnet
           cache-dependency-path: "**/go.sum"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20 # the oldest that the client supports
+          cache: npm
+          cache-dependency-path: hack/page/package-lock.json
       - run: .ci/run
 
   smoke:
