@@ -75,7 +75,7 @@ func (b *Block) join(v *validator, bond uint64) {
 }
 
 // lowerBond unbonds a part of the own bond. After a slash, that may be smaller than the amount. The
-// validator keeps one token and one share, so that the rewards in its pool always have an owner.
+// validator keeps the shares of one token, so that the rewards in its pool always have an owner.
 func (b *Block) lowerBond(v *validator, amount uint64) error {
 	own := b.describe(v, v.key)
 	if own.available() <= 1 {
@@ -83,8 +83,8 @@ func (b *Block) lowerBond(v *validator, amount uint64) error {
 	}
 
 	pending, shares := own.split(v.Pool, min(amount, own.available()-1))
-	if shares == own.staying && !shares.isZero() {
-		shares = shares.minus(toShares(wide(1)))
+	if !shares.isZero() && v.Pool.value(own.staying.minus(shares)) == 0 {
+		shares = own.staying.minus(v.Pool.cost(1))
 	}
 
 	return b.takeBack(v.ownBond(), pending, shares)

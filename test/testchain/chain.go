@@ -122,11 +122,16 @@ func (c *Chain) Add(records ...*types.Record) Block {
 	return c.AddWithOptions(BlockOptions{}, records...)
 }
 
-// AddWithOptions appends a block with options.
+// AddWithOptions appends a block with options. With staking, it adds the signers unless
+// the records start with them.
 func (c *Chain) AddWithOptions(o BlockOptions, records ...*types.Record) Block {
 	if o.Interval == 0 {
 		o.Interval = time.Second
 	}
+	if c.State.Staking() != nil && (len(records) == 0 || records[0].Type != types.Signers) {
+		records = append([]*types.Record{c.Signers()}, records...)
+	}
+
 	b := &types.Block{Header: c.Next.Header(o.Round), Records: records}
 	b.Header.Time = c.Next.Head.Time.Add(o.Interval)
 	b.Header.Records, b.Header.RecordsRoot = uint32(len(records)), types.MerkleRoot(b.IDs())

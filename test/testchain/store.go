@@ -47,10 +47,15 @@ func (c *Chain) BlockMetadata() [][]store.Change {
 	total := uint64(0)
 	for i, b := range c.Blocks {
 		h := &b.Header
-		total += uint64(h.Records)
+		records := h.Records
+		if c.State.Staking() != nil {
+			records-- // the signers
+		}
+
+		total += uint64(records)
 		info := blockmeta.BlockMeta{
 			Seed: b.Seed, Participants: blockmeta.ParticipantsHash(b.Participants), Round: h.Round, Winner: h.Winner, Proposer: h.Proposer,
-			Hash: h.Hash(), Time: h.Time, Records: h.Records, TotalRecords: total,
+			Hash: h.Hash(), Time: h.Time, Records: records, TotalRecords: total,
 		}
 		out[i] = []store.Change{
 			{Key: blockmeta.BlockMetaKey(h.Height), Value: info.Encode()},
