@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/lottery/audit"
 	"github.com/posnet/posnet/node/replay"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -82,10 +83,26 @@ func (v *verification) verify(ctx context.Context) error {
 	if err := v.source.CheckState(v.newest, state); err != nil {
 		return err
 	}
-	if state != nil {
-		accounts, tokens := state.Supply()
-		v.result.State = &State{Digest: state.Digest(), Accounts: accounts, Minted: tokens}
+	if state == nil {
+		return nil
 	}
+
+	return v.countTokens(state)
+}
+
+// countTokens checks that the state after the newest block has all tokens, and adds it to the result.
+func (v *verification) countTokens(state *ledger.State) error {
+	if err := state.CheckSupply(); err != nil {
+		return &validation.ValidationError{Height: v.head.Height, Field: "state", Reason: err.Error()}
+	}
+
+	accounts, _ := state.Supply()
+	v.result.State = &State{Digest: state.Digest(), Accounts: accounts, Minted: state.Minted()}
+	if pools := state.Staking(); pools != nil {
+		totals := message.StakingTotals(pools.Totals())
+		v.result.State.Staking = &totals
+	}
+
 	return nil
 }
 
@@ -179,9 +196,11 @@ func (v *verification) count(b *replay.Block) error {
 	}
 	v.head, v.newest = validation.NewHead(h), h
 	r.Blocks++
-	v.records += uint64(len(b.Records))
 	for _, record := range b.Records {
-		r.Records[record.Type.String()]++
+		if record.Type != types.Signers { // every block with staking has one
+			v.records++
+			r.Records[record.Type.String()]++
+		}
 		if !record.Signature.IsZero() {
 			r.Signatures++
 		}

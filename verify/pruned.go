@@ -21,7 +21,7 @@ type validatorEpoch struct {
 // since genesis prove the validators of this block. Their certificate covers its header, and so the hash
 // of the previous block and, by the VRF proof, the seed. The state is unknown.
 func (v *verification) startAt(ctx context.Context, first *types.Header) error {
-	epochs, err := v.validatorEpochs(ctx)
+	epochs, changes, err := v.validatorEpochs(ctx, first.Height)
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (v *verification) startAt(ctx context.Context, first *types.Header) error {
 	}
 	v.setChain(chain)
 	v.result.ProvenBy = fmt.Sprintf("the validators of the genesis, unchanged up to block %d", first.Height)
-	if changes := epochAfter(first.Height) - 1; changes > 0 {
+	if changes > 0 {
 		v.result.ProvenBy = fmt.Sprintf("certified validator set changes from the genesis to block %d: %d", first.Height, changes)
 	}
 	return v.checkTrusted()
@@ -51,6 +51,9 @@ func prunedChecks(g *genesis.Genesis, first uint64) []string {
 		fmt.Sprintf("blocks 1 to %d: they were pruned (storage.keepBlocks), or the node started from a snapshot", first-1),
 		"balances, nonces and rules for records: they require all earlier blocks",
 	}
+	if g.Params.Staking.Enabled() {
+		list = append(list, "rewards, evidence, penalties and the weights that follow from them: they require the state")
+	}
 	if g.Params.Guests {
 		list = append(list, "draws: guests can take part, and only the state contains them")
 	}
@@ -58,25 +61,31 @@ func prunedChecks(g *genesis.Genesis, first uint64) []string {
 }
 
 // validatorEpochs verifies the validator set changes from genesis to the newest block. It verifies each
-// one before it requests more, because a malicious node could send an endless list.
-func (v *verification) validatorEpochs(ctx context.Context) ([]validatorEpoch, error) {
+// one before it requests more, because a malicious node could send an endless list. It returns the epochs
+// from the height first on, and the number of earlier ones: with staking, those are too many to keep.
+func (v *verification) validatorEpochs(ctx context.Context, first uint64) ([]validatorEpoch, int, error) {
 	set, err := v.genesis.ValidatorSet()
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	tracker := validation.NewValidatorTracker(v.genesis.Network(), set, 1)
 	epochs := []validatorEpoch{{1, set}}
+	earlier := 0
 	for {
 		changes, err := v.source.ValidatorSetChanges(ctx, tracker.NextHeight())
 		if err != nil || len(changes) == 0 {
-			return epochs, err
+			return epochs, earlier, err
 		}
 		for _, c := range changes {
 			if c.Header.Height > v.source.Head() {
-				return epochs, nil
+				return epochs, earlier, nil
 			}
 			if err := tracker.Advance(c.Header, c.Certificate, c.Validators); err != nil {
-				return nil, err
+				return nil, 0, err
+			}
+			if tracker.NextHeight() <= first {
+				epochs = epochs[:0]
+				earlier++
 			}
 			epochs = append(epochs, validatorEpoch{tracker.NextHeight(), c.Validators})
 		}

@@ -56,7 +56,10 @@ type Chain struct {
 type State struct {
 	Digest   types.Hash `json:"digest"`
 	Accounts int        `json:"accounts"` // accounts with a balance or a nonce
-	Minted   uint64     `json:"minted"`   // sum of all balances, in tokens
+	Minted   uint64     `json:"minted"`   // tokens ever created; without staking, the sum of all balances
+
+	// Staking has the tokens that are not in balances. It is nil on a network without staking.
+	Staking *message.StakingTotals `json:"staking,omitempty"`
 }
 
 // Fault returns the first invalid chain, or nil.

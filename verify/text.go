@@ -53,7 +53,12 @@ func (c *Chain) text(w io.Writer) {
 	}
 	fmt.Fprintf(w, "records\t%s\nsignatures\t%d verified\n", c.records(), c.Signatures)
 	fmt.Fprintf(w, "validators\tchanged at %d heights; %d blocks were created after round 0\n", c.Handovers, c.LateRounds)
-	if s := c.State; s != nil {
+	if s := c.State; s != nil && s.Staking != nil {
+		t := s.Staking
+		fmt.Fprintf(w, "state\t%s after block %d: %d accounts\n", s.Digest, c.Height, s.Accounts)
+		fmt.Fprintf(w, "tokens\t%d minted - %d burned = %d in balances + %d bonded + %d pending + %d unbonding\n",
+			s.Minted, t.Burned, s.Minted-t.Burned-t.Bonded-t.Pending-t.Unbonding, t.Bonded, t.Pending, t.Unbonding)
+	} else if s != nil {
 		fmt.Fprintf(w, "state\t%s after block %d: %d accounts with %d tokens, equal to the minted amount\n", s.Digest, c.Height, s.Accounts, s.Minted)
 	}
 	var total uint64
