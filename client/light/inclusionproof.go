@@ -18,6 +18,9 @@ type InclusionProof struct {
 	ValidatorSetChanges []message.ValidatorSetChange `json:"handovers"` // all changes before the block, in order
 	Proof               message.Proof                `json:"proof"`
 	Record              message.Item                 `json:"record"`
+
+	// Start is nil if the proof starts at the genesis. Otherwise the changes are those since this block.
+	Start *Start `json:"start,omitempty"`
 }
 
 // VerifiedInclusion is the result of a successful verification.
@@ -38,6 +41,22 @@ type VerifiedInclusion struct {
 // Fetch requests the proof of a committed record from a node and verifies it. The node need not be
 // trusted, but the caller must check the network id.
 func Fetch(ctx context.Context, c *client.Client, id types.Hash) (*InclusionProof, *VerifiedInclusion, error) {
+	return FetchWith(ctx, c, id, FetchOptions{})
+}
+
+// FetchOptions are options of FetchWith.
+type FetchOptions struct {
+	// Trusted is the block at which the proof starts, at most that of the record. If it is nil, the proof starts
+	// at the genesis. On a network with staking, it then grows with each epoch.
+	Trusted *TrustedBlock
+	// Progress, if not nil, is called with the height of each verified change of the validators.
+	Progress func(height uint64)
+}
+
+// FetchWith is Fetch with options.
+func FetchWith(
+	ctx context.Context, c *client.Client, id types.Hash, o FetchOptions,
+) (*InclusionProof, *VerifiedInclusion, error) {
 	start, err := c.Genesis(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -55,18 +74,36 @@ func Fetch(ctx context.Context, c *client.Client, id types.Hash) (*InclusionProo
 	}
 	p.Record = *status.Record
 	p.Record.WithID = true
-	_, tracker, err := parseGenesis(p.Genesis)
+
+	if t := o.Trusted; t != nil {
+		if t.Height == 0 || t.Height > p.Proof.Height {
+			return nil, nil, fmt.Errorf("the trusted block has height %d: it must be 1 to %d, the height of the record",
+				t.Height, p.Proof.Height)
+		}
+		if p.Start, err = fetchStart(ctx, c, t.Height); err != nil {
+			return nil, nil, fmt.Errorf("cannot get the trusted block %d: %w", t.Height, err)
+		}
+	}
+
+	g, tracker, err := p.firstValidators(o.Trusted)
 	if err != nil {
-		return nil, nil, fmt.Errorf("invalid genesis from the node: %w", err)
+		return nil, nil, fmt.Errorf("invalid proof from the node: %w", err)
 	}
 	p.ValidatorSetChanges = []message.ValidatorSetChange{}
 	err = followValidators(ctx, c, tracker, p.Proof.Height, func(change *message.ValidatorSetChange) {
 		p.ValidatorSetChanges = append(p.ValidatorSetChanges, *change)
+		if o.Progress != nil {
+			o.Progress(change.Header.Height)
+		}
 	})
+	if err == nil && o.Trusted != nil {
+		err = p.checkTrusted(o.Trusted) // now with the changes
+	}
 	if err != nil {
 		return nil, nil, err
 	}
-	verified, err := p.Verify()
+
+	verified, err := p.verifyRecord(g, tracker)
 	return p, verified, err
 }
 
@@ -113,8 +150,11 @@ func advance(tracker *validation.ValidatorTracker, c *message.ValidatorSetChange
 
 // Verify verifies the proof. The caller must compare the network id of the result with the expected
 // one.
-func (p *InclusionProof) Verify() (*VerifiedInclusion, error) {
-	g, tracker, err := parseGenesis(p.Genesis)
+func (p *InclusionProof) Verify() (*VerifiedInclusion, error) { return p.VerifyFrom(nil) }
+
+// VerifyFrom verifies a proof that starts at a trusted block or, if that is nil, at the genesis.
+func (p *InclusionProof) VerifyFrom(trusted *TrustedBlock) (*VerifiedInclusion, error) {
+	g, tracker, err := p.firstValidators(trusted)
 	if err != nil {
 		return nil, err
 	}
@@ -123,6 +163,14 @@ func (p *InclusionProof) Verify() (*VerifiedInclusion, error) {
 			return nil, err
 		}
 	}
+
+	return p.verifyRecord(g, tracker)
+}
+
+// verifyRecord needs a tracker that has followed the validators to the block of the record.
+func (p *InclusionProof) verifyRecord(
+	g *genesis.Genesis, tracker *validation.ValidatorTracker,
+) (*VerifiedInclusion, error) {
 	if err := p.Proof.Check(); err != nil {
 		return nil, err
 	}

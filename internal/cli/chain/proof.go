@@ -3,10 +3,12 @@ package chain
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -20,27 +22,34 @@ import (
 )
 
 // maxProofBytes limits the size of a proof file. A chain with a thousand changes of a hundred
-// validators has proofs of 40 MB.
+// validators, or 15,000 changes of four, has proofs of 40 MB.
 const maxProofBytes = 64 << 20
+
+// maxIndentedChanges limits the proofs that are indented for people, which adds a third to their size.
+const maxIndentedChanges = 100
 
 type proofFlags struct {
 	node         endpoint.Flags
 	format       output.Format
 	write, check string
+	trust        string
+	trusted      *light.TrustedBlock // parsed from trust
 }
 
 // proofResult is the output for a valid proof.
 type proofResult struct {
-	ID          types.Hash    `json:"id"`
-	Height      uint64        `json:"height"`
-	Time        time.Time     `json:"time"`
-	Record      *types.Record `json:"record"`
-	Signers     []string      `json:"signers"`
-	SignedStake uint64        `json:"signedStake"`
-	TotalStake  uint64        `json:"totalStake"`
-	Network     string        `json:"network"`
-	NetworkID   types.Hash    `json:"networkId"`
-	Pinned      bool          `json:"pinned"` // the id matches --network
+	ID            types.Hash    `json:"id"`
+	Height        uint64        `json:"height"`
+	Time          time.Time     `json:"time"`
+	Record        *types.Record `json:"record"`
+	Signers       []string      `json:"signers"`
+	SignedStake   uint64        `json:"signedStake"`
+	TotalStake    uint64        `json:"totalStake"`
+	Network       string        `json:"network"`
+	NetworkID     types.Hash    `json:"networkId"`
+	Pinned        bool          `json:"pinned"` // the id matches --network, or that of the block of --trust
+	Block         types.Hash    `json:"block"`
+	TrustedHeight uint64        `json:"trustedHeight,omitempty"`
 }
 
 // NewProof returns the command proof.
@@ -53,7 +62,11 @@ func NewProof() *cobra.Command {
 file, and --check verifies such a file offline.
 
 A proof relies on the id of the network only: compare the printed id with one that you
-trust, or set --network.`,
+trust, or set --network. The data of the record is printed too, so a proof shows that the
+data existed at the time of its block.
+
+With staking, a proof grows with each epoch. --trust starts it at a block that you know
+instead of the genesis. --check then needs the same --trust.`,
 		Example: `  posnet proof 1e2f72e0ccc29cb02d7642145e97a3235f78698d30ece7567a2f4f144ecd79d1 --write proof.json
   posnet proof --check proof.json --network 2f782beca6c497e09ee1b67bd6a1202048f19e97f7e1364a58d415ce7b3ecd9e`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -66,6 +79,12 @@ trust, or set --network.`,
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			trusted, err := parseTrusted(f.trust)
+			if err != nil {
+				return err
+			}
+			f.trusted = (*light.TrustedBlock)(trusted)
+
 			if f.check != "" {
 				return f.checkFile(cmd)
 			}
@@ -76,6 +95,7 @@ trust, or set --network.`,
 	f.format.AddFlag(cmd)
 	cmd.Flags().StringVar(&f.write, "write", "", "write the proof to this file")
 	cmd.Flags().StringVar(&f.check, "check", "", "verify the proof in this file, without a node")
+	cmd.Flags().StringVar(&f.trust, "trust", "", "start at this block instead of the genesis: HEIGHT:HASH")
 	return cmd
 }
 
@@ -85,14 +105,12 @@ func (f *proofFlags) fetch(cmd *cobra.Command, record string) error {
 		return usage.Errorf("record id %q is invalid: %w", record, err)
 	}
 
-	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
-	defer cancel()
-	c, err := endpoint.Connect(ctx, &f.node)
+	c, err := endpoint.Connect(cmd.Context(), &f.node)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	proof, verified, err := light.Fetch(ctx, c.Client, id)
+	proof, verified, err := f.download(cmd, c, id)
 	if err != nil {
 		return err
 	}
@@ -108,11 +126,48 @@ func (f *proofFlags) fetch(cmd *cobra.Command, record string) error {
 	return f.print(cmd, proof, verified, "the node")
 }
 
+// download takes as long as the chain needs, and fails if the node stops making progress.
+func (f *proofFlags) download(
+	cmd *cobra.Command, c *endpoint.Connection, id types.Hash,
+) (*light.InclusionProof, *light.VerifiedInclusion, error) {
+	ctx, cancel := context.WithCancel(cmd.Context())
+	defer cancel()
+	stall := time.AfterFunc(endpoint.RequestTimeout, cancel)
+	defer stall.Stop()
+
+	line := output.NewStatusLine(cmd.ErrOrStderr())
+	defer line.Clear()
+	progress := func(height uint64) {
+		stall.Reset(endpoint.RequestTimeout)
+		line.Update("verified the validators up to block %d", height)
+	}
+
+	proof, verified, err := light.FetchWith(ctx, c.Client, id, light.FetchOptions{Trusted: f.trusted, Progress: progress})
+	if err != nil && ctx.Err() != nil && cmd.Context().Err() == nil {
+		err = fmt.Errorf("the node did not respond within %v: %w", endpoint.RequestTimeout, context.DeadlineExceeded)
+	}
+
+	return proof, verified, err
+}
+
+func encodeProof(proof *light.InclusionProof) ([]byte, error) {
+	if len(proof.ValidatorSetChanges) > maxIndentedChanges {
+		return json.Marshal(proof)
+	}
+
+	return json.MarshalIndent(proof, "", "  ")
+}
+
 func writeProof(path string, proof *light.InclusionProof) error {
-	data, err := json.MarshalIndent(proof, "", "  ")
+	data, err := encodeProof(proof)
 	if err != nil {
 		return err
 	}
+	if len(data) >= maxProofBytes {
+		return fmt.Errorf("the proof has %d bytes, and --check reads at most %d: start it at a later block with --trust",
+			len(data), maxProofBytes)
+	}
+
 	if err := os.WriteFile(path, append(data, '\n'), 0o644); err != nil {
 		return fmt.Errorf("cannot write the proof: %w", err)
 	}
@@ -128,7 +183,10 @@ func (f *proofFlags) checkFile(cmd *cobra.Command) error {
 	if err := json.Unmarshal(charset.ToUTF8(data), proof); err != nil {
 		return fmt.Errorf("%s is not a proof: %w", f.check, err)
 	}
-	verified, err := proof.Verify()
+	verified, err := proof.VerifyFrom(f.trusted)
+	if errors.Is(err, light.ErrNeedsTrustedBlock) {
+		return fmt.Errorf("%w: set --trust HEIGHT:HASH, with a hash from a source other than this file", err)
+	}
 	if err != nil {
 		return err
 	}
@@ -144,7 +202,7 @@ func (f *proofFlags) print(cmd *cobra.Command, p *light.InclusionProof, v *light
 	r := proofResult{
 		ID: p.Proof.ID, Height: v.Header.Height, Time: v.Header.Time.Std(), Record: p.Record.Record,
 		SignedStake: v.SignedStake, TotalStake: v.TotalStake,
-		Network: v.Genesis.Name, NetworkID: v.Network, Pinned: f.node.Network != "",
+		Network: v.Genesis.Name, NetworkID: v.Network, Pinned: f.node.Network != "", Block: v.Header.Hash(),
 	}
 	for _, validator := range v.Signers {
 		r.Signers = append(r.Signers, validator.Name)
@@ -155,10 +213,35 @@ func (f *proofFlags) print(cmd *cobra.Command, p *light.InclusionProof, v *light
 		trust = "from " + from + ": compare it with an id that you trust, or set --network"
 	}
 
-	return f.format.Print(cmd, r, fmt.Sprintf(`record %s is in block %d (record %d of %d, %s UTC)
-certified by %s with %d of %d stake, after %d validator set changes since genesis
+	since := "genesis"
+	if f.trusted != nil {
+		r.Pinned = true
+		r.TrustedHeight = f.trusted.Height
+		since = fmt.Sprintf("the trusted block %d", f.trusted.Height)
+		trust = "matches --trust"
+	}
+
+	text := fmt.Sprintf(`record %s is in block %d (record %d of %d, %s UTC)
+certified by %s with %d of %d stake, after %d validator set changes since %s
 network %s, id %s, %s`,
 		r.ID, r.Height, p.Proof.Index+1, p.Proof.Count, r.Time.Format(time.DateTime),
-		strings.Join(r.Signers, ", "), r.SignedStake, r.TotalStake, len(p.ValidatorSetChanges),
-		r.Network, r.NetworkID, trust))
+		strings.Join(r.Signers, ", "), r.SignedStake, r.TotalStake, len(p.ValidatorSetChanges), since,
+		r.Network, r.NetworkID, trust)
+	if len(r.Record.Data) > 0 {
+		text += fmt.Sprintf("\ndata %s, signed by %s", describeData(r.Record.Data), r.Record.Sender)
+	}
+	if v.Genesis.Params.Staking.Enabled() {
+		text += fmt.Sprintf("\nproofs of later records are shorter with --trust %d:%s", r.Height, r.Block)
+	}
+
+	return f.format.Print(cmd, r, text)
+}
+
+// describeData returns all of the data on one line that cannot control a terminal: as quoted text, or in hex.
+func describeData(data []byte) string {
+	if utf8.Valid(data) {
+		return fmt.Sprintf("%q", data)
+	}
+
+	return fmt.Sprintf("%x (hex)", data)
 }

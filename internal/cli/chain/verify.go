@@ -70,7 +70,7 @@ func (f *verifyFlags) verify(ctx context.Context, args []string, out, errs io.Wr
 			return usage.Invalid(err)
 		}
 	}
-	trusted, err := f.parseTrusted()
+	trusted, err := parseTrusted(f.trust)
 	if err != nil {
 		return err
 	}
@@ -109,18 +109,18 @@ func (f *verifyFlags) verify(ctx context.Context, args []string, out, errs io.Wr
 }
 
 // parseTrusted returns the block of --trust, nil if the flag is not set.
-func (f *verifyFlags) parseTrusted() (*verify.TrustedBlock, error) {
-	if f.trust == "" {
+func parseTrusted(flag string) (*verify.TrustedBlock, error) {
+	if flag == "" {
 		return nil, nil
 	}
-	height, hash, _ := strings.Cut(usage.Clean(f.trust), ":")
+	height, hash, _ := strings.Cut(usage.Clean(flag), ":")
 	var t verify.TrustedBlock
 	var err error
 	if t.Height, err = strconv.ParseUint(height, 10, 64); err == nil {
 		err = t.Hash.UnmarshalText([]byte(usage.CleanHex(hash)))
 	}
 	if err != nil || t.Height == 0 {
-		return nil, usage.Errorf("--trust %q is invalid: must be HEIGHT:HASH, a height from 1 and 64 hex digits", f.trust)
+		return nil, usage.Errorf("--trust %q is invalid: must be HEIGHT:HASH, a height from 1 and 64 hex digits", flag)
 	}
 	return &t, nil
 }
