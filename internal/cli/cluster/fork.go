@@ -26,6 +26,7 @@ type clusterForkFlags struct {
 	timeout     time.Duration
 	here        bool
 	binary      string
+	features    network.ForkFeatures
 	format      output.Format
 }
 
@@ -61,6 +62,7 @@ With --here, the new network runs on this host instead, and NEW can be omitted.`
 	flags.DurationVar(&f.timeout, "timeout", 10*time.Minute, "time to wait for the new network")
 	flags.BoolVar(&f.here, "here", false, "run the new network on this host")
 	flags.StringVar(&f.binary, "binary", "", "with --here: posnet program that runs the new network; the default is this one")
+	f.features.AddFlags(flags)
 	f.format.AddFlag(cmd)
 	return cmd
 }
@@ -80,6 +82,9 @@ func (f *clusterForkFlags) parseArgs(cmd *cobra.Command, args []string) error {
 	}
 	if args[1] == "" && !f.here {
 		return usage.Errorf("NEW is empty: it must be the name of the new network")
+	}
+	if err := f.features.Check(); err != nil {
+		return err
 	}
 	f.name = args[1]
 	return usage.CheckNetworkName(f.name)
@@ -113,7 +118,7 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	if _, err := f.create(ctx, v1alpha1.Kind, map[string]any{"name": f.name}, forkSpec(original.Spec, s.Name, f.image)); err != nil {
+	if _, err := f.create(ctx, v1alpha1.Kind, map[string]any{"name": f.name}, f.forkSpec(original.Spec, s.Name)); err != nil {
 		return err
 	}
 	if err := created.awaitReady(ctx, progress(cmd)); err != nil {
@@ -146,7 +151,7 @@ func (f *clusterForkFlags) forkHere(cmd *cobra.Command) error {
 	}
 
 	o := network.ForkOptions{Name: f.name, Binary: f.binary, Output: string(f.format)}
-	spec := forkSpec(original.Spec, "", "")
+	spec := f.forkSpec(original.Spec, "")
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &o.Spec); err != nil {
 		return fmt.Errorf("cannot read the spec of network %s: %w", f.network, err)
 	}
@@ -154,7 +159,7 @@ func (f *clusterForkFlags) forkHere(cmd *cobra.Command) error {
 }
 
 // forkSpec changes the spec of a network to that of its fork, whose accounts are all in the snapshot.
-func forkSpec(spec map[string]any, snapshot, image string) map[string]any {
+func (f *clusterForkFlags) forkSpec(spec map[string]any, snapshot string) map[string]any {
 	delete(spec, "paused")
 	delete(spec, "hibernate")
 	if api, ok := spec["api"].(map[string]any); ok {
@@ -169,9 +174,20 @@ func forkSpec(spec map[string]any, snapshot, image string) map[string]any {
 	delete(ledger, "accounts")
 	delete(ledger, "devAccounts")
 	ledger["snapshot"] = snapshot
-	if image != "" {
-		spec["image"] = image
+	if f.image != "" {
+		spec["image"] = f.image
 	}
+
+	if size := f.features.MaxDataBytes; size > 0 {
+		ledger["maxDataBytes"] = int64(size)
+	}
+	if f.features.Staking && spec["staking"] == nil {
+		spec["staking"] = map[string]any{}
+		if console, ok := spec["console"].(map[string]any); ok {
+			console["guests"] = false
+		}
+	}
+
 	return spec
 }
 

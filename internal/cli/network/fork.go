@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 const forkSuffix = "-fork"
@@ -28,6 +29,7 @@ const forkSuffix = "-fork"
 type forkFlags struct {
 	upFlags
 	name, binary string
+	features     ForkFeatures
 	spec         *v1alpha1.PosNetworkSpec // of the copy; nil: the settings that the node reports
 }
 
@@ -70,10 +72,11 @@ func (f *forkFlags) addFlags(cmd *cobra.Command) {
 	}
 	cmd.Flags().StringVar(&f.name, "name", "", "name of the copy; the default is that of the network with the suffix -fork")
 	cmd.Flags().StringVar(&f.binary, "binary", "", "posnet program that runs the copy; the default is this one")
+	f.features.AddFlags(cmd.Flags())
 }
 
 func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
-	if err := usage.CheckNetworkName(f.name); err != nil {
+	if err := cmp.Or(usage.CheckNetworkName(f.name), f.features.Check()); err != nil {
 		return err
 	}
 	if _, err := f.runOptions(io.Discard, io.Discard); err != nil {
@@ -121,6 +124,13 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	if err = cmp.Or(validatorsErr, err); err != nil {
 		return nil, nil, err
 	}
+	var staking message.Staking
+	if g.Params.Staking.Enabled() {
+		if staking, err = c.Staking(ctx); err != nil {
+			return nil, nil, err
+		}
+	}
+
 	if c.Network.IsZero() {
 		if err := confirmNetwork(cmd, snapshot); err != nil {
 			return nil, nil, err
@@ -133,7 +143,11 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	n := forkManifest(f.name, g.Params, validators, status.BuilderRule)
 	if f.spec != nil {
 		n.Spec = *f.spec
+	} else if g.Params.Staking.Enabled() {
+		copyStaking(&n.Spec, g.Params.Staking, staking.Validators)
 	}
+	f.features.apply(&n.Spec)
+
 	return snapshot, n, nil
 }
 
@@ -162,7 +176,7 @@ const binaryStopTimeout = 15 * time.Second
 // runBinary runs posnet up of another program, with the same flags.
 func (f *forkFlags) runBinary(cmd *cobra.Command) error {
 	args := []string{"up", "-f", f.files[0], "-f", f.files[1]}
-	own := []string{"network", "name", "binary"}
+	own := []string{"network", "name", "binary", "staking", "max-data-bytes"}
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if !slices.Contains(own, flag.Name) {
 			args = append(args, "--"+flag.Name+"="+strings.Trim(flag.Value.String(), "[]"))

@@ -32,8 +32,7 @@ func forkManifest(name string, p genesis.Params, validators message.Validators, 
 	n.APIVersion, n.Kind, n.Name = v1alpha1.GroupVersion.String(), v1alpha1.Kind, name
 	for _, v := range validators.Validators {
 		if v.Stake > 0 {
-			name := v.Name[max(0, len(v.Name)-usage.MaxNameBytes):] // a replica can have a longer name, whose end is unique
-			n.Spec.Validators = append(n.Spec.Validators, v1alpha1.Validator{Name: strings.TrimLeft(name, "-"), Stake: int64(v.Stake)})
+			n.Spec.Validators = append(n.Spec.Validators, v1alpha1.Validator{Name: manifestName(v.Name), Stake: int64(v.Stake)})
 		}
 	}
 	slices.SortFunc(n.Spec.Validators, func(a, b v1alpha1.Validator) int { return strings.Compare(a.Name, b.Name) })
@@ -41,7 +40,15 @@ func forkManifest(name string, p genesis.Params, validators message.Validators, 
 	n.Spec.Ledger = v1alpha1.Ledger{OpenAccounts: p.OpenAccounts, BlockReward: ptr.To(int64(p.BlockReward)), MaxUnsignedPerSecond: int32(p.MaxUnsignedPerSecond)}
 	n.Spec.Faucet = v1alpha1.Faucet{Enabled: &p.Faucet, MaxAmount: int64(p.FaucetMax)}
 	n.Spec.Console = v1alpha1.Console{Enabled: p.Guests, Guests: p.Guests, MaxGuests: int32(p.MaxGuests), MaxBalance: int64(p.MaxGuestBalance)}
+	if p.MaxDataBytes > 0 {
+		n.Spec.Ledger.MaxDataBytes = ptr.To(int32(p.MaxDataBytes))
+	}
 	return n
+}
+
+// manifestName shortens the name of a replica, which can be too long for a manifest. Its end is unique.
+func manifestName(name string) string {
+	return strings.TrimLeft(name[max(0, len(name)-usage.MaxNameBytes):], "-")
 }
 
 // encodeManifest returns the manifest of the copy, or an error if the copy could not run.

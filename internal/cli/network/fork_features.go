@@ -1,0 +1,69 @@
+package network
+
+import (
+	"github.com/spf13/pflag"
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// ForkFeatures are the features of protocol version 2 that a fork adds to those of the original.
+type ForkFeatures struct {
+	Staking      bool
+	MaxDataBytes int32 // 0: as in the original
+}
+
+// AddFlags adds a flag for each feature.
+func (f *ForkFeatures) AddFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.Staking, "staking", false, "turn on staking with its defaults, and turn off guests")
+	flags.Int32Var(&f.MaxDataBytes, "max-data-bytes", 0, "allow this much data in a transfer; 0 keeps the original's limit")
+}
+
+// Check validates the flags.
+func (f *ForkFeatures) Check() error {
+	if f.MaxDataBytes < 0 || f.MaxDataBytes > types.MaxDataBytes {
+		return usage.Errorf("--max-data-bytes %d is invalid: must be 0 to %d", f.MaxDataBytes, types.MaxDataBytes)
+	}
+
+	return nil
+}
+
+func (f *ForkFeatures) apply(spec *v1alpha1.PosNetworkSpec) {
+	if f.MaxDataBytes > 0 {
+		spec.Ledger.MaxDataBytes = ptr.To(f.MaxDataBytes)
+	}
+	if f.Staking && spec.Staking == nil {
+		spec.Staking = &v1alpha1.Staking{}
+		spec.Console.Guests = false
+	}
+}
+
+// copyStaking gives the copy the rules and the configured validators of a network with staking. Weights would
+// count delegations twice, because the snapshot returns them. Jailed and banned validators get new keys, too.
+func copyStaking(spec *v1alpha1.PosNetworkSpec, s genesis.Staking, validators []message.StakingValidator) {
+	spec.Staking = &v1alpha1.Staking{
+		EpochBlocks:          int64(s.EpochBlocks),
+		UnbondingBlocks:      int64(s.UnbondingBlocks),
+		MaxDelegationPercent: ptr.To(int32(s.MaxDelegationPercent)),
+		DoubleSign:           v1alpha1.DoubleSignPenalty{SlashPercent: ptr.To(int32(s.DoubleSign.SlashPercent))},
+		Downtime: v1alpha1.DowntimePenalty{
+			WindowBlocks:     int64(s.Downtime.WindowBlocks),
+			MinSignedPercent: ptr.To(int32(s.Downtime.MinSignedPercent)),
+			SlashPercent:     int32(s.Downtime.SlashPercent),
+			JailBlocks:       int64(s.Downtime.JailBlocks),
+		},
+	}
+
+	spec.Validators = nil
+	for _, v := range validators {
+		if v.ConfiguredStake > 0 {
+			spec.Validators = append(spec.Validators, v1alpha1.Validator{
+				Name: manifestName(v.Name), Stake: int64(v.ConfiguredStake), CommissionPercent: int32(v.CommissionPercent),
+			})
+		}
+	}
+}
