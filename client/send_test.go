@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -205,6 +206,28 @@ func TestOnlyAllBlocksProveAbsence(t *testing.T) {
 		resolve(withArchive, r).want(t, client.Dropped, reason)
 	}
 	wantBalance(t, withArchive, shop, 5)
+}
+
+// A node skips the block of the record in a state sync, and still has the record in its pool for a moment.
+func TestStateSyncDoesNotRepeatPayment(t *testing.T) {
+	t.Parallel()
+	_, urls := startNodes(t, 1, atOnce)
+
+	hasSynced := false
+	n := connect(t, startRelay(t, urls[0], func(op message.Op, r *message.Response) {
+		switch {
+		case hasSynced && op == message.OpRecord:
+			r.Status = message.StatusNotFound
+		case hasSynced:
+			replaceIn(r, `"oldest":1,`, `"oldest":2,`)
+		case op == message.OpRecord:
+			hasSynced = bytes.Contains(r.Response, []byte(`"committed"`))
+			replaceIn(r, `"committed"`, `"pooled"`)
+		}
+	}).url)
+
+	pay(t.Context(), n, 5).want(t, client.Unknown, "pruned")
+	wantBalance(t, n, shop, 5)
 }
 
 func TestVerifyNeedsRecordThatTookNonce(t *testing.T) {

@@ -203,7 +203,7 @@ func (s *submission) check(ctx context.Context, c *connection) error {
 	case found.State == message.Committed:
 		return s.commit(ctx, c, found)
 	case found.State == message.Pooled:
-		s.pending.Height = max(s.pending.Height, found.Head)
+		// This does not raise pending.Height: just after a state sync, a pool can have committed records.
 		return s.awaitBlock(ctx, c, found.Reason)
 	case s.isSigned:
 		return s.recoverSigned(ctx, c, found)
