@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -12,7 +13,8 @@ func printStaking(w io.Writer, s *message.Staking) {
 	fmt.Fprintln(w, "\nVALIDATOR\tSTATE\tOWN\tDELEGATED\tPENDING\tCOMMISSION\tREWARDS\tSLASHED\tUPTIME")
 	for _, v := range s.Validators {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d\t%d%%\t%d\t%d\t%s\n", v.Name, validatorState(v, s.Head), v.OwnStake,
-			v.DelegatedStake, v.PendingStake, v.CommissionPercent, v.Rewards, v.Slashed, formatUptime(v.Uptime))
+			v.DelegatedStake, v.PendingStake, v.CommissionPercent, v.Rewards, v.Slashed,
+			output.Percent(v.Uptime.Signed, v.Uptime.Blocks))
 	}
 
 	t := s.Totals
@@ -22,6 +24,8 @@ func printStaking(w io.Writer, s *message.Staking) {
 
 func validatorState(v message.StakingValidator, head uint64) string {
 	switch {
+	case v.Kept:
+		return string(v.State) + ", still votes"
 	case v.State == message.ValidatorJailed && v.JailedUntil > head:
 		return fmt.Sprintf("jailed until block %d", v.JailedUntil)
 	case v.State == message.ValidatorActive && v.Maintenance:
@@ -29,11 +33,4 @@ func validatorState(v message.StakingValidator, head uint64) string {
 	}
 
 	return string(v.State)
-}
-
-func formatUptime(u message.Uptime) string {
-	if u.Blocks == 0 {
-		return "-"
-	}
-	return fmt.Sprintf("%d%%", 100*u.Signed/u.Blocks)
 }

@@ -66,8 +66,38 @@ func printNetworks(out io.Writer, networks []v1alpha1.PosNetwork, now time.Time)
 			}
 			fmt.Fprintf(w, "%s\t%d\t%v\t%d\t%d\t%d\t%d\n", v.Name, v.EffectiveStake, v.Online, v.Height, v.Drawn, v.Won, v.Missed)
 		}
+		printStaking(w, &networks[0].Status)
 	}
 	return w.Flush()
+}
+
+// printStaking writes the tables of a network with staking to a tabwriter.
+func printStaking(w io.Writer, status *v1alpha1.PosNetworkStatus) {
+	totals := status.Staking
+	if totals == nil {
+		return
+	}
+
+	fmt.Fprintln(w, "\nVALIDATOR\tSTATE\tOWN\tDELEGATED\tCOMMISSION\tREWARDS\tSLASHED\tUPTIME")
+	for _, v := range status.ValidatorStatuses {
+		s := v.Staking
+		state := string(s.State)
+
+		switch {
+		case state == "": // a full node
+			continue
+		case s.State == v1alpha1.ValidatorJailed && s.JailedUntil > status.Height:
+			state += fmt.Sprintf(" until block %d", s.JailedUntil)
+		case s.State == v1alpha1.ValidatorActive && s.Maintenance:
+			state = "Maintenance"
+		}
+
+		fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%d%%\t%d\t%d\t%s\n", v.Name, state, s.OwnStake, s.DelegatedStake,
+			s.CommissionPercent, s.Rewards, s.Slashed, output.Percent(s.SignedBlocks, s.CountedBlocks))
+	}
+
+	fmt.Fprintln(w, "\nBONDED\tPENDING\tUNBONDING\tBURNED")
+	fmt.Fprintf(w, "%d\t%d\t%d\t%d\n", totals.Bonded, totals.Pending, totals.Unbonding, totals.Burned)
 }
 
 func headAge(s v1alpha1.PosNetworkStatus, now time.Time) string {

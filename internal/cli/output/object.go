@@ -3,6 +3,7 @@ package output
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"time"
 
@@ -38,4 +39,12 @@ func Age(t message.Timestamp, now time.Time) string {
 		return "-"
 	}
 	return max(now.Sub(types.Time(t).Std()), 0).Truncate(time.Second).String()
+}
+
+// Percent returns a share for a table, rounded down, or "-" if the total is zero.
+func Percent[T int64 | uint64](part, total T) string {
+	if total == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%d%%", 100*part/total)
 }
