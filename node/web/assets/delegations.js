@@ -23,8 +23,10 @@ async function load(client, account) {
   return delegations.map((delegation) => {
     let principal = 0;
     for (const { height, record } of records) {
+      if (record.type !== "delegate" && record.type !== "undelegate") continue;
       if (height > head || record.validator !== delegation.validator) continue;
-      if (record.all) break;
+      if (record.type === "undelegate" && record.all) break;
+
       principal += (record.type === "delegate" ? 1 : -1) * (record.amount ?? 0);
     }
 
@@ -39,7 +41,7 @@ export function Delegations({ account, balance }) {
   const active = staking.value?.validators.filter((v) => v.state === "active") ?? [];
   const blocks = number(status.value?.params.staking?.unbondingBlocks ?? 0);
   const [last] = payments.value;
-  const rejection = last?.state === "dropped" && last.pending.record.validator && new Error(last.reason);
+  const rejection = last?.state === "dropped" && "validator" in last.pending.record && new Error(last.reason);
 
   /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
   const delegate = (event) => {

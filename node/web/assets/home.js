@@ -58,6 +58,9 @@ export const alternatives = (rule) =>
     return name ? { code, name, limit: time ? milliseconds(time) : Number(count) + (operator === ">" ? 1 : 0) } : { code };
   });
 
+// In milliseconds. After such a pause, the guests that the status counts have left: they stay until the next block.
+const guestPause = 5000;
+
 /** The builder rule with its current values. */
 export function NextBlock() {
   if (stale.value) return null;
@@ -82,7 +85,7 @@ export function NextBlock() {
           ${a.name && html`<${Progress} name=${a.name} value=${Math.min(values[a.name], a.limit)} limit=${a.limit} />`}
         </div>`)}
       ${!conditions.some((a) => a.name === "pool.size") && html`<p>${t("poolCount", { n: number(waiting) })}</p>`}
-      ${guests > 0 && html`<p>${t("guestsCauseBlocks")}</p>`}
+      ${guests > 0 && values.idle < guestPause && html`<p>${t("guestsCauseBlocks")}</p>`}
     <//>`;
 }
 

@@ -4,7 +4,7 @@ import { connect } from "./client.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
 
-/** @import { Client, Fairness, Staking, Status, Validator, Winner } from "./client.js" */
+/** @import { Client, Fairness, Staking, Status, ValidatorStatus, Winner } from "./client.js" */
 
 const keptBlocks = 500;
 const refreshInterval = 1000; // milliseconds between requests for what has no events
@@ -18,7 +18,7 @@ export const node = signal(/** @type {Client | null} */ (null));
 /** Why there is no connection, if the node says so. */
 export const problem = signal("");
 export const status = signal(/** @type {Status | null} */ (null));
-export const validators = signal(/** @type {Validator[]} */ ([]));
+export const validators = signal(/** @type {ValidatorStatus[]} */ ([]));
 export const fairness = signal(/** @type {Fairness | null} */ (null));
 /** Also has the jailed and banned validators. It is null on a network without staking. */
 export const staking = signal(/** @type {Staking | null} */ (null));

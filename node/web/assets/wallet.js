@@ -112,12 +112,15 @@ export function Wallet() {
 }
 
 /** @param {Payment["pending"]["record"]} record */
-function describe({ type, sender, receiver = "", validator }) {
-  if (!validator) return sender === GENESIS ? t("fromFaucet") : `→ ${devName(receiver) ?? short(receiver)}`;
+function describe(record) {
+  if ("receiver" in record) {
+    return record.sender === GENESIS ? t("fromFaucet") : `→ ${devName(record.receiver) ?? short(record.receiver)}`;
+  }
 
+  const validator = "validator" in record ? record.validator : "";
   const name = staking.value?.validators.find((v) => v.key === validator)?.name ?? short(validator);
 
-  return t(type === "delegate" ? "sentDelegate" : "sentUndelegate", { name: clean(name) });
+  return t(record.type === "delegate" ? "sentDelegate" : "sentUndelegate", { name: clean(name) });
 }
 
 /** @param {Omit<Payment, "pending">} props */
@@ -137,8 +140,8 @@ const Sent = ({ pending: { id, record }, state, reason }) => html`
   <div class="sent">
     <p>
       <a href=${`#/record/${id}`}>${describe(record)}</a>
-      ${record.data && html`<bdi>${clean(dataText(record.data) ?? record.data)}</bdi>`}
-      <b>${record.all ? t("everything") : number(record.amount ?? 0)}</b>
+      ${"data" in record && record.data && html`<bdi>${clean(dataText(record.data) ?? record.data)}</bdi>`}
+      <b>${"amount" in record ? number(record.amount) : t("everything")}</b>
     </p>
     <${State} state=${state} reason=${reason} />
   </div>`;

@@ -115,7 +115,7 @@ export function GuestWins() {
   const groups = groupsOf(guests);
   const scale = 1.05 * Math.max(...groups.map((g) => Math.max(g.won, g.expected)));
   const newest = blocks.value.at(-1)?.key;
-  const skipped = sum(guests, (g) => (g.left ? 0 : Math.max(0, g.observed - g.won)));
+  const skipped = guests.some((g) => !g.left && g.observed - g.won > 2); // a guest that leaves can miss two blocks
 
   return html`
     <${Card} title=${t("guestWins")} lead=${t("guestWinsLead")}>
@@ -132,6 +132,6 @@ export function GuestWins() {
               ${guestName(g.session)} <b>${number(g.won)}</b>
             </li>`)}
         </ul>`)}
-      ${skipped > 0 && html`<p>${t("guestsSkipped")}</p>`}
+      ${skipped && html`<p>${t("guestsSkipped")}</p>`}
     <//>`;
 }
