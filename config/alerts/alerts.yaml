@@ -58,6 +58,21 @@ spec:
           annotations:
             summary: "The draws of the network {{ $labels.namespace }}/{{ $labels.network }} do not match its stakes."
             runbook_url: https://github.com/posnet/posnet/blob/main/docs/alerts.md#posnetlotteryunfair
+        - alert: PosnetValidatorBanned
+          expr: max by (namespace, network) (posnet_network_condition{condition="ValidatorBanned"}) == 1
+          labels: {severity: warning}
+          annotations:
+            summary: "A validator of the network {{ $labels.namespace }}/{{ $labels.network }} is slashed and banned for double signing."
+            runbook_url: https://github.com/posnet/posnet/blob/main/docs/alerts.md#posnetvalidatorbanned
+        - alert: PosnetValidatorJailed # unless another alert reports that a node is offline
+          expr: |
+            max by (namespace, network) (posnet_network_condition{condition="ValidatorJailed"}) == 1
+            unless on (namespace, network) posnet_network_condition{condition="Degraded"} == 1
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: "A validator of the network {{ $labels.namespace }}/{{ $labels.network }} stays in jail although its node runs."
+            runbook_url: https://github.com/posnet/posnet/blob/main/docs/alerts.md#posnetvalidatorjailed
         # Without an operator, the alerts above have no data.
         - alert: PosnetOperatorDown
           expr: count(count by (namespace, network) (posnet_ready) unless on (namespace, network) posnet_network_height) > 0

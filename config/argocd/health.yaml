@@ -18,7 +18,7 @@ data:
     end
 
     local health = "Progressing"
-    if isTrue("Stalled") or isTrue("Diverged") then
+    if isTrue("Stalled") or isTrue("Diverged") or ready.reason == "ValidatorBanned" then
       health = "Degraded"
     elseif ready.reason == "Hibernated" or ready.reason == "Paused" then
       health = "Suspended"

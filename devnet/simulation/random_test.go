@@ -42,6 +42,7 @@ func TestUnusualNetworks(t *testing.T) {
 		"small blocks": `validators: [{name: a, stake: 1, replicas: 4}], builder: {maxRecords: 3}`,
 		"large blocks": `validators: [{name: a, stake: 1, replicas: 4}], builder: {when: "pool.size >= 150"}`,
 		"one proposer": `validators: [{name: a, stake: 1}, {name: b, stake: 1, replicas: 3, builder: {when: "false"}}]`,
+		"quick jail":   `validators: [{name: a, stake: 1000, replicas: 4}], staking: {downtime: {windowBlocks: 4}}`,
 		"first blocks": `validators: [{name: a, stake: 1, replicas: 4}], builder: {when: "height < 5 || pool.size > 5000"}`,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -66,6 +66,11 @@ func TestArgoHealthOfNetworks(t *testing.T) {
 	type observation = conditions.Observation
 	online := []conditions.Node{{Name: "alice", Stake: 1, Status: &message.Status{Ready: true}}}
 	offline := []conditions.Node{{Name: "alice", Stake: 1}}
+	banned := observation{
+		Nodes:   []conditions.Node{{Name: "alice", Stake: 1, Status: &message.Status{Ready: true}}},
+		Staking: &message.Staking{Validators: []message.StakingValidator{{Name: "alice", State: message.ValidatorBanned}}},
+	}
+	banned.Nodes[0].Status.Params.Staking.EpochBlocks = 20
 	blockedBy := func(reason string) observation {
 		return observation{Nodes: offline, Blockers: []conditions.Issue{{Reason: reason}}}
 	}
@@ -82,6 +87,7 @@ func TestArgoHealthOfNetworks(t *testing.T) {
 		"hibernated":  {observation{Nodes: offline, Hibernated: true}, "", "Suspended"},
 		"paused":      {observation{Nodes: online, Paused: true, Progress: "restarting"}, "", "Suspended"},
 		"no snapshot": {blockedBy(conditions.ReasonWaitingForSnapshot), "", "Progressing"},
+		"banned":      {banned, "", "Degraded"},
 		"no image":    {blockedBy(conditions.ReasonImageUnavailable), "", "Degraded"},
 	} {
 		tt.observation.Generation = cmp.Or(tt.observation.Generation, 1)

@@ -73,6 +73,8 @@ func TestCluster(t *testing.T) {
 		{"nodeport", testNodePort},
 		{"tests", testNetworkTests},
 		{"byzantine", testByzantine},
+		{"penalties", testPenalties},
+		{"maintenance", testMaintenance},
 		{"fork", testFork},
 		{"hibernate", testHibernate},
 		{"delete", testDelete},

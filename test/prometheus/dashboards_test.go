@@ -56,6 +56,9 @@ func dashboardQueries(t *testing.T, namespace, network string) map[string]string
 	queries := map[string]string{}
 	for file, d := range readDashboards(t) {
 		for _, p := range d.Panels {
+			if p.Panel == nil { // the title of a row
+				continue
+			}
 			for _, target := range p.Panel.Targets {
 				q := target.(*prometheus.Dataquery)
 				queries[file+", "+*p.Panel.Title+", "+*q.RefId] = q.Expr

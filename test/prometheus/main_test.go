@@ -35,7 +35,10 @@ const (
 	spec        = `
 validators: [{name: alice, stake: 30}, {name: bob, stake: 27}, {name: carol, stake: 23}, {name: dave, stake: 20}]
 builder: {when: "idle >= duration('300ms')", interval: 100ms}
-consensus: {minBlockInterval: 0s}
+consensus: {minBlockInterval: 0s, proposeTimeout: 1s}
+ledger: {blockReward: 0}
+staking: {downtime: {windowBlocks: 10, jailBlocks: 1000000}}
+disruption: {allowDestructiveTests: true}
 `
 )
 
@@ -101,6 +104,19 @@ func (e *testEnv) awaitCondition(condition string) {
 		}
 		return err
 	})
+}
+
+// punish gets carol jailed and dave banned, while their nodes stay healthy.
+func (e *testEnv) punish() {
+	e.Helper()
+	e.check(e.client.Create(e.Context(), &v1alpha1.PosTest{
+		ObjectMeta: metav1.ObjectMeta{Namespace: e.namespace, Name: "punish"},
+		Spec: v1alpha1.PosTestSpec{Network: networkName, Steps: []v1alpha1.TestStep{
+			{Name: "warm up", Until: "height >= 5"},
+			{Name: "jail", Withhold: []string{"carol"}, Until: "jailed.carol"},
+			{Name: "ban", Equivocate: []string{"dave"}, Until: "banned.dave"},
+		}},
+	}))
 }
 
 // stopValidator deletes the pod of a validator. While the quota is exceeded, it is not replaced.

@@ -41,11 +41,14 @@ func TestMonitoring(t *testing.T) {
 
 	t.Log("alerts follow the conditions")
 	e.awaitAlerts(s)
+	name := " " + e.namespace + "/" + networkName
+	e.punish()
+	e.awaitAlerts(s, "PosnetValidatorBanned"+name, "PosnetValidatorJailed"+name)
+
 	e.stopValidator("alice")
 	e.stopValidator("bob")
 	e.awaitCondition(v1alpha1.ConditionQuorumLost)
-	name := " " + e.namespace + "/" + networkName
-	e.awaitAlerts(s, "PosnetQuorumLost"+name, "PosnetStalled"+name) // stalled by the quota
+	e.awaitAlerts(s, "PosnetQuorumLost"+name, "PosnetStalled"+name, "PosnetValidatorBanned"+name) // stalled by the quota
 	e.stopOperator()
 	e.awaitAlerts(s, "PosnetOperatorDown /")
 }

@@ -1,0 +1,73 @@
+package conditions_test
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// stakingObservation returns a healthy network in which d has a state.
+func stakingObservation(state message.ValidatorState) conditions.Observation {
+	o := healthyObservation(15, 30, 27, 23, 20)
+	o.Staking = &message.Staking{}
+	for _, n := range o.Nodes {
+		n.Status.Params.Staking = genesis.DefaultStaking()
+		o.Staking.Validators = append(o.Staking.Validators, message.StakingValidator{
+			Name: n.Name, State: message.ValidatorActive, ConfiguredStake: n.Stake, OwnStake: n.Stake, JailedUntil: 70,
+		})
+	}
+
+	o.Staking.Validators[3].State = state
+	if state != message.ValidatorActive {
+		o.Validators.Validators = o.Validators.Validators[:3]
+	}
+	return o
+}
+
+func TestPenalties(t *testing.T) {
+	type observation = conditions.Observation
+	const active, jailed, banned = message.ValidatorActive, message.ValidatorJailed, message.ValidatorBanned
+	asIs := func(*observation) {}
+
+	for name, tt := range map[string]struct {
+		state           message.ValidatorState
+		change          func(*observation)
+		condition, want string
+	}{
+		"healthy":                   {active, asIs, "Ready", "True"},
+		"jailed":                    {jailed, asIs, "Ready", "False ValidatorJailed: .*d until height 70"},
+		"banned":                    {banned, asIs, "Ready", "False ValidatorBanned: .*remove it from spec.validators"},
+		"a ban is no outage":        {banned, asIs, "Degraded", "False"},
+		"pools are unknown":         {active, func(o *observation) { o.Staking = nil }, "Ready", "False"},
+		"the operator restarts":     {banned, func(o *observation) { o.Staking = nil }, "ValidatorBanned", "True"},
+		"banned and offline":        {banned, func(o *observation) { o.Nodes[3].Status = nil }, "ValidatorBanned", "True"},
+		"banned stake is no quorum": {banned, func(o *observation) { o.Nodes[1].Status = nil }, "QuorumLost", "True"},
+		"hibernated":                {banned, func(o *observation) { o.Hibernated = true }, "ValidatorBanned", "False"},
+		"the last validator": {
+			banned, func(o *observation) { o.Staking.Validators[3].Kept = true }, "ValidatorBanned", "True LastValidator",
+		},
+		"an empty pool": {
+			jailed, func(o *observation) { o.Staking.Validators[3].OwnStake = 0 }, "ValidatorJailed", "True.*forever",
+		},
+		"another key of the name": {
+			banned, func(o *observation) { o.Staking.Validators[3].Key = types.PublicKey{1} }, "ValidatorBanned", "False",
+		},
+	} {
+		o := stakingObservation(tt.state)
+		previous := conditions.Status(o, v1alpha1.PosNetworkStatus{})
+		if tt.state != active && (previous.Phase != v1alpha1.PhaseDegraded || previous.ReadyValidators != 3) {
+			t.Errorf("%s: the phase is %s, with %d ready validators", name, previous.Phase, previous.ReadyValidators)
+		}
+
+		tt.change(&o)
+		got := formatConditions(conditions.Status(o, previous))[tt.condition]
+		if !regexp.MustCompile("^" + tt.want).MatchString(got) {
+			t.Errorf("%s: %s is %q, want %q", name, tt.condition, got, tt.want)
+		}
+	}
+}

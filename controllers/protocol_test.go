@@ -1,0 +1,26 @@
+package controllers
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/conditions"
+)
+
+func TestImageWithoutVersion2(t *testing.T) {
+	for release, exit := range map[string]string{
+		"f1d728b": "genesis: unsupported protocol version: the network has protocol version 2, " +
+			"but this program implements version 1: use another version of posnet, or fork the network",
+		"8bc7d42": `genesis: unknown field "protocolVersion"`,
+	} {
+		c := corev1.ContainerStatus{Image: release}
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
+
+		issue := newCrashLoopIssue(&corev1.Pod{}, c)
+		if issue.Reason != conditions.ReasonUnsupportedProtocol || !strings.Contains(issue.Message, release+" is too old") {
+			t.Errorf("%s: %s", issue.Reason, issue.Message)
+		}
+	}
+}

@@ -1,0 +1,166 @@
+package controllers_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
+	laptop "github.com/posnet/posnet/devnet/manifest"
+)
+
+// stakingSpec jails a validator that is away for half a second. The slash makes that visible afterwards.
+const stakingSpec = `
+  validators:
+    - {name: alice, stake: 300000}
+    - {name: bob, stake: 270000}
+    - {name: carol, stake: 230000}
+    - {name: dave, stake: 200000}
+  staking: {epochBlocks: 2, unbondingBlocks: 20, downtime: {windowBlocks: 10, slashPercent: 1}}
+  ledger: {devAccounts: {}}
+  builder: {when: "true"}
+  consensus: {minBlockInterval: 100ms}
+  disruption: {allowDestructiveTests: true}
+`
+
+func TestClusterAndLaptopValidateStaking(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.stop()
+
+	const one = "validators: [{name: a, stake: 1}], "
+	const rich = "validators: [{name: a, stake: 9007199254740990}], staking: {}, "
+	for i, tt := range []struct{ spec, want string }{
+		{one + "staking: {}, console: {enabled: true, guests: true}", "remove staking or console.guests"},
+		{one + "staking: {}, console: {enabled: true}", ""},
+		{one + "staking: {epochBlocks: 201}", "an unbonding is shorter than an epoch"},
+		{one + "staking: {epochBlocks: 200}", ""},
+		{one + "staking: {epochBlocks: 0}", "epochBlocks"},
+		{"validators: [{name: a, stake: 1, commissionPercent: 1}]", "commissionPercent requires staking"},
+		{rich + "ledger: {devAccounts: {count: 2, balance: 1}}", "stakes and balances together"},
+		{rich + "ledger: {devAccounts: {count: 1, balance: 1}}", ""},
+		{one + "ledger: {maxDataBytes: 4097}", "maxDataBytes"},
+		{one + "ledger: {maxDataBytes: 100}, builder: {maxBytes: 355}", "would fit in no block"},
+		{one + "ledger: {maxDataBytes: 100}, builder: {maxBytes: 356}", ""},
+		{"validators: [{name: a, stake: 1, builder: {maxBytes: 256}}], ledger: {maxDataBytes: 1}", "would fit in no block"},
+	} {
+		spec := "\n  {" + tt.spec + "}\n"
+		const header = "apiVersion: posnet.dev/v1alpha1\nkind: PosNetwork\nmetadata: {name: net}\nspec:"
+		_, onLaptop := laptop.Read("test", strings.NewReader(header+spec))
+
+		for _, err := range []error{onLaptop, r.tryApply(fmt.Sprint("net", i), spec)} {
+			if (err == nil) != (tt.want == "") || err != nil && !strings.Contains(err.Error(), tt.want) {
+				t.Errorf("%s: got error %v, want %q", tt.spec, err, tt.want)
+			}
+		}
+	}
+}
+
+func inMaintenance(v v1alpha1.ValidatorStatus) bool { return v.Staking.Maintenance }
+
+// awaitUnpunished waits until absences have counted for a whole window again, and checks that nothing was burned.
+func (r *testEnv) awaitUnpunished(name string) {
+	r.t.Helper()
+
+	r.awaitReady(name)
+	from := r.await(name, "maintenance has ended", func(n *v1alpha1.PosNetwork) bool {
+		return !slices.ContainsFunc(n.Status.ValidatorStatuses, inMaintenance)
+	}).Status.Height
+
+	n := r.await(name, "a window has passed", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > from+10 })
+	if n.Status.Staking.Burned > 0 {
+		r.t.Fatalf("a validator was jailed: %s", formatStatus(n))
+	}
+}
+
+func TestRolloutAndHibernationJailNoValidator(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", stakingSpec)
+	r.awaitUnpunished("alpha")
+
+	t.Log("a rollout that is stuck for longer than the window, and begins before the operator's first poll")
+	r.stop()
+	r.kubelet.InjectFaults(faults{MissingImage: upgradedImage})
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage })
+	r.startOperator()
+	from := r.await("alpha", "dave is away", func(n *v1alpha1.PosNetwork) bool {
+		return !n.Status.ValidatorStatuses[3].Online
+	}).Status.Height
+	r.await("alpha", "the chain continues", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > from+20 })
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage + "-fixed" })
+	r.awaitUnpunished("alpha")
+
+	t.Log("hibernation")
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
+	n := r.await("alpha", "it hibernates", func(n *v1alpha1.PosNetwork) bool {
+		return hasCondition(n, v1alpha1.ConditionReady, "True Hibernated")
+	})
+	for _, v := range n.Status.ValidatorStatuses {
+		if !inMaintenance(v) {
+			t.Errorf("%s was stopped without maintenance", v.Name)
+		}
+	}
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
+	r.awaitUnpunished("alpha")
+
+	if events := strings.Join(r.events("alpha"), "\n"); strings.Contains(events, "StakeChanged") {
+		t.Errorf("rewards cause Events:\n%s", events)
+	}
+}
+
+func TestDelegationAndBan(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", stakingSpec)
+	r.createTest("ban", `
+  network: alpha
+  steps:
+  - name: delegate
+    delegate: [{account: dev0, validator: carol, amount: 200000}]
+    until: "stake.carol >= 430000"
+  - {name: ban, equivocate: [dave], until: "stake.dave == 0", always: "balance.dev0 == 800000"}
+`)
+	r.awaitTest("ban", "the record is signed", func(s *v1alpha1.PosTestStatus) bool {
+		return len(s.Steps) > 0 && (s.Network.Record != nil || s.Steps[0].Records > 0)
+	})
+	r.stop()
+	r.startOperator()
+	r.awaitVerdict("ban", v1alpha1.VerdictPassed, "")
+
+	n := r.await("alpha", "it reports the ban", func(n *v1alpha1.PosNetwork) bool {
+		return hasCondition(n, v1alpha1.ConditionReady, "False ValidatorBanned: dave")
+	})
+	r.awaitEvent("alpha", "Warning Banned: validator dave")
+	r.awaitEvent("alpha", "Warning Slashed: validator dave")
+	if role := r.pods("alpha")["dave"].Labels[resources.LabelRole]; role == resources.RoleFullNode {
+		t.Error("the banned validator serves all clients")
+	}
+	if !r.exists(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-carol"}}) {
+		t.Error("carol has a third of the stake with its delegation, but no budget of its own")
+	}
+
+	t.Log("epochs change no object")
+	r.requests.drain()
+	r.await("alpha", "epochs pass", func(now *v1alpha1.PosNetwork) bool { return now.Status.Height > n.Status.Height+20 })
+	for _, request := range r.requests.drain() {
+		isOwned := strings.Contains(request, "/poddisruptionbudgets") || strings.Contains(request, "/statefulsets")
+		if isOwned && !strings.HasPrefix(request, "GET") {
+			t.Errorf("the operator sent %s", request)
+		}
+	}
+
+	t.Log("the banned key leaves, and cannot return")
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:3] })
+	r.awaitReady("alpha")
+	r.await("alpha", "dave is deleted", func(*v1alpha1.PosNetwork) bool { return r.statefulSet("alpha", "dave") == nil })
+	r.apply("alpha", stakingSpec)
+	r.await("alpha", "the chain rejects dave", func(n *v1alpha1.PosNetwork) bool {
+		return hasCondition(n, v1alpha1.ConditionStalled, "True StakeChangeRejected: banned")
+	})
+}

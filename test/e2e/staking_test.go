@@ -1,0 +1,71 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// testPenalties runs the samples of slashing and jail.
+func testPenalties(t *testing.T, w *suite) {
+	if _, err := exec.LookPath("kubectl"); err != nil {
+		t.Skip("kubectl is not installed")
+	}
+
+	p := newPlugin(t, w)
+	for _, sample := range []string{"double-sign", "downtime"} {
+		file := w.host.SourcePath("config", "samples", "tests", sample+".yaml")
+		if out := p.run(t, "test", "-f", file); !strings.Contains(out, "Passed: all steps passed") {
+			t.Errorf("%s:\n%s", sample, out)
+		}
+		p.delete(t, file)
+	}
+}
+
+// testMaintenance rolls out and hibernates a network that jails and slashes after a second of downtime.
+func testMaintenance(t *testing.T, w *suite) {
+	n := w.create(t, "maintenance", specLines(
+		"validators: [{name: node, stake: 1000000, replicas: 4}]",
+		"staking: {downtime: {windowBlocks: 20, slashPercent: 1}}",
+		`builder: {when: "true"}`,
+		"consensus: {minBlockInterval: 100ms}",
+	))
+	n.checkUnpunished(t)
+
+	before := n.podIncarnations(t)
+	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Builder.MaxRecords = 999 })
+	n.checkUnpunished(t)
+	for name, incarnation := range n.podIncarnations(t) {
+		if incarnation == before[name] {
+			t.Errorf("%s was not restarted", name)
+		}
+	}
+
+	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
+	for _, validator := range []string{"node", "node-1", "node-2", "node-3"} {
+		n.awaitPod(t, validator, "it is deleted", isPodGone)
+	}
+	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
+	n.checkUnpunished(t)
+}
+
+// checkUnpunished waits until absences have counted for a whole window again, and checks that nothing was burned.
+func (n *network) checkUnpunished(t *testing.T) {
+	t.Helper()
+
+	n.awaitRunning(t)
+	now := n.await(t, "absences count", func(now *v1alpha1.PosNetwork) bool {
+		return !slices.ContainsFunc(now.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
+			return v.Staking.Maintenance || v.Staking.CountedBlocks == 0
+		})
+	})
+
+	if now = n.awaitHeight(t, now.Status.Height+20); now.Status.Staking.Burned > 0 {
+		t.Fatalf("a validator was jailed: %+v", now.Status.ValidatorStatuses)
+	}
+}
