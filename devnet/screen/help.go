@@ -65,7 +65,7 @@ func nodeEndpoints(n watch.Node) []string {
 func (m Model) helpPage() []string {
 	text := append(m.firstCommands(), "",
 		"Chain, keys and logs are in "+m.dir+". The log of a validator is NAME/node.log.", "",
-		"The bars show the share of blocks won; "+markerStyle.Render("┃")+" marks the share expected by stake.",
+		"The bars show who was drawn first; "+markerStyle.Render("┃")+" marks the share expected by stake.",
 		"CAN FAIL: whether the chain continues if this validator fails, too.",
 		"↑ ↓ select a validator. s kills its process, or starts it again.",
 		"w saves the accounts to a file. R starts a new chain with the accounts that were saved last.",

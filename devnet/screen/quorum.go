@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
-
-	"github.com/posnet/posnet/devnet/watch"
 )
 
 const (
@@ -32,7 +30,7 @@ func (m Model) quorum() string {
 		return text
 	}
 
-	share := watch.Share{Won: float64(s.OnlineStake), Expected: float64(needed)}
+	share := bar{value: float64(s.OnlineStake), mark: float64(needed)}
 
 	return text + spaces(columnGap) + renderBar(share, float64(s.TotalStake), width)
 }
@@ -66,7 +64,7 @@ func (m Model) averageNote() []string {
 	for _, v := range m.snap.Status.ValidatorStatuses {
 		current := sum * float64(v.EffectiveStake) / float64(m.snap.Status.TotalStake)
 		if !v.FullNode && math.Abs(m.snap.Shares[v.Name].Expected-current) > shareTolerance {
-			const note = "   Stakes have changed: EXPECTED and WON are averages over the whole chain."
+			const note = "   Stakes have changed: EXPECTED and DRAWN are averages over the whole chain."
 			return []string{faintStyle.Render(note)}
 		}
 	}

@@ -42,6 +42,7 @@ func snapshot(height int64, members ...testValidator) *watch.Snapshot {
 		Network: watch.Network{ID: types.Hash{1}, Manifest: &v1alpha1.PosNetwork{}},
 		Time:    startTime.Add(2 * time.Minute), Head: message.Status{Step: "idle", PoolSize: 2, Totals: message.Totals{Records: 412}},
 		Fairness: &message.Fairness{Draws: uint64(height), PValue: 0.43, Fair: true}, Shares: map[string]watch.Share{},
+		Drawn: map[string]float64{},
 	}
 	s.Manifest.Name = "alpha"
 	s.Manifest.Spec.Console = v1alpha1.Console{Enabled: true, Guests: true}
@@ -67,6 +68,7 @@ func snapshot(height int64, members ...testValidator) *watch.Snapshot {
 			share.Won = float64(m.won) / float64(height)
 		}
 		s.Shares[m.name] = share
+		s.Drawn[m.name] = share.Won
 	}
 	s.Nodes[0].Console, s.Nodes[0].Metrics = "127.0.0.1:9090", "127.0.0.1:9464"
 	st.Endpoints.API = "ws://127.0.0.1:9000/ws"
@@ -102,12 +104,32 @@ func manyValidators(n int) *watch.Snapshot {
 	return snapshot(4950, members...)
 }
 
+// punished returns a network with staking, in which carol is jailed and dave is banned.
+func punished() *watch.Snapshot {
+	s := quickstart(128)
+	s.Manifest.Spec.Staking = &v1alpha1.Staking{}
+	s.Status.TotalStake = 70
+	s.Status.OnlineStake = 70
+	s.Status.FaultMargin = 23
+
+	list := s.Status.ValidatorStatuses
+	list[0].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorActive, DelegatedStake: 12}
+	list[1].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorActive}
+	list[2].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorJailed, DelegatedStake: 3}
+	list[3].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorBanned}
+	list[2].EffectiveStake = 0
+	list[3].EffectiveStake = 0
+
+	return s
+}
+
 func TestScreens(t *testing.T) {
 	size := func(w, h int) tea.Msg { return tea.WindowSizeMsg{Width: w, Height: h} }
 	otherPort := quickstart(128)
 	otherPort.Nodes[0].API, otherPort.Nodes[0].Address = "192.0.2.1:9700", "127.0.0.1:9700" // of --host 0.0.0.0
 	guests := quickstart(1000)
 	guests.Head.Guests, guests.Others = 3, watch.Share{Expected: 0.4, Won: 0.38, Wins: 380}
+	guests.Drawn = map[string]float64{"alice": 0.25, "bob": 0.17, "carol": 0.11, "dave": 0.06}
 	degraded := quickstart(128)
 	degraded.Status.Phase, degraded.Head.Round, degraded.Head.Step = v1alpha1.PhaseDegraded, 2, "propose"
 	degraded.Status.ValidatorStatuses[1].Online = false
@@ -155,6 +177,8 @@ func TestScreens(t *testing.T) {
 		{"80x24-starting", []tea.Msg{size(80, 24)}},
 		{"80x24-partly-started", []tea.Msg{size(80, 24), starting}},
 		{"80x24-genesis", []tea.Msg{size(80, 24), quickstart(0)}},
+		{"80x24-few-draws", []tea.Msg{size(80, 24), quickstart(49)}},
+		{"80x24-staking", []tea.Msg{size(80, 24), punished()}},
 		{"80x24-guests", []tea.Msg{size(80, 24), guests}},
 		{"80x24-degraded", []tea.Msg{size(80, 24), degraded, warning}},
 		{"80x24-halted", []tea.Msg{size(80, 24), halted}},

@@ -8,7 +8,6 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/watch"
 )
 
 // The columns of the table.
@@ -16,9 +15,10 @@ const (
 	columnName = iota // with a mark in the first three characters
 	columnCanFail
 	columnStake
+	columnDelegated
 	columnExpected
 	columnBar
-	columnWon
+	columnDrawn
 	columnWins
 	columnMissed
 	columnHeight
@@ -29,8 +29,11 @@ const (
 // row has the cells of a participant. The cell of the bar is empty, unless there is a text instead.
 type row struct {
 	cells [columnCount]string
-	share watch.Share
+	bar   bar
 }
+
+// bar is a value, and the value at which there is a mark.
+type bar struct{ value, mark float64 }
 
 const (
 	minBarWidth  = 16 // other columns are hidden to reach it
@@ -49,11 +52,16 @@ func columnWidths(rows []row, width int) (widths [columnCount]int) {
 				widths[i] = max(widths[i], ansi.StringWidth(r.cells[i]))
 			}
 		}
-		rest -= widths[i] + columnGap
+		if widths[i] > 0 || i == columnBar {
+			rest -= widths[i] + columnGap
+		}
 	}
-	optional := []int{columnMissed, columnWins, columnAddress, columnHeight, columnExpected, columnStake, columnCanFail}
+	optional := []int{
+		columnMissed, columnWins, columnAddress, columnHeight,
+		columnExpected, columnDelegated, columnStake, columnCanFail,
+	}
 	for _, i := range optional {
-		if rest < minBarWidth {
+		if rest < minBarWidth && widths[i] > 0 {
 			rest += widths[i] + columnGap
 			widths[i] = 0
 		}
@@ -69,9 +77,13 @@ func columnWidths(rows []row, width int) (widths [columnCount]int) {
 
 func (m Model) table(count int) []string {
 	head := row{cells: [columnCount]string{
-		"   VALIDATOR", "CAN FAIL", "STAKE", "EXPECTED", "SHARE OF BLOCKS",
-		"WON", "WINS", "MISSED", "HEIGHT", "CLIENT API",
+		"   VALIDATOR", "CAN FAIL", "STAKE", "", "EXPECTED", "SHARE OF DRAWS",
+		"DRAWN", "WINS", "MISSED", "HEIGHT", "CLIENT API",
 	}}
+	if m.snap.Manifest.Spec.Staking != nil {
+		head.cells[columnDelegated] = "DELEGATED"
+	}
+
 	rows := []row{head}
 	for _, v := range m.snap.Status.ValidatorStatuses {
 		rows = append(rows, m.validator(v))
@@ -81,7 +93,7 @@ func (m Model) table(count int) []string {
 	}
 	widths, scale := columnWidths(rows, m.width), 0.0
 	for _, r := range rows {
-		scale = max(scale, r.share.Expected, r.share.Won)
+		scale = max(scale, r.bar.value, r.bar.mark)
 	}
 	if widths[columnBar] < len(head.cells[columnBar]) {
 		head.cells[columnBar] = "SHARE"
@@ -96,7 +108,7 @@ func (m Model) table(count int) []string {
 // render joins the cells of the visible columns. A bar of the scale has the full width.
 func (r row) render(widths [columnCount]int, scale float64) string {
 	if r.cells[columnBar] == "" {
-		r.cells[columnBar] = renderBar(r.share, scale, widths[columnBar])
+		r.cells[columnBar] = renderBar(r.bar, scale, widths[columnBar])
 	}
 	var visible []string
 	for i, cell := range r.cells {
@@ -116,6 +128,9 @@ func (r row) render(widths [columnCount]int, scale float64) string {
 func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 	mark, canFail := okStyle.Render("●"), "yes"
 	switch {
+	case isPunished(v):
+		mark = errorStyle.Render("✕")
+		canFail = errorStyle.Render(strings.ToLower(string(v.Staking.State)))
 	case m.node(v.Name).Stopped:
 		mark, canFail = errorStyle.Render("○"), "stopped"
 	case !v.Online:
@@ -129,14 +144,25 @@ func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 	}
 	if v.FullNode {
 		return row{cells: [columnCount]string{
-			name, canFail, "", "", faintStyle.Render("full node"), "", "", "", height, v.Address,
+			name, canFail, "", "", "", faintStyle.Render("full node"), "", "", "", height, v.Address,
 		}}
 	}
-	s := m.snap.Shares[v.Name]
+
+	delegated := ""
+	if v.Staking.State != "" {
+		delegated = formatNumber(v.Staking.DelegatedStake)
+	}
+
+	b := bar{value: m.snap.Drawn[v.Name], mark: m.snap.Shares[v.Name].Expected}
+
 	return row{[columnCount]string{
-		name, canFail, formatNumber(displayedStake(v)), percent(s.Expected), "",
-		percent(s.Won), fmt.Sprint(v.Won), m.missed(v.Name), height, v.Address,
-	}, s}
+		name, canFail, formatNumber(displayedStake(v)), delegated, percent(b.mark), "",
+		percent(b.value), fmt.Sprint(v.Won), m.missed(v.Name), height, v.Address,
+	}, b}
+}
+
+func isPunished(v v1alpha1.ValidatorStatus) bool {
+	return v.Staking.State == v1alpha1.ValidatorJailed || v.Staking.State == v1alpha1.ValidatorBanned
 }
 
 // missed returns how often a validator was drawn and another one won the block.
@@ -158,26 +184,38 @@ func (m Model) otherParticipants() row {
 	if console := m.snap.Manifest.Spec.Console; console.Enabled && console.Guests {
 		name, number = "guests", fmt.Sprintf("(%d)", m.snap.Head.Guests)
 	}
-	return row{[columnCount]string{" " + faintStyle.Render("◆") + " " + name, "", number, percent(s.Expected), "", percent(s.Won), fmt.Sprint(s.Wins)}, s}
+
+	b := bar{mark: s.Expected}
+	if len(m.snap.Drawn) > 0 {
+		b.value = 1
+	}
+	for _, share := range m.snap.Drawn {
+		b.value = max(0, b.value-share)
+	}
+
+	return row{[columnCount]string{
+		" " + faintStyle.Render("◆") + " " + name, "", number, "", percent(b.mark), "",
+		percent(b.value), fmt.Sprint(s.Wins),
+	}, b}
 }
 
 // displayedStake returns the effective stake, or the future stake of a validator that is joining.
 func displayedStake(v v1alpha1.ValidatorStatus) int64 {
-	if v.EffectiveStake == 0 {
+	if v.EffectiveStake == 0 && !isPunished(v) {
 		return v.Stake
 	}
 	return v.EffectiveStake
 }
 
-// renderBar draws the share of blocks won, with a mark at the expected share.
-func renderBar(s watch.Share, scale float64, width int) string {
+// renderBar draws a bar. The value scale has the full width.
+func renderBar(b bar, scale float64, width int) string {
 	if scale == 0 {
 		return faintStyle.Render(strings.Repeat("─", width))
 	}
 	cell := func(share float64) int { return int(math.Round(share / scale * float64(width))) }
-	won, expected := cell(s.Won), min(max(cell(s.Expected)-1, 0), width-1)
+	value, expected := cell(b.value), min(max(cell(b.mark)-1, 0), width-1)
 	cells := func(from, to int) string {
-		filled := max(min(won, to)-from, 0)
+		filled := max(min(value, to)-from, 0)
 		return barStyle.Render(strings.Repeat("━", filled)) + faintStyle.Render(strings.Repeat("─", to-from-filled))
 	}
 	return cells(0, expected) + markerStyle.Render("┃") + cells(expected+1, width)

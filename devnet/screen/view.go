@@ -131,7 +131,10 @@ func (m Model) consensusStep() string {
 // worstCondition returns the message and the time of the most severe problem. The message is empty
 // if there is none.
 func worstCondition(s *watch.Snapshot) (string, time.Time) {
-	for _, severe := range []string{v1alpha1.ConditionDiverged, v1alpha1.ConditionQuorumLost, v1alpha1.ConditionDegraded, v1alpha1.ConditionProgressing} {
+	for _, severe := range []string{
+		v1alpha1.ConditionDiverged, v1alpha1.ConditionQuorumLost, v1alpha1.ConditionDegraded,
+		v1alpha1.ConditionValidatorBanned, v1alpha1.ConditionValidatorJailed, v1alpha1.ConditionProgressing,
+	} {
 		for _, c := range s.Status.Conditions {
 			if c.Type == severe && c.Status == metav1.ConditionTrue {
 				return c.Message, c.LastTransitionTime.Time
@@ -141,12 +144,18 @@ func worstCondition(s *watch.Snapshot) (string, time.Time) {
 	return "", time.Time{}
 }
 
+// minDraws is the number of draws from which a lottery is called fair, as on the web page. Before that, the audit
+// would miss even a validator that is drawn twice as often as it should be.
+const minDraws = 50
+
 func (m Model) lottery() string {
 	switch f := m.snap.Fairness; {
 	case f == nil || f.Draws == 0:
 		return ""
 	case !f.Fair:
 		return errorStyle.Render(fmt.Sprintf("lottery UNFAIR (p = %.2g, %s)", f.PValue, pluralize(int64(f.Draws), "draw")))
+	case f.Draws < minDraws:
+		return fmt.Sprintf("too few draws to judge (%d of %d)", f.Draws, minDraws)
 	default:
 		return fmt.Sprintf("lottery fair (p = %.2f, %s)", f.PValue, pluralize(int64(f.Draws), "draw"))
 	}

@@ -53,6 +53,10 @@ type Snapshot struct {
 	Fairness  *message.Fairness
 	Shares    map[string]Share // by validator
 	Others    Share            // guests, and validators that left
+
+	// Drawn is the share of the audited draws that selected a validator first, by name. The rest selected others.
+	// Unlike Share.Won, it is what the verdict of Fairness is about.
+	Drawn map[string]float64
 }
 
 // Online returns the number of validators that respond.
@@ -105,6 +109,27 @@ func lotteryShares(v *message.Validators, audit *message.Fairness, height uint64
 		Won:      ratio(float64(others.Won), float64(height)),
 		Wins:     others.Won,
 	}
+}
+
+// drawnShares returns the value of Snapshot.Drawn.
+func drawnShares(v *message.Validators, audit *message.Fairness) map[string]float64 {
+	if v == nil || audit == nil || audit.Draws == 0 {
+		return nil
+	}
+
+	observed := map[types.PublicKey]uint64{}
+	for _, p := range audit.Participants {
+		if p.Key != nil {
+			observed[*p.Key] = p.Observed
+		}
+	}
+
+	shares := map[string]float64{}
+	for _, one := range v.Validators {
+		shares[one.Name] = float64(observed[one.Key]) / float64(audit.Draws)
+	}
+
+	return shares
 }
 
 func ratio(part, whole float64) float64 {

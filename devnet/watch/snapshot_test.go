@@ -41,6 +41,20 @@ func TestLotteryShares(t *testing.T) {
 	}
 }
 
+// A validator that wins the blocks of absent participants is not drawn more often.
+func TestDrawnShares(t *testing.T) {
+	key := types.PublicKey{1}
+	v := &message.Validators{Validators: []message.Validator{{Name: "a", Key: key, Won: 20}}}
+	audit := &message.Fairness{Draws: 100, Participants: []message.ParticipantStats{{Key: &key, Observed: 3, Won: 20}}}
+
+	if got := drawnShares(v, audit)["a"]; got != 0.03 {
+		t.Errorf("got %v", got)
+	}
+	if got := drawnShares(v, &message.Fairness{}); got != nil {
+		t.Errorf("before the first draw: %v", got)
+	}
+}
+
 // During a reset, the old chain has no nodes. It must not count as started: there is nothing to show.
 func TestResetWhileStarting(t *testing.T) {
 	w := New(time.Now())

@@ -83,6 +83,7 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 	if polled.Head != nil {
 		s.Head = *polled.Head.Status
 		s.Shares, s.Others = lotteryShares(o.Validators, o.Fairness, s.Head.Height)
+		s.Drawn = drawnShares(o.Validators, o.Fairness)
 		w.addNewBlocks(polled.Head.Winners, s.Head.Height)
 	}
 	if w.isStarted {
