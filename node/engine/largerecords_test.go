@@ -64,7 +64,7 @@ func TestFullBlockOfLargeRecords(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
 		w := newDataCluster(t, "pool.size >= 2000", types.MaxBlockBytes)
 		w.stop(2)
-		w.nodes[0].links.setDropMessage(func(_ *testNode, kind p2p.Kind, _ []byte) bool { return kind == p2p.KindRecords })
+		w.nodes[0].setLostKind(p2p.KindRecords)
 
 		w.mergeLargeRecords(2000)
 		w.waitHeight(1, 0, 1)

@@ -31,7 +31,8 @@ func (e *Engine) permitVoting() bool {
 		return false
 	}
 
-	e.log.Info("skipping the rounds in which this validator may have voted", "untilHeight", floor.Height, "round", floor.Round)
+	e.log.Info("skipping the rounds in which this validator may have voted",
+		"untilHeight", floor.Height, "round", floor.Round)
 	for _, event := range e.prevoteAtFloor() {
 		e.step(event)
 	}

@@ -58,7 +58,7 @@ func TestChainWaitsForWipedValidator(t *testing.T) {
 				w.commitBlocks(3, 0, 1, 2)
 
 				for _, i := range c.wiped {
-					w.nodes[i].links.setDropMessage(func(_ *testNode, kind p2p.Kind, _ []byte) bool { return kind == p2p.KindVote })
+					w.nodes[i].setLostKind(p2p.KindVote)
 				}
 				w.mint(0, openAccount(t, 1), 1)
 				advanceTime(time.Second)

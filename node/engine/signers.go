@@ -68,7 +68,8 @@ func (e *Engine) signersWait() time.Duration {
 		return 0
 	}
 
-	return e.staking.attendance.Wait(e.clock.Now(), func(key types.PublicKey) bool { return e.peers.Get(key).Connected })
+	isConnected := func(key types.PublicKey) bool { return e.peers.Get(key).Connected }
+	return e.staking.attendance.Wait(e.clock.Now(), isConnected)
 }
 
 // timerDelay returns the delay of a timer of the core. The wait for late precommits does not count toward the

@@ -103,12 +103,13 @@ func TestForgedPrecommitIsNotCounted(t *testing.T) {
 		w.commitBlocks(3, 0, 1, 2, 3)
 		w.stop(3)
 
-		w.runScript(3, &scriptedPeer{onMessage: func(s *scriptedPeer, from types.PublicKey, kind p2p.Kind, payload []byte) {
+		copyVotes := func(s *scriptedPeer, from types.PublicKey, kind p2p.Kind, payload []byte) {
 			if v, err := types.DecodeVote(payload); kind == p2p.KindVote && err == nil {
 				v.Validator = s.node.key()
 				s.send(from, kind, v.Encode())
 			}
-		}})
+		}
+		w.runScript(3, &scriptedPeer{onMessage: copyVotes})
 		w.commitBlocks(testWindow, 0, 1, 2)
 		w.waitStatus(3, staking.Jailed)
 	})

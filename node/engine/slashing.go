@@ -34,7 +34,9 @@ func (e *Engine) refreshEvidence() {
 }
 
 func (e *Engine) hasEvidenceAgainst(validator types.PublicKey) bool {
-	return slices.ContainsFunc(e.staking.evidence, func(r *types.Record) bool { return r.DoubleSign.Validator == validator })
+	return slices.ContainsFunc(e.staking.evidence, func(r *types.Record) bool {
+		return r.DoubleSign.Validator == validator
+	})
 }
 
 // isPunishable reports whether the next block can contain evidence, or else the block after it.
@@ -101,7 +103,8 @@ func (e *Engine) storeEvidence(s *types.DoubleSign) {
 
 	vote := func(m types.ProposalSignature) types.Vote {
 		return types.Vote{
-			Kind: kind, Height: s.Height, Round: s.Round, Block: m.Block, Validator: s.Validator, Signature: m.Signature,
+			Kind: kind, Height: s.Height, Round: s.Round, Block: m.Block,
+			Validator: s.Validator, Signature: m.Signature,
 		}
 	}
 	e.addEvidence(types.Evidence{First: vote(s.First), Second: vote(s.Second)})

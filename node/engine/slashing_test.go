@@ -11,7 +11,8 @@ import (
 
 func conflictingVotes(key types.PrivateKey, network types.Hash, height uint64) *types.Evidence {
 	vote := func(block byte) types.Vote {
-		v := types.Vote{Kind: types.Prevote, Height: height, Round: 3, Block: types.Hash{block}, Validator: key.Public()}
+		v := types.Vote{Kind: types.Prevote, Height: height, Round: 3, Block: types.Hash{block}}
+		v.Validator = key.Public()
 		v.Signature = key.Sign(v.SignBytes(network))
 		return v
 	}

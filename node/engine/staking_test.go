@@ -124,8 +124,12 @@ func (w *testCluster) send(signer string, r *types.Record) {
 // setLostKind makes all nodes lose the messages of a kind; 0: of none.
 func (w *testCluster) setLostKind(lost p2p.Kind) {
 	for _, n := range w.nodes {
-		n.links.setDropMessage(func(_ *testNode, kind p2p.Kind, _ []byte) bool { return kind == lost })
+		n.setLostKind(lost)
 	}
+}
+
+func (n *testNode) setLostKind(lost p2p.Kind) {
+	n.links.setDropMessage(func(_ *testNode, kind p2p.Kind, _ []byte) bool { return kind == lost })
 }
 
 func (w *testCluster) countSent(kind p2p.Kind) (sum int) {
@@ -158,7 +162,7 @@ func TestLockedSystemRecordsOutlastARestart(t *testing.T) {
 		w := newStakingCluster(t, []uint64{2000, 1000, 1000, 1000}, onDemand)
 		w.commitBlocks(3, 0, 1, 2, 3)
 
-		w.nodes[0].links.setDropMessage(func(_ *testNode, kind p2p.Kind, _ []byte) bool { return kind == p2p.KindVote })
+		w.nodes[0].setLostKind(p2p.KindVote)
 		w.mint(0, openAccount(t, 1), 1)
 		w.waitFor("the lock", func() bool { return !w.nodes[0].consensusStatus.Load().Locked.IsZero() })
 		locked := w.nodes[0].consensusStatus.Load().Locked
@@ -203,7 +207,9 @@ func TestIdleChainBondsAndPaysOut(t *testing.T) {
 		w.waitFor("the deposit is bonded", func() bool { return w.standing(1).Delegated >= 499 })
 		w.expectIdle()
 
-		w.send("delegator", &types.Record{Type: types.Undelegate, Sender: sender, Validator: validator, All: true, Nonce: 1})
+		w.send("delegator", &types.Record{
+			Type: types.Undelegate, Sender: sender, Validator: validator, All: true, Nonce: 1,
+		})
 		if took := w.waitBlocks(21); took < 20*stakingPace || took > 22*stakingPace {
 			t.Errorf("20 paced blocks took %v", took)
 		}

@@ -26,7 +26,8 @@ func newStakingCollector(source *chain.Chain) *stakingCollector {
 
 	// The label is not "validator", which Prometheus adds with the name of this node.
 	gauge := func(name, help string) *prometheus.GaugeVec {
-		vector := prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "posnet", Name: name, Help: help}, []string{"name"})
+		vector := prometheus.NewGaugeVec(
+			prometheus.GaugeOpts{Namespace: "posnet", Name: name, Help: help}, []string{"name"})
 		c.vectors = append(c.vectors, vector)
 		return vector
 	}

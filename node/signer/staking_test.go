@@ -39,7 +39,8 @@ func TestPrecommitDecided(t *testing.T) {
 			}
 
 			// The data directory loses the block.
-			if _, err := signVote(newSigner(t, state, 5), nilVote(types.Precommit, 5, 1), nil); !errors.Is(err, ErrRefused) {
+			_, err = signVote(newSigner(t, state, 5), nilVote(types.Precommit, 5, 1), nil)
+			if !errors.Is(err, ErrRefused) {
 				t.Errorf("a conflicting precommit after a restart: %v", err)
 			}
 		})

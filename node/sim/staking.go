@@ -170,7 +170,8 @@ func (p *engineProcess) checkPunished() error {
 	for _, offense := range observed {
 		hasExpired := offense.Height+p.w.Engines.staking.UnbondingBlocks < p.w.healHeight+evidenceDelay
 		if v, _ := p.w.pools().Validator(offense.Validator); (v.BannedAt == 0 || v.Slashed == 0) && !hasExpired {
-			return fmt.Errorf("%s has seen %s equivocate at height %d, which is not slashed", p.name, v.Name, offense.Height)
+			return fmt.Errorf("%s has seen %s equivocate at height %d, which is not slashed",
+				p.name, v.Name, offense.Height)
 		}
 	}
 

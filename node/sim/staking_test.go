@@ -41,7 +41,8 @@ func TestEvidenceMustReachABlock(t *testing.T) {
 		s.Adversaries[offender] = honest{}
 		s.addFullNode()
 
-		s.Faults = []Fault{{Span{400 * time.Millisecond, 500 * time.Millisecond}, "two votes", func(w *Simulation, _ int) {
+		span := Span{400 * time.Millisecond, 500 * time.Millisecond}
+		s.Faults = []Fault{{span, "two votes", func(w *Simulation, _ int) {
 			n := w.nodes[offender]
 			n.transmit(fullNode, n.voteFor(&types.Vote{Kind: types.Prevote, Height: 1, Round: 5}, w.unknownHash()))
 		}}}
