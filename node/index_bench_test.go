@@ -44,6 +44,8 @@ func BenchmarkIndexThroughput(b *testing.B) {
 				byNode[i%len(byNode)] = append(byNode[i%len(byNode)], r)
 			}
 
+			timeToCommit(b, g, false, byNode) // the first run grows the heap and fills caches
+
 			seconds := map[bool]float64{}
 			for i := 0; b.Loop(); i++ {
 				for _, indexed := range []bool{i%2 == 0, i%2 != 0} {

@@ -65,13 +65,14 @@ func serveChain(t *testing.T, c *testchain.Chain, name string) string {
 	}
 
 	hour := config.Duration(time.Hour)
-	n, err := node.Start(t.Context(), node.Options{Genesis: c.Genesis, Keys: testchain.KeysOf(name), Config: &config.Config{
+	settings := &config.Config{
 		Name:      name,
 		DataDir:   dir,
 		Listen:    config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
 		Builder:   config.Builder{When: "false", Interval: hour, MaxRecords: 100, MaxBytes: 1 << 20},
 		Consensus: config.Consensus{ProposeTimeout: config.Duration(time.Second)},
-	}})
+	}
+	n, err := node.Start(t.Context(), node.Options{Genesis: c.Genesis, Keys: testchain.KeysOf(name), Config: settings})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +90,8 @@ func serveChain(t *testing.T, c *testchain.Chain, name string) string {
 // unjailed. carol is banned in block 8.
 func stakingChain() *testchain.Chain {
 	g := testchain.Genesis(map[string]uint64{"alice": 3000, "bob": 3000, "carol": 2000, "dave": 1000}, "ann", "idle")
-	g.Params = genesis.Params{BlockReward: 100, MaxUnsignedPerSecond: 100, MaxDataBytes: 64, Staking: genesis.DefaultStaking()}
+	g.Params = genesis.Params{BlockReward: 100, MaxUnsignedPerSecond: 100, MaxDataBytes: 64}
+	g.Params.Staking = genesis.DefaultStaking()
 	g.Params.Staking.EpochBlocks = 2
 	g.Params.Staking.Downtime.WindowBlocks = 4
 	g.Params.Staking.Downtime.JailBlocks = 2
@@ -97,6 +99,7 @@ func stakingChain() *testchain.Chain {
 	c := testchain.New(g)
 
 	ann := testchain.Account("ann")
+	shop := testchain.Account("shop")
 	key := func(name string) types.PublicKey { return testchain.Key(name).Public() }
 	nonces := map[string]uint64{}
 	sign := func(name string, r types.Record) *types.Record {
@@ -121,7 +124,7 @@ func stakingChain() *testchain.Chain {
 	}
 
 	add(
-		sign("ann", types.Record{Type: types.Transfer, Sender: ann, Receiver: testchain.Account("shop"), Data: []byte("<b>\xff")}),
+		sign("ann", types.Record{Type: types.Transfer, Sender: ann, Receiver: shop, Data: []byte("<b>\xff")}),
 		sign("ann", types.Record{Type: types.Delegate, Sender: ann, Validator: key("carol"), Amount: 1000}),
 		sign("ann", types.Record{Type: types.Delegate, Sender: ann, Validator: key("bob"), Amount: 500}),
 	)

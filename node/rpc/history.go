@@ -121,8 +121,8 @@ func (q *query) nonEmptyWinners(height uint64, limit int) ([]message.Winner, err
 
 func checkNotPruned(backend Backend, height uint64) error {
 	if earliest := backend.EarliestHeight(); height < earliest {
-		return errdefs.Pruned.Errorf("this node has pruned block %d: its oldest is block %d; use a node that keeps all blocks",
-			height, earliest)
+		return errdefs.Pruned.Errorf(
+			"this node has pruned block %d: its oldest is block %d; use a node that keeps all blocks", height, earliest)
 	}
 
 	return nil

@@ -56,7 +56,8 @@ func TestLargestResponseFitsReadLimit(t *testing.T) {
 		return len(text)
 	}
 	certificate := &types.Certificate{Signatures: make([]types.CertificateSignature, 100)}
-	headers := message.MaxBlocks * size(message.NewBlock(&types.Block{}, certificate, "", message.BlockOptions{Certified: true}))
+	empty := message.NewBlock(&types.Block{}, certificate, "", message.BlockOptions{Certified: true})
+	headers := message.MaxBlocks * size(empty)
 
 	for _, data := range []int{0, 1, 8, 16, 256, 4096} {
 		r := transferWithData(data)

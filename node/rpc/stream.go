@@ -100,7 +100,8 @@ func (s *stream) prepare(ctx context.Context, height uint64) (response, error) {
 	ctx, cancel := context.WithTimeout(ctx, server.options.QueueTimeout)
 	defer cancel()
 
-	share := server.streamQuota.Wait(ctx, s.conn.address, min(int64(len(body)), maxStreamBytes), s.conn.closeSlowSubscriber)
+	size := min(int64(len(body)), maxStreamBytes)
+	share := server.streamQuota.Wait(ctx, s.conn.address, size, s.conn.closeSlowSubscriber)
 	if share == nil {
 		return response{}, errStreamsBusy
 	}

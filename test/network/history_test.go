@@ -83,7 +83,8 @@ func TestPositionsAndCursorsAreValidOnAllNodes(t *testing.T) {
 		}
 
 		block := requestOf[message.Block](t, v, `{"op":"block","args":{"height":%d}}`, page.Records[0].Height)
-		if found := requestOf[message.Block](t, v, `{"op":"block","args":{"hash":%q}}`, block.Hash); found.Index != block.Index {
+		found := requestOf[message.Block](t, v, `{"op":"block","args":{"hash":%q}}`, block.Hash)
+		if found.Index != block.Index {
 			t.Errorf("the hash of block %d leads to block %d", block.Index, found.Index)
 		}
 	}
