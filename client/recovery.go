@@ -98,7 +98,7 @@ func (s *submission) settle(ctx context.Context, c *connection, cause error) err
 		return err
 	}
 	if found.State == message.Committed {
-		return s.commit(ctx, c, found)
+		return s.commit(c, found)
 	}
 	status, err := c.Status(ctx)
 	if err != nil {
@@ -183,7 +183,7 @@ func (s *submission) verifyRival(ctx context.Context, c *connection) error {
 
 		for _, block := range page.Blocks {
 			if i := slices.IndexFunc(block.Items, s.isRival); i >= 0 {
-				return s.verify(ctx, c, block.Items[i].ID(), block.Index)
+				return s.verify(c, block.Items[i].ID(), block.Index)
 			}
 		}
 

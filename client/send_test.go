@@ -251,6 +251,29 @@ func TestVerifyNeedsRecordThatTookNonce(t *testing.T) {
 	wantBalance(t, n, shop, 5)
 }
 
+func TestVerifyHasTimeOfWholeCall(t *testing.T) {
+	t.Parallel()
+	_, urls := startNodes(t, 1, atOnce)
+
+	var deadline time.Time
+	n, err := client.Connect(t.Context(), urls, client.NetworkOptions{
+		Timeout: 2 * time.Hour,
+		Verify: func(ctx context.Context, _ *client.Client, _ types.Hash) error {
+			deadline, _ = ctx.Deadline()
+			return errors.New("invalid proof")
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.Close()
+
+	pay(t.Context(), n, 5).want(t, client.Unknown, "invalid proof")
+	if time.Until(deadline) < time.Hour {
+		t.Errorf("the verification must end at %v", deadline)
+	}
+}
+
 func TestOtherNetworkIsNeverUsed(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

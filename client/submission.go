@@ -31,6 +31,7 @@ type submission struct {
 	signer   types.PublicKey
 	isSigned bool
 	shared   *signerState
+	call     context.Context // of the whole call: a proof on a long chain takes longer than one attempt may
 
 	pending   Pending   // without a record: it has to be signed
 	isExposed bool      // a node may have accepted the record
@@ -69,6 +70,7 @@ func (s *submission) run(ctx context.Context) (Outcome, error) {
 	ctx, cancel := s.network.withTimeout(ctx)
 	defer cancel()
 
+	s.call = ctx
 	deadline, _ := ctx.Deadline()
 	s.noticeTime = time.Now().Add(min(stallTimeout, time.Until(deadline)/2))
 
@@ -201,7 +203,7 @@ func (s *submission) check(ctx context.Context, c *connection) error {
 	case err != nil:
 		return err
 	case found.State == message.Committed:
-		return s.commit(ctx, c, found)
+		return s.commit(c, found)
 	case found.State == message.Pooled:
 		// This does not raise pending.Height: just after a state sync, a pool can have committed records.
 		return s.awaitBlock(ctx, c, found.Reason)
@@ -223,9 +225,9 @@ func (s *submission) lookUp(ctx context.Context, c *connection) (message.Record,
 	return found, err
 }
 
-func (s *submission) commit(ctx context.Context, c *connection, found message.Record) error {
+func (s *submission) commit(c *connection, found message.Record) error {
 	id := s.pending.Record.ID()
-	if err := s.verify(ctx, c, id, found.Height); err != nil {
+	if err := s.verify(c, id, found.Height); err != nil {
 		return err
 	}
 
@@ -233,12 +235,12 @@ func (s *submission) commit(ctx context.Context, c *connection, found message.Re
 	return nil
 }
 
-func (s *submission) verify(ctx context.Context, c *connection, id types.Hash, height uint64) error {
+func (s *submission) verify(c *connection, id types.Hash, height uint64) error {
 	if s.network.options.Verify == nil {
 		return nil
 	}
 
-	if err := s.network.options.Verify(ctx, c.Client, id); err != nil {
+	if err := s.network.options.Verify(s.call, c.Client, id); err != nil {
 		return fmt.Errorf("the node reports record %s in block %d, which cannot be verified: %w", id, height, err)
 	}
 	return nil
