@@ -108,7 +108,10 @@ func websocketOperations(c *components) []operation {
 		op(message.OpUnsubscribe, message.Topics{}, "Stop receiving events.", topics),
 		op(message.OpJoin, message.Guest{}, "Take part in the draw as a guest, or send a new reading.",
 			required("balance", integer(1, maxInteger), "The weight in the draw."),
-			required("bpm", integer(0, maxInteger), "The reading.")),
+			required("bpm", integer(0, maxInteger), "The reading."),
+			flag("lease", "Stay in the draw after a win and without the connection. The response has a token."),
+			optional("token", c.of(""), "Renew this lease.")),
+		op(message.OpLeave, message.Guest{}, "End the lease of a guest.", required("token", c.of(""), "")),
 	)
 }
 
