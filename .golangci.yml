@@ -29,6 +29,7 @@ linters:
           list-mode: lax
           files:
             - "!$test"
+            - "${base-path}/internal/stakeplan/**"
             - "${base-path}/internal/staking/**"
             - "${base-path}/node/lottery/**"
             - "${base-path}/node/consensus/**"
@@ -257,6 +258,7 @@ linters:
             - github.com/posnet/posnet/controllers/topology
             - github.com/posnet/posnet/controllers/stakesync
             - github.com/posnet/posnet/controllers/testrun
+            - github.com/posnet/posnet/internal/stakeplan
             - github.com/posnet/posnet/loadgen/testload
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
@@ -300,6 +302,7 @@ linters:
           allow:
             - github.com/posnet/posnet/client
             - github.com/posnet/posnet/controllers/topology
+            - github.com/posnet/posnet/internal/stakeplan
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
           deny:
