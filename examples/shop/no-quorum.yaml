@@ -12,7 +12,7 @@ spec:
     - {name: carol, stake: 23}
     - {name: dave, stake: 20}
   builder:
-    when: "pool.size >= 1 || idle >= duration('1s')"
+    when: "pool.size >= 1"
     interval: 250ms
   consensus:
     minBlockInterval: 500ms
@@ -28,11 +28,13 @@ metadata:
 spec:
   network: shop-no-quorum
   steps:
-    - name: warm up
-      until: "height >= 5"
+    # Only payments make blocks, so the faults start while customers pay, however long the program takes to start.
+    - name: first payments
+      until: "height >= 3"
+      for: 2m
     - name: no quorum
       disconnect: [carol, dave]
       for: 20s
       always: "blocks <= 1"
     - name: recovery
-      until: "blocks >= 5 && lag == 0"
+      until: "lag == 0"

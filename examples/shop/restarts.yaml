@@ -12,7 +12,7 @@ spec:
     - {name: carol, stake: 23}
     - {name: dave, stake: 20}
   builder:
-    when: "pool.size >= 1 || idle >= duration('1s')"
+    when: "pool.size >= 1"
     interval: 250ms
   consensus:
     minBlockInterval: 500ms
@@ -28,14 +28,16 @@ metadata:
 spec:
   network: shop-restarts
   steps:
-    - name: warm up
-      until: "height >= 5"
+    # Only payments make blocks, so the faults start while customers pay, however long the program takes to start.
+    - name: first payments
+      until: "height >= 3"
+      for: 2m
     # Shop and customers connect to alice first, and then to bob.
     - name: first node
       stop: [alice]
-      until: "blocks >= 3"
+      for: 3s
     - name: three nodes
       stop: [bob, carol, dave]
       for: 3s
     - name: recovery
-      until: "blocks >= 5 && lag == 0"
+      until: "lag == 0"

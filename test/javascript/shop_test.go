@@ -27,7 +27,7 @@ func TestShop(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 
-			shorter := strings.NewReplacer("for: 20s", "for: 3s", "height >= 5", "height >= 3")
+			shorter := strings.NewReplacer("for: 20s", "for: 3s", "for: 3s", "for: 2s")
 			write(t, dir, file, shorter.Replace(read(t, shopSource, file)))
 
 			output := mustRun(t, dir, nil, posnet, "test", "-f", file, "--", "node", "dist/check.js", "6")

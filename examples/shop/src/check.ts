@@ -108,10 +108,10 @@ async function audit(): Promise<void> {
 }
 
 try {
-  const end = Date.now() + 1000 * seconds;
   await shop.start();
   await committed(await network.mint(payer.account, 1_000_000));
 
+  const end = Date.now() + 1000 * seconds;
   do {
     await playRound();
     await audit();
