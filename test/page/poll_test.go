@@ -11,7 +11,7 @@ import (
 // TestPoll runs the web page of docs/build.md.
 func TestPoll(t *testing.T) {
 	p := newTab(t)
-	_, url := startNetwork(t)
+	n, url := startNetwork(t)
 	_, program, _ := strings.Cut(string(read(t, "../../docs/build.md")), "```html\n")
 	program, _, found := strings.Cut(program, "```")
 	if !found {
@@ -25,4 +25,12 @@ func TestPoll(t *testing.T) {
 	p.must(`for (const button of document.querySelectorAll("button")) button.click()`, nil)
 	p.awaitText(`tea: 1\s+coffee: 1.*Your vote is final, in block \d`)
 	p.checkProblems()
+
+	// The page continues after a restart of its node, until the voter's three tokens are spent.
+	n.Nodes[0].Stop()
+	n.Nodes[0].Start()
+	p.click("tea: 1")
+	p.awaitText(`tea: 2\s+coffee: 1`)
+	p.click("tea: 2")
+	p.awaitText(`Your vote is dropped: amount is 1: the sender has 0`)
 }
