@@ -23,6 +23,7 @@ type modelPool struct {
 type modelStake struct {
 	pending, bonded, exiting big.Rat
 	unbonding                map[uint64]*big.Rat // by the height of the last vote
+	refused                  bool                // the next block refunds pending
 }
 
 type model struct {
@@ -96,13 +97,17 @@ func (m *model) attend(p *modelPool, mark string, height uint64) {
 func (m *model) finish(height uint64) {
 	for _, p := range m.pools {
 		for owner, s := range p.stakes {
+			if s.refused {
+				move(&s.pending, m.paid[owner], nil)
+			}
+
 			if height%m.rules.EpochBlocks == 0 {
 				s.unbonding[height+1] = new(big.Rat)
 				move(&s.exiting, s.unbonding[height+1], nil)
-				if p.status == Banned {
-					move(&s.pending, m.paid[owner], nil)
+				s.refused = p.status == Banned
+				if !s.refused {
+					move(&s.pending, &s.bonded, nil)
 				}
-				move(&s.pending, &s.bonded, nil)
 			}
 
 			if due := s.unbonding[height-m.rules.UnbondingBlocks-1]; due != nil {
@@ -128,23 +133,18 @@ func (m *model) compare(c *chain, tolerance float64) {
 	}
 
 	for owner, paid := range m.paid {
-		// The model refunds a deposit one block earlier, so pending tokens count as paid.
-		free := c.paid[owner]
-		wantFree := new(big.Rat).Set(paid)
+		near("the paid amount", c.paid[owner], paid)
 
 		for key, p := range m.pools {
 			d := c.describe(c.find(key), owner)
 			s := p.stakes[owner]
+			near("a deposit", d.Pending, &s.pending)
 			near("a bond", d.Tokens-d.Exiting, &s.bonded)
 			near("an exit", d.Exiting, &s.exiting)
 			for _, u := range d.Unbonding {
 				near("an unbonding", u.Amount, s.unbonding[u.Due-m.rules.UnbondingBlocks-1])
 			}
-
-			free += d.Pending
-			wantFree.Add(wantFree, &s.pending)
 		}
-		near("the paid amount", free, wantFree)
 	}
 }
 
@@ -170,7 +170,8 @@ func TestAgainstExactFractions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rules := drawRules(t, rapid.Uint64Range(0, 20))
 		c := newChain(t, rules, bond, bond)
-		m := model{rules, map[types.PublicKey]*modelPool{}, map[types.PublicKey]*big.Rat{alice: {}, bob: {}, anna: {}, ben: {}}}
+		m := model{rules: rules, pools: map[types.PublicKey]*modelPool{}}
+		m.paid = map[types.PublicKey]*big.Rat{alice: {}, bob: {}, anna: {}, ben: {}}
 
 		for _, key := range []types.PublicKey{alice, bob} {
 			p := &modelPool{stakes: map[types.PublicKey]*modelStake{}, status: Active}

@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// maxPayouts limits the delegations that a block settles without a record, to about 2 ms of work. The
+// maxPayouts limits the delegations that a block settles without a record, and so its work. The
 // others wait for the next blocks.
 const maxPayouts = 100
 

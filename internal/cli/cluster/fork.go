@@ -118,7 +118,8 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	if _, err := f.create(ctx, v1alpha1.Kind, map[string]any{"name": f.name}, f.forkSpec(original.Spec, s.Name)); err != nil {
+	spec := f.forkSpec(original.Spec, s.Name)
+	if _, err := f.create(ctx, v1alpha1.Kind, map[string]any{"name": f.name}, spec); err != nil {
 		return err
 	}
 	if err := created.awaitReady(ctx, progress(cmd)); err != nil {

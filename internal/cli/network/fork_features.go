@@ -20,7 +20,7 @@ type ForkFeatures struct {
 // AddFlags adds a flag for each feature.
 func (f *ForkFeatures) AddFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.Staking, "staking", false, "turn on staking with its defaults, and turn off guests")
-	flags.Int32Var(&f.MaxDataBytes, "max-data-bytes", 0, "allow this much data in a transfer; 0 keeps the original's limit")
+	flags.Int32Var(&f.MaxDataBytes, "max-data-bytes", 0, "allow this much data in a transfer; 0 keeps the limit")
 }
 
 // Check validates the flags.
