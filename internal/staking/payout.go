@@ -55,9 +55,12 @@ func (b *Block) settleDeposit(key pair) delegation {
 	return d
 }
 
-// settle settles the deposit of a delegation, pays its exits that are due, and returns it.
+// settle settles the deposit and pays the exits of a delegation as far as they are due, and returns it.
 func (b *Block) settle(key pair) delegation {
-	d := b.settleDeposit(key)
+	d := b.delegations.get(key)
+	if d.depositEpoch < b.height {
+		d = b.settleDeposit(key)
+	}
 
 	for len(d.exits) > 0 && b.payoutHeight(d.exits[0].Epoch) <= b.height {
 		at := batchKey{key.Validator, d.exits[0].Epoch}
