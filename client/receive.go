@@ -158,9 +158,10 @@ func (c *Client) publish(e message.Event) error {
 	if stream := c.stream.Load(); stream != nil && e.Topic == message.TopicRecords {
 		select {
 		case *stream <- e.Records:
+			return nil
 		case <-c.done:
+			return c.Err() // the events that are still buffered must not follow a lost one
 		}
-		return nil
 	}
 
 	c.mu.Lock()
