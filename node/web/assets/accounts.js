@@ -27,10 +27,15 @@ export const devName = (account) => devNames.find((name) => devKey(name).account
 /** @param {api.Signer} key */
 export const parseKey = (key) => (typeof key === "string" ? devKey(key) : key);
 
+/**
+ * Returns the account of a dev name, and any other text unchanged.
+ * @param {string} text
+ */
+export const expandName = (text) => (devNames.includes(text) ? devKey(text).account : text);
+
 /** @type {typeof api.parseAccount} */
 export const parseAccount = (text) => {
-  const account = String(text).trim().toLowerCase();
-  if (devNames.includes(account)) return devKey(account).account;
+  const account = expandName(String(text).trim().toLowerCase());
   if (isAccount(account)) return account;
 
   const value = JSON.stringify(String(text).slice(0, 80));

@@ -22,7 +22,7 @@ export type Arguments<O extends Op, Last = false> = Record<string, never> extend
   : [args: Requests[O], options?: Last];
 
 export interface NetworkOptions {
-  /** The id that nodes must have. By default, that of the first node that responds. */
+  /** The id that nodes must have. By default, the one on which all responding nodes agree. */
   networkId?: string;
   /** The default timeout of all methods but follow, in milliseconds: 60,000 unless set. */
   timeout?: number;

@@ -5,7 +5,7 @@
 //   console.log(await network.transfer("dev0", "dev1", 50));
 //
 // For Node and bundlers, install the archive posnet-client-VERSION.tgz of a release with npm.
-import { parseAccount, parseKey } from "./accounts.js";
+import { expandName, parseKey } from "./accounts.js";
 import { websocketURL } from "./address.js";
 import { maxDelay } from "./failover.js";
 import { fillNonce } from "./submission.js";
@@ -121,7 +121,7 @@ export class Client {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
       if (this.#socket.readyState !== WebSocket.OPEN) return reject(new ConnectionError("the connection has ended"));
-      if (/^dev\d+$/.test(args?.account)) args = { ...args, account: parseAccount(args.account) };
+      if (args?.account) args = { ...args, account: expandName(args.account) };
       this.#waiting.set(id, { resolve, reject, raw });
       this.#socket.send(JSON.stringify({ op, args, id }));
     });
@@ -150,12 +150,12 @@ export class Client {
 
   async transfer(key, receiver, amount, { data } = {}) {
     const { account } = parseKey(key);
-    return this.send(newTransfer(account, receiver, amount, data), isKeyed(account) ? key : undefined);
+    return this.send(newTransfer(account, expandName(receiver), amount, data), isKeyed(account) ? key : undefined);
   }
 
   /** Gets tokens from the faucet. */
   async mint(receiver, amount) {
-    return this.send(newTransfer(GENESIS, receiver, amount));
+    return this.send(newTransfer(GENESIS, expandName(receiver), amount));
   }
 
   /** Returns a record once it is in a block. It throws if the record was dropped, or after the timeout. */

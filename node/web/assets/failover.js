@@ -6,6 +6,8 @@ import { ConnectionError, RejectedError, ResetError, connect } from "./client.js
 const checkInterval = 3000;
 /** Milliseconds until a silent node counts as failed. A request with minHeight can delay a check by 5 s. */
 const responseTimeout = 8000;
+/** Milliseconds for which a silent node delays the comparison of network ids. */
+const identifyTimeout = 2000;
 /** A longer delay, in milliseconds, makes setTimeout fire at once. */
 export const maxDelay = 2 ** 31 - 1;
 
@@ -30,9 +32,10 @@ export function abortable(promise, signal) {
  * Waits longer with each attempt, up to half a second. The jitter separates programs that compete for a nonce.
  * @param {number} attempt
  * @param {AbortSignal} signal
+ * @param {number} [firstDelay] in milliseconds
  */
-export function backoff(attempt, signal) {
-  const delay = Math.min(20 * 1.5 ** attempt, 500) * (1 - Math.random() / 2);
+export function backoff(attempt, signal, firstDelay = 20) {
+  const delay = Math.min(firstDelay * 1.5 ** attempt, 500) * (1 - Math.random() / 2);
   return abortable(new Promise((resolve) => setTimeout(resolve, delay)), signal);
 }
 
@@ -50,8 +53,9 @@ export const isTemporary = (error) => error instanceof ConnectionError || hasSta
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
 
 /**
- * What the connections of a Network share: its id, and the greatest height that a response has shown.
- * @typedef {{ urls: URL[], networkId?: string, height: number }} Chain
+ * What the connections of a Network share: the URLs at which it has responded, its id, and the greatest height that a
+ * response has shown.
+ * @typedef {{ urls: URL[], members: Set<URL>, networkId?: string, height: number }} Chain
  */
 
 export class Failover {
@@ -79,18 +83,41 @@ export class Failover {
   }
 
   async #connectToAny() {
-    const { urls } = this.chain;
-    const errors = [];
+    const { urls, members, networkId } = this.chain;
+    if (!networkId && urls.length > 1) await this.#identify();
 
+    const errors = [];
+    let replaced;
     while (errors.length < urls.length) {
+      const url = urls[this.#attempts++ % urls.length];
       try {
-        return await this.#connect(urls[this.#attempts++ % urls.length]);
+        return await this.#connect(url);
       } catch (error) {
         errors.push(error);
+        if (error instanceof ResetError && members.has(url)) replaced = error;
       }
     }
 
-    throw errors.find((error) => error instanceof ResetError) ?? new ConnectionError(errors.map(messageOf).join("; "));
+    // A wrong URL in the list must not turn a restart into a reset, after which programs forget their payments.
+    if (errors.every((error) => error instanceof ResetError)) throw errors[0];
+    throw replaced ?? new ConnectionError(errors.map(messageOf).join("; "));
+  }
+
+  /** Sets the id on which all responding nodes agree. Otherwise chance would select the network of a payment. */
+  async #identify() {
+    const results = await Promise.allSettled(this.chain.urls.map(async (url) => {
+      const client = await connect(url, { timeout: identifyTimeout, signal: this.#closed.signal });
+      const { networkId } = await readStatus(client, identifyTimeout).finally(() => client.close());
+      return { url, networkId };
+    }));
+
+    const nodes = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+    const expected = this.chain.networkId ?? nodes[0]?.networkId;
+    const foreign = nodes.find((node) => node.networkId !== expected);
+    if (foreign) throw new ResetError(expected, foreign.networkId);
+
+    this.chain.networkId = expected;
+    for (const { url } of nodes) this.chain.members.add(url);
   }
 
   /** @param {URL} url */
@@ -101,6 +128,7 @@ export class Failover {
       const { networkId } = await readStatus(client);
       this.chain.networkId ??= networkId;
       if (networkId !== this.chain.networkId) throw new ResetError(this.chain.networkId, networkId);
+      this.chain.members.add(url);
     } catch (error) {
       client.close();
       throw error;
@@ -128,7 +156,7 @@ export class Failover {
  * Closes the connection if the node does not respond, which also ends all other requests.
  * @param {Client} client
  */
-function readStatus(client) {
-  const timer = setTimeout(() => client.close(), responseTimeout);
+function readStatus(client, timeout = responseTimeout) {
+  const timer = setTimeout(() => client.close(), timeout);
   return client.call("status").finally(() => clearTimeout(timer));
 }

@@ -35,7 +35,7 @@ export class Network {
     const urls = (typeof addresses === "string" ? addresses.split(",") : [addresses].flat()).map(websocketURL);
     if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
 
-    this.#failover = new Failover({ urls, networkId, height: 0 });
+    this.#failover = new Failover({ urls, members: new Set(), networkId, height: 0 });
     this.#timeout = timeout;
   }
 

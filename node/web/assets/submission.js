@@ -49,6 +49,17 @@ async function isExpired(client, unsigned) {
 }
 
 /**
+ * Returns what a node knows about a record, if anything.
+ * @param {api.Client} client
+ * @param {string} id
+ */
+function lookUp(client, id) {
+  return client.call("record", { id }).catch((error) => {
+    if (!hasStatus(error, 404)) throw error;
+  });
+}
+
+/**
  * The unfinished submissions of one signer. They take turns to get a nonce.
  * @typedef {{ open: Set<Submission>, turn: Promise<unknown> }} SignerQueue
  */
@@ -105,7 +116,8 @@ export class Submission {
         const outcome = await abortable(this.#step(), signal);
         if (outcome) return outcome;
 
-        await backoff(attempt, signal);
+        // Many records that poll would leave no time to send the others.
+        await backoff(attempt, signal, 20 + 2 * this.#queue.open.size);
       }
     } catch (error) {
       const pending = this.#pending;
@@ -230,20 +242,33 @@ export class Submission {
    */
   async #check(client, pending) {
     const { chain } = this.#failover;
-    const { id, signer, networkId, record: { nonce = 0 } } = pending;
+    const { id, networkId } = pending;
     if (networkId !== chain.networkId) throw new ResetError(networkId, String(chain.networkId));
 
-    // The order matters: a record that is too late first, and in no block then, never will be in one.
-    const account = signer ? await client.call("balance", { account: signer }) : undefined;
-    const isTooLate = account ? account.nonce > nonce : await isExpired(client, pending.record);
-    const found = await client.call("record", { id }).catch((error) => {
-      if (!hasStatus(error, 404)) throw error;
-    });
-
+    const found = await lookUp(client, id);
     if (found?.state === "committed") {
       chain.height = Math.max(chain.height, found.height);
       return { state: "committed", id, height: found.height, index: found.index };
     }
+
+    if (found?.state !== "pooled" || found.reason) return this.#recover(client, pending);
+    this.#report("pooled");
+  }
+
+  /**
+   * Handles a record that is missing, dropped or held up.
+   * @param {api.Client} client
+   * @param {api.Pending} pending
+   * @returns {Promise<api.Outcome | undefined>}
+   */
+  async #recover(client, pending) {
+    const { id, signer, networkId, record: { nonce = 0 } } = pending;
+
+    // The order matters: a record that is too late first, and in no block then, never will be in one.
+    const account = signer ? await client.call("balance", { account: signer }) : undefined;
+    const isTooLate = account ? account.nonce > nonce : await isExpired(client, pending.record);
+    const found = await lookUp(client, id);
+    if (found?.state === "committed") return; // the next check reports it
 
     // A record that was dropped because of a nonce is valid in itself.
     if (found?.state === "dropped" && !found.reason.includes("nonce")) this.#refusal = found.reason;

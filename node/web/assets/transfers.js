@@ -1,6 +1,5 @@
 // Transfers and their data.
 /** @import * as api from "./client.js" */
-import { parseAccount } from "./accounts.js";
 import { concat, hex, unhex } from "./protocol.js";
 
 /** @param {number} amount */
@@ -22,7 +21,7 @@ export function newTransfer(sender, receiver, amount, data = "") {
     throw new TypeError(`data is ${data}: it must be a string or a Uint8Array`);
   }
 
-  const transfer = { sender, receiver: parseAccount(receiver), amount };
+  const transfer = { sender, receiver, amount };
   return data.length > 0 ? { ...transfer, data: hex(concat(data)) } : transfer;
 }
 

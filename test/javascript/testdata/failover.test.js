@@ -61,6 +61,37 @@ test("a reset ends waits, reads and loops, and nothing is paid on the new chain"
   assert.equal((await pinned.call("status")).name, "bob");
 });
 
+test("addresses of two networks are an error without an id", async (t) => {
+  await assert.rejects(open(t, [otherURL, urls[0]]).transfer("dev0", "dev1", 1), ResetError);
+});
+
+test("a wrong address does not turn an outage into a reset", async (t) => {
+  const { networkId } = await open(t).call("status");
+  const proxy = await startProxy(t, urls[0]);
+  const network = open(t, [proxy.url, otherURL], { networkId });
+
+  const options = {
+    onpending() {
+      proxy.onresponse = proxy.cut;
+    },
+    onprogress({ reason }) {
+      if (reason?.includes("cannot connect")) proxy.onresponse = undefined;
+    },
+  };
+  expect(await network.transfer("dev0", "dev1", 3, options), "committed");
+});
+
+test("a reset is reported while another node is down", async (t) => {
+  const [replaced, down] = [await startProxy(t, urls[0]), await startProxy(t, urls[1])];
+  const network = open(t, [replaced.url, down.url]);
+  await network.client();
+
+  down.onresponse = down.cut;
+  replaced.target = otherURL;
+  replaced.cut();
+  await assert.rejects(network.balance("dev0"), ResetError);
+});
+
 test("payment and loop leave a node that is cut off from the others", async (t) => {
   const network = open(t);
   const key = await fundedKey(10, network);

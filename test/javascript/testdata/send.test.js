@@ -64,6 +64,32 @@ test("equal payments of one key through two nodes all count once", async (t) => 
   assert.equal((await clients[0].call("balance", { account: key.account, minHeight })).balance, 80);
 });
 
+test("concurrent payments do not wait for a block, and read the balance once each", async (t) => {
+  const network = open(t);
+  const key = await fundedKey(100, network);
+  const client = await network.client();
+  const original = client.call.bind(client);
+
+  // No payment learns of its block until all are sent.
+  const counts = { balance: 0, merge: 0 };
+  t.mock.method(client, "call", async (op, args) => {
+    counts[op]++;
+    return op === "record" && counts.merge < 20 ? { state: "pooled" } : original(op, args);
+  });
+
+  const outcomes = await Promise.all(Array.from({ length: 20 }, () => network.transfer(key, "dev1", 1)));
+  for (const outcome of outcomes) expect(outcome, "committed");
+  assert.equal(counts.balance, 20);
+});
+
+test("one connection reports an invalid receiver as the node's rejection", async (t) => {
+  const client = await connect(urls[0]);
+  t.after(() => client.close());
+
+  await assert.rejects(client.mint("nobody", 1), { status: 400 });
+  await assert.rejects(client.transfer({ account: GENESIS }, undefined, 1), { status: 400 });
+});
+
 test("equal mints all count, also with a wrong clock", async (t) => {
   const network = open(t);
   const key = createKey();
