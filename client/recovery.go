@@ -66,7 +66,7 @@ func (s *submission) recoverUnsigned(ctx context.Context, c *connection, found m
 }
 
 func (s *submission) undecidedError() error {
-	return fmt.Errorf("a node has dropped it, but another one may still include it: %w", s.dropped)
+	return fmt.Errorf("%w: %w", ErrDroppedByNode, s.dropped)
 }
 
 // resend sends the same bytes again. It sets s.dropped if the node has dropped the record, or rejects it.

@@ -25,6 +25,10 @@ const (
 	Unknown OutcomeState = "unknown"
 )
 
+// ErrDroppedByNode is in the error of an Unknown outcome if a node has dropped the record, and no block has
+// canceled it.
+var ErrDroppedByNode = errors.New("a node has dropped it, but another one may still include it")
+
 // Outcome is the result of sending a record.
 type Outcome struct {
 	State   OutcomeState `json:"state"`

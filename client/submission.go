@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -98,9 +99,13 @@ func (s *submission) run(ctx context.Context) (Outcome, error) {
 		}
 	}
 
-	reason := cmp.Or(s.reason, "the wait has ended too early")
-	outcome, err := s.giveUp(fmt.Errorf("%w: %s", context.Cause(ctx), reason))
-	outcome.Reason = reason
+	reason := errors.New(cmp.Or(s.reason, "the wait has ended too early"))
+	if s.dropped != nil {
+		reason = fmt.Errorf("%w; its cancellation waits: %w", s.undecidedError(), reason)
+	}
+
+	outcome, err := s.giveUp(fmt.Errorf("%w: %w", context.Cause(ctx), reason))
+	outcome.Reason = reason.Error()
 
 	return outcome, err
 }
@@ -221,6 +226,10 @@ func (s *submission) lookUp(ctx context.Context, c *connection) (message.Record,
 		return message.Record{}, nil
 	}
 
+	if found.State == message.Pooled || found.State == message.Committed {
+		s.dropped = nil
+	}
+
 	found.Reason = sanitizeText(found.Reason)
 	return found, err
 }
@@ -265,17 +274,15 @@ func (s *submission) awaitBlock(ctx context.Context, c *connection, obstacle str
 		c.fail(errNodeGivenUp)
 	}
 
-	reason := cmp.Or(obstacle, sanitizeText(delayReason(status, s.isSigned)))
-	if s.dropped != nil {
-		reason = fmt.Sprintf("a node has dropped the record (%v), and its cancellation waits: %s", s.dropped, reason)
-	}
-	s.explain(reason)
-
+	s.explain(cmp.Or(obstacle, sanitizeText(delayReason(status, s.isSigned))))
 	return nil
 }
 
 func (s *submission) explain(reason string) {
 	s.reason = reason
+	if s.dropped != nil {
+		reason = fmt.Sprintf("a node has dropped the record (%v), and its cancellation waits: %s", s.dropped, reason)
+	}
 
 	if s.options.OnWait != nil && reason != s.reported && time.Now().After(s.noticeTime) {
 		s.reported = reason

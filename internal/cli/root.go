@@ -88,6 +88,7 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 		wallet.NewBalance(&endpoint.Flags{}),
 		wallet.NewHistory(&endpoint.Flags{}),
 		wallet.NewMint(),
+		wallet.NewResolve(&endpoint.Flags{}),
 		wallet.NewKey(),
 		wallet.NewDelegate(&endpoint.Flags{}),
 		wallet.NewUndelegate(&endpoint.Flags{}),

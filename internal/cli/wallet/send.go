@@ -36,7 +36,8 @@ Everyone can read them. With data, AMOUNT may be 0 or omitted; --to is then opti
 The command relies on what the node reports. With --network, the transfer is valid in that
 network only, and the node must prove that a block of it includes the transfer.
 
-The exit code is 3 if the transfer may still be included after --timeout.`,
+The exit code is 3 if the transfer may still be included after --timeout. The error then
+names the command that continues to wait.`,
 		Example: `  posnet send --from dev0 --to dev1 50
   posnet send --from dev0 --to dev1 50 --data order-17
   sha256sum contract.pdf | posnet send --from dev0 --data-file -`,

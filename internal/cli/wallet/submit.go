@@ -35,7 +35,7 @@ func (f *submitFlags) add(cmd *cobra.Command) {
 // receipt is the output of a command that has sent a record.
 type receipt struct {
 	ID        types.Hash          `json:"id"`
-	State     client.OutcomeState `json:"state"` // committed, or unknown with exit code 3
+	State     client.OutcomeState `json:"state"`
 	Height    uint64              `json:"height,omitempty"`
 	Sender    types.Account       `json:"sender"`
 	Receiver  types.Account       `json:"receiver,omitzero"`
@@ -44,8 +44,22 @@ type receipt struct {
 	All       bool                `json:"all,omitempty"`
 	Data      string              `json:"data,omitempty"` // hex
 	NetworkID types.Hash          `json:"networkId"`
+	Pending   string              `json:"pending,omitempty"` // unknown: the argument of resolve
 
 	schedule
+}
+
+func newReceipt(network types.Hash, record *types.Record, outcome client.Outcome) receipt {
+	r := receipt{
+		ID: outcome.ID, State: outcome.State, Height: outcome.Height, NetworkID: network,
+		Sender: record.Sender, Receiver: record.Receiver, Validator: record.Validator,
+		Amount: record.Amount, All: record.All, Data: fmt.Sprintf("%x", record.Data),
+	}
+	if outcome.State == client.Unknown {
+		r.Pending = formatPending(outcome.Pending)
+	}
+
+	return r
 }
 
 // submitter sends the record of a command.
@@ -59,16 +73,18 @@ type submitter struct {
 	key        *types.PrivateKey // nil for an open account
 }
 
-// connect loads the key of --from, and connects to the network.
+// connect loads the key of --from, if set, and connects to the network.
 func (f *submitFlags) connect(cmd *cobra.Command) (_ *submitter, err error) {
 	if err := usage.CheckTimeout(f.timeout); err != nil {
 		return nil, err
 	}
 
-	f.from = cleanName(f.from)
 	s := &submitter{submitFlags: f, cmd: cmd}
-	if s.key, s.sender, err = f.signer(); err != nil {
-		return nil, err
+	if f.from != "" {
+		f.from = cleanName(f.from)
+		if s.key, s.sender, err = f.signer(); err != nil {
+			return nil, err
+		}
 	}
 
 	if s.connection, err = endpoint.Connect(cmd.Context(), f.node); err != nil {
@@ -88,33 +104,42 @@ func (s *submitter) close() {
 	s.connection.Close()
 }
 
-// submit waits until a record is in a block. With --output, it prints the receipt of an unknown result.
-func (s *submitter) submit(record types.Record) (receipt, error) {
+func (s *submitter) sendOptions() client.SendOptions {
 	var once sync.Once
 	explain := func(reason string) {
 		once.Do(func() { fmt.Fprintf(output.Escaping(s.cmd.ErrOrStderr()), "waiting for a block: %s\n", reason) })
 	}
 
+	return client.SendOptions{Key: s.key, OnWait: explain}
+}
+
+// submit waits until a record is in a block. With --output, it prints the receipt of an unknown result.
+func (s *submitter) submit(record types.Record) (receipt, error) {
 	record.Sender = s.sender
-	outcome, err := s.network.Send(s.cmd.Context(), &record, client.SendOptions{Key: s.key, OnWait: explain})
-	r := receipt{
-		ID: outcome.ID, State: outcome.State, Height: outcome.Height, NetworkID: s.network.ID(),
-		Sender: s.sender, Receiver: record.Receiver, Validator: record.Validator,
-		Amount: record.Amount, All: record.All, Data: fmt.Sprintf("%x", record.Data),
-	}
+	outcome, err := s.network.Send(s.cmd.Context(), &record, s.sendOptions())
+	r := newReceipt(s.network.ID(), &record, outcome)
 
-	switch outcome.State {
-	case client.Committed:
+	switch {
+	case outcome.State == client.Committed:
 		return r, nil
-	case client.Dropped:
+	case outcome.State == client.Dropped:
 		return r, s.droppedError(outcome, err)
+	case errors.Is(err, client.ErrDroppedByNode): // scripts rely on exit code 1, and on the first words
+		err = fmt.Errorf("the record was dropped: record %s: %s", outcome.ID, outcome.Reason)
+	default:
+		err = usage.Unknown(s.unknownError(outcome, err))
 	}
 
-	err = usage.Unknown(s.unknownError(outcome, err))
-	if s.format != "" {
-		err = errors.Join(err, s.format.Print(s.cmd, r, ""))
+	err = fmt.Errorf("%w\nbefore you send it again, get the result with:\n  %s", err, resolveCommand(s.cmd, r.Pending))
+	return r, errors.Join(err, s.printForPrograms(r))
+}
+
+// printForPrograms prints the receipt of a record that is not committed. In text, the error replaces it.
+func (s *submitter) printForPrograms(r receipt) error {
+	if s.format == "" {
+		return nil
 	}
-	return r, err
+	return s.format.Print(s.cmd, r, "")
 }
 
 // print prints the receipt of a committed record. In text, it has a summary and further lines.

@@ -1,0 +1,92 @@
+package wallet
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/nodeurl"
+)
+
+// NewResolve returns the command resolve.
+func NewResolve(node endpoint.Endpoint) *cobra.Command {
+	f := submitFlags{node: node}
+	cmd := &cobra.Command{
+		Use:   "resolve PENDING",
+		Short: "Continue to wait for a record whose result is unknown",
+		Long: `Wait until a record is final, after send, mint, delegate or undelegate has ended without a
+result. Their error has the whole command, and their JSON has PENDING as "pending".
+
+PENDING contains the record, and no secret. The record is sent again if the node lacks it.
+It takes effect at most once, so the command is safe to repeat.
+
+The exit code is 0 if the record is in a block, 1 if no block can include it, and 3 if the
+result is still unknown, such as without a node.`,
+		Example:           `  posnet resolve --from dev0 "$(jq -r .pending receipt.json)"`,
+		Args:              usage.Args("PENDING"),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE:              f.resolve,
+	}
+
+	f.add(cmd)
+	cmd.Flags().StringVar(&f.from, "from", "", "name of the sender's key, to cancel a record that a node has dropped")
+	usage.CompleteFlag(cmd, "from", CompleteKeys)
+
+	return cmd
+}
+
+// resolve reserves exit code 1 for a dropped record, because a script then pays again.
+func (f *submitFlags) resolve(cmd *cobra.Command, args []string) error {
+	pending, err := parsePending(args[0])
+	if err != nil {
+		return err
+	}
+
+	s, err := f.connect(cmd)
+	if err != nil {
+		return usage.Unknown(err)
+	}
+	defer s.close()
+
+	outcome, err := s.network.Resolve(cmd.Context(), pending, s.sendOptions())
+	r := newReceipt(pending.NetworkID, pending.Record, outcome)
+
+	switch outcome.State {
+	case client.Dropped:
+		return errors.Join(fmt.Errorf("%w; it is safe to send a new one", err), s.printForPrograms(r))
+	case client.Unknown:
+		return usage.Unknown(errors.Join(s.unknownError(outcome, err), s.printForPrograms(r)))
+	}
+
+	if err := s.print(r, "committed"); err != nil {
+		return usage.Unknown(err)
+	}
+	return nil
+}
+
+// resolveFlags select the key and the network, in posnet and in the plugin of kubectl.
+var resolveFlags = []string{"from", "url", "dir", "network", "namespace", "context", "kubeconfig"}
+
+// resolveCommand returns the command line that continues the wait of cmd.
+func resolveCommand(cmd *cobra.Command, pending string) string {
+	words := []string{"resolve"}
+
+	for _, name := range resolveFlags {
+		if !cmd.Flags().Changed(name) {
+			continue
+		}
+
+		value := cmd.Flag(name).Value.String()
+		if name == "url" {
+			value = nodeurl.Redact(value)
+		}
+		words = append(words, "--"+name+"="+value)
+	}
+
+	return cmd.Root().CommandPath() + " " + output.ShellWords(append(words, pending)...)
+}
