@@ -187,8 +187,9 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 		cause = describeExit(t)
 	}
 	if olderThanGenesis.MatchString(cause) {
-		return newIssue(conditions.ReasonUnsupportedProtocol, "pod %s cannot run network %s, because image %s is too old: %s. "+
-			"Remove spec.image, or set it to a newer release. ledger.maxDataBytes and staking need protocol version 2",
+		return newIssue(conditions.ReasonUnsupportedProtocol,
+			"pod %s cannot run network %s, because image %s is too old: %s. "+
+				"Remove spec.image, or set it to a newer release. ledger.maxDataBytes and staking need protocol version 2",
 			p.Name, p.Labels[resources.LabelNetwork], c.Image, cause)
 	}
 	if strings.Contains(cause, genesis.ErrProtocolVersion.Error()) {

@@ -141,7 +141,8 @@ func TestDelegationAndBan(t *testing.T) {
 	if role := r.pods("alpha")["dave"].Labels[resources.LabelRole]; role == resources.RoleFullNode {
 		t.Error("the banned validator serves all clients")
 	}
-	if !r.exists(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-carol"}}) {
+	budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-carol"}}
+	if !r.exists(budget) {
 		t.Error("carol has a third of the stake with its delegation, but no budget of its own")
 	}
 
