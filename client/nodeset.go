@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/internal/nodeurl"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -38,7 +39,7 @@ type connection struct {
 }
 
 // isHealthy reports whether a node can commit blocks, as far as it knows.
-func isHealthy(s message.Status) bool { return s.Ready && s.Warning == "" }
+func isHealthy(s message.Status) bool { return s.Ready && !nodestatus.IsBlocked(s) }
 
 // isStalled reports whether another node should be tried, given the current status of this one.
 func (c *connection) isStalled(s message.Status) bool {

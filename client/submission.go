@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -295,7 +296,7 @@ func delayReason(status message.Status, isSigned bool) string {
 	limit := int(status.Params.MaxUnsignedPerSecond)
 
 	switch {
-	case status.Warning != "":
+	case nodestatus.IsBlocked(status):
 		return "no quorum: " + status.Warning
 	case !status.Ready:
 		return status.NotReadyReason

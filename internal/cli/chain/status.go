@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -156,7 +157,7 @@ func (r *report) lottery() string {
 // is ready.
 func statusError(s message.Status) error {
 	switch {
-	case s.Warning != "":
+	case nodestatus.IsBlocked(s):
 		return fmt.Errorf("the chain is halted: %s", s.Warning)
 	case !s.Ready:
 		return fmt.Errorf("the node is not ready: %s", s.NotReadyReason)

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/loadgen"
 	"github.com/posnet/posnet/node/types"
 )
@@ -158,7 +159,7 @@ func checkQuorum(ctx context.Context, c *client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
 	defer cancel()
 	status, err := c.Status(ctx)
-	if err == nil && status.Warning != "" {
+	if err == nil && nodestatus.IsBlocked(status) {
 		err = fmt.Errorf("no quorum: %s", status.Warning)
 	}
 	return err
@@ -170,7 +171,7 @@ func completeBlocks(ctx context.Context, c *endpoint.Connection) {
 	receiver := types.KeyedAccount(types.GenerateKey().Public())
 	for c.Reconnect(ctx) == nil {
 		status, err := c.Status(ctx)
-		if err == nil && status.PoolSize > 0 && status.Params.Faucet && status.Warning == "" {
+		if err == nil && status.PoolSize > 0 && status.Params.Faucet && !nodestatus.IsBlocked(status) {
 			_ = c.Merge(ctx, client.Mint(receiver, 1)) // repeated with the next iteration
 		}
 	}

@@ -1,6 +1,7 @@
 // A connection that moves to another node when its node fails.
 /** @import { Client } from "./client.js" */
 import { ConnectionError, RejectedError, ResetError, connect } from "./client.js";
+import { isQuorum } from "./protocol.js";
 
 /** Milliseconds between two checks of the node. */
 const checkInterval = 3000;
@@ -148,7 +149,8 @@ export class Failover {
    */
   async #check(client) {
     const status = await readStatus(client).catch(() => undefined);
-    if (this.chain.urls.length > 1 && (!status?.ready || status.warning)) client.close();
+    const isHealthy = status?.ready && isQuorum({ signed: status.onlineStake, total: status.totalStake });
+    if (this.chain.urls.length > 1 && !isHealthy) client.close();
   }
 }
 

@@ -1,0 +1,12 @@
+// Package nodestatus interprets the status of a node.
+package nodestatus
+
+import "github.com/posnet/posnet/node/rpc/message"
+
+// IsBlocked reports whether the warning of a node says that it sees no quorum, or cannot vote. The node of a jailed
+// or banned validator also has a warning, but follows a working chain.
+func IsBlocked(s message.Status) bool {
+	hasQuorum := 3*s.OnlineStake > 2*s.TotalStake
+
+	return s.Warning != "" && (!hasQuorum || !s.Voting)
+}
