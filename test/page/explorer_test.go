@@ -80,7 +80,7 @@ func serveChain(t *testing.T, c *testchain.Chain, oldest uint64) string {
 // explorerChain has a transfer of ann in block 1, the entry of a guest in block 2, and 1,200 transfers of ben with the
 // amounts 1 to 1,200 in block 3. The blocks up to 40 are empty.
 func explorerChain() *testchain.Chain {
-	c := testchain.New(testchain.Genesis(map[string]uint64{"alice": 1_000_000}, "ann", "ben"))
+	c := testchain.New(testchain.Genesis(map[string]uint64{"alice": 1_000_000, "dev3": 1}, "ann", "ben"))
 	c.Add(c.Transfer("ann", "cat", 5))
 	c.Add(c.EnterGuest("pupil", "alice", 1, 61))
 
@@ -138,8 +138,8 @@ func TestSearch(t *testing.T) {
 	p.open("http://" + serveChain(t, c, 1) + "/#/%")
 	p.awaitText("Who wins")
 
-	var guest string
-	p.must(fmt.Sprintf(`return (await import("./names.js")).guestName("%s")`, testchain.Account("pupil")), &guest)
+	p.visit("block/2")
+	guest := p.awaitText(`(\w+ \d+) enters the draw`)[1]
 
 	for _, test := range []struct{ text, shown string }{
 		{"2", `Block 2\s+Details`},
@@ -152,6 +152,7 @@ func TestSearch(t *testing.T) {
 		{"Alice", `alice\s+● online.*Latest blocks won`},
 		{testchain.Account("alice").String(), `alice\s+● online`},
 		{strings.ToLower(guest), guest + `\s+Balance`},
+		{"dev3", "Several matches.*Validator dev3.*Account dev3"},
 		{"0", "Nothing found"},
 		{"41", "Nothing found.*the newest is 40"},
 		{"dev100", "Nothing found"},
@@ -164,6 +165,9 @@ func TestSearch(t *testing.T) {
 	}
 
 	p.check("search")
+
+	p.visit("block/-1")
+	p.awaitText("Nothing found")
 }
 
 func TestSearchSaysWhenItCannotKnow(t *testing.T) {

@@ -114,6 +114,7 @@ func (p *tab) visitJoin() {
 	p.click("Live")
 	p.click("♥")
 	p.awaitText(`Why did [A-Z]\w+ \d\d win.*What if\?.*[A-Z]\w+ \d\d\s+100`)
+	p.check("guest-draw")
 }
 
 // visitAPI sends a request from its form. All operations and arguments of the node must have

@@ -36,7 +36,10 @@ const tabOf = {
 function readPath() {
   try {
     const parts = location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
-    return Object.hasOwn(views, parts[0]) ? parts : [""];
+    const [view, id] = parts;
+    if (["block", "draw"].includes(view) && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
+
+    return Object.hasOwn(views, view) ? parts : [""];
   } catch {
     return [""]; // a broken escape, such as a single %
   }

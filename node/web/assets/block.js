@@ -67,7 +67,7 @@ function Signers({ set, stake }) {
   const rows = list.map((v) => [
     html`<${Participant} id=${v.key} name=${v.name} />`,
     percent(v.weight / stake.total, 0),
-    t(v.off ? "no" : "yes"),
+    v.off ? "–" : t("yes"),
   ]);
 
   return html`

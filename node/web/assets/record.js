@@ -113,12 +113,14 @@ export function RecordView({ id }) {
 
   const { record, state } = data;
   const reason = state !== "committed" && data.reason;
+  const isSystem = record?.type === "signers" || record?.type === "evidence"; // they are never in a pool
 
   return html`
     <${Heading} facts=${[t("record"), hash(id)]} title=${t(record ? `type.${record.type ?? "transfer"}` : "record")}
       lead=${record && html`<${Summary} record=${record} />`} />
     <${Card}>
-      ${state === "dropped" ? html`<${Verdict}>${t("dropped")} ${reason}<//>` : html`<${Progress} state=${state} />`}
+      ${state === "dropped" && html`<${Verdict}>${t("dropped")} ${reason}<//>`}
+      ${state !== "dropped" && !isSystem && html`<${Progress} state=${state} />`}
       ${state === "pooled" && reason && html`<p lang="en">${reason}</p>`}
       ${state === "committed" && html`<${Proof} id=${id} height=${data.height} />`}
     <//>

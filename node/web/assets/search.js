@@ -26,6 +26,9 @@ export function SearchBox() {
     <form class="search" role="search" onSubmit=${submit}>
       <input name="search" type="search" aria-label=${t("search")} placeholder=${t("searchFor")}
         autocomplete="off" autocapitalize="off" spellcheck=${false} />
+      <button aria-label=${t("search")}>
+        <svg width="16" height="16" aria-hidden="true"><circle cx="7" cy="7" r="5" /><path d="m11 11 4 4" /></svg>
+      </button>
     </form>`;
 }
 

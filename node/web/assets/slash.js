@@ -3,7 +3,7 @@ import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
 import { Facts, Heading, KeyFigures, blockLink, tokens } from "./layout.js";
 import { status } from "./live.js";
 import { clean, number, percent, t } from "./text.js";
-import { Card, Copy, Hash, Participant, Pending, Verdict, html, useNode } from "./ui.js";
+import { Card, Copy, Participant, Pending, Verdict, html, useNode } from "./ui.js";
 import { NoValidator, State, findValidators } from "./validator.js";
 
 /** @import { Client, DoubleSign } from "./client.js" */
@@ -84,7 +84,7 @@ const Message = ({ n, name, kind, validator, height, round, block, validRound, s
       [t("validator"), html`<${Participant} id=${validator} name=${name} />`],
       [t("height"), number(height)],
       [t("field.round"), number(round)],
-      [t("forBlock"), html`<b class="bad">${/^0+$/.test(block) ? t("nilBlock") : html`<${Hash} text=${block} />`}</b>`],
+      [t("forBlock"), html`<b class="bad">${/^0+$/.test(block) ? t("nilBlock") : html`<${Copy} text=${block} />`}</b>`],
       kind === "proposal" && [t("validRound"), validRound < 0 ? "–" : number(validRound)],
       [t("field.signature"), html`<${Copy} text=${signature} />`],
     ]} />

@@ -206,12 +206,14 @@ export function Copy({ text, label, children }) {
     setDone(true);
     setTimeout(() => setDone(false), 1500);
   };
-  return html`<button type="button" class="copy" title=${text.slice(0, 200)} aria-label=${label ?? t("copyText", { text: short(text) })} onClick=${copy}>${done ? t("copied") : children ?? html`<code>${short(text)}</code>`}</button>`;
+  return html`<button type="button" class="copy" title=${t("copyText", { text: text.slice(0, 200) })} aria-label=${label ?? t("copyText", { text: short(text) })} onClick=${copy}>${done ? t("copied") : children ?? html`<code>${short(text)}</code>`}</button>`;
 }
 
 /** A hash or a key to copy: whole where there is room. */
 export const Hash = ({ text }) => html`
-  <${Copy} text=${text}><code class="on-desktop">${text}</code><code class="on-phone">${short(text)}</code><//>`;
+  <${Copy} text=${text} label="">
+    <code class="on-desktop">${text}</code><code class="on-phone">${short(text)}</code>
+  <//>`;
 
 /** Copies a text. Over plain http the clipboard API does not exist. */
 async function copyText(text) {

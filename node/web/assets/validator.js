@@ -38,7 +38,7 @@ export function describe(v, peers) {
   const report = [status.value, ...peers].find((p) => p?.key === v.key);
 
   return {
-    "stake": html`<span>${number(v.effectiveStake)} <small>${percent(v.effectiveStake / total, 0)}</small></span>`,
+    "stake": html`${number(v.effectiveStake)} <small>(${percent(v.effectiveStake / total, 0)})</small>`,
     "expected": known(draws?.expected, 1),
     "won": known(v.won ?? draws?.won),
     "missed": known(v.missed ?? draws?.missed),
@@ -50,7 +50,7 @@ export function describe(v, peers) {
     "stake.delegated": known(v.delegatedStake),
     "stake.pending": known(v.pendingStake),
     "stake.rewards": known(v.rewards),
-    "stake.uptime": v.uptime?.blocks ? percent(v.uptime.signed / v.uptime.blocks, 0) : "–",
+    "stake.uptime": v.effectiveStake && v.uptime?.blocks ? percent(v.uptime.signed / v.uptime.blocks, 0) : "–",
     "stake.slashed": v.slashed ? html`<a class="bad" href="#/slash/${v.key}">${number(v.slashed)}</a>` : "0",
     "field.commissionPercent": `${v.commissionPercent}%`,
   };
@@ -89,6 +89,7 @@ export function ValidatorView({ id }) {
       lead=${html`<${State} v=${v} /> ${v.evidence && html`· <${SlashLink} v=${v} />`}`} />
     ${v.state === "jailed" && html`
       <${Card}><${Verdict}>${t("jailedFor", { height: known(v.jailedUntil) })}<//><//>`}
+    ${v.kept && html`<${Card}><p>${t("keptVoting")}</p><//>`}
     <${KeyFigures} list=${pick(["stake", "won", "expected", "missed"])} />
     <div class="halves">
       ${v.state && html`<${Card} title=${t("stake")}><${Facts} list=${pick(bondFacts)} /><//>`}

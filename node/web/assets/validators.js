@@ -36,6 +36,7 @@ export function Validators() {
     <${Card}>
       <${Table} stacked label=${t("validators")} rows=${rows} classes=${["", "", ...columns.map(() => "numeric")]}
         head=${["validator", "state", ...columns].map((key) => t(key))} />
+      ${bonds && html`<p>${t("stake.weightNote")}</p>`}
     <//>
     <${StakeShares} />
     <div class="halves"><${Connections} peers=${peers} /><${Evidence} /></div>`;
