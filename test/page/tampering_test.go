@@ -19,7 +19,7 @@ func TestFalseData(t *testing.T) {
 	node := n.Nodes[0].Addresses().API
 	x := newProxy(t, node)
 	p.open(x.url)
-	p.awaitText(`Height.*[3-9]\s.*Who wins`)
+	p.awaitText(`Height\s+([3-9]|\d\d+)\s.*Who wins`)
 	for _, test := range []struct{ name, pattern, with, shown string }{
 		{"seed", `"seed":".{16}`, `"seed":"0000000000000000`, "names a false seed"},
 		{"stake", `"weight":30`, `"weight":60`, "names false stakes"},
@@ -93,7 +93,7 @@ func TestFastChain(t *testing.T) {
 	n, _ := startNetwork(t)
 	x := newProxy(t, n.Nodes[0].Addresses().API)
 	p.open(x.url)
-	p.awaitText(`Height.*[3-9]\s.*Who wins`)
+	p.awaitText(`Height\s+([3-9]|\d\d+)\s.*Who wins`)
 	p.must(`
 		window.frames_ = 0;
 		window.changes = 0;
@@ -123,7 +123,7 @@ func TestReconnect(t *testing.T) {
 	n, _ := startNetwork(t)
 	x := newProxy(t, n.Nodes[0].Addresses().API)
 	p.open(x.url + "any/ingress/path/")
-	p.awaitText(`Height.*[3-9]\s.*Who wins`)
+	p.awaitText(`Height\s+([3-9]|\d\d+)\s.*Who wins`)
 	p.must("window.marker = true", nil)
 	x.setDown()
 	p.awaitText("The connection was lost")

@@ -39,7 +39,7 @@ func TestViews(t *testing.T) {
 	p := newTab(t)
 	n, url := startNetwork(t)
 	p.open(url)
-	p.awaitText(`Height.*[3-9]\s.*Who wins\?.*alice.*(The lottery looks fair|Too few draws)`)
+	p.awaitText(`Height\s+([3-9]|\d\d+)\s.*Who wins\?.*alice.*(The lottery looks fair|Too few draws)`)
 	p.check("home")
 	p.must(`location.hash = "#/draw/2"`, nil)
 	p.awaitText(`Why did (alice|bob|carol|dave) win block 2\?.*Recomputed in your browser: same winner`)

@@ -4,7 +4,7 @@ import { newestRecords } from "./records.js";
 
 /** @import { Client, Status } from "./client.js" */
 /** @typedef {Record<string, unknown> | string} Example the arguments, or the key of the text on why there are none */
-/** @typedef {(status: Status, client: Client) => Example | Promise<Example>} Source */
+/** @typedef {(status: Status, client: Client) => Promise<Example>} Source */
 
 const ofAccount = () => ({ account: devKey("dev0").account });
 const ofTopic = () => ({ topics: ["winners"] });
@@ -33,7 +33,7 @@ const record = async (status, client) => {
 
 /**
  * The other operations work without arguments.
- * @type {Record<string, Source | undefined>}
+ * @type {Record<string, Source | ((status: Status) => Example) | undefined>}
  */
 const sources = {
   merge,
