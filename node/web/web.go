@@ -36,8 +36,8 @@ var contentTypes = map[string]string{
 	".json": "application/json", ".svg": "image/svg+xml", ".ts": "text/plain; charset=utf-8",
 }
 
-// files are the assets by name, compressed when the first is requested. The empty name is the page
-// itself.
+// files are the assets by name, minified and compressed when the first is requested. The empty name is
+// the page itself.
 var files = sync.OnceValue(func() map[string]file {
 	all := map[string]file{}
 	entries, err := assets.ReadDir("assets")
@@ -50,7 +50,9 @@ var files = sync.OnceValue(func() map[string]file {
 		if err != nil {
 			panic("web: cannot read an embedded file: " + err.Error())
 		}
-		plain = compact(entry.Name(), plain)
+		if plain, err = minified(entry.Name(), plain); err != nil {
+			panic("web: cannot minify " + entry.Name() + ": " + err.Error())
+		}
 
 		var compressed bytes.Buffer
 		w.Reset(&compressed)

@@ -33,26 +33,14 @@ func TestSize(t *testing.T) {
 	}
 }
 
-// readTexts returns the texts of a language from all its files.
-func readTexts(t *testing.T, language string) map[string]string {
+func readTexts(t *testing.T, language string) (texts map[string]string) {
 	t.Helper()
 
-	all := map[string]string{}
-	for _, name := range []string{language + ".json", "explorer." + language + ".json"} {
-		var texts map[string]string
-		if err := json.Unmarshal(files()[name].plain, &texts); err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-
-		for key, text := range texts {
-			if _, exists := all[key]; exists {
-				t.Errorf("%s repeats the key %q", name, key)
-			}
-			all[key] = text
-		}
+	if err := json.Unmarshal(files()[language+".json"].plain, &texts); err != nil {
+		t.Fatalf("%s: %v", language, err)
 	}
 
-	return all
+	return texts
 }
 
 // Both languages have the same texts, with the same values in them, and no others than those
@@ -80,7 +68,11 @@ func TestLanguages(t *testing.T) {
 	var code []byte
 	for name, f := range files() {
 		if f.contentType == contentTypes[".js"] && name != "vendor.js" {
-			code = append(code, f.plain...)
+			source, err := assets.ReadFile("assets/" + name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			code = append(code, source...)
 		}
 	}
 	for _, m := range regexp.MustCompile(`\bt\("([\w.]+)"`).FindAllSubmatch(code, -1) {
@@ -120,16 +112,20 @@ func TestServe(t *testing.T) {
 	}
 }
 
-func TestCompact(t *testing.T) {
-	const source = "// a\n/**\n * b\n */\n  f('http://c');\n  /** @type {D} */ (e).g = 2\n    * 3;\n"
+func TestMinified(t *testing.T) {
+	const source = "// comment\nexport const view = (name) => html`\n  <p>// ${name}</p>`;\n"
 
 	for name, want := range map[string]string{
-		"app.js":      "\n\n\n\nf('http://c');\n (e).g = 2\n* 3;\n",
+		"app.js":      "export const view=e=>html`\n<p>// ${e}</p>`",
 		"vendor.js":   source,
 		"client.d.ts": source,
 	} {
-		if got := string(compact(name, []byte(source))); got != want {
-			t.Errorf("%s: got %q, want %q", name, got, want)
+		if got, err := minified(name, []byte(source)); err != nil || string(got) != want {
+			t.Errorf("%s: got %q, want %q (%v)", name, got, want, err)
 		}
+	}
+
+	if _, err := minified("app.js", []byte("const = ;")); err == nil {
+		t.Error("a syntax error is accepted")
 	}
 }

@@ -13,17 +13,17 @@ export function ConnectionNotice() {
 
   if (stale.value) {
     return html`
-      <div class="notice bad connection">
+      <aside class="notice bad connection">
         <b role="status">${problem.value || t(node.value ? "noResponse" : "reconnecting")}</b>
         <span>${t("staleData", { time: duration(now.value - updatedAt.value), name: status.value.name })}</span>
-      </div>`;
+      </aside>`;
   }
 
   return wasReset.value && html`
-    <div class="notice connection">
+    <aside class="notice connection">
       <span role="status">${t("wasReset")}</span>
       <button type="button" class="button" onClick=${() => (wasReset.value = false)}>${t("dismiss")}</button>
-    </div>`;
+    </aside>`;
 }
 
 /**

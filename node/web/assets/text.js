@@ -3,8 +3,7 @@ const requested = new URLSearchParams(location.search).get("lang");
 export const languages = { en: "English", zh: "中文" };
 export const language = [requested, ...navigator.languages.map((l) => l.split("-")[0])].find((l) => l in languages) ?? "en";
 
-const load = async (file) => (await fetch(new URL(file, import.meta.url))).json();
-const texts = Object.assign(...(await Promise.all([`${language}.json`, `explorer.${language}.json`].map(load))));
+const texts = await (await fetch(new URL(`${language}.json`, import.meta.url))).json();
 
 /** Returns the parts of a text, with what fill returns for each {name}: a link, for example. */
 export const compose = (key, fill) => texts[key].split(/\{(\w+)\}/).map((part, i) => (i % 2 ? fill(part) : part));

@@ -185,6 +185,14 @@ function scale(segments, total) {
   return [...shown, total];
 }
 
+function StripLink({ block: { height, key, guest, validator }, isOwn }) {
+  const mark = isOwn ? "★" : guest ? "♥" : initials(validator);
+  const label = t("wonBy", { height: number(height), name: guest ? guestName(key) : validator });
+
+  return html`
+    <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} aria-label="${mark}: ${label}">${mark}</a>`;
+}
+
 /** Blocks in the colors of their winners, the newest at the right. */
 export function Strip({ list, selected, mine }) {
   const last = list.at(-1)?.height ?? 0;
@@ -192,7 +200,7 @@ export function Strip({ list, selected, mine }) {
     <ol class=${`strip ${rate.value < 2 ? `slide-${last % 2}` : ""}`}>
       ${list.map((b) => html`
         <li key=${b.height} class=${b.height === (selected ?? last) ? "newest" : ""}>
-          <a href=${`#/draw/${b.height}`} class=${b.key === mine ? "own" : colorOf(b.key)} aria-label=${t("wonBy", { height: number(b.height), name: b.guest ? guestName(b.key) : b.validator })}>${b.key === mine ? "★" : b.guest ? "♥" : initials(b.validator)}</a>
+          <${StripLink} block=${b} isOwn=${b.key === mine} />
           <span aria-hidden="true">${b.height === last || (b.height % 5 === 0 && last - b.height > 1) ? b.height : ""}</span>
         </li>`)}
     </ol>`;
