@@ -1,4 +1,4 @@
-# A network for lessons: tokens can be sent without keys, and anyone can join the lottery with nc.
+# A network for lessons: tokens can be sent without keys, and anyone can join the lottery from a phone or with nc.
 #
 #   go run ./cmd/posnet up -f config/samples/classroom.yaml
 apiVersion: posnet.dev/v1alpha1
@@ -14,6 +14,10 @@ spec:
   builder:
     when: "pool.size >= 3"
 
+  # Guests cause blocks, too. Five minutes give 600 draws, enough to see wins follow the balances.
+  consensus:
+    minBlockInterval: 500ms
+
   # Open accounts are UUIDs without a key: anyone can spend from them. Use them for lessons only. Tokens sent
   # from 00000000-0000-0000-0000-000000000000 are minted. The accounts dev0 to dev4 have well-known keys.
   ledger:
@@ -24,9 +28,9 @@ spec:
     enabled: true
     maxAmount: 1000000
 
-  # "nc localhost 9090" asks for a balance, then for readings (BPM, a heart rate). Guests take part in the draw of
-  # the next blocks, with their balance as weight: a guest with 100 wins as often as all four validators together.
-  # Guests do not vote on blocks.
+  # Guests take part in the draw with a balance as their weight: a guest with 100 wins as often as all four validators
+  # together. They do not vote on blocks. A guest of the page stays in the draw. "nc localhost 9090" asks for a balance,
+  # and for a new heart rate (BPM) after each win.
   console:
     enabled: true
     guests: true

@@ -379,7 +379,7 @@ data:
         "maxBytes": 4194304
       },
       "consensus": {
-        "minBlockInterval": "1s",
+        "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
       },
       "storage": {
@@ -396,7 +396,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class
-  name: classroom-class-config-9c65796158
+  name: classroom-class-config-828d9e6797
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -435,7 +435,7 @@ metadata:
   annotations:
     posnet.dev/key: 430db2abaa106ee7c88561cfa8ddd360935811d2d4ea4cd666461565a12d61f8
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: 0de89263927bb2839ecad3195a000d1058b5415ed289ccdba572ac6c84f44243
+    posnet.dev/template: 493016f00faf72916fb1413bd71efe9e404d4005865f9463e93fead15a2eac80
     posnet.dev/vrf-key: c7e0886a46c30a17f9b7fa37d556ab9bedbc1ceb68152cd1a745b278c02a3dfd
   labels:
     app.kubernetes.io/component: validator
@@ -586,7 +586,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-config-9c65796158
+          name: classroom-class-config-828d9e6797
         name: config
       - configMap:
           name: classroom-peers
@@ -648,7 +648,7 @@ data:
         "maxBytes": 4194304
       },
       "consensus": {
-        "minBlockInterval": "1s",
+        "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
       },
       "storage": {
@@ -665,7 +665,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class-1
-  name: classroom-class-1-config-3326d166f5
+  name: classroom-class-1-config-6f04e23069
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -704,7 +704,7 @@ metadata:
   annotations:
     posnet.dev/key: 4f3bd66d9d0a62d1f63908672a7ed555a9c3cae516ee76b632cff4753845e18d
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: c47fd4afa1ce575be3a0e1329f884236447dbaf4a41fe9cef0ff8236e8be297e
+    posnet.dev/template: 2739611c0261f96fa6f12970eb4bc21f0816667c59cdc02c75d6ad80ee3298b6
     posnet.dev/vrf-key: ec5167985d53d8b4e4571f07a2b3472de6a9b358b47fe4427041f0aaf2b6885f
   labels:
     app.kubernetes.io/component: validator
@@ -855,7 +855,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-1-config-3326d166f5
+          name: classroom-class-1-config-6f04e23069
         name: config
       - configMap:
           name: classroom-peers
@@ -917,7 +917,7 @@ data:
         "maxBytes": 4194304
       },
       "consensus": {
-        "minBlockInterval": "1s",
+        "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
       },
       "storage": {
@@ -934,7 +934,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class-2
-  name: classroom-class-2-config-dd4db2335e
+  name: classroom-class-2-config-f8702f812f
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -973,7 +973,7 @@ metadata:
   annotations:
     posnet.dev/key: f6d978a3440e753b021d2d11f8b917c241cc63747f9f0d07e5f95da511325d1f
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: d4f7e24ef7b57fcc4fb33ce8dead28faf7c579054d65722dad25f23ffb4cd0b1
+    posnet.dev/template: 2680fe500408f70a7f8a91d08b167e29f3f32ae55075bc54b93cfd72ed9b9b83
     posnet.dev/vrf-key: 49df90144558598e5f6cf73acf1d33addfb9aa9ed4b0c41a524beb3f5c96a2a5
   labels:
     app.kubernetes.io/component: validator
@@ -1124,7 +1124,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-2-config-dd4db2335e
+          name: classroom-class-2-config-f8702f812f
         name: config
       - configMap:
           name: classroom-peers
@@ -1186,7 +1186,7 @@ data:
         "maxBytes": 4194304
       },
       "consensus": {
-        "minBlockInterval": "1s",
+        "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
       },
       "storage": {
@@ -1203,7 +1203,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class-3
-  name: classroom-class-3-config-79b8ef0fce
+  name: classroom-class-3-config-3b364e5400
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -1242,7 +1242,7 @@ metadata:
   annotations:
     posnet.dev/key: 16a83d198bb7bd53241091ca74b872201fc4f4b58380110a5293b52e4d631271
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: f5908cc104df772032749da62aeb978a32670b70124853f01c14bbaf037a9794
+    posnet.dev/template: 5d2bd2327565974e3ceb28e0c1ddb4e81b174fad01d5aa173477f52e4957bace
     posnet.dev/vrf-key: 68b8fe6221a2075561c7c22c9d983313fda242bbed060b0a01819c9a94cae3db
   labels:
     app.kubernetes.io/component: validator
@@ -1393,7 +1393,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-3-config-79b8ef0fce
+          name: classroom-class-3-config-3b364e5400
         name: config
       - configMap:
           name: classroom-peers

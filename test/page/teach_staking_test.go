@@ -1,0 +1,228 @@
+package page_test
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/test/await"
+)
+
+// stakingClass is the lesson of docs/teach-staking.md, with one student who delegates and one who does not.
+type stakingClass struct {
+	*lesson
+	projector, delegator, holder *tab
+}
+
+// TestSecondLesson plays docs/teach-staking.md, and checks each outcome that it predicts. TestPolyaUrn of the
+// ledger checks the statements about many runs.
+func TestSecondLesson(t *testing.T) {
+	c := &stakingClass{projector: newTab(t), delegator: newTab(t), holder: newTab(t)}
+	c.lesson = newLesson(t, "teach-staking.md")
+
+	c.next("init")
+	c.edit("posnet.yaml", lessonPace, testPace)
+	c.next("up")
+
+	c.delegate()
+	c.compareShares()
+	c.jail()
+	c.slash()
+	c.compound()
+}
+
+// bonds returns the height, and the validators by name.
+func (c *stakingClass) bonds() (uint64, map[string]message.StakingValidator) {
+	c.t.Helper()
+
+	api := c.dial()
+	defer api.Close()
+
+	staking, err := api.Staking(c.t.Context())
+	if err != nil {
+		c.t.Fatal(err)
+	}
+
+	byName := map[string]message.StakingValidator{}
+	for _, v := range staking.Validators {
+		byName[v.Name] = v
+	}
+
+	return staking.Head, byName
+}
+
+// shares returns the share of each validator in all bonded tokens, in percent.
+func (c *stakingClass) shares() map[string]float64 {
+	c.t.Helper()
+
+	_, bonds := c.bonds()
+	total := 0.0
+	for _, v := range bonds {
+		total += float64(v.OwnStake + v.DelegatedStake)
+	}
+
+	shares := map[string]float64{}
+	for name, v := range bonds {
+		shares[name] = 100 * float64(v.OwnStake+v.DelegatedStake) / total
+	}
+
+	return shares
+}
+
+func (c *stakingClass) delegate() {
+	c.open(c.delegator, devices[1])
+	c.open(c.holder, devices[2])
+	for _, phone := range []*tab{c.delegator, c.holder} {
+		phone.click("Get tokens")
+		phone.awaitText(`1,000 tokens.*Stake tokens`)
+	}
+	c.holder.open("about:blank") // saves processor time
+
+	c.says("chooses a validator, enters 1,000 and taps **Delegate**")
+	_, bonds := c.bonds()
+	c.delegator.fill("validator", bonds["carol"].Key.String())
+	c.delegator.fill("stake", "1000")
+	c.delegator.click("Delegate")
+	c.delegator.awaitText(`\s0 tokens.*carol\s+At stake\s+[\d,]+\s+Earnings.*Delegate to carol.*Final`)
+	c.delegator.check("delegate")
+
+	c.says("After three minutes, compare the phones")
+	c.says("see *Earnings* of about 35 tokens")
+	start, before := c.bonds()
+	c.awaitHeight(start + 3*blocksPerMinute)
+	end, after := c.bonds()
+
+	// The bounds are five standard deviations. The chain has run ahead by some blocks.
+	earned := float64(after["carol"].DelegatedStake-before["carol"].DelegatedStake) * 3 * blocksPerMinute /
+		float64(end-start)
+	if earned < 15 || earned > 55 {
+		c.t.Errorf("the delegation earned %.0f tokens in three minutes", earned)
+	}
+	if shown := c.number(c.delegator.awaitText(`Earnings\s+\+([\d,]+)`)[1]); shown < 15 {
+		c.t.Errorf("the phone shows earnings of %.0f", shown)
+	}
+
+	c.says("The others still have 1,000 tokens.")
+	c.open(c.holder, devices[2])
+	c.holder.click("Wallet")
+	c.holder.awaitText(`\s1,000 tokens`)
+	c.holder.assertNoText("Earnings")
+	c.holder.open("about:blank")
+
+	c.delegator.click("Undelegate")
+	c.delegator.awaitText(`\s1,\d\d\d tokens.*Undelegate from carol\s+all.*Final`)
+	c.delegator.open("about:blank")
+}
+
+func (c *stakingClass) compareShares() {
+	c.says("alice wins about three blocks for every two of dave")
+	height, bonds := c.bonds()
+	if ratio := float64(bonds["alice"].Rewards) / float64(bonds["dave"].Rewards); ratio < 0.8 || ratio > 3 {
+		c.t.Errorf("alice earned %.1f times as much as dave", ratio)
+	}
+
+	c.says("Each stake grows by about 1.2 % a minute.")
+	growth := 100 * float64(bonds["bob"].Rewards) / float64(bonds["bob"].ConfiguredStake)
+	if perMinute := growth * blocksPerMinute / float64(height); perMinute < 0.7 || perMinute > 1.7 {
+		c.t.Errorf("bob's stake grew by %.2f %% a minute", perMinute)
+	}
+
+	c.says("the bands in *Shares of the stake* stay flat")
+	c.open(c.projector, devices[0])
+	shown := c.projector.awaitText(`Shares of the stake.*alice\s+30\.0% → ([\d.]+)%.*dave\s+20\.0% → ([\d.]+)%`)
+	if math.Abs(c.number(shown[1])-30) > 2 || math.Abs(c.number(shown[2])-20) > 2 {
+		c.t.Errorf("the shares are now %s %% and %s %%", shown[1], shown[2])
+	}
+}
+
+func (c *stakingClass) awaitDave(state message.ValidatorState) (dave message.StakingValidator) {
+	c.t.Helper()
+
+	await.NoError(c.t, "dave is "+string(state), func() error {
+		_, bonds := c.bonds()
+		if dave = bonds["dave"]; dave.State != state {
+			return fmt.Errorf("dave is %+v", dave)
+		}
+
+		return nil
+	})
+
+	return dave
+}
+
+func (c *stakingClass) jail() {
+	c.says("dave is jailed, and his band disappears. He loses no token, but he and his delegators earn nothing.")
+	c.next("stop")
+	jailed := c.awaitDave(message.ValidatorJailed)
+	share := c.shares()["dave"]
+	c.projector.awaitText(`dave\s+20\.0% → 0\.0%.*dave\s+jailed`)
+
+	c.awaitHeight(c.height() + 10)
+	if dave := c.awaitDave(message.ValidatorJailed); dave.OwnStake != jailed.OwnStake || dave.Slashed > 0 {
+		c.t.Errorf("dave had %d tokens, and is now %+v", jailed.OwnStake, dave)
+	}
+	if now := c.shares()["dave"]; now >= share {
+		c.t.Errorf("dave's share went from %f to %f", share, now)
+	}
+
+	c.says("Then he returns by himself")
+	c.next("start")
+	c.awaitDave(message.ValidatorActive)
+	c.projector.awaitText(`dave\s+20\.0% → 1\d\.\d%`)
+	c.projector.open("about:blank")
+}
+
+func (c *stakingClass) slash() {
+	c.says("He and his delegator lose 5 %, and he is banned")
+	c.next("init")
+	c.edit("posnet.yaml", testPace, lessonPace) // the network of the lesson keeps running
+
+	if report := c.next("test"); !strings.Contains(report, "both lose 5 %") {
+		c.t.Errorf("the report is %s", report)
+	}
+	c.run("down")
+}
+
+// extremes returns the smallest and the largest share after a minute.
+func (c *stakingClass) extremes() (smallest, largest float64) {
+	c.t.Helper()
+	c.awaitHeight(blocksPerMinute)
+
+	var shares []float64
+	for _, share := range c.shares() {
+		shares = append(shares, share)
+	}
+
+	return slices.Min(shares), slices.Max(shares)
+}
+
+func (c *stakingClass) compound() {
+	c.next("init")
+	c.edit("compounding.yaml", lessonPace, testPace)
+	c.next("up")
+
+	// Ten runs without a majority happen in one of a million lessons.
+	c.says("one validator has more than half of the stake in three of four runs")
+	for run := 1; ; run++ {
+		_, largest := c.extremes()
+		if largest > 50 {
+			break
+		}
+		if run == 10 {
+			c.t.Fatalf("no validator had half of the stake in %d runs", run)
+		}
+		c.run("reset")
+	}
+
+	c.says("change `blockReward: 10000` to `blockReward: 10`")
+	c.edit("compounding.yaml", "blockReward: 10000", "blockReward: 10")
+	c.next("reset")
+
+	c.says("After a minute, all shares are between 22 % and 28 %.")
+	if smallest, largest := c.extremes(); smallest < 22 || largest > 28 {
+		c.t.Errorf("the shares are between %.1f %% and %.1f %%", smallest, largest)
+	}
+}

@@ -1,0 +1,286 @@
+package page_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/test/await"
+)
+
+const (
+	classSize = 28
+	// ruleTime replaces the 20 seconds of the exercise.
+	ruleTime = 2 * time.Second
+)
+
+// class is the lesson of docs/teach.md. One student has a browser, and the others send the requests of the page.
+type class struct {
+	*lesson
+	projector, phone *tab
+	leases           []string // the tokens of the other students
+	rule             string
+}
+
+// TestFirstLesson plays docs/teach.md, and checks each outcome that it predicts.
+func TestFirstLesson(t *testing.T) {
+	c := &class{projector: newTab(t), phone: newTab(t), lesson: newLesson(t, "teach.md"), rule: "pool.size >= 3"}
+
+	c.prepare()
+	c.makeBlock()
+	c.enterDraw()
+	c.compareGroups()
+	c.examineDraw()
+	c.leaveDraw()
+	c.tryRules()
+	c.stopValidators()
+}
+
+func (c *class) prepare() {
+	c.next("init")
+	c.edit("posnet.yaml", lessonPace, testPace)
+	c.next("up")
+
+	c.says("It has a QR code and the address for phones.")
+	c.open(c.projector, devices[0])
+	c.projector.awaitText(`There is no block yet.*Open this page on your phone\s+projector\.test:\d+`)
+	c.projector.must(`await document.querySelector(".invitation img").decode()`, nil)
+
+	c.open(c.phone, devices[1])
+}
+
+// getTokens is the tap of a student without a browser.
+func (c *class) getTokens() {
+	c.t.Helper()
+
+	if err := c.dial().Merge(c.t.Context(), client.Mint(client.AccountOf("student"), 1000)); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *class) makeBlock() {
+	c.says("*Next block* counts them, also on the phones: 1 of 3, 2 of 3. The third one completes a block")
+
+	c.phone.click("Get tokens")
+	c.phone.awaitText("1 of 3 records")
+	c.projector.awaitText("There is no block yet.*1 of 3 records")
+
+	c.getTokens()
+	c.phone.awaitText("2 of 3 records")
+	c.projector.awaitText("There is no block yet.*2 of 3 records")
+
+	c.getTokens()
+	c.phone.awaitText(`1,000 tokens.*Final`)
+	c.projector.awaitText(`Height\s+1\s.*Records\s+3\s.*0 of 3 records`)
+
+	// One draw supports no verdict.
+	c.projector.awaitText("Too few draws for a verdict: 1 of")
+	c.projector.assertNoText("looks fair")
+}
+
+func (c *class) enterDraw() {
+	c.phone.click("Join")
+	c.phone.awaitText("nothing to do with the tokens")
+	c.phone.fill("balance", "100")
+	c.phone.fill("bpm", "61")
+	c.phone.click("Enter the draw")
+
+	api := c.dial()
+	for student := 1; student < classSize; student++ {
+		args := map[string]any{"balance": []int{100, 10}[student%2], "bpm": 100 + student, "lease": true}
+
+		var guest message.Guest
+		if err := api.Do(c.t.Context(), message.OpJoin, args, &guest); err != nil {
+			c.t.Fatal(err)
+		}
+		c.leases = append(c.leases, guest.Token)
+	}
+	c.awaitStatus("the class is in the draw", func(s message.Status) bool { return s.Guests == classSize })
+
+	c.says("Each guest gets a name and a color")
+	name := c.phone.awaitText(`You are in the draw.*?([A-Z][a-z]+ \d\d)\s`)[1]
+	c.projector.awaitText("Wins by balance.*Balance 100.*" + name + ".*Balance 10")
+
+	c.says("A phone stays in the draw after a reload")
+	c.phone.reload()
+	c.phone.awaitText(`You are in the draw.*` + name + `.*Your share\s+6\.1%`)
+}
+
+func (c *class) compareGroups() {
+	c.says("After five minutes, the ratio is near 10 : 1.")
+
+	start := c.height()
+	end := c.awaitHeight(start + 5*blocksPerMinute)
+
+	api := c.dial()
+	fairness, err := api.Fairness(c.t.Context())
+	if err != nil || len(fairness.Guests) != classSize {
+		c.t.Fatalf("the audit has %d guests: %v", len(fairness.Guests), err)
+	}
+
+	wins := map[uint64]float64{} // by balance
+	for _, guest := range fairness.Guests {
+		wins[guest.Balance] += float64(guest.Won)
+	}
+
+	// A correct lottery leaves these bounds in fewer than one of a million lessons. One win per guest gives 1 : 1.
+	shown := c.number(c.projector.awaitText(`Wins, 100 against 10\s+([\d.]+) : 1\s+Expected\s+(9|1\d)\.\d : 1`)[1])
+	for _, ratio := range []float64{wins[100] / wins[10], shown} {
+		if ratio < 5 || ratio > 30 {
+			c.t.Errorf("the ratio after %d blocks is %.1f : 1, with the wins %v", end-start, ratio, wins)
+		}
+	}
+	c.t.Logf("wins by balance after %d blocks: %v", end-start, wins)
+
+	c.phone.awaitText(`Blocks won\s+([2-9]|\d\d+) of`)
+	c.projector.check("lesson")
+}
+
+func (c *class) examineDraw() {
+	c.says("each contains the heart rate of its winner")
+	c.projector.click("♥")
+	match := c.projector.awaitText(`Why did ([A-Z][a-z]+ \d\d) win block ([\d,]+)\?`)
+	name, height := match[1], int(c.number(match[2]))
+
+	c.says("Not before the previous block")
+	c.projector.awaitText(`Nobody knew it before that block`)
+
+	c.says("Each phone repeats the draw.")
+	c.phone.visit("draw/%d", height)
+	c.phone.awaitText("Why did " + name + " win.*Recomputed in your browser: same winner")
+
+	c.says("Move a slider, and click **Draw 10,000 times**. The shares approach the balances.")
+	c.projector.must(`
+		const slider = [...document.querySelectorAll("[type=range]")].at(-1);
+		slider.value = 100;
+		slider.dispatchEvent(new Event("input"));`, nil)
+	c.projector.awaitText(`\s100\s+5\.8%\s+With these`)
+	c.projector.click("Draw 10,000 times")
+	c.projector.awaitText(`\s100\s+[4-7]\.\d%\s+Drawn 10,000 times`)
+
+	c.projector.visit("block/%d", height)
+	c.projector.awaitText(`(?i)heart rate of ` + name + `\D+(61|1[0-2]\d)`)
+	c.projector.click("Live")
+}
+
+func (c *class) leaveDraw() {
+	c.says("All guests choose **Leave the draw**")
+	c.phone.click("Join")
+	c.phone.click("Leave the draw")
+	c.phone.awaitText("You left the draw")
+
+	api := c.dial()
+	for _, token := range c.leases {
+		if err := api.Do(c.t.Context(), message.OpLeave, map[string]any{"token": token}, nil); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+}
+
+// setRule saves a rule of the lesson's table, and waits until all validators follow it.
+func (c *class) setRule(variable string) {
+	c.t.Helper()
+
+	rule := variable + " >= duration('3m')"
+	c.says("`" + rule + "`")
+	rule = strings.Replace(rule, "3m", ruleTime.String(), 1)
+
+	c.edit("posnet.yaml", c.rule, rule)
+	c.rule = rule
+
+	await.NoError(c.t, "all validators follow "+rule, func() error {
+		for _, node := range c.nodes() {
+			s, err := c.statusOf(node)
+			if err != nil || s.BuilderRule != rule || !s.Voting || s.Peers < 3 {
+				return fmt.Errorf("%s: %+v (%w)", node.Name, s, err)
+			}
+		}
+
+		return nil
+	})
+	c.projector.awaitText(variable + " >= duration")
+}
+
+// awaitPause waits until the projector shows that no block has come for twice the time of a rule.
+func (c *class) awaitPause() {
+	c.t.Helper()
+	c.projector.awaitText(`\s([4-9]|\d\d)(\.\d)? s since the last block`)
+}
+
+func (c *class) awaitRecord() message.Status {
+	c.t.Helper()
+	return c.awaitStatus("a record waits", func(s message.Status) bool { return s.PoolSize > 0 })
+}
+
+// newestBlocks returns the newest block first.
+func (c *class) newestBlocks(count int) []message.Winner {
+	c.t.Helper()
+
+	blocks, err := c.dial().Winners(c.t.Context(), count)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+
+	return blocks
+}
+
+func (c *class) tryRules() {
+	c.says("With `pool.span` no block comes.")
+	c.setRule("pool.span")
+	c.awaitPause()
+
+	before := c.height()
+	c.phone.click("Get tokens")
+	oldest := time.Unix(0, int64(c.awaitRecord().PoolOldest))
+	c.projector.awaitText("0 of 2 s between the oldest and the newest record")
+	c.awaitStatus("the record has waited", func(message.Status) bool { return time.Since(oldest) > 2*ruleTime })
+	if height := c.height(); height != before {
+		c.t.Fatalf("one record made block %d", height)
+	}
+
+	c.says("A second one after 20 seconds completes the block.")
+	c.getTokens()
+	c.awaitHeight(before + 1)
+	c.phone.awaitText("2,000 tokens")
+
+	c.says("With `pool.age` the block comes after 20 seconds.")
+	c.setRule("pool.age")
+	tapped := time.Now()
+	c.phone.click("Get tokens")
+	c.phone.awaitText("3,000 tokens")
+	if wait := time.Unix(0, int64(c.newestBlocks(1)[0].Time)).Sub(tapped); wait < ruleTime {
+		c.t.Errorf("the block came after %v", wait)
+	}
+
+	c.says("With `idle` a block comes every 20 seconds, even if it is empty.")
+	c.setRule("idle")
+	c.awaitHeight(c.height() + 2)
+	blocks := c.newestBlocks(2)
+	if interval := time.Duration(blocks[0].Time - blocks[1].Time); interval < ruleTime || blocks[0].Records > 0 {
+		c.t.Errorf("a block with %d records came after %v", blocks[0].Records, interval)
+	}
+}
+
+func (c *class) stopValidators() {
+	c.says("With three validators the book continues.")
+	c.next("stop")
+	c.projector.awaitText("75 of 100 stake online, 67 needed")
+	c.awaitHeight(c.height() + 2)
+
+	c.says("With two it pauses")
+	c.next("stop")
+	c.projector.awaitText("50 of 100 stake online, 67 needed. No block can be made")
+	c.awaitPause()
+	paused := c.height()
+
+	c.says("`posnet start class-1` ends the pause.")
+	c.run("start class-1")
+	c.awaitHeight(paused + 1)
+
+	c.says("`posnet reset` starts a new chain.")
+	c.run("reset")
+	c.projector.awaitText("The network was reset")
+}
