@@ -33,7 +33,7 @@ const record = async (status, client) => {
 
 /**
  * The other operations work without arguments.
- * @type {Record<string, Source | ((status: Status) => Example) | undefined>}
+ * @type {Record<string, ((status: Status, client: Client) => Example | Promise<Example>) | undefined>}
  */
 const sources = {
   merge,
