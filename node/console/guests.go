@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"math"
-	"sync"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -20,19 +19,15 @@ import (
 type Guests struct {
 	backend Backend
 	places  *quota.Quota // unlimited; selects the guest to evict when the network is full
-
-	newLeases *rate.Limiter // each writes a key to disk, and needs no connection of its own
-	mu        sync.Mutex
-	leases    map[string]*lease // by token
+	leases  *leaseTable
 }
 
 // NewGuests returns the guests of one node. replaceAfter is as in Options.
 func NewGuests(backend Backend, replaceAfter time.Duration) *Guests {
 	return &Guests{
-		backend:   backend,
-		places:    quota.New(math.MaxInt64, cmp.Or(replaceAfter, defaultReplaceAfter)),
-		newLeases: newLimiter(),
-		leases:    map[string]*lease{},
+		backend: backend,
+		places:  quota.New(math.MaxInt64, cmp.Or(replaceAfter, defaultReplaceAfter)),
+		leases:  &leaseTable{limiter: newLimiter(), byToken: map[string]*lease{}},
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -35,6 +37,14 @@ type lease struct {
 	expiry *time.Timer
 }
 
+// leaseTable has the leases of a node.
+type leaseTable struct {
+	limiter *rate.Limiter // of new leases: each writes a key to disk, and needs no connection of its own
+
+	mu      sync.Mutex
+	byToken map[string]*lease
+}
+
 // Lease adds a guest that stays in the draw until Release, or for five minutes after the last Renew. The node
 // repeats its reading after each win. If the client did that, slow connections would win less than their share.
 func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64) (message.Guest, error) {
@@ -42,7 +52,7 @@ func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64)
 	if !ok {
 		return message.Guest{}, errdefs.Unavailable.Errorf("this node does not support leases")
 	}
-	if err := g.newLeases.Wait(ctx); err != nil {
+	if err := g.leases.limiter.Wait(ctx); err != nil {
 		return message.Guest{}, err
 	}
 
@@ -98,9 +108,9 @@ func (g *Guests) Release(token string) (message.Guest, error) {
 
 // withLease calls change with the locked lease of a token, and returns its state afterwards.
 func (g *Guests) withLease(token string, change func(*lease) error) (message.Guest, error) {
-	g.mu.Lock()
-	l := g.leases[token]
-	g.mu.Unlock()
+	g.leases.mu.Lock()
+	l := g.leases.byToken[token]
+	g.leases.mu.Unlock()
 	if l == nil {
 		return message.Guest{}, errLeaseEnded
 	}
@@ -117,22 +127,22 @@ func (g *Guests) withLease(token string, change func(*lease) error) (message.Gue
 }
 
 func (g *Guests) addLease(l *lease) error {
-	g.mu.Lock()
-	defer g.mu.Unlock()
+	g.leases.mu.Lock()
+	defer g.leases.mu.Unlock()
 
-	if places := int(g.Params().MaxGuests); len(g.leases) >= leasesPerPlace*places {
+	if places := int(g.Params().MaxGuests); len(g.leases.byToken) >= leasesPerPlace*places {
 		return errdefs.ResourceExhausted.Errorf("all %d places for guests are in use", places)
 	}
-	g.leases[l.state.Token] = l
+	g.leases.byToken[l.state.Token] = l
 
 	return nil
 }
 
 // endLease ends a locked lease.
 func (g *Guests) endLease(l *lease) {
-	g.mu.Lock()
-	delete(g.leases, l.state.Token)
-	g.mu.Unlock()
+	g.leases.mu.Lock()
+	delete(g.leases.byToken, l.state.Token)
+	g.leases.mu.Unlock()
 
 	l.expiry.Stop()
 	l.guest.Leave()
