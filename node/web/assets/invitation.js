@@ -14,6 +14,12 @@ async function load() {
   return response.json();
 }
 
+/**
+ * Returns what a person has to type. A line may break between the parts.
+ * @param {string} url
+ */
+const partsOf = (url) => url.replace(/^http:\/\/|\/?(\?.*)?$/g, "").split(/(?=:\d)/);
+
 /** @param {{ optional?: boolean }} props if optional, the card is left out when there is no address */
 export function Invitation({ optional }) {
   const { data } = useNode(load, Math.floor(second.value / refreshSeconds));
@@ -26,7 +32,7 @@ export function Invitation({ optional }) {
       <${Card} title=${t("invitation")}>
         ${link && html`
           <img src=${`data:image/png;base64,${link.qr}`} alt=${t("qrCode")} />
-          <strong>${link.url.replace(/^http:\/\/|\/?(\?.*)?$/g, "")}</strong>`}
+          <strong>${partsOf(link.url).map((part) => html`<wbr />${part}`)}</strong>`}
         ${data.links.length > 1 && html`
           <button type="button" class="button" onClick=${() => choose(choice + 1)}>${t("otherAddress")}</button>`}
         ${!link && html`<p>${t(data.loopbackOnly ? "loopbackOnly" : "noAddress")}</p>`}

@@ -88,12 +88,13 @@ function show() {
   });
 }
 
+/** Events and loaded blocks arrive in any order. Blocks before a gap are dropped. */
 function addBlocks(list) {
-  const known = blocks.value;
-  const last = known.at(-1)?.height ?? 0;
-  const fresh = list.filter((b) => b.height > last).map((b) => ({ ...b, validator: clean(b.validator) }));
-  const gap = fresh.length && known.length && fresh[0].height !== last + 1;
-  blocks.value = [...(gap ? [] : known), ...fresh].slice(-keptBlocks);
+  const fresh = list.map((b) => ({ ...b, validator: clean(b.validator) }));
+  const byHeight = new Map([...fresh, ...blocks.value].map((b) => [b.height, b]));
+  const all = [...byHeight.values()].sort((a, b) => a.height - b.height).slice(-keptBlocks);
+
+  blocks.value = all.slice(all.findLastIndex((b) => !byHeight.has(b.height - 1) || b === all[0]));
 }
 
 /** Loads what has no events, and returns a function that shows it. */
@@ -132,7 +133,7 @@ async function catchUp(client) {
   clockDifference = Math.abs(difference) > 2000 ? difference : 0; // the header has whole seconds
   batch(() => {
     update();
-    addBlocks(winners.reverse());
+    addBlocks(winners);
     const { poolSize, poolBytes, headTime } = status.value;
     pool.value = { records: poolSize, bytes: poolBytes };
     lastBlockAt.value = headTime ? Date.parse(headTime) + clockDifference : Date.now();
