@@ -24,7 +24,7 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 	case consensus.Decide:
 		return e.decide(&a.Certificate)
 	case consensus.SetTimer:
-		e.clock.AfterFunc(e.timerDelay(a), func() { e.postEvent(consensus.TimerFired{Timer: a.Timer}) })
+		e.setTimer(a)
 	case consensus.BroadcastRoundStatus:
 		e.options.Links.Broadcast(EncodeMessage(a.Status))
 	case consensus.SendTo:

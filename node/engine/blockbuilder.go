@@ -81,7 +81,7 @@ func (e *Engine) draftBlock(winner types.PublicKey, at types.Time, output lotter
 		}
 		selected = append(selected, reading)
 	}
-	if len(selected) == 0 && !censored && !e.allowsEmptyBlock(winner) {
+	if len(selected) == 0 && !censored && !e.allowsEmptyBlock(winner) && !e.mustNotPass() {
 		return nil, nil
 	}
 

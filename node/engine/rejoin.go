@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"encoding/binary"
 	"fmt"
 
 	"github.com/posnet/posnet/node/config"
@@ -58,13 +59,14 @@ func (e *Engine) prevoteAtFloor() []consensus.Event {
 // requestBlock asks the other validators for the next block if this one cannot vote without it.
 func (e *Engine) requestBlock() {
 	if height := e.chain.Next().Height; e.isRejoining() && e.staking.rejoin.NeedsBlocks(height) {
-		payload := types.NewEncoder("", 8)
-		payload.Uint64(height)
-		e.options.Links.Broadcast(p2p.KindBlockNeeded, payload.Data())
+		e.options.Links.Broadcast(p2p.KindBlockNeeded, encodeBlockNeeded(height))
 	}
 }
 
+func encodeBlockNeeded(height uint64) []byte { return binary.BigEndian.AppendUint64(nil, height) }
+
 // receiveBlockNeeded accepts the request of a validator, which could also cause blocks with its own builder rule.
+// The validator may be one block ahead.
 func (e *Engine) receiveBlockNeeded(from types.PublicKey, payload []byte) error {
 	d := types.NewDecoder(payload)
 	height := d.Uint64()
@@ -77,8 +79,8 @@ func (e *Engine) receiveBlockNeeded(from types.PublicKey, payload []byte) error 
 		_, votesNow := next.Validators.Find(from)
 		_, votesNext := next.NextValidators.Find(from)
 
-		if height == next.Height && (votesNow || votesNext) {
-			e.staking.neededHeight = height
+		if height <= next.Height+1 && (votesNow || votesNext) {
+			e.staking.neededHeight = max(e.staking.neededHeight, height)
 			e.ruleDue = true
 		}
 	})

@@ -57,7 +57,8 @@ func (e *Engine) shouldBuildFor(winner types.PublicKey) bool {
 	if winner != e.self {
 		return e.guests.HasReading(winner)
 	}
-	return e.guestsNeedBlock() || e.ruleSatisfied() || e.stakingNeedsBlock() || e.hasValidatorRecords()
+	return e.guestsNeedBlock() || e.ruleSatisfied() ||
+		e.mustNotPass() || e.stakingNeedsBlock() || e.hasValidatorRecords()
 }
 
 // allowsEmptyBlock reports whether there is a reason for a block without records.

@@ -72,16 +72,6 @@ func (e *Engine) signersWait() time.Duration {
 	return e.staking.attendance.Wait(e.clock.Now(), isConnected)
 }
 
-// timerDelay returns the delay of a timer of the core. The wait for late precommits does not count toward the
-// propose timeout.
-func (e *Engine) timerDelay(a consensus.SetTimer) time.Duration {
-	if a.Timer.Kind == consensus.ProposeTimer && e.signersWait() > 0 {
-		return a.After + attendance.MaxWait
-	}
-
-	return a.After
-}
-
 // deferBuild reports whether a block has to wait for late precommits. resumeBuild builds it then.
 func (e *Engine) deferBuild(a consensus.BuildBlock) bool {
 	if e.signersWait() == 0 || !e.shouldBuildFor(a.Winner) {

@@ -36,6 +36,23 @@ func TestSlowValidatorSignsEveryBlock(t *testing.T) {
 	}
 }
 
+// The rounds of a stopped validator fail. A slow one sends its precommits for nil after the others have decided.
+func TestSlowValidatorSignsBlocksOfLaterRounds(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := prepareStakingCluster(t, []uint64{1e6, 1e6, 1e6, 100, 1e6}, onDemand)
+		w.genesis.Params.Staking.Downtime.MinSignedPercent = 0
+		w.nodes[3].links.delay = 100 * time.Millisecond
+		w.startAll()
+		w.commitBlocks(2, 0, 1, 2, 3, 4)
+		w.stop(4)
+
+		for range 4 {
+			w.commitBlocks(2*testWindow, 0)
+			w.expectFullUptime(3)
+		}
+	})
+}
+
 // The validator starts late, so it has to catch up with a fast chain over its slow links.
 func TestSlowValidatorCatchesUp(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {

@@ -26,7 +26,7 @@ type stakingState struct {
 	validators    *types.ValidatorSet   // of the height that consensus has started last
 	deferredBuild *consensus.BuildBlock // waits for late precommits
 	evidence      []*types.Record       // not in a block yet; one per validator
-	neededHeight  uint64                // a validator cannot vote until this height is decided
+	neededHeight  uint64                // a validator waits for the block of this height
 	pacedHeight   uint64                // the timer for a paced block of this height is set
 	unjailRecord  types.Hash            // the last one that this node has submitted
 }
@@ -97,15 +97,15 @@ func (e *Engine) stakingNeedsBlock() bool {
 		return false
 	}
 
-	isRejoining := e.staking.neededHeight == e.chain.Next().Height || e.signer.Floor().Height > 0
-	return isRejoining || len(e.staking.evidence) > 0 || e.chain.State().NeedsBlocks()
+	isAwaited := e.staking.neededHeight >= e.chain.Next().Height || e.signer.Floor().Height > 0
+	return isAwaited || len(e.staking.evidence) > 0 || e.chain.State().NeedsBlocks()
 }
 
 // hasValidatorRecords reports whether the pool has stake or unjail records that must not wait for a builder rule.
 func (e *Engine) hasValidatorRecords() bool { return e.staking != nil && e.pool.HasValidatorRecords() }
 
 // isStakingBlockDue reports whether staking is a reason to start the height now. If it will be one later, it sets a
-// timer. A drawn proposer does not wait for its own timer: if it passed, the block would pay no reward.
+// timer. A drawn proposer does not wait for its own timer.
 func (e *Engine) isStakingBlockDue() bool {
 	if !e.stakingNeedsBlock() {
 		return e.hasValidatorRecords()

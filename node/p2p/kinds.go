@@ -31,7 +31,7 @@ const (
 
 	KindSystemRecords // the system records of the proposal that follows
 	KindEvidence      // evidence records that no block contains yet
-	KindBlockNeeded   // the height that must be decided before the sender can vote
+	KindBlockNeeded   // the height of a block that the sender waits for
 )
 
 // LinkKind is one of the two links of a pair of validators.

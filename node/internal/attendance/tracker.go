@@ -55,8 +55,23 @@ func (c commit) timeLeft(now time.Time) time.Duration {
 type voter struct {
 	// precommits are unverified, by height modulo 2: a validator may be a height ahead of this node.
 	precommits [2]types.Vote
-	settled    uint64 // no precommit up to this height is awaited
-	onTime     uint64 // height of the newest precommit that was on time
+	settled    position // no precommit up to this one is awaited
+	onTime     uint64   // height of the newest precommit that was on time
+}
+
+type position struct {
+	height uint64
+	round  uint32
+}
+
+func (p position) before(q position) bool {
+	return p.height < q.height || p.height == q.height && p.round < q.round
+}
+
+func (v *voter) settle(at position) {
+	if v.settled.before(at) {
+		v.settled = at
+	}
 }
 
 // New returns the tracker of a node that has just started.
@@ -67,13 +82,14 @@ func New(network types.Hash) *Tracker {
 // Observe records an unverified precommit. It must come from its own validator, which can then harm only itself.
 func (t *Tracker) Observe(precommit *types.Vote) {
 	v := t.voters[precommit.Validator]
-	v.settled = max(v.settled, precommit.Height)
+	at := position{precommit.Height, precommit.Round}
+	v.settle(at)
 	if precommit.Height > t.overdue {
 		v.onTime = max(v.onTime, precommit.Height)
 	}
 
 	stored := &v.precommits[precommit.Height%2]
-	isNewer := precommit.Height > stored.Height || precommit.Height == stored.Height && precommit.Round > stored.Round
+	isNewer := position{stored.Height, stored.Round}.before(at)
 	if isNewer && !precommit.Block.IsZero() {
 		*stored = *precommit
 	}
@@ -103,7 +119,7 @@ func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, n
 
 	for _, s := range c.Signatures {
 		v := t.voters[s.Validator]
-		v.settled = max(v.settled, c.Height)
+		v.settle(position{c.Height, c.Round})
 		v.onTime = max(v.onTime, c.Height)
 		t.voters[s.Validator] = v
 	}
@@ -119,7 +135,7 @@ func (t *Tracker) setValidators(validators *types.ValidatorSet, height uint64) {
 	for _, validator := range validators.List() {
 		if t.validators == nil || !contains(t.validators, validator.Key) {
 			v := t.voters[validator.Key]
-			v.settled = max(v.settled, height-1)
+			v.settle(position{height: height - 1})
 			t.voters[validator.Key] = v
 		}
 	}
@@ -147,15 +163,24 @@ func (t *Tracker) Wait(now time.Time, isConnected func(types.PublicKey) bool) ti
 		return 0
 	}
 
-	newest := t.commits[len(t.commits)-1]
+	decided := position{t.certificate.Height, t.certificate.Round}
 	for i := range t.validators.Len() {
 		key := t.validators.At(i).Key
-		if settled := t.voters[key].settled; settled < newest.height && settled >= t.overdue && isConnected(key) {
-			return newest.timeLeft(now)
+		if settled := t.voters[key].settled; settled.before(decided) && settled.height >= t.overdue && isConnected(key) {
+			return t.TimeLeft(now)
 		}
 	}
 
 	return 0
+}
+
+// TimeLeft returns how much longer precommits for the newest block are on time, at most MaxWait.
+func (t *Tracker) TimeLeft(now time.Time) time.Duration {
+	if t.certificate == nil {
+		return 0
+	}
+
+	return t.commits[len(t.commits)-1].timeLeft(now)
 }
 
 // Certificate returns all valid precommits for the block of a height. It returns nil if the next block should
