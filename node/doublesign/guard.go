@@ -42,8 +42,8 @@ type Config struct {
 	Logger         *slog.Logger
 	Recheck        func() // called when it is time to call Check again
 	RequestVotes   func() // asks all peers for their votes of the height above the head
-	// Permit replaces the second condition of a Guard and its timeout, except for a first start. If it
-	// returns true, the suspension ends.
+	// Permit replaces the second condition of a Guard and its timeout, except for a first start. It is
+	// called once the validator has the blocks of its peers. If it returns true, the suspension ends.
 	Permit func() bool
 }
 
@@ -171,7 +171,10 @@ func (g *Guard) mayVote(head uint64, validators *types.ValidatorSet) bool {
 	case !g.elapsed(g.witnessesAt, voteEchoTimeout):
 		return false
 	case g.Permit != nil && !firstStart:
-		return g.Permit()
+		// Permit knows only validators. If they have lost their disks too, a full node may have the only chain.
+		hasReportedBlocks := head+heightMargin >= g.maxSignedHeight
+		hasWaited := caughtUp && g.elapsed(g.caughtUpAt, maxObservationRounds*g.ProposeTimeout)
+		return (hasReportedBlocks || hasWaited) && g.Permit()
 	case head >= g.maxSignedHeight:
 		return true
 	case !caughtUp || !g.elapsed(g.caughtUpAt, voteEchoTimeout):

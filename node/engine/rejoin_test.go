@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -19,6 +20,17 @@ func (w *testCluster) wipe(nodes ...int) {
 	for _, i := range nodes {
 		w.start(i)
 	}
+}
+
+// addFullNode adds a node that all others have as a configured peer.
+func (w *testCluster) addFullNode() *testNode {
+	n := w.addNode()
+	for _, other := range w.nodes[:n.index] {
+		n.addPeer(other)
+		other.addPeer(n)
+	}
+
+	return n
 }
 
 // expectNoConflict checks all votes that a node has ever signed, also those that no honest peer has received.
@@ -125,6 +137,57 @@ func TestWipedValidatorWaitsForAMissingReport(t *testing.T) {
 
 		w.start(3)
 		w.waitFor("it votes", func() bool { return w.status(1).Voting })
+		w.expectNoPenalty(0)
+	})
+}
+
+// A full node has the votes of the only validator, but not their block.
+func TestWipedSoleValidatorSkipsItsRound(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := prepareStakingCluster(t, []uint64{1000}, onDemand)
+		w.addFullNode()
+		w.startAll()
+		w.commitBlocks(3, 0, 1)
+
+		w.nodes[0].links.setDropMessage(func(_ *testNode, kind p2p.Kind, payload []byte) bool {
+			return kind != p2p.KindVote || types.VoteKind(payload[0]) != types.Prevote
+		})
+		w.commitBlocks(1, 0)
+		advanceTime(10 * latency)
+
+		w.stop(0)
+		w.setLostKind(0)
+		w.wipe(0)
+		w.waitFor("it votes", func() bool { return w.status(0).Voting })
+
+		w.commitBlocks(3, 0, 1)
+		w.expectNoPenalty(0)
+		w.expectNoConflict(0)
+	})
+}
+
+// The validators report to each other that the network is new, while the blocks of a full node are on their way.
+func TestWipedValidatorsWaitForTheChainOfAFullNode(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := prepareStakingCluster(t, fourEqual, onDemand)
+		fullNode := w.addFullNode()
+		for _, n := range w.nodes {
+			n.config.Consensus.ProposeTimeout = config.Duration(time.Second) // ten outlast a retry of block sync
+		}
+
+		w.startAll()
+		w.commitBlocks(5, 0, 1, 2, 3, 4)
+
+		fullNode.setLostKind(p2p.KindBlocksResponse)
+		w.wipe(0, 1, 2, 3)
+		advanceTime(time.Second)
+		if s := w.status(0); s.Voting {
+			t.Fatalf("the validator votes at height %d", s.Height+1)
+		}
+
+		fullNode.setLostKind(0)
+		w.waitHeight(7, 0, 1, 2, 3, 4)
+		w.commitBlocks(2, 0, 1, 2, 3, 4)
 		w.expectNoPenalty(0)
 	})
 }

@@ -112,10 +112,12 @@ func (r *Rule) skipDelay(h Height) time.Duration {
 	return r.proposeTimeout
 }
 
-// isNewNetwork reports whether no validator had received any signed message when it reported.
+// isNewNetwork reports whether there is no block, and no validator had received any signed message when it reported.
 func (r *Rule) isNewNetwork(h Height) bool {
 	untouched := consensus.RoundStatus{Height: 1, POLRound: types.NoRound}
-	return !slices.ContainsFunc(r.others(h), func(key types.PublicKey) bool { return r.reports[key] != untouched })
+	hasStarted := func(key types.PublicKey) bool { return r.reports[key] != untouched }
+
+	return h.Number == 1 && !slices.ContainsFunc(r.others(h), hasStarted)
 }
 
 // others returns the other validators of both heights, each once.
