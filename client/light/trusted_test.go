@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/client/light"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/test/fuzzcheck"
 	"github.com/posnet/posnet/test/testchain"
 )
 
@@ -66,6 +67,28 @@ func TestInvalidProofsFromATrustedBlock(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+}
+
+// FuzzProofFromATrustedBlock verifies arbitrary proofs. A valid one must be that of a block in the chain.
+func FuzzProofFromATrustedBlock(f *testing.F) {
+	made := testchain.StakingChain()
+	proof, trusted := proofFrom(f, made, 20)
+	file, _ := json.Marshal(proof)
+	f.Add(file)
+	f.Add([]byte(`{"genesis":{},"start":{},"proof":{},"record":{}}`))
+
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var p light.InclusionProof
+		if json.Unmarshal(data, &p) != nil {
+			return
+		}
+
+		v, err := p.VerifyFrom(trusted)
+		fuzzcheck.CheckError(t, err)
+		if err == nil && v.Header.Hash() != made.Blocks[v.Header.Height-1].Header.Hash() {
+			t.Errorf("%s is accepted", data)
+		}
+	})
 }
 
 // BenchmarkProofAfter10000Epochs parses and verifies a proof file of a chain with four validators.

@@ -186,6 +186,7 @@ func TestLoadErrorNamesFile(t *testing.T) {
 // FuzzParse parses arbitrary text. Accepted input must survive a round trip.
 func FuzzParse(f *testing.F) {
 	f.Add(example(f).Encode())
+	f.Add(version2Example(f).Encode())
 	f.Add([]byte(`{"name":"a","validators":[{}],"accounts":[{}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var g *Genesis

@@ -210,12 +210,8 @@ func TestStakingContinuesFromEntries(t *testing.T) {
 			t.Fatalf("the state before block %d differs: %v", h.Height, err)
 		}
 
-		var returned uint64
-		for _, a := range s.AccountsWithStake() {
-			returned += a.Balance
-		}
-		if want := s.Minted() - s.Staking().Totals().Burned; returned != want {
-			t.Fatalf("a snapshot before block %d has %d tokens, want %d", h.Height, returned, want)
+		if got, want := ownedTokens(s), s.Minted()-s.Staking().Totals().Burned; got != want {
+			t.Fatalf("a snapshot before block %d has %d tokens, want %d", h.Height, got, want)
 		}
 
 		output, _ := lottery.ProofToOutput(h.Proof)
@@ -309,11 +305,7 @@ func FuzzLoadStaking(f *testing.F) {
 			t.Fatal("the state has other entries")
 		}
 
-		var returned uint64
-		for _, a := range s.AccountsWithStake() {
-			returned += a.Balance
-		}
-		if returned != s.Minted()-s.Staking().Totals().Burned {
+		if returned := ownedTokens(s); returned != s.Minted()-s.Staking().Totals().Burned {
 			t.Errorf("the owners get %d of %d tokens", returned, s.Minted())
 		}
 	})

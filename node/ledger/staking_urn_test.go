@@ -62,8 +62,9 @@ func expectMean(t *testing.T, what string, samples []float64, want float64) {
 		square += x * x / n
 	}
 
-	distance := (mean - want) / math.Sqrt((square-mean*mean)/(n-1))
-	t.Logf("%s %.7f, expected %.7f: %+.1f standard errors", what, mean, want, distance)
+	standardError := math.Sqrt((square - mean*mean) / (n - 1))
+	distance := (mean - want) / standardError
+	t.Logf("%s %.7f, expected %.7f: %+.1f standard errors of %.7f", what, mean, want, distance, standardError)
 	if !(math.Abs(distance) <= 3) {
 		t.Fail()
 	}

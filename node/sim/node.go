@@ -139,6 +139,7 @@ func (n *node) crash() {
 		return
 	}
 	n.log("crashes", nil)
+	n.w.counts.Crashes++
 	n.process = nil
 	n.disk.Crash(n.w.rng.IntN(2) == 0)
 	n.w.net.nodeChanged(n.index)

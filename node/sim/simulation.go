@@ -55,6 +55,7 @@ type Counts struct {
 	Evidence      int // reports of evidence
 	Unlocked      int // precommits for another block than an earlier one
 	PowerFailures int // during a write
+	Crashes       int
 
 	Records    int // of clients, committed
 	Dropped    int // of clients, reported as dropped
@@ -67,6 +68,7 @@ type Counts struct {
 	Payouts     int // including refunds
 	Banned      int
 	Unjailed    int
+	Expired     int // validators whose observed equivocation expired during faults
 }
 
 // Add adds the counts of another run.

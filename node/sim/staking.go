@@ -111,8 +111,10 @@ func (c *checker) checkBan(s *types.DoubleSign) {
 // settle continues a run until checkSettled passes, for at most Scenario.MaxStall.
 func (w *Simulation) settle() {
 	for deadline := w.now + w.MaxStall; w.failure == nil; {
-		err := w.checkSettled()
+		expired := map[types.PublicKey]bool{}
+		err := w.checkSettled(expired)
 		if err == nil {
+			w.counts.Expired = len(expired)
 			return
 		}
 		if w.now > deadline {
@@ -124,8 +126,8 @@ func (w *Simulation) settle() {
 }
 
 // checkSettled returns an error until all honest validators vote again, and each equivocation that an honest node
-// has observed is punished.
-func (w *Simulation) checkSettled() error {
+// has observed is punished. It adds the validators that have escaped to expired.
+func (w *Simulation) checkSettled(expired map[types.PublicKey]bool) error {
 	pools := w.pools()
 	if pools == nil {
 		return nil
@@ -144,7 +146,7 @@ func (w *Simulation) checkSettled() error {
 		if s, _ := p.engine.Backend().Status(context.Background()); isValidator && !s.Voting {
 			return fmt.Errorf("%s does not vote: %s", n.name, s.Warning)
 		}
-		if err := p.checkPunished(); err != nil {
+		if err := p.checkPunished(expired); err != nil {
 			return err
 		}
 	}
@@ -153,7 +155,7 @@ func (w *Simulation) checkSettled() error {
 }
 
 // checkPunished checks the evidence of a node, except for what has expired while faults could cut the node off.
-func (p *engineProcess) checkPunished() error {
+func (p *engineProcess) checkPunished(expired map[types.PublicKey]bool) error {
 	votes, err := p.engine.Backend().Evidence(context.Background(), equivocation.MaxStored)
 	if err != nil {
 		return err
@@ -168,11 +170,16 @@ func (p *engineProcess) checkPunished() error {
 	}
 
 	for _, offense := range observed {
-		hasExpired := offense.Height+p.w.Engines.staking.UnbondingBlocks < p.w.healHeight+evidenceDelay
-		if v, _ := p.w.pools().Validator(offense.Validator); (v.BannedAt == 0 || v.Slashed == 0) && !hasExpired {
+		v, _ := p.w.pools().Validator(offense.Validator)
+		if v.BannedAt != 0 && v.Slashed > 0 {
+			continue
+		}
+
+		if offense.Height+p.w.Engines.staking.UnbondingBlocks >= p.w.healHeight+evidenceDelay {
 			return fmt.Errorf("%s has seen %s equivocate at height %d, which is not slashed",
 				p.name, v.Name, offense.Height)
 		}
+		expired[offense.Validator] = true
 	}
 
 	return nil

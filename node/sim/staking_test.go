@@ -23,6 +23,7 @@ func TestStakingSeeds(t *testing.T) {
 	for event, count := range map[string]int{
 		"delegation": total.Delegations, "payout": total.Payouts, "ban": total.Banned, "unjail": total.Unjailed,
 		"lost disk": total.LostDisks, "restart in a height": total.Resumed, "state sync": total.StateSyncs,
+		"crash": total.Crashes, "equivocation": total.Evidence,
 	} {
 		if count == 0 {
 			t.Errorf("no %s occurred in %d seeds", event, *stakingSeeds)
