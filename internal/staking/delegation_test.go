@@ -58,6 +58,22 @@ func TestRoundingNeverPaysMoreThanWasDeposited(t *testing.T) {
 	}
 }
 
+// Each exit is worth 1.6 tokens. Rounded one by one, they would leave a token of their batch without an owner.
+func TestDustOfABatchIsPaid(t *testing.T) {
+	c := newChain(t, shortRules(), 8)
+	c.ok(c.delegate(anna, alice, 1))
+	c.ok(c.delegate(ben, alice, 1))
+	c.until(4)
+
+	c.reward(alice, 6)
+	c.ok(c.undelegate(anna, alice, 0))
+	c.ok(c.undelegate(ben, alice, 0))
+	c.until(18)
+
+	c.equal("both payouts", c.paid[anna]+c.paid[ben], 3)
+	c.equal("unbonding", c.Totals().Unbonding, 0)
+}
+
 func TestShownAmountIsWhatCanBeUndelegated(t *testing.T) {
 	c := newChain(t, shortRules(), 997)
 	c.ok(c.delegate(anna, alice, 333))
