@@ -106,9 +106,9 @@ func (e *Engine) resumeBuild() {
 // detectHalt notices that the chain has no quorum: too little stake is connected, or the height takes longer than
 // silent proposers explain.
 func (e *Engine) detectHalt() {
-	rounds := time.Duration(e.consensusStatus.Load().Round) + 1
+	usual := attendance.MaxWait + time.Duration(e.consensusStatus.Load().Round+2)*e.proposeTimeout()
 	since := e.admission.DecidingSince()
-	isStuck := !since.IsZero() && e.clock.Now().Sub(since) > attendance.MaxWait+(rounds+1)*e.proposeTimeout()
+	isStuck := !since.IsZero() && e.clock.Now().Sub(since) > usual
 
 	if isStuck || !e.chain.Next().Validators.IsQuorum(e.onlineStake()) {
 		e.staking.attendance.Halt()

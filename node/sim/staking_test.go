@@ -144,8 +144,9 @@ func (s *Scenario) addAbsence(rng *rand.Rand, n int, hasJail bool) {
 	if rng.IntN(3) == 0 {
 		span.To = Range{span.From, span.From + s.HealTime/10}.pick(rng)
 	}
-	for i := range time.Duration(suspensions) {
-		s.Faults = append(s.Faults, suspension(span.From+(span.To-span.From)*i/suspensions, 2*time.Minute))
+	for i := range suspensions {
+		offset := (span.To - span.From) * time.Duration(i) / suspensions
+		s.Faults = append(s.Faults, suspension(span.From+offset, 2*time.Minute))
 	}
 
 	// If the honest rest is no quorum, the validator waits for the report of the adversary, which may never come.
