@@ -12,6 +12,7 @@ import struct
 import sys
 import time
 from http.client import HTTPException
+from typing import Any
 from urllib.error import HTTPError
 from urllib.request import urlopen
 
@@ -27,7 +28,7 @@ class Rejected(Exception):
     """The node has refused a request, which has no effect."""
 
 
-def call(op, **args):
+def call(op: str, **args: Any) -> Any:
     try:
         with urlopen(URL, json.dumps({"op": op, "args": args}).encode(), timeout=10) as reply:
             return json.load(reply).get("response")
@@ -37,19 +38,19 @@ def call(op, **args):
         raise
 
 
-def dev_key(name):
+def dev_key(name: str) -> Ed25519PrivateKey:
     if not re.fullmatch("dev[1-9]?[0-9]", name):
         raise ValueError(f"{name!r} is not a dev account: use dev0 to dev99")
     return Ed25519PrivateKey.from_private_bytes(hashlib.sha256(b"posnet/dev/" + name[3:].encode()).digest())
 
 
-def account(name):
+def account(name: str) -> bytes:
     if re.fullmatch("[0-9a-fA-F]{64}", name):
         return bytes.fromhex(name)
     return dev_key(name).public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)
 
 
-def sign(name, receiver, amount, data):
+def sign(name: str, receiver: bytes, amount: int, data: bytes) -> tuple[str, dict[str, Any]]:
     """Returns the id and the JSON of a transfer. docs/protocol.md specifies the encoding."""
     sender = account(name)
     network = bytes.fromhex(call("status")["networkId"])
@@ -75,10 +76,10 @@ def sign(name, receiver, amount, data):
     }
 
 
-def send(record_id, record):
+def send(record_id: str, record: dict[str, Any]) -> int:
     """Returns the height of the record's block. It repeats the same record, which counts once."""
     deadline = time.monotonic() + TIMEOUT
-    reason = None
+    reason: object = None
 
     while time.monotonic() < deadline:
         try:
@@ -101,7 +102,7 @@ def send(record_id, record):
     sys.exit(3)
 
 
-def main(sender, receiver, amount, data=""):
+def main(sender: str, receiver: str, amount: str, data: str = "") -> None:
     try:
         record_id, record = sign(sender, account(receiver), int(amount), os.fsencode(data))
         height = send(record_id, record)
