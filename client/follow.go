@@ -16,6 +16,10 @@ type FollowOptions struct {
 	Account types.Account // zero: all accounts
 	From    uint64        // the first height; default: 1
 	Index   uint32        // the first position in the block From
+
+	// OnHeight, if set, is called when the loop has processed all records up to a height, also if none matched.
+	// Store the height, so that pruning does not overtake a quiet account. An error ends the sequence.
+	OnHeight func(height uint64) error
 }
 
 // streamBuffer is the number of blocks that wait for the loop of Follow. It is small because blocks can be large.
@@ -24,8 +28,8 @@ const streamBuffer = 4
 // Follow returns the committed records, each once and in order, and waits for new ones. It reconnects to any node
 // for as long as it takes. The loop may be slow, and may use the Network.
 //
-// The sequence ends with an error: that of ctx, ErrClosed, ErrOtherNetwork after a reset, or an *Error. Its status
-// is 404 if all responding nodes have pruned the next block.
+// The sequence ends with an error: that of ctx or OnHeight, ErrClosed, ErrOtherNetwork after a reset, or an *Error.
+// Its status is 404 if all responding nodes have pruned the next block.
 func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message.CommittedRecord, error] {
 	return func(yield func(message.CommittedRecord, error) bool) {
 		ctx, cancel := n.untilClosed(ctx)
@@ -140,6 +144,14 @@ func (f *follower) deliver(ctx context.Context, block *message.BlockRecords) err
 
 	f.next.From = block.Height + 1
 	f.next.Index = 0
+
+	if f.next.OnHeight == nil {
+		return nil
+	}
+	if err := f.next.OnHeight(block.Height); err != nil {
+		f.yield(message.CommittedRecord{}, err)
+		return errLoopEnded
+	}
 
 	return nil
 }

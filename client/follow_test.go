@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"slices"
 	"testing"
@@ -104,6 +105,33 @@ func TestFollowResumesWithinBlock(t *testing.T) {
 	go n.Close()
 	if err := followError(t.Context(), n, client.FollowOptions{}); !errors.Is(err, client.ErrClosed) {
 		t.Errorf("closed: got %v", err)
+	}
+}
+
+// Without heights, pruning would overtake the stored position of a quiet account.
+func TestFollowReportsHeightsWithoutRecords(t *testing.T) {
+	t.Parallel()
+	_, urls := startNodes(t, 1, atOnce)
+	n := connect(t, urls...)
+
+	pay(t.Context(), n, 1).want(t, client.Committed, "")
+	last := resultOf(n.Mint(t.Context(), payerAccount, 1)).want(t, client.Committed, "").Height
+
+	var events []string
+	errLast := &client.Error{Status: message.StatusNotFound} // must not be taken for that of a node
+	o := client.FollowOptions{Account: shop, OnHeight: func(height uint64) error {
+		events = append(events, fmt.Sprint("height ", height))
+		if height == last {
+			return errLast
+		}
+		return nil
+	}}
+
+	for r, err := range connect(t, urls[0], urls[0]).Follow(t.Context(), o) {
+		events = append(events, fmt.Sprint("record ", r.Height, " ", errors.Is(err, errLast)))
+	}
+	if want := []string{"record 1 false", "height 1", "height 2", "record 0 true"}; !slices.Equal(events, want) {
+		t.Errorf("got %q, want %q", events, want)
 	}
 }
 
