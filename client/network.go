@@ -49,6 +49,10 @@ type Network struct {
 func Connect(ctx context.Context, urls []string, o NetworkOptions) (*Network, error) {
 	o.Timeout = cmp.Or(o.Timeout, time.Minute)
 	if o.Discover == nil {
+		if err := checkURLs(urls); err != nil {
+			return nil, err
+		}
+
 		urls = slices.Clone(urls)
 		o.Discover = func(context.Context) ([]string, error) { return urls, nil }
 	}

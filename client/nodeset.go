@@ -119,6 +119,17 @@ func (s *nodeSet) dial(ctx context.Context, o dialOptions) (*connection, error) 
 
 var errNoURL = errors.New("no URL of a node: pass one, such as client.DefaultURL")
 
+// checkURLs finds a malformed URL, which dial would skip like a node that is down.
+func checkURLs(urls []string) error {
+	for _, url := range urls {
+		if _, err := nodeurl.Parse(url); err != nil {
+			return fmt.Errorf("invalid URL %q: %w", nodeurl.Redact(url), err)
+		}
+	}
+
+	return nil
+}
+
 // keepBetter closes one of two connections, and returns the other. best may be nil.
 func (o dialOptions) keepBetter(best, next *connection) *connection {
 	if best == nil {

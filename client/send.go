@@ -73,6 +73,7 @@ func (n *Network) Mint(ctx context.Context, receiver types.Account, amount uint6
 
 // Send signs a copy of a record, sends it, and waits until it is final. It sets time, nonce, and a missing
 // sender. The error is nil only if the record is committed. With an error, the outcome is Dropped or Unknown.
+// A record that is already signed is an error: pass it to Resolve.
 //
 // A call takes effect at most once, also if goroutines or programs share a key. After a failure it sends the
 // same bytes again. It signs with another nonce only if no block can include the previous record.
@@ -81,6 +82,11 @@ func (n *Network) Mint(ctx context.Context, receiver types.Account, amount uint6
 // with a reading of 0 that has the same nonce, and reports what the next blocks decide. Such readings also
 // replace missing records with lower nonces.
 func (n *Network) Send(ctx context.Context, record *types.Record, o SendOptions) (Outcome, error) {
+	if !record.Signature.IsZero() { // not Dropped: the caller may have sent it before
+		err := errors.New("the record is already signed, and a new signature could pay twice: use Resolve")
+		return Outcome{State: Unknown, Reason: err.Error()}, err
+	}
+
 	s := &submission{network: n, options: o, template: new(*record)}
 	if o.Key != nil && record.Sender.Kind == types.NoAccount {
 		s.template.Sender = types.KeyedAccount(o.Key.Public())

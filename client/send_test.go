@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"runtime"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -179,6 +180,35 @@ func TestResolveAfterRestart(t *testing.T) {
 		}
 	}
 	wantBalance(t, n, shop, 5)
+}
+
+// A program that retries with the record of an unknown outcome must not get a second payment.
+func TestSendRefusesSignedRecord(t *testing.T) {
+	t.Parallel()
+	_, urls := startNodes(t, 1, atOnce)
+	n := connect(t, urls...)
+
+	var stored client.Pending
+	o := client.SendOptions{Key: &payer, OnPending: func(p client.Pending) error {
+		stored = p
+		return nil
+	}}
+
+	transfer := &types.Record{Type: types.Transfer, Receiver: shop, Amount: 5}
+	resultOf(n.Send(t.Context(), transfer, o)).want(t, client.Committed, "")
+	resultOf(n.Send(t.Context(), stored.Record, o)).want(t, client.Unknown, "use Resolve")
+	wantBalance(t, n, shop, 5)
+}
+
+// Otherwise the mistake would show only when the other nodes fail.
+func TestConnectRefusesInvalidURL(t *testing.T) {
+	t.Parallel()
+	_, urls := startNodes(t, 1, atOnce)
+
+	_, err := client.Connect(t.Context(), append(urls, "ftp://me:secret@127.0.0.1"), client.NetworkOptions{})
+	if err == nil || !strings.Contains(err.Error(), "scheme") || strings.Contains(err.Error(), "secret") {
+		t.Errorf("got %v", err)
+	}
 }
 
 func TestOnlyAllBlocksProveAbsence(t *testing.T) {
