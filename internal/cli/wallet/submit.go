@@ -124,7 +124,8 @@ func (s *submitter) submit(record types.Record) (receipt, error) {
 		return r, nil
 	case outcome.State == client.Dropped:
 		return r, s.droppedError(outcome, err)
-	case errors.Is(err, client.ErrDroppedByNode): // scripts rely on exit code 1, and on the first words
+	case record.Type == types.Transfer && errors.Is(err, client.ErrDroppedByNode):
+		// Scripts rely on exit code 1 of send and mint, and on the first words.
 		err = fmt.Errorf("the record was dropped: record %s: %s", outcome.ID, outcome.Reason)
 	default:
 		err = usage.Unknown(s.unknownError(outcome, err))
