@@ -21,7 +21,10 @@ export async function* followRecords(chain, { account, from, after, onheight }, 
     throw new TypeError("after must have a height and an index, and excludes from");
   }
 
-  const filter = { account: account === undefined ? undefined : parseAccount(account), from: after?.height ?? from };
+  const filter = {
+    account: account === undefined ? undefined : parseAccount(account),
+    from: after?.height ?? from ?? undefined, // null is what an empty storage returns
+  };
 
   for await (const { height, records } of followBlocks(chain, filter, signal)) {
     for (const record of records) {

@@ -15,6 +15,21 @@ const writes = ["merge", "subscribe", "unsubscribe", "join", "leave", "faults"];
 const readsWithMinHeight = [
   "balance", "block", "blocks", "delegations", "history", "proof", "record", "staking", "winners",
 ];
+const sendOptions = ["timeout", "signal", "onpending", "onprogress"];
+
+/** Data that some network allows. With megabytes, a node would close the connection instead of responding. */
+const validData = /^([0-9a-f]{2}){0,4096}$/;
+
+/**
+ * An ignored option would pay without its reference, or skip records.
+ * @param {object} options
+ * @param {string[]} names
+ */
+function checkOptions(options, names) {
+  if (typeof options !== "object" || Object.keys(options).some((name) => !names.includes(name))) {
+    throw new TypeError(`the options must be an object with only ${names.join(", ")}`);
+  }
+}
 
 /** @implements {api.Network} */
 export class Network {
@@ -56,6 +71,8 @@ export class Network {
 
     const { chain } = this.#failover;
     const all = { ...(readsWithMinHeight.includes(op) && { minHeight: chain.height }), ...args };
+    if ("account" in all) all.account = parseAccount(String(all.account)); // a key must not reach the node
+
     const rest = /** @type {api.Arguments<typeof op>} */ (/** @type {unknown} */ ([all]));
     const response = await this.#retry((client) => client.call(op, ...rest), options);
 
@@ -80,6 +97,8 @@ export class Network {
 
   /** @param {api.FollowOptions} [options] */
   async *follow(options = {}) {
+    checkOptions(options, ["account", "from", "after", "onheight", "signal"]);
+
     const { signal, end } = this.#begin({ signal: options.signal, timeout: Infinity });
     try {
       yield* followRecords(this.#failover.chain, options, signal);
@@ -90,11 +109,11 @@ export class Network {
 
   /** @type {api.Network["transfer"]} */
   async transfer(key, receiver, amount, options = {}) {
-    if (typeof options !== "object") throw new TypeError("the options must be an object, such as { data }");
+    checkOptions(options, ["data", ...sendOptions]);
 
+    const { data, ...rest } = options;
     const { account } = parseKey(key);
-    const transfer = newTransfer(account, receiver, amount, options.data);
-    return this.send(transfer, isKeyed(account) ? key : undefined, options);
+    return this.send(newTransfer(account, receiver, amount, data), isKeyed(account) ? key : undefined, rest);
   }
 
   /** @type {api.Network["mint"]} */
@@ -135,7 +154,9 @@ export class Network {
   }
 
   /** @type {api.Network["send"]} */
-  async send(record, key, options) {
+  async send(record, key, options = {}) {
+    checkOptions(options, sendOptions);
+
     const reserved = ["t", "time", "nonce", "signature"].find((field) => field in record);
     if (reserved) throw new TypeError(`the record has a ${reserved}: omit it, or use resolve for a stored record`);
 
@@ -145,7 +166,14 @@ export class Network {
     if ("receiver" in body) body.receiver = parseAccount(body.receiver);
     if ("author" in body) body.author = parseAccount(body.author);
 
+    const { data = "", author, sender = author } = /** @type {Record<string, unknown>} */ (body);
+    if (typeof data !== "string" || !validData.test(data)) {
+      throw new TypeError("data must be within ledger.maxDataBytes, and in a record lower-case hex");
+    }
+
     const signer = key && parseKey(key);
+    if (signer && sender && sender !== signer.account) throw new TypeError(`the key must be that of ${sender}`);
+
     return this.#submit(signer?.account, { ...options, key: signer }, (submission) => submission.send(body));
   }
 

@@ -57,7 +57,7 @@ test("a loop without a start sees only new records, and ends with its client", a
   let records;
   let first;
   await new Promise((onheight) => {
-    records = network.follow({ account, onheight });
+    records = network.follow({ account, from: null, onheight });
     first = records.next();
   });
   const [id] = await pay(network, account, 1);
@@ -90,5 +90,6 @@ test("an invalid start is an error", async (t) => {
 
   await assert.rejects(network.follow({ from: -1 }).next(), { status: 400 });
   await assert.rejects(network.follow({ after: { height: 1 } }).next(), /index/);
+  for (const options of ["dev1", { height: 1 }]) await assert.rejects(network.follow(options).next(), /options/);
   await assert.rejects(network.follow({ account: "" }).next(), /not an account/);
 });

@@ -37,7 +37,21 @@ test("bad input moves no token and uses no nonce", async (t) => {
   }
   await assert.rejects(network.transfer(key, "bob", 1), /"bob" is not an account/);
   await assert.rejects(network.transfer(key, "dev1", 1, { data: 7 }), /data is 7/);
-  await assert.rejects(network.transfer(key, "dev1", 1, "invoice"), /options/);
+  for (const options of ["invoice", 7, Uint8Array.of(1), { memo: "invoice" }]) {
+    await assert.rejects(network.transfer(key, "dev1", 1, options), /options must be an object with only data, /);
+  }
+  await assert.rejects(network.mint(key.account, 1, { data: "invoice" }), /options/);
+  await assert.rejects(network.transfer(key, "dev1", 1, { data: "x".repeat(4097) }), /ledger.maxDataBytes/);
+  await assert.rejects(network.balance(key), /is not an account/);
+
+  const transfer = { sender: key.account, receiver: "dev1", amount: 1 };
+  for (const data of ["invoice", "AB", Uint8Array.of(10)]) {
+    await assert.rejects(network.send({ ...transfer, data }, key), /lower-case hex/);
+  }
+  for (const record of [transfer, { ...transfer, sender: GENESIS }, { type: "reading", author: "dev1", bpm: 1 }]) {
+    await assert.rejects(network.send(record, "dev0"), /the key must be/);
+  }
+
   await assert.rejects(network.transfer(key.secret, "dev1", 1), (error) => !error.message.includes(key.secret));
   await assert.rejects(network.transfer(key, "dev1", 1, { signal: AbortSignal.abort() }), /nothing was sent/);
   await assert.rejects(network.call("merge", { pool: [] }), /only reads/);
