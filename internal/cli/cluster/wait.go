@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,7 +39,7 @@ after another, so that a quorum remains online.`,
 			if err := c.patch(ctx, c.network, patch); err != nil {
 				return err
 			}
-			if err := c.awaitReady(ctx, progress(cmd)); err != nil {
+			if err := c.awaitRestart(ctx, progress(cmd)); err != nil {
 				return err
 			}
 			_, err := fmt.Fprintf(cmd.OutOrStdout(), "all validators of %s have restarted\n", c.network)
@@ -64,6 +65,27 @@ func (c *cluster) checkRestartable(ctx context.Context) error {
 			c.network)
 	}
 	return nil
+}
+
+// awaitRestart is like awaitReady, but only reports a jailed or banned validator, which no restart can help. These
+// are the reason of Ready only if nothing else is wrong.
+func (c *cluster) awaitRestart(ctx context.Context, progress func(string)) error {
+	penalties := []string{v1alpha1.ConditionValidatorJailed, v1alpha1.ConditionValidatorBanned}
+
+	return poll(ctx, progress, func() (string, error) {
+		networks, err := c.networks(ctx)
+		if err != nil {
+			return "", err
+		}
+
+		n := &networks[0]
+		ready := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionReady)
+		if n.Status.ObservedGeneration == n.Generation && ready != nil && slices.Contains(penalties, ready.Reason) {
+			progress(ready.Message)
+			return "", nil
+		}
+		return networkPendingReason(n)
+	})
 }
 
 func progress(cmd *cobra.Command) func(string) {
