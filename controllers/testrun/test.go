@@ -149,11 +149,5 @@ func (t *Test) compile(text string, stepIndex int) (*expression.Expression, erro
 			"add a step without faults before this one", text)
 	}
 
-	for _, key := range expression.Keys(e) {
-		if key.IsIn && slices.Contains(stakingVariables, key.Map) {
-			return nil, fmt.Errorf("expression %q: every name is in %s: use its value, as in %s[%q]",
-				text, key.Map, key.Map, key.Name)
-		}
-	}
-	return e, nil
+	return e, validateLookups(e)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -68,6 +69,10 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 			everKnown = append(everKnown, topology.ValidatorNames(network)...)
 		}
 
+		if err := s.validateHyphens(everKnown); err != nil {
+			return fmt.Errorf("step %q: %w", s.Name, err)
+		}
+
 		names := topology.ValidatorNames(network)
 		if name, isFound := s.findUnknownName(names, everKnown); isFound {
 			return fmt.Errorf("step %q: network %s has no validator %s, only %s",
@@ -86,6 +91,20 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 		equivocators = append(equivocators, s.Equivocate...)
 		if s.Apply != nil && s.until != nil {
 			rolledOut = nodes
+		}
+	}
+	return nil
+}
+
+// hyphenatedLookup matches won.small-1, which CEL reads as won.small minus 1.
+var hyphenatedLookup = regexp.MustCompile(`(\w+)\.(\w+(?:-\w+)+)`)
+
+// validateHyphens rejects a lookup that looks like that of a node, but uses the value of another one.
+func (s *step) validateHyphens(names []string) error {
+	for _, match := range hyphenatedLookup.FindAllStringSubmatch(s.Until+" "+s.Always, -1) {
+		if slices.Contains(names, match[2]) {
+			return fmt.Errorf("%s is a subtraction: write %s['%s'] for the node, or put spaces around the minus",
+				match[0], match[1], match[2])
 		}
 	}
 	return nil

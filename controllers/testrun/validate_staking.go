@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/expression"
 	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/internal/stakeplan"
 )
@@ -39,6 +40,30 @@ func (s *step) validateStaking(network *v1alpha1.PosNetworkSpec, equivocators []
 		if slices.Contains(equivocators, name) {
 			return fmt.Errorf("%s cannot misbehave, because an earlier step gets it banned: list another validator", name)
 		}
+	}
+	return nil
+}
+
+// validateLookups requires a name for each use of a map of staking. As a whole, jailed is never empty, and delegated
+// has only the accounts that the step names, so that a comparison would pass by mistake.
+func validateLookups(e *expression.Expression) error {
+	lookups := map[string]int{}
+	for _, key := range expression.Keys(e) {
+		if !key.IsIn {
+			lookups[key.Map]++
+		}
+	}
+
+	for _, name := range stakingVariables {
+		if name == "burned" || expression.Uses(e, name) == lookups[name] {
+			continue
+		}
+
+		example := "alice"
+		if slices.Contains(accountVariables, name) {
+			example = "dev0"
+		}
+		return fmt.Errorf("expression %q: every name is in %s: use the value of one, as in %s.%s", e, name, name, example)
 	}
 	return nil
 }

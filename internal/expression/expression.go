@@ -152,6 +152,16 @@ type Key struct {
 	IsIn bool // the expression asks only whether the map has the key
 }
 
+// Uses returns how often an expression has a variable.
+func Uses(e *Expression, variable string) (count int) {
+	for _, ref := range e.ast.ReferenceMap() {
+		if ref.Name == variable {
+			count++
+		}
+	}
+	return count
+}
+
 // Keys returns the keys of an expression: a, b and c for m.a, m['b'] and 'c' in m.
 func Keys(e *Expression) []Key {
 	var keys []Key

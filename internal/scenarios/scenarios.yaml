@@ -383,6 +383,28 @@ scenarios:
     mistake: true
     reason: every name is in jailed
     steps: [{name: a, until: "'dave' in jailed"}]
+  - name: jailed-is-never-empty
+    verdict: Error
+    mistake: true
+    reason: every name is in jailed
+    network: *staking
+    steps: [{name: a, until: "!jailed.bob && jailed != {}"}]
+  - name: delegated-without-account
+    verdict: Error
+    mistake: true
+    reason: every name is in delegated.*delegated.dev0
+    network: *staking
+    steps: [{name: a, until: "delegated == {}"}]
+  - name: replica-is-no-subtraction
+    verdict: Error
+    mistake: true
+    reason: stake.a-1 is a subtraction.*stake\['a-1'\]
+    network: &replicas {validators: [{name: a, stake: 10, replicas: 2}]}
+    steps: [{name: a, until: "stake.a-1 > 0"}]
+  - name: replica-and-subtraction
+    verdict: Passed
+    network: *replicas
+    steps: [{name: a, until: "stake['a-1'] == 10 && stake.a - 1 == 9 && stake.a-10 == 0"}]
   - name: edit-adds-staking
     verdict: Error
     mistake: true
