@@ -2,9 +2,11 @@
 package watch
 
 import (
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -67,6 +69,31 @@ func (s *Snapshot) Online() (n int) {
 		}
 	}
 	return n
+}
+
+// withPunished returns the validator set with the jailed and banned validators, which have had draws, too.
+func withPunished(o conditions.Observation) *message.Validators {
+	if o.Validators == nil || o.Staking == nil || o.Fairness == nil {
+		return o.Validators
+	}
+
+	wins := map[types.PublicKey]uint64{}
+	for _, p := range o.Fairness.Participants {
+		if p.Key != nil {
+			wins[*p.Key] = p.Won
+		}
+	}
+
+	all := *o.Validators
+	all.Validators = slices.Clone(all.Validators)
+	for _, v := range o.Staking.Validators {
+		isInSet := slices.ContainsFunc(all.Validators, func(one message.Validator) bool { return one.Key == v.Key })
+		if v.ConfiguredStake > 0 && !isInSet {
+			all.Validators = append(all.Validators, message.Validator{Name: v.Name, Key: v.Key, Won: wins[v.Key]})
+		}
+	}
+
+	return &all
 }
 
 // lotteryShares returns the share of each validator by name, and that of all other participants.

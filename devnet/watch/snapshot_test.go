@@ -55,6 +55,26 @@ func TestDrawnShares(t *testing.T) {
 	}
 }
 
+// A jailed validator keeps its row, so its draws do not belong to former validators.
+func TestSharesOfJailedValidator(t *testing.T) {
+	a, jailed, removed := types.PublicKey{1}, types.PublicKey{2}, types.PublicKey{3}
+	o := conditions.Observation{
+		Validators: &message.Validators{Validators: []message.Validator{{Name: "a", Key: a}}},
+		Staking: &message.Staking{Validators: []message.StakingValidator{
+			{Name: "a", Key: a, ConfiguredStake: 1}, {Name: "b", Key: jailed, ConfiguredStake: 1}, {Name: "b", Key: removed},
+		}},
+		Fairness: &message.Fairness{Draws: 10, Participants: []message.ParticipantStats{
+			{Key: &a, Expected: 6}, {Key: &jailed, Expected: 3, Observed: 2, Won: 2}, {Key: &removed, Expected: 1},
+		}},
+	}
+
+	v := withPunished(o)
+	all, others := lotteryShares(v, o.Fairness, 10)
+	if all["b"] != (Share{0.3, 0.2, 2}) || others.Expected != 0.1 || drawnShares(v, o.Fairness)["b"] != 0.2 {
+		t.Errorf("the shares are %+v, and the others have %+v", all, others)
+	}
+}
+
 // During a reset, the old chain has no nodes. It must not count as started: there is nothing to show.
 func TestResetWhileStarting(t *testing.T) {
 	w := New(time.Now())

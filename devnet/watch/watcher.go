@@ -82,8 +82,9 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 	s.Starting = !w.isStarted
 	if polled.Head != nil {
 		s.Head = *polled.Head.Status
-		s.Shares, s.Others = lotteryShares(o.Validators, o.Fairness, s.Head.Height)
-		s.Drawn = drawnShares(o.Validators, o.Fairness)
+		validators := withPunished(o)
+		s.Shares, s.Others = lotteryShares(validators, o.Fairness, s.Head.Height)
+		s.Drawn = drawnShares(validators, o.Fairness)
 		w.addNewBlocks(polled.Head.Winners, s.Head.Height)
 	}
 	if w.isStarted {
