@@ -54,6 +54,7 @@ func TestSamples(t *testing.T) {
 		"join-under-load": `step "join": the network did not match its new spec within 20s: eve joins`,
 		"restart":         `step "killed": always "maxBlockTime < duration('5s')" is false at height`,
 		"stake-shift":     `step "draw": until "blocks >= 20 && won.dave > 2 * won.alice && fair" did not become true within 20s: at height`,
+		"downtime":        `step "dave returns": always "burned == 0" is false at height`,
 		"image-rollout":   `step "rollout": always "maxBlockTime < duration('5s')" is false at height`,
 	}
 	samples, err := filepath.Glob("../../config/samples/tests/*.yaml")
