@@ -52,6 +52,7 @@ type networkHistory struct {
 	isChainEmpty      bool // the chain is known to have no block, so that its data may be deleted
 	started           startedValidators
 	maintenanceWait   stakeplan.Wait
+	maintenanceExpiry stakeplan.Expiry
 
 	tests testHistory
 }

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/stakeplan"
@@ -91,10 +92,13 @@ func (s *observedState) planMaintenance(d *desiredState, n rollout.Network, h *n
 			if s.awaitsMaintenance(key) {
 				waiting = v.Name
 			}
+		case !v.Online && s.isLate(v.Name):
+			d.maintenance.Begin = append(d.maintenance.Begin, key)
 		case isRestarting || !v.Online:
 			d.maintenance.Keep = append(d.maintenance.Keep, key)
 		}
 	}
+	d.maintenance = h.maintenanceExpiry.Apply(d.maintenance, s.chain(), time.Now())
 
 	if waiting == "" {
 		h.maintenanceWait = stakeplan.Wait{}
@@ -105,9 +109,25 @@ func (s *observedState) planMaintenance(d *desiredState, n rollout.Network, h *n
 	}
 }
 
+// isLate reports whether the chain has started without a validator whose node has never run. The nodes excuse it for
+// a minute, but a pod can wait much longer for its host, volume and image.
+func (s *observedState) isLate(name string) bool {
+	if s.nodes.Staking == nil || s.nodes.Staking.Head == 0 {
+		return false
+	}
+
+	responds := func(n nodemonitor.Node) bool { return n.Name == name && n.Status != nil }
+	hasRun := func(v v1alpha1.ValidatorStatus) bool { return v.Name == name && (v.Online || v.Height > 0) }
+
+	return !slices.ContainsFunc(s.nodes.Nodes, responds) &&
+		!slices.ContainsFunc(s.network.Status.ValidatorStatuses, hasRun)
+}
+
 // planHibernation keeps the nodes running until all are in maintenance. Pods neither stop nor start at the same
 // time, and a quorum of them would jail the others.
 func (s *observedState) planHibernation(d *desiredState, h *networkHistory) {
+	h.maintenanceExpiry = stakeplan.Expiry{}
+
 	isWaiting := false
 	for _, n := range d.topology.Nodes {
 		d.maintenance.Keep = append(d.maintenance.Keep, n.Keys.Sign)

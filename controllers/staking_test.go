@@ -67,10 +67,11 @@ func inMaintenance(v v1alpha1.ValidatorStatus) bool { return v.Staking.Maintenan
 func (r *testEnv) awaitUnpunished(name string) {
 	r.t.Helper()
 
-	r.awaitReady(name)
-	from := r.await(name, "maintenance has ended", func(n *v1alpha1.PosNetwork) bool {
-		return !slices.ContainsFunc(n.Status.ValidatorStatuses, inMaintenance)
-	}).Status.Height
+	ready := r.awaitReady(name)
+	if slices.ContainsFunc(ready.Status.ValidatorStatuses, inMaintenance) {
+		r.t.Fatalf("the network is ready although absences do not count: %s", formatStatus(ready))
+	}
+	from := ready.Status.Height
 
 	n := r.await(name, "a window has passed", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > from+10 })
 	if n.Status.Staking.Burned > 0 {
@@ -81,7 +82,14 @@ func (r *testEnv) awaitUnpunished(name string) {
 func TestRolloutAndHibernationJailNoValidator(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
+
+	t.Log("a pod of a new network starts long after the others")
+	r.kubelet.InjectFaults(faults{NotStarted: map[string]bool{"alpha-dave-0": true}})
 	r.apply("alpha", stakingSpec)
+	r.await("alpha", "dave is excused", func(n *v1alpha1.PosNetwork) bool {
+		return n.Status.Height > 0 && inMaintenance(n.Status.ValidatorStatuses[3])
+	})
+	r.kubelet.InjectFaults(faults{})
 	r.awaitUnpunished("alpha")
 
 	t.Log("a rollout that is stuck for longer than the window, and begins before the operator's first poll")

@@ -40,8 +40,9 @@ type reconciler struct {
 	lastWarning string
 
 	// With staking:
-	chain           stakeplan.Chain // as last seen
-	maintenanceWait stakeplan.Wait
+	chain             stakeplan.Chain // as last seen
+	maintenanceWait   stakeplan.Wait
+	maintenanceExpiry stakeplan.Expiry
 }
 
 // startReconciler starts the reconciler in the background, and sets stopReconciler.
@@ -139,7 +140,7 @@ func (r *reconciler) awaitMaintenance(ctx context.Context, name string) bool {
 	isExcused := false
 	progress, err := r.step(ctx, func(chain stakeplan.Chain) []topology.StakeChange {
 		isExcused = !slices.ContainsFunc(m.Begin, chain.CountsAbsences)
-		return chain.WithMaintenance(nil, m)
+		return r.withMaintenance(nil, m)
 	})
 	if err != nil {
 		r.node++ // try another one
@@ -148,6 +149,11 @@ func (r *reconciler) awaitMaintenance(ctx context.Context, name string) bool {
 	isDone := hadWeights && isExcused && len(progress.Pending) == 0
 
 	return ctx.Err() != nil || !isDone && r.maintenanceWait.Continues("restart "+name, r.chain, time.Now())
+}
+
+// withMaintenance adds the changes that lead to m, as far as it has not expired.
+func (r *reconciler) withMaintenance(changes []topology.StakeChange, m stakeplan.Maintenance) []topology.StakeChange {
+	return r.chain.WithMaintenance(changes, r.maintenanceExpiry.Apply(m, r.chain, time.Now()))
 }
 
 // starting returns the keys of the validators that should run, but are not online.
@@ -233,7 +239,7 @@ func (r *reconciler) syncStakes(ctx context.Context) (done bool, err error) {
 
 		if chain.HasMaintenance() {
 			done = false
-			send = chain.WithMaintenance(send, stakeplan.Maintenance{Keep: r.starting(ctx)})
+			send = r.withMaintenance(send, stakeplan.Maintenance{Keep: r.starting(ctx)})
 		}
 		return send
 	})

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -95,16 +96,40 @@ func (e *evaluation) isPenalized(n *Node) bool {
 	return state == v1alpha1.ValidatorJailed || state == v1alpha1.ValidatorBanned
 }
 
+// maintenanceProgress names the validators that are back, but still excused; empty: there are none. A change is
+// not complete before their absences count again.
+func (e *evaluation) maintenanceProgress() string {
+	var names []string
+	for _, n := range e.Nodes {
+		s := n.Status
+		isBack := s != nil && s.Ready && s.Voting && topology.IsQuorum(s.OnlineStake, s.TotalStake)
+
+		pool := e.pools[n.Name]
+		if isBack && pool.Maintenance && pool.ConfiguredStake > 0 && pool.State != v1alpha1.ValidatorBanned {
+			names = append(names, n.Name)
+		}
+	}
+
+	if len(names) == 0 || e.Hibernated {
+		return ""
+	}
+	return "ending the maintenance of " + strings.Join(names, ", ")
+}
+
 func validatorJailed(e *evaluation) metav1.Condition {
 	var terms []string
+	outlook := ""
 	for _, name := range e.validatorsIn(v1alpha1.ValidatorJailed) {
 		pool := e.pools[name]
 		term := fmt.Sprintf("%s until height %d", name, pool.JailedUntil)
-		switch {
-		case pool.OwnStake == 0 && pool.DelegatedStake == 0:
-			term = name + " forever, because its pool is slashed to zero (replace it by one with another name)"
-		case e.isLastValidator(name):
+		if e.isLastValidator(name) {
 			term += " (it still votes, because it is the last validator)"
+		}
+
+		if pool.OwnStake == 0 && pool.DelegatedStake == 0 {
+			term = name + " forever, because its pool is slashed to zero (replace it by one with another name)"
+		} else {
+			outlook = ". After its term, a node that runs and has caught up returns by itself"
 		}
 		terms = append(terms, term)
 	}
@@ -115,8 +140,7 @@ func validatorJailed(e *evaluation) metav1.Condition {
 	case len(terms) == 0:
 		return conditionFalse("NoneJailed", "no validator is jailed")
 	}
-	return conditionTrue("Downtime", "jailed for signing too few blocks: %s. "+
-		"After its term, a node that runs and has caught up returns by itself", strings.Join(terms, ", "))
+	return conditionTrue("Downtime", "jailed for signing too few blocks: %s%s", strings.Join(terms, ", "), outlook)
 }
 
 func validatorBanned(e *evaluation) metav1.Condition {
@@ -134,8 +158,8 @@ func validatorBanned(e *evaluation) metav1.Condition {
 		return conditionTrue("LastValidator", "%s is slashed for double signing, and still votes because it is the "+
 			"last validator. Add a validator with another name, and then %s", banned[last], remedy)
 	}
-	return conditionTrue("DoubleSigning", "banned for double signing: %s. "+
-		"A banned validator never votes again: %s, and add one with another name", strings.Join(banned, ", "), remedy)
+	return conditionTrue("DoubleSigning", "banned forever for double signing: %s; %s, and add one with another name",
+		strings.Join(banned, ", "), remedy)
 }
 
 // isLastValidator reports whether a jailed or banned validator votes, because no other one is active.

@@ -52,7 +52,8 @@ func TestPenalties(t *testing.T) {
 			banned, func(o *observation) { o.Staking.Validators[3].Kept = true }, "ValidatorBanned", "True LastValidator",
 		},
 		"an empty pool": {
-			jailed, func(o *observation) { o.Staking.Validators[3].OwnStake = 0 }, "ValidatorJailed", "True.*forever",
+			jailed, func(o *observation) { o.Staking.Validators[3].OwnStake = 0 }, "ValidatorJailed",
+			"True.*forever.*another name\\)$",
 		},
 		"another key of the name": {
 			banned, func(o *observation) { o.Staking.Validators[3].Key = types.PublicKey{1} }, "ValidatorBanned", "False",
@@ -66,6 +67,37 @@ func TestPenalties(t *testing.T) {
 
 		tt.change(&o)
 		got := formatConditions(conditions.Status(o, previous))[tt.condition]
+		if !regexp.MustCompile("^" + tt.want).MatchString(got) {
+			t.Errorf("%s: %s is %q, want %q", name, tt.condition, got, tt.want)
+		}
+	}
+}
+
+// A test that begins on a ready network relies on absences that count.
+func TestReadyAwaitsEndOfMaintenance(t *testing.T) {
+	type observation = conditions.Observation
+	const active, banned = message.ValidatorActive, message.ValidatorBanned
+
+	for name, tt := range map[string]struct {
+		state           message.ValidatorState
+		change          func(*observation)
+		condition, want string
+	}{
+		"back":       {active, func(*observation) {}, "Ready", "False Reconciling: ending the maintenance of d$"},
+		"paused":     {active, func(o *observation) { o.Paused = true }, "Ready", "False Paused: .*maintenance of d$"},
+		"restarting": {active, func(o *observation) { o.Progress = "a step" }, "Progressing", "True Reconciling: a step$"},
+		"offline":    {active, func(o *observation) { o.Nodes[3].Status = nil }, "Ready", "False ValidatorsOffline"},
+		"isolated":   {active, func(o *observation) { o.Nodes[3].Status.OnlineStake = 20 }, "Progressing", "False"},
+		"banned":     {banned, func(*observation) {}, "Progressing", "False"},
+	} {
+		o := stakingObservation(tt.state)
+		o.Staking.Validators[3].Maintenance = true
+		o.Nodes[3].Status.Voting = true
+		o.Nodes[3].Status.OnlineStake = 100
+		o.Nodes[3].Status.TotalStake = 100
+		tt.change(&o)
+
+		got := formatConditions(conditions.Status(o, v1alpha1.PosNetworkStatus{}))[tt.condition]
 		if !regexp.MustCompile("^" + tt.want).MatchString(got) {
 			t.Errorf("%s: %s is %q, want %q", name, tt.condition, got, tt.want)
 		}

@@ -45,7 +45,8 @@ type network struct {
 	stakesSent  time.Time // when stake changes were submitted last
 	sentChanges []topology.StakeChange
 
-	maintenanceWait stakeplan.Wait
+	maintenanceWait   stakeplan.Wait
+	maintenanceExpiry stakeplan.Expiry
 
 	history    map[string]*conditions.NodeHistory
 	heights    []uint64                 // confirmed heights of the last observations, see isOnline

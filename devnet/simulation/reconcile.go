@@ -180,11 +180,18 @@ func (n *network) chain() stakeplan.Chain {
 func (n *network) awaitMaintenance(name string) bool {
 	chain := n.chain()
 	key := n.keys(name).Sign.Public()
-	n.submitStakes(chain.WithMaintenance(nil, stakeplan.Maintenance{Begin: []types.PublicKey{key}, Keep: n.starting()}))
+	n.submitStakes(n.withMaintenance(nil, stakeplan.Maintenance{Begin: []types.PublicKey{key}, Keep: n.starting()}))
 
 	isPending := chain.Staking != nil && len(chain.Current(n.sentChanges)) > 0
 
 	return (isPending || chain.CountsAbsences(key)) && n.maintenanceWait.Continues("restart "+name, chain, n.now())
+}
+
+// withMaintenance adds the changes that lead to m, as far as it has not expired.
+func (n *network) withMaintenance(changes []topology.StakeChange, m stakeplan.Maintenance) []topology.StakeChange {
+	chain := n.chain()
+
+	return chain.WithMaintenance(changes, n.maintenanceExpiry.Apply(m, chain, n.now()))
 }
 
 // starting returns the keys of the validators that should run, but are not online.
@@ -208,7 +215,7 @@ func (n *network) syncStakes() {
 	chain := n.chain()
 	desired := n.planned.Genesis.Validators
 	changes := rollout.NewChanges(rollout.Stakes{Chain: chain.Set, Staking: n.staking, Desired: desired, Online: n.online})
-	n.submitStakes(chain.WithMaintenance(changes.Send, stakeplan.Maintenance{Keep: n.starting()}))
+	n.submitStakes(n.withMaintenance(changes.Send, stakeplan.Maintenance{Keep: n.starting()}))
 	if len(chain.Changes(desired)) > 0 {
 		n.progress = plan.StakeProgress(changes)
 		return
