@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/topology"
@@ -16,6 +17,7 @@ func TestBudgetWithSuspendedVoting(t *testing.T) {
 	// A node v(otes), is s(uspended) but ready, is u(nready), or is a f(ull node).
 	for states, want := range map[string]int{"vvvvvvv": 2, "svvvvvv": 1, "sssvvvv": 0, "uvvvvvv": 2, "fvvvv": 1} {
 		s := &observedState{cluster: &clusterState{Pods: map[string]*corev1.Pod{}}, nodes: &nodemonitor.Snapshot{}}
+		s.network = &v1alpha1.PosNetwork{}
 		var nodes []topology.Node
 		for i, state := range states {
 			n := topology.Node{Name: fmt.Sprint("node-", i)}
