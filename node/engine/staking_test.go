@@ -164,7 +164,10 @@ func TestLockedSystemRecordsOutlastARestart(t *testing.T) {
 
 		w.nodes[0].setLostKind(p2p.KindVote)
 		w.mint(0, openAccount(t, 1), 1)
-		w.waitFor("the lock", func() bool { return !w.nodes[0].consensusStatus.Load().Locked.IsZero() })
+		w.waitFor("the lock", func() bool {
+			s := w.nodes[0].consensusStatus.Load() // can still be that of the head
+			return s.Height == 4 && !s.Locked.IsZero()
+		})
 		locked := w.nodes[0].consensusStatus.Load().Locked
 
 		for i := range w.nodes {
