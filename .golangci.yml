@@ -134,7 +134,7 @@ linters:
         servers:
           list-mode: lax
           files: ["${base-path}/node/rpc/**", "${base-path}/node/console/**", "!$test"]
-          allow: [github.com/posnet/posnet/internal/, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis, github.com/posnet/posnet/node/rpc, github.com/posnet/posnet/node/errdefs, github.com/posnet/posnet/node/quota, github.com/posnet/posnet/node/internal/fairqueue, github.com/posnet/posnet/node/console, github.com/posnet/posnet/node/web]
+          allow: [github.com/posnet/posnet/internal/, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis, github.com/posnet/posnet/node/rpc, github.com/posnet/posnet/node/errdefs, github.com/posnet/posnet/node/quota, github.com/posnet/posnet/node/internal/fairqueue, github.com/posnet/posnet/node/internal/accountfilter, github.com/posnet/posnet/node/internal/blockstats, github.com/posnet/posnet/node/console, github.com/posnet/posnet/node/web]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "the servers for clients access the node only through their Backend interface"}
         peers:

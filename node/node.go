@@ -137,11 +137,11 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	n.addresses.P2P = mesh.Addr().String()
 	n.addCloser(func() error { mesh.Close(); return nil })
 
-	apiBackend, err := n.startIndex(o, data.Store)
+	index, err := n.startIndex(o, data.Store)
 	if err != nil {
 		return err
 	}
-	servers, err := n.openPorts(ctx, o, apiBackend, registry)
+	servers, err := n.openPorts(ctx, o, index, registry)
 	if err != nil {
 		return err
 	}
@@ -159,15 +159,16 @@ func (n *Node) start(ctx context.Context, o Options) error {
 
 // openPorts opens the ports for clients and monitoring. It returns the functions that serve them.
 func (n *Node) openPorts(
-	ctx context.Context, o Options, apiBackend rpc.Backend, registry *prometheus.Registry,
+	ctx context.Context, o Options, index rpc.Index, registry *prometheus.Registry,
 ) (servers []func(context.Context), err error) {
 	backend, listen := n.engine.Backend(), o.Config.Listen
 	guests := console.NewGuests(backend, 0)
 	injector := faults.New(n.network, o.Genesis.Authority, n.mesh, o.Logger)
 	injector.SetValidator(n.validator)
 	n.addCloser(injector.Close)
-	api := rpc.New(apiBackend, rpc.Options{
-		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts, Guests: guests, Faults: injector,
+	api := rpc.New(backend, rpc.Options{
+		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
+		Guests: guests, Faults: injector, Index: index,
 	})
 	for _, port := range []struct {
 		name, field string

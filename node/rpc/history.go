@@ -4,24 +4,29 @@ import (
 	"context"
 
 	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/index"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
-// indexBackend is an optional extension of Backend.
-type indexBackend interface {
-	Index() *index.Index
+// Index finds records and blocks. It follows the chain in the background.
+type Index interface {
+	// Wait returns when the index has the newest block.
+	Wait(ctx context.Context) error
+	Status() message.IndexStatus
+	History(account types.Account, cursor string, limit int) (message.History, error)
+	BlockHeight(hash types.Hash) (uint64, error)
+	NonEmptyBlocks(height uint64, limit int) ([]uint64, error)
 }
 
 // currentIndex returns the index once it has the newest block, so that a client finds every record that it has
 // seen committed. The error can be that of an argument that was read before.
-func (q *query) currentIndex() (*index.Index, error) {
+func (q *query) currentIndex() (Index, error) {
 	if q.err != nil {
 		return nil, q.err
 	}
 
-	backend, ok := q.server.backend.(indexBackend)
-	if !ok {
+	index := q.server.options.Index
+	if index == nil {
 		return nil, message.Errorf(message.StatusForbidden, "This node has no index of accounts and blocks")
 	}
 
@@ -29,11 +34,11 @@ func (q *query) currentIndex() (*index.Index, error) {
 	defer cancel()
 
 	q.releaseSlot()
-	if err := backend.Index().Wait(ctx); err != nil {
+	if err := index.Wait(ctx); err != nil {
 		return nil, err
 	}
 
-	return backend.Index(), q.acquireSlot(q.server.querySlots, 0)
+	return index, q.acquireSlot(q.server.querySlots, 0)
 }
 
 func runHistory(q *query) (any, error) {

@@ -124,8 +124,8 @@ func runStatus(q *query) (any, error) {
 	if faults := q.server.options.Faults; faults != nil {
 		status.Faults = faults.Status()
 	}
-	if backend, ok := q.server.backend.(indexBackend); ok {
-		status.Index = new(backend.Index().Status())
+	if index := q.server.options.Index; index != nil {
+		status.Index = new(index.Status())
 	}
 	return status, err
 }

@@ -31,6 +31,8 @@ type Options struct {
 	Guests *console.Guests
 	// Faults follows the orders of tests. If it is nil, op challenge and op faults are rejected.
 	Faults FaultInjector
+	// Index serves op history and searches for blocks. If it is nil, they are rejected.
+	Index Index
 	// GuestIdleTimeout is how long a guest may enter no reading. The default is 30 minutes, as on
 	// the line console.
 	GuestIdleTimeout time.Duration

@@ -7,7 +7,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/index"
+	"github.com/posnet/posnet/node/internal/accountfilter"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -130,7 +130,7 @@ func (s *stream) encode(ctx context.Context, height uint64) ([]byte, error) {
 		return encodeBlockEvent(message.NewBlock(b, nil, backend.Name(b.Header.Proposer), options))
 	}
 
-	records := index.Filter(b, s.account)
+	records := accountfilter.Records(b, s.account)
 	if len(records) == 0 && height < backend.Head() && height-s.sent < maxSilentBlocks {
 		return nil, nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/accountfilter"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -167,32 +168,5 @@ func (b *splitBlock) record(index int) (message.CommittedRecord, error) {
 		previous = types.SumHash(b.records[index-1])
 	}
 
-	return committedRecord(b.header, index, r, previous), nil
-}
-
-// Filter returns the records of a block that are in the history of an account. The zero account stands for all.
-func Filter(b *types.Block, account types.Account) []message.CommittedRecord {
-	records := []message.CommittedRecord{}
-	var previous types.Hash
-
-	for i, r := range b.Records {
-		first, second := Accounts(r)
-		matches := account.Kind == types.NoAccount || account == first || account == second
-		if matches && r.Type != types.Signers {
-			records = append(records, committedRecord(&b.Header, i, r, previous))
-		}
-		previous = r.ID()
-	}
-
-	return records
-}
-
-func committedRecord(h *types.Header, index int, r *types.Record, previous types.Hash) message.CommittedRecord {
-	return message.CommittedRecord{
-		ID:     r.ID(),
-		Height: h.Height,
-		Index:  uint32(index),
-		Time:   message.Timestamp(h.Time),
-		Record: message.Item{Record: r, PrevRecordID: previous, WithID: true, WithTime: true},
-	}
+	return accountfilter.Committed(b.header, index, r, previous), nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/internal/accountfilter"
 	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -71,29 +72,6 @@ func (t term) id() []byte {
 	return hash[:termIDBytes]
 }
 
-// Accounts returns the accounts in whose history a record is. They differ, and a missing one is zero.
-func Accounts(r *types.Record) (first, second types.Account) {
-	switch r.Type {
-	case types.Transfer, types.Reading:
-		first = r.Sender
-		second = r.Receiver
-	case types.Delegate, types.Undelegate:
-		first = r.Sender
-		second = types.KeyedAccount(r.Validator)
-	case types.StakeChange, types.Unjail:
-		first = types.KeyedAccount(r.Validator)
-	case types.Entry, types.Leave:
-		first = types.KeyedAccount(r.Session)
-	case types.Equivocation:
-		first = types.KeyedAccount(r.DoubleSign.Validator)
-	}
-
-	if first == second {
-		return first, types.Account{}
-	}
-	return first, second
-}
-
 // segment is the index of the blocks from first to last, in memory.
 type segment struct {
 	first    uint64
@@ -119,7 +97,7 @@ func (s *segment) add(b *types.Block) {
 	}
 
 	for i, r := range b.Records {
-		first, second := Accounts(r)
+		first, second := accountfilter.Accounts(r)
 		for _, account := range [...]types.Account{first, second} {
 			if account.Kind != types.NoAccount {
 				s.post(accountTerm(account), positionOf(height, i))
