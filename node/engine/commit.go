@@ -5,6 +5,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -45,7 +46,8 @@ func (e *Engine) afterCommit(start time.Time, blocks []chain.DecidedBlock) error
 	for _, b := range blocks {
 		e.metrics.observeBlock(b.Block, b.Certificate, now, took)
 		e.logPenalties(b)
-		e.log.Debug("committed", "height", b.Block.Header.Height, "records", countRecords(b.Block), "round", b.Certificate.Round, "hash", b.Certificate.Block.Short())
+		e.log.Debug("committed", "height", b.Block.Header.Height, "records", blockstats.Records(b.Block),
+			"round", b.Certificate.Round, "hash", b.Certificate.Block.Short())
 	}
 	e.guests.OnCommit(blocks)
 
@@ -80,7 +82,7 @@ func (e *Engine) clearPool(blocks []chain.DecidedBlock) {
 // time that it takes to execute the records.
 func (e *Engine) dropUnpayable(newest *types.Block) {
 	limits := e.blockLimits()
-	if countRecords(newest) >= limits.Records {
+	if int(blockstats.Records(newest)) >= limits.Records {
 		return
 	}
 	seen := 0

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/admission"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
 )
@@ -187,7 +188,7 @@ func (e *Engine) decide(cert *types.Certificate) []consensus.Event {
 
 	left := e.pool.Stats().Size - e.pool.UnsignedBacklog(e.options.Genesis.Params.MaxUnsignedPerSecond)
 	e.admission.FinishHeight(admission.BlockLoad{
-		Records: countRecords(w.executed.Block), Left: left, Round: cert.Round,
+		Records: int(blockstats.Records(w.executed.Block)), Left: left, Round: cert.Round,
 		Arrival: e.recordArrival, Interval: time.Duration(e.options.Config.Consensus.MinBlockInterval),
 	})
 	return []consensus.Event{e.startNextHeight()}

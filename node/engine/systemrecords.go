@@ -144,12 +144,3 @@ func (e *Engine) beginBlock(winner types.PublicKey, at types.Time) (*ledger.Bloc
 
 	return execution, records, nil
 }
-
-// countRecords returns the number of records in a block as users count them, without the signers.
-func countRecords(b *types.Block) int {
-	if len(b.Records) > 0 && b.Records[0].Type == types.Signers {
-		return len(b.Records) - 1
-	}
-
-	return len(b.Records)
-}

@@ -19,7 +19,7 @@ const (
 	segmentPrefix  = "xs" // last height 8 -> first height 8 | the ids of the segment's terms, for its deletion
 	postingsPrefix = "xp" // term id | inverted first height 8 -> postings, ascending
 
-	termIDBytes  = 16 // of a hash: nobody can find a term with the id of a given one
+	termIDBytes  = 16 // of a hash: too many to find a second term with a given id
 	postingBytes = 4  // a position, relative to the start of its segment
 )
 
