@@ -125,9 +125,10 @@ func (a *portAllocator) allocate(host string, port int, flag, use string) string
 }
 
 // Free ports are below the range for outgoing connections, so that no connection takes the port
-// of a validator while it restarts.
+// of a validator while it restarts. They are above 10080, which browsers refuse, and below the
+// ports that test/freeport reserves.
 const (
-	minFreePort, maxFreePort = 10_000, 30_000
+	minFreePort, maxFreePort = 10_100, 25_000
 	maxPortAttempts          = 1000
 )
 

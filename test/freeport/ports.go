@@ -11,8 +11,9 @@ import (
 
 const (
 	// minPort and maxPort are below the ephemeral ports. Otherwise an outgoing connection could
-	// occupy the port of a restarting node.
-	minPort, maxPort = 10_000, 32_000
+	// occupy the port of a restarting node. They are above the free ports of package devnet, which
+	// does not know which blocks are reserved.
+	minPort, maxPort = 25_088, 32_768
 	// Max is the maximum number of consecutive ports: four for each of fifteen nodes.
 	Max = 63
 	// maxAttempts limits the search. On any machine most of these ports are free.
