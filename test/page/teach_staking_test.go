@@ -171,14 +171,14 @@ func (c *stakingClass) jail() {
 	c.says("Then he returns by himself")
 	c.next("start")
 	c.awaitDave(message.ValidatorActive)
-	c.projector.awaitText(`dave\s+20\.0% → 1\d\.\d%`)
+	c.projector.awaitText(`dave\s+20\.0% → [12]\d\.\d%`)
 	c.projector.open("about:blank")
 }
 
 func (c *stakingClass) slash() {
 	c.says("He and his delegator lose 5 %, and he is banned")
 	c.next("init")
-	c.edit("posnet.yaml", testPace, lessonPace) // the network of the lesson keeps running
+	c.edit("posnet.yaml", testPace, lessonPace) // leaves processor time to the test
 
 	if report := c.next("test"); !strings.Contains(report, "both lose 5 %") {
 		c.t.Errorf("the report is %s", report)

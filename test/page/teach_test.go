@@ -136,7 +136,6 @@ func (c *class) compareGroups() {
 	c.t.Logf("wins by balance after %d blocks: %v", end-start, wins)
 
 	c.phone.awaitText(`Blocks won\s+([2-9]|\d\d+) of`)
-	c.projector.check("lesson")
 }
 
 func (c *class) examineDraw() {
@@ -178,6 +177,9 @@ func (c *class) leaveDraw() {
 			c.t.Fatal(err)
 		}
 	}
+
+	c.awaitPause()
+	c.projector.check("lesson")
 }
 
 // setRule saves a rule of the lesson's table, and waits until all validators follow it.
