@@ -157,6 +157,7 @@ func (c *class) examineDraw() {
 		slider.value = 100;
 		slider.dispatchEvent(new Event("input"));`, nil)
 	c.projector.awaitText(`\s100\s+5\.8%\s+With these`)
+	c.projector.call("Page.bringToFront", nil, nil) // a tab in the background paints one frame a second
 	c.projector.click("Draw 10,000 times")
 	c.projector.awaitText(`\s100\s+[4-7]\.\d%\s+Drawn 10,000 times`)
 
