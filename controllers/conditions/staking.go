@@ -96,24 +96,31 @@ func (e *evaluation) isPenalized(n *Node) bool {
 	return state == v1alpha1.ValidatorJailed || state == v1alpha1.ValidatorBanned
 }
 
+// inMaintenance returns the validators whose absences do not count: those that vote again, and the others.
+func (e *evaluation) inMaintenance() (back, away []string) {
+	for _, n := range e.Nodes {
+		pool := e.pools[n.Name]
+		if !pool.Maintenance || pool.ConfiguredStake == 0 || pool.State == v1alpha1.ValidatorBanned {
+			continue
+		}
+
+		if s := n.Status; s != nil && s.Ready && s.Voting && topology.IsQuorum(s.OnlineStake, s.TotalStake) {
+			back = append(back, n.Name)
+		} else {
+			away = append(away, n.Name)
+		}
+	}
+	return back, away
+}
+
 // maintenanceProgress names the validators that are back, but still excused; empty: there are none. A change is
 // not complete before their absences count again.
 func (e *evaluation) maintenanceProgress() string {
-	var names []string
-	for _, n := range e.Nodes {
-		s := n.Status
-		isBack := s != nil && s.Ready && s.Voting && topology.IsQuorum(s.OnlineStake, s.TotalStake)
-
-		pool := e.pools[n.Name]
-		if isBack && pool.Maintenance && pool.ConfiguredStake > 0 && pool.State != v1alpha1.ValidatorBanned {
-			names = append(names, n.Name)
-		}
-	}
-
-	if len(names) == 0 || e.Hibernated {
+	back, _ := e.inMaintenance()
+	if len(back) == 0 || e.Hibernated {
 		return ""
 	}
-	return "ending the maintenance of " + strings.Join(names, ", ")
+	return "ending the maintenance of " + strings.Join(back, ", ")
 }
 
 func validatorJailed(e *evaluation) metav1.Condition {
@@ -182,6 +189,10 @@ func (e *evaluation) findStakingIssue() *Issue {
 		if c := one.check(e); c.Status == metav1.ConditionTrue {
 			return &Issue{Reason: one.condition, Message: c.Message}
 		}
+	}
+
+	if _, away := e.inMaintenance(); len(away) > 0 {
+		return &Issue{Reason: "Reconciling", Message: "in maintenance until they vote again: " + strings.Join(away, ", ")}
 	}
 	return nil
 }

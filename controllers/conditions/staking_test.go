@@ -89,6 +89,12 @@ func TestReadyAwaitsEndOfMaintenance(t *testing.T) {
 		"offline":    {active, func(o *observation) { o.Nodes[3].Status = nil }, "Ready", "False ValidatorsOffline"},
 		"isolated":   {active, func(o *observation) { o.Nodes[3].Status.OnlineStake = 20 }, "Progressing", "False"},
 		"banned":     {banned, func(*observation) {}, "Progressing", "False"},
+		"caught up, but not voting": {
+			active, func(o *observation) { o.Nodes[3].Status.Voting = false }, "Ready", "False Reconciling: .*maintenance.*: d$",
+		},
+		"caught up, but isolated": {
+			active, func(o *observation) { o.Nodes[3].Status.OnlineStake = 20 }, "Ready", "False Reconciling: .*maintenance.*: d$",
+		},
 	} {
 		o := stakingObservation(tt.state)
 		o.Staking.Validators[3].Maintenance = true
