@@ -172,7 +172,7 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(d, has(d.amount))",message="each delegation needs an amount"
 	Delegate []TestDelegation `json:"delegate,omitempty"`
 
-	// undelegate lists delegations that are taken back, after those of delegate are committed.
+	// undelegate lists delegations to withdraw. They are sent after those of delegate are committed.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1

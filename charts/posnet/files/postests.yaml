@@ -279,8 +279,8 @@ spec:
                           with another name
                         rule: self == oldSelf
                     undelegate:
-                      description: undelegate lists delegations that are taken back,
-                        after those of delegate are committed.
+                      description: undelegate lists delegations to withdraw. They
+                        are sent after those of delegate are committed.
                       items:
                         description: TestDelegation moves tokens between a dev account
                           and the pool of a validator.
