@@ -111,17 +111,12 @@ control-plane: # Build the API server, the controllers and etcd for the tests. T
 	@hack/kind-node/build.sh control-plane >/dev/null
 
 # With GOGC=400, programs use more memory and up to a quarter less processor time.
-# Tests wait more than they compute, so twice as many packages as there are processors run at a time, and
-# those of other modules in the background.
 .PHONY: unit
-unit: PACKAGES = $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 unit: export GOGC ?= 400
 unit: control-plane $(if $(WITH_JS),$(NODE_MODULES),no-js) ## Run the tests. "make lint" runs go vet.
 	@for b in chromium chromium-browser google-chrome; do command -v $$b >/dev/null && exit; done; \
 	echo 'no browser is installed: the tests of the web page are skipped (on Debian, install chromium)'
-	{ $(GO) test -C hack/artifacts ./... && $(GO) test -C test/prometheus ./...; } & others=$$!; \
-	$(GO) test -vet=off -timeout 20m -p $(PACKAGES) ./... && wait $$others
-	$(GO) test -vet=off -tags failpoints ./node/failpoint
+	GO='$(GO)' hack/unit.sh
 
 # Packages in which goroutines share data.
 SHARING = ./client/... ./devnet/... ./node ./node/console ./node/engine ./node/p2p ./node/pool ./node/rpc/... ./node/store ./test/linearizability
