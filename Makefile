@@ -119,7 +119,7 @@ unit: control-plane $(if $(WITH_JS),$(NODE_MODULES),no-js) ## Run the tests. "ma
 	GO='$(GO)' hack/unit.sh
 
 # Packages in which goroutines share data.
-SHARING = ./client/... ./devnet/... ./node ./node/console ./node/engine ./node/p2p ./node/pool ./node/rpc/... ./node/store ./test/linearizability
+SHARING = ./client/... ./devnet/... ./node ./node/console ./node/engine ./node/internal/... ./node/p2p ./node/pool ./node/rpc/... ./node/store ./test/linearizability
 
 .PHONY: race
 race: ## Run the tests of concurrent packages with the race detector (needs a C compiler).

@@ -177,7 +177,7 @@ func writeAll(t testing.TB, disk vfs.FS, path string, data []byte) {
 	if err = errors.Join(err, failure); err != nil {
 		t.Fatal(err)
 	}
-	_, err = file.Write(data)
+	_, err = file.Write(bytes.Clone(data)) // with the race detector, the disk in memory overwrites its argument
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
 		t.Fatal(err)
 	}
