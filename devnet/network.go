@@ -65,7 +65,8 @@ type Network struct {
 	stopReconciler func()
 	syncer         *stakesync.Syncer // of the reconciler; nil: none was needed yet
 	// hosts are the addresses of the validators, which they keep.
-	hosts map[string]topology.HostConfig
+	hosts    map[string]topology.HostConfig
+	reserved portReservations
 
 	// mu guards the fields below. Only the reconciler and methods that hold change modify them,
 	// and may read them without mu.
@@ -90,6 +91,7 @@ func Start(o Options) (*Network, error) {
 		return nil, err
 	}
 	n := &Network{options: o, dir: dir, startErrors: make(chan error, 1), stopReconciler: func() {}}
+	n.reserved = portReservations{}
 	if ip := net.ParseIP(strings.Trim(o.Ports.Host, "[]")); ip.IsUnspecified() {
 		n.lanIP = findLANIP()
 	}
@@ -172,6 +174,7 @@ func (n *Network) Close() error {
 	n.closed = true
 	n.stopReconciler()
 	n.closeError = errors.Join(n.closeAll(n.validators), n.logFile.Close(), n.dir.Close())
+	n.reserved.releaseExcept(nil)
 	return n.closeError
 }
 

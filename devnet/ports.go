@@ -35,9 +35,12 @@ const (
 
 // allocate assigns unique ports to the validators. Those in current are running, and keep their
 // ports. At most one validator each has the console and the metrics, in general the first one.
-func (p Ports) allocate(names []string, console bool, current map[string]topology.HostConfig) (map[string]topology.HostConfig, error) {
+// The free ports that it chooses are added to reserved.
+func (p Ports) allocate(
+	names []string, console bool, current map[string]topology.HostConfig, reserved portReservations,
+) (map[string]topology.HostConfig, error) {
 	p.Host = strings.Trim(p.Host, "[]") // IPv6 addresses can have the form of URLs
-	a := &portAllocator{taken: map[int]bool{p.Console: console, p.Metrics: true}}
+	a := &portAllocator{taken: map[int]bool{p.Console: console, p.Metrics: true}, reserved: reserved}
 	defer a.release()
 	consoleOwner, metricsOwner := names[0], names[0]
 	for name, h := range current {
@@ -49,6 +52,8 @@ func (p Ports) allocate(names []string, console bool, current map[string]topolog
 		}
 		a.take(h.Listen)
 	}
+	reserved.releaseExcept(a.taken)
+
 	hosts := make(map[string]topology.HostConfig, len(names))
 	api, p2p := p.API, p.P2P
 	for _, name := range names {
@@ -77,6 +82,7 @@ func (p Ports) allocate(names []string, console bool, current map[string]topolog
 // they are unique and free. After the first error it does nothing.
 type portAllocator struct {
 	taken     map[int]bool
+	reserved  portReservations
 	listeners []net.Listener
 	err       error
 }
@@ -132,17 +138,18 @@ const (
 	maxPortAttempts          = 1000
 )
 
-func (a *portAllocator) listenFree(host string) (port int, err error) {
+func (a *portAllocator) listenFree(host string) (int, error) {
 	for range maxPortAttempts {
-		port = minFreePort + rand.IntN(maxFreePort-minFreePort)
-		if a.taken[port] {
+		port := minFreePort + rand.IntN(maxFreePort-minFreePort)
+		if a.taken[port] || !a.reserved.reserve(port) {
 			continue
 		}
-		if err = a.listen(host, port); !oserror.IsAddressInUse(err) {
-			break
+		if err := a.listen(host, port); !oserror.IsAddressInUse(err) {
+			return port, err
 		}
+		a.reserved.release(port)
 	}
-	return port, err
+	return 0, fmt.Errorf("%d random ports from %d to %d are all in use", maxPortAttempts, minFreePort, maxFreePort)
 }
 
 // listen takes a port, and listens on it until release. "localhost" can resolve to 127.0.0.1 or ::1, so

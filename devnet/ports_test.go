@@ -3,12 +3,14 @@ package devnet
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
+	"net/netip"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/posnet/posnet/test/freeport"
 )
 
 func TestPortsAreUnique(t *testing.T) {
@@ -16,7 +18,7 @@ func TestPortsAreUnique(t *testing.T) {
 	for i := range 100 {
 		names = append(names, fmt.Sprintf("v%d", i))
 	}
-	hosts, err := Ports{Host: "127.0.0.1"}.allocate(names, true, nil)
+	hosts, err := Ports{Host: "127.0.0.1"}.allocate(names, true, nil, newReservations(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,8 +52,14 @@ func TestPortsAreUnique(t *testing.T) {
 
 // TestPortsAreConsecutive checks that consecutive ports skip the console port.
 func TestPortsAreConsecutive(t *testing.T) {
-	base := freePort(t)
-	hosts, err := Ports{Host: "127.0.0.1", API: base, Console: base + 1}.allocate([]string{"a", "b"}, true, nil)
+	block, err := freeport.Allocate(3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer block.Release()
+
+	base := int(netip.MustParseAddrPort(block.Address(0)).Port())
+	hosts, err := Ports{Host: "127.0.0.1", API: base, Console: base + 1}.allocate([]string{"a", "b"}, true, nil, newReservations(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,24 +68,6 @@ func TestPortsAreConsecutive(t *testing.T) {
 	if got := a.API + " " + b.API + " " + a.Console; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-}
-
-// freePort returns the first of three consecutive free ports outside of the range for outgoing
-// connections.
-func freePort(t *testing.T) int {
-	t.Helper()
-	for range maxPortAttempts {
-		port := minFreePort + rand.IntN(maxFreePort-minFreePort)
-		free := 0
-		for free < 3 && canListen("127.0.0.1", port+free) {
-			free++
-		}
-		if free == 3 {
-			return port
-		}
-	}
-	t.Fatal("found no three consecutive free ports")
-	return 0
 }
 
 func canListen(host string, port int) bool {
@@ -108,7 +98,7 @@ func TestBracketedHost(t *testing.T) {
 		t.Skip("no IPv6 on this host")
 	}
 	for _, host := range []string{"::1", "[::1]"} {
-		hosts, err := Ports{Host: host}.allocate([]string{"a"}, true, nil)
+		hosts, err := Ports{Host: host}.allocate([]string{"a"}, true, nil, newReservations(t))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -125,7 +115,7 @@ func TestPortInUseOnTheOtherLoopback(t *testing.T) {
 			t.Skip("no IPv6 on this host")
 		}
 		defer l.Close()
-		_, err = Ports{Host: tt.host, API: l.Addr().(*net.TCPAddr).Port}.allocate([]string{"a"}, false, nil)
+		_, err = Ports{Host: tt.host, API: l.Addr().(*net.TCPAddr).Port}.allocate([]string{"a"}, false, nil, newReservations(t))
 		if err == nil || !strings.Contains(err.Error(), "(client API of a): ") || !errors.Is(err, syscall.EADDRINUSE) {
 			t.Errorf("host %s: a port in use on %s is assigned: %v", tt.host, tt.other, err)
 		}
@@ -155,7 +145,7 @@ func TestPortErrors(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			_, err := tt.ports.allocate([]string{"a", "b"}, true, nil)
+			_, err := tt.ports.allocate([]string{"a", "b"}, true, nil, newReservations(t))
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("error %v, want one with %q", err, tt.want)
 			}

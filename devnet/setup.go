@@ -61,7 +61,7 @@ func (n *Network) planNetwork(
 	s.leaving = slices.DeleteFunc(slices.Clone(members), func(name string) bool { return slices.Contains(names, name) })
 	names = append(names, s.leaving...)
 
-	if s.hosts, err = n.options.Ports.allocate(names, m.Spec.Console.Enabled, hosts); err != nil {
+	if s.hosts, err = n.options.Ports.allocate(names, m.Spec.Console.Enabled, hosts, n.reserved); err != nil {
 		return nil, err
 	}
 	if in.Keys, err = s.loadKeys(dir, names, members); err != nil {

@@ -1,12 +1,13 @@
 package main
 
 import (
-	"math/rand/v2"
 	"net"
 	"strconv"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/posnet/posnet/test/freeport"
 )
 
 // occupyPort listens on a free port until the script ends: "occupy VARIABLE" sets the variable
@@ -27,15 +28,14 @@ func freePort(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: freeport VARIABLE")
 	}
-	for {
-		port := strconv.Itoa(10_000 + rand.IntN(20_000))
-		l, err := net.Listen("tcp", "127.0.0.1:"+port)
-		if err == nil {
-			ts.Check(l.Close())
-			ts.Setenv(args[0], port)
-			return
-		}
-	}
+
+	block, err := freeport.Allocate(freeport.Max) // further validators use the next ports
+	ts.Check(err)
+	ts.Defer(block.Release)
+
+	_, port, err := net.SplitHostPort(block.Address(0))
+	ts.Check(err)
+	ts.Setenv(args[0], port)
 }
 
 const awaitTimeout = 60 * time.Second
