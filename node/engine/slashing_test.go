@@ -75,6 +75,7 @@ func TestEvidenceOfAFullNodeIsSlashedOnce(t *testing.T) {
 				witness := w.addNode()
 				w.startAll()
 				w.commitBlocks(3, 0, 1, 2, 3, 4)
+				advanceTime(time.Second) // a node shows a block before it watches the heights that follow
 
 				witness.links.setDropMessage(func(*testNode, p2p.Kind, []byte) bool { return true })
 				c.conflict(w, fullNode, offender, c.height)
