@@ -66,7 +66,7 @@ type Network struct {
 	syncer         *stakesync.Syncer // of the reconciler; nil: none was needed yet
 	// hosts are the addresses of the validators, which they keep.
 	hosts    map[string]topology.HostConfig
-	reserved portReservations
+	reserved portReservations // of the free ports in hosts
 
 	// mu guards the fields below. Only the reconciler and methods that hold change modify them,
 	// and may read them without mu.

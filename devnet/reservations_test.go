@@ -43,7 +43,7 @@ func TestNetworksShareNoFreePort(t *testing.T) {
 	}
 }
 
-func TestFailedChangesKeepNoReservations(t *testing.T) {
+func TestReservationsOfFailedChangesDoNotAccumulate(t *testing.T) {
 	ports := Ports{Host: loopback}
 	reserved := newReservations(t)
 

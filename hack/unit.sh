@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
 # Runs the tests of all modules for "make unit", in an order that keeps the processors busy and starves no test.
-# A failure does not skip the other tests.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 go=${GO:-go}
 module=$($go list -m)
 
-# These meet time limits of the product: a network test ends with an error if the operator needs 25 seconds to restart.
+# These are subject to the product's timeouts: a network test ends with an error if the operator needs 25 seconds to restart.
 real_time=("$module/controllers" "$module/test/page")
 
 # These only compute, and have a virtual clock or none.
@@ -23,7 +22,7 @@ virtual_time=(
 others=$($go list ./... | grep -vxF "$(printf '%s\n' "${real_time[@]}" "${virtual_time[@]}")")
 status=0
 
-# One at a time. Tests at the lowest priority use the processors while they wait.
+# The real-time packages run one at a time. While they wait, the virtual-time ones use the processors, at the lowest priority.
 nice -n 19 $go test -vet=off -timeout 30m -p 2 "${virtual_time[@]}" &
 background=($!)
 $go test -vet=off -timeout 20m -p 1 "${real_time[@]}" || status=1

@@ -224,7 +224,7 @@ type TestDelegation struct {
 	// +kubebuilder:validation:MaxLength=27
 	Validator string `json:"validator"`
 
-	// amount in tokens. Without it, undelegate takes back everything.
+	// amount in tokens. Without it, undelegate withdraws everything.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9007199254740991

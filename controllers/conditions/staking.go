@@ -176,7 +176,7 @@ func (e *evaluation) isLastValidator(name string) bool {
 	})
 }
 
-// findStakingIssue returns why a validator of the spec does not vote although its node is healthy; nil: all do.
+// findStakingIssue returns why staking keeps a network with healthy nodes from being ready; nil: it does not.
 func (e *evaluation) findStakingIssue() *Issue {
 	if e.Hibernated || e.head == nil || !e.head.Status.Params.Staking.Enabled() {
 		return nil

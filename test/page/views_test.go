@@ -53,7 +53,7 @@ func TestViews(t *testing.T) {
 	p.awaitText(`Block time.*Winner`)
 	p.check("blocks")
 	p.click("Validators")
-	p.awaitText(`alice.*online.*Who is connected\?.*has seen nobody`)
+	p.awaitText(`alice.*online.*Who is connected\?.*has seen no validator`)
 	await.NoError(t, "all validators report their connections", func() error {
 		return p.run(`if (/·|–/.test(document.querySelector("main").innerText)) throw new Error("not all results are complete")`, nil)
 	})

@@ -173,7 +173,7 @@ spec:
                               rule: self.matches('^dev[1-9]?[0-9]$')
                           amount:
                             description: amount in tokens. Without it, undelegate
-                              takes back everything.
+                              withdraws everything.
                             format: int64
                             maximum: 9007199254740991
                             minimum: 1
@@ -295,7 +295,7 @@ spec:
                               rule: self.matches('^dev[1-9]?[0-9]$')
                           amount:
                             description: amount in tokens. Without it, undelegate
-                              takes back everything.
+                              withdraws everything.
                             format: int64
                             maximum: 9007199254740991
                             minimum: 1
