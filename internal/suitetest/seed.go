@@ -1,0 +1,38 @@
+package suitetest
+
+import (
+	"os"
+	"strconv"
+	"testing"
+)
+
+const (
+	// SeedVariable is the environment variable with the seed of random tests.
+	SeedVariable = "POSNET_TEST_SEED"
+
+	// DefaultSeed is the seed of the first tier.
+	DefaultSeed = 1
+)
+
+// Seed returns the seed for a random test. If the test fails, it logs how to run it again with that seed.
+func Seed(t testing.TB) uint64 {
+	t.Helper()
+
+	text := os.Getenv(SeedVariable)
+	if text == "" {
+		return DefaultSeed
+	}
+
+	seed, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		t.Fatalf("%s is %q: set it to an unsigned integer", SeedVariable, text)
+	}
+
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("replay in the directory of the package: %s=%s %s=%d go test -run '^%s$'",
+				FullVariable, os.Getenv(FullVariable), SeedVariable, seed, t.Name())
+		}
+	})
+	return seed
+}

@@ -1,0 +1,53 @@
+// Package suitetest tells a test how the suite runs it: in which tier, and with which seed. It also makes the
+// test cache see the files that other programs read for a test.
+//
+// Call its functions in a test, not in TestMain or in the initializer of a variable. The test cache notices only
+// the files and environment variables that are read while the tests run.
+package suitetest
+
+import (
+	"os"
+	"testing"
+)
+
+const (
+	// FullVariable is the environment variable that selects the second tier if it is not empty.
+	FullVariable = "POSNET_TEST_FULL"
+
+	// FullPrefix begins the message of a test that is skipped because it belongs to the second tier.
+	FullPrefix = "runs in make test-full: "
+)
+
+// IsFull reports whether the second tier runs.
+func IsFull() bool {
+	return os.Getenv(FullVariable) != ""
+}
+
+// FullOnly skips a test unless the second tier runs. The summary of the suite groups skipped tests by their reason,
+// so tests of one kind use the same one.
+func FullOnly(t testing.TB, reason string) {
+	t.Helper()
+
+	if !IsFull() {
+		t.Skip(FullPrefix + reason)
+	}
+}
+
+// ByTier returns quick in the first tier and full in the second, such as a number of seeds.
+func ByTier[T any](quick, full T) T {
+	if IsFull() {
+		return full
+	}
+	return quick
+}
+
+// SkipMissing skips a test that needs a program which is not installed. In CI it fails the test, because CI installs
+// all programs. The message names the program and how to install it.
+func SkipMissing(t testing.TB, message string) {
+	t.Helper()
+
+	if os.Getenv("CI") == "true" {
+		t.Fatal(message)
+	}
+	t.Skip(message)
+}
