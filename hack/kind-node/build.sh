@@ -2,8 +2,8 @@
 # Builds a kind node image from Go modules and Debian packages, without a container registry.
 #
 #   build.sh                 builds the image and prints its tag on the last line
-#   build.sh control-plane   prints the paths of kube-apiserver, etcd and kube-controller-manager for tests. It
-#                            builds those that neither KUBEBUILDER_ASSETS nor setup-envtest provides.
+#   build.sh programs NAME…  builds etcd or programs of Kubernetes, such as kube-apiserver, into bin of the cache
+#   build.sh control-plane   the same as hack/control-plane.sh
 #   build.sh tag             prints the tag of the image
 #
 # The results are cached in $KIND_NODE_CACHE (default ~/.cache/kind-node). Delete that directory to
@@ -17,28 +17,12 @@ kube=v1.36.3
 kind=v0.33.0
 tag=kind-node:$kube
 [ "${1:-}" = tag ] && { echo "$tag"; exit 0; }
+[ "${1:-}" = control-plane ] && exec bash "$here/../control-plane.sh"
 mkdir -p "$bin"
 export CGO_ENABLED=0 GOFLAGS=-buildvcs=false
 
 # log prints a message and the time since the start.
 log() { printf 'kind-node: %dm%02ds %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*" >&2; }
-
-# installed NAME prints the path of a program of the control plane: in KUBEBUILDER_ASSETS, built here, or of
-# the newest version of setup-envtest.
-installed() {
-  local envtest=${XDG_DATA_HOME:-$HOME/.local/share}/kubebuilder-envtest/k8s dir path=
-  [ "$(uname)" != Darwin ] || envtest="$HOME/Library/Application Support/io.kubebuilder.envtest/k8s"
-  for dir in "$envtest"/* "$bin" "${KUBEBUILDER_ASSETS:-}"; do
-    [ ! -x "$dir/$1" ] || path=$dir/$1
-  done
-  [ -n "$path" ] && echo "$path"
-}
-control_plane() { installed kube-apiserver && installed etcd && installed kube-controller-manager; }
-
-if [ "${1:-}" = control-plane ] && control_plane >/dev/null; then
-  control_plane
-  exit
-fi
 
 # Tests of several packages may run this script concurrently.
 if command -v flock >/dev/null; then
@@ -65,12 +49,13 @@ version=k8s.io/component-base/version
 stamp="-X $version.gitVersion=$kube -X $version.gitMajor=1 -X $version.gitMinor=36 -X $version.gitTreeState=clean"
 kubernetes() { go_build kubernetes "$stamp" "" "${@/#/k8s.io/kubernetes/cmd/}"; }
 
-if [ "${1:-}" = control-plane ]; then
-  log "building Kubernetes programs for the tests: once, about 6 minutes on 2 cores"
-  installed kube-apiserver >/dev/null || kubernetes kube-apiserver
-  installed etcd >/dev/null || go_build etcd "" "" .
-  installed kube-controller-manager >/dev/null || kubernetes kube-controller-manager
-  control_plane
+if [ "${1:-}" = programs ]; then
+  for name in "${@:2}"; do
+    case $name in
+    etcd) go_build etcd "" "" . ;;
+    *) kubernetes "$name" ;;
+    esac
+  done
   exit
 fi
 

@@ -1,5 +1,5 @@
-// Package kubetest provides a Kubernetes API server with etcd and controllers, which are built on first
-// use, and a fake kubelet that runs pods in the process of the test.
+// Package kubetest provides a Kubernetes API server with etcd and controllers, which hack/control-plane.sh
+// finds, and a fake kubelet that runs pods in the process of the test.
 package kubetest
 
 import (
@@ -27,6 +27,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/crd"
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 // startTimeout is how long the API server may take to start on a busy machine.
@@ -43,31 +44,42 @@ type Cluster struct {
 	controllers       *exec.Cmd  // nil: not started
 }
 
-// shared is the cluster of this test binary, set by Main.
+// shared is the cluster of this test binary. It is nil until a test needs it.
 var shared *Cluster
 
-// Main runs the tests of a package with a shared cluster and returns the exit code. Call it in
-// TestMain.
-func Main(m *testing.M) int {
+var startShared = sync.OnceFunc(func() {
 	c, err := Start()
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "no API server for the tests:", err)
-		return 1
+		panic(fmt.Errorf("no API server for the tests: %w", err))
 	}
 	shared = c
+
 	if version, err := discovery.NewDiscoveryClientForConfigOrDie(c.Config).ServerVersion(); err == nil {
-		fmt.Println("Kubernetes", version) // KUBEBUILDER_ASSETS can select any
+		fmt.Println("Kubernetes", version) // the host can provide any
 	}
+})
+
+// Main runs the tests of a package, stops the shared cluster if a test has started it, and returns the exit
+// code. Call it in TestMain.
+func Main(m *testing.M) int {
 	code := m.Run()
-	if err := c.Stop(); err != nil {
+	if shared == nil {
+		return code
+	}
+
+	if err := shared.Stop(); err != nil {
 		fmt.Fprintln(os.Stderr, "the API server does not stop:", err)
 		return 1
 	}
 	return code
 }
 
-// Shared returns the cluster of Main.
-func Shared() *Cluster { return shared }
+// Shared returns the cluster that the tests of a package share, and starts it on the first call. It panics if
+// the cluster does not start. The package must call Main.
+func Shared() *Cluster {
+	startShared()
+	return shared
+}
 
 // Start starts an API server and its etcd.
 func Start() (*Cluster, error) {
@@ -165,19 +177,20 @@ func (c *Cluster) AddUser(t testing.TB, name string) *rest.Config {
 	return user.Config()
 }
 
-// findPrograms returns the paths of kube-apiserver, etcd and kube-controller-manager. Those that are not
-// installed are built.
+// findPrograms returns the paths of kube-apiserver, etcd and kube-controller-manager. Those that the host does
+// not have are fetched or built.
 func findPrograms() ([]string, error) {
-	module, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/posnet/posnet").Output() // also works with -trimpath
+	root, err := suitetest.Root()
 	if err != nil {
-		return nil, fmt.Errorf("find the directory of the module: %w", err)
+		return nil, err
 	}
-	script := filepath.Join(strings.TrimSpace(string(module)), "hack", "kind-node", "build.sh")
-	build := exec.Command("bash", script, "control-plane")
-	build.Stderr = os.Stderr // the first build takes minutes and prints its progress
-	paths, err := build.Output()
+
+	script := filepath.Join(root, "hack", "control-plane.sh")
+	find := exec.Command("bash", script)
+	find.Stderr = os.Stderr // the first run takes minutes and prints its progress
+	out, err := find.Output()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w; or set KUBEBUILDER_ASSETS to a directory with kube-apiserver, etcd and kube-controller-manager", script, err)
 	}
-	return strings.Split(strings.TrimSpace(string(paths)), "\n"), nil
+	return strings.Split(strings.TrimSpace(string(out)), "\n"), nil
 }
