@@ -80,7 +80,7 @@ func renderObjects(t *testing.T, args ...string) map[string]map[string]any {
 // "kubectl apply -k config/default" installs the same objects as the chart, except the namespace
 // and the labels of Helm.
 func TestKustomizeMatchesChart(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	var text []string
 	for _, dir := range []string{"config/default", "config/prometheus", "config/alerts", "config/dashboards"} {
 		out, err := runTool(t.Context(), "kustomize", "build", dir)
@@ -126,14 +126,14 @@ func asYAML(t *testing.T, v any) string {
 }
 
 func TestLint(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	if _, err := runTool(t.Context(), "helm", "lint", "--strict", chartDir); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestValues(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	defaults := slices.Sorted(maps.Keys(renderObjects(t)))
 	for name, tt := range map[string]struct {
 		sets        []string
@@ -214,7 +214,7 @@ func setFlags(values []string) (args []string) {
 
 // "helm uninstall" does not delete the CustomResourceDefinition.
 func TestCRDIsRetained(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	objects := renderObjects(t)
 	for _, name := range []string{"posnetworks", "possnapshots", "postests"} {
 		crd := objects["CustomResourceDefinition/"+name+".posnet.dev"]
@@ -226,7 +226,7 @@ func TestCRDIsRetained(t *testing.T) {
 }
 
 func TestValuesSchema(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	for _, refused := range []map[string]string{ // helm reports all errors at once
 		{
 			"replicas=many":                   "at '/replicas': got string, want integer",
@@ -268,7 +268,7 @@ func TestValuesSchema(t *testing.T) {
 
 // The webhook configuration of the chart matches the markers in controllers/webhook.
 func TestWebhookMatchesCode(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	text, err := runTool(t.Context(), "controller-gen", "webhook", "paths=./controllers/webhook/...", "output:webhook:stdout")
 	if err != nil {
 		t.Fatal(err)

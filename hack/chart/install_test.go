@@ -12,6 +12,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
@@ -19,6 +20,17 @@ func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
 	os.Exit(testkube.Main(m))
 }
+
+// enterRepository changes to the top directory, whose files Helm and kustomize read.
+func enterRepository(t *testing.T) {
+	t.Helper()
+
+	suitetest.DependOnSources(t)
+	t.Chdir("../..")
+}
+
+// helmInstallation is why a test belongs to the second tier.
+const helmInstallation = "Helm installations"
 
 // manifests returns the objects of config/default.
 func manifests(t *testing.T) []*unstructured.Unstructured {
@@ -58,7 +70,8 @@ func uninstall(t *testing.T, c client.Client) {
 // Helm can take over objects that "kubectl apply -k" created. Server-side apply
 // reports a conflict if the chart omits a field that the API server has defaulted.
 func TestHelmTakesOverKustomize(t *testing.T) {
-	t.Chdir("../..")
+	suitetest.FullOnly(t, helmInstallation)
+	enterRepository(t)
 	c := testkube.Shared()
 	defer uninstall(t, c.Client)
 	list := manifests(t)
@@ -85,7 +98,8 @@ func TestHelmTakesOverKustomize(t *testing.T) {
 
 // The kustomization can be applied to what Helm installed.
 func TestKustomizeTakesOverHelm(t *testing.T) {
-	t.Chdir("../..")
+	suitetest.FullOnly(t, helmInstallation)
+	enterRepository(t)
 	c := testkube.Shared()
 	defer uninstall(t, c.Client)
 	config := c.Kubeconfig(t)
@@ -104,7 +118,8 @@ func TestKustomizeTakesOverHelm(t *testing.T) {
 
 // Two operators can be installed for different namespaces, and not for the same one.
 func TestOperatorsOfDifferentNamespaces(t *testing.T) {
-	t.Chdir("../..")
+	suitetest.FullOnly(t, helmInstallation)
+	enterRepository(t)
 	c := testkube.Shared()
 	config := c.Kubeconfig(t)
 	games, labs := c.Namespace(t), c.Namespace(t)

@@ -34,7 +34,7 @@ func assertRenders(t *testing.T, chart, values string, parts ...string) {
 
 // Flux appends the revision to the version of the chart.
 func TestVersionWithRevision(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	revision := strings.Repeat("a", 49)
 	chart := copyChart(t, t.TempDir(), map[string]string{
 		"Chart.yaml": "{apiVersion: v2, name: posnet, appVersion: 0.1.0+b, version: 0.1.0+" + revision + ".1}",
@@ -43,7 +43,7 @@ func TestVersionWithRevision(t *testing.T) {
 }
 
 func TestSubchart(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	parent := t.TempDir()
 	copyChart(t, filepath.Join(parent, "charts", "posnet"), nil)
 	err := writeFiles(parent, map[string]string{"Chart.yaml": "{apiVersion: v2, name: platform, version: 1.0.0, " +
@@ -57,7 +57,7 @@ func TestSubchart(t *testing.T) {
 }
 
 func TestPlatformValues(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	digest := "sha256:" + strings.Repeat("ab", 32)
 	image := "posnet/posnet:v1@" + digest + "\n"
 	assertRenders(t, chartDir, "image.tag=v1@"+digest, "image: "+image, "value: "+image, "!65532")
@@ -78,7 +78,7 @@ func TestPlatformValues(t *testing.T) {
 }
 
 func TestDeprecatedValues(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	assertRenders(t, chartDir, "serviceMonitor.enabled=true,serviceMonitor.interval=7s,serviceMonitor.labels.team=blue",
 		"kind: ServiceMonitor", "interval: 7s", "!interval: 30s", "team: blue")
 	assertRenders(t, chartDir, "serviceMonitor.enabled=false,watchNamespace=games",
@@ -87,7 +87,7 @@ func TestDeprecatedValues(t *testing.T) {
 
 // "helm upgrade --reuse-values" renders the chart with the default values of the installed release.
 func TestValuesOfEarlierReleases(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	for release, values := range map[string]string{
 		"8bc7d42": "serviceMonitor.enabled=true",
 		"f1d728b": "serviceMonitor=true",

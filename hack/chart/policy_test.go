@@ -58,7 +58,7 @@ func goldenStatefulSet(t *testing.T) *appsv1.StatefulSet {
 }
 
 func TestAdmissionPolicy(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	c := testkube.Shared()
 	for _, o := range manifests(t) {
 		if strings.HasPrefix(o.GetKind(), "ValidatingAdmissionPolicy") {

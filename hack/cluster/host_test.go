@@ -5,9 +5,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 func TestDockerAdvice(t *testing.T) {
+	suitetest.DependOnSources(t)
+
 	for name, tt := range map[string]struct{ program, script, advice string }{
 		"running":   {"docker", "exit 0", ""},
 		"stopped":   {"docker", "exit 1", "start Docker"},

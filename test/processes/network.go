@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -33,7 +34,13 @@ type Network struct {
 
 // Build copies a program of this module, such as "node", to dir, and returns its path. Unlike
 // "go build", "go run" links it only if its source or the build tags have changed.
+//
+// The cached result of a test that calls Build depends on the sources. That does not hold for a call in TestMain.
 func Build(ctx context.Context, program, dir string, tags ...string) (string, error) {
+	if err := suitetest.StatSources(); err != nil {
+		return "", err
+	}
+
 	path := filepath.Join(dir, program+".program") // validator names contain no dot
 	c := exec.CommandContext(ctx, "go", "run", "-exec", "cp", "-tags", strings.Join(tags, ","), "github.com/posnet/posnet/cmd/"+program, path)
 	if out, err := c.CombinedOutput(); err != nil {
