@@ -53,7 +53,7 @@ $(NODE_MODULES): hack/page/package.json hack/page/package-lock.json
 
 .PHONY: no-js
 no-js:
-	@echo 'npm is not installed: the checks and tests of JavaScript are skipped (on Debian, install npm)'
+	@echo 'npm is not installed: the checks of JavaScript are skipped (on Debian, install npm)'
 
 .PHONY: page
 page: $(NODE_MODULES) ## Bundle the libraries of the web page into node/web (needs npm).
@@ -80,6 +80,7 @@ lint: $(if $(WITH_JS),lint-js,no-js) ## Check the format and run the linters, in
 	@unformatted=$$(find . -name node_modules -prune -o -name '*.go' -exec gofmt -l {} +) && test -z "$$unformatted" || \
 	{ echo "not formatted, run make fmt:" "$$unformatted" >&2; exit 1; }
 	$(TOOL) golangci-lint run ./...
+	cd hack/suite && "$$($(GO) tool -C ../.. -modfile=hack/tools/go.mod -n golangci-lint)" run ./...
 	$(GO) vet -C bench ./...
 
 .PHONY: lint-js
@@ -103,35 +104,61 @@ baseline: ## Record the interfaces of a release for "make compat" (RELEASE=commi
 	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive '$(RELEASE)' | tar -x -C "$$source" && \
 	$(GO) run -C hack/compat . -source "$$source" -record '$(RELEASE)' -only '$(ONLY)'
 
-.PHONY: test
-test: verify lint compat unit ## Run all checks and tests that need no cluster.
-
-.PHONY: control-plane
-control-plane: # Build the API server, the controllers and etcd for the tests. The first build takes longer than a test may.
-	@hack/kind-node/build.sh control-plane >/dev/null
+SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
 # With GOGC=400, programs use more memory and up to a quarter less processor time.
-.PHONY: unit
-unit: export GOGC ?= 400
-unit: control-plane $(if $(WITH_JS),$(NODE_MODULES),no-js) ## Run the tests. "make lint" runs go vet.
-	@for b in chromium chromium-browser google-chrome; do command -v $$b >/dev/null && exit; done; \
-	echo 'no browser is installed: the tests of the web page are skipped (on Debian, install chromium)'
-	GO='$(GO)' hack/unit.sh
+unit test-full race cover: export GOGC ?= 400
 
-# Packages in which goroutines share data.
-SHARING = ./client/... ./devnet/... ./node ./node/console ./node/engine ./node/internal/... ./node/p2p ./node/pool ./node/rpc/... ./node/store ./test/linearizability
+# The seed of all random tests: fixed, but new in each run of the second tier.
+unit race cover: SEED ?= 1
+test-full: SEED ?= $(NEW_SEED)
+NEW_SEED := $(shell date +%s)
+unit test-full race cover: export POSNET_TEST_SEED = $(SEED)
+unit test-full race cover: export RAPID_SEED = $(SEED)
+
+# The test cache does not see the seed of rapid.
+unit test-full race cover: export GOFLAGS += $(if $(filter 1,$(SEED)),,-count=1)
+
+test-full cover: export POSNET_TEST_FULL = 1
+test-full cover: TIER = -full
+
+# The steps of a test print in order, and the summary is last.
+.NOTPARALLEL:
+
+TEST_PROGRAMS = control-plane $(if $(WITH_JS),$(NODE_MODULES))
+
+.PHONY: test
+test: test-plan verify compat unit ## Check generated files and compatibility, and run the first tier of tests.
+
+.PHONY: unit
+unit: $(TEST_PROGRAMS) ## Run the first tier of tests (SEED=…).
+	@$(SUITE) run
+
+.PHONY: test-full
+test-full: test-plan $(TEST_PROGRAMS) ## Run both tiers with a new seed, then the race detector (SEED=…; needs a C compiler).
+	@echo 'The seed is $(SEED). Replay with: make test-full SEED=$(SEED)'
+	@$(SUITE) run $(TIER)
+
+.PHONY: test-plan
+test-plan: # Print what the tests have to fetch or compile.
+	@$(SUITE) plan $(TIER)
+
+.PHONY: control-plane
+control-plane: # Get the API server, the controllers and etcd for the tests. A build takes longer than a test may.
+	@bash hack/control-plane.sh >/dev/null
 
 .PHONY: race
 race: ## Run the tests of concurrent packages with the race detector (needs a C compiler).
-	CGO_ENABLED=1 $(GO) test -race -timeout 30m $(SHARING)
+	@$(SUITE) race
 
 .PHONY: test-race
 test-race: control-plane ## Run all tests with the race detector (needs a C compiler; slow).
 	CGO_ENABLED=1 $(GO) test -race -timeout 60m ./...
 
 .PHONY: cover
-cover: ## Run the tests and print the coverage.
-	$(GO) test -coverpkg=./... -coverprofile=cover.out ./...
+cover: $(TEST_PROGRAMS) ## Run both tiers and print the coverage, including that of child processes.
+	@data=$$(mktemp -d) && trap 'rm -rf "$$data"' EXIT && $(SUITE) run $(TIER) -cover "$$data" && \
+	$(GO) tool covdata textfmt -i="$$data" -pkg="$$($(GO) list ./... | paste -s -d , -)" -o=cover.out
 	@$(GO) tool cover -func=cover.out | tail -n 1
 
 .PHONY: fuzz

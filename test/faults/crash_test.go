@@ -7,19 +7,21 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 var (
 	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: one of each kind, but only two kills at failpoints")
 	faultFilter = flag.String("fault", "", "TestCrashes injects only faults whose name contains this text")
-	seed        = flag.Uint64("seed", 0, "seed of the faults and nodes of TestCrashes; 0: random")
+	seed        = flag.Uint64("seed", 0, "seed of the faults and nodes of TestCrashes; 0: that of the suite")
 )
 
 // TestCrashes injects faults into a network under load. It injects each fault once before it
 // repeats any. The seed determines the faults and nodes, but not the timing.
 func TestCrashes(t *testing.T) {
 	if *seed == 0 {
-		*seed = uint64(time.Now().UnixNano())
+		*seed = suitetest.Seed(t)
 	}
 	random := rand.New(rand.NewPCG(*seed, 0))
 	faults, count := append(allFaults(), failpointKills()...), *rounds

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -20,7 +21,7 @@ import (
 
 var (
 	rounds = flag.Int("rounds", 4, "number of faults")
-	seed   = flag.Uint64("seed", 0, "seed of the faults, nodes and reads; 0: random")
+	seed   = flag.Uint64("seed", 0, "seed of the faults, nodes and reads; 0: that of the suite")
 )
 
 // recoveryTimeout is how long a network may take to start, or to recover from a fault, on a busy
@@ -84,7 +85,7 @@ func startNetwork(t *testing.T, random *rand.Rand) *network {
 // match the state of the chain at its height.
 func TestLinearizable(t *testing.T) {
 	if *seed == 0 {
-		*seed = uint64(time.Now().UnixNano())
+		*seed = suitetest.Seed(t)
 	}
 	t.Cleanup(func() {
 		if t.Failed() {

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+
+	"gotest.tools/gotestsum/testjson"
+)
+
+const module = "github.com/posnet/posnet/"
+
+var errTestsFailed = errors.New("tests failed")
+
+// runSuite runs all jobs, prints a line for each package, and ends with the summary.
+func runSuite(ctx context.Context, out io.Writer, s suite) error {
+	reader, writer := io.Pipe()
+	var jobsErr error
+	go func() {
+		defer writer.Close()
+		jobsErr = runStages(ctx, writer, s.stages)
+	}()
+
+	formatter := testjson.NewEventFormatter(out, "pkgname", testjson.FormatOptions{HideEmptyPackages: true})
+	execution, err := testjson.ScanTestOutput(testjson.ScanConfig{
+		Stdout:                   reader,
+		Handler:                  progress{formatter, out},
+		IgnoreNonJSONOutputLines: true,
+	})
+	if err != nil {
+		return fmt.Errorf("read the output of go test: %w", err)
+	}
+
+	printSkipped(out, execution, s.omitted)
+	testjson.PrintSummary(out, execution, testjson.SummarizeAll&^testjson.SummarizeSkipped)
+
+	switch {
+	case len(execution.Failed()) > 0:
+		return errTestsFailed
+	case jobsErr != nil:
+		return jobsErr
+	case execution.Total() == len(execution.Skipped()):
+		return errors.New("no test ran")
+	}
+	return nil
+}
+
+// runStages writes the output of all jobs to out, in whole lines. A failed job does not prevent the others.
+func runStages(ctx context.Context, out *io.PipeWriter, stages [][]job) error {
+	var all error
+	for _, jobs := range stages {
+		errs := make([]error, len(jobs))
+		var wg sync.WaitGroup
+		for i, j := range jobs {
+			wg.Go(func() { errs[i] = runJob(ctx, out, j) })
+		}
+		wg.Wait()
+
+		all = errors.Join(all, errors.Join(errs...))
+	}
+	return all
+}
+
+func runJob(ctx context.Context, out io.Writer, j job) error {
+	cmd := j.goCommand(ctx, j.testArgs()...)
+
+	// The summary has one result for each name, so a package that runs twice needs a second name.
+	names := strings.NewReplacer(`"Package":"`+module, `"Package":"`+j.label())
+	cmd.Stdout = &lineWriter{out: out, replacer: names}
+	cmd.Stderr = &lineWriter{out: out, replacer: names}
+
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("%s in %s: %w", strings.Join(cmd.Args, " "), j.dir, err)
+	}
+	return nil
+}
+
+// lineWriter writes only whole lines, so that the events of concurrent jobs do not mix.
+type lineWriter struct {
+	out      io.Writer
+	replacer *strings.Replacer
+	partial  []byte
+}
+
+func (w *lineWriter) Write(data []byte) (int, error) {
+	w.partial = append(w.partial, data...)
+
+	end := bytes.LastIndexByte(w.partial, '\n') + 1
+	_, err := io.WriteString(w.out, w.replacer.Replace(string(w.partial[:end])))
+	w.partial = w.partial[end:]
+	return len(data), err
+}
+
+// progress prints events, and the messages of the go command.
+type progress struct {
+	formatter testjson.EventFormatter
+	out       io.Writer
+}
+
+func (p progress) Event(event testjson.TestEvent, execution *testjson.Execution) error {
+	return p.formatter.Format(event, execution)
+}
+
+func (p progress) Err(text string) error {
+	_, err := fmt.Fprintln(p.out, text)
+	return err
+}

@@ -1,0 +1,148 @@
+package main
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+// newModule returns a job for a module with one test file.
+func newModule(t *testing.T, source string) job {
+	t.Helper()
+
+	dir := t.TempDir()
+	err := os.CopyFS(dir, fstest.MapFS{
+		"go.mod":    {Data: []byte("module " + module + "example\n\ngo 1.26\n")},
+		"a_test.go": {Data: []byte("package a\n\nimport \"testing\"\n\n" + source + "\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return nestedModule(dir)
+}
+
+const passing = `func TestPass(t *testing.T) {}`
+
+func TestEveryFailureFailsTheSuite(t *testing.T) {
+	for name, c := range map[string]struct{ source, want string }{
+		"failed test":   {`func TestA(t *testing.T) { t.Error("wrong sum") }`, "wrong sum"},
+		"panic in init": {passing + "\n" + `func init() { panic("broken node") }`, "broken node"},
+		"syntax error":  {`func TestA(t *testing.T) {`, "expected"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			again := newModule(t, passing) // the same package, like that of the race detector
+			again.buildFlags = []string{"-tags=again"}
+
+			var out strings.Builder
+			stages := [][]job{{newModule(t, c.source)}, {again}}
+			err := runSuite(t.Context(), &out, suite{stages: stages})
+
+			if err == nil || !strings.Contains(out.String(), c.want) {
+				t.Errorf("got %v, want an error and %q in:\n%s", err, c.want, &out)
+			}
+		})
+	}
+}
+
+func TestJobThatCannotStartFailsTheSuite(t *testing.T) {
+	jobs := []job{newModule(t, passing), nestedModule(filepath.Join(t.TempDir(), "absent"))}
+
+	err := runSuite(t.Context(), &strings.Builder{}, suite{stages: [][]job{jobs}})
+	if err == nil || !strings.Contains(err.Error(), "absent") {
+		t.Errorf("got %v, want an error that names the directory", err)
+	}
+}
+
+func TestSuiteWithoutATestFails(t *testing.T) {
+	j := newModule(t, `func TestA(t *testing.T) { t.Skip("later") }`)
+
+	if err := runSuite(t.Context(), &strings.Builder{}, suite{stages: [][]job{{j}}}); err == nil {
+		t.Error("the suite passed")
+	}
+}
+
+func TestSummary(t *testing.T) {
+	j := newModule(t, passing+`
+func TestA(t *testing.T) { t.Log("started"); t.Skip("install a browser") }
+func TestB(t *testing.T) { t.Skip("install a browser") }`)
+
+	var out strings.Builder
+	if err := runSuite(t.Context(), &out, suite{stages: [][]job{{j}}, omitted: []string{"lessons"}}); err != nil {
+		t.Fatal(err)
+	}
+
+	want := `(?s)=== Skipped\ninstall a browser \(2 in example\)\nruns in make test-full: lessons\n\nDONE 3 tests, 2 skipped in \S+\n$`
+	if !regexp.MustCompile(want).MatchString(out.String()) {
+		t.Errorf("the output does not match %s:\n%s", want, &out)
+	}
+}
+
+func TestPlanNamesWhatIsMissing(t *testing.T) {
+	j := newModule(t, passing)
+	write := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(j.dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	write("a.go", "package a\n\nconst dir = `"+j.dir+"`\n") // no earlier run has compiled this
+	if got := planJob(t.Context(), j); !strings.HasPrefix(got, "compile 1 ") {
+		t.Errorf("before the build: %q", got)
+	}
+
+	if out, err := j.goCommand(t.Context(), "build").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if got := planJob(t.Context(), j); got != "" {
+		t.Errorf("after the build: %q", got)
+	}
+
+	write("a.go", "package a\n\nimport _ \"absent.example/b\"\n")
+	write("go.mod", "module example\n\ngo 1.26\n\nrequire absent.example/b v1.0.0\n")
+	write("go.sum", "absent.example/b v1.0.0 h1:AAAA\nabsent.example/b v1.0.0/go.mod h1:AAAA\n")
+	if got := planJob(t.Context(), j); !strings.HasPrefix(got, "fetch ") {
+		t.Errorf("without a module: %q", got)
+	}
+}
+
+// A module that is in no tier would lose its tests unnoticed.
+func TestEveryModuleWithTestsIsInATier(t *testing.T) {
+	t.Chdir(root)
+	jobs := slices.Concat(newSuite(true).stages...)
+	testFunction := regexp.MustCompile(`(?m)^func Test\w*\(\w+ \*testing\.T\)`)
+
+	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if slices.Contains([]string{".git", "node_modules", "testdata"}, entry.Name()) {
+			return filepath.SkipDir
+		}
+		if !strings.HasSuffix(path, "_test.go") {
+			return nil
+		}
+
+		source, err := os.ReadFile(path)
+		dir := moduleOf(path)
+		if testFunction.Match(source) && !slices.ContainsFunc(jobs, func(j job) bool { return j.dir == dir }) {
+			t.Errorf("%s has tests, but no job runs the module %s", path, dir)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func moduleOf(path string) string {
+	dir := filepath.Dir(path)
+	if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil || dir == "." {
+		return filepath.ToSlash(dir)
+	}
+	return moduleOf(dir)
+}
