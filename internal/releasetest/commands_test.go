@@ -1,7 +1,6 @@
 package releasetest
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -13,19 +12,12 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/processes"
 	"github.com/posnet/posnet/verify"
 )
 
 // TestUpgrade follows docs/upgrading.md with the files of each release.
 func TestUpgrade(t *testing.T) {
-	program, err := processes.Build(t.Context(), "posnet", t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	forEachRelease(t, func(f *fixture) {
-		f.program = program
 		id := f.status.NetworkID.String()
 
 		for _, name := range []string{".DS_Store", "genesis.json~", "alice/Thumbs.db", "alice/data/.DS_Store"} {
@@ -77,12 +69,12 @@ func (f *fixture) verify() (r verify.Report) {
 
 func (f *fixture) checkStoredChain() {
 	var reported verify.Report
-	f.must(json.Unmarshal(f.read("reported/verify.json"), &reported))
+	f.decode("reported/verify.json", &reported)
 	want := reported.Chains[0]
 
 	before := f.hashFiles()
 	got := f.verify().Chains[0]
-	if got.HeadHash != want.HeadHash || *got.State != *want.State || !maps.Equal(got.Records, want.Records) {
+	if got.HeadHash != want.HeadHash || !reflect.DeepEqual(got.State, want.State) || !maps.Equal(got.Records, want.Records) {
 		f.Errorf("posnet verify reports %+v, and the release %+v", got, want)
 	}
 	if !maps.Equal(before, f.hashFiles()) {
@@ -113,9 +105,7 @@ func (f *fixture) checkBalances(c *client.Client) {
 
 // checkNewValidator adds a validator, which needs the authority's key and block sync of the whole chain.
 func (f *fixture) checkNewValidator() {
-	manifest := bytes.Replace(f.read("network.yaml"),
-		[]byte("  builder:"), []byte("    - {name: carol, stake: 5}\n  builder:"), 1)
-	f.must(os.WriteFile(f.path("network.yaml"), manifest, 0o600))
+	f.replace("network.yaml", "  builder:", "    - {name: carol, stake: 5}\n  builder:")
 
 	api, stop := f.up("-f", "network.yaml")
 	carol := f.dial(api.Address(2), f.status.Height+2)

@@ -9,11 +9,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -24,44 +26,73 @@ import (
 
 const networkDir = ".posnet/stored"
 
+// The kinds of fixtures, as the names of the archives end.
+const (
+	basicKind   = ""
+	dataKind    = "data"
+	stakingKind = "staking"
+)
+
 // fixture is an unpacked fixture, and the working directory of commands.
 type fixture struct {
 	*testing.T
 	release string
 	dir     string
-	program string // posnet of this tree
 	genesis *genesis.Genesis
 
-	// As the release reported them.
+	// As the release reported them. Only a basic fixture has blocks and balances.
 	status   message.Status
 	blocks   message.Blocks
 	balances []message.Balance
 }
 
+// forEachRelease runs a test with the basic fixture of each release.
 func forEachRelease(t *testing.T, test func(f *fixture)) {
+	forEachFixture(t, []string{basicKind}, test)
+}
+
+// forEachFixture runs a test with each fixture of these kinds, in parallel with all other tests.
+func forEachFixture(t *testing.T, kinds []string, test func(f *fixture)) {
+	t.Parallel()
+
 	entries, err := archives.ReadDir("testdata")
 	if err != nil {
 		t.Fatal(err)
 	}
 
+	found := map[string]bool{}
 	for _, entry := range entries {
-		release := strings.TrimSuffix(entry.Name(), ".tar.gz")
+		name := strings.TrimSuffix(entry.Name(), ".tar.gz")
+		release, kind, _ := strings.Cut(name, "-")
+		if !slices.Contains(kinds, kind) {
+			continue
+		}
+		found[kind] = true
 
-		t.Run(release, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			f := &fixture{T: t, release: release, dir: Unpack(t, release)}
-			f.must(json.Unmarshal(f.read("reported/status.json"), &f.status))
-			f.must(json.Unmarshal(f.read("reported/blocks.json"), &f.blocks))
-			f.must(json.Unmarshal(f.read("reported/balances.json"), &f.balances))
-
-			var err error
-			f.genesis, err = genesis.Load(f.path(networkDir, "genesis.json"))
-			f.must(err)
-
+			f := &fixture{T: t, release: release, dir: Unpack(t, name)}
+			f.load(kind)
 			test(f)
 		})
 	}
+
+	if len(found) != len(kinds) {
+		t.Errorf("there are fixtures of the kinds %v, want %q", found, kinds)
+	}
+}
+
+func (f *fixture) load(kind string) {
+	f.decode("reported/status.json", &f.status)
+	if kind == basicKind {
+		f.decode("reported/blocks.json", &f.blocks)
+		f.decode("reported/balances.json", &f.balances)
+	}
+
+	var err error
+	f.genesis, err = genesis.Load(f.path(networkDir, "genesis.json"))
+	f.must(err)
 }
 
 func (f *fixture) must(err error) {
@@ -81,6 +112,24 @@ func (f *fixture) read(name string) []byte {
 	f.must(err)
 
 	return data
+}
+
+func (f *fixture) decode(name string, into any) {
+	f.Helper()
+
+	f.must(json.Unmarshal(f.read(name), into))
+}
+
+// replace replaces the first occurrence of a text in a file.
+func (f *fixture) replace(name, text, replacement string) {
+	f.Helper()
+
+	before, after, found := strings.Cut(string(f.read(name)), text)
+	if !found {
+		f.Fatalf("%s does not contain %q", name, text)
+	}
+
+	f.must(os.WriteFile(f.path(name), []byte(before+replacement+after), 0o600))
 }
 
 func (f *fixture) keys(validator string) config.Keys {
@@ -105,7 +154,10 @@ func (f *fixture) hashFiles() map[string]types.Hash {
 }
 
 func (f *fixture) command(args ...string) *exec.Cmd {
-	cmd := exec.Command(f.program, args...)
+	program, err := buildPosnet()
+	f.must(err)
+
+	cmd := exec.Command(program, args...)
 	cmd.Dir = f.dir
 	cmd.Env = append(os.Environ(), "XDG_CONFIG_HOME="+f.path("config"), "HOME="+f.dir)
 
@@ -128,6 +180,17 @@ func (f *fixture) posnet(args ...string) []byte {
 	return out
 }
 
+// checkFails runs a command that must exit with code 1, and whose error must contain a text.
+func (f *fixture) checkFails(want string, args ...string) {
+	f.Helper()
+
+	cmd := f.command(args...)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), want) {
+		f.Errorf("posnet %v: %v, want exit code 1 and %q:\n%s", args, err, want, out)
+	}
+}
+
 func (f *fixture) ports(n int) *freeport.Block {
 	ports, err := freeport.Allocate(n)
 	f.must(err)
@@ -136,9 +199,9 @@ func (f *fixture) ports(n int) *freeport.Block {
 	return ports
 }
 
-// up runs a network of up to three validators, and returns their API ports.
+// up runs a network of up to four validators, and returns their API ports.
 func (f *fixture) up(args ...string) (api *freeport.Block, stop func()) {
-	api = f.ports(3)
+	api = f.ports(4)
 	_, port, err := net.SplitHostPort(api.Address(0))
 	f.must(err)
 
@@ -160,7 +223,25 @@ func (f *fixture) up(args ...string) (api *freeport.Block, stop func()) {
 	return api, stop
 }
 
-// dial connects to a node once it is ready and has a height.
+// startAlone runs alice's node without peers, with a builder rule, and returns the address of its API.
+func (f *fixture) startAlone(rule string) string {
+	file, err := config.Open(f.path(networkDir, "alice", "config.json"))
+	f.must(err)
+
+	c := file.Config()
+	c.DataDir = f.path(networkDir, "alice", c.DataDir)
+	c.Listen = config.Listen{P2P: "127.0.0.1:0", API: "127.0.0.1:0"}
+	c.Peers = nil
+	c.Builder.When = rule
+
+	n, err := node.Start(f.Context(), node.Options{Genesis: f.genesis, Config: c, Keys: f.keys("alice")})
+	f.must(err)
+	f.Cleanup(func() { f.must(n.Close()) })
+
+	return n.Addresses().API
+}
+
+// dial connects to a node once it is ready and has indexed a height.
 func (f *fixture) dial(address string, height uint64) *client.Client {
 	f.Helper()
 
@@ -175,6 +256,9 @@ func (f *fixture) dial(address string, height uint64) *client.Client {
 		s, err := c.Status(f.Context())
 		if err == nil && (!s.Ready || s.Height < height) {
 			return fmt.Errorf("height %d of %d, %s", s.Height, height, s.NotReadyReason)
+		}
+		if err == nil && (s.Index == nil || s.Index.Head < height) {
+			return fmt.Errorf("the index is %+v", s.Index)
 		}
 		return err
 	})

@@ -1,12 +1,25 @@
 // Package releasetest provides the files that the programs of each release have written, for tests of
-// upgrades. write-fixture.sh creates a fixture. That of a release never changes.
+// upgrades. write-fixture.sh creates a fixture. That of a release never changes. Each one contains:
 //
-//	network.yaml     the manifest: alice is a quorum without bob
+//	network.yaml     the manifest
 //	.posnet/stored   the directory of the stopped network
 //	reported/        what the release reported about the chain
-//	proof.json       a proof of the last record
-//	snapshot.yaml    the accounts, from f1d728b on
-//	config/          the key store with the key "mine", from f1d728b on
+//	proof.json       a proof of a record
+//
+// The basic fixture has the name of its release. In its network, alice is a quorum without bob. From f1d728b on,
+// it also contains:
+//
+//	snapshot.yaml    the accounts
+//	config/          the key store with the key "mine"
+//
+// From 5d71f238 on, there are two more kinds. RELEASE-data has one validator, records with data, and a stored
+// segment of the index. RELEASE-staking has pending, bonded, exiting and unbonding tokens. Its quorum needs alice
+// and bob; carol is jailed, and dave is banned. It also contains:
+//
+//	snapshot.yaml        the accounts
+//	restored.yaml        the manifest of a network that starts from them
+//	trusted-block.txt    HEIGHT:HASH of a block
+//	trusted-proof.json   a proof that starts at this block
 package releasetest
 
 import (
@@ -25,7 +38,7 @@ import (
 //go:embed testdata/*.tar.gz
 var archives embed.FS
 
-// Unpack writes the fixture of a release to a temporary directory and returns its path.
+// Unpack writes a fixture, such as "f1d728b" or "5d71f238-data", to a temporary directory and returns its path.
 func Unpack(t testing.TB, release string) string {
 	t.Helper()
 

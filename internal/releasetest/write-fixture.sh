@@ -1,29 +1,25 @@
 #!/usr/bin/env bash
-# Runs a small network with the posnet command of a release, and stores its files in testdata/RELEASE.tar.gz.
+# Builds the posnet command of a release from git, runs a small network with it, and stores the files in testdata.
 # An archive keeps file modes, empty files and line ends in every clone.
 #
-#   internal/releasetest/write-fixture.sh RELEASE POSNET
+#   internal/releasetest/write-fixture.sh RELEASE [KIND]
 #
-# POSNET is cmd/posnet, built from the release. Needs Go, jq, GNU tar, and free ports PORT to PORT+2.
+# KIND names a script in writers/; the default is basic. Needs Go, jq, GNU tar, and free ports PORT to PORT+4.
 set -euo pipefail
 
 release=$1
-posnet=$(realpath "$2")
-testdata=$(realpath "$(dirname "$0")")/testdata
-archive=$testdata/$release.tar.gz
+kind=${2:-basic}
+package=$(realpath "$(dirname "$0")")
+testdata=$package/testdata
+archive=$testdata/$release-$kind.tar.gz
+archive=${archive/%-basic.tar.gz/.tar.gz}
 port=${PORT:-9470}
 url=127.0.0.1:$port
 
-secret=$(printf '07%.0s' {1..32}) # public, like all keys of a fixture
-mine=ea4a6c63e29c520abef5507b132ec5f9954776aebebe7b92421eea691446d22c
-faucet=00000000-0000-0000-0000-000000000000
-open=11111111-1111-4111-8111-111111111111
-not_a_key=02$(printf '0%.0s' {1..62})
-
 work=$(mktemp -d)
+posnet=$work/posnet
 pid=
 trap '[ -z "$pid" ] || stop; rm -rf "$work"' EXIT
-cd "$work"
 
 # call OP [ARGS] prints the response unchanged: jq would round the times of records.
 call() {
@@ -34,7 +30,7 @@ call() {
 holds() { call "$1" "${3:-}" | jq -e "$2"; }
 
 await() {
-  for _ in {1..300}; do
+  for _ in {1..600}; do
     if "$@" >/dev/null 2>&1; then return; fi
     sleep 0.2
   done
@@ -42,35 +38,10 @@ await() {
   return 1
 }
 
-commit() {
-  local height
-  height=$(call status | jq .height)
-  "$posnet" call --url "$url" "{\"op\":\"merge\",\"args\":{\"pool\":[$1]}}"
-  await holds status ".height > $height"
-}
-
-# start STAKE runs the network until alice has this stake.
-start() {
-  cat >network.yaml <<EOF
-apiVersion: posnet.dev/v1alpha1
-kind: PosNetwork
-metadata: {name: stored}
-spec:
-  validators:
-    - {name: alice, stake: $1}
-    - {name: bob, stake: 20}
-  builder: {when: "pool.size >= 1", interval: 50ms}
-  consensus: {minBlockInterval: 50ms}
-  ledger:
-    openAccounts: true
-    accounts: [{account: "$open", balance: 500}]
-  faucet: {enabled: true}
-  console: {enabled: true, guests: true}
-EOF
-  "$posnet" up -f network.yaml --plain --api-port "$port" --console-port $((port + 2)) --p2p-port 0 --metrics-port 0 &
+# up ARGS starts a network.
+up() {
+  "$posnet" up "$@" --plain --api-port "$port" --console-port $((port + 4)) --p2p-port 0 --metrics-port 0 &
   pid=$!
-  await holds validators "any(.validators[]; .stake == $1)"
-  await holds status .voting
 }
 
 stop() {
@@ -79,48 +50,29 @@ stop() {
   pid=
 }
 
-# send NONCE AMOUNT commits a signed transfer.
-send() {
-  commit "$(go run -C "$testdata" transfer.go -secret "$secret" -network "$(call status | jq -r .networkId)" \
-    -to "$open" -nonce "$1" -amount "$2")"
+# report GROUP/NAME ARGS runs a command, and stores its arguments and its output. Tests run it again.
+report() {
+  local file=reported/$1
+  shift
+  mkdir -p "$(dirname "$file")"
+  printf '%s\n' "$@" >"$file.args"
+  POSNET_URL=$url "$posnet" "$@" >"$file.json"
 }
 
-start 30
-"$posnet" mint --url "$url" "$mine" 1000
-send 0 10
-commit "{\"sender\":\"$open\",\"receiver\":\"$mine\",\"amount\":3}"
-commit "{\"type\":\"reading\",\"author\":\"$open\",\"bpm\":72}"
-if [ "$release" = 8bc7d42 ]; then # records that later rules reject
-  commit "{\"sender\":\"$faucet\",\"receiver\":\"$not_a_key\",\"amount\":7}"
-  commit "{\"sender\":\"$faucet\",\"receiver\":\"$open\",\"amount\":9,\"t\":1500000000}"
-fi
+mkdir -p "$work/source" "$work/fixture/reported"
+git -C "$package/../.." archive "$release" | tar -x -C "$work/source"
+go build -C "$work/source" -trimpath -o "$posnet" ./cmd/posnet
 
-# A guest enters the draw and leaves it.
-exec 3<>"/dev/tcp/127.0.0.1/$((port + 2))"
-printf '50\n70\n' >&3
-await holds blocks 'any(.blocks[]; .guest)'
-exec 3>&-
-await holds blocks 'any(.blocks[].items[]; .type == "leave")'
-stop
-
-start 80
-send 1 20
-send 2 30
-send 3 40
-
-mkdir reported
-call status >reported/status.json
-call blocks '{"ids":true,"certified":true}' >reported/blocks.json
-for account in "$mine" "$open" "$not_a_key" $(jq -r '.authority, .validators[].key' .posnet/stored/genesis.json); do
-  call balance "{\"account\":\"$account\"}"
-done | jq -s . >reported/balances.json
-
-"$posnet" proof --url "$url" "$(jq -r '.blocks[-1].items[0].id' reported/blocks.json)" --write proof.json
-if [ "$release" != 8bc7d42 ]; then
-  XDG_CONFIG_HOME=$work/config "$posnet" key import mine <<<"$secret"
-  "$posnet" snapshot save saved --url "$url" >snapshot.yaml
-fi
-stop
+cd "$work/fixture"
+# shellcheck source=/dev/null
+. "$package/writers/$kind.sh"
 
 "$posnet" verify .posnet/stored -o json >reported/verify.json
-tar --sort=name --owner=0 --group=0 --numeric-owner --exclude=node.log --exclude=network.log -czf "$archive" .
+jq -e --slurpfile status reported/status.json '.chains[0].headHash == $status[0].headHash' reported/verify.json
+
+find . \( -name node.log -o -name network.log \) -delete
+if grep -rlF "$work" .; then
+  echo "these files contain the path $work" >&2
+  exit 1
+fi
+tar --sort=name --owner=0 --group=0 --numeric-owner -czf "$archive" .

@@ -1,0 +1,28 @@
+package releasetest
+
+import (
+	"context"
+	"log"
+	"os"
+	"sync"
+	"testing"
+
+	"github.com/posnet/posnet/test/processes"
+)
+
+var programDir string
+
+// buildPosnet returns the path of the posnet command of this tree.
+var buildPosnet = sync.OnceValues(func() (string, error) {
+	return processes.Build(context.Background(), "posnet", programDir)
+})
+
+func TestMain(m *testing.M) {
+	var err error
+	if programDir, err = os.MkdirTemp("", "releasetest"); err != nil {
+		log.Fatal(err)
+	}
+	defer os.RemoveAll(programDir)
+
+	m.Run()
+}

@@ -1,0 +1,50 @@
+package releasetest
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"testing"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+func TestSnapshotWithStakingIsRestored(t *testing.T) {
+	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
+		var liquid, restored message.Balance
+		f.decode("reported/node/balance-dev0.json", &liquid)
+		f.decode("reported/restored/balance-dev0.json", &restored)
+		if restored.Balance <= liquid.Balance {
+			f.Fatalf("the snapshot returns no delegated tokens: %+v became %+v", liquid, restored)
+		}
+
+		api, _ := f.up("-f", "restored.yaml", "-f", "snapshot.yaml")
+		f.dial(api.Address(0), 0)
+		f.checkReports("restored", "--url", api.Address(0))
+
+		f.posnet("send", "--url", api.Address(0), "--from", "dev0", "--to", "dev1", fmt.Sprint(restored.Balance))
+	})
+}
+
+// The checksum covers the accounts and their block.
+func TestSnapshotIsSavedAsByTheRelease(t *testing.T) {
+	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
+		address := f.startAlone("false")
+		f.dial(address, f.status.Height)
+
+		checksum := regexp.MustCompile(`"checksum":"\w+"`)
+		saved := f.posnet("snapshot", "save", "saved", "--url", address)
+		if want := checksum.Find(f.read("snapshot.yaml")); want == nil || !bytes.Contains(saved, want) {
+			f.Errorf("the snapshot lacks %s:\n%s", want, saved)
+		}
+	})
+}
+
+func TestTamperedSnapshotIsRejected(t *testing.T) {
+	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
+		f.replace("snapshot.yaml", `"balance":`, `"balance":1`)
+
+		f.checkFails("checksum", "up", "-f", "restored.yaml", "-f", "snapshot.yaml",
+			"--api-port", "0", "--p2p-port", "0", "--metrics-port", "0", "--", "true")
+	})
+}
