@@ -168,6 +168,10 @@ func parties(r *types.Record) (from, to types.Account) {
 		return r.Sender, types.KeyedAccount(r.Validator)
 	case types.Undelegate, types.Unjail:
 		return types.KeyedAccount(r.Validator), r.Sender
+	case types.Entry, types.Leave:
+		return types.KeyedAccount(r.Session), types.Account{}
+	case types.Equivocation:
+		return types.KeyedAccount(r.DoubleSign.Validator), types.Account{}
 	}
 
 	return r.Sender, r.Receiver
