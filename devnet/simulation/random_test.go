@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 var randomSeeds = flag.Uint64("seeds", 1, "number of random tests of each network")
@@ -61,7 +62,8 @@ func TestUnusualNetworks(t *testing.T) {
 func passRandomTests(t *testing.T, n *v1alpha1.PosNetwork) {
 	t.Helper()
 
-	for seed := range *randomSeeds {
+	first := suitetest.FirstSeed(t)
+	for seed := first; seed < first+*randomSeeds; seed++ {
 		test := simulation.RandomTest(n, seed)
 		if verdict, message := simulate(t, n, test, seed); verdict != v1alpha1.VerdictPassed {
 			spec, _ := json.Marshal(test.Spec)

@@ -35,8 +35,9 @@ var firstTier = []job{
 		name: "posnet",
 		dir:  ".",
 		// Many tests wait for blocks or processes, so more packages run at a time than there are processors.
+		// Those that wait longest start first, so that no processor is idle at the end.
 		flags:    []string{"-p=" + strconv.Itoa(runtime.NumCPU()+2)},
-		packages: []string{"./..."},
+		packages: []string{"./test/...", "./controllers", "./..."},
 	},
 	{name: "fail points", dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}},
 	nestedModule("hack/compat"),

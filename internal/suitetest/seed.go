@@ -12,6 +12,9 @@ const (
 
 	// DefaultSeed is the seed of the first tier.
 	DefaultSeed = 1
+
+	// seedsPerRange is more than any test runs, so that the ranges of two seeds of the suite do not overlap.
+	seedsPerRange = 1_000_000
 )
 
 // Seed returns the seed for a random test. If the test fails, it logs how to run it again with that seed.
@@ -23,9 +26,9 @@ func Seed(t testing.TB) uint64 {
 		return DefaultSeed
 	}
 
-	seed, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		t.Fatalf("%s is %q: set it to an unsigned integer", SeedVariable, text)
+	seed, err := strconv.ParseUint(text, 10, 32)
+	if err != nil || seed == 0 {
+		t.Fatalf("%s is %q: set it to a positive 32-bit integer", SeedVariable, text)
 	}
 
 	t.Cleanup(func() {
@@ -35,4 +38,11 @@ func Seed(t testing.TB) uint64 {
 		}
 	})
 	return seed
+}
+
+// FirstSeed returns the first of a range of seeds, for a test that runs many. It is 0 in the first tier.
+func FirstSeed(t testing.TB) uint64 {
+	t.Helper()
+
+	return (Seed(t) - DefaultSeed) * seedsPerRange
 }

@@ -1,17 +1,20 @@
 package sim
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/p2p"
 )
 
 // TestEngineSeeds runs random networks of whole nodes.
 func TestEngineSeeds(t *testing.T) {
-	total := testSeeds(t, *engines, RandomEngineScenario)
+	count := cmp.Or(*engines, suitetest.ByTier(50, 300))
+	total := testSeeds(t, count, RandomEngineScenario)
 	if total.Records == 0 || total.Dropped == 0 || total.Resumed == 0 || total.Fetched == 0 || total.Evidence == 0 || total.PowerFailures == 0 || total.StateSyncs == 0 {
-		t.Errorf("a required event did not occur in %d seeds", *engines)
+		t.Errorf("a required event did not occur in %d seeds", count)
 	}
 }
 

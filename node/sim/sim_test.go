@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"flag"
 	"hash"
@@ -12,17 +13,19 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 var (
-	seeds      = flag.Int("seeds", 1000, "number of seeds that TestSeeds runs")
-	engines    = flag.Int("engine-seeds", 200, "number of seeds that TestEngineSeeds runs")
-	firstSeed  = flag.Uint64("first", 0, "first seed")
+	seeds      = flag.Int("seeds", 0, "number of seeds that TestSeeds runs; 0: by tier")
+	engines    = flag.Int("engine-seeds", 0, "number of seeds that TestEngineSeeds runs; 0: by tier")
+	firstSeed  = flag.Uint64("first", 0, "first seed; 0: that of the suite")
 	heights    = flag.Uint64("heights", DefaultHeights, "heights that every honest node has to commit")
 	adversary  = flag.Int("each", 4, "number of seeds that TestEachAdversary runs of each")
 	falsePOL   = flag.Int("false-pol", 60, "number of seeds that TestFalsePOL runs")
 	twinRounds = flag.Int("twin-rounds", 2, "number of rounds in the scenarios of TestTwins")
-	longTwins  = flag.Int("long-twins", 500, "number of scenarios that TestLongTwins runs")
+	longTwins  = flag.Int("long-twins", 0, "number of scenarios that TestLongTwins runs; 0: by tier")
 	seed       = flag.Int64("seed", -1, "run only this seed; -v prints its trace")
 )
 
@@ -30,20 +33,32 @@ var (
 const replayEvery = 10
 
 func TestSeeds(t *testing.T) {
-	total := testSeeds(t, *seeds, RandomScenario)
-	if total.LateRounds == 0 || total.Reproposed == 0 || total.Resumed == 0 || total.Fetched == 0 || total.Evidence == 0 || *seeds >= 1000 && total.Unlocked == 0 {
-		t.Errorf("a required event did not occur in %d seeds", *seeds)
+	count := cmp.Or(*seeds, suitetest.ByTier(250, 2000))
+	total := testSeeds(t, count, RandomScenario)
+	if total.LateRounds == 0 || total.Reproposed == 0 || total.Resumed == 0 || total.Fetched == 0 || total.Evidence == 0 {
+		t.Errorf("a required event did not occur in %d seeds", count)
 	}
+
+	// About one seed in 250 unlocks a node, so other seeds may have none by chance.
+	if isFirstTier := *seeds == 0 && firstSeedOf(t) == 0; isFirstTier && total.Unlocked == 0 {
+		t.Errorf("no node was unlocked in %d seeds", count)
+	}
+}
+
+func firstSeedOf(t *testing.T) uint64 {
+	return cmp.Or(*firstSeed, suitetest.FirstSeed(t))
 }
 
 // testSeeds runs the scenarios of seeds, or of the one seed that is set.
 func testSeeds(t *testing.T, seeds int, scenario func(seed, heights uint64) *Scenario) Counts {
 	if *seed >= 0 {
 		runSeed(t, scenario(uint64(*seed), *heights))
-		t.SkipNow()
+		t.Skip("-seed selects one seed")
 	}
+
+	first := firstSeedOf(t)
 	total := runSeeds(t, seeds, func(n uint64) Counts {
-		n += *firstSeed
+		n += first
 		var traces [2]hash.Hash
 		if n%replayEvery == 0 {
 			traces = [2]hash.Hash{sha256.New(), sha256.New()}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -9,16 +10,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
 
-var stakingSeeds = flag.Int("staking-seeds", 24, "number of seeds that TestStakingSeeds runs")
+var stakingSeeds = flag.Int("staking-seeds", 0, "number of seeds that TestStakingSeeds runs; 0: by tier")
 
 // TestStakingSeeds runs random networks of whole nodes with staking.
 func TestStakingSeeds(t *testing.T) {
-	total := testSeeds(t, *stakingSeeds, randomStakingScenario)
+	seeds := cmp.Or(*stakingSeeds, suitetest.ByTier(24, 100))
+	total := testSeeds(t, seeds, randomStakingScenario)
 
 	for event, count := range map[string]int{
 		"delegation": total.Delegations, "payout": total.Payouts, "ban": total.Banned, "unjail": total.Unjailed,
@@ -26,7 +29,7 @@ func TestStakingSeeds(t *testing.T) {
 		"crash": total.Crashes, "equivocation": total.Evidence,
 	} {
 		if count == 0 {
-			t.Errorf("no %s occurred in %d seeds", event, *stakingSeeds)
+			t.Errorf("no %s occurred in %d seeds", event, seeds)
 		}
 	}
 }

@@ -1,9 +1,12 @@
 package sim
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"sync/atomic"
 	"testing"
+
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 // TestTwins runs all Twins scenarios with up to a number of rounds, on all cores, until one fails.
@@ -30,8 +33,9 @@ func TestTwins(t *testing.T) {
 
 // TestLongTwins runs some of the million scenarios of four rounds.
 func TestLongTwins(t *testing.T) {
-	for seed := range uint64(*longTwins) {
-		c := randomTwins(seeded(seed, 4), 4)
+	first := suitetest.FirstSeed(t)
+	for n := range uint64(cmp.Or(*longTwins, suitetest.ByTier(100, 500))) {
+		c := randomTwins(seeded(first+n, 4), 4)
 		if r, _ := c.Run(nil); r.Err != nil {
 			t.Fatalf("%v: %v", c, r.Err)
 		}

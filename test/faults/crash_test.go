@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: one of each kind, but only two kills at failpoints")
+	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: one of each kind, but in the first tier only two kills at failpoints")
 	faultFilter = flag.String("fault", "", "TestCrashes injects only faults whose name contains this text")
 	seed        = flag.Uint64("seed", 0, "seed of the faults and nodes of TestCrashes; 0: that of the suite")
 )
@@ -25,7 +25,7 @@ func TestCrashes(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(*seed, 0))
 	faults, count := append(allFaults(), failpointKills()...), *rounds
-	if count == 0 {
+	if count == 0 && !suitetest.IsFull() {
 		faults = append(allFaults(), randomFailpointKills(random)...)
 	}
 	faults = slices.DeleteFunc(faults, func(b fault) bool { return !strings.Contains(b.name, *faultFilter) })
@@ -35,9 +35,10 @@ func TestCrashes(t *testing.T) {
 	if count == 0 {
 		count = len(faults)
 	}
+	replayRounds := suitetest.ByTier(*rounds, count)
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("to repeat these faults: go test ./test/faults -run TestCrashes -v -rounds %d -seed %d -fault %q", *rounds, *seed, *faultFilter)
+			t.Logf("to repeat these faults: go test ./test/faults -run TestCrashes -v -rounds %d -seed %d -fault %q", replayRounds, *seed, *faultFilter)
 		}
 	})
 	a := startTestbed(t, random)
