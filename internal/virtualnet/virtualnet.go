@@ -14,10 +14,16 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
-// backlog is the number of connections that a listener queues, as on Linux.
-const backlog = 4096
+const (
+	// backlog is the number of connections that a listener queues, as on Linux.
+	backlog = 4096
+	// lingerTime passes after a test. net/http sleeps for half of it before it closes a connection with unread
+	// input, and synctest fails a test that leaves a sleeping goroutine.
+	lingerTime = time.Second
+)
 
 var (
 	virtualTests sync.Map // set of testing.TB
@@ -31,7 +37,10 @@ func Test(t *testing.T, test func(*testing.T)) {
 
 	synctest.Test(t, func(t *testing.T) {
 		virtualTests.Store(t, true)
-		t.Cleanup(func() { virtualTests.Delete(t) })
+		t.Cleanup(func() {
+			virtualTests.Delete(t)
+			time.Sleep(lingerTime)
+		})
 
 		test(t)
 	})

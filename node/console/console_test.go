@@ -15,23 +15,22 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // testTimeout is how long a test waits for what must happen.
-const testTimeout = 20 * time.Second
+const testTimeout = await.Timeout
 
 func start(t testing.TB, f *fakeBackend, o console.Options) (address string, stop func()) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := virtualnet.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
 	go func() { stopped <- console.New(f, o).Serve(ctx, l) }()
@@ -58,13 +57,13 @@ func serve(t *testing.T, f *fakeBackend, o console.Options) string {
 // testClient is what nc does: text in, text out.
 type testClient struct {
 	t *testing.T
-	*net.TCPConn
+	net.Conn
 	in *bufio.Reader
 }
 
 func connect(t *testing.T, address string) *testClient {
 	t.Helper()
-	c, err := net.Dial("tcp", address)
+	c, err := virtualnet.Dial(t.Context(), "tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +71,7 @@ func connect(t *testing.T, address string) *testClient {
 	if err := c.SetDeadline(time.Now().Add(testTimeout)); err != nil {
 		t.Fatal(err)
 	}
-	return &testClient{t, c.(*net.TCPConn), bufio.NewReader(c)}
+	return &testClient{t, c, bufio.NewReader(c)}
 }
 
 // expect checks that exactly want comes next.
@@ -110,7 +109,7 @@ func (p *testClient) readAll() string {
 
 func (p *testClient) typeText(text string) {
 	p.t.Helper()
-	if _, err := io.WriteString(p.TCPConn, text); err != nil {
+	if _, err := io.WriteString(p.Conn, text); err != nil {
 		p.t.Fatal(err)
 	}
 }
@@ -138,40 +137,42 @@ func eventually(t testing.TB, what string, holds func() bool) {
 }
 
 func TestGuestPlays(t *testing.T) {
-	f := newFakeBackend()
-	p := connect(t, serve(t, f, console.Options{}))
-	p.expect("Enter token balance:")
-	p.typeText("100\n")
-	greeting := p.readUntil("\nEnter a new BPM:")
-	p.typeText("  61 \r\n") // as telnet sends it
-	p.expect("\nEnter a new BPM:")
-	p.typeText("62\n")
-	p.expect("\nEnter a new BPM:")
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		p := connect(t, serve(t, f, console.Options{}))
+		p.expect("Enter token balance:")
+		p.typeText("100\n")
+		greeting := p.readUntil("\nEnter a new BPM:")
+		p.typeText("  61 \r\n") // as telnet sends it
+		p.expect("\nEnter a new BPM:")
+		p.typeText("62\n")
+		p.expect("\nEnter a new BPM:")
 
-	entries := f.allEntries()
-	if len(entries) != 2 || entries[0].balance != 100 || entries[0].bpm != 61 || entries[1].bpm != 62 || entries[1].balance != 100 {
-		t.Fatalf("the node received %+v", entries)
-	}
-	key := entries[0].session.Public()
-	if key != entries[1].session.Public() {
-		t.Error("the session changed its key")
-	}
-	want := "You are guest " + key.String() + " with a balance of 100, one of at most 10 guests. You see who wins each block, and every 30s the newest 100 blocks.\n\nEnter a new BPM:"
-	if greeting != want {
-		t.Errorf("greeting %q, want %q", greeting, want)
-	}
+		entries := f.allEntries()
+		if len(entries) != 2 || entries[0].balance != 100 || entries[0].bpm != 61 || entries[1].bpm != 62 || entries[1].balance != 100 {
+			t.Fatalf("the node received %+v", entries)
+		}
+		key := entries[0].session.Public()
+		if key != entries[1].session.Public() {
+			t.Error("the session changed its key")
+		}
+		want := "You are guest " + key.String() + " with a balance of 100, one of at most 10 guests. You see who wins each block, and every 30s the newest 100 blocks.\n\nEnter a new BPM:"
+		if greeting != want {
+			t.Errorf("greeting %q, want %q", greeting, want)
+		}
 
-	other := connect(t, p.RemoteAddr().String())
-	other.expect("Enter token balance:")
-	f.commit(alice, 0)
-	p.expect("\nwinning validator: alice\n")
-	other.expect("\nwinning validator: alice\n")
-	f.commit(key, 62)
-	p.expect("\nwinning validator: " + key.String() + " (you!)\n")
-	other.expect("\nwinning validator: " + key.String() + "\n")
-	if f.hasLeft(key) {
-		t.Error("the guest was taken out of the draw while there")
-	}
+		other := connect(t, p.RemoteAddr().String())
+		other.expect("Enter token balance:")
+		f.commit(alice, 0)
+		p.expect("\nwinning validator: alice\n")
+		other.expect("\nwinning validator: alice\n")
+		f.commit(key, 62)
+		p.expect("\nwinning validator: " + key.String() + " (you!)\n")
+		other.expect("\nwinning validator: " + key.String() + "\n")
+		if f.hasLeft(key) {
+			t.Error("the guest was taken out of the draw while there")
+		}
+	})
 }
 
 func TestInvalidInput(t *testing.T) {
@@ -265,12 +266,12 @@ func TestSessionsEndAndLeaveTheDraw(t *testing.T) {
 	for name, end := range map[string]func(t *testing.T, p *testClient){
 		"wrong word": func(t *testing.T, p *testClient) { p.typeText("fast\nfast\nfast\nfast\n") },
 		"end of input": func(t *testing.T, p *testClient) {
-			if err := p.CloseWrite(); err != nil {
+			if err := p.Conn.(*net.TCPConn).CloseWrite(); err != nil {
 				t.Fatal(err)
 			}
 		},
 		"reset": func(t *testing.T, p *testClient) {
-			if err := p.SetLinger(0); err != nil {
+			if err := p.Conn.(*net.TCPConn).SetLinger(0); err != nil {
 				t.Fatal(err)
 			}
 			p.Close()
@@ -292,114 +293,125 @@ func TestSessionsEndAndLeaveTheDraw(t *testing.T) {
 }
 
 func TestIdleSessionEnds(t *testing.T) {
-	f := newFakeBackend()
-	p := connect(t, serve(t, f, console.Options{IdleTimeout: 50 * time.Millisecond}))
-	p.expect("Enter token balance:")
-	if got, want := p.readAll(), "\nNothing was typed for 50ms. Goodbye.\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		p := connect(t, serve(t, f, console.Options{IdleTimeout: 50 * time.Millisecond}))
+		p.expect("Enter token balance:")
+		if got, want := p.readAll(), "\nNothing was typed for 50ms. Goodbye.\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
 }
 
 func TestShutdownEndsSessions(t *testing.T) {
-	f := newFakeBackend()
-	address, stop := start(t, f, console.Options{})
-	p := connect(t, address)
-	e := p.enterDraw(f, "100")
-	stop()
-	if got, want := p.readAll(), "\nThe node is shutting down. Goodbye.\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-	if !f.hasLeft(e.session.Public()) {
-		t.Error("the guest is still in the draw")
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		address, stop := start(t, f, console.Options{})
+		p := connect(t, address)
+		e := p.enterDraw(f, "100")
+		stop()
+		if got, want := p.readAll(), "\nThe node is shutting down. Goodbye.\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		if !f.hasLeft(e.session.Public()) {
+			t.Error("the guest is still in the draw")
+		}
+	})
 }
 
 // A client that does not read is disconnected when its queue is full. Others are not affected.
 func TestSlowReaderIsDropped(t *testing.T) {
-	f := newFakeBackend()
-	address := serve(t, f, console.Options{WriteTimeout: time.Hour})
-	slow, other := connect(t, address), connect(t, address)
-	if err := slow.SetReadBuffer(1024); err != nil {
-		t.Fatal(err)
-	}
-	e := slow.enterDraw(f, "100")
-	other.expect("Enter token balance:")
-	eventually(t, "the slow reader is dropped", func() bool {
-		for range 200 {
-			f.commit(alice, 0)
-			other.expect("\nwinning validator: alice\n")
-		}
-		return f.hasLeft(e.session.Public())
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		address := serve(t, f, console.Options{WriteTimeout: time.Hour})
+		slow, other := connect(t, address), connect(t, address)
+		e := slow.enterDraw(f, "100")
+		other.expect("Enter token balance:")
+		eventually(t, "the slow reader is dropped", func() bool {
+			for range 200 {
+				f.commit(alice, 0)
+				other.expect("\nwinning validator: alice\n")
+			}
+			return f.hasLeft(e.session.Public())
+		})
+		f.commit(alice, 0)
+		other.expect("\nwinning validator: alice\n")
 	})
-	f.commit(alice, 0)
-	other.expect("\nwinning validator: alice\n")
 }
 
 // A client that does not read is disconnected after a timeout, even if its queue never fills up.
 func TestWriteTimeout(t *testing.T) {
-	f := newFakeBackend()
-	for range 100 {
-		f.commit(alice, 0)
-	}
-	p := connect(t, serve(t, f, console.Options{ChainInterval: 10 * time.Millisecond, WriteTimeout: time.Second}))
-	p.typeText("100\n60\n")
-	eventually(t, "the entry", func() bool { return len(f.allEntries()) > 0 })
-	eventually(t, "the client is disconnected", func() bool { return f.hasLeft(f.allEntries()[0].session.Public()) })
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		for range 100 {
+			f.commit(alice, 0)
+		}
+		p := connect(t, serve(t, f, console.Options{ChainInterval: 10 * time.Millisecond, WriteTimeout: time.Second}))
+		p.typeText("100\n60\n")
+		eventually(t, "the entry", func() bool { return len(f.allEntries()) > 0 })
+		eventually(t, "the client is disconnected", func() bool { return f.hasLeft(f.allEntries()[0].session.Public()) })
+	})
 }
 
 func TestChainIsPrinted(t *testing.T) {
-	f := newFakeBackend()
-	for range 130 {
-		f.commit(alice, 0)
-	}
-	p := connect(t, serve(t, f, console.Options{ChainInterval: 20 * time.Millisecond}))
-	e := p.enterDraw(f, "5")
-	last := f.commit(e.session.Public(), 77)
-	for {
-		text := strings.TrimSpace(p.readUntil("\n"))
-		if !strings.HasPrefix(text, "[") {
-			continue
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		for range 130 {
+			f.commit(alice, 0)
 		}
-		var chain []struct {
-			Index, BPM                           uint64
-			Timestamp, PrevHash, Validator, Hash string
-		}
-		if err := json.Unmarshal([]byte(text), &chain); err != nil {
-			t.Fatalf("%v in %s", err, text)
-		}
-		if newest := chain[len(chain)-1]; newest.Index == 131 {
-			if len(chain) != 100 || chain[0].Index != 32 || chain[0].Validator != "alice" {
-				t.Errorf("%d blocks from %d on, won by %s", len(chain), chain[0].Index, chain[0].Validator)
+		p := connect(t, serve(t, f, console.Options{ChainInterval: 20 * time.Millisecond}))
+		e := p.enterDraw(f, "5")
+		last := f.commit(e.session.Public(), 77)
+		for {
+			text := strings.TrimSpace(p.readUntil("\n"))
+			if !strings.HasPrefix(text, "[") {
+				continue
 			}
-			if newest.BPM != 77 || newest.Validator != e.session.Public().String() || newest.Hash != last.Header.Hash().String() ||
-				newest.PrevHash != last.Header.Prev.String() || newest.Timestamp != "2026-01-01T00:00:00.000000000Z" {
-				t.Errorf("the newest block is shown as %+v", newest)
+			var chain []struct {
+				Index, BPM                           uint64
+				Timestamp, PrevHash, Validator, Hash string
 			}
-			return
+			if err := json.Unmarshal([]byte(text), &chain); err != nil {
+				t.Fatalf("%v in %s", err, text)
+			}
+			if newest := chain[len(chain)-1]; newest.Index == 131 {
+				if len(chain) != 100 || chain[0].Index != 32 || chain[0].Validator != "alice" {
+					t.Errorf("%d blocks from %d on, won by %s", len(chain), chain[0].Index, chain[0].Validator)
+				}
+				if newest.BPM != 77 || newest.Validator != e.session.Public().String() || newest.Hash != last.Header.Hash().String() ||
+					newest.PrevHash != last.Header.Prev.String() || newest.Timestamp != "2026-01-01T00:00:00.000000000Z" {
+					t.Errorf("the newest block is shown as %+v", newest)
+				}
+				return
+			}
 		}
-	}
+	})
 }
 
 // After state sync, the earliest block is the next one.
 func TestChainAfterStateSync(t *testing.T) {
-	f := newFakeBackend()
-	f.commit(alice, 0)
-	f.earliest = 2
-	var log bytes.Buffer
-	address, stop := start(t, f, console.Options{ChainInterval: time.Millisecond, Logger: slog.New(slog.NewTextHandler(&log, nil))})
-	p := connect(t, address)
-	p.expect("Enter token balance:\n[]\n")
-	f.commit(alice, 0)
-	p.readUntil(`[{"Index":2,`)
-	stop()
-	if log.Len() > 0 {
-		t.Errorf("the console logged %s", &log)
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		f.commit(alice, 0)
+		f.earliest = 2
+		var log bytes.Buffer
+		address, stop := start(t, f, console.Options{ChainInterval: time.Millisecond, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		p := connect(t, address)
+		p.expect("Enter token balance:\n[]\n")
+		f.commit(alice, 0)
+		p.readUntil(`[{"Index":2,`)
+		stop()
+		if log.Len() > 0 {
+			t.Errorf("the console logged %s", &log)
+		}
+	})
 }
 
 func TestEmptyChainIsPrinted(t *testing.T) {
-	p := connect(t, serve(t, newFakeBackend(), console.Options{ChainInterval: time.Millisecond}))
-	p.expect("Enter token balance:\n[]\n")
+	virtualnet.Test(t, func(t *testing.T) {
+		p := connect(t, serve(t, newFakeBackend(), console.Options{ChainInterval: time.Millisecond}))
+		p.expect("Enter token balance:\n[]\n")
+	})
 }
 
 func TestGuestsOff(t *testing.T) {
@@ -448,35 +460,39 @@ func TestRejectedReading(t *testing.T) {
 }
 
 func TestTooManySessions(t *testing.T) {
-	f := newFakeBackend()
-	address := serve(t, f, console.Options{MaxSessions: 1})
-	first := connect(t, address)
-	e := first.enterDraw(f, "100")
-	want := "The console has the maximum of 1 sessions: try again later, or use another node.\n"
-	if got := connect(t, address).readAll(); got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-	first.Close()
-	eventually(t, "the first leaves", func() bool { return f.hasLeft(e.session.Public()) })
-	connect(t, address).expect("Enter token balance:")
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		address := serve(t, f, console.Options{MaxSessions: 1})
+		first := connect(t, address)
+		e := first.enterDraw(f, "100")
+		want := "The console has the maximum of 1 sessions: try again later, or use another node.\n"
+		if got := connect(t, address).readAll(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		first.Close()
+		eventually(t, "the first leaves", func() bool { return f.hasLeft(e.session.Public()) })
+		connect(t, address).expect("Enter token balance:")
+	})
 }
 
 // A further person gets the place of one at the same address who typed nothing for a
 // while.
 func TestIdleSessionIsReplaced(t *testing.T) {
-	f := newFakeBackend()
-	address := serve(t, f, console.Options{MaxSessions: 2, ReplaceAfter: 50 * time.Millisecond})
-	idle, busy := connect(t, address), connect(t, address)
-	e := idle.enterDraw(f, "100")
-	busy.expect("Enter token balance:")
-	time.Sleep(60 * time.Millisecond)
-	busy.typeText("\n")
-	busy.expect("Enter token balance:")
-	connect(t, address).expect("Enter token balance:")
-	if got, want := idle.readAll(), "\nAll places are in use, and another guest needs one: connect again later. Goodbye.\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-	eventually(t, "the guest leaves the draw", func() bool { return f.hasLeft(e.session.Public()) })
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		address := serve(t, f, console.Options{MaxSessions: 2, ReplaceAfter: 50 * time.Millisecond})
+		idle, busy := connect(t, address), connect(t, address)
+		e := idle.enterDraw(f, "100")
+		busy.expect("Enter token balance:")
+		time.Sleep(60 * time.Millisecond)
+		busy.typeText("\n")
+		busy.expect("Enter token balance:")
+		connect(t, address).expect("Enter token balance:")
+		if got, want := idle.readAll(), "\nAll places are in use, and another guest needs one: connect again later. Goodbye.\n"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+		eventually(t, "the guest leaves the draw", func() bool { return f.hasLeft(e.session.Public()) })
+	})
 }
 
 // If the network has the maximum number of guests, a new one replaces an idle one.

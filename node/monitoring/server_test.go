@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/monitoring"
 )
 
@@ -21,10 +22,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func serve(t *testing.T, ready monitoring.Ready) (address string) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := virtualnet.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	registry := prometheus.NewRegistry()
@@ -41,7 +39,8 @@ func serve(t *testing.T, ready monitoring.Ready) (address string) {
 
 func get(t *testing.T, url string) (status int, body string) {
 	t.Helper()
-	client := http.Client{Timeout: time.Minute, Transport: &http.Transport{DisableKeepAlives: true}}
+	transport := &http.Transport{DisableKeepAlives: true, DialContext: virtualnet.Dial}
+	client := http.Client{Timeout: time.Minute, Transport: transport}
 	response, err := client.Get(url)
 	if err != nil {
 		t.Fatal(err)
@@ -77,21 +76,23 @@ func TestEndpoints(t *testing.T) {
 
 // Idle connections do not block a probe.
 func TestProbeDespiteIdleConnections(t *testing.T) {
-	address := serve(t, func(context.Context) (string, error) { return "", nil })
-	for range 320 {
-		c, err := net.Dial("tcp", address)
-		if err != nil {
-			t.Fatal(err)
+	virtualnet.Test(t, func(t *testing.T) {
+		address := serve(t, func(context.Context) (string, error) { return "", nil })
+		for range 320 {
+			c, err := virtualnet.Dial(t.Context(), "tcp", address)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer c.Close()
 		}
-		defer c.Close()
-	}
-	began := time.Now()
-	if status, _ := get(t, "http://"+address+"/healthz"); status != 200 {
-		t.Errorf("status %d", status)
-	}
-	if took := time.Since(began); took > 5*time.Second {
-		t.Errorf("the probe took %v: the kubelet times out after 5 s", took)
-	}
+		began := time.Now()
+		if status, _ := get(t, "http://"+address+"/healthz"); status != 200 {
+			t.Errorf("status %d", status)
+		}
+		if took := time.Since(began); took > 5*time.Second {
+			t.Errorf("the probe took %v: the kubelet times out after 5 s", took)
+		}
+	})
 }
 
 func TestFailedLiveness(t *testing.T) {

@@ -8,15 +8,15 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/posnet/posnet/internal/virtualnet"
 )
 
 // A canceled dial does not wait for a peer that completes TLS but sends no HTTP response.
 func TestDialCanceledDuringUpgrade(t *testing.T) {
-	times := defaultTimeouts
-	times.handshakeTimeout = time.Hour
-	node := newNodeWithTimeouts(t, times, 0, nil)
+	node := newNode(t, 0, nil)
 
-	listener := tls.NewListener(openListener(t), node.tls)
+	listener := tls.NewListener(virtualnet.Listen(t), node.tls)
 	defer listener.Close()
 
 	ctx, cancel := context.WithCancel(t.Context())
@@ -57,7 +57,7 @@ func TestDialsAreLimited(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var dials atomic.Int64
-				node := newNode(t, 0, func(config *Config) {
+				node := newNodeWithTimeouts(t, defaultTimeouts, 0, func(config *Config) {
 					config.Dial = func(ctx context.Context, _, _ string) (net.Conn, error) {
 						dials.Add(1)
 						if c.accepts {

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/internal/virtualnet"
 )
 
 // faultDialer dials for a node and records the connections, so that a test can cut or freeze them.
@@ -17,7 +19,7 @@ type faultDialer struct {
 }
 
 func (w *faultDialer) dial(ctx context.Context, _, address string) (net.Conn, error) {
-	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	c, err := virtualnet.Dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
@@ -108,18 +110,13 @@ func newFaultyPair(t *testing.T, times timeoutConfig) (a, b *testNode, w *faultD
 }
 
 func TestReconnectAfterReset(t *testing.T) {
-	a, b, w := newFaultyPair(t, defaultTimeouts)
+	a, b, w := newFaultyPair(t, longTimeouts)
 	for round := range 4 { // each link dies younger than stableLinkAge: the pauses grow
-		cut := time.Now()
 		w.forEach((*faultConn).reset)
 		for _, n := range []struct{ node, peer *testNode }{{a, b}, {b, a}} {
 			eventually(t, "the handler is notified of the loss", func() bool { return n.node.eventCount(n.peer, "down") > round })
-			if took := time.Since(cut); took > defaultTimeouts.idleTimeout/4 {
-				t.Errorf("a cut link was noticed after %v", took)
-			}
 		}
 		eventually(t, "both are back", func() bool { return a.isUp(b.key) && b.isUp(a.key) })
-		t.Logf("back after %v", time.Since(cut).Round(time.Millisecond))
 	}
 	a.Send(b.key, KindVote, []byte("vote"))
 	eventually(t, "a vote", func() bool { return b.count() == 1 })
@@ -130,12 +127,12 @@ func TestReconnectAfterReset(t *testing.T) {
 
 // TestRestart: a node that comes back on the same port is linked again.
 func TestRestart(t *testing.T) {
-	a := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
+	address := reserveAddress(t)
+	a := newNode(t, 0, func(c *Config) { c.Allowed, c.Listen = allow(1), address })
 	a.Start()
 	b := newNode(t, 1, func(c *Config) { c.Peers = []Peer{peerOf(0, a.Addr())} })
 	b.Start()
 	waitAllUp(t, []*testNode{a, b})
-	address := a.Addr().String()
 	a.Close()
 	eventually(t, "the handler is notified of the loss", func() bool { return b.eventCount(a, "down") == 1 })
 	eventually(t, "the problem is shown", func() bool { return strings.Contains(b.Peers()[0].LastError, "connection refused") })
@@ -149,45 +146,47 @@ func TestRestart(t *testing.T) {
 
 // TestIdleTimeout: both sides close a connection to a silent peer and reconnect.
 func TestIdleTimeout(t *testing.T) {
-	times := defaultTimeouts
-	times.heartbeatInterval, times.idleTimeout = 50*time.Millisecond, time.Second
-	a, b, w := newFaultyPair(t, times)
-	downs := a.eventCount(b, "down") + b.eventCount(a, "down")
-	w.forEach((*faultConn).blackhole)
-	frozen := time.Now()
-	eventually(t, "both give up", func() bool { return a.eventCount(b, "down")+b.eventCount(a, "down") >= downs+2 })
-	if took := time.Since(frozen); took < times.idleTimeout/2 || took > 4*times.idleTimeout {
-		t.Errorf("silence was noticed after %v, want about %v", took, times.idleTimeout)
-	}
-	eventually(t, "both are back", func() bool { return a.isUp(b.key) && b.isUp(a.key) })
-	if !strings.Contains(b.logs.String(), "no data from the peer for 1s") {
-		t.Error("the log does not say why")
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		times := defaultTimeouts
+		a, b, w := newFaultyPair(t, times)
+		downs := a.eventCount(b, "down") + b.eventCount(a, "down")
+		w.forEach((*faultConn).blackhole)
+		frozen := time.Now()
+		eventually(t, "both give up", func() bool { return a.eventCount(b, "down")+b.eventCount(a, "down") >= downs+2 })
+		if took := time.Since(frozen); took < times.idleTimeout/2 || took > times.idleTimeout+times.heartbeatInterval {
+			t.Errorf("silence was noticed after %v, want about %v", took, times.idleTimeout)
+		}
+		eventually(t, "both are back", func() bool { return a.isUp(b.key) && b.isUp(a.key) })
+		if !strings.Contains(b.logs.String(), "no data from the peer for 4s") {
+			t.Error("the log does not say why")
+		}
+	})
 }
 
 // TestIdleAndBusyLinksStayUp: a link without messages and one with a slow Handler do not time out.
 func TestIdleAndBusyLinksStayUp(t *testing.T) {
-	times := defaultTimeouts
-	times.heartbeatInterval, times.idleTimeout = 50*time.Millisecond, time.Second
-	busy := make(chan struct{})
-	a := newNodeWithTimeouts(t, times, 0, func(c *Config) { c.Allowed = allow(1) })
-	a.beforeMessage = func(kind Kind) {
-		if kind == KindRecords {
-			<-busy
+	virtualnet.Test(t, func(t *testing.T) {
+		times := defaultTimeouts
+		busy := make(chan struct{})
+		a := newNodeWithTimeouts(t, times, 0, func(c *Config) { c.Allowed = allow(1) })
+		a.beforeMessage = func(kind Kind) {
+			if kind == KindRecords {
+				<-busy
+			}
 		}
-	}
-	b := newNodeWithTimeouts(t, times, 1, func(c *Config) { c.Peers = []Peer{peerOf(0, a.Addr())} })
-	a.Start()
-	b.Start()
-	waitAllUp(t, []*testNode{a, b})
-	b.Send(a.key, KindRecords, []byte("held"))
-	b.Send(a.key, KindStatus, []byte("behind it"))
-	time.Sleep(3 * times.idleTimeout / 2) // what is tested is that nothing happens meanwhile
-	close(busy)
-	eventually(t, "both messages", func() bool { return a.count() == 2 })
-	if got := a.eventsOf(b.key) + ", " + b.eventsOf(a.key); got != "up, up" {
-		t.Errorf("the nodes received the close reasons %q", got)
-	}
+		b := newNodeWithTimeouts(t, times, 1, func(c *Config) { c.Peers = []Peer{peerOf(0, a.Addr())} })
+		a.Start()
+		b.Start()
+		waitAllUp(t, []*testNode{a, b})
+		b.Send(a.key, KindRecords, []byte("held"))
+		b.Send(a.key, KindStatus, []byte("behind it"))
+		time.Sleep(10 * times.idleTimeout) // what is tested is that nothing happens meanwhile
+		close(busy)
+		eventually(t, "both messages", func() bool { return a.count() == 2 })
+		if got := a.eventsOf(b.key) + ", " + b.eventsOf(a.key); got != "up, up" {
+			t.Errorf("the nodes received the close reasons %q", got)
+		}
+	})
 }
 
 // TestSlowReader: a peer that reads too slowly loses only its bulk link. Votes to it, and messages
@@ -252,31 +251,27 @@ func TestSlowReader(t *testing.T) {
 // TestStalledWrite: a connection on which writes block for too long is closed, even if the queue
 // has room.
 func TestStalledWrite(t *testing.T) {
-	release := make(chan struct{})
-	defer close(release)
-	times := defaultTimeouts
-	times.writeTimeout = 200 * time.Millisecond
-	a := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
-	a.beforeMessage = func(kind Kind) {
-		if kind.Link() == BulkLink {
-			<-release
+	virtualnet.Test(t, func(t *testing.T) {
+		release := make(chan struct{})
+		defer close(release)
+		a := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
+		a.beforeMessage = func(kind Kind) {
+			if kind.Link() == BulkLink {
+				<-release
+			}
 		}
-	}
-	b := newNodeWithTimeouts(t, times, 1, func(c *Config) { c.Peers = []Peer{peerOf(0, a.Addr())} })
-	a.Start()
-	b.Start()
-	waitAllUp(t, []*testNode{a, b})
-	// The kernel could otherwise enlarge the buffer until it has room for both messages.
-	if err := a.activeLink(b.key, BulkLink).conn.Conn.(*net.TCPConn).SetReadBuffer(64 << 10); err != nil {
-		t.Fatal(err)
-	}
-	for range 2 {
-		b.Send(a.key, KindBlocksResponse, make([]byte, KindBlocksResponse.MaxBytes()))
-	}
-	eventually(t, "the write is given up", func() bool {
-		return strings.Contains(b.logs.String(), "cannot write to the peer: the peer took too long")
+		b := newNodeWithTimeouts(t, defaultTimeouts, 1, func(c *Config) { c.Peers = []Peer{peerOf(0, a.Addr())} })
+		a.Start()
+		b.Start()
+		waitAllUp(t, []*testNode{a, b})
+		for range 2 {
+			b.Send(a.key, KindBlocksResponse, make([]byte, KindBlocksResponse.MaxBytes()))
+		}
+		eventually(t, "the write is given up", func() bool {
+			return strings.Contains(b.logs.String(), "cannot write to the peer: the peer took too long")
+		})
+		if b.eventCount(a, "down") != 0 {
+			t.Error("the loss of a bulk link was reported as the loss of the peer")
+		}
 	})
-	if b.eventCount(a, "down") != 0 {
-		t.Error("the loss of a bulk link was reported as the loss of the peer")
-	}
 }

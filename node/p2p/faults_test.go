@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -62,31 +63,33 @@ func TestDisconnectedLinkIsSilent(t *testing.T) {
 
 // TestDelayedMessages checks that delayed messages are late and in order, even if the delay ends.
 func TestDelayedMessages(t *testing.T) {
-	nodes := newNetwork(t, 2, nil)
-	waitAllUp(t, nodes)
-	a, b := nodes[0], nodes[1]
-	const delay = 100 * time.Millisecond
-	a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: delay}})
-	start := time.Now()
-	const count = 20
-	for i := range count {
-		if i == count/2 {
-			a.SetFaults(nil)
+	virtualnet.Test(t, func(t *testing.T) {
+		nodes := newNetwork(t, 2, nil)
+		waitAllUp(t, nodes)
+		a, b := nodes[0], nodes[1]
+		const delay = 100 * time.Millisecond
+		a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: delay}})
+		start := time.Now()
+		const count = 20
+		for i := range count {
+			if i == count/2 {
+				a.SetFaults(nil)
+			}
+			a.Send(b.key, KindVote, []byte{byte(i)})
 		}
-		a.Send(b.key, KindVote, []byte{byte(i)})
-	}
-	eventually(t, "all messages", func() bool { return b.count() == count })
-	if passed := time.Since(start); passed < delay {
-		t.Errorf("messages with a delay of %v came after %v", delay, passed)
-	}
-	for i, m := range b.all() {
-		if m.payload[0] != byte(i) {
-			t.Fatalf("message %d came at position %d", m.payload[0], i)
+		eventually(t, "all messages", func() bool { return b.count() == count })
+		if passed := time.Since(start); passed < delay {
+			t.Errorf("messages with a delay of %v came after %v", delay, passed)
 		}
-	}
-	if events := a.eventsOf(b.key); events != "up" {
-		t.Errorf("the handler received the events %q", events)
-	}
+		for i, m := range b.all() {
+			if m.payload[0] != byte(i) {
+				t.Fatalf("message %d came at position %d", m.payload[0], i)
+			}
+		}
+		if events := a.eventsOf(b.key); events != "up" {
+			t.Errorf("the handler received the events %q", events)
+		}
+	})
 }
 
 // TestFaultOfReconnectedPeer checks that a fault applies to new links and to peers that were unknown

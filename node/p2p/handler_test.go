@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -150,34 +151,36 @@ func TestNotificationsAreOrdered(t *testing.T) {
 // TestReplacedLinkDeliversFirst: messages of a new link are delivered after the last message of the
 // link that it replaces.
 func TestReplacedLinkDeliversFirst(t *testing.T) {
-	node := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
-	var entered atomic.Int32
-	second := make(chan struct{})
-	node.beforeMessage = func(Kind) {
-		if entered.Add(1) == 2 {
-			close(second)
-			return
+	virtualnet.Test(t, func(t *testing.T) {
+		node := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
+		var entered atomic.Int32
+		second := make(chan struct{})
+		node.beforeMessage = func(Kind) {
+			if entered.Add(1) == 2 {
+				close(second)
+				return
+			}
+			select {
+			case <-second:
+				t.Error("a message of the new link came during one of the old")
+			case <-time.After(200 * time.Millisecond): // long enough for the second to come, were it let in
+			}
 		}
-		select {
-		case <-second:
-			t.Error("a message of the new link came during one of the old")
-		case <-time.After(200 * time.Millisecond): // long enough for the second to come, were it let in
+		node.Start()
+		vote := []byte{byte(KindVote), 0, 0, 0, 1, 1}
+		old := dialRaw(t, node.Addr(), 1)
+		old.completeDialerHandshake(VoteLink)
+		old.send(vote)
+		eventually(t, "the first message", func() bool { return entered.Load() == 1 })
+		replacement := dialRaw(t, node.Addr(), 1)
+		replacement.completeDialerHandshake(VoteLink)
+		vote[5] = 2
+		replacement.send(vote)
+		eventually(t, "both messages", func() bool { return node.count() == 2 })
+		for i, m := range node.all() {
+			if m.payload[0] != byte(i+1) {
+				t.Errorf("message %d is %v", i, m.payload)
+			}
 		}
-	}
-	node.Start()
-	vote := []byte{byte(KindVote), 0, 0, 0, 1, 1}
-	old := dialRaw(t, node.Addr(), 1)
-	old.completeDialerHandshake(VoteLink)
-	old.send(vote)
-	eventually(t, "the first message", func() bool { return entered.Load() == 1 })
-	replacement := dialRaw(t, node.Addr(), 1)
-	replacement.completeDialerHandshake(VoteLink)
-	vote[5] = 2
-	replacement.send(vote)
-	eventually(t, "both messages", func() bool { return node.count() == 2 })
-	for i, m := range node.all() {
-		if m.payload[0] != byte(i+1) {
-			t.Errorf("message %d is %v", i, m.payload)
-		}
-	}
+	})
 }

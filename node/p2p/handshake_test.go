@@ -7,6 +7,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )
@@ -88,70 +89,74 @@ func checkCloseFrame(t *testing.T, row int, closed *websocket.CloseError) {
 		c.code = websocket.ClosePolicyViolation
 	}
 	if closed == nil || closed.Code != c.code || !strings.Contains(closed.Text, c.want) {
-		t.Errorf("the close frame is %v, want code %d and %q", closed, c.code, c.want)
+		t.Errorf("%s: the close frame is %v, want code %d and %q", c.name, closed, c.code, c.want)
 	}
 }
 
 func TestListenerRefuses(t *testing.T) {
-	node := newNode(t, 0, func(c *Config) { c.Allowed = allow(0, 1) }) // its own key is a validator's, too
-	node.Start()
-	for row, c := range rejectionCases {
-		t.Run(c.name, func(t *testing.T) {
+	virtualnet.Test(t, func(t *testing.T) {
+		node := newNode(t, 0, func(c *Config) { c.Allowed = allow(0, 1) }) // its own key is a validator's, too
+		node.Start()
+		for row, c := range rejectionCases {
 			checkCloseFrame(t, row, sendInvalidHandshake(dialRaw(t, node.Addr(), rejectionKey(row)), row))
-			eventually(t, "the log line", func() bool { return strings.Contains(node.logs.String(), c.want) })
+			eventually(t, "the log line for "+c.name, func() bool { return strings.Contains(node.logs.String(), c.want) })
+		}
+		if got := node.Peers(); len(got) != 0 {
+			t.Errorf("there is a peer: %+v", got)
+		}
+		eventually(t, "refusals are counted", func() bool {
+			return node.metric(t, "posnet_p2p_rejected_connections_total") == float64(len(rejectionCases))
 		})
-	}
-	if got := node.Peers(); len(got) != 0 {
-		t.Errorf("there is a peer: %+v", got)
-	}
-	eventually(t, "refusals are counted", func() bool {
-		return node.metric(t, "posnet_p2p_rejected_connections_total") == float64(len(rejectionCases))
+		dialRaw(t, node.Addr(), 1).completeDialerHandshake(VoteLink) // and the right peer is welcome
 	})
-	dialRaw(t, node.Addr(), 1).completeDialerHandshake(VoteLink) // and the right peer is welcome
 }
 
 func TestDialerRefuses(t *testing.T) {
 	for row, c := range rejectionCases {
 		t.Run(c.name, func(t *testing.T) {
-			other := newRawListener(t, rejectionKey(row))
-			node := newNode(t, 0, func(c *Config) {
-				c.Peers = []Peer{peerOf(1, other.Listener.Addr())}
-				c.Allowed = allow(0, 1)
+			virtualnet.Test(t, func(t *testing.T) {
+				other := newRawListener(t, rejectionKey(row))
+				node := newNode(t, 0, func(c *Config) {
+					c.Peers = []Peer{peerOf(1, other.Listener.Addr())}
+					c.Allowed = allow(0, 1)
+				})
+				node.Start()
+				end, _ := other.next(t, VoteLink)
+				checkCloseFrame(t, row, sendInvalidHandshake(end, row))
+				eventually(t, "the error of the peer", func() bool {
+					return strings.Contains(node.Peers()[0].LastError, c.want)
+				})
+				node.Close()
 			})
-			node.Start()
-			end, _ := other.next(t, VoteLink)
-			checkCloseFrame(t, row, sendInvalidHandshake(end, row))
-			eventually(t, "the error of the peer", func() bool {
-				return strings.Contains(node.Peers()[0].LastError, c.want)
-			})
-			node.Close()
 		})
 	}
 }
 
 func TestUnknownAndUnexpectedKeys(t *testing.T) {
-	node := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
-	node.Start()
-	r := dialRaw(t, node.Addr(), 5)
-	r.send(rawHello(VoteLink).encode())
-	if _, closed := r.receive(); closed == nil || !strings.Contains(closed.Text, "key "+testKey(5).Public().Short()+" is neither a validator of this network") {
-		t.Errorf("the close frame for an unknown validator is %v", closed)
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		node := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
+		node.Start()
+		r := dialRaw(t, node.Addr(), 5)
+		r.send(rawHello(VoteLink).encode())
+		if _, closed := r.receive(); closed == nil || !strings.Contains(closed.Text, "key "+testKey(5).Public().Short()+" is neither a validator of this network") {
+			t.Errorf("the close frame for an unknown validator is %v", closed)
+		}
 
-	// Key 2 is a validator, but responds where key 1 is expected.
-	other := newRawListener(t, 2)
-	dialing := newNode(t, 0, func(c *Config) {
-		c.Peers = []Peer{peerOf(1, other.Listener.Addr())}
-		c.Allowed = allow(1, 2)
+		// Key 2 is a validator, but responds where key 1 is expected.
+		other := newRawListener(t, 2)
+		dialing := newNode(t, 0, func(c *Config) {
+			c.Peers = []Peer{peerOf(1, other.Listener.Addr())}
+			c.Allowed = allow(1, 2)
+		})
+		dialing.Start()
+		end, _ := other.next(t, VoteLink)
+		end.send(rawHello(VoteLink).encode())
+		want := "expected key " + testKey(1).Public().Short() + " at this address, got " + testKey(2).Public().Short()
+		if _, closed := end.receive(); closed == nil || closed.Text != want {
+			t.Errorf("the close frame for the wrong peer is %v, want %q", closed, want)
+		}
+		eventually(t, "a warning is logged", func() bool { return strings.Contains(dialing.logs.String(), want) })
 	})
-	dialing.Start()
-	end, _ := other.next(t, VoteLink)
-	end.send(rawHello(VoteLink).encode())
-	want := "expected key " + testKey(1).Public().Short() + " at this address, got " + testKey(2).Public().Short()
-	if _, closed := end.receive(); closed == nil || closed.Text != want {
-		t.Errorf("the close frame for the wrong peer is %v, want %q", closed, want)
-	}
-	eventually(t, "a warning is logged", func() bool { return strings.Contains(dialing.logs.String(), want) })
 }
 
 // TestBothSidesReportMismatch: if a handshake of two nodes fails, both report the reason.

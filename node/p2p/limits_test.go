@@ -16,6 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )
@@ -154,7 +155,7 @@ func TestSanitizeError(t *testing.T) {
 // not count.
 func TestPendingLimit(t *testing.T) {
 	rejected := make(chan net.Addr, 10)
-	g := newPendingLimiter(openListener(t), func(a net.Addr) { rejected <- a })
+	g := newPendingLimiter(virtualnet.Listen(t), func(a net.Addr) { rejected <- a })
 	defer g.Close()
 	accept := func() *conn {
 		dialTCP(t, g.Addr())
@@ -189,27 +190,29 @@ func TestPendingLimit(t *testing.T) {
 
 // TestAcceptRate: clients that connect repeatedly do not exhaust the CPU.
 func TestAcceptRate(t *testing.T) {
-	g := newPendingLimiter(openListener(t), func(net.Addr) {})
-	defer g.Close()
-	const beyond = 200 // connections after the burst
-	go func() {
-		for range maxPending + beyond {
-			if c, err := net.Dial("tcp", g.Addr().String()); err == nil {
-				c.Close()
+	virtualnet.Test(t, func(t *testing.T) {
+		g := newPendingLimiter(virtualnet.Listen(t), func(net.Addr) {})
+		defer g.Close()
+		const beyond = 200 // connections after the burst
+		go func() {
+			for range maxPending + beyond {
+				if c, err := virtualnet.Dial(t.Context(), "tcp", g.Addr().String()); err == nil {
+					c.Close()
+				}
 			}
+		}()
+		began := time.Now()
+		for range maxPending + beyond {
+			c, err := g.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.Close()
 		}
-	}()
-	began := time.Now()
-	for range maxPending + beyond {
-		c, err := g.Accept()
-		if err != nil {
-			t.Fatal(err)
+		if took, least := time.Since(began), beyond*time.Second/acceptRate; took < least {
+			t.Errorf("%d connections were accepted in %v, want at least %v", maxPending+beyond, took, least)
 		}
-		c.Close()
-	}
-	if took, least := time.Since(began), beyond*time.Second/acceptRate; took < least {
-		t.Errorf("%d connections were accepted in %v, want at least %v", maxPending+beyond, took, least)
-	}
+	})
 }
 
 // The dialer disconnects from a listener whose response does not end, and buffers little of it.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -51,7 +52,7 @@ func TestMessageOrder(t *testing.T) {
 }
 
 func TestPeersAndSend(t *testing.T) {
-	stranger := openListener(t)
+	stranger := virtualnet.Listen(t)
 	nodes := newNetwork(t, 2, func(n int, c *Config) {
 		if n == 0 {
 			c.Peers = append(c.Peers, peerOf(7, stranger.Addr()))
@@ -99,30 +100,32 @@ func TestPeersAndSend(t *testing.T) {
 }
 
 func TestCloseNotifiesBothSides(t *testing.T) {
-	nodes := newNetwork(t, 2, nil)
-	waitAllUp(t, nodes)
-	began := time.Now()
-	nodes[0].Close()
-	nodes[0].Close()
-	if took := time.Since(began); took > time.Second {
-		t.Errorf("Close took %v", took)
-	}
-	if got := nodes[0].eventsOf(nodes[1].key); !strings.HasSuffix(got, "up down") {
-		t.Errorf("the closing side received the events %q", got)
-	}
-	eventually(t, "the peer is notified", func() bool { return strings.HasSuffix(nodes[1].eventsOf(nodes[0].key), "up down") })
-	eventually(t, "the peer knows why", func() bool { return strings.Contains(nodes[1].logs.String(), "node is shutting down") })
-	if nodes[0].Send(nodes[1].key, KindVote, nil) {
-		t.Error("a closed mesh takes a message")
-	}
-	if strings.Contains(nodes[1].logs.String(), "level=WARN") {
-		t.Errorf("a peer that stops is complained of:\n%s", nodes[1].logs)
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		nodes := newNetwork(t, 2, nil)
+		waitAllUp(t, nodes)
+		began := time.Now()
+		nodes[0].Close()
+		nodes[0].Close()
+		if took := time.Since(began); took > time.Second {
+			t.Errorf("Close took %v", took)
+		}
+		if got := nodes[0].eventsOf(nodes[1].key); !strings.HasSuffix(got, "up down") {
+			t.Errorf("the closing side received the events %q", got)
+		}
+		eventually(t, "the peer is notified", func() bool { return strings.HasSuffix(nodes[1].eventsOf(nodes[0].key), "up down") })
+		eventually(t, "the peer knows why", func() bool { return strings.Contains(nodes[1].logs.String(), "node is shutting down") })
+		if nodes[0].Send(nodes[1].key, KindVote, nil) {
+			t.Error("a closed mesh takes a message")
+		}
+		if strings.Contains(nodes[1].logs.String(), "level=WARN") {
+			t.Errorf("a peer that stops is complained of:\n%s", nodes[1].logs)
+		}
+	})
 }
 
 func TestCloseWithoutStart(t *testing.T) {
-	node := newNode(t, 0, nil)
-	address := node.Addr().String()
+	address := reserveAddress(t)
+	node := newNode(t, 0, func(c *Config) { c.Listen = address })
 	node.Close()
 	node.Start()
 	if c, err := net.Dial("tcp", address); err == nil {
@@ -132,7 +135,7 @@ func TestCloseWithoutStart(t *testing.T) {
 }
 
 func TestNewValidatesConfig(t *testing.T) {
-	taken := openListener(t)
+	taken := virtualnet.Listen(t)
 	defer taken.Close()
 	good := func() Config {
 		return Config{Key: testKey(0), Network: testNetwork, Name: "n", Listen: "127.0.0.1:0", Handler: &recorder{}}
@@ -168,41 +171,43 @@ func TestNewValidatesConfig(t *testing.T) {
 // TestAllowedPeerNotInConfig: a validator that no config contains can connect to all nodes as long
 // as it is allowed.
 func TestAllowedPeerNotInConfig(t *testing.T) {
-	newcomer := testKey(9).Public()
-	var mu sync.Mutex
-	allowed := true
-	nodes := newNetwork(t, 2, func(n int, c *Config) {
-		all := map[types.PublicKey]bool{testKey(0).Public(): true, testKey(1).Public(): true}
-		c.Allowed = func(k types.PublicKey) bool {
-			mu.Lock()
-			defer mu.Unlock()
-			return all[k] || allowed && k == newcomer
+	virtualnet.Test(t, func(t *testing.T) {
+		newcomer := testKey(9).Public()
+		var mu sync.Mutex
+		allowed := true
+		nodes := newNetwork(t, 2, func(n int, c *Config) {
+			all := map[types.PublicKey]bool{testKey(0).Public(): true, testKey(1).Public(): true}
+			c.Allowed = func(k types.PublicKey) bool {
+				mu.Lock()
+				defer mu.Unlock()
+				return all[k] || allowed && k == newcomer
+			}
+		})
+		guest := newNode(t, 9, func(c *Config) {
+			c.Peers = []Peer{peerOf(0, nodes[0].Addr()), peerOf(1, nodes[1].Addr())}
+		})
+		guest.Start()
+		waitAllUp(t, append(nodes, guest))
+		if got := nodes[0].Peers(); len(got) != 2 || got[1].Key != newcomer || got[1].Name != "node-9" || !got[1].Up {
+			t.Errorf("the newcomer is not among the peers: %+v", got)
+		}
+		nodes[0].Broadcast(KindVote, []byte("to all"))
+		eventually(t, "the newcomer gets a vote", func() bool { return guest.count() == 1 })
+
+		mu.Lock()
+		allowed = false
+		mu.Unlock()
+		for _, node := range nodes {
+			eventually(t, "the link to the removed validator to close", func() bool { return strings.HasSuffix(node.eventsOf(newcomer), "down") })
+			eventually(t, "its removal from the peer list", func() bool { return len(node.Peers()) == 1 })
+		}
+		eventually(t, "the reason in the peer list", func() bool {
+			return strings.Contains(guest.Peers()[0].LastError, "is neither a validator of this network nor a configured peer")
+		})
+		if !nodes[0].isUp(nodes[1].key) {
+			t.Error("the others were disturbed")
 		}
 	})
-	guest := newNode(t, 9, func(c *Config) {
-		c.Peers = []Peer{peerOf(0, nodes[0].Addr()), peerOf(1, nodes[1].Addr())}
-	})
-	guest.Start()
-	waitAllUp(t, append(nodes, guest))
-	if got := nodes[0].Peers(); len(got) != 2 || got[1].Key != newcomer || got[1].Name != "node-9" || !got[1].Up {
-		t.Errorf("the newcomer is not among the peers: %+v", got)
-	}
-	nodes[0].Broadcast(KindVote, []byte("to all"))
-	eventually(t, "the newcomer gets a vote", func() bool { return guest.count() == 1 })
-
-	mu.Lock()
-	allowed = false
-	mu.Unlock()
-	for _, node := range nodes {
-		eventually(t, "the link to the removed validator to close", func() bool { return strings.HasSuffix(node.eventsOf(newcomer), "down") })
-		eventually(t, "its removal from the peer list", func() bool { return len(node.Peers()) == 1 })
-	}
-	eventually(t, "the reason in the peer list", func() bool {
-		return strings.Contains(guest.Peers()[0].LastError, "is neither a validator of this network nor a configured peer")
-	})
-	if !nodes[0].isUp(nodes[1].key) {
-		t.Error("the others were disturbed")
-	}
 }
 
 func TestNoDelay(t *testing.T) {

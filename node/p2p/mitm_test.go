@@ -6,6 +6,8 @@ import (
 	"net"
 	"sync"
 	"testing"
+
+	"github.com/posnet/posnet/internal/virtualnet"
 )
 
 // mitmDialer is an attacker on the network that forwards connections between two nodes and has no
@@ -22,7 +24,7 @@ func (r *mitmDialer) setTamper(attack func([]byte) []byte) {
 }
 
 func (r *mitmDialer) dial(ctx context.Context, _, address string) (net.Conn, error) {
-	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	c, err := virtualnet.Dial(ctx, "tcp", address)
 	return &mitmConn{Conn: c, mitmDialer: r}, err
 }
 
@@ -56,24 +58,26 @@ func TestManInTheMiddle(t *testing.T) {
 		"cut in half": func(sent []byte) []byte { return sent[:len(sent)/2] },
 	} {
 		t.Run(name, func(t *testing.T) {
-			between := &mitmDialer{}
-			a := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
-			b := newNode(t, 1, func(c *Config) { c.Peers, c.Dial = []Peer{peerOf(0, a.Addr())}, between.dial })
-			a.Start()
-			b.Start()
-			waitAllUp(t, []*testNode{a, b})
-			between.setTamper(attack)
-			b.Send(a.key, KindVote, []byte("honest"))
-			eventually(t, "the link ends", func() bool { return a.eventCount(b, "down") == 1 })
-			between.setTamper(nil)
-			eventually(t, "the link is back", func() bool { return a.isUp(b.key) && b.isUp(a.key) })
-			b.Send(a.key, KindStatus, []byte("last"))
-			eventually(t, "a message over the new link", func() bool { return a.count() > 0 && string(a.all()[a.count()-1].payload) == "last" })
-			for i, m := range a.all()[:a.count()-1] {
-				if i > 0 || string(m.payload) != "honest" {
-					t.Errorf("message %d is %q", i, m.payload)
+			virtualnet.Test(t, func(t *testing.T) {
+				between := &mitmDialer{}
+				a := newNodeWithTimeouts(t, defaultTimeouts, 0, func(c *Config) { c.Allowed = allow(1) })
+				b := newNodeWithTimeouts(t, defaultTimeouts, 1, func(c *Config) { c.Peers, c.Dial = []Peer{peerOf(0, a.Addr())}, between.dial })
+				a.Start()
+				b.Start()
+				waitAllUp(t, []*testNode{a, b})
+				between.setTamper(attack)
+				b.Send(a.key, KindVote, []byte("honest"))
+				eventually(t, "the link ends", func() bool { return a.eventCount(b, "down") == 1 })
+				between.setTamper(nil)
+				eventually(t, "the link is back", func() bool { return a.isUp(b.key) && b.isUp(a.key) })
+				b.Send(a.key, KindStatus, []byte("last"))
+				eventually(t, "a message over the new link", func() bool { return a.count() > 0 && string(a.all()[a.count()-1].payload) == "last" })
+				for i, m := range a.all()[:a.count()-1] {
+					if i > 0 || string(m.payload) != "honest" {
+						t.Errorf("message %d is %q", i, m.payload)
+					}
 				}
-			}
+			})
 		})
 	}
 }

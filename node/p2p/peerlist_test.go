@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"context"
 	"net"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -28,40 +30,42 @@ func (n *testNode) setPeers(t testing.TB, peers ...*testNode) {
 // TestAddAndRemovePeer: an unknown node is rejected. It connects once all nodes have it in their
 // lists, and is disconnected once none has.
 func TestAddAndRemovePeer(t *testing.T) {
-	nodes := newNetwork(t, 2, nil)
-	waitAllUp(t, nodes)
-	newcomer := newNode(t, 7, func(c *Config) { c.Peers = []Peer{peerOf(0, nodes[0].Addr()), peerOf(1, nodes[1].Addr())} })
-	newcomer.Start()
-	eventually(t, "it is refused", func() bool {
-		return strings.Contains(newcomer.Peers()[0].LastError, "is neither a validator of this network nor a configured peer")
-	})
-	eventually(t, "it dials again", func() bool { return nodes[0].metric(t, "posnet_p2p_rejected_connections_total") > 5 })
-	if n := strings.Count(nodes[0].logs.String(), "connection rejected"); n > 2 { // one per minute
-		t.Errorf("the same rejection is logged %d times", n)
-	}
-	nodes[0].setPeers(t, newcomer, nodes[1])
-	nodes[1].setPeers(t, nodes[0], newcomer)
-	waitAllUp(t, append(nodes, newcomer))
-	if got := nodes[0].Peers(); len(got) != 2 || got[0].Name != "node-1" || got[1].Name != "node-7" || !got[0].Up || !got[1].Up {
-		t.Errorf("the peers are not those of the list, by name: %+v", got)
-	}
-	nodes[0].Broadcast(KindVote, []byte("to all"))
-	eventually(t, "it gets a vote", func() bool { return newcomer.count() == 1 })
-
-	nodes[0].setPeers(t, nodes[1])
-	nodes[1].setPeers(t, nodes[0])
-	for _, node := range nodes {
-		eventually(t, "it is let go", func() bool { return strings.HasSuffix(node.eventsOf(newcomer.key), "down") })
-		eventually(t, "and forgotten", func() bool { return len(node.Peers()) == 1 })
-	}
-	eventually(t, "it learns why", func() bool {
-		return strings.Contains(newcomer.logs.String(), "no longer a validator of this network or a configured peer")
-	})
-	for i, node := range nodes {
-		if got := node.eventsOf(nodes[1-i].key); got != "up" {
-			t.Errorf("the others were disturbed: %s received the events %q of %s", node.config.Name, got, nodes[1-i].config.Name)
+	virtualnet.Test(t, func(t *testing.T) {
+		nodes := newNetwork(t, 2, nil)
+		waitAllUp(t, nodes)
+		newcomer := newNode(t, 7, func(c *Config) { c.Peers = []Peer{peerOf(0, nodes[0].Addr()), peerOf(1, nodes[1].Addr())} })
+		newcomer.Start()
+		eventually(t, "it is refused", func() bool {
+			return strings.Contains(newcomer.Peers()[0].LastError, "is neither a validator of this network nor a configured peer")
+		})
+		eventually(t, "it dials again", func() bool { return nodes[0].metric(t, "posnet_p2p_rejected_connections_total") > 5 })
+		if n := strings.Count(nodes[0].logs.String(), "connection rejected"); n > 2 { // one per minute
+			t.Errorf("the same rejection is logged %d times", n)
 		}
-	}
+		nodes[0].setPeers(t, newcomer, nodes[1])
+		nodes[1].setPeers(t, nodes[0], newcomer)
+		waitAllUp(t, append(nodes, newcomer))
+		if got := nodes[0].Peers(); len(got) != 2 || got[0].Name != "node-1" || got[1].Name != "node-7" || !got[0].Up || !got[1].Up {
+			t.Errorf("the peers are not those of the list, by name: %+v", got)
+		}
+		nodes[0].Broadcast(KindVote, []byte("to all"))
+		eventually(t, "it gets a vote", func() bool { return newcomer.count() == 1 })
+
+		nodes[0].setPeers(t, nodes[1])
+		nodes[1].setPeers(t, nodes[0])
+		for _, node := range nodes {
+			eventually(t, "it is let go", func() bool { return strings.HasSuffix(node.eventsOf(newcomer.key), "down") })
+			eventually(t, "and forgotten", func() bool { return len(node.Peers()) == 1 })
+		}
+		eventually(t, "it learns why", func() bool {
+			return strings.Contains(newcomer.logs.String(), "no longer a validator of this network or a configured peer")
+		})
+		for i, node := range nodes {
+			if got := node.eventsOf(nodes[1-i].key); got != "up" {
+				t.Errorf("the others were disturbed: %s received the events %q of %s", node.config.Name, got, nodes[1-i].config.Name)
+			}
+		}
+	})
 }
 
 // TestUnlistedValidatorStaysConnected: a validator keeps its links, and can connect, even if no
@@ -87,21 +91,18 @@ func TestUnlistedValidatorStaysConnected(t *testing.T) {
 // new address.
 func TestPeerAddressChange(t *testing.T) {
 	var dials atomic.Int32
-	gone := openListener(t)
-	defer gone.Close()
-	go func() {
-		for {
-			c, err := gone.Accept()
-			if err != nil {
-				return
-			}
+	gone := Peer{Name: "node-1", Key: testKey(1).Public(), Address: reserveAddress(t)}
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		if address == gone.Address && ctx.Err() == nil {
 			dials.Add(1)
-			c.Close()
 		}
-	}()
-	there := newNode(t, 1, func(c *Config) { c.Allowed = allow(0) })
+		return virtualnet.Dial(ctx, network, address)
+	}
+
+	address := reserveAddress(t)
+	there := newNode(t, 1, func(c *Config) { c.Listen, c.Allowed = address, allow(0) })
 	there.Start()
-	node := newNode(t, 0, func(c *Config) { c.Peers = []Peer{peerOf(1, gone.Addr())} })
+	node := newNode(t, 0, func(c *Config) { c.Peers, c.Dial = []Peer{gone}, dial })
 	node.Start()
 	eventually(t, "the old address is dialed", func() bool { return dials.Load() >= 2 })
 	node.setPeers(t, there)
@@ -116,7 +117,6 @@ func TestPeerAddressChange(t *testing.T) {
 		t.Errorf("a name is no reason to lose a link: %+v, %s", got, node.eventsOf(there.key))
 	}
 
-	address := there.Addr().String()
 	there.Close()
 	other := newNode(t, 2, func(c *Config) { c.Listen, c.Allowed = address, allow(0) })
 	other.Start()
@@ -166,43 +166,45 @@ func TestInvalidPeerListIsRejected(t *testing.T) {
 // TestSetPeersDoesNotBlock: SetPeers returns at once, even if a handshake hangs, or the mesh has
 // not started or is closed.
 func TestSetPeersDoesNotBlock(t *testing.T) {
-	mute := newRawListener(t, 1)
-	node := newNode(t, 0, func(c *Config) { c.Peers = []Peer{peerOf(1, mute.Listener.Addr())} })
-	other := newNode(t, 2, func(c *Config) { c.Allowed = allow(0) })
-	other.Start()
-	node.setPeers(t, other)
-	if err := node.SetPeers([]Peer{peerOf(1, mute.Listener.Addr()), peerOf(2, other.Addr())}); err != nil {
-		t.Fatal(err)
-	}
-	if len(mute.peers) != 0 {
-		t.Error("a peer is dialed before Start")
-	}
-	node.Start()
-	mute.next(t, VoteLink)
-	began := time.Now()
-	node.setPeers(t, other)
-	if took := time.Since(began); took > defaultTimeouts.handshakeTimeout/2 {
-		t.Errorf("it waited %v for a silent peer", took)
-	}
-	waitAllUp(t, []*testNode{node, other})
-	if got := node.Peers(); len(got) != 1 {
-		t.Errorf("a peer that was never linked is remembered: %+v", got)
-	}
-	node.Close()
-	node.setPeers(t)
+	virtualnet.Test(t, func(t *testing.T) {
+		mute := newRawListener(t, 1)
+		node := newNode(t, 0, func(c *Config) { c.Peers = []Peer{peerOf(1, mute.Listener.Addr())} })
+		other := newNode(t, 2, func(c *Config) { c.Allowed = allow(0) })
+		other.Start()
+		node.setPeers(t, other)
+		if err := node.SetPeers([]Peer{peerOf(1, mute.Listener.Addr()), peerOf(2, other.Addr())}); err != nil {
+			t.Fatal(err)
+		}
+		if len(mute.peers) != 0 {
+			t.Error("a peer is dialed before Start")
+		}
+		node.Start()
+		mute.next(t, VoteLink)
+		began := time.Now()
+		node.setPeers(t, other)
+		if took := time.Since(began); took > 0 {
+			t.Errorf("it waited %v for a silent peer", took)
+		}
+		waitAllUp(t, []*testNode{node, other})
+		if got := node.Peers(); len(got) != 1 {
+			t.Errorf("a peer that was never linked is remembered: %+v", got)
+		}
+		node.Close()
+		node.setPeers(t)
+	})
 }
 
 // TestRandomPeerLists: after any sequence of concurrent changes, exactly those nodes are connected
 // that list each other.
 func TestRandomPeerLists(t *testing.T) {
 	const size = 3
-	times := defaultTimeouts
+	times := longTimeouts
 	times.heartbeatInterval = 20 * time.Millisecond
 	rapid.Check(t, func(rt *rapid.T) {
 		nodes := make([]*testNode, size)
 		var listeners []net.Listener
 		for range size {
-			listeners = append(listeners, openListener(t))
+			listeners = append(listeners, virtualnet.Listen(t))
 		}
 		for n := range nodes {
 			nodes[n] = newNodeWithTimeouts(t, times, n, func(c *Config) { c.Listener = listeners[n] })

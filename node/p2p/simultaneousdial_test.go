@@ -10,6 +10,9 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/virtualnet"
 )
 
 // dialBarrier synchronizes the dials of several nodes: each waits briefly for the others.
@@ -38,7 +41,7 @@ func (m *dialBarrier) dial(ctx context.Context, _, address string) (net.Conn, er
 // TestSimultaneousDial: two nodes that dial each other simultaneously end up with one link of each
 // kind, the same on both sides. Neither handler is notified of a link that is closed again.
 func TestSimultaneousDial(t *testing.T) {
-	for round := range 200 {
+	for round := range suitetest.ByTier(50, 200) {
 		together := &dialBarrier{size: 4, open: make(chan struct{})} // two ends, two links
 		nodes := newNetwork(t, 2, func(_ int, c *Config) { c.Dial = together.dial })
 		waitAllUp(t, nodes)
@@ -249,7 +252,9 @@ type unusedListener struct{ net.Listener }
 func TestNewLinkFromRestartedPeer(t *testing.T) {
 	for own := range 2 {
 		for _, dialed := range []bool{true, false} {
-			t.Run(fmt.Sprintf("key %d, dialed %v", own, dialed), func(t *testing.T) { testRestartedPeer(t, own, dialed) })
+			t.Run(fmt.Sprintf("key %d, dialed %v", own, dialed), func(t *testing.T) {
+				virtualnet.Test(t, func(t *testing.T) { testRestartedPeer(t, own, dialed) })
+			})
 		}
 	}
 }

@@ -14,7 +14,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/freeport"
 )
 
 func TestMain(m *testing.M) {
@@ -122,33 +125,40 @@ type testNode struct {
 	registry *prometheus.Registry
 }
 
-func openListener(t testing.TB) net.Listener {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return l
+// testTimeout is how long a test waits for an event that must occur.
+const testTimeout = await.Timeout
+
+// longTimeouts do not expire while a test waits, however slow the machine is. An event that a test observes is
+// therefore not the effect of a timeout.
+var longTimeouts = timeoutConfig{
+	handshakeTimeout:  time.Hour,
+	heartbeatInterval: defaultTimeouts.heartbeatInterval,
+	idleTimeout:       time.Hour,
+	writeTimeout:      time.Hour,
 }
 
 // newNode creates a node with key n but does not start it. change, if not nil, can modify its
 // config.
 func newNode(t testing.TB, n int, change func(*Config)) *testNode {
 	t.Helper()
-	return newNodeWithTimeouts(t, defaultTimeouts, n, change)
+	return newNodeWithTimeouts(t, longTimeouts, n, change)
 }
 
 func newNodeWithTimeouts(t testing.TB, times timeoutConfig, n int, change func(*Config)) *testNode {
 	t.Helper()
 	node := &testNode{recorder: &recorder{}, key: testKey(n).Public(), logs: &logBuffer{}, registry: prometheus.NewRegistry()}
 	c := Config{
-		Key: testKey(n), Network: testNetwork, Name: fmt.Sprintf("node-%d", n), Listen: "127.0.0.1:0",
+		Key: testKey(n), Network: testNetwork, Name: fmt.Sprintf("node-%d", n), Dial: virtualnet.Dial,
 		Handler: node.recorder, Metrics: node.registry,
 		Logger: slog.New(slog.NewTextHandler(node.logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}
 	if change != nil {
 		change(&c)
 	}
+	if c.Listen == "" && c.Listener == nil {
+		c.Listener = virtualnet.Listen(t)
+	}
+
 	mesh, err := newMesh(c, times)
 	if err != nil {
 		t.Fatal(err)
@@ -163,6 +173,17 @@ func newNodeWithTimeouts(t testing.TB, times timeoutConfig, n int, change func(*
 	return node
 }
 
+// reserveAddress returns a TCP address that no other test takes while its node is down.
+func reserveAddress(t *testing.T) string {
+	ports, err := freeport.Allocate(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(ports.Release)
+
+	return ports.Address(0)
+}
+
 func peerOf(n int, address net.Addr) Peer {
 	return Peer{Name: fmt.Sprintf("node-%d", n), Key: testKey(n).Public(), Address: address.String()}
 }
@@ -172,7 +193,7 @@ func newNetwork(t testing.TB, size int, change func(n int, c *Config)) []*testNo
 	t.Helper()
 	listeners := make([]net.Listener, size)
 	for n := range listeners {
-		listeners[n] = openListener(t)
+		listeners[n] = virtualnet.Listen(t)
 	}
 	nodes := make([]*testNode, size)
 	for n := range nodes {
@@ -193,8 +214,6 @@ func newNetwork(t testing.TB, size int, change func(n int, c *Config)) []*testNo
 	}
 	return nodes
 }
-
-const testTimeout = 20 * time.Second
 
 // eventually waits until cond returns true.
 func eventually(t testing.TB, what string, cond func() bool) {

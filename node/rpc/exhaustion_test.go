@@ -6,11 +6,12 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
-	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/types"
 )
@@ -42,56 +43,53 @@ func TestIdleConnectionsAreReplaced(t *testing.T) {
 
 // A client that keeps requesting the full pool and reads no response does not delay other clients.
 func TestSlowReaderDoesNotDelayOthers(t *testing.T) {
-	f := newFakeBackend()
-	for i := range 10_000 {
-		r := &types.Record{Type: types.Transfer, Time: f.tick(), Sender: types.Genesis, Receiver: types.KeyedAccount(f.key.Public()), Amount: uint64(i + 1)}
-		f.pool = append(f.pool, r.Finalize())
-	}
-	metrics := prometheus.NewRegistry()
-	address := serve(t, f, rpc.Options{Registerer: metrics, WriteTimeout: attackTimeout})
-	other := connect(t, address)
-	for range 4 { // each leaves its responses unread
-		silent := connect(t, address)
-		for range 200 {
-			silent.send(`{"op":"pool","args":{"limit":10000}}`)
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		for i := range 10_000 {
+			r := &types.Record{Type: types.Transfer, Time: f.tick(), Sender: types.Genesis, Receiver: types.KeyedAccount(f.key.Public()), Amount: uint64(i + 1)}
+			f.pool = append(f.pool, r.Finalize())
 		}
-	}
-	pools := func() float64 { return gather(t, metrics, "posnet_api_requests_total", "pool") }
-	last := pools()
-	for since := time.Now(); last == 0 || time.Since(since) < 500*time.Millisecond; time.Sleep(time.Millisecond) {
-		if now := pools(); now != last { // wait until the server cannot send more
-			last, since = now, time.Now()
+		address := serve(t, f, rpc.Options{WriteTimeout: attackTimeout})
+		other := connect(t, address)
+		for range 4 { // each leaves its responses unread
+			silent := connect(t, address)
+			for range 200 {
+				silent.send(`{"op":"pool","args":{"limit":10000}}`)
+			}
 		}
-	}
-	for range 10 {
-		if got := other.request(`{"op":"status"}`); !strings.HasPrefix(got, `{"status":200`) {
-			t.Fatalf("status: %s", got)
+		synctest.Wait() // until the server cannot send more
+		for range 10 {
+			if got := other.request(`{"op":"status"}`); !strings.HasPrefix(got, `{"status":200`) {
+				t.Fatalf("status: %s", got)
+			}
 		}
-	}
-	if got := other.request(`{"op":"pool","args":{"limit":10000}}`); !strings.HasPrefix(got, `{"status":200`) {
-		t.Errorf("pool: %.200s", got)
-	}
+		if got := other.request(`{"op":"pool","args":{"limit":10000}}`); !strings.HasPrefix(got, `{"status":200`) {
+			t.Errorf("pool: %.200s", got)
+		}
+	})
 }
 
 // Clients that send the start of a large frame and stop do not block the frames of others.
 func TestStalledFramesAreReplaced(t *testing.T) {
-	// A stalled frame does not time out before a waiting one is rejected.
-	address := serve(t, newFakeBackend(), rpc.Options{QueueTimeout: testTimeout / 2, FrameTimeout: attackTimeout})
-	for range 16 {
-		s := connect(t, address)
-		header := binary.BigEndian.AppendUint64([]byte{0x81, 0x80 | 127}, 4<<20)
-		if _, err := s.NetConn().Write(append(header, make([]byte, 100<<10)...)); err != nil {
-			t.Fatal(err)
+	virtualnet.Test(t, func(t *testing.T) {
+		// A stalled frame does not time out before a waiting one is rejected.
+		address := serve(t, newFakeBackend(), rpc.Options{QueueTimeout: testTimeout / 2, FrameTimeout: attackTimeout})
+		for range 16 {
+			s := connect(t, address)
+			header := binary.BigEndian.AppendUint64([]byte{0x81, 0x80 | 127}, 4<<20)
+			if _, err := s.NetConn().Write(append(header, make([]byte, 100<<10)...)); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	other := connect(t, address)
-	record := `{"sender":"00000000-0000-0000-0000-000000000000","receiver":"bc70b89d-4521-454c-bebc-6c2456074bf2","amount":1}`
-	batch := fmt.Sprintf(`{"op":"merge","args":{"pool":[%s%s]}}`, strings.Repeat(record+",", 999), record)
-	for range 20 {
-		if got := other.request(batch); got != `{"status":202,"error":"Accepted"}` {
-			t.Fatalf("merge: %s", got)
+		other := connect(t, address)
+		record := `{"sender":"00000000-0000-0000-0000-000000000000","receiver":"bc70b89d-4521-454c-bebc-6c2456074bf2","amount":1}`
+		batch := fmt.Sprintf(`{"op":"merge","args":{"pool":[%s%s]}}`, strings.Repeat(record+",", 999), record)
+		for range 20 {
+			if got := other.request(batch); got != `{"status":202,"error":"Accepted"}` {
+				t.Fatalf("merge: %s", got)
+			}
 		}
-	}
+	})
 }
 
 // Waiting requests do not block large merges of other clients.
@@ -107,36 +105,41 @@ func TestWaitingRequestsReleaseFrameSlots(t *testing.T) {
 		"merges behind an unfinished request": {merge(slow), merge(1) + padding},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f, finish := newFakeBackend(), make(chan struct{})
-			f.onMerge = func(records []*types.Record) error {
-				if records[0].Amount == slow {
-					<-finish
+			virtualnet.Test(t, func(t *testing.T) {
+				f, finish := newFakeBackend(), make(chan struct{})
+				f.onMerge = func(records []*types.Record) error {
+					if records[0].Amount == slow {
+						<-finish
+					}
+					return nil
 				}
-				return nil
-			}
-			address := serve(t, f, rpc.Options{MaxInFlightRequests: 1, QueueTimeout: attackTimeout})
-			defer close(finish)
-			for range 16 {
-				s := connect(t, address)
-				for _, r := range requests {
-					s.send(r)
+				address := serve(t, f, rpc.Options{MaxInFlightRequests: 1, QueueTimeout: attackTimeout})
+				defer close(finish)
+				for range 16 {
+					s := connect(t, address)
+					for _, r := range requests {
+						s.send(r)
+					}
 				}
-			}
-			time.Sleep(200 * time.Millisecond) // until the server has read the requests
-			if got := connect(t, address).request(merge(1) + padding); got != `{"status":202,"error":"Accepted"}` {
-				t.Errorf("merge: %s", got)
-			}
+				synctest.Wait() // until the server has read the requests
+				if got := connect(t, address).request(merge(1) + padding); got != `{"status":202,"error":"Accepted"}` {
+					t.Errorf("merge: %s", got)
+				}
+			})
 		})
 	}
 }
 
 // The server sends the reason to a client whose connection is replaced.
 func TestReplacedConnection(t *testing.T) {
-	address := serve(t, newFakeBackend(), rpc.Options{MaxConnections: 1, ReplaceAfter: time.Nanosecond})
-	first := connect(t, address)
-	first.request(`{"op":"pool"}`)
-	connect(t, address).request(`{"op":"pool"}`)
-	if code, reason := first.awaitClose(); code != websocket.CloseTryAgainLater || !strings.Contains(reason, "connect again") {
-		t.Errorf("closed with %d, %q", code, reason)
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		address := serve(t, newFakeBackend(), rpc.Options{MaxConnections: 1, ReplaceAfter: time.Second})
+		first := connect(t, address)
+		first.request(`{"op":"pool"}`)
+		time.Sleep(2 * time.Second)
+		connect(t, address).request(`{"op":"pool"}`)
+		if code, reason := first.awaitClose(); code != websocket.CloseTryAgainLater || !strings.Contains(reason, "connect again") {
+			t.Errorf("closed with %d, %q", code, reason)
+		}
+	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
@@ -137,11 +138,13 @@ func TestJoinFullNetwork(t *testing.T) {
 }
 
 func TestIdleGuestLeaves(t *testing.T) {
-	f, address := serveGuests(t, 1, 0, 50*time.Millisecond)
-	ws := connect(t, address)
-	ws.request(fmt.Sprintf(joinRequest, 100, 60))
-	if code, reason := ws.awaitClose(); code != websocket.CloseTryAgainLater || reason != "Nothing was entered for 50ms." {
-		t.Errorf("closed with %d %q", code, reason)
-	}
-	eventually(t, "the guest leaves the draw", func() bool { return f.readings() == "" })
+	virtualnet.Test(t, func(t *testing.T) {
+		f, address := serveGuests(t, 1, 0, 50*time.Millisecond)
+		ws := connect(t, address)
+		ws.request(fmt.Sprintf(joinRequest, 100, 60))
+		if code, reason := ws.awaitClose(); code != websocket.CloseTryAgainLater || reason != "Nothing was entered for 50ms." {
+			t.Errorf("closed with %d %q", code, reason)
+		}
+		eventually(t, "the guest leaves the draw", func() bool { return f.readings() == "" })
+	})
 }

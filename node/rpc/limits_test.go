@@ -6,15 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -63,71 +64,73 @@ func TestPipelining(t *testing.T) {
 // MaxInFlightRequests limits the concurrent requests of a connection. The server does not read
 // further ones.
 func TestMergeWindow(t *testing.T) {
-	f := newFakeBackend()
-	arrived, gate := make(chan struct{}, 100), make(chan struct{})
-	f.onMerge = func([]*types.Record) error {
-		arrived <- struct{}{}
-		<-gate
-		return nil
-	}
-	s := connect(t, serve(t, f, rpc.Options{MaxInFlightRequests: 4}))
-	for i := range 10 {
-		s.send(fmt.Sprintf(mintRequest, 1, i))
-	}
-	for range 4 {
-		<-arrived
-	}
-	select {
-	case <-arrived:
-		t.Error("more merges are in progress than MaxInFlightRequests")
-	case <-time.After(50 * time.Millisecond):
-	}
-	close(gate)
-	for i := range 10 {
-		if got, want := s.receive(), fmt.Sprintf(`{"status":202,"error":"Accepted","id":%d}`, i); got != want {
-			t.Errorf("got %s, want %s", got, want)
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		arrived, gate := make(chan struct{}, 100), make(chan struct{})
+		f.onMerge = func([]*types.Record) error {
+			arrived <- struct{}{}
+			<-gate
+			return nil
 		}
-	}
+		s := connect(t, serve(t, f, rpc.Options{MaxInFlightRequests: 4}))
+		for i := range 10 {
+			s.send(fmt.Sprintf(mintRequest, 1, i))
+		}
+		synctest.Wait()
+		if len(arrived) != 4 {
+			t.Errorf("%d merges are in progress, and MaxInFlightRequests is 4", len(arrived))
+		}
+		close(gate)
+		for i := range 10 {
+			if got, want := s.receive(), fmt.Sprintf(`{"status":202,"error":"Accepted","id":%d}`, i); got != want {
+				t.Errorf("got %s, want %s", got, want)
+			}
+		}
+	})
 }
 
 func TestRateLimit(t *testing.T) {
-	s := connect(t, serve(t, newFakeBackend(), rpc.Options{QueriesPerSecond: 1}))
-	for i := range 6 {
-		s.send(fmt.Sprintf(`{"op":"pool","id":%d}`, i))
-	}
-	rejected := 0
-	for i := range 6 {
-		switch got := s.receive(); {
-		case strings.HasPrefix(got, `{"status":429,"error":"Too many requests: one connection may make 1 a second in addition to merges`) && strings.HasSuffix(got, fmt.Sprintf(`"id":%d}`, i)):
-			rejected++
-		case got != fmt.Sprintf(`{"status":200,"error":"OK","response":{"pool":[]},"id":%d}`, i):
-			t.Errorf("got %s", got)
+	virtualnet.Test(t, func(t *testing.T) {
+		s := connect(t, serve(t, newFakeBackend(), rpc.Options{QueriesPerSecond: 1}))
+		for i := range 6 {
+			s.send(fmt.Sprintf(`{"op":"pool","id":%d}`, i))
 		}
-	}
-	if rejected < 3 {
-		t.Errorf("%d of 6 requests were rejected", rejected)
-	}
+		rejected := 0
+		for i := range 6 {
+			switch got := s.receive(); {
+			case strings.HasPrefix(got, `{"status":429,"error":"Too many requests: one connection may make 1 a second in addition to merges`) && strings.HasSuffix(got, fmt.Sprintf(`"id":%d}`, i)):
+				rejected++
+			case got != fmt.Sprintf(`{"status":200,"error":"OK","response":{"pool":[]},"id":%d}`, i):
+				t.Errorf("got %s", got)
+			}
+		}
+		if rejected != 4 { // a burst of 2 is allowed
+			t.Errorf("%d of 6 requests were rejected", rejected)
+		}
+	})
 }
 
 func TestTooManyConnections(t *testing.T) {
-	address := serve(t, newFakeBackend(), rpc.Options{MaxConnections: 1})
-	first := connect(t, address)
-	first.request(`{"op":"pool"}`)
-	_, response, err := websocket.DefaultDialer.Dial("ws://"+address+"/ws", nil)
-	if err == nil || response == nil || response.StatusCode != http.StatusServiceUnavailable {
-		t.Fatalf("the second connection: %v, %v", err, response)
-	}
-	body, err := io.ReadAll(response.Body)
-	if want := `{"status":503,"error":"The node has the maximum of 1 connections: close some, or use another node","response":null}` + "\n"; err != nil || string(body) != want {
-		t.Errorf("the second connection gets %s", body)
-	}
-	first.Close()
-	eventually(t, "there is room for a connection", func() bool {
-		ws, _, err := websocket.DefaultDialer.Dial("ws://"+address+"/ws", nil)
-		if err == nil {
-			ws.Close()
+	virtualnet.Test(t, func(t *testing.T) {
+		address := serve(t, newFakeBackend(), rpc.Options{MaxConnections: 1})
+		first := connect(t, address)
+		first.request(`{"op":"pool"}`)
+		_, response, err := dialer.Dial("ws://"+address+"/ws", nil)
+		if err == nil || response == nil || response.StatusCode != http.StatusServiceUnavailable {
+			t.Fatalf("the second connection: %v, %v", err, response)
 		}
-		return err == nil
+		body, err := io.ReadAll(response.Body)
+		if want := `{"status":503,"error":"The node has the maximum of 1 connections: close some, or use another node","response":null}` + "\n"; err != nil || string(body) != want {
+			t.Errorf("the second connection gets %s", body)
+		}
+		first.Close()
+		eventually(t, "there is room for a connection", func() bool {
+			ws, _, err := dialer.Dial("ws://"+address+"/ws", nil)
+			if err == nil {
+				ws.Close()
+			}
+			return err == nil
+		})
 	})
 }
 
@@ -156,71 +159,77 @@ func gather(t *testing.T, r prometheus.Gatherer, name string, labels ...string) 
 
 // The server disconnects a client that does not read its responses.
 func TestSlowResponseReader(t *testing.T) {
-	f := newFakeBackend()
-	for range 20 {
-		f.commitRecords(20)
-	}
-	metrics := prometheus.NewRegistry()
-	address := serve(t, f, rpc.Options{WriteTimeout: 50 * time.Millisecond, Registerer: metrics})
-	s := connect(t, address)
-	go func() {
-		for s.WriteMessage(websocket.TextMessage, []byte(`{"op":"blocks","args":{"limit":1000}}`)) == nil {
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		for range 20 {
+			f.commitRecords(20)
 		}
-	}()
-	eventually(t, "the connection is counted", func() bool { return gather(t, metrics, "posnet_api_requests_total") > 0 })
-	eventually(t, "the slow client is disconnected", func() bool { return gather(t, metrics, "posnet_api_connections") == 0 })
-	if n := gather(t, metrics, "posnet_api_slow_client_disconnects_total"); n != 1 {
-		t.Errorf("the metric counts %v slow clients", n)
-	}
-	s.Close()
-	connect(t, address).request(`{"op":"status"}`)
+		metrics := prometheus.NewRegistry()
+		address := serve(t, f, rpc.Options{WriteTimeout: time.Second, Registerer: metrics})
+		s := connect(t, address)
+		go func() {
+			for s.WriteMessage(websocket.TextMessage, []byte(`{"op":"blocks","args":{"limit":1000}}`)) == nil {
+			}
+		}()
+		eventually(t, "the connection is counted", func() bool { return gather(t, metrics, "posnet_api_requests_total") > 0 })
+		eventually(t, "the slow client is disconnected", func() bool { return gather(t, metrics, "posnet_api_connections") == 0 })
+		if n := gather(t, metrics, "posnet_api_slow_client_disconnects_total"); n != 1 {
+			t.Errorf("the metric counts %v slow clients", n)
+		}
+		s.Close()
+		connect(t, address).request(`{"op":"status"}`)
+	})
 }
 
 // The server disconnects a subscriber that does not read. Other subscribers are not affected.
 func TestSlowSubscriber(t *testing.T) {
-	f := newFakeBackend()
-	metrics := prometheus.NewRegistry()
-	address := serve(t, f, rpc.Options{Registerer: metrics})
-	slow, other := connect(t, address), connect(t, address)
-	subscribe := `{"op":"subscribe","args":{"topics":["blocks"]}}`
-	slow.request(subscribe)
-	other.request(subscribe)
-	eventually(t, "the slow subscriber is disconnected", func() bool {
-		for range 20 {
-			f.commitRecords(300)
-			if got := other.receive(); !strings.HasPrefix(got, `{"topic":"blocks","block":{"index":`) {
-				t.Fatalf("got %.100s", got)
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		metrics := prometheus.NewRegistry()
+		address := serve(t, f, rpc.Options{Registerer: metrics})
+		slow, other := connect(t, address), connect(t, address)
+		subscribe := `{"op":"subscribe","args":{"topics":["blocks"]}}`
+		slow.request(subscribe)
+		other.request(subscribe)
+		eventually(t, "the slow subscriber is disconnected", func() bool {
+			for range 20 {
+				f.commitRecords(300)
+				if got := other.receive(); !strings.HasPrefix(got, `{"topic":"blocks","block":{"index":`) {
+					t.Fatalf("got %.100s", got)
+				}
 			}
-		}
-		return gather(t, metrics, "posnet_api_slow_client_disconnects_total") == 1
+			return gather(t, metrics, "posnet_api_slow_client_disconnects_total") == 1
+		})
+		eventually(t, "its connection is closed", func() bool { return gather(t, metrics, "posnet_api_connections") == 1 })
 	})
-	eventually(t, "its connection is closed", func() bool { return gather(t, metrics, "posnet_api_connections") == 1 })
 }
 
 // A subscriber that was disconnected receives none of the events that waited for it. Otherwise a client
 // could keep its connection by reading them slowly.
 func TestDisconnectedSubscriber(t *testing.T) {
-	f := newFakeBackend()
-	metrics := prometheus.NewRegistry()
-	s := connect(t, serve(t, f, rpc.Options{Registerer: metrics}))
-	s.request(`{"op":"subscribe","args":{"topics":["blocks"]}}`)
-	eventually(t, "the subscriber is disconnected", func() bool {
-		f.commitRecords(300)
-		return gather(t, metrics, "posnet_api_slow_client_disconnects_total") == 1
-	})
-	events := uint64(0)
-	for {
-		if _, _, err := s.ReadMessage(); err != nil {
-			if !websocket.IsCloseError(err, websocket.ClosePolicyViolation) {
-				t.Error(err)
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		metrics := prometheus.NewRegistry()
+		s := connect(t, serve(t, f, rpc.Options{Registerer: metrics}))
+		s.request(`{"op":"subscribe","args":{"topics":["blocks"]}}`)
+		eventually(t, "the subscriber is disconnected", func() bool {
+			f.commitRecords(300)
+			return gather(t, metrics, "posnet_api_slow_client_disconnects_total") == 1
+		})
+		events := uint64(0)
+		for {
+			if _, _, err := s.ReadMessage(); err != nil {
+				if !websocket.IsCloseError(err, websocket.ClosePolicyViolation) {
+					t.Error(err)
+				}
+				break
 			}
-			break
+			events++
 		}
-		events++
-	}
-	if sent := f.Head(); events > sent-50 { // 16 MiB of events waited, of 80 kB each
-		t.Errorf("the client received %d of %d events", events, sent)
-	}
+		if sent := f.Head(); events > sent-50 { // 16 MiB of events waited, of 80 kB each
+			t.Errorf("the client received %d of %d events", events, sent)
+		}
+	})
 }
 
 // commitRecords commits a block of n records.
@@ -235,105 +244,113 @@ func (f *fakeBackend) commitRecords(n int) {
 }
 
 func TestIdleTimeout(t *testing.T) {
-	address := serve(t, newFakeBackend(), rpc.Options{PingInterval: 40 * time.Millisecond, IdleTimeout: 2 * time.Second})
+	virtualnet.Test(t, func(t *testing.T) {
+		address := serve(t, newFakeBackend(), rpc.Options{PingInterval: 40 * time.Millisecond, IdleTimeout: 2 * time.Second})
 
-	// A client that only responds to pings stays connected.
-	alive := connect(t, address)
-	pings, done := 0, make(chan struct{})
-	pong := alive.PingHandler()
-	alive.SetPingHandler(func(data string) error {
-		if pings++; pings == 60 { // longer than IdleTimeout
-			close(done)
+		// A client that only responds to pings stays connected.
+		alive := connect(t, address)
+		pings, done := 0, make(chan struct{})
+		pong := alive.PingHandler()
+		alive.SetPingHandler(func(data string) error {
+			if pings++; pings == 60 { // longer than IdleTimeout
+				close(done)
+			}
+			return pong(data)
+		})
+		got := make(chan string, 1)
+		go func() {
+			_, text, err := alive.ReadMessage()
+			got <- fmt.Sprint(string(text), err)
+		}()
+
+		// A client that does not respond to pings is disconnected.
+		silent := connect(t, address)
+		silent.SetPingHandler(func(string) error { return nil })
+		if code, reason := silent.awaitClose(); code == websocket.CloseNormalClosure {
+			t.Errorf("closed with %d, %s", code, reason)
 		}
-		return pong(data)
+		select {
+		case <-done:
+		case <-time.After(testTimeout):
+			t.Fatal("the server does not send pings")
+		}
+		alive.send(`{"op":"pool"}`)
+		if text := <-got; text != `{"status":200,"error":"OK","response":{"pool":[]}}<nil>` {
+			t.Errorf("the client that responds to pings: got %s", text)
+		}
 	})
-	got := make(chan string, 1)
-	go func() {
-		_, text, err := alive.ReadMessage()
-		got <- fmt.Sprint(string(text), err)
-	}()
-
-	// A client that does not respond to pings is disconnected.
-	silent := connect(t, address)
-	silent.SetPingHandler(func(string) error { return nil })
-	if code, reason := silent.awaitClose(); code == websocket.CloseNormalClosure {
-		t.Errorf("closed with %d, %s", code, reason)
-	}
-	select {
-	case <-done:
-	case <-time.After(testTimeout):
-		t.Fatal("the server does not send pings")
-	}
-	alive.send(`{"op":"pool"}`)
-	if text := <-got; text != `{"status":200,"error":"OK","response":{"pool":[]}}<nil>` {
-		t.Errorf("the client that responds to pings: got %s", text)
-	}
 }
 
 func TestStalledFrame(t *testing.T) {
-	address := serve(t, newFakeBackend(), rpc.Options{PingInterval: 5 * time.Millisecond, FrameTimeout: 50 * time.Millisecond})
-	s := connect(t, address)
-	header := append([]byte{0x81, 0x80 | 127}, binary.BigEndian.AppendUint64(nil, 1<<20)...)
-	if _, err := s.NetConn().Write(append(append(header, 0, 0, 0, 0), make([]byte, 100<<10)...)); err != nil {
-		t.Fatal(err)
-	}
-	s.awaitClose() // fails the test if it stays open
+	virtualnet.Test(t, func(t *testing.T) {
+		address := serve(t, newFakeBackend(), rpc.Options{PingInterval: 5 * time.Millisecond, FrameTimeout: 50 * time.Millisecond})
+		s := connect(t, address)
+		header := append([]byte{0x81, 0x80 | 127}, binary.BigEndian.AppendUint64(nil, 1<<20)...)
+		if _, err := s.NetConn().Write(append(append(header, 0, 0, 0, 0), make([]byte, 100<<10)...)); err != nil {
+			t.Fatal(err)
+		}
+		s.awaitClose() // fails the test if it stays open
+	})
 }
 
 // A server that stops sends close frames, and waits neither for merges nor for idle connections.
 func TestShutdown(t *testing.T) {
-	f := newFakeBackend()
-	started := make(chan struct{})
-	f.onMerge = func([]*types.Record) error {
-		close(started)
-		<-t.Context().Done()
-		return t.Context().Err()
-	}
-	address, stop := start(t, f, rpc.Options{})
-	busy, idle := connect(t, address), connect(t, address)
-	raw, err := net.Dial("tcp", address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer raw.Close()
-	idle.request(`{"op":"subscribe","args":{"topics":["blocks","pool"]}}`)
-	busy.send(fmt.Sprintf(mintRequest, 1, 1))
-	<-started
-	go stop()
-	for name, s := range map[string]testClient{"busy": busy, "idle": idle} {
-		if code, reason := s.awaitClose(); code != websocket.CloseGoingAway || reason != "the node is shutting down" {
-			t.Errorf("%s: closed with %d, %q", name, code, reason)
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		started := make(chan struct{})
+		f.onMerge = func([]*types.Record) error {
+			close(started)
+			<-t.Context().Done()
+			return t.Context().Err()
 		}
-	}
-	eventually(t, "the port is closed", func() bool {
-		c, err := net.Dial("tcp", address)
-		if err == nil {
-			c.Close()
+		address, stop := start(t, f, rpc.Options{})
+		busy, idle := connect(t, address), connect(t, address)
+		raw, err := virtualnet.Dial(t.Context(), "tcp", address)
+		if err != nil {
+			t.Fatal(err)
 		}
-		return err != nil
+		defer raw.Close()
+		idle.request(`{"op":"subscribe","args":{"topics":["blocks","pool"]}}`)
+		busy.send(fmt.Sprintf(mintRequest, 1, 1))
+		<-started
+		go stop()
+		for name, s := range map[string]testClient{"busy": busy, "idle": idle} {
+			if code, reason := s.awaitClose(); code != websocket.CloseGoingAway || reason != "the node is shutting down" {
+				t.Errorf("%s: closed with %d, %q", name, code, reason)
+			}
+		}
+		eventually(t, "the port is closed", func() bool {
+			c, err := virtualnet.Dial(t.Context(), "tcp", address)
+			if err == nil {
+				c.Close()
+			}
+			return err != nil
+		})
 	})
 }
 
 // A server that stops does not wait for a client that reads a large response slowly.
 func TestShutdownEndsLargeResponse(t *testing.T) {
-	f := newFakeBackend()
-	f.commitRecords(40_000) // more than the buffers of a connection
-	address, stop := start(t, f, rpc.Options{})
-	reader, idle := connect(t, address), connect(t, address)
-	reader.send(`{"op":"block","args":{"height":1}}`)
-	_, response, err := reader.NextReader()
-	if err != nil {
-		t.Fatal(err)
-	}
-	go stop()
-	idle.awaitClose()
-	if err := reader.SetReadDeadline(time.Now().Add(testTimeout)); err != nil {
-		t.Fatal(err)
-	}
-	var closed *websocket.CloseError
-	if n, err := io.Copy(io.Discard, response); !errors.As(err, &closed) || closed.Code != websocket.CloseGoingAway {
-		t.Errorf("read %d bytes of the response: got %v, want the close frame", n, err)
-	}
+	virtualnet.Test(t, func(t *testing.T) {
+		f := newFakeBackend()
+		f.commitRecords(40_000) // more than the buffers of a connection
+		address, stop := start(t, f, rpc.Options{})
+		reader, idle := connect(t, address), connect(t, address)
+		reader.send(`{"op":"block","args":{"height":1}}`)
+		_, response, err := reader.NextReader()
+		if err != nil {
+			t.Fatal(err)
+		}
+		go stop()
+		idle.awaitClose()
+		if err := reader.SetReadDeadline(time.Now().Add(testTimeout)); err != nil {
+			t.Fatal(err)
+		}
+		var closed *websocket.CloseError
+		if n, err := io.Copy(io.Discard, response); !errors.As(err, &closed) || closed.Code != websocket.CloseGoingAway {
+			t.Errorf("read %d bytes of the response: got %v, want the close frame", n, err)
+		}
+	})
 }
 
 func TestMetrics(t *testing.T) {

@@ -2,7 +2,6 @@ package rpc_test
 
 import (
 	"context"
-	"net"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/gorilla/websocket"
 	"go.uber.org/goleak"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/rpc"
 )
 
@@ -29,10 +29,7 @@ func serve(t *testing.T, backend rpc.Backend, o rpc.Options) string {
 
 func start(t testing.TB, backend rpc.Backend, o rpc.Options) (address string, stop func()) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := virtualnet.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
 	go func() { stopped <- rpc.New(backend, o).Serve(ctx, l) }()
@@ -49,6 +46,8 @@ func start(t testing.TB, backend rpc.Backend, o rpc.Options) (address string, st
 	}
 }
 
+var dialer = websocket.Dialer{NetDialContext: virtualnet.Dial}
+
 // testClient is a websocket client for text frames.
 type testClient struct {
 	t *testing.T
@@ -57,7 +56,7 @@ type testClient struct {
 
 func connect(t *testing.T, address string) testClient {
 	t.Helper()
-	ws, _, err := websocket.DefaultDialer.Dial("ws://"+address+"/ws", nil)
+	ws, _, err := dialer.Dial("ws://"+address+"/ws", nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/posnet/posnet/internal/virtualnet"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -137,32 +138,34 @@ func TestResubscribeGetsNoEventOfPreviousStream(t *testing.T) {
 }
 
 func TestStreamStopsForSubscriberThatDoesNotRead(t *testing.T) {
-	const blocks = 1000 // of 0.9 MB in JSON: far more than the buffers of a socket
+	virtualnet.Test(t, func(t *testing.T) {
+		const blocks = 1000 // of 0.9 MB in JSON: far more than the buffers of a socket
 
-	f := &observedBackend{fakeBackend: newFakeBackend()}
-	records := slices.Repeat([]*types.Record{transferWithData(4096)}, 100)
-	for range blocks {
-		f.pool = records
-		f.commit()
-	}
-
-	metrics := prometheus.NewRegistry()
-	address := serve(t, f, rpc.Options{Registerer: metrics, WriteTimeout: time.Second})
-	for range 3 { // more than there are slots
-		connect(t, address).subscribe(`"topics":["blocks"],"from":1`)
-	}
-
-	reader := connect(t, address)
-	reader.subscribe(`"topics":["winners"],"from":%d`, blocks+1)
-	eventually(t, "the silent subscribers are disconnected", func() bool {
-		f.commitRecords(0)
-		if e := reader.event(); e.Winner.Height != f.Head() {
-			t.Fatalf("got height %d, want %d", e.Winner.Height, f.Head())
+		f := &observedBackend{fakeBackend: newFakeBackend()}
+		records := slices.Repeat([]*types.Record{transferWithData(4096)}, 100)
+		for range blocks {
+			f.pool = records
+			f.commit()
 		}
-		return gather(t, metrics, "posnet_api_slow_client_disconnects_total") == 3
-	})
 
-	if reads := f.reads.Load(); reads > blocks/4 {
-		t.Errorf("the node read %d blocks for subscribers that received few", reads)
-	}
+		metrics := prometheus.NewRegistry()
+		address := serve(t, f, rpc.Options{Registerer: metrics, WriteTimeout: time.Second})
+		for range 3 { // more than there are slots
+			connect(t, address).subscribe(`"topics":["blocks"],"from":1`)
+		}
+
+		reader := connect(t, address)
+		reader.subscribe(`"topics":["winners"],"from":%d`, blocks+1)
+		eventually(t, "the silent subscribers are disconnected", func() bool {
+			f.commitRecords(0)
+			if e := reader.event(); e.Winner.Height != f.Head() {
+				t.Fatalf("got height %d, want %d", e.Winner.Height, f.Head())
+			}
+			return gather(t, metrics, "posnet_api_slow_client_disconnects_total") == 3
+		})
+
+		if reads := f.reads.Load(); reads > blocks/4 {
+			t.Errorf("the node read %d blocks for subscribers that received few", reads)
+		}
+	})
 }
