@@ -5,5 +5,7 @@
 // path of its kubeconfig. -run 'TestCluster/(install|rollout)' selects tests; install is always
 // required.
 //
+// -run TestCluster/upgrade -upgrade-from f1d728b tests the upgrade from that release instead of the newest one.
+//
 // "make scenarios-kind" runs TestScenarios instead. With E2E_REUSE=1, it uses a cluster that was kept.
 package e2e

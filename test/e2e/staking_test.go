@@ -27,11 +27,15 @@ func testPenalties(t *testing.T, w *suite) {
 	}
 }
 
+// strictDowntime jails and slashes a validator that misses ten blocks in a row, as in a restart. A slow node misses
+// single blocks, which must not count.
+const strictDowntime = "{windowBlocks: 10, minSignedPercent: 10, slashPercent: 1}"
+
 // testMaintenance rolls out and hibernates a network that jails and slashes after a second of downtime.
 func testMaintenance(t *testing.T, w *suite) {
 	n := w.create(t, "maintenance", specLines(
 		"validators: [{name: node, stake: 1000000, replicas: 4}]",
-		"staking: {downtime: {windowBlocks: 20, slashPercent: 1}}",
+		"staking: {downtime: "+strictDowntime+"}",
 		`builder: {when: "true"}`,
 		"consensus: {minBlockInterval: 100ms}",
 	))

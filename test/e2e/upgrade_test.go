@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,17 +23,36 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// previousRelease is the commit to upgrade from, and the version of its programs.
-const previousRelease = "f1d728b"
+const (
+	// previousRelease is the commit of the newest release, and the version of its programs.
+	previousRelease = "5d71f238"
 
-var previousImage = cluster.Image{Repository: "posnet/posnet", Tag: previousRelease}
+	// releaseWithoutStaking runs its quickstart sample instead of stakingSpec.
+	releaseWithoutStaking = "f1d728b"
+)
+
+var upgradeFrom = flag.String("upgrade-from", previousRelease, "release from which TestCluster/upgrade starts")
+
+func previousImage() cluster.Image {
+	return cluster.Image{Repository: "posnet/posnet", Tag: *upgradeFrom}
+}
 
 // testUpgrade starts a network with the chart, the operator and the nodes of the previous release. Under load, it
-// upgrades the chart, then some of the nodes, then the others. The quorum is never lost, and neither is a record.
+// upgrades the chart, then some of the nodes, then the others. The quorum is never lost, and neither is a record
+// or a delegation. No validator is punished.
 func testUpgrade(t *testing.T, w *suite) {
-	n := w.startPreviousRelease(t)
+	hasStaking := *upgradeFrom != releaseWithoutStaking
+	n := w.startPreviousRelease(t, hasStaking)
+	n.awaitRunning(t)
+	n.checkVersion(t, *upgradeFrom, n.validators(t)...)
+
+	var stakes stakingState
+	if hasStaking {
+		stakes = n.delegate(t)
+		n.checkUnpunished(t)
+	}
+
 	before := n.awaitRunning(t)
-	n.checkVersion(t, previousRelease, n.validators(t)...)
 	load := n.startLoad(t, n.validators(t)...)
 	sampler := n.startSampler(t)
 
@@ -43,7 +63,7 @@ func testUpgrade(t *testing.T, w *suite) {
 
 	t.Log("restarting the old nodes with the pods and configurations of the new operator")
 	n.restartAll(t)
-	n.checkVersion(t, previousRelease, n.validators(t)...)
+	n.checkVersion(t, *upgradeFrom, n.validators(t)...)
 
 	// A rollout proceeds by ascending stake: dave, carol, bob, alice.
 	t.Log("upgrading half of the nodes")
@@ -57,13 +77,19 @@ func testUpgrade(t *testing.T, w *suite) {
 	n.checkVersion(t, version, "carol", "dave")
 	n.awaitCommonBlock(t, []string{"alice"}, "carol", "dave")
 	n.awaitCommonBlock(t, []string{"carol", "dave"}, "alice")
-	n.checkVersion(t, previousRelease, "alice")
+	n.checkVersion(t, *upgradeFrom, "alice")
 
 	t.Log("upgrading the other nodes")
 	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Paused = false })
 	n.awaitImage(t, w.image)
 	n.awaitRunning(t)
 	n.checkVersion(t, version, n.validators(t)...)
+
+	if hasStaking {
+		n.checkUnpunished(t)
+		n.checkStakingKept(t, stakes)
+	}
+	n.awaitCommonBlock(t, []string{"alice"}, "bob")
 
 	sampler.checkQuorumKept(t)
 	load.finish(t)
@@ -77,20 +103,20 @@ func testUpgrade(t *testing.T, w *suite) {
 	t.Logf("the longest pause between two blocks was %s", longestBlockInterval(chain, height))
 }
 
-// startPreviousRelease installs the previous release and applies its quickstart sample, with spec.image pinned.
+// startPreviousRelease installs the previous release and creates a network, with spec.image pinned.
 // Both are removed at the end of the test, so that the next test installs the chart from scratch.
-func (w *suite) startPreviousRelease(t *testing.T) *network {
+func (w *suite) startPreviousRelease(t *testing.T, hasStaking bool) *network {
 	t.Helper()
 
 	source := w.buildPreviousRelease(t)
-	must(t, w.cluster.LoadImage(t.Context(), previousImage))
+	must(t, w.cluster.LoadImage(t.Context(), previousImage()))
 
 	_, err := w.cluster.Helm(t.Context(), append([]string{
 		"install", cluster.Release, filepath.Join(source, "charts", "posnet"),
 		"--namespace", operatorNamespace, "--wait", "--timeout", "3m",
-	}, previousImage.HelmArgs()...)...)
+	}, previousImage().HelmArgs()...)...)
 	must(t, err)
-	w.awaitOperator(t, previousImage)
+	w.awaitOperator(t, previousImage())
 
 	t.Cleanup(func() {
 		_, err := w.cluster.Helm(context.WithoutCancel(t.Context()),
@@ -98,17 +124,21 @@ func (w *suite) startPreviousRelease(t *testing.T) *network {
 		must(t, err)
 	})
 
-	sample, err := os.ReadFile(filepath.Join(source, quickstartFile))
-	must(t, err)
-	_, spec, _ := strings.Cut(string(sample), "\nspec:")
-	return w.create(t, "upgrade", spec+specLines("image: "+previousImage.String()))
+	spec := stakingSpec
+	if !hasStaking {
+		sample, err := os.ReadFile(filepath.Join(source, quickstartFile))
+		must(t, err)
+		_, spec, _ = strings.Cut(string(sample), "\nspec:")
+	}
+
+	return w.create(t, "upgrade", spec+specLines("image: "+previousImage().String()))
 }
 
 // buildPreviousRelease builds previousImage with the Makefile of the release, and returns the directory of its source.
 func (w *suite) buildPreviousRelease(t *testing.T) string {
 	t.Helper()
 
-	w.host.LogStep("building the image of release %s", previousRelease)
+	w.host.LogStep("building the image of release %s", *upgradeFrom)
 	source := t.TempDir()
 	archive := filepath.Join(t.TempDir(), "source.tar")
 
@@ -118,9 +148,9 @@ func (w *suite) buildPreviousRelease(t *testing.T) string {
 		}
 	}
 	run("this test needs the history: run git fetch --unshallow",
-		"git", "-C", w.host.SourcePath(), "archive", "--output", archive, previousRelease)
+		"git", "-C", w.host.SourcePath(), "archive", "--output", archive, *upgradeFrom)
 	run("", "tar", "-x", "-f", archive, "-C", source)
-	run("", "make", "-C", source, "image", "VERSION="+previousRelease, "IMAGE="+previousImage.String())
+	run("", "make", "-C", source, "image", "VERSION="+*upgradeFrom, "IMAGE="+previousImage().String())
 
 	return source
 }
