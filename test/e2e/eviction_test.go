@@ -21,8 +21,13 @@ func testEviction(t *testing.T, w *suite) {
 	n := w.quickstart(t)
 	was := n.pod(t, "dave")
 	n.awaitEvictable(t)
+
+	w.cordon(t, true) // so that dave cannot return before the second eviction
+	t.Cleanup(func() { w.cordon(t, false) })
 	must(t, n.evict(t, "dave"))
 	n.checkRefused(t, "carol", n.evict(t, "carol"))
+	w.cordon(t, false)
+
 	n.awaitNewPod(t, "dave", was.UID)
 	n.awaitRunning(t)
 

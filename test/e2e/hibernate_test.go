@@ -18,6 +18,7 @@ import (
 func testHibernate(t *testing.T, w *suite) {
 	n := w.quickstart(t)
 	before := n.checkSameBlocks(t)
+	n.awaitHeight(t, int64(len(before)))
 	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
 	now := n.await(t, "it hibernates", func(now *v1alpha1.PosNetwork) bool { return now.Status.Phase == v1alpha1.PhaseHibernated })
 	for _, validator := range n.validators(t) {
@@ -25,8 +26,7 @@ func testHibernate(t *testing.T, w *suite) {
 		n.checkExists(t, &corev1.PersistentVolumeClaim{}, resources.ClaimName(n.key.Name, validator))
 		n.checkExists(t, &corev1.Secret{}, resources.KeysName(n.key.Name, validator))
 	}
-	const unseen = 5 // blocks may be newer than the last poll
-	if now.Status.Height < int64(len(before))-unseen {
+	if now.Status.Height < int64(len(before)) {
 		t.Errorf("the status of the suspended network has height %d, the chain had %d", now.Status.Height, len(before))
 	}
 	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
@@ -38,6 +38,7 @@ func testHibernate(t *testing.T, w *suite) {
 // checkChainContinues checks that the chain starts with these blocks and has more.
 func (n *network) checkChainContinues(t *testing.T, before []message.Block) {
 	t.Helper()
+	n.awaitBlocks(t, n.validators(t)[0], 1) // the status has the height of the fastest node
 	now := n.checkSameBlocks(t)
 	if len(now) <= len(before) {
 		t.Fatalf("the chain has %d blocks, had %d", len(now), len(before))

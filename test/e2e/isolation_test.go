@@ -2,7 +2,12 @@
 
 package e2e
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+
+	"github.com/posnet/posnet/test/await"
+)
 
 // testNetworkIsolation runs two networks with the same validator names. They do not affect each
 // other, and a node rejects validators of the other network.
@@ -18,9 +23,12 @@ func testNetworkIsolation(t *testing.T, w *suite) {
 	const refusals = "posnet_p2p_rejected_connections_total"
 	before := first.metric(t, "alice", refusals)
 	second.startForeignValidator(t, "alice", first, "alice").awaitRejection(t, "expected network") // another network
-	if now := first.metric(t, "alice", refusals); now <= before {
-		t.Errorf("alice has rejected %v connections, and %v before", now, before)
-	}
+	await.NoErrorWithin(t, testTimeout, "alice has counted the rejection", func() error {
+		if now := first.metric(t, "alice", refusals); now <= before {
+			return fmt.Errorf("alice has rejected %v connections, and %v before", now, before)
+		}
+		return nil
+	})
 	first.awaitBlocks(t, "alice", 2)
 	second.awaitBlocks(t, "alice", 2)
 }

@@ -71,8 +71,7 @@ func (n *network) publicKey(t *testing.T, validator string) posnet.PublicKey {
 func (n *network) awaitVote(t *testing.T, key posnet.PublicKey, above uint64) {
 	t.Helper()
 	c := n.dial(t, "alice")
-	const blocks = 30
-	for range blocks {
+	for limit := withTimeout(t, testTimeout); limit.Err() == nil; {
 		height := n.awaitBlocks(t, "alice", 1)
 		b, err := c.Block(withTimeout(t, testTimeout), int64(height), client.BlockArgs{Certified: true})
 		must(t, err)
@@ -82,5 +81,5 @@ func (n *network) awaitVote(t *testing.T, key posnet.PublicKey, above uint64) {
 			}
 		}
 	}
-	t.Errorf("%s has signed none of %d blocks", key.Short(), blocks)
+	t.Errorf("%s has signed no block within %s", key.Short(), testTimeout)
 }

@@ -3,10 +3,12 @@
 package e2e
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 )
 
 // testRecords sends records to one node. All nodes have them in the same blocks.
@@ -35,17 +37,17 @@ func testRecords(t *testing.T, w *suite) {
 	}
 }
 
-// awaitBalance waits until a node reports a balance, and checks it after every block.
+// awaitBalance waits until a node reports a balance.
 func (n *network) awaitBalance(t *testing.T, validator string, account types.Account, want uint64) {
 	t.Helper()
 	c := n.dial(t, validator)
-	for range 10 { // blocks; one or two are enough
-		b, err := c.Balance(withTimeout(t, testTimeout), account)
-		must(t, err)
-		if b.Balance == want {
-			return
+	ctx := withTimeout(t, testTimeout)
+
+	await.NoErrorWithin(t, testTimeout, validator+" reports the balance", func() error {
+		b, err := c.Balance(ctx, account)
+		if err == nil && b.Balance != want {
+			return fmt.Errorf("it is %d, want %d", b.Balance, want)
 		}
-		n.awaitBlocks(t, validator, 1)
-	}
-	t.Fatalf("%s does not report a balance of %d after ten blocks", validator, want)
+		return err
+	})
 }
