@@ -10,11 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/release"
 	"github.com/posnet/posnet/node"
 )
 
-// version is set by the linker in releases.
-var version = "dev"
+// version is a variable so that the linker can set it: see VERSION in the Makefile.
+var version = release.Version
 
 func main() {
 	if err := command().Execute(); err != nil {

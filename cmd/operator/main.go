@@ -15,10 +15,11 @@ import (
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/webhook"
 	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/release"
 )
 
-// version is set by the linker in releases.
-var version = "dev"
+// version is a variable so that the linker can set it: see VERSION in the Makefile.
+var version = release.Version
 
 func main() {
 	if err := command().Execute(); err != nil {

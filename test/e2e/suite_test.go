@@ -24,6 +24,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/internal/release"
 )
 
 const (
@@ -36,7 +37,7 @@ const (
 	namespace = "chains"
 
 	// version is the version of the image under test.
-	version = "0.1.0-e2e"
+	version = release.Version + "-e2e"
 )
 
 // suite is a cluster with its clients.

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/internal/release"
 )
 
 // testUninstall uninstalls the chart. The custom resource definition and the networks are retained,
@@ -37,11 +38,11 @@ func (w *suite) applyDefault(t *testing.T, image string) {
 	t.Helper()
 	text, err := w.host.Kustomize(t.Context(), "config", "default")
 	must(t, err)
-	const release = "posnet/posnet:0.1.0"
-	if strings.Count(text, release) != 2 {
-		t.Fatalf("config/default must contain the image %s twice, for the operator and the networks:\n%s", release, text)
+	const released = "posnet/posnet:" + release.Version
+	if strings.Count(text, released) != 2 {
+		t.Fatalf("config/default must contain the image %s twice, for the operator and the networks:\n%s", released, text)
 	}
-	for _, one := range strings.Split(strings.ReplaceAll(text, release, image), "\n---\n") {
+	for _, one := range strings.Split(strings.ReplaceAll(text, released, image), "\n---\n") {
 		var object unstructured.Unstructured
 		must(t, yaml.Unmarshal([]byte(one), &object.Object))
 		must(t, w.kube.Apply(withTimeout(t, testTimeout), client.ApplyConfigurationFromUnstructured(&object), client.FieldOwner("kubectl"), client.ForceOwnership))

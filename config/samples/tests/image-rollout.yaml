@@ -35,7 +35,7 @@ spec:
     # Replace this by the image to test. It is the default image under its full name.
     - name: rollout
       apply:
-        image: docker.io/posnet/posnet:0.1.0
+        image: docker.io/posnet/posnet:0.2.0
       for: 10m
       until: "blocks >= 5 && lag == 0"
       always: "maxBlockTime < duration('30s')"

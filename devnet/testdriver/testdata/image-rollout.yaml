@@ -30,7 +30,7 @@ spec:
     # Replace this by the image to test. It is the default image under its full name.
     - name: rollout
       apply:
-        image: docker.io/posnet/posnet:0.1.0
+        image: docker.io/posnet/posnet:0.2.0
       stop: [alice, bob]
       for: 40s
       until: "blocks >= 5 && lag == 0"
