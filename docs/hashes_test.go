@@ -1,0 +1,65 @@
+package docs_test
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var (
+	// commitHash matches a whole hash, or an abbreviation of the usual lengths.
+	commitHash = regexp.MustCompile(`\b(?:[0-9a-f]{7,12}|[0-9a-f]{40})\b`)
+
+	// otherHex matches the hex digits in the manual that are known to be something else.
+	otherHex = regexp.MustCompile(strings.Join([]string{
+		`ed25519`,
+		`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]+`, // a UUID
+		`[0-9a-f]+…`, // a shortened key
+		`(?:[0-9a-f]+\n +)?[0-9a-f]{41,}(?:\n +[0-9a-f]+)*`, // a long value, possibly on several lines
+		`(?:order-|"(?:data|next)": ?")[0-9a-f]+`,           // the data of a transfer, or a cursor
+	}, "|"))
+)
+
+// commitHashes returns the words of a text that look like the hash of a commit.
+func commitHashes(text string) []string {
+	found := commitHash.FindAllString(otherHex.ReplaceAllString(text, " "), -1)
+	return slices.DeleteFunc(found, func(word string) bool {
+		return !strings.ContainsAny(word, "abcdef") || !strings.ContainsAny(word, "0123456789") // a number or a word
+	})
+}
+
+// TestCommitHashes checks that only the page about upgrades names commits, because only it explains them.
+func TestCommitHashes(t *testing.T) {
+	pages, err := filepath.Glob("../README*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
+		if slices.Contains([]string{".md", ".yaml"}, filepath.Ext(path)) {
+			pages = append(pages, path)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		hashes := commitHashes(string(text))
+		switch {
+		case page == "upgrading.md" && len(hashes) == 0:
+			t.Errorf("found no commit in %s, which names the releases", page)
+		case page != "upgrading.md" && len(hashes) > 0:
+			t.Errorf("%s names the commits %v: link to upgrading.md#releases instead", page, hashes)
+		}
+	}
+}
