@@ -7,6 +7,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/freeport"
 )
 
@@ -38,20 +39,21 @@ func freePort(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv(args[0], port)
 }
 
-const awaitTimeout = 60 * time.Second
+// awaitInterval is the pause between attempts, each of which starts processes.
+const awaitInterval = 100 * time.Millisecond
 
 // awaitCommand repeats a command until it succeeds: "await posnet status".
 func awaitCommand(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: await COMMAND ARGUMENT...")
 	}
-	for end := time.Now().Add(awaitTimeout); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(await.Timeout); ; time.Sleep(awaitInterval) {
 		err := ts.Exec(args[0], args[1:]...)
 		if err == nil {
 			return
 		}
 		if time.Now().After(end) {
-			ts.Fatalf("%q still fails after %v: %v", args, awaitTimeout, err)
+			ts.Fatalf("%q still fails after %v: %v", args, await.Timeout, err)
 		}
 	}
 }
