@@ -44,6 +44,8 @@ func (f *testNetwork) pids() map[string]int {
 }
 
 func TestStopAndStartValidator(t *testing.T) {
+	t.Parallel()
+
 	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
 	f.awaitStatus("the network runs", isRunning)
 	f.mustDo(f.Stop("d"))
@@ -54,6 +56,9 @@ func TestStopAndStartValidator(t *testing.T) {
 	at := f.last.Status.Height
 	f.awaitStatus("the chain continues without d", func(s v1alpha1.PosNetworkStatus) bool {
 		return s.OnlineStake == 80 && s.Height > at+5 && !s.ValidatorStatuses[3].Online
+	})
+	f.awaitStatus("the status counts d as missing", func(s v1alpha1.PosNetworkStatus) bool {
+		return s.Phase == v1alpha1.PhaseDegraded && s.OnlineStake == 80 && s.FaultMargin == 13 && s.ReadyValidators == 3
 	})
 	f.mustDo(f.Start("d"))
 	f.mustDo(f.Start("d"))
@@ -75,6 +80,8 @@ func TestStopAndStartValidator(t *testing.T) {
 // TestApply checks that a changed manifest changes stakes, members and rules of the running chain,
 // and that only a changed rule restarts validators.
 func TestApply(t *testing.T) {
+	t.Parallel()
+
 	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
 	f.awaitStatus("the network runs", isRunning)
 	id, before := f.Targets().ID, f.pids()
@@ -126,6 +133,8 @@ func TestApplyRejectsImmutableFields(t *testing.T) {
 }
 
 func TestPauseAndHibernateWhileRunning(t *testing.T) {
+	t.Parallel()
+
 	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 5}]", ""))
 	f.awaitStatus("the network runs", isRunning)
 	f.apply(func(s *v1alpha1.PosNetworkSpec) { s.Paused, s.Validators[0].Stake = true, 6 })
@@ -176,6 +185,8 @@ func TestFailedResetKeepsTheNetwork(t *testing.T) {
 }
 
 func TestReset(t *testing.T) {
+	t.Parallel()
+
 	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 5}, {name: b, stake: 4}]", ""))
 	f.awaitStatus("the network runs", isRunning)
 	before := f.Targets()
@@ -193,6 +204,8 @@ func TestReset(t *testing.T) {
 
 // A network returns to saved accounts. The manifest still fits, although the balances differ.
 func TestRestoreSnapshot(t *testing.T) {
+	t.Parallel()
+
 	m := testManifest(t, "[{name: a, stake: 5}]", "")
 	m.Spec.Ledger.DevAccounts = &v1alpha1.DevAccounts{Count: 2, Balance: 100}
 	m.Spec.Ledger.Accounts = []v1alpha1.AccountBalance{{Account: topology.DevKey(2).Public().String(), Balance: 7}}

@@ -33,6 +33,8 @@ func (l *lineRecorder) count(text string) int {
 
 // TestSavingTheManifest changes the manifest of a running network, as an editor does.
 func TestSavingTheManifest(t *testing.T) {
+	t.Parallel()
+
 	dir := t.TempDir()
 	path := dir + "/alpha.yaml"
 	const start = `{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork, metadata: {name: alpha}, spec: {

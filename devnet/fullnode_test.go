@@ -15,6 +15,8 @@ import (
 // TestFullNode checks that a full node follows the chain and serves clients, also after a restart. It
 // becomes a validator, and a full node again, without one.
 func TestFullNode(t *testing.T) {
+	t.Parallel()
+
 	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 5}, {name: b, stake: 5}, {name: full, stake: 0}]", ""))
 	hasRole := func(isFullNode bool) func(v1alpha1.PosNetworkStatus) bool {
 		from := int64(0)

@@ -3,8 +3,10 @@ package devnet
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -19,6 +21,8 @@ import (
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/validator"
+	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/test/await"
 )
 
 // TestMain runs a validator if this test program was started as a child process.
@@ -28,10 +32,13 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, runUntilKilled(dir))
 		os.Exit(1)
 	}
+	if err := flag.Set("test.parallel", "4"); err != nil { // tests mostly wait
+		panic(err)
+	}
 	goleak.VerifyTestMain(m)
 }
 
-const testTimeout = 60 * time.Second
+const testTimeout = await.Timeout
 
 // testManifest returns a manifest of a network with about ten blocks per second.
 func testManifest(t *testing.T, validators, more string) *v1alpha1.PosNetwork {
@@ -69,10 +76,21 @@ func mustRun(t *testing.T, r RunOptions) *v1alpha1.PosNetwork {
 	return n
 }
 
-func TestNetworkRestart(t *testing.T) {
-	dir := t.TempDir()
+// endingAt returns a network of four validators whose chain ends at a height, however late a run notices it.
+func endingAt(t *testing.T, height int) *v1alpha1.PosNetwork {
+	t.Helper()
+
 	m := testManifest(t, fourValidators, "")
-	first := mustRun(t, testRunOptions(t, dir, m, 5)).Status
+	m.Spec.Builder.When = fmt.Sprint("height <= ", height)
+
+	return m
+}
+
+func TestNetworkRestart(t *testing.T) {
+	t.Parallel()
+
+	dir := t.TempDir()
+	first := mustRun(t, testRunOptions(t, dir, endingAt(t, 5), 5)).Status
 	if first.Phase != v1alpha1.PhaseRunning || first.Height < 5 || first.TotalStake != 100 || first.OnlineStake != 100 || first.FaultMargin != 33 {
 		t.Errorf("the first run ends with %+v", first)
 	}
@@ -84,7 +102,8 @@ func TestNetworkRestart(t *testing.T) {
 			t.Errorf("validator %d is %+v", i, v)
 		}
 	}
-	second := mustRun(t, testRunOptions(t, dir, m, uint64(first.Height)+2)).Status
+	m := endingAt(t, 7)
+	second := mustRun(t, testRunOptions(t, dir, m, 7)).Status
 	last := first.Winners[0]
 	found := false
 	for _, w := range second.Winners {
@@ -102,7 +121,7 @@ func TestNetworkRestart(t *testing.T) {
 		t.Errorf("a run until an existing height ends with %+v", again)
 	}
 
-	r := testRunOptions(t, dir, m, 1)
+	r := testRunOptions(t, dir, endingAt(t, 1), 1)
 	r.Reset = true
 	third := mustRun(t, r).Status
 	if h := third.Winners[len(third.Winners)-1]; h.Height != 1 || third.Height >= second.Height {
@@ -131,17 +150,18 @@ func TestLineOutput(t *testing.T) {
 }
 
 func TestStakeSync(t *testing.T) {
+	t.Parallel()
+
 	dir := t.TempDir()
 	mustRun(t, testRunOptions(t, dir, testManifest(t, fourValidators, ""), 3))
 
 	// d leaves, the stakes of b and c change, and e joins with two replicas.
 	changed := testManifest(t, "[{name: a, stake: 30}, {name: b, stake: 17}, {name: c, stake: 33}, {name: e, stake: 10, replicas: 2}]", "")
 	n := startNetwork(t, dir, changed)
-	waitFor(t, func() bool {
-		return n.Targets().Progress == "" && len(n.Targets().Nodes) == 5
-	}, "the chain has the stakes of the manifest")
-	s := mustRun(t, afterClose(t, n, testRunOptions(t, dir, changed, 6))).Status
 	want := map[string]int64{"a": 30, "b": 17, "c": 33, "e": 10, "e-1": 10}
+	awaitStakes(t, n, want)
+	waitFor(t, func() bool { return n.Targets().Progress == "" && len(n.Targets().Nodes) == 5 }, "d has left")
+	s := mustRun(t, afterClose(t, n, testRunOptions(t, dir, changed, 6))).Status
 	if s.TotalStake != 100 || len(s.ValidatorStatuses) != len(want) {
 		t.Errorf("total stake %d, validators %+v", s.TotalStake, s.ValidatorStatuses)
 	}
@@ -152,12 +172,29 @@ func TestStakeSync(t *testing.T) {
 	}
 
 	// d joins again with its previous keys.
-	back := mustRun(t, testRunOptions(t, dir, testManifest(t, fourValidators, ""), uint64(s.Height)+8)).Status
-	for _, v := range back.ValidatorStatuses {
-		if v.Name == "d" && v.EffectiveStake != 20 {
-			t.Errorf("d joined as %+v", v)
+	n = startNetwork(t, dir, testManifest(t, fourValidators, ""))
+	awaitStakes(t, n, map[string]int64{"a": 30, "b": 27, "c": 23, "d": 20})
+}
+
+// awaitStakes waits until exactly these validators are online, with these effective stakes.
+func awaitStakes(t *testing.T, n *Network, want map[string]int64) {
+	t.Helper()
+
+	watcher := watch.New(time.Now())
+	defer watcher.Close()
+
+	await.NoError(t, "the chain has the stakes of the manifest", func() error {
+		stakes := map[string]int64{}
+		for _, v := range watcher.Poll(t.Context(), n.Targets()).Status.ValidatorStatuses {
+			if v.Online {
+				stakes[v.Name] = v.EffectiveStake
+			}
 		}
-	}
+		if !maps.Equal(stakes, want) {
+			return fmt.Errorf("the stakes are %v, want %v", stakes, want)
+		}
+		return nil
+	})
 }
 
 // startNetwork starts a network without output.
@@ -192,6 +229,8 @@ func waitFor(t *testing.T, holds func() bool, what string) {
 }
 
 func TestPausedDoesNotSyncStakes(t *testing.T) {
+	t.Parallel()
+
 	dir := t.TempDir()
 	mustRun(t, testRunOptions(t, dir, testManifest(t, "[{name: a, stake: 5}]", ""), 1))
 	s := mustRun(t, testRunOptions(t, dir, testManifest(t, "[{name: a, stake: 6}]", "  paused: true"), 6)).Status

@@ -68,19 +68,19 @@ func (f *testNetwork) kill(i int) {
 	}
 }
 
-// TestKilledValidatorRestarts checks that the chain continues without a killed validator, which
-// restarts and catches up.
+// TestKilledValidatorRestarts checks that a killed validator restarts and catches up.
 func TestKilledValidatorRestarts(t *testing.T) {
+	t.Parallel()
+
 	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
 	f.awaitStatus("the network runs", func(s v1alpha1.PosNetworkStatus) bool { return s.Phase == v1alpha1.PhaseRunning && s.Height > 2 })
 
+	killed := f.pids()["d"]
 	f.kill(3)
-	f.awaitStatus("d is missing", func(s v1alpha1.PosNetworkStatus) bool {
-		return s.Phase == v1alpha1.PhaseDegraded && !s.ValidatorStatuses[3].Online
+	f.awaitStatus("d has a new process", func(v1alpha1.PosNetworkStatus) bool {
+		pid := f.pids()["d"]
+		return pid != 0 && pid != killed
 	})
-	if s := f.last.Status; s.OnlineStake != 80 || s.FaultMargin != 13 || s.ReadyValidators != 3 {
-		t.Errorf("online %d, margin %d, %d ready", s.OnlineStake, s.FaultMargin, s.ReadyValidators)
-	}
 	at := f.last.Status.Height
 	f.awaitStatus("d is back and has new blocks", func(s v1alpha1.PosNetworkStatus) bool {
 		return s.Phase == v1alpha1.PhaseRunning && s.ValidatorStatuses[3].Height > at+2

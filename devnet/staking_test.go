@@ -16,26 +16,32 @@ func TestBuiltinNetworkAllowsData(t *testing.T) {
 	}
 }
 
+// On a slow machine, a validator that a quorum does not need can be jailed at any time. So only d is one, until it
+// returns with a larger bond.
 func TestJailedValidatorLeavesAndReturns(t *testing.T) {
-	const rules = "  staking: {downtime: {windowBlocks: 10, jailBlocks: 1000000}}\n  ledger: {blockReward: 0}"
-	f := startTestNetwork(t, testManifest(t, fourValidators, rules))
-	all := f.Manifest().Spec.Validators
+	t.Parallel()
+
+	const rules = "  staking: {epochBlocks: 5, downtime: {windowBlocks: 10, jailBlocks: 1000000}}\n  ledger: {blockReward: 0}"
+	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 80}, {name: d, stake: 20}]", rules))
+	all := slices.Clone(f.Manifest().Spec.Validators)
 	f.awaitStatus("absences count", func(s v1alpha1.PosNetworkStatus) bool {
-		return isRunning(s) && s.ValidatorStatuses[3].Staking.CountedBlocks == 10
+		d := s.ValidatorStatuses[1].Staking
+		return d.CountedBlocks == 10 || d.State == v1alpha1.ValidatorJailed
 	})
 
 	f.mustDo(f.Stop("d"))
 	f.awaitStatus("d is jailed", func(s v1alpha1.PosNetworkStatus) bool {
-		return s.ValidatorStatuses[3].Staking.State == v1alpha1.ValidatorJailed && s.TotalStake == 80
+		return s.ValidatorStatuses[1].Staking.State == v1alpha1.ValidatorJailed && s.TotalStake == 80
 	})
 
-	f.apply(func(s *v1alpha1.PosNetworkSpec) { s.Validators = slices.Clone(all[:3]) })
+	f.apply(func(s *v1alpha1.PosNetworkSpec) { s.Validators = slices.Clone(all[:1]) })
 	f.awaitStatus("d has left", func(s v1alpha1.PosNetworkStatus) bool {
-		return isRunning(s) && len(s.ValidatorStatuses) == 3 && s.Staking.Bonded == 80
+		return isRunning(s) && len(s.ValidatorStatuses) == 1 && s.Staking.Bonded == 80
 	})
 
+	all[1].Stake = 70
 	f.apply(func(s *v1alpha1.PosNetworkSpec) { s.Validators = all })
 	f.awaitStatus("d votes with its bond", func(s v1alpha1.PosNetworkStatus) bool {
-		return isRunning(s) && s.OnlineStake == 100 && s.Staking.Bonded == 100
+		return isRunning(s) && s.OnlineStake == 150 && s.Staking.Bonded == 150
 	})
 }

@@ -60,6 +60,8 @@ func TestFirstStartIsDeclaredOnce(t *testing.T) {
 }
 
 func TestLostValidatorCountsWithEffectiveStake(t *testing.T) {
+	t.Parallel()
+
 	dir := t.TempDir()
 	mustRun(t, testRunOptions(t, dir, testManifest(t, "[{name: a, stake: 70}, {name: b, stake: 30}]", ""), 1))
 

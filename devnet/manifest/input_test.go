@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -139,6 +140,7 @@ func TestTruncatedSnapshot(t *testing.T) {
 }
 
 func TestLargestSnapshot(t *testing.T) {
+	suitetest.FullOnly(t, "inputs of the largest size")
 	t.Chdir(t.TempDir())
 
 	s := &genesis.Snapshot{Origin: genesis.Origin{Name: "alpha"}, Accounts: make([]genesis.Account, 350_000)}
