@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/devsample"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -24,6 +25,9 @@ var (
 // TestGoApplications runs the poll and the notary of build.md. The other programs are tested in test/page,
 // test/javascript and examples/python.
 func TestGoApplications(t *testing.T) {
+	t.Parallel()
+	suitetest.DependOnSources(t)
+
 	text, err := os.ReadFile("build.md")
 	if err != nil {
 		t.Fatal(err)

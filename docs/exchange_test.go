@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 )
 
 // exchangeBlock matches a fenced block of requests (→) and responses (←).
@@ -120,7 +121,7 @@ func (x *exchanger) send(request string) []byte {
 	if err := x.conn.WriteMessage(websocket.TextMessage, []byte(x.translate(request))); err != nil {
 		x.t.Fatal(err)
 	}
-	_ = x.conn.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = x.conn.SetReadDeadline(time.Now().Add(await.Timeout))
 	_, response, err := x.conn.ReadMessage()
 	if err != nil {
 		x.t.Fatalf("%s: %v", request, err)
@@ -135,7 +136,7 @@ func (x *exchanger) send(request string) []byte {
 }
 
 func (x *exchanger) awaitBlock() {
-	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(await.Timeout); time.Now().Before(deadline); {
 		if err := x.conn.WriteMessage(websocket.TextMessage, []byte(`{"op":"fairness"}`)); err != nil {
 			x.t.Fatal(err)
 		}

@@ -9,10 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/config/samples"
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/test/await"
 )
 
 var (
@@ -21,46 +20,73 @@ var (
 	shellWord  = regexp.MustCompile(`'[^']*'|\S+`)
 )
 
-// commandTimeout is the time limit of one documented command, on a busy machine.
-const commandTimeout = time.Minute
+// shownOutput matches a text block that is the next block of its section.
+var shownOutput = regexp.MustCompile("\\A[^#]*?\n```(\\w+)\n([^`]*)")
+
+// documentedCommand is a posnet command of a page.
+type documentedCommand struct {
+	line  string // without "posnet"
+	shown string // its output, if the page has it
+}
+
+// readCommands returns the commands of a page. A text block after a block of commands is the output of the last one.
+func readCommands(t *testing.T, page string) (commands []documentedCommand) {
+	t.Helper()
+
+	raw, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(raw)
+
+	for _, block := range shellBlock.FindAllStringIndex(text, -1) {
+		lines := posnetLine.FindAllStringSubmatch(text[block[0]:block[1]], -1)
+		for _, line := range lines {
+			commands = append(commands, documentedCommand{line: line[1]})
+		}
+
+		if next := shownOutput.FindStringSubmatch(text[block[1]:]); len(lines) > 0 && next != nil && next[1] == "text" {
+			commands[len(commands)-1].shown = next[2]
+		}
+	}
+
+	return commands
+}
 
 // TestCommands runs the posnet commands of the README and of the first pages in their order, in a directory
-// that has only the samples. A network that would occupy the terminal runs in the background until the next
-// "up". Apart from that, only addresses and the duration of the load differ from the text.
+// that has only the samples, and checks what they print. A network that would occupy the terminal runs in the
+// background until the next "up". Apart from that, only addresses and the duration of the load differ from the text.
 func TestCommands(t *testing.T) {
-	program := buildPosnet(t, t.TempDir())
+	t.Parallel()
+
 	for page, least := range map[string]int{"../README.md": 1, "getting-started.md": 8, "cli.md": 9, "teach.md": 1, "break.md": 1, "build.md": 1, "reports.md": 3} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
-			text, err := os.ReadFile(page)
-			if err != nil {
+			t.Parallel()
+
+			dir := t.TempDir()
+			if err := os.CopyFS(filepath.Join(dir, "config", "samples"), samples.Files); err != nil {
 				t.Fatal(err)
 			}
-			s := &shell{t: t, program: program, dir: t.TempDir()}
-			if err := os.CopyFS(filepath.Join(s.dir, "config", "samples"), samples.Files); err != nil {
-				t.Fatal(err)
-			}
-			defer s.stopNetwork()
-			count := 0
-			for _, block := range shellBlock.FindAllSubmatch(text, -1) {
-				for _, line := range posnetLine.FindAllSubmatch(block[1], -1) {
-					count++
-					s.execute(string(line[1]))
-				}
-			}
-			if count < least {
-				t.Errorf("%s has %d posnet commands, want at least %d", page, count, least)
-			}
+			runPage(t, page, dir, least)
 		})
 	}
 }
 
-func buildPosnet(t *testing.T, dir string) string {
+// runPage runs the commands of a page, which must have at least so many.
+func runPage(t *testing.T, page, dir string, least int) {
 	t.Helper()
-	program, err := processes.Build(t.Context(), "posnet", dir)
-	if err != nil {
-		t.Fatal(err)
+
+	commands := readCommands(t, page)
+	if len(commands) < least {
+		t.Errorf("%s has %d posnet commands, want at least %d", page, len(commands), least)
 	}
-	return program
+
+	s := &shell{t: t, program: buildPosnet(t), dir: dir}
+	defer s.stopNetwork()
+
+	for _, c := range commands {
+		checkOutput(t, c, s.execute(c.line))
+	}
 }
 
 // shell runs documented commands.
@@ -70,7 +96,8 @@ type shell struct {
 	isRunning    bool // a network may run
 }
 
-func (s *shell) execute(line string) {
+// execute runs a command of a page, and returns its output.
+func (s *shell) execute(line string) string {
 	s.t.Helper()
 	args := shellWord.FindAllString(line, -1)
 	for i := range args {
@@ -97,21 +124,24 @@ func (s *shell) execute(line string) {
 		args = slices.Insert(args, end, flags...)
 	}
 
-	s.run(args...)
+	return s.run(args...)
 }
 
-func (s *shell) run(args ...string) {
+func (s *shell) run(args ...string) string {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), commandTimeout)
+	ctx, cancel := context.WithTimeout(s.t.Context(), await.Timeout)
 	defer cancel()
 
 	cmd := exec.CommandContext(ctx, s.program, args...)
 	cmd.Dir = s.dir
 	cmd.Env = append(os.Environ(), "POSNET_URL=", "POSNET_DIR=", "HOME="+s.dir, "XDG_CONFIG_HOME="+s.dir)
 
-	if out, err := cmd.CombinedOutput(); err != nil {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
 		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
+
+	return string(out)
 }
 
 func (s *shell) stopNetwork() {

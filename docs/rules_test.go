@@ -57,7 +57,7 @@ func TestRuleIsRefused(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "broken.yaml"), []byte(manifest), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(buildPosnet(t, dir), "up", "-f", "broken.yaml")
+	cmd := exec.Command(buildPosnet(t), "up", "-f", "broken.yaml")
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
 	if err == nil {
