@@ -4,6 +4,8 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +16,8 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/testdriver"
 	"github.com/posnet/posnet/devnet/validator"
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/test/await"
 )
 
 func TestMain(m *testing.M) {
@@ -24,14 +28,38 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// run runs the test of a file, and returns the verdict and the reason.
-func run(t *testing.T, path string) (v1alpha1.Verdict, string) {
+// speedLimit matches the terms of the samples that hold only on a machine that is fast enough.
+var speedLimit = regexp.MustCompile(`maxBlockTime < duration\('\w+'\)|load\.slowdown < \d+`)
+
+// removeSpeedLimits makes the verdict independent of the machine. Package simulation runs the same files unchanged, in
+// virtual time. The step that a wrong copy fails keeps its expressions, because a slow machine violates them, too.
+func removeSpeedLimits(test *v1alpha1.PosTest, wantFailure string) {
+	for i := range test.Spec.Steps {
+		step := &test.Spec.Steps[i]
+
+		waitsForCondition := step.Until != ""
+		if strings.HasPrefix(wantFailure, `step "`+step.Name+`"`) {
+			waitsForCondition = strings.Contains(wantFailure, ": always ")
+		} else {
+			step.Until = speedLimit.ReplaceAllString(step.Until, "true")
+			step.Always = speedLimit.ReplaceAllString(step.Always, "true")
+		}
+
+		if waitsForCondition {
+			step.For.Duration = max(step.For.Duration, await.Timeout)
+		}
+	}
+}
+
+// run runs the test of a file, and returns the verdict and the reason. wantFailure is the reason of a wrong copy.
+func run(t *testing.T, path, wantFailure string) (v1alpha1.Verdict, string) {
 	t.Helper()
 	objects, err := manifest.LoadObjects([]string{path})
 	if err != nil {
 		t.Fatal(err)
 	}
 	test, network := objects.Tests[0], objects.Networks[0]
+	removeSpeedLimits(test, wantFailure)
 	if err := testdriver.Check(test, network); err != nil {
 		t.Fatal(err)
 	}
@@ -45,8 +73,26 @@ func run(t *testing.T, path string) (v1alpha1.Verdict, string) {
 	return test.Status.Verdict, meta.FindStatusCondition(test.Status.Conditions, v1alpha1.ConditionFinished).Message
 }
 
+// firstTier has a fault of the links, an edit under load, staking with a faulty validator, and a failure.
+var firstTier = []string{"partition", "join-under-load", "double-sign", "wrong no-quorum"}
+
+// runSample runs a parallel subtest in its tier.
+func runSample(t *testing.T, name string, test func(*testing.T)) {
+	t.Helper()
+
+	t.Run(name, func(t *testing.T) {
+		if !slices.Contains(firstTier, name) {
+			suitetest.FullOnly(t, "all samples with processes")
+		}
+		t.Parallel()
+		test(t)
+	})
+}
+
 // The samples pass, and a wrong copy of each fails and says why. testdata has the copies.
 func TestSamples(t *testing.T) {
+	t.Parallel()
+
 	reasons := map[string]string{
 		"one-third-away":  `step "one third away": always "maxBlockTime < duration('15s')" is false at height`,
 		"no-quorum":       `step "no quorum": always "blocks <= 1" is false at height`,
@@ -55,7 +101,7 @@ func TestSamples(t *testing.T) {
 		"restart":         `step "killed": always "maxBlockTime < duration('5s')" is false at height`,
 		"stake-shift":     `step "draw": until "blocks >= 20 && won.dave > 2 * won.alice && fair" did not become true within 20s: at height`,
 		"downtime":        `step "dave returns": always "burned == 0" is false at height`,
-		"image-rollout":   `step "rollout": always "maxBlockTime < duration('5s')" is false at height`,
+		"image-rollout":   `step "new version": always "maxBlockTime < duration('5s')" is false at height`,
 	}
 	samples, err := filepath.Glob("../../config/samples/tests/*.yaml")
 	if err != nil || len(samples) < len(reasons) {
@@ -63,18 +109,17 @@ func TestSamples(t *testing.T) {
 	}
 	for _, path := range samples {
 		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			if verdict, message := run(t, path); verdict != v1alpha1.VerdictPassed {
+		runSample(t, name, func(t *testing.T) {
+			if verdict, message := run(t, path, ""); verdict != v1alpha1.VerdictPassed {
 				t.Errorf("%s: %s", verdict, message)
 			}
 		})
 		if reasons[name] == "" {
 			continue
 		}
-		t.Run("wrong "+name, func(t *testing.T) {
-			t.Parallel()
-			if verdict, message := run(t, filepath.Join("testdata", name+".yaml")); verdict != v1alpha1.VerdictFailed || !strings.HasPrefix(message, reasons[name]) {
+		runSample(t, "wrong "+name, func(t *testing.T) {
+			verdict, message := run(t, filepath.Join("testdata", name+".yaml"), reasons[name])
+			if verdict != v1alpha1.VerdictFailed || !strings.HasPrefix(message, reasons[name]) {
 				t.Errorf("%s: %s\nwant\n%s", verdict, message, reasons[name])
 			}
 		})

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
@@ -34,7 +33,7 @@ func newOneStep(t *testing.T, step v1alpha1.TestStep) *oneStep {
 		t.Fatal(err)
 	}
 	step.Name = "only"
-	step.For.Duration = time.Minute
+	step.For.Duration = await.Timeout
 
 	o := &oneStep{}
 	o.Network = devnet.Options{Manifest: n, Dir: t.TempDir(), Ports: devnet.Ports{Host: "127.0.0.1"}}

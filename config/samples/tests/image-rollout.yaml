@@ -1,7 +1,7 @@
 # Can an image replace that of a running network without a pause?
 #
-# In a cluster, the operator restarts one validator after another. On a laptop there are no images: the edit has no
-# effect.
+# The validators restart one after another. A laptop and the simulator have no images, so the step also edits the
+# configuration, which restarts them in the same way.
 #
 #   go run ./cmd/posnet test -f config/samples/tests/image-rollout.yaml
 apiVersion: posnet.dev/v1alpha1
@@ -36,6 +36,10 @@ spec:
     - name: rollout
       apply:
         image: docker.io/posnet/posnet:0.2.0
+        builder: {interval: 200ms}
       for: 10m
+      until: "restarts.alice >= 1 && restarts.bob >= 1 && restarts.carol >= 1 && restarts.dave >= 1 && lag == 0"
+      always: "maxBlockTime < duration('30s')"
+    - name: new version
       until: "blocks >= 5 && lag == 0"
       always: "maxBlockTime < duration('30s')"

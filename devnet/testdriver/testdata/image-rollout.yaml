@@ -27,11 +27,12 @@ spec:
   steps:
     - name: warm up
       until: "height >= 5"
-    # Replace this by the image to test. It is the default image under its full name.
+    # The restarted validators build no blocks.
     - name: rollout
       apply:
-        image: docker.io/posnet/posnet:0.2.0
-      stop: [alice, bob]
-      for: 40s
+        builder: {when: "false"}
+      for: 10m
+      until: "restarts.alice >= 1 && restarts.bob >= 1 && restarts.carol >= 1 && restarts.dave >= 1 && lag == 0"
+    - name: new version
       until: "blocks >= 5 && lag == 0"
       always: "maxBlockTime < duration('5s')"
