@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -20,17 +21,14 @@ func findPython(t *testing.T) string {
 		}
 	}
 
-	const problem = "no python3 has the package cryptography: install python3-cryptography"
-	if os.Getenv("CI") != "" {
-		t.Fatal(problem)
-	}
-	t.Skip(problem)
+	suitetest.SkipMissing(t, "no python3 has the package cryptography: on Debian, install python3-cryptography")
 
 	return ""
 }
 
 func TestSend(t *testing.T) {
 	python := findPython(t)
+	suitetest.DependOnSources(t)
 
 	design, err := topologytest.Sample("dev")
 	if err != nil {

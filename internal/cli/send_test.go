@@ -116,6 +116,8 @@ func TestSendCountsPendingTransfers(t *testing.T) {
 
 // Another client has sent two records that cannot be paid. They are dropped after the command took the next nonce.
 func TestSendBehindDroppedRecords(t *testing.T) {
+	t.Parallel()
+
 	n := startNetwork(t, "pool.size >= 4 || height > 1 && pool.size >= 1")
 	sender := devAccount(n, 0)
 	receiver := devAccount(n, 1).Address()

@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -40,6 +42,8 @@ func posnet(ctx context.Context, args ...string) (output string, err error) {
 }
 
 func TestNoQuorum(t *testing.T) {
+	t.Parallel()
+
 	n := startClassroom(t)
 	n.Nodes[2].Stop()
 	n.Nodes[3].Stop()
@@ -61,10 +65,18 @@ func TestNoQuorum(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), reason) || usage.ExitCode(err) != usage.ExitFailed {
 		t.Errorf("load: %v, want %q", err, reason)
 	}
-	_, err = posnet(t.Context(), "send", "--from", "dev0", "--to", "dev1", "50", "--timeout", "2s", "--url", url)
-	if err == nil || !strings.Contains(err.Error(), "may still be included: "+reason) || usage.ExitCode(err) != usage.ExitUnknown {
-		t.Errorf("send: %v, want %q", err, reason)
-	}
+
+	// On a slow machine, the timeout can expire before the node has the record.
+	timeout := 250 * time.Millisecond
+	await.NoError(t, "send reports an unknown result", func() error {
+		timeout *= 2
+		_, err := posnet(t.Context(), "send", "--from=dev0", "--to=dev1", "50", "--timeout", timeout.String(), "--url", url)
+		isUnknown := err != nil && usage.ExitCode(err) == usage.ExitUnknown
+		if !isUnknown || !strings.Contains(err.Error(), "may still be included: "+reason) {
+			return fmt.Errorf("want %q, got %w", reason, err)
+		}
+		return nil
+	})
 }
 
 func awaitRecord(t *testing.T, n *inprocess.Network) {
@@ -118,6 +130,8 @@ func TestInterruptedMint(t *testing.T) {
 
 // The last transfers of a load do not wait for a third record.
 func TestLoadWithRule(t *testing.T) {
+	t.Parallel()
+
 	n := startClassroom(t)
 	out, err := posnet(t.Context(), "load", "--rate", "50", "--for", "1s", "--url", n.Nodes[1].Addresses().API)
 	if err != nil || !strings.Contains(out, "each committed exactly once") {

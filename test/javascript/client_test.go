@@ -27,7 +27,7 @@ func serveControl(t *testing.T, network *inprocess.Network) string {
 	}
 
 	routes.HandleFunc("POST /isolate/0", func(w http.ResponseWriter, r *http.Request) {
-		faults := message.Faults{Test: "cut", Disconnect: network.Design.Names()[1:], Duration: 30 * time.Second}
+		faults := message.Faults{Test: "cut", Disconnect: network.Design.Names()[1:], Duration: message.MaxFaultDuration}
 		if _, err := network.Nodes[0].Dial().SetFaults(r.Context(), network.Design.Authority, faults); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
@@ -91,6 +91,7 @@ func TestStaking(t *testing.T) {
 	design.Spec.Validators = design.Spec.Validators[:1]
 	design.Spec.Consensus.MinBlockInterval.Duration = 20 * time.Millisecond
 	design.Spec.Staking.EpochBlocks = 2
+	design.Spec.Staking.UnbondingBlocks = 100_000 // no payout, however slow the script is
 
 	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, design, 0))}
 	mustRun(t, dir, env, "node", "--test-reporter=spec", "staking.test.js")

@@ -3,6 +3,7 @@ package javascript_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,12 +13,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
 
 // commandTimeout fails a program that does not exit, such as after closing its client.
-const commandTimeout = 150 * time.Second
+const commandTimeout = 2 * await.Timeout
 
 var (
 	tools   string // the absolute path of hack/page
@@ -30,6 +33,10 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	if project, err = os.MkdirTemp("", "posnet-npm-"); err != nil {
+		panic(err)
+	}
+
+	if err := flag.Set("test.parallel", "4"); err != nil { // several tests wait for timeouts of the client
 		panic(err)
 	}
 
@@ -89,13 +96,6 @@ func write(t *testing.T, dir, name, text string) {
 }
 
 var install = sync.OnceValue(func() error {
-	// Go's test cache sees only the files that this process opens.
-	for _, dir := range []string{tools, "../../node/web/assets", "../../client/js"} {
-		if _, err := os.ReadDir(dir); err != nil {
-			return err
-		}
-	}
-
 	if err := os.WriteFile(filepath.Join(project, "package.json"), []byte(`{"type":"module"}`), 0o644); err != nil {
 		return err
 	}
@@ -107,17 +107,13 @@ var install = sync.OnceValue(func() error {
 	return err
 })
 
-// newDirectory returns a directory of the project with the files of testdata. Without the tools the test is
-// skipped, except in CI.
+// newDirectory returns a directory of the project with the files of testdata. It skips the test if a tool is missing.
 func newDirectory(t *testing.T) string {
 	t.Helper()
 
-	if _, err := os.Stat(tsc()); err != nil {
-		const reason = `the tools for JavaScript are missing: install Node and npm, and run "make npm"`
-		if os.Getenv("CI") == "true" {
-			t.Fatal(reason)
-		}
-		t.Skip(reason)
+	suitetest.DependOnSources(t)
+	if message := missingTool(); message != "" {
+		suitetest.SkipMissing(t, message)
 	}
 	check(t, install())
 

@@ -6,11 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/processes"
 )
 
 const shopSource = "../../examples/shop"
+
+// shopVariants is why a test belongs to the second tier.
+const shopVariants = "the shop with faults and defects"
 
 func TestShop(t *testing.T) {
 	t.Parallel()
@@ -19,6 +23,26 @@ func TestShop(t *testing.T) {
 	check(t, os.CopyFS(filepath.Join(dir, "src"), os.DirFS(filepath.Join(shopSource, "src"))))
 	write(t, dir, "tsconfig.json", read(t, shopSource, "tsconfig.json"))
 	mustRun(t, dir, nil, tsc(), "--typeRoots", filepath.Join(tools, "node_modules/@types"))
+
+	t.Run("one round", func(t *testing.T) {
+		env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
+		expectPayments(t, mustRun(t, dir, env, "node", "dist/check.js", "0"))
+	})
+	t.Run("faults", func(t *testing.T) { testShopUnderFaults(t, dir) })
+	t.Run("defects", func(t *testing.T) { testDefectiveShops(t, filepath.Join(dir, "dist")) })
+	t.Run("refusals", func(t *testing.T) { testShopRefusesToStart(t, dir) })
+}
+
+func expectPayments(t *testing.T, output string) {
+	t.Helper()
+
+	if !strings.Contains(output, "payments booked once each") {
+		t.Errorf("the check reported no payments:\n%s", output)
+	}
+}
+
+func testShopUnderFaults(t *testing.T, dir string) {
+	suitetest.FullOnly(t, shopVariants)
 
 	posnet, err := processes.Build(t.Context(), "posnet", dir)
 	check(t, err)
@@ -30,15 +54,9 @@ func TestShop(t *testing.T) {
 			shorter := strings.NewReplacer("for: 20s", "for: 3s", "for: 3s", "for: 2s")
 			write(t, dir, file, shorter.Replace(read(t, shopSource, file)))
 
-			output := mustRun(t, dir, nil, posnet, "test", "-f", file, "--", "node", "dist/check.js", "6")
-			if !strings.Contains(output, "payments booked once each") {
-				t.Errorf("the check reported no payments:\n%s", output)
-			}
+			expectPayments(t, mustRun(t, dir, nil, posnet, "test", "-f", file, "--", "node", "dist/check.js", "6"))
 		})
 	}
-
-	t.Run("defects", func(t *testing.T) { testDefectiveShops(t, filepath.Join(dir, "dist")) })
-	t.Run("refusals", func(t *testing.T) { testShopRefusesToStart(t, dir) })
 }
 
 func expectFailure(t *testing.T, want, dir string, env []string, args ...string) {
@@ -50,6 +68,8 @@ func expectFailure(t *testing.T, want, dir string, env []string, args ...string)
 }
 
 func testDefectiveShops(t *testing.T, compiled string) {
+	suitetest.FullOnly(t, shopVariants)
+
 	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
 
 	for _, defect := range []struct{ file, right, wrong, want string }{

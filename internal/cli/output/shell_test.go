@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 func TestShellWords(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("bash is not installed")
+		suitetest.SkipMissing(t, "bash is missing: install it")
 	}
 
 	words := []string{"a.yaml", "", "a b", "it's", "$(echo x)", "*", "~", "a\n", "'\x1b1\\", "网络", "\xff"}
