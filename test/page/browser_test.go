@@ -4,8 +4,8 @@ package page_test
 import (
 	"bufio"
 	"encoding/json"
+	"flag"
 	"fmt"
-	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
@@ -17,28 +17,33 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
 // browser is a Chromium that all tests of the package share. The tests use the DevTools protocol
 // directly, because they need only a few methods.
 type browser struct {
-	process *exec.Cmd
-	profile string
-	host    string // of the DevTools protocol
+	process  *exec.Cmd
+	profile  string
+	endpoint *url.URL // of the DevTools protocol
 }
 
-var startBrowser = sync.OnceValues(func() (*browser, error) {
-	program := ""
+// findBrowser returns the path of the program, or "" if none is installed.
+func findBrowser() string {
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if found, err := exec.LookPath(name); err == nil {
-			program = found
-			break
+		if program, err := exec.LookPath(name); err == nil {
+			return program
 		}
 	}
-	if program == "" {
-		return nil, nil
-	}
+	return ""
+}
+
+// started is the browser once a test has needed it.
+var started *browser
+
+var startBrowser = sync.OnceValues(func() (*browser, error) {
+	program := findBrowser()
 	profile, err := os.MkdirTemp("", "posnet-page-")
 	if err != nil {
 		return nil, err
@@ -59,6 +64,8 @@ var startBrowser = sync.OnceValues(func() (*browser, error) {
 	if err := b.process.Start(); err != nil {
 		return nil, err
 	}
+	started = b
+
 	var log strings.Builder
 	for lines := bufio.NewScanner(stderr); lines.Scan(); {
 		if _, address, ok := strings.Cut(lines.Text(), "DevTools listening on "); ok {
@@ -66,7 +73,7 @@ var startBrowser = sync.OnceValues(func() (*browser, error) {
 			if err != nil {
 				return nil, err
 			}
-			b.host = at.Host
+			b.endpoint = at
 			go func() {
 				for lines.Scan() { // otherwise the browser would block on a full pipe
 				}
@@ -79,8 +86,12 @@ var startBrowser = sync.OnceValues(func() (*browser, error) {
 })
 
 func TestMain(m *testing.M) {
+	if err := flag.Set("test.parallel", "3"); err != nil { // tests wait for the page's refreshes
+		panic(err)
+	}
+
 	code := m.Run()
-	if b, err := startBrowser(); err == nil && b != nil {
+	if b := started; b != nil {
 		_ = b.process.Process.Kill()
 		_ = b.process.Wait()
 		_ = os.RemoveAll(b.profile)
@@ -96,44 +107,42 @@ type tab struct {
 	problems []string // exceptions and errors that the browser reported
 }
 
-// newTab opens an empty page. Without a browser the test is skipped, except in CI.
+// newTab opens an empty page. It has a window of its own, because a tab in the background stops refreshing.
 func newTab(t *testing.T) *tab {
 	t.Helper()
+
+	if findBrowser() == "" {
+		suitetest.SkipMissing(t, "no browser found: install Chromium or Chrome (on Debian, the package chromium)")
+	}
 	b, err := startBrowser()
-	switch {
-	case err != nil:
-		t.Fatal(err)
-	case b == nil && os.Getenv("CI") == "true":
-		t.Fatal("no browser found: install Debian's package chromium")
-	case b == nil:
-		t.Skip("no browser found: install Debian's package chromium to test the web page")
-	}
-	request, err := http.NewRequest(http.MethodPut, "http://"+b.host+"/json/new?about:blank", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer response.Body.Close()
-	var target struct{ ID, WebSocketDebuggerURL string }
-	if err := json.NewDecoder(response.Body).Decode(&target); err != nil {
-		t.Fatal(err)
-	}
-	ws, _, err := websocket.DefaultDialer.Dial(target.WebSocketDebuggerURL, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &tab{t: t, ws: ws}
-	t.Cleanup(func() {
-		_ = ws.WriteJSON(map[string]any{"id": -1, "method": "Page.close"})
-		ws.Close()
-	})
+
+	var target struct{ TargetID string }
+	control := connectTarget(t, b.endpoint.String())
+	control.call("Target.createTarget", map[string]any{"url": "about:blank", "newWindow": true}, &target)
+
+	p := connectTarget(t, "ws://"+b.endpoint.Host+"/devtools/page/"+target.TargetID)
+	t.Cleanup(func() { control.call("Target.closeTarget", map[string]any{"targetId": target.TargetID}, nil) })
+
 	for _, domain := range []string{"Page", "Runtime", "Log"} {
 		p.call(domain+".enable", nil, nil)
 	}
 	return p
+}
+
+// connectTarget connects to the browser or to one of its pages, until the end of the test.
+func connectTarget(t *testing.T, address string) *tab {
+	t.Helper()
+
+	ws, _, err := websocket.DefaultDialer.Dial(address, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { ws.Close() })
+
+	return &tab{t: t, ws: ws}
 }
 
 // call is like try, but fails the test after an error.

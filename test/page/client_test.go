@@ -51,6 +51,8 @@ func exactTimes(text []byte) json.RawMessage {
 
 // The module client.js computes the vectors of protocol.md and of the packages.
 func TestVectors(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { web.Serve(w, r, r.URL.Path[1:]) }))
 	t.Cleanup(server.Close)

@@ -54,6 +54,8 @@ func (p *tab) sendExamples() []string {
 }
 
 func TestPrefilledRequestsWork(t *testing.T) {
+	t.Parallel()
+
 	for _, test := range []struct {
 		sample  string
 		faucet  bool

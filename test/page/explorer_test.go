@@ -133,6 +133,8 @@ func replacing(pattern, with string) func(string) string {
 }
 
 func TestSearch(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	c := explorerChain()
 	p.open("http://" + serveChain(t, c, 1) + "/#/%")
@@ -171,6 +173,8 @@ func TestSearch(t *testing.T) {
 }
 
 func TestSearchSaysWhenItCannotKnow(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	c := explorerChain()
 	api := serveChain(t, c, 10)
@@ -205,6 +209,8 @@ func TestSearchSaysWhenItCannotKnow(t *testing.T) {
 }
 
 func TestListsArePaged(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	p.resize(screens[0])
 	p.open("http://" + serveChain(t, explorerChain(), 1))
@@ -246,6 +252,8 @@ func TestListsArePaged(t *testing.T) {
 }
 
 func TestDataIsTextOrHex(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	tests := []struct {
 		data   string

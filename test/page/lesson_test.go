@@ -26,6 +26,9 @@ const (
 	blocksPerMinute = 120
 )
 
+// lessons is why a test belongs to the second tier.
+const lessons = "the lessons"
+
 // devices are the host names by which the browser reaches a node. Each has its own storage, and is no secure
 // context, like the address of a teacher's computer.
 var devices = []string{"projector.test", "phone1.test", "phone2.test"}
@@ -160,8 +163,6 @@ func (l *lesson) open(p *tab, device string) {
 		l.t.Fatal(err)
 	}
 
-	// The page of a tab in the background would stop refreshing.
-	p.call("Emulation.setFocusEmulationEnabled", map[string]any{"enabled": true}, nil)
 	p.open("http://" + device + ":" + api.Port() + "/")
 }
 

@@ -1,11 +1,17 @@
 package page_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/posnet/posnet/test/await"
+)
 
 // On a slow device, the event of a new block can arrive before the page has loaded the earlier blocks.
 func TestEarlierBlocksLoadAfterANewOne(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
-	_, url := startNetwork(t)
+	n, url := startNetwork(t)
 	p.open(url)
 	p.awaitText(`Height\s+([2-9]|\d\d+)\s`)
 
@@ -20,7 +26,12 @@ func TestEarlierBlocksLoadAfterANewOne(t *testing.T) {
 			return realFetch(url, options);
 		};`}, nil)
 	p.reload()
-	p.awaitText("Who wins")
+
+	api := n.Nodes[0].Dial()
+	await.NoError(t, "the page receives a new block", func() error {
+		mint(t, api)
+		return p.run(`if (!document.body.innerText.includes("Who wins")) throw new Error("the page is loading")`, nil)
+	})
 
 	var s liveState
 	p.must(readState, &s)

@@ -10,6 +10,8 @@ import (
 
 // TestPoll runs the web page of docs/build.md.
 func TestPoll(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	n, url := startNetwork(t)
 	_, program, _ := strings.Cut(string(read(t, "../../docs/build.md")), "```html\n")

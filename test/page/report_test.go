@@ -13,6 +13,8 @@ import (
 
 // TestReport opens the report of a failed test, in which all of the user's text is markup.
 func TestReport(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	objects, err := manifest.LoadObjects([]string{"testdata/report.yaml"})
 	if err != nil {

@@ -24,6 +24,8 @@ func doubleProposal(c *testchain.Chain, validator string, height uint64) *types.
 }
 
 func TestStakingViews(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	g := testchain.StakingGenesis()
 	g.Params.BlockReward = 0 // keeps the amounts round
@@ -76,6 +78,8 @@ func TestStakingViews(t *testing.T) {
 }
 
 func TestSlashingIsVerified(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	c := testchain.New(testchain.StakingGenesis())
 	c.AddUntil(3)

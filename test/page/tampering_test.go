@@ -14,6 +14,8 @@ import (
 
 // The page detects a node that returns a false draw.
 func TestFalseData(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	n, _ := startNetwork(t)
 	node := n.Nodes[0].Addresses().API
@@ -43,6 +45,8 @@ func TestFalseData(t *testing.T) {
 
 // The page displays names as plain text, and long ones fit the width.
 func TestHostileNames(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	n, _ := startNetwork(t)
 	hostile := "<img src=x onerror=hacked=1><script>hacked=1</script>\u202Eecila\u2066\n" + strings.Repeat("W", 10_000)
@@ -89,6 +93,8 @@ const readState = `
 
 // TestFastChain floods the page with blocks: it shows at most one state per frame and keeps 500.
 func TestFastChain(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	n, _ := startNetwork(t)
 	x := newProxy(t, n.Nodes[0].Addresses().API)
@@ -119,6 +125,8 @@ func TestFastChain(t *testing.T) {
 // TestReconnect cuts the connection: the page catches up without a gap. If another network
 // answers, as after a reset, the page starts again.
 func TestReconnect(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	n, _ := startNetwork(t)
 	x := newProxy(t, n.Nodes[0].Addresses().API)
@@ -128,8 +136,10 @@ func TestReconnect(t *testing.T) {
 	x.setDown()
 	p.awaitText("The connection was lost")
 	missed := n.Nodes[0].Backend().Head() + 3
+	api := n.Nodes[0].Dial()
 	await.NoError(t, "blocks that the page misses", func() error {
 		if head := n.Nodes[0].Backend().Head(); head < missed {
+			mint(t, api)
 			return fmt.Errorf("height %d of %d", head, missed)
 		}
 		return nil

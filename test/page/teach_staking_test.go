@@ -7,8 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
+)
+
+// At the pace of the test, a slow node would be jailed. So jail is enabled only for the part that shows it.
+const (
+	withJail    = "minSignedPercent: 50"
+	withoutJail = "minSignedPercent: 0"
 )
 
 // stakingClass is the lesson of docs/teach-staking.md, with one student who delegates and one who does not.
@@ -20,11 +27,15 @@ type stakingClass struct {
 // TestSecondLesson plays docs/teach-staking.md, and checks each outcome that it predicts. TestPolyaUrn of the
 // ledger checks the statements about many runs.
 func TestSecondLesson(t *testing.T) {
+	suitetest.FullOnly(t, lessons)
+	t.Parallel()
+
 	c := &stakingClass{projector: newTab(t), delegator: newTab(t), holder: newTab(t)}
 	c.lesson = newLesson(t, "teach-staking.md")
 
 	c.next("init")
 	c.edit("posnet.yaml", lessonPace, testPace)
+	c.edit("posnet.yaml", withJail, withoutJail)
 	c.next("up")
 
 	c.delegate()
@@ -154,6 +165,16 @@ func (c *stakingClass) awaitDave(state message.ValidatorState) (dave message.Sta
 }
 
 func (c *stakingClass) jail() {
+	c.edit("posnet.yaml", withoutJail, withJail)
+	c.run("reset")
+	await.NoError(c.t, "absences count", func() error {
+		if _, bonds := c.bonds(); bonds["dave"].Uptime.Blocks == 0 {
+			return fmt.Errorf("dave is %+v", bonds["dave"])
+		}
+		return nil
+	})
+	c.open(c.projector, devices[0])
+
 	c.says("dave is jailed, and his band disappears. He loses no token, but he and his delegators earn nothing.")
 	c.next("stop")
 	jailed := c.awaitDave(message.ValidatorJailed)
@@ -202,6 +223,7 @@ func (c *stakingClass) extremes() (smallest, largest float64) {
 func (c *stakingClass) compound() {
 	c.next("init")
 	c.edit("compounding.yaml", lessonPace, testPace)
+	c.edit("compounding.yaml", "  staking:\n", "  staking:\n    downtime: {"+withoutJail+"}\n")
 	c.next("up")
 
 	// Ten runs without a majority happen in one of a million lessons.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 )
@@ -27,6 +28,9 @@ type class struct {
 
 // TestFirstLesson plays docs/teach.md, and checks each outcome that it predicts.
 func TestFirstLesson(t *testing.T) {
+	suitetest.FullOnly(t, lessons)
+	t.Parallel()
+
 	c := &class{projector: newTab(t), phone: newTab(t), lesson: newLesson(t, "teach.md"), rule: "pool.size >= 3"}
 
 	c.prepare()
@@ -81,6 +85,24 @@ func (c *class) makeBlock() {
 	c.projector.assertNoText("looks fair")
 }
 
+// joinArgs returns the request of a student without a browser, from 1 on.
+func joinArgs(student int) map[string]any {
+	return map[string]any{"balance": []int{100, 10}[student%2], "bpm": 100 + student}
+}
+
+// renewLeases does what the pages of the students do in the background.
+func (c *class) renewLeases(api *client.Client) {
+	c.t.Helper()
+
+	for i, token := range c.leases {
+		args := joinArgs(i + 1)
+		args["token"] = token
+		if err := api.Do(c.t.Context(), message.OpJoin, args, nil); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+}
+
 func (c *class) enterDraw() {
 	c.phone.click("Join")
 	c.phone.awaitText("nothing to do with the tokens")
@@ -90,7 +112,8 @@ func (c *class) enterDraw() {
 
 	api := c.dial()
 	for student := 1; student < classSize; student++ {
-		args := map[string]any{"balance": []int{100, 10}[student%2], "bpm": 100 + student, "lease": true}
+		args := joinArgs(student)
+		args["lease"] = true
 
 		var guest message.Guest
 		if err := api.Do(c.t.Context(), message.OpJoin, args, &guest); err != nil {
@@ -112,10 +135,14 @@ func (c *class) enterDraw() {
 func (c *class) compareGroups() {
 	c.says("After five minutes, the ratio is near 10 : 1.")
 
-	start := c.height()
-	end := c.awaitHeight(start + 5*blocksPerMinute)
-
 	api := c.dial()
+	start := c.height()
+	var end uint64
+	for minute := range uint64(5) {
+		end = c.awaitHeight(start + (minute+1)*blocksPerMinute)
+		c.renewLeases(api)
+	}
+
 	fairness, err := api.Fairness(c.t.Context())
 	if err != nil || len(fairness.Guests) != classSize {
 		c.t.Fatalf("the audit has %d guests: %v", len(fairness.Guests), err)
@@ -157,7 +184,6 @@ func (c *class) examineDraw() {
 		slider.value = 100;
 		slider.dispatchEvent(new Event("input"));`, nil)
 	c.projector.awaitText(`\s100\s+5\.8%\s+With these`)
-	c.projector.call("Page.bringToFront", nil, nil) // a tab in the background paints one frame a second
 	c.projector.click("Draw 10,000 times")
 	c.projector.awaitText(`\s100\s+[4-7]\.\d%\s+Drawn 10,000 times`)
 

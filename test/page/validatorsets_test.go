@@ -33,6 +33,8 @@ func changingChain(blocks int) *testchain.Chain {
 }
 
 func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
+	t.Parallel()
+
 	const blocks = 2000
 
 	p := newTab(t)
@@ -72,6 +74,8 @@ func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
 }
 
 func TestFalseValidatorSets(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	api := serveChain(t, changingChain(12), 1)
 	x := newProxy(t, api)

@@ -8,8 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
@@ -17,17 +19,29 @@ import (
 	"github.com/posnet/posnet/test/topologytest"
 )
 
-// startNetwork runs the quickstart network with guests and returns the URL of its first page.
+// startNetwork runs the quickstart network with guests and returns the URL of its first page. The chain gets three
+// blocks at once, and further ones only for records and guests.
 func startNetwork(t *testing.T) (*inprocess.Network, string) {
 	t.Helper()
 	design, err := topologytest.Sample("quickstart")
 	if err != nil {
 		t.Fatal(err)
 	}
+	design.Spec.Builder.When = "height <= 3 || pool.size >= 1"
+	design.Spec.Consensus.MinBlockInterval.Duration = 200 * time.Millisecond
 	design.Spec.Ledger.OpenAccounts = true
 	design.Spec.Console = v1alpha1.Console{Enabled: true, Guests: true, MaxGuests: 10, MaxBalance: 100}
 	n := inprocess.Start(t, design, 0)
 	return n, "http://" + n.Nodes[0].Addresses().API + "/"
+}
+
+// mint sends a record, for which the network of startNetwork builds a block.
+func mint(t *testing.T, api *client.Client) {
+	t.Helper()
+
+	if err := api.Merge(t.Context(), client.Mint(client.AccountOf("a"), 1)); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // screens are those of a desktop and of a phone. The last one remains, because its menu is harder to use.
@@ -36,6 +50,8 @@ var screens = []screen{{1180, "dark"}, {390, "light"}}
 // TestViews visits all views in one tab, as a person would. Each must fit a phone and a desktop, and pass
 // the accessibility checks.
 func TestViews(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	n, url := startNetwork(t)
 	p.open(url)

@@ -35,6 +35,8 @@ func completeBlock(t *testing.T, node *inprocess.Node) {
 
 // A user who reads "Dropped" pays again, so a lost connection must leave the outcome open.
 func TestLostConnectionIsNotADrop(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	node, x := startClassroom(t)
 
@@ -64,6 +66,8 @@ func TestLostConnectionIsNotADrop(t *testing.T) {
 }
 
 func TestStaleDataLooksStale(t *testing.T) {
+	t.Parallel()
+
 	p := newTab(t)
 	node, x := startClassroom(t)
 
