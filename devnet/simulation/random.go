@@ -28,6 +28,9 @@ const (
 	censorShare   = 10
 	censorTimeout = 2 * time.Hour
 
+	// A block reward above 1/rewardShare of the stake can change the quorums within the first step.
+	rewardShare = 1000
+
 	// stepAttempts limits the search for faults that a network allows. A single node allows few.
 	stepAttempts = 50
 )
@@ -167,7 +170,7 @@ func (g *testGenerator) setRequirements(s *v1alpha1.TestStep) bool {
 	}
 
 	s.For.Duration = time.Duration(10+g.rng.IntN(30)) * time.Second
-	if g.spec.Staking != nil && len(g.test.Spec.Steps) > 0 {
+	if !g.knowsWeights() {
 		return g.setStakingRequirements(s, largest)
 	}
 
@@ -190,6 +193,16 @@ func (g *testGenerator) setRequirements(s *v1alpha1.TestStep) bool {
 	}
 
 	return cmp.Or(len(s.Equivocate), len(s.Withhold), len(s.Censor)) == 0 || g.mustCommit(honest)
+}
+
+// knowsWeights reports whether the weights during the next step are about the stakes of the manifest.
+func (g *testGenerator) knowsWeights() bool {
+	if g.spec.Staking == nil {
+		return true
+	}
+
+	reward := uint64(ptr.Deref(g.spec.Ledger.BlockReward, 0))
+	return len(g.test.Spec.Steps) == 0 && reward <= g.totalStake/rewardShare
 }
 
 // setStakingRequirements completes a step whose weights are unknown, because rewards and penalties have changed them.

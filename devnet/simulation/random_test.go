@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"path/filepath"
@@ -14,7 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/suitetest"
 )
 
-var randomSeeds = flag.Uint64("seeds", 1, "number of random tests of each network")
+var randomSeeds = flag.Uint64("seeds", 0, "number of random tests of each network; 0: by tier")
 
 // Every sample network passes its default test and random ones.
 func TestSampleNetworks(t *testing.T) {
@@ -59,15 +60,28 @@ func TestUnusualNetworks(t *testing.T) {
 	}
 }
 
-func passRandomTests(t *testing.T, n *v1alpha1.PosNetwork) {
+func passRandomTests(t *testing.T, network *v1alpha1.PosNetwork) {
 	t.Helper()
 
 	first := suitetest.FirstSeed(t)
-	for seed := first; seed < first+*randomSeeds; seed++ {
-		test := simulation.RandomTest(n, seed)
-		if verdict, message := simulate(t, n, test, seed); verdict != v1alpha1.VerdictPassed {
+	for n := range cmp.Or(*randomSeeds, suitetest.ByTier[uint64](1, 3)) {
+		seed := first + n
+		test := simulation.RandomTest(network, seed)
+		if verdict, message := simulate(t, network, test, seed); verdict != v1alpha1.VerdictPassed {
 			spec, _ := json.Marshal(test.Spec)
 			t.Errorf("--random --simulate --seed %d: %s: %s\n%s", seed, verdict, message, spec)
+		}
+	}
+}
+
+// The first reward doubles the total stake, so the stakes of the manifest predict no quorum.
+func TestRandomTestsWithLargeRewards(t *testing.T) {
+	t.Parallel()
+
+	n, _ := load(t, "../../config/samples/compounding.yaml")
+	for seed := range uint64(8) {
+		if verdict, message := simulate(t, n, simulation.RandomTest(n, seed), seed); verdict != v1alpha1.VerdictPassed {
+			t.Errorf("seed %d: %s: %s", seed, verdict, message)
 		}
 	}
 }
