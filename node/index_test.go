@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/internal/index"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -25,6 +26,7 @@ import (
 
 // A node with blocks and without an index is killed after it has stored the first segment.
 func TestKillWhileIndexIsBuilt(t *testing.T) {
+	suitetest.FullOnly(t, "further crashes of processes")
 	t.Parallel()
 
 	const (

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -95,7 +96,9 @@ func atLeast(h testrun.Histogram, d time.Duration) (count int64) {
 }
 
 func TestNoTransferEscapes(t *testing.T) {
-	for seed := range uint64(8) {
+	first := suitetest.Seed(t)
+	for i := range uint64(8) {
+		seed := first + i
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))
 			rate := 1 + rng.IntN(20)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
@@ -79,7 +80,8 @@ func TestBlockSyncFromFaultyPeers(t *testing.T) {
 						s.send(from, p2p.KindBlocksResponse, respond(s))
 					}
 				}}
-				w := newClusterWithLaggingNode(t, 300, faulty)
+				blocks := suitetest.ByTier(30, 300)
+				w := newClusterWithLaggingNode(t, blocks, faulty)
 				w.setPartitioned([]int{3}, []int{0, 1}, true)
 				w.start(3)
 				advanceTime(time.Second)
@@ -88,7 +90,7 @@ func TestBlockSyncFromFaultyPeers(t *testing.T) {
 				}
 				w.setPartitioned([]int{3}, []int{0, 1}, false)
 				start := time.Now()
-				w.waitHeight(300, 3)
+				w.waitHeight(uint64(blocks), 3)
 				if took := time.Since(start); took > blockRequestTimeout+2*time.Second {
 					t.Errorf("block sync took %v", took)
 				}
@@ -193,11 +195,12 @@ func TestBlockSyncDuringCommits(t *testing.T) {
 		})
 		w.waitHeight(1, 3)
 		w.stop(3)
-		w.waitHeight(1500, 0)
+		missed := suitetest.ByTier[uint64](300, 1500)
+		w.waitHeight(missed, 0)
 		w.start(3)
 		w.waitFor("the node has caught up", func() bool {
 			s := w.status(3)
-			return s.Height > 1500 && s.Height+2 >= w.nodes[0].Head() && s.Ready
+			return s.Height > missed && s.Height+2 >= w.nodes[0].Head() && s.Ready
 		})
 		w.stop(2) // no quorum without node 3
 		w.waitHeight(w.nodes[0].Head()+50, 0, 1, 3)

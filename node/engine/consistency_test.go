@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
@@ -23,7 +22,7 @@ func TestReadsAreConsistent(t *testing.T) {
 	})
 	w.start(0)
 	n := w.nodes[0]
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	var sent [payments]*types.Record
 	for i := range sent {

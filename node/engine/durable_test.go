@@ -60,7 +60,7 @@ func within(t *testing.T, what string, do func()) {
 	go func() { defer close(done); do() }()
 	select {
 	case <-done:
-	case <-time.After(10 * time.Second):
+	case <-time.After(testTimeout):
 		t.Fatalf("%s waits for the disk", what)
 	}
 }

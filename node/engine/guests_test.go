@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
@@ -122,7 +123,7 @@ func TestGuestLeaves(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			runSynctest(t, func(t *testing.T) {
-				w := newTestCluster(t, []uint64{4, 3, 3}, nil)
+				w := newTestCluster(t, []uint64{4, 3, 3}, withSlowRule("pool.size >= 1"))
 				w.enterGuest(1, "guest", 5, 70)
 				w.waitFor("the guest is in the draw", func() bool { return w.status(0).Guests == 1 })
 				leave(w)
@@ -239,6 +240,8 @@ func TestOrphanedGuestsExpire(t *testing.T) {
 
 // A host that lost its disk cannot sign its guest's reading. This must not cause blocks forever.
 func TestReadingOfHostWithLostDisk(t *testing.T) {
+	suitetest.FullOnly(t, "a thousand blocks")
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{40, 30, 30}, withRule(neverRule))
 		w.enterGuest(2, "guest", 1, 70)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -74,7 +75,9 @@ var (
 // TestChaos stops, starts and disconnects nodes and drops messages at random. No two nodes commit
 // different blocks, and afterwards the chain continues.
 func TestChaos(t *testing.T) {
-	for n := range uint64(*chaosSeeds) {
+	first := suitetest.Seed(t)
+	for i := range uint64(*chaosSeeds) {
+		n := first + i
 		if *chaosSeed >= 0 {
 			n = uint64(*chaosSeed)
 		}

@@ -165,8 +165,7 @@ func TestSoleValidatorStaysResponsive(t *testing.T) {
 	w := prepareTestCluster(t, []uint64{1}, withRule("true"))
 	w.start(0)
 	n := w.nodes[0]
-	const timeout = 10 * time.Second // many times the usual duration
-	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	if err := n.WaitBlock(ctx, 20); err != nil {
 		t.Fatalf("it is at height %d: %v", n.Head(), err)

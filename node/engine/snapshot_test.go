@@ -26,6 +26,7 @@ const (
 func newPruningCluster(t *testing.T, heights, accounts int, keeps map[int]uint64) *testCluster {
 	t.Helper()
 	w := prepareTestCluster(t, []uint64{25, 25, 25, 10}, func(g *genesis.Genesis, configs []*config.Config) {
+		withSlowRule("pool.size >= 1")(g, configs)
 		for i, c := range configs {
 			c.Storage.KeepBlocks = testKeepBlocks
 			if keep, ok := keeps[i]; ok {
@@ -33,7 +34,7 @@ func newPruningCluster(t *testing.T, heights, accounts int, keeps map[int]uint64
 			}
 		}
 		for i := range accounts {
-			g.Accounts = append(g.Accounts, genesis.Account{Account: types.KeyedAccount(types.NewPrivateKey(types.SumHash(fmt.Append(nil, i))).Public()), Balance: 1})
+			g.Accounts = append(g.Accounts, genesis.Account{Account: openAccount(t, i), Balance: 1})
 		}
 	})
 	for i, n := range w.nodes {
@@ -245,7 +246,7 @@ func TestStateSyncOnDisk(t *testing.T) {
 		t.Cleanup(func() { w.nodes[0].data.Close() }) // after the checks of the network
 		w = prepareTestCluster(t, []uint64{60, 20, 10, 10}, func(g *genesis.Genesis, configs []*config.Config) {
 			for i := range 30_000 {
-				g.Accounts = append(g.Accounts, genesis.Account{Account: types.KeyedAccount(types.NewPrivateKey(types.SumHash(fmt.Append(nil, i))).Public()), Balance: 1})
+				g.Accounts = append(g.Accounts, genesis.Account{Account: openAccount(t, i), Balance: 1})
 			}
 			for _, c := range configs {
 				c.Storage.KeepBlocks = 5

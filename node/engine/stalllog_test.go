@@ -80,7 +80,7 @@ func TestIdleWithClockSetBack(t *testing.T) {
 // A stall is reported once, and then at growing intervals.
 func TestStallIsReported(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
-		w := newTestCluster(t, []uint64{25, 25, 25, 25}, nil)
+		w := newTestCluster(t, []uint64{25, 25, 25, 25}, withSlowRule("pool.size >= 1"))
 		w.commitBlocks(1, 0, 1, 2, 3)
 		w.stop(2)
 		w.stop(3)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -22,9 +23,11 @@ const (
 )
 
 // At any moment, the index equals a scan of the blocks that it claims to cover. A chain that grows while the
-// index does nothing is also what a release without an index leaves behind. The name of a subtest replays it.
+// index does nothing is also what a release without an index leaves behind.
 func TestIndexEqualsScan(t *testing.T) {
-	for seed := range uint64(40) {
+	first := suitetest.Seed(t)
+	for i := range suitetest.ByTier[uint64](12, 40) {
+		seed := first + i
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			disk := store.NewMemoryDisk()
