@@ -65,7 +65,7 @@ spec:
 func connect(t testing.TB, urls ...string) *client.Network {
 	t.Helper()
 
-	n, err := client.Connect(t.Context(), urls, client.NetworkOptions{})
+	n, err := client.Connect(t.Context(), urls, client.NetworkOptions{Timeout: await.Timeout})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // testTimeout is how long a test waits for what must happen.
-const testTimeout = time.Minute
+const testTimeout = await.Timeout
 
 func newKeys(n int) []types.PrivateKey {
 	keys := make([]types.PrivateKey, n)
@@ -92,14 +92,30 @@ func TestClosedLoopLatency(t *testing.T) {
 }
 
 func TestRun(t *testing.T) {
+	t.Parallel()
+
 	address, _ := newFakeChain(acceptAll).startNode(t)
+	ctx, cancel := context.WithCancel(testContext(t))
+	defer cancel()
+
 	progress := 0
-	s, err := loadgen.Run(testContext(t), loadgen.Options{Nodes: []string{address}, Keys: newKeys(20), Rate: 100}, 1500*time.Millisecond, func(loadgen.Stats) { progress++ })
+	options := loadgen.Options{Nodes: []string{address}, Keys: newKeys(20), Rate: 100}
+	s, err := loadgen.Run(ctx, options, time.Hour, func(s loadgen.Stats) {
+		progress++
+		if s.Committed > 0 {
+			cancel()
+		}
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if n, most := s.Latency.TotalCount(), int64(100*s.Duration().Seconds())+1; n == 0 || n > most || progress == 0 {
 		t.Errorf("%d records, at most %d were due, and %d reports of progress", n, most, progress)
+	}
+
+	options.Keys = newKeys(20)
+	if _, err := loadgen.Run(t.Context(), options, time.Millisecond, nil); err != nil {
+		t.Errorf("a run that ends by its duration: %v", err)
 	}
 }
 
@@ -179,7 +195,12 @@ func TestErrors(t *testing.T) {
 				t.Fatal(err)
 			}
 			<-submitted
-			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+
+			timeout := testTimeout
+			if strings.Contains(c.want, context.DeadlineExceeded.Error()) {
+				timeout = 50 * time.Millisecond
+			}
+			ctx, cancel := context.WithTimeout(context.Background(), timeout)
 			defer cancel()
 			if _, err := g.Stop(ctx); err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("got %v, want %q", err, c.want)

@@ -11,6 +11,8 @@ import (
 
 // Four real nodes commit every record, though one of them restarts.
 func TestNetwork(t *testing.T) {
+	t.Parallel()
+
 	m, err := manifest.Load("../config/samples/bench.yaml")
 	if err != nil {
 		t.Fatal(err)

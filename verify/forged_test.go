@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/testchain"
 	"github.com/posnet/posnet/verify"
 	"github.com/posnet/posnet/verify/source"
@@ -123,7 +124,7 @@ func TestValidatorSetChangeCycle(t *testing.T) {
 	}()
 	select {
 	case <-done:
-	case <-time.After(20 * time.Second):
+	case <-time.After(await.Timeout):
 		t.Fatal("the verification does not terminate")
 	}
 }

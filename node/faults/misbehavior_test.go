@@ -74,6 +74,8 @@ func (n *testNetwork) awaitEffect(f message.Faults, node int, holds func(*messag
 }
 
 func TestEquivocate(t *testing.T) {
+	t.Parallel()
+
 	n := startNetwork(t)
 
 	for range 2 {
@@ -95,6 +97,8 @@ func TestEquivocate(t *testing.T) {
 }
 
 func TestWithholdUntilTheOrderExpires(t *testing.T) {
+	t.Parallel()
+
 	n := startNetwork(t)
 	withhold := message.Faults{Withhold: true}
 	s := n.awaitEffect(withhold, dave, func(f *message.FaultStatus) bool { return f.Withhold.Votes > 0 })
@@ -111,6 +115,8 @@ func TestWithholdUntilTheOrderExpires(t *testing.T) {
 }
 
 func TestCensor(t *testing.T) {
+	t.Parallel()
+
 	n := startNetwork(t)
 	censor := message.Faults{Censor: true}
 	n.order(censor, alice, bob, carol, dave)
@@ -124,7 +130,10 @@ func TestCensor(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	s := n.awaitEffect(censor, alice, func(f *message.FaultStatus) bool { return f.Censor.Proposals >= 2 })
+	s := n.awaitEffect(censor, alice, func(f *message.FaultStatus) bool {
+		n.order(censor, bob, carol, dave)
+		return f.Censor.Proposals >= 2
+	})
 	if s.Totals.Records != 0 || s.PoolSize != 1 {
 		t.Errorf("%d records are committed, and %d wait", s.Totals.Records, s.PoolSize)
 	}
@@ -135,6 +144,8 @@ func TestCensor(t *testing.T) {
 
 // A refused order leaves the previous one as it is.
 func TestRefusedMisbehavior(t *testing.T) {
+	t.Parallel()
+
 	n := startNetwork(t)
 	type order = message.FaultOrder
 

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/test/await"
 )
 
 // childDirVariable makes the test binary run as a child process that works in this directory until
@@ -62,7 +64,7 @@ func TestKilledProcess(t *testing.T) {
 		if err := child.Start(); err != nil {
 			t.Fatal(err)
 		}
-		deadline := time.AfterFunc(30*time.Second, func() { child.Process.Kill() })
+		deadline := time.AfterFunc(await.Timeout, func() { child.Process.Kill() })
 		var signed, committed uint64
 		lines := bufio.NewScanner(out)
 		for n := 0; lines.Scan(); n++ {

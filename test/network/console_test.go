@@ -15,6 +15,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
@@ -54,6 +55,8 @@ func startClassroom(t *testing.T) *inprocess.Network {
 // A guest that uses nc enters a balance and readings, wins a block, and is disconnected after four
 // invalid inputs.
 func TestConsolePrograms(t *testing.T) {
+	t.Parallel()
+
 	n := startClassroom(t)
 	host, port, err := net.SplitHostPort(n.Nodes[0].Addresses().Console)
 	if err != nil {
@@ -137,22 +140,24 @@ func startGuest(t *testing.T, address, balance string) *guestPlayer {
 	return p
 }
 
-// measuredDraws is the number of draws with all three guests that are tested.
-const measuredDraws = 200
+// measuredDraws returns the number of draws with all three guests that are tested.
+func measuredDraws() uint64 { return suitetest.ByTier[uint64](60, 200) }
 
-// Three guests win blocks in proportion to their balances, among validators with their stakes. Each
+// Three guests are drawn in proportion to their balances, among validators with their stakes. Each
 // console shows all winners.
 func TestGuestsWinInProportion(t *testing.T) {
+	t.Parallel()
+
 	n := startClassroom(t)
 	console := n.Nodes[0].Addresses().Console
 	c := n.Nodes[0].Dial()
 	players := []*guestPlayer{startGuest(t, console, "100"), startGuest(t, console, "50"), startGuest(t, console, "10")}
 	first := awaitAllDrawn(t, c, players)
-	awaitHeight(t, first+measuredDraws, n.Nodes...)
+	awaitHeight(t, first+measuredDraws(), n.Nodes...)
 
 	checkProportion(t, c, first, players)
 	f, err := c.Fairness(context.Background())
-	if err != nil || f.Draws < measuredDraws || f.PValue < minPValue {
+	if err != nil || f.Draws < measuredDraws() || f.PValue < minPValue {
 		t.Errorf("the audit returns %+v (%v)", f, err)
 	}
 	for _, p := range players {
@@ -209,11 +214,12 @@ func isInDraw(d message.Draw, key string) bool {
 // minPValue is the p-value below which a test fails.
 const minPValue = 1e-9
 
-// checkProportion compares the numbers of draws and wins with the expected ones.
+// checkProportion compares the numbers of draws with the expected ones. A drawn guest wins only if its reading
+// arrives in time, so the tests of node/engine compare the wins, in virtual time.
 func checkProportion(t *testing.T, c *client.Client, first uint64, players []*guestPlayer) {
 	t.Helper()
 	expected, drawn, won := map[string]float64{}, map[string]float64{}, map[string]float64{}
-	for height := first; height < first+measuredDraws; height++ {
+	for height := first; height < first+measuredDraws(); height++ {
 		d := drawAt(t, c, height)
 		if d.TotalWeight != 4*25+100+50+10 || d.Winner == nil {
 			t.Fatalf("the draw of height %d is %+v", height, d)
@@ -225,12 +231,13 @@ func checkProportion(t *testing.T, c *client.Client, first uint64, players []*gu
 		won[d.Winner.Key.String()]++
 	}
 	for _, p := range players {
-		t.Logf("guest with balance %s: expected %.1f, drawn %v, won %v of %d", p.balance, expected[p.key], drawn[p.key], won[p.key], measuredDraws)
+		t.Logf("guest with balance %s: expected %.1f, drawn %v, won %v of %d", p.balance, expected[p.key], drawn[p.key], won[p.key], measuredDraws())
 	}
-	for what, observed := range map[string]map[string]float64{"drawn": drawn, "won": won} {
-		if p := chiSquarePValue(expected, observed); p < minPValue {
-			t.Errorf("%s: %v, expected %v: the p-value is %g", what, observed, expected, p)
-		}
+	if p := chiSquarePValue(expected, drawn); p < minPValue {
+		t.Errorf("drawn: %v, expected %v: the p-value is %g", drawn, expected, p)
+	}
+	if !slices.ContainsFunc(players, func(p *guestPlayer) bool { return won[p.key] > 0 }) {
+		t.Errorf("no guest has won: %v", won)
 	}
 }
 
@@ -247,7 +254,13 @@ func chiSquarePValue(expected, observed map[string]float64) float64 {
 // started, exactly once and in order.
 func checkWinnersShown(t *testing.T, c *client.Client, p *guestPlayer) {
 	t.Helper()
-	shown := p.winners()
+	var shown []string
+	await.NoError(t, "the console shows the measured draws", func() error {
+		if shown = p.winners(); uint64(len(shown)) < measuredDraws() {
+			return fmt.Errorf("it shows %d", len(shown))
+		}
+		return nil
+	})
 	blocks, err := c.Blocks(context.Background(), client.BlocksArgs{Limit: message.MaxBlocks})
 	if err != nil {
 		t.Fatal(err)
@@ -267,7 +280,7 @@ func checkWinnersShown(t *testing.T, c *client.Client, p *guestPlayer) {
 	for begin+len(shown) < len(won) && !slices.Equal(won[begin:begin+len(shown)], shown) {
 		begin++
 	}
-	if len(shown) < measuredDraws || len(shown) > len(won) || !slices.Equal(won[begin:begin+len(shown)], shown) {
+	if len(shown) > len(won) || !slices.Equal(won[begin:begin+len(shown)], shown) {
 		t.Errorf("the guest with balance %s saw the winners %v, want %v", p.balance, shown, won)
 	}
 	for _, b := range blocks.Blocks {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/loadgen"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/replay"
@@ -17,7 +18,6 @@ import (
 )
 
 const (
-	forks        = 5
 	maxState     = 100 << 20 // bytes
 	blocksBefore = 3         // between two forks
 )
@@ -25,6 +25,8 @@ const (
 // A network is forked again and again under load. Each fork starts with exactly the accounts that the
 // original had after the block of the snapshot, and rejects the records of the original.
 func TestForksUnderLoad(t *testing.T) {
+	t.Parallel()
+
 	d := newSampleDesign(t, "bench")
 	d.Spec.Storage.KeepBlocks = new(int64)
 	d.Spec.Consensus.MinBlockInterval.Duration = 20 * time.Millisecond // leaves processor time for the forks
@@ -42,7 +44,7 @@ func TestForksUnderLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	snapshots := map[uint64]*genesis.Snapshot{}
-	for i := range forks {
+	for i := range suitetest.ByTier(2, 5) {
 		node := original.Nodes[i%len(original.Nodes)]
 		awaitHeight(t, node.Backend().Head()+blocksBefore, node)
 		s, _, err := light.FetchSnapshot(ctx, node.Addresses().API, light.SnapshotOptions{Network: original.Genesis.Network(), MaxBytes: maxState})
@@ -119,7 +121,7 @@ func checkSnapshots(t *testing.T, original *inprocess.Network, snapshots map[uin
 			}
 		}
 	}
-	if compared != forks {
-		t.Errorf("%d snapshots of %d are compared", compared, forks)
+	if compared != len(snapshots) {
+		t.Errorf("%d snapshots of %d are compared", compared, len(snapshots))
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/rawsocket"
 )
@@ -28,6 +29,8 @@ func requestOf[T any](t *testing.T, v *inprocess.Node, format string, args ...an
 
 // A client changes the node after each event and each page. One node has just restarted, and is behind.
 func TestPositionsAndCursorsAreValidOnAllNodes(t *testing.T) {
+	t.Parallel()
+
 	d := newSampleDesign(t, "quickstart")
 	d.Spec.Builder.When = "pool.size >= 1"
 	d.Spec.Consensus.MinBlockInterval.Duration = 0
@@ -73,6 +76,15 @@ func TestPositionsAndCursorsAreValidOnAllNodes(t *testing.T) {
 	}
 
 	awaitHeight(t, height, nodes...)
+	restarted := nodes[3].Dial()
+	await.NoError(t, "the index of the restarted node is complete", func() error {
+		s, err := restarted.Status(t.Context())
+		if err == nil && !s.Index.Complete {
+			err = fmt.Errorf("the index is %+v", s.Index)
+		}
+		return err
+	})
+
 	var page message.History
 	for i, id := range slices.Backward(want) {
 		v := nodes[i%len(nodes)]

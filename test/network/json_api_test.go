@@ -41,6 +41,8 @@ func poolResponsePattern(n int) *regexp.Regexp {
 }
 
 func TestJSONClient(t *testing.T) {
+	t.Parallel()
+
 	n := inprocess.Start(t, newSampleDesign(t, "classroom"), 0)
 	s := rawsocket.Dial(t, n.Nodes[0].Addresses().API)
 	s.Expect(poolRequest, emptyPoolResponse)
@@ -106,6 +108,8 @@ func checkEqual(got, want string) error {
 // The node logs the reason, and op record returns it. The other nodes drop the record when they
 // build their next block.
 func TestUnpayableTransferIsDropped(t *testing.T) {
+	t.Parallel()
+
 	d := newSampleDesign(t, "classroom")
 	d.Spec.Consensus.MinBlockInterval.Duration = 0
 	n := inprocess.Start(t, d, 0)

@@ -102,6 +102,8 @@ func requestsOfAllOperations(t testing.TB, v *inprocess.Node) map[string]string 
 }
 
 func TestAllOperationsWithManyAccounts(t *testing.T) {
+	t.Parallel()
+
 	v := startWithAccounts(t, manyAccounts)
 	requests := requestsOfAllOperations(t, v)
 	for range 60 { // none reads its response
@@ -151,6 +153,8 @@ func BenchmarkQueries(b *testing.B) {
 }
 
 func TestMintOvertakesLargeBatch(t *testing.T) {
+	t.Parallel()
+
 	c := startWithAccounts(t, 1).Dial()
 
 	var batch []*types.Record

@@ -93,6 +93,8 @@ func startQuickstart(t *testing.T) *inprocess.Network {
 }
 
 func TestMetrics(t *testing.T) {
+	t.Parallel()
+
 	n := startQuickstart(t)
 	c := n.Nodes[0].Dial()
 	ctx := context.Background()
@@ -103,7 +105,25 @@ func TestMetrics(t *testing.T) {
 		}
 		awaitHeight(t, i+1, n.Nodes...)
 	}
+
+	values := map[string]float64{
+		"posnet_chain_height": blocks, "posnet_blocks_committed_total": blocks, "posnet_records_committed_total": blocks,
+		"posnet_block_commit_duration_seconds_count": blocks, "posnet_block_interval_seconds_count": blocks - 1,
+		"posnet_p2p_peers": 3, "posnet_ready": 1, "posnet_pool_records": 0, "posnet_consensus_evidence_count": 0,
+		"posnet_records_dropped_total": 0, "posnet_p2p_invalid_messages_total": 0,
+		`posnet_p2p_connections{link="vote"}`: 3, `posnet_p2p_connections{link="bulk"}`: 3,
+	}
 	for _, v := range n.Nodes {
+		await.NoError(t, "the metrics of "+v.Name+" count all blocks", func() error {
+			m := scrape(t, v)
+			for name, want := range values {
+				if got, exists := m.values[name]; !exists || got != want {
+					return fmt.Errorf("%s is %v, want %v", name, got, want)
+				}
+			}
+			return nil
+		})
+
 		m := scrape(t, v)
 		var own []string
 		for name, help := range m.help {
@@ -117,17 +137,6 @@ func TestMetrics(t *testing.T) {
 		slices.Sort(own)
 		if !slices.Equal(own, metricNames) {
 			t.Errorf("%s has the metrics\n%s\nwant\n%s", v.Name, strings.Join(own, " "), strings.Join(metricNames, " "))
-		}
-		for name, want := range map[string]float64{
-			"posnet_chain_height": blocks, "posnet_blocks_committed_total": blocks, "posnet_records_committed_total": blocks,
-			"posnet_block_commit_duration_seconds_count": blocks, "posnet_block_interval_seconds_count": blocks - 1,
-			"posnet_p2p_peers": 3, "posnet_ready": 1, "posnet_pool_records": 0, "posnet_consensus_evidence_count": 0,
-			"posnet_records_dropped_total": 0, "posnet_p2p_invalid_messages_total": 0,
-			`posnet_p2p_connections{link="vote"}`: 3, `posnet_p2p_connections{link="bulk"}`: 3,
-		} {
-			if got, exists := m.values[name]; !exists || got != want {
-				t.Errorf("%s: %s is %v, want %v", v.Name, name, got, want)
-			}
 		}
 		for _, name := range []string{
 			`posnet_p2p_messages_total{direction="sent",link="vote"}`, `posnet_p2p_bytes_total{direction="received",link="bulk"}`,
@@ -147,6 +156,8 @@ func TestMetrics(t *testing.T) {
 }
 
 func TestHTTPEndpoints(t *testing.T) {
+	t.Parallel()
+
 	n := startQuickstart(t)
 	api, probes := "http://"+n.Nodes[0].Addresses().API, "http://"+n.Nodes[0].Addresses().Metrics
 	check := func(method, url string, status int, kind, body string) {
@@ -184,6 +195,8 @@ func TestHTTPEndpoints(t *testing.T) {
 // A node that catches up is not ready and reports the reason, unless it is only a few blocks
 // behind.
 func TestReadiness(t *testing.T) {
+	t.Parallel()
+
 	n := startQuickstart(t)
 	away := n.Nodes[3]
 	away.Stop()

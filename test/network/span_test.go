@@ -39,12 +39,15 @@ func newSpanDesign(t *testing.T, rule func(string) string) *topologytest.Design 
 // The rule builds a block when the records of the pool arrived over a minimum time span. Their
 // number and waiting time do not matter.
 func TestBlocksBySpan(t *testing.T) {
+	t.Parallel()
+
 	n := inprocess.Start(t, newSpanDesign(t, func(rule string) string { return strings.Replace(rule, "3m", shortSpan.String(), 1) }), 0)
 	s := rawsocket.Dial(t, n.Nodes[0].Addresses().API)
 
 	// Three records that arrive together have no span, even after a long time.
 	one := mintRequest[strings.Index(mintRequest, `{"sender"`):strings.Index(mintRequest, `]}}`)]
 	s.Expect(strings.Replace(mintRequest, one, one+","+one+","+one, 1), acceptedResponse)
+	awaitPools(t, n, 3)
 	time.Sleep(2 * shortSpan) // longer than the span of the rule
 	if got := s.RoundTrip(poolRequest); !poolResponsePattern(3).MatchString(got) {
 		t.Fatalf("the pool is %s", got)
@@ -71,6 +74,8 @@ func checkOneBlock(s *rawsocket.Socket, items int) error {
 // The span depends on the arrival of records, not on their t. Signed records with times that are
 // hours apart do not trigger a block.
 func TestSpanCannotBeForged(t *testing.T) {
+	t.Parallel()
+
 	d := newSpanDesign(t, func(rule string) string { return rule + " || pool.size >= 4" })
 	key := types.GenerateKey()
 	d.Spec.Ledger.Accounts = []v1alpha1.AccountBalance{{Account: key.Public().String(), Balance: 100}}

@@ -112,6 +112,8 @@ func (a *stakeAuthority) startValidator(name string, keys config.Keys) *inproces
 // A new validator catches up, votes after stakeDelay and takes part in draws after
 // eligibilityDelay. Changes and removals of stake are effective after stakeDelay.
 func TestStakeChanges(t *testing.T) {
+	t.Parallel()
+
 	a := startStakeAuthority(t)
 	old := a.network.Nodes
 	keys := topologytest.NewKeys()
@@ -237,6 +239,8 @@ func (a *stakeAuthority) checkExpected() {
 
 // Invalid stake changes, and those that the authority did not sign, have no effect.
 func TestInvalidStakeChanges(t *testing.T) {
+	t.Parallel()
+
 	a := startStakeAuthority(t)
 	d := a.network.Design
 	stranger := topologytest.NewKeys()
