@@ -38,8 +38,8 @@ var (
 	quotedWord  = regexp.MustCompile(`"(\w+)"`)
 )
 
-// addNetwork runs a network in dir, and adds the operations and routes of its node.
-func (f features) addNetwork(ctx context.Context, bin programs, dir string) error {
+// addNetwork runs a network in dir, and adds the operations and routes of its node. It also completes the outputs.
+func (f features) addNetwork(ctx context.Context, bin *programs, dir string, all outputs) error {
 	ctx, stop := context.WithTimeout(ctx, networkTimeout)
 	defer stop()
 
@@ -63,6 +63,7 @@ func (f features) addNetwork(ctx context.Context, bin programs, dir string) erro
 	api, monitoring, err := readAddresses(stdout)
 	if err == nil {
 		err = f.addNode(ctx, api, monitoring)
+		all.sampleCommands(ctx, bin, dir, api)
 	}
 
 	stop()

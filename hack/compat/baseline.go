@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"go/types"
 	"io/fs"
 	"maps"
@@ -23,6 +24,7 @@ const (
 
 // surface contains the interfaces of a source tree or of a release.
 type surface struct {
+	name       string                    // of a release
 	packages   map[string]*types.Package // by import path
 	features   features
 	exceptions []string
@@ -47,6 +49,27 @@ func (s *surface) write(dir string, filter *regexp.Regexp) error {
 	)
 }
 
+// readBaselines returns all releases in a directory.
+func readBaselines(dir string) ([]*surface, error) {
+	paths, err := filepath.Glob(filepath.Join(dir, "[^.]*"))
+	if err != nil {
+		return nil, err
+	}
+	if len(paths) == 0 {
+		return nil, fmt.Errorf("%s contains no baseline: run make compat", dir)
+	}
+
+	var releases []*surface
+	for _, path := range paths {
+		release, err := readBaseline(path)
+		if err != nil {
+			return nil, fmt.Errorf("read the baseline %s: %w", path, err)
+		}
+		releases = append(releases, release)
+	}
+	return releases, nil
+}
+
 func readBaseline(dir string) (*surface, error) {
 	archive, err := os.ReadFile(filepath.Join(dir, packagesFile))
 	if err != nil {
@@ -66,7 +89,7 @@ func readBaseline(dir string) (*surface, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return &surface{packages: packages, features: parseFeatures(lines), exceptions: exceptions}, nil
+	return &surface{filepath.Base(dir), packages, parseFeatures(lines), exceptions}, nil
 }
 
 func readLines(path string) ([]string, error) {

@@ -5,31 +5,56 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 // programs is a directory with the programs of a tree.
-type programs string
+type programs struct {
+	dir   string
+	helps map[string]helpResult // by command line
+}
 
-func (p programs) path(name string) string { return filepath.Join(string(p), name) }
+type helpResult struct {
+	text string
+	err  error
+}
 
-func (p programs) build(ctx context.Context, source string) error {
-	_, err := output(ctx, "go", "build", "-C", source, "-ldflags=-s -w", "-o", string(p), "./cmd/...")
-	if err != nil {
-		return err
+func newPrograms(dir string) *programs { return &programs{dir: dir, helps: map[string]helpResult{}} }
+
+func (p *programs) path(name string) string { return filepath.Join(p.dir, name) }
+
+func (p *programs) build(ctx context.Context, source string) error {
+	for _, name := range []string{"posnet", "node", "operator"} {
+		if err := p.copy(ctx, source, name); err != nil {
+			return err
+		}
 	}
 	return os.Link(p.path("posnet"), p.path("kubectl-posnet"))
 }
 
+// copy takes a program from the build cache. Unlike go build, go run links it only if it has changed.
+func (p *programs) copy(ctx context.Context, source, name string) error {
+	_, err := output(ctx, "go", "run", "-C", source, "-exec", "cp", "./cmd/"+name, p.path(name))
+	return err
+}
+
 // help returns the help of a command such as "posnet key new". Cobra parses the flags, and runs nothing.
-func (p programs) help(ctx context.Context, command string, flags ...string) (string, error) {
-	words := append(strings.Fields(command), "--help")
-	return output(ctx, p.path(words[0]), append(words[1:], flags...)...)
+func (p *programs) help(ctx context.Context, command string, flags ...string) (string, error) {
+	words := slices.Concat(strings.Fields(command), []string{"--help"}, flags)
+	line := strings.Join(words, " ")
+
+	result, exists := p.helps[line]
+	if !exists {
+		result.text, result.err = output(ctx, p.path(words[0]), words[1:]...)
+		p.helps[line] = result
+	}
+	return result.text, result.err
 }
 
 // hasCommand reports whether a subcommand exists, even if it is hidden, deprecated or an alias. For any other word,
 // Cobra fails or prints the help of the parent.
-func (p programs) hasCommand(ctx context.Context, command string) bool {
+func (p *programs) hasCommand(ctx context.Context, command string) bool {
 	last := strings.LastIndexByte(command, ' ')
 	if last < 0 {
 		return false
@@ -41,7 +66,7 @@ func (p programs) hasCommand(ctx context.Context, command string) bool {
 }
 
 // hasFlag reports whether a command accepts a flag with a type of value, even if it is hidden or deprecated.
-func (p programs) hasFlag(ctx context.Context, command, flag, valueType string) bool {
+func (p *programs) hasFlag(ctx context.Context, command, flag, valueType string) bool {
 	_, err := p.help(ctx, command, flag)
 	isBoolean := err == nil
 	if valueType == "" {
@@ -59,7 +84,7 @@ func (p programs) hasFlag(ctx context.Context, command, flag, valueType string) 
 	return !isBoolean && err == nil
 }
 
-func (f features) addPrograms(ctx context.Context, bin programs) error {
+func (f features) addPrograms(ctx context.Context, bin *programs) error {
 	commands := []string{"posnet", "kubectl-posnet", "node", "operator"}
 
 	// This command is hidden, but the operator runs it in images of other releases.
@@ -84,7 +109,7 @@ var (
 )
 
 // addCommand adds a command with the flags and subcommands that its help lists.
-func (f features) addCommand(ctx context.Context, bin programs, command string) error {
+func (f features) addCommand(ctx context.Context, bin *programs, command string) error {
 	help, err := bin.help(ctx, command)
 	if err != nil {
 		return err
@@ -110,7 +135,7 @@ func (f features) addCommand(ctx context.Context, bin programs, command string) 
 }
 
 // addHidden adds the commands and flags of a release that the programs accept although no help lists them.
-func (f features) addHidden(ctx context.Context, bin programs, release features) {
+func (f features) addHidden(ctx context.Context, bin *programs, release features) {
 	for name, old := range release {
 		if _, listed := f[name]; listed {
 			continue

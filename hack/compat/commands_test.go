@@ -72,18 +72,22 @@ func TestMain(m *testing.M) {
 func TestCommands(t *testing.T) {
 	self, err := os.Executable()
 	must(t, err)
-	bin := programs(t.TempDir())
-	must(t, os.Symlink(self, bin.path("posnet")))
+	dir := t.TempDir()
+	must(t, os.Symlink(self, newPrograms(dir).path("posnet")))
 
-	read := func(t *testing.T, change string) *surface {
+	read := func(t *testing.T, change string, release features) *surface {
 		t.Setenv(changeEnv, change)
+		bin := newPrograms(dir)
+
 		f := features{}
 		must(t, f.addCommand(t.Context(), bin, "posnet"))
+		f.addHidden(t.Context(), bin, release)
 		return &surface{features: f}
 	}
 
-	releases := record(t, read(t, "none"))
+	release := read(t, "none", nil)
+	releases := record(t, release)
 	for name, change := range commandChanges {
-		t.Run(name, func(t *testing.T) { checkVerdict(t, releases, read(t, name), bin, change.message) })
+		t.Run(name, func(t *testing.T) { checkVerdict(t, releases, read(t, name, release.features), change.message) })
 	}
 }

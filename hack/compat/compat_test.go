@@ -35,7 +35,7 @@ func checkChanges(t *testing.T, text string, read func(*testing.T, string) *surf
 			if !strings.Contains(text, c.old) {
 				t.Fatalf("the text does not contain %q", c.old)
 			}
-			checkVerdict(t, releases, read(t, strings.ReplaceAll(text, c.old, c.new)), "", c.message)
+			checkVerdict(t, releases, read(t, strings.ReplaceAll(text, c.old, c.new)), c.message)
 		})
 	}
 }
@@ -46,11 +46,14 @@ func record(t *testing.T, release *surface) string {
 	return releases
 }
 
-func checkVerdict(t *testing.T, releases string, tree *surface, bin programs, message string) {
+func checkVerdict(t *testing.T, dir string, tree *surface, message string) {
 	t.Helper()
 
+	releases, err := readBaselines(dir)
+	must(t, err)
+
 	var out strings.Builder
-	err := check(t.Context(), &out, releases, tree, bin)
+	err = check(&out, releases, tree)
 	if (err == nil) != (message == "") || !strings.Contains(out.String(), message) {
 		t.Errorf("got the error %v and the output\n%swant the message %q", err, &out, message)
 	}
@@ -200,19 +203,19 @@ func TestExceptions(t *testing.T) {
 	releases := record(t, &surface{features: features{"metric a": nil, "metric b": nil}})
 	must(t, os.WriteFile(filepath.Join(releases, "v1", exceptionsFile), []byte("metric a: removed\n"), 0o644))
 
-	checkVerdict(t, releases, &surface{features: features{"metric b": nil}}, "", "")
-	checkVerdict(t, releases, &surface{}, "", "metric b: removed")
+	checkVerdict(t, releases, &surface{features: features{"metric b": nil}}, "")
+	checkVerdict(t, releases, &surface{}, "metric b: removed")
 }
 
 func TestMissingBaseline(t *testing.T) {
-	if err := check(t.Context(), t.Output(), t.TempDir(), &surface{}, ""); err == nil {
+	if _, err := readBaselines(t.TempDir()); err == nil {
 		t.Error("the check passes without a baseline")
 	}
 
 	for _, file := range []string{packagesFile, featuresFile} {
 		releases := record(t, &surface{})
 		must(t, os.Remove(filepath.Join(releases, "v1", file)))
-		if err := check(t.Context(), t.Output(), releases, &surface{}, ""); err == nil {
+		if _, err := readBaselines(releases); err == nil {
 			t.Errorf("the check passes without %s", file)
 		}
 	}

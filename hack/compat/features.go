@@ -67,10 +67,12 @@ func (f features) breaks(tree features) []string {
 // isCompatible reports whether an attribute may change from one value to another. An absent attribute is empty.
 func isCompatible(key, old, current string) bool {
 	switch key {
-	case "arguments", "labels", "names", "columns", "subresources":
+	case "arguments", "labels", "names", "columns", "subresources", "forms":
 		return isSubset(old, current)
-	case "required":
+	case "required", "json":
 		return isSubset(current, old)
+	case "arity":
+		return isAtMost(current, old)
 	case "type", "enum":
 		return current == "" || old != "" && isSubset(old, current)
 	case "maximum", "maxLength", "maxItems", "maxProperties":

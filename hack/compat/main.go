@@ -1,5 +1,6 @@
-// Command compat checks that a source tree keeps the interfaces of the releases: Go API, commands and flags, CRD
-// fields, chart values, metrics, operations and routes. Additions pass. It runs in its own directory:
+// Command compat checks that a source tree keeps the interfaces of the releases: Go API, npm package, commands with
+// their flags and JSON output, CRD fields, chart values, metrics, operations and routes. Additions pass. It runs in
+// its own directory:
 //
 //	go run -C hack/compat .                            # the same as "make compat"
 //	go run -C hack/compat . -source DIR -record NAME   # writes releases/NAME
@@ -49,7 +50,14 @@ func run() error {
 	}
 	defer os.RemoveAll(work)
 
-	tree, err := readTree(ctx, *source, work)
+	var releases []*surface
+	if *record == "" {
+		if releases, err = readBaselines(releasesDir); err != nil {
+			return err
+		}
+	}
+
+	tree, err := readTree(ctx, *source, work, releases)
 	if err != nil {
 		return err
 	}
@@ -57,55 +65,64 @@ func run() error {
 	if *record != "" {
 		return tree.write(filepath.Join(releasesDir, *record), filter)
 	}
-	return check(ctx, os.Stdout, releasesDir, tree, programs(work))
+	return check(os.Stdout, releases, tree)
 }
 
-// readTree returns the interfaces of a source tree. It builds the programs into the directory work.
-func readTree(ctx context.Context, source, work string) (*surface, error) {
-	bin := programs(work)
+// readTree returns the interfaces of a source tree, with the commands and flags of the releases that it hides. It
+// builds the programs into the directory work.
+func readTree(ctx context.Context, source, work string, releases []*surface) (*surface, error) {
+	m, err := loadModule(ctx, source)
+	if err != nil {
+		return nil, err
+	}
+	packages, err := m.publicPackages()
+	if err != nil {
+		return nil, err
+	}
+
+	bin := newPrograms(work)
 	if err := bin.build(ctx, source); err != nil {
 		return nil, err
 	}
 
-	packages, err := loadPackages(ctx, source)
+	f := features{}
+	if err := f.addPrograms(ctx, bin); err != nil {
+		return nil, err
+	}
+	for _, release := range releases {
+		f.addHidden(ctx, bin, release.features)
+	}
+
+	helps, err := f.helpsWithOutput(ctx, bin)
+	if err != nil {
+		return nil, err
+	}
+	all, err := deriveOutputs(m, helps)
 	if err != nil {
 		return nil, err
 	}
 
-	f := features{}
 	err = errors.Join(
-		f.addPrograms(ctx, bin),
 		f.addCRDs(source),
 		f.addChartValues(source),
 		f.addMetrics(source),
-		f.addNetwork(ctx, bin, work),
+		f.addNPMPackage(os.DirFS(source)),
+		all.sampleMarshalers(ctx, source, work),
+		f.addNetwork(ctx, bin, work, all),
+		f.addOutputs(all),
 	)
 	return &surface{packages: packages, features: f}, err
 }
 
-// check compares a tree with each baseline in dir, and prints the incompatible changes.
-func check(ctx context.Context, out io.Writer, dir string, tree *surface, bin programs) error {
-	releases, err := filepath.Glob(filepath.Join(dir, "[^.]*"))
-	if err != nil {
-		return err
-	}
-	if len(releases) == 0 {
-		return fmt.Errorf("%s contains no baseline: run make compat", dir)
-	}
-
+// check compares a tree with each release, and prints the incompatible changes.
+func check(out io.Writer, releases []*surface, tree *surface) error {
 	count := 0
-	for _, path := range releases {
-		release, err := readBaseline(path)
-		if err != nil {
-			return fmt.Errorf("read the baseline %s: %w", path, err)
-		}
-
-		tree.features.addHidden(ctx, bin, release.features)
+	for _, release := range releases {
 		breaks := release.breaks(tree)
 		count += len(breaks)
 
 		fmt.Fprintf(out, "release %s: %d packages, %d other features, %d incompatible changes\n",
-			filepath.Base(path), len(release.packages), len(release.features), len(breaks))
+			release.name, len(release.packages), len(release.features), len(breaks))
 		for _, message := range breaks {
 			fmt.Fprintln(out, " ", message)
 		}

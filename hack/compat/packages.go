@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"go/token"
 	"go/types"
@@ -10,28 +9,24 @@ import (
 	"strings"
 
 	"golang.org/x/exp/apidiff"
-	"golang.org/x/tools/go/packages"
 )
 
 const modulePrefix = "github.com/posnet/posnet/"
 
-// loadPackages returns the packages of a module that export something to other modules.
-func loadPackages(ctx context.Context, source string) (map[string]*types.Package, error) {
-	config := &packages.Config{Context: ctx, Dir: source, Mode: packages.NeedName | packages.NeedTypes}
-	loaded, err := packages.Load(config, "./...")
-	if err != nil {
-		return nil, err
-	}
-
+// publicPackages returns the packages that export something to other modules.
+func (m *module) publicPackages() (map[string]*types.Package, error) {
 	public := map[string]*types.Package{}
-	for _, p := range loaded {
-		if len(p.Errors) > 0 {
-			return nil, fmt.Errorf("load %s: %w", p.PkgPath, p.Errors[0])
+	for path, listed := range m.listed {
+		if listed.DepOnly || listed.Name == "main" || len(listed.GoFiles) == 0 || strings.Contains(path+"/", "/internal/") {
+			continue
 		}
 
-		importable := p.Name != "main" && !strings.Contains(p.PkgPath+"/", "/internal/")
-		if importable && slices.ContainsFunc(p.Types.Scope().Names(), token.IsExported) {
-			public[p.PkgPath] = p.Types
+		p, err := m.importer.Import(path)
+		if err != nil {
+			return nil, fmt.Errorf("load %s: %w", path, err)
+		}
+		if slices.ContainsFunc(p.Scope().Names(), token.IsExported) {
+			public[path] = p
 		}
 	}
 	return public, nil
