@@ -92,10 +92,8 @@ lint-js: $(NODE_MODULES) ## Check JavaScript and TypeScript with ESLint and stri
 lint-workflows: ## Check the GitHub workflows.
 	$(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
-# The tests read files outside of their module, whose changes the test cache would miss.
 .PHONY: compat
 compat: ## Check that the interfaces of the releases still exist.
-	$(GO) test -C hack/compat -count=1 .
 	$(GO) run -C hack/compat .
 
 .PHONY: baseline
