@@ -3,6 +3,7 @@ package javascript_test
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -22,7 +23,10 @@ func TestShop(t *testing.T) {
 
 	check(t, os.CopyFS(filepath.Join(dir, "src"), os.DirFS(filepath.Join(shopSource, "src"))))
 	write(t, dir, "tsconfig.json", read(t, shopSource, "tsconfig.json"))
-	mustRun(t, dir, nil, tsc(), "--typeRoots", filepath.Join(tools, "node_modules/@types"))
+
+	// The type check takes longer than the other tests of the first tier.
+	noCheck := strconv.FormatBool(!suitetest.IsFull())
+	mustRun(t, dir, nil, tsc(), "--noCheck", noCheck, "--typeRoots", filepath.Join(tools, "node_modules/@types"))
 
 	t.Run("one round", func(t *testing.T) {
 		env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
