@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -27,6 +28,9 @@ type browser struct {
 	process  *exec.Cmd
 	profile  string
 	endpoint *url.URL // of the DevTools protocol
+
+	mu          sync.Mutex
+	idleWindows []string // the targets of tests that have ended
 }
 
 // findBrowser returns the path of the program, or "" if none is installed.
@@ -37,6 +41,18 @@ func findBrowser() string {
 		}
 	}
 	return ""
+}
+
+// leanFlags save about half of the processor time, mostly that of new processes for each navigation. A browser
+// ignores the names that it does not know.
+var leanFlags = []string{
+	"--disable-extensions",
+	"--disable-component-extensions-with-background-pages",
+	"--disable-site-isolation-trials",
+	"--force-prefers-reduced-motion",
+	"--disable-features=BackForwardCache,ProactivelySwapBrowsingInstance,RenderDocument,SpareRendererForSitePerProcess," +
+		"InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxAimPopup,WebUIOmniboxPopup,WebUIReloadButton," +
+		"MediaRouter,OptimizationHints,Translate",
 }
 
 // started is the browser once a test has needed it.
@@ -53,6 +69,7 @@ var startBrowser = sync.OnceValues(func() (*browser, error) {
 		"--disable-background-networking", "--disable-component-update",
 		"--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "about:blank",
 	}
+	args = slices.Concat(leanFlags, args)
 	if os.Geteuid() == 0 {
 		args = append([]string{"--no-sandbox"}, args...) // required for root
 	}
@@ -105,6 +122,7 @@ type tab struct {
 	ws       *websocket.Conn
 	lastID   int
 	problems []string // exceptions and errors that the browser reported
+	audited  bool     // check has run
 }
 
 // newTab opens an empty page. It has a window of its own, because a tab in the background stops refreshing.
@@ -119,17 +137,51 @@ func newTab(t *testing.T) *tab {
 		t.Fatal(err)
 	}
 
-	var target struct{ TargetID string }
-	control := connectTarget(t, b.endpoint.String())
-	control.call("Target.createTarget", map[string]any{"url": "about:blank", "newWindow": true}, &target)
-
-	p := connectTarget(t, "ws://"+b.endpoint.Host+"/devtools/page/"+target.TargetID)
-	t.Cleanup(func() { control.call("Target.closeTarget", map[string]any{"targetId": target.TargetID}, nil) })
+	window := b.takeWindow(t)
+	p := connectTarget(t, "ws://"+b.endpoint.Host+"/devtools/page/"+window)
+	t.Cleanup(func() { b.releaseWindow(p, window) })
 
 	for _, domain := range []string{"Page", "Runtime", "Log"} {
 		p.call(domain+".enable", nil, nil)
 	}
 	return p
+}
+
+// takeWindow returns the target of an unused window. A new one costs more processor time than most tests.
+func (b *browser) takeWindow(t *testing.T) string {
+	t.Helper()
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	if len(b.idleWindows) > 0 {
+		window := b.idleWindows[0]
+		b.idleWindows = b.idleWindows[1:]
+		return window
+	}
+
+	var target struct{ TargetID string }
+	control := connectTarget(t, b.endpoint.String())
+	control.call("Target.createTarget", map[string]any{"url": "about:blank", "newWindow": true}, &target)
+
+	return target.TargetID
+}
+
+// releaseWindow empties a window for the next test. Emulations and injected scripts end with the connection.
+func (b *browser) releaseWindow(p *tab, window string) {
+	if p.t.Failed() { // its page may hang
+		_ = p.ws.WriteJSON(map[string]any{"id": -1, "method": "Page.close"})
+		return
+	}
+
+	p.call("Page.navigate", map[string]any{"url": "about:blank"}, nil)
+	p.call("Runtime.discardConsoleEntries", nil, nil)
+	p.call("Log.clear", nil, nil)
+	p.ws.Close()
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.idleWindows = append(b.idleWindows, window)
 }
 
 // connectTarget connects to the browser or to one of its pages, until the end of the test.

@@ -26,8 +26,11 @@ const (
 	blocksPerMinute = 120
 )
 
-// lessons is why a test belongs to the second tier.
-const lessons = "the lessons"
+// The reasons why a test belongs to the second tier.
+const (
+	lessons      = "the lessons"
+	pageVariants = "the page with further networks and long chains"
+)
 
 // devices are the host names by which the browser reaches a node. Each has its own storage, and is no secure
 // context, like the address of a teacher's computer.

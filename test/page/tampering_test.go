@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
@@ -22,6 +23,9 @@ func TestFalseData(t *testing.T) {
 	x := newProxy(t, node)
 	p.open(x.url)
 	p.awaitText(`Height\s+([3-9]|\d\d+)\s.*Who wins`)
+	p.visit("draw/2")
+	p.awaitText("Recomputed in your browser")
+
 	for _, test := range []struct{ name, pattern, with, shown string }{
 		{"seed", `"seed":".{16}`, `"seed":"0000000000000000`, "names a false seed"},
 		{"stake", `"weight":30`, `"weight":60`, "names false stakes"},
@@ -31,9 +35,6 @@ func TestFalseData(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			p.t = t
-			x.set(node, nil)
-			p.open(x.url + "#/draw/2")
-			p.awaitText("Recomputed in your browser")
 			x.set(node, replacing(test.pattern, test.with))
 			p.open(x.url + "?again#/draw/2")
 			p.awaitText(`This node shows false data\..*` + test.shown)
@@ -55,7 +56,7 @@ func TestHostileNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	x := newProxy(t, n.Nodes[0].Addresses().API)
-	names := regexp.MustCompile(`"(name|validator|network|version)":"(alice|quickstart|test)"`)
+	names := regexp.MustCompile(`"(name|validator|network|version)":"(alice|bob|carol|dave|quickstart|test)"`)
 	x.set(n.Nodes[0].Addresses().API, func(text string) string {
 		if strings.Contains(text, `"genesis":`) {
 			return text // the page verifies its hash
@@ -63,9 +64,20 @@ func TestHostileNames(t *testing.T) {
 		return names.ReplaceAllString(text, `"$1":`+strings.ReplaceAll(string(encoded), "$", "$$"))
 	})
 	alice := "validator/" + n.Design.Keys["alice"].Sign.Public().String()
-	for _, view := range []string{"", "blocks", "validators", alice, "pool", "draw/2", "block/2", "wallet"} {
-		p.open(x.url + "#/" + view)
-		p.awaitText("<img src=x")
+	p.open(x.url + "#/api")
+	p.awaitText("Try an operation")
+	for view, loaded := range map[string]string{
+		"":           "Who wins.*<img src=x",
+		"blocks":     "Winner.*<img src=x",
+		"validators": "<img src=x.*Who is connected",
+		alice:        "● online",
+		"pool":       "No records",
+		"draw/2":     "Recomputed in your browser",
+		"block/2":    "Signed by",
+		"wallet":     "Get tokens",
+	} {
+		p.visit("%s", view)
+		p.awaitText("<img src=x.*" + loaded)
 		for _, s := range screens {
 			p.resize(s)
 			var found string
@@ -93,6 +105,7 @@ const readState = `
 
 // TestFastChain floods the page with blocks: it shows at most one state per frame and keeps 500.
 func TestFastChain(t *testing.T) {
+	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)

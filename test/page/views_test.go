@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
@@ -45,7 +47,9 @@ func mint(t *testing.T, api *client.Client) {
 }
 
 // screens are those of a desktop and of a phone. The last one remains, because its menu is harder to use.
-var screens = []screen{{1180, "dark"}, {390, "light"}}
+var screens = []screen{{1180, "dark"}, phoneScreen}
+
+var phoneScreen = screen{390, "light"}
 
 // TestViews visits all views in one tab, as a person would. Each must fit a phone and a desktop, and pass
 // the accessibility checks.
@@ -175,6 +179,8 @@ const axe = "../../node/web/testdata/axe.min.js"
 
 // check checks the current view on all screens. If POSNET_PICTURES is set, it writes screenshots to that
 // directory.
+//
+// The accessibility checks are slow. After the first view of a test, the first tier runs them only on the phone.
 func (p *tab) check(view string) {
 	p.t.Helper()
 	library, err := os.ReadFile(axe)
@@ -182,15 +188,20 @@ func (p *tab) check(view string) {
 		p.t.Fatal(err)
 	}
 	p.must(`if (!window.axe) {`+string(library)+`}`, nil)
+
+	auditsAll := suitetest.IsFull() || !p.audited
+	p.audited = true
+
 	for _, s := range screens {
 		p.resize(s)
+		audits := auditsAll || s == phoneScreen
 		var found struct {
 			Violations []string
 			Width      int
 		}
 		p.must(`
 		await Promise.all(document.getAnimations().map((a) => a.finished.catch(() => {})));
-		const { violations } = await axe.run(document, { resultTypes: ["violations"] });
+		const { violations = [] } = `+strconv.FormatBool(audits)+` && await axe.run(document, { resultTypes: ["violations"] });
 		return {
 			violations: violations.map((v) => v.id + ": " + v.help + ": " + v.nodes.slice(0, 3).map((n) => n.html.slice(0, 200) + " " + (n.any[0]?.message ?? "")).join("; ")),
 			width: document.documentElement.scrollWidth,
