@@ -3,7 +3,6 @@ package controllers
 import (
 	"maps"
 	"slices"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -203,7 +202,7 @@ func (r *Reconciler) limitUpgrades(s *observedState, n rollout.Network, step rol
 	restarts := slices.ContainsFunc(n.Validators, func(v rollout.Validator) bool {
 		return v.Online && v.Pod == rollout.PodOld && slices.Contains(step.Apply, v.Name)
 	})
-	if !restarts || h.initialGeneration != s.network.Generation || r.upgrades.Allow(name, time.Now()) {
+	if !restarts || h.initialGeneration != s.network.Generation || r.upgrades.Allow(name, r.clock.Now()) {
 		return step
 	}
 	return rollout.Step{Delete: step.Delete, Progress: step.Progress + "; waiting for other networks, which restart validators for the new operator release"}

@@ -29,8 +29,8 @@ type eventLookup struct {
 }
 
 // newEventLookup returns a lookup that reads from the API server.
-func newEventLookup(apiReader client.Reader) *eventLookup {
-	return &eventLookup{apiReader: apiReader, lists: cache.NewLRUExpireCache(maxEventLists)}
+func newEventLookup(apiReader client.Reader, clock cache.Clock) *eventLookup {
+	return &eventLookup{apiReader: apiReader, lists: cache.NewLRUExpireCacheWithClock(maxEventLists, clock)}
 }
 
 // multiAttachError begins the message about a volume that is attached to another node. Kubernetes reports

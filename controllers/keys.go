@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -314,7 +313,7 @@ func (l *keyLoader) createGenesis(ctx context.Context) error {
 	authority := types.GenerateKey()
 	in := topology.Input{
 		Name: l.network.Name, Spec: &l.network.Spec, Keys: l.PublicKeys, HostConfigs: resources.HostConfigs(l.network, l.PublicKeys),
-		Authority: authority.Public(), Time: types.TimeOf(time.Now()),
+		Authority: authority.Public(), Time: types.TimeOf(l.clock.Now()),
 	}
 	rand.Read(in.Nonce[:]) // never returns an error
 	if name := l.network.Spec.Ledger.Snapshot; name != "" {

@@ -38,6 +38,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/internal/stored"
+	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/snapshots"
@@ -82,7 +83,17 @@ type Options struct {
 	// PodAddress returns the host:port of a pod's client API, or "" if it has none yet. nil: the IP
 	// of the pod.
 	PodAddress func(*corev1.Pod) string
+
+	// Only tests set these.
+	timing   timing.Overrides
+	newQueue func(controller string, backoff rateLimiter) workQueue // nil: that of controller-runtime
 }
+
+// The queue of a controller, and the source of its delays after errors.
+type (
+	workQueue   = workqueue.TypedRateLimitingInterface[reconcile.Request]
+	rateLimiter = workqueue.TypedRateLimiter[reconcile.Request]
+)
 
 // NewScheme returns a scheme with all kinds that the operator uses.
 func NewScheme() *runtime.Scheme {
@@ -176,12 +187,17 @@ func addReconciler(m manager.Manager, o Options) error {
 		return err
 	}
 
+	monitor := nodemonitor.NewMonitor()
+	timing.Set(monitor, o.timing)
+	clock := timing.Of(monitor).Clock
+
 	r := &Reconciler{
+		clock:           clock,
 		client:          m.GetClient(),
 		apiReader:       m.GetAPIReader(),
 		applier:         apply.New(m.GetClient(), m.GetAPIReader(), countWrite),
-		eventLookup:     newEventLookup(m.GetAPIReader()),
-		monitor:         nodemonitor.NewMonitor(),
+		eventLookup:     newEventLookup(m.GetAPIReader(), clock),
+		monitor:         monitor,
 		podAddress:      o.PodAddress,
 		events:          m.GetEventRecorder(resources.ManagedBy),
 		image:           o.Image,
@@ -203,6 +219,7 @@ func addReconciler(m manager.Manager, o Options) error {
 		Watches(stored.Kind(v1alpha1.Kind), handler.Funcs{UpdateFunc: checkStatusLater}).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: maxConcurrentReconciles,
+			NewQueue:                o.newQueue,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 		})
 	b = b.Watches(stored.Kind(v1alpha1.TestKind), handler.EnqueueRequestsFromMapFunc(mapTestToNetwork))

@@ -59,7 +59,7 @@ func (r *Reconciler) runMissingNetworkTest(ctx context.Context, name apitypes.Na
 	t, err := r.selectTest(ctx, tests, nil)
 	if t != nil {
 		status := newTestStatus(t.PosTest)
-		t.compiled.Update(status, testrun.Observation{Time: time.Now()})
+		t.compiled.Update(status, testrun.Observation{Time: r.clock.Now()})
 		err = errors.Join(err, r.writeTestStatus(ctx, t.PosTest, status))
 	}
 
@@ -186,7 +186,7 @@ func (r *Reconciler) changeTested(ctx context.Context, s *observedState, status 
 
 	switch {
 	case isRejection(err):
-		testrun.Abort(status, time.Now(), fmt.Sprintf("the %s was rejected: %v", change, err))
+		testrun.Abort(status, r.clock.Now(), fmt.Sprintf("the %s was rejected: %v", change, err))
 	case err != nil:
 		return fmt.Errorf("the %s failed: %w", change, err)
 	}

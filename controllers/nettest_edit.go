@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -42,7 +41,7 @@ func (r *Reconciler) editNetwork(ctx context.Context, s *observedState, status *
 		return err
 	}
 	if generation > status.Network.Generation+1 {
-		testrun.Abort(status, time.Now(), fmt.Sprintf("network %s was edited during the test", s.network.Name))
+		testrun.Abort(status, r.clock.Now(), fmt.Sprintf("network %s was edited during the test", s.network.Name))
 		return nil
 	}
 

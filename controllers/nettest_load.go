@@ -101,7 +101,7 @@ func (t *networkTest) findLoadFailure() string {
 }
 
 // observeLoad returns the state of the load generator, or why there is none.
-func (t *networkTest) observeLoad(polled *nodemonitor.Snapshot) (*testrun.Load, string) {
+func (t *networkTest) observeLoad(polled *nodemonitor.Snapshot, now time.Time) (*testrun.Load, string) {
 	switch {
 	case t.loadError != nil:
 		return nil, normalizeMessage(t.loadError.Error())
@@ -109,7 +109,7 @@ func (t *networkTest) observeLoad(polled *nodemonitor.Snapshot) (*testrun.Load, 
 		return nil, fmt.Sprintf("Job %s has no pod", resources.LoadName(t.Name))
 	}
 
-	if issue := statusIssue(t.loadPod, time.Now()); issue != nil {
+	if issue := statusIssue(t.loadPod, now); issue != nil {
 		return nil, issue.Message
 	}
 	if polled.LoadPod != string(t.loadPod.UID) {

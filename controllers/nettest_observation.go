@@ -41,7 +41,7 @@ func (s *observedState) testObservation(d *desiredState, h *testHistory) testrun
 		Staking:   s.nodes.Staking,
 		Ledger:    s.nodes.Ledger,
 	}
-	o.Load, o.LoadError = s.test.observeLoad(s.nodes)
+	o.Load, o.LoadError = s.test.observeLoad(s.nodes, s.now)
 	if s.nodes.Head != nil {
 		o.Winners = s.nodes.Head.Winners
 	}
@@ -74,13 +74,13 @@ func (s *observedState) testObservation(d *desiredState, h *testHistory) testrun
 // testTime returns the time of the last poll. If polls are overdue, it returns the current time, so that the
 // test reaches its time limits.
 func (s *observedState) testTime() time.Time {
-	isOverdue := time.Since(s.nodes.Time) > maxPollAge
+	isOverdue := s.now.Sub(s.nodes.Time) > maxPollAge
 	if hasBegun(s.test.PosTest) {
-		isOverdue = time.Since(s.test.Status.Network.Time.Time) > message.MaxFaultDuration
+		isOverdue = s.now.Sub(s.test.Status.Network.Time.Time) > message.MaxFaultDuration
 	}
 
 	if isOverdue {
-		return time.Now()
+		return s.now
 	}
 	return s.nodes.Time
 }
@@ -88,7 +88,7 @@ func (s *observedState) testTime() time.Time {
 // findUnsettled returns why a test must not begin on a ready network; empty: it may. An earlier test that failed
 // or was deleted has not waited for the recovery from its faults.
 func (s *observedState) findUnsettled(d *desiredState, h *testHistory) string {
-	if time.Since(s.nodes.Time) > maxPollAge {
+	if s.now.Sub(s.nodes.Time) > maxPollAge {
 		return "its nodes have not been polled yet"
 	}
 	if offline := s.offlineValidators(d); len(offline) > 0 {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -147,7 +146,7 @@ func (r *Reconciler) enqueueTest(ctx context.Context, t *v1alpha1.PosTest, curre
 	}
 
 	status := newTestStatus(t)
-	testrun.Wait(status, time.Now(), fmt.Sprintf("test %s runs on network %s", current, t.Spec.Network))
+	testrun.Wait(status, r.clock.Now(), fmt.Sprintf("test %s runs on network %s", current, t.Spec.Network))
 	return r.writeTestStatus(ctx, t, status)
 }
 
@@ -177,6 +176,6 @@ func (r *Reconciler) abortTest(ctx context.Context, t *v1alpha1.PosTest, reason 
 		compiled.Plan(status)
 	}
 
-	testrun.Abort(status, time.Now(), reason)
+	testrun.Abort(status, r.clock.Now(), reason)
 	return r.writeTestStatus(ctx, t, status)
 }

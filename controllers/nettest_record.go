@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -125,7 +124,7 @@ func (r *Reconciler) finishRestored(ctx context.Context, t *v1alpha1.PosTest, re
 	}
 
 	status := newTestStatus(t)
-	testrun.Restore(status, time.Now(), verdict, fmt.Sprintf(
+	testrun.Restore(status, r.clock.Now(), verdict, fmt.Sprintf(
 		"this is a restored copy of a test that %s. To run it again, create it without the annotation %s",
 		outcome, annotationRun))
 	return client.IgnoreNotFound(stored.ReplaceStatus(ctx, r.client, v1alpha1.TestKind, t, status))

@@ -28,6 +28,7 @@ import (
 
 // observedState is the state of a network at the start of a reconcile, and the errors during it.
 type observedState struct {
+	now           time.Time // read after nodes, so that no poll is newer
 	network       *v1alpha1.PosNetwork
 	storedNetwork *unstructured.Unstructured // from which network was decoded
 	specErrors    field.ErrorList
@@ -53,6 +54,8 @@ func (r *Reconciler) observe(ctx context.Context, s *observedState, h *networkHi
 	if s.nodes == nil {
 		s.nodes = &nodemonitor.Snapshot{}
 	}
+	s.now = r.clock.Now()
+
 	var err error
 	if s.cluster, err = readCluster(ctx, r.client, n); err != nil {
 		return err
@@ -68,7 +71,7 @@ func (r *Reconciler) observe(ctx context.Context, s *observedState, h *networkHi
 	s.retryError = errors.Join(s.retryError, err)
 
 	s.recordError(r.observeService(ctx, s))
-	s.podIssues, err = h.diagnosis.issues(ctx, s.cluster, time.Now())
+	s.podIssues, err = h.diagnosis.issues(ctx, s.cluster, s.now)
 	s.recordError(err)
 	if len(s.specErrors) > 0 && len(s.cluster.StatefulSets) == 0 {
 		return nil // the network does not exist yet

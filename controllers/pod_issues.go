@@ -114,7 +114,7 @@ func isVolumeOverdue(p *corev1.Pod, now time.Time) bool {
 // awaitsScheduler reports whether the issue of a validator's pod is likely to end without intervention.
 func (s *observedState) awaitsScheduler(validator string) bool {
 	return s.podIssues[validator].Reason == conditions.ReasonUnschedulable &&
-		time.Since(s.cluster.Pods[validator].CreationTimestamp.Time) < schedulingTimeout
+		s.now.Sub(s.cluster.Pods[validator].CreationTimestamp.Time) < schedulingTimeout
 }
 
 // missingPodIssue returns why a pod was not created, such as a quota or a policy.

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/resources"
@@ -98,7 +99,7 @@ func TestPodDiagnosis(t *testing.T) {
 				StatefulSets: map[string]*appsv1.StatefulSet{"a": {}}, Pods: map[string]*corev1.Pod{"a": tt.pod},
 				Claims: map[string]*corev1.PersistentVolumeClaim{"a": claim},
 			}
-			got, err := newPodDiagnosis(newEventLookup(&fakeEventReader{})).issues(t.Context(), c, now)
+			got, err := newPodDiagnosis(newEventLookup(&fakeEventReader{}, clock.RealClock{})).issues(t.Context(), c, now)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -122,7 +123,7 @@ func TestMountFailures(t *testing.T) {
 		e := &fakeEventReader{items: []corev1.Event{
 			{Reason: "FailedMount", InvolvedObject: corev1.ObjectReference{UID: "pod"}, LastTimestamp: timeAt(seconds), Message: "no such ConfigMap"},
 		}}
-		got, err := newPodDiagnosis(newEventLookup(e)).issues(t.Context(), s, now)
+		got, err := newPodDiagnosis(newEventLookup(e, clock.RealClock{})).issues(t.Context(), s, now)
 		if err != nil || got["a"].Message != want {
 			t.Errorf("last failure at %d s: got %q, %v, want %q", seconds, got["a"].Message, err, want)
 		}
@@ -131,7 +132,7 @@ func TestMountFailures(t *testing.T) {
 	e := &fakeEventReader{items: []corev1.Event{
 		{Reason: "FailedAttachVolume", InvolvedObject: corev1.ObjectReference{UID: "pod"}, LastTimestamp: timeAt(-19), Message: "Multi-Attach error for volume \"pvc-1\""},
 	}}
-	got, err := newPodDiagnosis(newEventLookup(e)).issues(t.Context(), s, now)
+	got, err := newPodDiagnosis(newEventLookup(e, clock.RealClock{})).issues(t.Context(), s, now)
 	if want := "pod alpha-a-0 cannot start: Multi-Attach error for volume \"pvc-1\""; err != nil || got["a"].Message != want {
 		t.Errorf("volume of another node: got %q, %v, want %q", got["a"].Message, err, want)
 	}
@@ -144,7 +145,7 @@ func TestMissingPods(t *testing.T) {
 		{Reason: "FailedCreate", InvolvedObject: corev1.ObjectReference{UID: "1"}, LastTimestamp: timeAt(-9), Message: "an older one"},
 		{Reason: "SuccessfulCreate", InvolvedObject: corev1.ObjectReference{UID: "2"}, LastTimestamp: timeAt(0), Message: "created"},
 	}}
-	lookup := newEventLookup(e)
+	lookup := newEventLookup(e, clock.RealClock{})
 	diagnose := func(d *podDiagnosis, uid string, seconds int) string {
 		t.Helper()
 		set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: "games", Name: "alpha-a", UID: types.UID(uid)}}
@@ -196,8 +197,8 @@ func TestUnschedulablePods(t *testing.T) {
 			Claims:       map[string]*corev1.PersistentVolumeClaim{"a": claim},
 		}
 
-		issues, err := newPodDiagnosis(newEventLookup(&fakeEventReader{})).issues(t.Context(), cluster, time.Now())
-		s := &observedState{cluster: cluster, podIssues: issues}
+		issues, err := newPodDiagnosis(newEventLookup(&fakeEventReader{}, clock.RealClock{})).issues(t.Context(), cluster, time.Now())
+		s := &observedState{now: time.Now(), cluster: cluster, podIssues: issues}
 		if err != nil || issues["a"].Reason != tt.reason || s.awaitsScheduler("a") != tt.isWaiting {
 			t.Errorf("%+v: got %#v, waiting %v, error %v", tt, issues, s.awaitsScheduler("a"), err)
 		}

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
@@ -22,6 +23,7 @@ import (
 
 // Reconciler reconciles PosNetworks.
 type Reconciler struct {
+	clock           clock.PassiveClock
 	client          client.Client // reads from the cache
 	apiReader       client.Reader
 	applier         *apply.Applier

@@ -3,7 +3,6 @@ package controllers
 import (
 	"context"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -71,7 +70,7 @@ func (s *observedState) awaitsMaintenance(key types.PublicKey) bool {
 // mayWait reports whether there is time left to wait for maintenance. The time starts with the first poll, and
 // does not run while the network is paused.
 func (s *observedState) mayWait(subject string, h *networkHistory) bool {
-	return s.nodes.Time.IsZero() || s.network.Spec.Paused || h.maintenanceWait.Continues(subject, s.chain(), time.Now())
+	return s.nodes.Time.IsZero() || s.network.Spec.Paused || h.maintenanceWait.Continues(subject, s.chain(), s.now)
 }
 
 // planMaintenance holds back the restart of a healthy validator until the chain no longer counts its absences.
@@ -98,7 +97,7 @@ func (s *observedState) planMaintenance(d *desiredState, n rollout.Network, h *n
 			d.maintenance.Keep = append(d.maintenance.Keep, key)
 		}
 	}
-	d.maintenance = h.maintenanceExpiry.Apply(d.maintenance, s.chain(), time.Now())
+	d.maintenance = h.maintenanceExpiry.Apply(d.maintenance, s.chain(), s.now)
 
 	if waiting == "" {
 		h.maintenanceWait = stakeplan.Wait{}

@@ -40,7 +40,7 @@ func (r *Reconciler) updateStatus(ctx context.Context, s *observedState, d *desi
 }
 
 func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desiredState, h *networkHistory) (ctrl.Result, error) {
-	now, old := time.Now(), s.network.Status
+	now, old := r.clock.Now(), s.network.Status
 	status := conditions.Status(s.observation(d, now), old)
 	if s.isRetentionPending { // users wait for the generation before they delete the network
 		status.ObservedGeneration = old.ObservedGeneration

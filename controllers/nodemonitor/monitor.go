@@ -8,8 +8,10 @@ import (
 	"time"
 
 	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/stakesync"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/stakeplan"
@@ -39,6 +41,8 @@ const (
 // Monitor polls networks in the background. It is a manager.Runnable of controller-runtime. Its
 // methods are safe for concurrent use and do not block.
 type Monitor struct {
+	timingHolder
+
 	slots chan struct{} // one per network that is being polled
 
 	mu       sync.Mutex
@@ -89,6 +93,7 @@ func (m *Monitor) Track(name apitypes.NamespacedName, n Network) {
 	if w == nil {
 		ctx, cancel := context.WithCancel(context.Background())
 		w = &worker{monitor: m, name: name, network: n, cancel: cancel, wake: make(chan struct{}, 1)}
+		w.clock = timing.Of(m).Clock
 		m.networks[name] = w
 		m.wg.Go(func() { w.run(ctx) })
 	}
@@ -140,6 +145,7 @@ func (m *Monitor) publish(w *worker, s *Snapshot) {
 // worker polls one network.
 type worker struct {
 	monitor  *Monitor
+	clock    clock.Clock
 	name     apitypes.NamespacedName
 	network  Network   // guarded by monitor.mu
 	snapshot *Snapshot // guarded by monitor.mu
@@ -164,9 +170,10 @@ func (w *worker) pollSoon() {
 
 func (w *worker) run(ctx context.Context) {
 	poller := NewPoller(Options{OnDisconnect: w.pollSoon})
+	timing.Set(poller, timing.Of(w.monitor))
 	defer poller.Close()
-	w.changedAt = time.Now()
-	firstDeadline := time.Now().Add(firstSnapshotTimeout)
+	w.changedAt = w.clock.Now()
+	firstDeadline := w.clock.Now().Add(firstSnapshotTimeout)
 	for isPublished := false; ; {
 		n := w.monitor.desiredNetwork(w)
 		select {
@@ -181,12 +188,12 @@ func (w *worker) run(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		if !isPublished && !poller.isComplete() && time.Now().Before(firstDeadline) {
+		if !isPublished && !poller.isComplete() && w.clock.Now().Before(firstDeadline) {
 			w.wait(ctx, fastPollInterval)
 			continue
 		}
 		isPublished = true
-		s.fetchLoad(ctx, n.Load)
+		poller.fetchLoad(ctx, n.Load, s)
 		s.StakeSync, s.StakeSyncError = w.progress, w.syncError
 		w.monitor.publish(w, s)
 		w.wait(ctx, w.interval(n, s))
@@ -211,15 +218,15 @@ func (w *worker) syncStakes(ctx context.Context, p *Poller, n Network) {
 		return err
 	})
 	if w.syncError = ""; err != nil {
-		w.syncError = rootCause(err)
+		w.syncError = p.rootCause(err)
 	}
 }
 
 func (w *worker) interval(n Network, s *Snapshot) time.Duration {
 	if online := len(s.Online()); online != w.online {
-		w.online, w.changedAt = online, time.Now()
+		w.online, w.changedAt = online, w.clock.Now()
 	}
-	if n.IsTested || len(n.StakeChanges) > 0 || len(w.progress.Pending) > 0 || w.online < len(s.Nodes) && time.Since(w.changedAt) < fastPollDuration {
+	if n.IsTested || len(n.StakeChanges) > 0 || len(w.progress.Pending) > 0 || w.online < len(s.Nodes) && w.clock.Since(w.changedAt) < fastPollDuration {
 		return fastPollInterval
 	}
 	return pollInterval - pollInterval/10 + rand.N(pollInterval/5) // spreads networks over time
@@ -230,27 +237,27 @@ func (w *worker) wait(ctx context.Context, interval time.Duration) {
 	select {
 	case <-ctx.Done():
 		return
-	case <-time.After(minPollInterval):
+	case <-w.clock.After(minPollInterval):
 	}
 	select {
 	case <-ctx.Done():
 	case <-w.wake:
-		w.changedAt = time.Now()
-	case <-time.After(interval - minPollInterval):
+		w.changedAt = w.clock.Now()
+	case <-w.clock.After(interval - minPollInterval):
 	}
 }
 
-// fetchLoad requests the state of a test's load generator.
-func (s *Snapshot) fetchLoad(ctx context.Context, t LoadTarget) {
+// fetchLoad requests the state of a test's load generator, and adds it to a snapshot.
+func (p *Poller) fetchLoad(ctx context.Context, t LoadTarget, s *Snapshot) {
 	if t.Address == "" {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, p.timeout())
 	defer cancel()
 
 	s.LoadPod = t.Pod
 	load, err := testload.Fetch(ctx, t.Address, t.Interval, t.Stop)
 	if s.Load = load; err != nil {
-		s.LoadError = rootCause(err)
+		s.LoadError = p.rootCause(err)
 	}
 }

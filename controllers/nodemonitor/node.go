@@ -32,7 +32,7 @@ func newNode(t Target) *node {
 }
 
 func (p *Poller) pollNode(ctx context.Context, n *node) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, p.timeout())
 	defer cancel()
 	status, winners, err := p.fetchStatus(ctx, n)
 	n.Issue, n.WrongIdentity = "", err == nil
@@ -43,7 +43,7 @@ func (p *Poller) pollNode(ctx context.Context, n *node) {
 		p.disconnect(n)
 		return // the host may be busy: only a second timeout means that the node is offline
 	case err != nil:
-		n.Issue = fmt.Sprintf("%s does not respond: %s", n.Name, rootCause(err))
+		n.Issue = fmt.Sprintf("%s does not respond: %s", n.Name, p.rootCause(err))
 		p.disconnect(n)
 	case status.NetworkID != p.network.ID:
 		n.Issue = fmt.Sprintf("the node at %s, the address of %s, belongs to network %s (id %s) instead of this one (%s)",
@@ -139,9 +139,9 @@ func isTimeout(err error) bool {
 
 // rootCause returns an error without the parts that differ between attempts, such as ports, so
 // that the status does not change with each of them.
-func rootCause(err error) string {
+func (p *Poller) rootCause(err error) string {
 	if isTimeout(err) {
-		return fmt.Sprintf("timeout after %v", requestTimeout)
+		return fmt.Sprintf("timeout after %v", p.timeout())
 	}
 	for {
 		cause := errors.Unwrap(err)

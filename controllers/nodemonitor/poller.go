@@ -1,6 +1,7 @@
 package nodemonitor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -51,6 +53,8 @@ type Options struct {
 // Poller polls the nodes of one network. It keeps one connection to each. It must not be used
 // concurrently.
 type Poller struct {
+	timingHolder
+
 	options Options
 	network Network
 	nodes   []*node
@@ -69,8 +73,15 @@ type Poller struct {
 	evidence      message.EvidenceList
 }
 
+// timingHolder has an unexported name, so that the fields that embed it have one.
+type timingHolder = timing.Holder
+
 // NewPoller returns a poller without connections.
 func NewPoller(o Options) *Poller { return &Poller{options: o} }
+
+func (p *Poller) now() time.Time { return timing.Of(p).Clock.Now() }
+
+func (p *Poller) timeout() time.Duration { return cmp.Or(timing.Of(p).RequestTimeout, requestTimeout) }
 
 // Close closes all connections.
 func (p *Poller) Close() {
@@ -91,7 +102,7 @@ func (p *Poller) Poll(ctx context.Context, n Network) *Snapshot {
 		}
 	}
 	wg.Wait()
-	now := time.Now()
+	now := p.now()
 	for _, one := range p.nodes {
 		one.history.Record(&one.Node.Node, now)
 	}
@@ -106,7 +117,7 @@ func (p *Poller) Poll(ctx context.Context, n Network) *Snapshot {
 }
 
 func (p *Poller) snapshot() *Snapshot {
-	s := &Snapshot{Time: time.Now(), Nodes: make([]Node, len(p.nodes)), Validators: p.validators, Fairness: p.fairness}
+	s := &Snapshot{Time: p.now(), Nodes: make([]Node, len(p.nodes)), Validators: p.validators, Fairness: p.fairness}
 	s.Staking = p.staking
 	s.Evidence = p.evidence.Evidence
 	s.ProposalEvidence = p.evidence.Proposals
@@ -274,7 +285,7 @@ func (p *Poller) withHead(ctx context.Context, request func(context.Context, *cl
 	if p.head == nil || p.head.client == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, p.timeout())
 	defer cancel()
 	p.head.client.SetLimits(p.limits(listLimits))
 	defer p.head.client.SetLimits(p.limits(statusLimits))

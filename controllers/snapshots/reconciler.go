@@ -2,6 +2,7 @@
 package snapshots
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/stored"
+	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/node/genesis"
@@ -79,7 +81,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	result := ctrl.Result{}
 	if content == nil && issue.Reason != reasonTooLarge {
-		result.RequeueAfter = retryInterval
+		result.RequeueAfter = cmp.Or(timing.Of(r.monitor).SnapshotRetryInterval, retryInterval)
 	}
 	if issue.Reason == reasonSaving && readyReason(s) == reasonSaveFailed {
 		return result, nil // the status keeps the error of the last attempt

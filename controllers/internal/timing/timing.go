@@ -1,0 +1,43 @@
+// Package timing lets tests replace the clock and the delays of the operator, without exported fields in its
+// public types. It does not import client-go, because the monitor also runs without a cluster.
+package timing
+
+import (
+	"time"
+
+	"k8s.io/utils/clock"
+)
+
+// Overrides replace the timing of production. The zero value replaces nothing.
+type Overrides struct {
+	// Clock is the source of all times that the operator records or compares, and of the pauses between polls.
+	Clock clock.Clock
+	// RequestTimeout limits the requests to one node during a poll. It passes in real time.
+	RequestTimeout time.Duration
+	// SnapshotRetryInterval is the interval at which PosSnapshots that are not ready are reconciled, in real time.
+	SnapshotRetryInterval time.Duration
+}
+
+// Holder gives overrides to the struct that embeds it. It has no exported members.
+type Holder struct {
+	overrides Overrides
+}
+
+func (h *Holder) holder() *Holder { return h }
+
+// Target is a pointer to a struct that embeds Holder.
+type Target interface {
+	holder() *Holder
+}
+
+// Set sets the overrides of a target that is not in use yet.
+func Set(t Target, o Overrides) { t.holder().overrides = o }
+
+// Of returns the overrides of a target. Their Clock is never nil.
+func Of(t Target) Overrides {
+	o := t.holder().overrides
+	if o.Clock == nil {
+		o.Clock = clock.RealClock{}
+	}
+	return o
+}
