@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine"
@@ -76,8 +77,8 @@ func TestNodeRestart(t *testing.T) {
 	r.awaitSnapshot("all nodes are online", hasOnline(4))
 	for _, i := range []int{0, 3} { // with the most and the least stake
 		n.Nodes[i].Stop()
-		s := r.awaitSnapshot("one node is offline", hasOnline(3))
-		if one := s.Nodes[i]; one.Status != nil || !strings.HasPrefix(one.Issue, one.Name+" does not respond: ") {
+		s := r.awaitSnapshot("one node is offline", hasOffline(i))
+		if one := s.Nodes[i]; !strings.HasPrefix(one.Issue, one.Name+" does not respond: ") {
 			t.Errorf("the stopped node is %+v", one)
 		}
 		r.awaitSnapshot("the others have new blocks", hasHeight(r.maxHeight()+5))
@@ -170,16 +171,18 @@ func TestUnresponsiveNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	r := newTestMonitor(t)
+	r := newMonitorWithTimeout(t, 0)
 	r.Track(alpha, monitoredNetwork(n))
 	r.awaitSnapshot("all nodes are online", hasOnline(4))
 	w := monitoredNetwork(n)
 	w.Targets[0].Address = l.Addr().String()
 	r.Track(alpha, w)
-	s := r.awaitSnapshot("the others are online", hasOnline(3))
-	if issue := s.Nodes[0].Issue; issue != "alice does not respond: timeout after 2s" {
-		t.Errorf("the issue is %s", issue)
-	}
+	r.awaitSnapshot("only the others are online", func(s *nodemonitor.Snapshot) error {
+		if issue := s.Nodes[0].Issue; issue != "alice does not respond: timeout after 2s" {
+			return fmt.Errorf("the issue is %q", issue)
+		}
+		return hasOffline(0)(s)
+	})
 	r.awaitSnapshot("the others have new blocks", hasHeight(r.maxHeight()+5))
 }
 
@@ -204,9 +207,18 @@ func TestBusyNode(t *testing.T) {
 	b := &busyBackend{Backend: n.Nodes[0].Backend()}
 	w := monitoredNetwork(n)
 	w.Targets[0].Address = serve(t, b)
-	p := nodemonitor.NewPoller(nodemonitor.Options{})
-	defer p.Close()
-	poll := func() nodemonitor.Node { return p.Poll(t.Context(), w).Nodes[0] }
+	p := newTestPoller(t)
+	poll := func() nodemonitor.Node {
+		o := timing.Of(p)
+		o.RequestTimeout = await.Timeout
+		if b.busy.Load() {
+			o.RequestTimeout = 50 * time.Millisecond
+		}
+		timing.Set(p, o)
+
+		return p.Poll(t.Context(), w).Nodes[0]
+	}
+
 	await.NoError(t, "the node is online", func() error {
 		if one := poll(); !one.Online {
 			return errors.New(one.Issue)
@@ -225,7 +237,7 @@ func TestBusyNode(t *testing.T) {
 	}
 	b.busy.Store(true)
 	poll()
-	if one := poll(); one.Status != nil || one.Issue != "alice does not respond: timeout after 2s" {
+	if one := poll(); one.Status != nil || one.Issue != "alice does not respond: timeout after 50ms" {
 		t.Errorf("after two timeouts, the node is %+v", one)
 	}
 }
@@ -281,6 +293,11 @@ func TestInvalidEvidence(t *testing.T) {
 func TestForkDetection(t *testing.T) {
 	t.Parallel()
 	n := startNetwork(t, frequentBlocks)
+	await.NoError(t, "dave has block 2", func() error {
+		_, _, err := n.Nodes[3].Backend().Block(t.Context(), 2)
+		return err
+	})
+
 	for name, hasFork := range map[string]bool{"same chain": false, "fork": true} {
 		t.Run(name, func(t *testing.T) {
 			w := monitoredNetwork(n)
@@ -336,6 +353,7 @@ func TestIsolatedNode(t *testing.T) {
 	r.Track(alpha, monitoredNetwork(n))
 
 	r.awaitSnapshot("dave is ready, but not online", func(s *nodemonitor.Snapshot) error {
+		r.clock.Step(100 * time.Millisecond) // dave has some time to catch up
 		if one := s.Nodes[3]; one.Online || one.Status == nil || !one.Status.Ready || !one.Status.Voting {
 			return fmt.Errorf("dave is %+v with %+v", one, one.Status)
 		}
@@ -354,8 +372,8 @@ func TestPodReplaced(t *testing.T) {
 	w = monitoredNetwork(n)
 	w.Targets[2].Pod, w.Targets[2].Address, w.Targets[1].Stake = "2", "", 28
 	r.Track(alpha, w)
-	s := r.awaitSnapshot("the new pod has no address", hasOnline(3))
-	if one := s.Nodes[2]; one.Pod != "2" || one.Status != nil || one.Issue != "" || s.Nodes[1].Stake != 28 {
+	s := r.awaitSnapshot("the new pod has no address", hasOffline(2))
+	if one := s.Nodes[2]; one.Pod != "2" || one.Issue != "" || s.Nodes[1].Stake != 28 {
 		t.Errorf("the nodes are %+v", s.Nodes)
 	}
 	w = monitoredNetwork(n)
@@ -384,10 +402,35 @@ func TestFirstPollsTimeOut(t *testing.T) {
 	n := startNetwork(t, frequentBlocks)
 	w := monitoredNetwork(n)
 	w.Targets[0].Address = serve(t, &slowStart{Backend: n.Nodes[0].Backend()})
-	r := newTestMonitor(t)
+	r := newMonitorWithTimeout(t, time.Second)
 	r.Track(alpha, w)
-	<-r.changes
-	if one := r.Snapshot(alpha).Nodes[0]; one.Status == nil {
+	first := r.awaitSnapshot("there is a report", func(*nodemonitor.Snapshot) error { return nil })
+	if one := first.Nodes[0]; one.Status == nil {
 		t.Errorf("the first report contains %+v", one)
+	}
+}
+
+// A node that never responds delays the first report only for a limited time.
+func TestFirstReportDeadline(t *testing.T) {
+	t.Parallel()
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+
+	r := newMonitorWithTimeout(t, 10*time.Millisecond)
+	r.Track(alpha, nodemonitor.Network{Targets: []nodemonitor.Target{{Name: "alice", Address: silent.Addr().String()}}})
+	r.clock.AwaitPoll(t)
+
+	r.clock.Step(14 * time.Second)
+	if interval := r.clock.AwaitPoll(t); interval != time.Second || r.Snapshot(alpha) != nil {
+		t.Errorf("before the deadline, the interval is %v and the report %+v", interval, r.Snapshot(alpha))
+	}
+
+	r.clock.Step(time.Second)
+	r.clock.AwaitPoll(t)
+	if r.Snapshot(alpha) == nil {
+		t.Error("there is no report after the deadline")
 	}
 }

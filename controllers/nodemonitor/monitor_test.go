@@ -39,7 +39,12 @@ func TestIdleNetwork(t *testing.T) {
 	}
 	before := r.Snapshot(alpha)
 	r.Track(alpha, monitoredNetwork(n)) // the same network again
-	time.Sleep(7 * time.Second)         // longer than the poll interval
+	for range 3 {
+		r.clock.Step(time.Minute)
+		if interval := r.clock.AwaitPoll(t); interval < 4500*time.Millisecond || interval > 5500*time.Millisecond {
+			t.Errorf("the poll interval is %v, want about 5s", interval)
+		}
+	}
 	if len(r.changes) != 0 || r.Snapshot(alpha) != before {
 		t.Errorf("%d changes; before %+v, now %+v", len(r.changes), before, r.Snapshot(alpha))
 	}

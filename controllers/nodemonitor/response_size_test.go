@@ -48,19 +48,16 @@ func TestResponseSizeLimit(t *testing.T) {
 			for i := range pods {
 				w.Targets = append(w.Targets, nodemonitor.Target{Name: fmt.Sprint("v", i), Stake: 1, Address: serveFrame(t, frame), Pod: "1"})
 			}
-			r := newTestMonitor(t)
-			fuzzcheck.CheckAllocationOnce(t, most, func() {
-				r.Track(alpha, w)
-				r.awaitSnapshot("all are reported", func(s *nodemonitor.Snapshot) error {
-					for _, n := range s.Nodes {
-						if !strings.Contains(n.Issue, "the response is too large") {
-							return fmt.Errorf("%s: %q", n.Name, n.Issue)
-						}
-					}
-					return nil
-				})
-			})
-			r.Forget(alpha)
+
+			var s *nodemonitor.Snapshot
+			p := newTestPoller(t)
+			fuzzcheck.CheckAllocationOnce(t, most, func() { s = p.Poll(t.Context(), w) })
+
+			for _, n := range s.Nodes {
+				if !strings.Contains(n.Issue, "the response is too large") {
+					t.Errorf("the issue of %s is %q", n.Name, n.Issue)
+				}
+			}
 		})
 	}
 }

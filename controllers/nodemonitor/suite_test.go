@@ -11,6 +11,8 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/controllers/internal/timing"
+	"github.com/posnet/posnet/controllers/internal/timing/timingtest"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/node/types"
@@ -27,12 +29,23 @@ var alpha = apitypes.NamespacedName{Namespace: "test", Name: "alpha"}
 type testMonitor struct {
 	*nodemonitor.Monitor
 	t       *testing.T
+	clock   *timingtest.Clock
 	changes chan apitypes.NamespacedName
 }
 
+// newTestMonitor returns a monitor whose requests do not time out.
 func newTestMonitor(t *testing.T) *testMonitor {
 	t.Helper()
+	return newMonitorWithTimeout(t, await.Timeout)
+}
+
+// newMonitorWithTimeout returns a monitor with a request timeout; 0: that of production.
+func newMonitorWithTimeout(t *testing.T, timeout time.Duration) *testMonitor {
+	t.Helper()
 	r := &testMonitor{Monitor: nodemonitor.NewMonitor(), t: t, changes: make(chan apitypes.NamespacedName, 1000)}
+	r.clock = timingtest.NewClock()
+	timing.Set(r.Monitor, timing.Overrides{Clock: r.clock, RequestTimeout: timeout})
+
 	r.OnChange(func(name apitypes.NamespacedName) { r.changes <- name })
 	ctx, cancel := context.WithCancel(context.Background())
 	result := make(chan error, 1)
@@ -44,6 +57,15 @@ func newTestMonitor(t *testing.T) *testMonitor {
 		}
 	})
 	return r
+}
+
+// newTestPoller returns a poller whose requests do not time out.
+func newTestPoller(t *testing.T) *nodemonitor.Poller {
+	p := nodemonitor.NewPoller(nodemonitor.Options{})
+	timing.Set(p, timingtest.NewClock().Overrides())
+	t.Cleanup(p.Close)
+
+	return p
 }
 
 // awaitSnapshot waits for a snapshot for which check returns nil.
@@ -70,6 +92,7 @@ func startNetwork(t *testing.T, rule string) *inprocess.Network {
 	d.Spec.Builder.When = rule
 	d.Spec.Builder.Interval.Duration = 20 * time.Millisecond
 	d.Spec.Consensus.MinBlockInterval.Duration = 0
+	d.Spec.Consensus.ProposeTimeout.Duration = 300 * time.Millisecond // for the rounds of a stopped node
 	return inprocess.Start(t, d, 1)
 }
 
@@ -90,6 +113,16 @@ func hasOnline(want int) func(*nodemonitor.Snapshot) error {
 			return fmt.Errorf("%d nodes are online, want %d: %+v", got, want, s.Nodes)
 		}
 		return nil
+	}
+}
+
+// hasOffline requires that one of four nodes does not respond, and that the others are online.
+func hasOffline(i int) func(*nodemonitor.Snapshot) error {
+	return func(s *nodemonitor.Snapshot) error {
+		if one := s.Nodes[i]; one.Status != nil {
+			return fmt.Errorf("%s responds", one.Name)
+		}
+		return hasOnline(3)(s)
 	}
 }
 

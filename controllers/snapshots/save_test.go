@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -93,7 +94,7 @@ func TestSave(t *testing.T) {
 // Saving ends when the snapshot is deleted, so that the next one does not wait for a node that does not
 // respond.
 func TestDeleteWhileSaving(t *testing.T) {
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	silent, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,18 +103,28 @@ func TestDeleteWhileSaving(t *testing.T) {
 	r := newTestReconciler(t, interceptor.Funcs{}, next)
 	from := stateSource{nodes: slices.Repeat([]string{silent.Addr().String()}, maxAttempts)}
 	r.startSaving(t.Context(), deleted, from)
-	if _, err := silent.Accept(); err != nil {
+	first, err := silent.Accept()
+	if err != nil {
 		t.Fatal(err)
 	}
+	defer first.Close()
+
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(deleted)}); err != nil {
 		t.Fatal(err)
 	}
-	await.NoErrorWithin(t, nodeTimeout/2, "the next snapshot is saved", func() error {
-		if issue := r.startSaving(t.Context(), next, from); issue.Message != "a node of network alpha sends its state" {
+	await.NoError(t, "the next snapshot is saved", func() error {
+		if issue := r.startSaving(t.Context(), next, stateSource{}); issue.Message != "a node of network alpha sends its state" {
 			return issue
 		}
 		return nil
 	})
+
+	if err := silent.SetDeadline(time.Now().Add(10 * time.Millisecond)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := silent.Accept(); err == nil {
+		t.Error("a further node was tried for the deleted snapshot")
+	}
 }
 
 // The newest block proves the state of a network that has lost its quorum.
@@ -122,6 +133,8 @@ func TestFetchWithoutQuorum(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	d.Spec.Builder.When = "true"
+	d.Spec.Consensus.MinBlockInterval.Duration = 100 * time.Millisecond
 	n := inprocess.Start(t, d, 0)
 	c := n.Nodes[0].Dial()
 	await.NoError(t, "there are two blocks", func() error {

@@ -27,6 +27,7 @@ import (
 	"github.com/posnet/posnet/controllers/webhook"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/freeport"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
@@ -110,14 +111,15 @@ func (r *testServer) createConfiguration() {
 	}
 }
 
+// freeAddress returns an address that is reserved until the test ends.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	ports, err := freeport.Allocate(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	t.Cleanup(ports.Release)
+	return ports.Address(0)
 }
 
 func (r *testServer) awaitReady() {
@@ -146,6 +148,7 @@ func (r *testServer) newNetwork(name, spec string) *v1alpha1.PosNetwork {
 }
 
 func TestAdmission(t *testing.T) {
+	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()
 	const one = "  validators: [{name: c, stake: 1}]\n"
@@ -188,6 +191,7 @@ func TestAdmission(t *testing.T) {
 
 // The schema and the webhook reject invalid tests, and changes of tests.
 func TestAdmissionOfTests(t *testing.T) {
+	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()
 	create := func(steps ...v1alpha1.TestStep) (*v1alpha1.PosTest, error) {
@@ -223,6 +227,7 @@ func TestAdmissionOfTests(t *testing.T) {
 }
 
 func TestCertificateRecreated(t *testing.T) {
+	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()
 	key := client.ObjectKey{Namespace: r.namespace, Name: "posnet-webhook-cert"}
@@ -262,6 +267,7 @@ func TestCertificateRecreated(t *testing.T) {
 
 // A stored network can be edited although its immutable accounts are invalid, and its status cannot be decoded.
 func TestUpdateOfInvalidNetwork(t *testing.T) {
+	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()
 	config := &admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: r.options.Configuration}}
