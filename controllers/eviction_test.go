@@ -44,7 +44,7 @@ func (r *testEnv) assertNotEvictable(pods ...string) {
 func TestEvictionsKeepQuorum(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", fourValidators+idleBuilder)
 	r.awaitReady("alpha")
 	r.awaitBudget("alpha", 4)
 

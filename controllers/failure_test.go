@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -39,15 +41,15 @@ func (r *testEnv) delete(o client.Object) {
 func TestInvalidBuilderRule(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("beta", fourValidators+"  builder: {when: \"pool.size >=\"}\n")
+	r.apply("beta", twoValidators+"  builder: {when: \"pool.size >=\"}\n")
 	r.await("beta", "the invalid rule is reported", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionReady, "False InvalidSpec: column 13") && n.Status.Phase == v1alpha1.PhasePending && len(n.Status.ValidatorStatuses) == 4
+		return hasCondition(n, v1alpha1.ConditionReady, "False InvalidSpec: column 13") && n.Status.Phase == v1alpha1.PhasePending && len(n.Status.ValidatorStatuses) == 2
 	})
 	r.awaitEvent("beta", "Warning InvalidSpec: spec.builder.when: Invalid value: builder rule \"pool.size >=\": column 13")
 	if created := r.listObjects("beta"); len(created) > 0 {
 		t.Errorf("objects were created: %v", created)
 	}
-	r.edit("beta", func(s *v1alpha1.PosNetworkSpec) { s.Builder.When = "idle >= duration('300ms')" })
+	r.edit("beta", func(s *v1alpha1.PosNetworkSpec) { s.Builder.When = "true" })
 	r.awaitReady("beta")
 
 	before, height := r.pods("beta"), r.get("beta").Status.Height
@@ -56,7 +58,7 @@ func TestInvalidBuilderRule(t *testing.T) {
 	})
 	r.await("beta", "the invalid rule is reported, and there are new blocks", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionReady, "False InvalidSpec: spec.validators[1].builder.when") && hasCondition(n, v1alpha1.ConditionProgressing, "False InvalidSpec: Nothing changes until the spec is corrected") &&
-			n.Status.Height > height+5 && n.Status.OnlineStake == 100
+			n.Status.Height > height+1 && n.Status.OnlineStake == 10
 	})
 	r.assertPodsUnchanged("beta", before)
 }
@@ -75,9 +77,9 @@ func TestPodIssues(t *testing.T) {
 			t.Parallel()
 			r := newTestEnv(t)
 			r.kubelet.InjectFaults(tt.faults)
-			r.apply(name, "  validators: [{name: a, stake: 1}]\n"+activeBuilder)
+			r.apply(name, "  validators: [{name: a, stake: 1}]\n"+idleBuilder)
 			reason, message, _ := strings.Cut(tt.want, ": ")
-			r.await(name, "the issue is reported", func(n *v1alpha1.PosNetwork) bool {
+			r.awaitTimeout(name, "the issue is reported", func(n *v1alpha1.PosNetwork) bool {
 				return hasCondition(n, v1alpha1.ConditionDegraded, "True "+reason+": "+message) && hasCondition(n, v1alpha1.ConditionStalled, "True "+reason) &&
 					hasCondition(n, v1alpha1.ConditionProgressing, "False "+reason+": "+message) && hasCondition(n, v1alpha1.ConditionReady, "False "+reason+": "+message)
 			})
@@ -123,7 +125,7 @@ func TestQuotaExceeded(t *testing.T) {
 	if err := r.client.Status().Update(t.Context(), quota); err != nil {
 		t.Fatal(err)
 	}
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", singleValidator+activeBuilder)
 	r.await("alpha", "the issue is reported", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionProgressing, "False QuotaExceeded: apply StatefulSet alpha-alice: statefulsets.apps \"alpha-alice\" is forbidden: exceeded quota: small")
 	})
@@ -143,7 +145,7 @@ func TestQuotaExceeded(t *testing.T) {
 	n := r.await("alpha", "the issue is reported", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionProgressing, "False QuotaExceeded: create Secret alpha-eve-keys")
 	})
-	if n.Status.OnlineStake != 100 {
+	if n.Status.OnlineStake != 1 {
 		t.Errorf("the status is %s", formatStatus(n))
 	}
 	r.delete(quota)
@@ -155,23 +157,23 @@ func TestQuotaExceeded(t *testing.T) {
 func TestVolumeReplacement(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+quietBuilder)
 	r.awaitReady("alpha")
-	before, key := r.pods("alpha"), r.statefulSet("alpha", "dave").Annotations[resources.AnnotationKey]
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta(resources.ClaimName("alpha", "dave"))}
+	before, key := r.pods("alpha"), r.statefulSet("alpha", "bob").Annotations[resources.AnnotationKey]
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta(resources.ClaimName("alpha", "bob"))}
 	r.exists(claim)
 	r.delete(claim.DeepCopy())
-	r.delete(before["dave"])
-	await.NoError(t, "dave has a new volume and a new pod", func() error {
+	r.delete(before["bob"])
+	await.NoError(t, "bob has a new volume and a new pod", func() error {
 		c := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta(claim.Name)}
-		if pod := r.pods("alpha")["dave"]; !r.exists(c) || c.UID == claim.UID || pod == nil || pod.UID == before["dave"].UID || pod.Spec.NodeName == "" {
+		if pod := r.pods("alpha")["bob"]; !r.exists(c) || c.UID == claim.UID || pod == nil || pod.UID == before["bob"].UID || pod.Spec.NodeName == "" {
 			return fmt.Errorf("the claim is %s, the pod %v", c.UID, pod)
 		}
 		return nil
 	})
 	r.awaitReady("alpha")
-	r.assertPodsUnchanged("alpha", before, "dave")
-	if now := r.statefulSet("alpha", "dave").Annotations[resources.AnnotationKey]; now != key {
+	r.assertPodsUnchanged("alpha", before, "bob")
+	if now := r.statefulSet("alpha", "bob").Annotations[resources.AnnotationKey]; now != key {
 		t.Errorf("the key was %s and is %s", key, now)
 	}
 }
@@ -184,7 +186,7 @@ func TestNameConflicts(t *testing.T) {
 	service := &corev1.Service{ObjectMeta: r.objectMeta("alpha-api"), Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}}}
 	r.create(foreign)
 	r.create(service)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", singleValidator+idleBuilder)
 	r.await("alpha", "the foreign ConfigMap is reported", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionProgressing, "False NameConflict: ConfigMap alpha-genesis exists and does not belong to this network: delete or rename it")
 	})
@@ -232,7 +234,7 @@ func TestForeignVolumeClaim(t *testing.T) {
 func TestMissingSecrets(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
 	before := r.pods("alpha")
 	secret := func(name string) *corev1.Secret {
@@ -248,7 +250,7 @@ func TestMissingSecrets(t *testing.T) {
 	r.awaitEvent("alpha", "Warning KeysLost: Secret alpha-bob-keys is missing")
 
 	// A Secret with the keys of another validator.
-	other := secret("alpha-carol-keys")
+	other := secret("alpha-alice-keys")
 	other.Name, other.Labels[resources.LabelValidator] = "alpha-bob-keys", "bob"
 	r.create(other)
 	r.await("alpha", "the wrong keys are reported", func(n *v1alpha1.PosNetwork) bool {
@@ -260,12 +262,12 @@ func TestMissingSecrets(t *testing.T) {
 
 	backup = secret("alpha-authority")
 	r.delete(&corev1.Secret{ObjectMeta: r.objectMeta("alpha-authority")})
-	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[0].Stake = 31 })
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[0].Stake = 8 })
 	r.await("alpha", "the missing authority is reported", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionDegraded, "True AuthorityLost: Secret alpha-authority is missing: restore it from a backup")
 	})
 	r.create(backup)
-	r.await("alpha", "the stake changes", func(n *v1alpha1.PosNetwork) bool { return effectiveStakes(n) == "alice:31 bob:27 carol:23 dave:20" })
+	r.await("alpha", "the stake changes", func(n *v1alpha1.PosNetwork) bool { return effectiveStakes(n) == "alice:8 bob:3" })
 	r.assertPodsUnchanged("alpha", before)
 
 	// An operator that starts restores the ConfigMap of the genesis.
@@ -289,7 +291,7 @@ func TestMissingSecrets(t *testing.T) {
 func TestMissingGenesis(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", singleValidator+activeBuilder)
 	r.awaitReady("alpha")
 	before := r.pods("alpha")
 	secret, configMap := &corev1.Secret{ObjectMeta: r.objectMeta("alpha-authority")}, &corev1.ConfigMap{ObjectMeta: r.objectMeta("alpha-genesis")}
@@ -310,7 +312,7 @@ func TestMissingGenesis(t *testing.T) {
 	r.startOperator()
 	height := r.get("alpha").Status.Height
 	r.await("alpha", "there are new blocks", func(n *v1alpha1.PosNetwork) bool {
-		return isReported(n) && n.Status.Height > height && n.Status.OnlineStake == 100
+		return isReported(n) && n.Status.Height > height && n.Status.OnlineStake == 1
 	})
 	for _, e := range r.events("alpha") {
 		if strings.Contains(e, "QuorumLost") {
@@ -357,37 +359,59 @@ func TestAPIServerError(t *testing.T) {
 		}
 		return 0
 	})
-	r.apply("alpha", fourValidators+activeBuilder)
-	r.await("alpha", "the issue is reported", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionProgressing, "False APIServerError: apply StatefulSet alpha-alice: injected by the test")
+	r.apply("alpha", singleValidator+idleBuilder)
+	r.awaitCondition("alpha", v1alpha1.ConditionProgressing,
+		"False APIServerError: apply StatefulSet alpha-alice: injected by the test")
+
+	const want = "[100ms 200ms 400ms 800ms 1.6s 3.2s 6.4s 12.8s 25.6s 51.2s 1m0s 1m0s]"
+	var delays []time.Duration
+	count := len(strings.Fields(want))
+	await.NoError(t, "the request is retried with backoff", func() error {
+		if delays = r.queue.backoffDelays(); len(delays) < count {
+			return fmt.Errorf("the delays are %v", delays)
+		}
+		return nil
 	})
-	count := len(r.requests.drain())
-	r.requests.setFailure(nil)
-	r.awaitReady("alpha")
-	if count > 500 {
-		t.Errorf("%d requests were sent", count)
+	if got := fmt.Sprint(delays[:count]); got != want {
+		t.Errorf("the delays are %s, want %s", got, want)
 	}
 
-	// A failed write of the status has no other effect.
-	before, height := r.pods("alpha"), r.get("alpha").Status.Height
+	// Nothing else repeats the request, such as a write of the status or a poll.
+	r.queue.setRetryDelay(time.Hour)
+	r.awaitNoRequests("before the retry is due", func() {
+		for range 3 {
+			r.clock.AwaitPoll(t)
+		}
+	})
+
+	r.queue.setRetryDelay(maxDelay)
+	r.reconcile("alpha")
+	r.requests.setFailure(nil)
+	r.awaitReady("alpha")
+}
+
+// A failed write of the status has no other effect.
+func TestStatusWriteError(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", singleValidator+activeBuilder)
+	height := r.awaitReady("alpha").Status.Height
+	before := r.pods("alpha")
+
+	var failures atomic.Int32
 	r.requests.setFailure(func(q *http.Request) int {
 		if strings.HasSuffix(q.URL.Path, "/status") {
+			failures.Add(1)
 			return http.StatusServiceUnavailable
 		}
 		return 0
 	})
-	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[3].Stake = 19 })
-	await.NoError(t, "the status is written", func() error {
-		for _, one := range r.requests.drain() {
-			if strings.HasSuffix(one, "/status") {
-				return nil
-			}
-		}
-		return fmt.Errorf("there was no request")
-	})
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[0].Stake = 2 })
+	r.await("alpha", "writes of the status fail", func(*v1alpha1.PosNetwork) bool { return failures.Load() > 1 })
+
 	r.requests.setFailure(nil)
 	r.await("alpha", "the status is current", func(n *v1alpha1.PosNetwork) bool {
-		return n.Status.Height > height && effectiveStakes(n) == "alice:30 bob:27 carol:23 dave:19"
+		return n.Status.Height > height && effectiveStakes(n) == "alice:2"
 	})
 	r.assertPodsUnchanged("alpha", before)
 }

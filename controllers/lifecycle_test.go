@@ -45,9 +45,14 @@ func manifest(t *testing.T, namespace, name, spec string) *unstructured.Unstruct
 const (
 	// fourValidators do not include a critical one.
 	fourValidators = "  validators: [{name: alice, stake: 30}, {name: bob, stake: 27}, {name: carol, stake: 23}, {name: dave, stake: 20}]\n"
+	// twoValidators suffice where a second node matters, but the quorum does not: alice is one by herself.
+	twoValidators = "  validators: [{name: alice, stake: 7}, {name: bob, stake: 3}]\n"
 	// activeBuilder builds blocks continuously, idleBuilder none.
-	activeBuilder = "  builder: {when: \"idle >= duration('300ms')\", interval: 100ms}\n  consensus: {minBlockInterval: 0s, proposeTimeout: 1s}\n"
+	activeBuilder = "  builder: {when: \"idle >= duration('300ms')\", interval: 100ms}\n  consensus: {minBlockInterval: 0s, proposeTimeout: 500ms}\n"
 	idleBuilder   = "  builder: {when: \"false\"}\n"
+	// quietBuilder builds a first block, and then only those for records. A stake change needs two further ones.
+	quietBuilder = "  builder: {when: \"height <= 1 || pool.size >= 1\", interval: 100ms}\n" +
+		"  consensus: {minBlockInterval: 0s, proposeTimeout: 500ms}\n"
 )
 
 // listObjects returns the objects of a network as "Kind name", in order, without hashes in names.
@@ -115,9 +120,11 @@ func allObjects(n string, validators ...string) []string {
 func TestCreateNetwork(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", fourValidators+"  builder: {when: \"height <= 12\"}\n  consensus: {minBlockInterval: 0s}\n")
 	r.awaitReady("alpha")
-	n := r.await("alpha", "there are blocks", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height >= 12 && len(n.Status.Winners) == 10 })
+	n := r.await("alpha", "there are blocks", func(n *v1alpha1.PosNetwork) bool {
+		return isReady(n) && n.Status.Height > 10 && len(n.Status.Winners) == 10 // a slow node can fall behind
+	})
 	s := n.Status
 	if s.TotalStake != 100 || s.OnlineStake != 100 || s.FaultMargin != 33 || s.ReadyValidators != 4 || s.HeadTime == nil || len(s.HeadHash) != 64 {
 		t.Errorf("the status is %s", formatStatus(n))
@@ -125,7 +132,7 @@ func TestCreateNetwork(t *testing.T) {
 	if s.Winners[0].Height != s.Height || s.Winners[0].Hash != s.HeadHash || s.Endpoints.API != "ws://alpha-api."+r.namespace+".svc:9000/ws" {
 		t.Errorf("the winners are %+v at %+v", s.Winners, s.Endpoints)
 	}
-	for _, want := range []string{"Ready True AllReady", "Degraded False AllOnline", "QuorumLost False QuorumOnline", "Diverged False SameBlocks"} {
+	for _, want := range []string{"Degraded False AllOnline", "QuorumLost False QuorumOnline", "Diverged False SameBlocks"} {
 		condition, like, _ := strings.Cut(want, " ")
 		if !hasCondition(n, condition, like) {
 			t.Errorf("%s is not %s: %s", condition, like, formatStatus(n))
@@ -145,66 +152,40 @@ func TestCreateNetwork(t *testing.T) {
 func TestNoRequestsWhenIdle(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+idleBuilder)
+	r.apply("alpha", twoValidators+idleBuilder)
 	n := r.awaitReady("alpha")
 	if n.Status.Height != 0 || n.Status.Phase != v1alpha1.PhaseRunning {
 		t.Fatalf("the network is not idle: %s", formatStatus(n))
 	}
-	r.assertIdle("for an idle network")
-	// Reconciles without changes send no request either.
-	for range 5 {
-		pod := r.pods("alpha")["alice"]
-		was := pod.DeepCopy()
-		pod.Labels["example.com/touched"] = fmt.Sprint(time.Now().UnixNano())
-		if err := r.client.Patch(t.Context(), pod, client.MergeFrom(was)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	r.assertIdle("after reconciles without changes")
-}
-
-// assertIdle fails if the operator sends requests during a time that is longer than its intervals.
-func (r *testEnv) assertIdle(when string) {
-	r.t.Helper()
-	const pause = 6 * time.Second
-	time.Sleep(pause)
-	r.requests.drain()
-	time.Sleep(pause)
-	if requests := r.requests.drain(); len(requests) > 0 {
-		r.t.Errorf("%s, there are requests: %v", when, requests)
-	}
+	r.awaitIdle("alpha")
 }
 
 // New blocks alone are not written before the interval has passed. Other changes are written at once.
 func TestStatusWriteRate(t *testing.T) {
 	t.Parallel()
-	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	const interval = 10 * time.Second
+	r := newEnvWithoutOperator(t)
+	r.requests, r.stop = r.startManager(controllers.Options{StatusInterval: interval})
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
-	r.stop()
-	requests, _ := r.startManager(controllers.Options{StatusInterval: time.Hour})
-	height := r.get("alpha").Status.Height
-	r.await("alpha", "the operator runs", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height })
-	await.NoError(t, "new blocks are not written", func() error { // on a busy host, the state of a node can change meanwhile
-		requests.drain()
+	r.await("alpha", "there is a block", hasBlock)
+
+	r.awaitNoRequests("for new blocks", func() {
 		first := r.nodeHeight("alpha", "alice")
-		await.NoError(t, "there are new blocks", func() error {
-			if now := r.nodeHeight("alpha", "alice"); now < first+10 {
-				return fmt.Errorf("the height is %d", now)
-			}
-			return nil
+		r.await("alpha", "there are new blocks", func(*v1alpha1.PosNetwork) bool {
+			return r.nodeHeight("alpha", "alice") >= first+3
 		})
-		for _, one := range requests.drain() {
-			if strings.HasSuffix(one, "/status") {
-				return errors.New(one)
-			}
-		}
-		return nil
+		r.clock.AwaitPoll(t)
+		r.reconcile("alpha")
 	})
-	r.delete(r.pods("alpha")["dave"])
-	r.await("alpha", "dave is offline", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionReady, "False ValidatorsOffline")
-	})
+
+	height := r.get("alpha").Status.Height
+	r.clock.Step(interval)
+	r.await("alpha", "the blocks are written", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height })
+
+	r.kubelet.InjectFaults(faults{NotStarted: map[string]bool{"alpha-bob-0": true}})
+	r.delete(r.pods("alpha")["bob"])
+	r.awaitCondition("alpha", v1alpha1.ConditionReady, "False ValidatorsOffline")
 }
 
 // Changes by others are reverted without an effect on pods.
@@ -259,20 +240,20 @@ func (r *testEnv) assertPodsUnchanged(network string, before map[string]*corev1.
 func TestPodAndOperatorRestart(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
 	before := r.pods("alpha")
-	if err := r.client.Delete(t.Context(), before["carol"]); err != nil {
+	if err := r.client.Delete(t.Context(), before["bob"]); err != nil {
 		t.Fatal(err)
 	}
-	await.NoError(t, "carol has a new pod", func() error {
-		if now := r.pods("alpha")["carol"]; now == nil || now.UID == before["carol"].UID {
+	await.NoError(t, "bob has a new pod", func() error {
+		if now := r.pods("alpha")["bob"]; now == nil || now.UID == before["bob"].UID {
 			return fmt.Errorf("the pod is %v", now)
 		}
 		return nil
 	})
 	r.awaitReady("alpha")
-	r.assertPodsUnchanged("alpha", before, "carol")
+	r.assertPodsUnchanged("alpha", before, "bob")
 
 	before = r.pods("alpha")
 	r.stop()
@@ -284,7 +265,7 @@ func TestPodAndOperatorRestart(t *testing.T) {
 		t.Errorf("the operator restarted and changed objects: versions %v, now %v", versions, now)
 	}
 	for _, e := range r.events("alpha") {
-		if !strings.HasPrefix(e, "Normal Created") && !strings.Contains(e, "validators offline: carol") {
+		if !strings.HasPrefix(e, "Normal Created") && !strings.Contains(e, "validators offline: bob") {
 			t.Errorf("there is an Event: %s", e)
 		}
 	}
@@ -314,14 +295,13 @@ func (r *testEnv) resourceVersions(network string) map[string]string {
 
 func TestLeaderElection(t *testing.T) {
 	t.Parallel()
-	r := newTestEnv(t)
-	r.stop()
+	r := newEnvWithoutOperator(t)
 	first, stop := r.startWithLeaderElection()
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", singleValidator+activeBuilder)
 	r.awaitReady("alpha")
 	second, _ := r.startWithLeaderElection()
 	height := r.get("alpha").Status.Height
-	r.await("alpha", "the first operator writes the status", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height+10 })
+	r.await("alpha", "the first operator writes the status", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height+3 })
 	for _, one := range second.drain() {
 		if method, _, _ := strings.Cut(one, " "); method != "GET" {
 			t.Errorf("the second operator wrote: %s", one)
@@ -340,16 +320,16 @@ func TestLeaderElection(t *testing.T) {
 	}
 }
 
+// This operator has the clock and the delays of production.
 func TestProbesAndMetrics(t *testing.T) {
 	t.Parallel()
-	r := newTestEnv(t)
-	r.stop()
+	r := newEnvWithoutOperator(t)
 	block, err := freeport.Allocate(2)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(block.Release)
-	r.startManager(controllers.Options{ProbeAddress: block.Address(0), MetricsAddress: block.Address(1)})
+	r.startWithOwnTiming(controllers.Options{ProbeAddress: block.Address(0), MetricsAddress: block.Address(1)})
 	page := func(address, path string) string {
 		text := ""
 		await.NoError(t, path+" responds", func() error {
@@ -368,13 +348,13 @@ func TestProbesAndMetrics(t *testing.T) {
 	}
 	page(block.Address(0), "/healthz")
 	page(block.Address(0), "/readyz")
-	r.apply("gauged", fourValidators+idleBuilder)
+	r.apply("gauged", twoValidators+idleBuilder)
 	n := r.awaitReady("gauged")
 	network := fmt.Sprintf("namespace=%q,network=%q} ", r.namespace, n.Name)
 	labels := "{" + network
 	for _, want := range []string{
-		"posnet_network_height" + labels + "0\n", "posnet_network_stake_total" + labels + "100\n", "posnet_network_stake_online" + labels + "100\n",
-		"posnet_network_quorum" + labels + "1\n", "posnet_network_validators" + labels + "4\n", "posnet_network_validators_online" + labels + "4\n",
+		"posnet_network_height" + labels + "0\n", "posnet_network_stake_total" + labels + "10\n", "posnet_network_stake_online" + labels + "10\n",
+		"posnet_network_quorum" + labels + "1\n", "posnet_network_validators" + labels + "2\n", "posnet_network_validators_online" + labels + "2\n",
 		`posnet_network_condition{condition="Ready",` + network + "1\n", `posnet_network_condition{condition="QuorumLost",` + network + "0\n",
 		`posnet_network_condition{condition="LotteryFair",` + network + "-1\n",
 		"posnet_operator_status_writes_total" + labels, `posnet_operator_object_writes_total{kind="StatefulSet",verb="apply"} `, `controller_runtime_reconcile_total{controller="posnetwork"`,

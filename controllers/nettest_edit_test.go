@@ -14,12 +14,13 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 // ageTest moves a time in the status of a test an hour into the past, so that a time limit expires.
 func (r *testEnv) ageTest(name, path string) {
 	r.t.Helper()
-	past := time.Now().Add(-time.Hour).UTC().Format(metav1.RFC3339Micro)
+	past := r.clock.Now().Add(-time.Hour).UTC().Format(metav1.RFC3339Micro)
 	text := fmt.Appendf(nil, `[{"op": "replace", "path": "/status/%s", "value": %q}]`, path, past)
 
 	test := &v1alpha1.PosTest{ObjectMeta: r.objectMeta(name)}
@@ -30,9 +31,9 @@ func (r *testEnv) ageTest(name, path string) {
 
 // No edit that is invalid, fails or is not rolled out lets a test pass, or blocks the next one.
 func TestEditsWithoutEffect(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
-	r := newTestEnv(t)
-	r.stop()
+	r := newEnvWithoutOperator(t)
 	r.requests, r.stop = r.startManager(controllers.Options{ForbiddenPodLabels: []string{"team"}})
 	r.apply("alpha", singleValidator+idleBuilder+"  disruption: {allowQuorumLoss: false}\n")
 
@@ -73,11 +74,14 @@ func TestEditsWithoutEffect(t *testing.T) {
 
 	r.requests.setFailure(nil)
 	r.createTest("blocked", newImage)
+	r.awaitTest("blocked", "it runs", hasStarted("one"))
+	r.passTestTime("blocked", 2*time.Second)
 	r.awaitVerdict("blocked", v1alpha1.VerdictFailed, "allowQuorumLoss")
 }
 
 // After a test, the user's manifest reverts an edit and removes an edited validator, without force.
 func TestApplyAfterEdits(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", "  validators: [{name: alice, stake: 20}, {name: bob, stake: 1}]\n"+activeBuilder)

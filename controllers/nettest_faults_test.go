@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -51,6 +53,7 @@ func (r *testEnv) claimUID(validator string) apitypes.UID {
 
 // Misbehavior restarts no pod, and is not blamed on the next test.
 func TestMisbehavior(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", fourValidators+activeBuilder+allowDestructive)
@@ -68,6 +71,12 @@ func TestMisbehavior(t *testing.T) {
 `)
 	r.createTest("next", shortTest)
 	r.awaitVerdict("faults", v1alpha1.VerdictFailed, `step "sign twice": always "equivocations == 0" is false`)
+	r.awaitTest("next", "it begins when no further evidence is expected", func(s *v1alpha1.PosTestStatus) bool {
+		if len(s.Conditions) > 0 && strings.Contains(s.Conditions[0].Message, "evidence from an earlier test") {
+			r.clock.Step(time.Second)
+		}
+		return len(s.Steps) > 0
+	})
 	r.awaitVerdict("next", v1alpha1.VerdictPassed, "")
 	r.awaitEvent("alpha", "Warning Equivocation")
 	r.assertPodsUnchanged("alpha", before, "")
@@ -79,8 +88,9 @@ func TestMisbehavior(t *testing.T) {
 
 // A step deletes one claim, even if the operator restarts before and after it has recorded that.
 func TestWipe(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
-	const network = "  validators: [{name: alice, stake: 9}, {name: bob, stake: 1}]\n" + activeBuilder
+	const network = "  validators: [{name: alice, stake: 9}, {name: bob, stake: 1}]\n" + quietBuilder
 	const wipe = "  network: alpha\n  steps: [{name: one, wipe: [bob], until: \"restarts.bob == 1\"}]\n"
 	r := newTestEnv(t)
 	r.apply("alpha", network)
@@ -126,10 +136,11 @@ func TestWipe(t *testing.T) {
 
 // Only the crash of a node fails a test. What the cluster does to its pods is an error.
 func TestPodsEndDuringTest(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	const loaded = endlessTest + "  load: {rate: 1}\n"
 	r := newTestEnv(t)
-	r.apply("alpha", singleValidator+activeBuilder)
+	r.apply("alpha", singleValidator+quietBuilder)
 
 	r.startTest("crash", endlessTest)
 	r.kubelet.InjectFaults(faults{Crashes: map[apitypes.UID]int32{r.pods("alpha")["alice"].UID: 1}})

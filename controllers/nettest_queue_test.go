@@ -62,8 +62,7 @@ func TestTestsWithoutPolls(t *testing.T) {
 	r.ageTest("invalid", "startTime")
 	r.awaitVerdict("invalid", v1alpha1.VerdictError, "pool.sise")
 
-	r.assertIdle("before the test")
-	created := time.Now()
+	created := r.clock.Step(time.Hour)
 	r.createTest("idle", shortTest)
 	if s := r.awaitVerdict("idle", v1alpha1.VerdictPassed, ""); created.Sub(s.StartTime.Time) > 2*time.Second {
 		t.Errorf("the test was created at %v, and started with a poll of %v", created, s.StartTime)
@@ -73,7 +72,7 @@ func TestTestsWithoutPolls(t *testing.T) {
 // The order of the steps is immutable. A typed client can write a test back with its own notation of durations.
 func TestImmutableTest(t *testing.T) {
 	t.Parallel()
-	r := &testEnv{t: t, client: testkube.Shared().Client, namespace: testkube.Shared().Namespace(t)}
+	r := newNamespaceEnv(t, testkube.Shared())
 	r.createTest("test", `
   network: alpha
   steps: [{name: one, delay: {by: 1000ms}}, {name: two, for: 90s, wipe: [bob], apply: {image: new}}]`)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	eventsv1 "k8s.io/api/events/v1"
@@ -34,18 +35,31 @@ func (r *testEnv) createTest(name, spec string) {
 // awaitTest waits until a condition holds for a test.
 func (r *testEnv) awaitTest(name, what string, holds func(*v1alpha1.PosTestStatus) bool) *v1alpha1.PosTestStatus {
 	r.t.Helper()
+	changes := r.watchObject(&v1alpha1.PosTestList{}, name)
+	defer changes.Stop()
+
 	var t v1alpha1.PosTest
 	await.NoError(r.t, name+": "+what, func() error {
-		if err := r.client.Get(context.Background(), client.ObjectKey{Namespace: r.namespace, Name: name}, &t); err != nil {
-			return err
+		if t.UID == "" || hasEvent(changes) {
+			t = v1alpha1.PosTest{}
+			if err := r.client.Get(r.t.Context(), client.ObjectKey{Namespace: r.namespace, Name: name}, &t); err != nil {
+				return err
+			}
 		}
 		if !holds(&t.Status) {
-			text, err := yaml.Marshal(t.Status)
-			return fmt.Errorf("the status is\n%s%v", text, err)
+			return unexpectedStatus{&t.Status}
 		}
 		return nil
 	})
 	return &t.Status
+}
+
+// unexpectedStatus is encoded only if a test fails.
+type unexpectedStatus struct{ status *v1alpha1.PosTestStatus }
+
+func (e unexpectedStatus) Error() string {
+	text, err := yaml.Marshal(e.status)
+	return fmt.Sprintf("the status is\n%s%v", text, err)
 }
 
 // awaitVerdict waits until a test has finished, and checks its verdict and message.
@@ -64,6 +78,15 @@ func isInStep(step string) func(*v1alpha1.PosTestStatus) bool {
 	}
 }
 
+// hasStarted also holds if the step has ended: on a slow host, the test can miss a short one.
+func hasStarted(step string) func(*v1alpha1.PosTestStatus) bool {
+	return func(s *v1alpha1.PosTestStatus) bool {
+		return slices.ContainsFunc(s.Steps, func(one v1alpha1.TestStepStatus) bool {
+			return one.Name == step && one.StartTime != nil
+		})
+	}
+}
+
 // The operator runs all kinds of steps. It is restarted in each, and the test continues.
 func TestNetworkTest(t *testing.T) {
 	t.Parallel()
@@ -73,7 +96,7 @@ func TestNetworkTest(t *testing.T) {
   load: {rate: 20}
   steps:
   - {name: warm up, until: "height >= 3"}
-  - {name: cut off, disconnect: [dave], for: 5m, until: "load.committed >= 100", always: "onlineStake < 0.9"}
+  - {name: cut off, disconnect: [dave], for: 5m, until: "load.committed >= 20", always: "onlineStake < 0.9"}
   - {name: stop, stop: [dave], for: 8s, always: "blocks < 1000"}
   - {name: edit, apply: {validators: [{name: dave, stake: 21}]}, for: 5m, until: "blocks >= 3 && lag == 0"}
 `)
@@ -84,12 +107,15 @@ func TestNetworkTest(t *testing.T) {
 	})
 	r.apply("alpha", fourValidators+activeBuilder)
 	for _, step := range []string{"cut off", "stop", "edit"} {
-		r.awaitTest("all", "step "+step+" has started", isInStep(step))
+		r.awaitTest("all", "step "+step+" has started", hasStarted(step))
 		if pods := r.pods("alpha"); step == "stop" && pods["dave"] != nil && pods["dave"].DeletionTimestamp.IsZero() {
 			t.Errorf("dave runs in step %s", step)
 		}
 		r.stop()
 		r.startOperator()
+		if step == "stop" {
+			r.passTestTime("all", 8*time.Second)
+		}
 	}
 	s := r.awaitVerdict("all", v1alpha1.VerdictPassed, "all steps passed")
 	if load := s.Steps[1].Load; len(s.Steps) != 5 || load == nil || load.Committed == 0 {
@@ -121,11 +147,11 @@ func TestNetworkTest(t *testing.T) {
 func TestNetworkTestVerdicts(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
 	r.createTest("a-typo", "  network: alpha\n  steps: [{name: one, until: \"block > 1\"}]\n") // there is no webhook
 	r.awaitVerdict("a-typo", v1alpha1.VerdictError, "undeclared reference to 'block'")
-	r.createTest("too-strict", "  network: alpha\n  steps: [{name: one, disconnect: [carol, dave], always: \"onlineStake > 0.9\"}]\n")
+	r.createTest("too-strict", "  network: alpha\n  steps: [{name: one, disconnect: [bob], always: \"onlineStake > 0.9\"}]\n")
 	r.awaitVerdict("too-strict", v1alpha1.VerdictFailed, `step "one": always "onlineStake > 0.9" is false at height`)
 	r.awaitReady("alpha")
 	r.createTest("edited", "  network: alpha\n  steps: [{name: one, for: 1h}]\n")
@@ -133,10 +159,30 @@ func TestNetworkTestVerdicts(t *testing.T) {
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[0].Stake++ })
 	r.awaitVerdict("edited", v1alpha1.VerdictError, "network alpha was edited during the test")
 	r.awaitReady("alpha")
-	r.createTest("deleted", "  network: alpha\n  steps: [{name: one, stop: [dave], for: 1h}]\n")
+	r.createTest("deleted", "  network: alpha\n  steps: [{name: one, stop: [bob], for: 1h}]\n")
 	r.awaitTest("deleted", "it runs", isInStep("one"))
 	if err := r.client.Delete(context.Background(), r.get("alpha")); err != nil {
 		t.Fatal(err)
 	}
 	r.awaitVerdict("deleted", v1alpha1.VerdictError, "network alpha was deleted during the test")
+}
+
+// Nodes end the faults of a test if no operator renews them. A test survives only a shorter absence.
+func TestOperatorAbsentDuringTest(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", singleValidator+idleBuilder)
+	r.startTest("long", endlessTest)
+
+	r.stop()
+	r.clock.Step(24 * time.Second)
+	r.startOperator()
+	if s := r.passTestTime("long", 0); s.Verdict != "" {
+		t.Fatalf("the test has ended: %+v", s.Conditions)
+	}
+
+	r.stop()
+	r.clock.Step(26 * time.Second)
+	r.startOperator()
+	r.awaitVerdict("long", v1alpha1.VerdictError, "the network was not observed for 26s")
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -51,6 +52,7 @@ func hasBlock(n *v1alpha1.PosNetwork) bool { return n.Status.Height > 0 }
 func isObserved(n *v1alpha1.PosNetwork) bool { return n.Status.ObservedGeneration == n.Generation }
 
 func TestRetainWhileChangesFail(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	obstacles := map[string]func(*v1alpha1.PosNetworkSpec){
@@ -59,7 +61,7 @@ func TestRetainWhileChangesFail(t *testing.T) {
 		"invalid":   func(s *v1alpha1.PosNetworkSpec) { s.Builder.When = "pool.size >=" },
 	}
 	for name := range obstacles {
-		r.apply(name, singleValidator+activeBuilder+"  storage: {whenDeleted: Delete}\n")
+		r.apply(name, singleValidator+quietBuilder+"  storage: {whenDeleted: Delete}\n")
 	}
 
 	for name, obstacle := range obstacles {
@@ -138,6 +140,7 @@ func (r *testEnv) applyWithoutImage(network, spec string) {
 
 // A quorum may have committed a block after the last poll.
 func TestRetainAfterQuorumHasRun(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	for _, name := range []string{"running", "hibernated"} {

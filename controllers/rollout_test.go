@@ -18,6 +18,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
@@ -42,7 +43,7 @@ func (r *testEnv) watchPods(network string) *podRecorder {
 		b.running[name] = true
 	}
 	b.minRunning = len(b.running)
-	w, err := r.client.(client.WithWatch).Watch(context.Background(), &corev1.PodList{}, client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network})
+	w, err := r.client.Watch(context.Background(), &corev1.PodList{}, client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network})
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -94,7 +95,8 @@ func (b *podRecorder) result(t *testing.T, n int) (string, int) {
 	return strings.Join(b.order, " "), b.minRunning
 }
 
-// Validators are updated one at a time, by ascending stake.
+// Validators are updated one at a time, by ascending stake, and the quorum is never lost. A slow node does not count
+// as offline here, because the polls of a test do not time out.
 func TestRollout(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
@@ -109,8 +111,7 @@ func TestRollout(t *testing.T) {
 		t.Errorf("the order was %s, with at least %d running, want dave carol bob alice with 3", order, minRunning)
 	}
 	for _, e := range r.events("alpha") {
-		// On a busy host, nodes that run can time out. The operator then rightly reports that the quorum is lost.
-		if strings.HasPrefix(e, "Warning") && !strings.HasPrefix(e, "Warning ValidatorsOffline") && !strings.HasPrefix(e, "Warning QuorumLost") {
+		if strings.HasPrefix(e, "Warning") && !strings.HasPrefix(e, "Warning ValidatorsOffline") {
 			t.Errorf("there is an Event: %s", e)
 		}
 	}
@@ -118,20 +119,21 @@ func TestRollout(t *testing.T) {
 
 // A builder rule restarts its validator only.
 func TestBuilderRuleRollout(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+idleBuilder)
 	r.awaitReady("alpha")
 	before := r.pods("alpha")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) {
-		s.Validators[3].Builder = &v1alpha1.BuilderOverride{When: "idle >= duration('200ms')"}
+		s.Validators[1].Builder = &v1alpha1.BuilderOverride{When: "idle >= duration('200ms')"}
 	})
-	r.await("alpha", "dave has a new pod", func(*v1alpha1.PosNetwork) bool {
-		dave := r.pods("alpha")["dave"]
-		return dave != nil && dave.UID != before["dave"].UID
+	r.await("alpha", "bob has a new pod", func(*v1alpha1.PosNetwork) bool {
+		bob := r.pods("alpha")["bob"]
+		return bob != nil && bob.UID != before["bob"].UID
 	})
 	r.awaitReady("alpha")
-	r.assertPodsUnchanged("alpha", before, "dave")
+	r.assertPodsUnchanged("alpha", before, "bob")
 }
 
 // A missing image stops the rollout at the first pod. Reverting the change repairs it.
@@ -166,13 +168,14 @@ func TestRolloutWithMissingImage(t *testing.T) {
 }
 
 func TestRolloutWithImageMirror(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	testkube.MirrorImages(t, testkube.Shared(), r.namespace, "mirror.example/")
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+idleBuilder)
 	r.awaitReady("alpha")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage })
-	for _, name := range []string{"dave", "carol", "bob", "alice"} {
+	for _, name := range []string{"bob", "alice"} {
 		r.awaitImage("alpha", name, "mirror.example/"+upgradedImage)
 	}
 	r.awaitReady("alpha")
@@ -184,7 +187,7 @@ func TestVolumeExpansion(t *testing.T) {
 	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{GenerateName: "grows-"}, Provisioner: "example.com/disks", AllowVolumeExpansion: new(bool)}
 	*class.AllowVolumeExpansion = true
 	r.create(class)
-	r.apply("alpha", fourValidators+activeBuilder+"  storage: {storageClassName: "+class.Name+"}\n")
+	r.apply("alpha", twoValidators+idleBuilder+"  storage: {storageClassName: "+class.Name+"}\n")
 	r.awaitReady("alpha")
 	before := r.pods("alpha")
 	for _, step := range []struct{ edit, want string }{{"3Gi", "3Gi"}, {"2Gi", "3Gi"}, {"4Gi", "4Gi"}} {
@@ -207,7 +210,7 @@ func TestVolumeExpansion(t *testing.T) {
 func TestRolloutWithQuorumLoss(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", "  validators: [{name: alice, stake: 60}, {name: bob, stake: 20}, {name: carol, stake: 20}]\n  disruption: {allowQuorumLoss: false}\n"+activeBuilder)
+	r.apply("alpha", "  validators: [{name: alice, stake: 60}, {name: bob, stake: 20}, {name: carol, stake: 20}]\n  disruption: {allowQuorumLoss: false}\n"+quietBuilder)
 	r.awaitReady("alpha")
 	before := r.pods("alpha")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage })

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/suitetest"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
@@ -80,6 +81,7 @@ func TestForwardTarget(t *testing.T) {
 
 // Clients reach a halted chain through the remaining validators, and finally through full nodes.
 func TestHaltedChainIsReadable(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", "  validators: [{name: v, stake: 1, replicas: 2}, {name: api, stake: 0}]\n"+idleBuilder)
@@ -103,8 +105,7 @@ func TestHaltedChainIsReadable(t *testing.T) {
 // The samples are valid, and lead to the Service of their network under an allowed name.
 func TestAccessSamples(t *testing.T) {
 	t.Parallel()
-	c := testkube.Shared()
-	r := &testEnv{t: t, client: c.Client, namespace: c.Namespace(t)}
+	r := newNamespaceEnv(t, testkube.Shared())
 	for _, name := range []string{"nodeport", "ingress", "httproute"} {
 		objects := readManifests(t, "../config/samples/access/"+name+".yaml")
 		for _, o := range objects {

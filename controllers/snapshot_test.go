@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -78,7 +79,7 @@ func TestFork(t *testing.T) {
 	})
 	r.kubectlApply(sample[:1])
 	r.awaitSnapshot("monday", "False NetworkNotFound: network quickstart does not exist")
-	r.apply("quickstart", fourValidators+activeBuilder+"  ledger: {blockReward: 0, devAccounts: {count: 2, balance: 500}}\n")
+	r.apply("quickstart", singleValidator+activeBuilder+"  ledger: {blockReward: 0, devAccounts: {count: 2, balance: 500}}\n")
 	s := r.awaitSnapshot("monday", "True Saved: 2 accounts of network quickstart after block ")
 	original := r.genesisOf("quickstart")
 	if s.Status.NetworkID != original.Network().String() || s.Status.Accounts != 2 {
@@ -149,6 +150,7 @@ func (r *testEnv) createContent(name, text string) *corev1.ConfigMap {
 
 // A snapshot can come from a file. The largest one fits into the objects of a network.
 func TestSnapshotFromFile(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	s := exampleSnapshot(5000)
@@ -186,14 +188,14 @@ func TestSnapshotFromFile(t *testing.T) {
 func TestUnsupportedProtocol(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+idleBuilder)
 	r.awaitReady("alpha")
 	r.kubelet.InjectFaults(faults{OlderImage: "posnet.example/node:v9"})
 	r.edit("alpha", func(spec *v1alpha1.PosNetworkSpec) { spec.Image = "posnet.example/node:v9" })
 	r.await("alpha", "the rollout stops", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionStalled, "True "+conditions.ReasonRolloutBlocked+": kubectl posnet fork -n "+r.namespace+" alpha NEW --image posnet.example/node:v9")
 	})
-	if n := r.get("alpha"); n.Status.OnlineStake < 70 {
+	if n := r.get("alpha"); n.Status.OnlineStake < 7 {
 		t.Errorf("the status is %s", formatStatus(n))
 	}
 

@@ -10,28 +10,46 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/controllers/topology"
 	laptop "github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/node/types"
+	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
-// stakingSpec jails a validator that is away for half a second. The slash makes that visible afterwards.
-const stakingSpec = `
+const stakingValidators = `
   validators:
     - {name: alice, stake: 300000}
     - {name: bob, stake: 270000}
     - {name: carol, stake: 230000}
     - {name: dave, stake: 200000}
-  staking: {epochBlocks: 2, unbondingBlocks: 20, downtime: {windowBlocks: 10, slashPercent: 1}}
   ledger: {devAccounts: {}}
+`
+
+// jailingSpec jails a validator that signs no block of a window. The slash makes that visible afterwards. Blocks
+// need a record, so that the test decides how fast they follow.
+const (
+	windowBlocks = 6
+	jailingSpec  = stakingValidators + `
+  staking: {epochBlocks: 2, unbondingBlocks: 20, downtime: {windowBlocks: 6, minSignedPercent: 1, slashPercent: 1}}
+  builder: {when: "pool.size >= 1", interval: 20ms}
+  consensus: {minBlockInterval: 50ms, proposeTimeout: 200ms}
+`
+)
+
+// banningSpec jails no validator, however slow its node is.
+const banningSpec = stakingValidators + `
+  staking: {epochBlocks: 2, unbondingBlocks: 20, downtime: {minSignedPercent: 0}}
   builder: {when: "true"}
-  consensus: {minBlockInterval: 100ms}
+  consensus: {minBlockInterval: 200ms, proposeTimeout: 500ms}
   disruption: {allowDestructiveTests: true}
 `
 
 func TestClusterAndLaptopValidateStaking(t *testing.T) {
 	t.Parallel()
-	r := newTestEnv(t)
-	r.stop()
+	r := newNamespaceEnv(t, testkube.Shared())
 
 	const one = "validators: [{name: a, stake: 1}], "
 	const rich = "validators: [{name: a, stake: 9007199254740990}], staking: {}, "
@@ -63,17 +81,72 @@ func TestClusterAndLaptopValidateStaking(t *testing.T) {
 
 func inMaintenance(v v1alpha1.ValidatorStatus) bool { return v.Staking.Maintenance }
 
+func isAbove(height int64) func(*v1alpha1.PosNetwork) bool {
+	return func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height }
+}
+
+// awaitWithBlocks requests blocks until a condition holds for a network. Each follows when all running nodes have the
+// previous one, so that a slow node misses none.
+func (r *testEnv) awaitWithBlocks(name, what string, holds func(*v1alpha1.PosNetwork) bool) *v1alpha1.PosNetwork {
+	r.t.Helper()
+	return r.await(name, what, func(n *v1alpha1.PosNetwork) bool {
+		if holds(n) {
+			return true
+		}
+
+		if r.areNodesLevel(name) {
+			r.requestBlock(name)
+		}
+		return false
+	})
+}
+
+// areNodesLevel reports whether all nodes that run have the same height, vote, and have no record to commit.
+func (r *testEnv) areNodesLevel(network string) bool {
+	r.t.Helper()
+
+	heights := map[uint64]bool{}
+	for _, pod := range r.pods(network) {
+		if r.kubelet.Address(pod) == "" {
+			continue
+		}
+
+		s, err := r.nodeStatus(pod)
+		if err != nil || !s.Ready || !s.Voting || s.PoolSize > 0 {
+			return false
+		}
+		heights[s.Height] = true
+	}
+	return len(heights) == 1
+}
+
+// requestBlock submits a record, unless alice is away.
+func (r *testEnv) requestBlock(network string) {
+	r.t.Helper()
+
+	c, err := r.dial(network, "alice")
+	if err != nil {
+		return
+	}
+	defer c.Close()
+
+	record := nodeclient.Mint(types.KeyedAccount(topology.DevKey(0).Public()), 1)
+	if err := c.Merge(r.t.Context(), record); err != nil {
+		r.t.Log("no block is requested:", err)
+	}
+}
+
 // awaitUnpunished waits until absences have counted for a whole window again, and checks that nothing was burned.
 func (r *testEnv) awaitUnpunished(name string) {
 	r.t.Helper()
 
-	ready := r.awaitReady(name)
+	ready := r.awaitWithBlocks(name, "the network is ready", isReady)
 	if slices.ContainsFunc(ready.Status.ValidatorStatuses, inMaintenance) {
 		r.t.Fatalf("the network is ready although absences do not count: %s", formatStatus(ready))
 	}
 	from := ready.Status.Height
 
-	n := r.await(name, "a window has passed", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > from+10 })
+	n := r.awaitWithBlocks(name, "a window has passed", isAbove(from+windowBlocks))
 	if n.Status.Staking.Burned > 0 {
 		r.t.Fatalf("a validator was jailed: %s", formatStatus(n))
 	}
@@ -85,8 +158,8 @@ func TestRolloutAndHibernationJailNoValidator(t *testing.T) {
 
 	t.Log("a pod of a new network starts long after the others")
 	r.kubelet.InjectFaults(faults{NotStarted: map[string]bool{"alpha-dave-0": true}})
-	r.apply("alpha", stakingSpec)
-	r.await("alpha", "dave is excused", func(n *v1alpha1.PosNetwork) bool {
+	r.apply("alpha", jailingSpec)
+	r.awaitWithBlocks("alpha", "dave is excused", func(n *v1alpha1.PosNetwork) bool {
 		return n.Status.Height > 0 && inMaintenance(n.Status.ValidatorStatuses[3])
 	})
 	r.kubelet.InjectFaults(faults{})
@@ -100,7 +173,7 @@ func TestRolloutAndHibernationJailNoValidator(t *testing.T) {
 	from := r.await("alpha", "dave is away", func(n *v1alpha1.PosNetwork) bool {
 		return !n.Status.ValidatorStatuses[3].Online
 	}).Status.Height
-	r.await("alpha", "the chain continues", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > from+20 })
+	r.awaitWithBlocks("alpha", "the chain continues", isAbove(from+2*windowBlocks))
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage + "-fixed" })
 	r.awaitUnpunished("alpha")
 
@@ -123,9 +196,10 @@ func TestRolloutAndHibernationJailNoValidator(t *testing.T) {
 }
 
 func TestDelegationAndBan(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", stakingSpec)
+	r.apply("alpha", banningSpec)
 	r.createTest("ban", `
   network: alpha
   steps:
@@ -156,7 +230,7 @@ func TestDelegationAndBan(t *testing.T) {
 
 	t.Log("epochs change no object")
 	r.requests.drain()
-	r.await("alpha", "epochs pass", func(now *v1alpha1.PosNetwork) bool { return now.Status.Height > n.Status.Height+20 })
+	r.await("alpha", "epochs pass", func(now *v1alpha1.PosNetwork) bool { return now.Status.Height > n.Status.Height+6 })
 	for _, request := range r.requests.drain() {
 		isOwned := strings.Contains(request, "/poddisruptionbudgets") || strings.Contains(request, "/statefulsets")
 		if isOwned && !strings.HasPrefix(request, "GET") {
@@ -168,7 +242,7 @@ func TestDelegationAndBan(t *testing.T) {
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:3] })
 	r.awaitReady("alpha")
 	r.await("alpha", "dave is deleted", func(*v1alpha1.PosNetwork) bool { return r.statefulSet("alpha", "dave") == nil })
-	r.apply("alpha", stakingSpec)
+	r.apply("alpha", banningSpec)
 	r.await("alpha", "the chain rejects dave", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionStalled, "True StakeChangeRejected: banned")
 	})

@@ -9,13 +9,17 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
-// newIsolatedEnv returns an environment with its own API server, without an operator and a kubelet.
+// newIsolatedEnv returns an environment with its own API server, without an operator and a kubelet. It
+// skips the test in the first tier.
 func newIsolatedEnv(t *testing.T) (*testEnv, *testkube.Cluster) {
 	t.Helper()
+	suitetest.FullOnly(t, "starts an API server with other CRDs")
+
 	cluster, err := testkube.Start()
 	if err != nil {
 		t.Fatal(err)
@@ -25,7 +29,7 @@ func newIsolatedEnv(t *testing.T) (*testEnv, *testkube.Cluster) {
 			t.Error(err)
 		}
 	})
-	return &testEnv{t: t, client: cluster.Client, config: cluster.Config, namespace: cluster.Namespace(t)}, cluster
+	return newNamespaceEnv(t, cluster), cluster
 }
 
 func (r *testEnv) patchStatus(network, status string) {

@@ -22,6 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,6 +31,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
+	"github.com/posnet/posnet/controllers/internal/timing/timingtest"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
@@ -44,27 +47,43 @@ func TestMain(m *testing.M) {
 
 const image = "posnet.example/node:v1"
 
+// furtherCase is the reason of tests in the second tier. The first has another test of the same area.
+const furtherCase = "further cases of the operator with real nodes"
+
 type faults = testkube.Faults
 
 // testEnv is an operator for one namespace, with a kubelet for its pods.
 type testEnv struct {
 	t         *testing.T
-	client    client.Client // of a user
-	config    *rest.Config  // of the operator
+	client    client.WithWatch // of a user
+	config    *rest.Config     // of the operator
 	namespace string
 	kubelet   *testkube.FakeKubelet
+	clock     *timingtest.Clock // of all its operators
+	queue     *testQueue        // of the newest operator
 	requests  *requestRecorder
 	stop      func()
 }
 
 func newTestEnv(t *testing.T) *testEnv {
 	t.Helper()
-	c := testkube.Shared()
-	r := &testEnv{t: t, client: c.Client, namespace: c.Namespace(t)}
-	r.config = operatorConfig(t, r.namespace)
-	r.kubelet = testkube.StartFakeKubelet(t, c, r.namespace)
+	r := newEnvWithoutOperator(t)
 	r.startOperator()
 	return r
+}
+
+func newEnvWithoutOperator(t *testing.T) *testEnv {
+	t.Helper()
+	r := newNamespaceEnv(t, testkube.Shared())
+	r.config = operatorConfig(t, r.namespace)
+	r.kubelet = testkube.StartFakeKubelet(t, testkube.Shared(), r.namespace)
+	return r
+}
+
+// newNamespaceEnv returns an empty namespace, without an operator and a kubelet.
+func newNamespaceEnv(t *testing.T, c *testkube.Cluster) *testEnv {
+	t.Helper()
+	return &testEnv{t: t, client: c.Client, config: c.Config, namespace: c.Namespace(t), clock: timingtest.NewClock()}
 }
 
 // startWithLeaderElection starts a further operator, and returns its requests and a function that
@@ -79,14 +98,25 @@ func (r *testEnv) startOperator() {
 	r.requests, r.stop = r.startManager(controllers.Options{})
 }
 
+// startManager starts an operator with the clock of the test and with short delays.
 func (r *testEnv) startManager(o controllers.Options) (*requestRecorder, func()) {
+	r.t.Helper()
+	r.queue = newTestQueue()
+	o.SetQueue(r.queue.create)
+	o.SetTiming(r.clock.Overrides())
+	o.StatusInterval = cmp.Or(o.StatusInterval, time.Nanosecond) // the clock hardly moves
+
+	return r.startWithOwnTiming(o)
+}
+
+// startWithOwnTiming starts an operator that has the timing of production, unless the options replace it.
+func (r *testEnv) startWithOwnTiming(o controllers.Options) (*requestRecorder, func()) {
 	r.t.Helper()
 	config := rest.CopyConfig(r.config)
 	requests := &requestRecorder{}
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { requests.next = next; return requests })
 	o.Image, o.WatchNamespaces = image, []string{r.namespace}
 	o.MetricsAddress, o.ProbeAddress = cmp.Or(o.MetricsAddress, "0"), cmp.Or(o.ProbeAddress, "0")
-	o.StatusInterval = cmp.Or(o.StatusInterval, time.Second) // most tests wait for blocks
 	o.Logger = funcr.New(r.log, funcr.Options{})
 	if o.PodAddress == nil {
 		o.PodAddress = r.kubelet.Address
@@ -251,9 +281,15 @@ func (r *testEnv) edit(name string, change func(*v1alpha1.PosNetworkSpec)) {
 // await waits until a condition holds for a network.
 func (r *testEnv) await(name, what string, holds func(*v1alpha1.PosNetwork) bool) *v1alpha1.PosNetwork {
 	r.t.Helper()
+	changes := r.watchObject(&v1alpha1.PosNetworkList{}, name)
+	defer changes.Stop()
+
 	var n *v1alpha1.PosNetwork
 	await.NoError(r.t, name+": "+what, func() error {
-		if n = r.get(name); holds(n) {
+		if n == nil || hasEvent(changes) {
+			n = r.get(name)
+		}
+		if holds(n) {
 			return nil
 		}
 		return fmt.Errorf("the status is %s", formatStatus(n))
@@ -261,11 +297,37 @@ func (r *testEnv) await(name, what string, holds func(*v1alpha1.PosNetwork) bool
 	return n
 }
 
+// watchObject reports when an object must be read again. To poll it would cost more than most tests do.
+func (r *testEnv) watchObject(kind client.ObjectList, name string) watch.Interface {
+	r.t.Helper()
+	w, err := r.client.Watch(context.Background(), kind, &client.ListOptions{
+		Namespace:     r.namespace,
+		FieldSelector: fields.OneTermEqualSelector("metadata.name", name),
+		Raw:           &metav1.ListOptions{ResourceVersion: "0"}, // does not wait for the cache of the API server
+	})
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return w
+}
+
+// hasEvent takes an event from a watch. It is always true of one that has ended.
+func hasEvent(w watch.Interface) bool {
+	select {
+	case <-w.ResultChan():
+		return true
+	default:
+		return false
+	}
+}
+
 func (r *testEnv) awaitReady(name string) *v1alpha1.PosNetwork {
 	r.t.Helper()
-	return r.await(name, "the network is ready", func(n *v1alpha1.PosNetwork) bool {
-		return n.Status.ObservedGeneration == n.Generation && hasCondition(n, v1alpha1.ConditionReady, "True AllReady")
-	})
+	return r.await(name, "the network is ready", isReady)
+}
+
+func isReady(n *v1alpha1.PosNetwork) bool {
+	return isObserved(n) && hasCondition(n, v1alpha1.ConditionReady, "True AllReady")
 }
 
 // hasCondition compares a condition with its status and reason and, after a colon, a part of its

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -75,17 +76,18 @@ func TestStakeAndValidatorUpdates(t *testing.T) {
 }
 
 func TestReplaceValidatorKeys(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-dave-keys"}}
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-bob-keys"}}
 	r.exists(secret)
 	first := secret.Annotations[resources.AnnotationKey]
 
-	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:3] })
-	await.NoError(t, "dave has left", func() error {
-		if r.statefulSet("alpha", "dave") != nil {
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:1] })
+	await.NoError(t, "bob has left", func() error {
+		if r.statefulSet("alpha", "bob") != nil {
 			return fmt.Errorf("the StatefulSet exists: %s", formatStatus(r.get("alpha")))
 		}
 		return nil
@@ -94,13 +96,13 @@ func TestReplaceValidatorKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) {
-		s.Validators = append(s.Validators, v1alpha1.Validator{Name: "dave", Stake: 20})
+		s.Validators = append(s.Validators, v1alpha1.Validator{Name: "bob", Stake: 3})
 	})
-	r.awaitEvent("alpha", "Normal KeysReplaced: validator dave has new keys")
-	n := r.await("alpha", "dave has joined", func(n *v1alpha1.PosNetwork) bool { return effectiveStakes(n) == "alice:30 bob:27 carol:23 dave:20" })
-	secret = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-dave-keys"}}
+	r.awaitEvent("alpha", "Normal KeysReplaced: validator bob has new keys")
+	n := r.await("alpha", "bob has joined", func(n *v1alpha1.PosNetwork) bool { return effectiveStakes(n) == "alice:7 bob:3" })
+	secret = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-bob-keys"}}
 	if !r.exists(secret) || secret.Annotations[resources.AnnotationKey] == first {
-		t.Errorf("dave has its old keys: %s", formatStatus(n))
+		t.Errorf("bob has its old keys: %s", formatStatus(n))
 	}
 	r.awaitReady("alpha")
 }
@@ -108,29 +110,30 @@ func TestReplaceValidatorKeys(t *testing.T) {
 func TestStakeChangeWithoutQuorum(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
-	r.kubelet.InjectFaults(faults{NotReady: map[string]bool{"alpha-dave-0": true}, QuotaExceeded: true})
-	if err := r.client.Delete(t.Context(), r.pods("alpha")["dave"]); err != nil {
+	r.kubelet.InjectFaults(faults{NotReady: map[string]bool{"alpha-bob-0": true}, QuotaExceeded: true})
+	if err := r.client.Delete(t.Context(), r.pods("alpha")["bob"]); err != nil {
 		t.Fatal(err)
 	}
-	r.await("alpha", "dave is offline", func(n *v1alpha1.PosNetwork) bool { return n.Status.OnlineStake == 80 })
-	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[3].Stake = 60 })
+	r.await("alpha", "bob is offline", func(n *v1alpha1.PosNetwork) bool { return n.Status.OnlineStake == 7 })
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[1].Stake = 6 })
 	r.await("alpha", "the change is blocked", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionProgressing, "False StakeChangeBlocked: the stake of dave changes from 20 to 60: blocked")
+		return hasCondition(n, v1alpha1.ConditionProgressing, "False StakeChangeBlocked: the stake of bob changes from 3 to 6: blocked")
 	})
-	r.awaitEvent("alpha", "Warning StakeChangeBlocked: the stake of dave changes from 20 to 60: ") // the reason may differ while nodes are slow
+	r.awaitEvent("alpha", "Warning StakeChangeBlocked: the stake of bob changes from 3 to 6: ") // the reason may differ while nodes are slow
 	r.kubelet.InjectFaults(faults{})
-	r.await("alpha", "dave is online and has its new stake", func(n *v1alpha1.PosNetwork) bool {
-		return effectiveStakes(n) == "alice:30 bob:27 carol:23 dave:60"
+	r.await("alpha", "bob is online and has its new stake", func(n *v1alpha1.PosNetwork) bool {
+		return effectiveStakes(n) == "alice:7 bob:6"
 	})
 }
 
 func TestHibernate(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
+	objects := r.listObjects("alpha")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
 	n := r.await("alpha", "the network is suspended", func(n *v1alpha1.PosNetwork) bool {
 		return n.Status.ObservedGeneration == n.Generation && n.Status.Phase == v1alpha1.PhaseHibernated && hasCondition(n, v1alpha1.ConditionReady, "True Hibernated")
@@ -138,7 +141,7 @@ func TestHibernate(t *testing.T) {
 	if pods := r.pods("alpha"); len(pods) != 0 {
 		t.Errorf("there are %d pods", len(pods))
 	}
-	r.awaitObjects("alpha", allObjects("alpha", "alice", "bob", "carol", "dave"))
+	r.awaitObjects("alpha", objects)
 	r.awaitEvent("alpha", "Normal Hibernated: ")
 	height := n.Status.Height
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
@@ -155,10 +158,10 @@ func TestHibernate(t *testing.T) {
 func TestPausedNetwork(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) {
-		s.Paused, s.Image, s.Validators[0].Stake = true, "posnet.example/node:v2", 31
+		s.Paused, s.Image, s.Validators[0].Stake = true, "posnet.example/node:v2", 8
 	})
 	r.await("alpha", "the network is paused", func(n *v1alpha1.PosNetwork) bool { return n.Status.Phase == v1alpha1.PhasePaused })
 	r.requests.drain()
@@ -167,18 +170,18 @@ func TestPausedNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	height := r.get("alpha").Status.Height
-	n := r.await("alpha", "the status has new blocks", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height+5 })
+	n := r.await("alpha", "the status has new blocks", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height+2 })
 	for _, one := range r.requests.drain() {
 		if method, _, _ := strings.Cut(one, " "); method != "GET" && !strings.HasSuffix(one, "/status") && !strings.HasSuffix(one, "/events") {
 			t.Errorf("request for a paused network: %s", one)
 		}
 	}
-	if r.exists(service) || effectiveStakes(n) != "alice:30 bob:27 carol:23 dave:20" {
+	if r.exists(service) || effectiveStakes(n) != "alice:7 bob:3" {
 		t.Errorf("the network was changed: %s", formatStatus(n))
 	}
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Paused = false })
 	r.await("alpha", "all changes are applied", func(n *v1alpha1.PosNetwork) bool {
-		return effectiveStakes(n) == "alice:31 bob:27 carol:23 dave:20" && r.exists(service)
+		return effectiveStakes(n) == "alice:8 bob:3" && r.exists(service)
 	})
 }
 
@@ -186,11 +189,11 @@ func TestPausedNetwork(t *testing.T) {
 func TestDeleteAndRecreate(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", fourValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder)
 	r.awaitReady("alpha")
 	n := r.await("alpha", "there are blocks", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > 3 })
 	retained := []string{"ConfigMap alpha-genesis", "Secret alpha-authority"}
-	for _, v := range []string{"alice", "bob", "carol", "dave"} {
+	for _, v := range []string{"alice", "bob"} {
 		retained = append(retained, "Secret alpha-"+v+"-keys", "PersistentVolumeClaim data-alpha-"+v+"-0")
 	}
 	if err := r.client.Delete(t.Context(), n); err != nil {
@@ -201,11 +204,11 @@ func TestDeleteAndRecreate(t *testing.T) {
 	height := n.Status.Height
 
 	// The reward differs from the genesis, and a validator is missing.
-	r.apply("alpha", "  validators: [{name: alice, stake: 30}, {name: bob, stake: 27}, {name: carol, stake: 23}]\n  ledger: {blockReward: 7}\n  storage: {whenDeleted: Delete}\n"+activeBuilder)
+	r.apply("alpha", "  validators: [{name: alice, stake: 7}]\n  ledger: {blockReward: 7}\n  storage: {whenDeleted: Delete}\n"+activeBuilder)
 	r.await("alpha", "there are new blocks", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height })
 	r.awaitEvent("alpha", "Normal ChainContinued: the network continues the chain of an earlier network with the same name from height ")
-	n = r.await("alpha", "dave leaves, and the reward is reported", func(n *v1alpha1.PosNetwork) bool {
-		return effectiveStakes(n) == "alice:30 bob:27 carol:23" && hasCondition(n, v1alpha1.ConditionProgressing, "False GenesisMismatch: spec.ledger.blockReward was 1 and is now 7")
+	n = r.await("alpha", "bob leaves, and the reward is reported", func(n *v1alpha1.PosNetwork) bool {
+		return effectiveStakes(n) == "alice:7" && hasCondition(n, v1alpha1.ConditionProgressing, "False GenesisMismatch: spec.ledger.blockReward was 1 and is now 7")
 	})
 	if err := r.client.Delete(t.Context(), n); err != nil {
 		t.Fatal(err)
@@ -213,7 +216,7 @@ func TestDeleteAndRecreate(t *testing.T) {
 
 	// Nothing is retained, so the next network has another chain. It waits until the objects are deleted.
 	old := r.genesisOf("alpha").Network()
-	r.apply("alpha", fourValidators+"  storage: {whenDeleted: Delete}\n"+activeBuilder)
+	r.apply("alpha", twoValidators+"  storage: {whenDeleted: Delete}\n"+activeBuilder)
 	r.awaitReady("alpha")
 	if r.genesisOf("alpha").Network() == old {
 		t.Error("the network has the genesis of the deleted one")
@@ -229,6 +232,7 @@ func TestDeleteAndRecreate(t *testing.T) {
 
 // The validators of an earlier network run until new ones have replaced them.
 func TestRecreateWithNewValidators(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("demo", singleValidator+activeBuilder)
@@ -236,9 +240,9 @@ func TestRecreateWithNewValidators(t *testing.T) {
 	r.awaitReady("demo")
 	r.delete(n)
 	r.awaitObjects("demo", []string{"ConfigMap demo-genesis", "Secret demo-authority", "Secret demo-alice-keys", "PersistentVolumeClaim data-demo-alice-0"})
-	r.apply("demo", "  validators: [{name: ann, stake: 30}, {name: ben, stake: 27}, {name: cat, stake: 23}]\n"+activeBuilder)
+	r.apply("demo", "  validators: [{name: ann, stake: 30}, {name: ben, stake: 27}]\n"+activeBuilder)
 	r.await("demo", "the new validators have replaced the old one", func(now *v1alpha1.PosNetwork) bool {
-		return effectiveStakes(now) == "ann:30 ben:27 cat:23" && now.Status.Height > n.Status.Height
+		return effectiveStakes(now) == "ann:30 ben:27" && now.Status.Height > n.Status.Height
 	})
 
 	// Without the old keys, the chain cannot continue.
@@ -250,7 +254,7 @@ func TestRecreateWithNewValidators(t *testing.T) {
 		}
 		return nil
 	})
-	for _, name := range []string{"alice", "ann", "ben", "cat"} {
+	for _, name := range []string{"alice", "ann", "ben"} {
 		r.delete(&corev1.Secret{ObjectMeta: r.objectMeta("demo-" + name + "-keys")})
 	}
 	r.apply("demo", "  validators: [{name: dan, stake: 1}]\n"+activeBuilder)
@@ -264,17 +268,26 @@ func TestResetBeforeFirstBlock(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
 	r.kubelet.InjectFaults(faults{MissingImage: upgradedImage})
-	r.apply("demo", singleValidator+activeBuilder+"  image: "+upgradedImage+"\n")
+	r.apply("demo", singleValidator+idleBuilder+"  image: "+upgradedImage+"\n")
 	r.await("demo", "the image is missing", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionDegraded, "True ImageUnavailable")
 	})
 	r.edit("demo", func(s *v1alpha1.PosNetworkSpec) {
-		s.Image, s.Validators = "", []v1alpha1.Validator{{Name: "ann", Stake: 1, Replicas: ptr.To[int32](4)}}
+		s.Image, s.Validators = "", []v1alpha1.Validator{{Name: "ann", Stake: 1, Replicas: ptr.To[int32](2)}}
 	})
 	r.awaitReady("demo")
-	r.awaitObjects("demo", allObjects("demo", "ann", "ann-1", "ann-2", "ann-3"))
 
-	// A validator that runs already gets new keys, too.
+	want := slices.DeleteFunc(allObjects("demo", "ann", "ann-1"), func(o string) bool {
+		return o == "PodDisruptionBudget demo" // each validator is critical, and has its own
+	})
+	r.awaitObjects("demo", append(want, "PodDisruptionBudget demo-ann", "PodDisruptionBudget demo-ann-1"))
+}
+
+// A validator that runs already gets new keys, too.
+func TestResetWithRunningValidator(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
+	t.Parallel()
+	r := newTestEnv(t)
 	notStarted := map[string]bool{"part-bob-0": true, "part-carol-0": true, "part-dave-0": true}
 	r.kubelet.InjectFaults(faults{NotStarted: notStarted})
 	r.apply("part", fourValidators+idleBuilder)

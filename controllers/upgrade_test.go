@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
@@ -165,15 +167,25 @@ func (r *testEnv) dial(network, validator string) (*nodeclient.Client, error) {
 	return nodeclient.Dial(r.t.Context(), r.kubelet.Address(pod), nodeclient.Options{})
 }
 
+func (r *testEnv) nodeStatus(pod *corev1.Pod) (message.Status, error) {
+	if pod == nil || r.kubelet.Address(pod) == "" {
+		return message.Status{}, errors.New("the node does not run")
+	}
+
+	c, err := nodeclient.Dial(r.t.Context(), r.kubelet.Address(pod), nodeclient.Options{})
+	if err != nil {
+		return message.Status{}, err
+	}
+	defer c.Close()
+
+	return c.Status(r.t.Context())
+}
+
 // nodeHeight returns the height of a node; 0: it does not respond.
 func (r *testEnv) nodeHeight(network, validator string) uint64 {
 	r.t.Helper()
-	c, err := r.dial(network, validator)
-	if err != nil {
-		return 0
-	}
-	defer c.Close()
-	status, err := c.Status(r.t.Context())
+
+	status, err := r.nodeStatus(r.pods(network)[validator])
 	if err != nil {
 		return 0
 	}
@@ -190,8 +202,7 @@ func TestUpgradeFromClaimTemplates(t *testing.T) {
 
 func testUpgradeFromClaimTemplates(t *testing.T, retain bool) {
 	t.Parallel()
-	r := newTestEnv(t)
-	r.stop()
+	r := newEnvWithoutOperator(t)
 	const previous = "posnet.example/node:previous"
 	const spec = singleValidator + activeBuilder + "  storage: {size: 5Gi, storageClassName: fast, whenDeleted: Delete}\n"
 	r.kubelet.InjectFaults(faults{MissingImage: previous})
@@ -230,11 +241,10 @@ func testUpgradeFromClaimTemplates(t *testing.T, retain bool) {
 // Release 8bc7d42 accepted any 64 hex digits as an account. They are invalid only for a new chain.
 func TestUpgradeWithInvalidAccount(t *testing.T) {
 	t.Parallel()
-	r := newTestEnv(t)
-	r.stop()
+	r := newEnvWithoutOperator(t)
 	account := `[{"account": "` + strings.Repeat("0", 64) + `", "balance": 1}]`
 	for _, name := range []string{"alpha", "new"} {
-		r.apply(name, singleValidator+activeBuilder+"  ledger: {accounts: "+account+"}\n")
+		r.apply(name, singleValidator+quietBuilder+"  ledger: {accounts: "+account+"}\n")
 	}
 
 	objects := slices.DeleteFunc(readManifests(t, "testdata/8bc7d42.yaml"), func(o *unstructured.Unstructured) bool {

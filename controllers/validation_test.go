@@ -20,8 +20,7 @@ const singleValidator = "  validators: [{name: alice, stake: 1}]\n"
 
 func TestInvalidManifests(t *testing.T) {
 	t.Parallel()
-	c := testkube.Shared()
-	r := &testEnv{t: t, client: c.Client, namespace: c.Namespace(t)}
+	r := newNamespaceEnv(t, testkube.Shared())
 	for name, tt := range map[string]struct{ network, spec, want string }{
 		"no validators":            {"alpha", "  validators: []\n", "spec.validators: Invalid value"},
 		"two alices":               {"alpha", "  validators: [{name: alice, stake: 1}, {name: alice, stake: 2}]\n", "duplicate entries"},
@@ -67,8 +66,7 @@ func TestInvalidManifests(t *testing.T) {
 
 func TestImmutableFields(t *testing.T) {
 	t.Parallel()
-	c := testkube.Shared()
-	r := &testEnv{t: t, client: c.Client, namespace: c.Namespace(t)}
+	r := newNamespaceEnv(t, testkube.Shared())
 	const immutable = "immutable; create a new network to change it"
 	spec := singleValidator + "  storage: {storageClassName: slow}\n"
 	r.apply("alpha", spec)
@@ -135,8 +133,7 @@ func (w *warningRecorder) recorded() []string {
 // A network that is created with the Go types has the same defaults as a manifest.
 func TestTypedClientDefaults(t *testing.T) {
 	t.Parallel()
-	c := testkube.Shared()
-	r := &testEnv{t: t, client: c.Client, namespace: c.Namespace(t)}
+	r := newNamespaceEnv(t, testkube.Shared())
 	alice := []v1alpha1.Validator{{Name: "alice", Stake: 1}}
 	for name, tt := range map[string]struct {
 		manifest string

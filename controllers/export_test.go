@@ -1,0 +1,7 @@
+package controllers
+
+import "github.com/posnet/posnet/controllers/internal/timing"
+
+func (o *Options) SetTiming(t timing.Overrides) { o.timing = t }
+
+func (o *Options) SetQueue(create func(string, rateLimiter) workQueue) { o.newQueue = create }
