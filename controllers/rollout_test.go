@@ -39,11 +39,20 @@ type podRecorder struct {
 func (r *testEnv) watchPods(network string) *podRecorder {
 	r.t.Helper()
 	b := &podRecorder{running: map[string]bool{}, done: make(chan struct{})}
-	for name := range r.pods(network) {
-		b.running[name] = true
+	namespace, selector := client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network}
+
+	var pods corev1.PodList
+	if err := r.client.List(r.t.Context(), &pods, namespace, selector); err != nil {
+		r.t.Fatal(err)
+	}
+	for _, p := range pods.Items {
+		b.running[p.Labels[resources.LabelValidator]] = true
 	}
 	b.minRunning = len(b.running)
-	w, err := r.client.Watch(context.Background(), &corev1.PodList{}, client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network})
+
+	// A watch without a version ends with an error if the cache of the API server is behind for some seconds.
+	from := &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: pods.ResourceVersion}}
+	w, err := r.client.Watch(context.Background(), &corev1.PodList{}, namespace, selector, from)
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -135,6 +135,15 @@ func (r *testServer) awaitReady() {
 		}
 		return nil
 	})
+
+	// The API server ignores the webhook until it has seen its CA.
+	invalid := r.newNetwork("bad", "  validators: [{name: c, stake: 1}]\n  builder: {when: \"1\"}\n")
+	await.NoError(r.t, "the API server calls the webhook", func() error {
+		if err := r.client.Create(r.t.Context(), invalid.DeepCopy(), client.DryRunAll); !apierrors.IsInvalid(err) {
+			return fmt.Errorf("an invalid rule: %w", err)
+		}
+		return nil
+	})
 }
 
 func (r *testServer) newNetwork(name, spec string) *v1alpha1.PosNetwork {
