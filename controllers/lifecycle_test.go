@@ -28,6 +28,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/freeport"
 )
@@ -163,10 +164,19 @@ func TestNoRequestsWhenIdle(t *testing.T) {
 // New blocks alone are not written before the interval has passed. Other changes are written at once.
 func TestStatusWriteRate(t *testing.T) {
 	t.Parallel()
+	t.Run("without staking", func(t *testing.T) { testStatusWriteRate(t, "") })
+	t.Run("with rewards", func(t *testing.T) {
+		suitetest.FullOnly(t, furtherCase)
+		testStatusWriteRate(t, "  staking: {epochBlocks: 1, downtime: {minSignedPercent: 0}}\n")
+	})
+}
+
+func testStatusWriteRate(t *testing.T, staking string) {
+	t.Parallel()
 	const interval = 10 * time.Second
 	r := newEnvWithoutOperator(t)
 	r.requests, r.stop = r.startManager(controllers.Options{StatusInterval: interval})
-	r.apply("alpha", twoValidators+activeBuilder)
+	r.apply("alpha", twoValidators+activeBuilder+staking)
 	r.awaitReady("alpha")
 	r.await("alpha", "there is a block", hasBlock)
 

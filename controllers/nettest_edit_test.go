@@ -79,6 +79,35 @@ func TestEditsWithoutEffect(t *testing.T) {
 	r.awaitVerdict("blocked", v1alpha1.VerdictFailed, "allowQuorumLoss")
 }
 
+// An edit that has passed its dry run ends the test if it is rejected later, or if a user edits the network first.
+func TestEditFailsAfterDryRun(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
+	t.Parallel()
+	const edit = "  network: alpha\n  steps: [{name: one, apply: {image: new}}]\n"
+	r := newTestEnv(t)
+	r.apply("alpha", singleValidator+idleBuilder)
+
+	failEdits := func(status int) {
+		r.requests.setFailure(func(q *http.Request) int {
+			isEdit := q.Method == http.MethodPatch && strings.HasSuffix(q.URL.Path, "/posnetworks/alpha")
+			if isEdit && !q.URL.Query().Has("dryRun") {
+				return status
+			}
+			return 0
+		})
+	}
+
+	failEdits(http.StatusForbidden)
+	r.createTest("rejected", edit)
+	r.awaitVerdict("rejected", v1alpha1.VerdictError, "the edit was rejected")
+
+	failEdits(http.StatusInternalServerError)
+	r.createTest("overtaken", edit)
+	r.awaitTest("overtaken", "it has begun", func(s *v1alpha1.PosTestStatus) bool { return len(s.Steps) > 0 })
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage })
+	r.awaitVerdict("overtaken", v1alpha1.VerdictError, "network alpha was edited during the test")
+}
+
 // After a test, the user's manifest reverts an edit and removes an edited validator, without force.
 func TestApplyAfterEdits(t *testing.T) {
 	suitetest.FullOnly(t, furtherCase)

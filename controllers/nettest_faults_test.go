@@ -153,7 +153,16 @@ func TestPodsEndDuringTest(t *testing.T) {
 	r.delete(r.pods("alpha")["alice"])
 	r.awaitVerdict("replaced", v1alpha1.VerdictError, "something other than the test restarted alice")
 
-	r.startTest("evicted", loaded)
+	r.createTest("recovered", shortTest) // alice must have her new pod before none is scheduled
+	r.awaitVerdict("recovered", v1alpha1.VerdictPassed, "")
+	r.kubelet.InjectFaults(faults{Unschedulable: true})
+	r.createTest("evicted", loaded)
+	r.awaitTest("evicted", "it reports why the load does not start", func(s *v1alpha1.PosTestStatus) bool {
+		return len(s.Conditions) > 0 && strings.Contains(s.Conditions[0].Message, "cannot be scheduled")
+	})
+
+	r.kubelet.InjectFaults(faults{})
+	r.awaitTest("evicted", "it runs", isInStep("one"))
 	if err := r.evict(r.pods("alpha")[""].Name); err != nil {
 		t.Fatal(err)
 	}

@@ -195,6 +195,22 @@ func TestRolloutAndHibernationJailNoValidator(t *testing.T) {
 	}
 }
 
+// The operator does not excuse a validator that it has not stopped.
+func TestJailedValidator(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", jailingSpec)
+	r.awaitUnpunished("alpha")
+
+	r.kubelet.InjectFaults(faults{NotStarted: map[string]bool{"alpha-dave-0": true}})
+	r.delete(r.pods("alpha")["dave"])
+	r.awaitWithBlocks("alpha", "dave is jailed", func(n *v1alpha1.PosNetwork) bool {
+		return n.Status.ValidatorStatuses[3].Staking.State == v1alpha1.ValidatorJailed
+	})
+	r.awaitEvent("alpha", "Warning Jailed: validator dave has signed too few blocks")
+}
+
 func TestDelegationAndBan(t *testing.T) {
 	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()

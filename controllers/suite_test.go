@@ -218,7 +218,7 @@ func (r *requestRecorder) RoundTrip(q *http.Request) (*http.Response, error) {
 }
 
 func errorResponse(q *http.Request, status int) *http.Response {
-	body := fmt.Sprintf(`{"kind":"Status","apiVersion":"v1","status":"Failure","message":"injected by the test","reason":"InternalError","code":%d}`, status)
+	body := fmt.Sprintf(`{"kind":"Status","apiVersion":"v1","status":"Failure","message":"injected by the test","code":%d}`, status)
 	return &http.Response{
 		Status: http.StatusText(status), StatusCode: status, Request: q, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: http.Header{"Content-Type": {"application/json"}}, Body: readCloser{strings.NewReader(body)}, ContentLength: int64(len(body)),

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -125,6 +126,23 @@ func TestDeleteWhileSaving(t *testing.T) {
 	if _, err := silent.Accept(); err == nil {
 		t.Error("a further node was tried for the deleted snapshot")
 	}
+}
+
+// A deleted snapshot does not keep waiting while that of another namespace is saved.
+func TestDeleteWhileWaiting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		deleted := posSnapshot("deleted")
+		r := newTestReconciler(t, interceptor.Funcs{})
+		r.slot <- struct{}{}
+		r.startSaving(t.Context(), deleted, stateSource{})
+		synctest.Wait()
+
+		r.cancelSaving(client.ObjectKeyFromObject(deleted))
+		synctest.Wait()
+		if len(r.saving) > 0 {
+			t.Errorf("the tasks are %v", r.saving)
+		}
+	})
 }
 
 // The newest block proves the state of a network that has lost its quorum.
