@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -173,6 +174,7 @@ func TestSearch(t *testing.T) {
 }
 
 func TestSearchSaysWhenItCannotKnow(t *testing.T) {
+	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)

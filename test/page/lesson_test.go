@@ -29,7 +29,7 @@ const (
 // The reasons why a test belongs to the second tier.
 const (
 	lessons      = "the lessons"
-	pageVariants = "the page with further networks and long chains"
+	pageVariants = "further cases in the browser"
 )
 
 // devices are the host names by which the browser reaches a node. Each has its own storage, and is no secure

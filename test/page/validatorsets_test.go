@@ -34,10 +34,10 @@ func changingChain(blocks int) *testchain.Chain {
 }
 
 func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
+	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
-	blocks := suitetest.ByTier(600, 2000)
-	replaced := blocks / 3 // near the first change of the validator
+	const blocks = 2000
 
 	p := newTab(t)
 	c := changingChain(blocks)
@@ -53,7 +53,7 @@ func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
 	p.open(fmt.Sprintf("%s#/draw/%d", x.url, blocks))
 	p.awaitText("Why did carol win.*Recomputed in your browser")
 	t.Logf("the page loaded %d certificates", loaded.Load())
-	if loaded.Load() > int64(blocks/10) {
+	if loaded.Load() > blocks/10 {
 		t.Errorf("the page loaded %d certificates for %d changes", loaded.Load(), blocks)
 	}
 
@@ -61,8 +61,8 @@ func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
 	var file string
 	p.must(fmt.Sprintf(`
 		const node = await (await import("./client.js")).connect();
-		await Promise.all([%[1]d + 3, 1, %[1]d + 2, 3, %[1]d + 4].map((height) => node.verifyBlock(height)));
-		return node.proofFile("%[2]s");`, replaced, c.Blocks[replaced+33].Records[0].ID()), &file)
+		await Promise.all([670, 1, 669, 3, 671].map((height) => node.verifyBlock(height)));
+		return node.proofFile("%s");`, c.Blocks[700].Records[0].ID()), &file)
 
 	var proof light.InclusionProof
 	if err := json.Unmarshal([]byte(file), &proof); err != nil {

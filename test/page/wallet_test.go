@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -66,6 +67,7 @@ func TestLostConnectionIsNotADrop(t *testing.T) {
 }
 
 func TestStaleDataLooksStale(t *testing.T) {
+	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)
