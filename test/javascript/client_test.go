@@ -1,6 +1,7 @@
 package javascript_test
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -26,9 +27,8 @@ func serveControl(t *testing.T, network *inprocess.Network) string {
 		routes.HandleFunc("POST /start/"+strconv.Itoa(i), func(http.ResponseWriter, *http.Request) { node.Start() })
 	}
 
-	routes.HandleFunc("POST /isolate/0", func(w http.ResponseWriter, r *http.Request) {
-		faults := message.Faults{Test: "cut", Disconnect: network.Design.Names()[1:], Duration: message.MaxFaultDuration}
-		if _, err := network.Nodes[0].Dial().SetFaults(r.Context(), network.Design.Authority, faults); err != nil {
+	routes.HandleFunc("POST /isolate/0", func(w http.ResponseWriter, _ *http.Request) {
+		if err := isolateFirstNode(t.Context(), network); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	})
@@ -43,6 +43,29 @@ func serveControl(t *testing.T, network *inprocess.Network) string {
 	t.Cleanup(server.Close)
 
 	return server.URL
+}
+
+// isolateFirstNode disconnects the first node from the others until it stops. It renews the order, which would expire
+// under a slow script.
+func isolateFirstNode(ctx context.Context, network *inprocess.Network) error {
+	api := network.Nodes[0].Dial()
+	order := func() error {
+		faults := message.Faults{Test: "cut", Disconnect: network.Design.Names()[1:], Duration: message.MaxFaultDuration}
+		_, err := api.SetFaults(ctx, network.Design.Authority, faults)
+		return err
+	}
+
+	if err := order(); err != nil {
+		return err
+	}
+
+	go func() {
+		for order() == nil {
+			time.Sleep(message.MaxFaultDuration / 6)
+		}
+	}()
+
+	return nil
 }
 
 // pruneOldestBlock changes the data of a stopped node. A running one prunes only after a thousand blocks.
