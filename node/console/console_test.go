@@ -15,7 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
@@ -30,7 +30,7 @@ const testTimeout = await.Timeout
 
 func start(t testing.TB, f *fakeBackend, o console.Options) (address string, stop func()) {
 	t.Helper()
-	l := virtualnet.Listen(t)
+	l := virtualtest.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
 	go func() { stopped <- console.New(f, o).Serve(ctx, l) }()
@@ -63,7 +63,7 @@ type testClient struct {
 
 func connect(t *testing.T, address string) *testClient {
 	t.Helper()
-	c, err := virtualnet.Dial(t.Context(), "tcp", address)
+	c, err := virtualtest.Dial(t.Context(), "tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,7 @@ func eventually(t testing.TB, what string, holds func() bool) {
 }
 
 func TestGuestPlays(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		p := connect(t, serve(t, f, console.Options{}))
 		p.expect("Enter token balance:")
@@ -293,7 +293,7 @@ func TestSessionsEndAndLeaveTheDraw(t *testing.T) {
 }
 
 func TestIdleSessionEnds(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		p := connect(t, serve(t, f, console.Options{IdleTimeout: 50 * time.Millisecond}))
 		p.expect("Enter token balance:")
@@ -304,7 +304,7 @@ func TestIdleSessionEnds(t *testing.T) {
 }
 
 func TestShutdownEndsSessions(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		address, stop := start(t, f, console.Options{})
 		p := connect(t, address)
@@ -321,7 +321,7 @@ func TestShutdownEndsSessions(t *testing.T) {
 
 // A client that does not read is disconnected when its queue is full. Others are not affected.
 func TestSlowReaderIsDropped(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		address := serve(t, f, console.Options{WriteTimeout: time.Hour})
 		slow, other := connect(t, address), connect(t, address)
@@ -341,7 +341,7 @@ func TestSlowReaderIsDropped(t *testing.T) {
 
 // A client that does not read is disconnected after a timeout, even if its queue never fills up.
 func TestWriteTimeout(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		for range 100 {
 			f.commit(alice, 0)
@@ -354,7 +354,7 @@ func TestWriteTimeout(t *testing.T) {
 }
 
 func TestChainIsPrinted(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		for range 130 {
 			f.commit(alice, 0)
@@ -390,7 +390,7 @@ func TestChainIsPrinted(t *testing.T) {
 
 // After state sync, the earliest block is the next one.
 func TestChainAfterStateSync(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		f.commit(alice, 0)
 		f.earliest = 2
@@ -408,7 +408,7 @@ func TestChainAfterStateSync(t *testing.T) {
 }
 
 func TestEmptyChainIsPrinted(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		p := connect(t, serve(t, newFakeBackend(), console.Options{ChainInterval: time.Millisecond}))
 		p.expect("Enter token balance:\n[]\n")
 	})
@@ -460,7 +460,7 @@ func TestRejectedReading(t *testing.T) {
 }
 
 func TestTooManySessions(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		address := serve(t, f, console.Options{MaxSessions: 1})
 		first := connect(t, address)
@@ -478,7 +478,7 @@ func TestTooManySessions(t *testing.T) {
 // A further person gets the place of one at the same address who typed nothing for a
 // while.
 func TestIdleSessionIsReplaced(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		address := serve(t, f, console.Options{MaxSessions: 2, ReplaceAfter: 50 * time.Millisecond})
 		idle, busy := connect(t, address), connect(t, address)

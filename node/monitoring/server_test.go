@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/monitoring"
 )
 
@@ -22,7 +22,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func serve(t *testing.T, ready monitoring.Ready) (address string) {
 	t.Helper()
-	l := virtualnet.Listen(t)
+	l := virtualtest.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	registry := prometheus.NewRegistry()
@@ -39,7 +39,7 @@ func serve(t *testing.T, ready monitoring.Ready) (address string) {
 
 func get(t *testing.T, url string) (status int, body string) {
 	t.Helper()
-	transport := &http.Transport{DisableKeepAlives: true, DialContext: virtualnet.Dial}
+	transport := &http.Transport{DisableKeepAlives: true, DialContext: virtualtest.Dial}
 	client := http.Client{Timeout: time.Minute, Transport: transport}
 	response, err := client.Get(url)
 	if err != nil {
@@ -76,10 +76,10 @@ func TestEndpoints(t *testing.T) {
 
 // Idle connections do not block a probe.
 func TestProbeDespiteIdleConnections(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		address := serve(t, func(context.Context) (string, error) { return "", nil })
 		for range 320 {
-			c, err := virtualnet.Dial(t.Context(), "tcp", address)
+			c, err := virtualtest.Dial(t.Context(), "tcp", address)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -9,14 +9,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 )
 
 // A canceled dial does not wait for a peer that completes TLS but sends no HTTP response.
 func TestDialCanceledDuringUpgrade(t *testing.T) {
 	node := newNode(t, 0, nil)
 
-	listener := tls.NewListener(virtualnet.Listen(t), node.tls)
+	listener := tls.NewListener(virtualtest.Listen(t), node.tls)
 	defer listener.Close()
 
 	ctx, cancel := context.WithCancel(t.Context())

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 )
 
 // faultDialer dials for a node and records the connections, so that a test can cut or freeze them.
@@ -19,7 +19,7 @@ type faultDialer struct {
 }
 
 func (w *faultDialer) dial(ctx context.Context, _, address string) (net.Conn, error) {
-	c, err := virtualnet.Dial(ctx, "tcp", address)
+	c, err := virtualtest.Dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +146,7 @@ func TestRestart(t *testing.T) {
 
 // TestIdleTimeout: both sides close a connection to a silent peer and reconnect.
 func TestIdleTimeout(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		times := defaultTimeouts
 		a, b, w := newFaultyPair(t, times)
 		downs := a.eventCount(b, "down") + b.eventCount(a, "down")
@@ -165,7 +165,7 @@ func TestIdleTimeout(t *testing.T) {
 
 // TestIdleAndBusyLinksStayUp: a link without messages and one with a slow Handler do not time out.
 func TestIdleAndBusyLinksStayUp(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		times := defaultTimeouts
 		busy := make(chan struct{})
 		a := newNodeWithTimeouts(t, times, 0, func(c *Config) { c.Allowed = allow(1) })
@@ -251,7 +251,7 @@ func TestSlowReader(t *testing.T) {
 // TestStalledWrite: a connection on which writes block for too long is closed, even if the queue
 // has room.
 func TestStalledWrite(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		release := make(chan struct{})
 		defer close(release)
 		a := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })

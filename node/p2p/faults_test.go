@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -63,7 +63,7 @@ func TestDisconnectedLinkIsSilent(t *testing.T) {
 
 // TestDelayedMessages checks that delayed messages are late and in order, even if the delay ends.
 func TestDelayedMessages(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		nodes := newNetwork(t, 2, nil)
 		waitAllUp(t, nodes)
 		a, b := nodes[0], nodes[1]

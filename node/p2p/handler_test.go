@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -151,7 +151,7 @@ func TestNotificationsAreOrdered(t *testing.T) {
 // TestReplacedLinkDeliversFirst: messages of a new link are delivered after the last message of the
 // link that it replaces.
 func TestReplacedLinkDeliversFirst(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		node := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
 		var entered atomic.Int32
 		second := make(chan struct{})

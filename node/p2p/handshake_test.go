@@ -7,7 +7,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )
@@ -94,7 +94,7 @@ func checkCloseFrame(t *testing.T, row int, closed *websocket.CloseError) {
 }
 
 func TestListenerRefuses(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		node := newNode(t, 0, func(c *Config) { c.Allowed = allow(0, 1) }) // its own key is a validator's, too
 		node.Start()
 		for row, c := range rejectionCases {
@@ -114,7 +114,7 @@ func TestListenerRefuses(t *testing.T) {
 func TestDialerRefuses(t *testing.T) {
 	for row, c := range rejectionCases {
 		t.Run(c.name, func(t *testing.T) {
-			virtualnet.Test(t, func(t *testing.T) {
+			virtualtest.Test(t, func(t *testing.T) {
 				other := newRawListener(t, rejectionKey(row))
 				node := newNode(t, 0, func(c *Config) {
 					c.Peers = []Peer{peerOf(1, other.Listener.Addr())}
@@ -133,7 +133,7 @@ func TestDialerRefuses(t *testing.T) {
 }
 
 func TestUnknownAndUnexpectedKeys(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		node := newNode(t, 0, func(c *Config) { c.Allowed = allow(1) })
 		node.Start()
 		r := dialRaw(t, node.Addr(), 5)

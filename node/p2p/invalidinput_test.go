@@ -15,12 +15,12 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/internal/suitetest"
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 )
 
 func dialTCP(t *testing.T, address net.Addr) net.Conn {
 	t.Helper()
-	c, err := virtualnet.Dial(t.Context(), "tcp", address.String())
+	c, err := virtualtest.Dial(t.Context(), "tcp", address.String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func dialTLS(t *testing.T, address net.Addr) net.Conn {
 // TestInvalidInput: the node responds to invalid input or closes the connection, and existing links
 // are not affected.
 func TestInvalidInput(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		nodes := newNetwork(t, 2, nil)
 		waitAllUp(t, nodes)
 		address := nodes[0].Addr()
@@ -76,7 +76,7 @@ func TestInvalidInput(t *testing.T) {
 				t.Errorf("%s (seed %d): the response is %q (%v), want %q in it", c.name, seed, response, err, c.want)
 			}
 		}
-		dialer := websocket.Dialer{TLSClientConfig: testTLS(t, 1), NetDialContext: virtualnet.Dial}
+		dialer := websocket.Dialer{TLSClientConfig: testTLS(t, 1), NetDialContext: virtualtest.Dial}
 		if _, response, err := dialer.Dial("wss://"+address.String()+"/ws", nil); err == nil || response.StatusCode != http.StatusNotFound {
 			t.Errorf("a websocket elsewhere than at %s: %v", endpointPath, err)
 		}
@@ -91,7 +91,7 @@ func TestInvalidInput(t *testing.T) {
 // TestInvalidMessagesFromValidator: a validator that violates the protocol receives the reason and
 // loses its link. Other peers are not affected.
 func TestInvalidMessagesFromValidator(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		node := newNode(t, 0, func(c *Config) { c.Allowed = allow(1, 2) })
 		node.Start()
 		good := dialRaw(t, node.Addr(), 2)
@@ -151,7 +151,7 @@ func TestInvalidMessagesFromValidator(t *testing.T) {
 // TestPendingConnectionLimit: the number of connections without a completed handshake is limited,
 // and they time out.
 func TestPendingConnectionLimit(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		node := newNodeWithTimeouts(t, defaultTimeouts, 0, func(c *Config) { c.Allowed = allow(1) })
 		node.Start()
 		friend := newNode(t, 1, func(c *Config) { c.Peers = []Peer{peerOf(0, node.Addr())} })
@@ -191,7 +191,7 @@ func isTimeout(err error) bool {
 // TestHandshakeTimeout: a peer that stops during the handshake receives the reason and is
 // disconnected.
 func TestHandshakeTimeout(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		node := newNodeWithTimeouts(t, defaultTimeouts, 0, func(c *Config) { c.Allowed = allow(1) })
 		node.Start()
 		for _, c := range []struct {

@@ -16,7 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )
@@ -155,7 +155,7 @@ func TestSanitizeError(t *testing.T) {
 // not count.
 func TestPendingLimit(t *testing.T) {
 	rejected := make(chan net.Addr, 10)
-	g := newPendingLimiter(virtualnet.Listen(t), func(a net.Addr) { rejected <- a })
+	g := newPendingLimiter(virtualtest.Listen(t), func(a net.Addr) { rejected <- a })
 	defer g.Close()
 	accept := func() *conn {
 		dialTCP(t, g.Addr())
@@ -190,13 +190,13 @@ func TestPendingLimit(t *testing.T) {
 
 // TestAcceptRate: clients that connect repeatedly do not exhaust the CPU.
 func TestAcceptRate(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
-		g := newPendingLimiter(virtualnet.Listen(t), func(net.Addr) {})
+	virtualtest.Test(t, func(t *testing.T) {
+		g := newPendingLimiter(virtualtest.Listen(t), func(net.Addr) {})
 		defer g.Close()
 		const beyond = 200 // connections after the burst
 		go func() {
 			for range maxPending + beyond {
-				if c, err := virtualnet.Dial(t.Context(), "tcp", g.Addr().String()); err == nil {
+				if c, err := virtualtest.Dial(t.Context(), "tcp", g.Addr().String()); err == nil {
 					c.Close()
 				}
 			}

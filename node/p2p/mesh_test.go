@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -52,7 +52,7 @@ func TestMessageOrder(t *testing.T) {
 }
 
 func TestPeersAndSend(t *testing.T) {
-	stranger := virtualnet.Listen(t)
+	stranger := virtualtest.Listen(t)
 	nodes := newNetwork(t, 2, func(n int, c *Config) {
 		if n == 0 {
 			c.Peers = append(c.Peers, peerOf(7, stranger.Addr()))
@@ -100,7 +100,7 @@ func TestPeersAndSend(t *testing.T) {
 }
 
 func TestCloseNotifiesBothSides(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		nodes := newNetwork(t, 2, nil)
 		waitAllUp(t, nodes)
 		began := time.Now()
@@ -135,7 +135,7 @@ func TestCloseWithoutStart(t *testing.T) {
 }
 
 func TestNewValidatesConfig(t *testing.T) {
-	taken := virtualnet.Listen(t)
+	taken := virtualtest.Listen(t)
 	defer taken.Close()
 	good := func() Config {
 		return Config{Key: testKey(0), Network: testNetwork, Name: "n", Listen: "127.0.0.1:0", Handler: &recorder{}}
@@ -171,7 +171,7 @@ func TestNewValidatesConfig(t *testing.T) {
 // TestAllowedPeerNotInConfig: a validator that no config contains can connect to all nodes as long
 // as it is allowed.
 func TestAllowedPeerNotInConfig(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		newcomer := testKey(9).Public()
 		var mu sync.Mutex
 		allowed := true

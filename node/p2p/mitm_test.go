@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 )
 
 // mitmDialer is an attacker on the network that forwards connections between two nodes and has no
@@ -24,7 +24,7 @@ func (r *mitmDialer) setTamper(attack func([]byte) []byte) {
 }
 
 func (r *mitmDialer) dial(ctx context.Context, _, address string) (net.Conn, error) {
-	c, err := virtualnet.Dial(ctx, "tcp", address)
+	c, err := virtualtest.Dial(ctx, "tcp", address)
 	return &mitmConn{Conn: c, mitmDialer: r}, err
 }
 
@@ -58,7 +58,7 @@ func TestManInTheMiddle(t *testing.T) {
 		"cut in half": func(sent []byte) []byte { return sent[:len(sent)/2] },
 	} {
 		t.Run(name, func(t *testing.T) {
-			virtualnet.Test(t, func(t *testing.T) {
+			virtualtest.Test(t, func(t *testing.T) {
 				between := &mitmDialer{}
 				a := newNodeWithTimeouts(t, defaultTimeouts, 0, func(c *Config) { c.Allowed = allow(1) })
 				b := newNodeWithTimeouts(t, defaultTimeouts, 1, func(c *Config) { c.Peers, c.Dial = []Peer{peerOf(0, a.Addr())}, between.dial })

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 )
 
 // newNodeWithPeers returns a node that was created with a number of peers, but dials none of them.
@@ -25,7 +25,7 @@ func newNodeWithPeers(t *testing.T, n, peers int) *testNode {
 }
 
 func TestBothEndsAgreeOnPacing(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		for _, c := range []struct {
 			dialerPeers, listenerPeers int
 			heartbeat                  time.Duration

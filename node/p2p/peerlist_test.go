@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -30,7 +30,7 @@ func (n *testNode) setPeers(t testing.TB, peers ...*testNode) {
 // TestAddAndRemovePeer: an unknown node is rejected. It connects once all nodes have it in their
 // lists, and is disconnected once none has.
 func TestAddAndRemovePeer(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		nodes := newNetwork(t, 2, nil)
 		waitAllUp(t, nodes)
 		newcomer := newNode(t, 7, func(c *Config) { c.Peers = []Peer{peerOf(0, nodes[0].Addr()), peerOf(1, nodes[1].Addr())} })
@@ -96,7 +96,7 @@ func TestPeerAddressChange(t *testing.T) {
 		if address == gone.Address && ctx.Err() == nil {
 			dials.Add(1)
 		}
-		return virtualnet.Dial(ctx, network, address)
+		return virtualtest.Dial(ctx, network, address)
 	}
 
 	address := reserveAddress(t)
@@ -166,7 +166,7 @@ func TestInvalidPeerListIsRejected(t *testing.T) {
 // TestSetPeersDoesNotBlock: SetPeers returns at once, even if a handshake hangs, or the mesh has
 // not started or is closed.
 func TestSetPeersDoesNotBlock(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		mute := newRawListener(t, 1)
 		node := newNode(t, 0, func(c *Config) { c.Peers = []Peer{peerOf(1, mute.Listener.Addr())} })
 		other := newNode(t, 2, func(c *Config) { c.Allowed = allow(0) })
@@ -204,7 +204,7 @@ func TestRandomPeerLists(t *testing.T) {
 		nodes := make([]*testNode, size)
 		var listeners []net.Listener
 		for range size {
-			listeners = append(listeners, virtualnet.Listen(t))
+			listeners = append(listeners, virtualtest.Listen(t))
 		}
 		for n := range nodes {
 			nodes[n] = newNodeWithTimeouts(t, times, n, func(c *Config) { c.Listener = listeners[n] })

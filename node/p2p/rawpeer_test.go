@@ -11,7 +11,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 )
 
 // rawPeer is one end of a connection on which a test reads and writes messages directly.
@@ -33,7 +33,7 @@ func testTLS(t testing.TB, n int) *tls.Config {
 // dialRaw dials as key number n.
 func dialRaw(t testing.TB, address net.Addr, n int) *rawPeer {
 	t.Helper()
-	d := websocket.Dialer{TLSClientConfig: testTLS(t, n), NetDialContext: virtualnet.Dial}
+	d := websocket.Dialer{TLSClientConfig: testTLS(t, n), NetDialContext: virtualtest.Dial}
 	ws, _, err := d.Dial("wss://"+address.String()+endpointPath, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -88,7 +88,7 @@ type rawListener struct {
 // newRawListener listens as key number n.
 func newRawListener(t testing.TB, n int) *rawListener {
 	l := &rawListener{peers: make(chan *rawPeer, 100)}
-	l.Server = &httptest.Server{Listener: virtualnet.Listen(t), Config: &http.Server{}}
+	l.Server = &httptest.Server{Listener: virtualtest.Listen(t), Config: &http.Server{}}
 	l.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var upgrader websocket.Upgrader
 		if ws, err := upgrader.Upgrade(w, r, nil); err == nil {

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/internal/suitetest"
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 )
 
 // dialBarrier synchronizes the dials of several nodes: each waits briefly for the others.
@@ -253,7 +253,7 @@ func TestNewLinkFromRestartedPeer(t *testing.T) {
 	for own := range 2 {
 		for _, dialed := range []bool{true, false} {
 			t.Run(fmt.Sprintf("key %d, dialed %v", own, dialed), func(t *testing.T) {
-				virtualnet.Test(t, func(t *testing.T) { testRestartedPeer(t, own, dialed) })
+				virtualtest.Test(t, func(t *testing.T) { testRestartedPeer(t, own, dialed) })
 			})
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/freeport"
@@ -148,7 +148,7 @@ func newNodeWithTimeouts(t testing.TB, times timeoutConfig, n int, change func(*
 	t.Helper()
 	node := &testNode{recorder: &recorder{}, key: testKey(n).Public(), logs: &logBuffer{}, registry: prometheus.NewRegistry()}
 	c := Config{
-		Key: testKey(n), Network: testNetwork, Name: fmt.Sprintf("node-%d", n), Dial: virtualnet.Dial,
+		Key: testKey(n), Network: testNetwork, Name: fmt.Sprintf("node-%d", n), Dial: virtualtest.Dial,
 		Handler: node.recorder, Metrics: node.registry,
 		Logger: slog.New(slog.NewTextHandler(node.logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}
@@ -156,7 +156,7 @@ func newNodeWithTimeouts(t testing.TB, times timeoutConfig, n int, change func(*
 		change(&c)
 	}
 	if c.Listen == "" && c.Listener == nil {
-		c.Listener = virtualnet.Listen(t)
+		c.Listener = virtualtest.Listen(t)
 	}
 
 	mesh, err := newMesh(c, times)
@@ -193,7 +193,7 @@ func newNetwork(t testing.TB, size int, change func(n int, c *Config)) []*testNo
 	t.Helper()
 	listeners := make([]net.Listener, size)
 	for n := range listeners {
-		listeners[n] = virtualnet.Listen(t)
+		listeners[n] = virtualtest.Listen(t)
 	}
 	nodes := make([]*testNode, size)
 	for n := range nodes {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/types"
 )
@@ -43,7 +43,7 @@ func TestIdleConnectionsAreReplaced(t *testing.T) {
 
 // A client that keeps requesting the full pool and reads no response does not delay other clients.
 func TestSlowReaderDoesNotDelayOthers(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		for i := range 10_000 {
 			r := &types.Record{Type: types.Transfer, Time: f.tick(), Sender: types.Genesis, Receiver: types.KeyedAccount(f.key.Public()), Amount: uint64(i + 1)}
@@ -71,7 +71,7 @@ func TestSlowReaderDoesNotDelayOthers(t *testing.T) {
 
 // Clients that send the start of a large frame and stop do not block the frames of others.
 func TestStalledFramesAreReplaced(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		// A stalled frame does not time out before a waiting one is rejected.
 		address := serve(t, newFakeBackend(), rpc.Options{QueueTimeout: testTimeout / 2, FrameTimeout: attackTimeout})
 		for range 16 {
@@ -105,7 +105,7 @@ func TestWaitingRequestsReleaseFrameSlots(t *testing.T) {
 		"merges behind an unfinished request": {merge(slow), merge(1) + padding},
 	} {
 		t.Run(name, func(t *testing.T) {
-			virtualnet.Test(t, func(t *testing.T) {
+			virtualtest.Test(t, func(t *testing.T) {
 				f, finish := newFakeBackend(), make(chan struct{})
 				f.onMerge = func(records []*types.Record) error {
 					if records[0].Amount == slow {
@@ -132,7 +132,7 @@ func TestWaitingRequestsReleaseFrameSlots(t *testing.T) {
 
 // The server sends the reason to a client whose connection is replaced.
 func TestReplacedConnection(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		address := serve(t, newFakeBackend(), rpc.Options{MaxConnections: 1, ReplaceAfter: time.Second})
 		first := connect(t, address)
 		first.request(`{"op":"pool"}`)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
@@ -138,7 +138,7 @@ func TestJoinFullNetwork(t *testing.T) {
 }
 
 func TestIdleGuestLeaves(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f, address := serveGuests(t, 1, 0, 50*time.Millisecond)
 		ws := connect(t, address)
 		ws.request(fmt.Sprintf(joinRequest, 100, 60))

@@ -15,7 +15,7 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -64,7 +64,7 @@ func TestPipelining(t *testing.T) {
 // MaxInFlightRequests limits the concurrent requests of a connection. The server does not read
 // further ones.
 func TestMergeWindow(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		arrived, gate := make(chan struct{}, 100), make(chan struct{})
 		f.onMerge = func([]*types.Record) error {
@@ -90,7 +90,7 @@ func TestMergeWindow(t *testing.T) {
 }
 
 func TestRateLimit(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		s := connect(t, serve(t, newFakeBackend(), rpc.Options{QueriesPerSecond: 1}))
 		for i := range 6 {
 			s.send(fmt.Sprintf(`{"op":"pool","id":%d}`, i))
@@ -111,7 +111,7 @@ func TestRateLimit(t *testing.T) {
 }
 
 func TestTooManyConnections(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		address := serve(t, newFakeBackend(), rpc.Options{MaxConnections: 1})
 		first := connect(t, address)
 		first.request(`{"op":"pool"}`)
@@ -159,7 +159,7 @@ func gather(t *testing.T, r prometheus.Gatherer, name string, labels ...string) 
 
 // The server disconnects a client that does not read its responses.
 func TestSlowResponseReader(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		for range 20 {
 			f.commitRecords(20)
@@ -183,7 +183,7 @@ func TestSlowResponseReader(t *testing.T) {
 
 // The server disconnects a subscriber that does not read. Other subscribers are not affected.
 func TestSlowSubscriber(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		metrics := prometheus.NewRegistry()
 		address := serve(t, f, rpc.Options{Registerer: metrics})
@@ -207,7 +207,7 @@ func TestSlowSubscriber(t *testing.T) {
 // A subscriber that was disconnected receives none of the events that waited for it. Otherwise a client
 // could keep its connection by reading them slowly.
 func TestDisconnectedSubscriber(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		metrics := prometheus.NewRegistry()
 		s := connect(t, serve(t, f, rpc.Options{Registerer: metrics}))
@@ -244,7 +244,7 @@ func (f *fakeBackend) commitRecords(n int) {
 }
 
 func TestIdleTimeout(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		address := serve(t, newFakeBackend(), rpc.Options{PingInterval: 40 * time.Millisecond, IdleTimeout: 2 * time.Second})
 
 		// A client that only responds to pings stays connected.
@@ -282,7 +282,7 @@ func TestIdleTimeout(t *testing.T) {
 }
 
 func TestStalledFrame(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		address := serve(t, newFakeBackend(), rpc.Options{PingInterval: 5 * time.Millisecond, FrameTimeout: 50 * time.Millisecond})
 		s := connect(t, address)
 		header := append([]byte{0x81, 0x80 | 127}, binary.BigEndian.AppendUint64(nil, 1<<20)...)
@@ -295,7 +295,7 @@ func TestStalledFrame(t *testing.T) {
 
 // A server that stops sends close frames, and waits neither for merges nor for idle connections.
 func TestShutdown(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		started := make(chan struct{})
 		f.onMerge = func([]*types.Record) error {
@@ -305,7 +305,7 @@ func TestShutdown(t *testing.T) {
 		}
 		address, stop := start(t, f, rpc.Options{})
 		busy, idle := connect(t, address), connect(t, address)
-		raw, err := virtualnet.Dial(t.Context(), "tcp", address)
+		raw, err := virtualtest.Dial(t.Context(), "tcp", address)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -320,7 +320,7 @@ func TestShutdown(t *testing.T) {
 			}
 		}
 		eventually(t, "the port is closed", func() bool {
-			c, err := virtualnet.Dial(t.Context(), "tcp", address)
+			c, err := virtualtest.Dial(t.Context(), "tcp", address)
 			if err == nil {
 				c.Close()
 			}
@@ -331,7 +331,7 @@ func TestShutdown(t *testing.T) {
 
 // A server that stops does not wait for a client that reads a large response slowly.
 func TestShutdownEndsLargeResponse(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		f := newFakeBackend()
 		f.commitRecords(40_000) // more than the buffers of a connection
 		address, stop := start(t, f, rpc.Options{})

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/internal/fairqueue"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -39,13 +39,13 @@ func (p poolBackend) WaitBlock(ctx context.Context, _ uint64) error {
 // If a shared resource is exhausted, a request fails after QueueTimeout and succeeds once the
 // resource is available. Requests that do not need it succeed meanwhile.
 func TestResourceLimits(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		node := poolBackend{}
 		for i := range 100 {
 			r := &types.Record{Type: types.Transfer, Sender: types.Genesis, Receiver: types.Account{}, Amount: uint64(i + 1)}
 			node.records = append(node.records, r.Finalize())
 		}
-		l := virtualnet.Listen(t)
+		l := virtualtest.Listen(t)
 		s := New(node, Options{QueueTimeout: 10 * time.Millisecond})
 		ctx, cancel := context.WithCancel(context.Background())
 		stopped := make(chan error, 1)
@@ -56,7 +56,7 @@ func TestResourceLimits(t *testing.T) {
 				t.Errorf("Serve: %v", err)
 			}
 		}()
-		dialer := websocket.Dialer{NetDialContext: virtualnet.Dial}
+		dialer := websocket.Dialer{NetDialContext: virtualtest.Dial}
 		ws, _, err := dialer.Dial("ws://"+l.Addr().String()+"/ws", nil)
 		if err != nil {
 			t.Fatal(err)

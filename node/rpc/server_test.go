@@ -9,7 +9,7 @@ import (
 	"github.com/gorilla/websocket"
 	"go.uber.org/goleak"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/rpc"
 )
 
@@ -29,7 +29,7 @@ func serve(t *testing.T, backend rpc.Backend, o rpc.Options) string {
 
 func start(t testing.TB, backend rpc.Backend, o rpc.Options) (address string, stop func()) {
 	t.Helper()
-	l := virtualnet.Listen(t)
+	l := virtualtest.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
 	go func() { stopped <- rpc.New(backend, o).Serve(ctx, l) }()
@@ -46,7 +46,7 @@ func start(t testing.TB, backend rpc.Backend, o rpc.Options) (address string, st
 	}
 }
 
-var dialer = websocket.Dialer{NetDialContext: virtualnet.Dial}
+var dialer = websocket.Dialer{NetDialContext: virtualtest.Dial}
 
 // testClient is a websocket client for text frames.
 type testClient struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/posnet/posnet/internal/virtualnet"
+	"github.com/posnet/posnet/internal/virtualtest"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -138,7 +138,7 @@ func TestResubscribeGetsNoEventOfPreviousStream(t *testing.T) {
 }
 
 func TestStreamStopsForSubscriberThatDoesNotRead(t *testing.T) {
-	virtualnet.Test(t, func(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
 		const blocks = 1000 // of 0.9 MB in JSON: far more than the buffers of a socket
 
 		f := &observedBackend{fakeBackend: newFakeBackend()}

@@ -1,8 +1,8 @@
-// Package virtualnet lets a test of a server run in virtual time. A goroutine that waits for a socket stops the clock
+// Package virtualtest lets a test of a server run in virtual time. A goroutine that waits for a socket stops the clock
 // of testing/synctest, so the connections of such a test are in memory.
 //
 // Listen and Dial use TCP in other tests, so the same helpers serve both kinds.
-package virtualnet
+package virtualtest
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package virtualnet
+package virtualtest
 
 import (
 	"bytes"
