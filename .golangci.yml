@@ -255,6 +255,7 @@ linters:
             - github.com/posnet/posnet/api
             - github.com/posnet/posnet/client
             - github.com/posnet/posnet/controllers/conditions
+            - github.com/posnet/posnet/controllers/internal/timing
             - github.com/posnet/posnet/controllers/topology
             - github.com/posnet/posnet/controllers/stakesync
             - github.com/posnet/posnet/controllers/testrun

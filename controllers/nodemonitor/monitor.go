@@ -41,7 +41,7 @@ const (
 // Monitor polls networks in the background. It is a manager.Runnable of controller-runtime. Its
 // methods are safe for concurrent use and do not block.
 type Monitor struct {
-	timingHolder
+	timingHolder //nolint:unused // package timing reads it
 
 	slots chan struct{} // one per network that is being polled
 

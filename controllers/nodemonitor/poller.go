@@ -53,7 +53,7 @@ type Options struct {
 // Poller polls the nodes of one network. It keeps one connection to each. It must not be used
 // concurrently.
 type Poller struct {
-	timingHolder
+	timingHolder //nolint:unused // package timing reads it
 
 	options Options
 	network Network
@@ -74,7 +74,7 @@ type Poller struct {
 }
 
 // timingHolder has an unexported name, so that the fields that embed it have one.
-type timingHolder = timing.Holder
+type timingHolder = timing.Holder //nolint:unused // package timing reads the fields
 
 // NewPoller returns a poller without connections.
 func NewPoller(o Options) *Poller { return &Poller{options: o} }

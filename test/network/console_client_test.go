@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -68,6 +69,8 @@ func dialConsole(t *testing.T, address string, onOutput func(p *consoleClient)) 
 // runConsoleProgram connects to a console with a program such as nc.
 func runConsoleProgram(t *testing.T, name string, args ...string) *consoleClient {
 	t.Helper()
+	suitetest.DependOnSources(t)
+
 	c := exec.Command(name, args...)
 	in, err := c.StdinPipe()
 	if err != nil {

@@ -107,7 +107,8 @@ func checkPageInNode(t *testing.T, examples []example) {
 		suitetest.SkipMissing(t, "node is not installed: install Node 20.19 or later")
 	}
 
-	// The copy makes the test cache see the sources.
+	suitetest.DependOnSources(t)
+
 	dir := t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS(assetsDir)))
 	must(t, os.CopyFS(dir, os.DirFS("testdata")))
