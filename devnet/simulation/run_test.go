@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/types"
 )
@@ -48,7 +49,7 @@ func TestSamples(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			n, test := load(t, path)
-			for seed := range uint64(5) {
+			for seed := range suitetest.ByTier[uint64](2, 5) {
 				if verdict, message := simulate(t, n, test.DeepCopy(), seed); verdict != v1alpha1.VerdictPassed {
 					t.Errorf("seed %d: %s: %s", seed, verdict, message)
 				}

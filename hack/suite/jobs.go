@@ -37,7 +37,7 @@ var firstTier = []job{
 		// Many tests wait for blocks or processes, so more packages run at a time than there are processors.
 		// Those that wait longest start first, so that no processor is idle at the end.
 		flags:    []string{"-p=" + strconv.Itoa(runtime.NumCPU()+2)},
-		packages: []string{"./test/...", "./controllers", "./..."},
+		packages: []string{"./controllers", "./test/...", "./node/sim", "./..."},
 	},
 	{name: "fail points", dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}},
 	nestedModule("hack/compat"),

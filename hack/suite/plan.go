@@ -14,7 +14,7 @@ import (
 var tools = job{
 	name:       "controller-gen, Helm and kustomize",
 	dir:        ".",
-	buildFlags: []string{"-modfile=hack/tools/go.mod"},
+	buildFlags: []string{"-modfile=hack/tools/go.mod", "-trimpath=false"}, // "go tool" ignores -trimpath
 	packages: []string{
 		"sigs.k8s.io/controller-tools/cmd/controller-gen", "helm.sh/helm/v4/cmd/helm", "sigs.k8s.io/kustomize/kustomize/v5",
 	},

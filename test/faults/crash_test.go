@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: one of each kind, but in the first tier only two kills at failpoints")
+	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: each once, but in the first tier only one of each kind")
 	faultFilter = flag.String("fault", "", "TestCrashes injects only faults whose name contains this text")
 	seed        = flag.Uint64("seed", 0, "seed of the faults and nodes of TestCrashes; 0: that of the suite")
 )
@@ -24,9 +24,9 @@ func TestCrashes(t *testing.T) {
 		*seed = suitetest.Seed(t)
 	}
 	random := rand.New(rand.NewPCG(*seed, 0))
-	faults, count := append(allFaults(), failpointKills()...), *rounds
+	faults, count := allFaults(), *rounds
 	if count == 0 && !suitetest.IsFull() {
-		faults = append(allFaults(), randomFailpointKills(random)...)
+		faults = append(basicFaults(), randomFailpointKills(random)...)
 	}
 	faults = slices.DeleteFunc(faults, func(b fault) bool { return !strings.Contains(b.name, *faultFilter) })
 	if len(faults) == 0 {

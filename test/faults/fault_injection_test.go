@@ -22,15 +22,17 @@ type fault struct {
 	inject func(a *testbed)
 }
 
-// allFaults returns all faults except those that kill a node at a failpoint.
+// allFaults returns the faults of the second tier.
 func allFaults() []fault {
+	return slices.Concat(basicFaults(), faultVariants(), failpointKills())
+}
+
+// basicFaults returns one fault of each kind, except those that kill a node at a failpoint.
+func basicFaults() []fault {
 	return []fault{
 		{"one node is killed", func(a *testbed) { a.kill(a.randomNodes(1)...) }},
-		{"two nodes are killed", func(a *testbed) { a.kill(a.randomNodes(2)...) }},
 		{"all nodes are killed", func(a *testbed) { a.kill(a.network.Nodes...) }},
 		{"one node is suspended", func(a *testbed) { a.suspend(a.randomNodes(1)...) }},
-		{"two nodes are suspended", func(a *testbed) { a.suspend(a.randomNodes(2)...) }},
-		{"all nodes are suspended", func(a *testbed) { a.suspend(a.network.Nodes...) }},
 		{"one node is suspended and killed", func(a *testbed) {
 			nodes := a.randomNodes(1)
 			a.signal(syscall.SIGSTOP, nodes...)
@@ -42,10 +44,19 @@ func allFaults() []fault {
 		{"one node loses its disk", loseDataDir},
 		{"one node loses its newest blocks", truncateWAL},
 		{"one node has a full disk", fillDisk},
-		{"the disk of one node becomes full at a failpoint", func(a *testbed) { a.failDiskAt(failpoint.DiskFull, "no space left on device") }},
 		{"one node has a read-only disk", makeDiskReadOnly},
-		{"the disk of one node becomes read-only at a failpoint", func(a *testbed) { a.failDiskAt(failpoint.DiskReadOnly, "read-only file system") }},
 		{"one node has a damaged file", corruptDataFile},
+	}
+}
+
+// faultVariants returns faults that differ from a basic one in the number of nodes, or in the moment.
+func faultVariants() []fault {
+	return []fault{
+		{"two nodes are killed", func(a *testbed) { a.kill(a.randomNodes(2)...) }},
+		{"two nodes are suspended", func(a *testbed) { a.suspend(a.randomNodes(2)...) }},
+		{"all nodes are suspended", func(a *testbed) { a.suspend(a.network.Nodes...) }},
+		{"the disk of one node becomes full at a failpoint", func(a *testbed) { a.failDiskAt(failpoint.DiskFull, "no space left on device") }},
+		{"the disk of one node becomes read-only at a failpoint", func(a *testbed) { a.failDiskAt(failpoint.DiskReadOnly, "read-only file system") }},
 	}
 }
 
