@@ -41,7 +41,7 @@ func TestHeightTracker(t *testing.T) {
 	behind.commit(r)
 	select {
 	case b := <-response:
-		t.Errorf("block 2 was seen, and this is as of block %d", b.Head)
+		t.Fatalf("block 2 was seen, and this is as of block %d", b.Head)
 	case <-time.After(20 * time.Millisecond): // long enough for most wrong responses
 	}
 	behind.commit()
