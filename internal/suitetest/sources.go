@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 const module = "github.com/posnet/posnet"
@@ -48,6 +49,8 @@ func StatSources() error {
 	}
 
 	// The cache records the size and the time of each entry of a directory that the test opens.
+	// With the separator, WalkDir also enters a root that is a symbolic link.
+	root += string(filepath.Separator)
 	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case os.IsNotExist(err): // another test has deleted a file of its own
@@ -59,6 +62,29 @@ func StatSources() error {
 		}
 		return nil
 	})
+}
+
+// preventCaching keeps the result of the running package out of the test cache. The cache stores no result of a test
+// that has opened a file of the module which may still change, such as one with a time in the future.
+func preventCaching() error {
+	root, err := Root()
+	if err != nil {
+		return err
+	}
+
+	dir := filepath.Join(root, "bin")
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+
+	path := filepath.Join(dir, ".uncached")
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+
+	return os.Chtimes(path, time.Time{}, time.Now().Add(24*time.Hour))
 }
 
 func hasSources(dir string) bool {

@@ -1,6 +1,7 @@
 package suitetest_test
 
 import (
+	"errors"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,51 +20,67 @@ import (
 	"github.com/posnet/posnet/internal/suitetest"
 )
 
-// The real go command runs a test that reads a source only through another program.
-func TestChangedSourceEndsTheCachedResult(t *testing.T) {
+// newProject writes a module with this package and one test. It returns the directory, and a function that runs the
+// test with the real go command and checks its output. The directory is a symbolic link, as that of a clone can be.
+func newProject(t *testing.T, body string) (dir string, expect func(pattern string)) {
+	t.Helper()
 	suitetest.DependOnSources(t)
 
-	kit, err := os.ReadFile("sources.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	const test = `package a
+	const header = `package a
 
 import ("os/exec"; "testing"; "github.com/posnet/posnet/suitetest")
 
-func TestProgram(t *testing.T) {
-	suitetest.DependOnSources(t)
-	if err := exec.Command("go", "build", "../program").Run(); err != nil { t.Error("the program is broken") }
-}`
-	dir := t.TempDir()
-	err = os.CopyFS(dir, fstest.MapFS{
-		"go.mod":               {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
-		"suitetest/sources.go": {Data: kit},
-		"a/a_test.go":          {Data: []byte(test)},
-		"program/program.go":   {Data: []byte("package program\n")},
-	})
-	if err != nil {
+func Test(t *testing.T) {`
+	files := fstest.MapFS{
+		"go.mod":             {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
+		"a/a_test.go":        {Data: []byte(header + body + "}")},
+		"program/program.go": {Data: []byte("package program\n")},
+	}
+	for _, name := range []string{"sources.go", "tier.go"} {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files["suitetest/"+name] = &fstest.MapFile{Data: data}
+	}
+
+	target := t.TempDir()
+	dir = filepath.Join(t.TempDir(), "link")
+	if err := errors.Join(os.CopyFS(target, files), os.Symlink(target, dir)); err != nil {
 		t.Fatal(err)
 	}
 
-	expect := func(want string) {
+	return dir, func(pattern string) {
 		t.Helper()
 
 		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "./a")
 		cmd.Dir = dir
-		cmd.Env = append(cmd.Environ(), "GOFLAGS=-trimpath") // without a -count of the caller
-		if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), want) {
-			t.Fatalf("want %q in:\n%s", want, out)
+		cmd.Env = append(cmd.Environ(), "CI=", "GOFLAGS=-trimpath") // without a -count of the caller
+		if out, _ := cmd.CombinedOutput(); !regexp.MustCompile(pattern).Match(out) {
+			t.Fatalf("want %s in:\n%s", pattern, out)
 		}
 	}
-	expect("ok")
-	expect("(cached)")
+}
+
+const passedWithoutCache = `ok\s+\S+\s+[0-9.]+s`
+
+func TestChangedSourceEndsTheCachedResult(t *testing.T) {
+	dir, expect := newProject(t, `
+		suitetest.DependOnSources(t)
+		if exec.Command("go", "build", "../program").Run() != nil { t.Error("the program is broken") }`)
+	expect(passedWithoutCache)
+	expect(`\(cached\)`)
 
 	if err := os.WriteFile(filepath.Join(dir, "program", "program.go"), []byte("package program\nfunc {"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	expect("the program is broken")
+}
+
+func TestSkipForAMissingProgramIsNotCached(t *testing.T) {
+	_, expect := newProject(t, `suitetest.SkipMissing(t, exec.ErrNotFound.Error())`)
+	expect(passedWithoutCache)
+	expect(passedWithoutCache)
 }
 
 // Any program that a test starts may read sources, unless it is the test binary itself.

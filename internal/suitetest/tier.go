@@ -49,5 +49,10 @@ func SkipMissing(t testing.TB, message string) {
 	if os.Getenv("CI") == "true" {
 		t.Fatal(message)
 	}
+
+	// The test cache would repeat the skip after the program is installed.
+	if err := preventCaching(); err != nil {
+		t.Logf("after the installation, run this test with -count=1: %v", err)
+	}
 	t.Skip(message)
 }

@@ -186,7 +186,13 @@ func findPrograms() ([]string, error) {
 	}
 
 	script := filepath.Join(root, "hack", "control-plane.sh")
+
+	// The test cache sees only what this process reads.
+	if _, err := os.Stat(script); err != nil {
+		return nil, err
+	}
 	find := exec.Command("bash", script)
+	find.Env = append(os.Environ(), "KUBEBUILDER_ASSETS="+os.Getenv("KUBEBUILDER_ASSETS"))
 	find.Stderr = os.Stderr // the first run takes minutes and prints its progress
 	out, err := find.Output()
 	if err != nil {
