@@ -16,6 +16,7 @@ import (
 	laptop "github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
@@ -89,7 +90,11 @@ func isAbove(height int64) func(*v1alpha1.PosNetwork) bool {
 // previous one, so that a slow node misses none.
 func (r *testEnv) awaitWithBlocks(name, what string, holds func(*v1alpha1.PosNetwork) bool) *v1alpha1.PosNetwork {
 	r.t.Helper()
-	return r.await(name, what, func(n *v1alpha1.PosNetwork) bool {
+
+	// The condition can need a whole rollout, or the minute after a halt in which nodes count no absences.
+	const timeout = 3 * await.Timeout
+
+	return r.awaitWithin(timeout, name, what, func(n *v1alpha1.PosNetwork) bool {
 		if holds(n) {
 			return true
 		}

@@ -281,11 +281,16 @@ func (r *testEnv) edit(name string, change func(*v1alpha1.PosNetworkSpec)) {
 // await waits until a condition holds for a network.
 func (r *testEnv) await(name, what string, holds func(*v1alpha1.PosNetwork) bool) *v1alpha1.PosNetwork {
 	r.t.Helper()
+	return r.awaitWithin(await.Timeout, name, what, holds)
+}
+
+func (r *testEnv) awaitWithin(timeout time.Duration, name, what string, holds func(*v1alpha1.PosNetwork) bool) *v1alpha1.PosNetwork {
+	r.t.Helper()
 	changes := r.watchObject(&v1alpha1.PosNetworkList{}, name)
 	defer changes.Stop()
 
 	var n *v1alpha1.PosNetwork
-	await.NoError(r.t, name+": "+what, func() error {
+	await.NoErrorWithin(r.t, timeout, name+": "+what, func() error {
 		if n == nil || hasEvent(changes) {
 			n = r.get(name)
 		}

@@ -45,3 +45,11 @@ func BenchmarkDrawWholeOrder(b *testing.B) {
 		newDraw(b, Seed{}, 1, list).Order()
 	}
 }
+
+// A validator can send a message of any round, whose proposer each node then draws.
+func BenchmarkDrawLastRound(b *testing.B) {
+	list := mostParticipants()
+	for b.Loop() {
+		newDraw(b, Seed{}, 1, list).Winner(MaxParticipants - 1)
+	}
+}

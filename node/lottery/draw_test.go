@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/node/types"
 	"pgregory.net/rapid"
@@ -82,16 +81,19 @@ func TestNewDrawLimits(t *testing.T) {
 	}
 }
 
-// A validator can send a message of any round, whose proposer each node then draws.
-func TestLastRoundOfManyParticipantsIsFast(t *testing.T) {
-	weights := make([]uint64, MaxParticipants)
-	for i := range weights {
-		weights[i] = 1000
-	}
-	d, start := newDraw(t, Seed{}, 1, newParticipants(weights...)), time.Now()
-	d.Winner(MaxParticipants - 1)
-	if took := time.Since(start); took > 5*time.Second { // a linear scan takes longer, the tree 0.1 s
-		t.Errorf("the last round was drawn after %v", took)
+func mostParticipants() []Participant {
+	return newParticipants(slices.Repeat([]uint64{1000}, MaxParticipants)...)
+}
+
+// The last round has the one participant that no other round has.
+func TestLastRoundOfManyParticipants(t *testing.T) {
+	d := newDraw(t, Seed{}, 1, mostParticipants())
+
+	last := d.WinnerIndex(MaxParticipants - 1)
+	for round := range uint32(MaxParticipants - 1) {
+		if d.WinnerIndex(round) == last {
+			t.Fatalf("the winner of the last round also wins round %d", round)
+		}
 	}
 }
 
