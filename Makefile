@@ -107,9 +107,9 @@ SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 # With GOGC=400, programs use more memory and up to a quarter less processor time.
 unit test-full race cover: export GOGC ?= 400
 
-# The seed of all random tests: fixed, but new in each run of the second tier.
+# The seed of all random tests: fixed, but new in each run of the second tier and of the long tests.
 unit race cover: SEED ?= 1
-test-full: SEED ?= $(NEW_SEED)
+test-full crash linear: SEED ?= $(NEW_SEED)
 NEW_SEED := $(shell date +%s)
 unit test-full race cover: export POSNET_TEST_SEED = $(SEED)
 unit test-full race cover: export RAPID_SEED = $(SEED)
@@ -117,7 +117,7 @@ unit test-full race cover: export RAPID_SEED = $(SEED)
 # The test cache does not see the seed of rapid.
 unit test-full race cover: export GOFLAGS += $(if $(filter 1,$(SEED)),,-count=1)
 
-test-full cover: export POSNET_TEST_FULL = 1
+test-full test-race cover: export POSNET_TEST_FULL = 1
 test-full cover: TIER = -full
 
 # The steps of a test print in order, and the summary is last.
@@ -155,9 +155,9 @@ test-race: control-plane ## Run all tests with the race detector (needs a C comp
 
 .PHONY: cover
 cover: $(TEST_PROGRAMS) ## Run both tiers and print the coverage, including that of child processes.
-	@data=$$(mktemp -d) && trap 'rm -rf "$$data"' EXIT && $(SUITE) run $(TIER) -cover "$$data" && \
-	$(GO) tool covdata textfmt -i="$$data" -pkg="$$($(GO) list ./... | paste -s -d , -)" -o=cover.out
-	@$(GO) tool cover -func=cover.out | tail -n 1
+	@data=$$(mktemp -d) && trap 'rm -rf "$$data"' EXIT && { $(SUITE) run $(TIER) -cover "$$data"; status=$$?; } && \
+	$(GO) tool covdata textfmt -i="$$data" -pkg="$$($(GO) list ./... | paste -s -d , -)" -o=cover.out && \
+	$(GO) tool cover -func=cover.out | tail -n 1 && exit $$status
 
 .PHONY: fuzz
 fuzz: RUNS ?= 100000
@@ -181,11 +181,11 @@ sim-twins: ## Run all Twins scenarios of up to four rounds (takes an hour).
 ROUNDS ?= 300
 .PHONY: crash
 crash: ## Crash nodes under load (ROUNDS=300 SEED=…).
-	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestCrashes -rounds $(ROUNDS) $(if $(SEED),-seed $(SEED))
+	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestCrashes -rounds $(ROUNDS) -seed $(SEED)
 
 .PHONY: linear
 linear: ## Check linearizability during crashes and partitions (ROUNDS=300 SEED=…).
-	$(GO) test ./test/linearizability -count=1 -timeout 24h -v -run TestLinearizable -rounds $(ROUNDS) $(if $(SEED),-seed $(SEED))
+	$(GO) test ./test/linearizability -count=1 -timeout 24h -v -run TestLinearizable -rounds $(ROUNDS) -seed $(SEED)
 
 # Which benchmarks run, how often each, and the node program.
 BENCH ?= Latency|Throughput|Overload|Restart|CatchUp

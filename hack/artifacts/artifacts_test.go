@@ -24,7 +24,7 @@ func TestPlatforms(t *testing.T) {
 			loaded, err := packages.Load(&packages.Config{
 				Mode: packages.NeedName | packages.NeedFiles | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps |
 					packages.NeedTypes | packages.NeedTypesSizes | packages.NeedSyntax,
-				Dir: root, Env: append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.os, "GOARCH="+p.arch),
+				Dir: root, Env: append(os.Environ(), "GOFLAGS=", "CGO_ENABLED=0", "GOOS="+p.os, "GOARCH="+p.arch),
 			}, "./cmd/posnet")
 			if err != nil {
 				t.Fatal(err)
