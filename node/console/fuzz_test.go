@@ -31,8 +31,12 @@ func FuzzSession(f *testing.F) {
 		if len(typed) > 8<<10 || strings.Count(string(typed), "\n") > most {
 			return
 		}
+
+		// The count is that of the whole process, including the goroutines of the server and of earlier sessions.
+		const maxAllocatedBytes = 8 << 20
+
 		var output []byte
-		fuzzcheck.CheckAllocationOnce(t, 1<<20, func() { output = play(t, address, typed) })
+		fuzzcheck.CheckAllocationOnce(t, maxAllocatedBytes, func() { output = play(t, address, typed) })
 		if !utf8.Valid(output) || strings.ContainsFunc(string(output), func(c rune) bool { return unicode.IsControl(c) && c != '\n' }) {
 			t.Errorf("%q: got response %q", typed, output)
 		}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/rpc"
+	"github.com/posnet/posnet/test/await"
 )
 
 func post(t *testing.T, url, body string, header http.Header) (*http.Response, string) {
@@ -67,9 +68,21 @@ func TestPostMerge(t *testing.T) {
 		t.Errorf("the record is not in the pool: %s", got)
 	}
 	large := `{"op":"merge","args":{"pool":[` + strings.Repeat(" ", 5<<20) + `]}}`
-	if response, got := post(t, "http://"+address, large, nil); response.StatusCode != http.StatusRequestEntityTooLarge {
-		t.Errorf("a request of 5 MiB: %s %s", response.Status, got)
-	}
+
+	// The server does not read the rest of the body, so the reset of the connection can overtake the response.
+	await.NoError(t, "a request of 5 MiB gets a response", func() error {
+		response, err := http.Post("http://"+address, "application/json", strings.NewReader(large))
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+
+		if response.StatusCode != http.StatusRequestEntityTooLarge {
+			t.Errorf("a request of 5 MiB: %s", response.Status)
+		}
+		return nil
+	})
+
 	large = `{"op":"merge","args":{"pool":[` + strings.Repeat(" ", 3<<20) + `]}}`
 	if response, got := post(t, "http://"+address, large, nil); response.StatusCode != http.StatusAccepted {
 		t.Errorf("a request of 3 MiB: %s %s", response.Status, got)
