@@ -152,6 +152,22 @@ func TestResync(t *testing.T) {
 	wantDropped(t, p, signedTransfer(2, 9, 1), "its nonce was used in a block that this node does not have")
 }
 
+// The order of a map would make a run of the simulator depend on more than its seed.
+func TestResyncIsDeterministic(t *testing.T) {
+	ledger := ledgerNonces{}
+	p := New(authority, ledger.next)
+
+	var queued []types.VerifiedRecord
+	for signer := 1; signer <= 50; signer++ {
+		queued = append(queued, signedTransfer(signer, 1, 1))
+		wantError(t, p.Add(queued[signer-1], 1), "")
+		ledger[testKey(signer)] = 1
+	}
+
+	p.Resync(9)
+	wantReady(t, p, queued...)
+}
+
 // Of two records of a signer with the same nonce, the first one stays.
 func TestConflictingRecords(t *testing.T) {
 	e1, e2, l := entryRecord(1, 3, 70, 1), entryRecord(1, 3, 80, 2), leaveRecord(1, 3, 1)

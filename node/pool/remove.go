@@ -1,7 +1,10 @@
 package pool
 
 import (
+	"bytes"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/posnet/posnet/node/types"
 )
@@ -46,7 +49,10 @@ func (p *Pool) Commit(block *types.Block, now types.Time) (arrival types.Time) {
 func (p *Pool) Resync(now types.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for key := range p.signers {
+
+	// Queued records become ready in this order, which must not be random.
+	byKey := func(a, b types.PublicKey) int { return bytes.Compare(a[:], b[:]) }
+	for _, key := range slices.SortedFunc(maps.Keys(p.signers), byKey) {
 		p.removeUsedNonces(key, p.accountNonce(key), now, func(id types.Hash) {
 			p.dropped.add(id, "its nonce was used in a block that this node does not have")
 		})
