@@ -174,9 +174,12 @@ func TestStatusWriteRate(t *testing.T) {
 func testStatusWriteRate(t *testing.T, staking string) {
 	t.Parallel()
 	const interval = 10 * time.Second
+	// alice stays a quorum, whoever wins the rewards.
+	const validators = "  validators: [{name: alice, stake: 70000}, {name: bob, stake: 30000}]\n"
+
 	r := newEnvWithoutOperator(t)
 	r.requests, r.stop = r.startManager(controllers.Options{StatusInterval: interval})
-	r.apply("alpha", twoValidators+activeBuilder+staking)
+	r.apply("alpha", validators+activeBuilder+staking)
 	r.awaitReady("alpha")
 	r.await("alpha", "there is a block", hasBlock)
 
