@@ -81,7 +81,7 @@ linters:
         types:
           list-mode: lax
           files: ["${base-path}/node/types/**", "${base-path}/node/lottery/**", "${base-path}/node/failpoint/**", "${base-path}/node/clock/**", "${base-path}/node/errdefs/**", "!$test"]
-          allow: [github.com/posnet/posnet/internal/, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/lottery]
+          allow: [github.com/posnet/posnet/internal/, github.com/posnet/posnet/node/internal/signaturecache, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/lottery]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "base packages import no other packages of this module"}
         base:
@@ -93,6 +93,7 @@ linters:
             - github.com/posnet/posnet/node/failpoint
             - github.com/posnet/posnet/node/store
             - github.com/posnet/posnet/node/quota
+            - github.com/posnet/posnet/node/internal/pacing
           deny:
             - {pkg: github.com/posnet/posnet, desc: "within this module, this package imports only base packages"}
         blockmeta:
@@ -215,6 +216,21 @@ linters:
           list-mode: lax
           files: ["${base-path}/node/engine/**", "!$test"]
           deny:
+            - {pkg: github.com/posnet/posnet/node/sim, desc: "the simulator is for tests"}
+            - {pkg: github.com/posnet/posnet/client, desc: "the client library is for programs other than the node"}
+        engine-parts:
+          list-mode: lax
+          files:
+            - "${base-path}/node/internal/duties/**"
+            - "${base-path}/node/internal/evidence/**"
+            - "${base-path}/node/internal/health/**"
+            - "${base-path}/node/internal/peering/**"
+            - "${base-path}/node/internal/proposals/**"
+            - "${base-path}/node/internal/proposer/**"
+            - "${base-path}/node/internal/voting/**"
+            - "!$test"
+          deny:
+            - {pkg: github.com/posnet/posnet/node/engine, desc: "a part of the engine gets what it needs in its configuration"}
             - {pkg: github.com/posnet/posnet/node/sim, desc: "the simulator is for tests"}
             - {pkg: github.com/posnet/posnet/client, desc: "the client library is for programs other than the node"}
 
@@ -424,7 +440,7 @@ linters:
         source: "defer .*\\.Close\\(\\)"
       # forbidigo applies only to the packages that the simulator runs, and to pure packages.
       - linters: [forbidigo]
-        path-except: "(internal/staking|node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(equivocation|misbehavior))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
+        path-except: "(internal/staking|node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(duties|equivocation|evidence|health|misbehavior|peering|proposals|proposer|voting))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
       # Tests may be long and need no doc comments.
       - path: _test\.go$
         linters: [errcheck, errorlint, forbidigo, funlen, gocognit, revive]

@@ -2,9 +2,11 @@ package engine
 
 import (
 	"errors"
+	"time"
 
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/types"
 )
@@ -16,11 +18,11 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 	case consensus.Sign:
 		return e.sign(a)
 	case consensus.BuildBlock:
-		if !e.deferBuild(a) {
-			return []consensus.Event{e.buildBlock(a)}
+		if !e.duties.DeferBuild(a) {
+			return []consensus.Event{e.builder.Build(a)}
 		}
 	case consensus.CheckBlock:
-		return e.checkProposal(a.Proposal, a.HasQuorum)
+		return e.proposals.Check(a.Proposal, a.HasQuorum)
 	case consensus.Decide:
 		return e.decide(&a.Certificate)
 	case consensus.SetTimer:
@@ -33,7 +35,7 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 		e.peers.RaiseHeight(a.From, a.Height-1)
 		e.onPeerHeight(a.Height - 1)
 	case consensus.ReportEvidence:
-		e.addEvidence(a.Evidence)
+		e.evidence.AddVotes(a.Evidence)
 	}
 	return nil
 }
@@ -43,7 +45,7 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 	var records []byte
 	if a.Lock != nil {
-		x := e.reexecute(a.Lock.Proposal)
+		x := e.proposals.Reexecute(a.Lock.Proposal)
 		if x == nil {
 			e.log.Error("cannot execute the block to precommit", "block", a.Lock.Proposal.Block())
 			return nil
@@ -60,33 +62,44 @@ func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 		return nil
 	}
 	if a.Lock != nil {
-		e.proposedBlocks.locked = a.Lock.Proposal.Block()
+		e.proposals.Lock(a.Lock.Proposal.Block())
 	}
 
 	e.sendMessage(a.To, message)
-	if v := e.ownPrecommit(e.self, message); v != nil {
-		e.staking.attendance.Observe(v)
-	}
+	e.duties.OnSigned(message)
 
 	failpoint.Hit(failpoint.Sent)
 	return []consensus.Event{consensus.MessageReceived{Message: types.AssumeVerified(message)}}
 }
 
-// addEvidence stores two conflicting votes and sends both to the peers, which may have
-// received only one of them.
-func (e *Engine) addEvidence(evidence types.Evidence) {
-	added, err := e.evidencePool.Add(evidence)
-	if err != nil {
-		e.fail(err)
-		return
+// sendMessage sends a message of consensus to a peer, or to all if the key is zero.
+func (e *Engine) sendMessage(to types.PublicKey, message any) {
+	send := func(kind p2p.Kind, payload []byte) {
+		if to.IsZero() {
+			e.options.Links.Broadcast(kind, payload)
+		} else {
+			e.options.Links.Send(to, kind, payload)
+		}
 	}
-	if !added {
-		return
+
+	if p, ok := message.(*types.Proposal); ok {
+		if records := e.duties.SystemRecordsOf(p); len(records) > 0 {
+			// The proposal of a faulty validator may list several large records.
+			if payload := types.EncodeRecords(records); len(payload) <= p2p.KindSystemRecords.MaxBytes() {
+				send(p2p.KindSystemRecords, payload)
+			}
+		}
 	}
-	first := &evidence.First
-	e.log.Warn("validator equivocated", "validator", e.chain.Name(first.Validator), "key", first.Validator.Short(),
-		"height", first.Height, "round", first.Round, "kind", first.Kind.String())
-	e.options.Links.Broadcast(EncodeMessage(first))
-	e.options.Links.Broadcast(EncodeMessage(&evidence.Second))
-	e.onNewEvidence(first.Validator)
+
+	send(EncodeMessage(message))
+}
+
+// setTimer starts a timer of the core.
+func (e *Engine) setTimer(a consensus.SetTimer) {
+	var extra time.Duration
+	if a.Timer.Kind == consensus.ProposeTimer {
+		extra = e.duties.OnProposeTimer(a.Timer)
+	}
+
+	e.clock.AfterFunc(a.After+extra, func() { e.postEvent(consensus.TimerFired{Timer: a.Timer}) })
 }

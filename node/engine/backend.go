@@ -21,9 +21,9 @@ func (e *Engine) newBackend() *Backend {
 	o := &e.options
 	return &Backend{engine: e, Reader: query.NewReader(query.Config{
 		Validator: e.self, Version: o.Version, Genesis: o.Genesis, Node: o.Config,
-		Chain: e.chain, Evidence: e.evidencePool, Pool: e.pool, Auditor: e.auditor, Tracker: e.peers, Mesh: o.Links.Peers,
-		Consensus: e.consensusStatus.Load, IsVoting: func() bool { return !e.doubleSignGuard.Suspended() },
-		CheckReady: e.checkReady, Err: e.Err, Stopped: e.ctx.Done(),
+		Chain: e.chain, Evidence: e.evidence.Votes, Pool: e.pool, Auditor: e.auditor, Tracker: e.peers, Mesh: o.Links.Peers,
+		Consensus: e.consensusStatus.Load, IsVoting: func() bool { return !e.voting.Suspended() },
+		CheckReady: e.health.CheckReady, Err: e.Err, Stopped: e.ctx.Done(),
 	})}
 }
 
@@ -38,15 +38,13 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 		return s, err
 	}
 
-	s.Evidence += len(b.engine.proposalEvidence.List())
+	s.Evidence += len(b.engine.evidence.Proposals.List())
 	s.Equivocators = b.equivocators()
-	s.StartedAt = message.Timestamp(types.TimeOf(b.engine.createdAt))
+	s.StartedAt = message.Timestamp(types.TimeOf(b.engine.health.StartedAt()))
+	s.RuleError = b.engine.builder.Rule.Failure()
 
-	if text := b.engine.ruleError.Load(); text != nil {
-		s.RuleError = *text
-	}
-	if reason := b.engine.suspension.Load(); !s.Voting && reason != nil && *reason != "" {
-		s.Warning = strings.TrimPrefix(s.Warning+"; "+*reason, "; ")
+	if reason := b.engine.voting.Reason(); !s.Voting && reason != "" {
+		s.Warning = strings.TrimPrefix(s.Warning+"; "+reason, "; ")
 	}
 	return s, nil
 }

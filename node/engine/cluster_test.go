@@ -234,7 +234,7 @@ func (w *testCluster) stopAll() {
 	}
 	w.checkNoFork()
 	for _, n := range w.nodes {
-		if n.Engine != nil && !w.expectEvidence && n.evidencePool.Len()+len(n.proposalEvidence.List()) > 0 {
+		if n.Engine != nil && !w.expectEvidence && n.evidence.Votes.Len()+len(n.evidence.Proposals.List()) > 0 {
 			w.t.Errorf("%s holds evidence against an honest validator", n.config.Name)
 		}
 	}

@@ -3,11 +3,35 @@ package engine
 import (
 	"time"
 
+	"github.com/posnet/posnet/node/admission"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/internal/blockstats"
+	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/types"
 )
+
+// decide commits the block of a certificate. If the block is missing, the node fetches it and then calls
+// decide again.
+func (e *Engine) decide(cert *types.Certificate) []consensus.Event {
+	x := e.proposals.Decided(cert)
+	if x == nil {
+		e.blockSync.PollSoon()
+		return nil
+	}
+	if err := e.commit(chain.DecidedBlock{ExecutedBlock: x, Raw: x.Block.Encode(), Certificate: cert}); err != nil {
+		e.fail(err)
+		return nil
+	}
+
+	left := e.pool.Stats().Size - e.pool.UnsignedBacklog(e.options.Genesis.Params.MaxUnsignedPerSecond)
+	e.admission.FinishHeight(admission.BlockLoad{
+		Records: int(blockstats.Records(x.Block)), Left: left, Round: cert.Round,
+		Arrival: e.recordArrival, Interval: time.Duration(e.options.Config.Consensus.MinBlockInterval),
+	})
+	return []consensus.Event{e.startNextHeight()}
+}
 
 // commit makes a decided block the head. After an error the node cannot continue.
 func (e *Engine) commit(b chain.DecidedBlock) error {
@@ -45,24 +69,19 @@ func (e *Engine) afterCommit(start time.Time, blocks []chain.DecidedBlock) error
 	}
 	for _, b := range blocks {
 		e.metrics.observeBlock(b.Block, b.Certificate, now, took)
-		e.logPenalties(b)
+		duties.LogPenalties(e.log, b)
 		e.log.Debug("committed", "height", b.Block.Header.Height, "records", blockstats.Records(b.Block),
 			"round", b.Certificate.Round, "hash", b.Certificate.Block.Short())
 	}
 	e.guests.OnCommit(blocks)
 
-	if e.staking != nil {
-		return e.trackCommit(blocks[len(blocks)-1])
-	}
-	return nil
+	return e.duties.OnCommit(blocks[len(blocks)-1])
 }
 
 // clearHeightState resets what belongs to the previous height.
 func (e *Engine) clearHeightState() {
-	e.proposedBlocks = proposedBlocks{}
-	e.recordClient.Reset()
-	e.pendingCertificate = nil
-	e.nextStallLog = 0
+	e.proposals.Reset()
+	e.stallLog.Reset()
 }
 
 // clearPool removes the records of committed blocks, and those that the blocks made
@@ -72,44 +91,5 @@ func (e *Engine) clearPool(blocks []chain.DecidedBlock) {
 	for _, b := range blocks {
 		e.recordArrival = e.pool.Commit(b.Block, now)
 	}
-	e.dropUnpayable(blocks[len(blocks)-1].Block)
-}
-
-// dropUnpayable drops the records that the newest block had room for but could not include. The proposer
-// dropped them when it built the block. All nodes do the same, so that their pools and builder rules agree.
-//
-// After most blocks there are none. Comparing the balances of the senders shows that in a fraction of the
-// time that it takes to execute the records.
-func (e *Engine) dropUnpayable(newest *types.Block) {
-	limits := e.blockLimits()
-	if int(blockstats.Records(newest)) >= limits.Records {
-		return
-	}
-	seen := 0
-	for r := range e.pool.Ready() {
-		if e.mayBeExcluded(r.Record()) {
-			e.selectRecords(e.chain.State().NewExecution(e.chain.Head().Height+1, e.nextTime(), e.self, e.self), limits)
-			return
-		}
-		if seen++; seen == limits.Records {
-			return
-		}
-	}
-}
-
-// payable reports whether the sender of a transfer has its amount after the newest block.
-func (e *Engine) payable(r *types.Record) bool {
-	return r.IsMint() || e.chain.State().Account(r.Sender).Balance >= r.Amount
-}
-
-// mayBeExcluded reports whether the next block may not be able to include a ready record: its sender has
-// too little, or it depends on validators and guests.
-func (e *Engine) mayBeExcluded(r *types.Record) bool {
-	switch r.Type {
-	case types.Transfer:
-		return !e.payable(r)
-	case types.Reading:
-		return false
-	}
-	return true
+	e.builder.DropUnpayable(blocks[len(blocks)-1].Block)
 }

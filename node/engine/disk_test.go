@@ -120,7 +120,7 @@ func TestFailedNodeSignsNothing(t *testing.T) {
 		if err := n.newEngine(); err != nil {
 			t.Fatal(err)
 		}
-		n.checkDoubleSignGuard()
+		n.voting.Check()
 		n.fail(errDiskFull)
 		n.step(n.newHeightEvent())
 		n.step(consensus.CandidateReady{Ready: true})

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/node/internal/peering"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
@@ -285,7 +286,7 @@ func TestStaleFirstStart(t *testing.T) {
 		w.setPartitioned([]int{0}, []int{1, 2}, true)
 		w.start(0)
 		w.mint(0, openAccount(t, 1), 1)
-		advanceTime(linkGracePeriod)
+		advanceTime(peering.LinkGracePeriod)
 		w.setPartitioned([]int{0}, []int{1, 2}, false)
 
 		w.waitHeight(6, 0, 1, 2)

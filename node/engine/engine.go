@@ -8,10 +8,8 @@
 package engine
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -24,20 +22,25 @@ import (
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/doublesign"
 	"github.com/posnet/posnet/node/fairness"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/guests"
-	"github.com/posnet/posnet/node/internal/equivocation"
+	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/internal/evidence"
+	"github.com/posnet/posnet/node/internal/health"
+	"github.com/posnet/posnet/node/internal/peering"
+	"github.com/posnet/posnet/node/internal/proposals"
+	"github.com/posnet/posnet/node/internal/proposer"
+	"github.com/posnet/posnet/node/internal/voting"
 	"github.com/posnet/posnet/node/loglimit"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/pool"
-	"github.com/posnet/posnet/node/recordfetch"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/statesync"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // Options configures an engine. All fields are required but Registry, Clock and Censor.
@@ -66,66 +69,49 @@ type Links interface {
 	Peers() []p2p.PeerInfo
 }
 
-// Engine is one running validator without its listeners.
+// Engine is one running validator without its listeners. It runs the main loop and connects the parts.
 type Engine struct {
-	options         Options
-	clock           clock.Clock
-	createdAt       time.Time
-	self            types.PublicKey
-	network         types.Hash
-	log             *slog.Logger
-	metrics         *metrics
-	rule            *blockbuilder.Rule
-	pool            *pool.Pool
-	verifier        *admission.Verifier
-	admission       *admission.Controller
-	recordClient    *recordfetch.Client
-	recordServer    recordfetch.Server
+	*runner
+	options Options
+	self    types.PublicKey
+	network types.Hash
+	metrics *metrics
+	backend *Backend
+
+	core            *consensus.Core
+	consensusStatus atomic.Pointer[consensus.Status]
 	voteBatcher     *voteBatcher
 	signer          *signer.Signer
-	core            *consensus.Core
-	chain           *chain.Chain // the main loop is its writer
-	evidencePool    *chain.EvidencePool
-	auditor         *fairness.Auditor
-	snapshotServer  *statesync.Server
-	doubleSignGuard *doublesign.Guard
-	guests          *guests.Manager
-	backend         *Backend
+	voting          *voting.Guard
+	evidence        *evidence.Collector
+	duties          duties.Duties
 
-	detector         *equivocation.Detector
-	proposalEvidence *equivocation.ProposalPool
-	staking          *stakingState // nil without staking
+	chain     *chain.Chain // the main loop is its writer
+	pool      *pool.Pool
+	verifier  *admission.Verifier
+	admission *admission.Controller
+	guests    *guests.Manager
+	builder   *proposer.Builder
+	proposals *proposals.Blocks
 
-	calls    chan func()     // for the main loop
-	wake     chan struct{}   // holds one: there may be maintenance work
-	ctx      context.Context // ends with Close, or when the engine fails
-	cancel   context.CancelFunc
-	wg       sync.WaitGroup
-	fatalErr atomic.Pointer[error]
-	failed   chan struct{} // closed after fatalErr is set
+	peers          *peers.Tracker
+	readiness      *peers.Readiness
+	peering        *peering.Exchange
+	blockSync      *blocksync.Client
+	stateSync      *statesync.Client
+	snapshotServer *statesync.Server
+	auditor        *fairness.Auditor
+	wake           chan struct{} // holds one: there may be maintenance work
 
-	consensusStatus atomic.Pointer[consensus.Status]
-	peers           *peers.Tracker
-	readiness       *peers.Readiness
-	health          health
-	suspension      atomic.Pointer[string] // why this validator does not vote
-	ruleError       atomic.Pointer[string] // of the newest evaluation with the actual pool; nil: none
-	blockSync       *blocksync.Client
-	stateSync       *statesync.Client
+	health     *health.Monitor
+	stallLog   *health.StallLog
+	clockCheck *health.ClockCheck
 
 	// Of the main loop alone:
-	started            bool
-	candidateReady     bool // as the core knows it
-	ruleDue            bool // a height has started, or the pool has changed: evaluate the rule
-	proposedBlocks     proposedBlocks
-	pendingCertificate *types.Certificate // of a decided block that is still missing
-	lastCommit         time.Time          // when the head was committed, or the start of the network
-	recordArrival      types.Time         // average arrival of the records in the newest block; 0 if none was in the pool
-	nextStallLog       time.Duration      // without a block at this height, after which to log that again
-	clockBehind        bool               // the node has logged that its clock is behind
-	ruleHeldAt         uint64             // the newest height at which the builder rule was true
-	lastRuleError      string             // of the builder rule
-	loggedSuspension   string             // the last logged reason for not voting
+	started       bool
+	ruleDue       bool       // a height has started, or the pool has changed: evaluate the rule
+	lastCommit    time.Time  // when the head was committed, or the start of the network
+	recordArrival types.Time // average arrival of the records in the newest block; 0 if none was in the pool
 }
 
 // New returns an engine; Run starts it. The error is that of an invalid builder rule or of the data
@@ -154,39 +140,14 @@ func New(o Options) (*Engine, error) {
 	if err := checkMissingBlocks(o, c, sign.HighestSignedHeight()); err != nil {
 		return nil, err
 	}
-	evidence, err := chain.OpenEvidencePool(o.Data.Store)
-	if err != nil {
-		return nil, err
-	}
-	proposalEvidence, err := equivocation.OpenProposalPool(o.Data.Store)
-	if err != nil {
-		return nil, err
-	}
 
 	e := &Engine{
-		options: o, clock: o.Clock, self: o.Keys.Sign.Public(), network: network, log: o.Logger,
-		rule: rule, signer: sign, chain: c, evidencePool: evidence,
-		detector: equivocation.NewDetector(network), proposalEvidence: proposalEvidence,
-		calls:  make(chan func(), maxQueuedCalls),
-		wake:   make(chan struct{}, 1),
-		failed: make(chan struct{}),
+		runner: newRunner(o.Clock, o.Logger), options: o, self: o.Keys.Sign.Public(), network: network,
+		signer: sign, chain: c, wake: make(chan struct{}, 1),
 	}
-	e.ctx, e.cancel = context.WithCancel(context.Background())
-	e.lastCommit = e.headCommitTime()
-	e.core = consensus.New(e.self, time.Duration(o.Config.Consensus.ProposeTimeout))
-	e.metrics = newMetrics(o.Registry, e)
-	e.auditor = fairness.NewAuditor(c, o.Logger)
-	e.voteBatcher = e.newVoteBatcher()
-	e.initSync()
-	e.initRecords()
-	e.initStaking()
-	e.guests = guests.NewManager(guests.Config{
-		Host: e.self, Chain: c, Pool: e.pool, Store: o.Data.Store, Peers: e.peers, Clock: o.Clock, Logger: o.Logger,
-		NextTimestamp: e.admission.NextTimestamp, Gossip: e.gossip, Fail: e.fail,
-	})
-	e.backend = e.newBackend()
-	e.storeConsensusStatus()
-	e.createdAt = o.Clock.Now()
+	if err := e.wire(rule); err != nil {
+		return nil, err
+	}
 	return e, nil
 }
 
@@ -219,6 +180,10 @@ func (e *Engine) Close() {
 	e.snapshotServer.Close()
 }
 
+// Alive returns an error if the node needs a restart. It does not depend on peers or on new blocks: a
+// restart does not help a halted chain.
+func (e *Engine) Alive() error { return e.health.Alive() }
+
 // Failed is closed after a fatal error, which Err returns.
 func (e *Engine) Failed() <-chan struct{} { return e.failed }
 
@@ -229,19 +194,6 @@ func (e *Engine) Err() error {
 	}
 	return nil
 }
-
-// fail stops the engine after a fatal error: the disk failed, or a quorum decided an invalid block. If
-// it continued, the validator might equivocate.
-func (e *Engine) fail(err error) {
-	if e.fatalErr.CompareAndSwap(nil, &err) {
-		e.log.Error("node stopped", "error", err)
-		close(e.failed)
-		e.cancel()
-	}
-}
-
-// stopping reports whether the engine was closed or has failed.
-func (e *Engine) stopping() bool { return e.ctx.Err() != nil }
 
 // step passes an event to the core and executes the actions that follow. After a fatal error it
 // executes none, not even the rest of the same step.
@@ -270,27 +222,33 @@ func (e *Engine) storeConsensusStatus() {
 // newHeightEvent returns the event that starts the height above the head. After a restart it contains
 // what the validator has signed at that height.
 func (e *Engine) newHeightEvent() consensus.NewHeight {
-	next := e.chain.Next()
-	e.detector.Watch(next.Height, next.Validators)
-	e.detector.Watch(next.Height+1, next.NextValidators)
-
+	e.evidence.StartHeight()
 	e.admission.StartHeight()
 	e.admission.SetMinTimestamp(e.chain.Head().Time)
-	if e.staking != nil {
-		e.startStakingHeight()
-	}
-	if err := e.restoreLock(); err != nil {
+	e.duties.StartHeight()
+	e.voting.StartHeight()
+	if err := e.proposals.RestoreLock(e.signer.Lock()); err != nil {
 		e.fail(err)
 	}
 	event := consensus.NewHeight{
 		Height: e.chain.Head().Height + 1, Validators: e.chain.Next().Validators, Schedule: proposerSchedule{e.chain.Next()}, Restored: e.signer.Restored(),
-		FollowThird: e.staking != nil,
+		FollowThird: e.voting.Rejoin, // validators that rejoin may skip rounds
 	}
 	if event.Height > 1 { // the first block does not wait
-		event.StartDelay = max(0, time.Duration(e.options.Config.Consensus.MinBlockInterval)-e.clock.Now().Sub(e.lastCommit))
+		event.StartDelay = max(0, time.Duration(e.options.Config.Consensus.MinBlockInterval)-e.idle())
 	}
 	return event
 }
+
+// startNextHeight returns the event that starts the height above the head.
+func (e *Engine) startNextHeight() consensus.Event {
+	e.builder.StartHeight()
+	e.ruleDue = true
+	return e.newHeightEvent()
+}
+
+// idle returns the time since the head was committed.
+func (e *Engine) idle() time.Duration { return e.clock.Now().Sub(e.lastCommit) }
 
 // headCommitTime estimates when the head was committed if this process did not commit it: the time of
 // the block, but not in the future, where it may be if the clock was set back.
@@ -300,4 +258,14 @@ func (e *Engine) headCommitTime() time.Time {
 		return now
 	}
 	return at
+}
+
+// proposerSchedule is the draw of a height as consensus reads it.
+type proposerSchedule struct{ next *validation.HeightContext }
+
+func (s proposerSchedule) Len() int { return s.next.Draw.Len() }
+
+func (s proposerSchedule) At(i int) consensus.Slot {
+	winner, proposer := s.next.ProposerAt(uint32(i))
+	return consensus.Slot{Winner: winner, Proposer: proposer}
 }

@@ -29,7 +29,7 @@ func TestNetworkCommits(t *testing.T) {
 // A call ends with its context, even if the main loop is busy and the queue of calls is full.
 func TestCanceledCallWithFullQueue(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
-		e := &Engine{ctx: t.Context(), calls: make(chan func())}
+		e := &runner{ctx: t.Context(), calls: make(chan func())}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if err := e.callAndWait(ctx, func() {}); !errors.Is(err, context.DeadlineExceeded) {

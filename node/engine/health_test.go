@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/node/internal/health"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -56,11 +57,11 @@ func TestProbesWithHungDisk(t *testing.T) {
 		w.start(0)
 		w.mint(0, openAccount(t, 1), 1)
 
-		advanceTime(stuckUnreadyAfter - time.Second)
+		advanceTime(health.StuckUnreadyAfter - time.Second)
 		w.expectProbes(0, true, true, "during a slow write")
 		advanceTime(2 * time.Second)
 		w.expectProbes(0, true, false, "during a hung write")
-		advanceTime(stuckDeadAfter)
+		advanceTime(health.StuckDeadAfter)
 		w.expectProbes(0, false, false, "minutes later")
 
 		close(gate)
@@ -76,12 +77,12 @@ func TestProbesOfHaltedChain(t *testing.T) {
 		w.stop(1)
 		w.mint(2, openAccount(t, 1), 1)
 
-		advanceTime(2 * stuckDeadAfter)
+		advanceTime(2 * health.StuckDeadAfter)
 		w.expectProbes(0, true, true, "without a quorum")
 		w.expectProbes(2, true, true, "without a quorum")
 
 		w.setDisconnected(0, 2, true)
-		advanceTime(2 * stuckDeadAfter)
+		advanceTime(2 * health.StuckDeadAfter)
 		w.expectProbes(0, true, true, "as the last validator")
 		w.expectProbes(2, true, false, "without peers")
 		if _, _, err := w.nodes[2].Block(t.Context(), 1); err != nil {
@@ -101,7 +102,7 @@ func TestFullNodesBehindEachOther(t *testing.T) {
 		w.setDisconnected(0, 1, true)
 		advanceTime(2 * nodeInfoInterval)
 		for _, n := range w.nodes[1:] {
-			if err := n.Ready(); !errors.Is(err, errIsolated) {
+			if err := n.Ready(); !errors.Is(err, health.ErrIsolated) {
 				t.Errorf("%s reaches only another full node: %v", n.config.Name, err)
 			}
 		}

@@ -1,13 +1,10 @@
 package engine
 
 import (
-	"context"
 	"time"
 
-	"github.com/posnet/posnet/internal/pacing"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/internal/pacing"
 )
 
 const (
@@ -46,7 +43,7 @@ func (e *Engine) loop() {
 // The rule is evaluated here and not when a height starts: otherwise a validator that is a quorum by
 // itself would commit one block after the other without processing any call.
 func (e *Engine) processNext() (busy bool) {
-	e.health.heartbeat.Store(int64(e.uptime()))
+	e.health.Beat()
 
 	select {
 	case call := <-e.calls:
@@ -61,13 +58,16 @@ func (e *Engine) processNext() (busy bool) {
 	}
 	if e.ruleDue && !e.stopping() {
 		e.ruleDue, busy = false, true
-		if e.isRejoining() {
-			e.checkDoubleSignGuard() // a fast chain could jail the validator before the next tick
+		if e.voting.IsRejoining() {
+			e.voting.Check() // a fast chain could jail the validator before the next tick
 		}
-		e.evaluateRule(false)
+		e.builder.Evaluate(false)
 	}
 	return busy
 }
+
+// reevaluate makes the main loop evaluate the builder rule after its current call.
+func (e *Engine) reevaluate() { e.ruleDue = true }
 
 // RunPending does all work that waits for one of the engine's goroutines, in a fixed order. It is for
 // callers that drive the engine from a single goroutine, such as the simulator. They call it instead
@@ -88,81 +88,39 @@ func (e *Engine) start() {
 		e.fail(err)
 		return
 	}
-	if e.doubleSignGuard.Suspended() {
-		e.step(consensus.VotingAllowed{Allowed: false})
-		e.checkDoubleSignGuard()
-	}
+	e.voting.Start()
 	e.step(e.newHeightEvent())
 	if err := e.guests.Restore(); err != nil {
 		e.fail(err)
 		return
 	}
-	e.updateReadiness()
-	e.evaluateRule(true)
+	e.health.Update()
+	e.builder.Evaluate(true)
 
 	factor := pacing.Factor(len(e.options.Config.Peers))
-	e.every(time.Duration(factor)*statusInterval, e.broadcastStatus)
+	e.every(time.Duration(factor)*statusInterval, e.peering.BroadcastStatus)
 	e.every(time.Second, e.tick)
-	e.every(time.Duration(factor)*nodeInfoInterval, func() { e.options.Links.Broadcast(p2p.KindNodeInfo, e.ownInfo()) })
-	e.every(time.Duration(e.options.Config.Builder.Interval), func() { e.evaluateRule(true) })
-}
-
-// every repeats a call on the main loop.
-func (e *Engine) every(interval time.Duration, call func()) {
-	e.clock.AfterFunc(interval, func() {
-		e.enqueueCall(func() {
-			e.every(interval, call)
-			call()
-		})
-	})
+	e.every(time.Duration(factor)*nodeInfoInterval, e.peering.BroadcastInfo)
+	e.every(time.Duration(e.options.Config.Builder.Interval), func() { e.builder.Evaluate(true) })
 }
 
 // tick is called once per second.
 func (e *Engine) tick() {
 	e.blockSync.Poll()
 	e.stateSync.Poll()
-	e.checkDoubleSignGuard()
-	e.explainSuspension()
-	e.reportMissingLinks()
-	e.updateReadiness()
+	e.voting.Check()
+	e.voting.Explain()
+	e.peering.ReportMissingLinks()
+	e.health.Update()
 	e.admission.Expire()
 	e.admission.Regossip(e.self, e.sendRecords)
-	e.logStall()
-	e.checkClock()
-	if e.staking != nil {
-		e.tickStaking()
-	}
-	e.evaluateRule(false) // the next second has room for more unsigned records
+	e.stallLog.Check()
+	e.clockCheck.Check(e.chain.Head().Time)
+	e.duties.Tick()
+	e.voting.RequestBlock()
+	e.builder.Evaluate(false) // the next second has room for more unsigned records
 }
 
 // postEvent passes an event to the core. It waits while too many calls are queued, so that a peer that
 // sends too fast is slowed down.
 func (e *Engine) postEvent(event consensus.Event) { e.enqueueCall(func() { e.step(event) }) }
-
-// enqueueCall makes a call on the main loop later. The main loop itself must not use it: it might wait
-// for itself.
-func (e *Engine) enqueueCall(call func()) {
-	select {
-	case e.calls <- call:
-	case <-e.ctx.Done():
-	}
-}
-
-// callAndWait makes a call on the main loop and waits for it. If it returns an error, the call may
-// still be made later.
-func (e *Engine) callAndWait(ctx context.Context, call func()) error {
-	done := make(chan struct{})
-	calls := e.calls // nil once the call is queued
-	for {
-		select {
-		case calls <- func() { call(); close(done) }:
-			calls = nil
-		case <-done:
-			return nil
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-e.ctx.Done():
-			return errdefs.ErrStopping
-		}
-	}
-}

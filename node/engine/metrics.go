@@ -43,9 +43,9 @@ func newMetrics(r prometheus.Registerer, e *Engine) *metrics {
 	gauge("pool_admission_limit_records", "Pool size above which clients get status 429 while a block is in progress.", func() float64 { return float64(e.admission.Limit()) })
 	gauge("consensus_round", "Round of the current height.", func() float64 { return float64(e.consensusStatus.Load().Round) })
 	gauge("p2p_peers", "Connected validators.", func() float64 { return float64(len(e.peers.Connected())) })
-	gauge("consensus_evidence_count", "Stored evidence of equivocation.", func() float64 { return float64(e.evidencePool.Len()) })
+	gauge("consensus_evidence_count", "Stored evidence of equivocation.", func() float64 { return float64(e.evidence.Votes.Len()) })
 	gauge("ready", "1 while the node is caught up with its peers.", func() float64 {
-		if e.checkReady() == nil {
+		if e.health.CheckReady() == nil {
 			return 1
 		}
 		return 0

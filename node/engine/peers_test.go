@@ -3,6 +3,8 @@ package engine
 import (
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/node/internal/peering"
 )
 
 // No round waits for a validator that has never been connected.
@@ -14,7 +16,7 @@ func TestValidatorWithoutLinkIsSkipped(t *testing.T) {
 			w.start(1)
 		},
 		"joins without a node": func(w *testCluster) {
-			advanceTime(2 * linkGracePeriod)
+			advanceTime(2 * peering.LinkGracePeriod)
 			w.changeStake(0, w.addNode().index, 40)
 			w.waitHeight(2, 0, 1, 2)
 		},
@@ -23,7 +25,7 @@ func TestValidatorWithoutLinkIsSkipped(t *testing.T) {
 			w := newTestCluster(t, []uint64{25, 25, 25, 25}, nil)
 			w.commitBlocks(1, 0, 1, 2, 3)
 			prepare(w)
-			advanceTime(linkGracePeriod)
+			advanceTime(peering.LinkGracePeriod)
 
 			for range 30 {
 				start := time.Now()

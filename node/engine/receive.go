@@ -30,9 +30,9 @@ func (e *Engine) receive(from types.PublicKey, kind p2p.Kind, payload []byte) er
 	case p2p.KindRecords:
 		return e.admission.ReceiveGossip(from, payload)
 	case p2p.KindRecordsRequest:
-		return e.recordServer.HandleRequest(from, payload)
+		return e.proposals.Server.HandleRequest(from, payload)
 	case p2p.KindRecordsResponse:
-		return e.recordClient.HandleResponse(from, payload)
+		return e.proposals.Client.HandleResponse(from, payload)
 	case p2p.KindBlocksRequest:
 		return blocksync.Serve(e.options.Data.Store, e.options.Links, from, payload)
 	case p2p.KindBlocksResponse:
@@ -42,11 +42,11 @@ func (e *Engine) receive(from types.PublicKey, kind p2p.Kind, payload []byte) er
 	case p2p.KindSnapshotResponse:
 		return e.stateSync.HandleResponse(from, payload)
 	case p2p.KindNodeInfo:
-		return e.receiveInfo(from, payload)
+		return e.peering.ReceiveInfo(from, payload)
 	case p2p.KindStatus:
-		return e.receiveStatus(from, payload)
+		return e.peering.ReceiveStatus(from, payload)
 	case p2p.KindSystemRecords, p2p.KindEvidence, p2p.KindBlockNeeded:
-		return e.receiveStaking(from, kind, payload)
+		return e.duties.Receive(from, kind, payload)
 	}
 	return nil
 }
@@ -58,10 +58,8 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 	if err != nil {
 		return err
 	}
-	e.detectEquivocation(m)
-	if v := e.ownPrecommit(from, m); v != nil {
-		e.enqueueCall(func() { e.observePrecommit(v) })
-	}
+	e.evidence.Observe(m)
+	e.duties.Observe(from, m)
 
 	height, signer, _ := m.Signed()
 	view := e.chain.View()
@@ -81,8 +79,8 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 	if err != nil {
 		return err
 	}
-	if kind == p2p.KindVote && signer == e.self && e.doubleSignGuard.Suspended() {
-		e.enqueueCall(func() { e.doubleSignGuard.ObserveOwnVote(height) })
+	if kind == p2p.KindVote && signer == e.self {
+		e.voting.ObserveOwnVote(height)
 	}
 
 	e.postMessages([]types.Verified{verified})
@@ -93,7 +91,7 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 func (e *Engine) postMessages(messages []types.Verified) {
 	for _, m := range messages {
 		height, signer, _ := m.Value().Signed()
-		e.onSignedHeight(signer, height)
+		e.peering.OnSignedHeight(signer, height)
 	}
 
 	e.enqueueCall(func() {
@@ -126,9 +124,7 @@ func (e *Engine) receiveRoundStatus(from types.PublicKey, payload []byte) error 
 		return err
 	}
 
-	if e.isRejoining() {
-		e.enqueueCall(func() { e.staking.rejoin.Observe(from, s) })
-	}
+	e.voting.ObserveRound(from, s)
 
 	// The response must contain all votes: a validator that has lost its disk looks for its own in it.
 	e.voteBatcher.flush()

@@ -7,6 +7,7 @@ import (
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/proposals"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -122,28 +123,18 @@ func TestLockedBlockIsRequestedAgain(t *testing.T) {
 	})
 }
 
-// Only the newest executed blocks of a height and the locked one are cached. Others are executed again if necessary.
-func TestProposedBlocksLimit(t *testing.T) {
+// A block that has left the cache is executed again.
+func TestBlockIsExecutedAgain(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
-		w := proposedBlocks{locked: types.Hash{1}}
-		for i := range 3 * maxProposedBlocks {
-			w.getOrCreate(types.Hash{1, byte(i)}).proposal = &types.Proposal{Round: uint32(i)}
-		}
-		if len(w.list) != maxProposedBlocks || w.get(w.locked).proposal == nil || w.get(types.Hash{1, 1}).proposal != nil {
-			t.Errorf("%d blocks are kept", len(w.list))
-		}
-		if last := w.get(types.Hash{1, 3*maxProposedBlocks - 1}); last.proposal == nil || last.proposal.Round != 3*maxProposedBlocks-1 {
-			t.Error("the newest is not kept")
-		}
 		net := newTestCluster(t, []uint64{1}, withRule(neverRule))
 		n := net.nodes[0]
 		net.mint(0, openAccount(t, 1), 1)
 		if err := n.callAndWait(t.Context(), func() {
-			n.ruleHeldAt = 1 // the rule has held
-			built := n.buildBlock(consensus.BuildBlock{Height: 1, Winner: n.self}).(consensus.BlockBuilt)
+			n.builder.Rule.Hold()
+			built := n.builder.Build(consensus.BuildBlock{Height: 1, Winner: n.self}).(consensus.BlockBuilt)
 			p := &types.Proposal{Height: 1, ValidRound: types.NoRound, Header: *built.Block, RecordIDs: built.RecordIDs}
-			n.proposedBlocks = proposedBlocks{}
-			if x := n.reexecute(p); x == nil || len(x.Block.Records) != 1 {
+			n.proposals.Reset()
+			if x := n.proposals.Reexecute(p); x == nil || len(x.Block.Records) != 1 {
 				t.Errorf("executed again: %+v", x)
 			}
 		}); err != nil {
@@ -159,17 +150,17 @@ func TestBlockTimeAheadOfClock(t *testing.T) {
 		n := w.nodes[0]
 		w.mint(0, openAccount(t, 1), 1)
 		if err := n.callAndWait(t.Context(), func() {
-			n.ruleHeldAt = 1 // the rule has held
-			built := n.buildBlock(consensus.BuildBlock{Height: 1, Winner: n.self}).(consensus.BlockBuilt)
+			n.builder.Rule.Hold()
+			built := n.builder.Build(consensus.BuildBlock{Height: 1, Winner: n.self}).(consensus.BlockBuilt)
 			p := &types.Proposal{Height: 1, ValidRound: types.NoRound, Header: *built.Block, RecordIDs: built.RecordIDs}
-			for ahead, valid := range map[time.Duration]bool{maxClockDrift: true, maxClockDrift + time.Second: false} {
+			for ahead, valid := range map[time.Duration]bool{proposals.MaxClockDrift: true, proposals.MaxClockDrift + time.Second: false} {
 				p.Header.Time = types.TimeOf(time.Now().Add(ahead))
 				q := *p
-				if checked := n.checkProposal(&q, false)[0].(consensus.BlockChecked); checked.Valid != valid || checked.Block != q.Block() {
+				if checked := n.proposals.Check(&q, false)[0].(consensus.BlockChecked); checked.Valid != valid || checked.Block != q.Block() {
 					t.Errorf("%v ahead: %+v", ahead, checked)
 				}
 			}
-			p.Header.Time = types.TimeOf(time.Now().Add(maxClockDrift + time.Second))
+			p.Header.Time = types.TimeOf(time.Now().Add(proposals.MaxClockDrift + time.Second))
 			n.decide(&types.Certificate{Height: 1, Block: p.Block()})
 		}); err != nil {
 			t.Fatal(err)

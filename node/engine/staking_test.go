@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/testchain"
@@ -213,7 +214,7 @@ func TestIdleChainBondsAndPaysOut(t *testing.T) {
 		w.send("delegator", &types.Record{
 			Type: types.Undelegate, Sender: sender, Validator: validator, All: true, Nonce: 1,
 		})
-		if took := w.waitBlocks(21); took < 20*stakingPace || took > 22*stakingPace {
+		if took := w.waitBlocks(21); took < 20*duties.Pace || took > 22*duties.Pace {
 			t.Errorf("20 paced blocks took %v", took)
 		}
 		w.waitFor("the payout", func() bool {

@@ -127,7 +127,7 @@ func TestRecordFundedByPoolStays(t *testing.T) {
 		if err := n.Merge(t.Context(), records); err != nil {
 			t.Fatal(err)
 		}
-		if err := n.callAndWait(t.Context(), func() { n.dropUnpayable(&types.Block{}) }); err != nil {
+		if err := n.callAndWait(t.Context(), func() { n.builder.DropUnpayable(&types.Block{}) }); err != nil {
 			t.Fatal(err)
 		}
 		if !n.pool.Has(records[0].ID()) || !n.pool.Has(records[1].ID()) || n.pool.Has(records[2].ID()) {

@@ -2,11 +2,9 @@ package engine
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/posnet/posnet/node/blocksync"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/doublesign"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/statesync"
 	"github.com/posnet/posnet/node/types"
@@ -26,11 +24,6 @@ func (e *Engine) initSync() {
 	configured := peerKeys(o.Config.Peers)
 	e.peers = peers.NewTracker(o.Clock)
 	e.readiness = peers.NewReadiness(e.peers, len(configured) > 0)
-	e.doubleSignGuard = doublesign.NewGuard(doublesign.Config{
-		Self: e.self, Configured: configured, ProposeTimeout: time.Duration(o.Config.Consensus.ProposeTimeout),
-		FirstStart: o.Config.FirstStart, RequestVotes: e.requestVotes,
-		Peers: e.peers, Clock: o.Clock, Logger: o.Logger, Recheck: func() { e.enqueueCall(e.checkDoubleSignGuard) },
-	}, o.Data.SignState.Uncertain())
 	e.blockSync = blocksync.NewClient(blocksync.Config{
 		Network: e.network, Chain: syncTarget{e}, Links: o.Links, Peers: e.peers, Clock: o.Clock,
 		Verify: func(records []*types.Record) ([]types.VerifiedRecord, []error) { return e.verifier.VerifyMany(records) }, Enqueue: e.enqueueCall,
@@ -50,7 +43,7 @@ type syncTarget struct{ *Engine }
 
 func (t syncTarget) Height() uint64 { return t.chain.Head().Height }
 
-func (t syncTarget) BlockMissing() bool { return t.pendingCertificate != nil }
+func (t syncTarget) BlockMissing() bool { return t.proposals.IsMissing() }
 
 func (t syncTarget) Next() *validation.HeightContext { return t.chain.Next() }
 
@@ -102,7 +95,7 @@ func (t syncTarget) commitGroup(from types.PublicKey, blocks []blocksync.Block) 
 // executeCertified executes a block that a quorum decided. An error means that this node has
 // another state than the quorum.
 func (t syncTarget) executeCertified(b blocksync.Block) (*validation.ExecutedBlock, error) {
-	if x := t.proposedBlocks.get(b.Certificate.Block).executed; x != nil {
+	if x := t.proposals.Executed(b.Certificate.Block); x != nil {
 		return x, nil
 	}
 	x, err := t.chain.Next().Execute(b.Block.Header, b.Records)

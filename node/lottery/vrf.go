@@ -8,7 +8,7 @@ import (
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/ecvrf"
 
-	"github.com/posnet/posnet/internal/signaturecache"
+	"github.com/posnet/posnet/node/internal/signaturecache"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/posnet/posnet/internal/pacing"
+	"github.com/posnet/posnet/node/internal/pacing"
 	"github.com/posnet/posnet/node/types"
 )
 

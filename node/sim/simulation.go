@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/internal/signaturecache"
+	"github.com/posnet/posnet/node/internal/signaturecache"
 	"github.com/posnet/posnet/node/types"
 )
 

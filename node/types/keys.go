@@ -13,7 +13,7 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/cache"
 
-	"github.com/posnet/posnet/internal/signaturecache"
+	"github.com/posnet/posnet/node/internal/signaturecache"
 )
 
 // PublicKey is an ed25519 public key (RFC 8032). Its text form is 64 hex digits.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/internal/signaturecache"
+	"github.com/posnet/posnet/node/internal/signaturecache"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
 )

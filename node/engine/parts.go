@@ -1,0 +1,157 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/posnet/posnet/node/admission"
+	"github.com/posnet/posnet/node/blockbuilder"
+	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/fairness"
+	"github.com/posnet/posnet/node/guests"
+	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/internal/evidence"
+	"github.com/posnet/posnet/node/internal/health"
+	"github.com/posnet/posnet/node/internal/peering"
+	"github.com/posnet/posnet/node/internal/proposals"
+	"github.com/posnet/posnet/node/internal/proposer"
+	"github.com/posnet/posnet/node/internal/voting"
+	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/pool"
+	"github.com/posnet/posnet/node/types"
+)
+
+// wire creates the parts of the engine, each after those that it takes. A part reaches a later one through a
+// function literal.
+func (e *Engine) wire(rule *blockbuilder.Rule) (err error) {
+	o := &e.options
+	e.evidence, err = evidence.Open(evidence.Config{
+		Chain: e.chain, Store: o.Data.Store, Logger: e.log, Enqueue: e.enqueueCall, Fail: e.fail,
+		Proposal:  func(block types.Hash) *types.Proposal { return e.proposals.Proposal(block) },
+		Broadcast: func(m types.SignedMessage) { o.Links.Broadcast(EncodeMessage(m)) },
+		OnStored:  func(validator types.PublicKey) { e.duties.OnEvidence(validator) },
+	})
+	if err != nil {
+		return err
+	}
+
+	e.lastCommit = e.headCommitTime()
+	e.core = consensus.New(e.self, time.Duration(o.Config.Consensus.ProposeTimeout))
+	e.metrics = newMetrics(o.Registry, e)
+	e.auditor = fairness.NewAuditor(e.chain, e.log)
+	e.voteBatcher = e.newVoteBatcher()
+	e.initSync()
+	e.initRecords()
+	e.initHealth()
+	e.peering = e.newPeering()
+
+	hasStaking := o.Genesis.Params.Staking.Enabled()
+	e.voting = e.newVotingGuard(hasStaking)
+	e.duties = duties.None()
+	if hasStaking {
+		e.duties = e.newStakingDuties()
+	}
+
+	e.initBlocks(rule)
+	e.backend = e.newBackend()
+	e.storeConsensusStatus()
+	return nil
+}
+
+// initRecords creates the pool and the parts that fill it.
+func (e *Engine) initRecords() {
+	o := &e.options
+	e.pool = pool.New(o.Genesis.Authority, e.chain.AccountNonce)
+	e.verifier = &admission.Verifier{Pool: e.pool, Verifier: types.RecordVerifier{Network: e.network, Authority: o.Genesis.Authority}}
+	e.admission = admission.New(admission.Config{
+		Chain: e.chain, Pool: e.pool, Verifier: e.verifier, Peers: e.peers, Clock: o.Clock, Logger: o.Logger,
+		CheckLag:        e.readiness.CheckLag,
+		Gossip:          e.gossip,
+		OnVerified:      func() { e.proposals.Client.OnRecordsVerified() },
+		OnInvalidGossip: e.metrics.invalidMessages.Inc,
+	})
+	e.guests = guests.NewManager(guests.Config{
+		Host: e.self, Chain: e.chain, Pool: e.pool, Store: o.Data.Store, Peers: e.peers, Clock: o.Clock, Logger: e.log,
+		NextTimestamp: e.admission.NextTimestamp, Gossip: e.gossip, Fail: e.fail,
+	})
+}
+
+// initHealth creates the parts that watch the node.
+func (e *Engine) initHealth() {
+	e.health = health.NewMonitor(health.Config{
+		Self: e.self, Chain: e.chain, Peers: e.peers, Readiness: e.readiness, Clock: e.clock, Err: e.Err,
+		MayHaveLostChain: func() bool { return e.voting.MayHaveLostChain() },
+	})
+	e.stallLog = &health.StallLog{
+		Chain: e.chain, Clock: e.clock, Logger: e.log, Withholding: e.metrics.withholding,
+		Consensus: e.consensusStatus.Load, DecidingSince: e.admission.DecidingSince,
+		OnlineStake: func() uint64 { return e.peering.OnlineStake() },
+	}
+	e.clockCheck = &health.ClockCheck{Clock: e.clock, Logger: e.log, MaxDrift: proposals.MaxClockDrift}
+}
+
+func (e *Engine) newPeering() *peering.Exchange {
+	return &peering.Exchange{
+		Self: e.self, Version: e.options.Version, Chain: e.chain, Peers: e.peers, Links: e.options.Links,
+		NewestSnapshot: e.snapshotServer.Newest, Uptime: e.health.Uptime, IsIsolated: e.health.IsIsolated,
+		OnHeight: e.onPeerHeight, Step: e.step, Enqueue: e.enqueueCall,
+		OnReport: func(height uint64) {
+			e.voting.Check()
+			e.onPeerHeight(height)
+			e.health.Update()
+		},
+	}
+}
+
+func (e *Engine) newVotingGuard(rejoin bool) *voting.Guard {
+	o := &e.options
+	return voting.NewGuard(voting.Config{
+		Self: e.self, Configured: peerKeys(o.Config.Peers), FirstStart: o.Config.FirstStart, Rejoin: rejoin,
+		ProposeTimeout: time.Duration(o.Config.Consensus.ProposeTimeout),
+
+		Chain: e.chain, Signer: e.signer, SignState: o.Data.SignState, Peers: e.peers, Clock: e.clock, Logger: e.log,
+		Mesh: o.Links.Peers, Uptime: e.health.Uptime,
+
+		Step: e.step, Sign: e.sign, Reevaluate: e.reevaluate, Enqueue: e.enqueueCall, Fail: e.fail,
+		AskForBlock: func(height uint64) { o.Links.Broadcast(p2p.KindBlockNeeded, duties.EncodeBlockNeeded(height)) },
+	})
+}
+
+func (e *Engine) newStakingDuties() duties.Duties {
+	o := &e.options
+	return duties.New(duties.Config{
+		Self: e.self, Key: o.Keys.Sign, Network: e.network,
+		ProposeTimeout: time.Duration(o.Config.Consensus.ProposeTimeout),
+
+		Chain: e.chain, Pool: e.pool, Admission: e.admission, Signer: e.signer, Evidence: e.evidence,
+		Peers: e.peers, Links: o.Links, Clock: e.clock, Logger: e.log, Registry: o.Registry,
+
+		Suspended: e.voting.Suspended, CheckReady: e.health.CheckReady, OnlineStake: e.peering.OnlineStake,
+		Idle: e.idle, Reevaluate: e.reevaluate, Enqueue: e.enqueueCall,
+
+		Round:          func() uint32 { return e.consensusStatus.Load().Round },
+		HasCandidate:   func() bool { return e.builder.HasCandidate() },
+		ShouldBuildFor: func(winner types.PublicKey) bool { return e.builder.ShouldBuildFor(winner) },
+		Build:          func(a consensus.BuildBlock) { e.step(e.builder.Build(a)) },
+	})
+}
+
+// initBlocks creates the parts that check the blocks of others and build those of this validator.
+func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
+	o := &e.options
+	e.proposals = proposals.New(proposals.Config{
+		MaxDataBytes: int(o.Genesis.Params.MaxDataBytes),
+
+		Chain: e.chain, Pool: e.pool, Verifier: e.verifier, Admission: e.admission, System: e.duties,
+		Peers: e.peers, Links: o.Links, Clock: e.clock, Logger: e.log,
+		Decide: e.decide, Step: e.step, Enqueue: e.enqueueCall,
+	})
+	e.builder = &proposer.Builder{Config: proposer.Config{
+		Self: e.self, VRFKey: o.Keys.VRF, Params: o.Genesis.Params,
+		Limits: blockbuilder.Limits{Records: o.Config.Builder.MaxRecords, Bytes: o.Config.Builder.MaxBytes},
+		Rule:   &proposer.Rule{When: rule, Chain: e.chain, Pool: e.pool, Clock: e.clock, Logger: e.log, Idle: e.idle},
+		Demand: e.duties, System: e.duties,
+
+		Chain: e.chain, Pool: e.pool, Admission: e.admission, Guests: e.guests, Clock: e.clock, Logger: e.log,
+		Censor: o.Censor, Keep: e.proposals.Add, Step: e.step, Fail: e.fail,
+	}}
+}

@@ -1,0 +1,82 @@
+package engine
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/errdefs"
+)
+
+// runner queues the calls for the main loop, until the engine is closed or fails. It is safe for concurrent use.
+type runner struct {
+	clock clock.Clock
+	log   *slog.Logger
+
+	calls    chan func()
+	ctx      context.Context // ends with Close, or when the engine fails
+	cancel   context.CancelFunc
+	wg       sync.WaitGroup
+	fatalErr atomic.Pointer[error]
+	failed   chan struct{} // closed after fatalErr is set
+}
+
+func newRunner(c clock.Clock, log *slog.Logger) *runner {
+	r := &runner{clock: c, log: log, calls: make(chan func(), maxQueuedCalls), failed: make(chan struct{})}
+	r.ctx, r.cancel = context.WithCancel(context.Background())
+	return r
+}
+
+// fail stops the engine after a fatal error: the disk failed, or a quorum decided an invalid block. If
+// it continued, the validator might equivocate.
+func (r *runner) fail(err error) {
+	if r.fatalErr.CompareAndSwap(nil, &err) {
+		r.log.Error("node stopped", "error", err)
+		close(r.failed)
+		r.cancel()
+	}
+}
+
+// stopping reports whether the engine was closed or has failed.
+func (r *runner) stopping() bool { return r.ctx.Err() != nil }
+
+// every repeats a call on the main loop.
+func (r *runner) every(interval time.Duration, call func()) {
+	r.clock.AfterFunc(interval, func() {
+		r.enqueueCall(func() {
+			r.every(interval, call)
+			call()
+		})
+	})
+}
+
+// enqueueCall makes a call on the main loop later. The main loop itself must not use it: it might wait
+// for itself.
+func (r *runner) enqueueCall(call func()) {
+	select {
+	case r.calls <- call:
+	case <-r.ctx.Done():
+	}
+}
+
+// callAndWait makes a call on the main loop and waits for it. If it returns an error, the call may
+// still be made later.
+func (r *runner) callAndWait(ctx context.Context, call func()) error {
+	done := make(chan struct{})
+	calls := r.calls // nil once the call is queued
+	for {
+		select {
+		case calls <- func() { call(); close(done) }:
+			calls = nil
+		case <-done:
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-r.ctx.Done():
+			return errdefs.ErrStopping
+		}
+	}
+}

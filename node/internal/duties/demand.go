@@ -1,0 +1,82 @@
+package duties
+
+import (
+	"encoding/binary"
+	"time"
+
+	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/types"
+)
+
+// Pace is the time between blocks that only staking needs. Epochs, jail terms and unbondings count blocks:
+// with the defaults they take 5, 15 and 50 seconds on an idle chain.
+const Pace = 250 * time.Millisecond
+
+// demand implements Demand.
+//
+// Only blocks of the first-drawn validator pay a reward and count absences. A validator that could make the others
+// miss that turn would get all rewards, and jail them by omitting their signatures.
+type demand struct {
+	*Config
+	hasEvidence  func() bool // that waits for a block
+	neededHeight uint64      // a validator waits for the block of this height
+	pacedHeight  uint64      // the timer for a paced block of this height is set
+}
+
+func (d *demand) NeedsBlock() bool {
+	isAwaited := d.neededHeight >= d.Chain.Next().Height || d.Signer.Floor().Height > 0
+	return isAwaited || d.hasEvidence() || d.Chain.State().NeedsBlocks()
+}
+
+func (d *demand) HasValidatorRecords() bool { return d.Pool.HasValidatorRecords() }
+
+func (d *demand) MustNotPass() bool {
+	return d.Chain.Next().Draw.Winner(0) == d.Self
+}
+
+func (d *demand) IsBlockDue() bool {
+	if !d.NeedsBlock() {
+		return d.HasValidatorRecords()
+	}
+
+	wait := Pace - d.Idle()
+	if height := d.Chain.Next().Height; wait > 0 && d.pacedHeight != height {
+		d.pacedHeight = height
+		d.Clock.AfterFunc(wait, func() { d.Enqueue(d.Reevaluate) })
+	}
+
+	return wait <= 0
+}
+
+// notifyFirstDrawn asks the first-drawn validator for its block. The message that has started this height may not
+// have gone to it.
+func (d *demand) notifyFirstDrawn() {
+	if next := d.Chain.Next(); !d.HasCandidate() && !d.MustNotPass() {
+		d.Links.Send(next.Draw.Winner(0), p2p.KindBlockNeeded, EncodeBlockNeeded(next.Height))
+	}
+}
+
+// EncodeBlockNeeded returns the payload of p2p.KindBlockNeeded.
+func EncodeBlockNeeded(height uint64) []byte { return binary.BigEndian.AppendUint64(nil, height) }
+
+// receive accepts the request of a validator, which could also cause blocks with its own builder rule.
+// The validator may be one block ahead.
+func (d *demand) receive(from types.PublicKey, payload []byte) error {
+	decoder := types.NewDecoder(payload)
+	height := decoder.Uint64()
+	if err := decoder.Finish(); err != nil {
+		return err
+	}
+
+	d.Enqueue(func() {
+		next := d.Chain.Next()
+		_, votesNow := next.Validators.Find(from)
+		_, votesNext := next.NextValidators.Find(from)
+
+		if height <= next.Height+1 && (votesNow || votesNext) {
+			d.neededHeight = max(d.neededHeight, height)
+			d.Reevaluate()
+		}
+	})
+	return nil
+}

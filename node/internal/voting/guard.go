@@ -1,0 +1,136 @@
+// Package voting decides when a validator without double-sign state may vote again. It joins the conditions of
+// packages doublesign and rejoin with the signer and the core, and explains what the validator waits for.
+package voting
+
+import (
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/doublesign"
+	"github.com/posnet/posnet/node/internal/rejoin"
+	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/types"
+)
+
+// Config is the configuration of a Guard. All fields are required but FirstStart and Rejoin.
+type Config struct {
+	Self           types.PublicKey
+	Configured     []types.PublicKey // the configured peers at the start; see SetPeers
+	FirstStart     bool              // the user states that this validator has never signed; see SetFirstStart
+	ProposeTimeout time.Duration
+	// Rejoin selects the rule of package rejoin, under which a validator without double-sign state never signs
+	// where it may have voted. Otherwise it votes after a timeout.
+	Rejoin bool
+
+	Chain     *chain.Chain
+	Signer    *signer.Signer
+	SignState store.SignState
+	Peers     *peers.Tracker
+	Clock     clock.Clock
+	Logger    *slog.Logger
+
+	Mesh        func() []p2p.PeerInfo // the configured peers with their names
+	Uptime      func() time.Duration
+	Step        func(consensus.Event)                  // passes an event to the core
+	Sign        func(consensus.Sign) []consensus.Event // signs and sends a message
+	AskForBlock func(height uint64)                    // asks all peers for a block
+	Reevaluate  func()                                 // the reasons for a block may have changed
+	Enqueue     func(call func())                      // makes a call on the main loop
+	Fail        func(error)
+}
+
+// Guard tells the core when this validator may vote. Only the main loop may call it, unless a method says otherwise.
+type Guard struct {
+	Config
+	guard  *doublesign.Guard
+	rejoin *rejoin.Rule // nil without Config.Rejoin
+
+	reason       atomic.Pointer[string] // why this validator does not vote
+	loggedReason string
+}
+
+// NewGuard returns a Guard. It suspends voting if the double-sign state is missing or damaged.
+func NewGuard(c Config) *Guard {
+	g := &Guard{Config: c}
+	g.guard = doublesign.NewGuard(doublesign.Config{
+		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, ProposeTimeout: c.ProposeTimeout,
+		Peers: c.Peers, Clock: c.Clock, Logger: c.Logger,
+		RequestVotes: g.requestVotes,
+		Recheck:      func() { c.Enqueue(g.Check) },
+	}, c.SignState.Uncertain())
+
+	if c.Rejoin {
+		g.rejoin = rejoin.New(c.Self, c.ProposeTimeout)
+		g.guard.Permit = g.permitVoting
+	}
+
+	return g
+}
+
+// Start notifies the core of a suspension, before its first height.
+func (g *Guard) Start() {
+	if g.Suspended() {
+		g.Step(consensus.VotingAllowed{Allowed: false})
+		g.Check()
+	}
+}
+
+// Suspended reports whether this validator must not vote. Any goroutine may call it.
+func (g *Guard) Suspended() bool { return g.guard.Suspended() }
+
+// MayHaveLostChain reports whether this node may have had blocks that it does not know of.
+func (g *Guard) MayHaveLostChain() bool { return g.Suspended() && !g.guard.FirstStart }
+
+// SetFirstStart replaces Config.FirstStart. It has no effect on a validator that votes.
+func (g *Guard) SetFirstStart(firstStart bool) { g.guard.FirstStart = firstStart }
+
+// SetPeers replaces Config.Configured.
+func (g *Guard) SetPeers(keys []types.PublicKey) { g.guard.Configured = keys }
+
+// ObserveOwnVote takes the height of a verified vote of this validator that a peer has sent. The main loop must not
+// call it.
+func (g *Guard) ObserveOwnVote(height uint64) {
+	if g.Suspended() {
+		g.Enqueue(func() { g.guard.ObserveOwnVote(height) })
+	}
+}
+
+// Check lets this validator vote once that is safe.
+func (g *Guard) Check() {
+	if !g.guard.Check(g.Chain.Head().Height, g.Chain.Next().Validators) {
+		return
+	}
+
+	if g.guard.FirstStart {
+		if err := confirmSignState(g.SignState); err != nil {
+			g.Fail(fmt.Errorf("double-sign state: %w", err))
+			return
+		}
+	}
+	g.Step(consensus.VotingAllowed{Allowed: true})
+}
+
+// requestVotes sends the round status to each peer, as for a new link. They respond with the missing votes.
+func (g *Guard) requestVotes() {
+	for _, p := range g.Peers.Connected() {
+		g.Step(consensus.PeerConnectionChanged{Validator: p.Key, Connected: true})
+	}
+}
+
+// confirmSignState marks the double-sign state as complete. Otherwise a restart between the end of the
+// first start and the first vote would look like the loss of a disk.
+func confirmSignState(state store.SignState) error {
+	votes, err := state.Load(store.LastVotes)
+	if err != nil {
+		return err
+	}
+	return state.Save(store.LastVotes, votes)
+}
