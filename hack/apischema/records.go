@@ -39,7 +39,9 @@ func (c *components) addRecords() {
 		c.record(types.Equivocation, required("doubleSign", c.of(types.DoubleSign{}), "")),
 		c.record(types.Signers,
 			required("height", count, "Of the parent."),
-			required("certificate", orNull(c.of(types.Certificate{})), "Null if the block does not count for uptime.")),
+			required("certificate", orNull(c.of(types.Certificate{})), "Null if the block does not count for uptime."),
+			optional("excused", &schema{Type: "array", Items: ref("PublicKey")},
+				"Validators without a signature that do not count as absent. Needs protocol version 3.")),
 	}})
 }
 

@@ -57,8 +57,8 @@ var raceJob = job{
 	buildFlags: []string{"-race"},
 	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1)},
 	packages: []string{
-		"./client/...", "./devnet/...", "./node", "./node/console", "./node/engine", "./node/internal/...",
-		"./node/p2p", "./node/pool", "./node/rpc/...", "./node/store", "./test/linearizability",
+		"./client/...", "./devnet/...", "./internal/staking", "./node", "./node/console", "./node/engine",
+		"./node/internal/...", "./node/p2p", "./node/pool", "./node/rpc/...", "./node/store", "./test/linearizability",
 	},
 	env: []string{"CGO_ENABLED=1", "POSNET_TEST_FULL="},
 }

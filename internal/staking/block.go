@@ -39,7 +39,8 @@ func (s *State) Begin(credit func(account types.PublicKey, tokens uint64)) *Bloc
 	next.validators = slices.Clone(s.validators)
 	next.delegations = s.delegations.copy()
 	next.batches = s.batches.copy()
-	next.queue = s.queue.copy()
+	next.deposits = s.deposits.copy()
+	next.exits = s.exits.copy()
 
 	return &Block{State: &next, credit: credit}
 }
@@ -74,38 +75,45 @@ func (b *Block) Reward(winner types.PublicKey, reward uint64) (minted uint64) {
 
 // Finish does the scheduled work, and returns the state after the block. The block must not change afterwards.
 func (b *Block) Finish() *State {
-	b.height++
-	if b.height%b.params.EpochBlocks == 0 {
+	if !b.Confirms() && b.height+1 == b.EpochEnd() {
 		b.endEpoch()
 	}
+	b.height++
 
 	b.payDue()
 	b.updateMembers()
 	return b.State
 }
 
-// endEpoch moves the batch of each validator out of its pool and into it, and updates the weights.
+// endEpoch closes the batches of the open epoch, and updates the weights that the validators want.
 func (b *Block) endEpoch() {
 	for i := range b.validators {
 		v := &b.validators[i]
-		at := batchKey{v.key, b.height}
+		at := batchKey{v.key, b.EpochEnd()}
 
 		if sum := b.batches.get(at); !sum.isEmpty() {
-			sum.ExitRate = v.Pool
-			v.Unbonding += v.Pool.withdraw(sum.Exits)
-
-			// The validator may have been punished or removed since the deposits were made.
-			sum.DepositRate = v.Pool
-			sum.Refused = v.BannedAt != 0 || v.ReturnAt != 0 || !v.Pool.accepts(sum.Deposits)
-			if !sum.Refused {
-				v.Pool.deposit(sum.Deposits)
-				v.Pending -= sum.Deposits
+			sum.close(v)
+			if b.Confirms() {
+				sum.endedAt = b.height + 1
 			}
-
 			b.putBatch(at, sum)
 		}
 
 		v.updateWeight()
+	}
+}
+
+// close moves the exits out of the pool and the deposits into it, and notes the rates.
+func (b *batch) close(v *validator) {
+	b.ExitRate = v.Pool
+	v.Unbonding += v.Pool.withdraw(b.Exits)
+
+	// The validator may have been punished or removed since the deposits were made.
+	b.DepositRate = v.Pool
+	b.Refused = v.BannedAt != 0 || v.ReturnAt != 0 || !v.Pool.accepts(b.Deposits)
+	if !b.Refused {
+		v.Pool.deposit(b.Deposits)
+		v.Pending -= b.Deposits
 	}
 }
 
@@ -117,18 +125,18 @@ func (b *Block) updateMembers() {
 		v := &b.validators[i]
 		v.Kept = v.Kept && !anyActive
 
-		if v.votes() {
+		if b.votes(v) {
 			v.VotesUntil = 0
-		} else if v.VotesUntil == 0 {
+		} else if v.VotesUntil == 0 && v.VotesFrom != 0 {
 			v.VotesUntil = b.height + setDelay
 		}
 	}
 }
 
 // Voters returns the validator set of Height()+2, sorted by key. It is never empty.
-func (s *State) Voters() []types.Validator { return s.list((*validator).votes) }
+func (s *State) Voters() []types.Validator { return s.list(s.votes) }
 
-// Members returns the validators that are not removed, sorted by key.
+// Members returns the validators that are not removed, sorted by key. Those outside the set have no stake.
 func (s *State) Members() []types.Validator {
 	return s.list(func(v *validator) bool { return v.status() != Removed })
 }
@@ -138,7 +146,7 @@ func (s *State) list(include func(*validator) bool) []types.Validator {
 	for i := range s.validators {
 		if v := &s.validators[i]; include(v) {
 			list = append(list, types.Validator{
-				Name: v.name, Key: v.key, VRFKey: v.VRFKey, Stake: v.Weight, EligibleFrom: v.EligibleFrom,
+				Name: v.name, Key: v.key, VRFKey: v.VRFKey, Stake: s.weight(v), EligibleFrom: v.EligibleFrom,
 			})
 		}
 	}
@@ -146,7 +154,7 @@ func (s *State) list(include func(*validator) bool) []types.Validator {
 	return list
 }
 
-// NeedsBlocks reports whether a deposit, a payout or the end of a jail term waits for a later height.
+// NeedsBlocks reports whether a deposit, a payout, the end of a jail term or a confirmation waits for a later height.
 func (s *State) NeedsBlocks() bool {
 	for i := range s.validators {
 		v := &s.validators[i]
@@ -155,5 +163,5 @@ func (s *State) NeedsBlocks() bool {
 		}
 	}
 
-	return s.queue.tree.Len() > 0
+	return !s.deposits.isEmpty() || !s.exits.isEmpty() || s.needsConfirmation()
 }

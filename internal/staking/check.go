@@ -38,6 +38,10 @@ func (s *State) Check() error {
 		return errors.New("no validator votes, or the height or the burned amount is out of range")
 	}
 
+	if s.Confirms() && !s.isConfirmable() {
+		return errors.New("the open epoch, or a granted weight or a height of a validator, is missing or out of range")
+	}
+
 	b := &books{balances: map[account]*big.Int{}}
 	for i := range s.validators {
 		v := &s.validators[i]
@@ -90,10 +94,27 @@ func (s *State) isInRange(v *validator) bool {
 		v.window.blocks <= s.params.Downtime.WindowBlocks && uint64(absences.BitLen()) <= v.window.blocks
 }
 
+// isConfirmable checks the fields of version 3.
+func (s *State) isConfirmable() bool {
+	for i := range s.validators {
+		v := &s.validators[i]
+		paysWhileVoting := v.Granted > 0 && v.ReturnAt != 0 && v.ReturnAt != unscheduled
+		if paysWhileVoting || v.Kept || max(v.Granted, v.Weight) > types.MaxAmount ||
+			max(v.AbsentSince, v.ProposedAt) > s.height {
+			return false
+		}
+	}
+
+	return s.openEpoch > 0 && s.openEpoch%s.params.EpochBlocks == 0 && s.openEpoch <= s.epochOf(max(1, s.height))
+}
+
 // bookBatch reports false for a batch that no block can have made.
 func (s *State) bookBatch(b *books, at batchKey, sum batch) bool {
 	v := s.find(at.Validator)
-	if v == nil || v.ReturnAt != 0 && v.ReturnAt < s.payoutHeight(at.Epoch) {
+	if v == nil || v.ReturnAt != 0 && v.ReturnAt < s.payoutHeight(at) {
+		return false
+	}
+	if end := s.endHeight(at); s.hasEnded(at.Epoch) && (at.Epoch == 0 || end < at.Epoch || end > s.height) {
 		return false
 	}
 
@@ -104,7 +125,7 @@ func (s *State) bookBatch(b *books, at batchKey, sum batch) bool {
 	case !s.hasEnded(at.Epoch):
 		b.addPart(account{"pending tokens", v.key, 0}, wide(sum.Deposits))
 		b.addPart(account{"shares", v.key, 0}, sum.Exits.int())
-		return at.Epoch == s.EpochEnd()
+		return at.Epoch == s.EpochEnd() && sum.endedAt == 0
 	case sum.Exits.int().Cmp(sum.ExitRate.Shares.int()) > 0:
 		return false
 	case sum.Refused:

@@ -16,10 +16,16 @@ func (b *Block) Configure(r *types.Record, mintable, eligibleFrom uint64) (minte
 	isNew := v == nil
 	if isNew {
 		v = &validator{key: r.Validator, name: r.Name}
-		v.VotesFrom = b.height + 1 + setDelay
+		if !b.Confirms() {
+			v.VotesFrom = b.height + 1 + setDelay
+		}
 	}
 
 	joins := isNew || v.status() == Removed
+	if joins && v.Granted > 0 && (r.Name != v.name || r.VRFKey != v.VRFKey) {
+		return 0, reject("validator", "is %s, which has not left the set yet: keep its name and VRF key, or wait", v.name)
+	}
+
 	minted = r.Stake - min(r.Stake, v.Configured)
 	if err := v.checkBond(joins, minted, mintable); err != nil {
 		return 0, err
@@ -40,7 +46,9 @@ func (b *Block) Configure(r *types.Record, mintable, eligibleFrom uint64) (minte
 	if joins {
 		v.name = r.Name
 		v.VRFKey = r.VRFKey
-		v.EligibleFrom = eligibleFrom
+		if v.Granted == 0 {
+			v.EligibleFrom = eligibleFrom
+		}
 		b.join(v, minted)
 	} else if minted > 0 {
 		b.addDeposit(v.ownBond(), minted)
@@ -96,11 +104,17 @@ func (b *Block) remove(key types.PublicKey) error {
 	switch {
 	case v == nil || v.status() == Removed:
 		return unknownValidator(key)
-	case b.isLast(v):
+	case b.Confirms() && !b.hasSuccessor(v):
+		return reject("stake", "is 0: %q is the last validator that is active, so add another one first", v.name)
+	case !b.Confirms() && b.isLast(v):
 		return reject("stake", "is 0: %q is the last validator that votes, so add another one first", v.name)
 	}
 
-	v.ReturnAt = b.payoutHeight(b.EpochEnd())
+	v.ReturnAt = unscheduled
+	if !b.Confirms() {
+		v.ReturnAt = b.returnHeight(v)
+	}
+
 	v.JailedUntil = 0
 	v.Kept = false
 	return nil

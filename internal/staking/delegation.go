@@ -27,7 +27,8 @@ func (s *State) CheckUndelegate(owner, validator types.PublicKey) error {
 	case owner == validator:
 		return reject("sender", "is validator %s itself: change its own bond with its stake in the manifest", v.name)
 	case v.status() == Removed:
-		return reject("validator", "is %s, which was removed: it returns its delegations from height %d", v.name, v.ReturnAt)
+		return reject("validator", "is %s, which was removed: it returns its delegations from height %d",
+			v.name, s.returnHeight(v))
 	case v.Pool.isWiped():
 		return reject("validator", "is %s, whose pool was slashed to zero: its shares are worth nothing", v.name)
 	}
@@ -176,7 +177,7 @@ func (b *Block) addExit(key pair, shares Shares) error {
 	}
 	if len(exits) > maxExits {
 		return reject("validator", "is %s, with which the account has the maximum of %d unbondings: wait until height %d",
-			b.find(key.Validator).name, maxExits, b.payoutHeight(exits[0].Epoch))
+			b.find(key.Validator).name, maxExits, b.payoutHeight(batchKey{key.Validator, exits[0].Epoch}))
 	}
 
 	newest := &exits[len(exits)-1]

@@ -189,7 +189,7 @@ func TestUnbondingsAreLimited(t *testing.T) {
 }
 
 func TestWorkPerBlockIsLimited(t *testing.T) {
-	const owners = 5 * maxPayouts
+	const owners = 5 * maxPayoutsVersion2
 
 	c := newChain(t, shortRules(), 1e6, 1e6)
 	for i := range owners {
@@ -208,7 +208,7 @@ func TestWorkPerBlockIsLimited(t *testing.T) {
 		parent := c.parent
 		block := c.Block
 		c.next()
-		c.holds("the block changes few entries", len(block.Changes(parent)) <= maxPayouts+3 && c.height < 30)
+		c.holds("the block changes few entries", len(block.Changes(parent)) <= maxPayoutsVersion2+3 && c.height < 30)
 	}
 
 	for i := range owners {

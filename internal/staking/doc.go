@@ -22,5 +22,10 @@
 //	penalty.go     double signing and downtime
 //	configure.go   the authority adds, changes and removes validators
 //
+// Protocol version 3 adds:
+//
+//	confirmation.go  the signers of a block confirm each change of the validator set
+//	accusation.go    jail needs accusers with a third of the weight
+//
 // The other files show, store and check a state.
 package staking

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -19,6 +18,7 @@ const (
 	validatorKind  = 'v'
 	delegationKind = 'd'
 	batchKind      = 'b'
+	epochKind      = 'e'
 )
 
 // maxWindowBytes limits a stored window. The genesis allows 10,000 bits.
@@ -40,23 +40,28 @@ func entryKey(kind byte, ids ...[]byte) []byte {
 	return append([]byte{KeyPrefix, kind}, slices.Concat(ids...)...)
 }
 
-// burnedEntry, like the other entries, has no value if there is nothing to store.
-func burnedEntry(burned uint64) types.Change {
-	c := types.Change{Key: entryKey(burnedKind)}
-	if burned > 0 {
-		c.Value = appendFixed(nil, burned)
+// numberEntry, like the other entries, has no value if there is nothing to store.
+func numberEntry(kind byte, n uint64) types.Change {
+	c := types.Change{Key: entryKey(kind)}
+	if n > 0 {
+		c.Value = appendFixed(nil, n)
 	}
 
 	return c
 }
 
-func (v *validator) entry() types.Change {
+func (v *validator) entry(rules Rules) types.Change {
 	e := types.NewEncoder("", 256)
 	e.Bytes([]byte(v.name))
 	e.Uint64(v.window.blocks)
 	e.Bytes([]byte(v.window.absences))
 
-	return types.Change{Key: entryKey(validatorKind, v.key[:]), Value: appendFixed(e.Data(), &v.validatorFields)}
+	value := appendFixed(e.Data(), &v.validatorFields)
+	if rules.SignersConfirm {
+		value = appendFixed(value, &v.version3Fields)
+	}
+
+	return types.Change{Key: entryKey(validatorKind, v.key[:]), Value: value}
 }
 
 func (d delegation) entry(key pair) types.Change {
@@ -75,10 +80,15 @@ func (d delegation) entry(key pair) types.Change {
 	return c
 }
 
-func (b batch) entry(key batchKey) types.Change {
+func (b batch) entry(key batchKey, rules Rules) types.Change {
 	c := types.Change{Key: appendFixed(entryKey(batchKind), key)}
-	if !b.isEmpty() {
-		c.Value = appendFixed(nil, b)
+	if b.isEmpty() {
+		return c
+	}
+
+	c.Value = appendFixed(nil, b.batchFields)
+	if rules.SignersConfirm {
+		c.Value = appendFixed(c.Value, b.endedAt)
 	}
 
 	return c
@@ -88,17 +98,20 @@ func (b batch) entry(key batchKey) types.Change {
 func (s *State) Entries() []types.Change {
 	var list []types.Change
 	if s.burned > 0 {
-		list = append(list, burnedEntry(s.burned))
+		list = append(list, numberEntry(burnedKind, s.burned))
+	}
+	if s.openEpoch > 0 {
+		list = append(list, numberEntry(epochKind, s.openEpoch))
 	}
 
 	for i := range s.validators {
-		list = append(list, s.validators[i].entry())
+		list = append(list, s.validators[i].entry(s.params))
 	}
 	for key, d := range s.delegations.all() {
 		list = append(list, d.entry(key))
 	}
 	for key, b := range s.batches.all() {
-		list = append(list, b.entry(key))
+		list = append(list, b.entry(key, s.params))
 	}
 
 	return list
@@ -108,7 +121,10 @@ func (s *State) Entries() []types.Change {
 func (s *State) Changes(parent *State) []types.Change {
 	var list []types.Change
 	if s.burned != parent.burned {
-		list = append(list, burnedEntry(s.burned))
+		list = append(list, numberEntry(burnedKind, s.burned))
+	}
+	if s.openEpoch != parent.openEpoch {
+		list = append(list, numberEntry(epochKind, s.openEpoch))
 	}
 
 	for i := range parent.validators {
@@ -119,7 +135,7 @@ func (s *State) Changes(parent *State) []types.Change {
 	for i := range s.validators {
 		v := &s.validators[i]
 		if old := parent.find(v.key); old == nil || *old != *v {
-			list = append(list, v.entry())
+			list = append(list, v.entry(s.params))
 		}
 	}
 
@@ -127,7 +143,7 @@ func (s *State) Changes(parent *State) []types.Change {
 		list = append(list, s.delegations.get(key).entry(key))
 	}
 	for _, key := range s.batches.changedKeys() {
-		list = append(list, s.batches.get(key).entry(key))
+		list = append(list, s.batches.get(key).entry(key, s.params))
 	}
 
 	return list
@@ -137,7 +153,7 @@ func (s *State) Changes(parent *State) []types.Change {
 type Loader struct{ state *State }
 
 // NewLoader returns a loader without entries.
-func NewLoader(params genesis.Staking) *Loader { return &Loader{newState(params)} }
+func NewLoader(rules Rules) *Loader { return &Loader{newState(rules)} }
 
 // Add adds an entry. After an error, the loader must not be used.
 func (l *Loader) Add(key, value []byte) error {
@@ -159,17 +175,26 @@ func (l *Loader) decode(kind byte, key, value *types.Decoder) types.Change {
 	switch kind {
 	case burnedKind:
 		s.burned = value.Uint64()
-		return burnedEntry(s.burned)
+		return numberEntry(burnedKind, s.burned)
+
+	case epochKind:
+		if s.Confirms() {
+			s.openEpoch = value.Uint64()
+		}
+		return numberEntry(epochKind, s.openEpoch)
 
 	case validatorKind:
 		v := validator{name: string(value.Bytes(types.MaxNameBytes))}
 		v.window.blocks = value.Uint64()
 		v.window.absences = string(value.Bytes(maxWindowBytes))
 		readFixed(value, &v.validatorFields)
+		if s.Confirms() {
+			readFixed(value, &v.version3Fields)
+		}
 		key.Fixed(v.key[:])
 
 		s.validators = append(s.validators, v)
-		return v.entry()
+		return v.entry(s.params)
 
 	case delegationKind:
 		var at pair
@@ -190,10 +215,13 @@ func (l *Loader) decode(kind byte, key, value *types.Decoder) types.Change {
 		var at batchKey
 		var b batch
 		readFixed(key, &at)
-		readFixed(value, &b)
+		readFixed(value, &b.batchFields)
+		if s.Confirms() {
+			b.endedAt = value.Uint64()
+		}
 
 		s.putBatch(at, b)
-		return b.entry(at)
+		return b.entry(at, s.params)
 	}
 
 	return types.Change{}

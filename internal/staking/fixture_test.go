@@ -1,6 +1,7 @@
 package staking
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -14,6 +15,8 @@ var (
 	alice = named("alice")
 	bob   = named("bob")
 	carol = named("carol")
+	dave  = named("dave")
+	erin  = named("erin")
 	anna  = named("anna")
 	ben   = named("ben")
 )
@@ -38,6 +41,7 @@ type chain struct {
 	added  uint64 // tokens that entered staking
 	paid   map[types.PublicKey]uint64
 	disk   map[string]string
+	sets   map[uint64][]types.Validator // by height
 }
 
 func shortRules() genesis.Staking {
@@ -48,23 +52,30 @@ func shortRules() genesis.Staking {
 	return p
 }
 
-// newChain starts with the stakes of alice, bob and carol, as far as they are given.
+// newChain returns a chain of protocol version 2.
 func newChain(t failer, p genesis.Staking, stakes ...uint64) *chain {
-	c := &chain{t: t, paid: map[types.PublicKey]uint64{}}
-	g := &genesis.Genesis{Params: genesis.Params{Staking: p}}
+	return newChainOf(t, 2, p, stakes...)
+}
+
+// newChainOf starts with the stakes of alice, bob, carol and dave, as far as they are given.
+func newChainOf(t failer, version int, p genesis.Staking, stakes ...uint64) *chain {
+	c := &chain{t: t, paid: map[types.PublicKey]uint64{}, sets: map[uint64][]types.Validator{}}
+	var validators []genesis.Validator
 	for i, stake := range stakes {
-		key := []types.PublicKey{alice, bob, carol}[i]
-		g.Validators = append(g.Validators, genesis.Validator{Name: nameOf(key), Key: key, VRFKey: key, Stake: stake})
+		key := []types.PublicKey{alice, bob, carol, dave}[i]
+		validators = append(validators, genesis.Validator{Name: nameOf(key), Key: key, VRFKey: key, Stake: stake})
 		c.added += stake
 	}
 
-	c.begin(New(g))
+	c.begin(New(Rules{Staking: p, SignersConfirm: version == 3}, validators))
+	c.sets[1] = c.Voters()
 	c.disk = entriesOf(c.parent)
 	return c
 }
 
 func (c *chain) begin(s *State) {
 	c.parent = s
+	c.sets[s.height+setDelay] = s.Voters()
 	c.Block = s.Begin(func(account types.PublicKey, tokens uint64) { c.paid[account] += tokens })
 }
 
@@ -109,8 +120,12 @@ func (c *chain) next() {
 	}
 	loaded, err := loader.Finish(s.height)
 	c.ok(err)
-	c.holds("a restart has the same queue", maps.Equal(maps.Collect(loaded.queue.all()), maps.Collect(s.queue.all())))
+	sameTasks := func(a, b queue) bool { return maps.Equal(maps.Collect(a.all()), maps.Collect(b.all())) }
+	c.holds("a restart has the same queues", sameTasks(loaded.deposits, s.deposits) && sameTasks(loaded.exits, s.exits))
 	c.holds("a restart has the same validators", slices.Equal(loaded.validators, s.validators))
+
+	c.holds("a restart has the same epoch and batches", loaded.EpochEnd() == s.EpochEnd() &&
+		maps.Equal(maps.Collect(loaded.batches.all()), maps.Collect(s.batches.all())))
 
 	if s.height%3 == 0 {
 		s = loaded
@@ -121,6 +136,27 @@ func (c *chain) next() {
 func (c *chain) until(height uint64) {
 	c.t.Helper()
 	for c.height < height {
+		c.next()
+	}
+}
+
+// sign applies a certificate with the validators of the parent that are not absent. The genesis has none.
+func (c *chain) sign(absent ...types.PublicKey) {
+	if c.height == 0 {
+		return
+	}
+
+	c.Confirm(func(key types.PublicKey) bool {
+		isMember := slices.ContainsFunc(c.sets[c.height], func(v types.Validator) bool { return v.Key == key })
+		return isMember && !slices.Contains(absent, key)
+	})
+}
+
+// signUntil adds blocks with a certificate, which do not count for downtime.
+func (c *chain) signUntil(height uint64, absent ...types.PublicKey) {
+	c.t.Helper()
+	for c.height < height {
+		c.sign(absent...)
 		c.next()
 	}
 }
@@ -153,7 +189,7 @@ func (c *chain) undelegate(owner, validator types.PublicKey, amount uint64) erro
 func (c *chain) configure(validator types.PublicKey, r types.Record) error {
 	r.Validator = validator
 	r.VRFKey = validator
-	r.Name = nameOf(validator)
+	r.Name = cmp.Or(r.Name, nameOf(validator))
 
 	return c.try(func() error {
 		minted, err := c.Configure(&r, types.MaxAmount-c.added, c.height+17)
@@ -182,9 +218,12 @@ func (c *chain) reward(validator types.PublicKey, tokens uint64) {
 func (c *chain) attend(pattern string, validators ...types.PublicKey) {
 	c.until(1)
 	for _, mark := range pattern {
+		present := map[types.PublicKey]bool{}
 		for _, key := range validators {
-			c.CountSignature(key, mark == '+')
+			present[key] = mark == '+'
 		}
+
+		c.CountBlock(alice, present)
 		c.next()
 	}
 }

@@ -1,15 +1,19 @@
 package staking
 
 import (
-	"math"
+	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/node/types"
 )
 
-// maxPayouts limits the delegations that a block settles without a record, and so its work. The
-// others wait for the next blocks.
-const maxPayouts = 100
+// These limit the delegations that a block settles without a record, and so its work. The others wait for
+// the next blocks.
+const (
+	maxPayoutsVersion2 = 100
+	// A block cannot add more, so tiny delegations cannot build up a backlog from epoch to epoch.
+	maxPayouts = types.MaxBlockRecords
+)
 
 // takeDeposit removes tokens from the batch and returns their shares. Here and in takeExit, a part is
 // the difference between the batch before and after. The parts thus add up to exactly what was booked.
@@ -58,12 +62,16 @@ func (b *Block) settleDeposit(key pair) delegation {
 // settle settles the deposit and pays the exits of a delegation as far as they are due, and returns it.
 func (b *Block) settle(key pair) delegation {
 	d := b.delegations.get(key)
-	if d.depositEpoch < b.height {
+	if d.deposit > 0 && b.depositHeight(batchKey{key.Validator, d.depositEpoch}) <= b.height {
 		d = b.settleDeposit(key)
 	}
 
-	for len(d.exits) > 0 && b.payoutHeight(d.exits[0].Epoch) <= b.height {
+	for len(d.exits) > 0 {
 		at := batchKey{key.Validator, d.exits[0].Epoch}
+		if b.payoutHeight(at) > b.height {
+			break
+		}
+
 		sum := b.batches.get(at)
 		tokens := sum.takeExit(d.exits[0].Shares)
 		b.putBatch(at, sum)
@@ -90,9 +98,12 @@ func (b *Block) dissolve(key pair) {
 	}
 }
 
-// payDue dissolves the pools of removed validators, and then works off the queue, oldest first.
+// payDue dissolves the pools of removed validators, and then works off the queues.
 func (b *Block) payDue() {
-	budget := maxPayouts
+	budget := maxPayoutsVersion2
+	if b.Confirms() {
+		budget = maxPayouts
+	}
 
 	for i := range b.validators {
 		v := &b.validators[i]
@@ -106,11 +117,11 @@ func (b *Block) payDue() {
 	}
 
 	for ; budget > 0; budget-- {
-		next, _, found := b.queue.tree.Min()
-		if !found || next.due > b.height {
+		key, due := b.nextSettlement()
+		if due > b.height {
 			break
 		}
-		b.settle(next.pair)
+		b.settle(key)
 	}
 
 	b.validators = slices.DeleteFunc(b.validators, func(v validator) bool { return v.BannedAt == 0 && b.isGone(&v) })
@@ -135,31 +146,38 @@ func (s *State) isGone(v *validator) bool {
 	return !found
 }
 
-// nextTask returns when a delegation must be settled, if ever.
-func (s *State) nextTask(key pair, d delegation) (t task, scheduled bool) {
-	t = task{due: math.MaxUint64, pair: key}
-	if d.deposit > 0 {
-		t.due = d.depositEpoch + 1 // an idle chain thus continues until the new weight is in effect
-	}
-	if len(d.exits) > 0 {
-		t.due = min(t.due, s.payoutHeight(d.exits[0].Epoch))
+// nextSettlement returns the delegation to settle next, and when it is due. In version 3 due exits come first,
+// because a deposit has its weight and its rewards before it is settled. Version 2 takes the oldest task.
+func (s *State) nextSettlement() (key pair, due uint64) {
+	deposit, depositDue := s.deposits.first(s.depositHeight)
+	exit, exitDue := s.exits.first(s.payoutHeight)
+
+	isOlder := cmp.Or(cmp.Compare(exitDue, depositDue), comparePairs(exit, deposit)) < 0
+	if isOlder || s.Confirms() && exitDue <= s.height {
+		return exit, exitDue
 	}
 
-	return t, t.due != math.MaxUint64
+	return deposit, depositDue
 }
 
-// putDelegation stores or deletes a delegation, and updates its place in the queue.
-func (s *State) putDelegation(key pair, d delegation) {
-	if old, scheduled := s.nextTask(key, s.delegations.get(key)); scheduled {
-		s.queue.delete(old)
-	}
-	if next, scheduled := s.nextTask(key, d); scheduled {
-		s.queue.set(next, struct{}{})
+// firstExitEpoch returns 0 without exits.
+func (d delegation) firstExitEpoch() uint64 {
+	if len(d.exits) == 0 {
+		return 0
 	}
 
+	return d.exits[0].Epoch
+}
+
+// putDelegation stores or deletes a delegation, and updates its places in the queues.
+func (s *State) putDelegation(key pair, d delegation) {
 	if d.deposit == 0 {
 		d.depositEpoch = 0
 	}
+
+	old := s.delegations.get(key)
+	s.deposits.move(key, old.depositEpoch, d.depositEpoch)
+	s.exits.move(key, old.firstExitEpoch(), d.firstExitEpoch())
 
 	if d.isEmpty() {
 		s.delegations.delete(key)
@@ -186,10 +204,11 @@ func (s *State) Holdings() map[types.PublicKey]uint64 {
 		b.cancelDeposit(key, d.deposit)
 	}
 
-	b.height = s.EpochEnd()
 	b.endEpoch()
 
-	b.height = s.payoutHeight(b.height)
+	// All epochs up to the open one have ended long before this height.
+	b.height = max(s.height, s.EpochEnd()) + 1 + setDelay + s.params.UnbondingBlocks
+	b.openEpoch = b.epochOf(b.height)
 	for key := range s.delegations.all() {
 		b.dissolve(key)
 	}

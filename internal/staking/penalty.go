@@ -20,7 +20,7 @@ func (s *State) CheckEvidence(validator types.PublicKey, offense uint64) error {
 		return reject(field, "is of height %d, which is after this block's height %d", offense, next)
 	case next-offense > s.params.UnbondingBlocks:
 		return reject(field, "is of height %d: evidence expires after %d blocks", offense, s.params.UnbondingBlocks)
-	case offense < v.VotesFrom || v.VotesUntil != 0 && offense >= v.VotesUntil:
+	case v.VotesFrom == 0 || offense < v.VotesFrom || v.VotesUntil != 0 && offense >= v.VotesUntil:
 		return reject(field, "is of height %d, at which %s was not in the validator set", offense, v.name)
 	}
 
@@ -37,7 +37,7 @@ func (b *Block) Ban(validator types.PublicKey, offense uint64, evidence types.Ha
 	v := b.find(validator)
 	b.slash(v, offense, b.params.DoubleSign.SlashPercent)
 
-	v.Kept = b.isLast(v)
+	b.keepIfLast(v)
 	v.BannedAt = b.height + 1
 	v.Evidence = evidence
 	v.JailedUntil = 0
@@ -45,6 +45,9 @@ func (b *Block) Ban(validator types.PublicKey, offense uint64, evidence types.Ha
 	b.emit(EventBanned, v, 0)
 	return nil
 }
+
+// keepIfLast keeps the set from becoming empty in version 2. In version 3, no signers confirm an empty set.
+func (b *Block) keepIfLast(v *validator) { v.Kept = !b.Confirms() && b.isLast(v) }
 
 // slash burns a percentage of the pool, and of the unbondings that still voted at the offense.
 func (b *Block) slash(v *validator, offense, percent uint64) {
@@ -54,11 +57,11 @@ func (b *Block) slash(v *validator, offense, percent uint64) {
 
 	// The exits of an epoch vote for the last time one height after its end.
 	var liable []batchKey
-	for at, sum := range b.batches.from(batchKey{v.key, offense - (setDelay - 1)}) {
+	for at, sum := range b.batches.from(batchKey{Validator: v.key}) {
 		if at.Validator != v.key || !b.hasEnded(at.Epoch) {
 			break
 		}
-		if !sum.Exits.isZero() {
+		if !sum.Exits.isZero() && offense < b.endHeight(at)+setDelay {
 			liable = append(liable, at)
 		}
 	}
@@ -111,22 +114,36 @@ func (w *window) signed() uint64 {
 	return signed
 }
 
-// CountSignature notes whether a validator of the parent block signed it, and jails the validator if it
-// has signed too little of a full window.
-func (b *Block) CountSignature(validator types.PublicKey, signed bool) {
-	v := b.find(validator)
-	if v == nil || v.status() != Active || v.Maintenance {
-		return
+// CountBlock adds the block to the windows, and jails. present has the validators of the parent: true for those
+// that signed it or are excused.
+func (b *Block) CountBlock(proposer types.PublicKey, present map[types.PublicKey]bool) {
+	if b.Confirms() {
+		b.noteAbsences(proposer, present)
 	}
 
+	for i := range b.validators {
+		v := &b.validators[i]
+		if signed, isMember := present[v.key]; isMember && v.isCounted() {
+			b.countSignature(v, signed)
+		}
+	}
+}
+
+func (v *validator) isCounted() bool { return v.status() == Active && !v.Maintenance }
+
+// countSignature jails a validator that has signed too little of a full window.
+func (b *Block) countSignature(v *validator, signed bool) {
 	rule := b.params.Downtime
 	v.window.add(signed, rule.WindowBlocks)
 	if v.window.blocks < rule.WindowBlocks || 100*v.window.signed() >= rule.MinSignedPercent*rule.WindowBlocks {
 		return
 	}
+	if b.Confirms() && !b.isAccused(v) {
+		return
+	}
 
 	b.slash(v, b.height, rule.SlashPercent)
-	v.Kept = b.isLast(v)
+	b.keepIfLast(v)
 	v.JailedUntil = b.height + 1 + rule.JailBlocks
 	b.emit(EventJailed, v, 0)
 }
@@ -164,5 +181,6 @@ func (v *validator) activate() {
 	v.ReturnAt = 0
 	v.Kept = false
 	v.window = window{}
+	v.AbsentSince = 0
 	v.updateWeight()
 }

@@ -34,7 +34,7 @@ type Validator struct {
 	Key    types.PublicKey
 	VRFKey types.PublicKey
 	Status Status
-	Kept   bool // it is jailed or banned, but votes because no validator is active
+	Kept   bool // it is not active, but still in the validator set
 
 	Configured        uint64 // the stake that the authority has set; 0 if it is removed
 	CommissionPercent uint64
@@ -47,6 +47,8 @@ type Validator struct {
 	Weight    uint64 // at Height()+2; 0 outside the validator set
 	Rewards   uint64 // including the commission
 	Slashed   uint64
+
+	WantedWeight uint64 // 0 unless it is active; in version 3 it becomes Weight when the signers confirm it
 
 	Signed      uint64     // of Blocks
 	Blocks      uint64     // in its downtime window
@@ -80,7 +82,9 @@ func (s *State) Validator(key types.PublicKey) (Validator, bool) {
 		Key:               v.key,
 		VRFKey:            v.VRFKey,
 		Status:            v.status(),
-		Kept:              v.Kept,
+		Kept:              v.status() != Active && s.votes(v),
+		Weight:            s.weight(v),
+		WantedWeight:      v.wanted(),
 		CommissionPercent: v.CommissionPercent,
 		Maintenance:       v.Maintenance,
 		Pending:           v.Pending,
@@ -97,9 +101,6 @@ func (s *State) Validator(key types.PublicKey) (Validator, bool) {
 		view.Own = s.describe(v, v.key).Tokens
 		view.Delegated = v.Pool.Tokens - view.Own
 		view.Exiting = v.Pool.value(s.batches.get(batchKey{v.key, s.EpochEnd()}).Exits)
-	}
-	if v.votes() {
-		view.Weight = v.Weight
 	}
 
 	return view, true
@@ -139,7 +140,7 @@ func (s *State) Delegations(owner types.PublicKey) []Delegation {
 
 		d := s.describe(v, owner)
 		if v.status() == Removed && !d.Shares.isZero() {
-			d.Unbonding = append(d.Unbonding, Unbonding{Amount: d.Tokens, Due: v.ReturnAt})
+			d.Unbonding = append(d.Unbonding, Unbonding{Amount: d.Tokens, Due: s.returnHeight(v)})
 			d.Shares = Shares{}
 			d.Tokens = 0
 			d.Exiting = 0
@@ -165,8 +166,9 @@ func (s *State) describe(v *validator, owner types.PublicKey) Delegation {
 	view.Shares = view.staying
 	for _, e := range d.exits {
 		if s.hasEnded(e.Epoch) {
-			amount := s.batches.get(batchKey{v.key, e.Epoch}).ExitRate.value(e.Shares)
-			view.Unbonding = append(view.Unbonding, Unbonding{Amount: amount, Due: s.payoutHeight(e.Epoch)})
+			at := batchKey{v.key, e.Epoch}
+			amount := s.batches.get(at).ExitRate.value(e.Shares)
+			view.Unbonding = append(view.Unbonding, Unbonding{Amount: amount, Due: s.payoutHeight(at)})
 		} else {
 			view.Shares = view.Shares.plus(e.Shares)
 		}

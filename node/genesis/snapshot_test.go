@@ -76,9 +76,9 @@ func TestProtocolVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	const current = `"protocolVersion": 1,`
-	for _, newer := range []string{`"protocolVersion": 3,`, `"protocolVersion": 3, "other": 1,`} {
+	for _, newer := range []string{`"protocolVersion": 4,`, `"protocolVersion": 4, "other": 1,`} {
 		_, err := Parse([]byte(strings.Replace(text, current, newer, 1)))
-		if err == nil || !strings.Contains(err.Error(), "the network has protocol version 3, but this program implements versions up to 2") {
+		if err == nil || !strings.Contains(err.Error(), "the network has protocol version 4, but this program implements versions up to 3") {
 			t.Errorf("%s: %v", newer, err)
 		}
 	}

@@ -11,12 +11,12 @@ import (
 )
 
 // ProtocolVersion is the version of the rules for new networks without data and staking. See
-// Params.LowestVersion.
+// Params.DefaultVersion.
 const ProtocolVersion = 1
 
 // newestVersion is the newest version of the rules that this program implements. It implements all
 // earlier ones too. Rules get a new version if nodes with the old ones could disagree about a block.
-const newestVersion = 2
+const newestVersion = 3
 
 // ErrProtocolVersion is the error of a genesis with rules that this program does not implement.
 var ErrProtocolVersion = errors.New("unsupported protocol version")
@@ -44,8 +44,17 @@ func (g *Genesis) checkProtocolVersion() error {
 		"use another version of posnet, or fork the network", ErrProtocolVersion, g.Version(), newestVersion)
 }
 
-// LowestVersion returns the version that a new genesis names: the lowest one with the features that it uses.
-// Networks without newer features thus keep their id, and run with older programs.
+// DefaultVersion returns the version that a new genesis names. Version 3 changes only the rules of staking.
+// Other networks name the lowest version, so they keep their id and run with older programs.
+func (p Params) DefaultVersion() uint32 {
+	if p.Staking.Enabled() {
+		return 3
+	}
+
+	return p.LowestVersion()
+}
+
+// LowestVersion returns the lowest version that has the features of the parameters.
 func (p Params) LowestVersion() uint32 {
 	if p.MaxDataBytes > 0 || p.Staking.Enabled() {
 		return 2

@@ -87,3 +87,11 @@ func TestByteOrderMarkKeepsVersion(t *testing.T) {
 		t.Errorf("parsed %+v, %v", got, err)
 	}
 }
+
+func TestDefaultVersion(t *testing.T) {
+	for want, p := range map[uint32]Params{1: {}, 2: {MaxDataBytes: 1}, 3: {Staking: DefaultStaking()}} {
+		if p.DefaultVersion() != want || p.LowestVersion() != min(want, 2) {
+			t.Errorf("%+v has the default version %d and the lowest version %d", p, p.DefaultVersion(), p.LowestVersion())
+		}
+	}
+}

@@ -21,7 +21,7 @@ func Load(g *genesis.Genesis, iterate func(yield func(key, value []byte) error) 
 
 	var pools *staking.Loader
 	if g.Params.Staking.Enabled() {
-		pools = staking.NewLoader(g.Params.Staking)
+		pools = staking.NewLoader(s.stakingRules())
 	}
 
 	err = iterate(func(key, value []byte) error {

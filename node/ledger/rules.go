@@ -3,6 +3,7 @@ package ledger
 import (
 	"fmt"
 
+	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -15,6 +16,9 @@ type rules struct {
 	unsignedExpire bool
 	// validKeysOnly rejects receivers and validators whose key fails types.PublicKey.Check.
 	validKeysOnly bool
+	// signersConfirm selects the staking rules in which the signers of a block confirm each change of the
+	// validator set, and a proposer can excuse validators. See staking.Rules.
+	signersConfirm bool
 }
 
 // rulesByVersion has the rules of each protocol version. A released row never changes, because stored
@@ -23,6 +27,7 @@ var rulesByVersion = map[uint32]rules{
 	0: {},
 	1: {unsignedExpire: true, validKeysOnly: true},
 	2: {unsignedExpire: true, validKeysOnly: true}, // the parameters of the genesis enable data and staking
+	3: {unsignedExpire: true, validKeysOnly: true, signersConfirm: true},
 }
 
 func rulesOf(g *genesis.Genesis) (rules, error) {
@@ -34,6 +39,10 @@ func rulesOf(g *genesis.Genesis) (rules, error) {
 	return r, nil
 }
 
+func (s *State) stakingRules() staking.Rules {
+	return staking.Rules{Staking: s.params.Staking, SignersConfirm: s.rules.signersConfirm}
+}
+
 // checkFeatures forbids the forms of records that the genesis does not enable.
 func (s *State) checkFeatures(r *types.Record) error {
 	const noStaking = "this network has no staking: fork it with spec.staking in its manifest"
@@ -43,6 +52,8 @@ func (s *State) checkFeatures(r *types.Record) error {
 		return forbid("data", "is not allowed: ledger.maxDataBytes of this network is 0")
 	case size > limit:
 		return forbid("data", "has %d bytes: ledger.maxDataBytes of this network allows at most %d", size, limit)
+	case len(r.Excused) > 0 && !s.rules.signersConfirm:
+		return forbid("excused", "is not allowed: it needs protocol version 3")
 	case s.params.Staking.Enabled():
 		return nil
 	case r.Type >= types.Delegate && r.Type <= types.Signers:

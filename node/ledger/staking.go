@@ -35,8 +35,8 @@ func (s *State) NeedsBlocks() bool {
 		return true
 	}
 
-	sameKey := func(a, b types.Validator) bool { return a.Key == b.Key }
-	return s.validators != s.nextValidators && !slices.EqualFunc(s.validators.List(), s.nextValidators.List(), sameKey)
+	return s.validators != s.nextValidators &&
+		!slices.EqualFunc(s.validators.List(), s.nextValidators.List(), s.staking.SameMember)
 }
 
 // CheckSupply verifies that no token was lost or created by mistake, and that all staked tokens have an owner:

@@ -52,7 +52,14 @@ func drawStakingBlock(t *rapid.T, c *testchain.Chain, e *ledger.BlockExecution) 
 		}
 	}
 
-	try(c.Signers(anyValidator.Draw(t, "absent")))
+	late := anyValidator.Draw(t, "late")
+	switch rapid.IntRange(0, 5).Draw(t, "signers") {
+	case 0:
+		try(c.Excusing(late)) // invalid in version 2
+	case 1:
+		try(&types.Record{Type: types.Signers, Height: c.State.Height()})
+	}
+	try(c.Signers(late))
 	try(c.Signers()) // if the others are no quorum
 	for range rapid.IntRange(0, 3).Draw(t, "records") {
 		try(drawStakingRecord(t, c))
@@ -65,7 +72,7 @@ func drawStakingBlock(t *rapid.T, c *testchain.Chain, e *ledger.BlockExecution) 
 // and only rewards, stake records and slashes may change the tokens that have an owner.
 func TestStakingConservesTokens(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		g := testchain.StakingGenesis()
+		g := testchain.StakingGenesisOf(rapid.Uint32Range(2, 3).Draw(t, "version"))
 		g.Params.Staking.EpochBlocks = rapid.Uint64Range(1, 3).Draw(t, "epoch")
 		g.Params.Staking.UnbondingBlocks = 3
 		g.Params.Staking.DoubleSign.SlashPercent = rapid.SampledFrom([]uint64{5, 100}).Draw(t, "slash")

@@ -111,8 +111,8 @@ func (e *BlockExecution) applySystemRecord(r *types.Record) error {
 	return err
 }
 
-// applySigners counts who signed the parent. The state does not know the parent's hash, so package
-// validation compares it with the certificate.
+// applySigners counts who signed the parent, and lets them confirm changes of the validator set. The state does
+// not know the parent's hash, so package validation compares it with the certificate.
 func (e *BlockExecution) applySigners(r *types.Record) error {
 	if err := e.checkSigners(r); err != nil {
 		return err
@@ -125,20 +125,25 @@ func (e *BlockExecution) applySigners(r *types.Record) error {
 
 	e.staking.hasSigners = true
 	e.staking.firstDrawn = draw.Winner(0) == e.winner
-	if r.Certificate == nil || !e.staking.firstDrawn {
+	if r.Certificate == nil {
 		return nil
 	}
 
-	signatures := r.Certificate.Signatures // sorted by key, like the set
-	for i := range e.state.lastValidators.Len() {
-		key := e.state.lastValidators.At(i).Key
-		signed := len(signatures) > 0 && signatures[0].Validator == key
-		if signed {
-			signatures = signatures[1:]
-		}
-		e.staking.CountSignature(key, signed)
+	signed := make(map[types.PublicKey]bool, len(r.Certificate.Signatures))
+	for _, s := range r.Certificate.Signatures {
+		signed[s.Validator] = true
 	}
 
+	if e.staking.firstDrawn {
+		present := make(map[types.PublicKey]bool, e.state.lastValidators.Len())
+		for i := range e.state.lastValidators.Len() {
+			key := e.state.lastValidators.At(i).Key
+			present[key] = signed[key] || slices.Contains(r.Excused, key)
+		}
+		e.staking.CountBlock(e.proposer, present)
+	}
+
+	e.staking.Confirm(func(key types.PublicKey) bool { return signed[key] })
 	return nil
 }
 
@@ -152,6 +157,12 @@ func (e *BlockExecution) checkSigners(r *types.Record) error {
 		return nil
 	case r.Height == 0:
 		return reject("certificate", "is not allowed: no validator signs the genesis")
+	}
+
+	for _, key := range r.Excused {
+		if _, found := e.state.lastValidators.Find(key); !found {
+			return reject("excused", "has %s, which is not a validator of height %d", key.Short(), r.Height)
+		}
 	}
 
 	err := r.Certificate.CheckQuorum(e.state.lastValidators)

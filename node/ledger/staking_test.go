@@ -200,8 +200,12 @@ func TestValidatorSetChangesOncePerEpochOrForABan(t *testing.T) {
 
 // A node that restarts or state-syncs at any height executes the next block from the entries alone.
 func TestStakingContinuesFromEntries(t *testing.T) {
-	made := testchain.StakingChain()
-	stored := disk{}.apply(stakingChain(0).State.Entries())
+	checkContinuesFromEntries(t, testchain.StakingChainOf(2))
+	checkContinuesFromEntries(t, testchain.StakingChainOf(3))
+}
+
+func checkContinuesFromEntries(t *testing.T, made *testchain.Chain) {
+	stored := disk{}.apply(testchain.New(made.Genesis).State.Entries())
 
 	for _, b := range made.Blocks {
 		h := b.Header
@@ -270,7 +274,11 @@ func TestSnapshotReturnsStakeToItsOwners(t *testing.T) {
 }
 
 func TestLoadNeedsEveryStakingEntry(t *testing.T) {
-	made := testchain.StakingChain()
+	checkLoadNeedsEveryEntry(t, testchain.StakingChainOf(2))
+	checkLoadNeedsEveryEntry(t, testchain.StakingChainOf(3))
+}
+
+func checkLoadNeedsEveryEntry(t *testing.T, made *testchain.Chain) {
 	for _, e := range made.State.Entries() {
 		stored := disk{}.apply(made.State.Entries())
 		delete(stored, string(e.Key))
@@ -282,8 +290,11 @@ func TestLoadNeedsEveryStakingEntry(t *testing.T) {
 }
 
 // FuzzLoadStaking sets one entry. Load must reject it, or return a usable state with exactly these entries.
-func FuzzLoadStaking(f *testing.F) {
-	made := testchain.StakingChain()
+func FuzzLoadStaking(f *testing.F) { fuzzLoadStaking(f, testchain.StakingChainOf(2)) }
+
+func FuzzLoadStakingVersion3(f *testing.F) { fuzzLoadStaking(f, testchain.StakingChainOf(3)) }
+
+func fuzzLoadStaking(f *testing.F, made *testchain.Chain) {
 	entries := made.State.Entries()
 	for _, e := range entries {
 		if e.Key[0] == staking.KeyPrefix {

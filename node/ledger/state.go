@@ -87,7 +87,7 @@ func New(g *genesis.Genesis) (*State, error) {
 	}
 
 	if g.Params.Staking.Enabled() {
-		s.staking = staking.New(g)
+		s.staking = staking.New(s.stakingRules(), g.Validators)
 		s.lastValidators = set
 		s.minted += set.Total()
 	}

@@ -122,8 +122,8 @@ func TestDecodeInvalidEncodings(t *testing.T) {
 	}{
 		"empty":               {record(nil), "unexpected end of data: 1 bytes needed, 0 left"},
 		"too long":            {record(make([]byte, MaxSystemRecordBytes+1)), "record of 10241 bytes: at most 10240 are allowed"},
-		"type 0":              {record(change(0, 0)), "record type 0: it must be 1 to 12"},
-		"type 13":             {record(change(0, 13)), "record type 13: it must be 1 to 12"},
+		"type 0":              {record(change(0, 0)), "record type 0: it must be 1 to 13"},
+		"type 14":             {record(change(0, 14)), "record type 14: it must be 1 to 13"},
 		"before 1970":         {record(change(1, 0x80)), "t is before 1970: it must be seconds since 1970, not negative"},
 		"account kind 0":      {record(change(9, 0)), "account kind 0: it must be 1 (keyed) or 2 (open)"},
 		"account kind 3":      {record(change(9, 3)), "account kind 3: it must be 1 (keyed) or 2 (open)"},

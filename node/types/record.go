@@ -74,6 +74,8 @@ const typicalRecordBytes = 160
 //	evidence    DoubleSign; a system record
 //	signers     Height, Certificate; a system record
 //
+// Protocol version 3 adds Excused to signers.
+//
 // A record is immutable after Finalize, DecodeRecord or UnmarshalJSON.
 type Record struct {
 	Type      RecordType
@@ -97,6 +99,7 @@ type Record struct {
 	DoubleSign        *DoubleSign  // evidence
 	Height            uint64       // signers: of the parent
 	Certificate       *Certificate // signers: of the parent; nil if the block does not count for uptime
+	Excused           []PublicKey  // signers: validators of the parent that are not absent, though not in Certificate
 
 	raw []byte // the canonical encoding
 	id  Hash

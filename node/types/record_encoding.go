@@ -2,15 +2,18 @@ package types
 
 import "fmt"
 
-// Optional fields of version 2 have their own type numbers in the encoding. A record without them
-// keeps the encoding and the id that it has in version 1.
+// Optional fields have their own type numbers in the encoding. A record without them keeps the encoding
+// and the id that it has in earlier versions.
 const (
 	transferWithData     RecordType = 6
 	stakeChangeWithTerms RecordType = 7
+	signersWithExcuses   RecordType = 13
 )
 
 // extendedTypes has the number in the encoding of the types with optional fields.
-var extendedTypes = [1 << 8]RecordType{Transfer: transferWithData, StakeChange: stakeChangeWithTerms}
+var extendedTypes = [1 << 8]RecordType{
+	Transfer: transferWithData, StakeChange: stakeChangeWithTerms, Signers: signersWithExcuses,
+}
 
 // encodedType returns the first byte of the encoding, which selects the row of bodyFields.
 func (r *Record) encodedType() RecordType {
@@ -19,6 +22,8 @@ func (r *Record) encodedType() RecordType {
 		return transferWithData
 	case r.Type == StakeChange && (r.CommissionPercent > 0 || r.Maintenance):
 		return stakeChangeWithTerms
+	case r.Type == Signers && len(r.Excused) > 0:
+		return signersWithExcuses
 	}
 
 	return r.Type
@@ -47,6 +52,8 @@ func (r *Record) encodeBody(e *Encoder) {
 			e.doubleSign(*v)
 		case **Certificate:
 			e.optionalCertificate(*v)
+		case *[]PublicKey:
+			e.validatorKeys(*v)
 		}
 	}
 
@@ -88,11 +95,13 @@ func (r *Record) decodeBody(d *Decoder) {
 
 	switch {
 	case bodyFields[encoded] == nil:
-		d.fail("record type %d: it must be 1 to %d", encoded, Signers)
+		d.fail("record type %d: it must be 1 to %d", encoded, signersWithExcuses)
 	case encoded == transferWithData:
 		r.Type = Transfer
 	case encoded == stakeChangeWithTerms:
 		r.Type = StakeChange
+	case encoded == signersWithExcuses:
+		r.Type = Signers
 	default:
 		r.Type = encoded
 	}
@@ -115,6 +124,8 @@ func (r *Record) decodeBody(d *Decoder) {
 			*v = d.doubleSign()
 		case **Certificate:
 			*v = d.optionalCertificate()
+		case *[]PublicKey:
+			*v = d.validatorKeys()
 		}
 	}
 
@@ -139,6 +150,22 @@ func (d *Decoder) flag() bool {
 	}
 
 	return v == 1
+}
+
+func (e *Encoder) validatorKeys(keys []PublicKey) {
+	e.Uint32(uint32(len(keys)))
+	for i := range keys {
+		e.Fixed(keys[i][:])
+	}
+}
+
+func (d *Decoder) validatorKeys() []PublicKey {
+	keys := make([]PublicKey, d.Count(len(PublicKey{}), MaxValidators))
+	for i := range keys {
+		d.Fixed(keys[i][:])
+	}
+
+	return keys
 }
 
 // optionalCertificate appends a certificate as a byte string, which is empty for nil.

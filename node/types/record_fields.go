@@ -24,6 +24,7 @@ const (
 	fieldCommissionPercent
 	fieldMaintenance
 	fieldAll
+	fieldExcused
 	fieldCertificate
 	fieldNonce
 	fieldSignature
@@ -36,8 +37,8 @@ const (
 
 var fieldNames = [fieldCount]string{
 	"type", "sender", "receiver", "amount", "author", "bpm", "validator", "vrfKey", "name", "stake",
-	"session", "balance", "doubleSign", "height", "data", "commissionPercent", "maintenance", "all", "certificate",
-	"nonce", "signature", "t", "prev_hash", "id", "time",
+	"session", "balance", "doubleSign", "height", "data", "commissionPercent", "maintenance", "all", "excused",
+	"certificate", "nonce", "signature", "t", "prev_hash", "id", "time",
 }
 
 // bodyFields lists the fields that only some types have, in the order of the binary encoding and of
@@ -57,6 +58,8 @@ var bodyFields = [1 << 8][]field{
 	Unjail:       {fieldValidator},
 	Equivocation: {fieldDoubleSign},
 	Signers:      {fieldHeight, fieldCertificate},
+
+	signersWithExcuses: {fieldHeight, fieldCertificate, fieldExcused},
 }
 
 // pointerTo returns a pointer to the value of a field of bodyFields.
@@ -92,6 +95,8 @@ func (r *Record) pointerTo(f field) any {
 		return &r.All
 	case fieldCertificate:
 		return &r.Certificate
+	case fieldExcused:
+		return &r.Excused
 	}
 	return &r.Session
 }

@@ -157,7 +157,7 @@ func (m *rawFields) parse(f field, v any, minimum uint64) error {
 		*v, err = parseHex(raw)
 	case *bool:
 		*v, err = parseBool(raw)
-	case **DoubleSign, **Certificate:
+	case **DoubleSign, **Certificate, *[]PublicKey:
 		err = parseObject(raw, v)
 	default:
 		err = parseString(raw, v)
@@ -304,6 +304,8 @@ func (r *Record) appendFields(b []byte) []byte {
 		case **DoubleSign:
 			b = appendObject(b, *v)
 		case **Certificate:
+			b = appendObject(b, *v)
+		case *[]PublicKey:
 			b = appendObject(b, *v)
 		}
 	}

@@ -20,6 +20,10 @@ func (r *Record) parseOptional(m *rawFields) error {
 		}
 	}
 
+	if len(r.Excused) == 0 {
+		r.Excused = nil // as in a decoded record
+	}
+
 	return nil
 }
 

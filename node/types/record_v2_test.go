@@ -86,13 +86,15 @@ func version2Record(what string) *Record {
 }
 
 func TestVersion2Vectors(t *testing.T) {
-	const file = "testdata/vectors-v2.json"
+	checkRecordVectors(t, "testdata/vectors-v2.json", version2Vectors())
+}
 
-	for _, v := range version2Vectors() {
+func checkRecordVectors(t *testing.T, file string, vectors []recordVector) {
+	for _, v := range vectors {
 		checkBothEncodings(t, v.Record)
 	}
 
-	want, err := json.MarshalIndent(map[string]any{"network": testNetwork, "records": version2Vectors()}, "", "  ")
+	want, err := json.MarshalIndent(map[string]any{"network": testNetwork, "records": vectors}, "", "  ")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -241,7 +243,7 @@ func checkBothEncodings(t *testing.T, r *Record) {
 
 // FuzzRecordEncodings checks that a record which one encoding accepts has the same id in the other.
 func FuzzRecordEncodings(f *testing.F) {
-	for _, v := range version2Vectors() {
+	for _, v := range append(version2Vectors(), version3Vectors()...) {
 		text, _ := v.Record.MarshalJSON()
 		f.Add(text)
 		f.Add(v.Record.Raw())

@@ -1,6 +1,9 @@
 package types
 
-import "bytes"
+import (
+	"bytes"
+	"slices"
+)
 
 // ValidateBasic checks what does not depend on the state, such as ranges. The error is a
 // *FieldError.
@@ -20,6 +23,9 @@ func (r *Record) ValidateBasic() error {
 		return err
 	}
 	if err := r.checkByType(); err != nil {
+		return err
+	}
+	if err := r.checkExcused(); err != nil {
 		return err
 	}
 
@@ -97,6 +103,29 @@ func (r *Record) checkCertificate() error {
 	for i, s := range c.Signatures[1:] {
 		if bytes.Compare(c.Signatures[i].Validator[:], s.Validator[:]) >= 0 {
 			return fieldError("certificate", "has signer %s twice, or not in ascending order", s.Validator.Short())
+		}
+	}
+
+	return nil
+}
+
+func (r *Record) checkExcused() error {
+	switch {
+	case len(r.Excused) == 0:
+		return nil
+	case r.Type != Signers || r.Certificate == nil:
+		return fieldError("excused", "is not allowed: only a record of type signers with a certificate has it")
+	case len(r.Excused)+len(r.Certificate.Signatures) > MaxValidators:
+		return fieldError("excused", "has %d keys: with the %d signers, there must be at most %d",
+			len(r.Excused), len(r.Certificate.Signatures), MaxValidators)
+	}
+
+	for i, key := range r.Excused {
+		if i > 0 && bytes.Compare(r.Excused[i-1][:], key[:]) >= 0 {
+			return fieldError("excused", "has validator %s twice, or not in ascending order", key.Short())
+		}
+		if slices.ContainsFunc(r.Certificate.Signatures, func(s CertificateSignature) bool { return s.Validator == key }) {
+			return fieldError("excused", "has validator %s, which is in the certificate: list it only there", key.Short())
 		}
 	}
 

@@ -39,7 +39,11 @@ func exampleChains() []*testchain.Chain {
 		}),
 	)
 
-	return []*testchain.Chain{testchain.FeatureChain(), c}
+	excusing := testchain.New(testchain.StakingGenesisOf(3))
+	excusing.Add()
+	excusing.Add(excusing.Excusing("dave"))
+
+	return []*testchain.Chain{testchain.FeatureChain(), c, excusing}
 }
 
 // example is a committed record on a running node.

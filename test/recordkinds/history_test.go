@@ -21,6 +21,7 @@ var fieldsWithoutHistory = []string{
 	"stake.VRFKey",        // no account
 	"entry.Validator",     // only the host of the guest
 	"signers.Certificate", // each block has this record
+	"signers.Excused",     // likewise
 }
 
 // accounts returns the accounts that the record names, or whose balance it changes.

@@ -25,6 +25,25 @@ func StakingGenesis() *genesis.Genesis {
 	return g
 }
 
+// StakingGenesisOf returns StakingGenesis with a protocol version, which is 2 or 3.
+func StakingGenesisOf(version uint32) *genesis.Genesis {
+	g := StakingGenesis()
+	g.ProtocolVersion = version
+	return g
+}
+
+// Excusing is like Signers, but excuses the validators without a signature. It needs protocol version 3.
+func (c *Chain) Excusing(late ...string) *types.Record {
+	r := c.Signers(late...)
+	for _, v := range c.State.Validators(r.Height).List() {
+		if slices.Contains(late, v.Name) {
+			r.Excused = append(r.Excused, v.Key)
+		}
+	}
+
+	return r.Finalize()
+}
+
 // Signers returns the first record of the next block, without the signatures of absent validators.
 func (c *Chain) Signers(absent ...string) *types.Record {
 	r := &types.Record{Type: types.Signers, Height: c.State.Height()}
@@ -78,8 +97,11 @@ func (c *Chain) AddUntil(height uint64) {
 
 // StakingChain returns a chain in which carol is jailed and returns, erin joins, and dave is banned and removed.
 // It ends with bonded, pending, exiting and unbonding tokens.
-func StakingChain() *Chain {
-	c := New(StakingGenesis())
+func StakingChain() *Chain { return StakingChainOf(2) }
+
+// StakingChainOf returns a chain with the records of StakingChain in a protocol version, which is 2 or 3.
+func StakingChainOf(version uint32) *Chain {
+	c := New(StakingGenesisOf(version))
 	c.Add(c.Delegate("anna", "dave", 1000), c.Delegate("ben", "alice", 900))
 	for range 4 {
 		c.Add(c.Signers("carol"))

@@ -37,7 +37,7 @@ export type RecordBody =
   | { type: "undelegate"; sender: string; validator: string; amount?: number; all?: boolean }
   | { type: "unjail"; validator: string }
   | { type: "evidence"; doubleSign: DoubleSign }
-  | { type: "signers"; height: number; certificate?: Certificate | null };
+  | { type: "signers"; height: number; certificate?: Certificate | null; excused?: string[] };
 
 export type ChainRecord = RecordBody & {
   /** Seconds since 1970. A number holds only 16 of the 19 digits. */

@@ -93,6 +93,7 @@ const bodies = {
   unjail: (r) => [unhex(r.validator, 32)],
   evidence: (r) => [encodeDoubleSign(r.doubleSign)],
   signers: (r) => [u64(r.height), encodeBytes(r.certificate ? encodeCertificate(r.certificate) : "")],
+  signersWithExcused: (r) => [...bodies.signers(r), u32(r.excused.length), ...r.excused.map((key) => unhex(key, 32))],
 };
 
 /** Returns the key in bodies. A record without optional fields has its encoding of protocol version 1. */
@@ -100,6 +101,7 @@ function encodedType(record) {
   const type = record.type ?? "transfer";
   if (type === "transfer" && record.data) return "transferWithData";
   if (type === "stake" && (record.commissionPercent || record.maintenance)) return "stakeWithTerms";
+  if (type === "signers" && record.excused?.length) return "signersWithExcused";
   return type;
 }
 

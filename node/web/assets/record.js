@@ -58,6 +58,7 @@ const formats = {
     ${validator(s.validator)} · <a href="#/slash/${s.validator}">${t("showEvidence")}</a>`,
   height: (height) => (height ? blockLink(height) : t("genesis")),
   certificate: (c) => html`<span class="names">${c.signatures.map((s) => validator(s.validator))}</span>`,
+  excused: (keys) => html`<span class="names">${keys.map(validator)}</span>`,
   t: (seconds) => (Number(seconds) ? dateAndTime(1000 * Number(seconds)) : t("byProposer")),
   nonce: number,
   vrfKey: hash,
