@@ -1,0 +1,94 @@
+package health
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/posnet/posnet/node/admission"
+	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/internal/parttest"
+	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/types"
+)
+
+func newMonitor(n *parttest.Node, self string) *Monitor {
+	m := NewMonitor(Config{
+		Self: parttest.Key(self), Chain: n.Chain, Peers: n.Peers, Clock: n.Clock,
+		Readiness: peers.NewReadiness(n.Peers, false),
+
+		Err:              func() error { return nil },
+		MayHaveLostChain: func() bool { return false },
+	})
+	m.Update()
+	return m
+}
+
+func TestStuckMainLoop(t *testing.T) {
+	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+		m := newMonitor(n, "alice")
+		expect := func(alive, ready bool) {
+			t.Helper()
+			if (m.Alive() == nil) != alive || (m.CheckReady() == nil) != ready {
+				t.Errorf("after %v: alive: %v; ready: %v", m.Uptime(), m.Alive(), m.CheckReady())
+			}
+		}
+
+		parttest.Wait(StuckUnreadyAfter + time.Second)
+		expect(true, false)
+		parttest.Wait(StuckDeadAfter)
+		expect(false, false)
+		m.Beat()
+		expect(true, true)
+	})
+}
+
+func TestFullNodeNeedsAValidator(t *testing.T) {
+	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+		m := newMonitor(n, "full node")
+		if err := m.CheckReady(); !errors.Is(err, ErrIsolated) {
+			t.Fatalf("without peers: %v", err)
+		}
+
+		n.Peers.Connect(parttest.Key("bob"))
+		m.Update()
+		n.Must(m.CheckReady())
+	})
+}
+
+func TestStallIsLoggedAtGrowingIntervals(t *testing.T) {
+	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+		since := time.Now()
+		l := &StallLog{
+			Chain: n.Chain, Clock: n.Clock, Logger: n.Logger,
+			Withholding:   prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "withholding"}, []string{"proposer"}),
+			Consensus:     func() *consensus.Status { return &consensus.Status{Height: 1} },
+			DecidingSince: func() time.Time { return since },
+			OnlineStake:   func() uint64 { return 0 },
+		}
+
+		for i, want := range []int{1, 2, 2, 3} {
+			parttest.Wait(admission.StallTimeout)
+			l.Check()
+			if lines := n.Logged("no block was committed"); lines != want {
+				t.Fatalf("%d lines after %d timeouts, want %d", lines, i+1, want)
+			}
+		}
+	})
+}
+
+func TestSlowClockIsLoggedOnce(t *testing.T) {
+	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+		c := &ClockCheck{Clock: n.Clock, Logger: n.Logger, MaxDrift: time.Second}
+
+		for i, want := range []int{0, 1, 1} {
+			ahead := time.Duration(i+1) * time.Second
+			c.Check(types.TimeOf(time.Now().Add(ahead)))
+			if lines := n.Logged("the clock is behind"); lines != want {
+				t.Fatalf("%d lines for a block that is %v ahead, want %d", lines, ahead, want)
+			}
+		}
+	})
+}
