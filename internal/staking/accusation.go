@@ -28,14 +28,13 @@ func (s *State) isAccused(v *validator) bool {
 		return false
 	}
 
-	var accusers, total uint64
+	var accusers uint64
 	for i := range s.validators {
-		other := &s.validators[i]
-		total += other.Granted
-		if other != v && other.ProposedAt >= v.AbsentSince {
+		if other := &s.validators[i]; other != v && other.ProposedAt >= v.AbsentSince {
 			accusers += other.Granted
 		}
 	}
 
+	total := s.totalGranted()
 	return !isQuorum(total-accusers, total)
 }

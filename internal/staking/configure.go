@@ -23,7 +23,8 @@ func (b *Block) Configure(r *types.Record, mintable, eligibleFrom uint64) (minte
 
 	joins := isNew || v.status() == Removed
 	if joins && v.Granted > 0 && (r.Name != v.name || r.VRFKey != v.VRFKey) {
-		return 0, reject("validator", "is %s, which has not left the set yet: keep its name and VRF key, or wait", v.name)
+		return 0, reject("validator", "is %s, which has not left the set yet: keep its name and VRF key, or wait",
+			v.name)
 	}
 
 	minted = r.Stake - min(r.Stake, v.Configured)

@@ -81,11 +81,23 @@ func (s *State) SameMember(before, after types.Validator) bool {
 
 func (s *State) isEpochDue() bool { return s.openEpoch <= s.height }
 
-// hasChanges reports whether a validator wants another weight. The only member cannot leave, so it does not count.
+// waits reports whether a validator wants another weight than it has in a set with a total weight. The only
+// member cannot leave, whoever signs, so it does not wait for that.
+func (v *validator) waits(weight, total uint64) bool {
+	return v.wanted() != weight && (v.wanted() > 0 || weight < total)
+}
+
+func (s *State) totalGranted() (total uint64) {
+	for i := range s.validators {
+		total += s.validators[i].Granted
+	}
+
+	return total
+}
+
 func (s *State) hasChanges() bool {
-	return slices.ContainsFunc(s.validators, func(v validator) bool {
-		return v.wanted() != v.Granted && (v.wanted() > 0 || !s.isLast(&v))
-	})
+	total := s.totalGranted()
+	return slices.ContainsFunc(s.validators, func(v validator) bool { return v.waits(v.Granted, total) })
 }
 
 // needsConfirmation leaves out an epoch that is due but was not deferred: rewards alone need no block.
@@ -130,10 +142,16 @@ func (s *State) decide(signed func(types.PublicKey) bool) *confirmation {
 	}
 
 	for i := range s.validators {
-		if !c.grant(i) {
+		c.grant(i)
+	}
+
+	_, total := c.sum(c.weights)
+	for i, weight := range c.weights {
+		if s.validators[i].waits(weight, total) {
 			c.deferred++
 		}
 	}
+
 	if s.isEpochDue() && !c.endEpoch() {
 		c.deferred++
 	}
@@ -141,26 +159,21 @@ func (s *State) decide(signed func(types.PublicKey) bool) *confirmation {
 	return c
 }
 
-// grant gives a validator the weight that it wants, and reports false if that has to wait.
-func (c *confirmation) grant(i int) bool {
-	wanted, granted := c.state.validators[i].wanted(), c.weights[i]
-	if wanted == granted {
-		return true
+// grant gives a validator the weight that it wants, unless that has to wait.
+func (c *confirmation) grant(i int) {
+	wanted := c.state.validators[i].wanted()
+	enters := c.weights[i] == 0
+	if wanted == c.weights[i] || enters && !c.hasRoomFor(i) {
+		return
+	}
+	if c.try(i, wanted) || !enters || c.try(i, entryWeight) {
+		return
 	}
 
-	signers, total := c.sum(c.weights)
-	switch {
-	case wanted == 0 && granted == total:
-		return true // the only member stays, whoever signs
-	case granted == 0 && !c.hasRoomFor(i):
-		return false
-	case c.try(i, wanted):
-		return true
-	case granted == 0 && !c.try(i, entryWeight) && signers == total:
-		c.weights[i] = entryWeight // otherwise a set with a total weight of 1 or 2 could never grow
+	// Without this exception, a set with a total weight of 1 or 2 could never grow.
+	if signers, total := c.sum(c.weights); signers == total {
+		c.weights[i] = entryWeight
 	}
-
-	return c.weights[i] == wanted
 }
 
 // try sets a weight if the signers are a quorum with it.

@@ -70,6 +70,18 @@ func TestLastActiveValidatorCannotBeRemoved(t *testing.T) {
 	c.ok(c.stake(alice, 0))
 }
 
+func TestSuccessorWaitsForTheNameOfAKeptValidator(t *testing.T) {
+	c := newVersion3Chain(t, 1000, 1000, 1000, 1000)
+	c.ok(c.stake(bob, 0))
+	c.ok(c.configure(twin, types.Record{Stake: 10, Name: "bob"}))
+	c.next()
+
+	c.signUntil(6, dave)
+	c.holds("only the old bob votes", c.view(bob).Kept && c.view(twin).Weight == 0)
+	c.signUntil(7)
+	c.holds("only the new bob votes", c.view(bob).Weight == 0 && c.view(twin).Weight == 10)
+}
+
 func TestFullSetMakesASuccessorWait(t *testing.T) {
 	c := newVersion3Chain(t, 1e6)
 	for i := range types.MaxValidators - 1 {
@@ -189,7 +201,8 @@ func TestReadersDoNotRaceWithBlocks(t *testing.T) {
 	for range 2 {
 		readers.Go(func() {
 			for range 100 {
-				if d := s.Delegations(named("7")); d[0].Pending != 10 || s.Validators()[0].Pending != 500 || !s.NeedsBlocks() {
+				d := s.Delegations(named("7"))
+				if d[0].Pending != 10 || s.Validators()[0].Pending != 500 || !s.NeedsBlocks() {
 					t.Errorf("the state has changed: %+v", d)
 				}
 			}

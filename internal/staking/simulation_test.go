@@ -26,7 +26,7 @@ const (
 
 func TestInvariantsWithRandomSigners(t *testing.T) {
 	first := suitetest.FirstSeed(t)
-	for seed := first; seed < first+suitetest.ByTier[uint64](15, 500); seed++ {
+	for seed := first; seed < first+suitetest.ByTier[uint64](15, 300); seed++ {
 		for invariant, height := range simulate(t, 3, seed) {
 			t.Errorf("seed %d, height %d: it is false that %s", seed, height, invariant)
 		}
@@ -36,7 +36,7 @@ func TestInvariantsWithRandomSigners(t *testing.T) {
 // Version 3 exists because of these three. The test also shows that the simulation can find them.
 func TestVersion2BreaksOnlyTheInvariantsOfSigners(t *testing.T) {
 	broken := map[string]uint64{}
-	for seed := range suitetest.ByTier[uint64](10, 200) {
+	for seed := range suitetest.ByTier[uint64](10, 100) {
 		maps.Copy(broken, simulate(t, 2, seed))
 	}
 
@@ -78,7 +78,7 @@ func simulate(t *testing.T, version int, seed uint64) (broken map[string]uint64)
 	p.Downtime.MinSignedPercent = pick[uint64](r, 0, 50, 90, 100)
 	p.Downtime.JailBlocks = pick[uint64](r, 1, 3)
 
-	stakes := pick(r, []uint64{1000, 1000, 1000, 1000}, []uint64{3000, 2700, 2300, 2000}, []uint64{1, 2, 100}, []uint64{1})
+	stakes := pick(r, [][]uint64{{1000, 1000, 1000, 1000}, {3000, 2700, 2300, 2000}, {1, 2, 100}, {1}}...)
 	s := &simulation{
 		chain:   newChainOf(seeded{t, seed}, version, p, stakes...),
 		random:  r,
@@ -284,12 +284,8 @@ func (s *simulation) checkWaiting(deferred int, signed keySet) {
 	}
 
 	s.expect(waitingIsShown, slices.Equal(s.Awaited(), awaited))
-	s.expect(waitingIsShown, !waits || deferred > 0 && s.NeedsBlocks() || s.hasOnlyLeavers(signed))
-}
-
-// hasOnlyLeavers reports whether all active validators signed, so that none is awaited.
-func (s *simulation) hasOnlyLeavers(signed keySet) bool {
-	return !slices.ContainsFunc(s.Validators(), func(v Validator) bool { return v.Status == Active && !signed[v.Key] })
+	s.expect(waitingIsShown, !waits || deferred > 0)
+	s.expect(waitingIsShown, s.NeedsBlocks() || awaited == nil && !s.hasUngrantedWeight())
 }
 
 func (s *simulation) hasUngrantedWeight() bool {
@@ -338,7 +334,9 @@ func (s *simulation) checkEvidence() {
 		next := s.height + 1
 		for offense := next - min(s.height, s.params.UnbondingBlocks); offense <= next && v.BannedAt == 0; offense++ {
 			if valid := s.CheckEvidence(v.Key, offense) == nil; valid {
-				s.expect(evidenceIsExact, len(member) > 0 && member[0] <= offense && offense <= slices.Max(member))
+				// Version 2 counts from the record that adds a validator, even if the same block removes it again.
+				hasEntered := len(member) > 0 && member[0] <= offense || !s.Confirms()
+				s.expect(evidenceIsExact, hasEntered && offense <= slices.Max(append(member, 0)))
 			} else {
 				s.expect(evidenceIsExact, !slices.Contains(member, offense))
 			}

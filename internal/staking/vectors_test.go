@@ -128,7 +128,8 @@ func refusedDeposit(c *chain) string {
 	pending := c.find(bob).Pending
 	c.until(9)
 
-	return fmt.Sprintf("ben delegates 70, bob is banned: pending %d after block 8, %d after 9", pending, c.find(bob).Pending)
+	return fmt.Sprintf("ben delegates 70, bob is banned: pending %d after block 8, %d after 9",
+		pending, c.find(bob).Pending)
 }
 
 func exitingShares(c *chain) string {
@@ -176,8 +177,9 @@ func oneSettlement(c *chain) string {
 	forAll(14, func(owner types.PublicKey) error { return c.delegate(owner, bob, 1) })
 	c.until(17)
 
-	return fmt.Sprintf("with unbonding of 7, %d owners delegate 1 in block 1, undelegate it in 6, and delegate 1 in 14:\n"+
-		"  block 17 pays %d exits, and leaves %d deposits unsettled", owners, total(c.paid), c.deposits.tree.Len())
+	return fmt.Sprintf(
+		"with unbonding of 7, %d owners delegate 1 in block 1, undelegate it in 6, and delegate 1 in 14:\n"+
+			"  block 17 pays %d exits, and leaves %d deposits unsettled", owners, total(c.paid), c.deposits.tree.Len())
 }
 
 func removedPool(c *chain) string {
@@ -187,8 +189,9 @@ func removedPool(c *chain) string {
 	c.ok(c.ban(bob, 5))
 	c.until(18)
 
-	return fmt.Sprintf("bob is removed with commission 9 and maintenance: configured %d, commission %d, maintenance %t\n"+
-		"  then banned in block 10: block 18 pays anna %d and bob %d, configured %d",
+	return fmt.Sprintf(
+		"bob is removed with commission 9 and maintenance: configured %d, commission %d, maintenance %t\n"+
+			"  then banned in block 10: block 18 pays anna %d and bob %d, configured %d",
 		v.Configured, v.CommissionPercent, v.Maintenance, c.paid[anna], c.paid[bob], c.find(bob).Configured)
 }
 

@@ -33,7 +33,8 @@
 //
 // The genesis selects the rules. In version 0, the entries have no "time", "unsigned" and "t":
 // unsigned records have no rate limit and never expire. Any 32 bytes can receive tokens.
-// Version 2 adds data in transfers and staking, each only if the genesis enables it.
+// Version 2 adds data in transfers and staking, each only if the genesis enables it. Version 3
+// changes only the rules of staking.
 //
 // # Digest
 //

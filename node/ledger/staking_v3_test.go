@@ -33,7 +33,8 @@ func TestInvalidExcuses(t *testing.T) {
 		{current, current.Excusing("alice", "bob"), "not more than two thirds"},
 	} {
 		next := test.chain.Next
-		_, err := next.Apply(next.Header(0), []types.VerifiedRecord{types.AssumeRecordVerified(test.record)}, lottery.Output{})
+		records := []types.VerifiedRecord{types.AssumeRecordVerified(test.record)}
+		_, err := next.Apply(next.Header(0), records, lottery.Output{})
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("got %v, want %q", err, test.want)
 		}
@@ -79,8 +80,8 @@ func TestDelegationToAStoppedValidatorKeepsTheQuorum(t *testing.T) {
 		for range 12 {
 			c.Add(c.Signers("alice"))
 		}
-		if alice := validator(c, "alice"); alice.Status != staking.Jailed || alice.Pending != 0 || c.State.NeedsBlocks() {
-			t.Errorf("the jail has not ended the wait: %+v", alice)
+		if v := validator(c, "alice"); v.Status != staking.Jailed || v.Pending != 0 || c.State.NeedsBlocks() {
+			t.Errorf("the jail has not ended the wait: %+v", v)
 		}
 	}
 }

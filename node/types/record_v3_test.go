@@ -45,7 +45,8 @@ func TestEmptyExcusesHaveOneEncoding(t *testing.T) {
 	text, _ := plain.MarshalJSON()
 	for _, empty := range []string{`"excused":[],"t"`, `"excused":null,"t"`} {
 		var r Record
-		if err := r.UnmarshalJSON(bytes.Replace(text, []byte(`"t"`), []byte(empty), 1)); err != nil || !sameRecord(&r, plain) {
+		err := r.UnmarshalJSON(bytes.Replace(text, []byte(`"t"`), []byte(empty), 1))
+		if err != nil || !sameRecord(&r, plain) {
 			t.Errorf("%s reads as %+v, %v", empty, r, err)
 		}
 	}

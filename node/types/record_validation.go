@@ -124,8 +124,10 @@ func (r *Record) checkExcused() error {
 		if i > 0 && bytes.Compare(r.Excused[i-1][:], key[:]) >= 0 {
 			return fieldError("excused", "has validator %s twice, or not in ascending order", key.Short())
 		}
-		if slices.ContainsFunc(r.Certificate.Signatures, func(s CertificateSignature) bool { return s.Validator == key }) {
-			return fieldError("excused", "has validator %s, which is in the certificate: list it only there", key.Short())
+
+		isItsSignature := func(s CertificateSignature) bool { return s.Validator == key }
+		if slices.ContainsFunc(r.Certificate.Signatures, isItsSignature) {
+			return fieldError("excused", "has %s, which is in the certificate: list it only there", key.Short())
 		}
 	}
 
