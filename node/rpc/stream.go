@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/gorilla/websocket"
 
@@ -32,6 +33,16 @@ type stream struct {
 	topic   message.Topic
 	account types.Account
 	sent    uint64 // height of the last event
+
+	searched uint64   // the index was searched for the account up to this height
+	matches  []uint64 // the heights that the last search has found
+}
+
+// accountIndex is an optional extension of Index.
+type accountIndex interface {
+	// AccountBlocks returns the heights in a range whose blocks have records of an account, and the last height that
+	// it has searched. That is below from if the index does not have that block.
+	AccountBlocks(account types.Account, from, to uint64) (heights []uint64, last uint64, err error)
 }
 
 // startStream sends the events above a height. The caller holds hub.mu.
@@ -120,22 +131,58 @@ func (s *stream) encode(ctx context.Context, height uint64) ([]byte, error) {
 		return encodeEvent(message.Event{Topic: s.topic, Winner: &winners[0]})
 	}
 
+	if s.topic == message.TopicRecords {
+		return s.encodeRecords(ctx, height)
+	}
+
 	b, _, err := backend.Block(ctx, height)
 	if err != nil {
 		return nil, err
 	}
 
-	if s.topic == message.TopicBlocks {
-		options := message.BlockOptions{IDs: true, Times: true}
-		return encodeBlockEvent(message.NewBlock(b, nil, backend.Name(b.Header.Proposer), options))
+	options := message.BlockOptions{IDs: true, Times: true}
+	return encodeBlockEvent(message.NewBlock(b, nil, backend.Name(b.Header.Proposer), options))
+}
+
+func (s *stream) encodeRecords(ctx context.Context, height uint64) ([]byte, error) {
+	backend := s.conn.server.backend
+
+	mayMatch, err := s.mayMatch(height)
+	if err != nil {
+		return nil, err
 	}
 
-	records := accountfilter.Records(b, s.account)
+	records := []message.CommittedRecord{}
+	if mayMatch {
+		b, _, err := backend.Block(ctx, height)
+		if err != nil {
+			return nil, err
+		}
+		records = accountfilter.Records(b, s.account)
+	}
+
 	if len(records) == 0 && height < backend.Head() && height-s.sent < maxSilentBlocks {
 		return nil, nil
 	}
 
 	return encodeEvent(message.Event{Topic: s.topic, Records: &message.BlockRecords{Height: height, Records: records}})
+}
+
+// mayMatch reports false if the index shows that a block has no record of the account. A subscriber could otherwise
+// make the node decode all its blocks, and receive almost nothing. The newest block is in memory.
+func (s *stream) mayMatch(height uint64) (bool, error) {
+	server := s.conn.server
+	index, hasIndex := server.options.Index.(accountIndex)
+	if !hasIndex || s.account.Kind == types.NoAccount || height == server.backend.Head() {
+		return true, nil
+	}
+
+	var err error
+	if height > s.searched {
+		s.matches, s.searched, err = index.AccountBlocks(s.account, height, height+maxSilentBlocks-1)
+	}
+
+	return height > s.searched || slices.Contains(s.matches, height), err
 }
 
 // send returns when the event no longer uses memory.

@@ -61,6 +61,35 @@ func (x *Index) find(t term, from uint64, high position, limit int) ([]position,
 	return s.found, nil
 }
 
+// AccountBlocks returns the heights of the blocks with records of an account, the newest first. It searches from one
+// height up to another or to the end of the index, and returns the last height that it has searched. That is below
+// from if the index does not have that block.
+func (x *Index) AccountBlocks(account types.Account, from, to uint64) (heights []uint64, last uint64, err error) {
+	status := x.Status()
+	if from < status.From {
+		return nil, 0, nil
+	}
+
+	last = min(to, status.Head)
+	for height := last; height >= from; {
+		found, err := x.find(accountTerm(account), from, positionOf(height, maxIndex), 1)
+		if err != nil {
+			return nil, 0, err
+		}
+		if len(found) == 0 {
+			break
+		}
+
+		heights = append(heights, found[0].height())
+		height = found[0].height() - 1
+	}
+
+	if from < x.store.EarliestHeight() { // pruned meanwhile
+		return nil, 0, nil
+	}
+	return heights, last, nil
+}
+
 // BlockHeight returns the height of the block with a hash.
 func (x *Index) BlockHeight(hash types.Hash) (uint64, error) {
 	status := x.Status()
