@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/peers"
@@ -48,6 +50,7 @@ type Controller struct {
 	sweep      sweep     // see Regossip; only the writer of the chain uses it
 
 	unsignedPerSecond uint32 // the limit of the network
+	newSenders        *rate.Limiter
 
 	mu            sync.Mutex
 	lastTimestamp types.Time // see NextTimestamp
@@ -58,7 +61,7 @@ type Controller struct {
 func New(config Config) *Controller {
 	return &Controller{
 		Config: config, queue: newQueue(), LoadLimiter: LoadLimiter{clock: config.Clock, limit: pool.MaxRecords},
-		unsignedPerSecond: config.Chain.State().Params().MaxUnsignedPerSecond,
+		unsignedPerSecond: config.Chain.State().Params().MaxUnsignedPerSecond, newSenders: newSenderLimiter(),
 	}
 }
 

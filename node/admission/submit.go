@@ -95,6 +95,9 @@ func (c *Controller) addSubmission(r request, verified []types.VerifiedRecord, e
 			pending = append(pending, one)
 		}
 	}
+	if n := c.countNewSenders(view, pending); n > 0 && !c.newSenders.AllowN(c.Clock.Now(), n) {
+		return nil, errTooManyNewSenders
+	}
 	added, err := c.Pool.AddAll(pending, now)
 	if refused := new(types.RecordError); errors.As(err, &refused) {
 		return nil, recordError(slices.Index(r.records, pending[refused.Index].Record()), refused.Err)
