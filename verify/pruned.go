@@ -69,6 +69,7 @@ func (v *verification) validatorEpochs(ctx context.Context, first uint64) ([]val
 		return nil, 0, err
 	}
 	tracker := validation.NewValidatorTracker(v.genesis.Network(), set, 1)
+	tracker.SetProtocolVersion(v.genesis.Version())
 	epochs := []validatorEpoch{{1, set}}
 	earlier := 0
 	for {

@@ -43,6 +43,7 @@ func New(g *genesis.Genesis) (*Trust, error) {
 	}
 
 	first := validation.NewValidatorTracker(g.Network(), set, 1)
+	first.SetProtocolVersion(g.Version())
 	return &Trust{network: g.Network(), trackers: []validation.ValidatorTracker{*first}}, nil
 }
 

@@ -15,7 +15,7 @@ import (
 // InclusionProof proves offline that a record is in the chain of a network. It is stored as JSON.
 type InclusionProof struct {
 	Genesis             json.RawMessage              `json:"genesis"`   // its hash is the network id
-	ValidatorSetChanges []message.ValidatorSetChange `json:"handovers"` // all changes before the block, in order
+	ValidatorSetChanges []message.ValidatorSetChange `json:"handovers"` // those before the block, in order
 	Proof               message.Proof                `json:"proof"`
 	Record              message.Item                 `json:"record"`
 
@@ -47,7 +47,7 @@ func Fetch(ctx context.Context, c *client.Client, id types.Hash) (*InclusionProo
 // FetchOptions are options of FetchWith.
 type FetchOptions struct {
 	// Trusted is the block at which the proof starts, at most that of the record. If it is nil, the proof starts
-	// at the genesis. On a network with staking, it then grows with each epoch.
+	// at the genesis. On a network with staking, it then grows with each epoch that the node has not pruned.
 	Trusted *TrustedBlock
 	// Progress, if not nil, is called with the height of each verified change of the validators.
 	Progress func(height uint64)
@@ -137,7 +137,10 @@ func parseGenesis(data []byte) (*genesis.Genesis, *validation.ValidatorTracker, 
 	if err != nil {
 		return nil, nil, err
 	}
-	return g, validation.NewValidatorTracker(g.Network(), set, 1), nil
+
+	tracker := validation.NewValidatorTracker(g.Network(), set, 1)
+	tracker.SetProtocolVersion(g.Version())
+	return g, tracker, nil
 }
 
 func advance(tracker *validation.ValidatorTracker, c *message.ValidatorSetChange) error {

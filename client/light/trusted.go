@@ -70,8 +70,12 @@ func (p *InclusionProof) firstValidators(t *TrustedBlock) (*genesis.Genesis, *va
 		return nil, nil, err
 	}
 
-	tracker, err = p.Start.tracker(g.Network())
-	return g, tracker, err
+	if tracker, err = p.Start.tracker(g.Network()); err != nil {
+		return nil, nil, err
+	}
+
+	tracker.SetProtocolVersion(g.Version())
+	return g, tracker, nil
 }
 
 // checkTrusted checks that the proof starts at the trusted block, and has no other block of its height.

@@ -39,7 +39,8 @@ const (
 	KeyEvidence           = 'e' // + height, round, kind, validator: two conflicting votes
 	KeyValidatorSetChange = 'c' // + height: header and certificate, if the next height has another validator set
 	KeyValidatorName      = 'n' // + key: name of a validator that joined after genesis
-	KeyInstalledHeader    = 'b' // header of the last installed snapshot
+	KeyInstalledHeader    = 'b' // header below the earliest block: of an installed snapshot, or pruned
+	KeyPrunedChanges      = 'g' // how far the validator set changes are pruned
 	KeyGuestSession       = 's' // + session: private key of a guest hosted by this node
 )
 
@@ -144,8 +145,8 @@ func DecodeParticipants(raw []byte) ([]lottery.Participant, error) {
 	return list, d.Finish()
 }
 
-// ValidatorSetChange is a height after which the validators change. It is never pruned: together,
-// the changes prove the validators of any height from the genesis.
+// ValidatorSetChange is a height after which the validators change. Together, the changes prove the
+// validators of any kept block from the genesis. From protocol version 3 on, nodes prune those that verifiers can skip.
 type ValidatorSetChange struct {
 	Header      *types.Header
 	Certificate *types.Certificate
@@ -203,6 +204,9 @@ func LoadValidatorSetChanges(s store.Store, from uint64, limit int) ([]Validator
 			return nil, err
 		}
 		if change.Validators == nil {
+			if _, exists, err := s.Meta(entry.Key); err == nil && !exists { // pruned meanwhile
+				return LoadValidatorSetChanges(s, from, limit)
+			}
 			return nil, fmt.Errorf("validator set %s of the change at height %d is missing: %w", change.Header.NextValidators.Short(), change.Header.Height, ErrCorrupt)
 		}
 	}

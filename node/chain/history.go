@@ -46,8 +46,8 @@ func (h History) Block(height uint64) (*types.Block, *types.Certificate, error) 
 	return block, certificate, err
 }
 
-// Header returns the header of a committed block, or of the block whose state was installed
-// directly below the earliest one.
+// Header returns the header of a committed block, or of the block directly below the earliest
+// one, which was pruned or whose state was installed.
 func (h History) Header(height uint64) (*types.Header, error) {
 	if height+1 == h.EarliestHeight() {
 		return h.installedHeader(height)
@@ -59,8 +59,8 @@ func (h History) Header(height uint64) (*types.Header, error) {
 	return &block.Header, nil
 }
 
-// installedHeader returns the header of the block whose state was installed last. The block
-// must have this height.
+// installedHeader returns the header of the block that was pruned, or whose state was installed,
+// last. The block must have this height.
 func (h History) installedHeader(height uint64) (*types.Header, error) {
 	raw, _, err := h.store.Meta([]byte{blockmeta.KeyInstalledHeader})
 	if err != nil {
@@ -132,7 +132,7 @@ func (h History) ValidatorSetChanges(from uint64, limit int) ([]blockmeta.Valida
 
 // checkComplete returns an error if metadata of the earliest block is missing. If the file
 // with the first blocks is lost, the rest looks like a pruned chain. But pruning does not
-// delete the participants.
+// delete the participants of a kept block.
 func (h History) checkComplete() error {
 	earliest := h.EarliestHeight()
 	if earliest > h.LatestHeight() {
@@ -164,7 +164,10 @@ func (h History) Prune(keepBlocks uint64, neededFrom ...uint64) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	err = h.store.Prune(store.PrunedBlock{Height: height, Records: block.IDs(), Meta: blockmeta.BlockMetaDeletions(height)})
+	// The offer of a snapshot of this height needs the header.
+	header := store.Change{Key: []byte{blockmeta.KeyInstalledHeader}, Value: block.Header.Encode()}
+	meta := append(blockmeta.BlockMetaDeletions(height), header)
+	err = h.store.Prune(store.PrunedBlock{Height: height, Records: block.IDs(), Meta: meta})
 	if errors.Is(err, store.ErrNotEarliest) {
 		err = nil
 	}

@@ -71,11 +71,18 @@ type Consensus struct {
 // number of heights apart.
 const MinKeepBlocks = 1000
 
+// minStorageBytes is the smallest limit for the size of the stored blocks. Two of the largest ones fit.
+const minStorageBytes = 2 * types.MaxBlockBytes
+
 // Storage configures pruning.
 type Storage struct {
 	// KeepBlocks is the minimum number of newest blocks to keep, at least MinKeepBlocks, or 0 for
 	// all. After state sync, blocks before the snapshot are missing in any case.
 	KeepBlocks uint64 `json:"keepBlocks,omitempty"`
+	// MaxBytes limits the size of the stored blocks with their indexes, even if fewer than KeepBlocks remain. If it
+	// is 0, the limit is a quarter of the volume, and applies once less than a third of the volume is free. There
+	// is no limit if KeepBlocks is 0.
+	MaxBytes uint64 `json:"maxBytes,omitempty"`
 }
 
 // Config is the content of the configuration file.
@@ -233,6 +240,11 @@ func (c *Config) Check() error {
 		return fmt.Errorf("config: consensus.proposeTimeout is %v: it must be at least %v", time.Duration(c.Consensus.ProposeTimeout), MinProposeTimeout)
 	case c.Storage.KeepBlocks > 0 && c.Storage.KeepBlocks < MinKeepBlocks:
 		return fmt.Errorf("config: storage.keepBlocks is %d: it must be 0 (all blocks) or at least %d", c.Storage.KeepBlocks, MinKeepBlocks)
+	case c.Storage.MaxBytes > 0 && c.Storage.MaxBytes < minStorageBytes:
+		return fmt.Errorf("config: storage.maxBytes is %d: it must be 0 (the default) or at least %d",
+			c.Storage.MaxBytes, minStorageBytes)
+	case c.Storage.MaxBytes > 0 && c.Storage.KeepBlocks == 0:
+		return fmt.Errorf("config: storage.maxBytes is set, but storage.keepBlocks is 0 (all blocks): change one of them")
 	}
 	if _, err := c.Level(); err != nil {
 		return err

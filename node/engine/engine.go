@@ -31,6 +31,7 @@ import (
 	"github.com/posnet/posnet/node/internal/peering"
 	"github.com/posnet/posnet/node/internal/proposals"
 	"github.com/posnet/posnet/node/internal/proposer"
+	"github.com/posnet/posnet/node/internal/pruning"
 	"github.com/posnet/posnet/node/internal/voting"
 	"github.com/posnet/posnet/node/loglimit"
 	"github.com/posnet/posnet/node/p2p"
@@ -101,6 +102,7 @@ type Engine struct {
 	stateSync      *statesync.Client
 	snapshotServer *statesync.Server
 	auditor        *fairness.Auditor
+	pruner         *pruning.Pruner
 	wake           chan struct{} // holds one: there may be maintenance work
 
 	health     *health.Monitor
@@ -128,7 +130,8 @@ func New(o Options) (*Engine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("builder.when: %w", err)
 	}
-	c, err := chain.Open(o.Genesis, o.Data.Store)
+	pruner := newPruner(o)
+	c, err := chain.Open(o.Genesis, pruner.Store())
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +146,7 @@ func New(o Options) (*Engine, error) {
 
 	e := &Engine{
 		runner: newRunner(o.Clock, o.Logger), options: o, self: o.Keys.Sign.Public(), network: network,
-		signer: sign, chain: c, wake: make(chan struct{}, 1),
+		signer: sign, chain: c, pruner: pruner, wake: make(chan struct{}, 1),
 	}
 	if err := e.wire(rule); err != nil {
 		return nil, err

@@ -1,10 +1,21 @@
 package engine
 
-import "time"
+import (
+	"time"
+
+	"github.com/posnet/posnet/node/internal/pruning"
+)
 
 // maxMaintenance is how long maintenance works before it pauses for as long. It then does not
 // delay other work, for example after a restart with many blocks to audit.
 const maxMaintenance = 10 * time.Millisecond
+
+func newPruner(o Options) *pruning.Pruner {
+	return pruning.New(pruning.Config{
+		Genesis: o.Genesis, Store: o.Data.Store, Storage: o.Config.Storage, Volume: pruning.VolumeOf(o.Config.DataDir),
+		Logger: o.Logger,
+	})
+}
 
 // runMaintenance does work that no block waits for, with at most half a core.
 func (e *Engine) runMaintenance() {
@@ -37,10 +48,21 @@ func (e *Engine) wakeMaintenance() {
 // was anything to do. Each call does all three, so that peers cannot stop the others by requests.
 func (e *Engine) maintain() bool {
 	served, audited := e.snapshotServer.Work(), e.auditor.AuditNext()
-	pruned, err := e.chain.Prune(e.options.Config.Storage.KeepBlocks, e.auditor.FirstNeededHeight(), e.snapshotServer.Oldest())
+	pruned, err := e.pruner.Step(e.auditor.FirstNeededHeight(), e.snapshotServer.Oldest())
 	if err != nil {
 		e.fail(err)
 		return false
 	}
+	if newest := e.snapshotServer.Newest(); pruned && newest > 0 && newest+1 < e.chain.EarliestHeight() {
+		e.enqueueCall(e.replaceSnapshot)
+	}
 	return served || audited || pruned
+}
+
+// replaceSnapshot takes a snapshot after the limit in bytes has cost the last one its blocks. The next commit would do
+// that too, but it may wait for a validator that needs the snapshot.
+func (e *Engine) replaceSnapshot() {
+	if err := e.snapshotServer.TakeSnapshot(e.chain.PersistedStateHeight()); err != nil {
+		e.fail(err)
+	}
 }

@@ -30,8 +30,8 @@ func (e *Engine) initSync() {
 	})
 	e.stateSync = statesync.NewClient(statesync.Config{
 		Network: e.network, Self: e.self, Configured: configured, KeepBlocks: o.Config.Storage.KeepBlocks,
-		Chain: syncTarget{e}, Store: o.Data.Store, Links: o.Links, Peers: e.peers, Clock: o.Clock, Logger: o.Logger,
-		Enqueue: e.enqueueCall, Fail: e.fail,
+		Chain: syncTarget{e}, Store: e.pruner.Store(), Links: o.Links, Peers: e.peers, Clock: o.Clock, Logger: o.Logger,
+		Version: o.Genesis.Version(), Enqueue: e.enqueueCall, Fail: e.fail,
 	})
 	e.snapshotServer = statesync.NewServer(statesync.ServerConfig{
 		History: e.chain.History, Links: o.Links, Clock: o.Clock, Logger: o.Logger, Interval: o.SnapshotInterval, Wake: e.wakeMaintenance,

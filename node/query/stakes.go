@@ -1,11 +1,21 @@
 package query
 
 import (
+	"github.com/posnet/posnet/node/internal/endorsement"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-// StakeSample returns the effective stakes of a height from 1 to the next one, even if its block is pruned.
+// FirstStakeHeight returns the oldest height whose stakes are known. From protocol version 3 on, most changes of the
+// validators are pruned with their blocks.
+func (r *Reader) FirstStakeHeight() uint64 {
+	if r.config.Genesis.Version() < endorsement.FirstVersion {
+		return 1
+	}
+	return r.config.Chain.EarliestHeight()
+}
+
+// StakeSample returns the effective stakes of a height from FirstStakeHeight to the next one.
 func (r *Reader) StakeSample(height uint64) (message.StakeSample, error) {
 	set, err := r.validatorSetFromChanges(height)
 	if err != nil {

@@ -17,8 +17,10 @@ type stakingBackend interface {
 
 // stakesBackend is an optional extension of Backend.
 type stakesBackend interface {
-	// StakeSample returns the stakes of a height from 1 to Head+1, even if its block is pruned.
+	// StakeSample returns the stakes of a height from FirstStakeHeight to Head+1, even if its block is pruned.
 	StakeSample(height uint64) (message.StakeSample, error)
+	// FirstStakeHeight returns the oldest height whose stakes are known.
+	FirstStakeHeight() uint64
 }
 
 var errNoStaking = message.Errorf(message.StatusForbidden, "This node does not support staking")
@@ -62,6 +64,11 @@ func runStakes(q *query) (any, error) {
 	to = min(to, int64(q.server.backend.Head())+1)
 	if from > to {
 		return nil, message.Errorf(message.StatusNotFound, "Height %d is not known yet: the current height is %d", from, to)
+	}
+
+	from = max(from, int64(backend.FirstStakeHeight()))
+	if from > to {
+		return nil, checkNotPruned(q.server.backend, uint64(to))
 	}
 
 	var out message.Stakes

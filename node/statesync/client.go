@@ -47,6 +47,7 @@ type Config struct {
 	Self       types.PublicKey
 	Configured []types.PublicKey // the configured peers; the owner of the chain may replace them
 	KeepBlocks uint64            // how many blocks the node keeps, 0 for all
+	Version    uint32            // the protocol version of the genesis
 	Chain      Chain
 	Store      store.Store
 	Links      p2p.Sender
@@ -81,8 +82,7 @@ type session struct {
 // download is a verified snapshot that is being staged. Another peer can continue it.
 type download struct {
 	*offer
-	validators validation.ValidatorTracker // those that certified the offer
-	nextChunk  int
+	nextChunk int
 }
 
 func (d *download) complete() bool { return d.nextChunk == d.manifest.Chunks() }
@@ -131,13 +131,32 @@ func (c *Client) Poll() {
 	if !ok {
 		return
 	}
+	if _, err := c.deleteUnprovenChanges(); err != nil {
+		return
+	}
 	c.session = &session{
-		peer: peer, deadline: c.Clock.Now().Add(responseTimeout),
-		validators: *validation.NewValidatorTracker(c.Network, next.Validators, next.Height),
+		peer: peer, deadline: c.Clock.Now().Add(responseTimeout), validators: c.newTracker(next.Validators, next.Height),
 	}
 	if err := c.request(piece{Kind: kindOffer}); err != nil {
 		c.endSession(err)
 	}
+}
+
+func (c *Client) newTracker(set *types.ValidatorSet, height uint64) validation.ValidatorTracker {
+	tracker := validation.NewValidatorTracker(c.Network, set, height)
+	tracker.SetProtocolVersion(c.Version)
+	return *tracker
+}
+
+// deleteUnprovenChanges deletes the stored changes of the validators that do not follow from the head, and reports
+// whether there were any. It is for the owner of the chain.
+func (c *Client) deleteUnprovenChanges() (bool, error) {
+	next := c.Chain.Next()
+	deletions, err := unprovenChanges(c.Store, c.newTracker(next.Validators, next.Height))
+	if err == nil && len(deletions) > 0 {
+		err = c.Store.PutMeta(deletions...)
+	}
+	return len(deletions) > 0, c.checkStore(err)
 }
 
 // discard deletes what is staged. The caller holds c.mu.
@@ -243,6 +262,10 @@ func (c *Client) install() {
 		c.discard()
 		return
 	}
+	if deleted, err := c.deleteUnprovenChanges(); deleted || err != nil {
+		c.discard() // the next session fetches the missing changes
+		return
+	}
 	c.session, c.download = nil, nil
 	c.Peers.ResetSnapshotBackoff()
 	c.Chain.InstallSnapshot(d.header, d.next.State)
@@ -277,10 +300,13 @@ func (c *Client) handleOffer(content []byte) error {
 		return fmt.Errorf("the snapshot has height %d, this node already has block %d", o.height(), next-1)
 	}
 	s.offer = o
-	// The validators of an earlier offer save set changes. They are a copy: those of this
-	// offer are discarded if its certificate is invalid.
-	if d := c.download; d != nil && d.validators.NextHeight() >= next && d.validators.NextHeight() <= o.next.Height {
-		s.validators = d.validators
+
+	verified, err := lastStoredChange(c.Store, next, o.height())
+	if err != nil {
+		return c.checkStore(err)
+	}
+	if verified != nil {
+		s.validators = c.newTracker(verified.Validators, verified.Header.Height+1)
 	}
 	return c.requestSetChanges()
 }
@@ -307,8 +333,14 @@ func (c *Client) handleSetChanges(content []byte) error {
 		if change.Header.Height > s.offer.height() {
 			return fmt.Errorf("a change of the validators has height %d, expected at most %d", change.Header.Height, s.offer.height())
 		}
+		if change.Header.Validators == change.Header.NextValidators {
+			return fmt.Errorf("the validators do not change after height %d", change.Header.Height)
+		}
 		if err := s.validators.Advance(change.Header, change.Certificate, change.Validators); err != nil {
 			return err
+		}
+		if change.Header.Height <= c.Store.Head() {
+			continue // block sync has stored it, and it may be pruned already
 		}
 		proofs = append(proofs,
 			store.Change{Key: blockmeta.ValidatorSetKey(change.Validators.Hash()), Value: change.Validators.Encode()},
@@ -320,10 +352,23 @@ func (c *Client) handleSetChanges(content []byte) error {
 	if len(changes) == 0 {
 		return c.verifyOffer()
 	}
-	if err := c.checkStore(c.Store.PutMeta(proofs...)); err != nil {
+	if err := c.checkStore(c.storeProofs(proofs)); err != nil {
 		return err
 	}
 	return c.requestSetChanges()
+}
+
+// storeProofs stores the newest changes of the session. Later ones, of an earlier session, must follow from them.
+func (c *Client) storeProofs(proofs []store.Change) error {
+	if len(proofs) == 0 {
+		return nil
+	}
+
+	deletions, err := unprovenChanges(c.Store, c.session.validators)
+	if err != nil {
+		return err
+	}
+	return c.Store.PutMeta(append(proofs, deletions...)...)
 }
 
 // verifyOffer checks the certificate of the offer. It then continues the current download, if
@@ -341,7 +386,6 @@ func (c *Client) verifyOffer() error {
 		c.download = &download{offer: s.offer}
 	}
 	d := c.download
-	d.validators = s.validators
 	c.Logger.Info("state sync started", "peer", s.peer.Short(), "height", d.height(), "digest", d.next.State.Short(),
 		"chunks", d.manifest.Chunks(), "staged", d.nextChunk)
 	return c.requestChunk()

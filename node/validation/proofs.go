@@ -48,6 +48,17 @@ func CheckCertificate(network types.Hash, height uint64, block types.Hash, set *
 // CheckQuorum is CheckCertificate for certificates whose signatures were already verified by
 // types.VerifyCertificates.
 func CheckQuorum(height uint64, block types.Hash, set *types.ValidatorSet, c *types.Certificate) error {
+	if err := checkSubject(height, block, c); err != nil {
+		return err
+	}
+	if err := c.CheckQuorum(set); err != nil {
+		return certificateError(height, err)
+	}
+	return nil
+}
+
+// checkSubject checks that a certificate belongs to a block.
+func checkSubject(height uint64, block types.Hash, c *types.Certificate) error {
 	switch {
 	case c == nil:
 		return &ValidationError{Height: height, Field: "certificate", Reason: "the certificate is missing"}
@@ -55,9 +66,6 @@ func CheckQuorum(height uint64, block types.Hash, set *types.ValidatorSet, c *ty
 		return mismatch(height, "certificate.height", "the certificate belongs to another height", height, c.Height)
 	case c.Block != block:
 		return mismatch(height, "certificate.block", "the certificate belongs to another block", block, c.Block)
-	}
-	if err := c.CheckQuorum(set); err != nil {
-		return certificateError(height, err)
 	}
 	return nil
 }

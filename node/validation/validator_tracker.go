@@ -3,6 +3,7 @@ package validation
 import (
 	"fmt"
 
+	"github.com/posnet/posnet/node/internal/endorsement"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -17,11 +18,18 @@ type ValidatorTracker struct {
 	network    types.Hash
 	validators *types.ValidatorSet
 	nextHeight uint64
+	canSkip    bool
 }
 
 // NewValidatorTracker returns a tracker that trusts the validators of a height.
 func NewValidatorTracker(network types.Hash, set *types.ValidatorSet, height uint64) *ValidatorTracker {
 	return &ValidatorTracker{network: network, validators: set, nextHeight: height}
+}
+
+// SetProtocolVersion sets the version of the network's genesis. From version 3 on, nodes prune old changes, and the
+// tracker skips them: it accepts a later change if more than a third of the tracked stake has signed it.
+func (t *ValidatorTracker) SetProtocolVersion(version uint32) {
+	t.canSkip = version >= endorsement.FirstVersion
 }
 
 // NextHeight returns the first height whose validator set changes are not known yet.
@@ -48,12 +56,37 @@ func (t *ValidatorTracker) Check(h *types.Header, c *types.Certificate) error {
 // Advance trusts the next validators of a certified header. Changes must be applied in order. The
 // error is a *ValidationError, and leaves the tracker unchanged.
 func (t *ValidatorTracker) Advance(h *types.Header, c *types.Certificate, set *types.ValidatorSet) error {
-	if err := t.Check(h, c); err != nil {
+	check := t.Check
+	if t.canSkip && h.Height > t.nextHeight && h.Validators != t.validators.Hash() {
+		check = t.checkEndorsed
+	}
+	if err := check(h, c); err != nil {
 		return err
 	}
 	if set.Hash() != h.NextValidators {
 		return mismatch(h.Height, "header.nextValidators", "the header has other next validators", h.NextValidators, set.Hash())
 	}
 	t.validators, t.nextHeight = set, h.Height+1
+	return nil
+}
+
+// checkEndorsed is Check for the header of a later set. It proves the next validators, but not the block.
+func (t *ValidatorTracker) checkEndorsed(h *types.Header, c *types.Certificate) error {
+	if err := CheckNetwork(h, t.network); err != nil {
+		return err
+	}
+	if err := checkSubject(h.Height, h.Hash(), c); err != nil {
+		return err
+	}
+
+	if !endorsement.Endorses(c, endorsement.Weights(t.validators), t.validators.Total()) {
+		return certificateError(h.Height, fmt.Errorf(
+			"the signers have at most a third of the stake of height %d: a validator set change is missing, "+
+				"or this is another chain; use another node, or start from the genesis", t.nextHeight))
+	}
+	if err := types.VerifyCertificates(t.network, []*types.Certificate{c})[0]; err != nil {
+		return certificateError(h.Height, err)
+	}
+
 	return nil
 }

@@ -7,9 +7,11 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
 	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/testchain"
 )
 
@@ -71,6 +73,50 @@ func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
 	if _, err := proof.Verify(); err != nil {
 		t.Error(err)
 	}
+
+	p.checkProblems()
+}
+
+// In protocol version 3, more than a third of a proved set must sign the next change that the node has kept.
+func TestPrunedValidatorSetChanges(t *testing.T) {
+	suitetest.FullOnly(t, pageVariants)
+	t.Parallel()
+
+	p := newTab(t)
+	newChain := func(alice, bob uint64) *testchain.Chain {
+		g := testchain.Genesis(map[string]uint64{"alice": alice, "bob": bob})
+		g.ProtocolVersion = 3
+		return testchain.New(g)
+	}
+
+	c := newChain(40, 60)
+	c.Add(c.Stake("bob", 0))
+	for i := range uint64(11) {
+		c.Add(c.Stake("alice", 41+i))
+	}
+
+	api := serveChain(t, c, 10)
+	await.NoError(t, "the changes are pruned", func() error {
+		node, err := client.Dial(t.Context(), api, client.Options{})
+		if err != nil {
+			return err
+		}
+		defer node.Close()
+
+		changes, err := node.ValidatorSetChanges(t.Context(), 1, 1)
+		if err == nil && changes[0].Header.Height != 9 {
+			err = fmt.Errorf("the first one has height %d", changes[0].Header.Height)
+		}
+		return err
+	})
+	p.open("http://" + api + "/#/block/12")
+	p.awaitText("Signed by 100%")
+
+	// Exactly a third cannot declare itself the only validator.
+	c = newChain(1, 2)
+	c.AddUntil(4)
+	p.open("http://" + serveChain(t, c.WithForgedValidators("alice"), 1) + "/#/block/4")
+	p.awaitText(`false data.*validator set without a proof`)
 
 	p.checkProblems()
 }

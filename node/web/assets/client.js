@@ -199,7 +199,7 @@ export class Client {
       check(networkId(exact) === response.networkId, "the network's id is not the hash of its genesis");
       this.#genesis = { ...response, text: exact };
       const first = response.genesis.validators.map((v) => ({ ...v, drawFrom: 1 }));
-      this.#sets = new ValidatorSets(this, response.networkId, first);
+      this.#sets = new ValidatorSets(this, response.networkId, first, response.genesis.protocolVersion);
     }
     return this.#genesis;
   }

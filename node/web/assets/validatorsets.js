@@ -1,6 +1,6 @@
 // Proves the validators of a block from the genesis. With staking they change with each epoch, and a browser would take
 // minutes to verify all changes. So it skips them, by bisection, as far as a quorum of a proved set still signs.
-// A forgery takes the same as without skipping: the keys of more than two thirds of some earlier set.
+// From protocol version 3 on, nodes prune changes, and more than a third suffices: docs/protocol.md, "Proofs".
 import { VerificationError } from "./client.js";
 import { headerHash, isQuorum, validatorSetHash, verifySignature, voteSignBytes } from "./protocol.js";
 
@@ -14,13 +14,16 @@ export class ValidatorSets {
   #client;
   #network;
   #proved; // by height
+  #version;
 
   /**
    * @param {Client} client
    * @param {string} network its id
    * @param {Validator[]} set of the genesis
+   * @param {number} [version] the protocol version of the genesis
    */
-  constructor(client, network, set) {
+  constructor(client, network, set, version = 1) {
+    this.#version = version;
     this.#client = client;
     this.#network = network;
     this.#proved = [{ from: 1, set }];
@@ -48,7 +51,7 @@ export class ValidatorSets {
   }
 
   /**
-   * Returns whether a quorum of a set signed a header. Then an honest validator has checked the sets that it names.
+   * Returns whether enough of a set signed a header. Then an honest validator has checked the sets that it names.
    * @param {Validator[]} set
    * @param {Header} header
    * @param {Certificate} certificate
@@ -63,7 +66,7 @@ export class ValidatorSets {
       if (verifySignature(signatures.get(v.key) ?? "", message, v.key)) stake.signed += v.stake;
     }
 
-    return isQuorum(stake);
+    return this.#version >= 3 ? 3n * BigInt(stake.signed) > BigInt(stake.total) : isQuorum(stake);
   }
 
   /** @param {Header} header */
@@ -108,7 +111,7 @@ function checked(from, validators, hash) {
 }
 
 /**
- * Returns all changes of the validators below a height, without verifying them.
+ * Returns the node's changes of the validators below a height, without verifying them.
  * @param {Client} client
  * @param {number} height
  */

@@ -1,0 +1,80 @@
+// Package pruning deletes old blocks, and the entries that only they needed.
+//
+// Blocks go one by one, by their number or their size. Lists of participants and validator sets are stored by hash and
+// shared between heights, so a garbage collector finds the unused ones. From protocol version 3 on, the changes of the
+// validator set that verifiers can skip are deleted too.
+package pruning
+
+import (
+	"log/slog"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/store"
+)
+
+// Config is the configuration of a Pruner.
+type Config struct {
+	Genesis *genesis.Genesis
+	Store   store.Store
+	Storage config.Storage
+	Volume  func() Volume // of the store; see VolumeOf
+	Logger  *slog.Logger
+}
+
+// Pruner prunes a store in small steps. Only one goroutine may call Step.
+type Pruner struct {
+	keepBlocks uint64
+	history    chain.History
+	store      *barrierStore
+	size       *sizeLimit
+	collector  *collector
+}
+
+// New returns a pruner.
+func New(c Config) *Pruner {
+	db := &barrierStore{Store: c.Store}
+
+	return &Pruner{
+		keepBlocks: c.Storage.KeepBlocks,
+		history:    chain.NewHistory(db),
+		store:      db,
+		size:       &sizeLimit{store: db, volume: c.Volume, log: c.Logger, maxBytes: c.Storage.MaxBytes},
+		collector:  &collector{store: db, genesis: c.Genesis},
+	}
+}
+
+// Store returns the store through which the chain and state sync must write. The pruner could otherwise delete a
+// validator set or participants that they have just stored again.
+func (p *Pruner) Store() store.Store { return p.store }
+
+// Step does a small piece of work, and reports whether there was any. It keeps the blocks from the height needed on.
+// It keeps those from the height wanted on only within the limit in bytes.
+func (p *Pruner) Step(needed, wanted uint64) (bool, error) {
+	if p.keepBlocks == 0 {
+		return false, nil
+	}
+
+	counted, err := p.size.count()
+	if err != nil {
+		return false, err
+	}
+
+	pruned, err := p.pruneBlock(needed, wanted)
+	if err != nil {
+		return false, err
+	}
+
+	collected, err := p.collector.step()
+	return counted || pruned || collected, err
+}
+
+func (p *Pruner) pruneBlock(needed, wanted uint64) (bool, error) {
+	pruned, err := p.history.Prune(p.keepBlocks, needed, wanted)
+	if pruned || err != nil || !p.size.isExceeded() {
+		return pruned, err
+	}
+
+	return p.history.Prune(1, needed)
+}
