@@ -14,7 +14,9 @@ import (
 // note returns a transfer of data without tokens.
 func (f *fixture) note(from string, nonce uint64) *types.Record {
 	account := testchain.Account(from)
-	r := &types.Record{Type: types.Transfer, Sender: account, Receiver: account, Data: []byte{1}, Nonce: nonce, Time: f.now()}
+	r := &types.Record{
+		Type: types.Transfer, Sender: account, Receiver: account, Data: []byte{1}, Nonce: nonce, Time: f.now(),
+	}
 
 	return r.Sign(f.genesis().Network(), testchain.Key(from))
 }
