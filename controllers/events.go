@@ -35,6 +35,8 @@ const (
 	eventJailed         = "Jailed"
 	eventUnjailed       = "Unjailed"
 	eventBanned         = "Banned"
+
+	eventMaintenanceEnding = "MaintenanceEnding"
 )
 
 // maxEventNoteBytes is the limit of the API server.

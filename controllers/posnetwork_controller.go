@@ -98,6 +98,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return r.updateStatus(ctx, s, d, h)
 	}
 	d := r.plan(s, h)
+	for _, w := range h.maintenanceExpiry.TakeWarnings() {
+		r.recordEvent(ctx, n, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
+	}
 	if !n.Spec.Paused {
 		r.apply(ctx, s, d)
 	}

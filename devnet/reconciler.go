@@ -153,7 +153,12 @@ func (r *reconciler) awaitMaintenance(ctx context.Context, name string) bool {
 
 // withMaintenance adds the changes that lead to m, as far as it has not expired.
 func (r *reconciler) withMaintenance(changes []topology.StakeChange, m stakeplan.Maintenance) []topology.StakeChange {
-	return r.chain.WithMaintenance(changes, r.maintenanceExpiry.Apply(m, r.chain, time.Now()))
+	m = r.maintenanceExpiry.Apply(m, r.chain, time.Now())
+	for _, w := range r.maintenanceExpiry.TakeWarnings() {
+		r.notice(w.Validator, w.Message)
+	}
+
+	return r.chain.WithMaintenance(changes, m)
 }
 
 // starting returns the keys of the validators that should run, but are not online.

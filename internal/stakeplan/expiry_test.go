@@ -37,3 +37,30 @@ func TestExpiry(t *testing.T) {
 		t.Error("a validator that was back is not excused for its next restart")
 	}
 }
+
+func TestExpiryWarnsOnce(t *testing.T) {
+	var e Expiry
+	c := Chain{Staking: &message.Staking{Validators: []message.StakingValidator{
+		{Name: "stuck", Key: types.PublicKey{1}, Maintenance: true},
+		{Name: "not excused", Key: types.PublicKey{2}},
+	}}}
+	away := Maintenance{Keep: []types.PublicKey{{1}, {2}}}
+	start := time.Unix(1000, 0)
+
+	var times []time.Duration
+	for passed := time.Duration(0); passed < 2*maxMaintenance; passed += maxBlockWait {
+		c.Staking.Head++
+		e.Apply(away, c, start.Add(passed))
+
+		for _, w := range e.TakeWarnings() {
+			times = append(times, passed)
+			if w.Validator != "stuck" {
+				t.Errorf("after %v: %+v", passed, w)
+			}
+		}
+	}
+
+	if len(times) != 1 || times[0] < 10*time.Minute || times[0] > maxMaintenance/2 {
+		t.Errorf("there were warnings after %v, want one in the first half of the maintenance", times)
+	}
+}
