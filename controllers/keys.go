@@ -62,8 +62,9 @@ func (r *Reconciler) loadOrCreateKeys(ctx context.Context, n *v1alpha1.PosNetwor
 }
 
 // deleteRetainedCommand returns the command that deletes the data of a deleted network.
-func deleteRetainedCommand(n *v1alpha1.PosNetwork) string {
-	return fmt.Sprintf("kubectl delete --namespace %s secret,configmap,persistentvolumeclaim --selector %s=%s", n.Namespace, resources.LabelNetwork, n.Name)
+func deleteRetainedCommand(namespace, network string) string {
+	return fmt.Sprintf("kubectl delete --namespace %s secret,configmap,persistentvolumeclaim --selector %s=%s",
+		namespace, resources.LabelNetwork, network)
 }
 
 // keyLoader is the state of one loadOrCreateKeys.
@@ -156,7 +157,7 @@ func (l *keyLoader) checkRetainedChain() {
 	if 3*lost >= total {
 		l.addIssue(conditions.ReasonKeysLost, "the chain of an earlier network of this name cannot continue, because the keys of %s are missing, with %d of a total stake of %d. "+
 			"Restore the Secrets from a backup, or start a new chain: delete the network, run \"%s\", and create it again",
-			strings.Join(names, ", "), lost, total, deleteRetainedCommand(l.network))
+			strings.Join(names, ", "), lost, total, deleteRetainedCommand(l.network.Namespace, l.network.Name))
 	}
 }
 

@@ -178,18 +178,36 @@ func crashLoopIssue(p *corev1.Pod, now time.Time) *conditions.Issue {
 }
 
 // olderThanGenesis matches the errors of releases f1d728b and 8bc7d42 about a genesis of a later protocol version.
-var olderThanGenesis = regexp.MustCompile(`has protocol version 2, but this program implements version 1|` +
+var olderThanGenesis = regexp.MustCompile(`has protocol version [23], but this program implements version 1|` +
 	`genesis: .*unknown field \W+protocolVersion`)
+
+// olderThanVersion3 is in the error of release 5d71f238 about a genesis of protocol version 3.
+const olderThanVersion3 = "has protocol version 3, but this program implements versions up to 2"
+
+// version2Issue explains how to keep an image that lacks the default version of a network with staking.
+func version2Issue(p *corev1.Pod, image string) *conditions.Issue {
+	network := p.Labels[resources.LabelNetwork]
+
+	return newIssue(conditions.ReasonUnsupportedProtocol,
+		"pod %s cannot run network %s, because image %s is too old for protocol version 3. "+
+			"Remove spec.image, or set it to a newer release. This image needs a new chain with spec.protocolVersion: 2. "+
+			"To start one, which loses all blocks, delete the network, run \"%s\", and create it again with that field",
+		p.Name, network, image, deleteRetainedCommand(p.Namespace, network))
+}
 
 func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issue {
 	cause := "no termination message"
 	if t := c.LastTerminationState.Terminated; t != nil {
 		cause = describeExit(t)
 	}
+	if strings.Contains(cause, olderThanVersion3) {
+		return version2Issue(p, c.Image)
+	}
 	if olderThanGenesis.MatchString(cause) {
 		return newIssue(conditions.ReasonUnsupportedProtocol,
 			"pod %s cannot run network %s, because image %s is too old: %s. "+
-				"Remove spec.image, or set it to a newer release. ledger.maxDataBytes and staking need protocol version 2",
+				"Remove spec.image, or set it to a newer release. "+
+				"ledger.maxDataBytes and staking need protocol version 2 or later",
 			p.Name, p.Labels[resources.LabelNetwork], c.Image, cause)
 	}
 	if strings.Contains(cause, genesis.ErrProtocolVersion.Error()) {

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -21,6 +22,22 @@ func TestImageWithoutVersion2(t *testing.T) {
 		issue := newCrashLoopIssue(&corev1.Pod{}, c)
 		if issue.Reason != conditions.ReasonUnsupportedProtocol || !strings.Contains(issue.Message, release+" is too old") {
 			t.Errorf("%s: %s", issue.Reason, issue.Message)
+		}
+	}
+}
+
+func TestImageWithoutVersion3(t *testing.T) {
+	const exit = "genesis: unsupported protocol version: the network has protocol version 3, but this program " +
+		"implements %s: use another version of posnet, or fork the network"
+
+	for versions, helpsVersion2 := range map[string]bool{"versions up to 2": true, "version 1": false} {
+		var c corev1.ContainerStatus
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Message: fmt.Sprintf(exit, versions)}
+
+		issue := newCrashLoopIssue(&corev1.Pod{}, c)
+		isTooOld := issue.Reason == conditions.ReasonUnsupportedProtocol && strings.Contains(issue.Message, "is too old")
+		if !isTooOld || strings.Contains(issue.Message, "spec.protocolVersion: 2") != helpsVersion2 {
+			t.Errorf("%s: %s: %s", versions, issue.Reason, issue.Message)
 		}
 	}
 }

@@ -163,7 +163,7 @@ func (r *Reconciler) recordDataRetained(ctx context.Context, n *v1alpha1.PosNetw
 		}
 	}
 
-	switch command := deleteRetainedCommand(n); {
+	switch command := deleteRetainedCommand(n.Namespace, n.Name); {
 	case retained.IsSuperset(required):
 		r.recordEvent(ctx, n, "", corev1.EventTypeNormal, eventDataRetained,
 			"the volumes, keys and genesis of the deleted network are retained: "+

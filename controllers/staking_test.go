@@ -63,6 +63,11 @@ func TestClusterAndLaptopValidateStaking(t *testing.T) {
 		{"validators: [{name: a, stake: 1, commissionPercent: 1}]", "commissionPercent requires staking"},
 		{rich + "ledger: {devAccounts: {count: 2, balance: 1}}", "stakes and balances together"},
 		{rich + "ledger: {devAccounts: {count: 1, balance: 1}}", ""},
+		{one + "protocolVersion: 2, staking: {}", ""},
+		{one + "protocolVersion: 1, ledger: {maxDataBytes: 0}", ""},
+		{one + "protocolVersion: 1, staking: {}", "raise it to at least 2"},
+		{one + "protocolVersion: 1, ledger: {maxDataBytes: 1}", "raise it to at least 2"},
+		{one + "protocolVersion: 4", "protocolVersion"},
 		{one + "ledger: {maxDataBytes: 4097}", "maxDataBytes"},
 		{one + "ledger: {maxDataBytes: 100}, builder: {maxBytes: 355}", "would fit in no block"},
 		{one + "ledger: {maxDataBytes: 100}, builder: {maxBytes: 356}", ""},
@@ -78,6 +83,28 @@ func TestClusterAndLaptopValidateStaking(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Without the field, the network is one that an earlier release has created.
+func TestNetworkKeepsVersion2(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	const spec = twoValidators + idleBuilder + "  staking: {}\n"
+
+	r.apply("alpha", spec+"  protocolVersion: 2\n")
+	before := r.awaitReady("alpha")
+
+	r.apply("alpha", spec)
+	after := r.awaitReady("alpha")
+	isSameChain := after.Status.ProtocolVersion == 2 && after.Status.HeadHash == before.Status.HeadHash
+	if after.Spec.ProtocolVersion != 0 || !isSameChain {
+		t.Errorf("the status was %+v, and is %+v", before.Status, after.Status)
+	}
+
+	if err := r.tryApply("alpha", spec+"  protocolVersion: 3\n"); err == nil || !strings.Contains(err.Error(), "immutable") {
+		t.Errorf("another version: %v", err)
+	}
+	r.apply("alpha", spec+"  protocolVersion: 2\n")
 }
 
 func inMaintenance(v v1alpha1.ValidatorStatus) bool { return v.Staking.Maintenance }

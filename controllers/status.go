@@ -120,6 +120,9 @@ func (s *observedState) observation(d *desiredState, now time.Time) conditions.O
 		Nodes: s.conditionNodes(d), Validators: s.nodes.Validators, Fairness: s.nodes.Fairness, Evidence: s.nodes.Evidence,
 		ProposalEvidence: s.nodes.ProposalEvidence, Staking: s.nodes.Staking,
 	}
+	if g := s.keys.Genesis; g != nil {
+		o.ProtocolVersion = g.Version()
+	}
 	if len(s.specErrors) > 0 {
 		o.InvalidSpec = &conditions.Issue{Reason: conditions.ReasonInvalidSpec, Message: s.specErrors.ToAggregate().Error()}
 	}
@@ -215,7 +218,7 @@ func (s *observedState) immutableChanges() string {
 		return ""
 	}
 	return fmt.Sprintf("the network continues the chain of an earlier one, but %s. Revert that, or start a new chain: delete this network, run \"%s\", and create it again",
-		changes, deleteRetainedCommand(s.network))
+		changes, deleteRetainedCommand(s.network.Namespace, s.network.Name))
 }
 
 // progressMessage returns the changes that are being made, or would be if the network were not

@@ -28,7 +28,7 @@ type Ledger struct {
 	MaxUnsignedPerSecond int32 `json:"maxUnsignedPerSecond,omitempty"`
 
 	// maxDataBytes is the size limit of the signed data in a transfer. The default, 0, allows none.
-	// Other values require protocol version 2.
+	// Other values require protocol version 2 or later.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=4096

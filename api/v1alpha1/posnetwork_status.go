@@ -23,6 +23,10 @@ type PosNetworkStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration"`
 
+	// protocolVersion is the version of the rules in the genesis. It is absent for version 0.
+	// +optional
+	ProtocolVersion int32 `json:"protocolVersion,omitempty"`
+
 	// height of the newest committed block. 0 is the genesis.
 	// +optional
 	Height int64 `json:"height"`

@@ -22,6 +22,7 @@ import (
 // +kubebuilder:printcolumn:name="Online stake",type=integer,priority=1,JSONPath=`.status.onlineStake`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 24 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name: a network's name is a DNS label of at most 24 characters: lower-case letters, digits and '-', beginning with a letter, ending with a letter or digit"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.protocolVersion) || (has(oldSelf.spec.protocolVersion) ? self.spec.protocolVersion == oldSelf.spec.protocolVersion : !has(oldSelf.status) || !has(oldSelf.status.protocolVersion) || self.spec.protocolVersion == oldSelf.status.protocolVersion)",fieldPath=".spec.protocolVersion",message="protocolVersion is part of the genesis and immutable; create a new network to change it"
 type PosNetwork struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -55,6 +56,7 @@ type PosNetworkList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.staking) || self.validators.map(v, has(v.replicas) ? v.replicas : 1).sum() > 100 || self.validators.map(v, v.stake * (has(v.replicas) ? v.replicas : 1)).sum() + (has(self.ledger.accounts) ? self.ledger.accounts.map(a, a.balance).sum() : 0) + (has(self.ledger.devAccounts) ? self.ledger.devAccounts.count * self.ledger.devAccounts.balance : 0) <= 9007199254740991",fieldPath=".validators",message="with staking, stakes are tokens: stakes and balances together are more than 9007199254740991 (2^53 - 1), which is the most allowed"
 // +kubebuilder:validation:XValidation:rule="!has(self.ledger.maxDataBytes) || self.builder.maxBytes >= 256 + self.ledger.maxDataBytes",fieldPath=".builder.maxBytes",message="a record with data would fit in no block; raise maxBytes to at least 256 + ledger.maxDataBytes"
 // +kubebuilder:validation:XValidation:rule="!has(self.ledger.maxDataBytes) || self.validators.all(v, !has(v.builder) || !has(v.builder.maxBytes) || v.builder.maxBytes >= 256 + self.ledger.maxDataBytes)",fieldPath=".validators",message="a record with data would fit in no block of a validator; raise its builder.maxBytes to at least 256 + ledger.maxDataBytes"
+// +kubebuilder:validation:XValidation:rule="!has(self.protocolVersion) || self.protocolVersion >= 2 || !has(self.staking) && (!has(self.ledger.maxDataBytes) || self.ledger.maxDataBytes == 0)",fieldPath=".protocolVersion",message="version 1 has neither staking nor ledger.maxDataBytes; remove protocolVersion, or raise it to at least 2"
 type PosNetworkSpec struct {
 	// validators and full nodes of the network, 1 to 100 including replicas. Their names are
 	// unique. At least one of them has a stake. The sum of all stakes is at most 9007199254740991
@@ -87,7 +89,7 @@ type PosNetworkSpec struct {
 	Ledger Ledger `json:"ledger,omitzero"`
 
 	// staking makes stakes bonded tokens, with delegation, rewards, slashing and jail. {} gives the
-	// defaults. It is part of the genesis and immutable, and requires protocol version 2.
+	// defaults. It is part of the genesis and immutable, and requires protocol version 2 or later.
 	// +optional
 	Staking *Staking `json:"staking,omitempty"`
 
@@ -118,6 +120,14 @@ type PosNetworkSpec struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	Image string `json:"image,omitempty"`
+
+	// protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3
+	// with staking, 2 with ledger.maxDataBytes, and else 1. An existing network keeps its version, and
+	// accepts only the value of status.protocolVersion.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=3
+	ProtocolVersion int32 `json:"protocolVersion,omitempty"`
 
 	// disruption limits the effect of voluntary changes on the chain.
 	// +optional

@@ -105,7 +105,7 @@ type ValidatorState string
 
 // The states of a validator on a network with staking.
 const (
-	// ValidatorActive: it votes, or will within two blocks.
+	// ValidatorActive: it votes, or will once its weight is in effect.
 	ValidatorActive ValidatorState = "Active"
 
 	// ValidatorJailed: it has signed too few blocks. Its node returns by itself after the term.
@@ -163,4 +163,9 @@ type ValidatorStaking struct {
 	// maintenance is true while the operator restarts the node. Its absences do not count.
 	// +optional
 	Maintenance bool `json:"maintenance,omitempty"`
+
+	// awaited is true while changes of stake wait for the validator to sign: those that sign would have no
+	// quorum under the new weights.
+	// +optional
+	Awaited bool `json:"awaited,omitempty"`
 }

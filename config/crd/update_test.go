@@ -50,6 +50,8 @@ func TestImmutableFields(t *testing.T) {
 		"staking removed": {"staking: {}", "", "spec.staking: staking is " + genesis},
 		"a penalty":       {"staking: {}", "staking: {doubleSign: {slashPercent: 0}}", "spec.staking: staking is " + genesis},
 		"default epoch":   {"staking: {}", "staking: {epochBlocks: 20}", ""},
+		"another version": {"protocolVersion: 2", "protocolVersion: 3", "spec.protocolVersion: protocolVersion is " + genesis},
+		"version removed": {"protocolVersion: 2", "", ""},
 		"reward":          {"", "ledger: {blockReward: 2}", "spec.ledger: ledger is " + genesis},
 		"faucet":          {"", "faucet: {enabled: false}", "spec.faucet: faucet is " + genesis},
 		"faucet limit":    {"", "faucet: {maxAmount: 1}", "spec.faucet: faucet is " + genesis},

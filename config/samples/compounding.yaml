@@ -20,7 +20,7 @@ spec:
 
   # The settings below are part of the genesis. After an edit, start a new chain: posnet reset.
 
-  # A reward adds to the winner's weight two blocks later. Without delegations, only luck changes the shares.
+  # A reward adds to the winner's weight three blocks later. Without delegations, only luck changes the shares.
   staking:
     epochBlocks: 1
     maxDelegationPercent: 0

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -141,6 +142,8 @@ func degraded(e *evaluation) metav1.Condition {
 		reason = ReasonValidatorsOffline
 	case len(e.behind) > 0:
 		reason = ReasonValidatorsBehind
+	case len(e.awaited()) > 0 && e.Staking.EpochDelay >= minEpochDelay:
+		reason = ReasonValidatorsAwaited
 	case len(e.unreadyFullNodes) > 0:
 		reason = ReasonFullNodesNotReady
 	}
@@ -166,6 +169,9 @@ func (e *evaluation) degradedMessage() string {
 	}
 	if len(e.offline) > 0 {
 		messages = append(messages, "validators offline: "+strings.Join(e.offline, ", "))
+	}
+	if names := e.awaited(); len(names) > 0 {
+		messages = append(messages, nodestatus.ExplainAwaited(names))
 	}
 	if len(e.unreadyFullNodes) > 0 {
 		messages = append(messages, "full nodes offline or not caught up: "+strings.Join(e.unreadyFullNodes, ", "))

@@ -41,7 +41,7 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	for i := range o.Nodes {
 		e.addNode(&o.Nodes[i])
 	}
-	e.Progress = cmp.Or(e.Progress, e.maintenanceProgress())
+	e.addStakingProgress()
 	switch previous.Phase {
 	case "", v1alpha1.PhasePending, v1alpha1.PhaseHibernated:
 		e.isStarting = true

@@ -25,6 +25,8 @@ type Observation struct {
 	AcknowledgedHeight uint64
 	// StallTimeout is how long a block may take before the chain counts as stalled; 0: no limit.
 	StallTimeout time.Duration
+	// ProtocolVersion is that of the genesis; 0: the one that the nodes report.
+	ProtocolVersion uint32
 
 	InvalidSpec *Issue  // why nothing of the spec is applied; nil: it is
 	Blockers    []Issue // reasons why the network does not match its spec, most severe first

@@ -40,5 +40,6 @@ const (
 	ReasonValidatorsInconsistent = "ValidatorsInconsistent" // they report blocks that no other node has
 	ReasonValidatorsOffline      = "ValidatorsOffline"
 	ReasonValidatorsBehind       = "ValidatorsBehind"
+	ReasonValidatorsAwaited      = "ValidatorsAwaited" // an epoch cannot end without their signatures
 	ReasonFullNodesNotReady      = "FullNodesNotReady" // they are offline or have not caught up
 )

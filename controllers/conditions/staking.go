@@ -1,6 +1,7 @@
 package conditions
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -57,7 +59,9 @@ func findPools(o Observation, previous []v1alpha1.ValidatorStatus) map[string]v1
 				isNode = n.Status.Key == v.Key
 			}
 			if isNode && v.Name == n.Name {
-				pools[n.Name] = poolStatus(v)
+				pool := poolStatus(v)
+				pool.Awaited = slices.Contains(lastingAwaited(o.Staking), v.Name)
+				pools[n.Name] = pool
 			}
 		}
 	}
@@ -79,6 +83,21 @@ func poolStatus(v message.StakingValidator) v1alpha1.ValidatorStaking {
 		Maintenance:       v.Maintenance,
 	}
 }
+
+// minEpochDelay is the number of blocks by which an epoch must be late to be reported. A signature that just
+// misses a block delays it by one, which is common on fast chains.
+const minEpochDelay = 5
+
+// lastingAwaited returns the names of the validators that hold up an edit, or an epoch for more than a moment.
+func lastingAwaited(s *message.Staking) []string {
+	if s == nil || s.EpochDelay < minEpochDelay && nodestatus.ExplainUnconfirmed(s) == "" {
+		return nil
+	}
+
+	return s.Awaited
+}
+
+func (e *evaluation) awaited() []string { return lastingAwaited(e.Staking) }
 
 // validatorsIn returns the validators of the spec that have a state.
 func (e *evaluation) validatorsIn(state v1alpha1.ValidatorState) (names []string) {
@@ -111,6 +130,14 @@ func (e *evaluation) inMaintenance() (back, away []string) {
 		}
 	}
 	return back, away
+}
+
+// addStakingProgress keeps a change in progress until its stakes are confirmed, and its maintenance has ended.
+func (e *evaluation) addStakingProgress() {
+	if unconfirmed := nodestatus.ExplainUnconfirmed(e.Staking); unconfirmed != "" && !e.Hibernated {
+		e.Progress = strings.TrimPrefix(e.Progress+"; "+unconfirmed, "; ")
+	}
+	e.Progress = cmp.Or(e.Progress, e.maintenanceProgress())
 }
 
 // maintenanceProgress names the validators that are back, but still excused; empty: there are none. A change is
@@ -171,9 +198,10 @@ func validatorBanned(e *evaluation) metav1.Condition {
 
 // isLastValidator reports whether a jailed or banned validator votes, because no other one is active.
 func (e *evaluation) isLastValidator(name string) bool {
-	return e.Staking != nil && slices.ContainsFunc(e.Staking.Validators, func(v message.StakingValidator) bool {
-		return v.Name == name && v.Kept
-	})
+	isKept := func(v message.StakingValidator) bool { return v.Name == name && v.Kept }
+
+	return e.Staking != nil && !nodestatus.HasActiveValidator(e.Staking) &&
+		slices.ContainsFunc(e.Staking.Validators, isKept)
 }
 
 // findStakingIssue returns why staking keeps a network with healthy nodes from being ready; nil: it does not.

@@ -49,7 +49,13 @@ func TestPenalties(t *testing.T) {
 		"banned stake is no quorum": {banned, func(o *observation) { o.Nodes[1].Status = nil }, "QuorumLost", "True"},
 		"hibernated":                {banned, func(o *observation) { o.Hibernated = true }, "ValidatorBanned", "False"},
 		"the last validator": {
-			banned, func(o *observation) { o.Staking.Validators[3].Kept = true }, "ValidatorBanned", "True LastValidator",
+			banned, func(o *observation) {
+				o.Staking.Validators = o.Staking.Validators[3:]
+				o.Staking.Validators[0].Kept = true
+			}, "ValidatorBanned", "True LastValidator",
+		},
+		"kept until the next block": {
+			banned, func(o *observation) { o.Staking.Validators[3].Kept = true }, "ValidatorBanned", "True DoubleSigning",
 		},
 		"an empty pool": {
 			jailed, func(o *observation) { o.Staking.Validators[3].OwnStake = 0 }, "ValidatorJailed",
@@ -106,6 +112,43 @@ func TestReadyAwaitsEndOfMaintenance(t *testing.T) {
 		got := formatConditions(conditions.Status(o, v1alpha1.PosNetworkStatus{}))[tt.condition]
 		if !regexp.MustCompile("^" + tt.want).MatchString(got) {
 			t.Errorf("%s: %s is %q, want %q", name, tt.condition, got, tt.want)
+		}
+	}
+}
+
+func TestAwaitedValidators(t *testing.T) {
+	const reason = "changes of stake wait for a to sign"
+
+	for name, tt := range map[string]struct {
+		epochDelay          uint64
+		isEdited, isOffline bool
+		ready, progressing  string
+	}{
+		"a late signature": {epochDelay: 1, ready: "True", progressing: "False"},
+		"a deposit":        {epochDelay: 5, ready: "False ValidatorsAwaited: " + reason, progressing: "False"},
+		"an edit":          {isEdited: true, ready: "False", progressing: "True Reconciling: .*stake of b .*" + reason},
+		"a stopped validator": {
+			epochDelay: 5, isOffline: true, ready: "False ValidatorsOffline: .*" + reason, progressing: "False",
+		},
+	} {
+		o := stakingObservation(message.ValidatorActive)
+		o.Staking.Awaited = []string{"a"}
+		o.Staking.EpochDelay = tt.epochDelay
+		o.Staking.Validators[1].Unconfirmed = tt.isEdited
+		if tt.isOffline {
+			o.Nodes[0].Status = nil
+		}
+
+		status := conditions.Status(o, v1alpha1.PosNetworkStatus{})
+		for condition, want := range map[string]string{"Ready": tt.ready, "Progressing": tt.progressing} {
+			if got := formatConditions(status)[condition]; !regexp.MustCompile("^" + want).MatchString(got) {
+				t.Errorf("%s: %s is %q, want %q", name, condition, got, want)
+			}
+		}
+
+		list := status.ValidatorStatuses
+		if list[0].Staking.Awaited == (tt.ready == "True") || list[1].Staking.Awaited {
+			t.Errorf("%s: the validators are %+v", name, list)
 		}
 	}
 }

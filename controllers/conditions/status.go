@@ -1,6 +1,7 @@
 package conditions
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 
@@ -20,6 +21,7 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 	e := evaluate(o, previous)
 	s := v1alpha1.PosNetworkStatus{
 		ObservedGeneration: o.Generation,
+		ProtocolVersion:    e.protocolVersion(previous.ProtocolVersion),
 		Height:             previous.Height,
 		HeadHash:           previous.HeadHash,
 		HeadTime:           previous.HeadTime,
@@ -51,6 +53,15 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 	}
 	s.Phase = e.phase(s.Conditions)
 	return s
+}
+
+func (e *evaluation) protocolVersion(previous int32) int32 {
+	version := e.ProtocolVersion
+	if version == 0 && e.head != nil {
+		version = e.head.Status.ProtocolVersion
+	}
+
+	return cmp.Or(int32(min(version, math.MaxInt32)), previous)
 }
 
 // toInt64 converts amounts, which are below 2^53, and heights, which a faulty node can report

@@ -115,6 +115,9 @@ func findGenesisChange(before, after *v1alpha1.PosNetworkSpec) string {
 	if !equality.Semantic.DeepEqual(before.Staking, after.Staking) {
 		return "spec.staking"
 	}
+	if before.ProtocolVersion != after.ProtocolVersion {
+		return "spec.protocolVersion"
+	}
 
 	console := after.Console
 	console.Enabled = before.Console.Enabled // the only mutable field

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -211,6 +212,10 @@ func (u *update) findPendingBond() string {
 	}
 
 	seen := u.status.Network
+	if unconfirmed := nodestatus.ExplainUnconfirmed(u.Staking); unconfirmed != "" {
+		seen.StakeHeight = 0 // it is unknown until the signers confirm the change
+		return unconfirmed
+	}
 	if seen.StakeHeight == 0 {
 		seen.StakeHeight = toInt64(settledHeight(u.Staking))
 	}

@@ -33,6 +33,9 @@ func ImmutableChanges(g *genesis.Genesis, name string, spec *v1alpha1.PosNetwork
 		}
 	}
 	compare("metadata.name", g.Name, name)
+	if spec.ProtocolVersion != 0 {
+		compare("spec.protocolVersion", g.Version(), uint32(spec.ProtocolVersion))
+	}
 	compare("spec.ledger.openAccounts", a.OpenAccounts, b.OpenAccounts)
 	compare("spec.ledger.snapshot", snapshot, spec.Ledger.Snapshot)
 	compare("spec.ledger.blockReward", a.BlockReward, b.BlockReward)

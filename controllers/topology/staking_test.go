@@ -26,7 +26,7 @@ func genesisWith(t *testing.T, fields string) (*genesis.Genesis, *v1alpha1.PosNe
 	return planned.Genesis, &n.Spec
 }
 
-func TestGenesisHasLowestVersion(t *testing.T) {
+func TestVersionOfNewGenesis(t *testing.T) {
 	zeros := genesis.DefaultStaking()
 	zeros.MaxDelegationPercent = 0
 	zeros.DoubleSign.SlashPercent = 0
@@ -36,10 +36,12 @@ func TestGenesisHasLowestVersion(t *testing.T) {
 		version uint32
 		staking genesis.Staking
 	}{
-		"ledger: {maxDataBytes: 0}": {version: 1},
-		"ledger: {maxDataBytes: 1}": {version: 2},
-		"staking: {}":               {2, genesis.DefaultStaking()},
-		"staking: {maxDelegationPercent: 0, doubleSign: {slashPercent: 0}, downtime: {minSignedPercent: 0}}": {2, zeros},
+		"ledger: {maxDataBytes: 0}":       {version: 1},
+		"ledger: {maxDataBytes: 1}":       {version: 2},
+		"staking: {}":                     {3, genesis.DefaultStaking()},
+		"staking: {}, protocolVersion: 2": {2, genesis.DefaultStaking()},
+		"protocolVersion: 3":              {version: 3},
+		"staking: {maxDelegationPercent: 0, doubleSign: {slashPercent: 0}, downtime: {minSignedPercent: 0}}": {3, zeros},
 	} {
 		if g, _ := genesisWith(t, fields); g.Version() != want.version || g.Params.Staking != want.staking {
 			t.Errorf("%s: version %d with %+v", fields, g.Version(), g.Params.Staking)
@@ -53,6 +55,8 @@ func TestDataAndStakingAreImmutable(t *testing.T) {
 	for fields, want := range map[string]string{
 		"staking: {epochBlocks: 20}":             "",
 		"":                                       "spec.staking was set and is now absent",
+		"staking: {}, protocolVersion: 3":        "",
+		"staking: {}, protocolVersion: 2":        "spec.protocolVersion was 3 and is now 2",
 		"staking: {downtime: {jailBlocks: 1}}":   "spec.staking.downtime.jailBlocks was 60 and is now 1",
 		"staking: {}, ledger: {maxDataBytes: 9}": "spec.ledger.maxDataBytes was 0 and is now 9",
 	} {

@@ -4,6 +4,7 @@
 package topology
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -155,7 +156,7 @@ func peer(in Input, name string) config.Peer {
 func newGenesis(in Input, validators []Validator) (*genesis.Genesis, error) {
 	rules := params(in.Spec)
 	g := &genesis.Genesis{
-		ProtocolVersion: rules.LowestVersion(),
+		ProtocolVersion: protocolVersion(in, rules),
 
 		Name:      in.Name,
 		Time:      in.Time,
@@ -189,6 +190,15 @@ func newGenesis(in Input, validators []Validator) (*genesis.Genesis, error) {
 		return g, nil // no validator of the spec has keys yet: no network starts with this genesis
 	}
 	return g, g.Check()
+}
+
+// protocolVersion returns the version of the genesis. That of an existing network does not follow the default.
+func protocolVersion(in Input, rules genesis.Params) uint32 {
+	if in.Existing != nil { // ImmutableChanges reports a spec with features that the version lacks
+		return max(in.Existing.Version(), rules.LowestVersion())
+	}
+
+	return cmp.Or(uint32(in.Spec.ProtocolVersion), rules.DefaultVersion())
 }
 
 // params returns the validity rules of the network. Limits of disabled features are zero, so that

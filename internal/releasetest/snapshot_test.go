@@ -18,8 +18,9 @@ func TestSnapshotWithStakingIsRestored(t *testing.T) {
 			f.Fatalf("the snapshot returns no delegated tokens: %+v became %+v", liquid, restored)
 		}
 
+		f.replace("restored.yaml", "  builder:", "  staking: {}\n  builder:")
 		api, _ := f.up("-f", "restored.yaml", "-f", "snapshot.yaml")
-		f.dial(api.Address(0), 0)
+		f.checkVersion(f.dial(api.Address(0), 0), 3)
 		f.checkReports("restored", "--url", api.Address(0))
 
 		f.posnet("send", "--url", api.Address(0), "--from", "dev0", "--to", "dev1", fmt.Sprint(restored.Balance))

@@ -25,6 +25,7 @@ func TestStakingContinues(t *testing.T) {
 		api, stop := f.up("-f", "network.yaml")
 		c := f.dial(api.Address(0), lastPayout)
 
+		f.checkVersion(c, 2)
 		f.checkUnbondingIsPaid(c)
 		f.checkDepositIsBonded(c)
 		f.checkExitIsPaid(c)
@@ -37,6 +38,16 @@ func TestStakingContinues(t *testing.T) {
 			f.Errorf("the chain has the records %v, want one of evidence, and an unjail", records)
 		}
 	})
+}
+
+// checkVersion also checks that the network of the fixture has kept its id.
+func (f *fixture) checkVersion(c *client.Client, want uint32) {
+	s, err := c.Status(f.Context())
+	f.must(err)
+
+	if s.ProtocolVersion != want || (s.NetworkID == f.status.NetworkID) != (want == f.genesis.Version()) {
+		f.Errorf("the network has version %d and id %s, want version %d", s.ProtocolVersion, s.NetworkID, want)
+	}
 }
 
 // holding is the balance of an account, and its delegation to one validator.

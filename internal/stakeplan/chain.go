@@ -128,7 +128,7 @@ func (c Chain) Weight(key types.PublicKey, stake uint64) uint64 {
 	case stake == 0:
 		return 0
 	case v.State == message.ValidatorJailed, v.State == message.ValidatorBanned:
-		return v.NextStake // 0, unless it is the last one
+		return v.NextStake // 0, unless it is kept
 	default:
 		return poolWith(v, stake)
 	}

@@ -23,12 +23,16 @@ func (r *Reader) Staking(context.Context) (message.Staking, error) {
 	}
 
 	out := message.Staking{
-		Head:     head.Height,
-		EpochEnd: head.Staking.EpochEnd(),
-		Totals:   message.StakingTotals(head.Staking.Totals()),
+		Head:    head.Height,
+		Awaited: awaitedNames(head.Staking),
+		Totals:  message.StakingTotals(head.Staking.Totals()),
 	}
+	out.EpochEnd, out.EpochDelay = epochEnd(head.Staking, head.Height)
+
 	for _, v := range head.Staking.Validators() {
 		row := stakingValidator(v)
+		row.Unconfirmed = head.Staking.Confirms() && v.Weight != v.WantedWeight ||
+			out.EpochDelay > 0 && isBondChanging(head.Staking, v.Key)
 		if member, ok := head.Next.Validators.ByKey(v.Key); ok {
 			row.EffectiveStake = member.Stake
 		}
@@ -37,6 +41,35 @@ func (r *Reader) Staking(context.Context) (message.Staking, error) {
 	slices.SortStableFunc(out.Validators, func(a, b message.StakingValidator) int { return cmp.Compare(a.Name, b.Name) })
 
 	return out, nil
+}
+
+// epochEnd returns the first height after head that can end the open epoch, and the number of blocks that could
+// have. In protocol version 3, the signers record of the next block ends an epoch.
+func epochEnd(state *staking.State, head uint64) (end, delay uint64) {
+	last := state.EpochEnd()
+	if !state.Confirms() {
+		return last, 0
+	}
+
+	return max(last, head) + 1, head - min(last, head)
+}
+
+func awaitedNames(state *staking.State) (names []string) {
+	for _, key := range state.Awaited() {
+		if v, ok := state.Validator(key); ok {
+			names = append(names, v.Name)
+		}
+	}
+	slices.Sort(names)
+
+	return names
+}
+
+// isBondChanging reports whether the own bond of a validator changes with the open epoch.
+func isBondChanging(state *staking.State, key types.PublicKey) bool {
+	return slices.ContainsFunc(state.Delegations(key), func(d staking.Delegation) bool {
+		return d.Validator == key && d.Pending+d.Exiting > 0
+	})
 }
 
 func stakingValidator(v staking.Validator) message.StakingValidator {
@@ -74,8 +107,10 @@ func (r *Reader) Delegations(_ context.Context, account types.Account) (message.
 		Account:     account,
 		Delegations: []message.Delegation{},
 		Head:        head.Height,
-		EpochEnd:    head.Staking.EpochEnd(),
+		Awaited:     awaitedNames(head.Staking),
 	}
+	out.EpochEnd, out.EpochDelay = epochEnd(head.Staking, head.Height)
+
 	key, isKeyed := account.Key()
 	if !isKeyed {
 		return out, nil

@@ -22,6 +22,7 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 		Round: round.Round, Step: round.Step.String(), Voting: r.config.IsVoting(), Ready: true,
 		Peers: len(online) - 1, BuilderRule: r.config.Node.Builder.When, Disk: diskUsage(r.config.Node.DataDir),
 		Evidence: r.config.Evidence.Len(), Params: r.config.Genesis.Params,
+		ProtocolVersion: r.config.Genesis.Version(),
 	}
 	if err := r.config.CheckReady(); err != nil {
 		s.Ready, s.NotReadyReason = false, err.Error()

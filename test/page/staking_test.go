@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/testchain"
 )
@@ -74,6 +75,29 @@ func TestStakingViews(t *testing.T) {
 		p.awaitText(`Details.*Created.*JSON`)
 		p.assertNoText(`undefined|NaN|\[object`)
 	}
+	p.checkProblems()
+}
+
+func TestWaitingDeposit(t *testing.T) {
+	suitetest.FullOnly(t, "it opens another tab for one message")
+	t.Parallel()
+
+	p := newTab(t)
+	g := testchain.StakingGenesisOf(3)
+	g.Params.Staking.Downtime.MinSignedPercent = 0
+
+	c := testchain.New(g)
+	c.Add(c.Delegate("anna", "alice", 1000))
+	for range 7 {
+		c.Add(c.Signers("alice"))
+	}
+
+	const reason = `Changes of stake wait for alice to sign`
+	p.open("http://" + serveChain(t, c, 1) + "/#/validators")
+	p.awaitText(`epoch\s+Block 9.*` + reason)
+	p.check("awaited")
+	p.visit("account/%s", testchain.Account("anna"))
+	p.awaitText(`Delegations.*` + reason + `.*1,000 until height 9`)
 	p.checkProblems()
 }
 

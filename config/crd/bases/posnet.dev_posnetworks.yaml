@@ -360,7 +360,7 @@ spec:
                   maxDataBytes:
                     description: |-
                       maxDataBytes is the size limit of the signed data in a transfer. The default, 0, allows none.
-                      Other values require protocol version 2.
+                      Other values require protocol version 2 or later.
                     format: int32
                     maximum: 4096
                     minimum: 0
@@ -411,10 +411,19 @@ spec:
                   paused prevents the operator from changing objects of the network. The chain continues.
                   A change of storage.whenDeleted to Retain takes effect nevertheless.
                 type: boolean
+              protocolVersion:
+                description: |-
+                  protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3
+                  with staking, 2 with ledger.maxDataBytes, and else 1. An existing network keeps its version, and
+                  accepts only the value of status.protocolVersion.
+                format: int32
+                maximum: 3
+                minimum: 1
+                type: integer
               staking:
                 description: |-
                   staking makes stakes bonded tokens, with delegation, rewards, slashing and jail. {} gives the
-                  defaults. It is part of the genesis and immutable, and requires protocol version 2.
+                  defaults. It is part of the genesis and immutable, and requires protocol version 2 or later.
                 properties:
                   doubleSign:
                     default: {}
@@ -1988,6 +1997,12 @@ spec:
                 its builder.maxBytes to at least 256 + ledger.maxDataBytes
               rule: '!has(self.ledger.maxDataBytes) || self.validators.all(v, !has(v.builder)
                 || !has(v.builder.maxBytes) || v.builder.maxBytes >= 256 + self.ledger.maxDataBytes)'
+            - fieldPath: .protocolVersion
+              message: version 1 has neither staking nor ledger.maxDataBytes; remove
+                protocolVersion, or raise it to at least 2
+              rule: '!has(self.protocolVersion) || self.protocolVersion >= 2 || !has(self.staking)
+                && (!has(self.ledger.maxDataBytes) || self.ledger.maxDataBytes ==
+                0)'
           status:
             default:
               observedGeneration: -1
@@ -2123,6 +2138,11 @@ spec:
               phase:
                 description: phase summarizes the conditions in one word.
                 type: string
+              protocolVersion:
+                description: protocolVersion is the version of the rules in the genesis.
+                  It is absent for version 0.
+                format: int32
+                type: integer
               readyFullNodes:
                 description: readyFullNodes is the number of full nodes that are online
                   and have caught up.
@@ -2209,6 +2229,11 @@ spec:
                     staking:
                       description: staking is its pool on a network with staking.
                       properties:
+                        awaited:
+                          description: |-
+                            awaited is true while changes of stake wait for the validator to sign: those that sign would have no
+                            quorum under the new weights.
+                          type: boolean
                         commissionPercent:
                           description: commissionPercent on the chain.
                           format: int64
@@ -2322,6 +2347,13 @@ spec:
             characters: lower-case letters, digits and ''-'', beginning with a letter,
             ending with a letter or digit'
           rule: size(self.metadata.name) <= 24 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+        - fieldPath: .spec.protocolVersion
+          message: protocolVersion is part of the genesis and immutable; create a
+            new network to change it
+          rule: '!has(self.spec.protocolVersion) || (has(oldSelf.spec.protocolVersion)
+            ? self.spec.protocolVersion == oldSelf.spec.protocolVersion : !has(oldSelf.status)
+            || !has(oldSelf.status.protocolVersion) || self.spec.protocolVersion ==
+            oldSelf.status.protocolVersion)'
     served: true
     storage: true
     subresources:

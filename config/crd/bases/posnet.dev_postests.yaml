@@ -705,6 +705,11 @@ spec:
                     staking:
                       description: staking is its pool on a network with staking.
                       properties:
+                        awaited:
+                          description: |-
+                            awaited is true while changes of stake wait for the validator to sign: those that sign would have no
+                            quorum under the new weights.
+                          type: boolean
                         commissionPercent:
                           description: commissionPercent on the chain.
                           format: int64

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -19,7 +20,11 @@ func printStaking(w io.Writer, s *message.Staking) {
 
 	t := s.Totals
 	fmt.Fprintln(w, "\nBONDED\tPENDING\tUNBONDING\tBURNED\tEPOCH ENDS")
-	fmt.Fprintf(w, "%d\t%d\t%d\t%d\tblock %d\n", t.Bonded, t.Pending, t.Unbonding, t.Burned, s.EpochEnd)
+	fmt.Fprintf(w, "%d\t%d\t%d\t%d\t%s\n", t.Bonded, t.Pending, t.Unbonding, t.Burned,
+		nodestatus.FormatEpochEnd(s.EpochEnd, s.EpochDelay))
+	if len(s.Awaited) > 0 {
+		fmt.Fprintf(w, "\n%s\n", nodestatus.ExplainAwaited(s.Awaited))
+	}
 }
 
 func validatorState(v message.StakingValidator, head uint64) string {

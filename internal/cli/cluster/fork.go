@@ -119,6 +119,10 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 		return err
 	}
 	spec := f.forkSpec(original.Spec, s.Name)
+	if image := spec["image"]; image != nil && spec["staking"] != nil && spec["protocolVersion"] == nil {
+		progress(cmd)(fmt.Sprintf("Warning: %s gets protocol version 3: if image %v is too old for it, "+
+			"fork with --protocol-version 2", f.name, image))
+	}
 	if _, err := f.create(ctx, v1alpha1.Kind, map[string]any{"name": f.name}, spec); err != nil {
 		return err
 	}
@@ -179,6 +183,9 @@ func (f *clusterForkFlags) forkSpec(spec map[string]any, snapshot string) map[st
 		spec["image"] = f.image
 	}
 
+	if version := f.features.ProtocolVersion; version > 0 {
+		spec["protocolVersion"] = int64(version)
+	}
 	if size := f.features.MaxDataBytes; size > 0 {
 		ledger["maxDataBytes"] = int64(size)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -79,8 +80,13 @@ func printStaking(w io.Writer, status *v1alpha1.PosNetworkStatus) {
 	}
 
 	fmt.Fprintln(w, "\nVALIDATOR\tSTATE\tOWN\tDELEGATED\tCOMMISSION\tREWARDS\tSLASHED\tUPTIME")
+	var awaited []string
 	for _, v := range status.ValidatorStatuses {
 		s := v.Staking
+		if s.Awaited {
+			awaited = append(awaited, v.Name)
+		}
+
 		state := string(s.State)
 
 		switch {
@@ -98,6 +104,9 @@ func printStaking(w io.Writer, status *v1alpha1.PosNetworkStatus) {
 
 	fmt.Fprintln(w, "\nBONDED\tPENDING\tUNBONDING\tBURNED")
 	fmt.Fprintf(w, "%d\t%d\t%d\t%d\n", totals.Bonded, totals.Pending, totals.Unbonding, totals.Burned)
+	if len(awaited) > 0 {
+		fmt.Fprintf(w, "\n%s\n", nodestatus.ExplainAwaited(awaited))
+	}
 }
 
 func headAge(s v1alpha1.PosNetworkStatus, now time.Time) string {

@@ -176,7 +176,7 @@ const binaryStopTimeout = 15 * time.Second
 // runBinary runs posnet up of another program, with the same flags.
 func (f *forkFlags) runBinary(cmd *cobra.Command) error {
 	args := []string{"up", "-f", f.files[0], "-f", f.files[1]}
-	own := []string{"network", "name", "binary", "staking", "max-data-bytes"}
+	own := []string{"network", "name", "binary", "staking", "max-data-bytes", "protocol-version"}
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if !slices.Contains(own, flag.Name) {
 			args = append(args, "--"+flag.Name+"="+strings.Trim(flag.Value.String(), "[]"))

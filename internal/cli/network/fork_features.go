@@ -11,28 +11,41 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// ForkFeatures are the features of protocol version 2 that a fork adds to those of the original.
+// ForkFeatures are the rules in which a fork differs from the original.
 type ForkFeatures struct {
 	Staking      bool
 	MaxDataBytes int32 // 0: as in the original
+	// ProtocolVersion replaces spec.protocolVersion, unless it is 0.
+	ProtocolVersion int32
 }
 
 // AddFlags adds a flag for each feature.
 func (f *ForkFeatures) AddFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.Staking, "staking", false, "turn on staking with its defaults, and turn off guests")
 	flags.Int32Var(&f.MaxDataBytes, "max-data-bytes", 0, "allow this much data in a transfer; 0 keeps the limit")
+	flags.Int32Var(&f.ProtocolVersion, "protocol-version", 0,
+		"set spec.protocolVersion, such as 2 for an older image; without the field, staking gets version 3")
 }
+
+// newestVersion is the maximum of spec.protocolVersion.
+const newestVersion = 3
 
 // Check validates the flags.
 func (f *ForkFeatures) Check() error {
 	if f.MaxDataBytes < 0 || f.MaxDataBytes > types.MaxDataBytes {
 		return usage.Errorf("--max-data-bytes %d is invalid: must be 0 to %d", f.MaxDataBytes, types.MaxDataBytes)
 	}
+	if f.ProtocolVersion < 0 || f.ProtocolVersion > newestVersion {
+		return usage.Errorf("--protocol-version %d is invalid: must be 1 to %d", f.ProtocolVersion, newestVersion)
+	}
 
 	return nil
 }
 
 func (f *ForkFeatures) apply(spec *v1alpha1.PosNetworkSpec) {
+	if f.ProtocolVersion > 0 {
+		spec.ProtocolVersion = f.ProtocolVersion
+	}
 	if f.MaxDataBytes > 0 {
 		spec.Ledger.MaxDataBytes = ptr.To(f.MaxDataBytes)
 	}

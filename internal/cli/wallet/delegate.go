@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -126,17 +125,18 @@ func (f *delegateFlags) run(cmd *cobra.Command, record types.Record, amount stri
 		return err
 	}
 
-	r.schedule = scheduleOf(record.Type, r.Height, s.params.Staking)
-	if record.Type == types.Delegate {
-		return s.print(r, fmt.Sprintf("delegated %s of %s to %s", tokens, f.from, validator.Name),
-			fmt.Sprintf("the tokens enter the pool when the epoch ends with block %d, and count as stake from block %d",
-				r.EpochEnd, r.EffectiveHeight))
+	// Without a response, the schedule lacks a delay. The command must not fail, because the record is final.
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
+	now, _ := s.connection.Delegations(ctx, s.sender)
+	r.schedule = scheduleOf(record.Type, r.Height, s.connection.Node, now)
+
+	summary := fmt.Sprintf("delegated %s of %s to %s", tokens, f.from, validator.Name)
+	if record.Type == types.Undelegate {
+		summary = fmt.Sprintf("undelegated %s of %s from %s", tokens, f.from, validator.Name)
 	}
 
-	return s.print(r, fmt.Sprintf("undelegated %s of %s from %s", tokens, f.from, validator.Name),
-		fmt.Sprintf("bonded tokens leave the pool when the epoch ends with block %d, and are paid out from block %d",
-			r.EpochEnd, r.PayoutHeight),
-		"tokens that had not entered the pool yet are back in the balance")
+	return s.print(r, summary, r.describe(record.Type)...)
 }
 
 func cleanValidator(text string) string {
@@ -144,28 +144,6 @@ func cleanValidator(text string) string {
 		return key.String()
 	}
 	return cleanName(text)
-}
-
-// schedule has the heights at which a change of a delegation takes effect.
-type schedule struct {
-	EpochEnd        uint64 `json:"epochEnd,omitempty"`        // the pool changes with this block
-	EffectiveHeight uint64 `json:"effectiveHeight,omitempty"` // the first one with the new weight
-	PayoutHeight    uint64 `json:"payoutHeight,omitempty"`    // the first one that can pay unbonded tokens
-}
-
-// weightDelay is the number of heights after which the validator set of a state votes.
-const weightDelay = 2
-
-func scheduleOf(kind types.RecordType, height uint64, rules genesis.Staking) schedule {
-	epochs := (height + rules.EpochBlocks - 1) / rules.EpochBlocks
-
-	s := schedule{EpochEnd: epochs * rules.EpochBlocks}
-	s.EffectiveHeight = s.EpochEnd + weightDelay
-	if kind == types.Undelegate {
-		s.PayoutHeight = s.EffectiveHeight + rules.UnbondingBlocks
-	}
-
-	return s
 }
 
 // completionTimeout limits the time for which a completion blocks the shell.

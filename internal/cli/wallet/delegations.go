@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -66,6 +67,8 @@ func formatDelegations(list message.Delegations) string {
 			d.Name, d.State, d.Tokens, d.Pending, d.Exiting, cmp.Or(strings.Join(payouts, ", "), "0")))
 	}
 
-	return fmt.Sprintf("%s\n\nafter block %d; the epoch ends with block %d",
-		formatTable(rows), list.Head, list.EpochEnd)
+	text := fmt.Sprintf("%s\n\nafter block %d; the epoch ends with %s\n%s", formatTable(rows), list.Head,
+		nodestatus.FormatEpochEnd(list.EpochEnd, list.EpochDelay), nodestatus.ExplainAwaited(list.Awaited))
+
+	return strings.TrimSuffix(text, "\n")
 }

@@ -5,9 +5,15 @@ import "github.com/posnet/posnet/node/types"
 // Staking is the response of op staking: the state after the block Head. All amounts are in tokens.
 type Staking struct {
 	Head       uint64             `json:"head"`
-	EpochEnd   uint64             `json:"epochEnd"` // height of the next block that ends an epoch
+	EpochEnd   uint64             `json:"epochEnd"` // height of the next block that can end an epoch
 	Totals     StakingTotals      `json:"totals"`
 	Validators []StakingValidator `json:"validators"` // also those outside the validator set; sorted by name
+
+	// EpochDelay is the number of blocks that could have ended the epoch, and did not. In protocol version 3,
+	// weights change only with a block whose signers are a quorum under the new ones.
+	EpochDelay uint64 `json:"epochDelay,omitempty"`
+	// Awaited is the sorted names of the validators for whose signatures changes of weights wait.
+	Awaited []string `json:"awaited,omitempty"`
 }
 
 // StakingTotals are sums over all validators.
@@ -35,7 +41,10 @@ type StakingValidator struct {
 	Key    types.PublicKey `json:"key"`
 	VRFKey types.PublicKey `json:"vrfKey"`
 	State  ValidatorState  `json:"state"`
-	Kept   bool            `json:"kept,omitempty"` // jailed or banned, but votes because no validator is active
+	Kept   bool            `json:"kept,omitempty"` // not active, but still votes
+	// Unconfirmed means that a change of its state or of its own bond is due, and that NextStake lacks it until the
+	// signers of a block confirm it. It is false before protocol version 3.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 
 	// The authority sets these three with a stake record.
 	ConfiguredStake   uint64 `json:"configuredStake"`
@@ -70,6 +79,10 @@ type Delegations struct {
 	Delegations []Delegation  `json:"delegations"` // sorted by the name of the validator
 	Head        uint64        `json:"head"`
 	EpochEnd    uint64        `json:"epochEnd"` // as in Staking
+
+	// EpochDelay and Awaited are as in Staking.
+	EpochDelay uint64   `json:"epochDelay,omitempty"`
+	Awaited    []string `json:"awaited,omitempty"`
 }
 
 // Delegation is the tokens that an account has with one validator.

@@ -63,6 +63,9 @@ type Status struct {
 
 	PoolOldest Timestamp `json:"poolOldest,omitzero"` // arrival of the oldest record that counts in PoolSize
 	PoolNewest Timestamp `json:"poolNewest,omitzero"` // arrival of the newest one
+
+	// ProtocolVersion is that of the genesis. It is absent for version 0, and in the status of older programs.
+	ProtocolVersion uint32 `json:"protocolVersion,omitempty"`
 }
 
 // Equivocator is a validator that has signed conflicting votes or proposals.

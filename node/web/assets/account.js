@@ -4,6 +4,7 @@ import { isKeyed, parseAccount } from "./client.js";
 import { CursorPager, Heading, KeyFigures, blockLink, pageSize, tokens } from "./layout.js";
 import { second, status } from "./live.js";
 import { guestName } from "./names.js";
+import { Awaited } from "./notice.js";
 import { RecordTable } from "./records.js";
 import { indexGap } from "./search.js";
 import { number, short, t } from "./text.js";
@@ -54,6 +55,7 @@ function Delegations({ account }) {
 
   return html`
     <${Card} title=${t("stake.delegations")}>
+      <${Awaited} />
       <${Table} stacked head=${labels.map((key) => t(key))} rows=${rows} />
     <//>`;
 }

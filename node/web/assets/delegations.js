@@ -1,6 +1,6 @@
 // The part of the wallet that stakes tokens.
 import { second, staking, stale, status } from "./live.js";
-import { Message } from "./notice.js";
+import { Awaited, Message } from "./notice.js";
 import { ensureKey, pay, payments, signing } from "./payments.js";
 import { clean, number, t } from "./text.js";
 import { Card, Who, html, useNode } from "./ui.js";
@@ -71,6 +71,7 @@ export function Delegations({ account, balance }) {
         <button class="button primary" disabled=${stale.value || signing.value || !balance}>${t("doDelegate")}</button>
       </form>
       <${Message} value=${rejection || (!stale.value && error)} />
+      <${Awaited} />
       ${data?.map((d) => html`<${Position} key=${d.validator} ...${d} />`)}
     <//>`;
 }

@@ -216,6 +216,7 @@ export interface Status {
   ruleError?: string;
   equivocators?: { name: string; height: number }[];
   index?: IndexStatus;
+  protocolVersion?: number;
 }
 
 export interface ValidatorStatus extends Validator {
@@ -265,6 +266,7 @@ export interface StakingValidator {
   vrfKey: string;
   state: ValidatorState;
   kept?: boolean;
+  unconfirmed?: boolean;
   configuredStake: number;
   commissionPercent: number;
   maintenance: boolean;
@@ -287,6 +289,8 @@ export interface Staking {
   epochEnd: number;
   totals: { bonded: number; pending: number; unbonding: number; burned: number };
   validators: StakingValidator[];
+  epochDelay?: number;
+  awaited?: string[];
 }
 
 export interface Delegation {
@@ -305,6 +309,8 @@ export interface Delegations {
   delegations: Delegation[];
   head: number;
   epochEnd: number;
+  epochDelay?: number;
+  awaited?: string[];
 }
 
 export interface StakeSample {

@@ -1,7 +1,7 @@
 // What the page says when it does not know the state of the network.
 import { effect } from "./vendor.js";
-import { node, now, problem, stale, status, updatedAt, wasReset } from "./live.js";
-import { duration, t } from "./text.js";
+import { node, now, problem, staking, stale, status, updatedAt, wasReset } from "./live.js";
+import { clean, duration, t } from "./text.js";
 import { html } from "./ui.js";
 
 effect(() => {
@@ -24,6 +24,18 @@ export function ConnectionNotice() {
       <span role="status">${t("wasReset")}</span>
       <button type="button" class="button" onClick=${() => (wasReset.value = false)}>${t("dismiss")}</button>
     </aside>`;
+}
+
+/** A signature that just misses a block delays an epoch by one block, which must not make the page flicker. */
+const minEpochDelay = 2;
+
+/** Says for which validators changes of stake wait. */
+export function Awaited() {
+  const { awaited, epochDelay = 0, validators = [] } = staking.value ?? {};
+  const isLasting = epochDelay >= minEpochDelay || validators.some((v) => v.unconfirmed);
+
+  return awaited && isLasting && html`
+    <div role="status" class="notice bad">${t("awaited", { names: awaited.map(clean).join(", ") })}</div>`;
 }
 
 /**

@@ -1,6 +1,7 @@
 // The list of validators, their connections, and evidence against them.
 import { Heading, KeyFigures } from "./layout.js";
 import { second, staking, status, validators } from "./live.js";
+import { Awaited } from "./notice.js";
 import { StakeShares } from "./shares.js";
 import { clean, number, t } from "./text.js";
 import { Card, Participant, Table, Verdict, Who, allValidators, byName, html, initials, useNode } from "./ui.js";
@@ -34,6 +35,7 @@ export function Validators() {
       [t("stake.epochEnd"), t("block", { height: number(bonds.epochEnd) })],
     ]} />`}
     <${Card}>
+      <${Awaited} />
       <${Table} stacked label=${t("validators")} rows=${rows} classes=${["", "", ...columns.map(() => "numeric")]}
         head=${["validator", "state", ...columns].map((key) => t(key))} />
       ${bonds && html`<p>${t("stake.weightNote")}</p>`}
