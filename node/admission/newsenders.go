@@ -6,7 +6,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -15,8 +14,8 @@ import (
 const (
 	// newSendersPerSecond is the default rate of the faucet, which is the other way to get an account for free.
 	newSendersPerSecond = 100
-	// maxNewSenderBurst is the largest request, so that each request is accepted in the end.
-	maxNewSenderBurst = message.MaxMergeRecords
+	// maxNewSenderBurst is the largest merge of the client API, which could otherwise never be accepted.
+	maxNewSenderBurst = 10_000
 )
 
 var errTooManyNewSenders = errdefs.ResourceExhausted.Errorf(

@@ -1,15 +1,15 @@
 package query
 
 import (
-	"github.com/posnet/posnet/node/internal/endorsement"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // FirstStakeHeight returns the oldest height whose stakes are known. From protocol version 3 on, most changes of the
 // validators are pruned with their blocks.
 func (r *Reader) FirstStakeHeight() uint64 {
-	if r.config.Genesis.Version() < endorsement.FirstVersion {
+	if r.config.Genesis.Version() < validation.FirstSkippingVersion {
 		return 1
 	}
 	return r.config.Chain.EarliestHeight()

@@ -3,7 +3,6 @@ package validation
 import (
 	"fmt"
 
-	"github.com/posnet/posnet/node/internal/endorsement"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -29,7 +28,7 @@ func NewValidatorTracker(network types.Hash, set *types.ValidatorSet, height uin
 // SetProtocolVersion sets the version of the network's genesis. From version 3 on, nodes prune old changes, and the
 // tracker skips them: it accepts a later change if more than a third of the tracked stake has signed it.
 func (t *ValidatorTracker) SetProtocolVersion(version uint32) {
-	t.canSkip = version >= endorsement.FirstVersion
+	t.canSkip = version >= FirstSkippingVersion
 }
 
 // NextHeight returns the first height whose validator set changes are not known yet.
@@ -79,7 +78,7 @@ func (t *ValidatorTracker) checkEndorsed(h *types.Header, c *types.Certificate) 
 		return err
 	}
 
-	if !endorsement.Endorses(c, endorsement.Weights(t.validators), t.validators.Total()) {
+	if !Endorses(c, weightsOf(t.validators), t.validators.Total()) {
 		return certificateError(h.Height, fmt.Errorf(
 			"the signers have at most a third of the stake of height %d: a validator set change is missing, "+
 				"or this is another chain; use another node, or start from the genesis", t.nextHeight))

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/internal/endorsement"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // wholeShare is the share of a validator that has all weight. Smaller shares are rounded down.
@@ -61,7 +61,7 @@ func (g *gap) absorb(c, next blockmeta.ValidatorSetChange) bool {
 	for key, share := range g.minShares {
 		g.minShares[key] = min(share, shares[key])
 	}
-	if isConsecutive && endorsement.Endorses(next.Certificate, g.minShares, wholeShare) {
+	if isConsecutive && validation.Endorses(next.Certificate, g.minShares, wholeShare) {
 		return true
 	}
 
@@ -70,10 +70,10 @@ func (g *gap) absorb(c, next blockmeta.ValidatorSetChange) bool {
 }
 
 func sharesOf(set *types.ValidatorSet) map[types.PublicKey]uint64 {
-	shares := endorsement.Weights(set)
-	for key, weight := range shares {
-		high, low := bits.Mul64(weight, wholeShare)
-		shares[key], _ = bits.Div64(high, low, set.Total())
+	shares := make(map[types.PublicKey]uint64, set.Len())
+	for _, v := range set.List() {
+		high, low := bits.Mul64(v.Stake, wholeShare)
+		shares[v.Key], _ = bits.Div64(high, low, set.Total())
 	}
 
 	return shares

@@ -6,8 +6,8 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/endorsement"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/validation"
 )
 
 const (
@@ -68,7 +68,7 @@ func (c *collector) start() error {
 	c.store.written = c.used
 	c.phases = []phase{c.scan(blockmeta.KeyBlockMeta, c.markParticipants), c.scan(blockmeta.KeyParticipants, c.sweep)}
 
-	if c.genesis.Version() < endorsement.FirstVersion {
+	if c.genesis.Version() < validation.FirstSkippingVersion {
 		return nil // each set belongs to a change, and all changes stay
 	}
 
