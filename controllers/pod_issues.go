@@ -190,7 +190,8 @@ func version2Issue(p *corev1.Pod, image string) *conditions.Issue {
 
 	return newIssue(conditions.ReasonUnsupportedProtocol,
 		"pod %s cannot run network %s, because image %s is too old for protocol version 3. "+
-			"Remove spec.image, or set it to a newer release. This image needs a new chain with spec.protocolVersion: 2. "+
+			"Remove spec.image, or set it to a newer release. "+
+			"This image needs a new chain with spec.protocolVersion: 2. "+
 			"To start one, which loses all blocks, delete the network, run \"%s\", and create it again with that field",
 		p.Name, network, image, deleteRetainedCommand(p.Namespace, network))
 }

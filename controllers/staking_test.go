@@ -101,7 +101,8 @@ func TestNetworkKeepsVersion2(t *testing.T) {
 		t.Errorf("the status was %+v, and is %+v", before.Status, after.Status)
 	}
 
-	if err := r.tryApply("alpha", spec+"  protocolVersion: 3\n"); err == nil || !strings.Contains(err.Error(), "immutable") {
+	err := r.tryApply("alpha", spec+"  protocolVersion: 3\n")
+	if err == nil || !strings.Contains(err.Error(), "immutable") {
 		t.Errorf("another version: %v", err)
 	}
 	r.apply("alpha", spec+"  protocolVersion: 2\n")

@@ -63,7 +63,7 @@ func (s schedule) describe(kind types.RecordType) []string {
 	case len(s.Awaited) > 0:
 		return append(lines, "these heights are the earliest: "+nodestatus.ExplainAwaited(s.Awaited))
 	case s.canWait:
-		return append(lines, "these heights are the earliest: posnet delegations shows if the epoch waits for a validator")
+		return append(lines, "these heights are the earliest: posnet delegations shows if the epoch is late")
 	}
 
 	return lines

@@ -18,12 +18,14 @@ func TestSchedule(t *testing.T) {
 		now              message.Delegations
 		note             string
 	}{
-		"an older node":         {height: 20, epochEnd: 20},
-		"version 2":             {version: 2, height: 21, epochEnd: 40},
-		"version 3":             {version: 3, height: 20, epochEnd: 21, note: "the earliest"},
-		"the epoch is late":     {version: 3, height: 45, epochEnd: 48, now: late, note: "wait for alice"},
-		"it is late meanwhile":  {version: 3, height: 20, epochEnd: 48, now: late, note: "wait for alice"},
-		"a later epoch is late": {version: 3, height: 20, epochEnd: 21, now: message.Delegations{Head: 41, EpochDelay: 1}},
+		"an older node":        {height: 20, epochEnd: 20},
+		"version 2":            {version: 2, height: 21, epochEnd: 40},
+		"version 3":            {version: 3, height: 20, epochEnd: 21, note: "the earliest"},
+		"the epoch is late":    {version: 3, height: 45, epochEnd: 48, now: late, note: "wait for alice"},
+		"it is late meanwhile": {version: 3, height: 20, epochEnd: 48, now: late, note: "wait for alice"},
+		"a later epoch is late": {
+			version: 3, height: 20, epochEnd: 21, now: message.Delegations{Head: 41, EpochDelay: 1},
+		},
 	} {
 		node := message.Status{ProtocolVersion: tt.version, Params: genesis.Params{Staking: genesis.DefaultStaking()}}
 		s := scheduleOf(types.Undelegate, tt.height, node, tt.now)
