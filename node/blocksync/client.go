@@ -26,6 +26,10 @@ const (
 	// for smallGapWait before it requests the blocks.
 	smallGap     = 2
 	smallGapWait = 100 * time.Millisecond
+	// A node that lacks at most nearGap blocks also asks the next peer after hedgeDelay. Otherwise one peer that does
+	// not respond could keep a validator from voting for requestTimeout. Larger gaps have slow, large responses.
+	nearGap    = 32
+	hedgeDelay = 200 * time.Millisecond
 	// maxUnapplied is how many responses may be verified and applied while the next is on
 	// its way. More would fill the memory if a peer sends faster than this node applies.
 	maxUnapplied = 2
@@ -138,12 +142,12 @@ func (c *Client) OnDisconnect(peer types.PublicKey) {
 // choosePeer returns the next peer that announces more blocks. It prefers peers that did not
 // fail to deliver.
 func (c *Client) choosePeer() (types.PublicKey, bool) {
-	list, head := c.Peers.Connected(), c.Chain.Height()
+	list := c.Peers.Connected()
 	var fallback *peers.Peer
 	c.nextPeer++
 	for i := range list {
 		p := &list[(c.nextPeer+i)%len(list)]
-		if p.Height <= head && !c.Chain.BlockMissing() || p.Earliest > head+1 {
+		if !c.mayHaveNextBlock(p) {
 			continue
 		}
 		if p.BlocksFailedAt.IsZero() {
@@ -163,7 +167,31 @@ func (c *Client) request(peer types.PublicKey, from uint64) {
 	c.expected.Store(peer, true)
 	if c.Links.Send(peer, p2p.KindBlocksRequest, encodeRequest(from)) {
 		c.peer, c.requestedAt, c.requestHead = peer, c.Clock.Now(), c.Chain.Height()
+
+		sentAt := c.requestedAt
+		c.Clock.AfterFunc(hedgeDelay, func() { c.Enqueue(func() { c.hedge(sentAt) }) })
 	}
+}
+
+// hedge repeats a request that is still pending, to a peer that owes no response.
+func (c *Client) hedge(sentAt time.Time) {
+	if _, waiting := c.expected.Load(c.peer); !waiting || !c.requestedAt.Equal(sentAt) || c.unapplied > 0 {
+		return
+	}
+
+	head := c.Chain.Height()
+	for _, p := range c.Peers.Connected() {
+		_, owes := c.expected.Load(p.Key)
+		if !owes && c.mayHaveNextBlock(&p) && p.Height <= head+nearGap {
+			c.request(p.Key, head+1)
+			return
+		}
+	}
+}
+
+func (c *Client) mayHaveNextBlock(p *peers.Peer) bool {
+	head := c.Chain.Height()
+	return (p.Height > head || c.Chain.BlockMissing()) && p.Earliest <= head+1
 }
 
 // requestFailed gives up the pending request. If the peer announced the missing blocks, other

@@ -179,8 +179,26 @@ func TestPrefetchLimit(t *testing.T) {
 	})
 }
 
+// Near the head, a peer that does not respond costs only hedgeDelay.
+func TestHedgedRequest(t *testing.T) {
+	run(t, 2, 2, func(f *fixture) {
+		f.Poll()
+		f.expectRequests(request{peer(2), 1})
+		f.wait(hedgeDelay)
+		f.expectRequests(request{peer(1), 1})
+		f.wait(hedgeDelay)
+		f.expectRequests() // both owe a response
+
+		f.respond(1, f.response(1, 2))
+		f.runQueued(2)
+		if f.height != 2 || !f.Peers.Get(peer(2)).BlocksFailedAt.IsZero() {
+			t.Errorf("the chain has height %d, and the slow peer is %+v", f.height, f.Peers.Get(peer(2)))
+		}
+	})
+}
+
 func TestRequestTimeout(t *testing.T) {
-	run(t, 2, 6, func(f *fixture) {
+	run(t, 2, nearGap+1, func(f *fixture) {
 		f.Poll()
 		first := f.requests[0].peer
 		f.wait(requestTimeout - 1)
