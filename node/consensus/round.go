@@ -188,6 +188,20 @@ func (c *Core) stakeAtOrAbove(round int64) (stake uint64) {
 	return stake
 }
 
+// quorumVotedOrLeft is the condition for the timeouts of lines 34 and 47. In addition to the votes of the current
+// round, it counts the validators in later rounds. One that has lost its disk skips rounds, and may be too small to
+// lead the others. A timeout cannot affect safety, and a faulty validator could cause the same one by voting nil.
+func (c *Core) quorumVotedOrLeft(votes *voteSet) bool {
+	stake := votes.stake
+	for i, highest := range c.highestRounds {
+		if highest > c.round && len(votes.voters[i].votes) == 0 {
+			stake += c.validators.At(i).Stake
+		}
+	}
+
+	return c.validators.IsQuorum(stake)
+}
+
 // tryNextRound is lines 47 and 65. It does not wait for the timeout if no block can get a quorum of
 // precommits any more.
 func (c *Core) tryNextRound() bool {
@@ -199,7 +213,7 @@ func (c *Core) tryNextRound() bool {
 		c.startRound(c.round + 1)
 		return true
 	}
-	if r.precommits.quorumAny() && !r.timerStarted[PrecommitTimer] {
+	if !r.timerStarted[PrecommitTimer] && c.quorumVotedOrLeft(&r.precommits) {
 		r.timerStarted[PrecommitTimer] = true
 		c.setTimer(PrecommitTimer, c.round, c.timeout(c.proposeTimeout/voteTimeoutDivisor))
 	}

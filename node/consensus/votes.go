@@ -53,9 +53,13 @@ func (c *Core) requestPOL(r *round) {
 	}
 }
 
-// noProposalExpected reports whether the proposer passed or is disconnected.
+// noProposalExpected reports whether the proposer passed, is disconnected, or is in a later round.
 func (c *Core) noProposalExpected(r *round) bool {
 	proposer := c.slotAt(r.number).Proposer
+	if i, ok := c.validators.Find(proposer); ok && c.highestRounds[i] > r.number {
+		return true
+	}
+
 	return r.pass != nil || proposer != c.self && c.disconnected[proposer]
 }
 
@@ -118,7 +122,7 @@ func (c *Core) tryPrecommit() bool {
 		c.precommit(types.Hash{})
 		return true
 	}
-	if r.prevotes.quorumAny() && !r.timerStarted[PrevoteTimer] {
+	if !r.timerStarted[PrevoteTimer] && c.quorumVotedOrLeft(&r.prevotes) {
 		r.timerStarted[PrevoteTimer] = true
 		c.setTimer(PrevoteTimer, c.round, c.timeout(c.proposeTimeout/voteTimeoutDivisor))
 	}

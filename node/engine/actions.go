@@ -43,6 +43,11 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 // sign signs an own message, and sends it to the peers and to the core. The signer may refuse to
 // equivocate. Any other error is that of the disk, and fatal.
 func (e *Engine) sign(a consensus.Sign) []consensus.Event {
+	a, ok := e.voting.KeepAboveFloor(a)
+	if !ok {
+		return nil
+	}
+
 	var records []byte
 	if a.Lock != nil {
 		x := e.proposals.Reexecute(a.Lock.Proposal)

@@ -43,7 +43,7 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 	s.StartedAt = message.Timestamp(types.TimeOf(b.engine.health.StartedAt()))
 	s.RuleError = b.engine.builder.Rule.Failure()
 
-	if reason := b.engine.voting.Reason(); !s.Voting && reason != "" {
+	if reason := b.engine.voting.Reason(); reason != "" {
 		s.Warning = strings.TrimPrefix(s.Warning+"; "+reason, "; ")
 	}
 	return s, nil

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/internal/peering"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
@@ -123,7 +124,7 @@ func TestDoubleSignGuardWithFaultyPeer(t *testing.T) {
 		w.start(3)
 		start := time.Now()
 		w.waitFor("it votes", func() bool { return w.status(3).Voting })
-		if took := time.Since(start); took > 10*time.Second {
+		if took := time.Since(start); took > 15*time.Second {
 			t.Errorf("it voted only after %v", took)
 		}
 		w.commitBlocks(2, 0, 1, 3)
@@ -327,7 +328,10 @@ func TestOwnVotesAreAwaitedAfterLongSync(t *testing.T) {
 		w.loseDisk(3)
 		w.nodes[3].config.FirstStart = true
 		w.nodes[0].links.setDropMessage(dropKinds([]p2p.Kind{p2p.KindBlocksResponse}))
-		w.runScript(1, &scriptedPeer{onLinkUp: announce(peers.Status{Height: 5})})
+		w.runScript(1, &scriptedPeer{onLinkUp: func(s *scriptedPeer, peer types.PublicKey) {
+			announce(peers.Status{Height: 5})(s, peer)
+			s.send(peer, p2p.KindRoundStatus, (&consensus.RoundStatus{Height: 6, POLRound: types.NoRound}).Encode())
+		}})
 		w.start(3)
 		advanceTime(time.Minute)
 

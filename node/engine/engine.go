@@ -235,7 +235,7 @@ func (e *Engine) newHeightEvent() consensus.NewHeight {
 	}
 	event := consensus.NewHeight{
 		Height: e.chain.Head().Height + 1, Validators: e.chain.Next().Validators, Schedule: proposerSchedule{e.chain.Next()}, Restored: e.signer.Restored(),
-		FollowThird: e.voting.Rejoin, // validators that rejoin may skip rounds
+		FollowThird: true, // validators that rejoin may skip rounds
 	}
 	if event.Height > 1 { // the first block does not wait
 		event.StartDelay = max(0, time.Duration(e.options.Config.Consensus.MinBlockInterval)-e.idle())

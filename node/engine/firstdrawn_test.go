@@ -3,7 +3,7 @@ package engine
 import (
 	"testing"
 
-	"github.com/posnet/posnet/node/internal/attendance"
+	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -40,6 +40,19 @@ func TestEagerRuleTakesNoTurnOfOthers(t *testing.T) {
 	})
 }
 
+func TestEagerRuleForcesBlocksOnlyAtThePace(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := prepareStakingCluster(t, threeAndTiny, never)
+		w.nodes[3].config.Builder.When = always
+		w.startAll()
+
+		if took := w.waitBlocks(11); took < 10*duties.Pace {
+			t.Errorf("11 blocks took %v", took)
+		}
+		w.expectOnlyFirstDrawnWinners()
+	})
+}
+
 // The proposer waits for a precommit that all others have.
 func TestWithheldPrecommitTakesNoTurn(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
@@ -63,7 +76,7 @@ func TestSelectiveAnnouncementTakesNoTurn(t *testing.T) {
 		faulty := w.nodes[3]
 
 		for height := uint64(1); height <= 3; height++ {
-			advanceTime(2 * attendance.MaxWait)
+			advanceTime(2 * duties.MaxWait)
 			m := &types.Candidate{Height: height, Validator: faulty.key()}
 			m.Signature = faulty.keys.Sign.Sign(m.SignBytes(w.genesis.Network()))
 

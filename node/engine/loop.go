@@ -58,10 +58,11 @@ func (e *Engine) processNext() (busy bool) {
 	}
 	if e.ruleDue && !e.stopping() {
 		e.ruleDue, busy = false, true
-		if e.voting.IsRejoining() {
+		if e.voting.Suspended() {
 			e.voting.Check() // a fast chain could jail the validator before the next tick
 		}
 		e.builder.Evaluate(false)
+		e.duties.ResumeBuild()
 	}
 	return busy
 }

@@ -44,11 +44,12 @@ func (e *Engine) wire(rule *blockbuilder.Rule) (err error) {
 	e.initHealth()
 	e.peering = e.newPeering()
 
-	hasStaking := o.Genesis.Params.Staking.Enabled()
-	e.voting = e.newVotingGuard(hasStaking)
-	e.duties = duties.None()
-	if hasStaking {
+	if o.Genesis.Params.Staking.Enabled() {
+		e.voting = e.newVotingGuard(e.askForBlock)
 		e.duties = e.newStakingDuties()
+	} else {
+		e.voting = e.newVotingGuard(nil)
+		e.duties = duties.None()
 	}
 
 	e.initBlocks(rule)
@@ -102,18 +103,21 @@ func (e *Engine) newPeering() *peering.Exchange {
 	}
 }
 
-func (e *Engine) newVotingGuard(rejoin bool) *voting.Guard {
+func (e *Engine) newVotingGuard(askForBlock func(height uint64)) *voting.Guard {
 	o := &e.options
 	return voting.NewGuard(voting.Config{
-		Self: e.self, Configured: peerKeys(o.Config.Peers), FirstStart: o.Config.FirstStart, Rejoin: rejoin,
+		Self: e.self, Configured: peerKeys(o.Config.Peers), FirstStart: o.Config.FirstStart, AskForBlock: askForBlock,
 		ProposeTimeout: time.Duration(o.Config.Consensus.ProposeTimeout),
 
 		Chain: e.chain, Signer: e.signer, SignState: o.Data.SignState, Peers: e.peers, Clock: e.clock, Logger: e.log,
 		Mesh: o.Links.Peers, Uptime: e.health.Uptime,
 
-		Step: e.step, Sign: e.sign, Reevaluate: e.reevaluate, Enqueue: e.enqueueCall, Fail: e.fail,
-		AskForBlock: func(height uint64) { o.Links.Broadcast(p2p.KindBlockNeeded, duties.EncodeBlockNeeded(height)) },
+		Step: e.step, Reevaluate: e.reevaluate, Enqueue: e.enqueueCall, Fail: e.fail,
 	})
+}
+
+func (e *Engine) askForBlock(height uint64) {
+	e.options.Links.Broadcast(p2p.KindBlockNeeded, duties.EncodeBlockNeeded(height))
 }
 
 func (e *Engine) newStakingDuties() duties.Duties {

@@ -96,6 +96,7 @@ func (e *Engine) postMessages(messages []types.Verified) {
 
 	e.enqueueCall(func() {
 		for _, m := range messages {
+			e.voting.ObserveSigned(m.Value())
 			e.step(consensus.MessageReceived{Message: m})
 		}
 	})

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -120,25 +122,126 @@ func TestWipedValidatorReturnsOnAnIdleChain(t *testing.T) {
 	}
 }
 
-func TestWipedValidatorWaitsForAMissingReport(t *testing.T) {
+// withAndWithoutStaking runs a test on a network of each kind. Their nodes have not started.
+func withAndWithoutStaking(t *testing.T, stakes []uint64, test func(*testing.T, *testCluster)) {
+	for _, kind := range []string{"staking", "weights"} {
+		t.Run(kind, func(t *testing.T) {
+			runSynctest(t, func(t *testing.T) {
+				w := prepareStakingCluster(t, stakes, onDemand)
+				if kind == "weights" {
+					w.genesis.Params.Staking = genesis.Staking{}
+				}
+				w.genesis.ProtocolVersion = w.genesis.Params.DefaultVersion()
+
+				test(t, w)
+			})
+		})
+	}
+}
+
+// The wiped validator is needed for a quorum, but too small to lead the others to another round.
+func TestWipeAndCrashDoNotHalt(t *testing.T) {
+	for name, crashAfter := range map[string]time.Duration{"before its report": 0, "after it": 200 * time.Millisecond} {
+		t.Run(name, func(t *testing.T) {
+			withAndWithoutStaking(t, fourEqual, func(t *testing.T, w *testCluster) {
+				w.startAll()
+				w.commitBlocks(3, 0, 1, 2, 3)
+
+				w.wipe(1)
+				advanceTime(crashAfter)
+				w.stop(3)
+
+				w.commitBlocks(3, 0, 1, 2)
+				w.expectNoConflict(1)
+				advanceTime(time.Second)
+				if s, err := w.nodes[1].Status(t.Context()); err != nil || s.Warning != "" {
+					t.Errorf("the warning is %q: %v", s.Warning, err)
+				}
+			})
+		})
+	}
+}
+
+func TestWipedValidatorDoesNotRepeatItsVote(t *testing.T) {
+	withAndWithoutStaking(t, []uint64{1000, 2000, 1000}, func(_ *testing.T, w *testCluster) {
+		w.startAll()
+		w.commitBlocks(3, 0, 1, 2)
+
+		w.nodes[1].setLostKind(p2p.KindVote)
+		w.mint(0, openAccount(w.t, 1), 1)
+		advanceTime(time.Second)
+
+		w.stop(1)
+		w.setLostKind(p2p.KindProposal)
+		w.wipe(1)
+		advanceTime(5 * time.Second)
+
+		w.setLostKind(0)
+		w.waitHeight(4, 0, 1, 2)
+		w.expectNoConflict(1)
+	})
+}
+
+// Skipping rounds starts no height.
+func TestIdleChainWithoutStakingStaysIdleAfterAWipe(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := newTestCluster(t, fourEqual, nil)
+		w.commitBlocks(3, 0, 1, 2, 3)
+
+		w.wipe(1)
+		w.waitFor("it votes", func() bool { return w.status(1).Voting })
+		w.expectIdle()
+
+		if s, _ := w.nodes[1].Status(t.Context()); s.Height != 3 || !strings.Contains(s.Warning, "only from round 2") {
+			t.Errorf("the height is %d, and the warning %q", s.Height, s.Warning)
+		}
+	})
+}
+
+// Three validators are a quorum that could start a second chain, because the only copy of the first is down.
+func TestWipedValidatorsAreNoWitnesses(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
 		w := newStakingCluster(t, fourEqual, onDemand)
 		w.commitBlocks(3, 0, 1, 2, 3)
 
 		w.stop(3)
-		w.wipe(1)
-		w.mint(0, openAccount(t, 1), 1)
+		w.wipe(0, 1, 2)
 		advanceTime(30 * time.Second)
 
 		s, err := w.nodes[1].Status(t.Context())
-		if err != nil || s.Voting || !strings.Contains(s.Warning, "it waits for v3: start or reconnect") {
+		if err != nil || s.Voting || !strings.Contains(s.Warning, "v3") {
 			t.Fatalf("voting is %v with the warning %q: %v", s.Voting, s.Warning, err)
 		}
 
 		w.start(3)
-		w.waitFor("it votes", func() bool { return w.status(1).Voting })
+		w.waitHeight(5, 0, 1, 2, 3)
 		w.expectNoPenalty(0)
 	})
+}
+
+func TestFalseReportDoesNotChooseTheRound(t *testing.T) {
+	const liar = 3
+
+	for name, stakes := range map[string][]uint64{"leader": {1e6, 2e6, 1e6, 100}, "follower": fourEqual} {
+		t.Run(name, func(t *testing.T) {
+			runSynctest(t, func(t *testing.T) {
+				w := newStakingCluster(t, stakes, onDemand)
+				w.commitBlocks(3, 0, 1, 2, 3)
+
+				w.stop(liar)
+				w.wipe(1)
+				kind, payload := EncodeMessage(consensus.RoundStatus{Height: 4, Round: 1 << 29, POLRound: types.NoRound})
+				w.nodes[1].Message(w.nodes[liar].key(), kind, payload)
+
+				w.waitHeight(5, 0, 1, 2)
+				for height, most := range map[uint64]uint32{4: 15, 5: 5} {
+					if meta, err := w.nodes[0].chain.BlockMeta(height); err != nil || meta.Round > most {
+						t.Errorf("block %d is of round %d: %v", height, meta.Round, err)
+					}
+				}
+			})
+		})
+	}
 }
 
 // A full node has the votes of the only validator, but not their block.

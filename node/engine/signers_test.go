@@ -7,6 +7,7 @@ import (
 	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/internal/attendance"
+	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -97,7 +98,7 @@ func TestAbsentValidatorHardlyDelaysBlocks(t *testing.T) {
 		"disconnected": {func(w *testCluster) { w.stop(3) }, 0},
 		"silent": {func(w *testCluster) {
 			w.nodes[3].links.setDropMessage(func(*testNode, p2p.Kind, []byte) bool { return true })
-		}, attendance.MaxWait},
+		}, duties.MaxWait},
 	} {
 		t.Run(name, func(t *testing.T) {
 			runSynctest(t, func(t *testing.T) {

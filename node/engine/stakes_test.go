@@ -132,8 +132,9 @@ func TestValidatorJoinsAndLeaves(t *testing.T) {
 		if won < 5 {
 			t.Errorf("it won %d of 60 blocks with nearly half of the stake", won)
 		}
+		removedAt := w.nodes[0].Head() + 1
 		w.changeStake(1, 3, 0)
-		w.commitBlocks(1, 0, 1, 2, 3)
+		w.waitHeight(removedAt, 0, 1, 2, 3)
 		if row, _ := w.validator(0, n.key()); row.Stake != 0 || row.EffectiveStake != 60 {
 			t.Errorf("while it leaves it is shown as %+v", row)
 		}

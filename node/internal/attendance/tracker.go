@@ -1,8 +1,8 @@
 // Package attendance collects the precommits that a proposer puts into the signers record of its block.
 //
 // Consensus decides with the first quorum, so its certificate lacks the slowest validators. The ledger would
-// jail them. A Tracker adds their late precommits, says how long to wait for them, and excuses validators
-// that have not returned yet from a start or a halt of the network.
+// jail them. A Tracker adds their late precommits, and knows which precommits can still arrive on time and which
+// validators have not returned yet from a start or a halt of the network.
 package attendance
 
 import (
@@ -14,42 +14,30 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-const (
-	// MaxWait is how long after a commit a precommit is on time. It covers a round trip between
-	// continents and two synced writes. It is also the most by which a validator can delay a block.
-	MaxWait = time.Second
-	// GracePeriod is how long validators have to return after a start or a halt. Pods of one network
-	// usually start within this time of each other.
-	GracePeriod = time.Minute
-)
+// GracePeriod is how long validators have to return after a start or a halt. Pods of one network
+// usually start within this time of each other.
+const GracePeriod = time.Minute
 
 // Tracker follows the precommits of all validators. It is not safe for concurrent use.
 type Tracker struct {
-	network types.Hash
-	voters  map[types.PublicKey]voter
+	network   types.Hash
+	tolerance time.Duration // how long after a commit a precommit is on time
+	voters    map[types.PublicKey]voter
 
 	certificate *types.Certificate  // of the newest block; nil before the first commit
 	validators  *types.ValidatorSet // of that block
-	commits     []commit            // within MaxWait of that block, the oldest first
+	commits     []commit            // whose precommits are on time, the oldest first
 	overdue     uint64              // precommits up to this height are no longer on time
 
-	halted    bool
-	graceFrom uint64 // a validator has returned once it precommits this height or a later one on time
-	graceEnd  time.Time
+	halted     bool
+	graceFrom  uint64 // a validator has returned once it precommits this height or a later one on time
+	graceStart time.Time
+	graceEnd   time.Time
 }
 
 type commit struct {
 	height uint64
 	at     time.Time
-}
-
-// timeLeft returns how long precommits are still on time. A clock that was set back does not prolong that.
-func (c commit) timeLeft(now time.Time) time.Duration {
-	if now.Before(c.at) {
-		return 0
-	}
-
-	return max(0, MaxWait-now.Sub(c.at))
 }
 
 type voter struct {
@@ -74,9 +62,9 @@ func (v *voter) settle(at position) {
 	}
 }
 
-// New returns the tracker of a node that has just started.
-func New(network types.Hash) *Tracker {
-	return &Tracker{network: network, voters: map[types.PublicKey]voter{}}
+// New returns the tracker of a node that has just started. tolerance is how long after a commit a precommit is on time.
+func New(network types.Hash, tolerance time.Duration) *Tracker {
+	return &Tracker{network: network, tolerance: tolerance, voters: map[types.PublicKey]voter{}}
 }
 
 // Observe records an unverified precommit. It must come from its own validator, which can then harm only itself.
@@ -104,11 +92,9 @@ func (t *Tracker) Halt() { t.halted = true }
 func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, now time.Time) {
 	switch {
 	case t.certificate == nil:
-		t.graceFrom = c.Height
-		t.graceEnd = now.Add(GracePeriod)
+		t.startGrace(c.Height, now)
 	case t.halted:
-		t.graceFrom = c.Height + 1 // a validator may have precommitted this block before it went down
-		t.graceEnd = now.Add(GracePeriod)
+		t.startGrace(c.Height+1, now) // a validator may have precommitted this block before it went down
 	}
 	t.halted = false
 
@@ -122,6 +108,19 @@ func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, n
 		v.settle(position{c.Height, c.Round})
 		v.onTime = max(v.onTime, c.Height)
 		t.voters[s.Validator] = v
+	}
+}
+
+func (t *Tracker) startGrace(from uint64, now time.Time) {
+	t.graceFrom = from
+	t.graceStart = now
+	t.graceEnd = now.Add(GracePeriod)
+}
+
+// EndGrace ends the grace period, unless it began after a time.
+func (t *Tracker) EndGrace(at time.Time) {
+	if at.After(t.graceStart) {
+		t.graceEnd = time.Time{}
 	}
 }
 
@@ -149,44 +148,76 @@ func contains(validators *types.ValidatorSet, key types.PublicKey) bool {
 }
 
 func (t *Tracker) expire(now time.Time) {
-	for len(t.commits) > 0 && t.commits[0].timeLeft(now) == 0 {
+	for len(t.commits) > 0 && t.timeLeft(t.commits[0], now) == 0 {
 		t.overdue = t.commits[0].height
 		t.commits = t.commits[1:]
 	}
 }
 
-// Wait returns how much longer the next block should wait for precommits, at most MaxWait. It does not wait for
-// a validator that is disconnected or has an overdue precommit. So one that stops voting delays a single block,
-// and one that has almost caught up gets the time for the rest.
-func (t *Tracker) Wait(now time.Time, isConnected func(types.PublicKey) bool) time.Duration {
-	if t.certificate == nil {
+// timeLeft returns how long precommits are still on time. A clock that was set back does not prolong that.
+func (t *Tracker) timeLeft(c commit, now time.Time) time.Duration {
+	if now.Before(c.at) {
 		return 0
 	}
 
-	decided := position{t.certificate.Height, t.certificate.Round}
-	for i := range t.validators.Len() {
-		key := t.validators.At(i).Key
-		if settled := t.voters[key].settled; settled.before(decided) && settled.height >= t.overdue && isConnected(key) {
-			return t.TimeLeft(now)
-		}
-	}
-
-	return 0
+	return max(0, t.tolerance-now.Sub(c.at))
 }
 
-// TimeLeft returns how much longer precommits for the newest block are on time, at most MaxWait.
+// TimeLeft returns how much longer precommits for the newest block are on time.
 func (t *Tracker) TimeLeft(now time.Time) time.Duration {
-	if t.certificate == nil {
+	if len(t.commits) == 0 {
 		return 0
 	}
 
-	return t.commits[len(t.commits)-1].timeLeft(now)
+	return t.timeLeft(t.commits[len(t.commits)-1], now)
 }
 
-// Certificate returns all valid precommits for the block of a height. It returns nil if the next block should
-// not count for uptime: during a grace period, or if this process has not committed that block.
-func (t *Tracker) Certificate(height uint64, now time.Time) *types.Certificate {
-	if t.certificate == nil || t.certificate.Height != height || t.isExcusing(now) {
+// Validators returns the validators of the newest block, or nil before the first commit.
+func (t *Tracker) Validators() []types.Validator {
+	if t.certificate == nil {
+		return nil
+	}
+
+	return t.validators.List()
+}
+
+// IsOnTime reports whether a validator has no overdue precommit.
+func (t *Tracker) IsOnTime(key types.PublicKey, now time.Time) bool {
+	t.expire(now)
+	return t.voters[key].settled.height >= t.overdue
+}
+
+// IsExpected reports whether the precommit of a validator for the newest block is missing, and the validator is on
+// time. So one that stops voting is expected for a single block, and one that has almost caught up gets the time for
+// the rest.
+func (t *Tracker) IsExpected(key types.PublicKey) bool {
+	settled := t.voters[key].settled
+	return settled.before(position{t.certificate.Height, t.certificate.Round}) && settled.height >= t.overdue
+}
+
+// IsInGrace reports whether a validator has not returned yet, and still has time for that.
+func (t *Tracker) IsInGrace(key types.PublicKey, now time.Time) bool {
+	return now.Before(t.graceEnd) && t.voters[key].onTime < t.graceFrom
+}
+
+// HasSigned reports whether there is a precommit of a validator for the newest block. A late one is not verified.
+func (t *Tracker) HasSigned(key types.PublicKey) bool {
+	_, isLate := t.latePrecommit(key)
+	return isLate || Lists(t.certificate, key)
+}
+
+// Lists reports whether a certificate has a signature of a validator.
+func Lists(c *types.Certificate, key types.PublicKey) bool {
+	_, found := slices.BinarySearchFunc(c.Signatures, key, func(s types.CertificateSignature, key types.PublicKey) int {
+		return bytes.Compare(s.Validator[:], key[:])
+	})
+
+	return found
+}
+
+// Certificate returns all valid precommits for the block of a height, or nil if this process has not committed it.
+func (t *Tracker) Certificate(height uint64) *types.Certificate {
+	if t.certificate == nil || t.certificate.Height != height {
 		return nil
 	}
 
@@ -199,25 +230,20 @@ func (t *Tracker) Certificate(height uint64, now time.Time) *types.Certificate {
 	return &c
 }
 
-func (t *Tracker) isExcusing(now time.Time) bool {
-	return now.Before(t.graceEnd) && slices.ContainsFunc(t.validators.List(), func(v types.Validator) bool {
-		return t.voters[v.Key].onTime < t.graceFrom
-	})
+// latePrecommit returns the unverified precommit of a validator for the newest block, if the certificate lacks it.
+func (t *Tracker) latePrecommit(key types.PublicKey) (v types.Vote, ok bool) {
+	c := t.certificate
+	v = t.voters[key].precommits[c.Height%2]
+
+	return v, v.Height == c.Height && v.Round == c.Round && v.Block == c.Block && !Lists(c, key)
 }
 
 // lateSignatures verifies the precommits that the certificate lacks. Only a proposer spends time on that.
 func (t *Tracker) lateSignatures() (valid []types.CertificateSignature) {
-	c := t.certificate
-	signed := make(map[types.PublicKey]bool, len(c.Signatures))
-	for _, s := range c.Signatures {
-		signed[s.Validator] = true
-	}
-
 	var late []types.CertificateSignature
 	var batch types.SignatureBatch
 	for _, validator := range t.validators.List() {
-		v := t.voters[validator.Key].precommits[c.Height%2]
-		if !signed[validator.Key] && v.Height == c.Height && v.Round == c.Round && v.Block == c.Block {
+		if v, ok := t.latePrecommit(validator.Key); ok {
 			late = append(late, types.CertificateSignature{Validator: v.Validator, Signature: v.Signature})
 			batch.Add(v.Validator, v.SignBytes(t.network), v.Signature)
 		}

@@ -39,13 +39,32 @@ func (d *demand) IsBlockDue() bool {
 		return d.HasValidatorRecords()
 	}
 
-	wait := Pace - d.Idle()
+	wait := d.untilPaced()
 	if height := d.Chain.Next().Height; wait > 0 && d.pacedHeight != height {
 		d.pacedHeight = height
 		d.Clock.AfterFunc(wait, func() { d.Enqueue(d.Reevaluate) })
 	}
 
-	return wait <= 0
+	return wait == 0
+}
+
+// untilPaced returns the time until a block that only staking needs. A clock that was set back does not prolong it.
+func (d *demand) untilPaced() time.Duration {
+	if idle := d.Idle(); idle >= 0 {
+		return max(0, Pace-idle)
+	}
+
+	return 0
+}
+
+// forcedBlockWait returns the time until this validator builds a block for which it has no reason of its own.
+// Otherwise the builder rule of the smallest validator could make all others build empty blocks at full speed.
+func (d *demand) forcedBlockWait() time.Duration {
+	if d.HasCandidate() {
+		return 0
+	}
+
+	return d.untilPaced()
 }
 
 // notifyFirstDrawn asks the first-drawn validator for its block. The message that has started this height may not

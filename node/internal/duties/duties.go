@@ -15,7 +15,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/internal/attendance"
 	"github.com/posnet/posnet/node/internal/evidence"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/p2p"
@@ -44,8 +43,11 @@ type Duties interface {
 	OnEvidence(validator types.PublicKey)
 	// OnProposeTimer is called when the core waits for a proposal. It returns the time to add to the timer.
 	OnProposeTimer(t consensus.Timer) time.Duration
-	// DeferBuild reports whether a block has to wait for late precommits. Config.Build is called for it later.
+	// DeferBuild reports whether a block has to wait, for late precommits or for Pace. Config.Build is called for it
+	// later.
 	DeferBuild(a consensus.BuildBlock) bool
+	// ResumeBuild is called after the builder rule was evaluated.
+	ResumeBuild()
 
 	// Observe takes an unverified message of a peer. The main loop must not call it.
 	Observe(from types.PublicKey, m types.SignedMessage)
@@ -125,6 +127,7 @@ type stakingDuties struct {
 	signers  *signers
 	evidence *pendingEvidence
 	unjailer *unjailer
+	build    *deferredBuild
 }
 
 // New returns the duties of a network with staking.
@@ -136,17 +139,23 @@ func New(c Config) Duties {
 		c.Registry.MustRegister(newStakingCollector(c.Chain))
 	}
 
-	return &stakingDuties{
+	d := &stakingDuties{
 		demand:        &demand{Config: &c, hasEvidence: pending.exists},
 		systemRecords: newSystemRecords(c.Enqueue),
-		signers:       &signers{Config: &c, attendance: attendance.New(c.Network)},
+		signers:       newSigners(&c),
 		evidence:      pending,
 		unjailer:      &unjailer{Config: &c},
 	}
+	d.build = &deferredBuild{Config: &c, wait: func() time.Duration {
+		return max(d.signers.policy.wait(), d.forcedBlockWait())
+	}}
+
+	return d
 }
 
 func (d *stakingDuties) StartHeight() {
 	d.signers.startHeight()
+	d.build.startHeight()
 	d.systemRecords.startHeight()
 	d.evidence.startHeight()
 }
@@ -161,7 +170,7 @@ func (d *stakingDuties) Tick() {
 
 func (d *stakingDuties) OnDisconnect() {
 	d.signers.detectHalt()
-	d.signers.resumeBuild()
+	d.build.resume()
 }
 
 func (d *stakingDuties) OnSigned(m types.SignedMessage) { d.signers.observeOwn(m) }
@@ -169,7 +178,7 @@ func (d *stakingDuties) OnSigned(m types.SignedMessage) { d.signers.observeOwn(m
 func (d *stakingDuties) OnEvidence(validator types.PublicKey) { d.evidence.onStored(validator) }
 
 func (d *stakingDuties) OnProposeTimer(t consensus.Timer) time.Duration {
-	extra := d.signers.proposerWait()
+	extra := max(d.signers.policy.longestWait(), d.untilPaced())
 	if t.Sequence == 0 {
 		d.demand.notifyFirstDrawn()
 	}
@@ -177,10 +186,17 @@ func (d *stakingDuties) OnProposeTimer(t consensus.Timer) time.Duration {
 	return extra
 }
 
-func (d *stakingDuties) DeferBuild(a consensus.BuildBlock) bool { return d.signers.deferBuild(a) }
+func (d *stakingDuties) DeferBuild(a consensus.BuildBlock) bool { return d.build.hold(a) }
+
+func (d *stakingDuties) ResumeBuild() { d.build.resume() }
 
 func (d *stakingDuties) Observe(from types.PublicKey, m types.SignedMessage) {
-	d.signers.observe(from, m)
+	if v := ownPrecommit(from, m); v != nil {
+		d.build.Enqueue(func() {
+			d.signers.attendance.Observe(v)
+			d.build.resume()
+		})
+	}
 }
 
 func (d *stakingDuties) Receive(from types.PublicKey, kind p2p.Kind, payload []byte) error {

@@ -62,6 +62,7 @@ func TestLatePrecommitCountsOnlyFromItsValidator(t *testing.T) {
 		built := 0
 		c := testConfig(n)
 		c.Build = func(consensus.BuildBlock) { built++ }
+		c.HasCandidate = func() bool { return true }
 		d := start(c)
 
 		dave := parttest.Key("dave")

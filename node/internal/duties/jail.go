@@ -15,13 +15,24 @@ const maxUnjailLag = 2
 type unjailer struct {
 	*Config
 	submitted types.Hash // the last unjail record of this node
+	backoff   unjailBackoff
 }
 
 // unjail submits the record that ends this validator's jail term, once it could vote. If the record is
 // dropped or lost in a restart, a later call submits another one.
 func (u *unjailer) unjail() {
 	state := u.Chain.State().Staking()
-	if own, _ := state.Validator(u.Self); own.Status != staking.Jailed || state.CheckUnjail(u.Self) != nil {
+	own, _ := state.Validator(u.Self)
+	if own.Status != staking.Jailed {
+		u.backoff.observeFree(state.Height(), u.Chain.State().Params().Staking.Downtime.WindowBlocks)
+		return
+	}
+
+	isTermOver := state.CheckUnjail(u.Self) == nil
+	if delay := u.backoff.observeJailed(own.JailedUntil, isTermOver, u.Clock.Now()); delay > 0 {
+		u.Logger.Warn("validator was jailed again, delaying its return: check its network and disk", "delay", delay)
+	}
+	if !isTermOver || u.Clock.Now().Before(u.backoff.returnAt) {
 		return
 	}
 

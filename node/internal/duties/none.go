@@ -27,6 +27,7 @@ func (none) OnSigned(types.SignedMessage)                 {}
 func (none) OnEvidence(types.PublicKey)                   {}
 func (none) OnProposeTimer(consensus.Timer) time.Duration { return 0 }
 func (none) DeferBuild(consensus.BuildBlock) bool         { return false }
+func (none) ResumeBuild()                                 {}
 
 func (none) Observe(types.PublicKey, types.SignedMessage)    {}
 func (none) Receive(types.PublicKey, p2p.Kind, []byte) error { return errNoStaking }

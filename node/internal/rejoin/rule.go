@@ -1,12 +1,12 @@
-// Package rejoin decides where a validator without double-sign state may sign on a network with staking. One
-// conflicting vote would burn stake there, so the validator never signs where it may have signed before.
+// Package rejoin decides where a validator without double-sign state may sign. It never signs where it may have signed
+// before, as long as it has less than a third of the stake together with the validators that lie.
 //
 // Each peer reports the height and round that it has reached after the validator has started. Two facts limit
 // how far the validator can have been ahead of these reports:
 //
-//   - It signed at height h+2 only after a quorum had precommitted at h+1. If a quorum of other validators reports
-//     at most h, there was no such quorum, even if less than a third of the stake lies.
-//   - It left a round only after votes of others in that round. So it was at most one round ahead of all others.
+//   - It signed at height h+2 only after a quorum had precommitted at h+1. If a member of each quorum reports at
+//     most h, there was no such quorum.
+//   - It entered a round only after a quorum had reached the round before.
 //
 // Usually the others decide the two heights that remain. If they cannot, the validator skips the rounds in which
 // it may have signed, and they follow it.
@@ -22,14 +22,23 @@ import (
 )
 
 const (
-	// stallTimeouts is the number of propose timeouts after which the others are unlikely to decide without this
-	// validator although their stake suffices. Some of them may have lost their disks too.
+	// stallTimeouts is the number of propose timeouts after which missing validators are unlikely to report, and the
+	// others are unlikely to decide without this validator.
 	stallTimeouts = 10
 	// roundMargin is the distance from the highest reported round to the first safe one.
 	roundMargin = 2
 	// maxRound is above the round of any honest report, and leaves room for later rounds.
 	maxRound = 1 << 30
 )
+
+// Config is the configuration of a Rule.
+type Config struct {
+	Self           types.PublicKey
+	ProposeTimeout time.Duration
+	// Strict accepts a peer as a witness only once it has signed, which shows that it has not lost its disk too. The
+	// peers of an idle chain sign only on request, so the network must allow that.
+	Strict bool
+}
 
 // Height is the height above the validator's newest block.
 type Height struct {
@@ -39,31 +48,52 @@ type Height struct {
 
 // Rule collects the reports of peers. It is not safe for concurrent use.
 type Rule struct {
-	self           types.PublicKey
-	proposeTimeout time.Duration
-	reports        map[types.PublicKey]consensus.RoundStatus
+	config   Config
+	reports  map[types.PublicKey]consensus.RoundStatus
+	signedAt map[types.PublicKey]uint64 // the greatest height
 
-	lastUnsafe uint64    // the greatest height at which the validator may have signed; 0 while that is unknown
-	knownAt    time.Time // when lastUnsafe was set
+	witnessedAt time.Time // when witnesses had first reported; zero until then
+	lastUnsafe  uint64    // the greatest height at which the validator may have signed; 0 while that is unknown
 }
 
 // New returns the rule of a validator that has just started.
-func New(self types.PublicKey, proposeTimeout time.Duration) *Rule {
-	return &Rule{self: self, proposeTimeout: proposeTimeout, reports: map[types.PublicKey]consensus.RoundStatus{}}
+func New(c Config) *Rule {
+	return &Rule{
+		config:   c,
+		reports:  map[types.PublicKey]consensus.RoundStatus{},
+		signedAt: map[types.PublicKey]uint64{},
+	}
 }
 
 // Observe records the report of a peer. Only its lowest one matters: the validator has signed nothing since.
 func (r *Rule) Observe(from types.PublicKey, s consensus.RoundStatus) {
-	if first, ok := r.reports[from]; (!ok || s.Height < first.Height) && s.Round < maxRound {
+	if first, ok := r.reports[from]; !ok || s.Height < first.Height {
+		s.Round = min(s.Round, maxRound)
 		r.reports[from] = s
 	}
 }
 
-// NeedsBlocks reports whether more blocks would let the validator vote.
-func (r *Rule) NeedsBlocks(height uint64) bool { return height <= r.lastUnsafe }
+// ObserveSigned records a verified message of a validator.
+func (r *Rule) ObserveSigned(validator types.PublicKey, height uint64) {
+	r.signedAt[validator] = max(r.signedAt[validator], height)
+}
 
-// Missing returns the validators that have not reported, or only greater heights.
-func (r *Rule) Missing(h Height) []types.PublicKey {
+// NeedsBlocks reports whether more blocks, or the attempt to make them, would let the validator vote.
+func (r *Rule) NeedsBlocks(height uint64) bool {
+	return height <= r.lastUnsafe || r.lastUnsafe == 0 && !r.witnessedAt.IsZero()
+}
+
+// Unproven returns the validators that are no witnesses, if the others are too few. Waiting does not help then.
+func (r *Rule) Unproven(h Height) []types.PublicKey {
+	if unproven := r.unproven(h); len(r.missing(h)) > 0 && !r.hasWitnesses(h, unproven) {
+		return unproven
+	}
+
+	return nil
+}
+
+// missing returns the validators that have not reported, or only greater heights.
+func (r *Rule) missing(h Height) []types.PublicKey {
 	return slices.DeleteFunc(r.others(h), func(key types.PublicKey) bool {
 		s, ok := r.reports[key]
 		return ok && s.Height <= h.Number
@@ -72,44 +102,73 @@ func (r *Rule) Missing(h Height) []types.PublicKey {
 
 // Check reports whether the validator may sign from now on. If so, it must first store the floor, unless that is zero.
 func (r *Rule) Check(h Height, now time.Time) (floor signer.Floor, ok bool) {
-	missing := r.Missing(h)
-	if r.lastUnsafe == 0 {
-		if len(missing) > 0 && !isQuorumWithout(h.Next, append(missing, r.self)...) {
-			return floor, false
-		}
-
-		r.lastUnsafe = h.Number + 1
-		r.knownAt = now
+	missing := r.missing(h)
+	if r.witnessedAt.IsZero() && r.hasWitnesses(h, missing) {
+		r.witnessedAt = now
 	}
 
-	_, votesNow := h.Validators.Find(r.self)
-	_, votesNext := h.Next.Find(r.self)
+	mayIgnoreMissing := len(missing) == 0 || r.hasWaited(stallTimeouts, now) && r.hasWitnesses(h, r.unproven(h))
+	if r.lastUnsafe == 0 {
+		if !mayIgnoreMissing && !isQuorumWithout(h.Next, append(missing, r.config.Self)...) {
+			return floor, false
+		}
+		r.lastUnsafe = h.Number + 1
+	}
+
+	_, votesNow := h.Validators.Find(r.config.Self)
+	_, votesNext := h.Next.Find(r.config.Self)
 	switch {
 	case h.Number > r.lastUnsafe, !votesNow && !votesNext:
 		return floor, true
-	case len(missing) > 0:
+	case !mayIgnoreMissing:
 		return floor, false
 	case r.isNewNetwork(h):
 		return floor, true
-	case now.Sub(r.knownAt) < r.skipDelay(h):
+	case !r.hasWaited(r.skipTimeouts(h), now):
 		return floor, false
 	}
 
-	floor = signer.Floor{Height: r.lastUnsafe, Round: roundMargin}
-	for _, key := range r.others(h) {
-		floor.Round = max(floor.Round, r.reports[key].Round+roundMargin)
-	}
-
-	return floor, true
+	return signer.Floor{Height: r.lastUnsafe, Round: r.highestRound(h, missing) + roundMargin}, true
 }
 
-// skipDelay returns the time before the validator skips rounds. Meanwhile peers return its lock, or decide.
-func (r *Rule) skipDelay(h Height) time.Duration {
-	if isQuorumWithout(h.Validators, r.self) {
-		return stallTimeouts * r.proposeTimeout
+// LowerFloor returns the floor that suffices at a height. No quorum had reached the last height of a floor, so the
+// validator had not left its first round.
+func LowerFloor(floor signer.Floor, height uint64) signer.Floor {
+	if height == floor.Height {
+		floor.Round = min(floor.Round, roundMargin)
 	}
 
-	return r.proposeTimeout
+	return floor
+}
+
+// hasWitnesses reports whether each quorum has another member than this validator and the absent ones.
+func (r *Rule) hasWitnesses(h Height, absent []types.PublicKey) bool {
+	keys := append(slices.Clip(absent), r.config.Self)
+	return len(absent) == 0 ||
+		!h.Validators.IsQuorum(stakeOf(h.Validators, keys...)) && !h.Next.IsQuorum(stakeOf(h.Next, keys...))
+}
+
+// unproven returns the validators that are no witnesses.
+func (r *Rule) unproven(h Height) []types.PublicKey {
+	missing := r.missing(h)
+
+	return slices.DeleteFunc(r.others(h), func(key types.PublicKey) bool {
+		return !slices.Contains(missing, key) && (!r.config.Strict || r.signedAt[key] >= h.Number)
+	})
+}
+
+func (r *Rule) hasWaited(timeouts time.Duration, now time.Time) bool {
+	return !r.witnessedAt.IsZero() && now.Sub(r.witnessedAt) >= timeouts*r.config.ProposeTimeout
+}
+
+// skipTimeouts returns the number of propose timeouts before the validator skips rounds. Meanwhile peers return its
+// lock, or decide.
+func (r *Rule) skipTimeouts(h Height) time.Duration {
+	if isQuorumWithout(h.Validators, r.config.Self) {
+		return stallTimeouts
+	}
+
+	return 1
 }
 
 // isNewNetwork reports whether there is no block, and no validator had received any signed message when it reported.
@@ -123,7 +182,7 @@ func (r *Rule) isNewNetwork(h Height) bool {
 // others returns the other validators of both heights, each once.
 func (r *Rule) others(h Height) (keys []types.PublicKey) {
 	for _, v := range slices.Concat(h.Validators.List(), h.Next.List()) {
-		if v.Key != r.self && !slices.Contains(keys, v.Key) {
+		if v.Key != r.config.Self && !slices.Contains(keys, v.Key) {
 			keys = append(keys, v.Key)
 		}
 	}
@@ -132,11 +191,14 @@ func (r *Rule) others(h Height) (keys []types.PublicKey) {
 }
 
 func isQuorumWithout(validators *types.ValidatorSet, keys ...types.PublicKey) bool {
-	stake := validators.Total()
+	return validators.IsQuorum(validators.Total() - stakeOf(validators, keys...))
+}
+
+func stakeOf(validators *types.ValidatorSet, keys ...types.PublicKey) (stake uint64) {
 	for _, key := range keys {
 		v, _ := validators.ByKey(key)
-		stake -= v.Stake
+		stake += v.Stake
 	}
 
-	return validators.IsQuorum(stake)
+	return stake
 }

@@ -20,15 +20,14 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Config is the configuration of a Guard. All fields are required but FirstStart and Rejoin.
+// Config is the configuration of a Guard. All fields are required but FirstStart and AskForBlock.
 type Config struct {
 	Self           types.PublicKey
 	Configured     []types.PublicKey // the configured peers at the start; see SetPeers
 	FirstStart     bool              // the user states that this validator has never signed; see SetFirstStart
 	ProposeTimeout time.Duration
-	// Rejoin selects the rule of package rejoin, under which a validator without double-sign state never signs
-	// where it may have voted. Otherwise it votes after a timeout.
-	Rejoin bool
+	// AskForBlock asks all peers for a block. It is nil on a network without staking, which has no such request.
+	AskForBlock func(height uint64)
 
 	Chain     *chain.Chain
 	Signer    *signer.Signer
@@ -37,21 +36,19 @@ type Config struct {
 	Clock     clock.Clock
 	Logger    *slog.Logger
 
-	Mesh        func() []p2p.PeerInfo // the configured peers with their names
-	Uptime      func() time.Duration
-	Step        func(consensus.Event)                  // passes an event to the core
-	Sign        func(consensus.Sign) []consensus.Event // signs and sends a message
-	AskForBlock func(height uint64)                    // asks all peers for a block
-	Reevaluate  func()                                 // the reasons for a block may have changed
-	Enqueue     func(call func())                      // makes a call on the main loop
-	Fail        func(error)
+	Mesh       func() []p2p.PeerInfo // the configured peers with their names
+	Uptime     func() time.Duration
+	Step       func(consensus.Event) // passes an event to the core
+	Reevaluate func()                // the reasons for a block may have changed
+	Enqueue    func(call func())     // makes a call on the main loop
+	Fail       func(error)
 }
 
 // Guard tells the core when this validator may vote. Only the main loop may call it, unless a method says otherwise.
 type Guard struct {
 	Config
 	guard  *doublesign.Guard
-	rejoin *rejoin.Rule // nil without Config.Rejoin
+	rejoin *rejoin.Rule
 
 	reason       atomic.Pointer[string] // why this validator does not vote
 	loggedReason string
@@ -60,17 +57,14 @@ type Guard struct {
 // NewGuard returns a Guard. It suspends voting if the double-sign state is missing or damaged.
 func NewGuard(c Config) *Guard {
 	g := &Guard{Config: c}
+	g.rejoin = rejoin.New(rejoin.Config{Self: c.Self, ProposeTimeout: c.ProposeTimeout, Strict: c.AskForBlock != nil})
 	g.guard = doublesign.NewGuard(doublesign.Config{
 		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, ProposeTimeout: c.ProposeTimeout,
 		Peers: c.Peers, Clock: c.Clock, Logger: c.Logger,
 		RequestVotes: g.requestVotes,
+		Permit:       g.permitVoting,
 		Recheck:      func() { c.Enqueue(g.Check) },
 	}, c.SignState.Uncertain())
-
-	if c.Rejoin {
-		g.rejoin = rejoin.New(c.Self, c.ProposeTimeout)
-		g.guard.Permit = g.permitVoting
-	}
 
 	return g
 }

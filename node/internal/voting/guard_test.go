@@ -9,10 +9,11 @@ import (
 	"github.com/posnet/posnet/node/internal/parttest"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/types"
 )
 
 // startWiped returns the guard of a validator that has caught up with its peers after the loss of its disk.
-func startWiped(n *parttest.Node, rejoin bool) *Guard {
+func startWiped(n *parttest.Node, askForBlock func(uint64)) *Guard {
 	n.Commit()
 	for _, name := range []string{"bob", "carol", "dave"} {
 		n.Peers.Connect(parttest.Key(name))
@@ -20,18 +21,13 @@ func startWiped(n *parttest.Node, rejoin bool) *Guard {
 	}
 
 	g := NewGuard(Config{
-		Self: n.Self, ProposeTimeout: time.Second, Rejoin: rejoin,
+		Self: n.Self, ProposeTimeout: time.Second, AskForBlock: askForBlock,
 		Chain: n.Chain, Signer: n.Signer, SignState: n.Data.SignState, Peers: n.Peers, Clock: n.Clock, Logger: n.Logger,
 		Step: n.Step, Enqueue: n.Enqueue, Fail: n.Must,
 
 		Mesh:       func() []p2p.PeerInfo { return nil },
 		Uptime:     func() time.Duration { return suspensionLogDelay },
 		Reevaluate: func() {},
-		Sign: func(a consensus.Sign) []consensus.Event {
-			_, err := n.Signer.Sign(a.Message, nil, nil)
-			n.Must(err)
-			return nil
-		},
 	})
 	g.Start()
 	return g
@@ -45,35 +41,56 @@ func tick(g *Guard, seconds int) {
 	}
 }
 
-func TestVotesAfterATimeoutWithoutRejoinRule(t *testing.T) {
+func report(g *Guard, round uint32, names ...string) {
+	for _, name := range names {
+		g.ObserveRound(parttest.Key(name), consensus.RoundStatus{Height: 2, Round: round})
+	}
+}
+
+func TestSkipsReportedRounds(t *testing.T) {
 	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
-		g := startWiped(n, false)
-		tick(g, 5)
-		if !g.Suspended() || g.Reason() == "" || n.Logged("voting is suspended") != 1 {
+		g := startWiped(n, nil)
+		tick(g, 30)
+		if !g.Suspended() || !strings.Contains(g.Reason(), "bob") || n.Logged("voting is suspended") != 1 {
+			t.Fatalf("without reports of rounds: suspended %v, reason %q", g.Suspended(), g.Reason())
+		}
+
+		report(g, 3, "bob", "carol", "dave")
+		tick(g, 12)
+		if g.Suspended() || !strings.Contains(g.Reason(), "only from round 5 on") {
 			t.Fatalf("suspended %v, reason %q", g.Suspended(), g.Reason())
 		}
 
-		tick(g, 6)
-		if last := n.Events[len(n.Events)-1]; last != (consensus.VotingAllowed{Allowed: true}) || g.Reason() != "" {
-			t.Errorf("last event %+v, reason %q", last, g.Reason())
+		early := consensus.Sign{Message: &types.Vote{Kind: types.Precommit, Height: 2, Round: 4}}
+		a, ok := g.KeepAboveFloor(early)
+		if v := a.Message.(*types.Vote); !ok || v.Kind != types.Prevote || v.Round != 5 {
+			t.Fatalf("a precommit below the floor becomes %+v, %v", v, ok)
+		}
+
+		_, err := n.Signer.Sign(a.Message, nil, nil)
+		n.Must(err)
+		if _, ok := g.KeepAboveFloor(early); ok {
+			t.Error("the prevote at the floor is signed twice")
 		}
 	})
 }
 
-func TestRejoinRuleSkipsReportedRounds(t *testing.T) {
+// Peers that have lost their disks report too, but sign nothing.
+func TestWithStakingOnlySignersReplaceAMissingReport(t *testing.T) {
 	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
-		g := startWiped(n, true)
+		var asked uint64
+		g := startWiped(n, func(height uint64) { asked = height })
+		report(g, 0, "bob", "carol")
 		tick(g, 30)
-		if !g.IsRejoining() || !strings.Contains(g.Reason(), "bob") {
-			t.Fatalf("without reports of rounds: suspended %v, reason %q", g.Suspended(), g.Reason())
+		if g.RequestBlock(); !g.Suspended() || asked != 2 {
+			t.Fatalf("suspended %v, asked for block %d", g.Suspended(), asked)
 		}
 
-		for _, name := range []string{"bob", "carol", "dave"} {
-			g.ObserveRound(parttest.Key(name), consensus.RoundStatus{Height: 2, Round: 3})
+		for _, name := range []string{"bob", "carol"} {
+			g.ObserveSigned(&types.Candidate{Height: 2, Validator: parttest.Key(name)})
 		}
-		tick(g, 12)
-		if floor := n.Signer.Floor(); g.Suspended() || floor.Round <= 3 || !n.Signer.HasReached(floor.Round) {
-			t.Errorf("suspended %v, floor %+v", g.Suspended(), floor)
+		if tick(g, 1); g.Suspended() || n.Signer.Floor().Height != 3 {
+			t.Errorf("suspended %v, floor %+v", g.Suspended(), n.Signer.Floor())
 		}
 	})
 }

@@ -31,26 +31,26 @@ func (g *Guard) Explain() {
 	reason := g.suspensionReason()
 	g.reason.Store(&reason)
 
-	if reason != "" && reason != g.loggedReason && g.Uptime() >= suspensionLogDelay {
+	if g.Suspended() && reason != "" && reason != g.loggedReason && g.Uptime() >= suspensionLogDelay {
 		g.loggedReason = reason
 		g.Logger.Warn("voting is suspended", "reason", reason)
 	}
 }
 
-// suspensionReason returns what a validator that does not vote waits for. It is empty for other nodes.
+// suspensionReason returns why a validator does not vote, or not in all rounds. It is empty for other nodes.
 func (g *Guard) suspensionReason() string {
 	validators := g.Chain.Next().Validators
-	if _, isValidator := validators.Find(g.Self); !isValidator || !g.Suspended() {
+	if _, isValidator := validators.Find(g.Self); !isValidator {
 		return ""
+	}
+	if !g.Suspended() {
+		return g.floorReason()
 	}
 
 	awaited := g.guard.Awaited(g.Chain.Head().Height, validators)
 	switch {
-	case len(awaited) == 0 && g.Rejoin:
-		return g.rejoinReason()
 	case len(awaited) == 0:
-		return "this validator has no double-sign state: once it has caught up, " +
-			"it votes after two more blocks or ten propose timeouts"
+		return g.rejoinReason()
 	case g.guard.FirstStart:
 		return "this validator waits for " + g.listPeers(awaited) + " before its first vote"
 	}
@@ -61,21 +61,28 @@ func (g *Guard) suspensionReason() string {
 
 // rejoinReason returns what a validator waits for that has enough witnesses.
 func (g *Guard) rejoinReason() string {
-	const state = "this validator has no double-sign state, and a conflicting vote would be slashed: "
+	const reason = "this validator has no double-sign state: it votes after two more blocks, " +
+		"or else in later rounds within ten propose timeouts"
 
-	h := g.rejoinHeight()
-	missing := g.rejoin.Missing(h)
-	if len(missing) == 0 {
-		return state + "it votes after two more blocks, or in later rounds if the chain needs it"
+	unproven := g.rejoin.Unproven(g.rejoinHeight())
+	if len(unproven) == 0 {
+		return reason
 	}
 
-	awaited := g.listPeers(missing)
-	if g.rejoin.NeedsBlocks(h.Number) {
-		awaited = "two more blocks or for " + awaited
+	return fmt.Sprintf("this validator has no double-sign state and waits for %s to report and vote: "+
+		"start or reconnect them; if it has never signed, list its key %s in %s",
+		g.listPeers(unproven), g.Self, config.FirstStartFile)
+}
+
+// floorReason returns which rounds a validator skips, or "".
+func (g *Guard) floorReason() string {
+	floor := g.Signer.Floor()
+	if floor.Height == 0 {
+		return ""
 	}
 
-	return fmt.Sprintf(state+"it waits for %s: start or reconnect them; if it has never signed, list its key %s in %s",
-		awaited, g.Self, config.FirstStartFile)
+	return fmt.Sprintf("this validator has lost its double-sign state: up to height %d, it votes only from round %d on",
+		floor.Height, floor.Round)
 }
 
 // listPeers returns the names of the first peers, and the number of the others.

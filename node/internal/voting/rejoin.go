@@ -12,20 +12,18 @@ func (g *Guard) rejoinHeight() rejoin.Height {
 	return rejoin.Height{Number: next.Height, Validators: next.Validators, Next: next.NextValidators}
 }
 
-// IsRejoining reports whether this node has no double-sign state and follows the rejoin rule.
-func (g *Guard) IsRejoining() bool { return g.Rejoin && g.Suspended() }
-
 // ObserveRound takes the round status of a peer. The main loop must not call it.
 func (g *Guard) ObserveRound(from types.PublicKey, s consensus.RoundStatus) {
-	if g.IsRejoining() {
+	if g.Suspended() {
 		g.Enqueue(func() { g.rejoin.Observe(from, s) })
 	}
 }
 
-// StartHeight prepares the height above the head, before the core starts it.
-func (g *Guard) StartHeight() {
-	if g.Rejoin && !g.Suspended() {
-		g.prevoteAtFloor() // the core gets it with the restored messages
+// ObserveSigned takes a verified message of a validator.
+func (g *Guard) ObserveSigned(m types.SignedMessage) {
+	if g.Suspended() {
+		height, validator, _ := m.Signed()
+		g.rejoin.ObserveSigned(validator, height)
 	}
 }
 
@@ -36,6 +34,7 @@ func (g *Guard) permitVoting() bool {
 		return ok
 	}
 
+	floor = rejoin.LowerFloor(floor, g.Chain.Next().Height)
 	if err := g.Signer.SetFloor(floor); err != nil {
 		g.Fail(err)
 		return false
@@ -43,31 +42,44 @@ func (g *Guard) permitVoting() bool {
 
 	g.Logger.Info("skipping the rounds in which this validator may have voted",
 		"untilHeight", floor.Height, "round", floor.Round)
-	for _, event := range g.prevoteAtFloor() {
-		g.Step(event)
-	}
-
 	g.Reevaluate()
 	return true
 }
 
-// prevoteAtFloor signs the first message of a height with a floor. The core continues in the round of its own
-// newest message, and peers that need this validator follow it.
-func (g *Guard) prevoteAtFloor() []consensus.Event {
-	next := g.Chain.Next()
+// StartHeight prepares the height above the head, before the core starts it.
+func (g *Guard) StartHeight() {
+	floor := g.Signer.Floor()
+	if lower := rejoin.LowerFloor(floor, g.Chain.Next().Height); lower != floor {
+		if err := g.Signer.SetFloor(lower); err != nil {
+			g.Fail(err)
+		}
+	}
+}
+
+// KeepAboveFloor returns what to sign for a request of the core, if anything. It replaces a proposal or vote below the
+// floor with a prevote for nil in the first safe round. The core continues in the round of its own newest message, and
+// peers that need this validator follow it.
+func (g *Guard) KeepAboveFloor(a consensus.Sign) (replacement consensus.Sign, ok bool) {
 	floor := g.Signer.Floor()
 
-	_, isValidator := next.Validators.Find(g.Self)
-	if floor.Height == 0 || !isValidator || g.Signer.HasReached(floor.Round) {
-		return nil
+	round := floor.Round
+	switch m := a.Message.(type) {
+	case *types.Vote:
+		round = m.Round
+	case *types.Proposal:
+		round = m.Round
+	}
+	if round >= floor.Round {
+		return a, true
 	}
 
-	return g.Sign(consensus.Sign{Message: &types.Vote{Kind: types.Prevote, Height: next.Height, Round: floor.Round}})
+	prevote := &types.Vote{Kind: types.Prevote, Height: g.Chain.Next().Height, Round: floor.Round}
+	return consensus.Sign{Message: prevote}, !g.Signer.HasReached(floor.Round)
 }
 
 // RequestBlock asks the other validators for the next block if this one cannot vote without it.
 func (g *Guard) RequestBlock() {
-	if height := g.Chain.Next().Height; g.IsRejoining() && g.rejoin.NeedsBlocks(height) {
+	if height := g.Chain.Next().Height; g.AskForBlock != nil && g.Suspended() && g.rejoin.NeedsBlocks(height) {
 		g.AskForBlock(height)
 	}
 }
