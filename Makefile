@@ -171,8 +171,8 @@ SEEDS ?= 1000
 
 .PHONY: sim
 sim: ## Run random networks in the simulator (SEEDS=10000).
-	$(GO) test ./node/sim -count=1 -timeout 0 -v -run 'TestSeeds|TestEngineSeeds|TestStakingSeeds' \
-	-seeds $(SEEDS) -engine-seeds $(SEEDS) -staking-seeds $(SEEDS)
+	$(GO) test ./node/sim -count=1 -timeout 0 -v -run 'TestSeeds|TestEngineSeeds|TestStakingSeeds|TestLiveness$$' \
+	-seeds $(SEEDS) -engine-seeds $(SEEDS) -staking-seeds $(SEEDS) -liveness-seeds $(SEEDS)
 
 .PHONY: sim-twins
 sim-twins: ## Run all Twins scenarios of up to four rounds (takes an hour).

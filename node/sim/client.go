@@ -56,10 +56,10 @@ func (c *client) run() {
 	})
 }
 
-// randomEngine returns a random node for a client, or nil if it is down or an adversary.
+// randomEngine returns a random node for a client, or nil if it is down, an adversary or an outsider.
 func (w *Simulation) randomEngine() *engineProcess {
 	p, ok := w.nodes[w.rng.IntN(len(w.nodes))].process.(*engineProcess)
-	if !ok || p.adversary != nil {
+	if !ok || p.adversary != nil || p.outside {
 		return nil
 	}
 	return p

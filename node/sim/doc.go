@@ -4,5 +4,6 @@
 //	go test ./node/sim -run TestSeeds -seed=N -v
 //
 // Some validators are adversaries. A checker checks the invariants of all that honest nodes
-// sign and commit, and after the end of all faults that the chain gets blocks.
+// sign and commit, and after the end of all faults that the chain gets blocks. In liveness mode,
+// the faults of less than a third of the stake never end.
 package sim

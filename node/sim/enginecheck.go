@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -27,6 +28,7 @@ func (w *Simulation) checkLimits() {
 		if p, ok := n.process.(*engineProcess); ok && n.adversary == nil {
 			w.checker.checkSignStateSize(n, p.signState)
 			p.checkStateSize()
+			p.checkMetadataSize()
 		}
 	}
 }
@@ -43,6 +45,17 @@ func (p *engineProcess) checkStateSize() {
 	}
 	if entries > limit {
 		p.w.fail("%s has a state of %d entries after block %d, want at most %d", p.name, entries, p.head, limit)
+	}
+}
+
+// checkMetadataSize checks that what a node stores per epoch goes with its blocks. The collector lags behind them.
+func (p *engineProcess) checkMetadataSize() {
+	blocks := int(p.head + 1 - p.data.Store.EarliestHeight())
+	limit := 2*blocks + 2
+
+	participants, err := p.data.Store.MetaRange([]byte{blockmeta.KeyParticipants}, nil, limit+1)
+	if err != nil || p.w.Engines.KeepBlocks > 0 && len(participants) > limit {
+		p.w.fail("%s stores more than %d lists of participants for %d blocks: %v", p.name, limit, blocks, err)
 	}
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -19,7 +20,11 @@ type Engines struct {
 	Spam             int           // records with nonce gaps that an attacker sends at once; 0: no attacker
 	Defect           Defect        // of all nodes; nil: none
 
-	staking genesis.Staking
+	staking  genesis.Staking
+	protocol uint32        // version; 0: that of a new network
+	rule     string        // of all builders; empty: buildOnDemand
+	farDelay time.Duration // of all messages from and to node 0, in addition to Scenario.Delay
+	liveness bool          // see livenessMode
 }
 
 const (
@@ -38,7 +43,7 @@ func (s *Scenario) newEngineNodes() []Node {
 		first := s.nodesOf(key)[0] // twins have the same keys
 		c := &config.Config{
 			Name:      fmt.Sprint("n", i),
-			Builder:   config.Builder{When: "pool.size >= 1", Interval: config.Duration(builderInterval), MaxRecords: maxBlockRecords, MaxBytes: types.MaxBlockBytes},
+			Builder:   config.Builder{When: cmp.Or(s.Engines.rule, buildOnDemand), Interval: config.Duration(builderInterval), MaxRecords: maxBlockRecords, MaxBytes: types.MaxBlockBytes},
 			Consensus: config.Consensus{MinBlockInterval: config.Duration(s.Interval), ProposeTimeout: config.Duration(s.ProposeTimeout)},
 			Storage:   config.Storage{KeepBlocks: s.Engines.KeepBlocks},
 		}
@@ -59,7 +64,7 @@ func (w *Simulation) startEngines() error {
 		Params: genesis.Params{OpenAccounts: true, BlockReward: 1, Faucet: true, FaucetMax: initialBalance, MaxUnsignedPerSecond: maxUnsignedPerSecond},
 	}
 	if g.Params.Staking = w.Engines.staking; g.Params.Staking.Enabled() {
-		g.ProtocolVersion = g.Params.LowestVersion()
+		g.ProtocolVersion = cmp.Or(w.Engines.protocol, g.Params.DefaultVersion())
 	}
 
 	for i := range w.Keys {
@@ -70,6 +75,9 @@ func (w *Simulation) startEngines() error {
 	for i := range w.Engines.Clients {
 		c := newClient(w, w.privateKey("client", i))
 		c.next = c.nextTransfer
+		if w.Engines.liveness {
+			c.next = c.nextHostileRecord
+		}
 		c.sticky = i%2 == 0
 		w.clients = append(w.clients, c)
 		g.Accounts = append(g.Accounts, genesis.Account{Account: c.account, Balance: initialBalance})
@@ -84,6 +92,14 @@ func (w *Simulation) startEngines() error {
 		w.after(w.Engines.IdleTime, w.spam)
 	}
 	w.after(limitInterval, w.checkLimits)
+
+	if w.Engines.liveness {
+		w.liveness = newLivenessMode(w)
+	}
+	if w.Engines.farDelay > 0 {
+		w.nodes[0].slowDown(w.Engines.farDelay)
+	}
+
 	return w.setGenesis(g)
 }
 
@@ -108,7 +124,7 @@ func (c *client) nextTransfer(p *engineProcess) *types.Record {
 		return nil
 	}
 	if c.w.pools() != nil && rng.IntN(2) == 0 {
-		return c.nextDelegation(p)
+		return c.delegation(p, 1+rng.Uint64N(initialBalance/10))
 	}
 
 	to := c.w.clients[rng.IntN(len(c.w.clients))].account
@@ -142,6 +158,9 @@ func (w *Simulation) spam() {
 // or nil. The next epoch begins when the stakes are reached.
 func (c *client) nextStakeChange(p *engineProcess) *types.Record {
 	w := c.w
+	if w.liveness != nil && w.reachedHeights() {
+		return nil // a record may stay invalid, for example after a ban
+	}
 	for i, key := range w.Keys {
 		if want, _ := w.Epochs[w.epoch].Set.ByKey(key); want.Stake != w.configuredStake(key) {
 			return c.sign(p, &types.Record{

@@ -86,6 +86,11 @@ func (p *engineProcess) String() string {
 		s.Height+1, s.Round, s.Step, s.Voting, s.Ready, s.NotReadyReason, s.Peers, s.PoolSize, s.PoolQueued)
 }
 
+func (p *engineProcess) isVoting() bool {
+	s, err := p.engine.Backend().Status(context.Background())
+	return err == nil && s.Voting
+}
+
 // do calls a function and lets the engine do all work that follows.
 func (p *engineProcess) do(call func()) {
 	call()
@@ -127,10 +132,7 @@ func (p *engineProcess) checkCommits() {
 		}
 		p.w.checker.checkCommit(p.node, height, decidedBlock{&block.Header, block.Header.Hash(), *certificate})
 		if p.adversary == nil && height == p.w.reference.height()+1 {
-			p.w.reference.apply(p.w, block)
-			if p.w.onCommit != nil {
-				p.w.onCommit(block)
-			}
+			p.w.extendReference(block, certificate.Round)
 		}
 	}
 	if head == before {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/store"
@@ -104,6 +105,21 @@ func diskLoss(span Span, node int) Fault {
 	return Fault{span, fmt.Sprintf("n%d loses its disk", node), func(w *Simulation, n int) {
 		if f.add(w, n); n > 0 {
 			w.nodes[node].loseDisk()
+		}
+	}}
+}
+
+// recoverableDiskLoss is like diskLoss, but only a crash if no other honest node has the newest block on that disk.
+func recoverableDiskLoss(span Span, index int) Fault {
+	return Fault{span, fmt.Sprintf("n%d crashes, and may lose its disk", index), func(w *Simulation, n int) {
+		crash(span, index).add(w, n)
+
+		lost := w.nodes[index]
+		hasCopy := func(other *node) bool {
+			return other != lost && other.adversary == nil && other.head >= max(1, lost.head)
+		}
+		if n > 0 && slices.ContainsFunc(w.nodes, hasCopy) {
+			lost.loseDisk()
 		}
 	}}
 }

@@ -21,6 +21,7 @@ type network struct {
 type link struct {
 	cuts       int           // how many faults cut the link
 	delay      time.Duration // of each message, in addition to Scenario.Delay
+	losesAll   bool          // in this direction, without a notice
 	generation int           // counts changes: a message arrives in the generation in which it was sent
 	arrival    time.Duration // of the last message
 }
@@ -98,7 +99,7 @@ func (net *network) notify(to, peer int) {
 // send carries a message to its receiver, unless a fault drops it.
 func (net *network) send(from, to int, message any) {
 	w := net.w
-	if !net.connected(from, to) || w.nodes[from].isIsolated(to) || w.nodes[to].isIsolated(from) ||
+	if !net.connected(from, to) || net.links[from][to].losesAll || w.nodes[from].isIsolated(to) || w.nodes[to].isIsolated(from) ||
 		w.rng.Float64() < net.loss || w.DropMessage != nil && w.DropMessage(w, from, to, message) {
 		return
 	}

@@ -23,6 +23,8 @@ type node struct {
 	head      uint64         // height of the last block on disk
 	signedAt  uint64         // greatest height at which an honest node has signed
 	diskLost  bool           // the next start is not the first one, although the disk is empty
+	outside   bool           // of the core: see livenessMode
+	staysDown bool
 
 	process           process // nil while the node is down
 	starts            int     // number of starts: calls that an earlier process scheduled are canceled
@@ -71,9 +73,7 @@ func (n *node) loseDisk() {
 	n.newDisk()
 	n.diskLost = true
 	n.w.counts.LostDisks++
-	if n.w.pools() != nil {
-		delete(n.w.checker.locks, n.index) // it may continue in later rounds of the same height
-	}
+	delete(n.w.checker.locks, n.index) // it may continue in later rounds of the same height
 	n.w.updateProgress()
 }
 
@@ -106,7 +106,7 @@ func (n *node) now() types.Time {
 
 // start starts a process with the data on disk, unless one is running.
 func (n *node) start() {
-	if n.up() {
+	if n.up() || n.staysDown {
 		return
 	}
 	n.log("starts", nil)
@@ -166,6 +166,9 @@ const everyone = -1
 func (n *node) send(to int, message any) {
 	if p, ok := message.(*types.Proposal); ok {
 		n.w.addProposal(p)
+	}
+	if n.w.liveness != nil && signerOf(message) == n.key {
+		n.w.liveness.observeSigned(n, message.(types.SignedMessage))
 	}
 	if n.adversary != nil && n.adversary.handleSend(n, to, message) {
 		return

@@ -54,6 +54,24 @@ func (r *reference) recordState() {
 	}
 }
 
+// extendReference adds the next block, which was decided in a round.
+func (w *Simulation) extendReference(block *types.Block, round uint32) {
+	draw := w.reference.chain.Next().Draw
+	w.reference.apply(w, block)
+
+	if w.liveness != nil && w.failure == nil {
+		const maxRounds = 100 // later ones were mostly skipped
+		proposers := make([]types.PublicKey, min(round, maxRounds)+1)
+		for i := range proposers {
+			proposers[i] = draw.Winner(uint32(i))
+		}
+		w.liveness.checkBlock(block, proposers)
+	}
+	if w.onCommit != nil {
+		w.onCommit(block)
+	}
+}
+
 // apply checks and executes the next block.
 func (r *reference) apply(w *Simulation, block *types.Block) {
 	h := &block.Header

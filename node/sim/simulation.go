@@ -37,6 +37,7 @@ type Simulation struct {
 	healHeight  uint64             // of the chain at Scenario.HealTime
 	spammers    int                // counts the keys of the attacker
 	onCommit    func(*types.Block) // called for each block of the chain, if not nil
+	liveness    *livenessMode      // nil: all faults end
 
 	onDecide     func(*node)   // called when an honest node decides a height, if not nil
 	progress     uint64        // the height that all honest nodes have committed
@@ -69,6 +70,8 @@ type Counts struct {
 	Banned      int
 	Unjailed    int
 	Expired     int // validators whose observed equivocation expired during faults
+
+	Outgrown int // runs in which validators that sign have taken the quorum from the core
 }
 
 // Add adds the counts of another run.
@@ -123,6 +126,9 @@ func Run(s *Scenario, trace io.Writer) Result {
 	w.after(s.HealTime, func() {
 		w.log("all faults are over")
 		w.healHeight = uint64(len(w.checker.chain))
+		if w.liveness != nil {
+			w.liveness.begin()
+		}
 	})
 	for w.failure == nil && !w.done() {
 		if !w.runNext(math.MaxInt64) {
@@ -170,18 +176,28 @@ func (w *Simulation) checkProgress() {
 }
 
 func (w *Simulation) done() bool {
+	if w.isOutgrown() {
+		return true
+	}
 	return w.reachedHeights() && !slices.ContainsFunc(w.clients, func(c *client) bool { return c.pending != nil })
 }
 
 // reachedHeights reports whether all faults are over and all honest nodes have committed
 // Scenario.Heights.
-func (w *Simulation) reachedHeights() bool { return w.now >= w.HealTime && w.progress >= w.Heights }
+func (w *Simulation) reachedHeights() bool {
+	if w.liveness != nil {
+		return w.liveness.isOver()
+	}
+	return w.now >= w.HealTime && w.progress >= w.Heights
+}
+
+func (w *Simulation) isOutgrown() bool { return w.liveness != nil && w.liveness.outgrown }
 
 // updateProgress determines the height that every honest node has committed.
 func (w *Simulation) updateProgress() {
 	lowest := ^uint64(0)
 	for _, n := range w.nodes {
-		if n.adversary == nil {
+		if n.adversary == nil && !n.outside {
 			lowest = min(lowest, n.head)
 		}
 	}
@@ -197,6 +213,9 @@ func (w *Simulation) nodeStates() string {
 		state := "down"
 		if n.up() {
 			state = n.process.String()
+		}
+		if n.outside {
+			state += ", outside the core"
 		}
 		if n.adversary != nil {
 			state += fmt.Sprintf(", adversary %T", n.adversary)

@@ -24,12 +24,12 @@ func (w *Simulation) pools() *staking.State {
 	return w.reference.chain.State().Staking()
 }
 
-// nextDelegation returns a record that delegates to any node or undelegates. Some are invalid.
-func (c *client) nextDelegation(p *engineProcess) *types.Record {
+// delegation returns a record that delegates to any node or undelegates. Some are invalid.
+func (c *client) delegation(p *engineProcess, amount uint64) *types.Record {
 	rng := c.w.rng
 	r := &types.Record{
 		Type: types.Delegate, Time: p.now(), Sender: c.account,
-		Validator: c.w.Keys[rng.IntN(len(c.w.Keys))], Amount: 1 + rng.Uint64N(initialBalance/10),
+		Validator: c.w.Keys[rng.IntN(len(c.w.Keys))], Amount: amount,
 	}
 
 	if held := c.w.pools().Delegations(c.key.Public()); len(held) > 0 && rng.IntN(2) == 0 {
@@ -110,7 +110,7 @@ func (c *checker) checkBan(s *types.DoubleSign) {
 
 // settle continues a run until checkSettled passes, for at most Scenario.MaxStall.
 func (w *Simulation) settle() {
-	for deadline := w.now + w.MaxStall; w.failure == nil; {
+	for deadline := w.now + w.MaxStall; w.failure == nil && !w.isOutgrown(); {
 		expired := map[types.PublicKey]bool{}
 		err := w.checkSettled(expired)
 		if err == nil {
@@ -135,7 +135,7 @@ func (w *Simulation) checkSettled(expired map[types.PublicKey]bool) error {
 
 	for _, n := range w.nodes {
 		p, ok := n.process.(*engineProcess)
-		if !ok || n.adversary != nil {
+		if !ok || n.adversary != nil || n.outside {
 			continue
 		}
 

@@ -3,9 +3,7 @@ package sim
 import (
 	"cmp"
 	"flag"
-	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -162,19 +160,4 @@ func (s *Scenario) addAbsence(rng *rand.Rand, n int, hasJail bool) {
 	} else {
 		s.Faults = append(s.Faults, crash(span, node))
 	}
-}
-
-// recoverableDiskLoss is like diskLoss, but only a crash if no other honest node has the newest block on that disk.
-func recoverableDiskLoss(span Span, index int) Fault {
-	return Fault{span, fmt.Sprintf("n%d crashes, and may lose its disk", index), func(w *Simulation, n int) {
-		crash(span, index).add(w, n)
-
-		lost := w.nodes[index]
-		hasCopy := func(other *node) bool {
-			return other != lost && other.adversary == nil && other.head >= max(1, lost.head)
-		}
-		if n > 0 && slices.ContainsFunc(w.nodes, hasCopy) {
-			lost.loseDisk()
-		}
-	}}
 }

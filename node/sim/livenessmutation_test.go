@@ -1,0 +1,126 @@
+package sim
+
+import (
+	"encoding/json"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/suitetest"
+)
+
+var isMutated = flag.Bool("mutated", false, "set by TestLivenessMutations for a program with an edited source")
+
+// maxSearchedSeeds ends the search for a defect. The rarest one shows in about one seed of 300.
+const maxSearchedSeeds = 3000
+
+// livenessMutation is a defect that liveness mode must find in random networks with staking.
+type livenessMutation struct {
+	protocol uint32 // version 2 lacks the rules against some defects
+	edit     sourceEdit
+	want     string // matches the error
+	// firstSeed is where a search from 0 has ended. If a change moves the defect to another seed, the search continues.
+	firstSeed uint64
+}
+
+// sourceEdit replaces a text in a file, whose path is relative to this package.
+type sourceEdit struct{ file, old, new string }
+
+var livenessMutations = map[string]livenessMutation{
+	"weights_need_no_confirmation": {protocol: 2, want: "absent validators take the quorum away", firstSeed: 5},
+	"proposers_wait_for_all_votes": {protocol: 2, want: "outsiders slow the chain", firstSeed: 3},
+	"grace_decides_which_blocks_count": {
+		protocol: 2,
+		edit:     sourceEdit{"../internal/duties/waitingpolicy.go", "p.attendance.EndGrace(b.Header.Time.Std())", ""},
+		want:     "outsiders have jailed",
+	},
+	"no_timeout_for_skipped_rounds": {
+		edit: sourceEdit{"../consensus/round.go", "if highest > c.round &&", "if highest < -1 &&"},
+		want: "has committed nothing|has no result",
+	},
+}
+
+func TestLivenessMutations(t *testing.T) {
+	for name, m := range livenessMutations {
+		t.Run(name, func(t *testing.T) {
+			if m.edit.file == "" || *isMutated {
+				t.Logf("found in seed %d", m.search(t, max(m.firstSeed, *firstSeed)))
+				return
+			}
+
+			suitetest.FullOnly(t, "mutations of the source")
+			suitetest.DependOnSources(t)
+
+			// A seed that fails without the edit, too, shows another defect of version 2.
+			seed := m.searchEdited(t, m.firstSeed)
+			for m.shows(seed) {
+				seed = m.searchEdited(t, seed+1)
+			}
+			t.Logf("found in seed %d", seed)
+		})
+	}
+}
+
+// shows reports whether this program has the defect in a seed.
+func (m livenessMutation) shows(seed uint64) bool {
+	s := livenessScenario(seed, true)
+	s.Engines.protocol = m.protocol
+
+	err := Run(s, nil).Err
+	return err != nil && regexp.MustCompile(m.want).MatchString(err.Error())
+}
+
+func (m livenessMutation) search(t *testing.T, first uint64) uint64 {
+	for seed := first; seed < maxSearchedSeeds; seed++ {
+		if m.shows(seed) {
+			return seed
+		}
+	}
+
+	t.Fatalf("no seed from %d to %d fails with %q", first, maxSearchedSeeds, m.want)
+	return 0
+}
+
+// searchEdited compiles this package with the edit, and lets that program search.
+func (m livenessMutation) searchEdited(t *testing.T, first uint64) uint64 {
+	out, err := exec.CommandContext(t.Context(), "go", "test", "-overlay", m.edit.overlay(t), "-vet=off", "-count=1",
+		"-v", "-run", t.Name(), ".", "-mutated", "-first", strconv.FormatUint(first, 10)).CombinedOutput()
+
+	found := regexp.MustCompile(`found in seed (\d+)`).FindSubmatch(out)
+	if err != nil || found == nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+
+	seed, _ := strconv.ParseUint(string(found[1]), 10, 64)
+	return seed
+}
+
+// overlay returns the file for the flag -overlay of the go command.
+func (e sourceEdit) overlay(t *testing.T) string {
+	source, err := os.ReadFile(e.file)
+	if err != nil || strings.Count(string(source), e.old) != 1 {
+		t.Fatalf("%s must contain %q once: %v", e.file, e.old, err)
+	}
+
+	edited := writeTemp(t, "edited.go", []byte(strings.Replace(string(source), e.old, e.new, 1)))
+	overlay, err := json.Marshal(map[string]map[string]string{"Replace": {e.file: edited}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return writeTemp(t, "overlay.json", overlay)
+}
+
+func writeTemp(t *testing.T, name string, content []byte) string {
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	return path
+}
