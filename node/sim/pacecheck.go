@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -30,7 +31,7 @@ const (
 	messagesPerRound = 7
 	// localDelays is what a node adds to a round: it batches votes for 100 ms.
 	localDelays = 100 * time.Millisecond
-	// paceTolerance covers a few slow heights in a short run.
+	// paceTolerance covers a few slow heights in a short run, in addition to one propose timeout.
 	paceTolerance = 3 * time.Second
 )
 
@@ -66,17 +67,21 @@ func (c *paceChecker) addBlock(proposers []types.PublicKey, counts bool) {
 	budget.used += max(0, w.now-begin)
 	budget.allowed += c.allowance(proposers)
 
-	if budget.used > budget.allowed+paceTolerance {
+	if budget.used > budget.allowed+paceTolerance+w.ProposeTimeout {
 		w.fail("outsiders slow the chain: %d heights took %v instead of at most %v, with rounds of outsiders: %v%s",
 			budget.heights, budget.used, budget.allowed, budget == &c.ofOutsiders, w.nodeStates())
 	}
 }
 
 // allowance returns the time for rounds with these proposers. That of an outsider may last for all three timeouts,
-// which then grow by a quarter.
+// which then grow by a quarter. With staking, the propose timeout begins when the proposer has stopped waiting.
 func (c *paceChecker) allowance(proposers []types.PublicKey) (sum time.Duration) {
 	w := c.w
 	timeouts := w.ProposeTimeout * 5 / 3
+
+	if w.pools() != nil && !w.isCoreKey(proposers[0]) {
+		sum += max(duties.MaxWait, w.ProposeTimeout)
+	}
 
 	for _, key := range proposers {
 		sum += messagesPerRound*(w.Delay.To+2*w.Engines.farDelay) + localDelays
