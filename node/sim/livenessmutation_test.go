@@ -16,8 +16,8 @@ import (
 
 var isMutated = flag.Bool("mutated", false, "set by TestLivenessMutations for a program with an edited source")
 
-// maxSearchedSeeds ends the search for a defect. The rarest one shows in about one seed of 300.
-const maxSearchedSeeds = 3000
+// maxSearchedSeeds ends the search for a defect. The rarest one shows in about one seed of 50.
+const maxSearchedSeeds = 500
 
 // livenessMutation is a defect that liveness mode must find in random networks with staking.
 type livenessMutation struct {
@@ -34,10 +34,12 @@ type sourceEdit struct{ file, old, new string }
 var livenessMutations = map[string]livenessMutation{
 	"weights_need_no_confirmation": {protocol: 2, want: "absent validators take the quorum away", firstSeed: 5},
 	"proposers_wait_for_all_votes": {protocol: 2, want: "outsiders slow the chain", firstSeed: 3},
+	"jail_needs_no_accusers":       {protocol: 2, want: "outsiders have jailed", firstSeed: 80},
 	"grace_decides_which_blocks_count": {
-		protocol: 2,
-		edit:     sourceEdit{"../internal/duties/waitingpolicy.go", "p.attendance.EndGrace(b.Header.Time.Std())", ""},
-		want:     "outsiders have jailed",
+		protocol:  2,
+		edit:      sourceEdit{"../internal/duties/waitingpolicy.go", "p.attendance.EndGrace(b.Header.Time.Std())", ""},
+		want:      "the blocks of outsiders count for the uptime",
+		firstSeed: 3,
 	},
 	"no_timeout_for_skipped_rounds": {
 		edit: sourceEdit{"../consensus/round.go", "if highest > c.round &&", "if highest < -1 &&"},
@@ -49,17 +51,16 @@ func TestLivenessMutations(t *testing.T) {
 	for name, m := range livenessMutations {
 		t.Run(name, func(t *testing.T) {
 			if m.edit.file == "" || *isMutated {
-				t.Logf("found in seed %d", m.search(t, max(m.firstSeed, *firstSeed)))
+				t.Logf("found in seed %d", m.search(t))
 				return
 			}
 
 			suitetest.FullOnly(t, "mutations of the source")
 			suitetest.DependOnSources(t)
 
-			// A seed that fails without the edit, too, shows another defect of version 2.
-			seed := m.searchEdited(t, m.firstSeed)
-			for m.shows(seed) {
-				seed = m.searchEdited(t, seed+1)
+			seed := m.searchEdited(t)
+			if m.shows(seed) {
+				t.Errorf("seed %d fails without the edit, too", seed)
 			}
 			t.Logf("found in seed %d", seed)
 		})
@@ -75,21 +76,21 @@ func (m livenessMutation) shows(seed uint64) bool {
 	return err != nil && regexp.MustCompile(m.want).MatchString(err.Error())
 }
 
-func (m livenessMutation) search(t *testing.T, first uint64) uint64 {
-	for seed := first; seed < maxSearchedSeeds; seed++ {
+func (m livenessMutation) search(t *testing.T) uint64 {
+	for seed := m.firstSeed; seed < maxSearchedSeeds; seed++ {
 		if m.shows(seed) {
 			return seed
 		}
 	}
 
-	t.Fatalf("no seed from %d to %d fails with %q", first, maxSearchedSeeds, m.want)
+	t.Fatalf("no seed from %d to %d fails with %q", m.firstSeed, maxSearchedSeeds, m.want)
 	return 0
 }
 
 // searchEdited compiles this package with the edit, and lets that program search.
-func (m livenessMutation) searchEdited(t *testing.T, first uint64) uint64 {
+func (m livenessMutation) searchEdited(t *testing.T) uint64 {
 	out, err := exec.CommandContext(t.Context(), "go", "test", "-overlay", m.edit.overlay(t), "-vet=off", "-count=1",
-		"-v", "-run", t.Name(), ".", "-mutated", "-first", strconv.FormatUint(first, 10)).CombinedOutput()
+		"-v", "-run", t.Name(), ".", "-mutated").CombinedOutput()
 
 	found := regexp.MustCompile(`found in seed (\d+)`).FindSubmatch(out)
 	if err != nil || found == nil {

@@ -12,6 +12,8 @@ import (
 type uptimeChecker struct {
 	w *Simulation
 
+	hasOutsiderCounted bool // a block of an outsider has counted since the recovery
+
 	// By node:
 	status []staking.Status
 	// untilClean is the number of counted blocks after which its window has no absence that the core has listed.
@@ -34,8 +36,12 @@ func (c *uptimeChecker) checkBlock(block *types.Block, firstDrawn types.PublicKe
 	}
 
 	signers := block.Records[0]
-	if signers.Certificate != nil && block.Header.Winner == firstDrawn {
+	switch {
+	case block.Header.Winner != firstDrawn:
+	case signers.Certificate != nil:
 		c.count(signers, firstDrawn, hasRecovered)
+	case c.hasOutsiderCounted && w.isCoreKey(firstDrawn):
+		w.fail("the blocks of outsiders count for the uptime, but block %d of the core does not", block.Header.Height)
 	}
 
 	for _, n := range w.nodes {
@@ -53,6 +59,9 @@ func (c *uptimeChecker) checkBlock(block *types.Block, firstDrawn types.PublicKe
 // count applies a signers record that counts for the uptime.
 func (c *uptimeChecker) count(signers *types.Record, proposer types.PublicKey, hasRecovered bool) {
 	w := c.w
+	if hasRecovered && !w.isCoreKey(proposer) {
+		c.hasOutsiderCounted = true
+	}
 
 	for _, n := range w.nodes {
 		v, _ := w.pools().Validator(n.key)
