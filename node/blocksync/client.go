@@ -264,6 +264,9 @@ func (c *Client) apply(from types.PublicKey, blocks []Block) {
 		c.Peers.BlocksDelivered(from)
 	}
 	switch {
+	case from != c.peer && useful && c.unapplied == 0: // it has overtaken the peer that replaced it
+		c.requestedAt = time.Time{}
+		c.Poll()
 	case from != c.peer: // the client has given up this request
 	case !useful:
 		c.requestFailed()

@@ -197,6 +197,20 @@ func TestHedgedRequest(t *testing.T) {
 	})
 }
 
+// A peer that announces few blocks, to get the hedged request, cannot hold up a long sync.
+func TestHedgeDoesNotStallTheFirstPeer(t *testing.T) {
+	run(t, 2, 1, func(f *fixture) {
+		f.Peers.Report(peer(2), &peers.Status{Height: 10 * nearGap})
+		f.Poll()
+		f.wait(hedgeDelay)
+		f.expectRequests(request{peer(2), 1}, request{peer(1), 1})
+
+		f.respond(2, f.response(1, 2))
+		f.runQueued(2)
+		f.expectRequests(request{peer(2), 3})
+	})
+}
+
 func TestRequestTimeout(t *testing.T) {
 	run(t, 2, nearGap+1, func(f *fixture) {
 		f.Poll()

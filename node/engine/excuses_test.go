@@ -90,30 +90,51 @@ func TestProposerWaitsForTheSignatureThatConfirmsWeights(t *testing.T) {
 	})
 }
 
-// The validator answers each wait of a proposer too late, and is on time otherwise.
-func TestProposerDoesNotWaitInVainAgain(t *testing.T) {
+// replacePrecommits makes a node send other precommits than it has signed, after a delay.
+func replacePrecommits(n *testNode, delay time.Duration, change func(*types.Vote)) {
+	n.links.setDropMessage(func(to *testNode, kind p2p.Kind, payload []byte) bool {
+		v, err := types.DecodeVote(payload)
+		if kind != p2p.KindVote || err != nil || v.Validator != n.key() || v.Kind != types.Precommit {
+			return false
+		}
+
+		change(&v)
+		v.Signature = n.keys.Sign.Sign(v.SignBytes(n.network))
+		time.AfterFunc(delay, func() { to.Message(n.key(), kind, v.Encode()) })
+		return true
+	})
+}
+
+func TestValidatorThatOnlyPrecommitsNilIsJailed(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
-		const blocks = 40
+		w := prepareVersion3Cluster(t, threeAndTiny)
+		replacePrecommits(w.nodes[3], 0, func(v *types.Vote) { v.Block = types.Hash{} })
+		w.startAll()
+
+		advanceTime(duties.MaxWait + 4*testWindow*fastInterval)
+		if v := w.standing(3); v.Status != staking.Jailed {
+			t.Errorf("the validator is %s, and has signed %d of %d blocks", v.Status, v.Signed, v.Blocks)
+		}
+	})
+}
+
+// The new weights need a validator that is always just on time, but never with a precommit that counts.
+func TestWaitsInVainBecomeRare(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		const blocks, waits = 40, 6
 
 		w := prepareVersion3Cluster(t, threeAndTiny)
-		w.genesis.Params.Staking.Downtime.MinSignedPercent = 0
+		replacePrecommits(w.nodes[3], duties.MaxWait*9/10, func(v *types.Vote) { v.Block = types.Hash{1} })
 		w.startAll()
 		w.waitBlocks(2)
 
-		late := w.nodes[3]
-		late.links.setDropMessage(func(to *testNode, kind p2p.Kind, payload []byte) bool {
-			if v, err := types.DecodeVote(payload); kind == p2p.KindVote && err == nil && v.Validator == late.key() {
-				v.Height--
-				go to.Message(late.key(), kind, v.Encode())
-				return true
-			}
-			return false
-		})
-
 		w.changeStake(0, 3, 2e6)
 		took := w.waitBlocks(blocks)
-		if took < duties.MaxWait || took > 3*duties.MaxWait+2*blocks*fastInterval || w.standing(3).Weight != 100 {
+		if took < duties.MaxWait || took > waits*duties.MaxWait+2*blocks*fastInterval || w.standing(3).Weight != 100 {
 			t.Errorf("%d blocks took %v, and the weight is %d", blocks, took, w.standing(3).Weight)
 		}
+
+		w.stop(3)
+		advanceTime(duties.MaxWait) // for the last precommits
 	})
 }

@@ -55,9 +55,9 @@ func (s *Signer) PrecommitDecided(c *types.Certificate) (*types.Vote, error) {
 	return v, nil
 }
 
-// saveVotes stores the last votes and the floor.
+// saveVotes stores the last votes, and the floor until it expires. The votes then forbid all that it did.
 func (s *Signer) saveVotes(prevote, precommit *types.Vote) error {
-	if err := s.save(store.LastVotes, encodeVotes(prevote, precommit, s.floor)); err != nil {
+	if err := s.save(store.LastVotes, encodeVotes(prevote, precommit, s.Floor())); err != nil {
 		return err
 	}
 

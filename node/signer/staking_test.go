@@ -1,6 +1,7 @@
 package signer
 
 import (
+	"bytes"
 	"errors"
 	"testing"
 
@@ -68,4 +69,22 @@ func TestFloorOutlastsVotesAndRestarts(t *testing.T) {
 	}
 
 	mustVote(t, newSigner(t, state, 7), nilVote(types.Prevote, 7, 0))
+}
+
+// The first releases cannot read a double-sign state with a floor.
+func TestExpiredFloorIsNotStored(t *testing.T) {
+	s := &Signer{state: store.NewMemoryDisk().Open().SignState, height: 5}
+	if err := s.SetFloor(Floor{Height: 5, Round: 2}); err != nil {
+		t.Fatal(err)
+	}
+
+	s.Advance(6)
+	if err := s.saveVotes(nil, nil); err != nil {
+		t.Fatal(err)
+	}
+
+	stored, err := s.state.Load(store.LastVotes)
+	if want := encodeVotes(nil, nil, Floor{}); err != nil || !bytes.Equal(stored, want) {
+		t.Errorf("the stored votes are %x, want %x: %v", stored, want, err)
+	}
 }

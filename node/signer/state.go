@@ -69,7 +69,7 @@ func readVote(d *types.Decoder, err *error) *types.Vote {
 }
 
 // encodeVotes encodes the last prevote and the last precommit without a lock. Both can be nil. A floor
-// follows only if there is one, so that older versions can read the state of a network without staking.
+// follows only if there is one, so that older versions can read the state of a validator that skips no rounds.
 func encodeVotes(prevote, precommit *types.Vote, floor Floor) []byte {
 	e := types.NewEncoder("", 2*(4+maxVoteBytes))
 	for _, v := range []*types.Vote{prevote, precommit} {

@@ -114,6 +114,7 @@ type selective struct {
 	withheld   types.VoteKind // 0: it sends all votes
 	withheldTo Sides
 	late       time.Duration // of its votes
+	useless    bool          // its precommits are for another block, although it stays online
 
 	omitted     Sides  // it ignores the precommits of these nodes, so its blocks do not list them
 	omittedFrom uint64 // height
@@ -137,6 +138,7 @@ func randomSelective(w *Simulation) selective {
 		a.omitted = 1<<rng.IntN(len(w.nodes)) | 1<<rng.IntN(len(w.nodes))
 		a.omittedFrom = w.reference.height() + rng.Uint64N(8)
 	}
+	a.useless = rng.IntN(6) == 0
 	if a.falseRound = rng.IntN(3) == 0; a.falseRound {
 		a.round = rng.Uint32() >> rng.IntN(33)
 	}
@@ -154,6 +156,10 @@ func (a selective) handleSend(n *node, to int, message any) bool {
 	v, ok := message.(*types.Vote)
 	if !ok || v.Validator != n.key {
 		return false
+	}
+
+	if a.useless && v.Kind == types.Precommit {
+		v = n.voteFor(v, types.Hash{1}).(*types.Vote)
 	}
 
 	n.after(a.late, func() {

@@ -18,6 +18,10 @@ import (
 // usually start within this time of each other.
 const GracePeriod = time.Minute
 
+// maxNilHeights is the number of heights in a row in which a working validator can precommit only nil. It does so when
+// a faulty proposer delays its block.
+const maxNilHeights = 10
+
 // Tracker follows the precommits of all validators. It is not safe for concurrent use.
 type Tracker struct {
 	network   types.Hash
@@ -45,6 +49,7 @@ type voter struct {
 	precommits [2]types.Vote
 	settled    position // no precommit up to this one is awaited
 	onTime     uint64   // height of the newest precommit that was on time
+	forBlock   uint64   // height of the newest precommit that was not for nil
 }
 
 type position struct {
@@ -74,6 +79,10 @@ func (t *Tracker) Observe(precommit *types.Vote) {
 	v.settle(at)
 	if precommit.Height > t.overdue {
 		v.onTime = max(v.onTime, precommit.Height)
+	}
+
+	if !precommit.Block.IsZero() {
+		v.forBlock = max(v.forBlock, precommit.Height)
 	}
 
 	stored := &v.precommits[precommit.Height%2]
@@ -107,6 +116,7 @@ func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, n
 		v := t.voters[s.Validator]
 		v.settle(position{c.Height, c.Round})
 		v.onTime = max(v.onTime, c.Height)
+		v.forBlock = max(v.forBlock, c.Height)
 		t.voters[s.Validator] = v
 	}
 }
@@ -135,6 +145,7 @@ func (t *Tracker) setValidators(validators *types.ValidatorSet, height uint64) {
 		if t.validators == nil || !contains(t.validators, validator.Key) {
 			v := t.voters[validator.Key]
 			v.settle(position{height: height - 1})
+			v.forBlock = max(v.forBlock, height-1)
 			t.voters[validator.Key] = v
 		}
 	}
@@ -181,10 +192,12 @@ func (t *Tracker) Validators() []types.Validator {
 	return t.validators.List()
 }
 
-// IsOnTime reports whether a validator has no overdue precommit.
+// IsOnTime reports whether a validator has no overdue precommit, and does not precommit only nil.
 func (t *Tracker) IsOnTime(key types.PublicKey, now time.Time) bool {
 	t.expire(now)
-	return t.voters[key].settled.height >= t.overdue
+
+	v := t.voters[key]
+	return v.settled.height >= t.overdue && v.forBlock >= t.overdue-min(t.overdue, maxNilHeights)
 }
 
 // IsExpected reports whether the precommit of a validator for the newest block is missing, and the validator is on

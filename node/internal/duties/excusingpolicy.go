@@ -1,15 +1,16 @@
 package duties
 
 import (
+	"math/bits"
 	"time"
 
 	"github.com/posnet/posnet/node/internal/attendance"
 	"github.com/posnet/posnet/node/types"
 )
 
-// waitBackoff is how long a proposer does not wait for precommits after it has waited in vain. It limits what a
-// validator can cost that is always almost on time.
-const waitBackoff = time.Minute
+// maxWaitPeriod is the number of blocks between two waits for a change that stays unconfirmed. Proposers wait in its
+// blocks 1, 2, 4 and so on, up to this. So a validator that is always almost on time costs little.
+const maxWaitPeriod = 128
 
 // excusingPolicy is the signersPolicy of protocol version 3. The proposer excuses the validators whose precommits are on
 // their way, and those in a grace period. It waits only for precommits without which new weights have no quorum.
@@ -17,8 +18,9 @@ type excusingPolicy struct {
 	*Config
 	attendance *attendance.Tracker
 
-	hasWaited  bool      // at this height
-	noWaitTill time.Time // see waitBackoff
+	// unconfirmed is the number of newest blocks that have made a change wait. All nodes count alike, so that the
+	// waits do not grow with the number of proposers.
+	unconfirmed uint64
 }
 
 func (p *excusingPolicy) complete(r *types.Record) {
@@ -30,19 +32,16 @@ func (p *excusingPolicy) complete(r *types.Record) {
 			r.Excused = append(r.Excused, v.Key)
 		}
 	}
-
-	if p.hasWaited && p.attendance.TimeLeft(now) == 0 {
-		p.noWaitTill = now.Add(waitBackoff)
-	}
 }
 
 func (p *excusingPolicy) wait() time.Duration {
+	isDue := bits.OnesCount64(p.unconfirmed) == 1 || p.unconfirmed%maxWaitPeriod == 0
+
 	left := p.longestWait()
-	if left == 0 || p.Clock.Now().Before(p.noWaitTill) || !p.lacksNeededPrecommit() {
+	if left == 0 || !isDue || !p.lacksNeededPrecommit() {
 		return 0
 	}
 
-	p.hasWaited = true
 	return left
 }
 
@@ -57,14 +56,19 @@ func (p *excusingPolicy) lacksNeededPrecommit() bool {
 }
 
 func (p *excusingPolicy) longestWait() time.Duration {
-	if p.Chain.State().Staking().Awaited() == nil {
+	if p.unconfirmed == 0 {
 		return 0
 	}
 
 	return p.attendance.TimeLeft(p.Clock.Now())
 }
 
-func (p *excusingPolicy) onCommit(*types.Block) { p.hasWaited = false }
+func (p *excusingPolicy) onCommit(*types.Block) {
+	p.unconfirmed++
+	if p.Chain.State().Staking().Awaited() == nil {
+		p.unconfirmed = 0
+	}
+}
 
 func (p *excusingPolicy) isConnected(key types.PublicKey) bool {
 	return key == p.Self || p.Peers.Get(key).Connected
