@@ -135,7 +135,9 @@ func randomSelective(w *Simulation) selective {
 		a.late = Range{0, 1500 * time.Millisecond}.pick(rng)
 	}
 	if rng.IntN(2) == 0 {
-		a.omitted = 1<<rng.IntN(len(w.nodes)) | 1<<rng.IntN(len(w.nodes))
+		for range 2 {
+			a.omitted |= 1 << rng.IntN(len(w.nodes))
+		}
 		a.omittedFrom = w.reference.height() + rng.Uint64N(8)
 	}
 	a.useless = rng.IntN(6) == 0

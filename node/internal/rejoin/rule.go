@@ -157,13 +157,13 @@ func (r *Rule) unproven(h Height) []types.PublicKey {
 	})
 }
 
-func (r *Rule) hasWaited(timeouts time.Duration, now time.Time) bool {
-	return !r.witnessedAt.IsZero() && now.Sub(r.witnessedAt) >= timeouts*r.config.ProposeTimeout
+func (r *Rule) hasWaited(timeouts int, now time.Time) bool {
+	return !r.witnessedAt.IsZero() && now.Sub(r.witnessedAt) >= time.Duration(timeouts)*r.config.ProposeTimeout
 }
 
 // skipTimeouts returns the number of propose timeouts before the validator skips rounds. Meanwhile peers return its
 // lock, or decide.
-func (r *Rule) skipTimeouts(h Height) time.Duration {
+func (r *Rule) skipTimeouts(h Height) int {
 	if isQuorumWithout(h.Validators, r.config.Self) {
 		return stallTimeouts
 	}
