@@ -69,6 +69,8 @@ func TestUndecodableObjects(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	// Some of these rules read fields of the status.
+	unstructured.RemoveNestedField(version, "schema", "openAPIV3Schema", "x-kubernetes-validations")
 	r.kubectlApply(lenient)
 
 	const invalid = singleValidator + idleBuilder + `  template:
