@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/posnet/posnet/node/internal/index"
@@ -12,24 +13,18 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// startIndex returns an index of the blocks that are added from now on. It has them when Wait returns.
-func startIndex(t *testing.T, f *fakeBackend) (x *index.Index, stop func()) {
-	x, err := index.Open(types.Hash{}, f, store.NewMemory().Store)
-	if err != nil {
-		t.Fatal(err)
-	}
-
+// fillIndex runs an index until it has all blocks. The fake backend must not change meanwhile.
+func fillIndex(t *testing.T, x *index.Index) {
 	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		x.Run(ctx, slog.New(slog.DiscardHandler))
-	}()
+	var running sync.WaitGroup
+	running.Go(func() { x.Run(ctx, slog.New(slog.DiscardHandler)) })
 
-	return x, func() {
-		cancel()
-		<-done
+	if err := x.Wait(ctx); err != nil {
+		t.Error(err)
 	}
+
+	cancel()
+	running.Wait()
 }
 
 func TestStreamReadsOnlyBlocksOfItsAccount(t *testing.T) {
@@ -40,7 +35,11 @@ func TestStreamReadsOnlyBlocksOfItsAccount(t *testing.T) {
 	want := []uint64{1, 100, 101, 102, 700, 1024, 1025, indexed, indexed + 1}
 
 	f := &observedBackend{fakeBackend: newFakeBackend()}
-	x, stop := startIndex(t, f.fakeBackend)
+	x, err := index.Open(types.Hash{}, f.fakeBackend, store.NewMemory().Store)
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	for height := uint64(1); height <= indexed+unindexed; height++ {
 		if slices.Contains(want, height) {
 			f.pool = []*types.Record{payment}
@@ -48,10 +47,7 @@ func TestStreamReadsOnlyBlocksOfItsAccount(t *testing.T) {
 		f.commit()
 
 		if height == indexed {
-			if err := x.Wait(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-			stop()
+			fillIndex(t, x)
 		}
 	}
 

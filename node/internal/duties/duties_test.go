@@ -178,7 +178,7 @@ func TestRequestedBlockIsPaced(t *testing.T) {
 			t.Fatalf("at once: needed %v, due %v", d.NeedsBlock(), d.IsBlockDue())
 		}
 
-		parttest.Wait(Pace)
+		n.Wait(Pace)
 		if !d.IsBlockDue() {
 			t.Error("the block is not due")
 		}

@@ -36,9 +36,9 @@ func TestStuckMainLoop(t *testing.T) {
 			}
 		}
 
-		parttest.Wait(StuckUnreadyAfter + time.Second)
+		n.Wait(StuckUnreadyAfter + time.Second)
 		expect(true, false)
-		parttest.Wait(StuckDeadAfter)
+		n.Wait(StuckDeadAfter)
 		expect(false, false)
 		m.Beat()
 		expect(true, true)
@@ -70,7 +70,7 @@ func TestStallIsLoggedAtGrowingIntervals(t *testing.T) {
 		}
 
 		for i, want := range []int{1, 2, 2, 3} {
-			parttest.Wait(admission.StallTimeout)
+			n.Wait(admission.StallTimeout)
 			l.Check()
 			if lines := n.Logged("no block was committed"); lines != want {
 				t.Fatalf("%d lines after %d timeouts, want %d", lines, i+1, want)

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"log/slog"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -41,8 +42,9 @@ type Node struct {
 	Sent   []Message
 	Events []consensus.Event // for the core
 
-	t   *testing.T
-	log bytes.Buffer
+	t        *testing.T
+	log      bytes.Buffer
+	mainLoop sync.Mutex // held by the test, except in Wait
 }
 
 // Message is a message that the node has sent.
@@ -56,13 +58,19 @@ type Message struct {
 func Run(t *testing.T, test func(t *testing.T, n *Node)) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(testchain.GenesisTime.Std()) + time.Hour)
-		test(t, newNode(t))
+
+		n := newNode(t)
+		n.mainLoop.Lock()
+		defer n.mainLoop.Unlock()
+
+		test(t, n)
 	})
 }
 
 func newNode(t *testing.T) *Node {
 	g := testchain.StakingGenesis()
-	n := &Node{Self: Key("alice"), Forged: testchain.New(g), Data: store.NewMemory(), Clock: clock.System{}, t: t}
+	n := &Node{Self: Key("alice"), Forged: testchain.New(g), Data: store.NewMemory(), t: t}
+	n.Clock = serialClock{mainLoop: &n.mainLoop}
 	n.Logger = slog.New(slog.NewTextHandler(&n.log, nil))
 	n.Peers = peers.NewTracker(n.Clock)
 
@@ -92,9 +100,27 @@ func newNode(t *testing.T) *Node {
 func Key(name string) types.PublicKey { return testchain.Key(name).Public() }
 
 // Wait advances the virtual time, and lets the timers finish.
-func Wait(d time.Duration) {
+func (n *Node) Wait(d time.Duration) {
+	n.mainLoop.Unlock()
+	defer n.mainLoop.Lock()
+
 	time.Sleep(d)
 	synctest.Wait()
+}
+
+// serialClock runs each timer as a turn of the main loop.
+type serialClock struct {
+	clock.System
+	mainLoop *sync.Mutex
+}
+
+func (c serialClock) AfterFunc(d time.Duration, call func()) clock.Timer {
+	return c.System.AfterFunc(d, func() {
+		c.mainLoop.Lock()
+		defer c.mainLoop.Unlock()
+
+		call()
+	})
 }
 
 // Must ends the test after an error.
