@@ -77,6 +77,19 @@ func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 	return []consensus.Event{consensus.MessageReceived{Message: types.AssumeVerified(message)}}
 }
 
+// skipToFloor makes a validator skip rounds although the core asks for no vote. That happens if peers have returned
+// its earlier votes of the current round.
+func (e *Engine) skipToFloor() {
+	a, ok := e.voting.PrevoteAtFloor()
+	if step := e.core.CurrentStep(); !ok || step != consensus.StepPrevote && step != consensus.StepPrecommit {
+		return
+	}
+
+	for _, event := range e.sign(a) {
+		e.step(event)
+	}
+}
+
 // sendMessage sends a message of consensus to a peer, or to all if the key is zero.
 func (e *Engine) sendMessage(to types.PublicKey, message any) {
 	send := func(kind p2p.Kind, payload []byte) {

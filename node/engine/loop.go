@@ -119,6 +119,7 @@ func (e *Engine) tick() {
 	e.clockCheck.Check(e.chain.Head().Time)
 	e.duties.Tick()
 	e.voting.RequestBlock()
+	e.skipToFloor()
 	e.builder.Evaluate(false) // the next second has room for more unsigned records
 }
 

@@ -140,7 +140,7 @@ func (w *Simulation) checkSettled(expired map[types.PublicKey]bool) error {
 		}
 
 		v, isValidator := pools.Validator(n.key)
-		if v.Status == staking.Jailed {
+		if v.Status == staking.Jailed && v.Own+v.Delegated > 0 { // a pool that is slashed to zero cannot return
 			return fmt.Errorf("%s is still jailed", n.name)
 		}
 		if s, _ := p.engine.Backend().Status(context.Background()); isValidator && !s.Voting {

@@ -73,8 +73,20 @@ func (g *Guard) KeepAboveFloor(a consensus.Sign) (replacement consensus.Sign, ok
 		return a, true
 	}
 
-	prevote := &types.Vote{Kind: types.Prevote, Height: g.Chain.Next().Height, Round: floor.Round}
-	return consensus.Sign{Message: prevote}, !g.Signer.HasReached(floor.Round)
+	return g.PrevoteAtFloor()
+}
+
+// PrevoteAtFloor returns the prevote that takes this validator to its floor, unless it has none or is there.
+func (g *Guard) PrevoteAtFloor() (a consensus.Sign, ok bool) {
+	next := g.Chain.Next()
+	floor := g.Signer.Floor()
+
+	_, isValidator := next.Validators.Find(g.Self)
+	if floor.Height == 0 || !isValidator || g.Signer.HasReached(floor.Round) {
+		return a, false
+	}
+
+	return consensus.Sign{Message: &types.Vote{Kind: types.Prevote, Height: next.Height, Round: floor.Round}}, true
 }
 
 // RequestBlock asks the other validators for the next block if this one cannot vote without it.
