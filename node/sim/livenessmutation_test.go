@@ -39,7 +39,7 @@ var livenessMutations = map[string]livenessMutation{
 		protocol:  2,
 		edit:      sourceEdit{"../internal/duties/waitingpolicy.go", "p.attendance.EndGrace(b.Header.Time.Std())", ""},
 		want:      "the blocks of outsiders count for the uptime",
-		firstSeed: 3,
+		firstSeed: 8,
 	},
 	"no_timeout_for_skipped_rounds": {
 		edit: sourceEdit{"../consensus/round.go", "if highest > c.round &&", "if highest < -1 &&"},
