@@ -143,20 +143,25 @@ func (c *Client) OnDisconnect(peer types.PublicKey) {
 // fail to deliver.
 func (c *Client) choosePeer() (types.PublicKey, bool) {
 	list := c.Peers.Connected()
-	var fallback *peers.Peer
+	var fallback, guess *peers.Peer
 	c.nextPeer++
 	for i := range list {
 		p := &list[(c.nextPeer+i)%len(list)]
 		if !c.mayHaveNextBlock(p) {
 			continue
 		}
-		if p.BlocksFailedAt.IsZero() {
+		switch {
+		case p.BlocksFailedAt.IsZero() && p.Height > c.Chain.Height():
 			return p.Key, true
-		}
-		if c.Clock.Now().Sub(p.BlocksFailedAt) >= peerRetryDelay {
+		case p.BlocksFailedAt.IsZero():
+			guess = cmp.Or(guess, p)
+		case c.Clock.Now().Sub(p.BlocksFailedAt) >= peerRetryDelay:
 			fallback = p
 		}
 	}
+
+	// A peer that announces nothing never fails, so it must not keep the others from their retry.
+	fallback = cmp.Or(fallback, guess)
 	if fallback == nil {
 		return types.PublicKey{}, false
 	}

@@ -211,6 +211,18 @@ func TestHedgeDoesNotStallTheFirstPeer(t *testing.T) {
 	})
 }
 
+func TestFailedPeerIsRetriedBeforeOneWithoutBlocks(t *testing.T) {
+	run(t, 2, 0, func(f *fixture) {
+		f.blockMissing = true
+		f.Peers.Report(peer(1), &peers.Status{Height: 6})
+		f.Peers.BlocksFailed(peer(1))
+
+		f.wait(peerRetryDelay)
+		f.Poll()
+		f.expectRequests(request{peer(1), 1})
+	})
+}
+
 func TestRequestTimeout(t *testing.T) {
 	run(t, 2, nearGap+1, func(f *fixture) {
 		f.Poll()
