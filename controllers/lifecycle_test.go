@@ -174,7 +174,7 @@ func TestStatusWriteRate(t *testing.T) {
 func testStatusWriteRate(t *testing.T, staking string) {
 	t.Parallel()
 	const interval = 10 * time.Second
-	// alice stays a quorum, whoever wins the rewards.
+	// The rewards are too small to take the quorum from alice.
 	const validators = "  validators: [{name: alice, stake: 70000}, {name: bob, stake: 30000}]\n"
 
 	r := newEnvWithoutOperator(t)

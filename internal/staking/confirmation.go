@@ -82,7 +82,7 @@ func (s *State) SameMember(before, after types.Validator) bool {
 func (s *State) isEpochDue() bool { return s.openEpoch <= s.height }
 
 // waits reports whether a validator wants another weight than it has in a set with a total weight. The only
-// member cannot leave, whoever signs, so it does not wait for that.
+// member cannot leave with any signers, so it does not wait for that.
 func (v *validator) waits(weight, total uint64) bool {
 	return v.wanted() != weight && (v.wanted() > 0 || weight < total)
 }

@@ -42,8 +42,13 @@ func (s *Scenario) newEngineNodes() []Node {
 	for i, key := range s.Keys {
 		first := s.nodesOf(key)[0] // twins have the same keys
 		c := &config.Config{
-			Name:      fmt.Sprint("n", i),
-			Builder:   config.Builder{When: cmp.Or(s.Engines.rule, buildOnDemand), Interval: config.Duration(builderInterval), MaxRecords: maxBlockRecords, MaxBytes: types.MaxBlockBytes},
+			Name: fmt.Sprint("n", i),
+			Builder: config.Builder{
+				When:       cmp.Or(s.Engines.rule, buildOnDemand),
+				Interval:   config.Duration(builderInterval),
+				MaxRecords: maxBlockRecords,
+				MaxBytes:   types.MaxBlockBytes,
+			},
 			Consensus: config.Consensus{MinBlockInterval: config.Duration(s.Interval), ProposeTimeout: config.Duration(s.ProposeTimeout)},
 			Storage:   config.Storage{KeepBlocks: s.Engines.KeepBlocks},
 		}

@@ -18,8 +18,8 @@ type excusingPolicy struct {
 	*Config
 	attendance *attendance.Tracker
 
-	// unconfirmed is the number of newest blocks that have made a change wait. All nodes count alike, so that the
-	// waits do not grow with the number of proposers.
+	// unconfirmed is the number of newest blocks that have made a change wait. Nodes that have committed each of
+	// them count alike, so the waits do not grow with the number of proposers.
 	unconfirmed uint64
 }
 
