@@ -38,6 +38,7 @@ type heightState struct {
 
 	lockedBlock  types.Hash // lockedValue of the paper
 	lockedRound  int64
+	lockReturned bool           // the lock is known only from a precommit that a peer has returned
 	validBlock   *proposedBlock // validValue of the paper
 	validRound   int64
 	polBlock     types.Hash // block with a quorum of prevotes (proof of lock, POL)
@@ -107,7 +108,7 @@ func (c *Core) dispatch(event Event) {
 // advance applies the rules until none applies. Each returns whether it changed something.
 func (c *Core) advance() {
 	for c.tryDecide() || c.tryStartHeight() || c.trySkipRound() || c.tryEndRestartDelay() ||
-		c.tryPrevote() || c.tryPrecommit() || c.tryValidBlock() || c.tryNextRound() {
+		c.tryReleaseReturnedLock() || c.tryPrevote() || c.tryPrecommit() || c.tryValidBlock() || c.tryNextRound() {
 	}
 	c.tryAnnounce()
 }

@@ -33,6 +33,7 @@ func (c *Core) beginHeight(e NewHeight) {
 	for _, own := range e.Restored {
 		c.onMessage(own)
 	}
+	c.lockReturned = false // these are from the disk
 	for _, early := range c.nextHeightMessages.take(e.Height) {
 		c.onMessage(early)
 	}

@@ -102,7 +102,7 @@ func (c *Core) restoreOwnVote(v *types.Vote) {
 	}
 	if v.Kind == types.Precommit && !v.Block.IsZero() && round > c.lockedRound {
 		c.getOrCreateRound(round)
-		c.lockedBlock, c.lockedRound = v.Block, round
+		c.lockedBlock, c.lockedRound, c.lockReturned = v.Block, round, true
 	}
 }
 

@@ -182,6 +182,35 @@ func TestWipedValidatorDoesNotRepeatItsVote(t *testing.T) {
 	})
 }
 
+// A peer returns the precommit of the wiped validator, but half of the prevotes behind it are gone.
+func TestLockWithoutItsPrevotesDoesNotHalt(t *testing.T) {
+	withAndWithoutStaking(t, fourEqual, func(t *testing.T, w *testCluster) {
+		w.startAll()
+		w.commitBlocks(3, 0, 1, 2, 3)
+
+		for _, n := range w.nodes {
+			n.links.setDropMessage(func(to *testNode, kind p2p.Kind, payload []byte) bool {
+				if kind != p2p.KindVote {
+					return false
+				}
+				v, err := types.DecodeVote(payload)
+				return err == nil && v.Kind == types.Prevote && to.index != 1
+			})
+		}
+		w.mint(0, openAccount(t, 1), 1)
+		advanceTime(200 * time.Millisecond) // only node 1 precommits
+
+		w.stop(3)
+		w.wipe(1)
+		for _, n := range w.nodes {
+			n.links.setDropMessage(nil)
+		}
+
+		w.waitHeight(4, 0, 1, 2)
+		w.expectNoConflict(1)
+	})
+}
+
 // Skipping rounds starts no height.
 func TestIdleChainWithoutStakingStaysIdleAfterAWipe(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {

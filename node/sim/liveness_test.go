@@ -17,10 +17,6 @@ var (
 func TestLiveness(t *testing.T) {
 	seeds := cmp.Or(*livenessSeeds, suitetest.ByTier(6, 40))
 
-	// The seeds are fixed in both tiers, because about one in a thousand finds the halt after a lost lock that
-	// docs/protocol.md describes. With staking, 1431 and 2099 do.
-	t.Setenv(suitetest.SeedVariable, "")
-
 	t.Run("weights", func(t *testing.T) {
 		testSeeds(t, seeds, func(seed, _ uint64) *Scenario { return livenessScenario(seed, false) })
 	})
