@@ -12,8 +12,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 programs=(kube-apiserver etcd kube-controller-manager)
 packages=(kubernetes-server=1.34.3 etcd=3.4.16)
 
-# The name contains the versions, so that a change of them fetches the packages again.
-conda_dir=${XDG_CACHE_HOME:-$HOME/.cache}/posnet/$(IFS=_ && echo "${packages[*]//=/-}")
+source "$here/conda.sh"
+conda_dir=$(conda_bin "${packages[@]}")
 source_dir=${KIND_NODE_CACHE:-$HOME/.cache/kind-node}
 
 envtest_dir=${XDG_DATA_HOME:-$HOME/.local/share}/kubebuilder-envtest/k8s
@@ -29,7 +29,7 @@ locate() {
   done
 
   for path in "${KUBEBUILDER_ASSETS:+$KUBEBUILDER_ASSETS/$1}" "$(command -v "$1")" \
-    "$conda_dir/bin/$1" "$source_dir/bin/$1" "$newest_envtest"; do
+    "$conda_dir/$1" "$source_dir/bin/$1" "$newest_envtest"; do
     if [ -f "$path" ] && [ -x "$path" ]; then
       echo "$path"
       return
@@ -47,28 +47,12 @@ missing() {
   echo "${names[*]:-}"
 }
 
-has_micromamba() { command -v micromamba >/dev/null; }
-
 plan() {
   if has_micromamba; then
     echo "fetch $(missing) from conda-forge (${packages[*]})"
   else
     echo "compile $(missing) (about 6 minutes on 2 cores; with micromamba, they are fetched instead)"
   fi
-}
-
-# Tests of several packages may run this script concurrently. Each installs into a directory of its own and then
-# publishes a link to it, so that none sees half an installation.
-fetch() {
-  local prefix
-  mkdir -p "$conda_dir"
-  prefix=$(mktemp -d "$conda_dir/install.XXXXXX")
-
-  if ! micromamba create --yes --quiet --prefix "$prefix/env" --override-channels --channel conda-forge "${packages[@]}"; then
-    rm -rf "$prefix"
-    return 1
-  fi
-  ln -s "$prefix/env/bin" "$conda_dir" 2>/dev/null || rm -rf "$prefix"
 }
 
 if [ "${1:-}" = plan ]; then
@@ -78,9 +62,7 @@ fi
 
 if [ -n "$(missing)" ]; then
   echo "control plane: $(plan)" >&2
-  if has_micromamba; then
-    fetch >&2 || echo "control plane: conda-forge did not provide ${packages[*]}: compiling the programs instead" >&2
-  fi
+  conda_fetch "${packages[@]}" || true
 fi
 
 read -r -a names <<<"$(missing)"

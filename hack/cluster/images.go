@@ -22,8 +22,7 @@ const imagePullTimeout = 5 * time.Minute
 const ownNodeImage = "kind-node:"
 
 // NodeImage returns the node image: that of KIND_NODE_IMAGE, or kind's own if Docker has it or can
-// pull it, or one that hack/kind-node builds. The first build takes about twelve minutes on two
-// cores.
+// pull it, or one that hack/kind-node builds.
 func (h *Host) NodeImage(ctx context.Context) (string, error) {
 	if image := os.Getenv(NodeImageEnv); image != "" {
 		return image, nil
@@ -43,7 +42,7 @@ func (h *Host) NodeImage(ctx context.Context) (string, error) {
 	} else if ctx.Err() != nil {
 		return "", err
 	}
-	h.LogStep("building a node image from source, because none can be pulled (12 min on two cores, once)")
+	h.LogStep("building a node image, because none can be pulled (5 to 25 min on two cores, once)")
 	if err := h.run(ctx, build); err != nil {
 		return "", fmt.Errorf("build a node image (%s selects an existing one): %w", NodeImageEnv, err)
 	}

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds a kind node image from Go modules and Debian packages, without a container registry.
+# Builds a kind node image from Go modules and Debian packages, without a container registry. If micromamba is
+# installed, Kubernetes comes from conda-forge, in an older version.
 #
 #   build.sh                 builds the image and prints its tag on the last line
 #   build.sh programs NAME…  builds etcd or programs of Kubernetes, such as kube-apiserver, into bin of the cache
@@ -13,9 +14,19 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=${KIND_NODE_CACHE:-$HOME/.cache/kind-node}
 bin=$cache/bin
-kube=v1.36.3
 kind=v0.33.0
+source_version=v1.36.3
+conda_version=1.34.3
+conda_packages=(kubernetes-{server,node,client}=$conda_version)
+
+source "$here/../conda.sh"
+if has_micromamba; then
+  kube=v$conda_version
+else
+  kube=$source_version
+fi
 tag=kind-node:$kube
+
 [ "${1:-}" = tag ] && { echo "$tag"; exit 0; }
 [ "${1:-}" = control-plane ] && exec bash "$here/../control-plane.sh"
 mkdir -p "$bin"
@@ -46,7 +57,7 @@ go_build() {
 }
 
 version=k8s.io/component-base/version
-stamp="-X $version.gitVersion=$kube -X $version.gitMajor=1 -X $version.gitMinor=36 -X $version.gitTreeState=clean"
+stamp="-X $version.gitVersion=$source_version -X $version.gitMajor=1 -X $version.gitMinor=36 -X $version.gitTreeState=clean"
 kubernetes() { go_build kubernetes "$stamp" "" "${@/#/k8s.io/kubernetes/cmd/}"; }
 
 if [ "${1:-}" = programs ]; then
@@ -67,16 +78,27 @@ if ! docker image inspect "$tag" >/dev/null 2>&1; then
   done
 fi
 
+if has_micromamba; then
+  log "fetching Kubernetes $kube from conda-forge"
+  conda_fetch "${conda_packages[@]}" || { log "cannot fetch Kubernetes: run $0 without micromamba in the PATH to compile it"; exit 1; }
+  kube_bin=$(conda_bin "${conda_packages[@]}")
+  [ -e "$bin/kubectl" ] || cp "$kube_bin/kubectl" "$bin/"
+else
+  kubernetes kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubeadm kubectl
+  kube_bin=$bin
+fi
+
 go_build etcd "" "" .
-kubernetes kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubeadm kubectl
 go_build containerd "" "no_btrfs no_devmapper no_zfs no_aufs" \
   github.com/containerd/containerd/v2/cmd/{containerd,containerd-shim-runc-v2,ctr}
 plugins=github.com/containernetworking/plugins/plugins
 go_build cni "" "" $plugins/ipam/host-local $plugins/main/{loopback,bridge,ptp} $plugins/meta/portmap
-go_build coredns "" "" github.com/coredns/coredns
-go_build local-path "" "" github.com/rancher/local-path-provisioner
+go_build addons "" "" ./coredns github.com/rancher/local-path-provisioner
 
 docker image inspect "$tag" >/dev/null 2>&1 && { echo "$tag"; exit 0; }
+
+# image_of COMPONENT prints the name of the image that kubeadm expects.
+image_of() { "$kube_bin/kubeadm" config images list --kubernetes-version "$kube" | grep "/$1:"; }
 
 # --- Debian packages of the node -------------------------------------------
 root=$cache/root
@@ -89,14 +111,15 @@ debootstrap --variant=minbase --include=systemd,dbus,conntrack,iptables,nftables
 files=$(cd "$here/modules/kind" && go mod download -json sigs.k8s.io/kind@$kind | jq -r .Dir)/images/base/files
 cp -r --no-preserve=mode,ownership "$files/." "$root/"
 chmod 755 "$root"/usr/local/bin/* "$root"/kind/bin/*
-install -m 755 "$bin"/{kubelet,kubeadm,kubectl} "$root/usr/bin/"
+install -m 755 "$kube_bin"/{kubelet,kubeadm,kubectl} "$root/usr/bin/"
 install -m 755 "$bin"/{containerd,containerd-shim-runc-v2,ctr} "$root/usr/local/bin/"
 mkdir -p "$root/opt/cni/bin" "$root/etc/cni/net.d" "$root/etc/kubernetes/manifests" "$root/kind/manifests"
 install -m 755 "$bin"/{host-local,loopback,bridge,ptp,portmap} "$root/opt/cni/bin/"
 cp "$here/bridge.conflist" "$root/etc/cni/net.d/10-bridge.conflist"
 cp "$here/storage.yaml" "$root/kind/manifests/default-storage.yaml"
 echo "$kube" >"$root/kind/version"
-sed -i 's#pause:3.10"#pause:3.10.2"#; s#restrict_oom_score_adj = false#restrict_oom_score_adj = true#' "$root/etc/containerd/config.toml"
+sed -i -e "s#registry.k8s.io/pause:[0-9.]*#$(image_of pause)#" \
+  -e 's#restrict_oom_score_adj = false#restrict_oom_score_adj = true#' "$root/etc/containerd/config.toml"
 echo "ReadKMsg=no" >>"$root/etc/systemd/journald.conf"
 rm -f "$root"/lib/systemd/system/multi-user.target.wants/* "$root"/etc/systemd/system/*.wants/* \
   "$root"/lib/systemd/system/local-fs.target.wants/* "$root"/lib/systemd/system/sockets.target.wants/*udev* \
@@ -125,14 +148,17 @@ context() { # context NAME BINARY... copies the binaries to a directory and prin
   rm -rf "$dir"
   mkdir -p "$dir/usr/local/bin" "$dir/tmp"
   [ $# -eq 0 ] || cp "$@" "$dir/usr/local/bin/"
+
+  # The programs of conda-forge are position-independent, and need the loader.
+  install -D "$root/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2" "$dir/lib64/ld-linux-x86-64.so.2"
   echo "$dir"
 }
 for component in kube-apiserver kube-controller-manager kube-scheduler; do
-  image registry.k8s.io/$component:$kube "$(context $component "$bin/$component")"
+  image "$(image_of $component)" "$(context $component "$kube_bin/$component")"
 done
-image registry.k8s.io/etcd:3.6.8-0 "$(context etcd "$bin/etcd")"
+image "$(image_of etcd)" "$(context etcd "$bin/etcd")"
 dir=$(context coredns); cp "$bin/coredns" "$dir/coredns"
-image registry.k8s.io/coredns/coredns:v1.14.2 "$dir" 'ENTRYPOINT ["/coredns"]'
+image "$(image_of coredns)" "$dir" 'ENTRYPOINT ["/coredns"]'
 dir=$(context local-path-provisioner "$bin/local-path-provisioner")
 image local-path-provisioner:v0.0.30 "$dir" 'ENTRYPOINT ["local-path-provisioner"]'
 dir=$(context busybox); mkdir -p "$dir/bin"; cp "$root/bin/busybox" "$dir/bin/"
@@ -140,9 +166,9 @@ for applet in sh mkdir rm chmod ls cat sleep nc wget ping; do ln -s busybox "$di
 image busybox:local "$dir" 'CMD ["sh"]'
 dir=$(context pause)
 (cd "$here/modules/pause" && go build -trimpath -ldflags "-s -w" -o "$dir/usr/local/bin/pause" .)
-image registry.k8s.io/pause:3.10.2 "$dir" 'ENTRYPOINT ["pause"]'
+image "$(image_of pause)" "$dir" 'ENTRYPOINT ["pause"]'
 # kube-proxy needs iptables and nftables with their extensions and shared libraries.
-dir=$(context kube-proxy "$bin/kube-proxy")
+dir=$(context kube-proxy "$kube_bin/kube-proxy")
 mkdir -p "$dir/run"
 for file in /usr/sbin/{xtables-nft-multi,xtables-legacy-multi,conntrack,nft} $(cd "$root" && find usr/lib/x86_64-linux-gnu/xtables -name '*.so' -printf '/%p '); do
   install -D "$root$file" "$dir$file"
@@ -151,7 +177,7 @@ done | sort -u | while read -r lib; do install -D "$root$lib" "$dir$lib"; done
 for link in iptables iptables-save iptables-restore ip6tables ip6tables-save ip6tables-restore; do
   ln -sf xtables-nft-multi "$dir/usr/sbin/$link"
 done
-image registry.k8s.io/kube-proxy:$kube "$dir"
+image "$(image_of kube-proxy)" "$dir"
 
 # --- import the images into the containerd store, and create the node image ---
 log "importing the images"
