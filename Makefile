@@ -1,9 +1,9 @@
 # Building requires only Go. The checks and tests of JavaScript also need Node and npm.
-# Tools such as controller-gen and golangci-lint are built from
-# hack/tools/go.mod on first use, which takes some minutes. No target installs a system package or starts a daemon.
+# hack/tool.sh fetches or compiles tools such as controller-gen and golangci-lint on first use, which can take some
+# minutes. No target installs a system package or starts a daemon.
 
 GO ?= go
-TOOL = $(GO) tool -modfile=hack/tools/go.mod
+tool = "$$(GO='$(GO)' bash '$(CURDIR)/hack/tool.sh' $(1))"
 KUBECTL ?= kubectl
 CONTAINER_TOOL ?= docker
 
@@ -12,7 +12,7 @@ export CGO_ENABLED := 0
 export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 
 # $(call generate,DIR) writes the generated files below DIR, which contains config and charts.
-generate = $(TOOL) controller-gen object crd rbac:roleName=posnet-operator paths=./api/... paths=./controllers/... \
+generate = $(call tool,controller-gen) object crd rbac:roleName=posnet-operator paths=./api/... paths=./controllers/... \
 	output:object:dir=$(1)/api/v1alpha1 output:crd:dir=$(1)/config/crd/bases output:rbac:dir=$(1)/config/rbac && \
 	$(GO) run ./hack/chart $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas
 
@@ -79,8 +79,8 @@ fmt: ## Format the code.
 lint: $(if $(WITH_JS),lint-js,no-js) ## Check the format and run the linters, including go vet.
 	@unformatted=$$(find . -name node_modules -prune -o -name '*.go' -exec gofmt -l {} +) && test -z "$$unformatted" || \
 	{ echo "not formatted, run make fmt:" "$$unformatted" >&2; exit 1; }
-	$(TOOL) golangci-lint run ./...
-	cd hack/suite && "$$($(GO) tool -C ../.. -modfile=hack/tools/go.mod -n golangci-lint)" run ./...
+	$(call tool,golangci-lint) run ./...
+	cd hack/suite && $(call tool,golangci-lint) run ./...
 	$(GO) vet -C bench ./...
 
 .PHONY: lint-js
@@ -176,7 +176,7 @@ sim: ## Run random networks in the simulator (SEEDS=10000).
 
 .PHONY: sim-twins
 sim-twins: ## Run all Twins scenarios of up to four rounds (takes an hour).
-	$(GO) test ./node/sim -count=1 -timeout 0 -v -run TestTwins -twin-rounds 4
+	POSNET_TEST_FULL=1 $(GO) test ./node/sim -count=1 -timeout 0 -v -run TestTwins -twin-rounds 4
 
 ROUNDS ?= 300
 .PHONY: crash
@@ -262,8 +262,8 @@ release: ## Build the files of a release into dist/release (VERSION=… GORELEAS
 	rm -rf dist/extra
 	mkdir -p dist/extra
 	$(MAKE) npm VERSION=$(VERSION)
-	$(TOOL) helm package charts/posnet --version $(VERSION) --app-version $(VERSION) --destination dist/extra
-	$(call installer,$(TOOL) kustomize build) >dist/extra/install.yaml
+	$(call tool,helm) package charts/posnet --version $(VERSION) --app-version $(VERSION) --destination dist/extra
+	$(call installer,$(call tool,kustomize) build) >dist/extra/install.yaml
 	$(GO) build -C hack/artifacts -o $(CURDIR)/bin/artifacts .
 	bin/artifacts modules
 	$(GORELEASER) release --snapshot --clean --timeout 2h $(GORELEASER_FLAGS)

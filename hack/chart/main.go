@@ -152,13 +152,10 @@ func render(ctx context.Context, chart string, args ...string) ([]document, erro
 	return documents, nil
 }
 
-// toolsModule lists the tools and their versions.
-const toolsModule = "hack/tools/go.mod"
-
 // runTool runs a tool of hack/tools and returns its output.
 func runTool(ctx context.Context, name string, args ...string) (string, error) {
 	if toolPaths[name] == "" {
-		path, err := commandOutput(exec.CommandContext(ctx, "go", "tool", "-modfile="+toolsModule, "-n", name))
+		path, err := commandOutput(exec.CommandContext(ctx, "bash", "hack/tool.sh", name))
 		if err != nil {
 			return "", err
 		}

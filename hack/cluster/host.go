@@ -83,9 +83,9 @@ func (h *Host) Kustomize(ctx context.Context, elements ...string) (string, error
 	return h.runTool(ctx, "kustomize", "build", h.SourcePath(elements...))
 }
 
-// runTool runs a tool of hack/tools, which "go tool" builds if necessary, and returns its output.
+// runTool runs a tool of hack/tools, which hack/tool.sh provides, and returns its output.
 func (h *Host) runTool(ctx context.Context, name string, args ...string) (string, error) {
-	program, err := h.output(ctx, "go", "tool", "-modfile="+h.SourcePath("hack", "tools", "go.mod"), "-n", name)
+	program, err := h.output(ctx, "bash", h.SourcePath("hack", "tool.sh"), name)
 	if err != nil {
 		return "", err
 	}

@@ -11,18 +11,20 @@ import (
 )
 
 // tools generate the files that "make verify" checks, and render the chart for its tests.
-var tools = job{
-	name:       "controller-gen, Helm and kustomize",
-	dir:        ".",
-	buildFlags: []string{"-modfile=hack/tools/go.mod", "-trimpath=false"}, // "go tool" ignores -trimpath
-	packages: []string{
-		"sigs.k8s.io/controller-tools/cmd/controller-gen", "helm.sh/helm/v4/cmd/helm", "sigs.k8s.io/kustomize/kustomize/v5",
-	},
+var tools = []struct{ name, source string }{
+	{"controller-gen", "sigs.k8s.io/controller-tools/cmd/controller-gen"},
+	{"helm", "helm.sh/helm/v4/cmd/helm"},
+	{"kustomize", "sigs.k8s.io/kustomize/kustomize/v5"},
 }
 
 // printPlan prints what has to be fetched or compiled before the tests can run. It does neither.
 func printPlan(ctx context.Context, out io.Writer, s suite) error {
-	jobs := append(slices.Concat(s.stages...), tools)
+	fetchTools, compileTools, err := planTools(ctx)
+	if err != nil {
+		return err
+	}
+
+	jobs := append(slices.Concat(s.stages...), compileTools)
 	steps := make([]string, len(jobs))
 	var wg sync.WaitGroup
 	for i, j := range jobs {
@@ -35,6 +37,7 @@ func printPlan(ctx context.Context, out io.Writer, s suite) error {
 		return fmt.Errorf("hack/control-plane.sh plan: %w", err)
 	}
 	steps = append(steps, strings.TrimSpace(string(controlPlane)))
+	steps = append(steps, fetchTools...)
 
 	if lacksNodeModules(ctx) {
 		steps = append(steps, "fetch the npm packages of hack/page")
@@ -47,6 +50,29 @@ func printPlan(ctx context.Context, out io.Writer, s suite) error {
 	}
 	fmt.Fprintf(out, "Before the tests can run:\n  %s\n", strings.Join(steps, "\n  "))
 	return nil
+}
+
+// planTools returns the steps for the tools that are fetched, and a job with the packages of the others.
+func planTools(ctx context.Context) (fetch []string, compile job, err error) {
+	compile = job{dir: ".", buildFlags: []string{"-modfile=hack/tools/go.mod", "-trimpath=false"}} // "go tool" ignores -trimpath
+
+	var compiled []string
+	for _, tool := range tools {
+		out, err := exec.CommandContext(ctx, "bash", "hack/tool.sh", "plan", tool.name).Output()
+		if err != nil {
+			return nil, job{}, fmt.Errorf("hack/tool.sh plan %s: %w", tool.name, err)
+		}
+
+		if step := strings.TrimSpace(string(out)); step != "compile" {
+			fetch = append(fetch, step)
+			continue
+		}
+		compiled = append(compiled, tool.name)
+		compile.packages = append(compile.packages, tool.source)
+	}
+
+	compile.name = strings.Join(compiled, ", ")
+	return fetch, compile, nil
 }
 
 // planJob returns what a job has to fetch or compile, or an empty string.
