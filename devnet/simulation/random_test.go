@@ -79,7 +79,7 @@ func TestRandomTestsWithLargeRewards(t *testing.T) {
 	t.Parallel()
 
 	n, _ := load(t, "../../config/samples/compounding.yaml")
-	for seed := range uint64(8) {
+	for seed := range suitetest.ByTier[uint64](3, 8) {
 		if verdict, message := simulate(t, n, simulation.RandomTest(n, seed), seed); verdict != v1alpha1.VerdictPassed {
 			t.Errorf("seed %d: %s: %s", seed, verdict, message)
 		}

@@ -104,6 +104,10 @@ func TestDefects(t *testing.T) {
 		"forgotten lock": {"restart", simulation.Options{Defect: sim.ForgottenVotes}, "after another message of the same step"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "lost record" { // the test waits for them until its limit
+				suitetest.FullOnly(t, "large and long simulations")
+			}
+
 			t.Parallel()
 			const maxSeeds = 10
 			for seed := range uint64(maxSeeds) {

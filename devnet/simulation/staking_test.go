@@ -33,6 +33,8 @@ func TestRolloutWithoutQuorum(t *testing.T) {
 
 // A validator that does not return from its restart is excused for an hour, and then counts as down.
 func TestMaintenanceExpires(t *testing.T) {
+	suitetest.FullOnly(t, "large and long simulations")
+
 	t.Parallel()
 	n, test := load(t, "../../config/samples/tests/downtime.yaml")
 	n.Spec.Consensus.MinBlockInterval.Duration = 9 * time.Second

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
@@ -241,6 +242,8 @@ func (n *testNode) openDisk(dir string) {
 
 // State sync between two nodes with disks. The client restarts during the state sync and after it.
 func TestStateSyncOnDisk(t *testing.T) {
+	suitetest.FullOnly(t, "large and long simulations")
+
 	runSynctest(t, func(t *testing.T) {
 		var w *testCluster
 		t.Cleanup(func() { w.nodes[0].data.Close() }) // after the checks of the network

@@ -7,6 +7,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/testchain"
@@ -27,6 +28,9 @@ func TestPolyaUrn(t *testing.T) {
 		{100, 100, 0.0678155, 600},
 	} {
 		t.Run(fmt.Sprint("reward=", c.reward), func(t *testing.T) {
+			if c.reward != 10 {
+				suitetest.FullOnly(t, "large and long simulations")
+			}
 			t.Parallel()
 
 			g := testchain.Genesis(map[string]uint64{"alice": 25, "bob": 75})

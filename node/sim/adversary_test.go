@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -61,6 +62,8 @@ func TestSeedsIncludeFalsePOL(t *testing.T) {
 
 // TestLargestNetwork runs as many validators as are allowed. A tenth are adversaries.
 func TestLargestNetwork(t *testing.T) {
+	suitetest.FullOnly(t, "large and long simulations")
+
 	t.Parallel()
 	rng := seeded(1, 1)
 	s := faultFree(1, 3, types.MaxValidators, nil)

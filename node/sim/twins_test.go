@@ -11,6 +11,8 @@ import (
 
 // TestTwins runs all Twins scenarios with up to a number of rounds, on all cores, until one fails.
 func TestTwins(t *testing.T) {
+	suitetest.FullOnly(t, "large and long simulations")
+
 	var runs atomic.Int64
 	first := twinsRounds()
 	runParallel(2*len(first), func(n int) bool {
@@ -34,7 +36,7 @@ func TestTwins(t *testing.T) {
 // TestLongTwins runs some of the million scenarios of four rounds.
 func TestLongTwins(t *testing.T) {
 	first := suitetest.FirstSeed(t)
-	for n := range uint64(cmp.Or(*longTwins, suitetest.ByTier(100, 500))) {
+	for n := range uint64(cmp.Or(*longTwins, suitetest.ByTier(50, 500))) {
 		c := randomTwins(seeded(first+n, 4), 4)
 		if r, _ := c.Run(nil); r.Err != nil {
 			t.Fatalf("%v: %v", c, r.Err)

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 // hookedFS calls a hook before each write operation.
@@ -200,6 +202,10 @@ func TestDiskFailureEndsTheProcess(t *testing.T) {
 		before uint64 // heights written by a killed process before
 	}{{"full disk", syscall.ENOSPC, 0}, {"broken disk after a kill", syscall.EIO, 2}} {
 		t.Run(tt.name, func(t *testing.T) {
+			if tt.before == 0 {
+				suitetest.FullOnly(t, "a full disk at each write of a new database")
+			}
+
 			t.Parallel()
 			prepared := t.TempDir()
 			if tt.before > 0 {
