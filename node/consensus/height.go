@@ -33,7 +33,7 @@ func (c *Core) beginHeight(e NewHeight) {
 	for _, own := range e.Restored {
 		c.onMessage(own)
 	}
-	c.lockReturned = false // these are from the disk
+	c.lockReturned = false // a restored lock is from this node's disk
 	for _, early := range c.nextHeightMessages.take(e.Height) {
 		c.onMessage(early)
 	}

@@ -1,17 +1,13 @@
 package consensus
 
-import (
-	"slices"
-
-	"github.com/posnet/posnet/node/types"
-)
+import "github.com/posnet/posnet/node/types"
 
 // A validator that has lost its disk learns of its lock when a peer returns its precommit. The block or the quorum of
-// prevotes for it may be lost for good. The validator could then neither convince the others of that block nor vote for
-// another one, and a chain that needs it would halt.
+// prevotes for it may be gone. The validator could then neither propose that block nor vote for another one, and a
+// chain that needs it would halt.
 
-// tryReleaseReturnedLock releases such a lock once the others have shown that its block was not decided. A lock from
-// this node's own disk is never released: that would be unsafe with faulty validators.
+// tryReleaseReturnedLock releases such a lock once the other validators have outvoted it. That is safe while this
+// validator and the faulty ones have less than a third of the stake. A lock from this node's disk is never released.
 func (c *Core) tryReleaseReturnedLock() bool {
 	if !c.lockReturned || c.canJustifyLock() || !c.isLockOutvoted() {
 		return false
@@ -30,16 +26,22 @@ func (c *Core) canJustifyLock() bool {
 	return b != nil && b.status == valid && c.getOrCreateRound(c.lockedRound).prevotes.quorumFor(c.lockedBlock)
 }
 
-// isLockOutvoted reports whether a member of each quorum has prevoted another block after the round of the lock. Had a
-// quorum precommitted the locked block, none of its honest members would have done that.
+// isLockOutvoted reports whether other validators with at least a third of the stake have prevoted another block after
+// the round of the lock. A quorum that had decided the locked block would include one of them, which would be faulty.
 func (c *Core) isLockOutvoted() bool {
-	outvotes := func(b blockStake) bool {
-		return !b.block.IsZero() && b.block != c.lockedBlock && !c.validators.IsQuorum(c.validators.Total()-b.stake)
-	}
-
 	for number, r := range c.rounds {
-		if number > c.lockedRound && slices.ContainsFunc(r.prevotes.blocks, outvotes) {
-			return true
+		for _, b := range r.prevotes.blocks {
+			if number <= c.lockedRound || b.block.IsZero() || b.block == c.lockedBlock {
+				continue
+			}
+
+			others := b.stake
+			if voters := r.prevotes.bitmapFor(b.block); voters.Has(c.selfIndex) {
+				others -= c.validators.At(c.selfIndex).Stake
+			}
+			if !c.validators.IsQuorum(c.validators.Total() - others) {
+				return true
+			}
 		}
 	}
 	return false
