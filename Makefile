@@ -3,7 +3,7 @@
 # minutes. No target installs a system package or starts a daemon.
 
 GO ?= go
-tool = "$$(GO='$(GO)' bash '$(CURDIR)/hack/tool.sh' $(1))"
+tool = PATH="$$($(GO) env GOROOT)/bin:$$PATH" "$$(GO='$(GO)' bash '$(CURDIR)/hack/tool.sh' $(1))"
 KUBECTL ?= kubectl
 CONTAINER_TOOL ?= docker
 

@@ -20,13 +20,15 @@ conda_fetch() {
   [ ! -d "$bin" ] || return 0
   has_micromamba || return 1
 
-  mkdir -p "${bin%/bin}"
-  prefix=$(mktemp -d "${bin%/bin}/install.XXXXXX")
+  mkdir -p "${bin%/bin}" || return 1
+  prefix=$(mktemp -d "${bin%/bin}/install.XXXXXX") || return 1
   if ! micromamba create --yes --quiet --prefix "$prefix/env" --override-channels --channel conda-forge "$@" >&2; then
     echo "conda-forge did not provide $*" >&2
     rm -rf "$prefix"
     return 1
   fi
 
-  ln -s "$prefix/env/bin" "${bin%/bin}" 2>/dev/null || rm -rf "$prefix"
+  # The link is relative, so that the cache can be moved.
+  ln -s "${prefix##*/}/env/bin" "${bin%/bin}" 2>/dev/null || rm -rf "$prefix"
+  [ -d "$bin" ]
 }

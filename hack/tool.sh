@@ -8,7 +8,7 @@
 # versions that may be somewhat older.
 set -euo pipefail
 
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." >/dev/null
 source hack/conda.sh
 
 name=${!#}

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Builds a kind node image from Go modules and Debian packages, without a container registry. If micromamba is
-# installed, Kubernetes comes from conda-forge, in an older version.
+# Builds a kind node image without a container registry. Kubernetes comes from conda-forge if micromamba is
+# installed, and otherwise from its source, in a newer version. The rest comes from Go modules and Debian packages.
 #
 #   build.sh                 builds the image and prints its tag on the last line
 #   build.sh programs NAME…  builds etcd or programs of Kubernetes, such as kube-apiserver, into bin of the cache
 #   build.sh control-plane   the same as hack/control-plane.sh
-#   build.sh tag             prints the tag of the image
+#   build.sh tag             prints the tag of the image, or fails if none is built
 #
 # The results are cached in $KIND_NODE_CACHE (default ~/.cache/kind-node). Delete that directory to
 # rebuild everything. Concurrent runs wait for each other.
@@ -20,14 +20,16 @@ conda_version=1.34.3
 conda_packages=(kubernetes-{server,node,client}=$conda_version)
 
 source "$here/../conda.sh"
-if has_micromamba; then
-  kube=v$conda_version
-else
-  kube=$source_version
-fi
-tag=kind-node:$kube
 
-[ "${1:-}" = tag ] && { echo "$tag"; exit 0; }
+built_tag() {
+  local tag
+  for tag in kind-node:{v$conda_version,$source_version}; do
+    docker image inspect "$tag" >/dev/null 2>&1 && echo "$tag" && return
+  done
+  return 1
+}
+
+[ "${1:-}" = tag ] && { built_tag; exit; }
 [ "${1:-}" = control-plane ] && exec bash "$here/../control-plane.sh"
 mkdir -p "$bin"
 export CGO_ENABLED=0 GOFLAGS=-buildvcs=false
@@ -70,7 +72,7 @@ if [ "${1:-}" = programs ]; then
   exit
 fi
 
-if ! docker image inspect "$tag" >/dev/null 2>&1; then
+if ! built_tag >/dev/null; then
   instead="or set KIND_NODE_IMAGE to an existing image"
   [ "$(id -u)" = 0 ] || { log "installing Debian into the image requires root: run $0 as root, $instead"; exit 1; }
   for need in debootstrap jq; do
@@ -78,15 +80,19 @@ if ! docker image inspect "$tag" >/dev/null 2>&1; then
   done
 fi
 
-if has_micromamba; then
-  log "fetching Kubernetes $kube from conda-forge"
-  conda_fetch "${conda_packages[@]}" || { log "cannot fetch Kubernetes: run $0 without micromamba in the PATH to compile it"; exit 1; }
+if conda_fetch "${conda_packages[@]}"; then
+  kube=v$conda_version
   kube_bin=$(conda_bin "${conda_packages[@]}")
-  [ -e "$bin/kubectl" ] || cp "$kube_bin/kubectl" "$bin/"
 else
   kubernetes kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubeadm kubectl
+  kube=$source_version
   kube_bin=$bin
 fi
+tag=kind-node:$kube
+
+# For hosts without a kubectl.
+mkdir -p "$cache/client"
+ln -sf "$kube_bin/kubectl" "$cache/client/"
 
 go_build etcd "" "" .
 go_build containerd "" "no_btrfs no_devmapper no_zfs no_aufs" \
@@ -95,7 +101,7 @@ plugins=github.com/containernetworking/plugins/plugins
 go_build cni "" "" $plugins/ipam/host-local $plugins/main/{loopback,bridge,ptp} $plugins/meta/portmap
 go_build addons "" "" ./coredns github.com/rancher/local-path-provisioner
 
-docker image inspect "$tag" >/dev/null 2>&1 && { echo "$tag"; exit 0; }
+built_tag && exit 0
 
 # image_of COMPONENT prints the name of the image that kubeadm expects.
 image_of() { "$kube_bin/kubeadm" config images list --kubernetes-version "$kube" | grep "/$1:"; }
