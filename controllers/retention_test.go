@@ -82,6 +82,7 @@ func TestRetainWhileChangesFail(t *testing.T) {
 
 // A chain may have blocks that the operator has not seen.
 func TestRetainUnobservedChain(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("idle", singleValidator+idleBuilder)

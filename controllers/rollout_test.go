@@ -147,6 +147,7 @@ func TestBuilderRuleRollout(t *testing.T) {
 
 // A missing image stops the rollout at the first pod. Reverting the change repairs it.
 func TestRolloutWithMissingImage(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", fourValidators+activeBuilder)
@@ -217,6 +218,7 @@ func TestVolumeExpansion(t *testing.T) {
 
 // A critical validator is only restarted if the manifest allows a pause of the chain.
 func TestRolloutWithQuorumLoss(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", "  validators: [{name: alice, stake: 60}, {name: bob, stake: 20}, {name: carol, stake: 20}]\n  disruption: {allowQuorumLoss: false}\n"+quietBuilder)

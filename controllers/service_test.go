@@ -67,6 +67,7 @@ func TestServiceTypes(t *testing.T) {
 }
 
 func TestForwardTarget(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", singleValidator+"  hibernate: true\n  api: {forwardTo: beta}\n")

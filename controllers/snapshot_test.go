@@ -186,6 +186,7 @@ func TestSnapshotFromFile(t *testing.T) {
 
 // An image with other rules stops a rollout at the first node, and the status names the remedy.
 func TestUnsupportedProtocol(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", twoValidators+idleBuilder)

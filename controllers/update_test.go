@@ -108,6 +108,7 @@ func TestReplaceValidatorKeys(t *testing.T) {
 }
 
 func TestStakeChangeWithoutQuorum(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", twoValidators+activeBuilder)
@@ -265,6 +266,7 @@ func TestRecreateWithNewValidators(t *testing.T) {
 
 // Until a quorum has run, the genesis can change, and a deleted network retains nothing.
 func TestResetBeforeFirstBlock(t *testing.T) {
+	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.kubelet.InjectFaults(faults{MissingImage: upgradedImage})

@@ -34,7 +34,7 @@ func TestScripts(t *testing.T) {
 
 // TestLongScripts runs the scripts testdata/long/*.txtar.
 func TestLongScripts(t *testing.T) {
-	suitetest.FullOnly(t, "scripts with long chains")
+	suitetest.FullOnly(t, "scripts with long chains and simulations")
 	t.Parallel()
 	runScripts(t, "testdata/long")
 }

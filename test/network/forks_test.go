@@ -44,7 +44,7 @@ func TestForksUnderLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	snapshots := map[uint64]*genesis.Snapshot{}
-	for i := range suitetest.ByTier(2, 5) {
+	for i := range suitetest.ByTier(1, 5) {
 		node := original.Nodes[i%len(original.Nodes)]
 		awaitHeight(t, node.Backend().Head()+blocksBefore, node)
 		s, _, err := light.FetchSnapshot(ctx, node.Addresses().API, light.SnapshotOptions{Network: original.Genesis.Network(), MaxBytes: maxState})
