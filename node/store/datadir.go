@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -113,6 +114,8 @@ func checkNoForeignFiles(disk vfs.FS, dir string) error {
 	if err != nil {
 		return fmt.Errorf("storage: cannot read the data directory %s: %w", dir, err)
 	}
+
+	slices.Sort(names) // the error is the same on every file system
 	for _, name := range names {
 		if name != lockFile && name != IdentityFile+tempSuffix && !clutter.Is(name) {
 			return fmt.Errorf("storage: %s is not a posnet data directory and contains other files, such as %q: use an empty or new directory", dir, name)
