@@ -4,8 +4,8 @@
 #   tool.sh NAME       prints the path of a tool, which it fetches or compiles on first use
 #   tool.sh plan NAME  prints "compile", or what it would fetch, or nothing if the host has fetched the tool
 #
-# Each tool takes minutes to compile. If micromamba is installed, those that conda-forge has come from there, in
-# versions that may be somewhat older.
+# Each tool takes minutes to compile. If micromamba is installed, golangci-lint and Helm come from conda-forge, in
+# somewhat older versions.
 set -euo pipefail
 
 cd "$(dirname "$0")/.." >/dev/null
@@ -15,8 +15,7 @@ name=${!#}
 case $name in
 golangci-lint) package=golangci-lint=2.12.2 ;;
 helm) package=kubernetes-helm=4.2.0 ;;
-kustomize) package=kustomize=5.8.1 ;;
-*) package= ;;
+*) package= ;; # conda-forge's kustomize gives a namespace to a ValidatingAdmissionPolicyBinding
 esac
 
 plan() {
