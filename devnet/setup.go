@@ -176,5 +176,6 @@ func (n *Network) checkImmutable(s *networkSetup) error {
 	if err != nil || changes == "" {
 		return err
 	}
-	return fmt.Errorf("%s: %s: revert this, or start a new chain with posnet reset or posnet up --reset", n.options.Source, changes)
+	return fmt.Errorf("%s: %s: revert this, or start a new chain with posnet reset or posnet up --reset; "+
+		"posnet fork keeps the accounts", n.options.Source, changes)
 }

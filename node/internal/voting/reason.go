@@ -62,7 +62,7 @@ func (g *Guard) suspensionReason() string {
 // rejoinReason returns what a validator waits for that has enough witnesses.
 func (g *Guard) rejoinReason() string {
 	const reason = "this validator has no double-sign state: it votes after two more blocks, " +
-		"or else in later rounds within ten propose timeouts"
+		"or after ten propose timeouts without a block"
 
 	unproven := g.rejoin.Unproven(g.rejoinHeight())
 	if len(unproven) == 0 {
