@@ -16,7 +16,8 @@ type checker struct {
 	sent  map[signSlot]map[int]types.Hash
 	locks map[int]types.Vote // the last precommit of each node for a block
 
-	latestClock types.Time // the latest time that an honest node has read from its clock
+	latestClock types.Time               // the latest time that an honest node has read from its clock
+	accused     map[types.PublicKey]bool // by evidence in a block
 
 	// Of equivocation on an order:
 	orderedSignatures map[types.Signature]bool
@@ -26,6 +27,7 @@ type checker struct {
 func newChecker(w *Simulation) *checker {
 	return &checker{
 		w: w, sent: map[signSlot]map[int]types.Hash{}, locks: map[int]types.Vote{},
+		accused:           map[types.PublicKey]bool{},
 		orderedSignatures: map[types.Signature]bool{}, orderedMessages: map[orderedMessage]bool{},
 	}
 }

@@ -101,6 +101,7 @@ func (r *reference) applyStaking(w *Simulation, block *types.Block, minted uint6
 // checkBan checks that evidence in a block is against an adversary, or contains a message that a test has ordered.
 func (c *checker) checkBan(s *types.DoubleSign) {
 	c.w.counts.Banned++
+	c.accused[s.Validator] = true
 
 	isOrdered := c.orderedSignatures[s.First.Signature] || c.orderedSignatures[s.Second.Signature]
 	if node := c.w.nodesOf(s.Validator)[0]; !c.w.byzantine(node) && !isOrdered {
@@ -170,8 +171,9 @@ func (p *engineProcess) checkPunished(expired map[types.PublicKey]bool) error {
 	}
 
 	for _, offense := range observed {
-		v, _ := p.w.pools().Validator(offense.Validator)
-		if v.BannedAt != 0 && v.Slashed > 0 {
+		// The state does not show a validator that was removed and has paid out everything.
+		v, isShown := p.w.pools().Validator(offense.Validator)
+		if v.BannedAt != 0 && v.Slashed > 0 || !isShown && p.w.checker.accused[offense.Validator] {
 			continue
 		}
 
