@@ -89,7 +89,11 @@ func (c *Client) Poll() {
 	head := c.Chain.Height()
 	c.Peers.ClearBlockFailures(head)
 	if !c.requestedAt.IsZero() {
-		if _, waiting := c.expected.Load(c.peer); !waiting || c.Clock.Now().Sub(c.requestedAt) < requestTimeout {
+		age := c.Clock.Now().Sub(c.requestedAt)
+		if _, waiting := c.expected.Load(c.peer); !waiting || age < requestTimeout {
+			if age >= hedgeDelay {
+				c.hedge(c.requestedAt) // a further block may be missing by now
+			}
 			return // the response may come, or is being decoded
 		}
 		c.requestFailed()

@@ -197,6 +197,20 @@ func TestHedgedRequest(t *testing.T) {
 	})
 }
 
+// The node gets the requested block by votes, and misses the next one while the slow peer still owes its response.
+func TestObsoleteRequestDoesNotDelayTheNext(t *testing.T) {
+	run(t, 2, 1, func(f *fixture) {
+		f.Poll()
+		f.height = 1
+		f.wait(hedgeDelay)
+		f.expectRequests(request{peer(2), 1})
+
+		f.blockMissing = true
+		f.Poll()
+		f.expectRequests(request{peer(1), 2})
+	})
+}
+
 // A peer that announces few blocks, to get the hedged request, cannot hold up a long sync.
 func TestHedgeDoesNotStallTheFirstPeer(t *testing.T) {
 	run(t, 2, 1, func(f *fixture) {
