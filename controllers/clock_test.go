@@ -26,3 +26,18 @@ func (r *testEnv) passTestTime(name string, d time.Duration) *v1alpha1.PosTestSt
 		return s.Verdict != "" || s.Network.Time.After(now)
 	})
 }
+
+// logProgressIfFailed returns a function to defer. After a failure, it shows whether polls or reconciles had stopped.
+func (r *testEnv) logProgressIfFailed() func() {
+	queue := r.queue
+	if queue == nil {
+		return func() {}
+	}
+
+	polls, reconciles := r.clock.Polls(), queue.finishedReconciles()
+	return func() {
+		if r.t.Failed() {
+			r.t.Logf("%d polls and %d reconciles during the wait", r.clock.Polls()-polls, queue.finishedReconciles()-reconciles)
+		}
+	}
+}

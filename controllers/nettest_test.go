@@ -37,6 +37,7 @@ func (r *testEnv) awaitTest(name, what string, holds func(*v1alpha1.PosTestStatu
 	r.t.Helper()
 	changes := r.watchObject(&v1alpha1.PosTestList{}, name)
 	defer changes.Stop()
+	defer r.logProgressIfFailed()()
 
 	var t v1alpha1.PosTest
 	await.NoError(r.t, name+": "+what, func() error {

@@ -30,9 +30,12 @@ type Clock struct {
 // NewClock returns a clock at the current time.
 func NewClock() *Clock { return &Clock{now: time.Now()} }
 
-// Overrides returns a timing with this clock, in which no request to a slow node times out.
+// requestTimeout tolerates a slow node, but lets a test outlast a request that gets no response, as the operator does.
+const requestTimeout = await.Timeout / 3
+
+// Overrides returns a timing with this clock and a long timeout for requests.
 func (c *Clock) Overrides() timing.Overrides {
-	return timing.Overrides{Clock: c, RequestTimeout: await.Timeout, SnapshotRetryInterval: 2 * maxPause}
+	return timing.Overrides{Clock: c, RequestTimeout: requestTimeout, SnapshotRetryInterval: 2 * maxPause}
 }
 
 // Now advances by the precision of a PosTest's status, which ignores an observation that is not newer than the last.
@@ -59,13 +62,17 @@ func (c *Clock) After(d time.Duration) <-chan time.Time {
 	return time.After(min(d, maxPause))
 }
 
+const pausesPerPoll = 2
+
+// Polls returns the number of polls that have ended.
+func (c *Clock) Polls() int { return len(c.requestedPauses()) / pausesPerPoll }
+
 // AwaitPoll waits until a whole poll has followed the call. The monitor must poll exactly one network. It returns
 // the interval that the monitor has chosen after that poll.
 func (c *Clock) AwaitPoll(t testing.TB) time.Duration {
 	t.Helper()
 
-	const pausesPerPoll = 2
-	first := (len(c.requestedPauses())/pausesPerPoll + 1) * pausesPerPoll // earlier ones can follow a running poll
+	first := (c.Polls() + 1) * pausesPerPoll // earlier ones can follow a running poll
 
 	var pauses []time.Duration
 	await.NoError(t, "the nodes are polled", func() error {
