@@ -102,7 +102,8 @@ func (c *Core) restoreOwnVote(v *types.Vote) {
 	}
 	if v.Kind == types.Precommit && !v.Block.IsZero() && round > c.lockedRound {
 		c.getOrCreateRound(round)
-		c.lockedBlock, c.lockedRound, c.lockReturned = v.Block, round, true
+		c.lockedBlock, c.lockedRound = v.Block, round
+		c.lockReturned = true
 	}
 }
 

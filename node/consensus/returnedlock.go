@@ -16,7 +16,8 @@ func (c *Core) tryReleaseReturnedLock() bool {
 	if c.validRound == c.lockedRound {
 		c.validBlock, c.validRound = nil, types.NoRound
 	}
-	c.lockedBlock, c.lockedRound, c.lockReturned = types.Hash{}, types.NoRound, false
+	c.lockedBlock, c.lockedRound = types.Hash{}, types.NoRound
+	c.lockReturned = false
 	return true
 }
 
@@ -30,8 +31,12 @@ func (c *Core) canJustifyLock() bool {
 // the round of the lock. A quorum that had decided the locked block would include one of them, which would be faulty.
 func (c *Core) isLockOutvoted() bool {
 	for number, r := range c.rounds {
+		if number <= c.lockedRound {
+			continue
+		}
+
 		for _, b := range r.prevotes.blocks {
-			if number <= c.lockedRound || b.block.IsZero() || b.block == c.lockedBlock {
+			if b.block.IsZero() || b.block == c.lockedBlock {
 				continue
 			}
 

@@ -136,7 +136,8 @@ func (c *Core) tryLock(hash types.Hash) bool {
 	if c.checkBlock(b) != valid {
 		return false
 	}
-	c.lockedBlock, c.lockedRound, c.lockReturned = hash, c.round, false
+	c.lockedBlock, c.lockedRound = hash, c.round
+	c.lockReturned = false
 	c.validBlock, c.validRound = b, c.round
 	c.precommit(hash)
 	return true

@@ -17,7 +17,7 @@ type checker struct {
 	locks map[int]types.Vote // the last precommit of each node for a block
 
 	latestClock types.Time               // the latest time that an honest node has read from its clock
-	accused     map[types.PublicKey]bool // by evidence in a block
+	accused     map[types.PublicKey]bool // the validators against which a block has evidence
 
 	// Of equivocation on an order:
 	orderedSignatures map[types.Signature]bool
