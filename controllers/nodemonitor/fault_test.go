@@ -227,17 +227,17 @@ func TestBusyNode(t *testing.T) {
 	})
 	for range 2 { // a response resets the number of timeouts
 		b.busy.Store(true)
-		if one := poll(); one.Status == nil || one.Issue != "" || one.Online {
+		if one := poll(); one.Status == nil || one.Issue != "" || one.Online || !one.Unknown {
 			t.Errorf("after a timeout, the node is %+v", one)
 		}
 		b.busy.Store(false)
-		if one := poll(); one.Status == nil || one.Issue != "" {
+		if one := poll(); one.Status == nil || one.Issue != "" || one.Unknown {
 			t.Errorf("after a response, the node is %+v", one)
 		}
 	}
 	b.busy.Store(true)
 	poll()
-	if one := poll(); one.Status != nil || one.Issue != "alice does not respond: timeout after 50ms" {
+	if one := poll(); one.Status != nil || one.Unknown || one.Issue != "alice does not respond: timeout after 50ms" {
 		t.Errorf("after two timeouts, the node is %+v", one)
 	}
 }

@@ -38,8 +38,9 @@ func (p *Poller) pollNode(ctx context.Context, n *node) {
 	n.Issue, n.WrongIdentity = "", err == nil
 	isSecondTimeout := n.timedOut
 	n.timedOut = isTimeout(err)
+	n.Unknown = n.timedOut && !isSecondTimeout
 	switch {
-	case n.timedOut && !isSecondTimeout && n.Status != nil:
+	case n.Unknown && n.Status != nil:
 		p.disconnect(n)
 		return // the host may be busy: only a second timeout means that the node is offline
 	case err != nil:

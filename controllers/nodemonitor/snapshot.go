@@ -78,6 +78,7 @@ type Node struct {
 	Key             types.PublicKey
 	Pod             string
 	Online          bool   // responded to the last poll, votes, and has the blocks that the others had before
+	Unknown         bool   // neither online nor offline: the last poll was its first timeout in a row
 	Issue           string // why Status is nil; empty: it is not, or there was no poll yet
 	WrongIdentity   bool   // Issue is that another node responds at this address
 }
