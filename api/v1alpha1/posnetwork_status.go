@@ -143,6 +143,10 @@ type ValidatorStatus struct {
 	// +optional
 	Online bool `json:"online"`
 
+	// Voting is true if the node has caught up and signs votes. A node with a new volume responds before it votes.
+	// +optional
+	Voting bool `json:"voting,omitempty"`
+
 	// height of its newest block.
 	// +optional
 	Height int64 `json:"height"`

@@ -299,6 +299,9 @@ type API struct {
 }
 
 // APIService configures the Service for clients.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges) == 0 || has(self.type) && self.type == 'LoadBalancer'",fieldPath=".loadBalancerSourceRanges",message="only a load balancer restricts its clients; remove loadBalancerSourceRanges, or set type to LoadBalancer"
+// +kubebuilder:validation:XValidation:rule="!has(self.loadBalancerClass) || has(self.type) && self.type == 'LoadBalancer'",fieldPath=".loadBalancerClass",message="only a load balancer has a class; remove loadBalancerClass, or set type to LoadBalancer"
 type APIService struct {
 	// type of the Service. The default is ClusterIP. The other types expose the network outside the
 	// cluster. Clients are not authenticated: each one can use the faucet and the dev accounts.
@@ -310,6 +313,29 @@ type APIService struct {
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64
 	Annotations map[string]string `json:"annotations,omitempty"`
+
+	// loadBalancerSourceRanges are the CIDRs of the clients that the load balancer admits, such as
+	// 192.0.2.0/24, if its provider supports that. The default is all clients. It requires the type
+	// LoadBalancer.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=43
+	LoadBalancerSourceRanges []string `json:"loadBalancerSourceRanges,omitempty"`
+
+	// loadBalancerClass selects the implementation of the load balancer. The default is that of the
+	// cluster. It requires the type LoadBalancer. A change takes effect when the Service is deleted.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=317
+	LoadBalancerClass string `json:"loadBalancerClass,omitempty"`
+
+	// appProtocol of the port of the API, which serves HTTP and websockets. Some gateways forward
+	// websockets only with kubernetes.io/ws. There is no default, because others reject that value.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=317
+	AppProtocol string `json:"appProtocol,omitempty"`
 }
 
 // Console is the line console of the nodes.

@@ -9,7 +9,8 @@ import (
 // +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",fieldPath=".storageClassName",message="storageClassName is immutable; create a new network to change it"
 type Storage struct {
 	// size of the volume, at least 64Mi. An increase expands existing volumes, if their storage
-	// class allows it. A decrease applies to new volumes only.
+	// class allows it. Volumes never shrink: a decrease applies to new volumes, and to expansions that
+	// have failed.
 	// +optional
 	// +kubebuilder:default="1Gi"
 	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="size must be a quantity of at least 64Mi, such as 1Gi"

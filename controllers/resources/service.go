@@ -2,6 +2,7 @@ package resources
 
 import (
 	"cmp"
+	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,8 +39,7 @@ func apiService(in Input) *corev1.Service {
 		ports = append(ports, servicePort(portNameConsole, PortConsole))
 	}
 	s := service(n, APIName(n.Name), ports...)
-	s.Annotations = n.Spec.API.Service.Annotations
-	s.Spec.Type = cmp.Or(n.Spec.API.Service.Type, s.Spec.Type)
+	configureAccess(s, n.Spec.API.Service)
 	s.Spec.Selector = podSelector(cmp.Or(n.Spec.API.ForwardTo, n.Name))
 	switch {
 	case n.Spec.API.ForwardTo != "", len(in.Budget.FullNodes) == 0:
@@ -49,6 +49,26 @@ func apiService(in Input) *corev1.Service {
 		s.Spec.Selector[LabelRole] = RoleFullNode
 	}
 	return s
+}
+
+// configureAccess applies spec.api.service to a Service whose first port is that of the API.
+func configureAccess(s *corev1.Service, access v1alpha1.APIService) {
+	s.Annotations = maps.Clone(access.Annotations)
+	s.Spec.Type = cmp.Or(access.Type, s.Spec.Type)
+	if access.AppProtocol != "" {
+		s.Spec.Ports[0].AppProtocol = &access.AppProtocol
+	}
+
+	if s.Spec.Type != corev1.ServiceTypeLoadBalancer {
+		// The API server would reject the Service, and an existing load balancer would stay open.
+		delete(s.Annotations, corev1.AnnotationLoadBalancerSourceRangesKey)
+		return
+	}
+
+	s.Spec.LoadBalancerSourceRanges = access.LoadBalancerSourceRanges
+	if access.LoadBalancerClass != "" {
+		s.Spec.LoadBalancerClass = &access.LoadBalancerClass
+	}
 }
 
 func service(n *v1alpha1.PosNetwork, name string, ports ...corev1.ServicePort) *corev1.Service {

@@ -106,6 +106,31 @@ spec:
                           select an internal load balancer.
                         maxProperties: 64
                         type: object
+                      appProtocol:
+                        description: |-
+                          appProtocol of the port of the API, which serves HTTP and websockets. Some gateways forward
+                          websockets only with kubernetes.io/ws. There is no default, because others reject that value.
+                        maxLength: 317
+                        minLength: 1
+                        type: string
+                      loadBalancerClass:
+                        description: |-
+                          loadBalancerClass selects the implementation of the load balancer. The default is that of the
+                          cluster. It requires the type LoadBalancer. A change takes effect when the Service is deleted.
+                        maxLength: 317
+                        minLength: 1
+                        type: string
+                      loadBalancerSourceRanges:
+                        description: |-
+                          loadBalancerSourceRanges are the CIDRs of the clients that the load balancer admits, such as
+                          192.0.2.0/24, if its provider supports that. The default is all clients. It requires the type
+                          LoadBalancer.
+                        items:
+                          maxLength: 43
+                          type: string
+                        maxItems: 100
+                        type: array
+                        x-kubernetes-list-type: atomic
                       type:
                         description: |-
                           type of the Service. The default is ClusterIP. The other types expose the network outside the
@@ -116,6 +141,17 @@ spec:
                         - LoadBalancer
                         type: string
                     type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .loadBalancerSourceRanges
+                      message: only a load balancer restricts its clients; remove
+                        loadBalancerSourceRanges, or set type to LoadBalancer
+                      rule: '!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges)
+                        == 0 || has(self.type) && self.type == ''LoadBalancer'''
+                    - fieldPath: .loadBalancerClass
+                      message: only a load balancer has a class; remove loadBalancerClass,
+                        or set type to LoadBalancer
+                      rule: '!has(self.loadBalancerClass) || has(self.type) && self.type
+                        == ''LoadBalancer'''
                 type: object
               builder:
                 default: {}
@@ -537,7 +573,8 @@ spec:
                     default: 1Gi
                     description: |-
                       size of the volume, at least 64Mi. An increase expands existing volumes, if their storage
-                      class allows it. A decrease applies to new volumes only.
+                      class allows it. Volumes never shrink: a decrease applies to new volumes, and to expansions that
+                      have failed.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -2283,6 +2320,10 @@ spec:
                           description: state is Active, Jailed, Banned or Removed.
                           type: string
                       type: object
+                    voting:
+                      description: Voting is true if the node has caught up and signs
+                        votes. A node with a new volume responds before it votes.
+                      type: boolean
                     won:
                       description: won is the number of blocks that it won.
                       format: int64
