@@ -275,6 +275,7 @@ linters:
             - github.com/posnet/posnet/controllers/topology
             - github.com/posnet/posnet/controllers/stakesync
             - github.com/posnet/posnet/controllers/testrun
+            - github.com/posnet/posnet/internal/poll
             - github.com/posnet/posnet/internal/stakeplan
             - github.com/posnet/posnet/loadgen/testload
             - github.com/posnet/posnet/node/rpc/message
@@ -283,6 +284,20 @@ linters:
             - {pkg: github.com/posnet/posnet, desc: "nodes are polled through their client API only"}
             - {pkg: k8s.io/client-go, desc: "the monitor also runs without a cluster"}
             - {pkg: sigs.k8s.io/controller-runtime, desc: "the monitor also runs without a cluster"}
+        poll:
+          list-mode: lax
+          files: ["${base-path}/internal/poll/**", "!$test"]
+          allow:
+            - github.com/posnet/posnet/api
+            - github.com/posnet/posnet/controllers/conditions
+            - github.com/posnet/posnet/controllers/testrun
+            - github.com/posnet/posnet/node/rpc/message
+            - github.com/posnet/posnet/node/types
+          deny:
+            - {pkg: github.com/posnet/posnet, desc: "a poll reaches nodes through interfaces, so that the simulator can run it"}
+            - {pkg: net$, desc: "the driver of a poll owns the connections"}
+            - {pkg: net/, desc: "the driver of a poll owns the connections"}
+            - {pkg: sync$, desc: "the driver of a poll owns the goroutines"}
         loadgen:
           list-mode: lax
           files: ["${base-path}/loadgen/**", "!$test"]
@@ -440,7 +455,7 @@ linters:
         source: "defer .*\\.Close\\(\\)"
       # forbidigo applies only to the packages that the simulator runs, and to pure packages.
       - linters: [forbidigo]
-        path-except: "(internal/staking|node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(duties|equivocation|evidence|health|misbehavior|peering|proposals|proposer|voting))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
+        path-except: "(internal/poll|internal/staking|node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(duties|equivocation|evidence|health|misbehavior|peering|proposals|proposer|voting))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
       # Tests may be long and need no doc comments.
       - path: _test\.go$
         linters: [errcheck, errorlint, forbidigo, funlen, gocognit, revive]

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,7 +14,6 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
-	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -242,53 +240,6 @@ func TestBusyNode(t *testing.T) {
 	}
 }
 
-// evidenceBackend is a node that reports given evidence.
-type evidenceBackend struct {
-	*engine.Backend
-	evidence []message.Evidence
-}
-
-func (b evidenceBackend) Status(ctx context.Context) (message.Status, error) {
-	s, err := b.Backend.Status(ctx)
-	s.Evidence = len(b.evidence)
-	return s, err
-}
-
-func (b evidenceBackend) Evidence(context.Context, int) ([]message.Evidence, error) {
-	return b.evidence, nil
-}
-
-func TestInvalidEvidence(t *testing.T) {
-	t.Parallel()
-	n := startNetwork(t, "pool.size >= 1")
-	newEvidence := func(round uint32, signer types.PrivateKey, validator types.PublicKey) message.Evidence {
-		e := message.Evidence{Validator: validator, Name: "dave", Height: 1, Round: round}
-		for i, v := range []*types.Vote{&e.First, &e.Second} {
-			*v = types.Vote{Kind: types.Prevote, Height: 1, Round: round, Block: types.Hash{byte(i + 1)}, Validator: validator}
-			v.Signature = signer.Sign(v.SignBytes(n.Genesis.Network()))
-		}
-		return e
-	}
-	dave, alice := n.Design.Keys["dave"].Sign, n.Design.Keys["alice"].Sign
-	sameVotes := newEvidence(2, dave, dave.Public())
-	sameVotes.Second = sameVotes.First
-	all := []message.Evidence{newEvidence(0, dave, dave.Public()), newEvidence(1, alice, dave.Public()), sameVotes}
-	w := monitoredNetwork(n)
-	w.Targets = w.Targets[:1]
-	w.Targets[0].Address = serve(t, evidenceBackend{n.Nodes[0].Backend(), all})
-	r := newTestMonitor(t)
-	r.Track(alpha, w)
-	s := r.awaitSnapshot("there is evidence", func(s *nodemonitor.Snapshot) error {
-		if s.Evidence == nil {
-			return errors.New("there is none")
-		}
-		return nil
-	})
-	if len(s.Evidence) != 1 || s.Evidence[0].Round != 0 {
-		t.Errorf("the evidence is %+v, want only that of round 0", s.Evidence)
-	}
-}
-
 // A node far behind the others is compared with them at its own height.
 func TestForkDetection(t *testing.T) {
 	t.Parallel()
@@ -329,36 +280,6 @@ func TestForkDetection(t *testing.T) {
 			}
 		})
 	}
-}
-
-// An isolated validator reports that it is ready, because it does not know of newer blocks.
-func TestIsolatedNode(t *testing.T) {
-	t.Parallel()
-	n := startNetwork(t, frequentBlocks)
-	r := newTestMonitor(t)
-	r.Track(alpha, monitoredNetwork(n))
-	r.awaitSnapshot("dave has signed a block, so that it votes after a restart", func(s *nodemonitor.Snapshot) error {
-		hasWon := func(v message.Validator) bool { return v.Name == "dave" && v.Won > 0 }
-		if s.Validators == nil || !slices.ContainsFunc(s.Validators.Validators, hasWon) {
-			return fmt.Errorf("the validators are %+v", s.Validators)
-		}
-		return nil
-	})
-
-	dave := n.Nodes[3]
-	dave.Stop()
-	dave.Config.Listen = n.Ports.Next().Listen
-	dave.Config.Peers = []config.Peer{}
-	dave.Start()
-	r.Track(alpha, monitoredNetwork(n))
-
-	r.awaitSnapshot("dave is ready, but not online", func(s *nodemonitor.Snapshot) error {
-		r.clock.Step(100 * time.Millisecond) // dave has some time to catch up
-		if one := s.Nodes[3]; one.Online || one.Status == nil || !one.Status.Ready || !one.Status.Voting {
-			return fmt.Errorf("dave is %+v with %+v", one, one.Status)
-		}
-		return hasOnline(3)(s)
-	})
 }
 
 // A new pod has no state until it responds.

@@ -188,7 +188,7 @@ func (w *worker) run(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		if !isPublished && !poller.isComplete() && w.clock.Now().Before(firstDeadline) {
+		if !isPublished && !poller.isComplete && w.clock.Now().Before(firstDeadline) {
 			w.wait(ctx, fastPollInterval)
 			continue
 		}
@@ -213,13 +213,13 @@ func (w *worker) syncStakes(ctx context.Context, p *Poller, n Network) {
 	current := func(set message.Validators, staking *message.Staking) []topology.StakeChange {
 		return stakeplan.Chain{Set: set, Staking: staking}.Current(n.StakeChanges)
 	}
-	err := p.withHead(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		w.progress, err = w.syncer.StepWithStaking(ctx, c, current)
-		return err
+	w.syncError = ""
+	p.withClient(ctx, p.state.Head(), func(ctx context.Context, c *client.Client) {
+		var err error
+		if w.progress, err = w.syncer.StepWithStaking(ctx, c, current); err != nil {
+			w.syncError = p.rootCause(err)
+		}
 	})
-	if w.syncError = ""; err != nil {
-		w.syncError = p.rootCause(err)
-	}
 }
 
 func (w *worker) interval(n Network, s *Snapshot) time.Duration {

@@ -3,33 +3,21 @@ package nodemonitor
 import (
 	"cmp"
 	"context"
-	"slices"
+	"errors"
+	"fmt"
 	"sync"
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/timing"
-	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/poll"
 )
 
-const (
-	// requestTimeout of all requests to one node during a poll, including a new connection. A
-	// node that exceeds it does not count as online. If it responded before, it keeps its status
-	// until the second timeout in a row. Responses take milliseconds.
-	requestTimeout = 2 * time.Second
-	// maxReferenceBlocks is the number of nodes that are compared at their own height per
-	// poll, because they are too far behind to have recent blocks in common with the others.
-	maxReferenceBlocks = 8
-	// catchUpTime is how long a node may take to get the blocks that the others have.
-	catchUpTime = 2500 * time.Millisecond
-	// maxInitialLag is the number of blocks by which a node may be behind the others in the
-	// first poll, because nodes do not respond at the same moment.
-	maxInitialLag = 10
-	// maxTestWinners is the number of blocks of which a test can see the round per poll. They fit listLimits.
-	maxTestWinners = 200
-)
+// requestTimeout of all requests to one node during a poll, including a new connection. A
+// node that exceeds it does not count as online. If it responded before, it keeps its status
+// until the second timeout in a row. Responses take milliseconds.
+const requestTimeout = 2 * time.Second
 
 // In a cluster, tenants choose the image of the nodes. A response that exceeds these limits
 // closes the connection, and the node counts as offline.
@@ -55,22 +43,12 @@ type Options struct {
 type Poller struct {
 	timingHolder //nolint:unused // package timing reads it
 
-	options Options
-	network Network
-	nodes   []*node
-	wg      sync.WaitGroup // connections that are being closed or watched
-
-	head            *node          // with the confirmed height at the last poll; nil: no node responded
-	confirmedHeight uint64         // of the last head
-	required        requiredHeight // of a node that counts as online
-
-	// Lists of the last head, see fetchLists.
-	listsHead     types.Hash
-	evidenceCount int
-	validators    *message.Validators
-	staking       *message.Staking
-	fairness      *message.Fairness
-	evidence      message.EvidenceList
+	options     Options
+	network     Network
+	state       poll.Poller
+	connections map[*poll.Node]*connection
+	wg          sync.WaitGroup // connections that are being closed or watched
+	isComplete  bool           // of the last poll, see poll.Result
 }
 
 // timingHolder has an unexported name, so that the fields that embed it have one.
@@ -85,8 +63,8 @@ func (p *Poller) timeout() time.Duration { return cmp.Or(timing.Of(p).RequestTim
 
 // Close closes all connections.
 func (p *Poller) Close() {
-	for _, n := range p.nodes {
-		p.disconnect(n)
+	for _, c := range p.connections {
+		p.disconnect(c)
 	}
 	p.wg.Wait()
 }
@@ -94,208 +72,86 @@ func (p *Poller) Close() {
 // Poll requests the status of every node. A node that does not respond is offline, which is not
 // an error. If ctx ends meanwhile, the result is incomplete.
 func (p *Poller) Poll(ctx context.Context, n Network) *Snapshot {
-	p.updateNodes(n)
 	var wg sync.WaitGroup
-	for _, one := range p.nodes {
-		if one.Address != "" {
-			wg.Go(func() { p.pollNode(ctx, one) })
+	for _, node := range p.begin(n) {
+		if c := p.connections[node]; node.Address != "" {
+			wg.Go(func() { p.pollNode(ctx, node, c) })
 		}
 	}
 	wg.Wait()
-	now := p.now()
-	for _, one := range p.nodes {
-		one.history.Record(&one.Node.Node, now)
-	}
-	if p.head = p.findHead(); p.head != nil {
-		_ = p.withHead(ctx, p.fetchTestWinners) // the newest ten remain
-		p.confirmedHeight = p.head.Status.Height
-		p.required.update(p.confirmedHeight, now)
-		_ = p.withHead(ctx, p.fetchReferenceBlocks) // returns no error
-		_ = p.withHead(ctx, p.fetchLists)           // the next poll tries again
-	}
-	return p.snapshot()
+
+	result := p.state.Finish(ctx, transport{p}, p.now())
+	p.isComplete = result.IsComplete()
+
+	return p.snapshot(result)
 }
 
-func (p *Poller) snapshot() *Snapshot {
-	s := &Snapshot{Time: p.now(), Nodes: make([]Node, len(p.nodes)), Validators: p.validators, Fairness: p.fairness}
-	s.Staking = p.staking
-	s.Evidence = p.evidence.Evidence
-	s.ProposalEvidence = p.evidence.Proposals
-
-	for i, n := range p.nodes {
-		n.Online = n.Status != nil && !n.timedOut && n.Status.Ready && n.Status.Voting && n.Status.Height >= p.required.height
-		s.Nodes[i] = n.Node
-		if n == p.head {
-			s.Head = &s.Nodes[i]
-		}
-	}
-	return s
+// PollLedger submits the record of a test and reads its accounts, through the nodes of the last poll. After an
+// error the result is incomplete, and the next call tries again.
+func (p *Poller) PollLedger(ctx context.Context, o testrun.LedgerOrders) (l testrun.Ledger) {
+	return p.state.Ledger(ctx, transport{p}, o)
 }
 
-// isComplete reports whether no node timed out during the last poll, and the head has sent its lists.
-func (p *Poller) isComplete() bool {
-	return !slices.ContainsFunc(p.nodes, func(n *node) bool { return n.timedOut }) && (p.head == nil || p.validators != nil)
-}
-
-func (p *Poller) findHead() *node {
-	list := make([]conditions.Node, len(p.nodes))
-	for i, n := range p.nodes {
-		list[i] = n.Node.Node
-	}
-	head := conditions.ConfirmedHead(list, p.validators)
-	if head == nil {
-		return nil
-	}
-	return p.nodes[slices.IndexFunc(p.nodes, func(n *node) bool { return n.Name == head.Name })]
-}
-
-// updateNodes keeps the state of targets that did not change.
-func (p *Poller) updateNodes(n Network) {
-	old := p.nodes
-	p.network, p.nodes = n, nil
+// begin returns the nodes to poll. It keeps the connections of targets that did not change.
+func (p *Poller) begin(n Network) []*poll.Node {
+	network := poll.Network{ID: n.ID, Trusted: p.options.Trusted, RepeatWinners: n.IsTested}
 	for _, t := range n.Targets {
-		i := slices.IndexFunc(old, func(o *node) bool {
-			return o.Name == t.Name && o.Key == t.Key && o.Address == t.Address && o.Pod == t.Pod
-		})
-		if i < 0 {
-			p.nodes = append(p.nodes, newNode(t))
-			continue
-		}
-		old[i].Stake = t.Stake
-		p.nodes = append(p.nodes, old[i])
-		old = slices.Delete(old, i, i+1)
+		target := poll.Target{Name: t.Name, Key: t.Key, Stake: t.Stake, Address: t.Address, Instance: t.Pod}
+		network.Targets = append(network.Targets, target)
+	}
+	p.network = n
+	nodes := p.state.Begin(network)
+
+	old := p.connections
+	p.connections = make(map[*poll.Node]*connection, len(nodes))
+	for _, node := range nodes {
+		p.connections[node] = cmp.Or(old[node], &connection{})
+		delete(old, node)
 	}
 	for _, removed := range old {
 		p.disconnect(removed)
 	}
+
+	return nodes
 }
 
-// requiredHeight is the height that a node must have to count as caught up. The node's own
-// report is not enough: an isolated node cannot know that it is behind.
-type requiredHeight struct {
-	height    uint64
-	next      uint64 // the confirmed height at updatedAt
-	updatedAt time.Time
-}
-
-func (r *requiredHeight) update(confirmed uint64, now time.Time) {
-	switch {
-	case r.updatedAt.IsZero():
-		r.height, r.next, r.updatedAt = min(confirmed, 1), confirmed, now
-		if confirmed > maxInitialLag {
-			r.height = confirmed - maxInitialLag
-		}
-	case now.Sub(r.updatedAt) >= catchUpTime:
-		r.height, r.next, r.updatedAt = r.next, confirmed, now
+func (p *Poller) snapshot(r poll.Result) *Snapshot {
+	s := &Snapshot{
+		Time: p.now(), Nodes: make([]Node, len(r.Nodes)),
+		Validators: r.Validators, Staking: r.Staking, Fairness: r.Fairness,
+		Evidence: r.Evidence, ProposalEvidence: r.ProposalEvidence,
 	}
-}
 
-// fetchReferenceBlocks requests the head's blocks at the heights of nodes that are far behind,
-// so that their chains can be compared.
-func (p *Poller) fetchReferenceBlocks(ctx context.Context, c *client.Client) error {
-	p.head.Blocks = map[uint64]types.Hash{}
-	for _, n := range p.nodes {
-		if n.Status == nil || n.Status.Height == 0 || n.Status.Height+uint64(len(p.head.Winners)) > p.head.Status.Height || len(p.head.Blocks) == maxReferenceBlocks {
-			continue
+	for i := range r.Nodes {
+		n := &r.Nodes[i]
+		s.Nodes[i] = Node{
+			Node: n.Node, Key: n.Key, Pod: n.Instance, Online: n.State == poll.Online, Unknown: n.State == poll.Unknown,
+			Issue: n.Mismatch, WrongIdentity: n.Mismatch != "",
 		}
-		winners, err := c.WinnersUpTo(ctx, n.Status.Height, 1)
-		if err != nil {
-			continue // the head may have pruned this block
+		if n.Err != nil {
+			s.Nodes[i].Issue = fmt.Sprintf("%s does not respond: %s", n.Name, p.rootCause(n.Err))
 		}
-		for _, w := range winners {
-			p.head.Blocks[w.Height] = w.Hash
+		if n == r.Head {
+			s.Head = &s.Nodes[i]
 		}
 	}
-	return nil
+
+	return s
 }
 
-// fetchLists requests what one node can report of the whole network, if it may have changed. On
-// failure the lists stay as they are until the next poll.
-func (p *Poller) fetchLists(ctx context.Context, c *client.Client) error {
-	status := p.head.Status
-	if p.listsHead == status.HeadHash && p.evidenceCount == status.Evidence {
-		return nil
+// rootCause returns an error without the parts that differ between attempts, such as ports, so
+// that the status does not change with each of them.
+func (p *Poller) rootCause(err error) string {
+	if poll.IsTimeout(err) {
+		return fmt.Sprintf("timeout after %v", p.timeout())
 	}
-	validators, err := c.Validators(ctx, 0)
-	if err != nil {
-		return err
-	}
-	fairness, err := c.Fairness(ctx)
-	if err != nil {
-		return err
-	}
-	if !p.options.Trusted {
-		fairness.Participants = nil // up to 1000 guests, which the status does not show
-	}
-	if p.evidenceCount != status.Evidence {
-		if err := p.fetchEvidence(ctx, c); err != nil {
-			return err
+	for {
+		cause := errors.Unwrap(err)
+		if cause == nil {
+			return err.Error()
 		}
+		err = cause
 	}
-	if status.Params.Staking.Enabled() {
-		staking, err := c.Staking(ctx)
-		if err != nil {
-			return err
-		}
-		p.staking = &staking
-	}
-	p.listsHead, p.evidenceCount, p.validators, p.fairness = status.HeadHash, status.Evidence, &validators, &fairness
-	return nil
-}
-
-// fetchEvidence keeps the longest lists of valid evidence: a node that lost its disk has less.
-func (p *Poller) fetchEvidence(ctx context.Context, c *client.Client) error {
-	var list message.EvidenceList
-	if err := c.Do(ctx, message.OpEvidence, nil, &list); err != nil {
-		return err
-	}
-
-	id := p.network.ID
-	votes := slices.DeleteFunc(list.Evidence, func(e message.Evidence) bool { return !isValidEvidence(e, id) })
-	if len(votes) > len(p.evidence.Evidence) {
-		p.evidence.Evidence = votes
-	}
-
-	proposals := slices.DeleteFunc(list.Proposals, func(e message.ProposalEvidence) bool { return !e.Valid(id) })
-	if len(proposals) > len(p.evidence.Proposals) {
-		p.evidence.Proposals = proposals
-	}
-	return nil
-}
-
-// fetchTestWinners extends the winners of the head on a fast chain, so that a test sees every block. They cover
-// two polls, because a busy operator can skip one.
-func (p *Poller) fetchTestWinners(ctx context.Context, c *client.Client) error {
-	height := p.head.Status.Height
-	count := min(2*(height-min(height, p.confirmedHeight)), height, maxTestWinners)
-	if !p.network.IsTested || count <= uint64(len(p.head.Winners)) {
-		return nil
-	}
-
-	winners, err := c.WinnersUpTo(ctx, height, int(count))
-	if err == nil {
-		p.head.Winners = winners
-	}
-	return err
-}
-
-// withHead sends requests to the node with the confirmed height, if it responds. Their responses
-// may be lists.
-func (p *Poller) withHead(ctx context.Context, request func(context.Context, *client.Client) error) error {
-	if p.head == nil || p.head.client == nil {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, p.timeout())
-	defer cancel()
-	p.head.client.SetLimits(p.limits(listLimits))
-	defer p.head.client.SetLimits(p.limits(statusLimits))
-	return request(ctx, p.head.client)
-}
-
-// isValidEvidence reports whether evidence proves an equivocation. A faulty node could invent it.
-func isValidEvidence(e message.Evidence, network types.Hash) bool {
-	votes := types.Evidence{First: e.First, Second: e.Second}
-	return e.Validator == e.First.Validator && e.Height == e.First.Height && votes.Valid(network)
 }
 
 func (p *Poller) limits(l client.Limits) client.Limits {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/poll"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/internal/transfers"
 	"github.com/posnet/posnet/node/config"
@@ -48,19 +48,15 @@ type network struct {
 	maintenanceWait   stakeplan.Wait
 	maintenanceExpiry stakeplan.Expiry
 
-	history    map[string]*conditions.NodeHistory
-	heights    []uint64                 // confirmed heights of the last observations, see isOnline
-	online     map[types.PublicKey]bool // nodes that vote and have caught up
-	head       types.Hash
-	validators *message.Validators // of head
-	staking    *message.Staking    // nil: the network has none
-	fairness   *message.Fairness
-	evidence   []message.Evidence
+	poller     poll.Poller
+	online     map[types.PublicKey]bool // keys of the nodes that were online at the last poll
+	validators *message.Validators      // of the last head; nil: none has responded
+	staking    *message.Staking         // nil: the network has none
 }
 
 func newNetwork(o Options) (*network, error) {
 	n := &network{
-		seed: o.Seed, manifest: o.Network.DeepCopy(), configs: map[string]*config.Config{}, history: map[string]*conditions.NodeHistory{},
+		seed: o.Seed, manifest: o.Network.DeepCopy(), configs: map[string]*config.Config{},
 	}
 	n.manifest.Generation = 1
 	if err := plan.CheckRules("network "+o.Network.Name, &o.Network.Spec); err != nil {

@@ -4,15 +4,13 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // process is what the driver knows about the process of a node. The simulator restarts it after an exit.
 type process struct {
 	isStarted bool
 	starts    int
-	exits     int              // before the last start
-	winners   []message.Winner // of the last observation, newest first
+	exits     int // before the last start
 }
 
 func (n *network) startNode(i int) {

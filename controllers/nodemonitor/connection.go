@@ -1,0 +1,146 @@
+package nodemonitor
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"sync"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/poll"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// readBufferBytes of a connection: enough for a status. Larger responses take more reads.
+const readBufferBytes = 2 << 10
+
+// connection is the link to one node.
+type connection struct {
+	client *client.Client // nil: not connected
+	faults message.Faults // that were ordered last
+}
+
+// pollNode asks a node for its status, and renews its faults.
+func (p *Poller) pollNode(ctx context.Context, n *poll.Node, c *connection) {
+	ctx, cancel := context.WithTimeout(ctx, p.timeout())
+	defer cancel()
+
+	if err := p.connect(ctx, c, n.Address); err != nil {
+		n.Fail(err)
+		return
+	}
+
+	if err := p.state.Ask(ctx, n, nodeClient{c.client}); err != nil {
+		p.disconnect(c)
+	} else if n.Status != nil {
+		p.renewFaults(ctx, c, n.Name, n.Status)
+	}
+}
+
+// minFaultSeconds is the remaining duration below which faults are renewed. They last for so long if
+// this process ends, and must not end before another one continues the test.
+const minFaultSeconds = 27
+
+// renewFaults orders the desired faults of a node, and ends those that it ordered before. Errors have
+// no effect: the status contains the actual faults, and the next poll tries again.
+func (p *Poller) renewFaults(ctx context.Context, c *connection, name string, status *message.Status) {
+	want, isDesired := p.network.Faults[name]
+	// The faults of a tested network can also be from before this process started.
+	isOrdered := c.faults.Test != "" || p.network.IsTested && status.Faults != nil
+	switch {
+	case !isDesired && !isOrdered:
+		return
+	case isDesired && reflect.DeepEqual(want, c.faults) && status.Faults != nil && status.Faults.SecondsLeft >= minFaultSeconds:
+		return
+	}
+	order := want
+	order.Duration = message.MaxFaultDuration
+	result, err := c.client.SetFaults(ctx, p.network.Authority, order)
+	if err != nil {
+		return
+	}
+	c.faults = want
+	if status.Faults = nil; isDesired {
+		status.Faults = &result
+	}
+}
+
+func (p *Poller) connect(ctx context.Context, c *connection, address string) error {
+	if c.client != nil && c.client.Err() == nil {
+		return nil
+	}
+	p.disconnect(c)
+	dialed, err := client.Dial(ctx, address, client.Options{ReadBuffer: readBufferBytes, Limits: p.limits(statusLimits)})
+	if err != nil {
+		return err
+	}
+	c.client = dialed
+	if p.options.OnDisconnect != nil {
+		p.wg.Go(func() {
+			if <-dialed.Done(); !errors.Is(dialed.Err(), client.ErrClosed) {
+				p.options.OnDisconnect()
+			}
+		})
+	}
+	return nil
+}
+
+func (p *Poller) disconnect(c *connection) {
+	if c.client != nil {
+		p.wg.Go(c.client.Close) // which may take a second
+		c.client = nil
+	}
+}
+
+// withClient sends requests to a node, if it is connected. n can be nil. The responses may be lists.
+func (p *Poller) withClient(ctx context.Context, n *poll.Node, requests func(context.Context, *client.Client)) {
+	c := p.connections[n]
+	if c == nil || c.client == nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, p.timeout())
+	defer cancel()
+	c.client.SetLimits(p.limits(listLimits))
+	defer c.client.SetLimits(p.limits(statusLimits))
+
+	requests(ctx, c.client)
+}
+
+// transport implements poll.Transport with the connections of a poller.
+type transport struct{ poller *Poller }
+
+func (t transport) Query(ctx context.Context, n *poll.Node, requests func(context.Context, poll.Client)) {
+	t.poller.withClient(ctx, n, func(ctx context.Context, c *client.Client) { requests(ctx, nodeClient{c}) })
+}
+
+func (t transport) Broadcast(ctx context.Context, nodes []*poll.Node, r *types.Record) {
+	var wg sync.WaitGroup
+	for _, n := range nodes {
+		if c := t.poller.connections[n].client; c != nil {
+			wg.Go(func() { _ = c.Merge(ctx, r) }) // the next poll submits it again
+		}
+	}
+	wg.Wait()
+}
+
+// nodeClient implements poll.Client.
+type nodeClient struct{ *client.Client }
+
+func (c nodeClient) EvidenceList(ctx context.Context) (list message.EvidenceList, err error) {
+	err = c.Do(ctx, message.OpEvidence, nil, &list)
+	return list, err
+}
+
+func (c nodeClient) SubmitRecord(ctx context.Context, r *types.Record) string {
+	var refused *client.Error
+	if errors.As(c.Merge(ctx, r), &refused) && isPermanent(refused) {
+		return refused.Error()
+	}
+	return ""
+}
+
+func isPermanent(e *client.Error) bool {
+	return e.Status != message.StatusServiceUnavailable && e.Status != message.StatusTooManyRequests
+}

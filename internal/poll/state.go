@@ -1,0 +1,56 @@
+package poll
+
+import "time"
+
+// State is whether a node takes part in its chain.
+type State string
+
+const (
+	// Unknown is the state of a node whose poll was its first timeout in a row: its host may only be busy. It is the
+	// zero value, so that a missing result permits nothing.
+	Unknown State = ""
+	// Online is the state of a node that responds with its own identity, is ready, votes, and has caught up.
+	Online State = "online"
+	// Offline is the state of all other nodes, including those without an address.
+	Offline State = "offline"
+)
+
+const (
+	// catchUpTime is how long a node may at least take to get the blocks that the others have. The required height
+	// advances at this interval, so a node can take up to twice as long, and the time to the next polls.
+	catchUpTime = 2500 * time.Millisecond
+	// maxInitialLag is the number of blocks by which a node may be behind the others in the first poll, because nodes
+	// do not respond at the same moment.
+	maxInitialLag = 10
+)
+
+func (n *Node) state(requiredHeight uint64) State {
+	switch s := n.Status; {
+	case n.timeouts == 1:
+		return Unknown
+	case s != nil && s.Ready && s.Voting && s.Height >= requiredHeight:
+		return Online
+	}
+
+	return Offline
+}
+
+// requiredHeight is the height that a node must have to count as caught up. The node's own report is not enough: an
+// isolated node cannot know that it is behind.
+type requiredHeight struct {
+	height    uint64
+	next      uint64 // the confirmed height at updatedAt
+	updatedAt time.Time
+}
+
+func (r *requiredHeight) update(confirmed uint64, now time.Time) {
+	switch {
+	case r.updatedAt.IsZero():
+		r.height, r.next, r.updatedAt = min(confirmed, 1), confirmed, now
+		if confirmed > maxInitialLag {
+			r.height = confirmed - maxInitialLag
+		}
+	case now.Sub(r.updatedAt) >= catchUpTime:
+		r.height, r.next, r.updatedAt = r.next, confirmed, now
+	}
+}
