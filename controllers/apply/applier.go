@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -83,7 +82,7 @@ func (a *Applier) Apply(ctx context.Context, n *v1alpha1.PosNetwork, desired, li
 			return nil
 		}
 	}
-	if err := a.replaceMaxUnavailable(ctx, desired, live); err != nil {
+	if err := a.removeExcludedFields(ctx, desired, live); err != nil {
 		return err
 	}
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(desired)
@@ -94,27 +93,13 @@ func (a *Applier) Apply(ctx context.Context, n *v1alpha1.PosNetwork, desired, li
 	result := &unstructured.Unstructured{Object: fields}
 	err = a.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(result), options...)
 	if err := a.recordWrite(ctx, "apply", desired, err); err != nil {
+		return explainImmutableClass(err)
+	}
+	if err := a.releasePatchedFields(ctx, result); err != nil {
 		return err
 	}
 	a.applied.Add(result.GetUID(), revision{hash, version(result)}, revisionTTL)
 	return nil
-}
-
-// replaceMaxUnavailable changes a disruption budget from maxUnavailable to minAvailable. The two exclude each
-// other, and server-side apply does not remove a field that another manager owns, as after a restore.
-func (a *Applier) replaceMaxUnavailable(ctx context.Context, desired, live client.Object) error {
-	old, isBudget := live.(*policyv1.PodDisruptionBudget)
-	if !isBudget || old.Spec.MaxUnavailable == nil {
-		return nil
-	}
-	budget, isBudget := desired.(*policyv1.PodDisruptionBudget)
-	if !isBudget || budget.Spec.MinAvailable == nil {
-		return nil
-	}
-
-	updated := old.DeepCopy()
-	budget.Spec.DeepCopyInto(&updated.Spec)
-	return a.Patch(ctx, updated, client.MergeFrom(old))
 }
 
 // CreateOnce creates an object of n if it does not exist. Later calls change only its labels and
@@ -160,6 +145,21 @@ func (a *Applier) Delete(ctx context.Context, live client.Object) error {
 		err = nil
 	}
 	return a.recordWrite(ctx, "delete", live, err)
+}
+
+// DeleteUnchanged deletes an object of n. It returns a conflict if the object has changed since live was read, also
+// in its status. Other errors are those of Apply.
+func (a *Applier) DeleteUnchanged(ctx context.Context, n *v1alpha1.PosNetwork, live client.Object) error {
+	gvk, err := apiutil.GVKForObject(live, a.client.Scheme())
+	if err != nil {
+		return err
+	}
+	if err := checkOwner(n, gvk.Kind, live); err != nil {
+		return err
+	}
+
+	unchanged := client.Preconditions{UID: new(live.GetUID()), ResourceVersion: new(live.GetResourceVersion())}
+	return a.recordWrite(ctx, "delete", live, client.IgnoreNotFound(a.client.Delete(ctx, live, unchanged)))
 }
 
 // SetPodMetadata sets labels and annotations of a running pod. Others remain.
