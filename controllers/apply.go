@@ -73,7 +73,7 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 	if v.Keys != nil && !r.createOnce(ctx, s, v.Keys) || !r.applyObject(ctx, s, v.Config) {
 		return
 	}
-	if !s.test.wipes(v.Name) && !r.applyClaim(ctx, s, v.Claim, s.cluster.Claims[v.Name]) {
+	if !s.test.Wipes(v.Name) && !r.applyClaim(ctx, s, v.Claim, s.cluster.Claims[v.Name]) {
 		return
 	}
 	if live := s.cluster.StatefulSets[v.Name]; live != nil {

@@ -56,7 +56,7 @@ func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
 		return d
 	}
 	objects.Shared = slices.DeleteFunc(objects.Shared, r.isDisabled)
-	stopTested(s.test, objects)
+	s.test.ScaleDown(objects)
 	s.keepReadable(objects, budget.FullNodes)
 	d.objects = objects
 	if !s.network.Spec.Hibernate {

@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/controllers/internal/statustext"
 )
 
 const (
@@ -50,9 +52,9 @@ func (l *eventLookup) newest(ctx context.Context, after time.Time, namespace str
 			switch at := e.LastTimestamp.Time; {
 			case e.InvolvedObject.UID != uid:
 			case at.After(after):
-				message, after = normalizeMessage(e.Message), at
+				message, after = statustext.Normalize(e.Message), at
 			case message == "" && strings.HasPrefix(e.Message, multiAttachError):
-				message = normalizeMessage(e.Message)
+				message = statustext.Normalize(e.Message)
 			}
 		}
 	}

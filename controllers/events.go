@@ -14,8 +14,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/printable"
 )
 
 // Reasons of Events. Conditions that become true are reported with their own reason.
@@ -39,14 +39,11 @@ const (
 	eventMaintenanceEnding = "MaintenanceEnding"
 )
 
-// maxEventNoteBytes is the limit of the API server.
-const maxEventNoteBytes = 1024
-
 // recordEvent records and logs an Event. An Event about a validator has its StatefulSet as the
 // related object: Events that differ only in their text are merged, and all texts but the first are
 // lost.
 func (r *Reconciler) recordEvent(ctx context.Context, n *v1alpha1.PosNetwork, validator, eventType, reason, format string, args ...any) {
-	note := truncateNote(fmt.Sprintf(format, args...))
+	note := statustext.EventNote(fmt.Sprintf(format, args...))
 	var related runtime.Object
 	if validator != "" {
 		related = &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: n.Namespace, Name: resources.StatefulSetName(n.Name, validator)}}
@@ -54,8 +51,6 @@ func (r *Reconciler) recordEvent(ctx context.Context, n *v1alpha1.PosNetwork, va
 	r.events.Eventf(n, related, eventType, reason, "Reconcile", "%s", note)
 	log.FromContext(ctx).Info("event recorded", "reason", reason, "note", note)
 }
-
-func truncateNote(text string) string { return printable.Truncate(text, maxEventNoteBytes-len("…")) }
 
 // recordCreationEvents reports a genesis and keys that were created by this reconcile.
 func (r *Reconciler) recordCreationEvents(ctx context.Context, s *observedState) {

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/node/config"
@@ -37,7 +38,7 @@ func (r *Reconciler) applyFirstStart(ctx context.Context, s *observedState, d *d
 	if text := live.Data[config.FirstStartFile]; text != "" {
 		if err := jsonfile.Decode([]byte(text), &listed); err != nil {
 			return *newIssue(conditions.ReasonObjectRejected, "ConfigMap %s: %s: %s: correct or remove this entry",
-				key.Name, config.FirstStartFile, normalizeMessage(err.Error()))
+				key.Name, config.FirstStartFile, statustext.Normalize(err.Error()))
 		}
 	}
 
@@ -86,7 +87,7 @@ func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap
 
 // mayHaveSigned reports whether a node votes, or loses a volume with which it may have voted unobserved.
 func (r *Reconciler) mayHaveSigned(ctx context.Context, s *observedState, n topology.Node) bool {
-	if status := s.nodeOf(n).Status; status != nil && status.Voting || s.test.wipes(n.Name) {
+	if status := s.nodeOf(n).Status; status != nil && status.Voting || s.test.Wipes(n.Name) {
 		return true
 	}
 	if claim := s.cluster.Claims[n.Name]; claim != nil {
@@ -105,7 +106,7 @@ func (s *observedState) votingIssues() []conditions.Issue {
 	var out []conditions.Issue
 	for _, n := range s.nodes.Nodes {
 		if n.Stake > 0 && n.Status != nil && !n.Status.Voting && n.Status.Warning != "" {
-			warning := normalizeMessage(n.Status.Warning)
+			warning := statustext.Normalize(n.Status.Warning)
 			out = append(out, *newIssue(conditions.ReasonValidatorsBehind, "%s does not vote: %s", n.Name, warning))
 		}
 	}

@@ -37,6 +37,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
@@ -211,6 +212,7 @@ func addReconciler(m manager.Manager, o Options) error {
 	if r.podAddress == nil {
 		r.podAddress = podAddress
 	}
+	r.tests = newTestRunner(r)
 	if err := m.Add(r.monitor); err != nil {
 		return err
 	}
@@ -222,7 +224,7 @@ func addReconciler(m manager.Manager, o Options) error {
 			NewQueue:                o.newQueue,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 		})
-	b = b.Watches(stored.Kind(v1alpha1.TestKind), handler.EnqueueRequestsFromMapFunc(mapTestToNetwork))
+	b = b.Watches(stored.Kind(v1alpha1.TestKind), handler.EnqueueRequestsFromMapFunc(nettest.MapToNetwork))
 	for kind := range objectKinds() {
 		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(mapToNetwork))
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
@@ -36,7 +37,7 @@ type observedState struct {
 	keys          *networkKeys // empty if they cannot be loaded
 	nodes         *nodemonitor.Snapshot
 	podIssues     map[string]conditions.Issue // by validator
-	test          *networkTest                // that runs now; nil: none does
+	test          *nettest.Test               // that runs now; nil: none does
 
 	serviceIssues []conditions.Issue
 	blockers      []conditions.Issue
@@ -63,11 +64,11 @@ func (r *Reconciler) observe(ctx context.Context, s *observedState, h *networkHi
 	s.specErrors = slices.DeleteFunc(s.specErrors, s.isAcceptedAccount)
 	r.retainData(ctx, s)
 
-	tests, err := r.listTests(ctx, client.ObjectKeyFromObject(n))
+	tests, err := r.tests.List(ctx, client.ObjectKeyFromObject(n))
 	if err != nil {
 		return err
 	}
-	s.test, err = r.selectTest(ctx, tests, n)
+	s.test, err = r.tests.Select(ctx, tests, n)
 	s.retryError = errors.Join(s.retryError, err)
 
 	s.recordError(r.observeService(ctx, s))

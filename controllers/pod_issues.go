@@ -13,8 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -35,8 +35,6 @@ const (
 	annotationNode = "volume.kubernetes.io/selected-node"
 	// unboundClaims is in the message of the scheduler if a pod waits for its volume.
 	unboundClaims = "unbound immediate PersistentVolumeClaims"
-	// maxMessageBytes of a message of another component that becomes part of an issue.
-	maxMessageBytes = 300
 )
 
 // podDiagnosis finds out why pods of one network do not run. It must not be used concurrently.
@@ -139,19 +137,19 @@ func (d *podDiagnosis) missingPodIssue(ctx context.Context, validator string, se
 // statusIssue returns what the status of a pod reports.
 func statusIssue(p *corev1.Pod, now time.Time) *conditions.Issue {
 	if p.Status.Phase == corev1.PodFailed {
-		return newIssue(conditions.ReasonCrashing, "pod %s failed: %s", p.Name, normalizeMessage(cmp.Or(p.Status.Message, p.Status.Reason)))
+		return newIssue(conditions.ReasonCrashing, "pod %s failed: %s", p.Name, statustext.Normalize(cmp.Or(p.Status.Message, p.Status.Reason)))
 	}
 	if c := conditions.PodCondition(p, corev1.PodScheduled); c.Status == corev1.ConditionFalse {
 		isProvisioning := strings.Contains(c.Message, unboundClaims) && now.Sub(p.CreationTimestamp.Time) < provisioningTimeout
 		if !isProvisioning {
-			return newIssue(conditions.ReasonUnschedulable, "pod %s cannot be scheduled: %s", p.Name, normalizeMessage(c.Message))
+			return newIssue(conditions.ReasonUnschedulable, "pod %s cannot be scheduled: %s", p.Name, statustext.Normalize(c.Message))
 		}
 	}
 	for _, c := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		if c.State.Waiting == nil {
 			continue
 		}
-		message := normalizeMessage(c.State.Waiting.Message)
+		message := statustext.Normalize(c.State.Waiting.Message)
 		switch reason := c.State.Waiting.Reason; reason {
 		case "", "ContainerCreating", "PodInitializing":
 		case "CrashLoopBackOff":
@@ -199,7 +197,7 @@ func version2Issue(p *corev1.Pod, image string) *conditions.Issue {
 func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issue {
 	cause := "no termination message"
 	if t := c.LastTerminationState.Terminated; t != nil {
-		cause = describeExit(t)
+		cause = statustext.DescribeExit(t)
 	}
 	if strings.Contains(cause, olderThanVersion3) {
 		return version2Issue(p, c.Image)
@@ -217,12 +215,6 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 			p.Name, network, cause, p.Namespace, network, c.Image)
 	}
 	return newIssue(conditions.ReasonCrashing, "pod %s keeps crashing: %s", p.Name, cause)
-}
-
-func describeExit(t *corev1.ContainerStateTerminated) string {
-	lines := strings.Split(strings.TrimSpace(t.Message), "\n") // the end of the log
-	last := normalizeMessage(lines[len(lines)-1])
-	return strings.TrimSuffix(fmt.Sprintf("%s, exit code %d: %s", cmp.Or(t.Reason, "terminated"), t.ExitCode, last), ": ")
 }
 
 // cordonedOrFull matches messages of the scheduler about nodes that work.
@@ -257,9 +249,4 @@ func volumeIssue(c *corev1.PersistentVolumeClaim, event string) *conditions.Issu
 
 func newIssue(reason, format string, args ...any) *conditions.Issue {
 	return &conditions.Issue{Reason: reason, Message: fmt.Sprintf(format, args...)}
-}
-
-// normalizeMessage makes the message of another component part of a sentence.
-func normalizeMessage(text string) string {
-	return printable.Truncate(strings.TrimRight(strings.Join(strings.Fields(text), " "), "."), maxMessageBytes)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/rollout"
@@ -29,6 +30,7 @@ type Reconciler struct {
 	applier         *apply.Applier
 	eventLookup     *eventLookup
 	monitor         *nodemonitor.Monitor
+	tests           *nettest.Runner
 	podAddress      func(*corev1.Pod) string // see Options.PodAddress
 	events          recorder.EventRecorder
 	image           string
@@ -56,7 +58,7 @@ type networkHistory struct {
 	maintenanceWait   stakeplan.Wait
 	maintenanceExpiry stakeplan.Expiry
 
-	tests testHistory
+	tests nettest.History
 }
 
 // Reconcile implements reconcile.Reconciler. It waits only for the API server: nodes are polled in
@@ -73,7 +75,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		if _, err := r.cleanup(ctx, request.NamespacedName, ""); err != nil {
 			return ctrl.Result{}, err
 		}
-		return r.runMissingNetworkTest(ctx, request.NamespacedName)
+		return r.tests.RunWithoutNetwork(ctx, request.NamespacedName)
 	}
 	if done, err := r.cleanup(ctx, request.NamespacedName, n.UID); !done {
 		return ctrl.Result{}, err
@@ -94,7 +96,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if h.isChainEmpty && s.needsReset() {
 		r.resetNetwork(ctx, s)
 		d := newDesiredState()
-		s.retryError = errors.Join(s.retryError, r.applyTest(ctx, s), r.updateTest(ctx, s, d, &h.tests))
+		tested := s.testedNetwork(d)
+		s.retryError = errors.Join(s.retryError, r.tests.Apply(ctx, tested), r.tests.Update(ctx, tested, &h.tests))
 		return r.updateStatus(ctx, s, d, h)
 	}
 	d := r.plan(s, h)
@@ -104,9 +107,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if !n.Spec.Paused {
 		r.apply(ctx, s, d)
 	}
-	s.retryError = errors.Join(s.retryError, r.applyTest(ctx, s))
+	tested := s.testedNetwork(d)
+	s.retryError = errors.Join(s.retryError, r.tests.Apply(ctx, tested))
 	r.monitorNodes(s, d)
-	s.retryError = errors.Join(s.retryError, r.updateTest(ctx, s, d, &h.tests))
+	s.retryError = errors.Join(s.retryError, r.tests.Update(ctx, tested, &h.tests))
 	return r.updateStatus(ctx, s, d, h)
 }
 
@@ -167,6 +171,6 @@ func (r *Reconciler) monitorNodes(s *observedState, d *desiredState) {
 	if !s.network.Spec.Paused && !s.keys.Authority.Public().IsZero() {
 		n.StakeChanges = d.stakeRecords
 	}
-	r.monitorTest(s.test, &n)
+	r.tests.Monitor(s.test, &n)
 	r.monitor.Track(client.ObjectKeyFromObject(s.network), n)
 }

@@ -85,7 +85,7 @@ func (s *observedState) planMaintenance(d *desiredState, n rollout.Network, h *n
 		isRestarting := v.Applied && v.Pod != rollout.PodCurrent
 
 		switch {
-		case s.test != nil && slices.Contains(s.test.orders.Stop, v.Name):
+		case s.test.Stops(v.Name):
 		case isHealthy && v.Pod == rollout.PodOld && slices.Contains(step.Apply, v.Name):
 			d.maintenance.Begin = append(d.maintenance.Begin, key)
 			if s.awaitsMaintenance(key) {

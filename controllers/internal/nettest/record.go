@@ -1,4 +1,4 @@
-package controllers
+package nettest
 
 import (
 	"context"
@@ -56,7 +56,7 @@ func hasRecordedVerdict(u *unstructured.Unstructured) bool {
 }
 
 // recordRun updates the record of a test. n is nil if the network does not exist.
-func (r *Reconciler) recordRun(ctx context.Context, t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
+func (r *Runner) recordRun(ctx context.Context, t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 	old := recordOf(t)
 	isWaiting := !hasBegun(t) && t.Status.Verdict == ""
 	if isWaiting || old != nil && (old.UID != t.UID || old.Verdict == t.Status.Verdict) {
@@ -78,12 +78,12 @@ func (r *Reconciler) recordRun(ctx context.Context, t *v1alpha1.PosTest, n *v1al
 }
 
 // annotateTest sets an annotation. The error is a conflict if t is outdated.
-func (r *Reconciler) annotateTest(ctx context.Context, t *v1alpha1.PosTest, key, value string) error {
+func (r *Runner) annotateTest(ctx context.Context, t *v1alpha1.PosTest, key, value string) error {
 	u := stored.Reference(v1alpha1.TestKind, t)
 	u.SetResourceVersion(t.ResourceVersion)
 	patch := client.MergeFromWithOptions(u.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	u.SetAnnotations(map[string]string{key: value})
-	if err := r.client.Patch(ctx, u, patch, client.FieldOwner(resources.ManagedBy)); err != nil {
+	if err := r.Client.Patch(ctx, u, patch, client.FieldOwner(resources.ManagedBy)); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 
@@ -92,10 +92,10 @@ func (r *Reconciler) annotateTest(ctx context.Context, t *v1alpha1.PosTest, key,
 }
 
 // testedChain returns the current id of a test's network; zero: it has no valid genesis.
-func (r *Reconciler) testedChain(ctx context.Context, t *v1alpha1.PosTest) (types.Hash, error) {
+func (r *Runner) testedChain(ctx context.Context, t *v1alpha1.PosTest) (types.Hash, error) {
 	c := &corev1.ConfigMap{}
 	key := client.ObjectKey{Namespace: t.Namespace, Name: resources.GenesisName(t.Spec.Network)}
-	if err := r.apiReader.Get(ctx, key, c); err != nil {
+	if err := r.APIReader.Get(ctx, key, c); err != nil {
 		return types.Hash{}, client.IgnoreNotFound(err)
 	}
 
@@ -106,7 +106,7 @@ func (r *Reconciler) testedChain(ctx context.Context, t *v1alpha1.PosTest) (type
 }
 
 // finishRestored finishes the copy of a test that has begun. Its verdict is valid only for the same chain.
-func (r *Reconciler) finishRestored(ctx context.Context, t *v1alpha1.PosTest, record *runRecord) error {
+func (r *Runner) finishRestored(ctx context.Context, t *v1alpha1.PosTest, record *runRecord) error {
 	id, err := r.testedChain(ctx, t)
 	if err != nil {
 		return err
@@ -124,8 +124,8 @@ func (r *Reconciler) finishRestored(ctx context.Context, t *v1alpha1.PosTest, re
 	}
 
 	status := newTestStatus(t)
-	testrun.Restore(status, r.clock.Now(), verdict, fmt.Sprintf(
+	testrun.Restore(status, r.Clock.Now(), verdict, fmt.Sprintf(
 		"this is a restored copy of a test that %s. To run it again, create it without the annotation %s",
 		outcome, annotationRun))
-	return client.IgnoreNotFound(stored.ReplaceStatus(ctx, r.client, v1alpha1.TestKind, t, status))
+	return client.IgnoreNotFound(stored.ReplaceStatus(ctx, r.Client, v1alpha1.TestKind, t, status))
 }

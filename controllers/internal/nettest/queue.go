@@ -1,4 +1,4 @@
-package controllers
+package nettest
 
 import (
 	"cmp"
@@ -23,8 +23,8 @@ import (
 // tests that were created in the same second, such as those of one file.
 const annotationQueued = "posnet.dev/queued"
 
-// mapTestToNetwork triggers a reconcile of the tested network. It also exists for missing networks.
-func mapTestToNetwork(_ context.Context, o client.Object) []reconcile.Request {
+// MapToNetwork triggers a reconcile of the tested network. It also exists for missing networks.
+func MapToNetwork(_ context.Context, o client.Object) []reconcile.Request {
 	name := apitypes.NamespacedName{Namespace: o.GetNamespace(), Name: testedNetwork(o.(*unstructured.Unstructured))}
 	return []reconcile.Request{{NamespacedName: name}}
 }
@@ -35,12 +35,12 @@ func testedNetwork(test *unstructured.Unstructured) string {
 	return name
 }
 
-// listTests returns the tests of a network for which something is left to do. It does not copy the others: they
+// List returns the tests of a network for which something is left to do. It does not copy the others: they
 // accumulate, and have large reports.
-func (r *Reconciler) listTests(ctx context.Context, name client.ObjectKey) ([]*unstructured.Unstructured, error) {
+func (r *Runner) List(ctx context.Context, name client.ObjectKey) ([]*unstructured.Unstructured, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.TestKind + "List"))
-	if err := r.client.List(ctx, list, client.InNamespace(name.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.Client.List(ctx, list, client.InNamespace(name.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, err
 	}
 
@@ -54,15 +54,15 @@ func (r *Reconciler) listTests(ctx context.Context, name client.ObjectKey) ([]*u
 	return tests, nil
 }
 
-// selectTest returns the test that runs now; nil: there is none. The others wait. n is nil if the network does
+// Select returns the test that runs now; nil: there is none. The others wait. n is nil if the network does
 // not exist. The result is valid in spite of an error: a test that cannot be written must not stop another one.
-func (r *Reconciler) selectTest(
+func (r *Runner) Select(
 	ctx context.Context, tests []*unstructured.Unstructured, n *v1alpha1.PosNetwork,
-) (*networkTest, error) {
+) (*Test, error) {
 	queue, err := r.unfinishedTests(ctx, tests, n)
 	slices.SortFunc(queue, compareTests)
 
-	var current *networkTest
+	var current *Test
 	for _, t := range queue {
 		if current != nil {
 			err = errors.Join(err, r.enqueueTest(ctx, t, current.Name))
@@ -79,13 +79,13 @@ func (r *Reconciler) selectTest(
 		if reason := findRevocation(t, orders, n); reason != "" {
 			return nil, errors.Join(err, r.abortTest(ctx, t, reason))
 		}
-		current = &networkTest{PosTest: t, compiled: compiled, orders: orders}
+		current = &Test{PosTest: t, compiled: compiled, orders: orders}
 	}
 	return current, err
 }
 
 // unfinishedTests returns the tests that have no verdict. It finishes those that must not run.
-func (r *Reconciler) unfinishedTests(
+func (r *Runner) unfinishedTests(
 	ctx context.Context, tests []*unstructured.Unstructured, n *v1alpha1.PosNetwork,
 ) (unfinished []*v1alpha1.PosTest, errs error) {
 	for _, u := range tests {
@@ -137,7 +137,7 @@ func compareTests(a, b *v1alpha1.PosTest) int {
 }
 
 // enqueueTest reports that a test waits for another one. A new test with a mistake ends at once.
-func (r *Reconciler) enqueueTest(ctx context.Context, t *v1alpha1.PosTest, current string) error {
+func (r *Runner) enqueueTest(ctx context.Context, t *v1alpha1.PosTest, current string) error {
 	if t.Annotations[annotationQueued] == "" {
 		if _, mistakes := testrun.New(t); len(mistakes) > 0 {
 			return r.abortTest(ctx, t, mistakes.ToAggregate().Error())
@@ -146,7 +146,7 @@ func (r *Reconciler) enqueueTest(ctx context.Context, t *v1alpha1.PosTest, curre
 	}
 
 	status := newTestStatus(t)
-	testrun.Wait(status, r.clock.Now(), fmt.Sprintf("test %s runs on network %s", current, t.Spec.Network))
+	testrun.Wait(status, r.Clock.Now(), fmt.Sprintf("test %s runs on network %s", current, t.Spec.Network))
 	return r.writeTestStatus(ctx, t, status)
 }
 
@@ -170,12 +170,12 @@ func findRevocation(t *v1alpha1.PosTest, orders testrun.Orders, n *v1alpha1.PosN
 }
 
 // abortTest finishes a test with the verdict Error.
-func (r *Reconciler) abortTest(ctx context.Context, t *v1alpha1.PosTest, reason string) error {
+func (r *Runner) abortTest(ctx context.Context, t *v1alpha1.PosTest, reason string) error {
 	status := newTestStatus(t)
 	if compiled, _ := testrun.New(t); compiled != nil { // the report of an invalid test lists its steps, too
 		compiled.Plan(status)
 	}
 
-	testrun.Abort(status, r.clock.Now(), reason)
+	testrun.Abort(status, r.Clock.Now(), reason)
 	return r.writeTestStatus(ctx, t, status)
 }

@@ -1,4 +1,4 @@
-package controllers
+package nettest
 
 import (
 	"context"
@@ -23,29 +23,29 @@ import (
 const editManagerPrefix = "posnet-test-"
 
 // editNetwork applies the edit of the current step, and records it in status. It can be repeated.
-func (r *Reconciler) editNetwork(ctx context.Context, s *observedState, status *v1alpha1.PosTestStatus) error {
+func (r *Runner) editNetwork(ctx context.Context, n *Network, status *v1alpha1.PosTestStatus) error {
 	before := stored.Kind(v1alpha1.Kind) // the cache has no field managers
-	err := r.apiReader.Get(ctx, client.ObjectKeyFromObject(s.network), before)
-	if err != nil || before.GetUID() != s.network.UID {
+	err := r.APIReader.Get(ctx, client.ObjectKeyFromObject(n.PosNetwork), before)
+	if err != nil || before.GetUID() != n.PosNetwork.UID {
 		return client.IgnoreNotFound(err)
 	}
 
 	edit := stored.Reference(v1alpha1.Kind, before)
 	edit.SetResourceVersion(before.GetResourceVersion())
-	if err := addEdit(edit, s.test.orders.Edit); err != nil {
+	if err := addEdit(edit, n.Test.orders.Edit); err != nil {
 		return err
 	}
 
-	generation, err := r.previewEdit(ctx, s, edit)
+	generation, err := r.previewEdit(ctx, n, edit)
 	if err != nil {
 		return err
 	}
 	if generation > status.Network.Generation+1 {
-		testrun.Abort(status, r.clock.Now(), fmt.Sprintf("network %s was edited during the test", s.network.Name))
+		testrun.Abort(status, r.Clock.Now(), fmt.Sprintf("network %s was edited during the test", n.PosNetwork.Name))
 		return nil
 	}
 
-	after, err := r.applyEdit(ctx, s.test, edit)
+	after, err := r.applyEdit(ctx, n.Test, edit)
 	if err != nil {
 		return err
 	}
@@ -58,16 +58,16 @@ func (r *Reconciler) editNetwork(ctx context.Context, s *observedState, status *
 }
 
 // findRejectedEdit returns why the cluster would reject an edit of the test; empty: no reason is known.
-func (r *Reconciler) findRejectedEdit(ctx context.Context, s *observedState) string {
-	edits := stored.Reference(v1alpha1.Kind, s.network)
-	for _, step := range s.test.Spec.Steps {
+func (r *Runner) findRejectedEdit(ctx context.Context, n *Network) string {
+	edits := stored.Reference(v1alpha1.Kind, n.PosNetwork)
+	for _, step := range n.Test.Spec.Steps {
 		if step.Apply == nil {
 			continue
 		}
 
 		err := addEdit(edits, step.Apply.Raw)
 		if err == nil {
-			_, err = r.previewEdit(ctx, s, edits)
+			_, err = r.previewEdit(ctx, n, edits)
 		}
 		if isRejection(err) {
 			return fmt.Sprintf("step %q: the edit was rejected: %v", step.Name, err)
@@ -126,35 +126,35 @@ func mergeByName(list, changes []any) []any {
 }
 
 // previewEdit validates an edit with a dry run, and returns the generation that would result.
-func (r *Reconciler) previewEdit(
-	ctx context.Context, s *observedState, edit *unstructured.Unstructured,
+func (r *Runner) previewEdit(
+	ctx context.Context, n *Network, edit *unstructured.Unstructured,
 ) (int64, error) {
-	u, err := r.applyEdit(ctx, s.test, edit, client.DryRunAll)
+	u, err := r.applyEdit(ctx, n.Test, edit, client.DryRunAll)
 	if err != nil {
 		return 0, err
 	}
 
 	// Without the webhook, the API server accepts an invalid spec, with which no later test could begin.
 	edited, errs := stored.Decode[v1alpha1.PosNetwork](u)
-	errs = append(errs, validation.Spec(&edited.Spec, r.forbiddenLabels)...)
-	if errs = slices.DeleteFunc(errs, s.isAcceptedAccount); len(errs) > 0 {
+	errs = append(errs, validation.Spec(&edited.Spec, r.ForbiddenLabels)...)
+	if errs = slices.DeleteFunc(errs, n.IsAccepted); len(errs) > 0 {
 		return 0, apierrors.NewInvalid(u.GroupVersionKind().GroupKind(), u.GetName(), errs)
 	}
 	return u.GetGeneration(), nil
 }
 
 // applyEdit returns the edited network.
-func (r *Reconciler) applyEdit(
-	ctx context.Context, t *networkTest, edit *unstructured.Unstructured, options ...client.ApplyOption,
+func (r *Runner) applyEdit(
+	ctx context.Context, t *Test, edit *unstructured.Unstructured, options ...client.ApplyOption,
 ) (*unstructured.Unstructured, error) {
 	u := edit.DeepCopy()
 	options = append(options, client.FieldOwner(editManagerPrefix+string(t.UID)), client.ForceOwnership)
-	return u, r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), options...)
+	return u, r.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), options...)
 }
 
 // restoreManagers returns the edited fields to their previous managers, and removes the managers of all tests.
 // Otherwise the user's next server-side apply would conflict, and could not remove an edited validator.
-func (r *Reconciler) restoreManagers(ctx context.Context, before, after *unstructured.Unstructured) error {
+func (r *Runner) restoreManagers(ctx context.Context, before, after *unstructured.Unstructured) error {
 	managers := slices.DeleteFunc(before.GetManagedFields(), func(m metav1.ManagedFieldsEntry) bool {
 		return strings.HasPrefix(m.Manager, editManagerPrefix)
 	})
@@ -165,5 +165,5 @@ func (r *Reconciler) restoreManagers(ctx context.Context, before, after *unstruc
 	restored := after.DeepCopy()
 	restored.SetManagedFields(managers)
 	patch := client.MergeFromWithOptions(after, client.MergeFromWithOptimisticLock{})
-	return r.client.Patch(ctx, restored, patch, client.FieldOwner(resources.ManagedBy))
+	return r.Client.Patch(ctx, restored, patch, client.FieldOwner(resources.ManagedBy))
 }

@@ -1,9 +1,10 @@
-package controllers
+package nettest
 
 import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Each state in which a kubelet shows an exit counts it once.
@@ -35,7 +36,7 @@ func TestCrashCount(t *testing.T) {
 			{Name: nodeContainer, State: tt.now, LastTerminationState: tt.last, RestartCount: tt.restarts},
 		}
 		if tt.isDeleted {
-			pod.DeletionTimestamp = new(timeAt(1))
+			pod.DeletionTimestamp = new(metav1.Unix(1, 0))
 		}
 		if tt.isEvicted {
 			pod.Status.Phase = corev1.PodFailed

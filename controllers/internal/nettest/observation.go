@@ -1,4 +1,4 @@
-package controllers
+package nettest
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -31,39 +32,39 @@ const (
 	loadContainer = "load"
 )
 
-// testObservation returns the state of the network for its test. The time is zero if there is none yet.
-func (s *observedState) testObservation(d *desiredState, h *testHistory) testrun.Observation {
+// observe returns the state of the network for its test. The time is zero if there is none yet.
+func (r *Runner) observe(n *Network, h *History) testrun.Observation {
 	o := testrun.Observation{
-		Time:      s.testTime(),
-		Network:   s.network.DeepCopy(),
-		Nodes:     s.nodes.TestNodes(),
+		Time:      n.testTime(),
+		Network:   n.PosNetwork.DeepCopy(),
+		Nodes:     n.Polled.TestNodes(),
 		Processes: map[string]testrun.Process{},
-		Staking:   s.nodes.Staking,
-		Ledger:    s.nodes.Ledger,
+		Staking:   n.Polled.Staking,
+		Ledger:    n.Polled.Ledger,
 	}
-	o.Load, o.LoadError = s.test.observeLoad(s.nodes, s.now)
-	if s.nodes.Head != nil {
-		o.Winners = s.nodes.Head.Winners
+	o.Load, o.LoadError = r.observeLoad(n)
+	if n.Polled.Head != nil {
+		o.Winners = n.Polled.Head.Winners
 	}
 
-	for name, pod := range s.cluster.Pods {
+	for name, pod := range n.Pods {
 		o.Processes[name] = observeProcess(pod)
 	}
-	for _, n := range s.nodes.Nodes {
-		if n.Pod != o.Processes[n.Name].Instance { // the response is from a pod that is gone
-			delete(o.Nodes, n.Name)
+	for _, node := range n.Polled.Nodes {
+		if node.Pod != o.Processes[node.Name].Instance { // the response is from a pod that is gone
+			delete(o.Nodes, node.Name)
 		}
 	}
 
-	network := s.observation(d, o.Time)
-	if s.nodes.Validators == nil { // then no change of stake is planned, which must not count as rolled out
+	network := n.Observe(o.Time)
+	if n.Polled.Validators == nil { // then no change of stake is planned, which must not count as rolled out
 		network.Progress = cmp.Or(network.Progress, "no node has reported the stakes")
 	}
-	o.Network.Status = conditions.Status(network, s.network.Status)
+	o.Network.Status = conditions.Status(network, n.PosNetwork.Status)
 
 	ready := meta.FindStatusCondition(o.Network.Status.Conditions, v1alpha1.ConditionReady)
-	if !hasBegun(s.test.PosTest) && ready.Status == metav1.ConditionTrue {
-		if reason := s.findUnsettled(d, h); reason != "" {
+	if !hasBegun(n.Test.PosTest) && ready.Status == metav1.ConditionTrue {
+		if reason := n.findUnsettled(h); reason != "" {
 			ready.Status = metav1.ConditionFalse
 			ready.Message = reason
 		}
@@ -73,40 +74,40 @@ func (s *observedState) testObservation(d *desiredState, h *testHistory) testrun
 
 // testTime returns the time of the last poll. If polls are overdue, it returns the current time, so that the
 // test reaches its time limits.
-func (s *observedState) testTime() time.Time {
-	isOverdue := s.now.Sub(s.nodes.Time) > maxPollAge
-	if hasBegun(s.test.PosTest) {
-		isOverdue = s.now.Sub(s.test.Status.Network.Time.Time) > message.MaxFaultDuration
+func (n *Network) testTime() time.Time {
+	isOverdue := n.Now.Sub(n.Polled.Time) > maxPollAge
+	if hasBegun(n.Test.PosTest) {
+		isOverdue = n.Now.Sub(n.Test.Status.Network.Time.Time) > message.MaxFaultDuration
 	}
 
 	if isOverdue {
-		return s.now
+		return n.Now
 	}
-	return s.nodes.Time
+	return n.Polled.Time
 }
 
 // findUnsettled returns why a test must not begin on a ready network; empty: it may. An earlier test that failed
 // or was deleted has not waited for the recovery from its faults.
-func (s *observedState) findUnsettled(d *desiredState, h *testHistory) string {
-	if s.now.Sub(s.nodes.Time) > maxPollAge {
+func (n *Network) findUnsettled(h *History) string {
+	if n.Now.Sub(n.Polled.Time) > maxPollAge {
 		return "its nodes have not been polled yet"
 	}
-	if offline := s.offlineValidators(d); len(offline) > 0 {
-		return "waiting for " + strings.Join(offline, ", ")
+	if len(n.Offline) > 0 {
+		return "waiting for " + strings.Join(n.Offline, ", ")
 	}
 
-	for _, n := range s.nodes.Nodes {
-		if n.Status != nil && n.Status.Faults != nil {
-			return n.Name + " still has the faults of an earlier test"
+	for _, node := range n.Polled.Nodes {
+		if node.Status != nil && node.Status.Faults != nil {
+			return node.Name + " still has the faults of an earlier test"
 		}
 	}
-	if s.nodes.Time.Sub(h.equivocatedAt) < evidenceDelay {
+	if n.Polled.Time.Sub(h.equivocatedAt) < evidenceDelay {
 		return "evidence from an earlier test can still arrive"
 	}
 	return ""
 }
 
-func (h *testHistory) observeEquivocation(polled *nodemonitor.Snapshot) {
+func (h *History) observeEquivocation(polled *nodemonitor.Snapshot) {
 	for _, n := range polled.Nodes {
 		if n.Status != nil && n.Status.Faults != nil && n.Status.Faults.Equivocate != nil {
 			h.equivocatedAt = polled.Time
@@ -127,7 +128,7 @@ func observeProcess(pod *corev1.Pod) testrun.Process {
 	}
 
 	if exit != nil && p.Crashes > 0 {
-		p.Exit = describeExit(exit)
+		p.Exit = statustext.DescribeExit(exit)
 	}
 	return p
 }

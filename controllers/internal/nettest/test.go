@@ -1,0 +1,44 @@
+package nettest
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/controllers/testrun"
+)
+
+// Test is the test that runs on a network now. Stops, Wipes and ScaleDown accept nil, which stands for none.
+type Test struct {
+	*v1alpha1.PosTest
+	compiled *testrun.Test
+	orders   testrun.Orders // that follow from the stored status
+
+	loadPod   *corev1.Pod // nil: there is none
+	loadError error       // why the load generator cannot be created
+}
+
+// Stops reports whether a validator must not run.
+func (t *Test) Stops(validator string) bool {
+	return t != nil && slices.Contains(t.orders.Stop, validator)
+}
+
+// Wipes reports whether the volume of a validator is being deleted.
+//
+// Meanwhile the validator gets no new claim. Any claim that exists is therefore the old one, and a step deletes
+// exactly one, however often the operator restarts.
+func (t *Test) Wipes(validator string) bool {
+	return t != nil && slices.Contains(t.orders.Wipe, validator)
+}
+
+// ScaleDown scales the StatefulSets of stopped validators to zero.
+func (t *Test) ScaleDown(o *resources.Objects) {
+	for _, v := range o.Validators {
+		if t.Stops(v.Name) {
+			v.StatefulSet.Spec.Replicas = ptr.To(int32(0))
+		}
+	}
+}
