@@ -27,7 +27,8 @@ type Node struct {
 }
 
 func newNode(t Target) *Node {
-	return &Node{Node: conditions.Node{Name: t.Name, Stake: t.Stake, Address: t.Address}, Key: t.Key, Instance: t.Instance}
+	node := conditions.Node{Name: t.Name, Stake: t.Stake, Address: t.Address}
+	return &Node{Node: node, Key: t.Key, Instance: t.Instance}
 }
 
 func (n *Node) is(t Target) bool {

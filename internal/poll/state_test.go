@@ -18,7 +18,7 @@ import (
 // events change how a healthy node responds to one poll.
 var events = map[string]func(*scriptedNode, *poll.Target){
 	"responds":      func(*scriptedNode, *poll.Target) {},
-	"timeout":       func(n *scriptedNode, _ *poll.Target) { n.err = fmt.Errorf("status: %w", context.DeadlineExceeded) },
+	"timeout":       func(n *scriptedNode, _ *poll.Target) { n.err = fmt.Errorf("dial: %w", context.DeadlineExceeded) },
 	"late winners":  func(n *scriptedNode, _ *poll.Target) { n.winnersErr = os.ErrDeadlineExceeded },
 	"closed":        func(n *scriptedNode, _ *poll.Target) { n.err = io.EOF },
 	"not ready":     func(n *scriptedNode, _ *poll.Target) { n.status.Ready = false },
