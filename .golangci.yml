@@ -368,7 +368,7 @@ linters:
         devnet:
           list-mode: lax
           files: ["${base-path}/devnet/**", "!$test"]
-          allow: [github.com/posnet/posnet/controllers/topology, github.com/posnet/posnet/controllers/conditions, github.com/posnet/posnet/controllers/nodemonitor, github.com/posnet/posnet/controllers/rollout, github.com/posnet/posnet/controllers/stakesync, github.com/posnet/posnet/controllers/testrun]
+          allow: [github.com/posnet/posnet/controllers/topology, github.com/posnet/posnet/controllers/conditions, github.com/posnet/posnet/controllers/nodemonitor, github.com/posnet/posnet/controllers/rollout, github.com/posnet/posnet/controllers/stakesync, github.com/posnet/posnet/controllers/testrun, github.com/posnet/posnet/controllers/validation]
           deny:
             - {pkg: github.com/posnet/posnet/controllers, desc: "devnet uses only packages that need no cluster"}
             - {pkg: k8s.io/client-go, desc: "devnet needs no cluster"}

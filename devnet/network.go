@@ -83,7 +83,7 @@ func Start(o Options) (*Network, error) {
 	if o.Warn == nil {
 		o.Warn = func(logs.Warning) {}
 	}
-	if err := plan.CheckRules(o.Source, &o.Manifest.Spec); err != nil {
+	if err := plan.CheckSpec(o.Source, &o.Manifest.Spec, acceptedSpec(o)); err != nil {
 		return nil, err
 	}
 	dir, err := state.Open(o.Dir, o.Manifest.Name)

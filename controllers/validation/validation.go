@@ -5,10 +5,12 @@ package validation
 import (
 	"errors"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -21,8 +23,8 @@ import (
 var minVolumeSize = resource.MustParse("64Mi")
 
 // Spec returns the errors of a spec: builder rules that do not compile, volumes that are too small,
-// pod labels that are forbidden in this cluster, and invalid accounts. A forbidden label is a key, or
-// a prefix followed by "*".
+// pod labels that are forbidden in this cluster, invalid fields of the Service, and invalid accounts.
+// A forbidden label is a key, or a prefix followed by "*".
 func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorList {
 	root := field.NewPath("spec")
 	errs := checkRule(root.Child("builder", "when"), spec.Builder.When)
@@ -39,10 +41,33 @@ func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorLi
 			errs = append(errs, field.Forbidden(root.Child("template", "labels").Key(key), "the operator of this cluster does not allow this label, because a Service may select it"))
 		}
 	}
+	errs = append(errs, checkService(root.Child("api", "service"), &spec.API.Service)...)
 	var invalid *field.Error
 	if _, err := topology.Accounts("", spec, nil); errors.As(err, &invalid) {
 		errs = append(errs, invalid)
 	}
+	return errs
+}
+
+// checkService returns the errors for which the API server would reject the Service.
+func checkService(path *field.Path, service *v1alpha1.APIService) field.ErrorList {
+	var errs field.ErrorList
+	for i, text := range service.LoadBalancerSourceRanges {
+		prefix, err := netip.ParsePrefix(text)
+		if err != nil || prefix != prefix.Masked() || prefix.Addr().Is4In6() {
+			errs = append(errs, field.Invalid(path.Child("loadBalancerSourceRanges").Index(i), text,
+				"must be a CIDR without host bits, such as 192.0.2.0/24 or 192.0.2.7/32"))
+		}
+	}
+
+	checkName := func(name, value string) {
+		if problems := content.IsLabelKey(value); value != "" && len(problems) > 0 {
+			errs = append(errs, field.Invalid(path.Child(name), value, problems[0]))
+		}
+	}
+	checkName("loadBalancerClass", service.LoadBalancerClass)
+	checkName("appProtocol", service.AppProtocol)
+
 	return errs
 }
 

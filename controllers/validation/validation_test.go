@@ -38,6 +38,20 @@ func TestSpec(t *testing.T) {
 			Builder:    v1alpha1.Builder{When: "true"},
 			Validators: []v1alpha1.Validator{{Name: "a", Storage: &v1alpha1.StorageOverride{Size: ptr.To(resource.MustParse("63Mi"))}}},
 		}, []string{`spec.validators[0].storage.size: Invalid value: "63Mi": size must be at least 64Mi`}},
+		{"a valid Service", v1alpha1.PosNetworkSpec{
+			Builder: v1alpha1.Builder{When: "true"},
+			API: v1alpha1.API{Service: v1alpha1.APIService{
+				LoadBalancerSourceRanges: []string{"192.0.2.0/24", "2001:db8::/32"},
+				LoadBalancerClass:        "example.com/internal", AppProtocol: "kubernetes.io/ws",
+			}},
+		}, nil},
+		{"an invalid Service", v1alpha1.PosNetworkSpec{
+			Builder: v1alpha1.Builder{When: "true"},
+			API: v1alpha1.API{Service: v1alpha1.APIService{
+				LoadBalancerSourceRanges: []string{"192.0.2.7", "192.0.2.7/24", "::ffff:192.0.2.0/120"},
+				LoadBalancerClass:        "a/b/c", AppProtocol: "web socket",
+			}},
+		}, []string{"Ranges[0]: ", "Ranges[1]: ", "Ranges[2]: ", "spec.api.service.loadBalancerClass: ", "appProtocol: "}},
 		{"an invalid rule that no validator uses", v1alpha1.PosNetworkSpec{
 			Builder:    v1alpha1.Builder{When: "nonsense"},
 			Validators: []v1alpha1.Validator{{Name: "a", Builder: override("true")}},

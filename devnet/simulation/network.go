@@ -59,7 +59,7 @@ func newNetwork(o Options) (*network, error) {
 		seed: o.Seed, manifest: o.Network.DeepCopy(), configs: map[string]*config.Config{},
 	}
 	n.manifest.Generation = 1
-	if err := plan.CheckRules("network "+o.Network.Name, &o.Network.Spec); err != nil {
+	if err := plan.CheckSpec("network "+o.Network.Name, &o.Network.Spec, nil); err != nil {
 		return nil, err
 	}
 

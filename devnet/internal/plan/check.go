@@ -3,26 +3,36 @@ package plan
 import (
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/controllers/validation"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/node/blockbuilder"
 )
 
-// CheckRules compiles all builder rules.
-func CheckRules(source string, spec *v1alpha1.PosNetworkSpec) error {
-	invalid := &manifest.Error{Source: source}
-	checked := map[string]bool{}
-
-	for _, v := range topology.Validators(spec) {
-		if checked[v.RuleField] {
-			continue
+// CheckSpec returns the errors for which a cluster rejects a spec that matches its schema.
+//
+// accepted is the spec with which an existing network has run; nil: the network is new. Its errors are tolerated,
+// because releases did not check everything, unless they are in a builder rule that a node would have to compile.
+func CheckSpec(source string, spec, accepted *v1alpha1.PosNetworkSpec) error {
+	tolerated := map[manifest.Problem]bool{}
+	if accepted != nil {
+		for _, e := range validation.Spec(accepted, nil) {
+			tolerated[newProblem(e)] = true
 		}
-		checked[v.RuleField] = true
+	}
 
-		if _, err := blockbuilder.Compile(v.Builder.When); err != nil {
-			invalid.Problems = append(invalid.Problems, manifest.Problem{Field: v.RuleField, Message: err.Error()})
+	usedRules := map[string]bool{}
+	for _, v := range topology.Validators(spec) {
+		usedRules[v.RuleField] = true
+	}
+
+	invalid := &manifest.Error{Source: source}
+	for _, e := range validation.Spec(spec, nil) {
+		if p := newProblem(e); !tolerated[p] || usedRules[p.Field] {
+			invalid.Problems = append(invalid.Problems, p)
 		}
 	}
 
@@ -31,6 +41,14 @@ func CheckRules(source string, spec *v1alpha1.PosNetworkSpec) error {
 	}
 
 	return nil
+}
+
+func newProblem(e *field.Error) manifest.Problem {
+	if value, hasValue := e.BadValue.(string); hasValue {
+		return manifest.Problem{Field: e.Field, Message: fmt.Sprintf("%q is invalid: %s", value, e.Detail)}
+	}
+
+	return manifest.Problem{Field: e.Field, Message: e.Detail}
 }
 
 // CheckTest returns the errors of a test that can be found before it runs on a new network.
@@ -43,7 +61,7 @@ func CheckTest(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 	if n.Spec.Hibernate || n.Spec.Paused { // in a cluster, a test waits for the user to change this
 		return fmt.Errorf("network %s is hibernated or paused: set spec.hibernate and spec.paused to false", n.Name)
 	}
-	if err := CheckRules("network "+n.Name, &n.Spec); err != nil {
+	if err := CheckSpec("network "+n.Name, &n.Spec, nil); err != nil {
 		return err
 	}
 	if err := compiled.CheckNetwork(&n.Spec); err != nil {
@@ -58,6 +76,9 @@ func CheckTest(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 		edited, err := manifest.Merge(n, s.Apply.Raw)
 		if err != nil {
 			return fmt.Errorf("step %q: apply%w", s.Name, err)
+		}
+		if err := CheckSpec(fmt.Sprintf("step %q: apply", s.Name), &edited.Spec, nil); err != nil {
+			return err
 		}
 		n = edited
 	}
