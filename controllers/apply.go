@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -12,7 +11,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 )
@@ -73,7 +71,8 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 	if v.Keys != nil && !r.createOnce(ctx, s, v.Keys) || !r.applyObject(ctx, s, v.Config) {
 		return
 	}
-	if !s.test.Wipes(v.Name) && !r.applyClaim(ctx, s, v.Claim, s.cluster.Claims[v.Name]) {
+	volumes := &r.historyOf(s.network).volumes
+	if !s.test.Wipes(v.Name) && !volumes.apply(ctx, r.applier, s, v.Claim, s.cluster.Claims[v.Name]) {
 		return
 	}
 	if live := s.cluster.StatefulSets[v.Name]; live != nil {
@@ -84,23 +83,6 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 		s.recordError(r.applier.SetPodMetadata(ctx, pod, map[string]string{resources.LabelRole: v.Role},
 			map[string]string{resources.AnnotationPeers: resources.PeersHash(d.topology.Peers)}))
 	}
-}
-
-// applyClaim reports whether a pod may mount the volume claim. It may if only the expansion of the
-// volume fails.
-func (r *Reconciler) applyClaim(ctx context.Context, s *observedState, desired, live *corev1.PersistentVolumeClaim) bool {
-	if live == nil {
-		return r.applyObject(ctx, s, desired)
-	}
-	resources.KeepSize(desired, live)
-	err := r.applier.Apply(ctx, s.network, desired, live)
-	var owner *apply.OwnerError
-	if s.recordError(err) || errors.As(err, &owner) {
-		return err == nil
-	}
-
-	r.createOnce(ctx, s, desired) // sets the owner alone, so that the volume is deleted with its keys
-	return true
 }
 
 // prune deletes objects that are no longer desired.

@@ -58,7 +58,8 @@ type networkHistory struct {
 	maintenanceWait   stakeplan.Wait
 	maintenanceExpiry stakeplan.Expiry
 
-	tests nettest.History
+	tests   nettest.History
+	volumes volumeClaims
 }
 
 // Reconcile implements reconcile.Reconciler. It waits only for the API server: nodes are polled in

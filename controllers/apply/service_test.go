@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 const (
@@ -84,7 +85,8 @@ var typeDependentFields = []struct {
 func TestServiceTypeChanges(t *testing.T) {
 	r := newTestApplier(t, quickstart)
 	desired := map[corev1.ServiceType]*corev1.Service{}
-	for _, to := range []corev1.ServiceType{clusterIP, nodePort, loadBalancer} {
+	all := []corev1.ServiceType{clusterIP, nodePort, loadBalancer}
+	for _, to := range suitetest.ByTier(all[:1], all) {
 		desired[to] = r.service(v1alpha1.APIService{Type: to})
 	}
 

@@ -15,6 +15,8 @@ const (
 
 	ReasonSnapshotStalled = "SnapshotStalled" // the snapshot of spec.ledger.snapshot cannot be taken
 
+	ReasonVolumeExpansionFailed = "VolumeExpansionFailed" // a volume stays smaller than the spec; its pod runs
+
 	// These blockers do not make Stalled true, because waiting helps.
 	ReasonAPIServerError     = "APIServerError"
 	ReasonWaitingForSnapshot = "WaitingForSnapshot" // of spec.ledger.snapshot

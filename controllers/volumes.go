@@ -1,0 +1,209 @@
+package controllers
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	apitypes "k8s.io/apimachinery/pkg/types"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/statustext"
+	"github.com/posnet/posnet/controllers/resources"
+)
+
+const (
+	// expansionTimeout is how long a phase of an expansion may take before its network counts as stalled. Providers
+	// and the kubelet need a few minutes, and Kubernetes does not report that one waits for a restart.
+	expansionTimeout = 10 * time.Minute
+	// minExpansionBytes is the request above the capacity that cancels a failed expansion. The API server does not
+	// let a request return to the capacity.
+	minExpansionBytes = 1 << 20
+)
+
+// volumeClaims gives the volume claims of one network the size of its spec. It remembers only the current
+// generation, because an edit may be the remedy. The zero value is ready for use.
+type volumeClaims struct {
+	generation int64
+	replaced   map[string]apitypes.UID   // the deleted claim, by name
+	expansions map[string]expansionPhase // by the name of the claim
+}
+
+// expansionPhase is the work of the provider on a volume, or the following work of the kubelet on its file system.
+type expansionPhase struct {
+	isOnNode bool
+	since    time.Time
+}
+
+// apply writes a claim, and reports whether a pod may mount it. It may if only the expansion of the volume fails.
+func (v *volumeClaims) apply(
+	ctx context.Context, a *apply.Applier, s *observedState, desired, live *corev1.PersistentVolumeClaim,
+) bool {
+	n := s.network
+	if v.generation != n.Generation {
+		v.generation = n.Generation
+		v.replaced = map[string]apitypes.UID{}
+		v.expansions = map[string]expansionPhase{}
+	}
+	if live == nil {
+		return s.recordError(a.Apply(ctx, n, desired, nil))
+	}
+
+	size := *desired.Spec.Resources.Requests.Storage()
+	if v.needsReplacement(n, live, size) {
+		v.replace(ctx, a, s, live)
+		return false
+	}
+
+	setRequest(desired, live)
+	err := a.Apply(ctx, n, desired, live)
+	if s.recordError(err) {
+		v.reportExpansion(s, live, size)
+		return true
+	}
+
+	var owner *apply.OwnerError
+	if errors.As(err, &owner) {
+		return false
+	}
+	_, err = a.CreateOnce(ctx, n, desired, live) // sets the owner alone, so that the volume is deleted with its keys
+	s.recordError(err)
+	return true
+}
+
+// needsReplacement reports whether a claim has another size and never had a volume. Kubernetes resizes only bound
+// claims. A claim is replaced once, because an admission policy may change the size of each new one.
+func (v *volumeClaims) needsReplacement(
+	n *v1alpha1.PosNetwork, claim *corev1.PersistentVolumeClaim, size resource.Quantity,
+) bool {
+	if uid, isReplaced := v.replaced[claim.Name]; isReplaced && uid != claim.UID {
+		return false
+	}
+
+	spec := &claim.Spec
+	isUnbound := claim.Status.Phase == corev1.ClaimPending && spec.VolumeName == ""
+	// A restore creates a claim before its network, or names the source of its data.
+	awaitsData := claim.CreationTimestamp.Before(&n.CreationTimestamp) ||
+		spec.DataSource != nil || spec.DataSourceRef != nil || spec.Selector != nil
+
+	return isUnbound && !awaitsData && !spec.Resources.Requests.Storage().Equal(size)
+}
+
+// replace deletes a claim, unless it has been bound meanwhile. A later reconcile creates the new one. The pod does
+// not delay this, because it is not scheduled.
+func (v *volumeClaims) replace(
+	ctx context.Context, a *apply.Applier, s *observedState, claim *corev1.PersistentVolumeClaim,
+) {
+	s.progress = append(s.progress, fmt.Sprintf("replacing the unbound volume claim %s", claim.Name))
+	if v.replaced[claim.Name] == claim.UID || !claim.DeletionTimestamp.IsZero() {
+		return
+	}
+
+	if s.recordError(a.DeleteUnchanged(ctx, s.network, claim)) {
+		v.replaced[claim.Name] = claim.UID
+	}
+}
+
+// setRequest changes the size of the desired claim to one that the live claim can get.
+func setRequest(desired, live *corev1.PersistentVolumeClaim) {
+	if needsExpansion(live, *desired.Spec.Resources.Requests.Storage()) {
+		return // this may lower the request
+	}
+
+	// The volume is large enough. A larger request remains unless it fails: a user may have made it.
+	least := live.Status.Capacity.Storage().DeepCopy()
+	least.Add(*resource.NewQuantity(minExpansionBytes, resource.BinarySI))
+	hasFailed := resizeState(live) == corev1.PersistentVolumeClaimControllerResizeInfeasible ||
+		claimCondition(live, corev1.PersistentVolumeClaimControllerResizeError) != nil
+
+	if hasFailed && live.Spec.Resources.Requests.Storage().Cmp(least) > 0 {
+		desired.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: least}
+		return
+	}
+	resources.KeepSize(desired, live)
+}
+
+// needsExpansion reports whether a claim has a volume that is smaller than size.
+func needsExpansion(claim *corev1.PersistentVolumeClaim, size resource.Quantity) bool {
+	capacity := claim.Status.Capacity.Storage()
+	return !capacity.IsZero() && capacity.Cmp(size) < 0
+}
+
+// reportExpansion reports a volume that is smaller than size: as progress, or as a blocker if waiting does not help.
+func (v *volumeClaims) reportExpansion(s *observedState, claim *corev1.PersistentVolumeClaim, size resource.Quantity) {
+	isOnNode := claimCondition(claim, corev1.PersistentVolumeClaimFileSystemResizePending) != nil
+	if !needsExpansion(claim, size) || isOnNode && s.network.Spec.Hibernate { // the next mount expands the file system
+		delete(v.expansions, claim.Name)
+		return
+	}
+
+	phase, hasBegun := v.expansions[claim.Name]
+	if !hasBegun || phase.isOnNode != isOnNode {
+		phase = expansionPhase{isOnNode: isOnNode, since: s.now}
+		v.expansions[claim.Name] = phase
+	}
+
+	capacity := claim.Status.Capacity.Storage()
+	subject := fmt.Sprintf("volume claim %s from %s to %s%s", claim.Name, capacity, &size, resizeError(claim))
+	block := func(format string, args ...any) {
+		s.blockers = append(s.blockers, *newIssue(conditions.ReasonVolumeExpansionFailed,
+			"cannot expand %s. %s. To keep the volume as it is, set storage.size to %s",
+			subject, fmt.Sprintf(format, args...), capacity))
+	}
+
+	switch {
+	case isInfeasible(claim, size):
+		block("Set a smaller storage.size")
+	case s.now.Sub(phase.since) < expansionTimeout:
+		s.progress = append(s.progress, "expanding "+subject)
+	case isOnNode:
+		block("Its file system needs a restart of the pod: kubectl posnet restart -n %s %s",
+			s.network.Namespace, s.network.Name)
+	case claimCondition(claim, corev1.PersistentVolumeClaimResizing) != nil || resizeState(claim) != "":
+		block("If the provider expands only detached volumes, set spec.hibernate to true until the network is ready")
+	default:
+		block("The expansion has not begun: check that the driver of the storage class can expand volumes")
+	}
+}
+
+// isInfeasible reports whether the provider or the kubelet has refused this size for good.
+func isInfeasible(claim *corev1.PersistentVolumeClaim, size resource.Quantity) bool {
+	switch resizeState(claim) {
+	case corev1.PersistentVolumeClaimControllerResizeInfeasible, corev1.PersistentVolumeClaimNodeResizeInfeasible:
+		return claim.Status.AllocatedResources.Storage().Equal(size)
+	}
+	return false
+}
+
+// resizeState is empty without an expansion, and before Kubernetes 1.32.
+func resizeState(claim *corev1.PersistentVolumeClaim) corev1.ClaimResourceStatus {
+	return claim.Status.AllocatedResourceStatuses[corev1.ResourceStorage]
+}
+
+// resizeError returns the last error of an expansion, after a colon; empty: there is none.
+func resizeError(claim *corev1.PersistentVolumeClaim) string {
+	c := cmp.Or(claimCondition(claim, corev1.PersistentVolumeClaimControllerResizeError),
+		claimCondition(claim, corev1.PersistentVolumeClaimNodeResizeError))
+	if c == nil || c.Message == "" {
+		return ""
+	}
+	return ": " + statustext.Normalize(c.Message)
+}
+
+// claimCondition returns a condition if it is true, and otherwise nil.
+func claimCondition(
+	claim *corev1.PersistentVolumeClaim, kind corev1.PersistentVolumeClaimConditionType,
+) *corev1.PersistentVolumeClaimCondition {
+	for _, c := range claim.Status.Conditions {
+		if c.Type == kind && c.Status == corev1.ConditionTrue {
+			return &c
+		}
+	}
+	return nil
+}
