@@ -13,6 +13,9 @@ spec:
     devAccounts: {count: 5}
   api:
     allowedHosts: [posnet.example.com] # browsers can use the API only under the names listed here
+    service:
+      # Some gateways forward websockets only with this. Remove it if the route reports UnsupportedProtocol.
+      appProtocol: kubernetes.io/ws
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
