@@ -50,7 +50,7 @@ type Guard struct {
 	guard  *doublesign.Guard
 	rejoin *rejoin.Rule
 
-	reason       atomic.Pointer[string] // why this validator does not vote
+	reason       atomic.Pointer[explanation] // why this validator does not vote
 	loggedReason string
 }
 

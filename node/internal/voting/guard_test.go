@@ -33,10 +33,14 @@ func startWiped(n *parttest.Node, askForBlock func(uint64)) *Guard {
 	return g
 }
 
-func tick(n *parttest.Node, g *Guard, seconds int) {
+// tick checks that no reason is outdated, because the main loop also calls Check between two calls of Explain.
+func tick(t *testing.T, n *parttest.Node, g *Guard, seconds int) {
 	for range seconds {
 		n.Wait(time.Second)
 		g.Check()
+		if reason := g.Reason(); !g.Suspended() && reason != "" && reason != g.floorReason() {
+			t.Fatalf("a validator votes, but reports: %s", reason)
+		}
 		g.Explain()
 	}
 }
@@ -50,13 +54,13 @@ func report(g *Guard, round uint32, names ...string) {
 func TestSkipsReportedRounds(t *testing.T) {
 	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
 		g := startWiped(n, nil)
-		tick(n, g, 30)
+		tick(t, n, g, 30)
 		if !g.Suspended() || !strings.Contains(g.Reason(), "bob") || n.Logged("voting is suspended") != 1 {
 			t.Fatalf("without reports of rounds: suspended %v, reason %q", g.Suspended(), g.Reason())
 		}
 
 		report(g, 3, "bob", "carol", "dave")
-		tick(n, g, 12)
+		tick(t, n, g, 12)
 		if g.Suspended() || !strings.Contains(g.Reason(), "only from round 5 on") {
 			t.Fatalf("suspended %v, reason %q", g.Suspended(), g.Reason())
 		}
@@ -81,7 +85,7 @@ func TestWithStakingOnlySignersReplaceAMissingReport(t *testing.T) {
 		var asked uint64
 		g := startWiped(n, func(height uint64) { asked = height })
 		report(g, 0, "bob", "carol")
-		tick(n, g, 30)
+		tick(t, n, g, 30)
 		if g.RequestBlock(); !g.Suspended() || asked != 2 {
 			t.Fatalf("suspended %v, asked for block %d", g.Suspended(), asked)
 		}
@@ -89,7 +93,7 @@ func TestWithStakingOnlySignersReplaceAMissingReport(t *testing.T) {
 		for _, name := range []string{"bob", "carol"} {
 			g.ObserveSigned(&types.Candidate{Height: 2, Validator: parttest.Key(name)})
 		}
-		if tick(n, g, 1); g.Suspended() || n.Signer.Floor().Height != 3 {
+		if tick(t, n, g, 1); g.Suspended() || n.Signer.Floor().Height != 3 {
 			t.Errorf("suspended %v, floor %+v", g.Suspended(), n.Signer.Floor())
 		}
 	})

@@ -18,10 +18,17 @@ const (
 	maxNamedPeers = 3
 )
 
-// Reason returns why this validator did not vote at the last call of Explain, or "". Any goroutine may call it.
+// explanation is why a validator does not vote, or not in all rounds.
+type explanation struct {
+	text        string
+	isSuspended bool // when it was made
+}
+
+// Reason returns why this validator did not vote at the last call of Explain, or "" if that no longer holds. Any
+// goroutine may call it.
 func (g *Guard) Reason() string {
-	if reason := g.reason.Load(); reason != nil {
-		return *reason
+	if reason := g.reason.Load(); reason != nil && reason.isSuspended == g.Suspended() {
+		return reason.text
 	}
 	return ""
 }
@@ -29,7 +36,7 @@ func (g *Guard) Reason() string {
 // Explain publishes why this validator does not vote, and logs each new reason.
 func (g *Guard) Explain() {
 	reason := g.suspensionReason()
-	g.reason.Store(&reason)
+	g.reason.Store(&explanation{text: reason, isSuspended: g.Suspended()})
 
 	if g.Suspended() && reason != "" && reason != g.loggedReason && g.Uptime() >= suspensionLogDelay {
 		g.loggedReason = reason
