@@ -29,6 +29,7 @@ linters:
           list-mode: lax
           files:
             - "!$test"
+            - "${base-path}/internal/converge/*.go"
             - "${base-path}/internal/stakeplan/**"
             - "${base-path}/internal/staking/**"
             - "${base-path}/node/lottery/**"
@@ -291,6 +292,7 @@ linters:
             - github.com/posnet/posnet/api
             - github.com/posnet/posnet/controllers/conditions
             - github.com/posnet/posnet/controllers/testrun
+            - github.com/posnet/posnet/controllers/topology
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
           deny:
@@ -330,10 +332,11 @@ linters:
             - {pkg: github.com/posnet/posnet, desc: "this package writes objects, and does not decide which"}
         stakesync:
           list-mode: lax
-          files: ["${base-path}/controllers/stakesync/**", "!$test"]
+          files: ["${base-path}/controllers/stakesync/**", "${base-path}/internal/authority/**", "!$test"]
           allow:
             - github.com/posnet/posnet/client
             - github.com/posnet/posnet/controllers/topology
+            - github.com/posnet/posnet/internal/authority
             - github.com/posnet/posnet/internal/stakeplan
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
@@ -455,7 +458,7 @@ linters:
         source: "defer .*\\.Close\\(\\)"
       # forbidigo applies only to the packages that the simulator runs, and to pure packages.
       - linters: [forbidigo]
-        path-except: "(internal/poll|internal/staking|node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(duties|equivocation|evidence|health|misbehavior|peering|proposals|proposer|voting))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
+        path-except: "(internal/(authority|converge|poll|staking)|node/(types|lottery|consensus|ledger|validation|replay|peers|doublesign|blocksync|statesync|chain|fairness|admission|recordfetch|guests|query|pool|engine|internal/(duties|equivocation|evidence|health|misbehavior|peering|proposals|proposer|voting))|controllers/(topology|resources|rollout|conditions|testrun))/.*\\.go$"
       # Tests may be long and need no doc comments.
       - path: _test\.go$
         linters: [errcheck, errorlint, forbidigo, funlen, gocognit, revive]

@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -18,6 +19,9 @@ import (
 // apply writes the desired objects. If one of them cannot be written, only objects that depend on
 // it are skipped.
 func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredState) {
+	if d.budgets != nil {
+		r.replaceBudgets(ctx, s, d)
+	}
 	if d.objects == nil || !s.recordError(r.clearRestoredFirstStart(ctx, s)) {
 		return
 	}
@@ -26,7 +30,9 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 		hasGenesis = r.createOnce(ctx, s, o) && hasGenesis
 	}
 	for _, o := range d.objects.Shared {
-		r.applyObject(ctx, s, o)
+		if !r.applyObject(ctx, s, o) && isBudget(o) {
+			d.actions.WithholdStakeChanges()
+		}
 	}
 	if !hasGenesis {
 		return // nodes could start with the genesis of another network
@@ -37,21 +43,41 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 	if r.replaceClaimTemplates(ctx, s) {
 		return
 	}
-	if step := d.rolloutStep; len(step.Apply) > 0 {
-		log.FromContext(ctx).Info("rollout step", "validators", step.Apply, "progress", step.Progress)
+	if a := d.actions; len(a.Release) > 0 {
+		log.FromContext(ctx).Info("rollout step", "validators", a.Release, "progress", a.Progress)
 	}
 	for i := range d.objects.Validators {
 		r.applyValidator(ctx, s, d, i)
 	}
-	if name := d.rolloutStep.ChainPausedBy; name != "" {
+	if name := d.actions.ChainPausedBy; name != "" {
 		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventChainPaused, "restarting %s, which the quorum needs: the chain is paused until it is online", name)
 	}
-	for _, name := range d.rolloutStep.Delete {
+	for _, name := range d.actions.Delete {
 		if pod := s.cluster.Pods[name]; pod != nil {
 			s.recordError(r.applier.Delete(ctx, pod))
 		}
 	}
 	r.prune(ctx, s, d)
+}
+
+// replaceBudgets writes the budgets while no other object may change. No stake changes meanwhile.
+func (r *Reconciler) replaceBudgets(ctx context.Context, s *observedState, d *desiredState) {
+	for _, o := range d.budgets {
+		if !r.applyObject(ctx, s, o) {
+			return
+		}
+	}
+
+	for _, o := range s.cluster.except(d.budgets) {
+		if isBudget(o) && metav1.IsControlledBy(o, s.network) {
+			s.recordError(r.applier.Delete(ctx, o))
+		}
+	}
+}
+
+func isBudget(o client.Object) bool {
+	_, ok := o.(*policyv1.PodDisruptionBudget)
+	return ok
 }
 
 // createOnce and applyObject report whether the object exists as desired.
@@ -88,7 +114,7 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 // prune deletes objects that are no longer desired.
 func (r *Reconciler) prune(ctx context.Context, s *observedState, d *desiredState) {
 	for _, o := range s.cluster.except(d.objects.All()) {
-		if s.isObsolete(o) {
+		if s.isObsolete(d, o) {
 			s.recordError(r.applier.Delete(ctx, o))
 		}
 	}
@@ -97,9 +123,9 @@ func (r *Reconciler) prune(ctx context.Context, s *observedState, d *desiredStat
 // isObsolete reports whether an object that is not desired can be deleted. The objects of a
 // validator are needed until it has left the chain. Then the retention policy applies to its keys
 // and its volume.
-func (s *observedState) isObsolete(o client.Object) bool {
+func (s *observedState) isObsolete(d *desiredState, o client.Object) bool {
 	validator := o.GetLabels()[resources.LabelValidator]
-	hasLeft := validator != "" && !slices.Contains(topology.ValidatorNames(&s.network.Spec), validator) && s.hasLeft(validator)
+	hasLeft := validator != "" && s.hasLeft(d, validator)
 	switch o := o.(type) {
 	case *corev1.Secret, *corev1.PersistentVolumeClaim:
 		return hasLeft && s.network.Spec.Storage.WhenDeleted == v1alpha1.DeleteVolumes
@@ -109,6 +135,14 @@ func (s *observedState) isObsolete(o client.Object) bool {
 		return !s.isMounted(validator, o.Name) && metav1.IsControlledBy(o, s.network)
 	}
 	return metav1.IsControlledBy(o, s.network)
+}
+
+// hasLeft reports whether a name is neither in the spec nor on the chain, and the control loop needs no node of it.
+func (s *observedState) hasLeft(d *desiredState, name string) bool {
+	chain := s.chain()
+
+	return chain != nil && !chain.HasName(name) && !slices.Contains(topology.ValidatorNames(&s.network.Spec), name) &&
+		!slices.ContainsFunc(d.topology.Nodes, func(n topology.Node) bool { return n.Name == name })
 }
 
 // isMounted reports whether a ConfigMap is mounted by a validator's pod, or will be if the pod is

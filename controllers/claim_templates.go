@@ -31,7 +31,11 @@ func (r *Reconciler) replaceClaimTemplates(ctx context.Context, s *observedState
 			continue
 		}
 
-		if remedy := replacementBlocker(&s.network.Spec, set); remedy != "" {
+		remedy := replacementBlocker(&s.network.Spec, set)
+		if reason := s.cannotRestart(name); reason != "" {
+			remedy = reason
+		}
+		if remedy != "" {
 			s.blockers = append(s.blockers, *newIssue(conditions.ReasonRolloutBlocked,
 				"StatefulSet %s is from release 8bc7d42, so all nodes must restart at once with a new image: %s",
 				set.Name, remedy))

@@ -2,35 +2,65 @@ package controllers
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 
-	appsv1 "k8s.io/api/apps/v1"
-	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/stakeplan"
-	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/internal/converge"
 )
 
 // desiredState is the state that a network should have now.
 type desiredState struct {
-	topology     *topology.Topology // only with existing nodes if no object may change
-	objects      *resources.Objects // nil: no object may change
-	rolloutStep  rollout.Step
-	stakeChanges rollout.Changes
-	maintenance  stakeplan.Maintenance
-	stakeRecords []topology.StakeChange // to submit: stakeChanges.Send, with the changes of maintenance
+	topology *topology.Topology // only with existing nodes if the spec cannot be applied
+	objects  *resources.Objects // nil: no object may change, except for budgets
+	budgets  []resources.Object // to apply if there are no objects
+	actions  converge.Actions
 }
 
 func newDesiredState() *desiredState { return &desiredState{topology: &topology.Topology{}} }
 
+// plan runs the control loop, and turns its actions into objects.
 func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
+	// The loop compares pods with their desired templates, and decides what the other objects depend on. That rarely
+	// differs from the last time.
+	d := r.build(s, h.budget, nil)
+	state := s.loopState(d)
+	state.Postpone = func() string { return r.limitUpgrades(s, h) }
+	actions := converge.Step(state, &h.loop, converge.Cluster)
+
+	budget := h.budget
+	if actions.Budget != nil {
+		budget = rollout.Budget(*actions.Budget)
+	}
+	if d.objects != nil && (len(actions.Remove) > 0 || !reflect.DeepEqual(budget, h.budget)) {
+		d = r.build(s, budget, actions.Remove)
+	}
+	h.budget = budget
+	d.actions = actions
+
+	switch {
+	case !actions.Hold && d.objects != nil:
+		d.setRevisionsAndReplicas(state)
+		r.endUpgrade(s, d)
+	case actions.Budget != nil && (s.keys.Genesis != nil || budget.IsClosed):
+		d.budgets = resources.DisruptionBudgets(s.network, budget)
+		fallthrough
+	default:
+		d.objects = nil
+	}
+	s.test.LimitStops(actions.Stop)
+
+	return d
+}
+
+// build returns the topology without some validators that have left, and its objects if the spec can be applied.
+func (r *Reconciler) build(s *observedState, budget rollout.Budget, removed []string) *desiredState {
 	d := newDesiredState()
 	if !s.networkID().IsZero() {
 		d.topology.Nodes = existingNodes(s)
@@ -38,7 +68,8 @@ func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
 	if s.keys.Genesis == nil {
 		return d
 	}
-	t, err := planTopology(s)
+
+	t, err := planTopology(s, removed)
 	if !s.recordError(err) {
 		return d
 	}
@@ -46,57 +77,36 @@ func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
 	if len(s.specErrors) > 0 {
 		return d
 	}
-	budget := s.disruptionBudget(t.Nodes)
+
 	objects, err := resources.New(resources.Input{
 		Network: s.network, HasBlocks: s.keys.HasBlocks, Topology: t, Genesis: s.keys.Genesis, Keys: s.keys.Keys,
-		Authority: s.keys.Authority, Image: r.image, Budget: budget, FullNodeReady: slices.ContainsFunc(budget.FullNodes, s.isReadyFullNode),
-		AssignedUser: r.assignedUser,
+		Authority: s.keys.Authority, Image: r.image, AssignedUser: r.assignedUser,
+		Budget: budget, FullNodeReady: slices.ContainsFunc(budget.FullNodes, s.isReadyFullNode),
 	})
 	if !s.recordError(err) {
 		return d
 	}
 	objects.Shared = slices.DeleteFunc(objects.Shared, r.isDisabled)
-	s.test.ScaleDown(objects)
 	s.keepReadable(objects, budget.FullNodes)
 	d.objects = objects
-	if !s.network.Spec.Hibernate {
-		r.planRollout(s, d, h)
-		if s.nodes.Validators != nil {
-			d.stakeChanges = rollout.NewChanges(rollout.Stakes{
-				Chain: *s.nodes.Validators, Staking: s.nodes.Staking, Desired: t.Genesis.Validators, Online: s.nodes.Online(),
-			})
-		}
-		reason := d.stakeChanges.BlockedReason
-		if reason != "" && slices.ContainsFunc(s.offlineValidators(d), s.awaitsScheduler) {
-			d.stakeChanges.Waiting = reason
-			d.stakeChanges.BlockedReason = ""
-		}
-	} else if s.usesMaintenance() {
-		s.planHibernation(d, h)
-	}
 
-	d.stakeRecords = s.chain().WithMaintenance(d.stakeChanges.Send, d.maintenance)
 	return d
 }
 
-// disruptionBudget allows one eviction less for each validator that is ready but does not vote, because
-// Kubernetes counts its pod as available.
-func (s *observedState) disruptionBudget(nodes []topology.Node) rollout.Budget {
-	var stakes []rollout.StakeRange
-	for _, n := range nodes {
-		stakes = append(stakes, stakeRange(s, n))
-	}
-	budget := rollout.NewBudget(stakes)
+// setRevisionsAndReplicas holds the pods that are not released at their revision, and stops others.
+func (d *desiredState) setRevisionsAndReplicas(state converge.State) {
+	for _, v := range d.objects.Validators {
+		observed := state.Validators[slices.IndexFunc(state.Validators, func(o converge.Validator) bool {
+			return o.Name == v.Name
+		})]
 
-	for _, n := range nodes {
-		if slices.Contains(budget.Critical, n.Name) || slices.Contains(budget.FullNodes, n.Name) {
-			continue
+		if d.actions.Holds(observed) {
+			resources.HoldRevision(v.StatefulSet)
 		}
-		if status := s.nodeOf(n).Status; status != nil && !status.Voting && isPodReady(s.cluster.Pods[n.Name]) {
-			budget.MaxUnavailable = max(0, budget.MaxUnavailable-1)
+		if slices.Contains(d.actions.Stop, v.Name) {
+			v.StatefulSet.Spec.Replicas = ptr.To(int32(0))
 		}
 	}
-	return budget
 }
 
 // isDisabled reports whether the options of the operator exclude an object.
@@ -128,14 +138,17 @@ func existingNodes(s *observedState) []topology.Node {
 	return out
 }
 
-// planTopology returns the topology of the spec, and of the validators that have not left the chain
-// yet.
-func planTopology(s *observedState) (*topology.Topology, error) {
+// planTopology returns the topology of the spec, and of the validators that are leaving but not removed.
+func planTopology(s *observedState, removed []string) (*topology.Topology, error) {
 	g := s.keys.Genesis
+	leaving := slices.DeleteFunc(slices.Clone(s.keys.Leaving), func(name string) bool {
+		return slices.Contains(removed, name)
+	})
+
 	return topology.New(topology.Input{
-		Name: s.network.Name, Spec: &s.network.Spec, Keys: s.keys.PublicKeys, HostConfigs: resources.HostConfigs(s.network, s.keys.PublicKeys),
-		Authority: g.Authority, Time: g.Time, Nonce: g.Nonce, Leaving: slices.DeleteFunc(slices.Clone(s.keys.Leaving), s.hasLeft),
-		Existing: g,
+		Name: s.network.Name, Spec: &s.network.Spec, Keys: s.keys.PublicKeys,
+		HostConfigs: resources.HostConfigs(s.network, s.keys.PublicKeys),
+		Authority:   g.Authority, Time: g.Time, Nonce: g.Nonce, Leaving: leaving, Existing: g,
 	})
 }
 
@@ -145,81 +158,29 @@ func (s *observedState) isReadyFullNode(name string) bool {
 	return isPodReady(pod) && pod.DeletionTimestamp.IsZero() && pod.Labels[resources.LabelRole] == resources.RoleFullNode
 }
 
-// planRollout decides which pods may run the template of the spec now. All others are held at their
-// revision.
-func (r *Reconciler) planRollout(s *observedState, d *desiredState, h *networkHistory) {
-	n := rollout.Network{AllowQuorumLoss: ptr.Deref(s.network.Spec.Disruption.AllowQuorumLoss, false)}
-	keys := map[types.PublicKey]bool{}
-	pending := map[string]*appsv1.StatefulSet{}
-	for i, node := range d.topology.Nodes {
-		desired, live := d.objects.Validators[i].StatefulSet, s.cluster.StatefulSets[node.Name]
-		if live == nil {
-			continue // created at once
-		}
-		keys[node.Keys.Sign] = true
-		v := rollout.Validator{
-			StakeRange: stakeRange(s, node), Online: s.isOnline(node), Applied: resources.HasTemplate(live, desired) && !resources.IsHeld(live),
-			Pod: podState(desired, live, s.cluster.Pods[node.Name]), PodNotReady: !isPodReady(s.cluster.Pods[node.Name]),
-		}
-		isStarting := v.Applied && s.awaitsScheduler(node.Name)
-		if !v.Online && !isStarting {
-			v.Failure = s.podIssues[node.Name].Message
-		}
-		if !v.Applied {
-			pending[node.Name] = desired
-		}
-		n.Validators = append(n.Validators, v)
+// limitUpgrades delays a restart that is caused by a new operator release while too many other networks restart
+// validators for it. It returns what the restart waits for. One that is caused by a change of the spec is not delayed.
+func (r *Reconciler) limitUpgrades(s *observedState, h *networkHistory) string {
+	if h.initialGeneration != s.network.Generation {
+		return ""
 	}
-	if s.nodes.Validators != nil {
-		for _, v := range s.nodes.Validators.Validators {
-			if !keys[v.Key] {
-				n.OrphanedStake += v.EffectiveStake
-			}
-		}
-	}
-	d.rolloutStep = r.limitUpgrades(s, n, rollout.NextStep(n), h)
-	if s.usesMaintenance() {
-		s.planMaintenance(d, n, h)
-	}
-	for name, desired := range pending {
-		if !slices.Contains(d.rolloutStep.Apply, name) {
-			resources.HoldRevision(desired)
-		}
-	}
-}
 
-// limitUpgrades delays a rollout that is caused by a new operator release while too many other
-// networks restart validators for it. A rollout that is caused by a change of the spec is not
-// delayed.
-func (r *Reconciler) limitUpgrades(s *observedState, n rollout.Network, step rollout.Step, h *networkHistory) rollout.Step {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	name := client.ObjectKeyFromObject(s.network).String()
-	if step.Progress == "" {
-		r.upgrades.Done(name)
-		return step
+	if r.upgrades.Allow(client.ObjectKeyFromObject(s.network).String(), r.clock.Now()) {
+		return ""
 	}
-	restarts := slices.ContainsFunc(n.Validators, func(v rollout.Validator) bool {
-		return v.Online && v.Pod == rollout.PodOld && slices.Contains(step.Apply, v.Name)
-	})
-	if !restarts || h.initialGeneration != s.network.Generation || r.upgrades.Allow(name, r.clock.Now()) {
-		return step
-	}
-	return rollout.Step{Delete: step.Delete, Progress: step.Progress + "; waiting for other networks, which restart validators for the new operator release"}
+
+	return "waiting for other networks, which restart validators for the new operator release"
 }
 
-func isPodReady(pod *corev1.Pod) bool {
-	return pod != nil && conditions.IsPodTrue(pod, corev1.PodReady)
-}
-
-func podState(desired, live *appsv1.StatefulSet, pod *corev1.Pod) rollout.PodState {
-	switch {
-	case pod == nil:
-		return rollout.PodNone
-	case !resources.HasTemplate(live, desired), live.Status.ObservedGeneration < live.Generation:
-		return rollout.PodUnknown
-	case !pod.DeletionTimestamp.IsZero(), pod.Labels[appsv1.ControllerRevisionHashLabelKey] != live.Status.UpdateRevision:
-		return rollout.PodOld
+// endUpgrade gives the next network its turn, once the new nodes have shown that they work.
+func (r *Reconciler) endUpgrade(s *observedState, d *desiredState) {
+	if d.actions.IsRollingOut || !s.network.Spec.Hibernate && len(s.offlineValidators(d)) > 0 {
+		return
 	}
-	return rollout.PodCurrent
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.upgrades.Done(client.ObjectKeyFromObject(s.network).String())
 }

@@ -287,6 +287,38 @@ func TestMissingSecrets(t *testing.T) {
 	r.assertPodsUnchanged("alpha", before)
 }
 
+// The only process with a key survives everything that the operator can prevent.
+func TestLostKeyProtectsItsPod(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", singleValidator+idleBuilder)
+	r.awaitReady("alpha")
+	before := r.pods("alpha")
+
+	backup := &corev1.Secret{ObjectMeta: r.objectMeta("alpha-alice-keys")}
+	r.exists(backup)
+	r.delete(backup)
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True KeysLost")
+	r.awaitBudget("alpha", 1)
+	r.assertNotEvictable("alpha-alice-0")
+
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage })
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True RolloutBlocked: alice is not restarted")
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True RolloutBlocked: alice is not stopped")
+	r.assertPodsUnchanged("alpha", before)
+	if v := r.get("alpha").Status.ValidatorStatuses[0]; !v.Voting || !strings.Contains(v.CannotRestart, backup.Name) {
+		t.Errorf("the status of alice is %+v", v)
+	}
+
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
+	backup.ResourceVersion, backup.UID = "", ""
+	r.create(backup)
+	r.awaitEvent("alpha", "Normal ChainPaused: restarting alice, which the quorum needs")
+	r.awaitImage("alpha", "alice", upgradedImage)
+	r.awaitReady("alpha")
+}
+
 // Lost genesis and authority are reported and not replaced. The chain continues, and so does its status.
 func TestMissingGenesis(t *testing.T) {
 	t.Parallel()

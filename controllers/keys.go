@@ -250,7 +250,13 @@ func publicKeys(s *appsv1.StatefulSet) *topology.Keys {
 }
 
 func (l *keyLoader) handleMissingKeys(ctx context.Context, name string, expected *topology.Keys) error {
+	isMember := func(v message.Validator) bool { return v.Name == name }
+	hasLeft := slices.Contains(l.Leaving, name) && l.chain != nil && !slices.ContainsFunc(l.chain.Validators, isMember)
+
 	switch {
+	case expected != nil && hasLeft: // the operator may have deleted the Secret before the StatefulSet
+		l.PublicKeys[name] = *expected
+		return nil
 	case expected != nil:
 		l.PublicKeys[name] = *expected
 		l.addIssue(conditions.ReasonKeysLost, "Secret %s is missing, with the keys of validator %s, whose public key is %s: restore it from a backup, or remove the validator "+

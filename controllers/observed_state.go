@@ -23,7 +23,6 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/controllers/validation"
-	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -161,13 +160,6 @@ func (s *observedState) nodeOf(n topology.Node) nodemonitor.Node {
 // not being deleted.
 func (s *observedState) isOnline(n topology.Node) bool {
 	return s.nodeOf(n).Online && s.cluster.Pods[n.Name].DeletionTimestamp.IsZero()
-}
-
-// hasLeft reports whether the chain has no validator with this name, by its current and its newest
-// block.
-func (s *observedState) hasLeft(name string) bool {
-	v := s.members()
-	return v != nil && !slices.ContainsFunc(v.Validators, func(v message.Validator) bool { return v.Name == name })
 }
 
 // podAddress returns the address of a pod's client API; empty: it has no address yet.

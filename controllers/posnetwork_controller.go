@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/rollout"
-	"github.com/posnet/posnet/internal/stakeplan"
+	"github.com/posnet/posnet/internal/converge"
 )
 
 // Reconciler reconciles PosNetworks.
@@ -55,8 +55,8 @@ type networkHistory struct {
 	initialGeneration int64
 	isChainEmpty      bool // the chain is known to have no block, so that its data may be deleted
 	started           startedValidators
-	maintenanceWait   stakeplan.Wait
-	maintenanceExpiry stakeplan.Expiry
+	loop              converge.Memory
+	budget            rollout.Budget // of the last step of the loop
 
 	tests   nettest.History
 	volumes volumeClaims
@@ -102,7 +102,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return r.updateStatus(ctx, s, d, h)
 	}
 	d := r.plan(s, h)
-	for _, w := range h.maintenanceExpiry.TakeWarnings() {
+	for _, w := range d.actions.Warnings {
 		r.recordEvent(ctx, n, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
 	}
 	if !n.Spec.Paused {
@@ -161,16 +161,13 @@ func (r *Reconciler) monitorNodes(s *observedState, d *desiredState) {
 	if id.IsZero() {
 		return
 	}
-	n := nodemonitor.Network{ID: id, Authority: s.keys.Authority}
+	n := nodemonitor.Network{ID: id, Authority: s.keys.Authority, StakeChanges: d.actions.Records}
 	for _, node := range d.topology.Nodes {
 		t := nodemonitor.Target{Name: node.Name, Key: node.Keys.Sign, Stake: node.Stake}
 		if pod := s.cluster.Pods[node.Name]; pod != nil {
 			t.Address, t.Pod = r.podAddress(pod), string(pod.UID)
 		}
 		n.Targets = append(n.Targets, t)
-	}
-	if !s.network.Spec.Paused && !s.keys.Authority.Public().IsZero() {
-		n.StakeChanges = d.stakeRecords
 	}
 	r.tests.Monitor(s.test, &n)
 	r.monitor.Track(client.ObjectKeyFromObject(s.network), n)

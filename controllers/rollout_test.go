@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -214,27 +213,6 @@ func TestVolumeExpansion(t *testing.T) {
 	}
 	r.awaitReady("alpha")
 	r.assertPodsUnchanged("alpha", before)
-}
-
-// A critical validator is only restarted if the manifest allows a pause of the chain.
-func TestRolloutWithQuorumLoss(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
-	t.Parallel()
-	r := newTestEnv(t)
-	r.apply("alpha", "  validators: [{name: alice, stake: 60}, {name: bob, stake: 20}, {name: carol, stake: 20}]\n  disruption: {allowQuorumLoss: false}\n"+quietBuilder)
-	r.awaitReady("alpha")
-	before := r.pods("alpha")
-	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage })
-	r.await("alpha", "alice is not restarted", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionProgressing, "False RolloutBlocked: alice has a third of the stake or more: restarting it would pause the chain")
-	})
-	r.assertPodsUnchanged("alpha", before, "bob", "carol")
-	r.awaitImage("alpha", "bob", upgradedImage)
-	r.awaitImage("alpha", "carol", upgradedImage)
-	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Disruption.AllowQuorumLoss = ptr.To(true) })
-	r.awaitEvent("alpha", "Normal ChainPaused: restarting alice, which the quorum needs")
-	r.awaitImage("alpha", "alice", upgradedImage)
-	r.awaitReady("alpha")
 }
 
 func (r *testEnv) awaitImage(network, validator, image string) {

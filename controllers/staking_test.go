@@ -242,6 +242,11 @@ func TestJailedValidator(t *testing.T) {
 		return n.Status.ValidatorStatuses[3].Staking.State == v1alpha1.ValidatorJailed
 	})
 	r.awaitEvent("alpha", "Warning Jailed: validator dave has signed too few blocks")
+
+	r.awaitWithBlocks("alpha", "dave has no weight", func(n *v1alpha1.PosNetwork) bool {
+		return n.Status.ValidatorStatuses[3].EffectiveStake == 0
+	})
+	r.assertNotEvictable("alpha-alice-0", "alpha-bob-0", "alpha-carol-0")
 }
 
 func TestDelegationAndBan(t *testing.T) {

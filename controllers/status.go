@@ -107,7 +107,8 @@ func withoutChainProgress(s v1alpha1.PosNetworkStatus) v1alpha1.PosNetworkStatus
 // needsRequeue reports whether something can change without an event that triggers a reconcile.
 func (s *observedState) needsRequeue(d *desiredState) bool {
 	isWorking := slices.ContainsFunc(s.nodes.Nodes, func(n nodemonitor.Node) bool { return !n.WorkingSince.IsZero() })
-	return isWorking || len(s.podIssues)+len(s.blockers)+len(s.progress) > 0 || d.rolloutStep.Progress != "" ||
+	return isWorking || len(s.podIssues)+len(s.blockers)+len(s.progress) > 0 ||
+		d.actions.Recheck || len(d.actions.Blockers)+len(d.actions.Progress) > 0 ||
 		s.network.Spec.API.ForwardTo != "" || !s.network.Spec.Hibernate && len(s.offlineValidators(d)) > 0
 }
 
@@ -138,6 +139,7 @@ func (s *observedState) conditionNodes(d *desiredState) []conditions.Node {
 		hasNode[n.Name] = true
 		node := s.nodeOf(n).Node
 		node.Name, node.Stake = n.Name, n.Stake
+		node.CannotRestart = s.cannotRestart(n.Name)
 		if pod := s.cluster.Pods[n.Name]; pod != nil {
 			node.Host = pod.Spec.NodeName
 		}
@@ -184,27 +186,10 @@ func (s *observedState) allBlockers(d *desiredState) []conditions.Issue {
 	if s.keys.Genesis == nil { // then no object can change
 		out = append(out, s.keys.Issues...)
 	}
-	add := func(reason, message string) {
-		if message != "" {
-			out = append(out, conditions.Issue{Reason: reason, Message: message})
-		}
+	if changes := s.immutableChanges(); changes != "" && !s.network.Spec.Paused {
+		out = append(out, conditions.Issue{Reason: conditions.ReasonGenesisMismatch, Message: changes})
 	}
-	if !s.network.Spec.Paused {
-		add(conditions.ReasonRolloutBlocked, d.rolloutStep.BlockedReason)
-		add(conditions.ReasonStakeChangeBlocked, d.stakeChanges.BlockedReason)
-		for _, change := range s.nodes.StakeSync.Rejected {
-			add(conditions.ReasonStakeChangeRejected, change.Error())
-		}
-		if len(d.stakeChanges.Send) > 0 {
-			add(conditions.ReasonStakeChangeFailed, s.nodes.StakeSyncError)
-		}
-		add(conditions.ReasonGenesisMismatch, s.immutableChanges())
-	}
-	if d.rolloutStep.BlockedReason == "" { // which contains the issue of the pod
-		failed, _ := s.sortedPodIssues()
-		out = append(out, failed...)
-	}
-	return out
+	return append(out, d.actions.Blockers...)
 }
 
 // immutableChanges returns the differences between the spec and the genesis of an earlier network;
@@ -224,33 +209,9 @@ func (s *observedState) immutableChanges() string {
 // progressMessage returns the changes that are being made, or would be if the network were not
 // paused; empty: none.
 func (s *observedState) progressMessage(d *desiredState) string {
-	messages := slices.Clone(s.progress)
-	add := func(format string, args ...any) { messages = append(messages, fmt.Sprintf(format, args...)) }
-	if _, waiting := s.sortedPodIssues(); len(waiting) > 0 {
-		add("%s", waiting[0].Message) // Degraded lists the others
-	}
-	if offline := s.offlineValidators(d); len(offline) > 0 && s.isStarting() {
-		add("starting: %s", strings.Join(offline, ", "))
-	}
-	if s.network.Spec.Hibernate && len(s.cluster.Pods) > 0 {
-		add("stopping: %s", strings.Join(slices.Sorted(maps.Keys(s.cluster.Pods)), ", "))
-	}
-	if d.rolloutStep.Progress != "" && d.rolloutStep.BlockedReason == "" {
-		add("%s", d.rolloutStep.Progress)
-	}
-	if len(d.stakeChanges.Send) > 0 {
-		add("%s", topology.FormatChanges(d.stakeChanges.Send))
-	}
-	if d.stakeChanges.Waiting != "" {
-		add("%s", d.stakeChanges.Waiting)
-	}
-	for _, n := range d.topology.Nodes {
-		if slices.Contains(s.keys.Leaving, n.Name) && len(d.stakeChanges.Send) == 0 {
-			add("%s is leaving", n.Name)
-		}
-	}
-	if len(s.keys.PendingKeys) > 0 {
-		add("waiting for the validators of the chain before creating keys: %s", strings.Join(s.keys.PendingKeys, ", "))
+	messages := slices.Concat(s.progress, d.actions.Progress)
+	if pending := s.keys.PendingKeys; len(pending) > 0 && !s.network.Spec.Hibernate {
+		messages = append(messages, "waiting for the validators of the chain before creating keys: "+strings.Join(pending, ", "))
 	}
 	return strings.Join(messages, "; ")
 }

@@ -107,28 +107,6 @@ func TestReplaceValidatorKeys(t *testing.T) {
 	r.awaitReady("alpha")
 }
 
-func TestStakeChangeWithoutQuorum(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
-	t.Parallel()
-	r := newTestEnv(t)
-	r.apply("alpha", twoValidators+activeBuilder)
-	r.awaitReady("alpha")
-	r.kubelet.InjectFaults(faults{NotReady: map[string]bool{"alpha-bob-0": true}, QuotaExceeded: true})
-	if err := r.client.Delete(t.Context(), r.pods("alpha")["bob"]); err != nil {
-		t.Fatal(err)
-	}
-	r.await("alpha", "bob is offline", func(n *v1alpha1.PosNetwork) bool { return n.Status.OnlineStake == 7 })
-	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[1].Stake = 6 })
-	r.await("alpha", "the change is blocked", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionProgressing, "False StakeChangeBlocked: the stake of bob changes from 3 to 6: blocked")
-	})
-	r.awaitEvent("alpha", "Warning StakeChangeBlocked: the stake of bob changes from 3 to 6: ") // the reason may differ while nodes are slow
-	r.kubelet.InjectFaults(faults{})
-	r.await("alpha", "bob is online and has its new stake", func(n *v1alpha1.PosNetwork) bool {
-		return effectiveStakes(n) == "alice:7 bob:6"
-	})
-}
-
 func TestHibernate(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)

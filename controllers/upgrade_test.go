@@ -257,5 +257,5 @@ func TestUpgradeWithInvalidAccount(t *testing.T) {
 	r.startOperator()
 	r.awaitCondition("new", v1alpha1.ConditionStalled, "True InvalidSpec: spec.ledger.accounts[0]")
 	r.await("alpha", "there is a block", hasBlock)
-	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "False NotBlocked")
+	r.awaitCondition("alpha", v1alpha1.ConditionProgressing, "False Reconciled")
 }

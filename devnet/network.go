@@ -26,7 +26,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/stakesync"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
@@ -63,7 +62,7 @@ type Network struct {
 	closed         bool
 	closeError     error
 	stopReconciler func()
-	syncer         *stakesync.Syncer // of the reconciler; nil: none was needed yet
+	loop           *loopState // of the reconciler; nil: none was needed yet
 	// hosts are the addresses of the validators, which they keep.
 	hosts    map[string]topology.HostConfig
 	reserved portReservations // of the free ports in hosts

@@ -4,21 +4,18 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
+	"strconv"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/nodemonitor"
-	"github.com/posnet/posnet/controllers/rollout"
-	"github.com/posnet/posnet/controllers/stakesync"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/internal/authority"
+	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
 
 // reconcileInterval is the interval at which the network is compared with its manifest until they are equal.
@@ -28,21 +25,20 @@ const reconcileInterval = 100 * time.Millisecond
 // edit, and a record that begins maintenance can be committed late.
 const stakingInterval = 5 * time.Second
 
-// reconciler changes a running network until it is as in its manifest. It restarts validators with
-// an outdated configuration, one at a time. Then it changes the stakes of the chain with records
-// that the authority signs. It stops the nodes of removed validators when they have left the chain.
+// loopState is what the control loop knows of a chain. It outlasts a reconciler.
+type loopState struct {
+	memory      converge.Memory
+	submitter   *authority.Submitter
+	submissions stakeplan.Submissions
+}
+
+// reconciler drives the control loop for the processes of a network: it restarts those with an outdated
+// configuration, submits stake records, and stops the nodes of validators that have left the chain.
 type reconciler struct {
 	*Network
 	poller      *nodemonitor.Poller
-	node        int // index of the node that receives changes of stake
-	restarted   *validatorProcess
-	restartedAt time.Time
+	failures    int // of submissions; selects the node for the next one
 	lastWarning string
-
-	// With staking:
-	chain             stakeplan.Chain // as last seen
-	maintenanceWait   stakeplan.Wait
-	maintenanceExpiry stakeplan.Expiry
 }
 
 // startReconciler starts the reconciler in the background, and sets stopReconciler.
@@ -66,8 +62,8 @@ func (n *Network) reconcile(ctx context.Context) {
 		n.setProgress("")
 		return
 	}
-	if n.syncer == nil {
-		n.syncer = stakesync.New(n.setup.authority, n.setup.id)
+	if n.loop == nil {
+		n.loop = &loopState{submitter: authority.NewSubmitter(n.setup.authority, n.setup.id)}
 	}
 	r := &reconciler{Network: n, poller: nodemonitor.NewPoller(nodemonitor.Options{Trusted: true})}
 	defer r.poller.Close()
@@ -81,175 +77,115 @@ func (n *Network) reconcile(ctx context.Context) {
 
 // converge returns when the network is as in its manifest.
 func (r *reconciler) converge(ctx context.Context) {
-	_ = wait.PollUntilContextCancel(ctx, reconcileInterval, true, func(ctx context.Context) (done bool, err error) {
-		isRestarting, err := r.restartOutdated(ctx)
-		if !isRestarting && err == nil {
-			done, err = r.syncStakes(ctx)
-		}
+	interval := max(reconcileInterval, startPollInterval(len(r.validators)))
+
+	_ = wait.PollUntilContextCancel(ctx, interval, true, func(ctx context.Context) (bool, error) {
+		done, err := r.step(ctx)
 		if err != nil && ctx.Err() == nil {
-			r.node++ // try another one
 			r.warnOnce(err)
 		}
-		return done, nil
+		return done && err == nil, nil
 	}) // the error is that of ctx
 }
 
-// restartOutdated restarts the next validator whose configuration has changed, after the previous
-// one is online. It returns false when all have the current configuration.
-func (r *reconciler) restartOutdated(ctx context.Context) (restarting bool, err error) {
-	if r.restarted != nil && time.Since(r.restartedAt) < plan.RestartTimeout && !r.online(ctx)[r.restarted.node.Key] {
-		return true, nil
-	}
-	r.restarted = nil
-
-	var outdated []string
-	for _, v := range r.validators {
-		if v.isOutdated() {
-			outdated = append(outdated, v.node.Name)
-		}
-	}
-	if len(outdated) == 0 || ctx.Err() != nil {
+// step polls the nodes, and carries out the actions of the control loop. It reports whether none is left.
+func (r *reconciler) step(ctx context.Context) (done bool, err error) {
+	polled := r.poll(ctx)
+	if ctx.Err() != nil {
 		return false, nil
 	}
 
-	name, progress := plan.NextRestart(&r.setup.manifest.Spec, r.chain.Staking, outdated)
-	if r.setup.manifest.Spec.Staking != nil && r.awaitMaintenance(ctx, name) {
-		return true, nil
+	state := r.observe(polled)
+	a := converge.Step(state, &r.loop.memory, converge.Local)
+	progress := plan.Progress(a)
+
+	// While nodes start, the first that responds may have an earlier state of the chain.
+	isKnown := state.Chain != nil && len(polled.Online()) > 0
+	if isKnown || progress != "" && r.progress != "" {
+		r.setProgress(progress)
 	}
-
-	r.setProgress(progress)
-	if name == "" {
-		return true, errors.New(progress)
-	}
-	r.maintenanceWait = stakeplan.Wait{}
-	r.restarted = r.findValidator(name)
-	r.restartedAt = time.Now()
-
-	return true, r.restart(r.restarted)
-}
-
-// awaitMaintenance begins the maintenance of the validator that restarts next, if there is one, and ends that of
-// others. It reports whether the restart has to wait.
-func (r *reconciler) awaitMaintenance(ctx context.Context, name string) bool {
-	m := stakeplan.Maintenance{Keep: r.starting(ctx)}
-	if v := r.findValidator(name); v != nil {
-		m.Begin = append(m.Begin, v.node.Key)
-	}
-
-	hadWeights := r.chain.Staking != nil // without them, the stakes of the spec have selected the validator
-	isExcused := false
-	progress, err := r.step(ctx, func(chain stakeplan.Chain) []topology.StakeChange {
-		isExcused = !slices.ContainsFunc(m.Begin, chain.CountsAbsences)
-		return r.withMaintenance(nil, m)
-	})
-	if err != nil {
-		r.node++ // try another one
-	}
-
-	isDone := hadWeights && isExcused && len(progress.Pending) == 0
-
-	return ctx.Err() != nil || !isDone && r.maintenanceWait.Continues("restart "+name, r.chain, time.Now())
-}
-
-// withMaintenance adds the changes that lead to m, as far as it has not expired.
-func (r *reconciler) withMaintenance(changes []topology.StakeChange, m stakeplan.Maintenance) []topology.StakeChange {
-	m = r.maintenanceExpiry.Apply(m, r.chain, time.Now())
-	for _, w := range r.maintenanceExpiry.TakeWarnings() {
+	for _, w := range a.Warnings {
 		r.notice(w.Validator, w.Message)
 	}
 
-	return r.chain.WithMaintenance(changes, m)
-}
-
-// starting returns the keys of the validators that should run, but are not online.
-func (r *reconciler) starting(ctx context.Context) (keys []types.PublicKey) {
-	online := r.online(ctx)
-	for _, v := range r.validators {
-		if !v.node.Stopped && !online[v.node.Key] {
-			keys = append(keys, v.node.Key)
-		}
+	var errs []error
+	if isKnown {
+		isEffective, err := storeStakes(r.dir, r.setup, state.Chain.Set)
+		errs = append(errs, err)
+		done = progress == "" && len(a.Records) == 0 && !state.Chain.HasMaintenance() &&
+			(isEffective || state.Chain.Staking != nil)
 	}
 
-	return keys
+	errs = append(errs, r.submit(ctx, polled, a))
+	for _, name := range a.Remove {
+		errs = append(errs, r.removeValidator(r.findValidator(name)))
+	}
+	for _, name := range a.Release {
+		errs = append(errs, r.restart(r.findValidator(name)))
+	}
+	if len(a.Blockers) > 0 {
+		errs = append(errs, a.Blockers[0])
+	}
+
+	return done && len(r.loop.submissions.Pending) == 0, errors.Join(errs...)
 }
 
-// online returns the keys of the validators that respond, vote and have caught up.
-func (r *reconciler) online(ctx context.Context) map[types.PublicKey]bool {
+func (r *reconciler) poll(ctx context.Context) *nodemonitor.Snapshot {
 	n := nodemonitor.Network{ID: r.setup.id}
 	for _, v := range r.validators {
 		n.Targets = append(n.Targets, v.node.Target)
 	}
-	return r.poller.Poll(ctx, n).Online()
+
+	return r.poller.Poll(ctx, n)
 }
 
-// selectNode returns the address for changes of stake. While there is a change, it skips nodes that are
-// not online: one without peers accepts records that no block includes.
-func (r *reconciler) selectNode(ctx context.Context) string {
-	current := func() *validatorProcess { return r.validators[r.node%len(r.validators)] }
-
-	if r.progress != "" || r.chain.HasMaintenance() {
-		online := r.online(ctx)
-		for len(online) > 0 && !online[current().node.Key] {
-			r.node++
-		}
+func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
+	s := converge.State{
+		Time: polled.Time, Spec: &r.setup.manifest.Spec, Desired: r.setup.topology.Genesis.Validators,
+		Jails: r.setup.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: true,
+		PollTime: polled.Time, Submissions: r.loop.submissions,
+	}
+	if polled.Validators != nil {
+		s.Chain = &stakeplan.Chain{Set: *polled.Validators, Staking: polled.Staking}
 	}
 
-	return current().node.Address
+	for i, v := range r.validators {
+		s.Validators = append(s.Validators, plan.Process(converge.Validator{
+			Name: v.node.Name, Key: v.node.Key, Stake: v.planned.Stake, Instance: strconv.Itoa(v.starts),
+			IsLeaving: slices.Contains(r.setup.leaving, v.node.Name), IsStopped: v.node.Stopped,
+			Online: polled.Nodes[i].Online, Unknown: polled.Nodes[i].Unknown,
+		}, v.done != nil, v.isOutdated()))
+	}
+
+	return s
 }
 
-// step submits the changes that decide returns. It does not call decide while the selected node starts.
-func (r *reconciler) step(
-	ctx context.Context, decide func(stakeplan.Chain) []topology.StakeChange,
-) (stakesync.Progress, error) {
-	c, err := client.Dial(ctx, r.selectNode(ctx), client.Options{})
+// submit submits stake records through a node that is online: one without peers accepts records that no block includes.
+func (r *reconciler) submit(ctx context.Context, polled *nodemonitor.Snapshot, a converge.Actions) (err error) {
+	var c *client.Client
+	connect := func() authority.Node {
+		online := slices.DeleteFunc(slices.Clone(polled.Nodes), func(n nodemonitor.Node) bool { return !n.Online })
+		if len(online) == 0 {
+			return nil
+		}
+
+		var dialErr error
+		if c, dialErr = client.Dial(ctx, online[r.failures%len(online)].Address, client.Options{}); dialErr != nil {
+			r.failures++
+			return nil
+		}
+		return c
+	}
+
+	r.loop.submissions, err = r.loop.submitter.Submit(ctx, connect, time.Now(), a.Records)
 	if err != nil {
-		r.node++
-		return stakesync.Progress{}, nil
+		r.failures++
 	}
-	defer c.Close()
-
-	progress, err := r.syncer.StepWithStaking(ctx, c,
-		func(set message.Validators, staking *message.Staking) []topology.StakeChange {
-			r.chain = stakeplan.Chain{Set: set, Staking: staking}
-			return decide(r.chain)
-		})
-	if len(progress.Rejected) > 0 {
-		r.warnOnce(progress.Rejected[0])
+	if c != nil {
+		c.Close()
 	}
 
-	return progress, err
-}
-
-// syncStakes reports whether chain and manifest have the same validators.
-func (r *reconciler) syncStakes(ctx context.Context) (done bool, err error) {
-	var stopErr, storeErr error
-	_, err = r.step(ctx, func(chain stakeplan.Chain) (send []topology.StakeChange) {
-		var effective bool
-		effective, storeErr = storeStakes(r.dir, r.setup, chain.Set)
-		stopErr = r.stopRemoved(chain)
-
-		switch desired := r.setup.topology.Genesis.Validators; {
-		case len(chain.Changes(desired)) > 0:
-			changes := rollout.NewChanges(rollout.Stakes{
-				Chain: chain.Set, Staking: chain.Staking, Desired: desired, Online: r.online(ctx),
-			})
-			r.setProgress(plan.StakeProgress(changes))
-			send = changes.Send
-		case len(r.setup.leaving) > 0:
-			r.setProgress(strings.Join(r.setup.leaving, ", ") + " leaving with the next blocks")
-		default:
-			r.setProgress("")
-			done = (effective || chain.Staking != nil) && storeErr == nil && stopErr == nil
-		}
-
-		if chain.HasMaintenance() {
-			done = false
-			send = r.withMaintenance(send, stakeplan.Maintenance{Keep: r.starting(ctx)})
-		}
-		return send
-	})
-
-	return done, errors.Join(err, stopErr, storeErr)
+	return err
 }
 
 func (n *Network) setProgress(text string) {
@@ -265,21 +201,8 @@ func (r *reconciler) warnOnce(err error) {
 	}
 }
 
-func (r *reconciler) stopRemoved(chain stakeplan.Chain) error {
-	for _, name := range slices.Clone(r.setup.leaving) {
-		v := r.findValidator(name)
-		if chain.IsMember(v.node.Key) {
-			continue
-		}
-		r.setup.leaving = slices.DeleteFunc(r.setup.leaving, func(leaving string) bool { return leaving == name })
-		if err := r.removeValidator(v); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (r *reconciler) removeValidator(removed *validatorProcess) error {
+	r.setup.leaving = slices.DeleteFunc(r.setup.leaving, func(name string) bool { return name == removed.node.Name })
 	delete(r.hosts, removed.node.Name)
 	r.mu.Lock()
 	r.validators = slices.DeleteFunc(slices.Clone(r.validators), func(v *validatorProcess) bool { return v == removed })

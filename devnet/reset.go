@@ -34,7 +34,7 @@ func (n *Network) replaceChain(m *v1alpha1.PosNetwork, snapshot *genesis.Snapsho
 // dropValidators stops the validators of a chain that is being deleted.
 func (n *Network) dropValidators() {
 	stopped := n.validators
-	n.syncer = nil
+	n.loop = nil
 
 	n.mu.Lock()
 	n.validators = nil

@@ -143,9 +143,14 @@ type ValidatorStatus struct {
 	// +optional
 	Online bool `json:"online"`
 
-	// Voting is true if the node has caught up and signs votes. A node with a new volume responds before it votes.
+	// voting is true if the node has caught up and signs votes. A node with a new volume responds before it votes.
 	// +optional
 	Voting bool `json:"voting,omitempty"`
+
+	// cannotRestart says why a new pod of the node would not start, such as a lost key. The operator then keeps the
+	// running pod from rollouts, evictions and hibernation.
+	// +optional
+	CannotRestart string `json:"cannotRestart,omitempty"`
 
 	// height of its newest block.
 	// +optional

@@ -18,9 +18,9 @@ data:
     end
 
     local health = "Progressing"
-    if isTrue("Stalled") or isTrue("Diverged") or ready.reason == "ValidatorBanned" then
+    if isTrue("Stalled") or isTrue("Diverged") then
       health = "Degraded"
-    elseif ready.reason == "Hibernated" or ready.reason == "Paused" then
+    elseif ready.reason == "Paused" then
       health = "Suspended"
     elseif isTrue("Ready") then
       health = "Healthy"

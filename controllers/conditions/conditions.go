@@ -101,18 +101,30 @@ func progressing(e *evaluation) metav1.Condition {
 	return conditionFalse("Reconciled", "the network matches its spec")
 }
 
-// stalled is true if waiting does not help. Deployment tools then report a failure.
+// stalled is true if waiting does not help. Deployment tools then report a failure. Damage that blocks no change
+// counts once none is in progress, because that change may be the repair.
 func stalled(e *evaluation) metav1.Condition {
-	blockers := slices.DeleteFunc(slices.Clone(e.Blockers), func(i Issue) bool {
-		return i.Reason == ReasonAPIServerError || i.Reason == ReasonWaitingForSnapshot
-	})
+	causes := lasting(e.Blockers, true)
+	if len(causes) == 0 && e.Progress == "" {
+		causes = e.lastingDamage()
+	}
+
 	switch {
 	case e.InvalidSpec != nil:
 		return conditionTrue(e.InvalidSpec.Reason, "%s", e.InvalidSpec.Message)
-	case len(blockers) > 0:
-		return conditionTrue(blockers[0].Reason, "%s", joinMessages(blockers))
+	case len(causes) > 0:
+		return conditionTrue(causes[0].Reason, "%s", joinMessages(causes))
 	}
 	return conditionFalse("NotBlocked", "no change is blocked")
+}
+
+// lastingDamage returns what keeps a network that matches its spec from ever being ready.
+func (e *evaluation) lastingDamage() (damage []Issue) {
+	if e.forkMessage != "" {
+		damage = append(damage, Issue{Reason: v1alpha1.ConditionDiverged, Message: e.forkMessage})
+	}
+
+	return slices.Concat(damage, lasting(e.Issues, false), e.lastingPenalties())
 }
 
 // maxListedIssues is the number of issues in one message. Further ones usually have the same cause.

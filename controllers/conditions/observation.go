@@ -77,6 +77,10 @@ type Node struct {
 	// Blocks are hashes of further blocks, by height. They allow comparing nodes that have no
 	// recent block in common.
 	Blocks map[uint64]types.Hash
+	// IsBehind is true if the node lacks blocks that the others had before, whatever it reports.
+	IsBehind bool
+	// CannotRestart is why a new pod would not start; empty: it would.
+	CannotRestart string
 
 	// Set by NodeHistory.
 	WorkingSince  time.Time // when the node started working on the current block; zero: it does not

@@ -7,8 +7,8 @@ const (
 	ReasonNameConflict        = "NameConflict"        // an object with this name does not belong to the network
 	ReasonQuotaExceeded       = "QuotaExceeded"       // of the namespace
 	ReasonObjectRejected      = "ObjectRejected"      // by the API server
-	ReasonRolloutBlocked      = "RolloutBlocked"      // see rollout.Step
-	ReasonStakeChangeBlocked  = "StakeChangeBlocked"  // see rollout.Changes
+	ReasonRolloutBlocked      = "RolloutBlocked"      // a restart or a hibernation
+	ReasonStakeChangeBlocked  = "StakeChangeBlocked"  // even with all validators online
 	ReasonStakeChangeRejected = "StakeChangeRejected" // by the chain
 	ReasonStakeChangeFailed   = "StakeChangeFailed"   // no node accepts it
 	ReasonGenesisMismatch     = "GenesisMismatch"     // the spec contradicts the genesis that an earlier network left
@@ -31,12 +31,14 @@ const (
 	// ReasonUnsupportedProtocol means that the image does not implement the rules of the network.
 	ReasonUnsupportedProtocol = "UnsupportedProtocol"
 
+	// Something must be restored: Degraded is true, and so is Stalled unless a change is in progress.
+	ReasonGenesisLost    = "GenesisLost"
+	ReasonGenesisInvalid = "GenesisInvalid"
+	ReasonAuthorityLost  = "AuthorityLost" // the key that signs stake changes
+	ReasonKeysLost       = "KeysLost"
+	ReasonKeysMismatch   = "KeysMismatch" // the Secret has other keys than the validator signs with
+
 	// Degraded is true.
-	ReasonGenesisLost            = "GenesisLost"
-	ReasonGenesisInvalid         = "GenesisInvalid"
-	ReasonAuthorityLost          = "AuthorityLost" // the key that signs stake changes
-	ReasonKeysLost               = "KeysLost"
-	ReasonKeysMismatch           = "KeysMismatch"  // the Secret has other keys than the validator signs with
 	ReasonWrongIdentity          = "WrongIdentity" // another node responds at the address of a pod
 	ReasonChainStalled           = "ChainStalled"
 	ReasonValidatorsInconsistent = "ValidatorsInconsistent" // they report blocks that no other node has
@@ -45,3 +47,27 @@ const (
 	ReasonValidatorsAwaited      = "ValidatorsAwaited" // an epoch cannot end without their signatures
 	ReasonFullNodesNotReady      = "FullNodesNotReady" // they are offline or have not caught up
 )
+
+// needsIntervention says of a reason whether waiting does not help. Without an entry, that is so for a blocker, and
+// not for another issue. Stalled follows from it, and with that the health for deployment tools and the queue of tests.
+var needsIntervention = map[string]bool{
+	ReasonAPIServerError:     false,
+	ReasonWaitingForSnapshot: false,
+
+	ReasonGenesisLost:    true,
+	ReasonGenesisInvalid: true,
+	ReasonAuthorityLost:  true,
+	ReasonKeysLost:       true,
+	ReasonKeysMismatch:   true,
+}
+
+// lasting returns the issues that need intervention.
+func lasting(issues []Issue, areBlockers bool) (out []Issue) {
+	for _, i := range issues {
+		if needs, isListed := needsIntervention[i.Reason]; needs || !isListed && areBlockers {
+			out = append(out, i)
+		}
+	}
+
+	return out
+}

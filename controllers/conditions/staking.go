@@ -144,7 +144,8 @@ func (e *evaluation) addStakingProgress() {
 // not complete before their absences count again.
 func (e *evaluation) maintenanceProgress() string {
 	back, _ := e.inMaintenance()
-	if len(back) == 0 || e.Hibernated {
+	lacksAuthority := slices.ContainsFunc(e.Issues, func(i Issue) bool { return i.Reason == ReasonAuthorityLost })
+	if len(back) == 0 || e.Hibernated || lacksAuthority {
 		return ""
 	}
 	return "ending the maintenance of " + strings.Join(back, ", ")
@@ -160,8 +161,8 @@ func validatorJailed(e *evaluation) metav1.Condition {
 			term += " (it still votes, because it is the last validator)"
 		}
 
-		if pool.OwnStake == 0 && pool.DelegatedStake == 0 {
-			term = name + " forever, because its pool is slashed to zero (replace it by one with another name)"
+		if e.isSlashedToZero(name) {
+			term = name + " forever, because its pool is slashed to zero (" + nodestatus.PenaltyRemedy + ")"
 		} else {
 			outlook = ". After its term, a node that runs and has caught up returns by itself"
 		}
@@ -178,8 +179,6 @@ func validatorJailed(e *evaluation) metav1.Condition {
 }
 
 func validatorBanned(e *evaluation) metav1.Condition {
-	const remedy = "remove it from spec.validators, which returns its delegations"
-
 	banned := e.validatorsIn(v1alpha1.ValidatorBanned)
 	last := slices.IndexFunc(banned, e.isLastValidator)
 
@@ -190,10 +189,29 @@ func validatorBanned(e *evaluation) metav1.Condition {
 		return conditionFalse("NoneBanned", "no validator is banned")
 	case last >= 0:
 		return conditionTrue("LastValidator", "%s is slashed for double signing, and still votes because it is the "+
-			"last validator. Add a validator with another name, and then %s", banned[last], remedy)
+			"last validator; %s", banned[last], nodestatus.PenaltyRemedy)
 	}
-	return conditionTrue("DoubleSigning", "banned forever for double signing: %s; %s, and add one with another name",
-		strings.Join(banned, ", "), remedy)
+	return conditionTrue("DoubleSigning", "banned forever for double signing: %s; %s",
+		strings.Join(banned, ", "), nodestatus.PenaltyRemedy)
+}
+
+func (e *evaluation) isSlashedToZero(name string) bool {
+	return e.pools[name].OwnStake == 0 && e.pools[name].DelegatedStake == 0
+}
+
+// lastingPenalties returns the penalties that never end.
+func (e *evaluation) lastingPenalties() (penalties []Issue) {
+	if banned := validatorBanned(e); banned.Status == metav1.ConditionTrue {
+		penalties = append(penalties, Issue{Reason: v1alpha1.ConditionValidatorBanned, Message: banned.Message})
+	}
+
+	jailed := validatorJailed(e)
+	isForever := slices.ContainsFunc(e.validatorsIn(v1alpha1.ValidatorJailed), e.isSlashedToZero)
+	if jailed.Status == metav1.ConditionTrue && isForever {
+		penalties = append(penalties, Issue{Reason: v1alpha1.ConditionValidatorJailed, Message: jailed.Message})
+	}
+
+	return penalties
 }
 
 // isLastValidator reports whether a jailed or banned validator votes, because no other one is active.

@@ -59,7 +59,7 @@ func TestPenalties(t *testing.T) {
 		},
 		"an empty pool": {
 			jailed, func(o *observation) { o.Staking.Validators[3].OwnStake = 0 }, "ValidatorJailed",
-			"True.*forever.*another name\\)$",
+			"True.*forever.*another name.*\\)$",
 		},
 		"another key of the name": {
 			banned, func(o *observation) { o.Staking.Validators[3].Key = types.PublicKey{1} }, "ValidatorBanned", "False",

@@ -129,15 +129,17 @@ func (m *Monitor) desiredNetwork(w *worker) Network {
 	return w.network
 }
 
-// publish stores and reports a snapshot if it differs from the last one, or if a test runs.
+// publish stores a snapshot. It reports one that differs from the last one, and each while a test runs.
 func (m *Monitor) publish(w *worker, s *Snapshot) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.networks[w.name] != w || !w.network.IsTested && w.snapshot.isEquivalent(s) {
+	if m.networks[w.name] != w {
 		return
 	}
-	w.snapshot = s
-	if m.onChange != nil {
+
+	isNews := w.network.IsTested || !w.snapshot.isEquivalent(s)
+	w.snapshot = s // its time tells a network that is idle from polls that are late
+	if isNews && m.onChange != nil {
 		m.onChange(w.name)
 	}
 }

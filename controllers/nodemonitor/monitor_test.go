@@ -26,7 +26,7 @@ func TestNewBlocks(t *testing.T) {
 	r.awaitSnapshot("all nodes have the block", hasHeight(1))
 }
 
-// An idle network is polled, but no change is reported.
+// An idle network is polled, but no change is reported. Its snapshot shows that it is recent.
 func TestIdleNetwork(t *testing.T) {
 	t.Parallel()
 	n := startNetwork(t, "pool.size >= 1")
@@ -45,7 +45,7 @@ func TestIdleNetwork(t *testing.T) {
 			t.Errorf("the poll interval is %v, want about 5s", interval)
 		}
 	}
-	if len(r.changes) != 0 || r.Snapshot(alpha) != before {
+	if len(r.changes) != 0 || !r.Snapshot(alpha).Time.After(before.Time) {
 		t.Errorf("%d changes; before %+v, now %+v", len(r.changes), before, r.Snapshot(alpha))
 	}
 	submitMint(t, n)

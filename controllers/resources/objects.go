@@ -86,9 +86,7 @@ func New(in Input) (*Objects, error) {
 		}
 		o.CreateOnce = append([]Object{secret}, o.CreateOnce...)
 	}
-	for _, budget := range disruptionBudgets(in) {
-		o.Shared = append(o.Shared, budget)
-	}
+	o.Shared = append(o.Shared, DisruptionBudgets(in.Network, in.Budget)...)
 	networkID := in.Genesis.Network() // encodes up to 1 MiB
 	for _, n := range in.Topology.Nodes {
 		v := Validator{

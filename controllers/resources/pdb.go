@@ -10,26 +10,34 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/rollout"
 )
 
-// disruptionBudgets returns a budget for each critical validator, and one for all others. Full nodes
+// DisruptionBudgets returns a budget for each critical validator, and one for all others. Full nodes
 // have none. A pod must not have two budgets, because Kubernetes would never evict it. The order
 // ensures that a validator that becomes critical always has one.
-func disruptionBudgets(in Input) []*policyv1.PodDisruptionBudget {
-	n := in.Network
-	var out []*policyv1.PodDisruptionBudget
+func DisruptionBudgets(n *v1alpha1.PosNetwork, budget rollout.Budget) []Object {
+	shared := meta(n, n.Name, NetworkLabels(n.Name))
+	if budget.IsClosed {
+		b := disruptionBudget(shared, len(budget.Critical)+budget.NonCritical+len(budget.FullNodes))
+		b.Spec.Selector = selectorWithout(n, nil)
+		b.Spec.UnhealthyPodEvictionPolicy = ptr.To(policyv1.IfHealthyBudget)
+		return []Object{b}
+	}
+
+	var out []Object
 	minCritical := 1
 	if allow := n.Spec.Disruption.AllowQuorumLoss; allow != nil && *allow {
 		minCritical = 0
 	}
-	for _, name := range in.Budget.Critical {
+	for _, name := range budget.Critical {
 		b := disruptionBudget(meta(n, StatefulSetName(n.Name, name), ValidatorLabels(n.Name, name)), minCritical)
 		b.Spec.Selector = &metav1.LabelSelector{MatchLabels: labels.Merge(podSelector(n.Name), map[string]string{LabelValidator: name})}
 		out = append(out, b)
 	}
-	if in.Budget.NonCritical > 0 {
-		b := disruptionBudget(meta(n, n.Name, NetworkLabels(n.Name)), in.Budget.NonCritical-in.Budget.MaxUnavailable)
-		b.Spec.Selector = selectorWithout(n, slices.Concat(in.Budget.Critical, in.Budget.FullNodes))
+	if budget.NonCritical > 0 {
+		b := disruptionBudget(shared, budget.NonCritical-budget.MaxUnavailable)
+		b.Spec.Selector = selectorWithout(n, slices.Concat(budget.Critical, budget.FullNodes))
 		out = append(out, b)
 	}
 	return out

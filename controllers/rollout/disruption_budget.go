@@ -1,6 +1,6 @@
 package rollout
 
-import "slices"
+import "github.com/posnet/posnet/internal/converge"
 
 // Budget limits evictions.
 type Budget struct {
@@ -15,38 +15,16 @@ type Budget struct {
 	// MaxUnavailable is the greatest number of non-critical validators that can be offline, in
 	// any combination, without loss of the quorum.
 	MaxUnavailable int
+	// IsClosed allows no eviction at all, also of full nodes and of pods that are not ready.
+	IsClosed bool
 }
 
 // NewBudget returns the budget for validators with these stakes.
-//
-// If all validators are online with their minimum stake, the margin is the sum of all minimums. A
-// set of validators can therefore go offline if its weights add up to less than that. The worst set
-// of a given size has the greatest weights.
 func NewBudget(stakes []StakeRange) Budget {
-	var margin uint64
-	for _, s := range stakes {
-		margin += s.Low
+	set := make([]converge.StakeRange, len(stakes))
+	for i, s := range stakes {
+		set[i] = converge.StakeRange(s)
 	}
-	var b Budget
-	var weights []uint64 // of non-critical validators
-	for _, s := range stakes {
-		switch {
-		case s.High == 0:
-			b.FullNodes = append(b.FullNodes, s.Name)
-		case s.weight() >= margin:
-			b.Critical = append(b.Critical, s.Name)
-		default:
-			weights = append(weights, s.weight())
-		}
-	}
-	b.NonCritical = len(weights)
-	slices.Sort(weights)
-	var offline uint64
-	for _, weight := range slices.Backward(weights) {
-		if offline += weight; offline >= margin {
-			break
-		}
-		b.MaxUnavailable++
-	}
-	return b
+
+	return Budget(converge.NewForecast(set).Budget())
 }

@@ -2,13 +2,11 @@
 // None of them reduces the online stake to two thirds of the total or less, unless a single
 // validator has a third of the stake and the manifest allows a pause of the chain. The package is
 // pure.
+//
+// Its functions offer single rules of posnet's control loop, each for one set of stakes.
 package rollout
 
-import (
-	"slices"
-
-	"github.com/posnet/posnet/controllers/topology"
-)
+import "github.com/posnet/posnet/internal/converge"
 
 // StakeRange is the minimum and maximum stake that a validator has while stakes change, in tokens.
 // A decision based on ranges is valid for every combination of stakes within them.
@@ -21,20 +19,5 @@ type StakeRange struct {
 // NewStakeRange returns the range of a validator's stakes: the effective one, that of the newest
 // block, and that of the spec. A validator that is joining or leaving has 0 among them.
 func NewStakeRange(name string, stakes ...uint64) StakeRange {
-	return StakeRange{Name: name, Low: slices.Min(stakes), High: slices.Max(stakes)}
+	return StakeRange(converge.NewStakeRange(name, stakes...))
 }
-
-// weight is the amount by which stakeTotals.margin decreases in the worst case when the validator
-// goes offline. For a constant stake it is three times the stake.
-func (s StakeRange) weight() uint64 { return 2*s.High + s.Low }
-
-// stakeTotals sums up stakes for the worst case: the maximum of offline validators, and the minimum
-// of the others.
-type stakeTotals struct{ online, total uint64 }
-
-func (t *stakeTotals) addOnline(s StakeRange)  { t.online += s.Low; t.total += s.Low }
-func (t *stakeTotals) addOffline(s StakeRange) { t.total += s.High }
-func (t *stakeTotals) isQuorum() bool          { return topology.IsQuorum(t.online, t.total) }
-
-// margin is positive if a quorum is online. Amounts are below 2^53, so that it does not overflow.
-func (t *stakeTotals) margin() int64 { return 3*int64(t.online) - 2*int64(t.total) }

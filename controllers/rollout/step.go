@@ -2,9 +2,8 @@ package rollout
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
-	"strings"
+
+	"github.com/posnet/posnet/internal/converge"
 )
 
 // PodState is the revision of a validator's pod.
@@ -61,114 +60,21 @@ type Step struct {
 // one is online: first those that are offline, then by ascending stake. The result is the same
 // until the state changes.
 func NextStep(n Network) Step {
-	var s Step
-	var updating, pending []Validator
+	r := converge.Rollout{AllowQuorumLoss: n.AllowQuorumLoss, Policy: converge.Cluster}
+	var stakes []converge.StakeRange
 	for _, v := range n.Validators {
-		switch {
-		case !v.Applied:
-			pending = append(pending, v)
-			if v.Pod == PodCurrent || v.Failure != "" {
-				s.Apply = append(s.Apply, v.Name)
-			}
-		case v.Pod != PodCurrent || !v.Online || v.PodNotReady:
-			updating = append(updating, v)
-			if v.Pod == PodOld && !v.Online {
-				s.Delete = append(s.Delete, v.Name)
-			}
-		}
+		one := converge.Validator{Name: v.Name, Online: v.Online, Applied: v.Applied, Pod: converge.PodState(v.Pod)}
+		one.PodReady = v.Online && !v.PodNotReady
+		one.Failure.Message = v.Failure
+		r.Validators = append(r.Validators, one)
+		stakes = append(stakes, converge.StakeRange(v.StakeRange))
 	}
-	if len(pending) == 0 {
-		s.Progress = restartingMessage(updating)
-		return s
-	}
-	s.Progress = fmt.Sprintf("%d of %d validators have the new template", len(n.Validators)-len(pending), len(n.Validators))
-	switch {
-	case len(updating) > 0:
-		s.Progress += "; waiting for " + joinNames(updating)
-		s.BlockedReason = failureMessage(updating)
-	case len(s.Apply) == 0 && !slices.ContainsFunc(pending, func(v Validator) bool { return v.Pod == PodUnknown }):
-		n.tryUpdate(nextCandidate(pending), &s)
-	}
-	return s
-}
+	r.Forecast = converge.NewForecast(append(stakes, converge.NewStakeRange("", n.OrphanedStake)))
 
-// restartingMessage names the validators whose pods do not have the applied template yet.
-func restartingMessage(updating []Validator) string {
-	restarting := slices.DeleteFunc(updating, func(v Validator) bool { return v.Pod != PodOld && v.Pod != PodUnknown })
-	if len(restarting) == 0 {
-		return ""
-	}
-	return "all validators have the new template; restarting " + joinNames(restarting)
-}
+	next := r.Next()
 
-func failureMessage(updating []Validator) string {
-	var failures []string
-	for _, v := range updating {
-		if v.Failure != "" {
-			failures = append(failures, fmt.Sprintf("%s does not start with the new template: %s", v.Name, v.Failure))
-		}
+	return Step{
+		Apply: next.Release, ChainPausedBy: next.ChainPausedBy, Delete: next.Delete,
+		Progress: next.Progress, BlockedReason: cmp.Or(next.BlockedReason, next.Waiting),
 	}
-	if len(failures) == 0 {
-		return ""
-	}
-	return strings.Join(failures, "; ") + ". No other validator is restarted. Correct the spec, or revert the change"
-}
-
-// nextCandidate returns the validator to update next, independent of their order.
-func nextCandidate(pending []Validator) Validator {
-	return slices.MinFunc(pending, func(a, b Validator) int {
-		if a.Online != b.Online {
-			if b.Online {
-				return -1
-			}
-			return 1
-		}
-		return cmp.Or(cmp.Compare(a.weight(), b.weight()), strings.Compare(a.Name, b.Name))
-	})
-}
-
-// tryUpdate updates a validator if the others remain a quorum. One that is offline does not wait for them, but a
-// critical one still needs AllowQuorumLoss: its node may only have missed a poll.
-func (n Network) tryUpdate(v Validator, s *Step) {
-	if v.High == 0 || !v.Online && v.Pod == PodNone {
-		s.Apply = []string{v.Name}
-		return
-	}
-	left := n.totalsWithout(v, false)
-	best := n.totalsWithout(v, true)
-	switch {
-	case left.isQuorum(), !v.Online && best.isQuorum():
-		s.Apply = []string{v.Name}
-	case best.isQuorum():
-		s.BlockedReason = fmt.Sprintf("restarting %s would leave %d of a total stake of %d online; more than two thirds are required. Waiting for more validators to be online", v.Name, left.online, left.total)
-	case n.AllowQuorumLoss:
-		s.Apply, s.ChainPausedBy = []string{v.Name}, v.Name
-	default:
-		s.BlockedReason = fmt.Sprintf("%s has a third of the stake or more: restarting it would pause the chain. To allow this, set spec.disruption.allowQuorumLoss to true", v.Name)
-	}
-}
-
-// totalsWithout sums up the stakes while v is offline. allOnline assumes that all others are
-// online.
-func (n Network) totalsWithout(v Validator, allOnline bool) stakeTotals {
-	t := stakeTotals{total: n.OrphanedStake}
-	if allOnline {
-		t.online = n.OrphanedStake
-	}
-	for _, other := range n.Validators {
-		if other.Name != v.Name && (allOnline || other.Online) {
-			t.addOnline(other.StakeRange)
-		} else {
-			t.addOffline(other.StakeRange)
-		}
-	}
-	return t
-}
-
-func joinNames(validators []Validator) string {
-	names := make([]string, len(validators))
-	for i, v := range validators {
-		names[i] = v.Name
-	}
-	return strings.Join(names, ", ")
 }

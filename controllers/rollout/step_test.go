@@ -63,7 +63,7 @@ func TestNextStep(t *testing.T) {
 		"a failed pod, while waiting for another": {words: []string{"30doo no image", "27ooo", "23ooo", "20dnn"}, want: "apply a", message: "waiting for d"},
 		"a pod that does not start":               {words: []string{"30ooo", "27ooo", "23ooo", "20dnn its image cannot be pulled"}, message: "d does not start with the new template: its image cannot be pulled. No other validator is restarted. Correct the spec, or revert the change"},
 		"a reverted change with a failed pod":     {words: []string{"30onn", "27onn", "23onn", "20dno no image"}, want: "delete d"},
-		"a failed pod, with others pending":       {words: []string{"30ooo", "27ooo", "23ooo", "20dno no image"}, want: "delete d", message: "no image"},
+		"a failed pod, with others pending":       {words: []string{"30ooo", "27ooo", "23ooo", "20dno no image"}, want: "delete d", message: "waiting for d"},
 		"the critical one last":                   {words: []string{"100ooo", "50ooo", "10onn"}, allow: true, want: "apply b"},
 		"the critical one, allowed":               {words: []string{"100ooo", "20onn", "20onn"}, allow: true, want: "apply a, pauses a"},
 		"the critical one, forbidden":             {words: []string{"100ooo", "20onn", "20onn"}, message: "a has a third of the stake or more: restarting it would pause the chain. To allow this, set spec.disruption.allowQuorumLoss to true"},

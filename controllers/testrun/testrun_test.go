@@ -180,6 +180,7 @@ steps:
 `
 
 func TestVerdicts(t *testing.T) {
+	stalledPolls := 0
 	for name, tt := range map[string]struct {
 		spec    string
 		observe func(*network, *testrun.Observation)
@@ -263,6 +264,19 @@ func TestVerdicts(t *testing.T) {
 				meta.SetStatusCondition(&o.Network.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Message: "no image"})
 			},
 			want: "Error: network quickstart is not ready: no image",
+		},
+		"a network that is stalled, for which no test waits": {
+			observe: func(_ *network, o *testrun.Observation) {
+				since := metav1.NewTime(o.Time.Add(-time.Minute))
+				o.Network.Status.Conditions = []metav1.Condition{
+					{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Message: "a ban"},
+					{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, LastTransitionTime: since},
+				}
+				if stalledPolls++; stalledPolls > 2 {
+					o.Network.Status.Conditions[0].Message = "the test has waited"
+				}
+			},
+			want: "Error: network quickstart is not ready: a ban",
 		},
 		"no network": {observe: func(_ *network, o *testrun.Observation) { o.Network = nil }, want: "Error: network quickstart does not exist"},
 		"a load without funds": {

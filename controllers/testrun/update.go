@@ -98,7 +98,7 @@ func (u *update) awaitNetwork() {
 		return
 	}
 
-	if u.Time.Sub(u.status.StartTime.Time) > startTimeout {
+	if u.Time.Sub(u.status.StartTime.Time) > startTimeout || u.isNetworkStalled() {
 		if u.Network != nil {
 			u.updateTable()
 			if never := forecastBlock(u.Network, u.test.load).explainNever(); never != "" {
@@ -107,6 +107,21 @@ func (u *update) awaitNetwork() {
 		}
 		u.finish(v1alpha1.VerdictError, u.progress)
 	}
+}
+
+// stalledTimeout is how long a network must be stalled before no test waits for it. The kubelet and the operator
+// retry, so that a short failure of a registry or of the API server ends sooner.
+const stalledTimeout = 30 * time.Second
+
+// isNetworkStalled reports whether the network will not become ready without intervention.
+func (u *update) isNetworkStalled() bool {
+	n := u.Network
+	if n == nil || n.Status.ObservedGeneration < n.Generation {
+		return false
+	}
+	c := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionStalled)
+
+	return c != nil && c.Status == metav1.ConditionTrue && u.Time.Sub(c.LastTransitionTime.Time) > stalledTimeout
 }
 
 // beginTest records the values that later observations are compared with.

@@ -11,13 +11,14 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/authority"
+	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/poll"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/internal/transfers"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/types"
 )
@@ -38,20 +39,13 @@ type network struct {
 	load      *transfers.Generator // nil: the test has none
 	processes []process            // by node
 
-	// restarted is the validator that was restarted last with a new configuration.
-	restarted   string
-	restartedAt time.Time
-	progress    string    // the change that is being made; empty: none
-	stakesSent  time.Time // when stake changes were submitted last
-	sentChanges []topology.StakeChange
+	poller poll.Poller
+	polled poll.Result // of the last poll
 
-	maintenanceWait   stakeplan.Wait
-	maintenanceExpiry stakeplan.Expiry
-
-	poller     poll.Poller
-	online     map[types.PublicKey]bool // keys of the nodes that were online at the last poll
-	validators *message.Validators      // of the last head; nil: none has responded
-	staking    *message.Staking         // nil: the network has none
+	memory      converge.Memory
+	submitter   *authority.Submitter
+	submissions stakeplan.Submissions
+	progress    string // the change that is being made; empty: none
 }
 
 func newNetwork(o Options) (*network, error) {
@@ -87,6 +81,7 @@ func newNetwork(o Options) (*network, error) {
 		nodes[i] = sim.Node{Config: &config.Config{Name: name}, Keys: n.keys(name), Adversary: o.Adversaries[name], Defect: o.Defect}
 	}
 	n.id = n.genesis.Network()
+	n.submitter = authority.NewSubmitter(n.authority, n.id)
 	if n.Network, err = sim.NewNetwork(o.Seed, n.genesis, nodes, o.Trace); err != nil {
 		return nil, err
 	}

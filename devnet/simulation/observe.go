@@ -8,7 +8,6 @@ import (
 	"github.com/posnet/posnet/internal/poll"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
 
 // observe returns the state of the network, and updates the status of the manifest.
@@ -65,17 +64,9 @@ func (n *network) pollNodes() poll.Result {
 			node.Fail(errdefs.ErrStopping)
 		}
 	}
-	polled := n.poller.Finish(ctx, transport{n}, n.now())
+	n.polled = n.poller.Finish(ctx, transport{n}, n.now())
 
-	n.validators, n.staking = polled.Validators, polled.Staking
-	n.online = map[types.PublicKey]bool{}
-	for _, node := range polled.Nodes {
-		if node.State == poll.Online {
-			n.online[node.Key] = true
-		}
-	}
-
-	return polled
+	return n.polled
 }
 
 // faultStatus returns the faults as a node reports them. The simulator applies them at once.

@@ -4,17 +4,19 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/authority"
+	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/poll"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/types"
 )
 
 // obey changes the network as ordered.
@@ -40,7 +42,8 @@ func (n *network) obey(status *v1alpha1.PosTestStatus) error {
 		testrun.RecordWipe(status, name)
 	}
 
-	if n.progress != "" || n.chain().HasMaintenance() {
+	chain := n.chain()
+	if n.progress != "" || len(n.submissions.Pending) > 0 || chain != nil && chain.HasMaintenance() {
 		n.reconcile()
 	}
 
@@ -122,144 +125,89 @@ func (n *network) restart(planned topology.Node) {
 	}
 }
 
-// stakeRetryDelay is the time after which stake changes are submitted again: the node that had them may have
-// lost its pool.
-const stakeRetryDelay = 10 * time.Second
-
-// reconcile makes the next change that the manifest requires, in the order of devnet and operator:
-// restarts of validators with an outdated configuration, one at a time, and then changes of stake.
+// reconcile carries out a step of the control loop.
 func (n *network) reconcile() {
-	isRestarting := n.restarted != "" && !n.online[n.keys(n.restarted).Sign.Public()]
-	if isRestarting && n.now().Sub(n.restartedAt) < plan.RestartTimeout {
-		return
-	}
-	n.restarted = ""
-
-	var outdated []string
 	for _, planned := range n.planned.Nodes {
-		switch {
-		case !plan.IsOutdated(*n.configs[planned.Name], *planned.Config):
-		case slices.Contains(n.orders.Stop, planned.Name):
+		if slices.Contains(n.orders.Stop, planned.Name) && n.isOutdated(planned) {
 			n.restart(planned) // it stays stopped, and starts with this configuration
-		default:
-			outdated = append(outdated, planned.Name)
 		}
 	}
-	if len(outdated) == 0 {
-		n.syncStakes()
-		return
+
+	a := converge.Step(n.loopState(), &n.memory, converge.Local)
+	if n.chain() != nil {
+		n.progress = plan.Progress(a)
 	}
 
-	var next string
-	next, n.progress = plan.NextRestart(&n.manifest.Spec, n.staking, outdated)
-	if n.awaitMaintenance(next) {
-		return
-	}
+	// The next step submits again what a node does not accept.
+	n.submissions, _ = n.submitter.Submit(context.Background(), n.onlineClient, n.now(), a.Records)
 
-	n.maintenanceWait = stakeplan.Wait{}
-	n.restarted = next
-	n.restartedAt = n.now()
-	for _, planned := range n.planned.Nodes {
-		if planned.Name == n.restarted {
+	for _, planned := range slices.Clone(n.planned.Nodes) {
+		if slices.Contains(a.Release, planned.Name) {
 			n.restart(planned)
+		} else if slices.Contains(a.Remove, planned.Name) {
+			n.remove(planned.Name)
 		}
 	}
 }
 
-// chain returns the validators of the chain. It has none until a node has reported them.
-func (n *network) chain() stakeplan.Chain {
-	if n.validators == nil {
-		return stakeplan.Chain{}
+func (n *network) isOutdated(planned topology.Node) bool {
+	return plan.IsOutdated(*n.configs[planned.Name], *planned.Config)
+}
+
+// chain returns the validators of the chain; nil: no node has reported them.
+func (n *network) chain() *stakeplan.Chain {
+	if n.polled.Validators == nil {
+		return nil
 	}
 
-	return stakeplan.Chain{Set: *n.validators, Staking: n.staking}
+	return &stakeplan.Chain{Set: *n.polled.Validators, Staking: n.polled.Staking}
 }
 
-// awaitMaintenance begins the maintenance of the validator that restarts next, if there is one, and ends that of
-// others. It reports whether the restart has to wait.
-func (n *network) awaitMaintenance(name string) bool {
-	chain := n.chain()
-	key := n.keys(name).Sign.Public()
-	n.submitStakes(n.withMaintenance(nil, stakeplan.Maintenance{Begin: []types.PublicKey{key}, Keep: n.starting()}))
+// state returns the result of the last poll for a node.
+func (n *network) state(name string) poll.State {
+	for _, node := range n.polled.Nodes {
+		if node.Name == name {
+			return node.State
+		}
+	}
 
-	isPending := chain.Staking != nil && len(chain.Current(n.sentChanges)) > 0
-
-	return (isPending || chain.CountsAbsences(key)) && n.maintenanceWait.Continues("restart "+name, chain, n.now())
+	return poll.Unknown
 }
 
-// withMaintenance adds the changes that lead to m, as far as it has not expired.
-func (n *network) withMaintenance(changes []topology.StakeChange, m stakeplan.Maintenance) []topology.StakeChange {
-	chain := n.chain()
+func (n *network) loopState() converge.State {
+	s := converge.State{
+		Time: n.now(), Spec: &n.manifest.Spec, Desired: n.planned.Genesis.Validators,
+		Jails: n.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: true,
+		PollTime: n.now(), Chain: n.chain(), Submissions: n.submissions,
+	}
 
-	return chain.WithMaintenance(changes, n.maintenanceExpiry.Apply(m, chain, n.now()))
-}
-
-// starting returns the keys of the validators that should run, but are not online.
-func (n *network) starting() (keys []types.PublicKey) {
 	for _, planned := range n.planned.Nodes {
-		if !slices.Contains(n.orders.Stop, planned.Name) && !n.online[planned.Keys.Sign] {
-			keys = append(keys, planned.Keys.Sign)
-		}
+		p, state := n.processes[n.index(planned.Name)], n.state(planned.Name)
+		s.Validators = append(s.Validators, plan.Process(converge.Validator{
+			Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Instance: strconv.Itoa(p.starts),
+			IsLeaving: slices.Contains(n.leaving, planned.Name), IsStopped: slices.Contains(n.orders.Stop, planned.Name),
+			Online: p.isStarted && state == poll.Online, Unknown: state == poll.Unknown,
+		}, p.isStarted, n.isOutdated(planned)))
 	}
 
-	return keys
+	return s
 }
 
-// syncStakes submits the stake changes that are possible now, and stops the nodes of validators that
-// have left the chain.
-func (n *network) syncStakes() {
-	if n.validators == nil {
-		return
+// onlineClient returns the client API of the first node that is online; nil: there is none.
+func (n *network) onlineClient() authority.Node {
+	for _, name := range n.names {
+		if b := n.backend(name); b != nil && n.state(name) == poll.Online {
+			return authorityClient{nodeClient{Backend: b, network: n, name: name}}
+		}
 	}
 
-	chain := n.chain()
-	desired := n.planned.Genesis.Validators
-	changes := rollout.NewChanges(rollout.Stakes{Chain: chain.Set, Staking: n.staking, Desired: desired, Online: n.online})
-	n.submitStakes(n.withMaintenance(changes.Send, stakeplan.Maintenance{Keep: n.starting()}))
-	if len(chain.Changes(desired)) > 0 {
-		n.progress = plan.StakeProgress(changes)
-		return
-	}
-
-	isInChain := func(name string) bool { return chain.IsMember(n.keys(name).Sign.Public()) }
-	if slices.ContainsFunc(n.leaving, isInChain) {
-		n.progress = "validators are leaving with the next blocks"
-		return
-	}
-	for _, name := range n.leaving {
-		n.stopNode(n.index(name))
-		delete(n.configs, name)
-		n.planned.Nodes = slices.DeleteFunc(n.planned.Nodes, func(node topology.Node) bool { return node.Name == name })
-	}
-	n.leaving, n.progress = nil, ""
+	return nil
 }
 
-// submitStakes submits stake changes to the first online node that accepts them, unless earlier ones wait.
-func (n *network) submitStakes(changes []topology.StakeChange) {
-	n.sentChanges = n.chain().Current(n.sentChanges)
-	if len(changes) == 0 || len(n.sentChanges) > 0 && n.now().Sub(n.stakesSent) < stakeRetryDelay {
-		return
-	}
-
-	for i, name := range n.names {
-		b := n.Backend(i)
-		if b == nil || !n.online[n.keys(name).Sign.Public()] {
-			continue
-		}
-		balance, err := b.Balance(context.Background(), types.KeyedAccount(n.authority.Public()))
-		if err != nil {
-			continue
-		}
-		var records []*types.Record
-		for k, change := range changes {
-			r := change.Record()
-			r.Time, r.Nonce = types.TimeOf(n.now()), balance.Nonce+uint64(k)
-			records = append(records, r.Sign(n.id, n.authority))
-		}
-		if n.Merge(i, records...) == nil {
-			n.stakesSent = n.now()
-			n.sentChanges = changes
-			return
-		}
-	}
+// remove stops the node of a validator that has left the chain.
+func (n *network) remove(name string) {
+	n.stopNode(n.index(name))
+	delete(n.configs, name)
+	n.planned.Nodes = slices.DeleteFunc(n.planned.Nodes, func(node topology.Node) bool { return node.Name == name })
+	n.leaving = slices.DeleteFunc(n.leaving, func(leaving string) bool { return leaving == name })
 }

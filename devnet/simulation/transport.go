@@ -6,6 +6,7 @@ import (
 	"github.com/posnet/posnet/internal/poll"
 	"github.com/posnet/posnet/internal/transfers"
 	"github.com/posnet/posnet/node/engine"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -65,4 +66,25 @@ func (c nodeClient) SubmitRecord(_ context.Context, r *types.Record) string {
 	}
 
 	return ""
+}
+
+// authorityClient implements authority.Node. It gives errors the status that the server of a real node does.
+type authorityClient struct{ nodeClient }
+
+func (c authorityClient) Record(ctx context.Context, id types.Hash) (message.Record, error) {
+	record, err := c.Backend.Record(ctx, id)
+	if errdefs.KindOf(err) == errdefs.NotFound {
+		err = message.Errorf(message.StatusNotFound, "%v", err)
+	}
+
+	return record, err
+}
+
+func (c authorityClient) Merge(_ context.Context, records ...*types.Record) error {
+	err := c.network.Merge(c.network.index(c.name), records...)
+	if mergeResult(err) == transfers.Invalid {
+		return message.Errorf(message.StatusBadRequest, "%v", err)
+	}
+
+	return err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -22,6 +23,24 @@ type listCache struct {
 	Lists
 	headHash      types.Hash
 	evidenceCount int
+}
+
+// areNewer reports whether the lists are of a later height than the head, whose nodes may all be down. If a quorum
+// responds, the chain itself has gone back, as after a restore.
+func (l *listCache) areNewer(head *Node, nodes []*Node) bool {
+	if l.Validators == nil || l.Validators.Height <= head.Status.Height+1 {
+		return false
+	}
+
+	var responding, total uint64
+	for _, v := range l.Validators.Validators {
+		total += v.EffectiveStake
+		if slices.ContainsFunc(nodes, func(n *Node) bool { return n.Key == v.Key && n.Status != nil }) {
+			responding += v.EffectiveStake
+		}
+	}
+
+	return !topology.IsQuorum(responding, total)
 }
 
 // update requests the lists if they may have changed. After a failure, the next call tries again.

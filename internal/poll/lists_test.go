@@ -32,6 +32,25 @@ func TestFailedListsAreRequestedAgain(t *testing.T) {
 	}
 }
 
+func TestListsGoBackOnlyWithAQuorum(t *testing.T) {
+	s := newScript(50)
+	s.pollAfter(0)
+
+	for _, n := range s.nodes {
+		n.err = io.EOF
+	}
+	s.heal(0, 7)
+	if got := s.pollAfter(time.Second).Validators.Height; got != 51 {
+		t.Errorf("a single node that is behind has replaced the lists by those of height %d", got)
+	}
+
+	s.heal(1, 7)
+	s.heal(2, 7)
+	if got := s.pollAfter(time.Second).Validators.Height; got != 8 {
+		t.Errorf("after a restore, the lists are those of height %d", got)
+	}
+}
+
 func TestOnlyValidEvidenceCounts(t *testing.T) {
 	accused, other := types.NewPrivateKey(types.Hash{1}), types.NewPrivateKey(types.Hash{2})
 	votes := func(round uint32, signer types.PrivateKey) message.Evidence {

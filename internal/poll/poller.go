@@ -95,12 +95,15 @@ func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result 
 		p.required.update(p.confirmedHeight, now)
 
 		t.Query(ctx, p.head, p.fetchReferenceBlocks)
-		t.Query(ctx, p.head, func(ctx context.Context, c Client) { p.lists.update(ctx, c, p.head.Status, p.network) })
+		if !p.lists.areNewer(p.head, p.nodes) {
+			t.Query(ctx, p.head, func(ctx context.Context, c Client) { p.lists.update(ctx, c, p.head.Status, p.network) })
+		}
 	}
 
 	r := Result{Nodes: make([]Node, len(p.nodes)), Lists: p.lists.Lists}
 	for i, n := range p.nodes {
-		n.State = n.state(p.required.height)
+		n.IsBehind = n.Status != nil && n.Status.Height < p.required.height
+		n.State = n.state()
 		r.Nodes[i] = *n
 		if n == p.head {
 			r.Head = &r.Nodes[i]

@@ -36,6 +36,7 @@ func (n *scriptedNode) WinnersUpTo(context.Context, uint64, int) ([]message.Winn
 }
 
 func (n *scriptedNode) Validators(context.Context, uint64) (list message.Validators, _ error) {
+	list.Height = n.status.Height + 1
 	for i := range scriptSize {
 		t := target(i)
 		list.Validators = append(list.Validators, message.Validator{Name: t.Name, Key: t.Key, EffectiveStake: t.Stake})

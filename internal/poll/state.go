@@ -24,11 +24,11 @@ const (
 	maxInitialLag = 10
 )
 
-func (n *Node) state(requiredHeight uint64) State {
+func (n *Node) state() State {
 	switch s := n.Status; {
 	case n.timeouts == 1:
 		return Unknown
-	case s != nil && s.Ready && s.Voting && s.Height >= requiredHeight:
+	case s != nil && s.Ready && s.Voting && !n.IsBehind:
 		return Online
 	}
 

@@ -61,9 +61,9 @@ func (c Chain) Members() message.Validators {
 	return members
 }
 
-// IsMember reports whether a key is among Members.
-func (c Chain) IsMember(key types.PublicKey) bool {
-	return slices.ContainsFunc(c.Members().Validators, func(v message.Validator) bool { return v.Key == key })
+// HasName reports whether one of Members has a name.
+func (c Chain) HasName(name string) bool {
+	return slices.ContainsFunc(c.Members().Validators, func(v message.Validator) bool { return v.Name == name })
 }
 
 // Changes returns the changes that lead to the desired stakes and commissions. A banned key can only be removed.
@@ -134,14 +134,22 @@ func (c Chain) Weight(key types.PublicKey, stake uint64) uint64 {
 	}
 }
 
-// Weights returns all weights that a validator can have on its way to a configured stake.
-func (c Chain) Weights(key types.PublicKey, stake uint64) []uint64 {
-	v := c.Find(key)
-	weights := []uint64{v.EffectiveStake, v.NextStake, c.Weight(key, v.ConfiguredStake), c.Weight(key, stake)}
-	if v.State == message.ValidatorJailed { // it can return at any time
-		weights = append(weights, poolWith(v, max(stake, v.ConfiguredStake)))
+// SettledWeight is like Weight, but for the time after a jail term.
+func SettledWeight(v message.StakingValidator, stake uint64) uint64 {
+	if stake == 0 || v.BannedAt != 0 || v.State == message.ValidatorJailed && ReturnWeight(v) == 0 {
+		return 0
 	}
-	return weights
+
+	return poolWith(v, stake)
+}
+
+// ReturnWeight returns the weight with which a validator would enter the set now.
+func ReturnWeight(v message.StakingValidator) uint64 {
+	if v.BannedAt != 0 {
+		return 0
+	}
+
+	return v.OwnStake + v.DelegatedStake
 }
 
 // poolWith returns the tokens in a pool after the epoch, if the configured stake changes to a positive one.

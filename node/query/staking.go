@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/stakingview"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -22,78 +23,7 @@ func (r *Reader) Staking(context.Context) (message.Staking, error) {
 		return message.Staking{}, errNoStaking
 	}
 
-	out := message.Staking{
-		Head:    head.Height,
-		Awaited: awaitedNames(head.Staking),
-		Totals:  message.StakingTotals(head.Staking.Totals()),
-	}
-	out.EpochEnd, out.EpochDelay = epochEnd(head.Staking, head.Height)
-
-	for _, v := range head.Staking.Validators() {
-		row := stakingValidator(v)
-		row.Unconfirmed = head.Staking.Confirms() && v.Weight != v.WantedWeight ||
-			out.EpochDelay > 0 && isBondChanging(head.Staking, v.Key)
-		if member, ok := head.Next.Validators.ByKey(v.Key); ok {
-			row.EffectiveStake = member.Stake
-		}
-		out.Validators = append(out.Validators, row)
-	}
-	slices.SortStableFunc(out.Validators, func(a, b message.StakingValidator) int { return cmp.Compare(a.Name, b.Name) })
-
-	return out, nil
-}
-
-// epochEnd returns the first height after head that can end the open epoch, and the number of blocks that could
-// have. In protocol version 3, the signers record of the next block ends an epoch.
-func epochEnd(state *staking.State, head uint64) (end, delay uint64) {
-	last := state.EpochEnd()
-	if !state.Confirms() {
-		return last, 0
-	}
-
-	return max(last, head) + 1, head - min(last, head)
-}
-
-func awaitedNames(state *staking.State) (names []string) {
-	for _, key := range state.Awaited() {
-		if v, ok := state.Validator(key); ok {
-			names = append(names, v.Name)
-		}
-	}
-	slices.Sort(names)
-
-	return names
-}
-
-// isBondChanging reports whether the own bond of a validator changes with the open epoch.
-func isBondChanging(state *staking.State, key types.PublicKey) bool {
-	return slices.ContainsFunc(state.Delegations(key), func(d staking.Delegation) bool {
-		return d.Validator == key && d.Pending+d.Exiting > 0
-	})
-}
-
-func stakingValidator(v staking.Validator) message.StakingValidator {
-	return message.StakingValidator{
-		Name:              v.Name,
-		Key:               v.Key,
-		VRFKey:            v.VRFKey,
-		State:             message.ValidatorState(v.Status),
-		Kept:              v.Kept,
-		ConfiguredStake:   v.Configured,
-		CommissionPercent: v.CommissionPercent,
-		Maintenance:       v.Maintenance,
-		OwnStake:          v.Own,
-		DelegatedStake:    v.Delegated,
-		PendingStake:      v.Pending,
-		ExitingStake:      v.Exiting,
-		NextStake:         v.Weight,
-		Rewards:           v.Rewards,
-		Slashed:           v.Slashed,
-		Uptime:            message.Uptime{Signed: v.Signed, Blocks: v.Blocks},
-		JailedUntil:       v.JailedUntil,
-		BannedAt:          v.BannedAt,
-		Evidence:          v.Evidence,
-	}
+	return stakingview.Pools(head.Staking, head.Next.Validators), nil
 }
 
 // Delegations returns the tokens that an account has with validators, after the newest block.
@@ -107,9 +37,9 @@ func (r *Reader) Delegations(_ context.Context, account types.Account) (message.
 		Account:     account,
 		Delegations: []message.Delegation{},
 		Head:        head.Height,
-		Awaited:     awaitedNames(head.Staking),
+		Awaited:     stakingview.AwaitedNames(head.Staking),
 	}
-	out.EpochEnd, out.EpochDelay = epochEnd(head.Staking, head.Height)
+	out.EpochEnd, out.EpochDelay = stakingview.EpochEnd(head.Staking, head.Height)
 
 	key, isKeyed := account.Key()
 	if !isKeyed {

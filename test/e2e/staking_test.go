@@ -31,7 +31,8 @@ func testPenalties(t *testing.T, w *suite) {
 // single blocks, which must not count.
 const strictDowntime = "{windowBlocks: 10, minSignedPercent: 10, slashPercent: 1}"
 
-// testMaintenance rolls out and hibernates a network that jails and slashes after a second of downtime.
+// testMaintenance rolls out and hibernates a network that jails and slashes after a second of downtime. Then it
+// drains its node.
 func testMaintenance(t *testing.T, w *suite) {
 	n := w.create(t, "maintenance", specLines(
 		"validators: [{name: node, stake: 1000000, replicas: 4}]",
@@ -56,6 +57,27 @@ func testMaintenance(t *testing.T, w *suite) {
 	}
 	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
 	n.checkUnpunished(t)
+
+	n.checkEvictionsDuringJail(t)
+}
+
+// checkEvictionsDuringJail evicts one of four equal validators, which is jailed. The quorum then needs all others.
+func (n *network) checkEvictionsDuringJail(t *testing.T) {
+	n.awaitEvictable(t)
+	n.cordon(t, true)
+	t.Cleanup(func() { n.cordon(t, false) })
+
+	must(t, n.evict(t, "node-3"))
+	n.await(t, "node-3 is jailed and has no weight", func(now *v1alpha1.PosNetwork) bool {
+		v := now.Status.ValidatorStatuses[3]
+		return v.Staking.State == v1alpha1.ValidatorJailed && v.EffectiveStake == 0
+	})
+	for _, validator := range []string{"node", "node-1", "node-2"} {
+		n.checkRefused(t, validator, n.evict(t, validator))
+	}
+
+	n.cordon(t, false)
+	n.awaitEvictable(t)
 }
 
 // checkUnpunished waits until absences have counted for a whole window again, and checks that nothing was burned.

@@ -2226,6 +2226,11 @@ spec:
                     address:
                       description: address of the client API, host:port.
                       type: string
+                    cannotRestart:
+                      description: |-
+                        cannotRestart says why a new pod of the node would not start, such as a lost key. The operator then keeps the
+                        running pod from rollouts, evictions and hibernation.
+                      type: string
                     drawn:
                       description: drawn is the number of heights at which the validator
                         was drawn first.
@@ -2321,7 +2326,7 @@ spec:
                           type: string
                       type: object
                     voting:
-                      description: Voting is true if the node has caught up and signs
+                      description: voting is true if the node has caught up and signs
                         votes. A node with a new volume responds before it votes.
                       type: boolean
                     won:

@@ -4,14 +4,12 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/testrun"
 )
 
-// Test is the test that runs on a network now. Stops, Wipes and ScaleDown accept nil, which stands for none.
+// Test is the test that runs on a network now. Stops, Wipes and LimitStops accept nil, which stands for none.
 type Test struct {
 	*v1alpha1.PosTest
 	compiled *testrun.Test
@@ -34,11 +32,10 @@ func (t *Test) Wipes(validator string) bool {
 	return t != nil && slices.Contains(t.orders.Wipe, validator)
 }
 
-// ScaleDown scales the StatefulSets of stopped validators to zero.
-func (t *Test) ScaleDown(o *resources.Objects) {
-	for _, v := range o.Validators {
-		if t.Stops(v.Name) {
-			v.StatefulSet.Spec.Replicas = ptr.To(int32(0))
-		}
+// LimitStops withdraws the orders to stop validators that the control loop keeps running.
+func (t *Test) LimitStops(stopped []string) {
+	if t != nil {
+		isRefused := func(name string) bool { return !slices.Contains(stopped, name) }
+		t.orders.Stop = slices.DeleteFunc(slices.Clone(t.orders.Stop), isRefused)
 	}
 }

@@ -3,17 +3,15 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/converge"
 )
 
 func newReplace(c *cluster) *cobra.Command {
@@ -22,8 +20,9 @@ func newReplace(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replace NETWORK VALIDATOR",
 		Short: "Replace the lost or damaged volume of a validator",
-		Long: `Delete the volume claim and the pod of a validator, and wait until its new pod is ready. The
-validator keeps its key and gets the chain from the others.
+		Long: `Delete the volume claim and the pod of a validator, and wait until it votes again. The
+validator keeps its key and gets the chain from the others. The command refuses if the validator
+could not start again, or is banned.
 
 The new pod starts only after the old process has ended. If its host is unreachable, the
 command refuses unless --accept-risk confirms that the host is shut down.
@@ -52,7 +51,7 @@ the validator could then sign a vote that conflicts with an earlier one.`,
 // unreachable. This detects a lost node even if the pod has never been ready.
 const terminationDelay = 30 * time.Second
 
-// replace deletes the volume claim and the pod of a validator, and waits until its new pod is ready. The
+// replace deletes the volume claim and the pod of a validator, and waits until it votes again. The
 // keys remain. Kubernetes removes the old pod when its process has ended, and the StatefulSet then
 // creates the new one. With acceptRisk, the pod of an unreachable Kubernetes node is removed at once.
 func (c *cluster) replace(ctx context.Context, validator string, acceptRisk bool, progress func(string)) error {
@@ -61,25 +60,28 @@ func (c *cluster) replace(ctx context.Context, validator string, acceptRisk bool
 		return err
 	}
 	n := &networks[0]
-	var names []string
-	for _, v := range n.Status.ValidatorStatuses {
-		names = append(names, v.Name)
-	}
-	if !slices.Contains(names, validator) {
+	replacement, exists := converge.NewReplacement(n, validator)
+	if !exists {
+		var names []string
+		for _, v := range n.Status.ValidatorStatuses {
+			names = append(names, v.Name)
+		}
 		return usage.Errorf("network %s has no validator %.80q: must be one of %s", n.Name, validator, strings.Join(names, ", "))
 	}
+	if err := replacement.Check(); err != nil {
+		return fmt.Errorf("not replaced: %w", err)
+	}
+
 	pods, err := c.pods(ctx)
 	if err != nil {
 		return err
 	}
 	old := pods[validator] // nil: there is none
-	if n.Spec.Paused || n.Spec.Hibernate {
-		return fmt.Errorf("not replaced: network %s is paused or suspended, so that the validator would not start again: set spec.paused and spec.hibernate to false", n.Name)
-	}
 	isLost := old != nil && isUnreachable(old, time.Now())
-	if risks := replacementRisks(n, validator, old, isLost); len(risks) > 0 && !acceptRisk {
+	if risks := replacementRisks(replacement, validator, old, isLost); len(risks) > 0 && !acceptRisk {
 		return fmt.Errorf("not replaced: %s. --accept-risk replaces it nevertheless", strings.Join(risks, "; "))
 	}
+
 	// The claim is deleted first, so that the new pod cannot use it. Kubernetes removes it after the old pod.
 	name := n.Name + "-" + validator + "-0"
 	if _, err := c.output(ctx, "delete", "persistentvolumeclaims", "data-"+name, "--ignore-not-found", "--wait=false"); err != nil {
@@ -97,7 +99,15 @@ func (c *cluster) replace(ctx context.Context, validator string, acceptRisk bool
 		if err != nil {
 			return "", err
 		}
-		return replacementState(old, pods[validator]), nil
+		if state := replacementState(old, pods[validator]); state != "" {
+			return state, nil
+		}
+
+		networks, err := c.networks(ctx)
+		if err != nil || replacement.IsDone(&networks[0]) {
+			return "", err
+		}
+		return "waiting until " + validator + " votes", nil
 	})
 }
 
@@ -106,27 +116,12 @@ func isUnreachable(p *corev1.Pod, now time.Time) bool {
 }
 
 // replacementRisks returns the reasons why a validator could sign votes that conflict with earlier ones.
-// A validator that has lost its double-sign state waits until the chain is above the heights at which it
-// may have voted. If the chain needs its vote to get there, it votes again at these heights: see package
-// doublesign.
-func replacementRisks(n *v1alpha1.PosNetwork, validator string, pod *corev1.Pod, isLost bool) (risks []string) {
+func replacementRisks(r converge.Replacement, validator string, pod *corev1.Pod, isLost bool) (risks []string) {
 	if isLost {
 		risks = append(risks, fmt.Sprintf("node %s does not respond, and %s may still run and vote there: shut the node down first", pod.Spec.NodeName, validator))
 	}
-	var own, others, total uint64
-	for _, v := range n.Status.ValidatorStatuses {
-		stake := uint64(v.EffectiveStake)
-		total += stake
-		switch {
-		case v.Name == validator:
-			own = stake
-		case v.Online:
-			others += stake
-		}
-	}
-	if own > 0 && !topology.IsQuorum(others, total) {
-		risks = append(risks, fmt.Sprintf("the chain cannot continue without %s, which would vote again at heights that it may have signed: "+
-			"the others online have %d of %d stake, and more than two thirds are required", validator, others, total))
+	if risk := r.Risk(); risk != "" {
+		risks = append(risks, risk)
 	}
 	return risks
 }

@@ -1,4 +1,4 @@
-package rollout
+package converge
 
 import (
 	"fmt"
@@ -117,6 +117,10 @@ func (m *stakeSimulation) explainBlocked(blocked []topology.StakeChange) string 
 	}
 	if m.isQuorum() {
 		return topology.FormatChanges(blocked) + ": blocked, because no order of these changes keeps a quorum online. Change the stakes in smaller steps"
+	}
+	if m.total == 0 {
+		return topology.FormatChanges(blocked) + ": blocked, because all other validators are jailed or banned. " +
+			"Add one with another name"
 	}
 	var offline []string
 	for key, v := range m.validators {

@@ -1,0 +1,25 @@
+// Package converge is the control loop of a network. It decides which node restarts, who is in maintenance, which
+// stakes change, how many pods may be evicted, and what prevents the network from matching its spec. Operator, laptop
+// and simulator observe a State, call Step, and carry out the Actions. Their differences are a Policy.
+//
+// The package is pure. Its rules uphold four invariants, which package convergetest checks with random operations:
+//
+//  1. No restart, eviction or stake change loses the quorum, unless the spec allows it and waiting would not help.
+//  2. Nothing is stopped that cannot start again.
+//  3. The network reaches its spec, or a blocker names the edit to make.
+//  4. Nothing is a blocker if waiting helps.
+//
+// Less knowledge never permits more: a node whose state is unknown is not restarted, and does not count for the
+// restart of another.
+//
+// Read the files in this order:
+//
+//	state.go          input and policy
+//	step.go           the loop, its memory and its actions
+//	forecast.go       the stakes that can be in effect while a node is down
+//	budget.go         evictions
+//	rollout.go        the next restart
+//	maintenance.go    excused absences, and hibernation
+//	stake_records.go  what the authority submits
+//	replacement.go    a new volume for a validator
+package converge

@@ -1,0 +1,238 @@
+package converge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Rollout is the input for the next restart.
+type Rollout struct {
+	Validators      []Validator
+	Forecast        Forecast // of Validators
+	AllowQuorumLoss bool
+	Policy          Policy
+
+	previous string // the validator whose restart may still be under way; empty: none
+}
+
+// RolloutStep is the next step of a rollout. See Actions for its first three fields.
+type RolloutStep struct {
+	Release       []string
+	ChainPausedBy string
+	Delete        []string
+
+	Progress      string // empty: there is no rollout
+	Waiting       string // what the next restart waits for, if that needs no intervention
+	BlockedReason string // why the rollout does not continue, and what to do
+
+	restart     Validator // the one in Release whose turn it is; zero: none
+	awaitsNodes bool      // Waiting is about validators that are offline
+}
+
+// Next returns the next step. Pods that do not start, or that run the desired template already, are released at once.
+// The others follow one at a time, each after the previous one is online: first those that are offline, then by
+// ascending stake. The result is the same until the state changes.
+func (r Rollout) Next() RolloutStep {
+	var step RolloutStep
+	var updating, pending []Validator
+	total := 0
+
+	for _, v := range r.Validators {
+		if v.IsNew { // it is created with the desired template
+			continue
+		}
+		total++
+
+		switch {
+		case !v.Applied:
+			pending = append(pending, v)
+			if v.Pod == PodCurrent || v.isStuck() && !v.isIrreplaceable() {
+				step.Release = append(step.Release, v.Name)
+			}
+		case r.isUpdating(v):
+			updating = append(updating, v)
+			if v.Pod == PodOld && !v.Online && !v.isIrreplaceable() {
+				step.Delete = append(step.Delete, v.Name)
+			}
+		}
+	}
+
+	if len(pending) == 0 {
+		step.Progress = r.restartingMessage(updating)
+		return step
+	}
+
+	step.Progress = fmt.Sprintf("%d of %d validators have the new %s", total-len(pending), total, r.Policy.Revision)
+	switch {
+	case len(updating) > 0:
+		step.Progress += "; waiting for " + joinNames(updating)
+		step.BlockedReason = failureMessage(updating)
+	case len(step.Release) > 0, slices.ContainsFunc(pending, func(v Validator) bool { return v.Pod == PodUnknown }):
+	default:
+		r.tryRestart(r.nextCandidate(pending), &step)
+	}
+
+	return step
+}
+
+// isUpdating reports whether a validator with the desired template holds up the next restart.
+func (r Rollout) isUpdating(v Validator) bool {
+	if r.Policy.QuickRestarts {
+		return v.Name == r.previous && !v.IsStopped
+	}
+
+	return v.Pod != PodCurrent || !v.Online || !v.PodReady
+}
+
+// restartingMessage names the validators whose pods do not have the applied template yet.
+func (r Rollout) restartingMessage(updating []Validator) string {
+	if !r.Policy.QuickRestarts { // a new pod may have other reasons than a rollout, and Degraded reports it
+		updating = slices.DeleteFunc(updating, func(v Validator) bool { return v.Pod == PodNone || v.Pod == PodCurrent })
+	}
+	if len(updating) == 0 {
+		return ""
+	}
+
+	return fmt.Sprintf("all validators have the new %s; restarting %s", r.Policy.Revision, joinNames(updating))
+}
+
+func failureMessage(updating []Validator) string {
+	var failures []string
+	for _, v := range updating {
+		if v.isStuck() && !v.FailureMayEnd && !v.isFailureOutdated() {
+			failures = append(failures, fmt.Sprintf("%s does not start with the new template: %s", v.Name, v.Failure))
+		}
+	}
+	if len(failures) == 0 {
+		return ""
+	}
+
+	return strings.Join(failures, "; ") + ". No other validator is restarted. Correct the spec, or revert the change"
+}
+
+func (r Rollout) index(v Validator) int {
+	return slices.IndexFunc(r.Validators, func(other Validator) bool { return other.Name == v.Name })
+}
+
+// nextCandidate returns the validator to restart next, independent of their order.
+func (r Rollout) nextCandidate(pending []Validator) Validator {
+	rank := func(v Validator) int {
+		switch {
+		case v.isIrreplaceable():
+			return 5
+		case !v.mayVote():
+			return 0
+		case v.Name == r.previous: // an outdated view does not show that it is released
+			return 1
+		case r.Forecast.critical[r.index(v)]:
+			return 4
+		case !v.Online && !v.Unknown:
+			return 2
+		}
+		return 3
+	}
+	weight := func(v Validator) uint64 { return r.Forecast.weight(r.index(v)) }
+
+	return slices.MinFunc(pending, func(a, b Validator) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(weight(a), weight(b)), strings.Compare(a.Name, b.Name))
+	})
+}
+
+// tryRestart releases a validator if the others remain a quorum. One that does not vote does not wait for them, but a
+// critical one still needs AllowQuorumLoss: it may be about to return.
+func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
+	i := r.index(v)
+	isCritical := r.Forecast.critical[i]
+	isOther := func(k int) bool { return k != i }
+	isLeft := func(k int) bool {
+		isUp := k < len(r.Validators) && r.Validators[k].Online && r.Validators[k].Name != r.previous
+		return k != i && (isUp || r.Policy.QuickRestarts)
+	}
+	left := r.Forecast.shortfall(isLeft)
+
+	switch {
+	case v.isIrreplaceable():
+		step.BlockedReason = refuseStop(v, "restarted")
+	case v.Unknown && v.PodReady:
+		step.Waiting = "waiting for a response of " + v.Name
+	case !r.Forecast.hasStake(i), left == nil, !v.mayVote() && (v.Pod == PodNone || !isCritical):
+		step.release(v)
+	case r.AllowQuorumLoss && (isCritical || r.Policy.QuickRestarts):
+		step.release(v)
+		step.ChainPausedBy = v.Name
+	case isCritical:
+		step.BlockedReason = v.Name + " has a third of the stake or more: restarting it would pause the chain. " +
+			"To allow this, set spec.disruption.allowQuorumLoss to true"
+	case r.Forecast.shortfall(isOther) != nil:
+		step.Waiting = "restarting " + v.Name + " could pause the chain. " +
+			"Waiting for jail terms to end and for changes of stake to take effect"
+	default:
+		step.awaitsNodes = true
+		step.Waiting = fmt.Sprintf("restarting %s would leave %d of a total stake of %d online; more than two thirds "+
+			"are required. Waiting for more validators to be online", v.Name, left.online, left.total)
+	}
+}
+
+func (s *RolloutStep) release(v Validator) {
+	s.Release = []string{v.Name}
+	s.restart = v
+}
+
+// wait withdraws the restart of this step.
+func (s *RolloutStep) wait(reason string) {
+	s.Release = nil
+	s.ChainPausedBy = ""
+	s.Waiting = reason
+	s.restart = Validator{}
+}
+
+func joinNames(validators []Validator) string {
+	return strings.Join(names(validators, func(Validator) bool { return true }), ", ")
+}
+
+// maxPatience is how long a restart waits for other validators before it counts as blocked. Their pods are ready, or
+// they would be restarted first, so nothing else reports that they may never come back.
+const maxPatience = 15 * time.Minute
+
+// patience is the time that a rollout has waited for validators to be online.
+type patience struct {
+	since time.Time // zero: it does not wait
+}
+
+func (p *patience) limit(step *RolloutStep, now time.Time) {
+	switch {
+	case !step.awaitsNodes:
+		p.since = time.Time{}
+	case p.since.IsZero():
+		p.since = now
+	case now.Sub(p.since) >= maxPatience:
+		step.BlockedReason = step.Waiting + ". To restart all at once, set spec.hibernate to true and back to false"
+	}
+}
+
+// maxViewLag is how long a driver's view of the pods may lack a change that it has made.
+const maxViewLag = time.Minute
+
+// lastRestart is the validator that was released last.
+type lastRestart struct {
+	name     string
+	instance string // of the pod that had to end
+	deadline time.Time
+}
+
+func (l *lastRestart) record(v Validator, now time.Time, p Policy) {
+	*l = lastRestart{name: v.Name, instance: v.Instance, deadline: now.Add(cmp.Or(p.RestartTimeout, maxViewLag))}
+}
+
+// pending returns the name of the validator until a new pod of it is online, or its time is up.
+func (l *lastRestart) pending(s *State) string {
+	isBack := func(v Validator) bool { return v.Name == l.name && v.Instance != l.instance && v.Online }
+	if slices.ContainsFunc(s.Validators, isBack) || !s.Time.Before(l.deadline) {
+		*l = lastRestart{}
+	}
+
+	return l.name
+}
