@@ -174,6 +174,10 @@ sim: ## Run random networks in the simulator (SEEDS=10000).
 	$(GO) test ./node/sim -count=1 -timeout 0 -v -run 'TestSeeds|TestEngineSeeds|TestStakingSeeds|TestLiveness$$' \
 	-seeds $(SEEDS) -engine-seeds $(SEEDS) -staking-seeds $(SEEDS) -liveness-seeds $(SEEDS)
 
+.PHONY: sim-operator
+sim-operator: ## Run the control loop against random operations (SEEDS=10000).
+	$(GO) test ./internal/converge -count=1 -timeout 0 -run TestRandomOperations -seed 0 -seeds $(SEEDS)
+
 .PHONY: sim-twins
 sim-twins: ## Run all Twins scenarios of up to four rounds (takes an hour).
 	POSNET_TEST_FULL=1 $(GO) test ./node/sim -count=1 -timeout 0 -v -run TestTwins -twin-rounds 4

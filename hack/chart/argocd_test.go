@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/converge/convergetest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -84,7 +85,7 @@ func TestArgoHealthOfNetworks(t *testing.T) {
 		"outdated":    {observation{Nodes: online, Generation: -1}, "", "Progressing"},
 		"rollout":     {observation{Nodes: offline, Progress: "restarting"}, v1alpha1.PhaseRunning, "Progressing"},
 		"halted":      {observation{Nodes: offline}, v1alpha1.PhaseRunning, "Degraded"},
-		"hibernated":  {observation{Nodes: offline, Hibernated: true}, "", "Suspended"},
+		"hibernated":  {observation{Nodes: offline, Hibernated: true}, "", "Healthy"},
 		"paused":      {observation{Nodes: online, Paused: true, Progress: "restarting"}, "", "Suspended"},
 		"no snapshot": {blockedBy(conditions.ReasonWaitingForSnapshot), "", "Progressing"},
 		"banned":      {banned, "", "Degraded"},
@@ -94,6 +95,20 @@ func TestArgoHealthOfNetworks(t *testing.T) {
 		status := conditions.Status(tt.observation, v1alpha1.PosNetworkStatus{Phase: tt.previous})
 		if got := argoHealth(t, v1alpha1.Kind, status); got != tt.want {
 			t.Errorf("%s: got %s, want %s", name, got, tt.want)
+		}
+	}
+}
+
+// The simulation knows whether a network is as in its spec, or needs a repair.
+func TestArgoHealthAgreesWithTheTrueState(t *testing.T) {
+	health := func(n *v1alpha1.PosNetwork) string {
+		n.Status.ObservedGeneration = 1
+		return argoHealth(t, v1alpha1.Kind, n.Status)
+	}
+
+	for seed := range uint64(20) {
+		if v := convergetest.Run(convergetest.Options{Seed: seed, Health: health}); v != nil {
+			t.Fatalf("seed %d: %v", seed, v)
 		}
 	}
 }

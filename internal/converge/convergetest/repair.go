@@ -1,0 +1,121 @@
+package convergetest
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// remedy is what a user does about a phrase in the status.
+type remedy struct {
+	phrase  string
+	applies func(*user) bool // the cause is real
+	apply   func(*user)
+}
+
+var remedies = []remedy{
+	{"lacks its Secret", (*user).hasLostSecret, (*user).restoreSecrets},
+	{"authority is lost", (*user).hasLostSecret, (*user).restoreSecrets},
+	{"lacks its image", (*user).hasBrokenImage, (*user).changeImage},
+	{"allowQuorumLoss to true", (*user).needsPause, (*user).allowPause},
+	{"another name", (*user).hasPenalized, (*user).replacePenalized},
+	{"the chain rejected", (*user).hasStakeChanges, (*user).revertStakes},
+	{"Change the stakes in smaller steps", (*user).hasStakeChanges, (*user).revertStakes},
+	{"Revert the change", (*user).hasStakeChanges, (*user).revertStakes},
+}
+
+// findRepair returns the remedy for a true cause that a message names; nil: it names none.
+func (u *user) findRepair(message string) func(*user) {
+	for _, r := range remedies {
+		if strings.Contains(message, r.phrase) && r.applies(u) {
+			return r.apply
+		}
+	}
+
+	return nil
+}
+
+func (u *user) repair() {
+	w := u.world
+	message := w.message(v1alpha1.ConditionStalled)
+	reason, _, _ := strings.Cut(message, ":")
+	w.log("repair of "+reason, message)
+
+	if apply := u.findRepair(message); apply != nil {
+		apply(u)
+	} else {
+		w.violate(3, "the network is stalled, and no edit that it names helps: %s", message)
+	}
+}
+
+func (u *user) hasLostSecret() bool {
+	c := &u.world.cluster
+
+	return c.isAuthorityLost || slices.ContainsFunc(c.members[:], member.hasLostKeys)
+}
+
+func (u *user) hasBrokenImage() bool { return revisionOf(&u.world.manifest.Spec).isBroken() }
+
+// needsPause reports whether an outdated validator cannot be restarted without a pause, which the spec forbids.
+func (u *user) needsPause() bool {
+	w := u.world
+	d := decision{manifest: w.manifest}
+	if allowsPause(d) {
+		return false
+	}
+
+	isIdle := w.chain.isIdle()
+	for i, m := range w.cluster.members {
+		if m.pod.exists() && m.pod.revision != revisionOf(&w.manifest.Spec) && (isIdle || w.safety.isInevitable(i, d)) {
+			return true
+		}
+	}
+
+	return false
+}
+
+func (u *user) allowPause() {
+	u.edit("allow pause", func(s *v1alpha1.PosNetworkSpec) { s.Disruption.AllowQuorumLoss = ptr.To(true) })
+}
+
+func (u *user) isPenalized(v v1alpha1.Validator) bool {
+	w := u.world
+
+	return v.Stake > 0 && isOutForGood(w.chain.report().Find(w.cluster.members[indexOf(v.Name)].keys.sign))
+}
+
+func (u *user) hasPenalized() bool {
+	return slices.ContainsFunc(u.world.manifest.Spec.Validators, u.isPenalized)
+}
+
+func (u *user) replacePenalized() {
+	u.edit("replace penalized", func(s *v1alpha1.PosNetworkSpec) {
+		i := slices.IndexFunc(s.Validators, u.isPenalized)
+		s.Validators[i].Name = nodeNames[u.usedNames]
+		u.usedNames++
+	})
+}
+
+func (u *user) hasStakeChanges() bool {
+	w := u.world
+
+	return len(w.chain.report().Changes(desiredValidators(&w.manifest.Spec, &w.cluster))) > 0
+}
+
+// revertStakes lists the validators that the chain has.
+func (u *user) revertStakes() {
+	chain := u.world.chain.report()
+	u.edit("revert stakes", func(s *v1alpha1.PosNetworkSpec) {
+		s.Validators = nil
+		for _, v := range chain.Members().Validators {
+			if v.Stake > 0 {
+				commission := int32(chain.Find(v.Key).CommissionPercent)
+				s.Validators = append(s.Validators,
+					v1alpha1.Validator{Name: v.Name, Stake: int64(v.Stake), CommissionPercent: commission})
+			}
+		}
+	})
+}

@@ -1,0 +1,175 @@
+package converge_test
+
+import (
+	"flag"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/converge/convergetest"
+	"github.com/posnet/posnet/internal/suitetest"
+)
+
+var (
+	firstSeed = flag.Int64("seed", -1, "first seed of TestRandomOperations; -1: that of the suite")
+	seedCount = flag.Uint64("seeds", suitetest.ByTier[uint64](100, 500), "number of seeds of TestRandomOperations")
+)
+
+func TestRandomOperations(t *testing.T) {
+	t.Parallel()
+
+	first := uint64(*firstSeed)
+	if *firstSeed < 0 {
+		first = suitetest.FirstSeed(t)
+	}
+
+	counts := map[string]int{}
+	for seed := first; seed < first+*seedCount; seed++ {
+		if v := convergetest.Run(convergetest.Options{Seed: seed, Counts: counts}); v != nil {
+			t.Fatalf("%v\nreplay: go test ./internal/converge -run TestRandomOperations -seed %d -seeds 1", v, seed)
+		}
+	}
+
+	for _, event := range []string{
+		"restart", "eviction", "refused eviction", "permitted pause", "replacement", "refused replacement", "removal",
+		"scale down", "stake record", "rejected record", "settings record", "jailed", "unjailed", "banned",
+		"repair of RolloutBlocked",
+	} {
+		if counts[event] == 0 && *seedCount >= 100 {
+			t.Errorf("no run has the event %q", event)
+		}
+	}
+}
+
+func TestSeedReplaysARun(t *testing.T) {
+	t.Parallel()
+
+	neverReady := convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) { s.Conditions = s.Conditions[1:] }}
+	first := convergetest.Run(convergetest.Options{Seed: 3, Mutation: neverReady})
+	second := convergetest.Run(convergetest.Options{Seed: 3, Mutation: neverReady})
+	if first == nil || !reflect.DeepEqual(first, second) {
+		t.Errorf("the first run ends with %v\nand the second with %v", first, second)
+	}
+}
+
+// budgetOfRanges calls a validator critical by the worst case of all weights that each one can have.
+func budgetOfRanges(s converge.State, a *converge.Actions) {
+	if a.Budget == nil || a.Budget.IsClosed || s.Chain == nil || s.Chain.Staking == nil {
+		return
+	}
+
+	var set []converge.StakeRange
+	for _, v := range s.Validators {
+		pool := s.Chain.Find(v.Key)
+		set = append(set, converge.NewStakeRange(v.Name,
+			pool.EffectiveStake, pool.NextStake, pool.OwnStake+pool.DelegatedStake, s.Chain.Weight(v.Key, v.Stake)))
+	}
+	if b := converge.NewForecast(set).Budget(); len(b.Critical) > len(a.Budget.Critical) {
+		a.Budget = &b
+	}
+}
+
+func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
+	return func(s *v1alpha1.PosNetworkStatus) {
+		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled); c.Reason == reason {
+			c.Status = metav1.ConditionFalse
+		}
+	}
+}
+
+// Each mutation is a defect that an operator has had. No seed is chosen for it.
+func TestMutations(t *testing.T) {
+	t.Parallel()
+	const maxSeeds = 2000
+	rare := []string{"nodes are offline until the first poll", "records follow one that the chain rejects"}
+
+	for name, tt := range map[string]struct {
+		mutation convergetest.Mutation
+		want     []string // parts of the violation
+	}{
+		"a lost key does not prevent a restart": {
+			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
+				for _, v := range s.Validators {
+					if v.CannotRestart != "" && v.Pod == converge.PodOld && len(a.Release) == 0 {
+						a.Release = []string{v.Name}
+					}
+				}
+			}},
+			[]string{"invariant 2", "the restart of", "the last process with its key"},
+		},
+		"a lost key does not prevent an eviction": {
+			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) {
+				if a.Budget != nil {
+					a.Budget.IsClosed = false
+				}
+			}},
+			[]string{"invariant 2", "the eviction of", "the last process with its key"},
+		},
+		"uncertain stakes open the budgets": {
+			convergetest.Mutation{Actions: budgetOfRanges},
+			[]string{"invariant 1", "the eviction of"},
+		},
+		"nodes are offline until the first poll": {
+			convergetest.Mutation{State: func(s *converge.State) {
+				if s.PollTime.IsZero() && !s.Jails {
+					s.PollTime = s.Time
+					for i := range s.Validators {
+						s.Validators[i].Unknown, s.Validators[i].PodReady = false, false
+					}
+				}
+			}},
+			[]string{"invariant 1", "the restart of"},
+		},
+		"records follow one that the chain rejects": {
+			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
+				if len(a.Records) > 0 && !s.Spec.Hibernate {
+					raises := slices.DeleteFunc(s.Chain.Changes(s.Desired), func(c topology.StakeChange) bool {
+						return c.Key == a.Records[len(a.Records)-1].Key || c.OldStake == 0 || c.Stake <= c.OldStake
+					})
+					a.Records = append(a.Records, raises...)
+				}
+			}},
+			[]string{"invariant 3", "which was reverted"},
+		},
+		"a ban is progress": {
+			convergetest.Mutation{Status: withoutStalled(v1alpha1.ConditionValidatorBanned)},
+			[]string{"invariant 3", "neither ready nor stalled: ValidatorBanned"},
+		},
+		"a lost authority does not prevent a restart": {
+			convergetest.Mutation{State: func(s *converge.State) { s.Jails = s.Jails && s.HasAuthority }},
+			[]string{"invariant 2", "counts as an absence"},
+		},
+		"waiting for a node is a blocker": {
+			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
+				if strings.Contains(s.Conditions[0].Message, "; waiting for ") {
+					meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled).Status = metav1.ConditionTrue
+				}
+			}},
+			[]string{"invariant 4", "waiting helps"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if slices.Contains(rare, name) {
+				suitetest.FullOnly(t, "it needs hundreds of seeds")
+			}
+			t.Parallel()
+
+			for seed := range uint64(maxSeeds) {
+				v := convergetest.Run(convergetest.Options{Seed: seed, Mutation: tt.mutation})
+				lacks := func(part string) bool { return !strings.Contains(strings.SplitN(v.Error(), "\n", 2)[0], part) }
+				if v != nil && !slices.ContainsFunc(tt.want, lacks) {
+					t.Logf("seed %d: %s", seed, v.Message)
+					return
+				}
+			}
+			t.Errorf("none of %d seeds finds the defect", maxSeeds)
+		})
+	}
+}
