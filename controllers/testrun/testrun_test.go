@@ -265,15 +265,19 @@ func TestVerdicts(t *testing.T) {
 			},
 			want: "Error: network quickstart is not ready: no image",
 		},
-		"a network that is stalled, for which no test waits": {
+		"a damaged network, for which no test waits": {
 			observe: func(_ *network, o *testrun.Observation) {
 				since := metav1.NewTime(o.Time.Add(-time.Minute))
 				o.Network.Status.Conditions = []metav1.Condition{
 					{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Message: "a ban"},
 					{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue, LastTransitionTime: since},
+					{Type: v1alpha1.ConditionProgressing, Reason: "Reconciled"},
 				}
-				if stalledPolls++; stalledPolls > 2 {
-					o.Network.Status.Conditions[0].Message = "the test has waited"
+				if stalledPolls++; stalledPolls <= 3 { // until then, the test must wait
+					o.Network.Status.Conditions[0].Message = "a slow volume"
+					o.Network.Status.Conditions[2].Reason = "VolumeUnavailable"
+				} else if stalledPolls > 5 {
+					o.Network.Status.Conditions[0].Message = "the test has waited too long"
 				}
 			},
 			want: "Error: network quickstart is not ready: a ban",

@@ -98,7 +98,7 @@ func (u *update) awaitNetwork() {
 		return
 	}
 
-	if u.Time.Sub(u.status.StartTime.Time) > startTimeout || u.isNetworkStalled() {
+	if u.Time.Sub(u.status.StartTime.Time) > startTimeout || u.isNetworkDamaged() {
 		if u.Network != nil {
 			u.updateTable()
 			if never := forecastBlock(u.Network, u.test.load).explainNever(); never != "" {
@@ -109,19 +109,25 @@ func (u *update) awaitNetwork() {
 	}
 }
 
-// stalledTimeout is how long a network must be stalled before no test waits for it. The kubelet and the operator
-// retry, so that a short failure of a registry or of the API server ends sooner.
+// stalledTimeout is how long a network must be damaged before no test waits for it. A restore of its Secrets takes
+// a moment.
 const stalledTimeout = 30 * time.Second
 
-// isNetworkStalled reports whether the network will not become ready without intervention.
-func (u *update) isNetworkStalled() bool {
+// isNetworkDamaged reports whether the network is stalled although it matches its spec, as after a ban. One that is
+// stalled by a volume or an image may only be slow, because Kubernetes keeps trying.
+func (u *update) isNetworkDamaged() bool {
 	n := u.Network
 	if n == nil || n.Status.ObservedGeneration < n.Generation {
 		return false
 	}
-	c := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionStalled)
 
-	return c != nil && c.Status == metav1.ConditionTrue && u.Time.Sub(c.LastTransitionTime.Time) > stalledTimeout
+	stalled := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionStalled)
+	progressing := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionProgressing)
+	if stalled == nil || progressing == nil || progressing.Reason != reasonReconciled {
+		return false
+	}
+
+	return stalled.Status == metav1.ConditionTrue && u.Time.Sub(stalled.LastTransitionTime.Time) > stalledTimeout
 }
 
 // beginTest records the values that later observations are compared with.
