@@ -77,8 +77,8 @@ type Node struct {
 	// Blocks are hashes of further blocks, by height. They allow comparing nodes that have no
 	// recent block in common.
 	Blocks map[uint64]types.Hash
-	// IsBehind is true if the node lacks blocks that the others had before, whatever it reports.
-	IsBehind bool
+	// IsAbsent is true if a poll has timed out, or the node lacks blocks that the others had before.
+	IsAbsent bool
 	// CannotRestart is why a new pod would not start; empty: it would.
 	CannotRestart string
 

@@ -121,7 +121,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		n := &e.Nodes[i]
 		v := old[n.Name]
 		v.Name, v.Address, v.Stake, v.Online = n.Name, n.Address, toInt64(n.Stake), n.Status != nil
-		v.Voting = n.Status != nil && n.Status.Ready && n.Status.Voting && !n.IsBehind
+		v.Voting = n.Status != nil && n.Status.Ready && n.Status.Voting && !n.IsAbsent
 		v.CannotRestart = n.CannotRestart
 		v.FullNode = e.stakes.isFullNode(n)
 		v.Staking = e.pools[n.Name]

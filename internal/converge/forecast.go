@@ -186,7 +186,8 @@ func newOutlook(chain stakeplan.Chain, v message.StakingValidator, targets []uin
 
 	o.settled = stakeplan.SettledWeight(v, desired)
 	o.isChanging = v.PendingStake+v.ExitingStake > 0 || v.Unconfirmed ||
-		(o.effective == 0) != (o.settled == 0) || v.State == message.ValidatorJailed && o.settled > 0
+		o.effective != o.next || (o.effective == 0) != (o.settled == 0) ||
+		v.State == message.ValidatorJailed && o.settled > 0
 
 	return o
 }

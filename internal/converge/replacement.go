@@ -75,24 +75,36 @@ func isOutForGood(pool v1alpha1.ValidatorStaking) bool {
 // A validator that has lost its double-sign state waits until the chain is above the heights at which it may have
 // voted. If the chain needs its vote to get there, it votes again at these heights: see package doublesign.
 func (r Replacement) Risk() string {
-	var others, total uint64
-	for _, v := range r.network.Status.ValidatorStatuses {
-		total += uint64(v.EffectiveStake)
-		if v.Name != r.validator.Name && r.votes(v) {
-			others += uint64(v.EffectiveStake)
-		}
-	}
-
+	others, total := r.countVotes(func(v1alpha1.ValidatorStatus) bool { return true })
 	if total == 0 {
 		return "no node has reported the stakes, so the chain may need the votes of " + r.validator.Name
 	}
-	if r.validator.EffectiveStake == 0 || topology.IsQuorum(others, total) {
+	if topology.IsQuorum(others, total) {
+		others, total = r.countVotes(func(v v1alpha1.ValidatorStatus) bool { return v.Stake > 0 }) // the rest is leaving
+	}
+	if r.validator.EffectiveStake == 0 || total == 0 || topology.IsQuorum(others, total) {
 		return ""
 	}
 
 	return fmt.Sprintf("the chain cannot continue without %s, which would vote again at heights that it may have "+
 		"signed: the others that vote have %d of %d stake, and more than two thirds are required",
 		r.validator.Name, others, total)
+}
+
+// countVotes returns the stake of some validators, and the part that votes without the one that is replaced.
+func (r Replacement) countVotes(counts func(v1alpha1.ValidatorStatus) bool) (others, total uint64) {
+	for _, v := range r.network.Status.ValidatorStatuses {
+		if !counts(v) {
+			continue
+		}
+
+		total += uint64(v.EffectiveStake)
+		if v.Name != r.validator.Name && r.votes(v) {
+			others += uint64(v.EffectiveStake)
+		}
+	}
+
+	return others, total
 }
 
 // IsDone reports whether the validator votes, by a later status of the network.

@@ -3,6 +3,7 @@ package converge
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ type Rollout struct {
 	Policy          Policy
 
 	previous string // the validator whose restart may still be under way; empty: none
+	ending   endingPods
 }
 
 // RolloutStep is the next step of a rollout. See Actions for its first three fields.
@@ -123,9 +125,9 @@ func (r Rollout) nextCandidate(pending []Validator) Validator {
 		switch {
 		case v.isIrreplaceable():
 			return 5
-		case !v.mayVote():
+		case r.ending.has(v): // an outdated view does not show that it is released
 			return 0
-		case v.Name == r.previous: // an outdated view does not show that it is released
+		case !v.mayVote():
 			return 1
 		case r.Forecast.critical[r.index(v)]:
 			return 4
@@ -235,4 +237,29 @@ func (l *lastRestart) pending(s *State) string {
 	}
 
 	return l.name
+}
+
+// endingPods are the outdated pods that were released, with the time until which a view may not show that. Such a
+// pod can come online for a moment, and must not get stake then.
+type endingPods map[string]time.Time
+
+func podID(v Validator) string { return v.Name + "/" + v.Instance }
+
+func (e *endingPods) update(s *State, released []string) {
+	if *e == nil {
+		*e = endingPods{}
+	}
+	maps.DeleteFunc(*e, func(_ string, until time.Time) bool { return !s.Time.Before(until) })
+
+	for _, v := range s.Validators {
+		if v.Pod != PodCurrent && slices.Contains(released, v.Name) && !s.Spec.Paused {
+			(*e)[podID(v)] = s.Time.Add(maxViewLag)
+		}
+	}
+}
+
+func (e endingPods) has(v Validator) bool {
+	_, isEnding := e[podID(v)]
+
+	return isEnding
 }

@@ -18,18 +18,14 @@ import (
 )
 
 var (
-	firstSeed = flag.Int64("seed", -1, "first seed of TestRandomOperations; -1: that of the suite")
+	firstSeed = flag.Uint64("seed", 0, "first seed of TestRandomOperations")
 	seedCount = flag.Uint64("seeds", suitetest.ByTier[uint64](100, 500), "number of seeds of TestRandomOperations")
 )
 
 func TestRandomOperations(t *testing.T) {
 	t.Parallel()
 
-	first := uint64(*firstSeed)
-	if *firstSeed < 0 {
-		first = suitetest.FirstSeed(t)
-	}
-
+	first := *firstSeed
 	counts := map[string]int{}
 	for seed := first; seed < first+*seedCount; seed++ {
 		if v := convergetest.Run(convergetest.Options{Seed: seed, Counts: counts}); v != nil {

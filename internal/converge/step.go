@@ -19,6 +19,7 @@ const maxPollAge = 15 * time.Second
 // restart of the operator, is safe.
 type Memory struct {
 	restart     lastRestart
+	endingPods  endingPods
 	patience    patience
 	maintenance maintenanceMemory
 	records     recordMemory
@@ -150,7 +151,7 @@ func forgetPoll(s *State) {
 func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stakeplan.Maintenance {
 	step := Rollout{
 		Validators: s.Validators, Forecast: forecast, AllowQuorumLoss: s.allowsQuorumLoss(), Policy: p,
-		previous: m.restart.pending(s),
+		previous: m.restart.pending(s), ending: m.endingPods,
 	}.Next()
 
 	if s.Chain == nil && step.restart.mayVote() && !p.QuickRestarts { // the forecast is a guess
@@ -169,9 +170,10 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stake
 	if step.restart.mayVote() && !s.Spec.Paused {
 		m.restart.record(step.restart, s.Time, p)
 	}
+	m.endingPods.update(s, slices.Concat(step.Release, step.Delete))
 
 	a.restarting = names(s.Validators, func(v Validator) bool {
-		return v.Applied && v.Pod != PodCurrent || v.Name == m.restart.name && v.Instance == m.restart.instance
+		return v.Applied && v.Pod != PodCurrent || m.endingPods.has(v)
 	})
 	a.Release = step.Release
 	a.ChainPausedBy = step.ChainPausedBy

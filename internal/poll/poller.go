@@ -102,7 +102,7 @@ func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result 
 
 	r := Result{Nodes: make([]Node, len(p.nodes)), Lists: p.lists.Lists}
 	for i, n := range p.nodes {
-		n.IsBehind = n.Status != nil && n.Status.Height < p.required.height
+		n.IsAbsent = n.Status != nil && (n.timeouts > 0 || n.Status.Height < p.required.height)
 		n.State = n.state()
 		r.Nodes[i] = *n
 		if n == p.head {

@@ -28,7 +28,7 @@ func (n *Node) state() State {
 	switch s := n.Status; {
 	case n.timeouts == 1:
 		return Unknown
-	case s != nil && s.Ready && s.Voting && !n.IsBehind:
+	case s != nil && s.Ready && s.Voting && !n.IsAbsent:
 		return Online
 	}
 

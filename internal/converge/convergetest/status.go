@@ -2,6 +2,7 @@ package convergetest
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -30,7 +31,8 @@ func (a *statusAudit) checkWrite(d decision) {
 	w := a.world
 	a.lastWrite = d
 	known := min(d.viewed, d.polled) - statusDelay
-	if max(w.user.lastEdit, w.operator.lastDisruption, w.safety.lastSurprise) >= known {
+	if max(w.user.lastEdit, w.operator.lastDisruption, w.safety.lastSurprise) >= known ||
+		slices.Max(w.safety.lostSecret[:]) >= known {
 		return
 	}
 
