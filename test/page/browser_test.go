@@ -287,7 +287,9 @@ func (p *tab) awaitText(pattern string) (match []string) {
 			return err
 		}
 		if match = re.FindStringSubmatch(text); match == nil {
-			return fmt.Errorf("the text is %.2000s", text)
+			var address string
+			_ = p.run(`return location.href`, &address) // only for the message
+			return fmt.Errorf("the text of %s is %.2000s; the browser reports %.600s", address, text, p.problems)
 		}
 		return nil
 	})
@@ -318,6 +320,11 @@ func (p *tab) fill(name, text string) {
 func (p *tab) open(address string) {
 	p.t.Helper()
 	p.call("Page.navigate", map[string]any{"url": "about:blank"}, nil)
+
+	// The call returns before the page is replaced, and a late replacement could cancel the next navigation.
+	await.NoError(p.t, "the window is empty", func() error {
+		return p.run(`if (location.href !== "about:blank") throw new Error(location.href)`, nil)
+	})
 	p.call("Page.navigate", map[string]any{"url": address}, nil)
 }
 
