@@ -64,7 +64,8 @@ func (w *world) runNodes() {
 		}
 
 		hasHung := w.now < n.hangsUntil && w.now >= n.hangsFrom+unreadyDelay
-		w.cluster.members[i].pod.isReady = n.isRunning && w.now >= n.readyAt+readyDelay && !hasHung
+		p := &w.cluster.members[i].pod
+		p.isReady = (p.isReady || w.responds(i)) && n.isRunning && w.now >= n.readyAt+readyDelay && !hasHung
 	}
 }
 
