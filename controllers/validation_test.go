@@ -51,11 +51,14 @@ func TestInvalidManifests(t *testing.T) {
 		"too many guests":          {"alpha", singleValidator + "  console: {maxGuests: 1001}\n", "less than or equal to 1000"},
 		"few blocks":               {"alpha", singleValidator + "  storage: {keepBlocks: 999}\n", "keepBlocks must be 0, which keeps all blocks, or at least 1000"},
 		"a small volume":           {"alpha", singleValidator + "  storage: {size: 1Mi}\n", "size must be a quantity of at least 64Mi"},
-		"ranges of a node port":    {"alpha", singleValidator + "  api: {service: {type: NodePort, loadBalancerSourceRanges: [192.0.2.0/24]}}\n", "only a load balancer restricts"},
-		"a class without a type":   {"alpha", singleValidator + "  api: {service: {loadBalancerClass: a}}\n", "only a load balancer has a class"},
-		"another policy":           {"alpha", singleValidator + "  storage: {whenDeleted: Perhaps}\n", "supported values: \"Retain\", \"Delete\""},
-		"no image":                 {"alpha", singleValidator + "  image: \"\"\n", "should be at least 1 chars long"},
-		"text for a switch":        {"alpha", singleValidator + "  hibernate: maybe\n", "hibernate"},
+		"ranges of a node port": {
+			"alpha", singleValidator + "  api: {service: {type: NodePort, loadBalancerSourceRanges: [192.0.2.0/24]}}\n",
+			"only a load balancer restricts",
+		},
+		"a class without a type": {"alpha", singleValidator + "  api: {service: {loadBalancerClass: a}}\n", "only a load balancer has a class"},
+		"another policy":         {"alpha", singleValidator + "  storage: {whenDeleted: Perhaps}\n", "supported values: \"Retain\", \"Delete\""},
+		"no image":               {"alpha", singleValidator + "  image: \"\"\n", "should be at least 1 chars long"},
+		"text for a switch":      {"alpha", singleValidator + "  hibernate: maybe\n", "hibernate"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := r.tryApply(tt.network, tt.spec)

@@ -24,7 +24,7 @@ func (r *testApplier) applyAsRelease(o client.Object) error {
 	return r.client.Apply(r.t.Context(), configuration, client.FieldOwner(resources.ManagedBy), client.ForceOwnership)
 }
 
-// A budget gets minAvailable whoever wrote it, and release f1d728b can apply maxUnavailable afterwards.
+// A budget gets minAvailable regardless of its field manager, and release f1d728b can then apply maxUnavailable.
 func TestBudgetRollback(t *testing.T) {
 	const toMinAvailable = `{"spec":{"maxUnavailable":null,"minAvailable":0}}`
 	histories := map[string]struct{ manager, patch string }{

@@ -187,7 +187,11 @@ func TestConditions(t *testing.T) {
 		}},
 		{"a lost key while all nodes run", func(o *conditions.Observation) {
 			o.Issues = []conditions.Issue{{"KeysLost", "Secret alpha-a-keys is gone"}}
-		}, running, v1alpha1.PhaseDegraded, map[string]string{"Ready": "False KeysLost", "Stalled": "True KeysLost", "Degraded": "True KeysLost: Secret alpha-a-keys is gone"}},
+		}, running, v1alpha1.PhaseDegraded, map[string]string{
+			"Ready":    "False KeysLost",
+			"Stalled":  "True KeysLost",
+			"Degraded": "True KeysLost: Secret alpha-a-keys is gone",
+		}},
 		{"more issues than are listed", func(o *conditions.Observation) {
 			for i := range 8 {
 				o.Issues = append(o.Issues, conditions.Issue{Reason: conditions.ReasonVolumeUnavailable, Message: fmt.Sprint("claim ", i)})

@@ -98,7 +98,7 @@ func (u *update) awaitNetwork() {
 		return
 	}
 
-	if u.Time.Sub(u.status.StartTime.Time) > startTimeout || u.isNetworkDamaged() {
+	if u.Time.Sub(u.status.StartTime.Time) > startTimeout || isDamaged(u.Network, u.Time) {
 		if u.Network != nil {
 			u.updateTable()
 			if never := forecastBlock(u.Network, u.test.load).explainNever(); never != "" {
@@ -113,10 +113,9 @@ func (u *update) awaitNetwork() {
 // a moment.
 const stalledTimeout = 30 * time.Second
 
-// isNetworkDamaged reports whether the network is stalled although it matches its spec, as after a ban. One that is
+// isDamaged reports whether a network is stalled although it matches its spec, as after a ban. One that is
 // stalled by a volume or an image may only be slow, because Kubernetes keeps trying.
-func (u *update) isNetworkDamaged() bool {
-	n := u.Network
+func isDamaged(n *v1alpha1.PosNetwork, now time.Time) bool {
 	if n == nil || n.Status.ObservedGeneration < n.Generation {
 		return false
 	}
@@ -127,7 +126,7 @@ func (u *update) isNetworkDamaged() bool {
 		return false
 	}
 
-	return stalled.Status == metav1.ConditionTrue && u.Time.Sub(stalled.LastTransitionTime.Time) > stalledTimeout
+	return stalled.Status == metav1.ConditionTrue && now.Sub(stalled.LastTransitionTime.Time) > stalledTimeout
 }
 
 // beginTest records the values that later observations are compared with.

@@ -183,7 +183,8 @@ func TestNonceGapAfterRejection(t *testing.T) {
 	duplicate.Name = "alice"
 	carol := r.stakeChange("carol", 0, 7)
 	r.retryDelay = time.Hour
-	r.awaitProgress("carol waits behind bob", func(p stakeplan.Submissions) bool { return len(p.Rejected) == 1 && len(p.Pending) == 1 }, duplicate, carol)
+	hasGap := func(p stakeplan.Submissions) bool { return len(p.Rejected) == 1 && len(p.Pending) == 1 }
+	r.awaitProgress("carol waits behind bob", hasGap, duplicate, carol)
 	r.retryDelay, r.retryAt = 0, time.Time{}
 	await.NoError(t, "carol has joined", func() error {
 		_, err := r.step(carol)
@@ -219,7 +220,8 @@ func TestWrongAuthorityKey(t *testing.T) {
 	r.Submitter = NewSubmitter(types.GenerateKey(), r.network.Genesis.Network())
 	p, err := r.step(r.stakeChange("bob", 0, 5))
 	var refused *client.Error
-	if !errors.As(err, &refused) || refused.Status != message.StatusBadRequest || !strings.HasPrefix(err.Error(), "submit stake changes: pool[0].signature") {
+	if !errors.As(err, &refused) || refused.Status != message.StatusBadRequest ||
+		!strings.HasPrefix(err.Error(), "submit stake changes: pool[0].signature") {
 		t.Errorf("%+v, %v", p, err)
 	}
 	if len(p.Pending) != 0 {

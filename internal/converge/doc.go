@@ -14,12 +14,13 @@
 //
 // Read the files in this order:
 //
-//	state.go          input and policy
-//	step.go           the loop, its memory and its actions
-//	forecast.go       the stakes that can be in effect while a node is down
-//	budget.go         evictions
-//	rollout.go        the next restart
-//	maintenance.go    excused absences, and hibernation
-//	stake_records.go  what the authority submits
-//	replacement.go    a new volume for a validator
+//	state.go           input and policy
+//	step.go            the loop, its memory and its actions
+//	forecast.go        the stakes that can be in effect while a node is down
+//	budget.go          evictions
+//	rollout.go         the next restart
+//	rollout_memory.go  what a rollout remembers between steps
+//	maintenance.go     excused absences, and hibernation
+//	stake_records.go   what the authority submits
+//	replacement.go     a new volume for a validator
 package converge

@@ -3,10 +3,8 @@ package converge
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 )
 
 // Rollout is the input for the next restart.
@@ -193,73 +191,4 @@ func (s *RolloutStep) wait(reason string) {
 
 func joinNames(validators []Validator) string {
 	return strings.Join(names(validators, func(Validator) bool { return true }), ", ")
-}
-
-// maxPatience is how long a restart waits for other validators before it counts as blocked. Their pods are ready, or
-// they would be restarted first, so nothing else reports that they may never come back.
-const maxPatience = 15 * time.Minute
-
-// patience is the time that a rollout has waited for validators to be online.
-type patience struct {
-	since time.Time // zero: it does not wait
-}
-
-func (p *patience) limit(step *RolloutStep, now time.Time) {
-	switch {
-	case !step.awaitsNodes:
-		p.since = time.Time{}
-	case p.since.IsZero():
-		p.since = now
-	case now.Sub(p.since) >= maxPatience:
-		step.BlockedReason = step.Waiting + ". To restart all at once, set spec.hibernate to true and back to false"
-	}
-}
-
-// maxViewLag is how long a driver's view of the pods may lack a change that it has made.
-const maxViewLag = time.Minute
-
-// lastRestart is the validator that was released last.
-type lastRestart struct {
-	name     string
-	instance string // of the pod that had to end
-	deadline time.Time
-}
-
-func (l *lastRestart) record(v Validator, now time.Time, p Policy) {
-	*l = lastRestart{name: v.Name, instance: v.Instance, deadline: now.Add(cmp.Or(p.RestartTimeout, maxViewLag))}
-}
-
-// pending returns the name of the validator until a new pod of it is online, or its time is up.
-func (l *lastRestart) pending(s *State) string {
-	isBack := func(v Validator) bool { return v.Name == l.name && v.Instance != l.instance && v.Online }
-	if slices.ContainsFunc(s.Validators, isBack) || !s.Time.Before(l.deadline) {
-		*l = lastRestart{}
-	}
-
-	return l.name
-}
-
-// endingPods are the outdated pods that were released, with the time until which a view may not show that. Such a
-// pod can come online for a moment, and must not get stake then.
-type endingPods map[string]time.Time
-
-func podID(v Validator) string { return v.Name + "/" + v.Instance }
-
-func (e *endingPods) update(s *State, released []string) {
-	if *e == nil {
-		*e = endingPods{}
-	}
-	maps.DeleteFunc(*e, func(_ string, until time.Time) bool { return !s.Time.Before(until) })
-
-	for _, v := range s.Validators {
-		if v.Pod != PodCurrent && slices.Contains(released, v.Name) && !s.Spec.Paused {
-			(*e)[podID(v)] = s.Time.Add(maxViewLag)
-		}
-	}
-}
-
-func (e endingPods) has(v Validator) bool {
-	_, isEnding := e[podID(v)]
-
-	return isEnding
 }

@@ -20,7 +20,7 @@ const maxPollAge = 15 * time.Second
 type Memory struct {
 	restart     lastRestart
 	endingPods  endingPods
-	patience    patience
+	quorumTimer quorumTimer
 	maintenance maintenanceMemory
 	records     recordMemory
 	idle        idleTimer
@@ -85,7 +85,8 @@ func (a *Actions) reportNames(what string, validators []string) {
 	}
 }
 
-// Step returns the next actions for a network. If its spec is paused, they are those that a driver would carry out.
+// Step returns the next actions for a network. If its spec is paused, there are no records, and a driver must not
+// carry out the rest: it only says what is pending.
 func Step(s State, m *Memory, p Policy) Actions {
 	var a Actions
 	if s.PollTime.IsZero() && slices.ContainsFunc(s.Validators, func(v Validator) bool { return !v.IsNew }) {
@@ -158,7 +159,7 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stake
 		step.wait("waiting for a node to report the stakes")
 		step.awaitsNodes = true
 	}
-	m.patience.limit(&step, s.Time)
+	m.quorumTimer.limit(&step, s.Time)
 	s.requireAuthority(&step)
 	if step.restart.mayVote() && s.Postpone != nil {
 		if reason := s.Postpone(); reason != "" {

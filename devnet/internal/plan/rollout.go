@@ -1,5 +1,5 @@
-// Package plan has the decisions about a manifest and its edits that processes and simulator share. They
-// use the same packages as the operator.
+// Package plan has what processes and simulator share: the checks of a manifest, and their input to the control
+// loop.
 package plan
 
 import (
