@@ -105,17 +105,17 @@ baseline: ## Record the interfaces of a release for "make compat" (RELEASE=commi
 SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
 # With GOGC=400, programs use more memory and up to a quarter less processor time.
-unit test-full race cover: export GOGC ?= 400
+unit test-full test-jitter race cover: export GOGC ?= 400
 
 # The seed of all random tests: fixed, but new in each run of the second tier and of the long tests.
-unit race cover: SEED ?= 1
+unit test-jitter race cover: SEED ?= 1
 test-full crash linear: SEED ?= $(NEW_SEED)
 NEW_SEED := $(shell date +%s)
-unit test-full race cover: export POSNET_TEST_SEED = $(SEED)
-unit test-full race cover: export RAPID_SEED = $(SEED)
+unit test-full test-jitter race cover: export POSNET_TEST_SEED = $(SEED)
+unit test-full test-jitter race cover: export RAPID_SEED = $(SEED)
 
 # The test cache does not see the seed of rapid.
-unit test-full race cover: export GOFLAGS += $(if $(filter 1,$(SEED)),,-count=1)
+unit test-full test-jitter race cover: export GOFLAGS += $(if $(filter 1,$(SEED)),,-count=1)
 
 test-full test-race cover: export POSNET_TEST_FULL = 1
 test-full cover: TIER = -full
@@ -148,6 +148,10 @@ control-plane: # Get the API server, the controllers and etcd for the tests. A b
 .PHONY: race
 race: ## Run the tests of concurrent packages with the race detector (needs a C compiler).
 	@$(SUITE) race
+
+.PHONY: test-jitter
+test-jitter: $(TEST_PROGRAMS) ## Run the first tier with random pauses in goroutines (ARGS='./node/console -count=20').
+	@$(SUITE) jitter $(ARGS)
 
 .PHONY: test-race
 test-race: control-plane ## Run all tests with the race detector (needs a C compiler; slow).

@@ -30,15 +30,17 @@ func nestedModule(dir string) job {
 	return job{name: dir, dir: dir, flags: []string{"-count=1"}, packages: []string{"./..."}}
 }
 
+var mainJob = job{
+	name: "posnet",
+	dir:  ".",
+	// Many tests wait for blocks or processes, so more packages run at a time than there are processors.
+	// Those that wait longest start first, so that no processor is idle at the end.
+	flags:    []string{"-p=" + strconv.Itoa(runtime.NumCPU()+2)},
+	packages: []string{"./controllers", "./test/...", "./node/sim", "./..."},
+}
+
 var firstTier = []job{
-	{
-		name: "posnet",
-		dir:  ".",
-		// Many tests wait for blocks or processes, so more packages run at a time than there are processors.
-		// Those that wait longest start first, so that no processor is idle at the end.
-		flags:    []string{"-p=" + strconv.Itoa(runtime.NumCPU()+2)},
-		packages: []string{"./controllers", "./test/...", "./node/sim", "./..."},
-	},
+	mainJob,
 	{name: "fail points", dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}},
 	nestedModule("hack/compat"),
 	nestedModule("hack/suite"),
@@ -65,7 +67,12 @@ var raceJob = job{
 
 func newSuite(isFull bool) suite {
 	if isFull {
-		return suite{stages: [][]job{slices.Concat(firstTier, secondTier), {raceJob}}}
+		// The many nodes of the lessons and of the crashes would starve the operator's API server, so ./test is last.
+		first := slices.Clone(firstTier)
+		first[0].packages = []string{"./controllers", "./node/sim", "./..."}
+
+		// The second stage begins with minutes of compiling, which would starve the networks of the first.
+		return suite{stages: [][]job{first, append(slices.Clone(secondTier), raceJob)}}
 	}
 
 	s := suite{stages: [][]job{firstTier}}
@@ -75,12 +82,19 @@ func newSuite(isFull bool) suite {
 	return s
 }
 
+// jitterSuite runs a job with an overlay. It is in the environment, so that the programs which tests build have it too.
+func jitterSuite(j job, overlay string) suite {
+	goFlags := strings.TrimSpace(os.Getenv("GOFLAGS") + " -count=1 -overlay=" + overlay)
+	j.env = slices.Concat(j.env, []string{"GOFLAGS=" + goFlags})
+	return suite{stages: [][]job{{j}}}
+}
+
 // withCoverage returns the suite without the race detector. Its tests write coverage data to dir, and so do the
 // programs that they build, because the flags are in the environment.
 func (s suite) withCoverage(dir string) suite {
 	goFlags := strings.TrimSpace(os.Getenv("GOFLAGS") + " -cover -coverpkg=github.com/posnet/posnet/...")
 
-	jobs := slices.Clone(s.stages[0])
+	jobs := slices.DeleteFunc(slices.Concat(s.stages...), func(j job) bool { return j.name == raceJob.name })
 	for i, j := range jobs {
 		// "go test" would give child processes a temporary directory.
 		jobs[i].flags = slices.Concat(j.flags, []string{"-exec=env 'GOCOVERDIR=" + dir + "'"})

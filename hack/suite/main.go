@@ -4,6 +4,7 @@
 //	go run -C hack/suite . plan [-full]             # what has to be fetched or compiled
 //	go run -C hack/suite . run [-full] [-cover DIR]
 //	go run -C hack/suite . race
+//	go run -C hack/suite . jitter [ARGUMENTS]       # packages and flags for "go test"
 package main
 
 import (
@@ -30,7 +31,7 @@ func main() {
 
 func run(args []string) error {
 	if len(args) == 0 {
-		return errors.New("a command is required: plan, run or race")
+		return errors.New("a command is required: plan, run, race or jitter")
 	}
 
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
@@ -53,12 +54,34 @@ func run(args []string) error {
 		return printPlan(ctx, os.Stdout, s)
 	case "race":
 		s = suite{stages: [][]job{{raceJob}}}
+	case "jitter":
+		return runWithJitter(ctx, flags.Args())
 	case "run":
 		if *coverDir != "" {
 			s = s.withCoverage(*coverDir)
 		}
 	default:
-		return fmt.Errorf("unknown command %q: use plan, run or race", args[0])
+		return fmt.Errorf("unknown command %q: use plan, run, race or jitter", args[0])
 	}
 	return runSuite(ctx, os.Stdout, s)
+}
+
+// runWithJitter runs the given packages, or else the first tier of the main module, with random pauses.
+func runWithJitter(ctx context.Context, packages []string) error {
+	dir, err := os.MkdirTemp("", "posnet-jitter-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // a leftover temporary directory does not fail the tests
+
+	overlay, err := writeJitterOverlay(".", dir)
+	if err != nil {
+		return fmt.Errorf("add pauses to the source: %w", err)
+	}
+
+	j := mainJob
+	if len(packages) > 0 {
+		j.packages = packages
+	}
+	return runSuite(ctx, os.Stdout, jitterSuite(j, overlay))
 }

@@ -16,7 +16,7 @@ const module = "github.com/posnet/posnet/"
 
 var errTestsFailed = errors.New("tests failed")
 
-// runSuite runs all jobs, prints a line for each package, and ends with the summary.
+// runSuite runs all jobs, prints a line for each package and each failure at once, and ends with the summary.
 func runSuite(ctx context.Context, out io.Writer, s suite) error {
 	reader, writer := io.Pipe()
 	var jobsErr error
@@ -25,7 +25,7 @@ func runSuite(ctx context.Context, out io.Writer, s suite) error {
 		jobsErr = runStages(ctx, writer, s.stages)
 	}()
 
-	formatter := testjson.NewEventFormatter(out, "pkgname", testjson.FormatOptions{HideEmptyPackages: true})
+	formatter := testjson.NewEventFormatter(out, "pkgname-and-test-fails", testjson.FormatOptions{HideEmptyPackages: true})
 	execution, err := testjson.ScanTestOutput(testjson.ScanConfig{
 		Stdout:                   reader,
 		Handler:                  progress{formatter, out},

@@ -21,9 +21,8 @@ type blockLine struct {
 }
 
 // watchChain adds the newest blocks and each new one to those that the console prints, and announces the
-// new winners to all sessions.
-func (s *Server) watchChain(ctx context.Context) {
-	head := s.backend.Head()
+// winners of the blocks after head to all sessions.
+func (s *Server) watchChain(ctx context.Context, head uint64) {
 	next := head + 1 - min(head, maxPrintedBlocks)
 	for s.backend.WaitBlock(ctx, next) == nil {
 		if earliest := s.backend.EarliestHeight(); next < earliest { // the node may have used state sync

@@ -50,7 +50,10 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	defer s.wg.Wait()
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { l.Close() })()
-	s.wg.Go(func() { s.watchChain(ctx) })
+
+	head := s.backend.Head() // before the first session, which must not miss a winner
+	s.wg.Go(func() { s.watchChain(ctx, head) })
+
 	room := semaphore.NewWeighted(int64(s.options.MaxSessions) + maxPendingRejections)
 	for room.Acquire(ctx, 1) == nil {
 		conn, err := l.Accept()
