@@ -105,7 +105,8 @@ type Client struct {
 	topics      []message.Topic           // of Subscribe; events of others are invalid
 	eventBuffer int                       // capacity of events
 
-	stream atomic.Pointer[chan *message.BlockRecords] // of Network.Follow; it replaces events
+	stream      atomic.Pointer[chan *message.BlockRecords] // of Network.Follow; it replaces events
+	eventStream atomic.Pointer[chan *message.BlockEvents]  // likewise, of Network.FollowEvents
 
 	heightTracker  *HeightTracker // nil: none
 	limits         atomic.Pointer[Limits]

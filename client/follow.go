@@ -32,34 +32,73 @@ const streamBuffer = 4
 // Its status is 404 if all responding nodes have pruned the next block.
 func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message.CommittedRecord, error] {
 	return func(yield func(message.CommittedRecord, error) bool) {
-		ctx, cancel := n.untilClosed(ctx)
-		defer cancel()
-
-		f := follower{network: n, next: o, yield: yield}
-		f.next.From = max(o.From, 1)
-
-		if err := f.run(ctx); !errors.Is(err, errLoopEnded) {
-			yield(message.CommittedRecord{}, err)
+		f := follower[message.CommittedRecord, *message.BlockRecords]{
+			network: n, topic: recordsTopic{o.Account}, yield: yield,
+			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight,
 		}
+		f.follow(ctx)
 	}
 }
 
+// resumableTopic is a topic whose frames have the items of one block.
+type resumableTopic[Item, Frame any] interface {
+	// Subscribe makes a connection send its frames to a channel.
+	Subscribe(ctx context.Context, c *Client, from uint64, frames chan Frame) error
+	// Unpack returns the content of a frame, and whether the next frame continues its block.
+	Unpack(Frame) (height uint64, items []Item, more bool)
+	// IndexOf returns the position of an item in its block.
+	IndexOf(Item) uint32
+}
+
+// recordsTopic is the topic records with a filter.
+type recordsTopic struct{ account types.Account }
+
+func (t recordsTopic) Subscribe(ctx context.Context, c *Client, from uint64, frames chan *message.BlockRecords) error {
+	c.stream.Store(&frames)
+
+	return c.Do(ctx, message.OpSubscribe, struct {
+		Topics  []message.Topic `json:"topics"`
+		From    uint64          `json:"from"`
+		Account types.Account   `json:"account,omitzero"`
+	}{[]message.Topic{message.TopicRecords}, from, t.account}, nil)
+}
+
+func (recordsTopic) Unpack(frame *message.BlockRecords) (height uint64, records []message.CommittedRecord, more bool) {
+	return frame.Height, frame.Records, false
+}
+
+func (recordsTopic) IndexOf(r message.CommittedRecord) uint32 { return r.Index }
+
 var errLoopEnded = errors.New("the caller has left the loop")
 
-// follower is one loop over Follow.
-type follower struct {
-	network *Network
-	next    FollowOptions // the position of the first record that was not delivered
-	yield   func(message.CommittedRecord, error) bool
+// follower is one loop over Follow or FollowEvents.
+type follower[Item, Frame any] struct {
+	network  *Network
+	topic    resumableTopic[Item, Frame]
+	yield    func(Item, error) bool
+	onHeight func(height uint64) error // can be nil
+
+	// The position of the first item that was not delivered.
+	from  uint64
+	index uint32
+}
+
+func (f *follower[Item, Frame]) follow(ctx context.Context) {
+	ctx, cancel := f.network.untilClosed(ctx)
+	defer cancel()
+
+	if err := f.run(ctx); !errors.Is(err, errLoopEnded) {
+		f.yield(*new(Item), err)
+	}
 }
 
 // run follows one node after another, until an error is permanent.
-func (f *follower) run(ctx context.Context) error {
+func (f *follower[Item, Frame]) run(ctx context.Context) error {
 	var lastURL string
 	rejections := map[string]uint64{} // the height that a URL has refused
 
 	for ; ctx.Err() == nil; pause(ctx, retryDelay, nil) {
-		c, err := f.network.nodes.dial(ctx, dialOptions{after: lastURL, block: f.next.From})
+		c, err := f.network.nodes.dial(ctx, dialOptions{after: lastURL, block: f.from})
 		if errors.Is(err, ErrOtherNetwork) {
 			return err
 		}
@@ -75,18 +114,18 @@ func (f *follower) run(ctx context.Context) error {
 
 		// Another node may have the blocks, or a newer version. All have had their turn when one repeats.
 		if isRejection(err) {
-			if !c.hasAlternative || rejections[c.url] == f.next.From {
+			if !c.hasAlternative || rejections[c.url] == f.from {
 				return err
 			}
-			rejections[c.url] = f.next.From
+			rejections[c.url] = f.from
 		}
 	}
 
 	return context.Cause(ctx)
 }
 
-// followNode delivers records until the connection is of no use, and closes it.
-func (f *follower) followNode(ctx context.Context, c *connection) error {
+// followNode delivers items until the connection is of no use, and closes it.
+func (f *follower[Item, Frame]) followNode(ctx context.Context, c *connection) error {
 	defer c.Close()
 
 	blocks, err := f.subscribe(ctx, c)
@@ -112,44 +151,47 @@ func (f *follower) followNode(ctx context.Context, c *connection) error {
 	}
 }
 
-func (f *follower) subscribe(ctx context.Context, c *connection) (<-chan *message.BlockRecords, error) {
+func (f *follower[Item, Frame]) subscribe(ctx context.Context, c *connection) (<-chan Frame, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
-	blocks := make(chan *message.BlockRecords, streamBuffer)
-	c.stream.Store(&blocks)
-
-	return blocks, c.Do(ctx, message.OpSubscribe, struct {
-		Topics  []message.Topic `json:"topics"`
-		From    uint64          `json:"from"`
-		Account types.Account   `json:"account,omitzero"`
-	}{[]message.Topic{message.TopicRecords}, f.next.From, f.next.Account}, nil)
+	frames := make(chan Frame, streamBuffer)
+	return frames, f.topic.Subscribe(ctx, c.Client, f.from, frames)
 }
 
-func (f *follower) deliver(ctx context.Context, block *message.BlockRecords) error {
-	if block.Height < f.next.From {
+func (f *follower[Item, Frame]) deliver(ctx context.Context, frame Frame) error {
+	height, items, more := f.topic.Unpack(frame)
+	if height < f.from {
 		return nil
 	}
-	f.network.heights.Observe(block.Height) // reads in the loop include the record
+	f.network.heights.Observe(height) // reads in the loop include the item
 
-	for _, r := range block.Records {
+	for _, item := range items {
+		index := f.topic.IndexOf(item)
+
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case block.Height == f.next.From && r.Index < f.next.Index:
-		case !f.yield(r, nil):
+		case height == f.from && index < f.index:
+		case !f.yield(item, nil):
 			return errLoopEnded
+		default:
+			f.from = height
+			f.index = index + 1
 		}
 	}
-
-	f.next.From = block.Height + 1
-	f.next.Index = 0
-
-	if f.next.OnHeight == nil {
+	if more {
 		return nil
 	}
-	if err := f.next.OnHeight(block.Height); err != nil {
-		f.yield(message.CommittedRecord{}, err)
+
+	f.from = height + 1
+	f.index = 0
+
+	if f.onHeight == nil {
+		return nil
+	}
+	if err := f.onHeight(height); err != nil {
+		f.yield(*new(Item), err)
 		return errLoopEnded
 	}
 

@@ -54,5 +54,7 @@ func (c *Client) observeEvent(e *message.Event) {
 		c.observeHeight(e.Winner.Height)
 	case e.Records != nil:
 		c.observeHeight(e.Records.Height)
+	case e.Events != nil:
+		c.observeHeight(e.Events.Height)
 	}
 }

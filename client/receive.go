@@ -146,22 +146,32 @@ func hasContent(e *message.Event) bool {
 		return e.Pool != nil
 	case message.TopicRecords:
 		return e.Records != nil && checkRecords(e.Records.Records) == nil
+	case message.TopicEvents:
+		return e.Events != nil
 	}
 	return false
+}
+
+// forward passes a frame to a follower. The node sends a stream at the pace of its reader, so a full buffer
+// is no error.
+func forward[Frame any](c *Client, stream chan<- Frame, frame Frame) error {
+	select {
+	case stream <- frame:
+		return nil
+	case <-c.done:
+		return c.Err() // the events that are still buffered must not follow a lost one
+	}
 }
 
 // publish sends an event to the subscription.
 func (c *Client) publish(e message.Event) error {
 	c.observeEvent(&e)
 
-	// The node sends this stream at the pace of its reader, so a full buffer is no error.
 	if stream := c.stream.Load(); stream != nil && e.Topic == message.TopicRecords {
-		select {
-		case *stream <- e.Records:
-			return nil
-		case <-c.done:
-			return c.Err() // the events that are still buffered must not follow a lost one
-		}
+		return forward(c, *stream, e.Records)
+	}
+	if stream := c.eventStream.Load(); stream != nil && e.Topic == message.TopicEvents {
+		return forward(c, *stream, e.Events)
 	}
 
 	c.mu.Lock()

@@ -106,7 +106,14 @@ func custom(t reflect.Type) *schema {
 	case types.VoteKind:
 		return enum(types.Prevote, types.Precommit)
 	case message.Topic:
-		return enum(message.TopicBlocks, message.TopicWinners, message.TopicPool, message.TopicRecords)
+		return enum(message.TopicBlocks, message.TopicWinners, message.TopicPool, message.TopicRecords,
+			message.TopicEvents)
+	case message.EventKind:
+		kinds := enum()
+		for _, kind := range message.EventKinds() {
+			kinds.Enum = append(kinds.Enum, kind)
+		}
+		return kinds
 	}
 
 	return nil

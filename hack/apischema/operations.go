@@ -29,8 +29,18 @@ var (
 	certified = flag("certified", "Add header and certificate.")
 	minHeight = optional("minHeight", integer(0, maxInteger), "Wait until the node has this block.")
 	from      = optional("from", integer(1, maxInteger), "The first height.")
+	to        = optional("to", integer(1, maxInteger), "The last height.")
 	height    = optional("height", integer(0, maxInteger), "By default, the newest.")
+	cursor    = optional("cursor", &schema{Type: "string"}, "The field next of the previous page.")
+	validator = optional("validator", &schema{Type: "string"}, "Only the events of the validator with this name or key.")
 )
+
+func kinds(c *components) property {
+	p := optional("kinds", c.of([]message.EventKind{}), "Only the events of these kinds.")
+	p.schema.MinItems = new(uint64(1))
+
+	return p
+}
 
 func limit(byDefault, most int64) property {
 	p := optional("limit", integer(1, most), "The maximum length of the list.")
@@ -58,8 +68,11 @@ func httpOperations(c *components) []operation {
 
 		op(message.OpBalance, message.Balance{}, "Balance and nonce of an account.", account, minHeight),
 		op(message.OpHistory, message.History{}, "The records of an account, newest first.",
-			account, limit(message.DefaultHistory, message.MaxHistory), minHeight,
-			optional("cursor", c.of(""), "The field next of the previous page.")),
+			account, limit(message.DefaultHistory, message.MaxHistory), minHeight, cursor),
+		op(message.OpEvents, message.EventPage{}, "What blocks did to validators and delegations.",
+			optional("account", ref("Account"), "Only the events of its delegations, and the slashes that hit it."),
+			validator, kinds(c), from, to, flag("newest", "Return the newest event first."),
+			limit(message.DefaultEvents, message.MaxEvents), cursor, minHeight),
 
 		op(message.OpBlocks, message.Blocks{}, "Blocks in ascending order.",
 			optional("start", signed, "The number of blocks to skip. A negative one counts from the end."),
@@ -83,8 +96,7 @@ func httpOperations(c *components) []operation {
 		op(message.OpStaking, message.Staking{}, "Bonds, rewards and penalties of all validators.", minHeight),
 		op(message.OpDelegations, message.Delegations{}, "The delegations of an account.", account, minHeight),
 		op(message.OpStakes, message.Stakes{}, "The stakes at evenly spaced heights.",
-			from, optional("to", integer(1, maxInteger), "The last height."),
-			limit(message.DefaultStakeSamples, message.MaxStakeSamples)),
+			from, to, limit(message.DefaultStakeSamples, message.MaxStakeSamples)),
 
 		op(message.OpChallenge, message.Challenge{}, "A challenge for the next order of a test."),
 		op(message.OpFaults, message.FaultStatus{}, "Apply an order of a test, signed by the authority.",
@@ -93,7 +105,8 @@ func httpOperations(c *components) []operation {
 			optional("disconnect", c.of([]string{}), "Names of validators."),
 			optional("delay", c.of(map[string]int64{}), "Nanoseconds by name."),
 			optional("duration", integer(0, maxInteger), "Nanoseconds."),
-			flag("equivocate", ""), flag("withhold", ""), flag("censor", "")),
+			flag("equivocate", ""), flag("withhold", ""), flag("censor", ""),
+			optional("cut", c.of([]string{}), "Names of validators to which the node sends nothing.")),
 	}
 }
 
@@ -104,7 +117,8 @@ func websocketOperations(c *components) []operation {
 
 	return append(httpOperations(c),
 		op(message.OpSubscribe, message.Topics{}, "Receive events.",
-			topics, from, optional("account", ref("Account"), "Filters the topic records.")),
+			topics, from, optional("account", ref("Account"), "Filters the topics records and events."),
+			validator, kinds(c)),
 		op(message.OpUnsubscribe, message.Topics{}, "Stop receiving events.", topics),
 		op(message.OpJoin, message.Guest{}, "Take part in the draw as a guest, or send a new reading.",
 			required("balance", integer(1, maxInteger), "The weight in the draw."),

@@ -12,6 +12,7 @@ const copied = [
   "LICENSE",
   "client/js/README.md",
   "node/web/assets/client.d.ts",
+  "node/web/assets/events.d.ts",
   "node/web/assets/messages.d.ts",
   "node/web/assets/protocol.d.ts",
 ];

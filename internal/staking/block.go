@@ -11,26 +11,8 @@ type Block struct {
 	*State
 	credit func(account types.PublicKey, tokens uint64)
 	events []Event
-}
 
-// EventKind says what happened to a validator.
-type EventKind string
-
-// The kinds of events. The first two have an amount.
-const (
-	EventRewarded EventKind = "rewarded"
-	EventSlashed  EventKind = "slashed"
-	EventJailed   EventKind = "jailed"
-	EventUnjailed EventKind = "unjailed"
-	EventBanned   EventKind = "banned"
-)
-
-// Event is something that a block did to a validator.
-type Event struct {
-	Kind      EventKind
-	Validator types.PublicKey
-	Name      string
-	Amount    uint64
+	isDryRun bool // no block has these changes, so they have no events
 }
 
 // Begin starts the next block. It calls credit for the tokens that it pays to an account.
@@ -43,13 +25,6 @@ func (s *State) Begin(credit func(account types.PublicKey, tokens uint64)) *Bloc
 	next.exits = s.exits.copy()
 
 	return &Block{State: &next, credit: credit}
-}
-
-// Events returns the events so far, in order.
-func (b *Block) Events() []Event { return b.events }
-
-func (b *Block) emit(kind EventKind, v *validator, amount uint64) {
-	b.events = append(b.events, Event{Kind: kind, Validator: v.key, Name: v.name, Amount: amount})
 }
 
 // Reward pays the commission to the winner's account, and the rest into its pool. It returns the tokens
@@ -69,7 +44,7 @@ func (b *Block) Reward(winner types.PublicKey, reward uint64) (minted uint64) {
 	v.Pool.Tokens += reward - commission
 	v.Rewards += reward
 
-	b.emit(EventRewarded, v, reward)
+	b.emit(v, Event{Kind: EventReward, Amount: reward})
 	return reward
 }
 

@@ -40,22 +40,50 @@ func (b *Block) Configure(r *types.Record, mintable, eligibleFrom uint64) (minte
 	if isNew {
 		v = b.insert(*v)
 	}
+
+	if joins {
+		b.admit(v, r, isNew, eligibleFrom)
+		b.join(v, minted)
+	} else if minted > 0 {
+		b.addDeposit(v.ownBond(), minted, ReasonStake)
+	}
+	b.applySettings(v, r)
+
+	return minted, nil
+}
+
+// admit gives a new or removed validator the identity and the commission of a stake record.
+func (b *Block) admit(v *validator, r *types.Record, isNew bool, eligibleFrom uint64) {
+	v.name = r.Name
+	v.VRFKey = r.VRFKey
+	v.CommissionPercent = r.CommissionPercent
+	v.Maintenance = false
+	if v.Granted == 0 {
+		v.EligibleFrom = eligibleFrom
+	}
+
+	reason := ReasonResumed
+	if isNew {
+		reason = ReasonNew
+	}
+	b.emit(v, Event{Kind: EventJoin, Reason: reason, Amount: r.Stake, Percent: r.CommissionPercent})
+}
+
+func (b *Block) applySettings(v *validator, r *types.Record) {
+	if r.CommissionPercent != v.CommissionPercent {
+		b.emit(v, Event{Kind: EventCommission, Reason: ReasonStake, Percent: r.CommissionPercent})
+	}
+
+	switch {
+	case r.Maintenance && !v.Maintenance:
+		b.emit(v, Event{Kind: EventMaintenance, Reason: ReasonStarted})
+	case !r.Maintenance && v.Maintenance:
+		b.emit(v, Event{Kind: EventMaintenance, Reason: ReasonEnded})
+	}
+
 	v.Configured = r.Stake
 	v.CommissionPercent = r.CommissionPercent
 	v.Maintenance = r.Maintenance
-
-	if joins {
-		v.name = r.Name
-		v.VRFKey = r.VRFKey
-		if v.Granted == 0 {
-			v.EligibleFrom = eligibleFrom
-		}
-		b.join(v, minted)
-	} else if minted > 0 {
-		b.addDeposit(v.ownBond(), minted)
-	}
-
-	return minted, nil
 }
 
 func (v *validator) checkBond(joins bool, added, mintable uint64) error {
@@ -76,6 +104,11 @@ func (v *validator) checkBond(joins bool, added, mintable uint64) error {
 // join bonds tokens without waiting for the epoch, because a member of the set needs a weight. A removed
 // validator resumes its pool, with all that it has not returned yet.
 func (b *Block) join(v *validator, bond uint64) {
+	if bond > 0 {
+		b.emitChange(v.ownBond(), EventDeposit, ReasonStake, bond)
+		b.emitChange(v.ownBond(), EventBond, ReasonStake, bond)
+	}
+
 	d := b.delegations.get(v.ownBond())
 	d.shares = d.shares.plus(v.Pool.deposit(bond))
 	b.putDelegation(v.ownBond(), d)
@@ -96,7 +129,7 @@ func (b *Block) lowerBond(v *validator, amount uint64) error {
 		shares = own.staying.minus(v.Pool.cost(1))
 	}
 
-	return b.takeBack(v.ownBond(), pending, shares)
+	return b.takeBack(v.ownBond(), pending, shares, ReasonStake)
 }
 
 // remove takes a validator out of the set. Its whole pool unbonds, like an exit of this epoch.
@@ -118,5 +151,7 @@ func (b *Block) remove(key types.PublicKey) error {
 
 	v.JailedUntil = 0
 	v.Kept = false
+
+	b.emit(v, Event{Kind: EventRemoval, Reason: ReasonStake})
 	return nil
 }

@@ -63,7 +63,7 @@ func (b *Block) Delegate(owner, validator types.PublicKey, amount uint64) error 
 		return err
 	}
 
-	b.addDeposit(pair{validator, owner}, amount)
+	b.addDeposit(pair{validator, owner}, amount, ReasonDelegate)
 	return nil
 }
 
@@ -93,8 +93,9 @@ func (v *validator) checkDeposit(field string, amount uint64) error {
 	return nil
 }
 
-func (b *Block) addDeposit(key pair, amount uint64) {
+func (b *Block) addDeposit(key pair, amount uint64, reason Reason) {
 	d := b.settleDeposit(key)
+	b.emitChange(key, EventDeposit, reason, amount)
 	b.setDeposit(key, d, d.deposit+amount)
 }
 
@@ -125,13 +126,13 @@ func (b *Block) Undelegate(owner, validator types.PublicKey, amount uint64, all 
 	case held.staying.isZero() && held.Pending == 0:
 		return reject("validator", "is %s, with which the sender has no tokens left to undelegate", v.name)
 	case all:
-		return b.takeBack(pair{validator, owner}, held.Pending, held.staying)
+		return b.takeBack(pair{validator, owner}, held.Pending, held.staying, ReasonUndelegate)
 	case amount == 0 || amount > held.available():
 		return reject("amount", "is %d: the sender has %d with %s", amount, held.available(), v.name)
 	}
 
 	pending, shares := held.split(v.Pool, amount)
-	return b.takeBack(pair{validator, owner}, pending, shares)
+	return b.takeBack(pair{validator, owner}, pending, shares, ReasonUndelegate)
 }
 
 // split takes an available amount from the pending deposit first, and the rest from the shares.
@@ -148,27 +149,28 @@ func (d Delegation) split(p pool, amount uint64) (pending uint64, shares Shares)
 
 // takeBack refunds pending tokens at once, because they have never voted. The shares leave the pool at
 // the end of the epoch.
-func (b *Block) takeBack(key pair, pending uint64, shares Shares) error {
+func (b *Block) takeBack(key pair, pending uint64, shares Shares, reason Reason) error {
 	if !shares.isZero() {
-		if err := b.addExit(key, shares); err != nil {
+		if err := b.addExit(key, shares, reason); err != nil {
 			return err
 		}
 	}
 
-	b.cancelDeposit(key, pending)
+	b.cancelDeposit(key, pending, reason)
 	return nil
 }
 
 // cancelDeposit refunds up to an amount of a pending deposit.
-func (b *Block) cancelDeposit(key pair, amount uint64) {
+func (b *Block) cancelDeposit(key pair, amount uint64, reason Reason) {
 	d := b.settleDeposit(key)
 	if amount = min(amount, d.deposit); amount > 0 {
+		b.emitChange(key, EventRefund, reason, amount)
 		b.setDeposit(key, d, d.deposit-amount)
 		b.credit(key.Owner, amount)
 	}
 }
 
-func (b *Block) addExit(key pair, shares Shares) error {
+func (b *Block) addExit(key pair, shares Shares, reason Reason) error {
 	at := batchKey{key.Validator, b.EpochEnd()}
 
 	exits := slices.Clone(b.delegations.get(key).exits)
@@ -184,6 +186,7 @@ func (b *Block) addExit(key pair, shares Shares) error {
 	newest.Shares = newest.Shares.plus(shares)
 
 	d := b.settleDeposit(key)
+	b.emitChange(key, EventExit, reason, b.find(key.Validator).Pool.value(shares))
 	d.shares = d.shares.minus(shares)
 	d.exits = exits
 	b.putDelegation(key, d)

@@ -2,7 +2,7 @@
 // specifies them. It is deterministic. Balances, nonces and signatures are the job of the ledger.
 //
 // A State never changes. Begin returns a Block, which is a copy to work on, and Finish turns it into
-// the next State. A method of Block that returns an error has changed nothing.
+// the next State. A method of Block that returns an error has changed nothing, and has added no event.
 //
 // Tokens take this path:
 //
@@ -21,6 +21,8 @@
 //	payout.go      how a delegation gets its part of a batch
 //	penalty.go     double signing and downtime
 //	configure.go   the authority adds, changes and removes validators
+//	event.go       what a block reports about its changes
+//	loss.go        what a slash has cost one delegation
 //
 // Protocol version 3 adds:
 //

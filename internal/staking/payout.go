@@ -52,6 +52,9 @@ func (b *Block) settleDeposit(key pair) delegation {
 	if sum.Refused {
 		b.find(key.Validator).Pending -= d.deposit
 		b.credit(key.Owner, d.deposit)
+		b.emitChange(key, EventRefund, ReasonRefused, d.deposit)
+	} else {
+		b.emitChange(key, EventBond, ReasonEpoch, d.deposit)
 	}
 
 	d.deposit = 0
@@ -78,6 +81,7 @@ func (b *Block) settle(key pair) delegation {
 
 		b.find(key.Validator).Unbonding -= tokens
 		b.credit(key.Owner, tokens)
+		b.emitChange(key, EventPayout, ReasonUnbonded, tokens)
 
 		d.exits = d.exits[1:]
 		b.putDelegation(key, d)
@@ -90,7 +94,12 @@ func (b *Block) settle(key pair) delegation {
 func (b *Block) dissolve(key pair) {
 	d := b.settle(key)
 	v := b.find(key.Validator)
-	b.credit(key.Owner, v.Pool.withdraw(d.shares))
+
+	if !d.shares.isZero() {
+		tokens := v.Pool.withdraw(d.shares)
+		b.credit(key.Owner, tokens)
+		b.emitChange(key, EventPayout, ReasonRemoval, tokens)
+	}
 	b.putDelegation(key, delegation{})
 
 	if key == v.ownBond() {
@@ -199,9 +208,10 @@ func (s *State) putBatch(key batchKey, b batch) {
 func (s *State) Holdings() map[types.PublicKey]uint64 {
 	paid := map[types.PublicKey]uint64{}
 	b := s.Begin(func(account types.PublicKey, tokens uint64) { paid[account] += tokens })
+	b.isDryRun = true
 
 	for key, d := range s.delegations.all() {
-		b.cancelDeposit(key, d.deposit)
+		b.cancelDeposit(key, d.deposit, ReasonUndelegate)
 	}
 
 	b.endEpoch()

@@ -35,14 +35,14 @@ func (b *Block) Ban(validator types.PublicKey, offense uint64, evidence types.Ha
 	}
 
 	v := b.find(validator)
-	b.slash(v, offense, b.params.DoubleSign.SlashPercent)
+	b.slash(v, offense, b.params.DoubleSign.SlashPercent, ReasonDoubleSign)
 
 	b.keepIfLast(v)
 	v.BannedAt = b.height + 1
 	v.Evidence = evidence
 	v.JailedUntil = 0
 
-	b.emit(EventBanned, v, 0)
+	b.emit(v, Event{Kind: EventBan, Reason: ReasonDoubleSign, Offense: offense})
 	return nil
 }
 
@@ -50,37 +50,56 @@ func (b *Block) Ban(validator types.PublicKey, offense uint64, evidence types.Ha
 func (b *Block) keepIfLast(v *validator) { v.Kept = !b.Confirms() && b.isLast(v) }
 
 // slash burns a percentage of the pool, and of the unbondings that still voted at the offense.
-func (b *Block) slash(v *validator, offense, percent uint64) {
+func (b *Block) slash(v *validator, offense, percent uint64, reason Reason) {
 	if percent == 0 {
 		return
 	}
 
-	// The exits of an epoch vote for the last time one height after its end.
-	var liable []batchKey
-	for at, sum := range b.batches.from(batchKey{Validator: v.key}) {
-		if at.Validator != v.key || !b.hasEnded(at.Epoch) {
-			break
-		}
-		if !sum.Exits.isZero() && offense < b.endHeight(at)+setDelay {
-			liable = append(liable, at)
-		}
-	}
+	rates := b.ratesAtRisk(v, offense)
 
 	var burned uint64
-	for _, at := range liable {
+	for i := range rates.exits {
+		at := batchKey{v.key, rates.exits[i].epoch}
 		sum := b.batches.get(at)
 		sum.ExitRate = pool{Tokens: sum.unbonding(), Shares: sum.Exits}
 		burned += sum.ExitRate.burn(percent)
 		b.putBatch(at, sum)
+		rates.exits[i].after = sum.ExitRate
 	}
 	v.Unbonding -= burned
 
 	burned += v.Pool.burn(percent)
+	rates.pool.after = v.Pool
 	v.updateWeight()
 	v.Slashed += burned
 	b.burned += burned
 
-	b.emit(EventSlashed, v, burned)
+	event := Event{Kind: EventSlash, Reason: reason, Amount: burned, Percent: percent, Slash: rates}
+	if reason == ReasonDoubleSign {
+		event.Offense = offense
+	}
+	b.emit(v, event)
+}
+
+// ratesAtRisk returns the rates before a slash: of the pool, and of the batches that share its loss.
+func (s *State) ratesAtRisk(v *validator, offense uint64) *Slash {
+	rates := &Slash{openEpoch: s.EpochEnd(), pool: rateChange{before: v.Pool}}
+
+	for at, sum := range s.batches.from(batchKey{Validator: v.key}) {
+		if at.Validator != v.key || !s.hasEnded(at.Epoch) {
+			break
+		}
+
+		// The exits of an epoch vote for the last time one height after its end.
+		if !sum.Exits.isZero() && offense < s.endHeight(at)+setDelay {
+			rates.exits = append(rates.exits, rateChange{epoch: at.Epoch, before: sum.ExitRate})
+		}
+		if sum.Deposits > 0 && !sum.Refused {
+			rates.deposits = append(rates.deposits, depositBatch{at.Epoch, sum.Deposits, sum.DepositRate})
+		}
+	}
+
+	return rates
 }
 
 // window has the newest blocks that counted for the uptime of a validator. It counts blocks and not
@@ -142,10 +161,10 @@ func (b *Block) countSignature(v *validator, signed bool) {
 		return
 	}
 
-	b.slash(v, b.height, rule.SlashPercent)
+	b.slash(v, b.height, rule.SlashPercent, ReasonDowntime)
 	b.keepIfLast(v)
 	v.JailedUntil = b.height + 1 + rule.JailBlocks
-	b.emit(EventJailed, v, 0)
+	b.emit(v, Event{Kind: EventJail, Reason: ReasonDowntime, Due: v.JailedUntil})
 }
 
 // CheckUnjail checks that the next block can unjail a validator.
@@ -172,7 +191,7 @@ func (b *Block) Unjail(validator types.PublicKey) error {
 
 	v := b.find(validator)
 	v.activate()
-	b.emit(EventUnjailed, v, 0)
+	b.emit(v, Event{Kind: EventReturn, Reason: ReasonUnjail})
 	return nil
 }
 

@@ -123,9 +123,9 @@ func (s *simulation) addRandomBlock() {
 	}
 
 	for range s.random.IntN(3) {
-		s.applyRecord()
+		s.checkEvents(s.applyRecord)
 	}
-	s.next()
+	s.checkEvents(s.next)
 
 	s.checkNewSet(before, signed)
 	s.checkBacking()
@@ -205,10 +205,10 @@ func (s *simulation) count(proposer types.PublicKey, present keySet) {
 	}
 
 	set := s.Voters()
-	s.CountBlock(proposer, present)
+	s.checkEvents(func() { s.CountBlock(proposer, present) })
 
 	for _, event := range s.Events() {
-		if event.Kind == EventJailed {
+		if event.Kind == EventJail {
 			weight, total := weightOf(set, func(key types.PublicKey) bool { return s.omitted[event.Validator][key] })
 			s.expect(jailNeedsAThird, 3*weight >= total)
 		}

@@ -31,7 +31,7 @@ type BlockMeta struct {
 	TotalRecords uint64 // records in all blocks up to this one
 }
 
-// Key prefixes. The index of accounts uses 'x'.
+// Key prefixes. The index of accounts uses 'x', and the events use 'y'.
 const (
 	KeyBlockMeta          = 'h' // + height: BlockMeta
 	KeyValidatorSet       = 'v' // + hash: validator set

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -44,6 +45,7 @@ type tip struct {
 	savedValidators   []types.Hash               // the sets that were stored last
 	pendingState      []store.Change             // changes of the state by the head: stored with the next block
 	pendingNames      []store.Change             // new names: stored with the next block
+	events            eventlog.Writer
 
 	durable     *Head
 	unpersisted []DecidedBlock // the blocks above the durable head

@@ -7,6 +7,7 @@ import (
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/internal/blockstats"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
@@ -33,6 +34,7 @@ func (c *Chain) Advance(b DecidedBlock) error {
 	if h.NextValidators != h.Validators {
 		commit.Meta = append(commit.Meta, store.Change{Key: blockmeta.ValidatorSetChangeKey(h.Height), Value: blockmeta.EncodeCertifiedHeader(h, commit.Certificate)})
 	}
+	commit.Meta = append(commit.Meta, c.events.Add(h, b.Delta.Events())...)
 	commit.State, c.pendingState = c.pendingState, c.state.Commit(b.Delta)
 	c.records, c.savedParticipants, c.pendingNames = meta.TotalRecords, meta.Participants, nil
 	c.savedValidators = []types.Hash{h.Validators, h.NextValidators}
@@ -82,7 +84,7 @@ func (c *Chain) Persist(onDurable func([]DecidedBlock)) ([]DecidedBlock, error) 
 func (c *Chain) InstallSnapshot(header *types.Header, digest types.Hash, onInstalled func()) error {
 	err := c.store.InstallSnapshot(store.InstalledSnapshot{
 		Height:       header.Height,
-		DropPrefixes: [][]byte{{blockmeta.KeyBlockMeta}},
+		DropPrefixes: [][]byte{{blockmeta.KeyBlockMeta}, []byte(eventlog.Prefix)},
 		Meta:         []store.Change{{Key: []byte{blockmeta.KeyInstalledHeader}, Value: header.Encode()}},
 	})
 	if err != nil {

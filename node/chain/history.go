@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -164,9 +165,13 @@ func (h History) Prune(keepBlocks uint64, neededFrom ...uint64) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	events, err := eventlog.Deletions(h.store, height)
+	if err != nil {
+		return false, err
+	}
 	// The offer of a snapshot of this height needs the header.
 	header := store.Change{Key: []byte{blockmeta.KeyInstalledHeader}, Value: block.Header.Encode()}
-	meta := append(blockmeta.BlockMetaDeletions(height), header)
+	meta := append(slices.Concat(blockmeta.BlockMetaDeletions(height), events), header)
 	err = h.store.Prune(store.PrunedBlock{Height: height, Records: block.IDs(), Meta: meta})
 	if errors.Is(err, store.ErrNotEarliest) {
 		err = nil

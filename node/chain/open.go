@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -16,6 +17,10 @@ import (
 func openTip(g *genesis.Genesis, db store.Store) (tip, error) {
 	t := tip{names: map[types.PublicKey]string{}}
 	if err := t.loadNames(g, db); err != nil {
+		return t, err
+	}
+	var err error
+	if t.events, err = eventlog.OpenWriter(db); err != nil {
 		return t, err
 	}
 	head, err := t.load(g, db)
@@ -82,7 +87,7 @@ func (t *tip) loadHead(h History) (head validation.Head, err error) {
 		return head, err
 	}
 	if t.state.Height()+1 == height { // older versions stored the state of the head itself
-		if err := t.reexecuteHead(block); err != nil {
+		if err := t.reexecuteHead(block, h.store); err != nil {
 			return head, err
 		}
 	}
@@ -93,7 +98,7 @@ func (t *tip) loadHead(h History) (head validation.Head, err error) {
 
 // reexecuteHead executes the newest block on the stored state. The digest in its header
 // shows whether it is the right state.
-func (t *tip) reexecuteHead(head *types.Block) error {
+func (t *tip) reexecuteHead(head *types.Block, db store.Store) error {
 	h := &head.Header
 	next, err := validation.NewHeightContext(t.state, validation.Head{Height: h.Height - 1, Hash: h.Prev, Time: h.Time})
 	if err != nil {
@@ -108,6 +113,10 @@ func (t *tip) reexecuteHead(head *types.Block) error {
 		return fmt.Errorf("the stored state of height %d does not match block %d: %w: %w", t.state.Height(), h.Height, err, blockmeta.ErrCorrupt)
 	}
 	t.pendingState = t.state.Commit(x.Delta)
+
+	if t.events.Last() < h.Height { // a program without events has stored the block
+		return db.PutMeta(t.events.Add(h, x.Delta.Events())...)
+	}
 	return nil
 }
 

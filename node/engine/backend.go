@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/query"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -47,6 +48,26 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 		s.Warning = strings.TrimPrefix(s.Warning+"; "+reason, "; ")
 	}
 	return s, nil
+}
+
+// Winners implements rpc.Backend. It adds the commit times. The receiver is a value, as that of Status.
+func (b Backend) Winners(ctx context.Context, height uint64, limit int) ([]message.Winner, error) {
+	winners, err := b.Reader.Winners(ctx, height, limit)
+	for i, w := range winners {
+		winners[i].CommitTime = message.Timestamp(b.engine.commitTimes.get(w.Height))
+	}
+
+	return winners, err
+}
+
+// Events returns a page of what the blocks up to Head did to validators and delegations. It fails if the query names
+// a height whose events the node lacks. The caller has checked the filter.
+func (b *Backend) Events(_ context.Context, q message.EventQuery) (message.EventPage, error) {
+	view := b.engine.chain.View()
+	head := view.Head()
+	view.Close()
+
+	return b.engine.events.Query(eventlog.Head{Height: head.Height, Staking: head.Staking}, q)
 }
 
 // Busy implements rpc.Backend.

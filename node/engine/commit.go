@@ -20,6 +20,8 @@ func (e *Engine) decide(cert *types.Certificate) []consensus.Event {
 		e.blockSync.PollSoon()
 		return nil
 	}
+
+	e.commitTimes.add(cert.Height, types.TimeOf(e.clock.Now())) // before clients see the block
 	if err := e.commit(chain.DecidedBlock{ExecutedBlock: x, Raw: x.Block.Encode(), Certificate: cert}); err != nil {
 		e.fail(err)
 		return nil

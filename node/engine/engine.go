@@ -26,6 +26,7 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/guests"
 	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/internal/evidence"
 	"github.com/posnet/posnet/node/internal/health"
 	"github.com/posnet/posnet/node/internal/peering"
@@ -103,6 +104,8 @@ type Engine struct {
 	snapshotServer *statesync.Server
 	auditor        *fairness.Auditor
 	pruner         *pruning.Pruner
+	events         *eventlog.Log
+	commitTimes    commitTimes
 	wake           chan struct{} // holds one: there may be maintenance work
 
 	health     *health.Monitor

@@ -44,11 +44,18 @@ func (e *Engine) wakeMaintenance() {
 	}
 }
 
-// maintain serves a request for a snapshot, audits a draw, and prunes a block. It reports whether there
-// was anything to do. Each call does all three, so that peers cannot stop the others by requests.
+// maintain serves a request for a snapshot, audits a draw, derives old events, and prunes a block. It reports
+// whether there was anything to do. Each call does all of them, so that peers cannot stop the others by requests.
 func (e *Engine) maintain() bool {
 	served, audited := e.snapshotServer.Work(), e.auditor.AuditNext()
-	pruned, err := e.pruner.Step(e.auditor.FirstNeededHeight(), e.snapshotServer.Oldest())
+	derived, err := e.events.Step()
+	if err != nil {
+		e.fail(err)
+		return false
+	}
+
+	wanted := min(e.snapshotServer.Oldest(), e.events.FirstNeededHeight())
+	pruned, err := e.pruner.Step(e.auditor.FirstNeededHeight(), wanted)
 	if err != nil {
 		e.fail(err)
 		return false
@@ -56,7 +63,7 @@ func (e *Engine) maintain() bool {
 	if newest := e.snapshotServer.Newest(); pruned && newest > 0 && newest+1 < e.chain.EarliestHeight() {
 		e.enqueueCall(e.replaceSnapshot)
 	}
-	return served || audited || pruned
+	return served || audited || derived || pruned
 }
 
 // replaceSnapshot takes a snapshot after the limit in bytes has cost the last one its blocks. The next commit would do

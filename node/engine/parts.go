@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/node/fairness"
 	"github.com/posnet/posnet/node/guests"
 	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/internal/evidence"
 	"github.com/posnet/posnet/node/internal/health"
 	"github.com/posnet/posnet/node/internal/peering"
@@ -29,6 +30,13 @@ func (e *Engine) wire(rule *blockbuilder.Rule) (err error) {
 		Proposal:  func(block types.Hash) *types.Proposal { return e.proposals.Proposal(block) },
 		Broadcast: func(m types.SignedMessage) { o.Links.Broadcast(EncodeMessage(m)) },
 		OnStored:  func(validator types.PublicKey) { e.duties.OnEvidence(validator) },
+	})
+	if err != nil {
+		return err
+	}
+
+	e.events, err = eventlog.Open(eventlog.Config{
+		Genesis: o.Genesis, Network: e.network, Store: o.Data.Store, Logger: e.log,
 	})
 	if err != nil {
 		return err

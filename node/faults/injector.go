@@ -1,5 +1,5 @@
-// Package faults disconnects a node from other validators, delays its messages to them, or makes it
-// misbehave, when a test orders it.
+// Package faults disconnects a node from other validators, drops or delays its messages to them, or
+// makes it misbehave, when a test orders it.
 //
 // Only the network's authority can sign an order. An order is valid for one node, once, and for a short
 // time: it contains a challenge that the node has issued. Faults end by themselves.
@@ -101,12 +101,12 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 	}
 
 	i.challenges.use(o.Challenge.Challenge)
-	if len(faults) == 0 && !o.Misbehaves() {
+	if o.IsEmpty() {
 		i.clear("ordered")
 		return i.status(), nil
 	}
 	if i.timer == nil || i.test != o.Test {
-		i.log.Info("test faults started", "test", o.Test, "disconnect", o.Disconnect, "delay", o.Delay,
+		i.log.Info("test faults started", "test", o.Test, "disconnect", o.Disconnect, "cut", o.Cut, "delay", o.Delay,
 			"equivocate", o.Equivocate, "withhold", o.Withhold, "censor", o.Censor)
 	}
 	i.stopTimer()
@@ -135,20 +135,26 @@ func (i *Injector) resolve(f message.Faults) (map[types.PublicKey]p2p.Fault, err
 	for _, p := range i.mesh.Peers() {
 		keys[p.Name] = p.Key
 	}
-	for _, name := range slices.AppendSeq(slices.Clone(f.Disconnect), maps.Keys(f.Delay)) {
+	for _, name := range slices.AppendSeq(slices.Concat(f.Disconnect, f.Cut), maps.Keys(f.Delay)) {
 		key, known := keys[name]
 		delay, delayed := f.Delay[name]
+		fault := p2p.Fault{
+			Disconnected: slices.Contains(f.Disconnect, name), Cut: slices.Contains(f.Cut, name), Delay: delay,
+		}
 		switch {
 		case !known:
 			return nil, message.Errorf(message.StatusNotFound, "This node has no peer %s: its peers are %s",
 				printable.Quote(name, types.MaxNameBytes), printable.Line(strings.Join(slices.Sorted(maps.Keys(keys)), ", "), 1000))
 		case delayed && (delay <= 0 || delay > message.MaxFaultDelay):
 			return nil, invalid("The delay of %s is %v: it must be above 0 and at most %v", printable.Quote(name, types.MaxNameBytes), delay, message.MaxFaultDelay)
+		case fault.Cut && (fault.Disconnected || delayed):
+			return nil, invalid("The validator %s is in cut, and also in disconnect or delay: choose one",
+				printable.Quote(name, types.MaxNameBytes))
 		}
-		faults[key] = p2p.Fault{Disconnected: slices.Contains(f.Disconnect, name), Delay: delay}
+		faults[key] = fault
 	}
 	switch {
-	case len(faults) == 0 && !f.Misbehaves():
+	case f.IsEmpty():
 	case f.Duration <= 0 || f.Duration > message.MaxFaultDuration:
 		return nil, invalid("The duration is %v: it must be above 0 and at most %v; repeat the order to prolong it", f.Duration, message.MaxFaultDuration)
 	case f.Test == "" || len(f.Test) > message.MaxTestNameBytes || f.Test != printable.Escape(f.Test):
@@ -204,7 +210,10 @@ func (i *Injector) status() message.FaultStatus {
 	faults := i.mesh.Faults()
 	for _, p := range i.mesh.Peers() {
 		if f, ok := faults[p.Key]; ok {
-			s.Links = append(s.Links, message.LinkFault{Validator: p.Name, Disconnected: f.Disconnected, Delay: f.Delay, Sent: f.Sent, Received: f.Received})
+			s.Links = append(s.Links, message.LinkFault{
+				Validator: p.Name, Disconnected: f.Disconnected, Cut: f.Cut, Delay: f.Delay,
+				Sent: f.Sent, Received: f.Received,
+			})
 		}
 	}
 	if i.timer != nil {

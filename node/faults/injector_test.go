@@ -110,14 +110,22 @@ func TestInvalidOrders(t *testing.T) {
 			other, _ := newInjector()
 			*c = other.Challenge()
 		}, authority, "is not of this node"},
-		"expired challenge": {func(*message.Faults, *message.Challenge) { time.Sleep(31 * time.Second) }, authority, "has expired: it was issued 31s ago"},
-		"unknown validator": {func(f *message.Faults, _ *message.Challenge) { f.Disconnect = []string{"bob", "dave"} }, authority, `no peer "dave": its peers are bob, carol`},
-		"too long":          {func(f *message.Faults, _ *message.Challenge) { f.Duration = 31 * time.Second }, authority, "The duration is 31s"},
-		"no duration":       {func(f *message.Faults, _ *message.Challenge) { f.Duration = 0 }, authority, "The duration is 0s"},
-		"too slow":          {func(f *message.Faults, _ *message.Challenge) { f.Delay = map[string]time.Duration{"bob": time.Minute} }, authority, "The delay of \"bob\" is 1m0s"},
-		"no validator":      {func(f *message.Faults, _ *message.Challenge) { f.Censor = true }, authority, "cannot equivocate"},
-		"no name":           {func(f *message.Faults, _ *message.Challenge) { f.Test = "" }, authority, "The name of the test"},
-		"control sequence":  {func(f *message.Faults, _ *message.Challenge) { f.Test = "\x1b[2J" }, authority, "The name of the test"},
+		"expired challenge":    {func(*message.Faults, *message.Challenge) { time.Sleep(31 * time.Second) }, authority, "has expired: it was issued 31s ago"},
+		"unknown validator":    {func(f *message.Faults, _ *message.Challenge) { f.Disconnect = []string{"bob", "dave"} }, authority, `no peer "dave": its peers are bob, carol`},
+		"too long":             {func(f *message.Faults, _ *message.Challenge) { f.Duration = 31 * time.Second }, authority, "The duration is 31s"},
+		"no duration":          {func(f *message.Faults, _ *message.Challenge) { f.Duration = 0 }, authority, "The duration is 0s"},
+		"too slow":             {func(f *message.Faults, _ *message.Challenge) { f.Delay = map[string]time.Duration{"bob": time.Minute} }, authority, "The delay of \"bob\" is 1m0s"},
+		"unknown receiver":     {func(f *message.Faults, _ *message.Challenge) { f.Cut = []string{"dave"} }, authority, `no peer "dave"`},
+		"cut and disconnected": {func(f *message.Faults, _ *message.Challenge) { f.Cut = f.Disconnect }, authority, `"bob" is in cut, and also`},
+		"cut and delayed": {func(f *message.Faults, _ *message.Challenge) {
+			f.Cut, f.Delay = []string{"carol"}, map[string]time.Duration{"carol": time.Second}
+		}, authority, `"carol" is in cut, and also`},
+		"cut without a duration": {func(f *message.Faults, _ *message.Challenge) {
+			*f = message.Faults{Test: "one-way", Cut: []string{"bob"}}
+		}, authority, "The duration is 0s"},
+		"no validator":     {func(f *message.Faults, _ *message.Challenge) { f.Censor = true }, authority, "cannot equivocate"},
+		"no name":          {func(f *message.Faults, _ *message.Challenge) { f.Test = "" }, authority, "The name of the test"},
+		"control sequence": {func(f *message.Faults, _ *message.Challenge) { f.Test = "\x1b[2J" }, authority, "The name of the test"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -30,6 +31,7 @@ type BlockExecution struct {
 	hasWinnerReading  bool // the winner is a guest and its reading was applied
 
 	staking *stakingExecution // nil without staking
+	events  []staking.Event   // complete after Finalize
 }
 
 type accountChange struct {

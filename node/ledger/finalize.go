@@ -42,6 +42,7 @@ func (e *BlockExecution) Finalize(out lottery.Output) (*StateDelta, error) {
 			return nil, fmt.Errorf("the block at height %d results in an invalid validator set: %w", e.height, err)
 		}
 		d.nextValidators = set
+		e.emitWeights(set)
 	}
 	e.finalized = true
 	d.expired = e.expiredIDs()

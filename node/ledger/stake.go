@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/posnet/posnet/internal/staking"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -31,9 +32,11 @@ func (e *BlockExecution) applyStakeChange(r *types.Record) error {
 		list = slices.Insert(list, i, types.Validator{
 			Name: r.Name, Key: r.Validator, VRFKey: r.VRFKey, Stake: r.Stake, EligibleFrom: e.height + eligibilityDelay,
 		})
+		e.emitMembership(staking.EventJoin, staking.ReasonNew, r)
 	case r.Stake == 0:
 		list = slices.Delete(list, i, i+1)
 		e.removeGuestsOf(r.Validator)
+		e.emitMembership(staking.EventRemoval, staking.ReasonStake, r)
 	default:
 		list[i].Stake = r.Stake
 	}

@@ -15,16 +15,6 @@ import (
 // it can be read concurrently, also after later commits. Its type is internal to posnet and can change.
 func (s *State) Staking() *staking.State { return s.staking }
 
-// Events returns the rewards and penalties of the block on a network with staking. Their type is internal
-// to posnet and can change.
-func (d *StateDelta) Events() []staking.Event {
-	if d.execution.staking == nil {
-		return nil
-	}
-
-	return d.execution.staking.Events()
-}
-
 // NeedsBlocks reports whether staking has scheduled something for a later height: a deposit, a payout,
 // the end of a jail term, or a validator that joins or leaves. Rewards alone need no further block.
 func (s *State) NeedsBlocks() bool {

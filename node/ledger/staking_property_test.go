@@ -35,7 +35,10 @@ func drawStakingRecord(t *rapid.T, c *testchain.Chain) *types.Record {
 	case 7:
 		return c.Unjail(validator)
 	case 8:
-		return c.Stake(validator, amount)
+		r := c.Stake(validator, amount)
+		r.CommissionPercent = rapid.SampledFrom([]uint64{0, 15, 100}).Draw(t, "commission")
+		r.Maintenance = rapid.Bool().Draw(t, "maintenance")
+		return r
 	}
 
 	return c.DoubleSign(validator, c.State.Height())
@@ -69,7 +72,8 @@ func drawStakingBlock(t *rapid.T, c *testchain.Chain, e *ledger.BlockExecution) 
 }
 
 // The proposer restarts before each block and rejects records. It must get the state of a node that does neither,
-// and only rewards, stake records and slashes may change the tokens that have an owner.
+// and only rewards, stake records and slashes may change the tokens that have an owner. Its events must
+// explain each change of the state.
 func TestStakingConservesTokens(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		g := testchain.StakingGenesisOf(rapid.Uint32Range(2, 3).Draw(t, "version"))
@@ -79,6 +83,7 @@ func TestStakingConservesTokens(t *testing.T) {
 
 		c := testchain.New(g)
 		stored := disk{}.apply(c.State.Entries())
+		model := newEventModel(g)
 
 		for range 16 {
 			proposer, err := ledger.Load(g, stored.iterate)
@@ -107,6 +112,11 @@ func TestStakingConservesTokens(t *testing.T) {
 			if owned := ownedTokens(c.State); owned < least || owned > most {
 				t.Fatalf("accounts own %d tokens after block %d, want %d to %d", owned, c.State.Height(), least, most)
 			}
+
+			model.addBlock(block.Records, delta.Events())
+			if err := model.compare(c.State); err != nil {
+				t.Fatalf("after block %d: %v", c.State.Height(), err)
+			}
 		}
 	})
 }
@@ -127,9 +137,10 @@ func expectedTokens(before uint64, records []*types.Record, events []staking.Eve
 	}
 
 	for _, event := range events {
-		if event.Kind == staking.EventRewarded {
+		switch event.Kind {
+		case staking.EventReward:
 			rewards += event.Amount
-		} else {
+		case staking.EventSlash:
 			burned += event.Amount
 		}
 	}

@@ -189,6 +189,7 @@ func (e *BlockExecution) finishStaking() error {
 	if voters := e.staking.Finish().Voters(); !slices.Equal(voters, e.state.nextValidators.List()) {
 		e.changedValidators = voters
 	}
+	e.events = e.staking.Events()
 
 	return nil
 }

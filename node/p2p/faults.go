@@ -12,6 +12,10 @@ import (
 type Fault struct {
 	Disconnected bool          // no messages in either direction; the Handler is notified of a LinkDown
 	Delay        time.Duration // of messages to the peer, which stay in order
+
+	// Cut drops the messages to the peer, and the Handlers of both ends are not notified. Heartbeats
+	// continue, because the peer would close a silent link, and with it the other direction.
+	Cut bool
 }
 
 // FaultStatus is a fault with the numbers of messages that crossed the links since it was set,

@@ -61,6 +61,45 @@ func TestDisconnectedLinkIsSilent(t *testing.T) {
 	}
 }
 
+// TestCutLink checks that a cut drops new and waiting messages in one direction, and that the links stay open.
+func TestCutLink(t *testing.T) {
+	virtualtest.Test(t, func(t *testing.T) {
+		nodes := newNetwork(t, 2, nil)
+		waitAllUp(t, nodes)
+		a, b := nodes[0], nodes[1]
+
+		a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: 100 * time.Millisecond}})
+		a.Send(b.key, KindVote, []byte("waits"))
+		a.SetFaults(map[types.PublicKey]Fault{b.key: {Cut: true}})
+
+		// Dropped messages must not replace heartbeats.
+		const count = 30
+		for range count {
+			if !a.Send(b.key, KindVote, nil) {
+				t.Fatal("the sender notices the cut")
+			}
+			a.Broadcast(KindRecords, nil)
+			b.Send(a.key, KindVote, nil)
+			time.Sleep(a.timeouts.idleTimeout / 10)
+		}
+		eventually(t, "a receives all messages", func() bool { return a.count() == count })
+		if f := a.faultOf(b); b.count() != 0 || f.Sent != 0 || f.Received != count {
+			t.Errorf("b received %d messages, and a reports %+v", b.count(), f)
+		}
+
+		a.Send(b.key, KindVote, []byte("last of the cut"))
+		a.SetFaults(nil)
+		a.Send(b.key, KindVote, []byte("again"))
+		eventually(t, "b receives a message", func() bool { return b.count() > 0 })
+		if first := string(b.all()[0].payload); first != "again" {
+			t.Errorf("the first message after the cut is %q", first)
+		}
+		if a.eventsOf(b.key) != "up" || b.eventsOf(a.key) != "up" {
+			t.Errorf("the handlers received the events %q and %q", a.eventsOf(b.key), b.eventsOf(a.key))
+		}
+	})
+}
+
 // TestDelayedMessages checks that delayed messages are late and in order, even if the delay ends.
 func TestDelayedMessages(t *testing.T) {
 	virtualtest.Test(t, func(t *testing.T) {

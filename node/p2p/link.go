@@ -74,6 +74,9 @@ func (l *link) send(kind Kind, payload []byte) bool {
 	if l.ctx.Err() != nil || fault.Disconnected {
 		return false
 	}
+	if fault.Cut {
+		return true // the sender does not notice the loss
+	}
 	m := message{kind: kind, payload: payload}
 	if fault.Delay > 0 {
 		m.due = time.Now().Add(fault.Delay)
@@ -177,7 +180,7 @@ func (l *link) sendQueued(batch []message) ([]message, error) {
 		if batch = l.queue.take(batch[:0]); len(batch) == 0 {
 			return batch, nil
 		}
-		if l.peer.fault.Load().Disconnected { // the messages were queued before
+		if fault := l.peer.fault.Load(); fault.Disconnected || fault.Cut { // the messages were queued before
 			clear(batch)
 			continue
 		}

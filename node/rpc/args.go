@@ -125,10 +125,13 @@ func (a *arguments) decode(name, expected string, into any) {
 }
 
 // topics reads a non-empty array of topics.
-func (a *arguments) topics(name string) (list []message.Topic) {
-	expected := "an array of " + quoteAll(allTopics)
+func (a *arguments) topics(name string) []message.Topic { return choices(a, name, allTopics) }
+
+// choices reads a non-empty array of allowed values.
+func choices[T ~string](a *arguments, name string, allowed []T) (list []T) {
+	expected := "an array of " + quoteAll(allowed)
 	a.decode(name, expected, &list)
-	isUnknown := func(t message.Topic) bool { return !slices.Contains(allTopics, t) }
+	isUnknown := func(value T) bool { return !slices.Contains(allowed, value) }
 	if len(list) == 0 || slices.ContainsFunc(list, isUnknown) {
 		a.fail(name, "is %s: it must be %s", quoteJSON(a.values[name]), expected)
 	}

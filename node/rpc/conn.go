@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -312,8 +313,8 @@ func (c *conn) send(next <-chan response) error {
 			c.corkConn.Cork()
 		}
 		// The client needs the reason of the close, not errors of canceled requests. Each write would also
-		// extend the deadline of serve.
-		if err := c.ctx.Err(); err != nil {
+		// extend the deadline of serve. A merge ends with the server, whose context ends before that of c.
+		if err := cmp.Or(c.ctx.Err(), c.server.ctx.Err()); err != nil {
 			return err
 		}
 		if err := c.writeFrame(out); err != nil {

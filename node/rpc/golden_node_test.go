@@ -17,6 +17,7 @@ import (
 
 // goldenChains are the chains of the transcripts that need a whole node.
 var goldenChains = map[string]func() *testchain.Chain{
+	"events.txt":  stakingChain,
 	"history.txt": stakingChain,
 	"staking.txt": stakingChain,
 	"guests.txt":  func() *testchain.Chain { return testchain.New(testchain.Genesis(map[string]uint64{"alice": 10})) },

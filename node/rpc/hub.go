@@ -11,7 +11,9 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-var allTopics = []message.Topic{message.TopicBlocks, message.TopicWinners, message.TopicPool, message.TopicRecords}
+var allTopics = []message.Topic{
+	message.TopicBlocks, message.TopicWinners, message.TopicPool, message.TopicRecords, message.TopicEvents,
+}
 
 // poolEventInterval is the minimum interval of pool events.
 const poolEventInterval = 100 * time.Millisecond

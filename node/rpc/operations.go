@@ -41,8 +41,8 @@ var operations = []*operation{
 	{name: message.OpGenesis},
 	{name: message.OpValidatorSetChanges, optional: []string{"from", "limit"}, run: runValidatorSetChanges},
 	{
-		name: message.OpSubscribe, required: []string{"topics"}, optional: []string{"from", "account"},
-		run: runSubscribe, needsConnection: true,
+		name: message.OpSubscribe, required: []string{"topics"}, run: runSubscribe, needsConnection: true,
+		optional: []string{"from", "account", "validator", "kinds"},
 	},
 	{name: message.OpUnsubscribe, required: []string{"topics"}, run: runUnsubscribe, needsConnection: true},
 	{
@@ -53,7 +53,7 @@ var operations = []*operation{
 	{name: message.OpChallenge, run: runChallenge},
 	{
 		name: message.OpFaults, required: []string{"network", "challenge", "signature"},
-		optional: []string{"test", "disconnect", "delay", "duration", "equivocate", "withhold", "censor"}, run: runFaults,
+		optional: []string{"test", "disconnect", "delay", "duration", "equivocate", "withhold", "censor", "cut"}, run: runFaults,
 	},
 	{
 		name: message.OpHistory, required: []string{"account"}, optional: []string{"limit", "cursor", minHeight},
@@ -62,6 +62,10 @@ var operations = []*operation{
 	{name: message.OpStaking, optional: []string{minHeight}, run: runStaking},
 	{name: message.OpDelegations, required: []string{"account"}, optional: []string{minHeight}, run: runDelegations},
 	{name: message.OpStakes, optional: []string{"from", "to", "limit"}, run: runStakes},
+	{
+		name: message.OpEvents, run: runEvents,
+		optional: []string{"account", "validator", "kinds", "from", "to", "newest", "limit", "cursor", minHeight},
+	},
 }
 
 var operationNames string
@@ -259,6 +263,7 @@ func runFaults(q *query) (any, error) {
 	q.text("signature", o.Signature.UnmarshalText)
 	q.text("test", func(text []byte) error { o.Test = string(text); return nil })
 	q.decode("disconnect", `an array of names, such as ["dave"]`, &o.Disconnect)
+	q.decode("cut", `an array of names, such as ["dave"]`, &o.Cut)
 	q.decode("delay", `nanoseconds by name, such as {"dave": 200000000}`, &o.Delay)
 	o.Duration = time.Duration(q.integer("duration", 0, 0, int64(types.MaxAmount)))
 	o.Equivocate = q.boolean("equivocate", false)

@@ -36,6 +36,8 @@ type stream struct {
 
 	searched uint64   // the index was searched for the account up to this height
 	matches  []uint64 // the heights that the last search has found
+
+	events eventStream
 }
 
 // accountIndex is an optional extension of Index.
@@ -46,10 +48,10 @@ type accountIndex interface {
 }
 
 // startStream sends the events above a height. The caller holds hub.mu.
-func (c *conn) startStream(topic message.Topic, account types.Account, height uint64) {
+func (c *conn) startStream(topic message.Topic, filter message.EventFilter, height uint64) {
 	ctx, cancel := context.WithCancel(c.ctx)
 	c.streams[topic] = cancel
-	s := &stream{conn: c, topic: topic, account: account, sent: height}
+	s := &stream{conn: c, topic: topic, account: filter.Account, sent: height, events: eventStream{filter: filter}}
 
 	c.server.wg.Go(func() {
 		switch err := s.run(ctx); {
@@ -75,7 +77,7 @@ func (c *conn) stopStream(topic message.Topic) {
 }
 
 func (s *stream) run(ctx context.Context) error {
-	for height := s.sent + 1; ctx.Err() == nil; height++ {
+	for height := s.sent + 1; ctx.Err() == nil; {
 		if err := s.conn.server.backend.WaitBlock(ctx, height); err != nil {
 			return err
 		}
@@ -88,6 +90,9 @@ func (s *stream) run(ctx context.Context) error {
 		if event.body != nil {
 			s.send(ctx, event)
 			s.sent = height
+		}
+		if s.events.cursor == "" { // otherwise the block has another frame
+			height++
 		}
 	}
 
@@ -135,6 +140,10 @@ func (s *stream) encode(ctx context.Context, height uint64) ([]byte, error) {
 		return s.encodeRecords(ctx, height)
 	}
 
+	if s.topic == message.TopicEvents {
+		return s.encodeEvents(ctx, height)
+	}
+
 	b, _, err := backend.Block(ctx, height)
 	if err != nil {
 		return nil, err
@@ -161,11 +170,27 @@ func (s *stream) encodeRecords(ctx context.Context, height uint64) ([]byte, erro
 		records = accountfilter.Records(b, s.account)
 	}
 
-	if len(records) == 0 && height < backend.Head() && height-s.sent < maxSilentBlocks {
+	if len(records) == 0 && s.maySkip(height) {
 		return nil, nil
 	}
 
 	return encodeEvent(message.Event{Topic: s.topic, Records: &message.BlockRecords{Height: height, Records: records}})
+}
+
+func (s *stream) encodeEvents(ctx context.Context, height uint64) ([]byte, error) {
+	isContinued := s.events.cursor != ""
+
+	frame, err := s.events.next(ctx, s.conn.server, height)
+	if err != nil || len(frame.Events) == 0 && !isContinued && s.maySkip(height) {
+		return nil, err
+	}
+
+	return encodeEvent(message.Event{Topic: s.topic, Events: frame})
+}
+
+// maySkip reports whether the subscriber needs no position for a block in which nothing matches.
+func (s *stream) maySkip(height uint64) bool {
+	return height < s.conn.server.backend.Head() && height-s.sent < maxSilentBlocks
 }
 
 // mayMatch reports false if the index shows that a block has no record of the account. A subscriber could otherwise

@@ -9,34 +9,45 @@ import (
 
 // subscription is the arguments of op subscribe.
 type subscription struct {
-	topics  []message.Topic
-	from    uint64        // 0: the next block
-	account types.Account // zero: all
+	topics []message.Topic
+	from   uint64              // 0: the next block
+	filter message.EventFilter // its account also filters records
 }
 
 // needsStream reports whether the events of a topic are specific to the subscriber.
 func (s subscription) needsStream(t message.Topic) bool {
-	return t == message.TopicRecords || s.from > 0 && t != message.TopicPool
+	return t == message.TopicRecords || t == message.TopicEvents || s.from > 0 && t != message.TopicPool
+}
+
+func readSubscription(q *query) (subscription, error) {
+	s := subscription{
+		topics: q.topics("topics"),
+		from:   uint64(q.integer("from", 0, 1, int64(types.MaxAmount))),
+		filter: q.eventFilter(),
+	}
+	hasEvents := slices.Contains(s.topics, message.TopicEvents)
+
+	if s.from > 0 && !slices.ContainsFunc(s.topics, s.needsStream) {
+		q.fail("from", `needs the topic "blocks", "winners", "records" or "events": the pool has no past`)
+	}
+	if s.filter.Account.Kind != types.NoAccount && !hasEvents && !slices.Contains(s.topics, message.TopicRecords) {
+		q.fail("account", `filters the topics "records" and "events" only: subscribe to one of them`)
+	}
+	for _, name := range []string{"validator", "kinds"} {
+		if q.values[name] != nil && !hasEvents {
+			q.fail(name, `filters the topic "events" only: subscribe to that one`)
+		}
+	}
+
+	return s, q.err
 }
 
 func runSubscribe(q *query) (any, error) {
-	s := subscription{
-		topics:  q.topics("topics"),
-		from:    uint64(q.integer("from", 0, 1, int64(types.MaxAmount))),
-		account: q.account("account"),
+	s, err := readSubscription(q)
+	if err != nil {
+		return nil, err
 	}
-
-	hasStream := slices.ContainsFunc(s.topics, s.needsStream)
-	if s.from > 0 && !hasStream {
-		q.fail("from", `needs the topic "blocks", "winners" or "records": the pool has no past`)
-	}
-	if s.account.Kind != types.NoAccount && !slices.Contains(s.topics, message.TopicRecords) {
-		q.fail("account", `filters the topic "records" only: subscribe to that one`)
-	}
-	if q.err != nil {
-		return nil, q.err
-	}
-	if !hasStream {
+	if !slices.ContainsFunc(s.topics, s.needsStream) {
 		return q.server.hub.subscribe(q.conn, s)
 	}
 
@@ -50,8 +61,18 @@ func runSubscribe(q *query) (any, error) {
 		return nil, err
 	}
 
+	var index *message.IndexStatus
+	if slices.Contains(s.topics, message.TopicEvents) {
+		first, err := q.server.events(q.ctx, message.EventQuery{From: s.from, Limit: 1})
+		if err != nil {
+			return nil, err
+		}
+		index = &first.Index
+	}
+
 	out, err := q.server.hub.subscribe(q.conn, s)
 	out.NetworkID = status.NetworkID
+	out.Index = index
 
 	return out, err
 }
@@ -78,7 +99,7 @@ func (h *hub) subscribe(c *conn, s subscription) (message.Topics, error) {
 		switch {
 		case h.isSubscribed(c, t):
 		case s.needsStream(t):
-			c.startStream(t, s.account, height)
+			c.startStream(t, s.filter, height)
 		default:
 			h.subscribers[t][c] = true
 		}

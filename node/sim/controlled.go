@@ -90,6 +90,10 @@ func (n *Network) SetLink(a, b int, disconnected bool, delay time.Duration) {
 	}
 }
 
+// SetCut determines whether the messages from one node to another are lost, including those in flight. Both nodes
+// still see a connection. It is independent of SetLink.
+func (n *Network) SetCut(from, to int, isCut bool) { n.w.net.links[from][to].isCut = isCut }
+
 // Backend returns the client API of a node; nil: it does not run.
 func (n *Network) Backend(node int) *engine.Backend {
 	if p := n.engine(node); p != nil {
@@ -118,3 +122,10 @@ func (n *Network) Merge(node int, records ...*types.Record) (err error) {
 // OnCommit sets the function that is called for each new block of the chain. It must not call the
 // network.
 func (n *Network) OnCommit(f func(*types.Block)) { n.w.onCommit = f }
+
+// OnProcess sets the function that is called whenever a node starts or ends, for any reason. It must not change the
+// network.
+func (n *Network) OnProcess(f func(node int, isStart bool)) { n.w.onProcess = f }
+
+// After schedules a call, which Advance makes when its time has come.
+func (n *Network) After(delay time.Duration, f func()) { n.w.after(delay, f) }

@@ -17,20 +17,26 @@ import (
 // newTestNetwork returns a running network of four equal validators and a fifth node without stake.
 func newTestNetwork(t *testing.T, seed uint64, trace io.Writer) *Network {
 	t.Helper()
+	return newTestNetworkOf(t, 4, seed, trace)
+}
+
+// newTestNetworkOf returns a running network of equal validators and a last node without stake.
+func newTestNetworkOf(t *testing.T, validators int, seed uint64, trace io.Writer) *Network {
+	t.Helper()
 	key := func(purpose string, i int) types.PrivateKey {
 		return types.NewPrivateKey(types.SumHash(fmt.Append(nil, purpose, i)))
 	}
 	g := &genesis.Genesis{Name: "test", Time: StartTime, Authority: key("authority", 0).Public()}
 	g.Params = genesis.Params{OpenAccounts: true, Faucet: true, FaucetMax: initialBalance, MaxUnsignedPerSecond: 100}
 	var nodes []Node
-	for i := range 5 {
+	for i := range validators + 1 {
 		keys := config.Keys{Sign: key("sign", i), VRF: key("vrf", i)}
 		nodes = append(nodes, Node{Keys: keys, Config: &config.Config{
 			Name:      fmt.Sprint("validator-", i),
 			Builder:   config.Builder{When: "idle >= duration('1s')", Interval: config.Duration(100 * time.Millisecond), MaxRecords: 10, MaxBytes: types.MaxBlockBytes},
 			Consensus: config.Consensus{ProposeTimeout: config.Duration(time.Second)},
 		}})
-		if i < 4 {
+		if i < validators {
 			g.Validators = append(g.Validators, genesis.Validator{Name: nodes[i].Config.Name, Key: keys.Sign.Public(), VRFKey: keys.VRF.Public(), Stake: 1})
 		}
 	}

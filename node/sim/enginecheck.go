@@ -29,6 +29,7 @@ func (w *Simulation) checkLimits() {
 			w.checker.checkSignStateSize(n, p.signState)
 			p.checkStateSize()
 			p.checkMetadataSize()
+			p.checkEvents()
 		}
 	}
 }

@@ -22,6 +22,7 @@ type link struct {
 	cuts       int           // how many faults cut the link
 	delay      time.Duration // of each message, in addition to Scenario.Delay
 	losesAll   bool          // in this direction, without a notice
+	isCut      bool          // like losesAll, but messages in flight are lost, too
 	generation int           // counts changes: a message arrives in the generation in which it was sent
 	arrival    time.Duration // of the last message
 }
@@ -98,8 +99,9 @@ func (net *network) notify(to, peer int) {
 
 // send carries a message to its receiver, unless a fault drops it.
 func (net *network) send(from, to int, message any) {
-	w := net.w
-	if !net.connected(from, to) || net.links[from][to].losesAll || w.nodes[from].isIsolated(to) || w.nodes[to].isIsolated(from) ||
+	w, l := net.w, &net.links[from][to]
+	if !net.connected(from, to) || l.losesAll || l.isCut ||
+		w.nodes[from].isIsolated(to) || w.nodes[to].isIsolated(from) ||
 		w.rng.Float64() < net.loss || w.DropMessage != nil && w.DropMessage(w, from, to, message) {
 		return
 	}
@@ -118,7 +120,7 @@ func (net *network) scheduleDelivery(from, to int, message any) {
 	l.arrival = max(l.arrival, at)
 	generation, sent := l.generation, w.count
 	w.after(at-w.now, func() {
-		if net.connected(from, to) && l.generation == generation && sent >= net.dropped {
+		if net.connected(from, to) && !l.isCut && l.generation == generation && sent >= net.dropped {
 			w.nodes[to].deliver(from, message)
 		}
 	})

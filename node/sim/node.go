@@ -113,6 +113,7 @@ func (n *node) start() {
 	if n.adversary == nil && n.signedAt == n.height() {
 		n.w.counts.Resumed++
 	}
+	n.reportProcess(true)
 	n.run()
 	n.w.net.nodeChanged(n.index)
 }
@@ -141,8 +142,15 @@ func (n *node) crash() {
 	n.log("crashes", nil)
 	n.w.counts.Crashes++
 	n.process = nil
+	n.reportProcess(false)
 	n.disk.Crash(n.w.rng.IntN(2) == 0)
 	n.w.net.nodeChanged(n.index)
+}
+
+func (n *node) reportProcess(isStart bool) {
+	if n.w.onProcess != nil {
+		n.w.onProcess(n.index, isStart)
+	}
 }
 
 // exit ends the process. It is started again after a while.

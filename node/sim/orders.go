@@ -10,8 +10,8 @@ import (
 )
 
 // SetMisbehavior makes a node equivocate, withhold or censor until the next call, or until it stops. It
-// ignores the duration and the faults of links: see SetLink. The checker exempts only the conflicting
-// messages that the order adds.
+// ignores the duration and the faults of links: see SetLink and SetCut. The checker exempts only the
+// conflicting messages that the order adds.
 func (n *Network) SetMisbehavior(node int, f message.Faults) error {
 	p := n.engine(node)
 	if p == nil {

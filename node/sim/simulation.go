@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/internal/signaturecache"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -33,11 +34,14 @@ type Simulation struct {
 	engineNodes []Node
 	reference   *reference
 	clients     []*client
-	epoch       int                // index in Scenario.Epochs
-	healHeight  uint64             // of the chain at Scenario.HealTime
-	spammers    int                // counts the keys of the attacker
-	onCommit    func(*types.Block) // called for each block of the chain, if not nil
-	liveness    *livenessMode      // nil: all faults end
+	epoch       int                          // index in Scenario.Epochs
+	healHeight  uint64                       // of the chain at Scenario.HealTime
+	spammers    int                          // counts the keys of the attacker
+	onCommit    func(*types.Block)           // called for each block of the chain, if not nil
+	onProcess   func(node int, isStart bool) // called for each start and each end of a process, if not nil
+	liveness    *livenessMode                // nil: all faults end
+
+	chainEvents map[eventQuery][]message.ChainEvent // as the nodes have reported them
 
 	onDecide     func(*node)   // called when an honest node decides a height, if not nil
 	progress     uint64        // the height that all honest nodes have committed

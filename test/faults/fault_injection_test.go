@@ -187,9 +187,29 @@ func loseDataDir(a *testbed) {
 	a.awaitLog(victim, "double-sign protection ended, this validator votes")
 }
 
-// truncateWAL deletes the second half of the newest write-ahead log.
+// truncateWAL repeats the damage until the node reports it. A log that has just begun has too few blocks to lose any
+// at which the node has signed.
 func truncateWAL(a *testbed) {
+	const attempts = 5
 	victim := a.randomNodes(1)[0]
+
+	for range attempts {
+		a.halveWAL(victim)
+		a.awaitHealthy()
+
+		output, err := victim.CurrentLog()
+		if err != nil {
+			a.t.Fatal(err)
+		}
+		if strings.Contains(output, "the data directory has lost its newest blocks, fetching them from other nodes") {
+			return
+		}
+	}
+	a.t.Fatalf("%s has not reported lost blocks after any of %d restarts", victim.Name, attempts)
+}
+
+// halveWAL kills a node, and deletes the second half of its newest write-ahead log.
+func (a *testbed) halveWAL(victim *processes.Process) {
 	a.awaitBlocks(victim)
 	a.kill(victim)
 	logs, err := filepath.Glob(filepath.Join(victim.DataDir(), "chain", "*.log"))
@@ -205,8 +225,6 @@ func truncateWAL(a *testbed) {
 		a.t.Fatal(err)
 	}
 	a.awaitBlocks(a.otherNodes(victim)...)
-	a.restart(victim)
-	a.awaitLog(victim, "the data directory has lost its newest blocks, fetching them from other nodes")
 }
 
 // failDiskAt makes the disk of a node fail from a failpoint on. The node must exit with the reason.

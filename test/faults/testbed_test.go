@@ -62,10 +62,8 @@ func startTestbed(t *testing.T, random *rand.Rand) *testbed {
 		keys[i] = types.GenerateKey()
 		d.Spec.Ledger.Accounts = append(d.Spec.Ledger.Accounts, v1alpha1.AccountBalance{Account: keys[i].Public().String(), Balance: initialBalance})
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), stepTimeout) // includes building the node
-	defer cancel()
 	dir := t.ArtifactDir() // with -artifacts the logs are kept
-	binary, err := processes.Build(ctx, "node", dir, "failpoints")
+	binary, err := processes.Build(t.Context(), "node", dir, "failpoints")
 	if err != nil {
 		t.Fatal(err)
 	}

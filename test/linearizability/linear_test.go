@@ -53,13 +53,14 @@ func startNetwork(t *testing.T, random *rand.Rand) *network {
 			d.Spec.Ledger.Accounts = append(d.Spec.Ledger.Accounts, v1alpha1.AccountBalance{Account: o.address().String(), Balance: initialBalance})
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), recoveryTimeout) // includes building the node
-	defer cancel()
 	dir := t.ArtifactDir() // with -artifacts the logs are kept
-	binary, err := processes.Build(ctx, "node", dir)
+	binary, err := processes.Build(t.Context(), "node", dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), recoveryTimeout)
+	defer cancel()
 	n := &network{t: t, random: random, clients: c}
 	if n.Network, err = processes.WriteNetwork(d, binary, dir, 0); err != nil {
 		t.Fatal(err)

@@ -1,8 +1,10 @@
 package page_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -23,6 +25,7 @@ type class struct {
 	*lesson
 	projector, phone *tab
 	leases           []string // the tokens of the other students
+	stopRenewing     func()
 	rule             string
 }
 
@@ -90,17 +93,34 @@ func joinArgs(student int) map[string]any {
 	return map[string]any{"balance": []int{100, 10}[student%2], "bpm": 100 + student}
 }
 
-// renewLeases does what the pages of the students do in the background.
+// renewLeases does what the pages of the students do in the background, until they leave. A lease lasts five minutes,
+// and so can one part of the lesson on a busy machine.
 func (c *class) renewLeases(api *client.Client) {
-	c.t.Helper()
-
-	for i, token := range c.leases {
-		args := joinArgs(i + 1)
-		args["token"] = token
-		if err := api.Do(c.t.Context(), message.OpJoin, args, nil); err != nil {
-			c.t.Fatal(err)
-		}
+	ctx, cancel := context.WithCancel(c.t.Context())
+	var renewing sync.WaitGroup
+	c.stopRenewing = func() {
+		cancel()
+		renewing.Wait()
 	}
+	c.t.Cleanup(c.stopRenewing)
+
+	renewing.Go(func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(time.Minute):
+			}
+
+			for i, token := range c.leases {
+				args := joinArgs(i + 1)
+				args["token"] = token
+				if err := api.Do(ctx, message.OpJoin, args, nil); err != nil && ctx.Err() == nil {
+					c.t.Error(err)
+				}
+			}
+		}
+	})
 }
 
 func (c *class) enterDraw() {
@@ -121,6 +141,7 @@ func (c *class) enterDraw() {
 		}
 		c.leases = append(c.leases, guest.Token)
 	}
+	c.renewLeases(api)
 	c.awaitStatus("the class is in the draw", func(s message.Status) bool { return s.Guests == classSize })
 
 	c.says("Each guest gets a name and a color")
@@ -140,7 +161,6 @@ func (c *class) compareGroups() {
 	var end uint64
 	for minute := range uint64(5) {
 		end = c.awaitHeight(start + (minute+1)*blocksPerMinute)
-		c.renewLeases(api)
 	}
 
 	fairness, err := api.Fairness(c.t.Context())
@@ -198,6 +218,7 @@ func (c *class) leaveDraw() {
 	c.phone.click("Leave the draw")
 	c.phone.awaitText("You left the draw")
 
+	c.stopRenewing()
 	api := c.dial()
 	for _, token := range c.leases {
 		if err := api.Do(c.t.Context(), message.OpLeave, map[string]any{"token": token}, nil); err != nil {

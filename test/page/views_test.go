@@ -86,6 +86,12 @@ func TestViews(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.awaitText(`Disconnected by test one-away, \d+ s left`)
+
+	f = message.Faults{Test: "one-way", Cut: []string{"dave"}, Duration: message.MaxFaultDuration}
+	if _, err := n.Nodes[0].Dial().SetFaults(t.Context(), n.Design.Authority, f); err != nil {
+		t.Fatal(err)
+	}
+	p.awaitText(`Outgoing messages dropped by test one-way, \d+ s left`)
 }
 
 // visitWallet gets tokens, sends some, and downloads the proof.

@@ -33,7 +33,8 @@ type Network struct {
 }
 
 // Build copies a program of this module, such as "node", to dir, and returns its path. Unlike
-// "go build", "go run" links it only if its source or the build tags have changed.
+// "go build", "go run" links it only if its source or the build tags have changed. With an empty cache
+// that takes minutes, so ctx should have no deadline.
 //
 // The cached result of a test that calls Build depends on the sources. That does not hold for a call in TestMain.
 func Build(ctx context.Context, program, dir string, tags ...string) (string, error) {

@@ -18,7 +18,9 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 type report struct {
@@ -94,6 +96,21 @@ func (r *report) fullNodes() []message.Peer {
 	})
 }
 
+// maxVersionBytes keeps a node from widening the table.
+const maxVersionBytes = 64
+
+// version returns that of a node's program, or "-" until the node has reported it.
+func (r *report) version(key types.PublicKey) string {
+	var version string
+	if key == r.Status.Key {
+		version = r.Status.Version
+	} else if i := slices.IndexFunc(r.Peers, func(p message.Peer) bool { return p.Key == key }); i >= 0 {
+		version = r.Peers[i].Version
+	}
+
+	return cmp.Or(printable.Line(version, maxVersionBytes), "-")
+}
+
 // role says why a node is not in the validator set.
 func (r *report) role(node message.Peer) string {
 	if r.Staking != nil {
@@ -114,13 +131,15 @@ func (r *report) print(out io.Writer, now time.Time) error {
 	fmt.Fprintln(w, "NETWORK\tHEIGHT\tHEAD\tAGE\tPOOL\tONLINE STAKE\tLOTTERY\tREADY")
 	fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d\t%d/%d\t%s\t%s\n", s.Network, s.Height, s.HeadHash.Short(), output.Age(s.HeadTime, now),
 		s.PoolSize, s.OnlineStake, s.TotalStake, r.lottery(), ready(s))
-	fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED")
+	fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION")
 	byName := func(a, b message.Validator) int { return cmp.Compare(a.Name, b.Name) }
 	for _, v := range slices.SortedFunc(slices.Values(r.Validators.Validators), byName) {
-		fmt.Fprintf(w, "%s\t%d\t%v\t%s\t%d\t%d\t%d\n", v.Name, v.EffectiveStake, v.Online, nodeHeight(v.Online, v.Height), v.Drawn, v.Won, v.Missed)
+		fmt.Fprintf(w, "%s\t%d\t%v\t%s\t%d\t%d\t%d\t%s\n",
+			v.Name, v.EffectiveStake, v.Online, nodeHeight(v.Online, v.Height), v.Drawn, v.Won, v.Missed, r.version(v.Key))
 	}
 	for _, n := range r.fullNodes() {
-		fmt.Fprintf(w, "%s\t%s\t%v\t%s\t-\t-\t-\n", n.Name, r.role(n), n.Online, nodeHeight(n.Online, n.Height))
+		fmt.Fprintf(w, "%s\t%s\t%v\t%s\t-\t-\t-\t%s\n",
+			n.Name, r.role(n), n.Online, nodeHeight(n.Online, n.Height), r.version(n.Key))
 	}
 	if r.Staking != nil {
 		printStaking(w, r.Staking)

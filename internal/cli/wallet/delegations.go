@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +17,15 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
+// recentEvents is the number of events that the command delegations shows. They fit on a screen with the delegations.
+const recentEvents = 10
+
+// accountDelegations is the result of the command delegations.
+type accountDelegations struct {
+	message.Delegations
+	accountEvents
+}
+
 // NewDelegations returns the command delegations.
 func NewDelegations(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
@@ -24,7 +34,9 @@ func NewDelegations(node endpoint.Endpoint) *cobra.Command {
 		Long: `Print the tokens that an account has with each validator.
 
 BONDED is the value of its shares, with rewards and slashing. At the end of the epoch, PENDING
-enters the pool, and EXITING, a part of BONDED, leaves it. UNBONDING waits for its payout.`,
+enters the pool, and EXITING, a part of BONDED, leaves it. UNBONDING waits for its payout.
+
+A second table has the newest events of the account, such as payouts and losses by slashes.`,
 		Example:           "  posnet delegations dev0",
 		Args:              usage.Args("ACCOUNT"),
 		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
@@ -44,7 +56,23 @@ enters the pool, and EXITING, a part of BONDED, leaves it. UNBONDING waits for i
 			return err
 		}
 
-		return format.Print(cmd, list, formatDelegations(list))
+		q := message.EventQuery{EventFilter: message.EventFilter{Account: account}, To: list.Head, Limit: recentEvents}
+		events, err := fetchAccountEvents(ctx, c, q)
+		if err != nil {
+			return err
+		}
+		if format != "" {
+			return format.Print(cmd, accountDelegations{list, events}, "")
+		}
+
+		text := formatDelegations(list)
+		if len(events.Events) > 0 {
+			text += "\n\n" + knownNames(ctx, c).formatEvents(events.Events, time.Now())
+		}
+
+		err = format.Print(cmd, nil, text)
+		events.printNotes(cmd, account)
+		return err
 	}
 	cmd.RunE = func(_ *cobra.Command, args []string) error { return queryAccount(cmd, node, args[0], query) }
 

@@ -24,7 +24,8 @@ func NewHistory(node endpoint.Endpoint) *cobra.Command {
 		Use:   "history ACCOUNT",
 		Short: "Print the records of an account, newest first",
 		Long: `Print the committed records of an account: dev0, the name of a key, label:TEXT, or 64 hex
-digits. Block rewards, payouts and the tokens of the genesis are not records.
+digits. With staking, the list also has its refunds, payouts and losses by slashes, which are
+events. Block rewards and the tokens of the genesis are not listed.
 
 Data is shown in quotes if it is printable text, and otherwise as hex. -o json has all of it,
 always as hex. Standard error says if there are older records, or if the node lacks some.`,
@@ -46,14 +47,19 @@ always as hex. Standard error says if there are older records, or if the node la
 		if err != nil {
 			return err
 		}
-		if format != "" {
-			return format.Print(cmd, history, "")
+		events, err := fetchHistoryEvents(ctx, c, history, page.Cursor == "")
+		if err != nil {
+			return err
 		}
 
-		err = format.Print(cmd, nil, knownNames(ctx, c).formatHistory(history.Records, time.Now()))
-		if note := historyNote(history); note != "" {
-			fmt.Fprintln(output.Escaping(cmd.ErrOrStderr()), note)
+		result := accountHistory{history, events}
+		if format != "" {
+			return format.Print(cmd, result, "")
 		}
+
+		err = format.Print(cmd, nil, knownNames(ctx, c).formatHistory(result, time.Now()))
+		printNote(cmd, historyNote(history))
+		events.printNotes(cmd, account)
 		return err
 	}
 
@@ -68,6 +74,37 @@ always as hex. Standard error says if there are older records, or if the node la
 	}
 
 	return cmd
+}
+
+// accountHistory is the result of the command history.
+type accountHistory struct {
+	message.History
+	accountEvents
+}
+
+// fetchHistoryEvents returns the events that belong to a page of records, and that no record shows. Each page has
+// the heights above the first record of the next one.
+func fetchHistoryEvents(
+	ctx context.Context, c *endpoint.Connection, h message.History, isFirstPage bool,
+) (accountEvents, error) {
+	q := message.EventQuery{To: h.Index.Head, Limit: message.MaxEvents}
+	q.Account = h.Account
+	q.Kinds = []message.EventKind{message.EventRefund, message.EventPayout, message.EventSlash}
+
+	if !isFirstPage && len(h.Records) > 0 {
+		q.To = h.Records[0].Height
+	}
+	if h.Next != "" && c.Node.Params.Staking.Enabled() {
+		next, err := c.History(ctx, h.Account, client.HistoryArgs{Limit: 1, Cursor: h.Next})
+		if err != nil {
+			return accountEvents{}, err
+		}
+		if len(next.Records) > 0 {
+			q.From = next.Records[0].Height + 1
+		}
+	}
+
+	return fetchAccountEvents(ctx, c, q)
 }
 
 // fetchHistory joins short pages until it has page.Limit records, or all of them.
@@ -144,18 +181,26 @@ func (n accountNames) of(account types.Account) string {
 	return cmp.Or(n[account], printable.Truncate(account.String(), shortAccountDigits), "-")
 }
 
-func (n accountNames) formatHistory(records []message.CommittedRecord, now time.Time) string {
-	if len(records) == 0 {
+func (n accountNames) formatHistory(h accountHistory, now time.Time) string {
+	if len(h.Records)+len(h.Events) == 0 {
 		return "no records"
 	}
 
 	rows := []string{"HEIGHT\tAGE\tTYPE\tFROM\tTO\tAMOUNT\tID\tDATA"}
-	for _, committed := range records {
+	events := h.Events
+	for _, committed := range h.Records {
+		for ; len(events) > 0 && events[0].Height >= committed.Height; events = events[1:] {
+			rows = append(rows, n.formatHistoryEvent(h.Account, events[0], now))
+		}
+
 		r := committed.Record.Record
 		from, to := parties(r)
 
 		rows = append(rows, fmt.Sprintf("%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s", committed.Height,
 			output.Age(committed.Time, now), r.Type, n.of(from), n.of(to), formatAmount(r), r.ID(), formatData(r.Data)))
+	}
+	for _, e := range events {
+		rows = append(rows, n.formatHistoryEvent(h.Account, e, now))
 	}
 
 	return formatTable(rows)

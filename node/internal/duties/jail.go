@@ -62,13 +62,13 @@ func LogPenalties(log *slog.Logger, b chain.DecidedBlock) {
 		args := []any{"validator", event.Name, "height", b.Block.Header.Height}
 
 		switch event.Kind {
-		case staking.EventSlashed:
+		case staking.EventSlash:
 			log.Warn("validator slashed", append(args, "burned", event.Amount)...)
-		case staking.EventBanned:
+		case staking.EventBan:
 			log.Warn("validator banned for double signing", args...)
-		case staking.EventJailed:
+		case staking.EventJail:
 			log.Warn("validator jailed for downtime", args...)
-		case staking.EventUnjailed:
+		case staking.EventReturn:
 			log.Info("validator unjailed", args...)
 		}
 	}

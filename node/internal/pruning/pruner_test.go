@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
 	"github.com/posnet/posnet/test/chaintest"
@@ -26,7 +27,8 @@ func stakingGenesis(version uint32) *genesis.Genesis {
 }
 
 func TestStoreStopsGrowing(t *testing.T) {
-	const period = 60 // blocks
+	const period = 60                // blocks
+	const maxEventEntries = 3*11 + 1 // of three epochs that change four weights, and the covered heights
 
 	for _, version := range []uint32{2, 3} {
 		f := newFixture(t, stakingGenesis(version), config.Storage{KeepBlocks: 12})
@@ -36,7 +38,13 @@ func TestStoreStopsGrowing(t *testing.T) {
 			f.commit()
 			f.prune()
 
-			size := f.storedBytes()
+			// The size of an event depends on the number of winners in its epoch.
+			events := f.entries([]byte(eventlog.Prefix)...)
+			if len(events) > maxEventEntries {
+				t.Fatalf("version %d: the events have %d entries after block %d", version, len(events), i+1)
+			}
+
+			size := f.storedBytes() - sizeOf(events)
 			if version == 2 { // its proofs need all changes
 				size -= sizeOf(f.entries(blockmeta.KeyValidatorSetChange)) + sizeOf(f.entries(blockmeta.KeyValidatorSet))
 			}

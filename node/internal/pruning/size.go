@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
@@ -85,6 +86,12 @@ func (l *sizeLimit) count() (bool, error) {
 		if size, invalid = storedSize(block, certificate); invalid != nil {
 			return false
 		}
+
+		var events uint64
+		if events, invalid = eventlog.StoredSize(l.store, height); invalid != nil {
+			return false
+		}
+		size += events
 
 		l.add(height, size)
 		read += size

@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/testchain"
 )
@@ -105,4 +106,24 @@ func TestVolumeOf(t *testing.T) {
 	if v := VolumeOf("")(); v != (Volume{}) {
 		t.Errorf("a store in memory has %+v", v)
 	}
+}
+
+func TestEventsCountForMaxBytes(t *testing.T) {
+	f := newFixture(t, sizeGenesis(), config.Storage{KeepBlocks: 1000, MaxBytes: testLimit})
+	for stake := range uint64(50) {
+		f.commit(f.source.Stake("a", 2+stake))
+		f.prune()
+	}
+
+	var events uint64
+	for height := f.db.EarliestHeight(); height <= f.db.Head(); height++ {
+		size, err := eventlog.StoredSize(f.db, height)
+		f.must(err)
+		events += size
+	}
+
+	if events < testLimit/4 {
+		t.Errorf("the events have only %d bytes", events)
+	}
+	f.expectLimit(testLimit - int(events))
 }

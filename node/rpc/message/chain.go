@@ -29,6 +29,10 @@ type Winner struct {
 	Hash      types.Hash      `json:"hash"`            // of the block
 	Time      Timestamp       `json:"time"`
 	Records   uint32          `json:"records"` // number of records in the block, without the signers record
+
+	// CommitTime is when this node decided the block. It is 0 for old blocks, for those from before the node's start,
+	// and for those that it got by block sync.
+	CommitTime Timestamp `json:"commitTime,omitzero"`
 }
 
 // NewWinner returns the winner of a block. name is the name of the proposer. Records is that of the header,

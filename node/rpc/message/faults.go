@@ -33,10 +33,17 @@ type Faults struct {
 	Equivocate bool `json:"equivocate,omitempty"` // sign conflicting proposals and votes for different peers
 	Withhold   bool `json:"withhold,omitempty"`   // send no proposals or votes; excludes Equivocate and Censor
 	Censor     bool `json:"censor,omitempty"`     // propose blocks without the records of the pool
+
+	Cut []string `json:"cut,omitempty"` // names of validators to which the node sends nothing; not also in Disconnect or Delay
 }
 
 // Misbehaves reports whether the faults make a validator equivocate, withhold or censor.
 func (f Faults) Misbehaves() bool { return f.Equivocate || f.Withhold || f.Censor }
+
+// IsEmpty reports whether there is no fault. An order with empty faults ends all.
+func (f Faults) IsEmpty() bool {
+	return len(f.Disconnect)+len(f.Cut)+len(f.Delay) == 0 && !f.Misbehaves()
+}
 
 // FaultOrder is the request of op faults. The network's authority signs it for one node.
 type FaultOrder struct {
@@ -67,31 +74,40 @@ const (
 	faultsDomain = "posnet/faults/v1"
 	// misbehaviorDomain is that of orders to misbehave. A node that cannot misbehave rejects their signature.
 	misbehaviorDomain = "posnet/faults/v2"
+	// cutDomain is that of orders to cut links. A node that cannot cut them rejects their signature.
+	cutDomain = "posnet/faults/v3"
 )
 
 // SignBytes returns what the authority signs, as docs/protocol.md specifies.
 func (o *FaultOrder) SignBytes() []byte {
 	domain := faultsDomain
-	if o.Misbehaves() {
+	switch {
+	case len(o.Cut) > 0:
+		domain = cutDomain
+	case o.Misbehaves():
 		domain = misbehaviorDomain
 	}
 
 	e := types.NewEncoder(domain, 256)
+	encodeNames := func(names []string) {
+		e.Uint32(uint32(len(names)))
+		for _, name := range names {
+			e.Bytes([]byte(name))
+		}
+	}
+
 	e.Fixed(o.Network[:])
 	e.Fixed(o.Challenge.Challenge[:])
 	e.Uint64(uint64(o.Duration))
 	e.Bytes([]byte(o.Test))
-	e.Uint32(uint32(len(o.Disconnect)))
-	for _, name := range o.Disconnect {
-		e.Bytes([]byte(name))
-	}
+	encodeNames(o.Disconnect)
 	e.Uint32(uint32(len(o.Delay)))
 	for _, name := range slices.Sorted(maps.Keys(o.Delay)) {
 		e.Bytes([]byte(name))
 		e.Uint64(uint64(o.Delay[name]))
 	}
 
-	if o.Misbehaves() {
+	if domain != faultsDomain {
 		var flags uint32
 		for bit, set := range []bool{o.Equivocate, o.Withhold, o.Censor} {
 			if set {
@@ -99,6 +115,9 @@ func (o *FaultOrder) SignBytes() []byte {
 			}
 		}
 		e.Uint32(flags)
+	}
+	if domain == cutDomain {
+		encodeNames(o.Cut)
 	}
 	return e.Data()
 }
@@ -133,11 +152,14 @@ func (s *FaultStatus) String() string {
 	if s == nil {
 		return ""
 	}
-	var away, slow []string
+	var away, cut, slow []string
 	for _, l := range s.Links {
-		if l.Disconnected {
+		switch {
+		case l.Disconnected:
 			away = append(away, l.Validator)
-		} else {
+		case l.Cut:
+			cut = append(cut, l.Validator)
+		default:
 			slow = append(slow, l.Validator)
 		}
 	}
@@ -155,6 +177,9 @@ func (s *FaultStatus) String() string {
 	if len(away) > 0 {
 		parts = append(parts, "disconnected from "+strings.Join(away, ", "))
 	}
+	if len(cut) > 0 {
+		parts = append(parts, "messages to "+strings.Join(cut, ", ")+" dropped")
+	}
 	if len(slow) > 0 {
 		parts = append(parts, "slow connection to "+strings.Join(slow, ", "))
 	}
@@ -164,11 +189,12 @@ func (s *FaultStatus) String() string {
 // LinkFault is the fault of the connection to one validator. Its counters include all messages that
 // crossed the connection since the fault took effect, even those that the node then dropped. Some may
 // arrive until the other end has its order. The connection is silent once the counters of both ends
-// stay the same.
+// stay the same. On a cut link only Sent stays the same.
 type LinkFault struct {
 	Validator    string        `json:"validator"`
 	Disconnected bool          `json:"disconnected,omitempty"`
 	Delay        time.Duration `json:"delay,omitempty"` // of sent messages; in JSON in nanoseconds
 	Sent         uint64        `json:"sent"`
 	Received     uint64        `json:"received"`
+	Cut          bool          `json:"cut,omitempty"` // the node sends nothing, and receives as usual
 }

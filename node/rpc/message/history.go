@@ -11,7 +11,7 @@ type CommittedRecord struct {
 	Record Item       `json:"record"` // with its id, and with t as a string
 }
 
-// IndexStatus describes the index of accounts and block hashes.
+// IndexStatus describes the index of accounts and block hashes, or that of events.
 type IndexStatus struct {
 	From     uint64 `json:"from"`     // height of the oldest indexed block
 	Head     uint64 `json:"head"`     // height of the newest indexed block

@@ -38,6 +38,7 @@ const (
 	OpDelegations         Op = "delegations"
 	OpStakes              Op = "stakes"
 	OpLeave               Op = "leave"
+	OpEvents              Op = "events"
 )
 
 // Topic is a stream of events to which a connection can subscribe.
@@ -49,6 +50,7 @@ const (
 	TopicWinners Topic = "winners" // the winner of each height, in order and without gaps
 	TopicPool    Topic = "pool"    // the size of the pool after changes; several changes can be combined
 	TopicRecords Topic = "records" // the committed records of one or all accounts, in order and without gaps
+	TopicEvents  Topic = "events"  // what blocks did to validators and delegations, in order and without gaps
 )
 
 // Limits that clients need to know.
@@ -84,6 +86,8 @@ const (
 	// MaxStakeSamples and DefaultStakeSamples limit the heights in a response of op stakes. With a
 	// hundred validators each takes up to 9 kB.
 	MaxStakeSamples, DefaultStakeSamples = 100, 50
+	// MaxEvents and DefaultEvents limit the events in a response, and MaxEvents those in a frame of their topic.
+	MaxEvents, DefaultEvents = 1000, 100
 )
 
 // Request is one frame of a client. Args and ID are optional.

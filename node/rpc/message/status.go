@@ -151,6 +151,7 @@ type Event struct {
 	Pool   *PoolSize `json:"pool,omitempty"`
 
 	Records *BlockRecords `json:"records,omitempty"`
+	Events  *BlockEvents  `json:"events,omitempty"`
 }
 
 // Topics is the response of op subscribe and op unsubscribe: all current topics of the connection.
@@ -158,9 +159,11 @@ type Event struct {
 type Topics struct {
 	Topics []Topic `json:"topics"`
 	Height uint64  `json:"height"`
-	// NetworkID is present if the request has "from" or the topic records. Heights of another network, as
-	// after a reset, are unrelated.
+	// NetworkID is present if the request has "from" or the topic records or events. Heights of another
+	// network, as after a reset, are unrelated.
 	NetworkID types.Hash `json:"networkId,omitzero"`
+	// Index has the heights whose events the node has. It is present if the request has the topic events.
+	Index *IndexStatus `json:"index,omitempty"`
 }
 
 // Version is the response of GET /version.

@@ -17,6 +17,7 @@ const operations = {
   proof: "id! minHeight",
   balance: "account! minHeight",
   history: "account! cursor limit minHeight",
+  events: "account validator kinds from to newest limit cursor minHeight",
   winners: "height limit empty minHeight",
   draw: "height limit",
   fairness: "",
@@ -28,17 +29,19 @@ const operations = {
   evidence: "",
   genesis: "",
   handovers: "from limit",
-  subscribe: "topics! from account",
+  subscribe: "topics! from account validator kinds",
   unsubscribe: "topics!",
   join: "balance! bpm! lease token",
   leave: "token!",
   challenge: "",
-  faults: "network! challenge! signature! test disconnect delay duration equivocate withhold censor",
+  faults: "network! challenge! signature! test disconnect delay duration equivocate withhold censor cut",
 };
-const flags = ["details", "ids", "times", "items", "certified", "empty", "lease", "equivocate", "withhold", "censor"];
+const flags = [
+  "details", "ids", "times", "items", "certified", "empty", "newest", "lease", "equivocate", "withhold", "censor",
+];
 
 // All others are JSON: numbers and lists.
-const texts = ["id", "account", "hash", "cursor", "token", "network", "challenge", "signature", "test"];
+const texts = ["id", "account", "validator", "hash", "cursor", "token", "network", "challenge", "signature", "test"];
 
 const argumentsOf = (op) =>
   operations[op].split(" ").filter(Boolean).map((text) => ({ name: text.replace("!", ""), required: text.endsWith("!") }));

@@ -79,12 +79,13 @@ function Navigation({ view }) {
 }
 
 /**
- * @param {{ disconnected?: boolean }[]} links
+ * @param {{ disconnected?: boolean, cut?: boolean }[]} links
  * @returns {string} the key of the text that describes the faults of a node
  */
 function faultText(links) {
   if (links.length === 0) return "misbehaving";
-  return links.some((l) => l.disconnected) ? "disconnected" : "delayed";
+  if (links.some((l) => l.disconnected)) return "disconnected";
+  return links.some((l) => l.cut) ? "cut" : "delayed";
 }
 
 const faults = ({ faults: f }) => f && t(faultText(f.links), { test: clean(f.test), time: duration(1000 * f.secondsLeft) });

@@ -1,9 +1,11 @@
 // The types of client.js and of the package posnet-client.
+import type { ChainEvent, EventFilter, EventPage, EventQuery } from "./events.js";
 import type {
   Balance, CommittedRecord, Delegations, History, NodeEvent, Participant, Proof, RecordState, Requests, Responses,
 } from "./messages.js";
 import type { ChainRecord, DoubleSign, Header, Key, Place, RecordBody, SignedStake, Validator } from "./protocol.js";
 
+export type * from "./events.js";
 export type * from "./messages.js";
 export * from "./protocol.js";
 
@@ -106,6 +108,10 @@ export class Network {
   delegations(account: string): Promise<Delegations>;
   /** Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. */
   follow(options?: FollowOptions): AsyncGenerator<CommittedRecord, void, undefined>;
+  /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */
+  events(query?: EventQuery): Promise<EventPage>;
+  /** Is like follow for events. Both methods throw RejectedError if the node is too old for them. */
+  followEvents(options?: FollowOptions & EventFilter): AsyncGenerator<ChainEvent, void, undefined>;
 
   /** Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect. */
   send(record: RecordBody, key?: Signer, options?: SendOptions): Promise<Outcome>;

@@ -1,22 +1,38 @@
-// The stream of committed records.
+// The streams of committed records and of events.
 /** @import * as api from "./client.js" */
 /** @import { Chain } from "./failover.js" */
 import { parseAccount } from "./accounts.js";
 import { Failover, abortable, backoff, hasStatus, isTemporary } from "./failover.js";
 
+/** @typedef {{ records: api.CommittedRecord, events: api.ChainEvent }} Items by topic */
+/** @typedef {{ height: number, more?: boolean } & { [T in keyof Items]?: Items[T][] }} Frame */
+
 /**
- * The number of blocks and records that wait for a slow reader, plus one block. A websocket cannot be paused, so
+ * The number of blocks and items that wait for a slow reader, plus one block. A websocket cannot be paused, so
  * the follower disconnects, and resumes when they have been read.
  */
 const maxBuffered = 2000;
 
 /**
- * Yields records until the signal aborts. It has its own connection, because a node allows one stream on each.
- * @param {Chain} chain
- * @param {api.FollowOptions} options
- * @param {AbortSignal} signal
+ * Throws an error again, with a clear message if the node does not know the operation events.
+ * @param {Error} error
+ * @returns {never}
  */
-export async function* followRecords(chain, { account, from, after, onheight }, signal) {
+export function explainOldNode(error) {
+  if (error.message.includes("There is no operation")) error.message = "the node is too old for events: upgrade it";
+  throw error;
+}
+
+/**
+ * Yields items until the signal aborts. It has its own connection, because a node allows one stream on each.
+ * @template {keyof Items} T
+ * @param {Chain} chain
+ * @param {T} topic
+ * @param {api.FollowOptions & api.EventFilter} options
+ * @param {AbortSignal} signal
+ * @returns {AsyncGenerator<Items[T], void, undefined>}
+ */
+export async function* followTopic(chain, topic, { account, validator, kinds, from, after, onheight }, signal) {
   if (after && (from !== undefined || ![after.height, after.index].every(Number.isInteger))) {
     throw new TypeError("after must have a height and an index, and excludes from");
   }
@@ -24,23 +40,30 @@ export async function* followRecords(chain, { account, from, after, onheight }, 
   const filter = {
     account: account === undefined ? undefined : parseAccount(account),
     from: after?.height ?? from ?? undefined, // null is what an empty storage returns
+    validator,
+    kinds,
   };
 
-  for await (const { height, records } of followBlocks(chain, filter, signal)) {
-    for (const record of records) {
+  for await (const frame of followBlocks(chain, topic, filter, signal)) {
+    for (const item of /** @type {Items[T][]} */ (frame[topic] ?? [])) {
       if (signal.aborted) return;
-      if (height !== after?.height || record.index > after.index) yield record;
+      if (item.height === after?.height && item.index <= after.index) continue;
+
+      after = { height: item.height, index: item.index }; // a new connection repeats an unfinished block
+      yield item;
     }
-    await onheight?.(height);
+    if (!frame.more) await onheight?.(frame.height);
   }
 }
 
 /**
  * @param {Chain} chain
- * @param {{ account?: string, from?: number }} filter
+ * @param {keyof Items} topic
+ * @param {api.EventFilter & { from?: number }} filter
  * @param {AbortSignal} signal
+ * @returns {AsyncGenerator<Frame>}
  */
-async function* followBlocks(chain, { account, from }, signal) {
+async function* followBlocks(chain, topic, { from, ...filter }, signal) {
   const failover = new Failover(chain);
   signal.addEventListener("abort", () => failover.close());
 
@@ -51,20 +74,21 @@ async function* followBlocks(chain, { account, from }, signal) {
       if (attempt > 0) await backoff(attempt, signal);
       client = await abortable(failover.client(), signal);
 
-      const blocks = bufferBlocks(client);
-      const { height } = await client.call("subscribe", { topics: ["records"], account, from });
+      const blocks = bufferBlocks(client, topic);
+      if (topic === "events") await client.call(topic, { limit: 1 }).catch(explainOldNode);
+      const { height } = await client.call("subscribe", { topics: [topic], ...filter, from });
       refusals = 0;
 
       if (from === undefined) {
         from = height + 1;
-        yield { height, records: [] };
+        yield { height };
       }
 
       for (let next = await blocks.read(); !next.done && !signal.aborted; next = await blocks.read()) {
         attempt = 0;
         if (next.value.height < from) continue;
 
-        from = next.value.height + 1;
+        from = next.value.height + (next.value.more ? 0 : 1);
         chain.height = Math.max(chain.height, next.value.height);
         yield next.value;
       }
@@ -80,18 +104,20 @@ async function* followBlocks(chain, { account, from }, signal) {
 
 /**
  * @param {api.Client} client
- * @returns {ReadableStreamDefaultReader<api.BlockRecords>}
+ * @param {keyof Items} topic
+ * @returns {ReadableStreamDefaultReader<Frame>}
  */
-function bufferBlocks(client) {
+function bufferBlocks(client, topic) {
   const stream = new ReadableStream({
     start(queue) {
       client.closed.then(() => queue.close());
       client.onevent = (event) => {
         if (event.topic === "records") queue.enqueue(event.records);
+        if (event.topic === "events") queue.enqueue(event.events);
         if (Number(queue.desiredSize) < 0) client.close();
       };
     },
-  }, { highWaterMark: maxBuffered, size: (block) => 1 + block.records.length });
+  }, { highWaterMark: maxBuffered, size: (block) => 1 + block[topic].length });
 
   return stream.getReader();
 }

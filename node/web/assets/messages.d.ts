@@ -1,4 +1,5 @@
 // The messages of the client API, which docs/api.md explains. Times in strings are RFC 3339; amounts are tokens.
+import type { BlockEvents, EventKind, EventPage, EventQuery } from "./events.js";
 import type { Certificate, ChainRecord, Header, MerklePath, SignedMessage, Validator } from "./protocol.js";
 
 export type Item = ChainRecord & { t: number; prev_hash: string | null; id?: string };
@@ -31,6 +32,7 @@ export interface Winner {
   hash: string;
   time: string;
   records: number;
+  commitTime?: string;
 }
 
 export type RecordState = { id: string; index: number; head: number } & (
@@ -330,6 +332,7 @@ export interface FaultOrder {
   equivocate?: boolean;
   withhold?: boolean;
   censor?: boolean;
+  cut?: string[];
 }
 
 export interface FaultEffect {
@@ -342,7 +345,7 @@ export interface FaultEffect {
 export interface FaultStatus {
   test: string;
   secondsLeft: number;
-  links: { validator: string; disconnected?: boolean; delay?: number; sent: number; received: number }[];
+  links: { validator: string; disconnected?: boolean; cut?: boolean; delay?: number; sent: number; received: number }[];
   equivocate?: FaultEffect;
   withhold?: FaultEffect;
   censor?: FaultEffect;
@@ -352,6 +355,7 @@ export type NodeEvent =
   | { topic: "blocks"; block: Block }
   | { topic: "winners"; winner: Winner }
   | { topic: "records"; records: BlockRecords }
+  | { topic: "events"; events: BlockEvents }
   | { topic: "pool"; pool: { records: number; bytes: number } };
 
 export type Topic = NodeEvent["topic"];
@@ -360,6 +364,7 @@ export interface Topics {
   topics: Topic[];
   height: number;
   networkId?: string;
+  index?: IndexStatus;
 }
 
 export interface BlockOptions {
@@ -378,6 +383,7 @@ export interface Requests {
   challenge: Record<string, never>;
   delegations: { account: string; minHeight?: number };
   draw: { height?: number; limit?: number };
+  events: EventQuery & { minHeight?: number };
   evidence: Record<string, never>;
   fairness: Record<string, never>;
   faults: FaultOrder;
@@ -394,7 +400,7 @@ export interface Requests {
   stakes: { from?: number; to?: number; limit?: number };
   staking: { minHeight?: number };
   status: Record<string, never>;
-  subscribe: { topics: Topic[]; from?: number; account?: string };
+  subscribe: { topics: Topic[]; from?: number; account?: string; validator?: string; kinds?: EventKind[] };
   unsubscribe: { topics: Topic[] };
   validators: { height?: number };
   winners: { height?: number; limit?: number; empty?: boolean; minHeight?: number };
@@ -408,6 +414,7 @@ export interface Responses {
   challenge: { network: string; challenge: string };
   delegations: Delegations;
   draw: Draw;
+  events: EventPage;
   evidence: { evidence: Evidence<Vote>[]; proposals?: Evidence<SignedMessage>[] };
   fairness: Fairness;
   faults: FaultStatus;

@@ -5,7 +5,7 @@ import { parseAccount, parseKey } from "./accounts.js";
 import { websocketURL } from "./address.js";
 import { ConnectionError } from "./client.js";
 import { Failover, abortable, backoff, isTemporary, maxDelay, messageOf } from "./failover.js";
-import { followRecords } from "./follower.js";
+import { explainOldNode, followTopic } from "./follower.js";
 import { GENESIS, isKeyed, recordId } from "./protocol.js";
 import { Submission } from "./submission.js";
 import { checkAmount, newTransfer } from "./transfers.js";
@@ -13,7 +13,7 @@ import { checkAmount, newTransfer } from "./transfers.js";
 /** Operations that must not be repeated, or that belong to one connection. */
 const writes = ["merge", "subscribe", "unsubscribe", "join", "leave", "faults"];
 const readsWithMinHeight = [
-  "balance", "block", "blocks", "delegations", "history", "proof", "record", "staking", "winners",
+  "balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking", "winners",
 ];
 const sendOptions = ["timeout", "signal", "onpending", "onprogress"];
 
@@ -71,7 +71,9 @@ export class Network {
 
     const { chain } = this.#failover;
     const all = { ...(readsWithMinHeight.includes(op) && { minHeight: chain.height }), ...args };
-    if ("account" in all) all.account = parseAccount(String(all.account)); // a key must not reach the node
+    if ("account" in all && all.account !== undefined) {
+      all.account = parseAccount(String(all.account)); // a key must not reach the node
+    }
 
     const rest = /** @type {api.Arguments<typeof op>} */ (/** @type {unknown} */ ([all]));
     const response = await this.#retry((client) => client.call(op, ...rest), options);
@@ -96,12 +98,32 @@ export class Network {
   }
 
   /** @param {api.FollowOptions} [options] */
-  async *follow(options = {}) {
-    checkOptions(options, ["account", "from", "after", "onheight", "signal"]);
+  follow(options = {}) {
+    return this.#follow("records", options, []);
+  }
+
+  /** @type {api.Network["events"]} */
+  events(query) {
+    return this.call("events", query).catch(explainOldNode);
+  }
+
+  /** @type {api.Network["followEvents"]} */
+  followEvents(options = {}) {
+    return this.#follow("events", options, ["validator", "kinds"]);
+  }
+
+  /**
+   * @template {"records" | "events"} T
+   * @param {T} topic
+   * @param {api.FollowOptions} options
+   * @param {string[]} filters
+   */
+  async *#follow(topic, options, filters) {
+    checkOptions(options, ["account", ...filters, "from", "after", "onheight", "signal"]);
 
     const { signal, end } = this.#begin({ signal: options.signal, timeout: Infinity });
     try {
-      yield* followRecords(this.#failover.chain, options, signal);
+      yield* followTopic(this.#failover.chain, topic, options, signal);
     } finally {
       end();
     }

@@ -37,3 +37,27 @@ test("invalid staking records move no token, and leave no gap", async (t) => {
   expect(await network.transfer(key, "dev1", 1), "committed");
   assert.equal(await tokens(network, key), 9);
 });
+
+test("the stream of events has those of the pages", async (t) => {
+  const network = open(t);
+  const filter = { account: "dev1", validator: "alice", kinds: ["deposit", "bond"] };
+  expect(await network.delegate("dev1", "alice", 70), "committed");
+
+  const followed = [];
+  for await (const event of network.followEvents({ ...filter, from: 1 })) {
+    if (followed.push(event) === 2) break;
+  }
+  assert.deepEqual(followed.map(({ kind, amount }) => [kind, amount]), [["deposit", 70], ["bond", 70]]);
+
+  const first = await network.events({ ...filter, limit: 1 });
+  const second = await network.events({ ...filter, cursor: first.next });
+  assert.deepEqual([...first.events, ...second.events], followed);
+  assert(first.index.complete);
+
+  for await (const event of network.followEvents({ ...filter, after: followed[0] })) {
+    assert.deepEqual(event, followed[1]);
+    break;
+  }
+  await assert.rejects(network.events({ kinds: ["reward"] }), { status: 400 });
+  await assert.rejects(network.follow({ kinds: ["ban"] }).next(), TypeError);
+});

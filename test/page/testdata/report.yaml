@@ -13,5 +13,6 @@ spec:
   load: {rate: 5}
   steps:
   - {name: "</title></svg><img src=x>", equivocate: [dave], for: 10s, always: "blocks >= 0 || '<img src=x>' == ''"}
-  - {name: halt, stop: [alice], until: blocks >= 3, for: 8s}
+  - {name: split, partition: [[carol]], for: 3s}
+  - {name: halt, stop: [alice], until: blocks >= 3, for: 11s}
   - {name: never, until: lag == 0}

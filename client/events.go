@@ -1,0 +1,94 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"strings"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// ErrNoEvents means that the node is of a release without events.
+var ErrNoEvents = errors.New("the node is too old to report events: upgrade it")
+
+// Events returns what blocks did to validators and delegations. A page can be shorter than its limit, and even
+// empty: continue until Next is empty. The Index of the response has the heights whose events the node has.
+// If the query names a height below them, the error has status 404, or 503 while the node derives them.
+func (c *Client) Events(ctx context.Context, q message.EventQuery) (out message.EventPage, err error) {
+	err = c.Do(ctx, message.OpEvents, struct {
+		message.EventQuery
+		minHeightArgs
+	}{q, c.minHeightArgs()}, &out)
+
+	// All releases begin the error in this way. Missing events have the same status.
+	if statusOf(err) == message.StatusNotFound && strings.Contains(err.Error(), "There is no operation") {
+		return out, tooOldError{err}
+	}
+
+	c.observeHeight(out.Index.Head)
+	return out, err
+}
+
+// tooOldError is ErrNoEvents with the response of the node, whose list of operations is of no use to the user.
+type tooOldError struct{ response error }
+
+func (e tooOldError) Error() string { return ErrNoEvents.Error() }
+
+func (e tooOldError) Unwrap() []error { return []error{ErrNoEvents, e.response} }
+
+// Events is Client.Events on any node.
+func (n *Network) Events(ctx context.Context, q message.EventQuery) (message.EventPage, error) {
+	return readValue(ctx, n, func(c *Client, ctx context.Context) (message.EventPage, error) {
+		return c.Events(ctx, q)
+	})
+}
+
+// FollowEventsOptions select events. To resume after an event e, set From to e.Height and Index to e.Index+1.
+type FollowEventsOptions struct {
+	message.EventFilter
+	From  uint64 // the first height; default: 1
+	Index uint32 // the first position in the block From
+
+	// OnHeight, if set, is called when the loop has processed all events up to a height, also if none matched.
+	// An error ends the sequence.
+	OnHeight func(height uint64) error
+}
+
+// FollowEvents is like Follow for events. The sequence also ends with ErrNoEvents if all responding nodes are too old.
+func (n *Network) FollowEvents(ctx context.Context, o FollowEventsOptions) iter.Seq2[message.ChainEvent, error] {
+	return func(yield func(message.ChainEvent, error) bool) {
+		f := follower[message.ChainEvent, *message.BlockEvents]{
+			network: n, topic: eventsTopic(o.EventFilter), yield: yield,
+			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight,
+		}
+		f.follow(ctx)
+	}
+}
+
+// eventsTopic is the topic events with a filter.
+type eventsTopic message.EventFilter
+
+func (t eventsTopic) Subscribe(ctx context.Context, c *Client, from uint64, frames chan *message.BlockEvents) error {
+	c.eventStream.Store(&frames)
+
+	err := c.Do(ctx, message.OpSubscribe, struct {
+		Topics []message.Topic `json:"topics"`
+		From   uint64          `json:"from"`
+		message.EventFilter
+	}{[]message.Topic{message.TopicEvents}, from, message.EventFilter(t)}, nil)
+
+	if statusOf(err) == message.StatusBadRequest {
+		if _, probeErr := c.Events(ctx, message.EventQuery{Limit: 1}); errors.Is(probeErr, ErrNoEvents) {
+			return fmt.Errorf("cannot follow events: %w", probeErr)
+		}
+	}
+	return err
+}
+
+func (eventsTopic) Unpack(frame *message.BlockEvents) (height uint64, events []message.ChainEvent, more bool) {
+	return frame.Height, frame.Events, frame.More
+}
+
+func (eventsTopic) IndexOf(e message.ChainEvent) uint32 { return e.Index }

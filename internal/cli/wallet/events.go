@@ -1,0 +1,235 @@
+package wallet
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// eventsCommand has the flags of the command events.
+type eventsCommand struct {
+	node    endpoint.Endpoint
+	format  output.Format
+	query   message.EventQuery
+	account string
+	kinds   []string
+	follow  bool
+}
+
+// NewEvents returns the command events.
+func NewEvents(node endpoint.Endpoint) *cobra.Command {
+	e := &eventsCommand{node: node}
+	cmd := &cobra.Command{
+		Use:   "events",
+		Short: "Print what blocks did to validators and delegations",
+		Long: `Print the events of the chain, oldest first: deposits, payouts, changes of the validators and
+their weights, and penalties. Block rewards have no events.
+
+With --account, a slash is listed if it has cost the account tokens, and shows that loss.
+Standard error says if there are more events, or if the node lacks some.
+
+--follow prints the events so far, and then each new one until Ctrl-C. It reconnects without
+a gap. With -o json it prints one event per line.`,
+		Example: `  posnet events --kind slash,jail,ban
+  posnet events --account dev0 --follow -o json`,
+		Args: usage.Args(""),
+		RunE: e.run,
+	}
+
+	node.AddFlags(cmd)
+	e.format.AddFlag(cmd)
+
+	flags := cmd.Flags()
+	flags.StringVar(&e.account, "account", "", "only the events of this account, such as dev0")
+	flags.StringVar(&e.query.Validator, "validator", "", "only the events of the validator with this name or key")
+	flags.StringSliceVar(&e.kinds, "kind", nil, "only the events of these kinds: "+strings.Join(kindNames(), ", "))
+	flags.Uint64Var(&e.query.From, "from", 0, "first height; by default, where the events of the node begin")
+	flags.Uint64Var(&e.query.To, "to", 0, "last height; by default, the newest block")
+	flags.BoolVar(&e.query.Newest, "newest", false, "print the newest event first")
+	flags.IntVar(&e.query.Limit, "limit", message.MaxEvents, "maximum number of events")
+	flags.StringVar(&e.query.Cursor, "cursor", "", "continue after an earlier result, which names this value")
+	flags.BoolVarP(&e.follow, "follow", "f", false, "wait for new events")
+
+	usage.CompleteFlag(cmd, "account", CompleteKeys)
+	usage.CompleteFlag(cmd, "kind", cobra.FixedCompletions(kindNames(), cobra.ShellCompDirectiveNoFileComp))
+
+	return cmd
+}
+
+func kindNames() (names []string) {
+	for _, kind := range message.EventKinds() {
+		names = append(names, string(kind))
+	}
+
+	return names
+}
+
+// readFlags completes the query.
+func (e *eventsCommand) readFlags(cmd *cobra.Command) (err error) {
+	q := &e.query
+	q.Cursor = usage.Clean(q.Cursor)
+	q.Validator = cleanName(q.Validator)
+
+	for _, kind := range e.kinds {
+		if !slices.Contains(kindNames(), kind) {
+			return usage.Errorf("--kind %.40q is invalid: must be one of %s", kind, strings.Join(kindNames(), ", "))
+		}
+		q.Kinds = append(q.Kinds, message.EventKind(kind))
+	}
+
+	switch {
+	case q.Limit < 1 || q.Limit > message.MaxEvents:
+		return usage.Errorf("--limit %d is invalid: must be 1 to %d; --cursor continues", q.Limit, message.MaxEvents)
+	case q.To > 0 && q.To < q.From:
+		return usage.Errorf("--to %d is invalid: must be at least --from %d", q.To, q.From)
+	case e.follow && slices.ContainsFunc([]string{"to", "newest", "limit", "cursor"}, cmd.Flags().Changed):
+		return usage.Errorf("--follow cannot be combined with --to, --newest, --limit or --cursor")
+	case e.follow && e.format == "yaml":
+		return usage.Errorf("--follow cannot print yaml: use -o json")
+	}
+
+	if cmd.Flags().Changed("account") {
+		q.Account, err = findAccount(e.account)
+	}
+	return err
+}
+
+func (e *eventsCommand) run(cmd *cobra.Command, _ []string) error {
+	if err := e.readFlags(cmd); err != nil {
+		return err
+	}
+
+	c, err := endpoint.Connect(cmd.Context(), e.node)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
+
+	page, err := fetchEvents(ctx, c, e.query)
+	if errors.Is(err, client.ErrNoEvents) {
+		return fmt.Errorf("node %s of version %s has no events: upgrade it", c.Node.Name, c.Node.Version)
+	}
+	if err != nil {
+		return err
+	}
+
+	names := knownNames(ctx, c)
+	if e.follow {
+		return e.printAndFollow(cmd, c, names, page)
+	}
+
+	err = e.format.Print(cmd, page, names.formatEvents(page.Events, time.Now()))
+	if page.Next != "" {
+		printNote(cmd, "for more events, add --cursor="+output.ShellWords(page.Next))
+	}
+	printNote(cmd, e.coverageNote(page.Index))
+
+	return err
+}
+
+// coverageNote is empty with --from, because the node then has all heights of the query.
+func (e *eventsCommand) coverageNote(status message.IndexStatus) string {
+	if e.query.From > 0 {
+		return ""
+	}
+	return missingEventsNote(status)
+}
+
+// printAndFollow prints the first page, and all events after it.
+func (e *eventsCommand) printAndFollow(
+	cmd *cobra.Command, c *endpoint.Connection, names accountNames, page message.EventPage,
+) error {
+	printNote(cmd, e.coverageNote(page.Index))
+
+	for _, event := range page.Events {
+		if err := e.printLine(cmd, names, event); err != nil {
+			return err
+		}
+	}
+
+	next := client.FollowEventsOptions{EventFilter: e.query.EventFilter, From: max(e.query.From, page.Index.Head+1)}
+	if page.Next != "" { // the page is full
+		last := page.Events[len(page.Events)-1]
+		next.From = last.Height
+		next.Index = last.Index + 1
+	}
+
+	network, err := c.OpenNetwork(cmd.Context(), endpoint.RequestTimeout)
+	if err != nil {
+		return err
+	}
+	defer network.Close()
+
+	for event, err := range network.FollowEvents(cmd.Context(), next) {
+		if err == nil {
+			err = e.printLine(cmd, names, event)
+		}
+		if err != nil && cmd.Context().Err() == nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+func (e *eventsCommand) printLine(cmd *cobra.Command, names accountNames, event message.ChainEvent) error {
+	if e.format == "" {
+		return e.format.Print(cmd, nil, names.formatEventLine(event))
+	}
+
+	return json.NewEncoder(output.TerminalWriter(cmd.OutOrStdout())).Encode(event)
+}
+
+// fetchEvents joins short pages until it has q.Limit events, or all of them.
+func fetchEvents(ctx context.Context, c *endpoint.Connection, q message.EventQuery) (message.EventPage, error) {
+	events := []message.ChainEvent{}
+	for {
+		page, err := c.Events(ctx, q)
+		if err != nil {
+			return page, err
+		}
+
+		events = append(events, page.Events...)
+		q.Limit -= len(page.Events)
+		q.Cursor = page.Next
+
+		if q.Limit <= 0 || q.Cursor == "" {
+			page.Events = events
+			return page, nil
+		}
+	}
+}
+
+// missingEventsNote says where the events of a node begin, unless they begin with the chain.
+func missingEventsNote(status message.IndexStatus) string {
+	switch {
+	case status.Building:
+		return fmt.Sprintf("the node is still deriving the events below block %d: try again for older ones", status.From)
+	case !status.Complete:
+		return fmt.Sprintf("the events of this node begin with block %d: it lacks older ones", status.From)
+	}
+
+	return ""
+}
+
+// printNote prints a line to standard error, unless it is empty.
+func printNote(cmd *cobra.Command, note string) {
+	if note != "" {
+		fmt.Fprintln(output.Escaping(cmd.ErrOrStderr()), note)
+	}
+}
