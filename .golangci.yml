@@ -32,6 +32,7 @@ linters:
             - "${base-path}/internal/converge/*.go"
             - "${base-path}/internal/stakeplan/**"
             - "${base-path}/internal/staking/**"
+            - "${base-path}/internal/testfault/**"
             - "${base-path}/node/lottery/**"
             - "${base-path}/node/consensus/**"
             - "${base-path}/node/ledger/**"
@@ -178,6 +179,7 @@ linters:
             - github.com/posnet/posnet/internal/staking
             - github.com/posnet/posnet/node/internal/blockstats
             - github.com/posnet/posnet/node/internal/equivocation
+            - github.com/posnet/posnet/node/internal/eventlog
             - github.com/posnet/posnet/node/ledger
             - github.com/posnet/posnet/node/lottery
             - github.com/posnet/posnet/node/rpc/message
@@ -185,6 +187,21 @@ linters:
             - github.com/posnet/posnet/node/validation
           deny:
             - {pkg: github.com/posnet/posnet, desc: "the chain does not depend on the source and the readers of its blocks"}
+        eventlog:
+          list-mode: lax
+          files: ["${base-path}/node/internal/eventlog/**", "!$test"]
+          allow:
+            - github.com/posnet/posnet/internal/staking
+            - github.com/posnet/posnet/node/blockmeta
+            - github.com/posnet/posnet/node/errdefs
+            - github.com/posnet/posnet/node/genesis
+            - github.com/posnet/posnet/node/ledger
+            - github.com/posnet/posnet/node/rpc/message
+            - github.com/posnet/posnet/node/store
+            - github.com/posnet/posnet/node/types
+            - github.com/posnet/posnet/node/validation
+          deny:
+            - {pkg: github.com/posnet/posnet, desc: "the events need only the store and the rules, so that the simulator has them"}
         records:
           list-mode: lax
           files: ["${base-path}/node/admission/**", "${base-path}/node/recordfetch/**", "${base-path}/node/guests/**", "!$test"]
@@ -293,6 +310,7 @@ linters:
             - github.com/posnet/posnet/controllers/conditions
             - github.com/posnet/posnet/controllers/testrun
             - github.com/posnet/posnet/controllers/topology
+            - github.com/posnet/posnet/internal/printable
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
           deny:

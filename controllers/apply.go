@@ -103,6 +103,7 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 	}
 	if live := s.cluster.StatefulSets[v.Name]; live != nil {
 		resources.KeepRole(v.StatefulSet, live)
+		resources.KeepOverrides(v.StatefulSet, live)
 	}
 	r.applyObject(ctx, s, v.StatefulSet)
 	if pod := s.cluster.Pods[v.Name]; pod != nil && pod.DeletionTimestamp.IsZero() {

@@ -7,8 +7,8 @@ import (
 
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
@@ -80,7 +80,7 @@ func (r *Reconciler) build(s *observedState, budget rollout.Budget, removed []st
 
 	objects, err := resources.New(resources.Input{
 		Network: s.network, HasBlocks: s.keys.HasBlocks, Topology: t, Genesis: s.keys.Genesis, Keys: s.keys.Keys,
-		Authority: s.keys.Authority, Image: r.image, AssignedUser: r.assignedUser,
+		Authority: s.keys.Authority, Image: s.defaultImage(r.image), AssignedUser: r.assignedUser,
 		Budget: budget, FullNodeReady: slices.ContainsFunc(budget.FullNodes, s.isReadyFullNode),
 	})
 	if !s.recordError(err) {
@@ -148,39 +148,27 @@ func planTopology(s *observedState, removed []string) (*topology.Topology, error
 	return topology.New(topology.Input{
 		Name: s.network.Name, Spec: &s.network.Spec, Keys: s.keys.PublicKeys,
 		HostConfigs: resources.HostConfigs(s.network, s.keys.PublicKeys),
-		Authority:   g.Authority, Time: g.Time, Nonce: g.Nonce, Leaving: leaving, Existing: g,
+		Authority:   g.Authority, Time: g.Time, Nonce: g.Nonce, Existing: g,
+		Leaving: leaving, LeavingOverrides: s.leavingOverrides(),
 	})
+}
+
+// leavingOverrides returns the settings that validators had before their removal from the spec. One whose pod fails
+// gets those of the network instead, because no edit could correct its own.
+func (s *observedState) leavingOverrides() map[string]v1alpha1.Validator {
+	overrides := map[string]v1alpha1.Validator{}
+	for _, name := range s.keys.Leaving {
+		isFailing := s.podIssues[name].Message != "" && !s.awaitsScheduler(name)
+		if set := s.cluster.StatefulSets[name]; set != nil && !isFailing {
+			overrides[name] = resources.ReadOverrides(set)
+		}
+	}
+
+	return overrides
 }
 
 // isReadyFullNode reports whether a Service that selects full nodes forwards to the pod of a node.
 func (s *observedState) isReadyFullNode(name string) bool {
 	pod := s.cluster.Pods[name]
 	return isPodReady(pod) && pod.DeletionTimestamp.IsZero() && pod.Labels[resources.LabelRole] == resources.RoleFullNode
-}
-
-// limitUpgrades delays a restart that is caused by a new operator release while too many other networks restart
-// validators for it. It returns what the restart waits for. One that is caused by a change of the spec is not delayed.
-func (r *Reconciler) limitUpgrades(s *observedState, h *networkHistory) string {
-	if h.initialGeneration != s.network.Generation {
-		return ""
-	}
-
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.upgrades.Allow(client.ObjectKeyFromObject(s.network).String(), r.clock.Now()) {
-		return ""
-	}
-
-	return "waiting for other networks, which restart validators for the new operator release"
-}
-
-// endUpgrade gives the next network its turn, once the new nodes have shown that they work.
-func (r *Reconciler) endUpgrade(s *observedState, d *desiredState) {
-	if d.actions.IsRollingOut || !s.network.Spec.Hibernate && len(s.offlineValidators(d)) > 0 {
-		return
-	}
-
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.upgrades.Done(client.ObjectKeyFromObject(s.network).String())
 }

@@ -37,6 +37,7 @@ const (
 	eventBanned         = "Banned"
 
 	eventMaintenanceEnding = "MaintenanceEnding"
+	eventUpgradePostponed  = "UpgradePostponed"
 )
 
 // recordEvent records and logs an Event. An Event about a validator has its StatefulSet as the

@@ -312,6 +312,7 @@ func TestLostKeyProtectsItsPod(t *testing.T) {
 	}
 
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True RolloutBlocked: alice is not restarted")
 	backup.ResourceVersion, backup.UID = "", ""
 	r.create(backup)
 	r.awaitEvent("alpha", "Normal ChainPaused: restarting alice, which the quorum needs")

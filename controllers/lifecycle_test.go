@@ -51,6 +51,8 @@ const (
 	// activeBuilder builds blocks continuously, idleBuilder none.
 	activeBuilder = "  builder: {when: \"idle >= duration('300ms')\", interval: 100ms}\n  consensus: {minBlockInterval: 0s, proposeTimeout: 500ms}\n"
 	idleBuilder   = "  builder: {when: \"false\"}\n"
+	// waitingBuilder builds none either, but could, so that a PosTest passes.
+	waitingBuilder = "  builder: {when: \"pool.size >= 1000\"}\n"
 	// quietBuilder builds a first block, and then only those for records. A stake change needs two further ones.
 	quietBuilder = "  builder: {when: \"height <= 1 || pool.size >= 1\", interval: 100ms}\n" +
 		"  consensus: {minBlockInterval: 0s, proposeTimeout: 500ms}\n"

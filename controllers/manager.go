@@ -108,7 +108,7 @@ func NewScheme() *runtime.Scheme {
 func NewManager(cluster *rest.Config, o Options) (manager.Manager, error) {
 	cluster = rest.CopyConfig(cluster)
 	cluster.QPS, cluster.Burst = apiQPS, apiBurst
-	grace := shutdownTimeout
+	grace := cmp.Or(o.timing.ShutdownTimeout, shutdownTimeout)
 	mo := ctrl.Options{
 		Scheme: NewScheme(), Logger: o.Logger, Cache: cacheOptions(o.WatchNamespaces),
 		Client:                 client.Options{Cache: &client.CacheOptions{Unstructured: true}}, // see package stored

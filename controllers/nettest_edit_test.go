@@ -74,7 +74,9 @@ func TestEditsWithoutEffect(t *testing.T) {
 
 	r.requests.setFailure(nil)
 	r.createTest("blocked", newImage)
-	r.awaitTest("blocked", "it runs", hasStarted("one"))
+	r.awaitTest("blocked", "the edit is applied", func(s *v1alpha1.PosTestStatus) bool {
+		return len(s.Steps) > 0 && s.Steps[0].Generation > 0
+	})
 	r.passTestTime("blocked", 2*time.Second)
 	r.awaitVerdict("blocked", v1alpha1.VerdictFailed, "allowQuorumLoss")
 }

@@ -37,7 +37,7 @@ func TestQueueOfTests(t *testing.T) {
 		return 0
 	})
 	r.createTest("unwritable", shortTest)
-	r.apply("alpha", singleValidator+idleBuilder)
+	r.apply("alpha", singleValidator+waitingBuilder)
 
 	var previousEnd time.Time
 	for _, name := range names {
@@ -53,10 +53,11 @@ func TestQueueOfTests(t *testing.T) {
 func TestTestsWithoutPolls(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", singleValidator+idleBuilder)
+	r.apply("alpha", singleValidator+waitingBuilder)
 	r.awaitReady("alpha")
 
 	r.apply("beta", singleValidator+"  builder: {when: \"pool.sise > 1\"}\n")
+	r.await("beta", "the operator has seen it", isObserved)
 	r.createTest("invalid", "  network: beta\n  steps: [{name: one}]\n")
 	r.awaitTest("invalid", "it waits", func(s *v1alpha1.PosTestStatus) bool { return s.StartTime != nil })
 	r.ageTest("invalid", "startTime")

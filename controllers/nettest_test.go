@@ -107,6 +107,8 @@ func TestNetworkTest(t *testing.T) {
 		return c != nil && c.Reason == "Waiting" && c.Message == "network alpha does not exist"
 	})
 	r.apply("alpha", fourValidators+activeBuilder)
+	r.awaitReady("alpha") // on a busy host, all up to the second step takes longer than one wait may
+	r.awaitTest("all", "step warm up has started", hasStarted("warm up"))
 	for _, step := range []string{"cut off", "stop", "edit"} {
 		r.awaitTest("all", "step "+step+" has started", hasStarted(step))
 		if pods := r.pods("alpha"); step == "stop" && pods["dave"] != nil && pods["dave"].DeletionTimestamp.IsZero() {

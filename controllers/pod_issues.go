@@ -155,7 +155,9 @@ func statusIssue(p *corev1.Pod, now time.Time) *conditions.Issue {
 		case "CrashLoopBackOff":
 			return newCrashLoopIssue(p, c)
 		case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "ImageInspectError", "RegistryUnavailable":
-			return newIssue(conditions.ReasonImageUnavailable, "pod %s cannot pull image %s (%s): %s. Correct spec.image or spec.template.imagePullSecrets", p.Name, c.Image, reason, message)
+			return newIssue(conditions.ReasonImageUnavailable, "pod %s cannot pull image %s (%s): %s. "+
+				"Correct image or template.imagePullSecrets of the network or the validator",
+				p.Name, c.Image, reason, message)
 		default:
 			return newIssue(conditions.ReasonCannotStart, "pod %s cannot start (%s): %s", p.Name, reason, message)
 		}
@@ -188,7 +190,7 @@ func version2Issue(p *corev1.Pod, image string) *conditions.Issue {
 
 	return newIssue(conditions.ReasonUnsupportedProtocol,
 		"pod %s cannot run network %s, because image %s is too old for protocol version 3. "+
-			"Remove spec.image, or set it to a newer release. "+
+			"Remove it from the manifest, or set a newer release. "+
 			"This image needs a new chain with spec.protocolVersion: 2. "+
 			"To start one, which loses all blocks, delete the network, run \"%s\", and create it again with that field",
 		p.Name, network, image, deleteRetainedCommand(p.Namespace, network))
@@ -205,7 +207,7 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 	if olderThanGenesis.MatchString(cause) {
 		return newIssue(conditions.ReasonUnsupportedProtocol,
 			"pod %s cannot run network %s, because image %s is too old: %s. "+
-				"Remove spec.image, or set it to a newer release. "+
+				"Remove it from the manifest, or set a newer release. "+
 				"ledger.maxDataBytes and staking need protocol version 2 or later",
 			p.Name, p.Labels[resources.LabelNetwork], c.Image, cause)
 	}

@@ -53,7 +53,8 @@ type networkHistory struct {
 	// initialGeneration is the generation that was rolled out when this process started; 0: none.
 	// If its pods change, the cause is a new operator release.
 	initialGeneration int64
-	isChainEmpty      bool // the chain is known to have no block, so that its data may be deleted
+	postponingTest    apitypes.UID // the last test for which an Event has reported that an upgrade waits
+	isChainEmpty      bool         // the chain is known to have no block, so that its data may be deleted
 	started           startedValidators
 	loop              converge.Memory
 	budget            rollout.Budget // of the last step of the loop
@@ -101,6 +102,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		s.retryError = errors.Join(s.retryError, r.tests.Apply(ctx, tested), r.tests.Update(ctx, tested, &h.tests))
 		return r.updateStatus(ctx, s, d, h)
 	}
+	r.reportPostponedUpgrade(ctx, s, h)
 	d := r.plan(s, h)
 	for _, w := range d.actions.Warnings {
 		r.recordEvent(ctx, n, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)

@@ -156,7 +156,7 @@ func TestRolloutWithMissingImage(t *testing.T) {
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Image = upgradedImage })
 	r.await("alpha", "the rollout stops", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionProgressing, "False RolloutBlocked: pod alpha-dave-0 cannot pull image "+upgradedImage) &&
-			hasCondition(n, v1alpha1.ConditionDegraded, "True ImageUnavailable: Correct spec.image")
+			hasCondition(n, v1alpha1.ConditionDegraded, "True ImageUnavailable: Correct image")
 	})
 	r.awaitEvent("alpha", "Warning RolloutBlocked: dave does not start with the new template")
 	height := r.get("alpha").Status.Height

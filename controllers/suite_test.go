@@ -39,7 +39,9 @@ import (
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
-	if err := flag.Set("test.parallel", "8"); err != nil { // they wait half of the time, and more would only compete for two cores
+	// The tests wait half of the time. But their nodes make blocks in real time: next to other packages, those of
+	// more tests leave no processor time for the operators.
+	if err := flag.Set("test.parallel", "4"); err != nil {
 		panic(err)
 	}
 	os.Exit(testkube.Main(m))
@@ -115,7 +117,7 @@ func (r *testEnv) startWithOwnTiming(o controllers.Options) (*requestRecorder, f
 	config := rest.CopyConfig(r.config)
 	requests := &requestRecorder{}
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { requests.next = next; return requests })
-	o.Image, o.WatchNamespaces = image, []string{r.namespace}
+	o.Image, o.WatchNamespaces = cmp.Or(o.Image, image), []string{r.namespace}
 	o.MetricsAddress, o.ProbeAddress = cmp.Or(o.MetricsAddress, "0"), cmp.Or(o.ProbeAddress, "0")
 	o.Logger = funcr.New(r.log, funcr.Options{})
 	if o.PodAddress == nil {
@@ -214,7 +216,12 @@ func (r *requestRecorder) RoundTrip(q *http.Request) (*http.Response, error) {
 			return errorResponse(q, status), nil
 		}
 	}
-	return r.next.RoundTrip(q)
+
+	response, err := r.next.RoundTrip(q)
+	if err == nil {
+		delayWatch(q, response)
+	}
+	return response, err
 }
 
 func errorResponse(q *http.Request, status int) *http.Response {

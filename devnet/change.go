@@ -200,6 +200,9 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 		n.progress = "applying the manifest"
 	}
 	n.mu.Unlock()
+
+	n.noticeUnusedPrograms()
+
 	return n.runAll(isFirstStart)
 }
 

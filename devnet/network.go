@@ -33,6 +33,7 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/nodeprogram"
 )
 
 // Options configure a network.
@@ -45,6 +46,10 @@ type Options struct {
 	Ports     Ports
 	LogLevel  slog.Level
 	Warn      func(logs.Warning) // receives warnings of the validators and of devnet; must not block; nil: not needed
+
+	// Programs are the paths of other builds of cmd/node, by the name of the validator that runs them. That
+	// validator may join later. Each start runs the file as it is then.
+	Programs map[string]string
 }
 
 // Network is a running network. Its methods are safe for concurrent use.
@@ -85,6 +90,12 @@ func Start(o Options) (*Network, error) {
 	if err := plan.CheckSpec(o.Source, &o.Manifest.Spec, acceptedSpec(o)); err != nil {
 		return nil, err
 	}
+
+	var err error
+	if o.Programs, err = nodeprogram.Resolve(o.Programs); err != nil {
+		return nil, err
+	}
+
 	dir, err := state.Open(o.Dir, o.Manifest.Name)
 	if err != nil {
 		return nil, err
@@ -161,6 +172,19 @@ func (n *Network) Processes() map[string]testrun.Process {
 	}
 
 	return processes
+}
+
+// Transitions returns the newest exits and starts of each validator, the oldest first. The lists must not be modified.
+func (n *Network) Transitions() map[string][]testrun.Transition {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	transitions := map[string][]testrun.Transition{}
+	for _, v := range n.validators {
+		transitions[v.node.Name] = v.transitions
+	}
+
+	return transitions
 }
 
 // Close stops all validators and unlocks the directory. Further calls return the same result.

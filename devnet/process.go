@@ -43,6 +43,8 @@ type validatorProcess struct {
 	starts  int             // on purpose, not after an exit
 	history testrun.Process // guarded by Network.mu
 
+	transitions []testrun.Transition // guarded by Network.mu
+
 	cancel context.CancelCauseFunc
 	done   chan error // receives the result of supervise; nil: the validator does not run
 }
@@ -52,7 +54,7 @@ func (n *Network) newValidator(planned topology.Node) (*validatorProcess, error)
 	if err != nil {
 		return nil, err
 	}
-	v := &validatorProcess{log: log}
+	v := &validatorProcess{log: log, node: watch.Node{Program: n.options.Programs[planned.Name]}}
 	v.setPlan(planned, n.lanIP)
 	return v, nil
 }
@@ -63,7 +65,7 @@ func (v *validatorProcess) setPlan(planned topology.Node, lanIP string) {
 	v.node = watch.Node{
 		Target: nodemonitor.Target{Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Address: replaceWildcard(listen.API, loopback)},
 		API:    replaceWildcard(listen.API, lanIP), Console: replaceWildcard(listen.Console, lanIP), Metrics: listen.Metrics,
-		PID: v.node.PID, Stopped: v.node.Stopped,
+		Program: v.node.Program, PID: v.node.PID, Stopped: v.node.Stopped,
 	}
 }
 
@@ -113,10 +115,9 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 	name := v.config.Name
 	for delay := minRestartDelay; ; delay = min(2*delay, maxRestartDelay) {
 		started := time.Now()
-		stderr := logs.NewStderrWriter(v.log, name, n.options.Warn)
-		err := validator.Run(ctx, n.dir.NodeDir(name), stderr, func(pid int) { n.setPID(v, pid) })
-		n.setPID(v, 0)
-		if err != nil {
+		err := n.runProcess(ctx, v, name)
+		isStartError := isFirstStart && errors.As(err, new(validator.StartError))
+		if err != nil && !isStartError {
 			n.recordCrash(v, err)
 		}
 
@@ -133,7 +134,7 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 		if time.Since(started) >= backoffResetAfter {
 			delay = minRestartDelay
 		}
-		if isFirstStart && errors.As(err, new(validator.StartError)) {
+		if isStartError {
 			select {
 			case n.startErrors <- fmt.Errorf("validator %s: %w", name, err):
 			default: // the first error is enough
@@ -149,6 +150,23 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 			n.setExitError(v, nil)
 		}
 	}
+}
+
+// runProcess runs one process of a validator until it exits.
+func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name string) error {
+	stderr := logs.NewStderrWriter(v.log, name, n.options.Warn)
+	onStart := func(pid int) { n.setPID(v, pid) }
+	defer n.setPID(v, 0)
+
+	path := n.options.Programs[name]
+	if path == "" {
+		return validator.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
+	}
+
+	hasResponded, stopProbe := n.startProbe(ctx, v)
+	defer stopProbe()
+
+	return validator.Program{Path: path, HasResponded: hasResponded}.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
 }
 
 // halt stops the process and waits until it has exited. The cause validator.ErrKill kills it.
@@ -209,6 +227,10 @@ func (n *Network) closeAll(validators []*validatorProcess) error {
 func (n *Network) setPID(v *validatorProcess, pid int) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
+	if pid != v.node.PID {
+		v.transitions = plan.AddTransition(v.transitions, testrun.Transition{Time: time.Now(), IsStart: pid != 0})
+	}
 	v.node.PID = pid
 }
 

@@ -55,7 +55,8 @@ func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Dura
 		case <-ctx.Done():
 			return errClosed
 		case <-deadline:
-			return fmt.Errorf("%s is not ready after %v: %w: see posnet logs", cmp.Or(name, n.Name()), timeout, reason)
+			return fmt.Errorf("%s is not ready after %v: %w%s: see posnet logs",
+				cmp.Or(name, n.Name()), timeout, reason, n.programNote())
 		case <-time.After(startPollInterval(len(targets.Nodes))):
 		}
 	}

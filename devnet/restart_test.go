@@ -88,4 +88,9 @@ func TestKilledValidatorRestarts(t *testing.T) {
 	if !f.hasWarning("d: the validator exited: signal: killed; it restarts in 1s") {
 		t.Errorf("warnings %q do not report the exit", f.warnings)
 	}
+
+	list := f.Transitions()["d"]
+	if len(list) != 3 || list[1].IsStart || !list[2].IsStart || list[2].Time.Sub(list[1].Time) < minRestartDelay {
+		t.Errorf("the transitions are %+v, want a start, an exit and a start after the delay", list)
+	}
 }

@@ -36,7 +36,7 @@ func builtinManifest() (*v1alpha1.PosNetwork, error) {
 // its last run, because that of this release can have another genesis.
 func devManifest(dir string, reset bool) (*v1alpha1.PosNetwork, error) {
 	builtin, err := builtinManifest()
-	if err != nil || reset {
+	if err != nil || reset || isMissing(filepath.Join(dir, builtin.Name)) {
 		return builtin, err
 	}
 

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/devnet/screen"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/nodeprogram"
 )
 
 // RunOptions configure a run.
@@ -84,6 +85,9 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 
 	m := &networkMonitor{options: o, network: network, watcher: watcher, warnings: warnings}
 	lines := screen.NewLineWriter(network.Dir(), o.Out, o.Err)
+	if !o.Screen {
+		network.showPrograms(lines)
+	}
 	used := make(chan error, 1)
 	go func() { used <- controls.use(cancel) }()
 
@@ -134,7 +138,8 @@ func (o *RunOptions) startOptions() (start Options, err error) {
 	}
 	start.Manifest = o.withAllowedHosts(start.Manifest)
 
-	return start, nil
+	m := start.Manifest
+	return start, nodeprogram.CheckNames(start.Programs, m.Name, topology.ValidatorNames(&m.Spec))
 }
 
 func (o *RunOptions) withAllowedHosts(m *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
@@ -262,5 +267,6 @@ func (m *networkMonitor) timeoutError() error {
 			reason += ": " + ready.Message
 		}
 	}
-	return fmt.Errorf("timeout of %v for height %d: %s", m.options.Timeout, m.options.UntilHeight, reason)
+	return fmt.Errorf("timeout of %v for height %d: %s%s",
+		m.options.Timeout, m.options.UntilHeight, reason, m.network.programNote())
 }

@@ -143,6 +143,10 @@ type ValidatorStatus struct {
 	// +optional
 	Online bool `json:"online"`
 
+	// version of the node's program, as the node last reported it.
+	// +optional
+	Version string `json:"version,omitempty"`
+
 	// voting is true if the node has caught up and signs votes. A node with a new volume responds before it votes.
 	// +optional
 	Voting bool `json:"voting,omitempty"`

@@ -115,11 +115,16 @@ type PosNetworkSpec struct {
 	// +kubebuilder:default={}
 	Storage Storage `json:"storage,omitzero"`
 
-	// image of the nodes. The default is the image of the operator.
+	// image of the nodes. The default is the image of the operator. It has no effect on a laptop.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	Image string `json:"image,omitempty"`
+
+	// logLevel of the nodes. The default is info.
+	// +optional
+	// +kubebuilder:validation:Enum=debug;info;warn;error
+	LogLevel string `json:"logLevel,omitempty"`
 
 	// protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3
 	// with staking, 2 with ledger.maxDataBytes, and else 1. An existing network keeps its version, and
@@ -145,7 +150,7 @@ type PosNetworkSpec struct {
 	// +kubebuilder:default=false
 	Paused bool `json:"paused,omitempty"`
 
-	// template sets fields of the validators' pods.
+	// template sets fields of the validators' pods. It has no effect on a laptop.
 	// +optional
 	// +kubebuilder:default={}
 	Template NodeTemplate `json:"template,omitzero"`
@@ -190,6 +195,21 @@ type Validator struct {
 	// storage overrides fields of spec.storage for this validator.
 	// +optional
 	Storage *StorageOverride `json:"storage,omitempty"`
+
+	// image replaces spec.image for this validator, unless it is empty. On a laptop, use the flag --node instead.
+	// +optional
+	// +kubebuilder:validation:MaxLength=512
+	Image string `json:"image,omitempty"`
+
+	// logLevel replaces spec.logLevel for this validator.
+	// +optional
+	// +kubebuilder:validation:Enum=debug;info;warn;error
+	LogLevel string `json:"logLevel,omitempty"`
+
+	// template has the fields of spec.template, and overrides them for this validator. Its labels, annotations and
+	// env are added by name. Each other field that is set replaces the whole field.
+	// +optional
+	Template *NodeTemplate `json:"template,omitempty"`
 }
 
 // Builder is the builder rule, with the limits of a candidate block.

@@ -108,6 +108,14 @@ type TestSample struct {
 	// +listType=atomic
 	Offline []string `json:"offline,omitempty"`
 
+	// connectedStake is the lowest stake of the largest group of nodes that ran and were connected.
+	// +optional
+	ConnectedStake int64 `json:"connectedStake,omitempty"`
+
+	// totalStake at that moment. It is 0 in the status of earlier releases.
+	// +optional
+	TotalStake int64 `json:"totalStake,omitempty"`
+
 	// committed is the number of transfers of the load in blocks.
 	// +optional
 	Committed int64 `json:"committed,omitempty"`

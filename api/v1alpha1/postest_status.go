@@ -85,6 +85,12 @@ type PosTestStatus struct {
 	// +listType=atomic
 	Timeline []TestSample `json:"timeline,omitempty"`
 
+	// events are up to 100 changes of processes and stakes during the test, the oldest first. Penalties
+	// are the last to give way to newer events.
+	// +optional
+	// +listType=atomic
+	Events []TestEvent `json:"events,omitempty"`
+
 	// network is the state of the network at the last observation.
 	// +optional
 	Network *TestedNetwork `json:"network,omitempty"`
@@ -133,6 +139,11 @@ type TestStepStatus struct {
 	// fromHeight is the height at startTime.
 	// +optional
 	FromHeight int64 `json:"fromHeight"`
+
+	// inFlight is the number of blocks after fromHeight that do not count, because they had votes before
+	// the faults took effect.
+	// +optional
+	InFlight int64 `json:"inFlight,omitempty"`
 
 	// height at the end, or now.
 	// +optional
@@ -214,7 +225,7 @@ type TestedNetwork struct {
 	// +optional
 	Height int64 `json:"height"`
 
-	// blockTime is when this block was committed, estimated from the observations.
+	// blockTime is when this block was committed.
 	BlockTime metav1.MicroTime `json:"blockTime"`
 
 	// evidence is the number of equivocations before the test.
@@ -224,6 +235,14 @@ type TestedNetwork struct {
 	// won is the number of blocks that each validator had won before the current step.
 	// +optional
 	Won map[string]int64 `json:"won,omitempty"`
+
+	// chain is the state of the validators. It is removed at the end.
+	// +optional
+	Chain *TestedChain `json:"chain,omitempty"`
+
+	// overall has the counters of spec.always.
+	// +optional
+	Overall *TestStepStatus `json:"overall,omitempty"`
 
 	// equivocations is the number of pieces of evidence that were observed since the test began.
 	// +optional

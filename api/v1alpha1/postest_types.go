@@ -27,7 +27,7 @@ type PosTest struct {
 
 	// spec is the test. It is immutable.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="self.network == oldSelf.network && has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load == oldSelf.load) && (has(self.steps) ? self.steps.map(s, s.name) : []) == (has(oldSelf.steps) ? oldSelf.steps.map(s, s.name) : [])",message="a test runs once and is immutable; create a new one with another name"
+	// +kubebuilder:validation:XValidation:rule="self.network == oldSelf.network && has(self.always) == has(oldSelf.always) && has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load == oldSelf.load) && (has(self.steps) ? self.steps.map(s, s.name) : []) == (has(oldSelf.steps) ? oldSelf.steps.map(s, s.name) : [])",message="a test runs once and is immutable; create a new one with another name"
 	Spec PosTestSpec `json:"spec"`
 
 	// status is the progress and the result. Until the operator writes it, observedGeneration is -1.
@@ -62,6 +62,14 @@ type PosTestSpec struct {
 	// +optional
 	Load *TestLoad `json:"load,omitempty"`
 
+	// always is a CEL expression that must not become false from the first step until the verdict,
+	// also between steps. Its counters, such as blocks, cover that whole time.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	Always string `json:"always,omitempty"`
+
 	// steps run one after another. Without steps, the test waits for some blocks.
 	// +optional
 	// +listType=map
@@ -83,7 +91,7 @@ type TestLoad struct {
 // next one lists them, too.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.stop) || !self.stop.exists(v, has(self.disconnect) && v in self.disconnect)",fieldPath=".stop",message="a stopped validator exchanges no messages: list it in stop or in disconnect, not in both"
-// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate) && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
+// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate) && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && has(self.after) == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
 type TestStep struct {
 	// name of the step, for reports.
 	// +required
@@ -123,6 +131,14 @@ type TestStep struct {
 	// +kubebuilder:validation:items:MaxItems=100
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Partition [][]string `json:"partition,omitempty"`
+
+	// cut lists links that lose all messages in one direction.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=10
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	Cut []TestCut `json:"cut,omitempty"`
 
 	// equivocate lists validators that sign conflicting proposals and votes for different peers. Together
 	// they must have less than a third of the stake. In a cluster, it requires allowDestructiveTests.
@@ -200,6 +216,13 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Always string `json:"always,omitempty"`
 
+	// after is a CEL expression that must be true at the end of the step, while its faults still last.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	After string `json:"after,omitempty"`
+
 	// for is the duration of the step, or its time limit if it has until; 1s to 24h.
 	// +optional
 	// +kubebuilder:default="1m"
@@ -229,6 +252,27 @@ type TestDelegation struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9007199254740991
 	Amount int64 `json:"amount,omitempty"`
+}
+
+// TestCut selects the messages from some validators to others.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.from) || has(self.to)",message="a cut needs from, to or both"
+type TestCut struct {
+	// from lists the senders. Without it, they are all validators that are not in to.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=27
+	From []string `json:"from,omitempty"`
+
+	// to lists the receivers. Without it, they are all validators that are not in from.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=27
+	To []string `json:"to,omitempty"`
 }
 
 // TestDelay delays messages between validators.

@@ -18,6 +18,13 @@ type NodeTemplate struct {
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
+	// env are environment variables of the node's container, such as GOMAXPROCS.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=64
+	Env []EnvVar `json:"env,omitempty"`
+
 	// nodeSelector of the pods.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64
@@ -60,4 +67,19 @@ type NodeTemplate struct {
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	ImagePullSecrets []corev1.LocalObjectReference `json:"imagePullSecrets,omitempty"`
+}
+
+// EnvVar is an environment variable. It has no valueFrom, with which the author of a network could read every Secret
+// of its namespace.
+type EnvVar struct {
+	// name of the variable.
+	// +required
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[-._a-zA-Z][-._a-zA-Z0-9]*$`
+	Name string `json:"name"`
+
+	// value of the variable.
+	// +optional
+	// +kubebuilder:validation:MaxLength=4096
+	Value string `json:"value,omitempty"`
 }

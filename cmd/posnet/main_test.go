@@ -13,7 +13,9 @@ import (
 
 // TestMain runs a command if a script starts this test program under its name.
 func TestMain(m *testing.M) {
-	testscript.Main(parallelTests{m}, map[string]func(){"posnet": main, "kubectl-posnet": main, "kubectl": recordedKubectl})
+	testscript.Main(parallelTests{m}, map[string]func(){
+		"posnet": main, "kubectl-posnet": main, "kubectl": recordedKubectl, "own-node": ownNode,
+	})
 }
 
 // parallelTests runs more scripts at once than a small machine has processors, because they mostly wait.

@@ -41,10 +41,13 @@ func TestImmutableTest(t *testing.T) {
 	check("network: a", "network: b", false)
 	check("network: a", "network: a, load: {rate: 1}", false)
 	check("network: a, load: {rate: 2}", "network: a, load: {rate: 1}", false)
+	check("network: a", "network: a, always: a", false)
+	check("network: a, always: b", "network: a, always: a", false)
 
 	// Each field has its own rule, so a new field needs one, too.
 	formats := map[string]string{
 		"for": "%ds", "delay": "{by: %ds}", "apply": "{image: v%d}", "partition": "[[v%d]]", "until": "v%d", "always": "v%d",
+		"after": "v%d", "cut": "[{from: [v%d]}]",
 		"delegate": "[{account: dev0, validator: a, amount: %d}]", "undelegate": "[{account: dev%d, validator: a}]",
 	}
 	for name := range structural.Properties["spec"].Properties["steps"].Items.Properties {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -121,11 +122,18 @@ func (a *Applier) CreateOnce(ctx context.Context, n *v1alpha1.PosNetwork, desire
 	updated.SetAnnotations(labels.Merge(desired.GetAnnotations(), live.GetAnnotations())) // existing ones describe the data
 	isNetwork := func(owner metav1.OwnerReference) bool { return owner.Kind == v1alpha1.Kind }
 	updated.SetOwnerReferences(append(slices.DeleteFunc(updated.GetOwnerReferences(), isNetwork), desired.GetOwnerReferences()...))
-	if equality.Semantic.DeepEqual(updated, live) {
+	if hasSameMetadata(updated, live) {
 		return live, nil
 	}
 	err = a.client.Patch(ctx, updated, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), client.FieldOwner(resources.ManagedBy))
 	return updated, a.recordWrite(ctx, "patch", desired, err)
+}
+
+// hasSameMetadata compares what CreateOnce changes. A comparison of the data would take most of a reconcile if the
+// genesis is large.
+func hasSameMetadata(a, b client.Object) bool {
+	return maps.Equal(a.GetLabels(), b.GetLabels()) && maps.Equal(a.GetAnnotations(), b.GetAnnotations()) &&
+		equality.Semantic.DeepEqual(a.GetOwnerReferences(), b.GetOwnerReferences())
 }
 
 // Patch patches an object of a network. It does not modify live, which may belong to a cache.
@@ -192,7 +200,14 @@ func (a *Applier) current(ctx context.Context, n *v1alpha1.PosNetwork, desired, 
 			return nil, fmt.Errorf("read %s %s: %w", gvk.Kind, desired.GetName(), err)
 		}
 	}
-	return live, checkOwner(n, gvk.Kind, live)
+
+	if err := checkOwner(n, gvk.Kind, live); err != nil {
+		return nil, err
+	}
+	if metav1.GetControllerOf(live) == nil && metav1.GetControllerOf(desired) != nil {
+		return live, checkAdoption(ctx, a.apiReader, n)
+	}
+	return live, nil
 }
 
 // recordWrite counts and logs a write, and adds the object to its error.

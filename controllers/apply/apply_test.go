@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -385,6 +386,25 @@ func TestRetainedObjects(t *testing.T) {
 		}
 		if again := r.applyAll(); len(again) > 0 {
 			t.Errorf("with %s, redundant writes: %v", policy, again)
+		}
+	}
+}
+
+// An outdated view of a network that is deleted with --cascade=orphan must not make it an owner again: the garbage
+// collector would delete the object.
+func TestOrphansAreNotAdopted(t *testing.T) {
+	r := newTestApplier(t, quickstart+"  storage: {whenDeleted: Delete}\n")
+	r.applyAll()
+	if err := r.client.Delete(t.Context(), r.network, client.PropagationPolicy(metav1.DeletePropagationOrphan)); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, o := range r.objects() {
+		live := r.live(o)
+		r.edit(live, func() { live.SetOwnerReferences(nil) })
+
+		if err := r.applyOne(o); !apierrors.IsConflict(err) || len(r.live(o).GetOwnerReferences()) > 0 {
+			t.Errorf("%s has the owners %v, and the error is %v", o.GetName(), r.live(o).GetOwnerReferences(), err)
 		}
 	}
 }

@@ -1,8 +1,11 @@
 package apply
 
 import (
+	"context"
+	"errors"
 	"fmt"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -52,4 +55,21 @@ func checkOwner(n *v1alpha1.PosNetwork, kind string, live client.Object) error {
 		err.IsTerminating = true
 	}
 	return err
+}
+
+// checkAdoption returns a conflict unless n still exists. A cache can show that an object was orphaned before it shows
+// the deletion of its network. The garbage collector would delete an object that got this owner again.
+func checkAdoption(ctx context.Context, apiReader client.Reader, n *v1alpha1.PosNetwork) error {
+	live := &metav1.PartialObjectMetadata{}
+	live.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
+	if err := apiReader.Get(ctx, client.ObjectKeyFromObject(n), live); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read network %s: %w", n.Name, err)
+	}
+
+	if live.UID != n.UID || !live.DeletionTimestamp.IsZero() {
+		networks := v1alpha1.GroupVersion.WithResource("posnetworks").GroupResource()
+		return apierrors.NewConflict(networks, n.Name, errors.New("the network was deleted"))
+	}
+
+	return nil
 }

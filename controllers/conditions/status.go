@@ -103,6 +103,9 @@ func fairness(a *message.Fairness) *v1alpha1.Fairness {
 	return out
 }
 
+// maxVersionBytes limits what a node can write into the status. A version with a commit hash fits.
+const maxVersionBytes = 64
+
 func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1alpha1.ValidatorStatus {
 	old := map[string]v1alpha1.ValidatorStatus{}
 	for _, v := range previous {
@@ -127,6 +130,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		v.Staking = e.pools[n.Name]
 		if n.Status != nil {
 			v.Height = toInt64(n.Status.Height)
+			v.Version = printable.Line(n.Status.Version, maxVersionBytes)
 		}
 		if e.Validators != nil {
 			chain, isListed := e.stakes.validators[n.Name]

@@ -297,6 +297,19 @@ func TestConditions(t *testing.T) {
 }
 
 // Without the margin there is still a quorum; without one token more there is none.
+// A node chooses its version, which remains in the status while it is offline.
+func TestVersion(t *testing.T) {
+	o := healthyObservation(15, 100, 50, 10)
+	o.Nodes[1].Status.Version = "v1\x1b[2J" + strings.Repeat("0", 1000)
+	s := conditions.Status(o, v1alpha1.PosNetworkStatus{})
+
+	o.Nodes[1].Status = nil
+	got := conditions.Status(o, s).ValidatorStatuses[1].Version
+	if !strings.HasPrefix(got, "v1 [2J0") || len(got) > 70 {
+		t.Errorf("the version is %q", got)
+	}
+}
+
 func TestFaultMargin(t *testing.T) {
 	for total := uint64(1); total < 200; total++ {
 		s := conditions.Status(healthyObservation(1, total), v1alpha1.PosNetworkStatus{})

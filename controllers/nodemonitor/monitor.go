@@ -97,6 +97,8 @@ func (m *Monitor) Track(name apitypes.NamespacedName, n Network) {
 		m.networks[name] = w
 		m.wg.Go(func() { w.run(ctx) })
 	}
+
+	w.network.Ledger.Blocks = n.Ledger.Blocks // it follows from each poll, and must not cause the next one
 	if !reflect.DeepEqual(w.network, n) {
 		w.network = n
 		w.pollSoon()

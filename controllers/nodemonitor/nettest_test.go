@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 )
@@ -30,14 +31,18 @@ func TestNewPollerContinuesTest(t *testing.T) {
 		t.Errorf("after the first poll, dave is %+v", dave)
 	}
 
-	await.NoError(t, "a first poll reports the missed blocks", func() error {
-		second := newTestPoller(t)
-		defer second.Close()
+	const cursor = 2
+	n.Ledger.Blocks = cursor + 1
+	m := newTestMonitor(t)
+	m.Track(alpha, n)
 
-		s := second.Poll(t.Context(), n)
-		if len(s.Head.Winners) < blocks {
-			return fmt.Errorf("there are %d winners", len(s.Head.Winners))
+	s := m.awaitSnapshot("there is a poll", func(*nodemonitor.Snapshot) error { return nil })
+	if read := uint64(len(s.Ledger.Blocks)); cursor+read < s.Head.Status.Height {
+		t.Fatalf("%d blocks were read at height %d", read, s.Head.Status.Height)
+	}
+	for i, b := range s.Ledger.Blocks {
+		if b.Height != uint64(cursor+1+i) || b.Winner == "" || !b.HasEvents || b.Round > 0 && len(b.Missed) == 0 {
+			t.Errorf("block %d after the cursor is %+v", i+1, b)
 		}
-		return hasHeight(blocks)(s)
-	})
+	}
 }

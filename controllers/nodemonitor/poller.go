@@ -86,15 +86,15 @@ func (p *Poller) Poll(ctx context.Context, n Network) *Snapshot {
 	return p.snapshot(result)
 }
 
-// PollLedger submits the record of a test and reads its accounts, through the nodes of the last poll. After an
-// error the result is incomplete, and the next call tries again.
+// PollLedger submits the record of a test and reads its accounts and blocks, through the nodes of the last poll.
+// After an error the result is incomplete, and the next call tries again.
 func (p *Poller) PollLedger(ctx context.Context, o testrun.LedgerOrders) (l testrun.Ledger) {
 	return p.state.Ledger(ctx, transport{p}, o)
 }
 
 // begin returns the nodes to poll. It keeps the connections of targets that did not change.
 func (p *Poller) begin(n Network) []*poll.Node {
-	network := poll.Network{ID: n.ID, Trusted: p.options.Trusted, RepeatWinners: n.IsTested}
+	network := poll.Network{ID: n.ID, Trusted: p.options.Trusted}
 	for _, t := range n.Targets {
 		target := poll.Target{Name: t.Name, Key: t.Key, Stake: t.Stake, Address: t.Address, Instance: t.Pod}
 		network.Targets = append(network.Targets, target)

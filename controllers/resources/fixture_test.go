@@ -36,8 +36,15 @@ func withServerFields(n *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
 // input returns the state of a new network, with further validators that are leaving.
 func input(t testing.TB, n *v1alpha1.PosNetwork, leaving ...string) resources.Input {
 	t.Helper()
+	return inputWithOverrides(t, n, leaving, nil)
+}
+
+func inputWithOverrides(
+	t testing.TB, n *v1alpha1.PosNetwork, leaving []string, overrides map[string]v1alpha1.Validator,
+) resources.Input {
+	t.Helper()
 	in := topology.Input{
-		Name: n.Name, Spec: &n.Spec, Leaving: leaving, Keys: map[string]topology.Keys{},
+		Name: n.Name, Spec: &n.Spec, Leaving: leaving, LeavingOverrides: overrides, Keys: map[string]topology.Keys{},
 		Authority: key("authority").Public(), Time: 1_700_000_000_500_000_000, Nonce: types.SumHash([]byte("nonce")),
 	}
 	private := map[string]config.Keys{}

@@ -18,8 +18,8 @@ var update = flag.Bool("update", false, "write the golden files")
 
 const manifestHeader = "apiVersion: posnet.dev/v1alpha1\nkind: PosNetwork\nmetadata: {name: alpha}\nspec:\n"
 
-// To update the golden files: go test ./controllers/resources -update
-func TestObjects(t *testing.T) {
+// goldenInputs returns the inputs by the names of their golden files.
+func goldenInputs() map[string]func(t *testing.T) resources.Input {
 	sample := func(t *testing.T, name string) *v1alpha1.PosNetwork {
 		n, err := manifest.Load("../../config/samples/" + name + ".yaml")
 		if err != nil {
@@ -27,7 +27,7 @@ func TestObjects(t *testing.T) {
 		}
 		return withServerFields(n)
 	}
-	for name, newInput := range map[string]func(t *testing.T) resources.Input{
+	return map[string]func(t *testing.T) resources.Input{
 		"quickstart": func(t *testing.T) resources.Input { return input(t, sample(t, "quickstart")) },
 		"classroom":  func(t *testing.T) resources.Input { return input(t, sample(t, "classroom")) },
 		"replicas": func(t *testing.T) resources.Input {
@@ -51,7 +51,12 @@ func TestObjects(t *testing.T) {
 			return in
 		},
 		"template": func(t *testing.T) resources.Input { return input(t, network(t, manifestHeader+ownTemplate)) },
-	} {
+	}
+}
+
+// To update the golden files: go test ./controllers/resources -update
+func TestObjects(t *testing.T) {
+	for name, newInput := range goldenInputs() {
 		t.Run(name, func(t *testing.T) {
 			got := toYAML(t, objects(t, newInput(t)))
 			golden := filepath.Join("testdata", name+".yaml")

@@ -40,6 +40,11 @@ const (
 	// AnnotationTemplate of a StatefulSet is the SHA-256 of the applied pod template. The stored
 	// template can differ, because admission policies can change it.
 	AnnotationTemplate = "posnet.dev/template"
+	// AnnotationOverrides of a StatefulSet has the validator's own settings in JSON, if it has any. They remain in
+	// force after its removal from the spec, until it has left the chain.
+	AnnotationOverrides = "posnet.dev/overrides"
+	// AnnotationDefaultImage of a StatefulSet is Input.Image, also if the validator has another image.
+	AnnotationDefaultImage = "posnet.dev/default-image"
 	// AnnotationStarted of the authority's Secret is set once the chain has a block.
 	AnnotationStarted = "posnet.dev/started"
 	// AnnotationPeers of a running pod is the PeersHash. A change makes the kubelet update the

@@ -2,6 +2,7 @@ package resources
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -45,7 +46,10 @@ const (
 	startupTimeoutSeconds = 600
 )
 
+// podTemplate must return the same template as earlier releases for a node whose image is in the spec. Otherwise an
+// upgrade of the operator would restart it, with a template that its program may not understand.
 func podTemplate(in Input, node topology.Node) corev1.PodTemplateSpec {
+	in.Network = withOverrides(in.Network, node.Overrides)
 	n, template := in.Network, in.Network.Spec.Template
 	spec := podSpec(n, nodeContainer(in), terminationGracePeriodSeconds)
 	if in.AssignedUser {
@@ -109,6 +113,21 @@ func memoryLimit(n *v1alpha1.PosNetwork) corev1.EnvVar {
 	}}
 }
 
+// environment returns the variables of the operator and of the manifest. The last one of a name applies.
+func environment(n *v1alpha1.PosNetwork) []corev1.EnvVar {
+	env := []corev1.EnvVar{memoryLimit(n)}
+	for _, v := range n.Spec.Template.Env {
+		variable := corev1.EnvVar{Name: v.Name, Value: v.Value}
+		if i := slices.IndexFunc(env, func(other corev1.EnvVar) bool { return other.Name == v.Name }); i >= 0 {
+			env[i] = variable
+		} else {
+			env = append(env, variable)
+		}
+	}
+
+	return env
+}
+
 // container returns a container with the image of a network, or a default if the network has none.
 func container(n *v1alpha1.PosNetwork, name, defaultImage string, command ...string) corev1.Container {
 	return corev1.Container{
@@ -116,7 +135,7 @@ func container(n *v1alpha1.PosNetwork, name, defaultImage string, command ...str
 		Image:           cmp.Or(n.Spec.Image, defaultImage),
 		ImagePullPolicy: n.Spec.Template.ImagePullPolicy,
 		Command:         append([]string{nodeCommand}, command...),
-		Env:             []corev1.EnvVar{memoryLimit(n)},
+		Env:             environment(n),
 		Resources:       resourceRequirements(n),
 		// The operator reports the last line of the log.
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
@@ -161,7 +180,7 @@ func containerPort(name string, number int32) corev1.ContainerPort {
 // validator on a busy node gets too little CPU time and counts as offline.
 func resourceRequirements(n *v1alpha1.PosNetwork) corev1.ResourceRequirements {
 	r := n.Spec.Template.Resources
-	if len(r.Requests)+len(r.Limits)+len(r.Claims) > 0 {
+	if hasResources(r) {
 		return r
 	}
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{

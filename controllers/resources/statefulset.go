@@ -29,7 +29,10 @@ func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.Sta
 	m := meta(n, StatefulSetName(n.Name, node.Name), ValidatorLabels(n.Name, node.Name))
 	m.Annotations = map[string]string{
 		AnnotationKey: node.Keys.Sign.String(), AnnotationVRFKey: node.Keys.VRF.String(), AnnotationTemplate: templateHash(&template),
-		AnnotationNetworkID: networkID.String(),
+		AnnotationNetworkID: networkID.String(), AnnotationDefaultImage: in.Image,
+	}
+	if node.Overrides != nil {
+		m.Annotations[AnnotationOverrides] = encodeOverrides(node.Overrides)
 	}
 	template.Labels[LabelRole] = in.role(node.Name) // not part of the hash, see KeepRole
 	return &appsv1.StatefulSet{

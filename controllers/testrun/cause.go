@@ -3,95 +3,85 @@ package testrun
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/testfault"
 )
 
-// findCause explains a violated check in one sentence, by the observed state that is most likely to
-// have led to it.
-func (u *update) findCause(c *v1alpha1.TestCheck) string {
-	switch c.Name {
-	case checkAlways:
-		current, _ := u.step()
-		return u.explainExpression(current.always)
-	case checkUntil:
-		current, _ := u.step()
-		return u.explainExpression(current.until)
-	case checkRecovery, checkWipe:
-		return cmp.Or(u.explainQuorum(), u.explainLag(), c.Evidence)
+// explainer finds the state of the network that keeps it from working. Its methods return "" if theirs does not.
+type explainer struct{ *view }
+
+// explain returns the cause of an outcome other than Passed, in one sentence.
+func (e explainer) explain(o outcome) string {
+	switch {
+	case o.check == nil:
+		return ""
+	case o.failed != nil:
+		return expressionCause{explainer: e, result: *o.failed, isAlways: o.check.Name == checkAlways}.explain()
+	case o.verdict == v1alpha1.VerdictError:
+		return e.halt()
+	}
+
+	switch c := o.check; c.Name {
+	case checkRecovery, testfault.Wipe:
+		return cmp.Or(e.quorum(), e.slowestNode(), c.Evidence)
 	case checkLiveness, checkTransfers, checkApply:
-		return cmp.Or(u.explainHalt(), c.Evidence)
+		return cmp.Or(e.halt(), c.Evidence)
+	default:
+		return c.Evidence
 	}
-	return c.Evidence
 }
 
-// explainExpression considers only the causes that affect the variables of an expression.
-func (u *update) explainExpression(e *expression.Expression) string {
-	cause := u.explainQuorum()
-	if uses(e, "equivocations") && u.status.Network.Equivocations > 0 {
-		cause = "the test made " + listNames(u.orderedEquivocators()) + " equivocate"
-	}
-	if penalties := u.describePenalties(); penalties != "" && (uses(e, "stake") || uses(e, stakingVariables...)) {
-		cause = cmp.Or(cause, penalties+u.describeFaults())
-	}
-	if uses(e, "lag", "heights", "onlineStake") {
-		cause = cmp.Or(cause, u.explainLag())
-	}
-	if uses(e, "pool", loadPrefix) {
-		cause = cmp.Or(cause, u.explainBacklog(), u.explainRules(), u.describeLoad())
-	}
-	if uses(e, "height", "blocks", "maxBlockTime", "won") {
-		cause = cmp.Or(cause, u.explainRules())
-	}
-	return cmp.Or(cause, u.describeChain())
-}
-
-// explainHalt returns why the chain commits no block; empty: no reason is known.
-func (u *update) explainHalt() string { return cmp.Or(u.explainQuorum(), u.explainRules()) }
+// halt explains why the chain commits no block.
+func (e explainer) halt() string { return cmp.Or(e.quorum(), e.rules()) }
 
 // quorumOf returns the smallest stake that is more than two thirds of the total.
 func quorumOf(total int64) int64 { return 2*total/3 + 1 }
 
-func (u *update) explainQuorum() string {
-	total := u.Network.Status.TotalStake
+func (e explainer) quorum() string {
+	total := e.chain().totalWeight()
 	needed := quorumOf(total)
-	if stake := u.connectedStake(nil); stake < needed {
+	if stake := e.connectedStake(nil); stake < needed {
+		if current, _ := e.step(); len(current.Cut) > 0 { // such links can still carry a quorum of votes
+			return fmt.Sprintf("only %d of %d stake is connected in both directions, and a quorum is %d", stake, total, needed)
+		}
 		return fmt.Sprintf("no quorum: %d of %d stake is connected, %d is needed", stake, total, needed)
 	}
 
 	var silent []string
-	for _, row := range u.status.Nodes {
-		n := u.Nodes[row.Name]
-		if effectOf(n, checkWithhold) != nil || n.Status != nil && !n.Status.Voting {
+	for _, row := range e.status.Nodes {
+		n := e.Nodes[row.Name]
+		if n.Faults != nil && n.Faults.Withhold != nil || n.Status != nil && !n.Status.Voting {
 			silent = append(silent, row.Name)
 		}
 	}
-	if stake := u.connectedStake(silent); stake < needed {
+	if stake := e.connectedStake(silent); stake < needed {
 		return fmt.Sprintf("no quorum: %d of %d stake votes, %d is needed, and no votes come from %s",
-			stake, total, needed, listNames(silent))
+			stake, total, needed, testfault.ListNames(silent))
 	}
 	return ""
 }
 
-// minPause is the shortest pause that polls can tell from the usual time between two blocks.
+// minPause is the shortest pause that is not the usual time between two blocks.
 const minPause = time.Second
 
-// explainRules explains a pause in which all validators are idle, if it is the longest of the step.
-func (u *update) explainRules() string {
-	_, s := u.step()
-	pause := u.Time.Sub(u.status.Network.BlockTime.Time)
+// rules explains a pause in which all validators are idle, if it is the longest of the step.
+func (e explainer) rules() string {
+	_, s := e.step()
+	pause := e.at.Sub(e.status.Network.BlockTime.Time)
 	if pause < max(s.MaxBlockTime.Duration, minPause) {
 		return ""
 	}
+	return e.idleValidators(pause)
+}
 
+func (e explainer) idleValidators(pause time.Duration) string {
 	cause := ""
-	for _, row := range slices.Backward(u.status.Nodes) {
-		switch status := u.Nodes[row.Name].Status; {
+	for _, row := range slices.Backward(e.status.Nodes) {
+		switch status := e.Nodes[row.Name].Status; {
 		case status == nil || row.Stake == 0:
 		case row.Step != stateIdle:
 			return ""
@@ -106,28 +96,28 @@ func (u *update) explainRules() string {
 	return cause
 }
 
-// explainLag describes the node that is furthest behind.
-func (u *update) explainLag() string {
-	if u.slowest == "" {
+// slowestNode describes the node that is furthest behind.
+func (e explainer) slowestNode() string {
+	if e.slowest == "" {
 		return ""
 	}
-	n := u.row(u.slowest)
+	n := e.row(e.slowest)
 	if !n.Responds {
 		return n.Name + " does not respond"
 	}
 
 	return fmt.Sprintf("%s is %s behind, with %s%s",
-		n.Name, count(u.lag, "block"), count(n.Peers, "peer"), u.describeFaults())
+		n.Name, count(e.lag, "block"), count(n.Peers, "peer"), e.describeFaults())
 }
 
-// explainBacklog explains a latency that the previous step has caused.
-func (u *update) explainBacklog() string {
-	_, s := u.step()
-	if len(u.status.Steps) < 2 || s.Load == nil || s.Load.P99.Duration <= u.Time.Sub(s.RequestTime.Time) {
+// backlog explains a latency that the previous step has caused.
+func (e explainer) backlog() string {
+	_, s := e.step()
+	if len(e.status.Steps) < 2 || s.Load == nil || s.Load.P99.Duration <= e.Time.Sub(s.RequestTime.Time) {
 		return ""
 	}
 
-	previous := u.status.Steps[len(u.status.Steps)-2]
+	previous := e.status.Steps[len(e.status.Steps)-2]
 	if previous.Load == nil || previous.Load.Waiting <= previous.Load.Committed {
 		return ""
 	}
@@ -135,59 +125,19 @@ func (u *update) explainBacklog() string {
 		previous.Name, count(previous.Load.Waiting, "transfer"), formatValue(previous.MaxBlockTime.Duration))
 }
 
-func (u *update) describeLoad() string {
-	_, s := u.step()
-	if s.Load == nil {
-		return ""
-	}
-	return fmt.Sprintf("the chain committed %s in %s, up to %s apart, and left %d waiting%s",
-		count(s.Load.Committed, "transfer"), count(s.Height-s.FromHeight, "block"),
-		formatValue(s.MaxBlockTime.Duration), s.Load.Waiting, u.describeFaults())
-}
+// describeFaults returns the end of a sentence, such as " (stop: dave)".
+func (e explainer) describeFaults() string {
+	current, _ := e.step()
 
-// describeChain describes a chain that has a quorum.
-func (u *update) describeChain() string {
-	_, s := u.step()
-	text := fmt.Sprintf("the chain has a quorum with %d of %d stake, and committed %s in %s", u.connectedStake(nil),
-		u.Network.Status.TotalStake, count(s.Height-s.FromHeight, "block"), formatValue(s.Duration.Duration))
-
-	if len(s.Missed) > 0 {
-		text += "; turns were missed by " + listNames(slices.Sorted(maps.Keys(s.Missed)))
-	} else if s.MaxRound > 0 {
-		text += fmt.Sprintf("; it needed up to %d rounds for a block", s.MaxRound+1)
-	}
-	return text + u.describeFaults()
-}
-
-// describeFaults returns the end of a sentence, such as " (stop: dave)". It is empty without faults.
-func (u *update) describeFaults() string {
-	current, _ := u.step()
 	var parts []string
-	for _, f := range current.listFaults() {
-		value := listNames(f.validators)
-		switch f.field {
-		case checkDelay:
-			value = current.Delay.By.Duration.String()
-		case checkPartition:
-			value = fmt.Sprint(current.Partition)
-		}
-		parts = append(parts, f.field+": "+value)
+	for _, f := range current.faults {
+		parts = append(parts, f.String())
 	}
 
 	if len(parts) == 0 {
 		return ""
 	}
 	return " (" + strings.Join(parts, "; ") + ")"
-}
-
-// maxListedNames keeps a sentence readable in a large network.
-const maxListedNames = 5
-
-func listNames(names []string) string {
-	if more := len(names) - maxListedNames; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListedNames], ", "), more)
-	}
-	return strings.Join(names, ", ")
 }
 
 // count returns a number with its noun, such as "1 block" or "2 blocks".

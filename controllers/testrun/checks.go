@@ -1,25 +1,22 @@
 package testrun
 
 import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/printable"
 )
 
-// The checks of a step are named after its fields.
+// The checks of a step are named after its fields. So are its faults, and always of the whole test.
 const (
-	checkDisconnect = "disconnect"
-	checkPartition  = "partition"
-	checkDelay      = "delay"
-	checkStop       = "stop"
-	checkWipe       = "wipe"
-	checkEquivocate = "equivocate"
-	checkWithhold   = "withhold"
-	checkCensor     = "censor"
 	checkApply      = "apply"
 	checkDelegate   = "delegate"
 	checkUndelegate = "undelegate"
 	checkAlways     = "always"
 	checkUntil      = "until"
+	checkAfter      = "after"
 )
 
 // The checks of the whole test.
@@ -33,7 +30,7 @@ const (
 	checkRate       = "rate"
 )
 
-// maxEvidenceBytes keeps the status of the largest test, with 657 checks, far below the 1.5 MiB of etcd.
+// maxEvidenceBytes keeps the status of the largest test, with 758 checks, far below the 1.5 MiB of etcd.
 const maxEvidenceBytes = 512
 
 // Plan lists the steps and checks in a status that has none, as the first Update does. It completes the
@@ -56,6 +53,9 @@ func (t *Test) Plan(status *v1alpha1.PosTestStatus) {
 		status.Checks = append(status.Checks, checks...)
 	}
 
+	if t.always != nil {
+		status.Checks = append(status.Checks, newCheck("", checkAlways, t.always.String()))
+	}
 	status.Checks = append(status.Checks,
 		newCheck("", checkAgreement, "the nodes follow the protocol, and have the same block at each height"),
 		newCheck("", checkSignatures, "no validator signs conflicting messages unless the test orders it"),
@@ -81,8 +81,8 @@ func (t *Test) stepNames(from int) []string {
 
 func (s *step) checks() []v1alpha1.TestCheck {
 	var list []v1alpha1.TestCheck
-	for _, f := range s.listFaults() {
-		list = append(list, newCheck(s.Name, f.field, f.description))
+	for _, f := range s.faults {
+		list = append(list, newCheck(s.Name, f.Field, f.Description))
 	}
 
 	if s.Apply != nil {
@@ -99,6 +99,9 @@ func (s *step) checks() []v1alpha1.TestCheck {
 	if s.until != nil {
 		list = append(list, newCheck(s.Name, checkUntil, s.Until))
 	}
+	if s.after != nil {
+		list = append(list, newCheck(s.Name, checkAfter, s.After))
+	}
 	return list
 }
 
@@ -106,15 +109,25 @@ func newCheck(step, name, description string) v1alpha1.TestCheck {
 	return v1alpha1.TestCheck{Step: step, Name: name, Description: description, Result: v1alpha1.CheckUnknown}
 }
 
+// checklist decides the checks in a status.
+type checklist struct {
+	status *v1alpha1.PosTestStatus
+	at     time.Time // the current moment of the history
+	ahead  int64     // the height at that moment, while the status has not reached it
+}
+
+// height returns that of the newest block at the current moment.
+func (l *checklist) height() int64 { return max(l.ahead, l.status.Network.Height) }
+
 // check returns a check of a step, or of the whole test. It adds one that a stored status lacks.
-func (u *update) check(step, name string) *v1alpha1.TestCheck {
-	c := findCheck(u.status, func(c *v1alpha1.TestCheck) bool { return c.Step == step && c.Name == name })
+func (l *checklist) check(step, name string) *v1alpha1.TestCheck {
+	c := findCheck(l.status, func(c *v1alpha1.TestCheck) bool { return c.Step == step && c.Name == name })
 	if c != nil {
 		return c
 	}
 
-	u.status.Checks = append(u.status.Checks, newCheck(step, name, ""))
-	return &u.status.Checks[len(u.status.Checks)-1]
+	l.status.Checks = append(l.status.Checks, newCheck(step, name, ""))
+	return &l.status.Checks[len(l.status.Checks)-1]
 }
 
 // findCheck returns the first check that matches; nil: none does.
@@ -127,22 +140,22 @@ func findCheck(status *v1alpha1.PosTestStatus, matches func(*v1alpha1.TestCheck)
 	return nil
 }
 
-// record sets the result of a check, with the current observation as its evidence.
-func (u *update) record(c *v1alpha1.TestCheck, result v1alpha1.CheckResult, evidence string) {
+// record sets the result of a check, at the current moment.
+func (l *checklist) record(c *v1alpha1.TestCheck, result v1alpha1.CheckResult, evidence string) {
 	c.Result = result
 	c.Evidence = printable.Line(evidence, maxEvidenceBytes)
-	c.Time = u.now()
-	if u.status.Network != nil {
-		c.Height = u.status.Network.Height
+	c.Time = &metav1.MicroTime{Time: l.at}
+	if l.status.Network != nil {
+		c.Height = l.height()
 	}
 }
 
 // holdIf records that a check held, or else why it is still unknown.
-func (u *update) holdIf(c *v1alpha1.TestCheck, isHeld bool, evidence string) {
+func (l *checklist) holdIf(c *v1alpha1.TestCheck, isHeld bool, evidence string) {
 	if isHeld {
-		u.record(c, v1alpha1.CheckHeld, evidence)
+		l.record(c, v1alpha1.CheckHeld, evidence)
 	} else {
-		u.record(c, v1alpha1.CheckUnknown, evidence)
+		l.record(c, v1alpha1.CheckUnknown, evidence)
 	}
 }
 
@@ -150,26 +163,25 @@ func (u *update) holdIf(c *v1alpha1.TestCheck, isHeld bool, evidence string) {
 type outcome struct {
 	verdict v1alpha1.Verdict
 	message string
+	check   *v1alpha1.TestCheck // that has led to it; nil: none
+	failed  *result             // the false expression of that check; nil: it has none
 }
 
-// violate records that an observation contradicts a check. It is the only source of the verdict Failed.
-func (u *update) violate(c *v1alpha1.TestCheck, evidence string) outcome {
-	u.record(c, v1alpha1.CheckViolated, evidence)
-	u.status.Cause = printable.Line(u.findCause(c), maxEvidenceBytes)
-	return outcome{v1alpha1.VerdictFailed, evidence}
+func (o outcome) evidence() string {
+	if o.check == nil {
+		return ""
+	}
+	return o.check.Evidence
+}
+
+// violate records that the history contradicts a check. It is the only source of the verdict Failed.
+func (l *checklist) violate(c *v1alpha1.TestCheck, evidence string) outcome {
+	l.record(c, v1alpha1.CheckViolated, evidence)
+	return outcome{verdict: v1alpha1.VerdictFailed, message: evidence, check: c}
 }
 
 // giveUp records that a check cannot be decided.
-func (u *update) giveUp(c *v1alpha1.TestCheck, reason string) outcome {
-	u.record(c, v1alpha1.CheckUnknown, reason)
-	u.status.Cause = printable.Line(u.explainHalt(), maxEvidenceBytes)
-	return outcome{v1alpha1.VerdictError, reason}
-}
-
-// conclude finishes the step if there is an outcome, and reports whether there is.
-func (u *update) conclude(o outcome) bool {
-	if o.verdict != "" {
-		u.finishStep(o.verdict, o.message)
-	}
-	return o.verdict != ""
+func (l *checklist) giveUp(c *v1alpha1.TestCheck, reason string) outcome {
+	l.record(c, v1alpha1.CheckUnknown, reason)
+	return outcome{verdict: v1alpha1.VerdictError, message: reason, check: c}
 }

@@ -81,6 +81,20 @@ func rollout(reason string) hook {
 	}
 }
 
+// canary is a reconciled network, in which dave has no process from an edit until some time after the start.
+func canary(until time.Duration) hook {
+	return func(n *network, o *testrun.Observation) {
+		switch {
+		case o.Network.Spec.Image != "new":
+		case n.now.Sub(start) < until:
+			delete(o.Nodes, "dave")
+			delete(o.Processes, "dave")
+		default:
+			o.Processes["dave"] = testrun.Process{Instance: "second"}
+		}
+	}
+}
+
 // halted is a network with a builder rule that commits no block.
 func halted(rule string) hook {
 	return func(n *network, o *testrun.Observation) {
@@ -138,9 +152,17 @@ func TestChecks(t *testing.T) {
 		verdict v1alpha1.Verdict
 		want    string // a part of the message, the cause or some evidence
 	}{
-		"a crash":          {calm, later(crash), "Failed", "dave (exit code 2)"},
-		"an earlier crash": {calm, crash, "Passed", "no node crashed"},
-		"an evicted pod":   {calm, replaced, "Error", "something other than the test restarted dave"},
+		"a crash":                       {calm, later(crash), "Failed", "dave (exit code 2)"},
+		"a crash before the first step": {calm, crash, "Failed", "dave (exit code 2)"},
+		"an earlier crash in a cluster": {
+			calm,
+			func(n *network, o *testrun.Observation) {
+				crash(n, o)
+				o.Disposable = false
+			},
+			"Passed", "no node crashed",
+		},
+		"an evicted pod": {calm, replaced, "Error", "something other than the test restarted dave"},
 		"a restart": {
 			`steps: [{name: a, stop: [dave], for: 5s}, {name: b, until: "restarts.dave == 1 && restarts.bob == 0"}]`,
 			replaced, "Passed", "the test caused 1 restart",
@@ -178,7 +200,7 @@ func TestChecks(t *testing.T) {
 		"the counter of a validator that leaves": {
 			`steps: [{name: a, for: 10s, always: "blocks == 0 || won.alice >= 1"}]`,
 			later(func(_ *network, o *testrun.Observation) { o.Network.Status.ValidatorStatuses[0].Won = 0 }),
-			"Passed", "alice: 1",
+			"Passed", "won.alice = 1",
 		},
 		"rounds and pools": {
 			`steps: [{name: a, until: "maxRound == 2 && pool == 7 && heights.bob == 3 && missed.bob == 3"}]`,
@@ -206,6 +228,16 @@ func TestChecks(t *testing.T) {
 			rollout("RolloutBlocked"),
 			"Error", `the edit of step "a" is not rolled out`,
 		},
+		"a canary that starts late": {
+			`steps: [{name: a, apply: {image: new}, until: "true"}]`, canary(8 * time.Second), "Passed", "1 restart",
+		},
+		"a canary that never starts": {
+			`steps: [{name: a, apply: {image: new}, until: "true"}]`, canary(time.Hour),
+			"Failed", "did not match its new spec within 1m0s: dave does not respond",
+		},
+		"an edit while a node is stopped": {
+			`steps: [{name: a, stop: [dave], apply: {image: new}, until: "true"}]`, nil, "Passed", "matches generation",
+		},
 		"a removed validator that still counts": {
 			`steps: [{name: a, apply: {image: new}, until: "true"}]`,
 			func(_ *network, o *testrun.Observation) { o.Network.Status.TotalStake = 110 },
@@ -219,7 +251,7 @@ func TestChecks(t *testing.T) {
 		"no steps, idle chain":    {"", halted("pool.size >= 3"), "Passed", "onlineStake = 1"},
 		"no steps, never a block": {"", halted("false"), "Failed", "no validator has proposed a block"},
 		"a rule that is never true": {
-			calm, halted("false"), "Passed", `never commit a block again: the builder rule "false"`,
+			calm, halted("false"), "Error", `never commit a block again: the builder rule "false"`,
 		},
 		"no block for the funds of a load": {
 			load + calm,

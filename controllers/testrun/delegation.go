@@ -4,24 +4,45 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/expression"
 	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-// LedgerOrders are what a driver sends and reads for a test of staking, at each observation.
+// LedgerOrders are what a driver sends to the chain and reads from it, at each observation.
 type LedgerOrders struct {
 	Record   *types.Record            // to submit until it is committed or dropped; nil: none
 	Accounts map[string]types.Account // to read after that, by name
+
+	// Blocks is the height of the first block to read; 0: none.
+	Blocks uint64
 }
 
 // Ledger is the result of LedgerOrders. It lacks what the nodes did not report.
 type Ledger struct {
 	Record   message.RecordStatus // a record that a node refuses is dropped
 	Accounts map[string]Account
+
+	// Blocks are consecutive, and end with the newest one that a node had after Observation.Time. They can begin
+	// before the ordered height, or after it if the older ones are pruned or too many.
+	Blocks []Block
+}
+
+// Block is what a test needs to know of a block.
+type Block struct {
+	Height uint64
+	Time   time.Time // when a node committed it, or else the time in its header
+	Round  uint32
+	Winner string   // the name of a validator; empty: a guest
+	Missed []string // the validators whose count of missed heights it has raised
+
+	Events    []message.ChainEvent
+	HasEvents bool // the node knows the events, so none means that nothing happened
 }
 
 // Account is the state of a dev account.
@@ -68,12 +89,12 @@ func (s *step) describeDelegations(field string) string {
 	return printable.Line(strings.Join(parts, ", "), maxEvidenceBytes)
 }
 
-// accountNames returns the accounts that the entries and expressions of a step name.
-func (s *step) accountNames() (names []string) {
+// accountNames returns the accounts that the entries of a step and some expressions name.
+func (s *step) accountNames(list []*expression.Expression) (names []string) {
 	for _, d := range s.listDelegations() {
 		names = append(names, d.Account)
 	}
-	for _, key := range s.keys() {
+	for _, key := range keysOf(list) {
 		if slices.Contains(accountVariables, key.Map) {
 			names = append(names, key.Name)
 		}
@@ -81,28 +102,27 @@ func (s *step) accountNames() (names []string) {
 	return names
 }
 
-func (s *step) ledgerOrders(seen *v1alpha1.TestedNetwork) (o LedgerOrders) {
-	names := s.accountNames()
-	if len(names) == 0 {
-		return o
-	}
-
-	o.Accounts = map[string]types.Account{}
-	for _, name := range names {
+// accounts returns those that are read during a step, by name; nil: there are none.
+func (t *Test) accounts(s *step) (accounts map[string]types.Account) {
+	for _, name := range s.accountNames(t.expressions(s)) {
 		if key, ok := topology.DevKeyByName(name); ok {
-			o.Accounts[name] = types.KeyedAccount(key.Public())
+			set(&accounts, name, types.KeyedAccount(key.Public()))
 		}
 	}
-	o.Record = pendingRecord(seen)
+	return accounts
+}
+
+func (t *Test) ledgerOrders(s *step, seen *v1alpha1.TestedNetwork) LedgerOrders {
+	o := LedgerOrders{Accounts: t.accounts(s)}
+	if seen != nil {
+		o.Record = pendingRecord(seen)
+		o.Blocks = uint64(seen.Height) + 1
+	}
 	return o
 }
 
 // pendingRecord returns the record that is signed and not committed; nil: there is none.
 func pendingRecord(seen *v1alpha1.TestedNetwork) *types.Record {
-	if seen == nil {
-		return nil
-	}
-
 	r, err := types.DecodeRecord(seen.Record)
 	if err != nil {
 		return nil
@@ -110,26 +130,30 @@ func pendingRecord(seen *v1alpha1.TestedNetwork) *types.Record {
 	return r
 }
 
-// observeDelegations sends the records of a step one at a time, and decides their checks. A record is in the status
-// before a driver submits it, so that a restart of the operator cannot delegate twice.
-func (u *update) observeDelegations(current *step, s *v1alpha1.TestStepStatus) outcome {
-	seen := u.status.Network
+// delegator sends the records of a step one at a time. A record is in the status before a driver submits it, so that
+// a restart of the operator cannot delegate twice.
+type delegator struct{ *view }
+
+// observe decides the checks of the delegations, and signs the next one.
+func (g delegator) observe() outcome {
+	current, s := g.step()
+	seen := g.status.Network
 	left := current.delegationsLeft(s)
 	if len(left) == 0 {
 		return outcome{}
 	}
 
 	d := left[0]
-	c := u.check(s.Name, d.field)
+	c := g.check(s.Name, d.field)
 	r := pendingRecord(seen)
 
-	switch isReported := r != nil && u.Ledger.Record.ID == r.ID(); {
+	switch isReported := r != nil && g.Ledger.Record.ID == r.ID(); {
 	case r == nil:
-		u.record(c, v1alpha1.CheckUnknown, fmt.Sprintf("%v: %s", d, u.signDelegation(d)))
-	case isReported && u.Ledger.Record.State == message.Dropped:
-		reason := printable.Line(u.Ledger.Record.Reason, maxEvidenceBytes)
-		return u.giveUp(c, fmt.Sprintf("the chain rejected that %v: %s", d, reason))
-	case isReported && u.Ledger.Record.State == message.Committed:
+		g.record(c, v1alpha1.CheckUnknown, fmt.Sprintf("%v: %s", d, g.signDelegation(d)))
+	case isReported && g.Ledger.Record.State == message.Dropped:
+		reason := printable.Line(g.Ledger.Record.Reason, maxEvidenceBytes)
+		return g.giveUp(c, fmt.Sprintf("the chain rejected that %v: %s", d, reason))
+	case isReported && g.Ledger.Record.State == message.Committed:
 		s.Records++
 		seen.Record = nil
 		if seen.Nonces == nil {
@@ -138,7 +162,7 @@ func (u *update) observeDelegations(current *step, s *v1alpha1.TestStepStatus) o
 		seen.Nonces[d.Account] = toInt64(r.Nonce + 1)
 
 		isLast := len(left) == 1 || left[1].field != d.field
-		u.holdIf(c, isLast, fmt.Sprintf("%v: record %s is committed", d, r.ID()))
+		g.holdIf(c, isLast, fmt.Sprintf("%v: record %s is committed", d, r.ID()))
 	}
 	return outcome{}
 }
@@ -150,20 +174,20 @@ func (s *step) delegationsLeft(status *v1alpha1.TestStepStatus) []delegation {
 }
 
 // signDelegation puts the record of an entry into the status if it can, and returns what the entry waits for.
-func (u *update) signDelegation(d delegation) string {
-	seen := u.status.Network
-	account, isKnown := u.Ledger.Accounts[d.Account]
-	validator := u.findPool(d.Validator)
+func (g delegator) signDelegation(d delegation) string {
+	seen := g.status.Network
+	account, isKnown := g.Ledger.Accounts[d.Account]
+	validator := g.findPool(d.Validator)
 
 	var network types.Hash
-	for _, n := range u.Nodes {
+	for _, n := range g.Nodes {
 		if n.Status != nil {
 			network = n.Status.NetworkID
 		}
 	}
 
 	switch {
-	case pendingEdit(u.status) != nil:
+	case pendingEdit(g.status) != nil:
 		return "an edit is not rolled out"
 	case !isKnown || network.IsZero():
 		return "no node has reported the account"
@@ -173,7 +197,7 @@ func (u *update) signDelegation(d delegation) string {
 
 	key, _ := topology.DevKeyByName(d.Account)
 	r := &types.Record{
-		Type: types.Delegate, Time: types.TimeOf(u.Time),
+		Type: types.Delegate, Time: types.TimeOf(g.Time),
 		Sender: types.KeyedAccount(key.Public()), Validator: validator.Key, Amount: uint64(d.Amount),
 		Nonce: max(account.Balance.PendingNonce, uint64(seen.Nonces[d.Account])), // the node can be a block behind
 	}
@@ -184,4 +208,18 @@ func (u *update) signDelegation(d delegation) string {
 
 	seen.Record = r.Sign(network, key).Raw()
 	return "no block has included the record"
+}
+
+// findPool returns the validator with a name that is not removed; nil: there is none.
+func (g delegator) findPool(name string) *message.StakingValidator {
+	if g.Staking == nil {
+		return nil
+	}
+
+	for i, v := range g.Staking.Validators {
+		if v.Name == name && v.ConfiguredStake > 0 {
+			return &g.Staking.Validators[i]
+		}
+	}
+	return nil
 }

@@ -10,60 +10,85 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/testfault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// confirmFaults sets progress to why the network is not in the state that the step requires, and ends the
+const (
+	// faultTimeout limits how long faults may be unconfirmed, at the start of a step or later.
+	faultTimeout = 30 * time.Second
+	// rejoinTimeouts is the number of propose timeouts that a validator without data waits before it votes
+	// on an idle chain.
+	rejoinTimeouts = 10
+)
+
+// faultWatch compares what the nodes report with the faults of the current step.
+type faultWatch struct{ *view }
+
+// confirm sets progress to why the network is not in the state that the step requires, and ends the
 // test if that lasts too long.
-func (u *update) confirmFaults() outcome {
-	current, s := u.step()
+func (w faultWatch) confirm() outcome {
+	current, s := w.step()
+	starting := w.findStarting()
 	timeout := faultTimeout
 	prefix := "the step had no effect: "
 
-	u.progress = u.findUnconfirmed()
+	w.progress = cmp.Or(w.findUnapplied(), starting, w.findUnconfirmed())
 	switch {
-	case u.test.load != nil && u.Load == nil:
-		u.progress = "the load generator does not respond: " + u.LoadError
+	case w.test.load != nil && w.Load == nil:
+		w.progress = "the load generator does not respond: " + w.LoadError
 		prefix = ""
-	case u.progress == "":
-		s.ConfirmTime = *u.now()
+	case w.progress == "":
+		s.ConfirmTime = *w.now()
 		return outcome{}
-	case s.StartTime == nil && (len(current.Wipe) > 0 || pendingEdit(u.status) != nil):
-		timeout = u.restartTimeout()
+	case s.StartTime == nil && (len(current.Wipe) > 0 || starting != "" || pendingEdit(w.status) != nil):
+		timeout = w.restartTimeout()
 	}
 
-	if u.Time.Sub(s.ConfirmTime.Time) > timeout {
-		return outcome{v1alpha1.VerdictError, prefix + u.progress}
+	switch {
+	case w.Time.Sub(s.ConfirmTime.Time) <= timeout:
+		return outcome{}
+	case w.progress == starting:
+		return w.violate(w.check("", checkRecovery), fmt.Sprintf("%s within %v", starting, timeout))
 	}
-	return outcome{}
+	return outcome{verdict: v1alpha1.VerdictError, message: prefix + w.progress}
 }
 
-// restartTimeout limits the wait for restarted nodes. Pods may need a volume and an image first.
-func (u *update) restartTimeout() time.Duration {
-	if u.Disposable {
-		return recoveryTimeout
-	}
-	return startTimeout
-}
-
-// findUnapplied returns which change at the start of the step is still to be made.
-func (u *update) findUnapplied(current *step, s *v1alpha1.TestStepStatus) string {
-	if s.StartTime != nil {
+// findStarting returns which node has yet to return from the previous step. The final check waits for it by itself.
+func (w faultWatch) findStarting() string {
+	if current, s := w.step(); s.StartTime != nil || current.isFinal {
 		return ""
 	}
 
-	if current.Apply != nil && (s.Generation == 0 || u.Network.Generation < s.Generation) {
-		if earlier := pendingEdit(u.status); earlier != nil && s.Generation == 0 {
-			return fmt.Sprintf("the edit of step %q is not rolled out: %s", earlier.Step, earlier.Evidence)
+	for _, n := range w.status.Nodes {
+		if n.Step == stateStarting {
+			return n.Name + " has not started again"
 		}
-		return "the edit of the network was not applied"
+	}
+	return ""
+}
+
+// findUnapplied returns which change of the step is still to be made.
+func (w faultWatch) findUnapplied() string {
+	current, s := w.step()
+	if current.Apply != nil {
+		earlier := pendingEdit(w.status)
+		switch {
+		case s.Generation == 0 && earlier != nil:
+			return fmt.Sprintf("the edit of step %q is not rolled out: %s", earlier.Step, earlier.Evidence)
+		case current.isEditDue(s, w.Network) || w.Network.Generation < s.Generation:
+			return "the edit of the network was not applied"
+		}
+	}
+	if s.StartTime != nil {
+		return ""
 	}
 
 	for _, name := range current.Wipe {
 		if !slices.Contains(s.Wiped, name) {
 			return "the data of " + name + " was not deleted"
 		}
-		if _, responds := u.Nodes[name]; !responds {
+		if _, responds := w.Nodes[name]; !responds {
 			return name + " has not started after its data was deleted"
 		}
 	}
@@ -72,25 +97,23 @@ func (u *update) findUnapplied(current *step, s *v1alpha1.TestStepStatus) string
 
 // findUnconfirmed returns why the faults of the current step have no effect yet. Both ends of a
 // disconnected connection must report it, and that it is silent.
-func (u *update) findUnconfirmed() string {
-	current, s := u.step()
-	if issue := u.findUnapplied(current, s); issue != "" {
-		return issue
-	}
+func (w faultWatch) findUnconfirmed() string {
+	current, s := w.step()
+	validators := topology.ValidatorNames(&w.Network.Spec)
+	network := testfault.NewNetwork(&current.TestStep, validators)
 
-	validators := topology.ValidatorNames(&u.Network.Spec)
 	var messages int64
 	for _, name := range validators {
-		node, responds := u.Nodes[name]
+		node, responds := w.Nodes[name]
 		if current.stops(name) {
 			if responds {
 				return name + " was not stopped"
 			}
 			continue
 		}
-		want := current.faults(u.test.name, name, validators)
+		want, hasFaults := network.Order(w.test.name, name)
 		if !responds {
-			if hasFaults(want) && s.StartTime == nil {
+			if hasFaults && s.StartTime == nil {
 				return name + " does not respond"
 			}
 			continue // a node that crashed exchanges no messages
@@ -126,8 +149,14 @@ func compareFaults(want message.Faults, have *message.FaultStatus) (messages int
 		messages += int64(l.Sent + l.Received)
 		delete(links, other)
 	}
+	for _, other := range want.Cut {
+		if !links[other].Cut {
+			return 0, " still sends messages to " + other + ", as it does if its version of posnet has no cut"
+		}
+		delete(links, other)
+	}
 	for other, delay := range want.Delay {
-		if l := links[other]; l.Disconnected || l.Delay != delay {
+		if l := links[other]; l.Disconnected || l.Cut || l.Delay != delay {
 			return 0, fmt.Sprintf(" does not delay messages to %s by %v", other, delay)
 		}
 		delete(links, other)
@@ -146,10 +175,12 @@ func isOldNode(n Node) bool { return n.Status != nil && n.Status.StartedAt == 0 
 
 // compareMisbehavior returns how the misbehavior of a node differs from the desired one.
 func compareMisbehavior(want message.Faults, n Node) string {
-	has := func(field string) bool { return effectOf(n, field) != nil }
+	differs := func(k *testfault.Kind) bool {
+		return k.Misbehavior != nil && k.Misbehavior.IsOrdered(want) != (k.Misbehavior.Effect(n.Faults) != nil)
+	}
+
 	switch {
-	case want.Equivocate == has(checkEquivocate) && want.Withhold == has(checkWithhold) &&
-		want.Censor == has(checkCensor):
+	case !slices.ContainsFunc(testfault.Kinds, differs):
 		return ""
 	case !want.Misbehaves():
 		return " still misbehaves as in the last step"
@@ -159,78 +190,57 @@ func compareMisbehavior(want message.Faults, n Node) string {
 	return " has not accepted the order to misbehave"
 }
 
-// effectOf returns what a node reports about a misbehavior; nil: it has no such order.
-func effectOf(n Node, field string) *message.FaultEffect {
-	switch {
-	case n.Faults == nil:
-		return nil
-	case field == checkEquivocate:
-		return n.Faults.Equivocate
-	case field == checkWithhold:
-		return n.Faults.Withhold
-	}
-	return n.Faults.Censor
-}
-
 // observeEffects decides the checks of the step's faults, which the nodes have just confirmed.
-func (u *update) observeEffects(current *step, s *v1alpha1.TestStepStatus) {
-	for _, f := range current.listFaults() {
-		c := u.check(s.Name, f.field)
+func (w faultWatch) observeEffects() {
+	current, s := w.step()
+	for _, f := range current.faults {
+		c := w.check(s.Name, f.Field)
 		if c.Result == v1alpha1.CheckHeld {
 			continue
 		}
 
-		evidence, isObserved := u.findEffect(current, s, f)
-		u.holdIf(c, isObserved, evidence)
+		evidence, isObserved := w.findEffect(current, s, f)
+		w.holdIf(c, isObserved, evidence)
 	}
 }
 
 // findEffect describes the effect of a fault, or what is missing of it.
-func (u *update) findEffect(current *step, s *v1alpha1.TestStepStatus, f fault) (string, bool) {
-	switch f.field {
-	case checkDisconnect, checkPartition:
-		links, _ := current.countLinks(slices.Collect(maps.Keys(u.Nodes)))
-		return fmt.Sprintf("both ends of %s report that no message crosses", count(links, "link")), links > 0
-	case checkDelay:
-		_, links := current.countLinks(slices.Collect(maps.Keys(u.Nodes)))
-		return fmt.Sprintf("both ends of %s report a delay of %v",
-			count(links, "link"), current.Delay.By.Duration), links > 0
-	case checkStop:
-		return "no response from " + listNames(f.validators), true
-	case checkWipe:
-		for _, name := range f.validators {
-			if issue := u.findNodeIssue(name); issue != "" {
+func (w faultWatch) findEffect(current *step, s *v1alpha1.TestStepStatus, f testfault.Fault) (string, bool) {
+	switch {
+	case f.Links != nil:
+		links := testfault.NewNetwork(&current.TestStep, slices.Collect(maps.Keys(w.Nodes))).CountLinks(f.Links)
+		return f.Links.Evidence(&current.TestStep, count(links, "link")), links > 0
+	case f.Field == testfault.Stop:
+		return "no response from " + testfault.ListNames(f.Validators), true
+	case f.Field == testfault.Wipe:
+		for _, name := range f.Validators {
+			if issue := w.findNodeIssue(name); issue != "" {
 				return issue, false
 			}
 		}
-		return listNames(f.validators) + " started without data and caught up", true
-	case checkEquivocate:
-		if u.Network.Spec.Staking != nil {
-			return u.findBans(f.validators)
-		}
+		return testfault.ListNames(f.Validators) + " started without data and caught up", true
+	case f.Field == testfault.Equivocate && w.Network.Spec.Staking != nil:
+		return w.findBans(f.Validators)
 	}
-	return u.findMisbehavior(s, f)
+	return w.findMisbehavior(s, f)
 }
 
-func (u *update) findMisbehavior(s *v1alpha1.TestStepStatus, f fault) (string, bool) {
+func (w faultWatch) findMisbehavior(s *v1alpha1.TestStepStatus, f testfault.Fault) (string, bool) {
 	var parts []string
-	for _, name := range f.validators {
-		effect := effectOf(u.Nodes[name], f.field)
+	for _, name := range f.Validators {
+		effect := f.Misbehavior.Effect(w.Nodes[name].Faults)
 		isInStep := effect != nil && toInt64(effect.LastHeight) > s.FromHeight
-		if effect != nil && effect.LastHeight > 0 && u.row(name).Staking.State == v1alpha1.ValidatorJailed {
+		if effect != nil && effect.LastHeight > 0 && w.row(name).Staking.State == v1alpha1.ValidatorJailed {
 			isInStep = true // fast blocks have jailed it before its order was confirmed
 		}
 
-		switch {
-		case !isInStep && f.field == checkCensor:
-			return name + " proposed no block while records waited: add a load, or lengthen the step", false
-		case !isInStep:
-			return name + " had nothing to propose or vote on: add a load, or lengthen the step", false
+		if !isInStep {
+			return name + " " + f.Misbehavior.NoEffect + ": add a load, or lengthen the step", false
 		}
 
 		part := fmt.Sprintf("%s: %s and %s", name, count(effect.Proposals, "proposal"), count(effect.Votes, "vote"))
-		if f.field == checkEquivocate {
-			height := u.status.Network.Counters[name].EvidenceHeight
+		if f.Field == testfault.Equivocate {
+			height := w.status.Network.Counters[name].EvidenceHeight
 			if height <= s.FromHeight {
 				return "no other node has evidence against " + name, false
 			}
@@ -239,4 +249,33 @@ func (u *update) findMisbehavior(s *v1alpha1.TestStepStatus, f fault) (string, b
 		parts = append(parts, part)
 	}
 	return strings.Join(parts, "; "), true
+}
+
+// findBans describes the effect of equivocate with staking. The ban can precede the confirmation of the order.
+func (w faultWatch) findBans(names []string) (string, bool) {
+	var parts []string
+	for _, name := range names {
+		pool := w.row(name).Staking
+		if pool.State != v1alpha1.ValidatorBanned {
+			return "no block has evidence against " + name + ": add a load, or lengthen the step", false
+		}
+		parts = append(parts, fmt.Sprintf("%s is banned, and has lost %d tokens with its delegators", name, pool.Slashed))
+	}
+	return strings.Join(parts, "; "), true
+}
+
+// awaitEffect handles a fault whose effect is not complete at the end of its step. Only a wipe gets more
+// time: the next step must not wipe the nodes that this one depends on.
+func (w faultWatch) awaitEffect(c *v1alpha1.TestCheck, overtime time.Duration) outcome {
+	if c.Name != testfault.Wipe {
+		return w.giveUp(c, fmt.Sprintf("%s had no effect: %s", c.Name, c.Evidence))
+	}
+
+	limit := recoveryTimeout + rejoinTimeouts*w.Network.Spec.Consensus.ProposeTimeout.Duration
+	if overtime > limit {
+		return w.violate(c,
+			fmt.Sprintf("a wiped node was not restored within %v after the step: %s", limit, c.Evidence))
+	}
+	w.progress = c.Evidence
+	return outcome{}
 }

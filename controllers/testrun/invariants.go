@@ -9,42 +9,45 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/testfault"
 )
 
-// observeInvariants checks what must hold at every observation.
-func (u *update) observeInvariants() outcome {
-	equivocation := cmp.Or(u.observeEvidence(), u.findUnorderedBan())
-	diverged := meta.FindStatusCondition(u.Network.Status.Conditions, v1alpha1.ConditionDiverged)
+// invariants are what must hold in every test. The nodes remember each violation, so that no observation misses it.
+type invariants struct{ *view }
+
+func (v invariants) observe() outcome {
+	equivocation := cmp.Or(v.observeEvidence(), v.findUnorderedBan())
+	diverged := meta.FindStatusCondition(v.Network.Status.Conditions, v1alpha1.ConditionDiverged)
 
 	switch {
-	case u.Violation != "":
-		return u.violate(u.check("", checkAgreement), u.Violation)
+	case v.Violation != "":
+		return v.violate(v.check("", checkAgreement), v.Violation)
 	case diverged != nil && diverged.Status == metav1.ConditionTrue:
-		return u.violate(u.check("", checkAgreement), "two different blocks at one height: "+diverged.Message)
+		return v.violate(v.check("", checkAgreement), "two different blocks at one height: "+diverged.Message)
 	case equivocation != "":
-		return u.violate(u.check("", checkSignatures), equivocation)
-	case u.Load != nil && u.Load.Error != "":
-		return u.violate(u.check("", checkTransfers), "not every transfer was committed exactly once: "+u.Load.Error)
+		return v.violate(v.check("", checkSignatures), equivocation)
+	case v.Load != nil && v.Load.Error != "":
+		return v.violate(v.check("", checkTransfers), "not every transfer was committed exactly once: "+v.Load.Error)
 	}
 	return outcome{}
 }
 
-// holdInvariants records that no observation has violated them, up to one to which all nodes responded.
-func (u *update) holdInvariants() {
-	seen := u.status.Network
-	hold := func(name, evidence string) { u.record(u.check("", name), v1alpha1.CheckHeld, evidence) }
+// hold records that no observation has violated them, with a prefix for the evidence.
+func (v invariants) hold(prefix string) {
+	seen := v.status.Network
+	hold := func(name, evidence string) { v.record(v.check("", name), v1alpha1.CheckHeld, prefix+evidence) }
 
 	hold(checkAgreement,
-		fmt.Sprintf("the chains of %s match up to height %d", count(len(u.Nodes), "node"), seen.Height))
+		fmt.Sprintf("the chains of %s match up to height %d", count(len(v.Nodes), "node"), seen.Height))
 
-	if ordered := u.orderedEquivocators(); len(ordered) > 0 {
-		hold(checkSignatures, "the nodes have new evidence only against "+listNames(ordered))
+	if ordered := v.orderedEquivocators(); len(ordered) > 0 {
+		hold(checkSignatures, "the nodes have new evidence only against "+testfault.ListNames(ordered))
 	} else {
 		hold(checkSignatures, "no node has new evidence")
 	}
 
 	var restarts int64
-	for _, n := range u.status.Nodes {
+	for _, n := range v.status.Nodes {
 		restarts += n.Restarts
 	}
 	hold(checkExits, "no node crashed, and the test caused "+count(restarts, "restart"))
@@ -52,13 +55,13 @@ func (u *update) holdInvariants() {
 
 // observeEvidence counts new evidence, and describes that which the test did not order. Nodes store a
 // limited number of pieces, so the heights reveal new ones. Older nodes report the number only.
-func (u *update) observeEvidence() string {
-	seen := u.status.Network
-	ordered := u.orderedEquivocators()
-	heights := u.evidenceHeights()
+func (v invariants) observeEvidence() string {
+	seen := v.status.Network
+	ordered := v.orderedEquivocators()
+	heights := v.evidenceHeights()
 
 	var accused []string
-	for _, n := range u.status.Nodes {
+	for _, n := range v.status.Nodes {
 		c := seen.Counters[n.Name]
 		if heights[n.Name] <= c.EvidenceHeight {
 			continue
@@ -71,32 +74,21 @@ func (u *update) observeEvidence() string {
 			accused = append(accused, fmt.Sprintf("%s at height %d", n.Name, c.EvidenceHeight))
 		}
 	}
-	seen.Equivocations = max(seen.Equivocations, u.storedEvidence()-seen.Evidence)
+	seen.Equivocations = max(seen.Equivocations, v.storedEvidence()-seen.Evidence)
 
 	switch {
 	case len(accused) > 0:
-		return "validators equivocated without an order: " + listNames(accused)
+		return "validators equivocated without an order: " + testfault.ListNames(accused)
 	case len(ordered) == 0 && seen.Equivocations > 0:
 		return fmt.Sprintf("validators equivocated %d times", seen.Equivocations)
 	}
 	return ""
 }
 
-// orderedEquivocators returns those of all steps so far, because evidence can arrive after its step.
-func (u *update) orderedEquivocators() []string {
-	var names []string
-	for i := range u.status.Steps {
-		names = append(names, u.test.steps[i].Equivocate...)
-	}
-
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
 // evidenceHeights returns the greatest height at which other nodes have evidence against each validator.
-func (u *update) evidenceHeights() map[string]int64 {
+func (v invariants) evidenceHeights() map[string]int64 {
 	heights := map[string]int64{}
-	for witness, n := range u.Nodes {
+	for witness, n := range v.Nodes {
 		if n.Status == nil {
 			continue
 		}
@@ -110,12 +102,25 @@ func (u *update) evidenceHeights() map[string]int64 {
 }
 
 // storedEvidence returns the number of pieces at the node that has the most.
-func (u *update) storedEvidence() int64 {
-	most := u.Network.Status.Evidence
-	for _, n := range u.Nodes {
+func (v invariants) storedEvidence() int64 {
+	most := v.Network.Status.Evidence
+	for _, n := range v.Nodes {
 		if n.Status != nil {
 			most = max(most, int64(n.Status.Evidence))
 		}
 	}
 	return most
+}
+
+// findUnorderedBan describes bans that the test did not cause. All are new: a network with one is not ready.
+func (v invariants) findUnorderedBan() string {
+	ordered := v.orderedEquivocators()
+	names := slices.DeleteFunc(v.nodesIn(v1alpha1.ValidatorBanned), func(name string) bool {
+		return slices.Contains(ordered, name)
+	})
+
+	if len(names) == 0 {
+		return ""
+	}
+	return "validators were banned for double signing without an order: " + testfault.ListNames(names)
 }

@@ -16,28 +16,31 @@ import (
 // the last second always may.
 const rateTolerance = 5
 
-// loadTotals returns nil if the load does not run, or reports no totals.
-func (u *update) loadTotals() *LoadTotals {
-	if u.Load == nil {
+// loadMeter assigns the transfers of the load to the steps.
+type loadMeter struct{ *view }
+
+// totals returns nil if the load does not run, or reports no totals.
+func (m loadMeter) totals() *LoadTotals {
+	if m.Load == nil {
 		return nil
 	}
-	return u.Load.Totals
+	return m.Load.Totals
 }
 
-func (u *update) loadInstance() string { return printable.Line(u.Load.Totals.Instance, maxWordBytes) }
+func (m loadMeter) instance() string { return printable.Line(m.Load.Totals.Instance, maxWordBytes) }
 
-// measureLoad adds the transfers since the last observation to a step and to a sample.
-func (u *update) measureLoad(sample *v1alpha1.TestSample) {
-	current, s := u.step()
-	totals := u.loadTotals()
+// measure adds the transfers since the last observation to a step and to a sample.
+func (m loadMeter) measure(sample *v1alpha1.TestSample) {
+	current, s := m.step()
+	totals := m.totals()
 	if totals == nil {
-		u.copyLoadInterval(s, sample)
+		m.copyLoadInterval(s, sample)
 		return
 	}
 
-	seen := u.status.Network
+	seen := m.status.Network
 	if seen.Load == nil {
-		seen.Load = &v1alpha1.TestLoadCounters{Instance: u.loadInstance()}
+		seen.Load = &v1alpha1.TestLoadCounters{Instance: m.instance()}
 	}
 	if s.Load == nil {
 		s.Load = &v1alpha1.TestLoadStatus{}
@@ -45,17 +48,21 @@ func (u *update) measureLoad(sample *v1alpha1.TestSample) {
 
 	// What happens before faults take effect must not be counted as if it had happened in spite of them.
 	counts := s.Load
-	if s.StartTime == nil && len(current.listFaults()) > 0 {
+	if s.StartTime == nil && len(current.faults) > 0 {
 		counts = &v1alpha1.TestLoadStatus{}
-		if previous := len(u.status.Steps) - 2; previous >= 0 {
-			counts = cmp.Or(u.status.Steps[previous].Load, counts)
+		if previous := len(m.status.Steps) - 2; previous >= 0 {
+			counts = cmp.Or(m.status.Steps[previous].Load, counts)
 		}
 	}
 	before := seen.Load.Total
-	counts.Due += totals.Due - before.Due
-	counts.Sent += totals.Sent - before.Sent
-	counts.Committed += totals.Committed - before.Committed
-	counts.Rejected += totals.Rejected - before.Rejected
+	totals.addSince(before, counts)
+
+	if overall := seen.Overall; overall != nil {
+		overall.Load = cmp.Or(overall.Load, &v1alpha1.TestLoadStatus{})
+		totals.addSince(before, overall.Load)
+		overall.Load.Waiting = totals.Due - totals.Committed
+		overall.Load.P50, overall.Load.P99 = totals.latencySince(nil)
+	}
 
 	s.Load.Waiting = totals.Due - totals.Committed
 	s.Load.P50, s.Load.P99 = totals.latencySince(seen.Load.LatencyBeforeStep)
@@ -66,6 +73,14 @@ func (u *update) measureLoad(sample *v1alpha1.TestSample) {
 	seen.Load.Total = v1alpha1.TestLoadStatus{
 		Due: totals.Due, Sent: totals.Sent, Committed: totals.Committed, Rejected: totals.Rejected,
 	}
+}
+
+// addSince adds the transfers that are not in earlier totals to counts.
+func (t *LoadTotals) addSince(earlier v1alpha1.TestLoadStatus, counts *v1alpha1.TestLoadStatus) {
+	counts.Due += t.Due - earlier.Due
+	counts.Sent += t.Sent - earlier.Sent
+	counts.Committed += t.Committed - earlier.Committed
+	counts.Rejected += t.Rejected - earlier.Rejected
 }
 
 // latencySince returns the percentiles of the transfers that are not in an earlier histogram. The age of
@@ -80,14 +95,14 @@ func (t *LoadTotals) latencySince(earlier []byte) (p50, p99 metav1.Duration) {
 }
 
 // copyLoadInterval takes the statistics of a step from a generator that reports no totals.
-func (u *update) copyLoadInterval(s *v1alpha1.TestStepStatus, sample *v1alpha1.TestSample) {
-	if u.test.load == nil || u.Load == nil || s.StartTime == nil || u.Load.Interval != len(u.status.Steps) {
+func (m loadMeter) copyLoadInterval(s *v1alpha1.TestStepStatus, sample *v1alpha1.TestSample) {
+	if m.test.load == nil || m.Load == nil || s.StartTime == nil || m.Load.Interval != len(m.status.Steps) {
 		return
 	}
 
-	load := u.Load.Status
-	load.Due = int64(s.Duration.Seconds() * float64(u.test.load.Rate))
-	load.Waiting = int64(u.Load.Pending)
+	load := m.Load.Status
+	load.Due = int64(m.Time.Sub(s.StartTime.Time).Seconds() * float64(m.test.load.Rate))
+	load.Waiting = int64(m.Load.Pending)
 
 	sample.Committed = load.Committed - ptr.Deref(s.Load, v1alpha1.TestLoadStatus{}).Committed
 	sample.P50 = load.P50
@@ -96,12 +111,12 @@ func (u *update) copyLoadInterval(s *v1alpha1.TestStepStatus, sample *v1alpha1.T
 }
 
 // describeShortfall says why the load is below its rate in the current step; empty: it is not.
-func (u *update) describeShortfall(s *v1alpha1.TestStepStatus) string {
-	if u.test.load == nil || s.Load == nil || u.Load == nil {
+func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
+	if m.test.load == nil || s.Load == nil || m.Load == nil {
 		return ""
 	}
 
-	rate := int64(u.test.load.Rate)
+	rate := int64(m.test.load.Rate)
 	tolerance := max(rate, s.Load.Due*rateTolerance/100)
 	inFlight := int64(2 * s.MaxBlockTime.Seconds() * float64(rate)) // a transfer can just miss a block
 	isChainSlow := s.Load.Sent-s.Load.Committed > tolerance+inFlight
@@ -111,12 +126,12 @@ func (u *update) describeShortfall(s *v1alpha1.TestStepStatus) string {
 	}
 
 	reason := "the generator could not send faster"
-	switch halt := u.explainHalt(); {
+	switch halt := explainer(m).halt(); {
 	case halt != "":
 		reason = halt
 	case s.Load.Rejected > 0:
 		reason = "the nodes were overloaded, and rejected " + count(s.Load.Rejected, "transfer")
-	case isChainSlow || int64(u.Load.Pending) >= rate:
+	case isChainSlow || int64(m.Load.Pending) >= rate:
 		reason = fmt.Sprintf("the chain committed only %.0f per second", float64(s.Load.Committed)/s.Duration.Seconds())
 	}
 
@@ -129,16 +144,16 @@ func (u *update) describeShortfall(s *v1alpha1.TestStepStatus) string {
 }
 
 // observeTransfers decides the checks of the load after the last step.
-func (u *update) observeTransfers() {
+func (m loadMeter) observeTransfers() {
 	var committed, sent, due int64
 	var shortfalls []string
-	for i, s := range u.status.Steps {
+	for i, s := range m.status.Steps {
 		if s.Load == nil {
 			continue
 		}
 
 		committed += s.Load.Committed
-		if !u.test.steps[i].isFinal {
+		if !m.test.steps[i].isFinal {
 			sent += s.Load.Sent
 			due += s.Load.Due
 		}
@@ -149,14 +164,14 @@ func (u *update) observeTransfers() {
 
 	due = max(due, sent) // some can have been due just before the first step
 	reached := fmt.Sprintf("%d of %d transfers were sent during the steps", sent, due)
-	u.record(u.check("", checkRate), v1alpha1.CheckHeld, cmp.Or(strings.Join(shortfalls, "; "), reached))
+	m.record(m.check("", checkRate), v1alpha1.CheckHeld, cmp.Or(strings.Join(shortfalls, "; "), reached))
 
-	switch c := u.check("", checkTransfers); {
-	case !u.Load.Done:
-		u.record(c, v1alpha1.CheckUnknown, fmt.Sprintf("%d transfers are not committed", u.Load.Pending))
+	switch c := m.check("", checkTransfers); {
+	case !m.Load.Done:
+		m.record(c, v1alpha1.CheckUnknown, fmt.Sprintf("%d transfers are not committed", m.Load.Pending))
 	case committed == 0:
-		u.record(c, v1alpha1.CheckUnknown, "no transfer was committed")
+		m.record(c, v1alpha1.CheckUnknown, "no transfer was committed")
 	default:
-		u.record(c, v1alpha1.CheckHeld, count(committed, "transfer")+" in blocks, none twice and none missing")
+		m.record(c, v1alpha1.CheckHeld, count(committed, "transfer")+" in blocks, none twice and none missing")
 	}
 }

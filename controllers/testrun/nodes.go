@@ -1,13 +1,12 @@
 package testrun
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/testfault"
 )
 
 // Values of TestedNode.Step. All but the first are for nodes that do not respond.
@@ -22,32 +21,25 @@ const (
 // maxWordBytes limits a word that a node or load generator reports, and that the status repeats.
 const maxWordBytes = 64
 
-// row returns the entry of a node in the table, which it adds if necessary.
-func (u *update) row(name string) *v1alpha1.TestedNode {
-	i := slices.IndexFunc(u.status.Nodes, func(n v1alpha1.TestedNode) bool { return n.Name == name })
-	if i < 0 {
-		i = len(u.status.Nodes)
-		u.status.Nodes = append(u.status.Nodes, v1alpha1.TestedNode{Name: name})
-	}
-	return &u.status.Nodes[i]
-}
+// nodeTable keeps the state of each node at the last observation.
+type nodeTable struct{ *view }
 
-// updateTable updates the table of nodes. Removed nodes stay in it, so that expressions can name them.
-func (u *update) updateTable() {
-	names := topology.ValidatorNames(&u.Network.Spec)
+// update updates the table. Removed nodes stay in it, so that expressions can name them.
+func (t nodeTable) update() {
+	names := topology.ValidatorNames(&t.Network.Spec)
 	for _, name := range names {
-		u.row(name)
+		t.row(name)
 	}
-	for _, v := range u.Network.Status.ValidatorStatuses {
-		n := u.row(v.Name)
+	for _, v := range t.Network.Status.ValidatorStatuses {
+		n := t.row(v.Name)
 		n.Stake = v.EffectiveStake
 		n.Staking = v.Staking
 		n.Height = v.Height
 	}
 
-	for i := range u.status.Nodes {
-		n := &u.status.Nodes[i]
-		node, responds := u.Nodes[n.Name]
+	for i := range t.status.Nodes {
+		n := &t.status.Nodes[i]
+		node, responds := t.Nodes[n.Name]
 		n.Responds = responds
 		n.Peers = 0
 
@@ -62,7 +54,7 @@ func (u *update) updateTable() {
 			n.Step = stateRemoved
 			n.Stake = 0
 			n.Staking = v1alpha1.ValidatorStaking{}
-		case u.isKilledBy(len(u.status.Steps)-1, n.Name):
+		case t.isKilled(n.Name):
 			n.Step = stateStopped
 		case n.Step == stateStopped || n.Step == stateStarting:
 			n.Step = stateStarting
@@ -72,99 +64,59 @@ func (u *update) updateTable() {
 	}
 }
 
-// isKilledBy reports whether the step with an index, which can be negative, stops or wipes a node.
-func (u *update) isKilledBy(index int, name string) bool {
-	return index >= 0 && (u.test.steps[index].stops(name) || slices.Contains(u.test.steps[index].Wipe, name))
+// isKilled reports whether the current step, if there is one, stops or wipes a node.
+func (t nodeTable) isKilled(name string) bool {
+	if len(t.status.Steps) == 0 {
+		return false
+	}
+
+	current, _ := t.step()
+	return slices.Contains(testfault.Killed(&current.TestStep), name)
 }
 
-// resetCounters makes the test ignore what has happened before this observation.
-func (u *update) resetCounters() {
-	seen := u.status.Network
-	evidence := u.evidenceHeights()
+// measureLag finds how many blocks the slowest node lacks. Nodes are not polled at the same instant, so they are
+// compared with the height of the previous observation. That does not excuse a node that the step has cut off from
+// the newest block. A node that does not respond lacks at least one.
+func (t nodeTable) measureLag() {
+	current, _ := t.step()
+	previous := t.status.Network.Height
+	newest := max(previous, t.Network.Status.Height)
 
-	seen.Counters = map[string]v1alpha1.TestNodeCounters{}
-	for _, v := range u.Network.Status.ValidatorStatuses {
-		p := u.Processes[v.Name]
-		seen.Counters[v.Name] = v1alpha1.TestNodeCounters{
-			Instance: p.Instance, Crashes: int64(p.Crashes), Won: v.Won, Missed: v.Missed,
-			EvidenceHeight: max(evidence[v.Name], seen.Height), // older nodes do not list their evidence
+	groups := t.groups()
+	hasNewest := map[int]bool{}
+	for _, n := range t.status.Nodes {
+		if n.Height >= newest {
+			hasNewest[groups[n.Name]] = true
+		}
+	}
+
+	for _, name := range topology.ValidatorNames(&t.Network.Spec) {
+		n := t.row(name)
+		lag := previous - n.Height
+		if !hasNewest[groups[name]] {
+			lag = newest - n.Height
+		}
+		if !n.Responds {
+			lag = max(lag, 1)
+		}
+
+		if lag > t.lag && !current.stops(name) {
+			t.lag = lag
+			t.slowest = name
 		}
 	}
 }
 
-// observeProcesses counts restarts, and ends the test at one that it did not cause.
-func (u *update) observeProcesses() outcome {
-	var crashes, replaced []string
-	for _, name := range topology.ValidatorNames(&u.Network.Spec) {
-		n := u.row(name)
-		isReplaced, newCrashes := u.compareProcess(n)
+// votingSteps are the steps of consensus in which a node has voted for the next block.
+var votingSteps = []string{"prevote", "precommit", "decided"}
 
-		if newCrashes > 0 {
-			n.Restarts += newCrashes
-			crashes = append(crashes, fmt.Sprintf("%s (%s)", name, cmp.Or(u.Processes[name].Exit, "reason unknown")))
-		}
-		if isReplaced {
-			n.Restarts++
-			if !u.mayRestart(n) {
-				replaced = append(replaced, name)
-			}
+// lastHeightWithVotes returns the greatest height for which a node may have sent votes.
+func (t nodeTable) lastHeightWithVotes() (height int64) {
+	for _, n := range t.status.Nodes {
+		height = max(height, n.Height)
+		if n.Responds && (n.Round > 0 || slices.Contains(votingSteps, n.Step)) {
+			height = max(height, n.Height+1)
 		}
 	}
-
-	switch {
-	case len(crashes) > 0:
-		return u.violate(u.check("", checkExits),
-			"a node exited although the test did not stop it: "+listNames(crashes))
-	case len(replaced) > 0:
-		return u.giveUp(u.check("", checkExits), "something other than the test restarted "+listNames(replaced))
-	}
-	return outcome{}
-}
-
-// compareProcess returns what has happened to the process of a node since the last observation.
-func (u *update) compareProcess(n *v1alpha1.TestedNode) (isReplaced bool, crashes int64) {
-	seen := u.status.Network
-	c, isKnown := seen.Counters[n.Name]
-	if !isKnown {
-		c.EvidenceHeight = seen.Height
-	}
-
-	p := u.Processes[n.Name]
-	switch _, responds := u.Nodes[n.Name]; {
-	case u.Processes == nil: // a gap in the responses is the only sign
-		isReplaced = responds && !n.Responds && n.Step != ""
-	case p.Instance != "" && p.Instance != c.Instance:
-		isReplaced = c.Instance != ""
-		c.Instance = p.Instance
-		c.Crashes = 0
-	}
-
-	crashes = max(0, int64(p.Crashes)-c.Crashes)
-	c.Crashes += crashes
-	seen.Counters[n.Name] = c
-	return isReplaced, crashes
-}
-
-// mayRestart reports whether the test explains a new instance of a node.
-func (u *update) mayRestart(n *v1alpha1.TestedNode) bool {
-	if n.Step == stateStopped || n.Step == stateStarting || pendingEdit(u.status) != nil {
-		return true
-	}
-
-	current, s := u.step()
-	return current.stops(n.Name) ||
-		s.StartTime == nil && (current.Apply != nil || slices.Contains(current.Wipe, n.Name))
-}
-
-// findNodeIssue returns why a node does not take full part in the network; empty: it does.
-func (u *update) findNodeIssue(name string) string {
-	switch n, responds := u.Nodes[name]; {
-	case !responds:
-		return name + " does not respond"
-	case !n.Online:
-		return name + " does not vote, or lacks blocks"
-	case name == u.slowest:
-		return fmt.Sprintf("%s is %s behind", name, count(u.lag, "block"))
-	}
-	return ""
+	return height
 }

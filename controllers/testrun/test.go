@@ -12,13 +12,15 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/testfault"
 )
 
 // Test is a valid test. It is immutable.
 type Test struct {
 	name, network string
 	load          *v1alpha1.TestLoad
-	steps         []step // those of the spec, and the final check
+	always        *expression.Expression // of the whole test; nil: none
+	steps         []step                 // those of the spec, and the final check
 
 	// idle replaces a test without steps on a network that makes no blocks for it; nil: the test has steps.
 	idle *Test
@@ -26,20 +28,29 @@ type Test struct {
 
 type step struct {
 	v1alpha1.TestStep
-	until, always *expression.Expression // nil: none
-	groups        map[string]group       // by node; those that the step does not list are in the zero group
-	isFinal       bool
+	until, always, after *expression.Expression // nil: none
+	faults               []testfault.Fault
+	isFinal              bool
 }
 
+// expressions returns those of a step.
 func (s *step) expressions() []*expression.Expression {
-	both := []*expression.Expression{s.until, s.always}
+	all := []*expression.Expression{s.until, s.always, s.after}
 
-	return slices.DeleteFunc(both, func(e *expression.Expression) bool { return e == nil })
+	return slices.DeleteFunc(all, func(e *expression.Expression) bool { return e == nil })
 }
 
-// keys returns the names that the expressions of a step look up.
-func (s *step) keys() (keys []expression.Key) {
-	for _, e := range s.expressions() {
+// expressions returns those that are evaluated during a step.
+func (t *Test) expressions(s *step) []*expression.Expression {
+	if t.always == nil {
+		return s.expressions()
+	}
+	return append(s.expressions(), t.always)
+}
+
+// keysOf returns the names that expressions look up.
+func keysOf(list []*expression.Expression) (keys []expression.Key) {
+	for _, e := range list {
 		keys = append(keys, expression.Keys(e)...)
 	}
 	return keys
@@ -84,12 +95,21 @@ func New(t *v1alpha1.PosTest) (*Test, field.ErrorList) {
 	out, errs := newTest(t, blocksStep)
 	idle, idleErrs := newTest(t, idleStep)
 	out.idle = idle
-	return out, append(errs, idleErrs...)
+	if len(errs) > 0 { // the same as those of the other
+		return out, errs
+	}
+	return out, idleErrs
 }
 
 func newTest(t *v1alpha1.PosTest, steps ...v1alpha1.TestStep) (*Test, field.ErrorList) {
 	out := &Test{name: t.Name, network: t.Spec.Network, load: t.Spec.Load}
 	var errs field.ErrorList
+
+	var err error
+	if out.always, err = out.compile(t.Spec.Always, 0); err != nil {
+		errs = append(errs, field.Invalid(field.NewPath("spec", "always"), field.OmitValueType{}, err.Error()))
+	}
+
 	for i, one := range steps {
 		path := field.NewPath("spec", "steps").Index(i)
 		check := func(name string, err error) {
@@ -105,11 +125,13 @@ func newTest(t *v1alpha1.PosTest, steps ...v1alpha1.TestStep) (*Test, field.Erro
 		check("until", err)
 		always, err := out.compile(one.Always, i)
 		check("always", err)
+		after, err := out.compile(one.After, i)
+		check("after", err)
 		if one.Apply != nil {
 			check("apply", validateEdit(one.Apply.Raw))
 		}
 
-		s := step{TestStep: one, until: until, always: always, groups: newGroups(one)}
+		s := step{TestStep: one, until: until, always: always, after: after, faults: testfault.Of(&one)}
 		errs = append(errs, s.findContradictions(path)...)
 		out.steps = append(out.steps, s)
 	}
@@ -146,7 +168,7 @@ func (t *Test) compile(text string, stepIndex int) (*expression.Expression, erro
 	}
 	if stepIndex == 0 && uses(e, "load.slowdown") {
 		return nil, fmt.Errorf("expression %q: load.slowdown is relative to the first step, where it is always 1: "+
-			"add a step without faults before this one", text)
+			"add a step without faults, and use it in a later one", text)
 	}
 
 	return e, validateLookups(e)

@@ -2,6 +2,9 @@
 // network, it returns the next status, the faults that the network must have, and finally the verdict.
 // It is pure, and shared by the drivers for laptop, cluster and simulator.
 //
+// An observation extends the history: blocks with their events, and exits and starts of processes. Expressions are
+// evaluated after each of these changes, so that a verdict does not depend on when a driver looks.
+//
 // A test is a list of checks. Each is unknown until an observation shows that it held or was violated.
 // A step, and the test, can pass only if all their checks held.
 package testrun
@@ -27,6 +30,9 @@ type Observation struct {
 
 	// Processes are those of all nodes, also of those that do not respond; nil: the driver cannot see them.
 	Processes map[string]Process
+	// Transitions are the newest exits and starts of each node, the oldest first. They can repeat those of earlier
+	// observations. For a node without any, they are derived from its responses.
+	Transitions map[string][]Transition
 	// Winners are those of the newest blocks, in any order; nil: those in the status of the network.
 	Winners []message.Winner
 	// Disposable says that the network exists for this test only, which allows destructive faults.
@@ -34,6 +40,22 @@ type Observation struct {
 
 	Staking *message.Staking // nil: the network has none, or no node has reported it
 	Ledger  Ledger
+
+	// Validators are those of the chain, also the ones that have left the spec; nil: no node has reported them.
+	Validators *message.Validators
+	// ReadsBlocks says that the driver follows LedgerOrders.Blocks. Otherwise they are estimated from the heights.
+	ReadsBlocks bool
+
+	// Trace is called whenever the expressions of a step are evaluated; nil: not needed.
+	Trace func(Moment)
+}
+
+// Moment is a point in the history of a test.
+type Moment struct {
+	Time   time.Time
+	Height int64
+	Step   string
+	Values map[string]any // of the variables that are known, except for latencies
 }
 
 // Process is what the supervisor of a node knows about it.
@@ -43,6 +65,12 @@ type Process struct {
 	Instance string
 	Crashes  int    // exits of this instance that the driver did not cause
 	Exit     string // describes the last of them, such as "exit code 2: out of memory"
+}
+
+// Transition is an exit or a start of a node's process.
+type Transition struct {
+	Time    time.Time
+	IsStart bool
 }
 
 // Node is the state of a node that responds.
@@ -104,16 +132,10 @@ func (t *Test) Update(status *v1alpha1.PosTestStatus, o Observation) Orders {
 		return t.Orders(status, o.Network) // no new observation
 	}
 
-	u := &update{Observation: o, test: t.variant(status, o.Network), status: status}
-	u.test.Plan(status)
-	u.startClock()
-	if len(status.Steps) == 0 {
-		u.awaitNetwork()
-	} else {
-		u.updateStep()
+	r := &run{view: newView(t.variant(status, o.Network), status, o)}
+	if !(history{r.view}).awaitsBlocks() {
+		r.update()
 	}
-
-	u.setConditions()
 	return t.Orders(status, o.Network)
 }
 
@@ -135,9 +157,9 @@ func RecordWipe(status *v1alpha1.PosTestStatus, validator string) {
 // AddCheck adds a check that was made outside of the network to a finished test, such as the exit code of
 // a command. Unless it held, a test that has passed gets the verdict Failed or Error.
 func AddCheck(status *v1alpha1.PosTestStatus, now time.Time, check v1alpha1.TestCheck) {
-	u := &update{Observation: Observation{Time: now}, status: status}
+	r := runAt(status, now)
 	if check.Time == nil {
-		check.Time = u.now()
+		check.Time = r.now()
 	}
 	status.Checks = append(status.Checks, check)
 	if status.Verdict != v1alpha1.VerdictPassed || check.Result == v1alpha1.CheckHeld {
@@ -149,26 +171,27 @@ func AddCheck(status *v1alpha1.PosTestStatus, now time.Time, check v1alpha1.Test
 		verdict = v1alpha1.VerdictFailed
 	}
 	status.Cause = "all checks of the network held, but the check " + check.Name + " did not"
-	u.finish(verdict, check.Name+": "+check.Evidence)
-	u.setConditions()
+	r.finish(verdict, check.Name+": "+check.Evidence)
+	r.setConditions()
 }
 
 // Abort finishes a test with the verdict Error, for example because an edit was rejected.
 func Abort(status *v1alpha1.PosTestStatus, now time.Time, reason string) {
-	u := &update{Observation: Observation{Time: now}, status: status}
-	u.finishStep(v1alpha1.VerdictError, reason)
-	u.setConditions()
+	r := runAt(status, now)
+	r.finishStep(v1alpha1.VerdictError, reason)
+	r.setConditions()
 }
 
 // Wait reports in the status why a test has not begun, for example because another one runs.
 func Wait(status *v1alpha1.PosTestStatus, now time.Time, reason string) {
-	u := &update{Observation: Observation{Time: now}, status: status, progress: reason}
-	u.setConditions()
+	r := runAt(status, now)
+	r.progress = reason
+	r.setConditions()
 }
 
 // Restore finishes a test that has run before with its verdict, without running a step.
 func Restore(status *v1alpha1.PosTestStatus, now time.Time, verdict v1alpha1.Verdict, reason string) {
-	u := &update{Observation: Observation{Time: now}, status: status}
-	u.finish(verdict, reason)
-	u.setConditions()
+	r := runAt(status, now)
+	r.finish(verdict, reason)
+	r.setConditions()
 }

@@ -194,7 +194,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a timeout": {
 			spec: `steps: [{name: one, for: 10s, until: "blocks >= 50 || won.alice < 0"}]`,
-			want: `Failed: step "one": until "blocks >= 50 || won.alice < 0" did not become true within 10s: at height 5, blocks = 5, won = {alice: 5, bob: 0, carol: 0, dave: 0}`,
+			want: `Failed: step "one": until "blocks >= 50 || won.alice < 0" did not become true within 10s: at height 5, blocks = 5, won.alice = 5`,
 		},
 		"all variables": {
 			spec: "load: {rate: 1}\n" + `steps: [{name: one, for: 10s}, {name: two, stop: [dave], for: 10s, ` +

@@ -42,15 +42,25 @@ func addSample(status *v1alpha1.PosTestStatus, sample v1alpha1.TestSample) {
 func mergeSample(s *v1alpha1.TestSample, next v1alpha1.TestSample) {
 	s.Time = next.Time
 	s.Height = next.Height
-	s.Won = addCounts(s.Won, next.Won)
 	s.FailedRounds += next.FailedRounds
 	s.Committed += next.Committed
 	s.P50.Duration = max(s.P50.Duration, next.P50.Duration)
 	s.P99.Duration = max(s.P99.Duration, next.P99.Duration)
+
+	for name, won := range next.Won {
+		add(&s.Won, name, won)
+	}
+	if s.TotalStake == 0 || connectedShare(next) < connectedShare(*s) {
+		s.ConnectedStake, s.TotalStake = next.ConnectedStake, next.TotalStake
+	}
 
 	for _, name := range next.Offline {
 		if !slices.Contains(s.Offline, name) {
 			s.Offline = append(s.Offline, name)
 		}
 	}
+}
+
+func connectedShare(s v1alpha1.TestSample) float64 {
+	return float64(s.ConnectedStake) / float64(max(s.TotalStake, 1))
 }

@@ -13,25 +13,25 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/expression"
 	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/testfault"
 )
 
 // findContradictions returns the faults of a step that exclude each other.
 func (s *step) findContradictions(path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	exclude := func(name string, list, others []string, reason string) {
-		if i := slices.IndexFunc(list, func(v string) bool { return slices.Contains(others, v) }); i >= 0 {
-			errs = append(errs, field.Invalid(path.Child(name), list[i], reason))
+	for _, f := range s.faults {
+		excluded := testfault.Validators(&s.TestStep, func(k *testfault.Kind) bool {
+			return slices.Contains(f.Excludes, k.Field)
+		})
+		if i := slices.IndexFunc(f.Validators, func(v string) bool { return slices.Contains(excluded, v) }); i >= 0 {
+			errs = append(errs, field.Invalid(path.Child(f.Field), f.Validators[i], f.Exclusion))
 		}
 	}
 
-	exclude(checkStop, s.Stop, slices.Concat(s.Equivocate, s.Withhold, s.Censor, s.Wipe),
-		"a stopped validator cannot also be in equivocate, withhold, censor or wipe: use two steps")
-	exclude(checkWithhold, s.Withhold, slices.Concat(s.Equivocate, s.Censor),
-		"a validator that withholds its messages cannot also equivocate or censor: use two steps")
-
 	if len(s.Equivocate) > 0 && len(s.listDelegations()) > 0 {
-		errs = append(errs, field.Invalid(path.Child(checkEquivocate), s.Equivocate[0],
+		errs = append(errs, field.Invalid(path.Child(testfault.Equivocate), s.Equivocate[0],
 			"delegations could give an equivocating validator a third of the stake: use two steps"))
 	}
 
@@ -39,7 +39,7 @@ func (s *step) findContradictions(path *field.Path) field.ErrorList {
 	for _, name := range slices.Concat(s.Partition...) {
 		if listed[name] {
 			return append(errs,
-				field.Invalid(path.Child(checkPartition), name, "a validator is in one group: list it once"))
+				field.Invalid(path.Child(testfault.Partition), name, "a validator is in one group: list it once"))
 		}
 		listed[name] = true
 	}
@@ -69,16 +69,8 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 			everKnown = append(everKnown, topology.ValidatorNames(network)...)
 		}
 
-		if err := s.validateHyphens(everKnown); err != nil {
-			return fmt.Errorf("step %q: %w", s.Name, err)
-		}
-
 		names := topology.ValidatorNames(network)
-		if name, isFound := s.findUnknownName(names, everKnown); isFound {
-			return fmt.Errorf("step %q: network %s has no validator %s, only %s",
-				s.Name, t.network, printable.Line(name, maxWordBytes), strings.Join(names, ", "))
-		}
-		err := cmp.Or(s.validateStaking(network, equivocators),
+		err := cmp.Or(t.validateNames(s, names, everKnown), s.validateStaking(network, equivocators),
 			s.validateEffect(nodes, names), s.validateStake(nodes), s.validateArchive(nodes))
 		if err != nil {
 			return fmt.Errorf("step %q: %w", s.Name, err)
@@ -93,6 +85,24 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 			rolledOut = nodes
 		}
 	}
+
+	whole := &step{always: t.always}
+	err := cmp.Or(t.validateNames(whole, topology.ValidatorNames(network), everKnown), whole.validateStaking(network, nil))
+	if err != nil {
+		return fmt.Errorf("spec.always: %w", err)
+	}
+	return nil
+}
+
+// validateNames checks the nodes that a step names.
+func (t *Test) validateNames(s *step, current, everKnown []string) error {
+	if err := validateHyphens(s.expressions(), everKnown); err != nil {
+		return err
+	}
+	if name, isFound := s.findUnknownName(current, everKnown); isFound {
+		return fmt.Errorf("network %s has no validator %s, only %s",
+			t.network, printable.Line(name, maxWordBytes), strings.Join(current, ", "))
+	}
 	return nil
 }
 
@@ -100,8 +110,8 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 var hyphenatedLookup = regexp.MustCompile(`(\w+)\.(\w+(?:-\w+)+)`)
 
 // validateHyphens rejects a lookup that looks like that of a node, but uses the value of another one.
-func (s *step) validateHyphens(names []string) error {
-	for _, match := range hyphenatedLookup.FindAllStringSubmatch(s.Until+" "+s.Always, -1) {
+func validateHyphens(list []*expression.Expression, names []string) error {
+	for _, match := range hyphenatedLookup.FindAllStringSubmatch(fmt.Sprint(list), -1) {
 		if slices.Contains(names, match[2]) {
 			return fmt.Errorf("%s is a subtraction: write %s['%s'] for the node, or put spaces around the minus",
 				match[0], match[1], match[2])
@@ -112,15 +122,15 @@ func (s *step) validateHyphens(names []string) error {
 
 // findUnknownName returns a name that is not that of a node. Expressions may also name removed nodes.
 func (s *step) findUnknownName(current, everKnown []string) (string, bool) {
-	for _, f := range s.listFaults() {
-		for _, name := range f.validators {
+	for _, f := range s.faults {
+		for _, name := range f.Validators {
 			if !slices.Contains(current, name) {
 				return name, true
 			}
 		}
 	}
 
-	for _, key := range s.keys() {
+	for _, key := range keysOf(s.expressions()) {
 		if !slices.Contains(accountVariables, key.Map) && !slices.Contains(everKnown, key.Name) {
 			return key.Name, true
 		}
@@ -130,22 +140,24 @@ func (s *step) findUnknownName(current, everKnown []string) (string, bool) {
 
 // validateEffect rejects faults that cannot have an effect.
 func (s *step) validateEffect(nodes []topology.Validator, names []string) error {
-	disconnected, delayed := s.countLinks(names)
-	switch {
-	case len(s.Disconnect) > 0 && (disconnected == 0 || len(s.Disconnect) == len(names)):
-		return errors.New("disconnect has no effect with all validators that run, " +
-			"because these stay connected to each other: remove some")
-	case len(s.Partition) > 0 && disconnected == 0:
-		return errors.New("partition has no effect, because all validators that run are in one group: split it")
-	case s.Delay != nil && delayed == 0:
-		return errors.New("delay has no effect, because its validators exchange no messages in this step: remove it")
+	network := testfault.NewNetwork(&s.TestStep, names)
+	for _, f := range s.faults {
+		listsAll := f.Field == testfault.Disconnect && len(f.Validators) == len(names)
+		if f.Links != nil && (listsAll || network.CountLinks(f.Links) == 0) {
+			return errors.New(f.Links.NoEffect)
+		}
+
+		for _, v := range nodes {
+			if f.Misbehavior != nil && v.Stake == 0 && slices.Contains(f.Validators, v.Name) {
+				return fmt.Errorf("%s has no effect on the full node %s: list a validator with stake", f.Field, v.Name)
+			}
+		}
 	}
 
-	for _, f := range s.listFaults() {
-		for _, v := range nodes {
-			if f.isMisbehavior() && v.Stake == 0 && slices.Contains(f.validators, v.Name) {
-				return fmt.Errorf("%s has no effect on the full node %s: list a validator with stake", f.field, v.Name)
-			}
+	for _, name := range s.Equivocate {
+		if !network.IsHeard(name) {
+			return fmt.Errorf("equivocate has no effect, because %s is cut off from all nodes that could get evidence: "+
+				"use two steps", name)
 		}
 	}
 	return nil
@@ -153,15 +165,21 @@ func (s *step) validateEffect(nodes []topology.Validator, names []string) error 
 
 // validateStake rejects faults that could fork the chain or lose its blocks.
 func (s *step) validateStake(nodes []topology.Validator) error {
+	names := slices.Clone(s.Wipe) // a new node is not on the chain yet
+	for _, v := range nodes {
+		names = append(names, v.Name)
+	}
+	groups := testfault.NewNetwork(&s.TestStep, names).Groups()
+
 	var total, equivocating uint64
-	honest := map[group]uint64{}
+	honest := map[int]uint64{}
 	faulty := slices.Concat(s.Wipe, s.Stop, s.Withhold)
 	for _, v := range nodes {
 		total += v.Stake
 		if slices.Contains(s.Equivocate, v.Name) {
 			equivocating += v.Stake
 		} else if !slices.Contains(faulty, v.Name) {
-			honest[s.groups[v.Name]] += v.Stake
+			honest[groups[v.Name]] += v.Stake
 		}
 	}
 
@@ -171,7 +189,7 @@ func (s *step) validateStake(nodes []topology.Validator) error {
 			equivocating, total)
 	}
 	for _, name := range s.Wipe {
-		if stake := honest[s.groups[name]]; !topology.IsQuorum(stake, total) {
+		if stake := honest[groups[name]]; !topology.IsQuorum(stake, total) {
 			return fmt.Errorf("the others cannot restore %s after wipe: it reaches %d of %d stake without faults, "+
 				"and %d is needed", name, stake, total, quorumOf(int64(total)))
 		}
@@ -194,38 +212,7 @@ func (s *step) validateArchive(nodes []topology.Validator) error {
 
 	if len(wiped) > 0 {
 		return fmt.Errorf("the others cannot restore %s after wipe, because they prune old blocks: add another archive",
-			listNames(wiped))
-	}
-	return nil
-}
-
-// findMistake returns why the test must not begin on the observed network.
-func (u *update) findMistake() error {
-	if u.Network == nil {
-		return nil
-	}
-	if err := u.test.CheckNetwork(&u.Network.Spec); err != nil {
-		return err
-	}
-
-	isProtected := !u.Disposable && !u.Network.Spec.Disruption.AllowDestructiveTests
-	mayBeUpgraded := u.test.findNetworkIssue(u.Network) != ""
-	for _, s := range u.test.steps {
-		if isProtected && len(s.Equivocate)+len(s.Wipe) > 0 {
-			return fmt.Errorf("step %q: equivocate and wipe do lasting harm: to allow them, "+
-				"set spec.disruption.allowDestructiveTests of network %s to true", s.Name, u.test.network)
-		}
-		if isProtected && burnsDowntime(&u.Network.Spec) && len(s.listFaults()) > 0 {
-			return fmt.Errorf("step %q: faults can burn tokens, because downtime is slashed: to allow them, "+
-				"set spec.disruption.allowDestructiveTests of network %s to true", s.Name, u.test.network)
-		}
-
-		mayBeUpgraded = mayBeUpgraded || s.Apply != nil
-		for _, name := range slices.Concat(s.Equivocate, s.Withhold, s.Censor) {
-			if !mayBeUpgraded && isOldNode(u.Nodes[name]) {
-				return fmt.Errorf("step %q: %s%s", s.Name, name, cannotMisbehave)
-			}
-		}
+			testfault.ListNames(wiped))
 	}
 	return nil
 }

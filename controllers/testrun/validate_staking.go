@@ -11,22 +11,24 @@ import (
 	"github.com/posnet/posnet/internal/expression"
 	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/internal/stakeplan"
+	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// validateStaking checks what a step needs of staking. equivocators are those of earlier steps.
+// validateStaking checks what a step needs of staking and of dev accounts. equivocators are those of earlier steps.
 func (s *step) validateStaking(network *v1alpha1.PosNetworkSpec, equivocators []string) error {
-	if network.Staking == nil {
-		if name := s.findStakingUse(); name != "" {
-			return fmt.Errorf("%s requires staking: add \"staking: {}\" to the spec of a new network", name)
-		}
-		return nil
+	if name := s.findStakingUse(); name != "" && network.Staking == nil {
+		return fmt.Errorf("%s requires staking: add \"staking: {}\" to the spec of a new network", name)
 	}
 
-	for _, name := range s.accountNames() {
+	for _, name := range s.accountNames(s.expressions()) {
 		if _, ok := topology.DevKeyByName(name); !ok {
 			return fmt.Errorf("%s is no dev account: use one of dev0 to dev%d",
 				printable.Line(name, maxWordBytes), topology.MaxDevAccounts-1)
 		}
+	}
+	if network.Staking == nil {
+		return nil
 	}
 
 	for _, d := range s.listDelegations() {
@@ -36,7 +38,7 @@ func (s *step) validateStaking(network *v1alpha1.PosNetworkSpec, equivocators []
 		}
 	}
 
-	for _, name := range slices.Concat(s.Equivocate, s.Withhold, s.Censor) {
+	for _, name := range testfault.Misbehaving(&s.TestStep) {
 		if slices.Contains(equivocators, name) {
 			return fmt.Errorf("%s cannot misbehave, because an earlier step gets it banned: list another validator", name)
 		}
@@ -54,7 +56,7 @@ func validateLookups(e *expression.Expression) error {
 		}
 	}
 
-	for _, name := range stakingVariables {
+	for _, name := range slices.Concat(stakingVariables, accountVariables) {
 		if name == "burned" || expression.Uses(e, name) == lookups[name] {
 			continue
 		}
@@ -70,8 +72,8 @@ func validateLookups(e *expression.Expression) error {
 
 // findStakingUse returns a field or variable that requires staking; empty: the step has none.
 func (s *step) findStakingUse() string {
-	if list := s.listDelegations(); len(list) > 0 {
-		return list[0].field
+	if delegations := s.listDelegations(); len(delegations) > 0 {
+		return delegations[0].field
 	}
 
 	for _, e := range s.expressions() {
@@ -84,29 +86,32 @@ func (s *step) findStakingUse() string {
 	return ""
 }
 
-// burnsDowntime reports whether a network slashes validators that are absent.
-func burnsDowntime(network *v1alpha1.PosNetworkSpec) bool {
-	s := network.Staking
+// jails reports whether a network jails validators that are absent.
+func jails(network *v1alpha1.PosNetworkSpec) bool {
+	return network.Staking != nil && ptr.Deref(network.Staking.Downtime.MinSignedPercent, 0) > 0
+}
 
-	return s != nil && s.Downtime.SlashPercent > 0 && ptr.Deref(s.Downtime.MinSignedPercent, 0) > 0
+// burnsDowntime reports whether it also slashes them.
+func burnsDowntime(network *v1alpha1.PosNetworkSpec) bool {
+	return jails(network) && network.Staking.Downtime.SlashPercent > 0
 }
 
 // validateWeights repeats validateStake before a step orders its faults: delegations, rewards and penalties have
 // moved the weights away from the spec. It uses those of the newest block, and those after the epoch.
-func (u *update) validateWeights(next *step) error {
-	if u.Staking == nil {
+func (s *step) validateWeights(staking *message.Staking) error {
+	if staking == nil {
 		return nil
 	}
 
-	chain := stakeplan.Chain{Staking: u.Staking}
+	chain := stakeplan.Chain{Staking: staking}
 	var now, later []topology.Validator
-	for _, v := range u.Staking.Validators {
+	for _, v := range staking.Validators {
 		now = append(now, topology.Validator{Name: v.Name, Stake: v.NextStake})
 		later = append(later, topology.Validator{Name: v.Name, Stake: chain.Weight(v.Key, v.ConfiguredStake)})
 	}
 
 	for _, weights := range [][]topology.Validator{now, later} {
-		if err := next.validateStake(weights); err != nil {
+		if err := s.validateStake(weights); err != nil {
 			return fmt.Errorf("with delegations, rewards and penalties, %w", err)
 		}
 	}

@@ -51,8 +51,10 @@ type Input struct {
 	Existing *genesis.Genesis
 	// Leaving are validators that are no longer in the spec. They run until they have left the
 	// chain.
-	Leaving  []string
-	LogLevel string // of all nodes; empty: info
+	Leaving []string
+	// LeavingOverrides are the last Node.Overrides of leaving validators, so that these need no restart.
+	LeavingOverrides map[string]v1alpha1.Validator
+	LogLevel         string // of the nodes for which the spec has none; empty: info
 }
 
 // Node is one node of a topology.
@@ -63,6 +65,8 @@ type Node struct {
 	Config *config.Config
 	// VolumeSize is the size of the volume in a cluster.
 	VolumeSize resource.Quantity
+	// Overrides has only the fields of its entry in the spec that override settings of the network; nil: none does.
+	Overrides *v1alpha1.Validator
 }
 
 // Topology is the input of a network's nodes.
@@ -80,8 +84,8 @@ func New(in Input) (*Topology, error) {
 	}
 
 	validators := Validators(in.Spec)
-	for _, name := range in.Leaving {
-		validators = append(validators, newValidator(in.Spec, v1alpha1.Validator{Name: name}))
+	for _, entry := range leavingEntries(in) {
+		validators = append(validators, newValidator(in.Spec, entry))
 	}
 	validators = slices.DeleteFunc(validators, func(v Validator) bool { _, hasKeys := in.Keys[v.Name]; return !hasKeys })
 	for _, v := range validators {
@@ -94,12 +98,17 @@ func New(in Input) (*Topology, error) {
 		return nil, err
 	}
 	t := &Topology{Genesis: g}
+	overrides := overridesByNode(in)
 	for _, v := range validators {
+		own := overrides[v.Name]
 		c := newConfig(in, v, validators)
+		c.LogLevel = cmp.Or(ptr.Deref(own, v1alpha1.Validator{}).LogLevel, in.Spec.LogLevel, in.LogLevel)
 		if err := c.Check(); err != nil {
 			return nil, fmt.Errorf("validator %s: %w", v.Name, err)
 		}
-		t.Nodes = append(t.Nodes, Node{Name: v.Name, Stake: v.Stake, Keys: in.Keys[v.Name], Config: c, VolumeSize: v.VolumeSize})
+		t.Nodes = append(t.Nodes, Node{
+			Name: v.Name, Stake: v.Stake, Keys: in.Keys[v.Name], Config: c, VolumeSize: v.VolumeSize, Overrides: own,
+		})
 		t.Peers.Peers = append(t.Peers.Peers, peer(in, v.Name))
 	}
 	return t, nil
@@ -133,7 +142,6 @@ func newConfig(in Input, v Validator, all []Validator) *config.Config {
 		},
 		Storage:   config.Storage{KeepBlocks: v.KeepBlocks},
 		PeersFile: host.PeersFile,
-		LogLevel:  in.LogLevel,
 
 		AllowedHosts: in.Spec.API.AllowedHosts,
 	}

@@ -35,17 +35,28 @@ func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorLi
 		if v.Storage != nil && v.Storage.Size != nil && v.Storage.Size.Cmp(minVolumeSize) < 0 {
 			errs = append(errs, field.Invalid(root.Child("validators").Index(i).Child("storage", "size"), v.Storage.Size.String(), "size must be at least 64Mi"))
 		}
-	}
-	for _, key := range slices.Sorted(maps.Keys(spec.Template.Labels)) {
-		if slices.ContainsFunc(forbiddenLabels, func(pattern string) bool { return matchesPattern(pattern, key) }) {
-			errs = append(errs, field.Forbidden(root.Child("template", "labels").Key(key), "the operator of this cluster does not allow this label, because a Service may select it"))
+		if v.Template != nil {
+			errs = append(errs, checkTemplate(root.Child("validators").Index(i).Child("template"), v.Template, forbiddenLabels)...)
 		}
 	}
+	errs = append(errs, checkTemplate(root.Child("template"), &spec.Template, forbiddenLabels)...)
 	errs = append(errs, checkService(root.Child("api", "service"), &spec.API.Service)...)
 	var invalid *field.Error
 	if _, err := topology.Accounts("", spec, nil); errors.As(err, &invalid) {
 		errs = append(errs, invalid)
 	}
+	return errs
+}
+
+func checkTemplate(path *field.Path, t *v1alpha1.NodeTemplate, forbiddenLabels []string) field.ErrorList {
+	var errs field.ErrorList
+	for _, key := range slices.Sorted(maps.Keys(t.Labels)) {
+		if slices.ContainsFunc(forbiddenLabels, func(pattern string) bool { return matchesPattern(pattern, key) }) {
+			errs = append(errs, field.Forbidden(path.Child("labels").Key(key),
+				"the operator of this cluster does not allow this label, because a Service may select it"))
+		}
+	}
+
 	return errs
 }
 

@@ -34,6 +34,10 @@ func TestSpec(t *testing.T) {
 			Builder:  v1alpha1.Builder{When: "true"},
 			Template: v1alpha1.NodeTemplate{Labels: map[string]string{"apps": "x", "app": "shop", "team/a": "b", "team": "c"}},
 		}, []string{"spec.template.labels[app]: Forbidden", "spec.template.labels[team/a]: Forbidden"}},
+		{"labels of a validator", v1alpha1.PosNetworkSpec{
+			Builder:    v1alpha1.Builder{When: "true"},
+			Validators: []v1alpha1.Validator{{Name: "a", Template: &v1alpha1.NodeTemplate{Labels: map[string]string{"app": "shop"}}}},
+		}, []string{"spec.validators[0].template.labels[app]: Forbidden"}},
 		{"a small volume", v1alpha1.PosNetworkSpec{
 			Builder:    v1alpha1.Builder{When: "true"},
 			Validators: []v1alpha1.Validator{{Name: "a", Storage: &v1alpha1.StorageOverride{Size: ptr.To(resource.MustParse("63Mi"))}}},

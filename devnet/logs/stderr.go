@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -39,6 +40,8 @@ type StderrWriter struct {
 	onWarning func(Warning)
 	line      []byte // the received part of the current line
 	reason    string
+	isFatal   bool // reason is a panic or the error of main
+	isStarted bool
 }
 
 // NewStderrWriter returns a writer that also reports warnings. onWarning must not block.
@@ -46,14 +49,16 @@ func NewStderrWriter(file io.Writer, node string, onWarning func(Warning)) *Stde
 	return &StderrWriter{file: file, node: node, onWarning: onWarning}
 }
 
-// ExitReason returns the first line that is not a log record, such as a panic. It is empty if
-// there is none. Call it after the process has exited.
+// ExitReason returns the first line of a panic or of a fatal error, or else the first line that is not
+// a log record. It is empty if there is none. Call it after the process has exited.
 func (w *StderrWriter) ExitReason() string {
-	if w.reason == "" {
-		w.setReason(w.line)
-	}
+	w.setReason(w.line)
 	return w.reason
 }
+
+// IsStarted reports whether the node has logged its start, which it does at the levels debug and info. Call it after
+// the process has exited.
+func (w *StderrWriter) IsStarted() bool { return w.isStarted }
 
 // Write implements io.Writer. It never fails, because an error would terminate the process:
 // a validator must survive a full disk of its log.
@@ -81,6 +86,7 @@ func (w *StderrWriter) parse(line []byte) {
 		w.setReason(line)
 		return
 	}
+	w.isStarted = w.isStarted || bytes.Contains(line, []byte(`"msg":"node started"`))
 	if !bytes.Contains(line, []byte(`"level":"WARN`)) && !bytes.Contains(line, []byte(`"level":"ERROR`)) {
 		return
 	}
@@ -93,8 +99,12 @@ func (w *StderrWriter) parse(line []byte) {
 	}
 }
 
+// fatalLine matches how Go and the node report their end. A changed node may print other lines before.
+var fatalLine = regexp.MustCompile(`^(panic|fatal error|Error): `)
+
 func (w *StderrWriter) setReason(line []byte) {
-	if w.reason == "" {
+	if isFatal := fatalLine.Match(line); w.reason == "" || isFatal && !w.isFatal {
+		w.isFatal = isFatal
 		w.reason = printable.Line(strings.TrimPrefix(strings.TrimSpace(string(line)), "Error: "), maxTextBytes)
 	}
 }

@@ -56,10 +56,15 @@ func TestStderrWriterExitReason(t *testing.T) {
 		{"Error: storage: no space left\n", "storage: no space left"},
 		{`{"level":"INFO","msg":"node started"}` + "\npanic: index out of range\n\ngoroutine 1 [running]:\n", "panic: index out of range"},
 		{"Error: cut o", "cut o"},
+		{"reward is 2\npanic: first\npanic: second\n", "panic: first"},
+		{"unknown option\ntry --help\n", "unknown option"},
 	} {
 		r, _ := newTestWriter(io.Discard)
 		fmt.Fprint(r, tt.text)
 		checkEqual(t, "the reason", r.ExitReason(), tt.want)
+		if r.IsStarted() != strings.Contains(tt.text, "node started") {
+			t.Errorf("after %q, IsStarted is %v", tt.text, r.IsStarted())
+		}
 	}
 }
 

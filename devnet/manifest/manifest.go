@@ -123,7 +123,7 @@ func (o *Objects) Source(object any) string {
 }
 
 // Unused returns the Notices, and one for each object that is not among the given networks, tests and snapshots.
-// A network also uses the snapshot that it names.
+// A network also uses the snapshot that it names. Images that only some nodes or steps would get have a notice, too.
 func (o *Objects) Unused(used ...any) []string {
 	isUsed := map[any]bool{}
 	for _, value := range used {
@@ -137,7 +137,10 @@ func (o *Objects) Unused(used ...any) []string {
 	for _, e := range o.entries {
 		reason := "only a cluster uses this kind"
 		switch {
-		case isUsed[e.value], e.kind == v1alpha1.SnapshotKind && o.Snapshots[e.name] != nil:
+		case isUsed[e.value]:
+			notices = append(notices, e.unusedImages()...)
+			continue
+		case e.kind == v1alpha1.SnapshotKind && o.Snapshots[e.name] != nil:
 			continue
 		case e.kind == v1alpha1.SnapshotKind:
 			reason = "no file has its accounts; posnet snapshot save writes them"

@@ -26,7 +26,15 @@ func TestMerge(t *testing.T) {
 	if b := merged.Spec.Builder; b.When != n.Spec.Builder.When || b.Interval == n.Spec.Builder.Interval || merged.Spec.Image != "new" || merged.Name != n.Name {
 		t.Errorf("the merged network is %+v", merged)
 	}
+	for _, image := range []string{"canary", ""} {
+		merged, err = Merge(merged, []byte(`{"validators":[{"name":"dave","image":"`+image+`"}]}`))
+		if err != nil || merged.Spec.Validators[3].Image != image {
+			t.Fatalf("after the edit to the image %q, the network is %+v, %v", image, merged, err)
+		}
+	}
 	for edit, want := range map[string]string{
+		`{"logLevel":"loud"}`: "spec.logLevel",
+		`{"template":{"env":[{"name":"A","valueFrom":{"secretKeyRef":{"name":"quickstart-authority"}}}]}}`: "valueFrom: unknown field",
 		`{"validators":[{"name":"eve"}]}`: "spec.validators[4].stake: is required",
 		`{"builder":{"wen":"true"}}`:      "spec.builder.wen: unknown field: known fields are interval, maxBytes, maxRecords, when",
 		`{`:                               "invalid JSON",
@@ -60,7 +68,7 @@ func TestLoadObjects(t *testing.T) {
 		t.Errorf("the objects are %+v", o)
 	}
 	for text, want := range map[string]string{
-		test + "  steps: [{nam: one}]\n":                                 ":8: spec.steps[0].nam: unknown field: known fields are always, ",
+		test + "  steps: [{nam: one}]\n":                                 ":8: spec.steps[0].nam: unknown field: known fields are after, ",
 		test + "  steps: [{name: one, for: 0s}]\n":                       `:8: spec.steps[0].for: "0s" is invalid: for must be a duration from 1s to 24h`,
 		test + "  steps: [{name: one, stop: [a], disconnect: [a]}]\n":    ":8: spec.steps[0].stop: a stopped validator exchanges no messages",
 		test + "---\napiVersion: posnet.dev/v1alpha1\nkind: PosNetwok\n": `:10: kind: "PosNetwok" is not supported: must be PosNetwork`,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/printable"
 )
 
 // addresses lists the endpoints of the network. The table has the client API of each validator.
@@ -76,7 +77,11 @@ func (m Model) helpPage() []string {
 			width = max(width, ansi.StringWidth(n.Name))
 		}
 		for _, n := range m.snap.Nodes {
-			text = append(text, boldStyle.Render(padRight(n.Name, width))+"  "+strings.Join(append(nodeEndpoints(n), processText(n)), "  "))
+			parts := append(nodeEndpoints(n), processText(n))
+			if n.Program != "" {
+				parts = append(parts, "runs "+printable.Escape(n.Program))
+			}
+			text = append(text, boldStyle.Render(padRight(n.Name, width))+"  "+strings.Join(parts, "  "))
 		}
 	}
 	lines := []string{m.title("help", ""), ""}

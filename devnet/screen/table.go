@@ -3,11 +3,13 @@ package screen
 import (
 	"fmt"
 	"math"
+	"path/filepath"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/printable"
 )
 
 // The columns of the table.
@@ -139,6 +141,9 @@ func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 		canFail = "no"
 	}
 	name, height := " "+mark+" "+v.Name, fmt.Sprint(v.Height)
+	if program := m.node(v.Name).Program; program != "" {
+		name += faintStyle.Render(" (" + printable.Escape(filepath.Base(program)) + ")")
+	}
 	if v.Name == m.selected {
 		name = markerStyle.Render("▸") + name[1:]
 	}

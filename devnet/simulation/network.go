@@ -3,6 +3,7 @@ package simulation
 import (
 	"encoding/binary"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -39,6 +40,8 @@ type network struct {
 	load      *transfers.Generator // nil: the test has none
 	processes []process            // by node
 
+	startDelays *rand.Rand
+
 	poller poll.Poller
 	polled poll.Result // of the last poll
 
@@ -51,6 +54,7 @@ type network struct {
 func newNetwork(o Options) (*network, error) {
 	n := &network{
 		seed: o.Seed, manifest: o.Network.DeepCopy(), configs: map[string]*config.Config{},
+		startDelays: rand.New(rand.NewPCG(o.Seed, 2)),
 	}
 	n.manifest.Generation = 1
 	if err := plan.CheckSpec("network "+o.Network.Name, &o.Network.Spec, nil); err != nil {
@@ -85,6 +89,7 @@ func newNetwork(o Options) (*network, error) {
 	if n.Network, err = sim.NewNetwork(o.Seed, n.genesis, nodes, o.Trace); err != nil {
 		return nil, err
 	}
+	n.OnProcess(n.recordTransition)
 	if load := o.Test.Spec.Load; load != nil {
 		n.startLoad(int(load.Rate))
 	}

@@ -24,10 +24,11 @@ func (n *network) observe() testrun.Observation {
 	out := testrun.Observation{
 		Time: o.Time, Network: n.manifest, Disposable: true,
 		Nodes: map[string]testrun.Node{}, Processes: map[string]testrun.Process{},
-		Staking: polled.Staking, Ledger: n.poller.Ledger(context.Background(), transport{n}, n.orders.Ledger),
+		Transitions: map[string][]testrun.Transition{}, Validators: polled.Validators, Staking: polled.Staking,
+		Ledger: n.poller.Ledger(context.Background(), transport{n}, n.orders.Ledger), ReadsBlocks: true,
 	}
-	if polled.Head != nil {
-		out.Winners = polled.Head.Winners
+	for i, name := range n.names {
+		out.Transitions[name] = n.processes[i].transitions
 	}
 
 	for _, node := range polled.Nodes {
@@ -72,13 +73,16 @@ func (n *network) pollNodes() poll.Result {
 // faultStatus returns the faults as a node reports them. The simulator applies them at once.
 func (n *network) faultStatus(validator string) *message.FaultStatus {
 	f := n.orders.Faults[validator]
-	if len(f.Disconnect)+len(f.Delay) == 0 && !f.Misbehaves() {
+	if f.IsEmpty() {
 		return nil
 	}
 
 	s := &message.FaultStatus{Test: f.Test, Misbehavior: n.Misbehavior(n.index(validator))}
 	for _, name := range f.Disconnect {
 		s.Links = append(s.Links, message.LinkFault{Validator: name, Disconnected: true})
+	}
+	for _, name := range f.Cut {
+		s.Links = append(s.Links, message.LinkFault{Validator: name, Cut: true})
 	}
 	for name, delay := range f.Delay {
 		s.Links = append(s.Links, message.LinkFault{Validator: name, Delay: delay})

@@ -2,23 +2,46 @@ package simulation
 
 import (
 	"strconv"
+	"time"
 
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/devnet/internal/plan"
 )
+
+// minStartDelay and maxStartDelay limit the time until a node that has run before is up again.
+const minStartDelay, maxStartDelay = 100 * time.Millisecond, 500 * time.Millisecond
 
 // process is what the driver knows about the process of a node. The simulator restarts it after an exit.
 type process struct {
-	isStarted bool
-	starts    int
-	exits     int // before the last start
+	isStarted   bool
+	isStarting  bool // it is started, and not up yet
+	starts      int
+	exits       int // before the last start
+	transitions []testrun.Transition
 }
 
 func (n *network) startNode(i int) {
-	if p := &n.processes[i]; !p.isStarted {
-		*p = process{isStarted: true, starts: p.starts + 1}
-		p.exits, _ = n.Exits(i)
-		n.Start(i)
+	p := &n.processes[i]
+	if p.isStarted {
+		return
 	}
+
+	p.isStarted = true
+	p.starts++
+	p.exits, _ = n.Exits(i)
+	if p.starts == 1 {
+		n.Start(i)
+		return
+	}
+
+	p.isStarting = true
+	start := p.starts
+	n.After(between(n.startDelays, minStartDelay, maxStartDelay), func() {
+		if p.isStarted && p.starts == start {
+			p.isStarting = false
+			n.Start(i)
+		}
+	})
 }
 
 func (n *network) stopNode(i int) {
@@ -26,12 +49,17 @@ func (n *network) stopNode(i int) {
 	n.Stop(i)
 }
 
+func (n *network) recordTransition(i int, isStart bool) {
+	p := &n.processes[i]
+	p.transitions = plan.AddTransition(p.transitions, testrun.Transition{Time: n.now(), IsStart: isStart})
+}
+
 func (n *network) observeProcess(i int) testrun.Process {
 	p := n.processes[i]
 	exits, reason := n.Exits(i)
 
 	out := testrun.Process{Crashes: exits - p.exits, Exit: reason}
-	if p.isStarted {
+	if p.isStarted && !p.isStarting {
 		out.Instance = strconv.Itoa(p.starts)
 	}
 

@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/node/config"
 )
 
-// obey changes the network as ordered.
+// obey changes the network as ordered. The faults are ordered with the next poll, as on a laptop.
 func (n *network) obey(status *v1alpha1.PosTestStatus) error {
 	if n.orders.Edit != nil {
 		if err := n.edit(n.orders.Edit); err != nil {
@@ -47,7 +47,7 @@ func (n *network) obey(status *v1alpha1.PosTestStatus) error {
 		n.reconcile()
 	}
 
-	return n.applyFaults()
+	return nil
 }
 
 // applyFaults orders the faults of all nodes. A node forgets its misbehavior when it restarts.
@@ -55,7 +55,11 @@ func (n *network) applyFaults() error {
 	for i, name := range n.names {
 		f := n.orders.Faults[name]
 		for j, other := range n.names[:i] {
-			n.SetLink(i, j, slices.Contains(f.Disconnect, other), f.Delay[other])
+			back := n.orders.Faults[other]
+			delay := max(f.Delay[other], back.Delay[name]) // a direction that is cut has none
+			n.SetLink(i, j, slices.Contains(f.Disconnect, other), delay)
+			n.SetCut(i, j, slices.Contains(f.Cut, other))
+			n.SetCut(j, i, slices.Contains(back.Cut, name))
 		}
 
 		if n.Backend(i) == nil {

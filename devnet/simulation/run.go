@@ -4,6 +4,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"math/rand/v2"
@@ -24,6 +25,8 @@ type Options struct {
 	Network *v1alpha1.PosNetwork // with defaults
 	Test    *v1alpha1.PosTest    // with defaults; its status is the result
 	Seed    uint64
+	// PollInterval is the virtual time between two observations; 0: it is random, and below half a second.
+	PollInterval time.Duration
 	// Snapshot is the one that spec.ledger.snapshot names; nil: it names none.
 	Snapshot *genesis.Snapshot
 	// OnUpdate is called after each observation; nil: not needed.
@@ -45,25 +48,45 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+
+	return n.run(ctx, o, test.Update)
+}
+
+// run passes observations to update, and follows its orders.
+func (n *network) run(
+	ctx context.Context, o Options, update func(*v1alpha1.PosTestStatus, testrun.Observation) testrun.Orders,
+) error {
 	rng := rand.New(rand.NewPCG(o.Seed, 1))
 	status := &o.Test.Status
 	status.ObservedGeneration = o.Test.Generation
+
 	for status.Verdict == "" {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		violation := n.advance(minPollInterval + time.Duration(rng.Int64N(int64(maxPollInterval-minPollInterval))))
-		observation := n.observe()
-		if violation != nil {
-			observation.Violation = violation.Error()
+
+		violation := n.advance(cmp.Or(o.PollInterval, between(rng, minPollInterval, maxPollInterval)))
+		err := n.applyFaults()
+		if err == nil {
+			observation := n.observe()
+			if violation != nil {
+				observation.Violation = violation.Error()
+			}
+			n.orders = update(status, observation)
+			err = n.obey(status)
 		}
-		n.orders = test.Update(status, observation)
-		if err := n.obey(status); err != nil && status.Verdict == "" {
+
+		if err != nil && status.Verdict == "" {
 			testrun.Abort(status, n.now(), err.Error())
 		}
 		if o.OnUpdate != nil {
 			o.OnUpdate(status)
 		}
 	}
+
 	return nil
+}
+
+func between(rng *rand.Rand, low, high time.Duration) time.Duration {
+	return low + time.Duration(rng.Int64N(int64(high-low)))
 }

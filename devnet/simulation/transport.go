@@ -51,7 +51,24 @@ func (c nodeClient) Status(ctx context.Context) (message.Status, error) {
 }
 
 func (c nodeClient) WinnersUpTo(ctx context.Context, height uint64, limit int) ([]message.Winner, error) {
-	return c.Winners(ctx, height, limit)
+	winners, err := c.Winners(ctx, height, limit)
+
+	return winners, withStatus(err)
+}
+
+func (c nodeClient) Events(ctx context.Context, q message.EventQuery) (message.EventPage, error) {
+	page, err := c.Backend.Events(ctx, q)
+
+	return page, withStatus(err)
+}
+
+// withStatus gives the error for something that a node lacks the status that the server of a real node does.
+func withStatus(err error) error {
+	if kind := errdefs.KindOf(err); kind == errdefs.NotFound || kind == errdefs.Pruned {
+		return message.Errorf(message.StatusNotFound, "%v", err)
+	}
+
+	return err
 }
 
 func (c nodeClient) EvidenceList(ctx context.Context) (message.EvidenceList, error) {
@@ -73,11 +90,8 @@ type authorityClient struct{ nodeClient }
 
 func (c authorityClient) Record(ctx context.Context, id types.Hash) (message.Record, error) {
 	record, err := c.Backend.Record(ctx, id)
-	if errdefs.KindOf(err) == errdefs.NotFound {
-		err = message.Errorf(message.StatusNotFound, "%v", err)
-	}
 
-	return record, err
+	return record, withStatus(err)
 }
 
 func (c authorityClient) Merge(_ context.Context, records ...*types.Record) error {

@@ -5,14 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
@@ -29,6 +30,12 @@ type Options struct {
 	// OnFinish is called after the verdict, while the network still runs without faults and load. Each of the
 	// three can be nil.
 	OnFinish func()
+
+	// OnReady is called when the network is ready. The test begins when it returns, unless it has set a verdict.
+	OnReady func()
+	// Repeat is called after each verdict. If it returns true, the test runs again on the same network, with an
+	// empty status. Both can be nil.
+	Repeat func() bool
 }
 
 // Check returns the errors of a test that can be found before it runs.
@@ -50,14 +57,30 @@ func Run(ctx context.Context, o Options) error {
 	for attempt := 1; ; attempt++ {
 		err := runOnce(ctx, o, compiled)
 		isFinished := o.Test.Status.Verdict != "" // the error is that of a validator that was starting at the end
-		if isFinished || !errors.As(err, new(validator.StartError)) || attempt == startAttempts {
+		if isFinished || !isPortTaken(err) || attempt == startAttempts {
 			return err
 		}
 		o.Test.Status = v1alpha1.PosTestStatus{}
 	}
 }
 
+// isPortTaken selects the errors that another attempt may avoid. Any other could hide a node that fails at times.
+// A node reports it as text only.
+func isPortTaken(err error) bool {
+	var start validator.StartError
+	return errors.As(err, &start) && strings.Contains(start.Error(), "another program")
+}
+
 func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
+	programs := newProgramCheck(o.Network.Programs)
+	warn := o.Network.Warn
+	o.Network.Warn = func(w logs.Warning) {
+		programs.observeWarning(w)
+		if warn != nil {
+			warn(w)
+		}
+	}
+
 	network, err := devnet.Start(o.Network)
 	if err != nil {
 		return err
@@ -66,8 +89,8 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 		o.OnStart(network)
 	}
 
-	d := &driver{options: o, network: network, watcher: watch.New(time.Now()), compiled: compiled}
-	err = d.run(ctx)
+	d := &driver{options: o, network: network, watcher: watch.New(time.Now()), compiled: compiled, programs: programs}
+	err = d.runRounds(ctx)
 	if d.load != nil {
 		d.load.Close()
 	}
@@ -88,7 +111,7 @@ type driver struct {
 	compiled *testrun.Test
 	load     *testload.Load // nil: it does not run
 	orders   testrun.Orders
-	initial  map[string]testrun.Process // when the first step began
+	programs *programCheck
 }
 
 func (d *driver) run(ctx context.Context) error {
@@ -109,6 +132,9 @@ func (d *driver) run(ctx context.Context) error {
 					testrun.Abort(status, time.Now(), err.Error())
 				}
 			}
+		}
+		if status.Verdict != "" {
+			d.programs.finish(status)
 		}
 		if d.options.OnUpdate != nil {
 			d.options.OnUpdate(status)
@@ -138,13 +164,12 @@ func (d *driver) observe(ctx context.Context) *testrun.Observation {
 
 	o := &testrun.Observation{
 		Time: s.Time, Network: s.Manifest.DeepCopy(), Nodes: s.Polled.TestNodes(),
-		Processes: d.processes(), Disposable: true,
-		Staking: s.Polled.Staking, Ledger: d.watcher.PollLedger(ctx, d.orders.Ledger),
+		Processes: d.network.Processes(), Transitions: d.network.Transitions(), Disposable: true,
+		Validators: s.Polled.Validators, Staking: s.Polled.Staking,
+		Ledger: d.watcher.PollLedger(ctx, d.orders.Ledger), ReadsBlocks: true,
 	}
 	o.Network.Status = s.Status
-	if head := s.Polled.Head; head != nil {
-		o.Winners = head.Winners
-	}
+	d.programs.observeNodes(s)
 
 	if d.load != nil {
 		var err error
@@ -153,21 +178,6 @@ func (d *driver) observe(ctx context.Context) *testrun.Observation {
 		}
 	}
 	return o
-}
-
-// processes leaves out the crashes before the first step, which a test would count again for a new instance.
-func (d *driver) processes() map[string]testrun.Process {
-	processes := d.network.Processes()
-	if len(d.options.Test.Status.Steps) == 0 {
-		d.initial = maps.Clone(processes)
-	}
-
-	for name, p := range processes {
-		p.Crashes -= d.initial[name].Crashes
-		processes[name] = p
-	}
-
-	return processes
 }
 
 // obey changes the network as ordered. The faults are ordered with the next poll.

@@ -1,9 +1,9 @@
 // Package validator runs a validator of a local network in a child process, which is the
-// running program again.
+// running program again, or another build of cmd/node.
 //
-// The parent process holds the write end of the child's standard input. A byte requests a
-// graceful shutdown. At the end of the file, the parent is gone, even after SIGKILL, and the
-// child exits.
+// In the first case, the parent process holds the write end of the child's standard input.
+// A byte requests a graceful shutdown. At the end of the file, the parent is gone, even after
+// SIGKILL, and the child exits.
 package validator
 
 import (

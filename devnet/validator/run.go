@@ -1,6 +1,7 @@
 package validator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -32,40 +33,72 @@ func Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart fun
 	if err != nil {
 		return StartError{err}
 	}
-	cmd := exec.CommandContext(ctx, program, childArgument, dir)
+
+	cmd := newCommand(stderr, program, childArgument, dir)
 	cmd.Args[0] = os.Args[0]
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return StartError{err}
 	}
-	isKill := func() bool { return errors.Is(context.Cause(ctx), ErrKill) }
-	cmd.Cancel = func() error {
-		if isKill() {
-			return cmd.Process.Kill()
-		}
-		_, err := io.WriteString(stdin, "\n")
-		return err
-	}
-	cmd.WaitDelay = stopTimeout
-	cmd.Stderr = stderr
 	if err := cmd.Start(); err != nil {
-		if ctx.Err() != nil {
-			return nil // canceled before the start
-		}
 		return StartError{err}
 	}
 	onStart(cmd.Process.Pid)
-	_ = cmd.Wait() // ProcessState has the result
-	state, reason := cmd.ProcessState, stderr.ExitReason()
-	switch {
-	case ctx.Err() != nil && (state.Success() || reason == "" || isKill()):
+
+	// Both fail only if the process has exited.
+	stop := func() { _, _ = io.WriteString(stdin, "\n") }
+	kill := func() { _ = cmd.Process.Kill() }
+	if wait(ctx, cmd, stderr, stop, kill) {
 		return nil
-	case reason == "":
-		return errors.New(state.String())
-	case state.ExitCode() == exitNotReady:
-		return StartError{errors.New(reason)}
 	}
-	return errors.New(reason)
+
+	reason := errors.New(cmp.Or(stderr.ExitReason(), cmd.ProcessState.String()))
+	if cmd.ProcessState.ExitCode() == exitNotReady {
+		return StartError{reason}
+	}
+	return reason
+}
+
+func newCommand(output io.Writer, program string, args ...string) *exec.Cmd {
+	cmd := exec.Command(program, args...)
+	cmd.Stdout = output
+	cmd.Stderr = output
+	cmd.WaitDelay = stopTimeout // for its children, which can keep the output open
+
+	return cmd
+}
+
+// wait waits until a process has exited, and stops it when ctx ends. stop requests a graceful shutdown; nil: there
+// is none. It reports whether the exit was a requested one without an error.
+func wait(ctx context.Context, cmd *exec.Cmd, stderr *logs.StderrWriter, stop, kill func()) bool {
+	exited := make(chan struct{})
+	go func() {
+		defer close(exited)
+		_ = cmd.Wait() // ProcessState has the result
+	}()
+
+	select {
+	case <-exited:
+		if ctx.Err() == nil {
+			return false
+		}
+	case <-ctx.Done():
+	}
+
+	if stop != nil && !errors.Is(context.Cause(ctx), ErrKill) {
+		stop()
+		select {
+		case <-exited:
+			// The code is -1 if a signal has arrived before the process had a handler.
+			return cmd.ProcessState.ExitCode() <= 0 || stderr.ExitReason() == ""
+		case <-time.After(stopTimeout):
+		}
+	}
+
+	kill()
+	<-exited
+
+	return true
 }
 
 // executable returns the path of this program. go run deletes the file while a detached network still runs,

@@ -6,7 +6,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 )
 
-// PollLedger submits the record of a test and reads its accounts, through the nodes of the last poll.
+// PollLedger submits the record of a test and reads its accounts and blocks, through the nodes of the last poll.
 func (w *Watcher) PollLedger(ctx context.Context, o testrun.LedgerOrders) testrun.Ledger {
 	return w.poller.PollLedger(ctx, o)
 }

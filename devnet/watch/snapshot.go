@@ -29,8 +29,9 @@ type Node struct {
 	API                string // address of the client API for the user and other hosts
 	Console            string
 	Metrics            string
-	PID                int  // process ID; 0: there is no process
-	Stopped            bool // by the user, until started; false without a process: it will be restarted
+	Program            string // path of the user's build of the node; empty: the stock node
+	PID                int    // process ID; 0: there is no process
+	Stopped            bool   // by the user, until started; false without a process: it will be restarted
 }
 
 // URL returns the websocket URL of the client API for the user.

@@ -58,7 +58,9 @@ func writeFields(b *strings.Builder, prefix string, s schema) {
 			path, object = path+"[]", *field.Items
 		}
 		fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", path, fieldType(object), defaultValue(field), strings.Join(strings.Fields(field.Description), " "))
-		if prefix != "template." && name != "conditions" {
+
+		// Kubernetes documents the fields of pods and conditions, and a validator's template is that of the network.
+		if prefix != "template." && name != "conditions" && path != "validators[].template" {
 			writeFields(b, path+".", object)
 		}
 	}

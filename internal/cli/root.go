@@ -97,6 +97,7 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 	addGroup(root, "chain", "Inspect a chain:",
 		chain.NewStatus(),
 		chain.NewWatch(&endpoint.Flags{}),
+		wallet.NewEvents(&endpoint.Flags{}),
 		chain.NewCall(),
 		chain.NewVerify(),
 		chain.NewProof(),

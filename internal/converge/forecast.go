@@ -80,8 +80,10 @@ func newForecast(s *State, records *recordMemory, isIdle bool) Forecast {
 	effective := set(func(o outlook) []uint64 { return []uint64{o.effective} })
 	next := set(func(o outlook) []uint64 { return []uint64{o.next} })
 	settled := set(func(o outlook) []uint64 { return []uint64{o.settled} })
-	if !slices.ContainsFunc(settled, func(r StakeRange) bool { return r.High > 0 }) {
-		settled = effective // the last validator keeps voting, even if it is banned
+	isSettledKnown := true
+	if countVoters(settled) == 0 { // the last validator keeps voting, even if it is banned
+		settled = effective
+		isSettledKnown = countVoters(effective) <= 1
 	}
 
 	f := Forecast{sets: [][]StakeRange{effective, next, settled}}
@@ -96,12 +98,22 @@ func newForecast(s *State, records *recordMemory, isIdle bool) Forecast {
 	for i := range outlooks {
 		critical := isCritical(effective, i) || isCritical(next, i) || isCritical(settled, i)
 		if waitingHelps {
-			critical = isCritical(effective, i) && isCritical(settled, i)
+			critical = isCritical(effective, i) && isSettledKnown && isCritical(settled, i)
 		}
 		f.critical = append(f.critical, critical)
 	}
 
 	return f
+}
+
+func countVoters(set []StakeRange) (count int) {
+	for _, r := range set {
+		if r.High > 0 {
+			count++
+		}
+	}
+
+	return count
 }
 
 func newOutlooks(s *State, records *recordMemory) []outlook {

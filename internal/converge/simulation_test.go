@@ -35,7 +35,7 @@ func TestRandomOperations(t *testing.T) {
 
 	for _, event := range []string{
 		"restart", "eviction", "refused eviction", "permitted pause", "replacement", "refused replacement", "removal",
-		"scale down", "stake record", "rejected record", "settings record", "jailed", "unjailed", "banned",
+		"scale down", "stake record", "rejected record", "settings record", "jail", "return", "ban",
 		"repair of RolloutBlocked",
 	} {
 		if counts[event] == 0 && *seedCount >= 100 {
@@ -91,13 +91,15 @@ func TestMutations(t *testing.T) {
 		want     []string // parts of the violation
 	}{
 		"a lost key does not prevent a restart": {
-			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
-				for _, v := range s.Validators {
-					if v.CannotRestart != "" && v.Pod == converge.PodOld && len(a.Release) == 0 {
-						a.Release = []string{v.Name}
+			convergetest.Mutation{
+				State: func(s *converge.State) {
+					for i := range s.Validators {
+						if v := &s.Validators[i]; v.Pod == converge.PodOld && !s.Spec.Hibernate {
+							v.CannotRestart = ""
+						}
 					}
-				}
-			}},
+				},
+			},
 			[]string{"invariant 2", "the restart of", "the last process with its key"},
 		},
 		"a lost key does not prevent an eviction": {

@@ -59,6 +59,10 @@ type Actions struct {
 
 // Holds reports whether the pod of a validator must stay at its revision, even if it is deleted.
 func (a *Actions) Holds(v Validator) bool {
+	if v.Pod == PodOld && v.isIrreplaceable() { // also after its release: Kubernetes restarts it once it is ready
+		return true
+	}
+
 	return a.IsRollingOut && !v.IsNew && !v.Applied && !slices.Contains(a.Release, v.Name)
 }
 

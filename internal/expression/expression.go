@@ -76,6 +76,8 @@ type Expression struct {
 	text      string
 	program   cel.Program
 	variables []string // sorted
+	inputs    []Input  // sorted
+	checked   *cel.Ast
 	ast       *celast.AST
 }
 
@@ -106,7 +108,8 @@ func (l *Language) Compile(text string) (*Expression, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s %q: %s; %s", l.name, truncate(text), truncateMessage(err.Error()), l.help)
 	}
-	e := &Expression{language: l, text: text, program: program, ast: ast.NativeRep()}
+	e := &Expression{language: l, text: text, program: program, checked: ast, ast: ast.NativeRep()}
+	e.inputs = findInputs(e.ast, nil)
 	for _, ref := range ast.NativeRep().ReferenceMap() {
 		if ref.Name != "" && !slices.Contains(e.variables, ref.Name) {
 			e.variables = append(e.variables, ref.Name)

@@ -129,13 +129,20 @@ func (l LogLine) JSON() string {
 	return string(data)
 }
 
+// Time returns when the line was written.
+func (l LogLine) Time() time.Time { return l.time }
+
 // String returns the line for people. It can contain any characters.
 func (l LogLine) String() string {
+	return l.time.Local().Format(time.DateTime+".000") + "  " + l.Text()
+}
+
+// Text returns the same without the time. It begins with the level.
+func (l LogLine) Text() string {
 	fields := l.fields()
 
 	var text strings.Builder
-	when := l.time.Local().Format(time.DateTime + ".000")
-	fmt.Fprintf(&text, "%s  %-5v  %s: %v", when, fields[slog.LevelKey], l.source, fields[slog.MessageKey])
+	fmt.Fprintf(&text, "%-5v  %s: %v", fields[slog.LevelKey], l.source, fields[slog.MessageKey])
 
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		if !slices.Contains([]string{slog.TimeKey, slog.LevelKey, slog.MessageKey, "node"}, key) {

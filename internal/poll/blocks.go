@@ -9,14 +9,9 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-const (
-	// maxReferenceBlocks is the number of nodes that are compared at their own height per poll, because they are too
-	// far behind to have recent blocks in common with the others.
-	maxReferenceBlocks = 8
-	// maxRepeatedWinners is the number of blocks of which a test can see the round per poll. They fit the operator's
-	// limit of a response.
-	maxRepeatedWinners = 200
-)
+// maxReferenceBlocks is the number of nodes that are compared at their own height per poll, because they are too far
+// behind to have recent blocks in common with the others.
+const maxReferenceBlocks = 8
 
 // newBlocks returns the number of blocks up to a height that were not confirmed at the last poll.
 func (p *Poller) newBlocks(height uint64) uint64 { return height - min(height, p.confirmedHeight) }
@@ -32,19 +27,6 @@ func (p *Poller) fetchWinners(ctx context.Context, c Client, height uint64) ([]m
 
 	// Blocks that were committed between the two responses belong to the next poll.
 	return slices.DeleteFunc(winners, func(w message.Winner) bool { return w.Height > height }), err
-}
-
-// repeatWinners extends the winners of the head on a fast chain, so that a test sees every block.
-func (p *Poller) repeatWinners(ctx context.Context, c Client) {
-	height := p.head.Status.Height
-	count := min(2*p.newBlocks(height), height, maxRepeatedWinners)
-	if !p.network.RepeatWinners || count <= uint64(len(p.head.Winners)) {
-		return
-	}
-
-	if winners, err := c.WinnersUpTo(ctx, height, int(count)); err == nil { // otherwise the newest ones remain
-		p.head.Winners = winners
-	}
 }
 
 // fetchReferenceBlocks requests the head's blocks at the heights of nodes that are far behind, so that their chains

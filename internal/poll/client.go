@@ -7,11 +7,14 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Client is the part of a node's client API that a poll uses.
+// Client is the part of a node's client API that a poll uses. If a node lacks an operation or a block, the error is a
+// message.Error with the status 404.
 type Client interface {
 	Status(ctx context.Context) (message.Status, error)
 	// WinnersUpTo returns the winners up to a height (0: the latest), newest first.
 	WinnersUpTo(ctx context.Context, height uint64, limit int) ([]message.Winner, error)
+	Draw(ctx context.Context, height uint64, limit int) (message.Draw, error)
+	Events(ctx context.Context, q message.EventQuery) (message.EventPage, error)
 
 	Validators(ctx context.Context, height uint64) (message.Validators, error)
 	Staking(ctx context.Context) (message.Staking, error)

@@ -2,7 +2,6 @@ package poll
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -11,8 +10,8 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Ledger submits the record of a test and reads its accounts, through the nodes of the last poll. After an error the
-// result is incomplete, and the next call tries again.
+// Ledger submits the record of a test and reads its accounts and blocks, through the nodes of the last poll. After an
+// error the result is incomplete, and the next call tries again.
 func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders) (l testrun.Ledger) {
 	if len(o.Accounts) > 0 {
 		l.Accounts = map[string]testrun.Account{}
@@ -27,16 +26,34 @@ func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders
 
 	t.Query(ctx, p.head, func(ctx context.Context, c Client) {
 		for _, name := range slices.Sorted(maps.Keys(o.Accounts)) {
-			balance, balanceErr := c.Balance(ctx, o.Accounts[name])
-			delegations, delegationsErr := c.Delegations(ctx, o.Accounts[name])
-			if errors.Join(balanceErr, delegationsErr) != nil {
+			account, err := p.readAccount(ctx, c, o.Accounts[name])
+			if err != nil {
 				return
 			}
-			l.Accounts[name] = testrun.Account{Balance: balance, Delegations: delegations.Delegations}
+			l.Accounts[name] = account
 		}
 	})
 
+	if o.Blocks > 0 {
+		t.Query(ctx, p.head, func(ctx context.Context, c Client) {
+			if blocks, err := p.readBlocks(ctx, c, o.Blocks); err == nil {
+				l.Blocks = blocks
+			}
+		})
+	}
+
 	return l
+}
+
+func (p *Poller) readAccount(ctx context.Context, c Client, account types.Account) (testrun.Account, error) {
+	balance, err := c.Balance(ctx, account)
+	if err != nil || !p.head.Status.Params.Staking.Enabled() {
+		return testrun.Account{Balance: balance}, err
+	}
+
+	list, err := c.Delegations(ctx, account)
+
+	return testrun.Account{Balance: balance, Delegations: list.Delegations}, err
 }
 
 // followRecord returns the final state of a record, or else submits it. The head decides whether it is valid. All

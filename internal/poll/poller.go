@@ -21,8 +21,6 @@ type Network struct {
 
 	// Trusted requests all new blocks instead of the newest ten, and keeps the guests of the fairness audit.
 	Trusted bool
-	// RepeatWinners makes the winners of the head cover two polls, for a test that can skip one.
-	RepeatWinners bool
 }
 
 // Target is a node to poll. If anything but its stake changes, it is a new node without a history.
@@ -53,6 +51,8 @@ func (r Result) IsComplete() bool {
 type Poller struct {
 	network Network
 	nodes   []*Node
+
+	polledAt time.Time // of the last poll
 
 	head            *Node  // with the confirmed height at the last poll; nil: no node responded
 	confirmedHeight uint64 // of the last head
@@ -85,12 +85,12 @@ func (p *Poller) Begin(network Network) []*Node {
 // Finish ends a poll: it finds the head, and requests from it what concerns the whole network. If these requests
 // fail, the next poll repeats them. now is the time after the last Ask.
 func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result {
+	p.polledAt = now
 	for _, n := range p.nodes {
 		n.history.Record(&n.Node, now)
 	}
 
 	if p.head = p.findHead(); p.head != nil {
-		t.Query(ctx, p.head, p.repeatWinners)
 		p.confirmedHeight = p.head.Status.Height
 		p.required.update(p.confirmedHeight, now)
 

@@ -32,6 +32,7 @@ type Scenario struct {
 
 	Network map[string]any   `json:"network"` // replaces fields of the common spec
 	Rate    int              `json:"rate"`    // of the load; 0: none
+	Always  string           `json:"always"`  // of the whole test; empty: none
 	Steps   []map[string]any `json:"steps"`
 }
 
@@ -73,6 +74,9 @@ func (s Scenario) NetworkJSON(name string) []byte {
 // TestJSON returns the manifest of the test.
 func (s Scenario) TestJSON(network string) []byte {
 	spec := map[string]any{"network": network, "steps": s.Steps}
+	if s.Always != "" {
+		spec["always"] = s.Always
+	}
 	if s.Rate > 0 {
 		spec["load"] = map[string]any{"rate": s.Rate}
 	}

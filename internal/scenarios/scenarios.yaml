@@ -1,5 +1,5 @@
-# A verdict must not depend on the speed of the host, on the draws, or on earlier tests of the network. What
-# must happen has the default time limit of a minute. Shorter limits are for what can never happen.
+# A verdict must not depend on the speed of the host, on the draws, on the poll interval, or on earlier tests of the
+# network. What must happen has the default time limit of a minute. Shorter limits are for what can never happen.
 
 # Any three validators are a quorum, and no two are.
 network:
@@ -37,6 +37,30 @@ scenarios:
     verdict: Error
     reason: division by zero
     steps: [{name: a, always: "1 / equivocations == 0", for: 1s}]
+  - name: always-of-the-test
+    verdict: Failed
+    reason: always "blocks < 4" is false
+    always: "blocks < 4"
+    steps:
+      - {name: a, until: "blocks >= 2"}
+      - {name: b, until: "blocks >= 2"}
+  - name: always-of-the-test-holds
+    verdict: Passed
+    always: "onlineStake > 0.67"
+    steps:
+      - {name: a, stop: [dave], until: "blocks >= 2"}
+      - {name: b, until: "lag == 0"}
+  - name: after
+    verdict: Passed
+    steps: [{name: a, disconnect: [dave], until: "blocks >= 3", after: "blocks >= 3 && heights.dave < height"}]
+  - name: after-false
+    verdict: Failed
+    reason: after "blocks < 2" is false
+    steps: [{name: a, until: "blocks >= 2", after: "blocks < 2"}]
+  - name: balance-without-staking
+    verdict: Passed
+    network: {validators: [{name: alice, stake: 1}], ledger: {devAccounts: {count: 1, balance: 5000}}}
+    steps: [{name: a, until: "balance.dev0 == 5000"}]
 
   # Quorums
   - name: one-stopped
@@ -203,6 +227,51 @@ scenarios:
     network: {validators: [{name: alice, stake: 1}], disruption: {allowQuorumLoss: false}}
     steps: [{name: a, apply: {builder: {when: "true"}}, until: "height >= 0", for: 10s}]
 
+  # What happens between two polls
+  - name: block-in-flight
+    verdict: Failed
+    reason: ^step "b".*did not become true
+    network: {builder: {when: "true"}, consensus: {minBlockInterval: 20ms, proposeTimeout: 2s}}
+    steps:
+      - {name: a, delay: {by: 200ms}, until: "blocks >= 2"}
+      - {name: b, delay: {by: 200ms}, withhold: [alice, bob], until: "blocks >= 1", for: 5s}
+  - name: block-time-below-limit
+    verdict: Passed
+    network: &steady
+      validators: [{name: alice, stake: 1}]
+      builder: {when: "true"}
+      consensus: {minBlockInterval: 2s, proposeTimeout: 5s}
+    steps: [{name: a, always: "maxBlockTime < duration('2800ms')", until: "blocks >= 5"}]
+  - name: block-time-above-limit
+    verdict: Failed
+    reason: always "maxBlockTime < duration..1950ms.." is false
+    network: *steady
+    steps: [{name: a, always: "maxBlockTime < duration('1950ms')", until: "blocks >= 2"}]
+  - name: restart-of-the-quorum
+    verdict: Failed
+    reason: always "onlineStake > 0.67" is false
+    network: {validators: [{name: alice, stake: 1}]}
+    steps:
+      - {name: a, apply: {builder: {maxRecords: 500}}, until: "restarts.alice == 1", always: "onlineStake > 0.67", for: 3m}
+  - name: rule-ends-the-chain
+    verdict: Error
+    reason: rule
+    network: {builder: {when: "height <= 8"}}
+    steps: [{name: a, stop: [dave], for: 6s}]
+
+  # Causes
+  - name: isolated-equivocator
+    verdict: Error
+    mistake: true
+    reason: dave is cut off
+    steps: [{name: a, equivocate: [dave], disconnect: [dave], for: 4s}]
+  - name: rule-starves-the-load
+    verdict: Error
+    reason: rule
+    network: {validators: [{name: alice, stake: 1}], builder: {when: "pool.size >= 1 && pool.size < 10"}}
+    rate: 4
+    steps: [{name: a, until: "blocks >= 6"}]
+
   # Mistakes
   - name: unknown-validator
     verdict: Error
@@ -251,7 +320,7 @@ scenarios:
     reason: wipe.*stake
     steps: [{name: a, wipe: [alice, bob, carol, dave]}]
 
-  # Staking. Downtime is slashed, so that burned also shows a jail term between two polls.
+  # Staking
   - name: delegation-returns
     verdict: Passed
     network: &staking
@@ -373,6 +442,47 @@ scenarios:
     verdict: Passed
     network: {validators: *bonds, staking: *rules, builder: {when: "false"}}
     steps: [{name: a, apply: {builder: {when: "true"}}, until: "blocks >= 3", always: "burned == 0", for: 3m}]
+  - name: short-jail
+    verdict: Failed
+    reason: always "!jailed.dave" is false
+    network:
+      validators: *bonds
+      builder: {when: "true"}
+      consensus: {minBlockInterval: 20ms, proposeTimeout: 1s}
+      staking: {epochBlocks: 5, unbondingBlocks: 20, downtime: {windowBlocks: 10, slashPercent: 1, jailBlocks: 1}}
+    steps:
+      - {name: a, until: "blocks >= 15"}
+      - {name: b, withhold: [dave], until: "burned > 0 && !jailed.dave", always: "!jailed.dave", for: 2m}
+  - name: downtime-in-the-first-step
+    verdict: Failed
+    reason: always "burned == 0" is false.*dave
+    network: *staking
+    steps: [{name: a, stop: [dave], until: "blocks >= 45", always: "burned == 0", for: 2m}]
+  - name: slash-outlasts-removal
+    verdict: Failed
+    reason: ^step "e".*slashed.dave == 0
+    network: *staking
+    steps:
+      - {name: a, until: "blocks >= 5"}
+      - {name: b, stop: [dave], until: "slashed.dave == 20", for: 2m}
+      - {name: c, apply: {validators: [{name: dave, stake: 0}]}, until: "true", for: 2m}
+      - {name: d, until: "blocks >= 30"}
+      - {name: e, always: "slashed.dave == 0", for: 1s}
+  - name: cause-is-the-slash
+    verdict: Failed
+    reason: ^step "b".*; .*(ban|slash).*dave|^step "b".*; .*dave.*(ban|slash)
+    network: *staking
+    steps:
+      - {name: a, equivocate: [dave], until: "banned.dave"}
+      - {name: b, partition: [[alice], [bob]], always: "burned == 0", for: 2s}
+  - name: cause-is-the-ban
+    verdict: Failed
+    reason: ^step "c".*; .*ban
+    network: *staking
+    steps:
+      - {name: a, equivocate: [dave], until: "banned.dave && stake.dave == 0"}
+      - {name: b, until: "blocks >= 2"}
+      - {name: c, until: "won.dave >= 1", for: 4s}
   - name: jailed-without-staking
     verdict: Error
     mistake: true

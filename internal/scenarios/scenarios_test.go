@@ -2,9 +2,11 @@ package scenarios_test
 
 import (
 	"flag"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet"
@@ -13,6 +15,7 @@ import (
 	"github.com/posnet/posnet/devnet/testdriver"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/internal/scenarios"
+	"github.com/posnet/posnet/internal/suitetest"
 )
 
 var (
@@ -52,15 +55,25 @@ func forEach(t *testing.T, run func(*testing.T, scenarios.Scenario, *v1alpha1.Po
 	}
 }
 
+// pollIntervals must all lead to the same verdict. 0 stands for the random one of posnet test.
+var pollIntervals = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millisecond, 3 * time.Second}
+
+// The first tier has one interval for each seed: a random one for the first, and fixed ones for the others.
 func TestSimulator(t *testing.T) {
 	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
+		fixed := 1 + int(crc32.ChecksumIEEE([]byte(s.Name))%3)
+
 		for seed := range *seeds {
-			o := simulation.Options{Network: n, Test: test.DeepCopy(), Seed: seed}
-			if err := simulation.Run(t.Context(), o); err != nil {
-				t.Fatal(err)
-			}
-			if err := s.Check(&o.Test.Status); err != nil {
-				t.Fatalf("seed %d: %v", seed, err)
+			one := []time.Duration{pollIntervals[min(int(seed), 1)*fixed]}
+
+			for _, interval := range suitetest.ByTier(one, pollIntervals) {
+				o := simulation.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval}
+				if err := simulation.Run(t.Context(), o); err != nil {
+					t.Fatal(err)
+				}
+				if err := s.Check(&o.Test.Status); err != nil {
+					t.Errorf("seed %d, poll interval %v: %v", seed, interval, err)
+				}
 			}
 		}
 	})

@@ -57,9 +57,7 @@ func lineAt(all []string, i int) string {
 
 // nodeBinary builds the node program once.
 var nodeBinary = sync.OnceValues(func() (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*await.Timeout)
-	defer cancel()
-	return processes.Build(ctx, "node", buildDir)
+	return processes.Build(context.Background(), "node", buildDir)
 })
 
 var buildDir string

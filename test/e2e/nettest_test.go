@@ -59,8 +59,8 @@ func testByzantine(t *testing.T, w *suite) {
 	claim := n.claimUID(t, "dave")
 
 	report := filepath.Join(p.dir, "report.html")
-	out := p.run(t, "test", "-f", file, "--report", report, "--",
-		"sh", "-c", `test -n "$POSNET_URL" && test -n "$POSNET_URLS" && posnet call '{"op":"status"}'`)
+	out := p.run(t, "test", "-f", file, "--report", report, "--ready-line", "^ready$", "--", "sh", "-c",
+		`test -n "$POSNET_URL" && test -n "$POSNET_URLS" && posnet call '{"op":"status"}' && echo ready && sleep 30`)
 	if !strings.Contains(out, "Passed: all steps passed") {
 		t.Errorf("the output is\n%s", out)
 	}

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
 
@@ -39,7 +38,7 @@ func previousImage() cluster.Image {
 
 // testUpgrade starts a network with the chart, the operator and the nodes of the previous release. Under load, it
 // upgrades the chart, then some of the nodes, then the others. The quorum is never lost, and neither is a record
-// or a delegation. No validator is punished.
+// or a delegation. No validator is punished. Then it rolls the chart back.
 func testUpgrade(t *testing.T, w *suite) {
 	hasStaking := *upgradeFrom != releaseWithoutStaking
 	n := w.startPreviousRelease(t, hasStaking)
@@ -52,7 +51,9 @@ func testUpgrade(t *testing.T, w *suite) {
 		n.checkUnpunished(t)
 	}
 
+	tested := w.startTestedNetwork(t)
 	before := n.awaitRunning(t)
+	pinned := n.podIncarnations(t)
 	load := n.startLoad(t, n.validators(t)...)
 	sampler := n.startSampler(t)
 
@@ -61,26 +62,25 @@ func testUpgrade(t *testing.T, w *suite) {
 	w.awaitOperator(t, w.image)
 	w.checkCRDIsCurrent(t)
 
-	t.Log("restarting the old nodes with the pods and configurations of the new operator")
-	n.restartAll(t)
+	tested.checkUpgradeWaits(t)
+	n.awaitRunning(t)
+	if hasStaking { // the pods of the release before have another template
+		n.checkPodsNotRestarted(t, pinned)
+	}
 	n.checkVersion(t, *upgradeFrom, n.validators(t)...)
 
-	// A rollout proceeds by ascending stake: dave, carol, bob, alice.
 	t.Log("upgrading half of the nodes")
-	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Image = "" })
-	n.awaitPod(t, "carol", "it has the new image", func(pod *corev1.Pod) bool {
-		return pod != nil && pod.Spec.Containers[0].Image == w.image.String()
-	})
-	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Paused = true })
+	n.pin(t, "alice", "bob")
 	n.awaitPod(t, "carol", "it is ready", isReadyWithImage(w.image.String()))
+	n.awaitRunning(t)
 
 	n.checkVersion(t, version, "carol", "dave")
 	n.awaitCommonBlock(t, []string{"alice"}, "carol", "dave")
 	n.awaitCommonBlock(t, []string{"carol", "dave"}, "alice")
-	n.checkVersion(t, *upgradeFrom, "alice")
+	n.checkVersion(t, *upgradeFrom, "alice", "bob")
 
 	t.Log("upgrading the other nodes")
-	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Paused = false })
+	n.pin(t)
 	n.awaitImage(t, w.image)
 	n.awaitRunning(t)
 	n.checkVersion(t, version, n.validators(t)...)
@@ -101,6 +101,98 @@ func testUpgrade(t *testing.T, w *suite) {
 		t.Errorf("the chain does not continue from block %s at height %d", before.Status.HeadHash, height)
 	}
 	t.Logf("the longest pause between two blocks was %s", longestBlockInterval(chain, height))
+
+	n.checkRollback(t)
+	if hasStaking {
+		n.checkStakingKept(t, stakes)
+	}
+}
+
+// pin keeps some validators at the previous release. The others get the image of the operator.
+func (n *network) pin(t *testing.T, validators ...string) {
+	t.Helper()
+
+	n.edit(t, func(s *v1alpha1.PosNetworkSpec) {
+		s.Image = ""
+		for i := range s.Validators {
+			v := &s.Validators[i]
+			v.Image = ""
+			if slices.Contains(validators, v.Name) {
+				v.Image = previousImage().String()
+			}
+		}
+	})
+}
+
+// testedNetwork has the image of the operator, and a test that runs until it is deleted.
+type testedNetwork struct {
+	*network
+	test *v1alpha1.PosTest
+	pods map[string]string
+}
+
+func (w *suite) startTestedNetwork(t *testing.T) *testedNetwork {
+	t.Helper()
+
+	n := &testedNetwork{network: w.create(t, "tested", specLines("validators: [{name: alice, stake: 1}]"))}
+	n.apply(t, `apiVersion: posnet.dev/v1alpha1
+kind: PosTest
+metadata: {name: tested}
+spec: {network: tested, steps: [{name: long, for: 1h}]}
+`)
+	n.test = n.awaitTest(t, "it runs", func(s *v1alpha1.PosTestStatus) bool { return len(s.Steps) > 0 })
+	n.pods = n.podIncarnations(t)
+
+	return n
+}
+
+func (n *testedNetwork) awaitTest(t *testing.T, what string, found func(*v1alpha1.PosTestStatus) bool) *v1alpha1.PosTest {
+	t.Helper()
+
+	return awaitObject(t, n.suite, &v1alpha1.PosTestList{}, n.key, what, func(now *v1alpha1.PosTest) bool {
+		return now != nil && found(&now.Status)
+	})
+}
+
+// checkUpgradeWaits checks that a new operator continues the test, and upgrades the nodes only after it.
+func (n *testedNetwork) checkUpgradeWaits(t *testing.T) {
+	t.Helper()
+
+	n.awaitEvent(t, "UpgradePostponed")
+	height := n.awaitBlocks(t, "alice", 1)
+	test := n.awaitTest(t, "it has seen a new block", func(s *v1alpha1.PosTestStatus) bool {
+		return s.Verdict != "" || s.Network.Height >= int64(height)
+	})
+	if test.Status.Verdict != "" {
+		t.Errorf("the upgrade has ended the test: %+v", test.Status.Conditions)
+	}
+	if *upgradeFrom != releaseWithoutStaking {
+		n.checkPodsNotRestarted(t, n.pods)
+	}
+
+	must(t, n.kube.Delete(t.Context(), n.test))
+	n.awaitImage(t, n.image)
+	n.delete(t)
+}
+
+// checkRollback runs helm rollback, which also restores the CRDs. The old operator must take over all objects, and
+// the old nodes must continue the chain.
+func (n *network) checkRollback(t *testing.T) {
+	t.Helper()
+	before := n.awaitRunning(t).Status
+
+	t.Log("rolling the chart back")
+	_, err := n.cluster.Helm(t.Context(),
+		"rollback", cluster.Release, "1", "--namespace", operatorNamespace, "--wait", "--timeout", "3m")
+	must(t, err)
+	n.awaitOperator(t, previousImage())
+	n.awaitImage(t, previousImage())
+
+	n.awaitHeight(t, int64(n.awaitBlocks(t, "alice", 2)))
+	n.awaitRunning(t)
+	if chain := n.checkSameBlocks(t); chain[before.Height-1].Hash.String() != before.HeadHash {
+		t.Errorf("the chain does not continue from block %s at height %d", before.HeadHash, before.Height)
+	}
 }
 
 // startPreviousRelease installs the previous release and creates a network, with spec.image pinned.
@@ -176,21 +268,6 @@ func (w *suite) checkCRDIsCurrent(t *testing.T) {
 	}
 }
 
-// restartAll changes the template of the pods, and waits for the end of the rollout.
-func (n *network) restartAll(t *testing.T) {
-	t.Helper()
-
-	const annotation = "example.com/restarted"
-	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Template.Annotations = map[string]string{annotation: "true"} })
-
-	for _, validator := range slices.Backward(n.validators(t)) {
-		n.awaitPod(t, validator, "it is ready after a restart", func(pod *corev1.Pod) bool {
-			return isPodReady(pod) && pod.Annotations[annotation] != ""
-		})
-	}
-	n.awaitRunning(t)
-}
-
 // awaitCommonBlock waits until the first signer commits a new block of one of the proposers, with a certificate that
 // contains one of the signers.
 func (n *network) awaitCommonBlock(t *testing.T, proposers []string, signers ...string) {
@@ -227,7 +304,7 @@ func (n *network) awaitCommonBlock(t *testing.T, proposers []string, signers ...
 	t.Fatalf("none of %v signed a block with records of %v within %s: %v", signers, proposers, testTimeout, c.Err())
 }
 
-// checkVersion checks the version that running nodes report.
+// checkVersion checks the version that running nodes report. The current operator must have it in the status.
 func (n *network) checkVersion(t *testing.T, want string, validators ...string) {
 	t.Helper()
 
@@ -237,6 +314,15 @@ func (n *network) checkVersion(t *testing.T, want string, validators ...string) 
 			t.Errorf("%s has the version %s, want %s", validator, body, want)
 		}
 	}
+	if n.operatorPod(t).Spec.Containers[0].Image != n.image.String() {
+		return
+	}
+
+	n.await(t, "the status has the version "+want, func(now *v1alpha1.PosNetwork) bool {
+		return !slices.ContainsFunc(now.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
+			return slices.Contains(validators, v.Name) && v.Version != want
+		})
+	})
 }
 
 // awaitImage waits until all nodes run an image.

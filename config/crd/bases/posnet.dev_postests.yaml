@@ -59,6 +59,17 @@ spec:
           spec:
             description: spec is the test. It is immutable.
             properties:
+              always:
+                description: |-
+                  always is a CEL expression that must not become false from the first step until the verdict,
+                  also between steps. Its counters, such as blocks, cover that whole time.
+                maxLength: 1024
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: a test runs once and is immutable; create a new one with
+                    another name
+                  rule: self == oldSelf
               load:
                 description: load is sent from the first step until the last one has
                   ended.
@@ -87,6 +98,16 @@ spec:
                     TestStep is a state of the network, and what must hold in it. Faults end with the step, unless the
                     next one lists them, too.
                   properties:
+                    after:
+                      description: after is a CEL expression that must be true at
+                        the end of the step, while its faults still last.
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: a test runs once and is immutable; create a new one
+                          with another name
+                        rule: self == oldSelf
                     always:
                       description: always is a CEL expression that must not become
                         false during the step.
@@ -113,6 +134,44 @@ spec:
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: set
+                      x-kubernetes-validations:
+                      - message: a test runs once and is immutable; create a new one
+                          with another name
+                        rule: self == oldSelf
+                    cut:
+                      description: cut lists links that lose all messages in one direction.
+                      items:
+                        description: TestCut selects the messages from some validators
+                          to others.
+                        properties:
+                          from:
+                            description: from lists the senders. Without it, they
+                              are all validators that are not in to.
+                            items:
+                              maxLength: 27
+                              type: string
+                            maxItems: 100
+                            minItems: 1
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          to:
+                            description: to lists the receivers. Without it, they
+                              are all validators that are not in from.
+                            items:
+                              maxLength: 27
+                              type: string
+                            maxItems: 100
+                            minItems: 1
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        type: object
+                        x-kubernetes-validations:
+                        - message: a cut needs from, to or both
+                          rule: has(self.from) || has(self.to)
+                      maxItems: 10
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
                       x-kubernetes-validations:
                       - message: a test runs once and is immutable; create a new one
                           with another name
@@ -375,8 +434,9 @@ spec:
                       == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate)
                       && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply)
                       == has(oldSelf.apply) && has(self.until) == has(oldSelf.until)
-                      && has(self.always) == has(oldSelf.always) && (!has(self.apply)
-                      || self.apply == oldSelf.apply)
+                      && has(self.always) == has(oldSelf.always) && has(self.after)
+                      == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) &&
+                      (!has(self.apply) || self.apply == oldSelf.apply)
                 maxItems: 50
                 type: array
                 x-kubernetes-list-map-keys:
@@ -388,10 +448,10 @@ spec:
             x-kubernetes-validations:
             - message: a test runs once and is immutable; create a new one with another
                 name
-              rule: 'self.network == oldSelf.network && has(self.load) == has(oldSelf.load)
-                && (!has(self.load) || self.load == oldSelf.load) && (has(self.steps)
-                ? self.steps.map(s, s.name) : []) == (has(oldSelf.steps) ? oldSelf.steps.map(s,
-                s.name) : [])'
+              rule: 'self.network == oldSelf.network && has(self.always) == has(oldSelf.always)
+                && has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load
+                == oldSelf.load) && (has(self.steps) ? self.steps.map(s, s.name) :
+                []) == (has(oldSelf.steps) ? oldSelf.steps.map(s, s.name) : [])'
           status:
             default:
               observedGeneration: -1
@@ -510,14 +570,100 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              events:
+                description: |-
+                  events are up to 100 changes of processes and stakes during the test, the oldest first. Penalties
+                  are the last to give way to newer events.
+                items:
+                  description: TestEvent is something that happened during a test.
+                  properties:
+                    account:
+                      description: 'account that owns the delegation: the name of
+                        a dev account, or else its address.'
+                      type: string
+                    amount:
+                      description: amount in tokens.
+                      format: int64
+                      type: integer
+                    height:
+                      description: height of the newest block at that time.
+                      format: int64
+                      type: integer
+                    kind:
+                      description: kind is stopped or started for a process, or that
+                        of an event of the chain, such as jail.
+                      type: string
+                    node:
+                      description: node is the name of the validator or full node.
+                      type: string
+                    reason:
+                      description: reason of an event of the chain, such as downtime.
+                      type: string
+                    time:
+                      description: time at which it happened.
+                      format: date-time
+                      type: string
+                  required:
+                  - kind
+                  - time
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               network:
                 description: network is the state of the network at the last observation.
                 properties:
                   blockTime:
-                    description: blockTime is when this block was committed, estimated
-                      from the observations.
+                    description: blockTime is when this block was committed.
                     format: date-time
                     type: string
+                  chain:
+                    description: chain is the state of the validators. It is removed
+                      at the end.
+                    properties:
+                      burned:
+                        description: burned tokens since the genesis.
+                        format: int64
+                        type: integer
+                      height:
+                        description: height of that block.
+                        format: int64
+                        type: integer
+                      penalties:
+                        additionalProperties:
+                          description: ValidatorState says whether a validator may
+                            vote. Later releases may add states.
+                          type: string
+                        description: penalties has the validators that are jailed
+                          or banned.
+                        type: object
+                      rewards:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        description: rewards of each validator since the genesis,
+                          as last reported.
+                        type: object
+                      slashed:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        description: slashed tokens of each validator since the genesis,
+                          also after its removal.
+                        type: object
+                      weightChanges:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        description: weightChanges are what that block adds to them.
+                        type: object
+                      weights:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        description: weights are the effective stakes for the next
+                          block, by name.
+                        type: object
+                    type: object
                   counters:
                     additionalProperties:
                       description: TestNodeCounters are the last observed counters
@@ -629,6 +775,148 @@ spec:
                       type: integer
                     description: nonces of the next records of the dev accounts that
                       the test has used.
+                    type: object
+                  overall:
+                    description: overall has the counters of spec.always.
+                    properties:
+                      confirmTime:
+                        description: confirmTime is when the nodes last confirmed
+                          the faults.
+                        format: date-time
+                        type: string
+                      duration:
+                        description: duration since startTime.
+                        type: string
+                      endTime:
+                        description: endTime is when the step got its verdict.
+                        format: date-time
+                        type: string
+                      fromHeight:
+                        description: fromHeight is the height at startTime.
+                        format: int64
+                        type: integer
+                      generation:
+                        description: generation of the PosNetwork that resulted from
+                          apply.
+                        format: int64
+                        type: integer
+                      height:
+                        description: height at the end, or now.
+                        format: int64
+                        type: integer
+                      inFlight:
+                        description: |-
+                          inFlight is the number of blocks after fromHeight that do not count, because they had votes before
+                          the faults took effect.
+                        format: int64
+                        type: integer
+                      load:
+                        description: load is the load in this step.
+                        properties:
+                          committed:
+                            description: committed is the number of transfers in blocks.
+                            format: int64
+                            type: integer
+                          due:
+                            description: due is the number of transfers that the rate
+                              required.
+                            format: int64
+                            type: integer
+                          p50:
+                            description: |-
+                              p50 is the median time from when a transfer was due until it was committed. Transfers that still
+                              wait count with their age, if that raises the value.
+                            type: string
+                          p99:
+                            description: p99 is the 99th percentile of the same.
+                            type: string
+                          rejected:
+                            description: rejected counts rejections because of overload.
+                              These transfers are sent again.
+                            format: int64
+                            type: integer
+                          sent:
+                            description: sent is the number of transfers that were
+                              sent for the first time.
+                            format: int64
+                            type: integer
+                          waiting:
+                            description: waiting is the number of transfers that were
+                              due, also in earlier steps, and are not committed.
+                            format: int64
+                            type: integer
+                        required:
+                        - committed
+                        - rejected
+                        - sent
+                        type: object
+                      maxBlockTime:
+                        description: maxBlockTime is the longest time without a block.
+                        type: string
+                      maxRound:
+                        description: maxRound is the highest round of consensus. It
+                          is 0 if every first proposal was committed.
+                        format: int64
+                        type: integer
+                      message:
+                        description: message says why the step did not pass.
+                        type: string
+                      messages:
+                        description: |-
+                          messages between disconnected validators that nodes have dropped. The faults are confirmed when
+                          this number stops growing.
+                        format: int64
+                        type: integer
+                      missed:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        description: missed is the number of heights at which a validator
+                          was drawn, but another one won.
+                        type: object
+                      name:
+                        description: name of the step.
+                        type: string
+                      records:
+                        description: records is the number of committed entries of
+                          delegate and undelegate.
+                        format: int64
+                        type: integer
+                      requestTime:
+                        description: requestTime is when the faults of the step were
+                          requested.
+                        format: date-time
+                        type: string
+                      startTime:
+                        description: startTime is when they had taken effect.
+                        format: date-time
+                        type: string
+                      verdict:
+                        description: verdict of the step. It is empty while the step
+                          lasts.
+                        enum:
+                        - Passed
+                        - Failed
+                        - Error
+                        type: string
+                      wiped:
+                        description: wiped lists the validators whose data the step
+                          has deleted.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      won:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        description: won is the number of blocks that each validator
+                          won.
+                        type: object
+                    required:
+                    - confirmTime
+                    - name
+                    - requestTime
                     type: object
                   record:
                     description: record is the encoded delegation or undelegation
@@ -819,6 +1107,12 @@ spec:
                       description: height at the end, or now.
                       format: int64
                       type: integer
+                    inFlight:
+                      description: |-
+                        inFlight is the number of blocks after fromHeight that do not count, because they had votes before
+                        the faults took effect.
+                      format: int64
+                      type: integer
                     load:
                       description: load is the load in this step.
                       properties:
@@ -942,6 +1236,11 @@ spec:
                         in blocks.
                       format: int64
                       type: integer
+                    connectedStake:
+                      description: connectedStake is the lowest stake of the largest
+                        group of nodes that ran and were connected.
+                      format: int64
+                      type: integer
                     failedRounds:
                       description: failedRounds is the number of rounds that ended
                         without a block.
@@ -970,6 +1269,11 @@ spec:
                       description: time is the end of the period.
                       format: date-time
                       type: string
+                    totalStake:
+                      description: totalStake at that moment. It is 0 in the status
+                        of earlier releases.
+                      format: int64
+                      type: integer
                     won:
                       additionalProperties:
                         format: int64

@@ -41,11 +41,12 @@ func (r *Runner) observe(n *Network, h *History) testrun.Observation {
 		Processes: map[string]testrun.Process{},
 		Staking:   n.Polled.Staking,
 		Ledger:    n.Polled.Ledger,
+
+		// There are no transitions, because a pod has their times only to the second.
+		Validators:  n.Polled.Validators,
+		ReadsBlocks: true,
 	}
 	o.Load, o.LoadError = r.observeLoad(n)
-	if n.Polled.Head != nil {
-		o.Winners = n.Polled.Head.Winners
-	}
 
 	for name, pod := range n.Pods {
 		o.Processes[name] = observeProcess(pod)

@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 )
 
-// Test is the test that runs on a network now. Stops, Wipes and LimitStops accept nil, which stands for none.
+// Test is the test that runs on a network now. Its exported methods accept nil, which stands for none.
 type Test struct {
 	*v1alpha1.PosTest
 	compiled *testrun.Test
@@ -17,6 +17,11 @@ type Test struct {
 
 	loadPod   *corev1.Pod // nil: there is none
 	loadError error       // why the load generator cannot be created
+}
+
+// IsUnderWay reports whether the test has begun, or has waited for one that had.
+func (t *Test) IsUnderWay() bool {
+	return t != nil && (hasBegun(t.PosTest) || t.Annotations[annotationQueued] != "")
 }
 
 // Stops reports whether a validator must not run.

@@ -16,6 +16,8 @@ type Overrides struct {
 	RequestTimeout time.Duration
 	// SnapshotRetryInterval is the interval at which PosSnapshots that are not ready are reconciled, in real time.
 	SnapshotRetryInterval time.Duration
+	// ShutdownTimeout limits how long the shutdown waits for running reconciles, in real time.
+	ShutdownTimeout time.Duration
 }
 
 // Holder gives overrides to the struct that embeds it. It has no exported members.

@@ -433,6 +433,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 430db2abaa106ee7c88561cfa8ddd360935811d2d4ea4cd666461565a12d61f8
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
     posnet.dev/template: 493016f00faf72916fb1413bd71efe9e404d4005865f9463e93fead15a2eac80
@@ -702,6 +703,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 4f3bd66d9d0a62d1f63908672a7ed555a9c3cae516ee76b632cff4753845e18d
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
     posnet.dev/template: 2739611c0261f96fa6f12970eb4bc21f0816667c59cdc02c75d6ad80ee3298b6
@@ -971,6 +973,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: f6d978a3440e753b021d2d11f8b917c241cc63747f9f0d07e5f95da511325d1f
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
     posnet.dev/template: 2680fe500408f70a7f8a91d08b167e29f3f32ae55075bc54b93cfd72ed9b9b83
@@ -1240,6 +1243,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 16a83d198bb7bd53241091ca74b872201fc4f4b58380110a5293b52e4d631271
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
     posnet.dev/template: 5d2bd2327565974e3ceb28e0c1ddb4e81b174fad01d5aa173477f52e4957bace

@@ -430,6 +430,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 8952b5a597e14cb9994c70c9ca3c839b4f146df0cc654a218df1f110d07a893d
     posnet.dev/template: a581d229e2a29aa7f9eb2faaba41400a25755b4b2372ea32b2a4e49a908574d7
@@ -705,6 +706,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: ecc1b58727f3f12b3194881a9ecb9de0b28ce7b207230d8e930fe1bce75e256c
     posnet.dev/network-id: 8952b5a597e14cb9994c70c9ca3c839b4f146df0cc654a218df1f110d07a893d
     posnet.dev/template: 08dcc65914db4779c88c35296c478867c8d70eb0a83b6111a4475004cd95ff14
@@ -980,6 +982,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 26b1c72849b93ca53664ca8240643c514c471ca0a4a424e24cf2ccc80a39933e
     posnet.dev/network-id: 8952b5a597e14cb9994c70c9ca3c839b4f146df0cc654a218df1f110d07a893d
     posnet.dev/template: 3dc28db5862b6a6f841cb86475e115ed8c65d3c4e39d5f3b9cfc6c99f7c195d0

@@ -378,6 +378,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
     posnet.dev/template: 107be6154b65a1b4fd241101a0eec93a1c76abea82e5596a60abe9031938c757
@@ -637,8 +638,10 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d9f31488abf9e5e0086578ec9f056e02223d5d55d8cc80eee665315688999edb
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
+    posnet.dev/overrides: '{"name":"","stake":0,"storage":{"archive":true,"size":"5Gi"}}'
     posnet.dev/template: 9b484c424c9d688893b8913a64beca0a51ed69566c77a5d29aec65566463cf35
     posnet.dev/vrf-key: c5542aaceadb7dfa9f24c610e1bb962839ffd521edb00bd3d52178798c13cf98
   labels:

@@ -377,6 +377,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
     posnet.dev/template: 107be6154b65a1b4fd241101a0eec93a1c76abea82e5596a60abe9031938c757
@@ -639,6 +640,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 415960d5a615e754a36104f6629acfa9f8093f3e0f5ea7527d95085b7110b8b3
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
     posnet.dev/template: 605bbf4dc2c41c925072ab86aac693e28bec9e2399f16b9133ba68394dd6cd35

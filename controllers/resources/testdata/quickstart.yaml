@@ -425,6 +425,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
     posnet.dev/template: 1a55b87905c3c649eba1efbe61e48896faffb260cfee61071bd96bb068cd9779
@@ -723,6 +724,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: ecc1b58727f3f12b3194881a9ecb9de0b28ce7b207230d8e930fe1bce75e256c
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
     posnet.dev/template: 3f64872a8f278687ec6627aa8e7b008c2b11c1ec267c984249d9d30bf95f6022
@@ -1021,6 +1023,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 26b1c72849b93ca53664ca8240643c514c471ca0a4a424e24cf2ccc80a39933e
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
     posnet.dev/template: c706fb9a97404b02c2636a9f4c265adc9b3ddded62d7e3d94d4c9a477a1f1653
@@ -1319,6 +1322,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 8d9293c327662be3c0faeb579b2aedd3b2cec33d74dadedceea76b7a94dc90c0
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
     posnet.dev/template: 9d7a08beba860668bdc5e2db961e5feef2738dbf831619473874149ee573beb0

@@ -460,6 +460,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 673d0d31d15daaf23dfab21b59807959688dc7e7588d7a29ee246ca08c67fda4
     posnet.dev/network-id: 01e6800d5d46226edefa09125aad45f0d1f50732c4f747d42b54361162abce77
     posnet.dev/template: 93981ba44d97457ad718ba11541811644ae4495550418ef7eb41ba5ce835fbc8
@@ -724,6 +725,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 21e4d2e660fe8f1330fb3a5be6bcb74adec055998d9503ab05b8fa3d05905524
     posnet.dev/network-id: 01e6800d5d46226edefa09125aad45f0d1f50732c4f747d42b54361162abce77
     posnet.dev/template: fea9ff94f7a189fa9aade35a2382d33f86e8cbc48e75b7c3405e90a95d0a7e04
@@ -988,6 +990,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 8c6832152d98dc116be6def05e68cd6d0f7a2c7e1dca4e6d5720869120a8f204
     posnet.dev/network-id: 01e6800d5d46226edefa09125aad45f0d1f50732c4f747d42b54361162abce77
     posnet.dev/template: 9db863ac5cb66b63113de8f4fc475fff99e10dd2d483a8d81112a58b4b578ea5

@@ -372,6 +372,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
+    posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
     posnet.dev/template: 61fd34e55f1ef8016769b4e57d1246d4dc474820f27a3343cf0b6fa85a47035c

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -57,7 +58,7 @@ With --here, the new network runs on this host instead, and NEW can be omitted.`
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.image, "image", "", "image of the new network; the default is that of the original")
+	flags.StringVar(&f.image, "image", "", "image of all nodes of the new network; by default they have those of the original")
 	flags.BoolVar(&f.takeService, "take-service", false, "redirect the clients of the original to the new network")
 	flags.DurationVar(&f.timeout, "timeout", 10*time.Minute, "time to wait for the new network")
 	flags.BoolVar(&f.here, "here", false, "run the new network on this host")
@@ -119,7 +120,7 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 		return err
 	}
 	spec := f.forkSpec(original.Spec, s.Name)
-	if image := spec["image"]; image != nil && spec["staking"] != nil && spec["protocolVersion"] == nil {
+	if image := findImage(spec); image != nil && spec["staking"] != nil && spec["protocolVersion"] == nil {
 		progress(cmd)(fmt.Sprintf("Warning: %s gets protocol version 3: if image %v is too old for it, "+
 			"fork with --protocol-version 2", f.name, image))
 	}
@@ -181,6 +182,9 @@ func (f *clusterForkFlags) forkSpec(spec map[string]any, snapshot string) map[st
 	ledger["snapshot"] = snapshot
 	if f.image != "" {
 		spec["image"] = f.image
+		for _, v := range validatorsOf(spec) {
+			delete(v, "image")
+		}
 	}
 
 	if version := f.features.ProtocolVersion; version > 0 {
@@ -197,6 +201,27 @@ func (f *clusterForkFlags) forkSpec(spec map[string]any, snapshot string) map[st
 	}
 
 	return spec
+}
+
+func validatorsOf(spec map[string]any) (validators []map[string]any) {
+	list, _ := spec["validators"].([]any)
+	for _, item := range list {
+		if v, isObject := item.(map[string]any); isObject {
+			validators = append(validators, v)
+		}
+	}
+
+	return validators
+}
+
+// findImage returns the first image that a spec names; nil: all nodes have the operator's.
+func findImage(spec map[string]any) any {
+	image := spec["image"]
+	for _, v := range validatorsOf(spec) {
+		image = cmp.Or(image, v["image"])
+	}
+
+	return image
 }
 
 // create creates an object of posnet and returns its name.

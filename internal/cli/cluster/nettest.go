@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/document"
 )
 
 const (
@@ -41,8 +43,8 @@ func newClusterTest(c *cluster) *cobra.Command {
 of the same network run one after another. A test runs once: to repeat it, change its name or
 delete it first.
 
-` + test.CommandHelp + ` It runs on this host, with
-forwarded ports.
+` + test.CommandHelp + ` It runs on this host, with forwarded ports.
+--repeat deletes the test and creates it again for each round.
 
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not run.`,
 		Example: `  posnet init no-quorum
@@ -71,6 +73,10 @@ func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 		return nil, err
 	}
 
+	if (f.HasReadyLine() || f.Repeat) && slices.ContainsFunc(f.Files, document.IsURL) {
+		return nil, usage.Errorf("--ready-line and --repeat cannot be combined with a URL in -f: download the file")
+	}
+
 	// A test must not begin while the command of the previous one runs.
 	batches, err := readBatches(f.Files, len(f.Command) > 0, cmd.ErrOrStderr())
 	if err != nil {
@@ -81,32 +87,46 @@ func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 		return runs, err
 	}
 
+	if err := f.checkRepeat(ctx, runs); err != nil {
+		return runs, err
+	}
+
 	limit := cmp.Or(f.timeout, defaultTimeout(runs)) // for each, because it can be queued behind all others
 	for _, r := range runs {
-		if b, ok := postponed[r]; ok {
-			applied, _, err := f.applyBatches(ctx, []batch{{flags: b.flags, objects: b.objects}})
-			if err != nil {
-				return runs, err
-			}
-			*r = *applied[0]
-		}
-
-		if err := f.follow(ctx, cmd, r, limit); err != nil {
+		if err := f.follow(ctx, cmd, r, postponed[r], limit); err != nil {
 			return runs, fmt.Errorf("test %s: %w", r.Test.Name, err)
 		}
 	}
 	return runs, nil
 }
 
+// checkRepeat rejects --repeat before any test is created, if one of them cannot run twice.
+func (f *testCommand) checkRepeat(ctx context.Context, runs []*testreport.Run) error {
+	if !f.Repeat {
+		return nil
+	}
+
+	for _, r := range runs {
+		networks, err := f.clusterOf(r.Test).networks(ctx)
+		if err != nil {
+			return err
+		}
+		if err := f.CheckRepeat(r.Test, &networks[0].Spec); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // applyBatches returns at least one run, and the batches of those that must wait for their turn.
 func (f *testCommand) applyBatches(
 	ctx context.Context, batches []batch,
-) (runs []*testreport.Run, postponed map[*testreport.Run]batch, err error) {
-	postponed = map[*testreport.Run]batch{}
+) (runs []*testreport.Run, postponed map[*testreport.Run]*batch, err error) {
+	postponed = map[*testreport.Run]*batch{}
 	for _, b := range batches {
 		if b.test != nil {
 			r := f.newRun(b.test)
-			postponed[r] = b
+			postponed[r] = &batch{flags: b.flags, objects: b.objects}
 			runs = append(runs, r)
 			continue
 		}
@@ -167,42 +187,6 @@ func defaultTimeout(runs []*testreport.Run) time.Duration {
 
 func withVerdictTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no verdict within %v (--timeout)", limit))
-}
-
-// follow shows a test until it has a verdict, and runs the user's command meanwhile.
-func (f *testCommand) follow(ctx context.Context, cmd *cobra.Command, r *testreport.Run, limit time.Duration) error {
-	c := f.clusterOf(r.Test)
-	p := testreport.NewProgress(cmd.OutOrStdout(), f.Output != "")
-	p.Print("test %s: network %s", r.Test.Name, c.network)
-	if r.Note != "" {
-		test.Warn(output.Escaping(cmd.ErrOrStderr()), r.Note)
-	}
-
-	command := f.NewCommandCheck(r, p)
-	tunnels := newTunnels(c, cmd.ErrOrStderr())
-	defer tunnels.close()
-
-	waiting, cancel := withVerdictTimeout(ctx, limit)
-	defer cancel()
-	err := c.awaitVerdict(waiting, r.Test, func() error {
-		p.Show(&r.Test.Status)
-		if r.Note != "" || !command.IsDue() { // the command would miss the faults of an earlier run
-			return nil
-		}
-
-		nodes, err := tunnels.open(r.Test.Status.Nodes)
-		if err == nil {
-			command.Start(ctx, nodes)
-		}
-		return err
-	})
-	if err != nil {
-		r.Abort(err.Error())
-	}
-
-	command.Finish()
-	p.Finish(r)
-	return err
 }
 
 // awaitVerdict updates a test until it has finished.

@@ -37,7 +37,7 @@ the result is unknown, such as without access to the cluster.`
 	flags.StringVar(&c.kubeconfig, "kubeconfig", "", "path of the kubeconfig")
 	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), wallet.NewHistory(c),
 		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), wallet.NewResolve(c),
-		chain.NewWatch(c), test.NewLoad(c), wallet.NewKey(),
+		chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
 		newClusterTest(c), network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReplace(c), newReport(c))
 	return root
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -59,13 +60,15 @@ func printNetworks(out io.Writer, networks []v1alpha1.PosNetwork, now time.Time)
 		fmt.Fprintf(w, "%s\t%s\t%d/%d\t%d\t%s\t%d/%d\n", n.Name, s.Phase, s.ReadyValidators, s.Validators, s.Height, headAge(s, now), s.OnlineStake, s.TotalStake)
 	}
 	if len(networks) == 1 {
-		fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED")
+		fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION")
 		for _, v := range networks[0].Status.ValidatorStatuses {
+			version := cmp.Or(v.Version, "-")
 			if v.FullNode {
-				fmt.Fprintf(w, "%s\tfull node\t%v\t%d\t-\t-\t-\n", v.Name, v.Online, v.Height)
+				fmt.Fprintf(w, "%s\tfull node\t%v\t%d\t-\t-\t-\t%s\n", v.Name, v.Online, v.Height, version)
 				continue
 			}
-			fmt.Fprintf(w, "%s\t%d\t%v\t%d\t%d\t%d\t%d\n", v.Name, v.EffectiveStake, v.Online, v.Height, v.Drawn, v.Won, v.Missed)
+			fmt.Fprintf(w, "%s\t%d\t%v\t%d\t%d\t%d\t%d\t%s\n",
+				v.Name, v.EffectiveStake, v.Online, v.Height, v.Drawn, v.Won, v.Missed, version)
 		}
 		printStaking(w, &networks[0].Status)
 	}

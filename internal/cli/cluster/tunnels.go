@@ -50,7 +50,8 @@ func (t *tunnels) open(nodes []v1alpha1.TestedNode) ([]test.Node, error) {
 		context.AfterFunc(t.ctx, func() { listener.Close() })
 
 		t.wg.Go(func() { t.serve(listener, "pod/"+t.cluster.network+"-"+n.Name+"-0") })
-		local = append(local, test.Node{Name: n.Name, URL: "ws://" + listener.Addr().String() + "/ws"})
+		url := "ws://" + listener.Addr().String() + "/ws"
+		local = append(local, test.Node{Name: n.Name, URL: url, Stake: uint64(n.Stake)})
 	}
 	return local, nil
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/nodeprogram"
 )
 
 type upFlags struct {
@@ -28,7 +29,7 @@ type upFlags struct {
 	reset, plain                 bool
 	timeout                      time.Duration
 	ports                        devnet.Ports
-	allowedHosts                 []string
+	allowedHosts, nodes          []string
 	detach                       bool
 	command                      []string // after --
 }
@@ -71,6 +72,9 @@ stops, and posnet exits with the exit code of the command.`,
   posnet init quickstart
   posnet up --until height=10 --timeout 1m -o json
 
+  # run dave with your own build of the node
+  posnet up --node dave=bin/node
+
   # run a second network at the same time, on any free ports
   posnet up --dir other --api-port 0 --p2p-port 0 --console-port 0 --metrics-port 0`,
 		Args: f.parseArgs,
@@ -78,13 +82,19 @@ stops, and posnet exits with the exit code of the command.`,
 			if f.detach && os.Getenv(detachedEnv) == "" {
 				return f.startDetached(cmd)
 			}
-			return f.run(cmd)
+
+			err := f.run(cmd)
+			if errors.As(err, new(nodeprogram.NameError)) {
+				return usage.Invalid(err)
+			}
+			return err
 		},
 	}
 
 	cmd.Flags().StringArrayVarP(&f.files, "filename", "f", nil,
 		"file or directory with the manifest, or with the snapshot of ledger.snapshot; - for standard input")
 	cmd.Flags().BoolVarP(&f.detach, "detach", "d", false, "return when the network is ready, and leave it running")
+	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	f.addFlags(cmd.Flags())
 
 	levels := []string{"debug", "info", "warn", "error"}
@@ -125,13 +135,17 @@ func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&f.ports.Console, "console-port", d.Console, "line console of the first validator, if the manifest enables it; 0 for any free port")
 	flags.IntVar(&f.ports.Metrics, "metrics-port", d.Metrics, "Prometheus metrics of the first validator; 0 for any free port")
 	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil, "host names of the client API, and hosts of web pages that may use it, in addition to the manifest; null for local files")
-	flags.StringVar(&f.logLevel, "log-level", "info", "log level of the nodes: debug, info, warn or error")
+	flags.StringVar(&f.logLevel, "log-level", "info",
+		"log level of the nodes for which the manifest sets none: debug, info, warn or error")
 }
 
 func (f *upFlags) run(cmd *cobra.Command) error {
 	o, err := f.runOptions(cmd.OutOrStdout(), cmd.ErrOrStderr())
 	if err != nil {
 		return err
+	}
+	if o.Programs, err = nodeprogram.Parse(f.nodes); err != nil {
+		return usage.Invalid(err)
 	}
 	if err := f.readFiles(&o); err != nil {
 		return err

@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/testfault"
 )
 
 // reductions returns the tests that are smaller by one change. Those that save the most time come first.
-func reductions(t *v1alpha1.PosTest) []*v1alpha1.PosTestSpec {
+func reductions(t *v1alpha1.PosTest, network *v1alpha1.PosNetworkSpec) []*v1alpha1.PosTestSpec {
 	spec := &t.Spec
 	var all []*v1alpha1.PosTestSpec
 	variant := func() *v1alpha1.PosTestSpec {
@@ -26,8 +28,10 @@ func reductions(t *v1alpha1.PosTest) []*v1alpha1.PosTestSpec {
 
 	if len(spec.Steps) > 1 { // a test without steps gets a default one
 		for i := range slices.Backward(spec.Steps) {
-			v := variant()
-			v.Steps = slices.Delete(v.Steps, i, i+1)
+			if !hasEffects(&spec.Steps[i]) || !needsEffects(spec, i+1) {
+				v := variant()
+				v.Steps = slices.Delete(v.Steps, i, i+1)
+			}
 		}
 	}
 
@@ -38,52 +42,89 @@ func reductions(t *v1alpha1.PosTest) []*v1alpha1.PosTestSpec {
 		}
 	}
 
+	if spec.Always != "" {
+		variant().Always = ""
+	}
+
+	nodes := topology.Validators(network)
 	for i := range spec.Steps {
-		reduceStep(&spec.Steps[i], func() *v1alpha1.TestStep { return &variant().Steps[i] })
+		s := &spec.Steps[i]
+		reduceRequirements(s, func() *v1alpha1.TestStep { return &variant().Steps[i] })
+		if needsEffects(spec, i) {
+			continue
+		}
+
+		for _, fewer := range fewerEffects(s) {
+			if expressionsOf(spec, s) == "" || keepsOutlook(s, fewer, nodes) {
+				variant().Steps[i] = *fewer
+			}
+		}
 	}
 	return all
 }
 
-// reduceStep makes each change to a new copy of the step, which variant returns. It avoids changes after which a
-// correct network fails, too.
-func reduceStep(s *v1alpha1.TestStep, variant func() *v1alpha1.TestStep) {
-	if s.Until == "" {
-		for _, d := range smaller(s.For.Duration, time.Second) {
-			variant().For.Duration = d
-		}
-	} else { // any until fails with a time limit that is short enough
+// reduceRequirements makes each change to a new copy of the step, which variant returns. Any until or after can
+// fail in a time that is short enough, so they keep theirs.
+func reduceRequirements(s *v1alpha1.TestStep, variant func() *v1alpha1.TestStep) {
+	switch {
+	case s.After != "":
+		variant().After = ""
+	case s.Until != "":
 		v := variant()
 		v.Until = ""
 		v.For.Duration = time.Second
-	}
-
-	if s.Apply != nil {
-		variant().Apply = nil
-	}
-	if s.Delay != nil {
-		variant().Delay = nil
-		for _, d := range smaller(s.Delay.By.Duration, time.Millisecond) {
-			variant().Delay.By.Duration = d
+	default:
+		for _, d := range smaller(s.For.Duration, time.Second) {
+			variant().For.Duration = d
 		}
 	}
 
 	if s.Always != "" {
 		variant().Always = ""
-		if s.Until == "" {
-			return // a random step of this form expects the halt that its faults cause
+	}
+}
+
+// fewerEffects returns the copies of a step that do less to the network by one change.
+func fewerEffects(s *v1alpha1.TestStep) []*v1alpha1.TestStep {
+	var all []*v1alpha1.TestStep
+	variant := func() *v1alpha1.TestStep {
+		all = append(all, s.DeepCopy())
+		return all[len(all)-1]
+	}
+
+	for _, f := range testfault.Of(s) {
+		f.Remove(variant())
+
+		// No list becomes empty: in cut and delay, that stands for more validators.
+		for i, names := range f.Lists(s) {
+			for _, fewer := range allButOne(*names) {
+				*f.Lists(variant())[i] = fewer
+			}
 		}
 	}
 
-	for i, names := range nameLists(s) {
-		for _, fewer := range subsets(*names) {
-			v := variant()
-			*nameLists(v)[i] = fewer
-			v.Partition = slices.DeleteFunc(v.Partition, func(group []string) bool { return len(group) == 0 })
+	for _, fewer := range allButOne(s.Partition) {
+		variant().Partition = fewer
+	}
+	for _, fewer := range allButOne(s.Cut) {
+		variant().Cut = fewer
+	}
+	if s.Delay != nil {
+		for _, d := range smaller(s.Delay.By.Duration, time.Millisecond) {
+			variant().Delay.By.Duration = d
 		}
 	}
-	if len(s.Partition) > 1 {
-		variant().Partition = nil
+
+	if s.Apply != nil {
+		variant().Apply = nil
 	}
+	for i := range s.Delegate {
+		variant().Delegate = without(s.Delegate, i)
+	}
+	for i := range s.Undelegate {
+		variant().Undelegate = without(s.Undelegate, i)
+	}
+	return all
 }
 
 // smaller returns multiples of unit below a value: the unit, half of the value, and three quarters.
@@ -92,39 +133,27 @@ func smaller[T ~int32 | ~int64](value, unit T) []T {
 	return slices.DeleteFunc(values, func(v T) bool { return v < unit || v >= value })
 }
 
-// subsets returns no names, and all names but one.
-func subsets(names []string) [][]string {
-	var all [][]string
-	if len(names) > 0 {
-		all = append(all, nil)
-	}
-	if len(names) > 1 {
-		for i := range names {
-			all = append(all, slices.Concat(names[:i], names[i+1:]))
+// allButOne returns the lists that lack one element, unless they would be empty.
+func allButOne[T any](list []T) [][]T {
+	var all [][]T
+	if len(list) > 1 {
+		for i := range list {
+			all = append(all, without(list, i))
 		}
 	}
 	return all
 }
 
-func nameLists(s *v1alpha1.TestStep) []*[]string {
-	lists := []*[]string{&s.Stop, &s.Disconnect, &s.Equivocate, &s.Withhold, &s.Censor, &s.Wipe}
-	for i := range s.Partition {
-		lists = append(lists, &s.Partition[i])
-	}
-	return lists
-}
+func without[T any](list []T, i int) []T { return slices.Concat(list[:i], list[i+1:]) }
 
-// Size describes how large a test is. A fault counts once for each validator that it names, and a delay once.
+// Size describes how large a test is. A fault counts once for each validator that it names, and at least once.
 func Size(t *v1alpha1.PosTest) string {
 	faults := 0
 	var length time.Duration
 	for _, s := range t.Spec.Steps {
 		length += s.For.Duration
-		for _, names := range nameLists(&s) {
-			faults += len(*names)
-		}
-		if s.Delay != nil {
-			faults++
+		for _, f := range testfault.Of(&s) {
+			faults += max(1, len(f.Validators))
 		}
 	}
 	return fmt.Sprintf("steps: %d, faults: %d, seconds: %.0f", len(t.Spec.Steps), faults, length.Seconds())

@@ -19,7 +19,7 @@ import (
 func Shrink(ctx context.Context, o simulation.Options, onAttempt func(*v1alpha1.PosTest)) (*v1alpha1.PosTest, error) {
 	best := o.Test
 	want := failureOf(&best.Status)
-	candidates := reductions(best)
+	candidates := reductions(best, &o.Network.Spec)
 
 	// After a success, the search continues at the same position: the reductions before it have just been rejected.
 	for next, rejected := 0, 0; rejected < len(candidates); {
@@ -39,7 +39,7 @@ func Shrink(ctx context.Context, o simulation.Options, onAttempt func(*v1alpha1.
 		}
 
 		best = o.Test
-		candidates = reductions(best)
+		candidates = reductions(best, &o.Network.Spec)
 		rejected = 0
 	}
 	return best, nil

@@ -27,7 +27,7 @@ spec:
   network: net
   steps: `
 
-func fail(t *testing.T, steps string) simulation.Options {
+func load(t *testing.T, steps string) simulation.Options {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "test.yaml")
 	if err := os.WriteFile(path, []byte(files+steps), 0o600); err != nil {
@@ -38,7 +38,12 @@ func fail(t *testing.T, steps string) simulation.Options {
 		t.Fatal(err)
 	}
 
-	o := simulation.Options{Network: objects.Networks[0], Test: objects.Tests[0], Seed: 1}
+	return simulation.Options{Network: objects.Networks[0], Test: objects.Tests[0], Seed: 1}
+}
+
+func fail(t *testing.T, steps string) simulation.Options {
+	t.Helper()
+	o := load(t, steps)
 	if err := simulation.Run(t.Context(), o); err != nil || o.Test.Status.Verdict != v1alpha1.VerdictFailed {
 		t.Fatalf("the test must fail: %v, %+v", err, o.Test.Status.Conditions)
 	}
@@ -60,8 +65,12 @@ func TestShrink(t *testing.T) {
 			`[{name: a, until: height >= 5}, {name: b, always: height < 5, for: 2s}, {name: c, always: height < 0}]`,
 			"steps: 2, faults: 0, seconds: 61",
 		},
-		"an expected halt keeps its faults": {
+		"a step with always loses faults that do not matter": {
 			`[{name: a, stop: [carol], always: blocks < 0, for: 30s}]`,
+			"steps: 1, faults: 0, seconds: 1",
+		},
+		"an expected halt keeps one fault that causes it": {
+			`[{name: a, stop: [bob, carol], always: blocks < 0, for: 30s}]`,
 			"steps: 1, faults: 1, seconds: 1",
 		},
 	} {

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -28,22 +29,27 @@ const (
 	commandGrace = 5 * time.Second
 	// maxCommandBytes limits the command line in headings. It can be a whole script.
 	maxCommandBytes = 200
+	// maxRounds limits --repeat, because the steps of all rounds stay in memory. The command then continues alone.
+	maxRounds = 1000
 )
 
 var errCommandTimeout = errors.New("the command timed out")
 
-// Node is a node that the user's command can connect to.
-type Node struct{ Name, URL string }
-
-// CommandCheck runs the user's command during one test. Without a command, it does nothing.
+// CommandCheck shows the steps of one test, and runs the user's command meanwhile, if there is one.
 type CommandCheck struct {
-	args     []string
+	flags    *Flags
 	timeout  time.Duration
 	run      *testreport.Run
 	progress *testreport.Progress
 
-	stop context.CancelCauseFunc
-	done chan struct{} // nil: not started. Until it is closed, the fields below belong to execute.
+	clock        runnerClock
+	round        int                       // from 1
+	earlierSteps []v1alpha1.TestStepStatus // of the rounds before it
+	rejection    error                     // why the result of the command does not count
+
+	stop  context.CancelCauseFunc
+	ready chan struct{} // closed at the first line that matches --ready-line
+	done  chan struct{} // nil: not started. Until it is closed, the fields below belong to execute.
 
 	record testreport.Command
 	check  v1alpha1.TestCheck
@@ -69,7 +75,7 @@ func (f *Flags) NewCommandCheck(r *testreport.Run, p *testreport.Progress) *Comm
 
 	line := printable.Truncate(output.ShellWords(f.Command...), maxCommandBytes)
 	return &CommandCheck{
-		args: f.Command, timeout: cmp.Or(f.commandTimeout, limit), run: r, progress: p,
+		flags: f, timeout: cmp.Or(f.commandTimeout, limit), run: r, progress: p, round: 1,
 		record: testreport.Command{Line: line},
 		check: v1alpha1.TestCheck{
 			Name: testreport.CommandCheck, Description: line + " exits with code 0",
@@ -78,55 +84,62 @@ func (f *Flags) NewCommandCheck(r *testreport.Run, p *testreport.Progress) *Comm
 	}
 }
 
+// Observe shows the status of the test, which must have just been read.
+func (c *CommandCheck) Observe() {
+	if seen := c.run.Test.Status.Network; seen != nil {
+		c.clock.observe(seen.Time.Time, time.Now())
+	}
+	c.show()
+}
+
+// show passes the steps of all rounds, because a Progress prints only those that follow the ones it has printed.
+func (c *CommandCheck) show() {
+	status := c.run.Test.Status
+	status.Steps = slices.Concat(c.earlierSteps, status.Steps)
+	c.progress.Show(&status)
+}
+
 // IsDue reports whether the command must start now: the first step has begun, and the last one has not ended.
 func (c *CommandCheck) IsDue() bool {
 	t := c.run.Test
 	hasBegun := len(t.Status.Steps) > 0 && t.Status.Steps[0].StartTime != nil
 	hasEnded := t.Status.Verdict != "" || len(t.Status.Steps) > max(1, len(t.Spec.Steps))
-	return len(c.args) > 0 && c.done == nil && hasBegun && !hasEnded
+	return len(c.flags.Command) > 0 && c.done == nil && hasBegun && !hasEnded
 }
 
-// Start starts the command. There must be at least one node.
+// Start starts the command, unless it has been started. There must be at least one node.
 func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
+	if c.done != nil {
+		return
+	}
+
 	var urls []string
 	for _, n := range nodes {
 		urls = append(urls, n.URL)
 	}
 
-	command := exec.Command(c.args[0], c.args[1:]...)
+	command := exec.Command(c.flags.Command[0], c.flags.Command[1:]...)
 	command.Env = append(os.Environ(),
 		"POSNET_URL="+steadiestNode(nodes, c.run.Test.Spec.Steps).URL, "POSNET_URLS="+strings.Join(urls, ","))
 
 	ctx, c.stop = context.WithCancelCause(ctx)
+	c.ready = make(chan struct{})
 	c.done = make(chan struct{})
-	go c.execute(ctx, command, c.run.Test.Status.Step)
+	go c.execute(ctx, command)
 }
 
-// steadiestNode returns the node for a program that knows only one: the first that the fewest steps take down, and
-// then disconnect.
-func steadiestNode(nodes []Node, steps []v1alpha1.TestStep) Node {
-	down := map[string]int{}
-	disconnected := map[string]int{}
-	for _, s := range steps {
-		for _, name := range slices.Concat(s.Stop, s.Wipe) {
-			down[name]++
-		}
-		for _, name := range s.Disconnect {
-			disconnected[name]++
-		}
-	}
-
-	return slices.MinFunc(nodes, func(a, b Node) int {
-		return cmp.Or(down[a.Name]-down[b.Name], disconnected[a.Name]-disconnected[b.Name])
-	})
-}
-
-func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd, step string) {
+func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd) {
 	defer close(c.done)
 	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout, errCommandTimeout)
 	defer cancel()
 
-	transcript := &usercommand.Transcript{OnLine: func(line string) { c.progress.Print("  | %s", line) }}
+	setReady := sync.OnceFunc(func() { close(c.ready) })
+	transcript := &usercommand.Transcript{OnLine: func(line string) {
+		c.progress.Print("  | %s", line)
+		if c.flags.readyLine != nil && c.flags.readyLine.MatchString(line) {
+			setReady()
+		}
+	}}
 	command.Stdout = transcript
 	command.Stderr = transcript
 
@@ -134,7 +147,6 @@ func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd, step stri
 	code, err := usercommand.RunGroup(ctx, command)
 	c.record.End = time.Now()
 	c.record.Output = transcript.Finish()
-	c.check.Time = &metav1.MicroTime{Time: c.record.End}
 
 	switch isStopped := errors.Is(err, usercommand.ErrStopped); {
 	case isStopped && errors.Is(context.Cause(ctx), errCommandTimeout):
@@ -149,9 +161,48 @@ func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd, step stri
 		if code != 0 {
 			c.check.Result = v1alpha1.CheckViolated
 		}
-		c.check.Evidence = fmt.Sprintf("exit code %d after %v, started in step %q",
-			code, c.record.End.Sub(c.record.Start).Round(time.Millisecond), step)
+		c.check.Evidence = fmt.Sprintf("exit code %d after %v",
+			code, c.record.End.Sub(c.record.Start).Round(time.Millisecond))
 	}
+}
+
+// AwaitReady waits until the started command has printed its --ready-line. If it ends without that line, the test
+// gets the verdict Error.
+func (c *CommandCheck) AwaitReady() {
+	c.progress.Print("  waiting for a line of the command that matches %q", c.flags.readyLine)
+	select {
+	case <-c.ready:
+	case <-c.done:
+	}
+
+	if !isClosed(c.ready) {
+		c.rejection = fmt.Errorf("the command printed no line that matches %q (--ready-line): %s",
+			c.flags.readyLine, c.check.Evidence)
+		c.run.Abort(c.rejection.Error())
+	}
+}
+
+// Reject stops the command if it has started. Its check stays unknown.
+func (c *CommandCheck) Reject(reason error) {
+	if c.done != nil {
+		c.rejection = reason
+		c.stop(reason)
+	}
+}
+
+// NextRound reports whether the test, which has a verdict, must run again. If so, it clears the status.
+func (c *CommandCheck) NextRound() bool {
+	status := &c.run.Test.Status
+	isRunning := c.done != nil && !isClosed(c.done) && c.rejection == nil
+	if !c.flags.Repeat || !isRunning || status.Verdict != v1alpha1.VerdictPassed || c.round == maxRounds {
+		return false
+	}
+
+	c.round++
+	c.earlierSteps = append(c.earlierSteps, status.Steps...)
+	*status = v1alpha1.PosTestStatus{}
+	c.progress.Print("  round %d", c.round)
+	return true
 }
 
 // Wait waits for the command after the test has ended. The network should still be reachable.
@@ -161,10 +212,8 @@ func (c *CommandCheck) Wait() {
 	}
 	defer c.stop(nil)
 
-	select {
-	case <-c.done:
+	if isClosed(c.done) {
 		return
-	default:
 	}
 
 	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed {
@@ -178,13 +227,48 @@ func (c *CommandCheck) Wait() {
 
 // Finish waits for the command, and adds its result to the test, which must have a verdict.
 func (c *CommandCheck) Finish() {
-	if len(c.args) == 0 {
+	if len(c.flags.Command) == 0 {
 		return
 	}
 
+	c.show()
 	c.Wait()
 	if c.done != nil {
-		c.run.Command = &c.record
+		c.judge()
 	}
-	testrun.AddCheck(&c.run.Test.Status, time.Now(), c.check)
+	testrun.AddCheck(&c.run.Test.Status, c.clock.convert(time.Now()), c.check)
+}
+
+// judge completes the check and the report of a command that has ended.
+func (c *CommandCheck) judge() {
+	c.record.Start = c.clock.convert(c.record.Start)
+	c.record.End = c.clock.convert(c.record.End)
+	c.run.Command = &c.record
+	c.check.Time = &metav1.MicroTime{Time: c.record.End}
+
+	if c.rejection != nil {
+		c.check.Result = v1alpha1.CheckUnknown
+		c.check.Evidence = c.rejection.Error()
+		return
+	}
+
+	t := c.run.Test
+	steps := slices.Concat(c.earlierSteps, t.Status.Steps)
+	measureExposure(t.Spec.Steps, steps, c.record.Start, c.record.End).qualify(&c.check)
+
+	switch {
+	case c.round > 1:
+		c.run.Note = fmt.Sprintf("the test ran %d rounds, and this report shows the last", c.round)
+	case c.flags.Repeat:
+		c.run.Note = "the test ran 1 round"
+	}
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
 }

@@ -2,11 +2,13 @@ package test
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
@@ -16,14 +18,18 @@ type Flags struct {
 	Files   []string
 	Output  string
 	Command []string // after --
+	Repeat  bool
 
 	junit, html    string
 	commandTimeout time.Duration // 0: it follows from the steps
+	readyText      string
+	readyLine      *regexp.Regexp // nil: the command starts with the first step
 }
 
 // CommandHelp is the part of the help that describes the command after --.
-const CommandHelp = `COMMAND starts with the first step of each test, and must exit with code 0. It finds a node in
-POSNET_URL, and all nodes in POSNET_URLS, separated by commas.`
+const CommandHelp = `COMMAND starts with the first step of each test, or before it with --ready-line. It must exit with
+code 0, and run under a fault if the test has any. It finds a node in POSNET_URL, and all nodes in
+POSNET_URLS, separated by commas.`
 
 // AddFlags adds the flags and arguments that laptop and cluster have in common.
 func (f *Flags) AddFlags(cmd *cobra.Command) {
@@ -37,6 +43,9 @@ func (f *Flags) AddFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.html, "report", "", "write an HTML report with a timeline to this file")
 	flags.DurationVar(&f.commandTimeout, "command-timeout", 0,
 		"time limit of COMMAND (default 5m more than the steps may take)")
+	flags.StringVar(&f.readyText, "ready-line", "",
+		"start COMMAND first, and the steps when it prints a line that matches this regular expression")
+	flags.BoolVar(&f.Repeat, "repeat", false, "run the test again on the same network until COMMAND exits")
 }
 
 func (f *Flags) parseArgs(cmd *cobra.Command, args []string) error {
@@ -60,8 +69,47 @@ func (f *Flags) Check(cmd *cobra.Command) error {
 		return usage.Errorf("--command-timeout %v is invalid: must be greater than 0, such as 10m", f.commandTimeout)
 	case hasTimeout && len(f.Command) == 0:
 		return usage.Errorf("--command-timeout requires a command after --")
+	case f.Repeat && len(f.Command) == 0:
+		return usage.Errorf("--repeat requires a command after --")
+	}
+
+	if cmd.Flags().Changed("ready-line") {
+		var err error
+		if f.readyLine, err = regexp.Compile(f.readyText); err != nil {
+			return usage.Errorf("--ready-line %q is invalid: %v", f.readyText, err)
+		}
+		if f.readyText == "" || len(f.Command) == 0 {
+			return usage.Errorf("--ready-line requires a regular expression, and a command after --")
+		}
 	}
 	return usage.CheckOutput(f.Output, "", "json", "yaml")
+}
+
+// HasReadyLine reports whether the command starts before the test.
+func (f *Flags) HasReadyLine() bool { return f.readyLine != nil }
+
+// CheckRepeat rejects --repeat for a test whose second round would begin on another network than its first.
+func (f *Flags) CheckRepeat(t *v1alpha1.PosTest, network *v1alpha1.PosNetworkSpec) error {
+	if !f.Repeat {
+		return nil
+	}
+
+	for _, s := range t.Spec.Steps {
+		var change string
+		switch {
+		case s.Apply != nil:
+			change = "its edit stays in place"
+		case len(s.Delegate)+len(s.Undelegate) > 0:
+			change = "its delegations stay in place"
+		case len(s.Equivocate) > 0 && network.Staking != nil:
+			change = "it gets a validator banned"
+		default:
+			continue
+		}
+		return usage.Errorf("step %q of test %s cannot run twice, because %s: remove the step or --repeat",
+			s.Name, t.Name, change)
+	}
+	return nil
 }
 
 // ReplayArgs returns the quoted arguments that run the tests again, with further flags.
@@ -77,6 +125,12 @@ func (f *Flags) ReplayArgs(flags ...string) string {
 
 	if f.commandTimeout > 0 {
 		args = append(args, "--command-timeout", f.commandTimeout.String())
+	}
+	if f.HasReadyLine() {
+		args = append(args, "--ready-line", f.readyText)
+	}
+	if f.Repeat {
+		args = append(args, "--repeat")
 	}
 	if len(f.Command) > 0 {
 		args = append(append(args, "--"), f.Command...)

@@ -13,19 +13,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/testdriver"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/nodeprogram"
 )
 
 type testFlags struct {
 	Flags
-	dir string
+	dir   string
+	nodes []string
 	simulationFlags
 
-	usedDirs []string // by the tests so far
+	programs map[string]string // of nodes
+	usedDirs []string          // by the tests so far
 }
 
 // NewTest returns the command test.
@@ -53,7 +57,13 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
   posnet test -f no-quorum.yaml --simulate --seeds 100
 
   # run your own tests under these faults
-  posnet test -f no-quorum.yaml -- npm test`,
+  posnet test -f no-quorum.yaml -- npm test
+
+  # begin the faults when your program is ready, and repeat them until it exits
+  posnet test -f no-quorum.yaml --ready-line '^listening' --repeat -- ./soak.sh
+
+  # test your own build of the node among stock validators
+  posnet test --node dave=bin/node`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := os.Lstat(localnet.DefaultManifest); err == nil && len(f.Files) == 0 {
 				f.Files = []string{localnet.DefaultManifest}
@@ -63,12 +73,13 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 	}
 	f.AddFlags(cmd)
 	cmd.Flags().StringVar(&f.dir, "dir", "", "parent of the directories with chains and logs, which are kept; by default, only those of failed tests are kept, in a temporary directory")
+	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	f.addSimulationFlags(cmd.Flags())
 	return cmd
 }
 
 func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
-	if err := cmp.Or(f.Check(cmd), f.checkSimulationFlags(), f.FindCommand()); err != nil {
+	if err := cmp.Or(f.Check(cmd), f.checkSimulationFlags(), f.parsePrograms(), f.FindCommand()); err != nil {
 		return nil, err
 	}
 	cases, err := f.loadCases(cmd.ErrOrStderr())
@@ -104,7 +115,7 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 var errInterrupted = errors.New("the test was interrupted")
 
 func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
-	r := &testreport.Run{Test: t, Driver: testreport.Processes}
+	r := &testreport.Run{Test: t, Driver: testreport.Processes, Programs: nodeprogram.Describe(f.programs)}
 
 	var flags []string
 	if f.simulate {
@@ -117,6 +128,9 @@ func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
 	if f.simulate || f.random {
 		r.Seed = fmt.Sprint(seed)
 		flags = append(flags, "--seed", r.Seed)
+	}
+	for _, node := range f.nodes {
+		flags = append(flags, "--node", node)
 	}
 
 	r.Replay = "posnet test " + f.ReplayArgs(flags...)
@@ -132,21 +146,31 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	o := testdriver.Options{
 		Network: devnet.Options{
 			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot},
-			Reset: true, Ports: devnet.Ports{Host: "127.0.0.1"},
+			Reset: true, Ports: devnet.Ports{Host: "127.0.0.1"}, Programs: f.programs,
 		},
 		Test: r.Test,
 		OnStart: func(started *devnet.Network) {
 			network = started
 			all := started.Validators()
 			p.Print("test %s: network %s with %d validators, http://%s", r.Test.Name, n.Name, len(all), all[0].API)
+			if r.Programs != "" {
+				p.Print("  %s", r.Programs)
+			}
 		},
-		OnUpdate: func(s *v1alpha1.PosTestStatus) {
-			p.Show(s)
+		OnUpdate: func(*v1alpha1.PosTestStatus) {
+			command.Observe()
 			if command.IsDue() {
 				command.Start(ctx, nodesOf(network))
 			}
 		},
+		Repeat:   command.NextRound,
 		OnFinish: command.Wait,
+	}
+	if f.HasReadyLine() {
+		o.OnReady = func() {
+			command.Start(ctx, nodesOf(network))
+			command.AwaitReady()
+		}
 	}
 
 	defer p.Finish(r)
@@ -164,9 +188,14 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 }
 
 func nodesOf(network *devnet.Network) []Node {
+	stakes := map[string]uint64{}
+	for _, v := range topology.Validators(&network.Manifest().Spec) {
+		stakes[v.Name] = v.Stake
+	}
+
 	var nodes []Node
 	for _, v := range network.Validators() {
-		nodes = append(nodes, Node{Name: v.Name, URL: v.URL()})
+		nodes = append(nodes, Node{Name: v.Name, URL: v.URL(), Stake: stakes[v.Name]})
 	}
 	return nodes
 }

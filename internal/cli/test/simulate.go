@@ -49,6 +49,8 @@ func (f *testFlags) checkSimulationFlags() error {
 		return usage.Errorf("--seed %d is too large for --seeds %d: the last seed must be below 2^64", f.seed, f.seeds)
 	case f.simulate && len(f.Command) > 0:
 		return usage.Errorf("a command cannot be combined with --simulate: simulated nodes have no address")
+	case f.simulate && len(f.nodes) > 0:
+		return usage.Errorf("--node cannot be combined with --simulate: simulated nodes are a part of posnet")
 	case f.seeds > 1 && !f.simulate:
 		return usage.Errorf("--seeds requires --simulate")
 	case f.seed != defaultSeed && !f.simulate && !f.random:

@@ -65,6 +65,9 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 		if err := testdriver.Check(c.test, c.network); err != nil {
 			return nil, fmt.Errorf("%s: test %s: %w", cmp.Or(objects.Source(c.test), c.source), c.test.Name, err)
 		}
+		if err := cmp.Or(f.checkProgramNames(c), f.CheckRepeat(c.test, &c.network.Spec)); err != nil {
+			return nil, err
+		}
 	}
 	return cases, nil
 }

@@ -3,17 +3,15 @@ package testreport
 import (
 	"fmt"
 	"math"
-	"strings"
+	"slices"
 	"time"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/api/v1alpha1"
 )
 
 const (
 	chartHeight = 64.0
 	chartGap    = 22.0
-	// maxTooltipBytes limits a list of nodes in a tooltip.
-	maxTooltipBytes = 120
 )
 
 // series is a value for each period.
@@ -39,6 +37,7 @@ func (t *timeline) drawCharts() {
 	milliseconds := func(v float64) string { return formatDuration(time.Duration(v) * time.Millisecond) }
 	first := t.test.Status.Steps[0].FromHeight
 
+	t.drawStake()
 	t.drawChart("Failed rounds", "", chartHeight/2, number,
 		t.series("rounds", func(p period) float64 { return float64(p.FailedRounds) }))
 	t.drawChart("Height", "", chartHeight, func(v float64) string { return number(v + float64(first)) },
@@ -104,37 +103,49 @@ func (t *timeline) drawChart(title, unit string, height float64, format func(flo
 	t.draw("grid", horizontal(top)+horizontal(t.y))
 
 	for _, s := range all {
-		path := fmt.Appendf(nil, "M%v %v", plotLeft, pixels(t.y))
-		for i, p := range t.periods {
-			path = fmt.Appendf(path, "V%vH%v", pixels(t.y-height*max(0, s.values[i])/limit), pixels(p.left+p.width))
-		}
-		t.draw(s.class, fmt.Sprintf("%sV%vz", path, pixels(t.y)))
+		t.drawArea(s, height/limit)
 	}
 }
 
-// drawTooltips covers each period with a column that shows its numbers under the pointer.
-func (t *timeline) drawTooltips(top float64) {
-	for _, p := range t.periods {
-		text := fmt.Sprintf("%s to %s\nheight: %d\nfailed rounds: %d",
-			formatDuration(p.from.Sub(t.begin)), formatDuration(p.Time.Sub(t.begin)), p.Height, p.FailedRounds)
-
-		var winners []string
-		for _, name := range byCount(p.Won) {
-			winners = append(winners, fmt.Sprintf("%s %d", name, p.Won[name]))
-		}
-		text += tooltipList("won", winners) + tooltipList("no response", p.Offline)
-
-		if t.test.Spec.Load != nil {
-			text += fmt.Sprintf("\ntransfers: %d\np50 %s, p99 %s",
-				p.Committed, formatDuration(p.P50.Duration), formatDuration(p.P99.Duration))
-		}
-		t.Shapes = append(t.Shapes, shape{"hover", box(p.left, top, p.width, t.y-top), text})
+// drawArea draws a series above the current row. The scale is in pixels per unit.
+func (t *timeline) drawArea(s series, scale float64) {
+	path := fmt.Appendf(nil, "M%v %v", plotLeft, pixels(t.y))
+	for i, p := range t.periods {
+		path = fmt.Appendf(path, "V%vH%v", pixels(t.y-scale*max(0, s.values[i])), pixels(p.left+p.width))
 	}
+	t.draw(s.class, fmt.Sprintf("%sV%vz", path, pixels(t.y)))
 }
 
-func tooltipList(title string, items []string) string {
-	if len(items) == 0 {
-		return ""
+// drawStake draws the share of the stake that was connected, and the line that it must exceed.
+func (t *timeline) drawStake() {
+	if !slices.ContainsFunc(t.periods, func(p period) bool { return p.TotalStake > 0 }) {
+		return // the status is from an earlier release
 	}
-	return "\n" + title + ": " + printable.Truncate(strings.Join(items, ", "), maxTooltipBytes)
+
+	top := t.y + chartGap
+	t.y = top + chartHeight
+	quorum := top + chartHeight/3
+	t.write("name", "Connected stake", 0, top+chartHeight/2, plotLeft)
+	t.write("muted", "of the largest group", 0, top+chartHeight/2+16, plotLeft)
+	t.write("muted end", "100%", plotLeft-8, top+4, plotLeft)
+	t.write("name end", "2/3", plotLeft-8, quorum+4, plotLeft)
+	t.write("muted end", "0", plotLeft-8, t.y+2, plotLeft)
+	t.draw("grid", horizontal(top)+horizontal(t.y))
+
+	share := func(withQuorum bool) func(period) float64 {
+		return func(p period) float64 {
+			if p.TotalStake == 0 || hasQuorum(&p.TestSample) != withQuorum {
+				return 0
+			}
+			return max(0.03, float64(p.ConnectedStake)/float64(p.TotalStake)) // no stake at all stays visible
+		}
+	}
+	t.drawArea(t.series("stake", share(true)), chartHeight)
+	if lacking := t.series("no-quorum", share(false)); slices.Max(lacking.values) > 0 {
+		t.drawArea(lacking, chartHeight)
+		t.explain(legendKey{Class: lacking.class, Text: "no quorum"})
+	}
+	t.draw("quorum", horizontal(quorum))
 }
+
+func hasQuorum(s *v1alpha1.TestSample) bool { return 3*s.ConnectedStake > 2*s.TotalStake }

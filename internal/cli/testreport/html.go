@@ -22,31 +22,56 @@ var (
 	pageStyle string
 )
 
-// maxSpecBytes limits the copy of the test in the page. Its edits can have any size.
-const maxSpecBytes = 64 << 10
+const (
+	// maxPageBytes limits the page for each test, so that CI systems and mail accept it.
+	maxPageBytes = 2_000_000
+	// maxSpecBytes limits the copy of the test in the page. Its edits can have any size.
+	maxSpecBytes = 64 << 10
+	// maxTextBytes is the length of the longest expression.
+	maxTextBytes = 1024
+	// maxDivisor is the most by which texts are shortened. With it, the largest test fits.
+	maxDivisor = 64
+)
 
-// HTML returns a page that needs no other file and no script.
+// HTML returns a page that needs no other file and no script. It reads the logs of the runs.
 func HTML(runs []*Run) ([]byte, error) {
-	functions := template.FuncMap{"duration": formatDuration, "load": describeLoad, "withPool": withPool}
-	t, err := template.New("page").Funcs(functions).Parse(pageTemplate)
+	p := page{Style: template.CSS(pageStyle), Divisor: 1}
+	for _, r := range runs {
+		s := &r.Test.Status
+		v := runView{Run: r, Status: s, Violation: FirstViolation(s), Timeline: newTimeline(r)}
+		if v.Timeline != nil {
+			p.Moments = max(p.Moments, len(v.Timeline.Moments))
+		}
+		p.Runs = append(p.Runs, v)
+	}
+
+	limit := func(maxBytes int) func(string) string {
+		return func(text string) string { return printable.Truncate(text, maxBytes/p.Divisor) }
+	}
+	t, err := template.New("page").Funcs(template.FuncMap{
+		"duration": formatDuration, "heights": describeHeights, "load": describeLoad, "withPool": withPool,
+		"join": strings.Join, "fitSpec": limit(maxSpecBytes), "fitText": limit(maxTextBytes),
+		"fitLine": limit(2 * maxLineBytes),
+	}).Parse(pageTemplate)
 	if err != nil {
 		return nil, err
 	}
 
-	p := page{Style: template.CSS(pageStyle)}
-	for _, r := range runs {
-		s := &r.Test.Status
-		p.Runs = append(p.Runs, runView{Run: r, Status: s, Violation: FirstViolation(s), Timeline: newTimeline(r)})
+	// Escaping can make a text five times as long, so only the result shows whether the page fits.
+	for ; ; p.Divisor *= 4 {
+		var text bytes.Buffer
+		err = t.Execute(&text, p)
+		if err != nil || text.Len() < maxPageBytes*len(runs) || p.Divisor == maxDivisor {
+			return text.Bytes(), err
+		}
 	}
-
-	var text bytes.Buffer
-	err = t.Execute(&text, p)
-	return text.Bytes(), err
 }
 
 type page struct {
-	Style template.CSS
-	Runs  []runView
+	Style   template.CSS
+	Runs    []runView
+	Moments int // the most of a run
+	Divisor int // of the limits of texts
 }
 
 func (p page) Title() string {
@@ -108,7 +133,7 @@ func (v runView) Count(result v1alpha1.CheckResult) int {
 
 func (v runView) Spec() (string, error) {
 	text, err := yaml.Marshal(v.Test.Spec)
-	return printable.Truncate(string(text), maxSpecBytes), err
+	return string(text), err
 }
 
 // formatDuration rounds for reading, and omits trailing zero units.

@@ -50,7 +50,7 @@ var checkVerdicts = map[v1alpha1.CheckResult]v1alpha1.Verdict{
 	v1alpha1.CheckUnknown:  v1alpha1.VerdictError,
 }
 
-// JUnit returns a report with a suite for each run, and a case for each step and for the user's command.
+// JUnit returns a report with a suite for each run, and a case for each step, spec.always and the user's command.
 func JUnit(runs []*Run) ([]byte, error) {
 	var report junitReport
 	for _, r := range runs {
@@ -80,16 +80,22 @@ func newSuite(r *Run) junitSuite {
 	}
 
 	for _, check := range s.Checks {
-		if check.Name != CommandCheck {
-			continue
-		}
+		switch {
+		case check.Name == CommandCheck:
+			c := junitCase{Name: CommandCheck}
+			if r.Command != nil {
+				c.Time = r.Command.End.Sub(r.Command.Start).Seconds()
+				c.Output = r.Command.Output
+			}
+			suite.add(c, checkVerdicts[check.Result], check.Evidence)
 
-		c := junitCase{Name: CommandCheck}
-		if r.Command != nil {
-			c.Time = r.Command.End.Sub(r.Command.Start).Seconds()
-			c.Output = r.Command.Output
+		case check.Name == "always" && check.Step == "":
+			verdict := checkVerdicts[check.Result]
+			if check.Result == v1alpha1.CheckUnknown { // what ended the test has a case of its own
+				verdict = ""
+			}
+			suite.add(junitCase{Name: "spec.always", Output: check.Description}, verdict, check.Evidence)
 		}
-		suite.add(c, checkVerdicts[check.Result], check.Evidence)
 	}
 
 	if s.Verdict != v1alpha1.VerdictPassed && suite.Failures+suite.Errors == 0 {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -13,7 +14,9 @@ import (
 
 const (
 	laneHeight = 36.0
-	// More than maxTallLanes get the height thinLaneHeight, and only the legend names their faults.
+	// eventsHeight is added to a tall lane that has events or penalties.
+	eventsHeight = 18.0
+	// More than maxTallLanes get the height thinLaneHeight, and only the legend names their faults and events.
 	maxTallLanes   = 16
 	thinLaneHeight = 15.0
 	// maxLanes is the largest network plus the most frequent other winners. Guests can be any number.
@@ -23,42 +26,93 @@ const (
 	blockWidth  = 9.0  // at most
 )
 
-// drawLanes draws a lane for each node, and for other winners: guests, and validators that an edit removed.
-func (t *timeline) drawLanes() {
+// lane is the history of a node.
+type lane struct {
+	name      string
+	isNode    bool // of the network at the end
+	won       int64
+	bands     []band // by step
+	events    []*v1alpha1.TestEvent
+	penalties []penalty
+}
+
+// newLanes returns a lane for each node, and for others with events or blocks: guests, and removed validators.
+func (t *timeline) newLanes() []lane {
+	s := &t.test.Status
 	won := map[string]int64{}
-	most := int64(1)
 	for _, p := range t.periods {
 		for name, count := range p.Won {
 			won[name] += count
-			most = max(most, count)
 		}
 	}
 
 	var names []string
-	for _, n := range t.test.Status.Nodes {
+	for _, n := range s.Nodes {
 		names = append(names, n.Name)
 	}
-	for _, name := range byCount(won) {
-		if len(names) < maxLanes && !slices.Contains(names, name) {
+	events := map[string][]*v1alpha1.TestEvent{}
+	for i, e := range s.Events {
+		events[e.Node] = append(events[e.Node], &s.Events[i])
+	}
+	for _, name := range append(slices.Sorted(maps.Keys(events)), byCount(won)...) {
+		if name != "" && len(names) < maxLanes && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
 
-	height := laneHeight
-	if len(names) > maxTallLanes {
-		height = thinLaneHeight
+	lanes := make([]lane, len(names))
+	for i, name := range names {
+		lanes[i] = lane{
+			name: name, isNode: i < len(s.Nodes), won: won[name], bands: make([]band, len(s.Steps)),
+			events: events[name], penalties: penaltiesOf(s, name, t.begin, t.begin.Add(t.length)),
+		}
 	}
-	for _, name := range names {
-		t.write("name node", shortName(name), 0, t.y+height/2+4, plotLeft-64)
-		t.write("muted end", fmt.Sprintf("%d won", won[name]), plotLeft-8, t.y+height/2+4, plotLeft)
-		t.Shapes = append(t.Shapes, shape{"hover", box(0, t.y, plotLeft, height), name})
-		t.drawFaults(name, height)
-		t.drawBlocks(name, height, most)
+
+	for i, step := range s.Steps {
+		if i >= len(t.test.Spec.Steps) || step.StartTime == nil { // its faults have not taken effect
+			continue
+		}
+
+		spec := &t.test.Spec.Steps[i]
+		faults := bySeverity(spec)
+		for _, l := range lanes {
+			l.bands[i] = bandOf(spec, faults, l.name, l.isNode)
+		}
+	}
+	return lanes
+}
+
+func (t *timeline) drawLanes() {
+	most := int64(1)
+	for _, p := range t.periods {
+		for _, count := range p.Won {
+			most = max(most, count)
+		}
+	}
+
+	for i := range t.lanes {
+		l := &t.lanes[i]
+		height, eventsTop := laneHeight, t.y+20
+		if t.isThin() {
+			height, eventsTop = thinLaneHeight, t.y
+		} else if len(l.events)+len(l.penalties) > 0 {
+			height += eventsHeight
+		}
+
+		t.write("name node", shortName(l.name), 0, t.y+height/2+4, plotLeft-64)
+		t.write("muted end", fmt.Sprintf("%d won", l.won), plotLeft-8, t.y+height/2+4, plotLeft)
+		t.Shapes = append(t.Shapes, shape{"hover", box(0, t.y, plotLeft, height), l.name})
+		t.drawFaults(l, height)
+		t.drawPenalties(l, eventsTop)
+		t.drawEvents(l, eventsTop)
+		t.drawBlocks(l.name, height, most)
 
 		t.y += height
 		t.draw("grid", horizontal(t.y))
 	}
 }
+
+func (t *timeline) isThin() bool { return len(t.lanes) > maxTallLanes }
 
 // shortName fits a name into its column. It keeps the end, which tells replicas apart.
 func shortName(name string) string {
@@ -78,10 +132,15 @@ func byCount(counts map[string]int64) []string {
 
 func (t *timeline) drawBlocks(node string, height float64, most int64) {
 	var blocks, offline strings.Builder
-	for _, p := range t.periods {
-		if slices.Contains(p.Offline, node) {
-			offline.WriteString(box(p.left, t.y+height-4, p.width+0.1, 4)) // overlaps, against gaps from rounding
+	left := plotLeft // of the periods in a row without a response
+	for i, p := range t.periods {
+		right := p.left + p.width
+		if !slices.Contains(p.Offline, node) {
+			left = right
+		} else if i+1 == len(t.periods) || !slices.Contains(t.periods[i+1].Offline, node) {
+			offline.WriteString(box(left, t.y+height-4, right-left, 4))
 		}
+
 		if count := p.Won[node]; count > 0 {
 			width := min(blockWidth, math.Floor(0.7*plotWidth/float64(len(t.periods))))
 			size := max(2, blockHeight*float64(count)/float64(most))
@@ -93,51 +152,94 @@ func (t *timeline) drawBlocks(node string, height float64, most int64) {
 	t.draw("blocks", blocks.String())
 }
 
-// drawFaults draws a band for each step whose faults had taken effect on a node, in the color of the most severe.
-func (t *timeline) drawFaults(node string, height float64) {
-	for i, s := range t.test.Status.Steps {
-		if i >= len(t.test.Spec.Steps) || s.StartTime == nil {
-			continue
-		}
-		faults := faultsOf(&t.test.Spec.Steps[i], node)
-		if len(faults) == 0 {
+// drawFaults draws a band for each step with faults. If their names do not fit, it has the number of its group.
+func (t *timeline) drawFaults(l *lane, height float64) {
+	const minNumberedWidth = 24
+
+	paths := map[string]string{} // by class
+	for i, b := range l.bands {
+		if b.text == "" {
 			continue
 		}
 
-		kind, _, _ := strings.Cut(faults[0], " ")
-		if !slices.Contains(t.Legend, kind) {
-			t.Legend = append(t.Legend, kind)
-		}
+		s := &t.test.Status.Steps[i]
+		left, width := t.span(s.RequestTime.Time, stepEnd(s))
+		paths[b.key.Class] += box(left, t.y+1, width, height-1)
+		t.explain(b.key)
 
-		left, width := t.span(s.RequestTime.Time, stepEnd(&s))
-		t.draw("fault "+kind, box(left, t.y+1, width, height-1))
-		if height == laneHeight {
-			t.write("small", strings.Join(faults, ", "), left+6, t.y+15, width-4)
+		switch {
+		case b.group > 0 && (t.isThin() || width < smallLetterSize*float64(len(b.text))):
+			if width >= minNumberedWidth {
+				t.write("small", strconv.Itoa(b.group), left+4, t.y+min(15, height-3), plotWidth)
+			}
+		case !t.isThin():
+			t.write("small", b.text, left+6, t.y+15, width-4)
 		}
+	}
+
+	for _, class := range slices.Sorted(maps.Keys(paths)) {
+		t.draw(class, paths[class])
 	}
 }
 
-// faultsOf describes the faults of a node in a step, the most severe first. Each begins with the name of its field.
-func faultsOf(s *v1alpha1.TestStep, node string) []string {
-	var faults []string
-	add := func(text string, nodes []string) {
-		if slices.Contains(nodes, node) {
-			faults = append(faults, text)
+func (t *timeline) drawPenalties(l *lane, top float64) {
+	for _, p := range l.penalties {
+		name := strings.ToLower(string(p.state))
+		left, width := t.span(p.from, p.to)
+		t.draw(name, box(left, top+0.5, width, thinLaneHeight))
+		t.explain(legendKey{Class: name, Text: name})
+	}
+}
+
+// mark stands for events that are too close to each other for a label each.
+type mark struct {
+	x              float64
+	symbols, names []string
+}
+
+// drawEvents draws a symbol for each event, with its name on the side that has room.
+func (t *timeline) drawEvents(l *lane, top float64) {
+	const symbolWidth = 11
+
+	var marks []mark
+	end := func(m mark) float64 { return m.x + symbolWidth*float64(len(m.symbols)) }
+	for _, e := range l.events {
+		x := t.x(e.Time.Time) - symbolWidth/2
+		if len(marks) == 0 || x > end(marks[len(marks)-1]) {
+			marks = append(marks, mark{x: x})
+		}
+
+		m := &marks[len(marks)-1]
+		m.names = append(m.names, nameEvent(e))
+		if !slices.Contains(m.symbols, symbolOf(e)) {
+			m.symbols = append(m.symbols, symbolOf(e))
+		}
+		if t.isThin() {
+			t.explain(legendKey{Symbol: symbolOf(e), Text: e.Kind})
 		}
 	}
 
-	add("wipe", s.Wipe)
-	add("stop", s.Stop)
-	add("equivocate", s.Equivocate)
-	add("withhold", s.Withhold)
-	add("censor", s.Censor)
-	add("disconnect", s.Disconnect)
-	for i, group := range s.Partition {
-		add(fmt.Sprintf("partition group %d", i+1), group)
-	}
+	free := plotLeft // the end of the last label
+	for i, m := range marks {
+		next := plotRight
+		if i+1 < len(marks) {
+			next = marks[i+1].x
+		}
+		m.x = min(m.x, pageWidth-(end(m)-m.x))
+		t.write("event", strings.Join(m.symbols, ""), m.x, top+12, plotWidth)
 
-	if d := s.Delay; d != nil && (len(d.Validators) == 0 || slices.Contains(d.Validators, node)) {
-		faults = append(faults, "delay "+d.By.Duration.String())
+		text := strings.Join(m.names, ", ")
+		width := smallLetterSize * float64(len(text))
+		before, after := m.x-3-free, next-end(m)-3
+		free = end(m)
+
+		switch {
+		case t.isThin():
+		case after >= min(width, before):
+			t.write("small", text, end(m)+3, top+12, after)
+			free += width
+		default:
+			t.write("small end", text, m.x-3, top+12, before)
+		}
 	}
-	return faults
 }

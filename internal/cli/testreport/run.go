@@ -30,6 +30,8 @@ type Run struct {
 	Test   *v1alpha1.PosTest
 	Driver Driver
 
+	Programs string // which validators run a build of the user
+
 	Seed   string
 	Replay string // a shell command
 	Logs   string // a path, or for a cluster a shell command
@@ -109,6 +111,7 @@ func (r *Run) Facts() []Fact {
 	facts := []Fact{
 		{"note", "note", r.Note},
 		{"driver", "driver", string(r.Driver)},
+		{"programs", "programs", r.Programs},
 		{"seed", "seed", r.Seed},
 		{"replay", "replay", r.Replay},
 		{"logs", logs[r.Driver], r.Logs},

@@ -92,12 +92,21 @@ func (p *Progress) Finish(r *Run) {
 }
 
 func stepLine(s *v1alpha1.TestStepStatus) string {
-	line := fmt.Sprintf("%-7s %-20s %6s  height %d to %d",
-		cmp.Or(s.Verdict, "running"), s.Name, s.Duration.Round(100*time.Millisecond), s.FromHeight, s.Height)
+	line := fmt.Sprintf("%-7s %-20s %6s  %s",
+		cmp.Or(s.Verdict, "running"), s.Name, s.Duration.Round(100*time.Millisecond), describeHeights(s))
 	if s.Load != nil {
 		line += ", " + describeLoad(s.Load)
 	}
 	return line
+}
+
+// describeHeights also names the blocks that the step does not count.
+func describeHeights(s *v1alpha1.TestStepStatus) string {
+	text := fmt.Sprintf("height %d to %d", s.FromHeight, s.Height)
+	if inFlight := min(s.InFlight, s.Height-s.FromHeight); inFlight > 0 {
+		text += fmt.Sprintf(" (%d in flight)", inFlight)
+	}
+	return text
 }
 
 func describeLoad(l *v1alpha1.TestLoadStatus) string {
@@ -122,6 +131,9 @@ func summary(r *Run, withDetails bool) []string {
 		lines = append(lines, nodeTable(s.Nodes)...)
 	}
 	lines = append(lines, stakingTable(s.Nodes)...)
+	if s.Verdict != v1alpha1.VerdictPassed {
+		lines = append(lines, eventTable(s)...)
+	}
 
 	lines = append(lines, "", fmt.Sprintf("%s: %s", s.Verdict, r.Message()))
 	if cause := r.Cause(); cause != "" {
@@ -162,6 +174,23 @@ func stakingTable(nodes []v1alpha1.TestedNode) []string {
 		rows = append(rows, []any{n.Name, s.State, s.OwnStake, s.DelegatedStake, s.Rewards, s.Slashed})
 	}
 	return table([]any{"VALIDATOR", "STATE", "OWN", "DELEGATED", "REWARDS", "SLASHED"}, rows)
+}
+
+// lastEvents is the number of events in the text, which keeps the tables and the verdict on one screen.
+const lastEvents = 5
+
+// eventTable has the last events. Their times count from the first step, as on the timeline.
+func eventTable(s *v1alpha1.PosTestStatus) []string {
+	if len(s.Steps) == 0 {
+		return nil
+	}
+
+	var rows [][]any
+	for _, e := range s.Events[max(0, len(s.Events)-lastEvents):] {
+		at := formatDuration(e.Time.Sub(s.Steps[0].RequestTime.Time))
+		rows = append(rows, []any{at, e.Height, cmp.Or(e.Node, "-"), describeEvent(&e)})
+	}
+	return table([]any{"TIME", "HEIGHT", "NODE", "LAST EVENTS"}, rows)
 }
 
 func withPool(nodes []v1alpha1.TestedNode) []v1alpha1.TestedNode {

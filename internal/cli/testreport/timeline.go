@@ -1,10 +1,12 @@
 package testreport
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
@@ -12,30 +14,40 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-// The layout of the timeline, in pixels. page.html has the total width.
+// The layout of the timeline, in pixels. page.html repeats pageWidth.
 const (
-	plotLeft   = 190.0
-	plotWidth  = 880.0
-	plotRight  = plotLeft + plotWidth
-	stepsTop   = 22.0 // leaves room for the label of the violation
-	rowHeight  = 24.0
-	letterSize = 6.8 // average width
-	maxTicks   = 12
+	pageWidth = 1090.0
+	plotLeft  = 190.0
+	plotWidth = 880.0
+	plotRight = plotLeft + plotWidth
+	stepsTop  = 22.0 // leaves room for the label of the violation
+	rowHeight = 24.0
+	maxTicks  = 12
+
+	// The average widths of a letter.
+	letterSize      = 6.8
+	smallLetterSize = 5.9
 )
 
 // timeline is a drawing of a run, built from top to bottom.
 type timeline struct {
-	Height pixels
-	Shapes []shape
-	Labels []label
-	Legend []string // the kinds of faults that are drawn
+	Height  pixels
+	Shapes  []shape
+	Labels  []label
+	Legend  []legendKey
+	Moments []moment
+	LogNote string // why the moments have no log lines, or not all
 
 	test    *v1alpha1.PosTest
 	begin   time.Time
 	length  time.Duration
 	periods []period
+	lanes   []lane
 	y       float64 // the top of the next row
 }
+
+// legendKey explains a class of shapes, or a symbol.
+type legendKey struct{ Class, Symbol, Text string }
 
 // shape is an SVG path. One path holds many boxes, which keeps the page small.
 type shape struct{ Class, Path, Tooltip string }
@@ -66,12 +78,17 @@ func newTimeline(r *Run) *timeline {
 
 	t := &timeline{test: r.Test, begin: s.Steps[0].RequestTime.Time, y: stepsTop}
 	t.length = max(time.Second, stepEnd(&s.Steps[len(s.Steps)-1]).Sub(t.begin))
+	if len(s.Timeline) > 0 {
+		t.length = max(t.length, s.Timeline[len(s.Timeline)-1].Time.Sub(t.begin))
+	}
+
 	from := t.begin
 	for _, sample := range s.Timeline {
 		left, width := t.span(from, sample.Time.Time)
 		t.periods = append(t.periods, period{TestSample: sample, from: from, left: left, width: width})
 		from = sample.Time.Time
 	}
+	t.lanes = t.newLanes()
 
 	t.drawSteps()
 	t.drawCommand(r.Command)
@@ -80,8 +97,10 @@ func newTimeline(r *Run) *timeline {
 	t.drawCharts()
 	t.drawAxis()
 	t.drawViolation()
-	t.drawTooltips(top)
 	t.Height = pixels(t.y + rowHeight)
+
+	t.addMoments(top)
+	t.addLogs(r)
 
 	return t
 }
@@ -108,9 +127,26 @@ func (t *timeline) draw(class, path string) {
 	}
 }
 
+// explain adds a key to the legend, in which shapes precede symbols.
+func (t *timeline) explain(key legendKey) {
+	if slices.Contains(t.Legend, key) {
+		return
+	}
+
+	t.Legend = append(t.Legend, key)
+	slices.SortFunc(t.Legend, func(a, b legendKey) int {
+		return cmp.Or(cmp.Compare(a.Symbol, b.Symbol), cmp.Compare(a.Class, b.Class), cmp.Compare(a.Text, b.Text))
+	})
+}
+
 // write adds a text that is shortened to a width, or omitted if too little of it would remain.
 func (t *timeline) write(class, text string, x, y, width float64) {
-	if letters := int(width / letterSize); letters >= 4 {
+	size := letterSize
+	if strings.HasPrefix(class, "small") {
+		size = smallLetterSize
+	}
+
+	if letters := int(width / size); letters >= 4 {
 		t.Labels = append(t.Labels, label{class, ansi.Truncate(text, letters, "…"), pixels(x), pixels(y)})
 	}
 }

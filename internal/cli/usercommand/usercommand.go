@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"github.com/posnet/posnet/internal/processgroup"
 )
 
 const (
@@ -34,13 +36,13 @@ func RunAttached(ctx context.Context, command *exec.Cmd, signals <-chan os.Signa
 // RunGroup runs a command without a terminal, and returns its exit code. Its child processes end with it.
 func RunGroup(ctx context.Context, command *exec.Cmd) (int, error) {
 	command.WaitDelay = outputTimeout
-	g, err := startGroup(command)
+	g, err := processgroup.Start(command)
 	if err != nil {
 		return 0, fmt.Errorf("cannot run the command: %w", err)
 	}
-	defer g.close()
+	defer g.Close()
 
-	return supervise(ctx, command, nil, g.signal)
+	return supervise(ctx, command, nil, g.Signal)
 }
 
 func supervise(ctx context.Context, command *exec.Cmd, signals <-chan os.Signal, send func(os.Signal)) (int, error) {

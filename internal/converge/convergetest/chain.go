@@ -240,9 +240,12 @@ func (c *chain) executeStaking(signers map[types.PublicKey]bool) *types.Validato
 	})
 
 	for _, e := range b.Events() {
-		w.log(string(e.Kind), e.Name)
-		if e.Kind != staking.EventUnjailed {
+		switch e.Kind {
+		case staking.EventSlash, staking.EventJail, staking.EventBan:
+			w.log(string(e.Kind), e.Name)
 			w.safety.surprise()
+		case staking.EventReturn:
+			w.log(string(e.Kind), e.Name)
 		}
 	}
 

@@ -1,6 +1,7 @@
 package convergetest
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -33,11 +34,24 @@ func (m member) hasLostKeys() bool { return m.keys != keyPair{} && !m.hasSecret 
 // revision is the part of the spec that changes the pod template.
 type revision struct{ image, rule string }
 
-func revisionOf(spec *v1alpha1.PosNetworkSpec) revision {
-	return revision{image: spec.Image, rule: spec.Builder.When}
+// revisionOf returns the desired revision of a member.
+func (c *cluster) revisionOf(spec *v1alpha1.PosNetworkSpec, i int) revision {
+	return revision{image: cmp.Or(c.ownImage(spec, i), spec.Image), rule: spec.Builder.When}
 }
 
-func (r revision) isBroken() bool { return strings.HasPrefix(r.image, "missing") }
+// ownImage returns validators[].image. A validator that leaves keeps it, unless its pod fails.
+func (c *cluster) ownImage(spec *v1alpha1.PosNetworkSpec, i int) string {
+	if v := findSpec(spec, nodeNames[i]); v != nil {
+		return v.Image
+	}
+	if p := c.members[i].pod; p.endAt == 0 && p.failure.Message != "" && !p.failureMayEnd {
+		return ""
+	}
+
+	return c.members[i].set.ownImage
+}
+
+func isBroken(image string) bool { return strings.HasPrefix(image, "missing") }
 
 // The builder rules. No client sends records.
 const (
@@ -48,6 +62,7 @@ const (
 
 type statefulSet struct {
 	template   revision
+	ownImage   string   // of the validator's entry in the spec, when it was last released
 	current    revision // of the last pod that was ready
 	isHeld     bool     // a new pod gets current instead of template
 	isScaledUp bool
@@ -134,7 +149,7 @@ func (w *world) startPod(i int) {
 	switch {
 	case !m.hasSecret:
 		m.pod.failure = conditions.Issue{Reason: conditions.ReasonCannotStart, Message: name + " lacks its Secret"}
-	case m.pod.revision.isBroken():
+	case isBroken(m.pod.revision.image):
 		m.pod.failure = conditions.Issue{Reason: conditions.ReasonImageUnavailable, Message: name + " lacks its image"}
 	default:
 		m.pod.failure = conditions.Issue{}

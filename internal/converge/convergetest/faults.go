@@ -33,6 +33,7 @@ type user struct {
 // allFaults has edits more than once, so that most runs have them.
 var allFaults = []func(*user){
 	(*user).changeImage, (*user).changeImage, (*user).changeImage, (*user).breakImage, (*user).changeRule,
+	(*user).changeOwnImage, (*user).changeOwnImage,
 	(*user).changeStake, (*user).changeStake, (*user).scaleStakes, (*user).changeCommission,
 	(*user).addValidator, (*user).addValidator, (*user).removeValidator, (*user).removeValidator,
 	(*user).revert, (*user).revert, (*user).toggleQuorumLoss, (*user).toggleHibernation,
@@ -159,10 +160,10 @@ func (u *user) edit(kind string, change func(*v1alpha1.PosNetworkSpec)) {
 
 	var stakes []string
 	for _, v := range next.Spec.Validators {
-		stakes = append(stakes, fmt.Sprint(v.Name, ":", v.Stake))
+		stakes = append(stakes, strings.TrimSuffix(fmt.Sprint(v.Name, ":", v.Stake, ":", v.Image), ":"))
 	}
-	w.log(kind, stakes, revisionOf(&next.Spec), "allowQuorumLoss", *next.Spec.Disruption.AllowQuorumLoss,
-		"hibernate", next.Spec.Hibernate)
+	w.log(kind, stakes, next.Spec.Image, next.Spec.Builder.When,
+		"allowQuorumLoss", *next.Spec.Disruption.AllowQuorumLoss, "hibernate", next.Spec.Hibernate)
 }
 
 func (u *user) randomNode() int { return u.world.rng.IntN(u.usedNames) }
@@ -177,6 +178,14 @@ func (u *user) changeImage() {
 
 func (u *user) breakImage() {
 	u.edit("bad image", func(s *v1alpha1.PosNetworkSpec) { s.Image = fmt.Sprint("missing-", u.world.now) })
+}
+
+// changeOwnImage begins or ends a canary.
+func (u *user) changeOwnImage() {
+	w := u.world
+	u.edit("own image", func(s *v1alpha1.PosNetworkSpec) {
+		u.randomEntry(s).Image = pick(w, "", s.Image, fmt.Sprint("canary-", w.now), fmt.Sprint("missing-", w.now))
+	})
 }
 
 func (u *user) changeRule() { u.setRule(pick(u.world, eagerRule, lazyRule, stuckRule)) }

@@ -67,7 +67,7 @@ func desiredValidators(spec *v1alpha1.PosNetworkSpec, c *cluster) (desired []gen
 
 func (o *operator) observeValidator(v *view, i int) converge.Validator {
 	m, name := v.cluster.members[i], nodeNames[i]
-	desired := revisionOf(&v.manifest.Spec)
+	desired := v.cluster.revisionOf(&v.manifest.Spec, i)
 	polled := o.findPolled(name, m.pod)
 
 	one := converge.Validator{

@@ -248,13 +248,18 @@ func (o *operator) apply(v *view, s converge.State, a converge.Actions, d decisi
 // applySet writes the objects of a validator, unless the cache shows that they are as desired.
 func (o *operator) applySet(v *view, i int, isHeld, isScaledUp bool, d decision) {
 	cached, live := v.cluster.members[i], &o.world.cluster.members[i]
-	template := revisionOf(&v.manifest.Spec)
+	template := v.cluster.revisionOf(&v.manifest.Spec, i)
+	ownImage := v.cluster.ownImage(&v.manifest.Spec, i)
+	if isHeld {
+		ownImage = cached.set.ownImage
+	}
 	if live.keys != cached.keys { // the cache has a validator that is removed
 		return
 	}
 
 	live.hasClaim = live.hasClaim || !cached.hasClaim && live.pod.endAt == 0
-	if cached.set.template == template && cached.set.isHeld == isHeld && cached.set.isScaledUp == isScaledUp {
+	hasSettings := cached.set.template == template && cached.set.ownImage == ownImage
+	if hasSettings && cached.set.isHeld == isHeld && cached.set.isScaledUp == isScaledUp {
 		return
 	}
 
@@ -263,6 +268,7 @@ func (o *operator) applySet(v *view, i int, isHeld, isScaledUp bool, d decision)
 	}
 	live.set.isObserved = live.set.isObserved && live.set.template == template
 	live.set.template = template
+	live.set.ownImage = ownImage
 	live.set.isHeld = isHeld
 	live.set.isScaledUp = isScaledUp
 	live.set.decision = d

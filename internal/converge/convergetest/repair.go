@@ -1,6 +1,7 @@
 package convergetest
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -19,7 +20,7 @@ type remedy struct {
 var remedies = []remedy{
 	{"lacks its Secret", (*user).hasLostSecret, (*user).restoreSecrets},
 	{"authority is lost", (*user).hasLostSecret, (*user).restoreSecrets},
-	{"lacks its image", (*user).hasBrokenImage, (*user).changeImage},
+	{"lacks its image", (*user).hasBrokenImage, (*user).correctImages},
 	{"allowQuorumLoss to true", (*user).needsPause, (*user).allowPause},
 	{"another name", (*user).hasPenalized, (*user).replacePenalized},
 	{"the chain rejected", (*user).hasStakeChanges, (*user).revertStakes},
@@ -57,7 +58,25 @@ func (u *user) hasLostSecret() bool {
 	return c.isAuthorityLost || slices.ContainsFunc(c.members[:], member.hasLostKeys)
 }
 
-func (u *user) hasBrokenImage() bool { return revisionOf(&u.world.manifest.Spec).isBroken() }
+func (u *user) hasBrokenImage() bool {
+	spec := &u.world.manifest.Spec
+
+	return isBroken(spec.Image) ||
+		slices.ContainsFunc(spec.Validators, func(v v1alpha1.Validator) bool { return isBroken(v.Image) })
+}
+
+func (u *user) correctImages() {
+	u.edit("correct images", func(s *v1alpha1.PosNetworkSpec) {
+		if isBroken(s.Image) {
+			s.Image = fmt.Sprint("image-", u.world.now)
+		}
+		for i := range s.Validators {
+			if isBroken(s.Validators[i].Image) {
+				s.Validators[i].Image = ""
+			}
+		}
+	})
+}
 
 // needsPause reports whether an outdated validator cannot be restarted without a pause, which the spec forbids.
 func (u *user) needsPause() bool {
@@ -69,7 +88,8 @@ func (u *user) needsPause() bool {
 
 	isIdle := w.chain.isIdle()
 	for i, m := range w.cluster.members {
-		if m.pod.exists() && m.pod.revision != revisionOf(&w.manifest.Spec) && (isIdle || w.safety.isInevitable(i, d)) {
+		isOutdated := m.pod.exists() && m.pod.revision != w.cluster.revisionOf(&w.manifest.Spec, i)
+		if isOutdated && (isIdle || w.safety.isInevitable(i, d)) {
 			return true
 		}
 	}

@@ -91,7 +91,7 @@ func (a *statusAudit) findDifference(n *v1alpha1.PosNetwork) string {
 		case n.Spec.Hibernate || !isDesired:
 		case !w.isReady(i):
 			return name + " is down"
-		case m.pod.revision != revisionOf(&n.Spec):
+		case m.pod.revision != w.cluster.revisionOf(&n.Spec, i):
 			return name + " has another revision"
 		}
 	}

@@ -35,7 +35,9 @@ const requestTimeout = await.Timeout / 3
 
 // Overrides returns a timing with this clock and a long timeout for requests.
 func (c *Clock) Overrides() timing.Overrides {
-	return timing.Overrides{Clock: c, RequestTimeout: requestTimeout, SnapshotRetryInterval: 2 * maxPause}
+	return timing.Overrides{
+		Clock: c, RequestTimeout: requestTimeout, SnapshotRetryInterval: 2 * maxPause, ShutdownTimeout: await.Timeout,
+	}
 }
 
 // Now advances by the precision of a PosTest's status, which ignores an observation that is not newer than the last.

@@ -1,0 +1,71 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// The kinds of events of a node's process. All other kinds are those of the chain's events.
+const (
+	// TestEventStopped: the process has ended, on purpose or not.
+	TestEventStopped = "stopped"
+	// TestEventStarted: a new process has started.
+	TestEventStarted = "started"
+)
+
+// TestEvent is something that happened during a test.
+type TestEvent struct {
+	// time at which it happened.
+	Time metav1.MicroTime `json:"time"`
+
+	// height of the newest block at that time.
+	// +optional
+	Height int64 `json:"height"`
+
+	// kind is stopped or started for a process, or that of an event of the chain, such as jail.
+	Kind string `json:"kind"`
+
+	// reason of an event of the chain, such as downtime.
+	// +optional
+	Reason string `json:"reason,omitempty"`
+
+	// node is the name of the validator or full node.
+	// +optional
+	Node string `json:"node,omitempty"`
+
+	// account that owns the delegation: the name of a dev account, or else its address.
+	// +optional
+	Account string `json:"account,omitempty"`
+
+	// amount in tokens.
+	// +optional
+	Amount int64 `json:"amount,omitempty"`
+}
+
+// TestedChain is the state of the validators after a block. Maps have no entries for zero.
+type TestedChain struct {
+	// height of that block.
+	// +optional
+	Height int64 `json:"height"`
+
+	// weights are the effective stakes for the next block, by name.
+	// +optional
+	Weights map[string]int64 `json:"weights,omitempty"`
+
+	// weightChanges are what that block adds to them.
+	// +optional
+	WeightChanges map[string]int64 `json:"weightChanges,omitempty"`
+
+	// penalties has the validators that are jailed or banned.
+	// +optional
+	Penalties map[string]ValidatorState `json:"penalties,omitempty"`
+
+	// slashed tokens of each validator since the genesis, also after its removal.
+	// +optional
+	Slashed map[string]int64 `json:"slashed,omitempty"`
+
+	// rewards of each validator since the genesis, as last reported.
+	// +optional
+	Rewards map[string]int64 `json:"rewards,omitempty"`
+
+	// burned tokens since the genesis.
+	// +optional
+	Burned int64 `json:"burned,omitempty"`
+}

@@ -1,0 +1,224 @@
+package simulation
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/suitetest"
+)
+
+// moment is one at which a test has evaluated its expressions, with the time of the observation that brought it.
+type moment struct {
+	testrun.Moment
+	observed time.Time
+}
+
+// In random tests, each variable has the true value whenever expressions are evaluated, and no block is left out.
+func TestVariablesAreTrue(t *testing.T) {
+	const common = `apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: net}
+spec:
+  validators: [{name: a, stake: 3000}, {name: b, stake: 2700}, {name: c, stake: 2300}, {name: d, stake: 2000}]
+  builder: {when: "true"}
+  faucet: {enabled: false}
+  consensus: {minBlockInterval: 700ms, proposeTimeout: 1s}
+`
+	const penalties = "  staking: {epochBlocks: 5, downtime: {windowBlocks: 4, slashPercent: 1, jailBlocks: 1}}"
+
+	for name, tt := range map[string]struct {
+		spec   string
+		wanted []string // must not stay zero in all seeds
+	}{
+		"plain":   {common, []string{"exits", "missed", "maxRound", "restarts"}},
+		"staking": {common + penalties, []string{"exits", "jailed", "burned"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			n, err := manifest.Read(name, strings.NewReader(tt.spec))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			seen := map[string]bool{}
+			for seed := range suitetest.ByTier[uint64](1, 30) {
+				interval := []time.Duration{3 * time.Second, 0}[seed%2]
+				o := Options{Network: n, Test: randomTestWithRollout(n, seed), Seed: seed, PollInterval: interval}
+				if err := compareWithTruth(t, o, seen); err != nil {
+					t.Errorf("seed %d: %v", seed, err)
+				}
+			}
+
+			for _, variable := range tt.wanted {
+				if !seen[variable] {
+					t.Errorf("no seed has %s", variable)
+				}
+			}
+		})
+	}
+}
+
+// randomTestWithRollout adds a step during which nodes exit. A stop precedes the start of its step.
+func randomTestWithRollout(n *v1alpha1.PosNetwork, seed uint64) *v1alpha1.PosTest {
+	rollout := v1alpha1.TestStep{
+		Name: "rollout", Until: "true", Apply: &runtime.RawExtension{Raw: []byte(`{"builder": {"maxRecords": 9999}}`)},
+	}
+	rollout.For.Duration = 5 * time.Minute
+
+	test := RandomTest(n, seed)
+	test.Spec.Steps = slices.Insert(test.Spec.Steps, 0, rollout)
+
+	return test
+}
+
+// compareWithTruth runs a test, and returns the first difference. It adds the variables that were not zero to seen.
+func compareWithTruth(t *testing.T, o Options, seen map[string]bool) error {
+	test, errs := testrun.New(o.Test)
+	n, err := newNetwork(o)
+	if err != nil || len(errs) > 0 {
+		t.Fatal(err, errs)
+	}
+
+	tr := watchTruth(t, n)
+	moments := map[string][]moment{}
+	err = n.run(t.Context(), o, func(status *v1alpha1.PosTestStatus, observation testrun.Observation) testrun.Orders {
+		tr.observe(observation)
+		observation.Trace = func(m testrun.Moment) {
+			moments[m.Step] = append(moments[m.Step], moment{m, observation.Time})
+			noteValues(m, seen)
+		}
+
+		return test.Update(status, observation)
+	})
+
+	status := &o.Test.Status
+	if err != nil || status.Verdict != v1alpha1.VerdictPassed {
+		return fmt.Errorf("%v, %+v", err, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionFinished))
+	}
+
+	for i := range o.Test.Spec.Steps {
+		step := &o.Test.Spec.Steps[i]
+		if err := tr.checkStep(step, &status.Steps[i], moments[step.Name]); err != nil {
+			return fmt.Errorf("step %q: %w", step.Name, err)
+		}
+	}
+
+	return nil
+}
+
+func noteValues(m testrun.Moment, seen map[string]bool) {
+	for name, value := range m.Values {
+		text := fmt.Sprint(value)
+		seen[name] = seen[name] || strings.ContainsAny(text, "123456789") || strings.Contains(text, "true")
+	}
+
+	seen["exits"] = seen["exits"] || m.Values["onlineStake"] != nil && m.Values["lag"] == nil
+}
+
+func (tr *truth) checkStep(step *v1alpha1.TestStep, s *v1alpha1.TestStepStatus, moments []moment) error {
+	// A block that was committed before the faults took effect must not count, and only the next can have votes.
+	committed := int64(slices.IndexFunc(tr.blocks, func(b trueBlock) bool { return b.time.After(s.StartTime.Time) })) - 1
+	hasFaults := step.Apply == nil && step.Name != "recovery" && !strings.HasSuffix(step.Name, "no faults")
+	if base := s.FromHeight + s.InFlight; committed >= 0 && (base > committed+1 || hasFaults && base < committed) {
+		return fmt.Errorf("it counts the blocks after %d, and started at height %d", base, committed)
+	}
+
+	for height := s.FromHeight + 1; height <= s.Height; height++ {
+		i := slices.IndexFunc(moments, func(m moment) bool { return m.Height == height })
+		if i < 0 {
+			return fmt.Errorf("height %d has no moment", height)
+		}
+
+		b := tr.blocks[height]
+		if late := moments[i].Time.Sub(b.time); late < -precision || late > b.spread {
+			return fmt.Errorf("block %d is seen %v after its commit, and took %v to spread", height, late, b.spread)
+		}
+	}
+
+	for _, m := range moments {
+		err := tr.checkChain(m)
+		if m.Time.After(s.StartTime.Time) {
+			err = errors.Join(err, tr.checkCounters(s, m), tr.checkProcesses(step, m))
+		}
+		if err != nil {
+			return fmt.Errorf("at height %d, after %v: %w", m.Height, m.Time.Sub(s.StartTime.Time), err)
+		}
+	}
+
+	return nil
+}
+
+func (m moment) compare(variable string, want any) error {
+	if got := m.Values[variable]; !reflect.DeepEqual(got, want) {
+		return fmt.Errorf("%s is %v, want %v", variable, got, want)
+	}
+
+	return nil
+}
+
+func (tr *truth) checkChain(m moment) error {
+	b := tr.blocks[m.Height]
+	err := errors.Join(m.compare("height", m.Height), m.compare("stake", b.stake))
+	if b.jailed == nil {
+		return err
+	}
+
+	return errors.Join(err,
+		m.compare("jailed", b.jailed), m.compare("banned", b.banned),
+		m.compare("slashed", b.slashed), m.compare("burned", b.burned))
+}
+
+func (tr *truth) checkCounters(s *v1alpha1.TestStepStatus, m moment) error {
+	counted := tr.blocks[min(s.FromHeight+s.InFlight, m.Height)+1 : m.Height+1]
+	won, missed := tr.zeros(), tr.zeros()
+	for _, b := range counted {
+		won[b.winner]++
+		for _, name := range b.missed {
+			missed[name]++
+		}
+	}
+	err := errors.Join(m.compare("blocks", int64(len(counted))), m.compare("won", won), m.compare("missed", missed))
+
+	low, high := tr.maxRound(s, m.Height, m.observed)
+	if got := m.Values["maxRound"].(int64); got < low || got > high {
+		err = errors.Join(err, fmt.Errorf("maxRound is %d, want %d to %d", got, low, high))
+	}
+
+	want, tolerance := tr.maxBlockTime(s, m.Moment)
+	if got := m.Values["maxBlockTime"].(time.Duration); (got - want).Abs() > tolerance {
+		err = errors.Join(err, fmt.Errorf("maxBlockTime is %v, want %v ± %v", got, want, tolerance))
+	}
+
+	return err
+}
+
+// checkProcesses checks the variables that a moment has of them.
+func (tr *truth) checkProcesses(step *v1alpha1.TestStep, m moment) (err error) {
+	for _, p := range tr.processesAt(m.Time) {
+		err = nil
+		if m.Values["restarts"] != nil {
+			err = m.compare("restarts", p.restarts)
+		}
+		if m.Values["onlineStake"] != nil {
+			err = errors.Join(err, m.compare("onlineStake", p.onlineStake(step, tr.blocks[m.Height].stake)))
+		}
+
+		if err == nil {
+			break
+		}
+	}
+
+	return err
+}

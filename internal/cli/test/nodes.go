@@ -1,0 +1,55 @@
+package test
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/testfault"
+)
+
+// Node is a node that the user's command can connect to.
+type Node struct {
+	Name, URL string
+	Stake     uint64
+}
+
+// steadiestNode returns the node for a program that knows only one: the first that the fewest steps kill or cut off
+// from the quorum. Among those, it prefers one that keeps running.
+func steadiestNode(nodes []Node, steps []v1alpha1.TestStep) Node {
+	var names []string
+	var total uint64
+	for _, n := range nodes {
+		names = append(names, n.Name)
+		total += n.Stake
+	}
+
+	outages := map[string]int{}
+	kills := map[string]int{}
+	for _, s := range steps {
+		groups := testfault.NewNetwork(&s, names).Groups()
+		quorum := 0 // the group that has it; 0: none
+		stakes := map[int]uint64{}
+		for _, n := range nodes {
+			group := groups[n.Name]
+			if stakes[group] += n.Stake; topology.IsQuorum(stakes[group], total) {
+				quorum = group
+			}
+		}
+
+		killed := testfault.Killed(&s)
+		for _, name := range names {
+			if slices.Contains(killed, name) {
+				kills[name]++
+				outages[name]++
+			} else if quorum != 0 && groups[name] != quorum {
+				outages[name]++
+			}
+		}
+	}
+
+	return slices.MinFunc(nodes, func(a, b Node) int {
+		return cmp.Or(outages[a.Name]-outages[b.Name], kills[a.Name]-kills[b.Name])
+	})
+}

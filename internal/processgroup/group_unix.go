@@ -1,0 +1,55 @@
+//go:build unix
+
+package processgroup
+
+import (
+	"cmp"
+	"os"
+	"os/exec"
+	"syscall"
+)
+
+// Group is the process group of a command.
+type Group struct {
+	id       int
+	watchdog *exec.Cmd
+}
+
+// watchdogScript kills its own process group when its input ends, which happens if posnet itself is killed.
+const watchdogScript = `trap '' HUP INT TERM; read line; kill -s KILL 0`
+
+// Start starts a command in a new group, which the caller must close.
+func Start(command *exec.Cmd) (*Group, error) {
+	g := &Group{watchdog: exec.Command("/bin/sh", "-c", watchdogScript)}
+	g.watchdog.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	input, err := g.watchdog.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	if g.watchdog.Start() == nil { // in an image without a shell, the command leads the group
+		g.id = g.watchdog.Process.Pid
+	}
+
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: g.id}
+	if err := command.Start(); err != nil {
+		_ = input.Close() // ends the watchdog, if there is one
+		_ = g.watchdog.Wait()
+		return nil, err
+	}
+
+	g.id = cmp.Or(g.id, command.Process.Pid)
+	return g, nil
+}
+
+// Signal sends a signal to all processes of the group. On Windows, each signal kills them.
+func (g *Group) Signal(s os.Signal) {
+	if number, ok := s.(syscall.Signal); ok {
+		_ = syscall.Kill(-g.id, number) // all may have exited meanwhile
+	}
+}
+
+// Close kills the processes that are left.
+func (g *Group) Close() {
+	g.Signal(os.Kill)
+	_ = g.watchdog.Wait() // it was killed, or never started
+}
