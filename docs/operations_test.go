@@ -27,8 +27,9 @@ func TestOperations(t *testing.T) {
 		t.Fatal(err)
 	}
 	conn := dial(t, startNetwork(t))
+	overview, _, _ := strings.Cut(string(raw), "\n#")
 	var documented []string
-	for _, row := range operationRow.FindAllStringSubmatch(string(raw), -1) {
+	for _, row := range operationRow.FindAllStringSubmatch(overview, -1) {
 		args, _, _ := strings.Cut(row[2], ": of ") // the rest lists values
 		for _, op := range words(codeWord, row[1]) {
 			documented = append(documented, op)

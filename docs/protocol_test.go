@@ -109,6 +109,9 @@ func protocolVectors(t *testing.T) map[string]string {
 	misbehavior := message.NewFaultOrder(message.Faults{
 		Test: "byzantine", Equivocate: true, Censor: true, Duration: 20 * time.Second,
 	}, order.Challenge, key)
+	cut := message.NewFaultOrder(message.Faults{
+		Test: "one-way", Cut: []string{"dave", "carol"}, Duration: 20 * time.Second,
+	}, order.Challenge, key)
 
 	payment := *transfer
 	payment.Data = []byte("inv-1")
@@ -118,6 +121,8 @@ func protocolVectors(t *testing.T) map[string]string {
 		"data": lines("JSON", text(&payment), "encoding", payment.Raw(), "id", payment.ID()),
 		"misbehavior": lines("flags", "equivocate, censor", "duration", "20 s", "test", misbehavior.Test,
 			"signed bytes", misbehavior.SignBytes(), "signature", misbehavior.Signature),
+		"cut": lines("cut", "dave, carol", "duration", "20 s", "test", cut.Test,
+			"signed bytes", cut.SignBytes(), "signature", cut.Signature),
 		"faults": lines("challenge", order.Challenge.Challenge, "disconnect", "carol, dave", "delay", "dave 200 ms", "duration", "20 s", "test", order.Test,
 			"signed bytes", order.SignBytes(), "signature", order.Signature),
 		"transfer": lines("private key", seed[:], "network id", network, "JSON", text(transfer),
