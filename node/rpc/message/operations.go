@@ -129,6 +129,11 @@ type Error struct {
 // Error returns the message.
 func (e *Error) Error() string { return e.Message }
 
+// IsTemporary reports whether the same request can succeed later, or at another node.
+func (e *Error) IsTemporary() bool {
+	return e.Status == StatusTooManyRequests || e.Status == StatusServiceUnavailable
+}
+
 // Errorf returns an Error with a formatted message.
 func Errorf(status int, format string, args ...any) *Error {
 	return &Error{Status: status, Message: fmt.Sprintf(format, args...)}
