@@ -113,6 +113,11 @@ func protocolVectors(t *testing.T) map[string]string {
 		Test: "one-way", Cut: []string{"dave", "carol"}, Duration: 20 * time.Second,
 	}, order.Challenge, key)
 
+	notices := message.NewFaultOrder(message.Faults{
+		Test: "posnet fault", Duration: 20 * time.Second,
+		Notices: []message.FaultNotice{{Fault: "stop dave", Until: 1_700_000_000_000_000_000}},
+	}, order.Challenge, key)
+
 	payment := *transfer
 	payment.Data = []byte("inv-1")
 	payment.Sign(network, key)
@@ -123,6 +128,8 @@ func protocolVectors(t *testing.T) map[string]string {
 			"signed bytes", misbehavior.SignBytes(), "signature", misbehavior.Signature),
 		"cut": lines("cut", "dave, carol", "duration", "20 s", "test", cut.Test,
 			"signed bytes", cut.SignBytes(), "signature", cut.Signature),
+		"notices": lines("notices", "stop dave, until 2023-11-14T22:13:20Z", "duration", "20 s", "test", notices.Test,
+			"signed bytes", notices.SignBytes(), "signature", notices.Signature),
 		"faults": lines("challenge", order.Challenge.Challenge, "disconnect", "carol, dave", "delay", "dave 200 ms", "duration", "20 s", "test", order.Test,
 			"signed bytes", order.SignBytes(), "signature", order.Signature),
 		"transfer": lines("private key", seed[:], "network id", network, "JSON", text(transfer),

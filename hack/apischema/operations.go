@@ -106,7 +106,8 @@ func httpOperations(c *components) []operation {
 			optional("delay", c.of(map[string]int64{}), "Nanoseconds by name."),
 			optional("duration", integer(0, maxInteger), "Nanoseconds."),
 			flag("equivocate", ""), flag("withhold", ""), flag("censor", ""),
-			optional("cut", c.of([]string{}), "Names of validators to which the node sends nothing.")),
+			optional("cut", c.of([]string{}), "Names of validators to which the node sends nothing."),
+			optional("notices", c.of([]message.FaultNotice{}), "The faults of the whole network, for the status.")),
 	}
 }
 

@@ -65,6 +65,7 @@ type Injector struct {
 	test       string      // of the current faults
 	end        time.Time   // of the current faults
 	timer      *time.Timer // ends the current faults; nil: there are none
+	notices    []message.FaultNotice
 }
 
 // New returns an injector without faults. authority signs the orders.
@@ -92,6 +93,9 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 	if err := i.verify(o); err != nil {
 		return message.FaultStatus{}, err
 	}
+	if err := checkNotices(o.Notices); err != nil {
+		return message.FaultStatus{}, err
+	}
 	faults, err := i.resolve(o.Faults)
 	if err != nil {
 		return message.FaultStatus{}, err
@@ -111,6 +115,7 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 	}
 	i.stopTimer()
 	i.test, i.end = o.Test, time.Now().Add(o.Duration)
+	i.notices = o.Notices
 	i.timer = time.AfterFunc(o.Duration, i.expire)
 	i.mesh.SetFaults(faults)
 	return i.status(), nil
@@ -163,6 +168,20 @@ func (i *Injector) resolve(f message.Faults) (map[types.PublicKey]p2p.Fault, err
 	return faults, nil
 }
 
+func checkNotices(notices []message.FaultNotice) error {
+	if len(notices) > message.MaxFaultNotices {
+		return invalid("The order has %d notices: it must have at most %d", len(notices), message.MaxFaultNotices)
+	}
+
+	for _, n := range notices {
+		if n.Fault == "" || len(n.Fault) > message.MaxFaultNoticeBytes || n.Fault != printable.Escape(n.Fault) {
+			return invalid("The fault of a notice is %s: it must be printable text of 1 to %d bytes",
+				printable.Quote(n.Fault, message.MaxFaultNoticeBytes), message.MaxFaultNoticeBytes)
+		}
+	}
+	return nil
+}
+
 func invalid(format string, args ...any) error {
 	return message.Errorf(message.StatusBadRequest, format, args...)
 }
@@ -183,6 +202,7 @@ func (i *Injector) clear(reason string) {
 	}
 	i.stopTimer()
 	i.test, i.end = "", time.Time{}
+	i.notices = nil
 	i.mesh.SetFaults(nil)
 	_ = i.validator.SetMisbehavior(message.Faults{}) // empty faults never fail
 }
@@ -217,10 +237,15 @@ func (i *Injector) status() message.FaultStatus {
 		}
 	}
 	if i.timer != nil {
-		s.SecondsLeft = int(math.Ceil(max(0, time.Until(i.end).Seconds())))
+		s.SecondsLeft = secondsUntil(i.end)
+	}
+	for _, n := range i.notices {
+		s.Active = append(s.Active, message.ActiveFault{Fault: n.Fault, SecondsLeft: secondsUntil(types.Time(n.Until).Std())})
 	}
 	return s
 }
+
+func secondsUntil(t time.Time) int { return int(math.Ceil(max(0, time.Until(t).Seconds()))) }
 
 // Close stops the injector. The mesh keeps its faults, and is closed next.
 func (i *Injector) Close() error {

@@ -53,7 +53,8 @@ var operations = []*operation{
 	{name: message.OpChallenge, run: runChallenge},
 	{
 		name: message.OpFaults, required: []string{"network", "challenge", "signature"},
-		optional: []string{"test", "disconnect", "delay", "duration", "equivocate", "withhold", "censor", "cut"}, run: runFaults,
+		optional: []string{"test", "disconnect", "delay", "duration", "equivocate", "withhold", "censor", "cut", "notices"},
+		run:      runFaults,
 	},
 	{
 		name: message.OpHistory, required: []string{"account"}, optional: []string{"limit", "cursor", minHeight},
@@ -264,6 +265,7 @@ func runFaults(q *query) (any, error) {
 	q.text("test", func(text []byte) error { o.Test = string(text); return nil })
 	q.decode("disconnect", `an array of names, such as ["dave"]`, &o.Disconnect)
 	q.decode("cut", `an array of names, such as ["dave"]`, &o.Cut)
+	q.decode("notices", `an array of objects with "fault" and "until"`, &o.Notices)
 	q.decode("delay", `nanoseconds by name, such as {"dave": 200000000}`, &o.Delay)
 	o.Duration = time.Duration(q.integer("duration", 0, 0, int64(types.MaxAmount)))
 	o.Equivocate = q.boolean("equivocate", false)

@@ -20,6 +20,9 @@ const (
 	ChallengeLifetime = 30 * time.Second
 	// MaxTestNameBytes is the size of the longest name of a Kubernetes object.
 	MaxTestNameBytes = 253
+	// MaxFaultNotices and MaxFaultNoticeBytes limit what an order adds to each status of a node.
+	MaxFaultNotices     = 10
+	MaxFaultNoticeBytes = 200
 )
 
 // Faults are what a node does to its own messages to and from other validators, for a test. The zero
@@ -35,6 +38,21 @@ type Faults struct {
 	Censor     bool `json:"censor,omitempty"`     // propose blocks without the records of the pool
 
 	Cut []string `json:"cut,omitempty"` // names of validators to which the node sends nothing; not also in Disconnect or Delay
+
+	// Notices are the faults of the whole network. The node only reports them, so that each node can show all.
+	Notices []FaultNotice `json:"notices,omitempty"`
+}
+
+// FaultNotice announces a fault that a user has ordered.
+type FaultNotice struct {
+	Fault string    `json:"fault"` // the arguments of posnet fault, such as "delay 200ms dave"
+	Until Timestamp `json:"until"`
+}
+
+// ActiveFault is a FaultNotice as a node reports it.
+type ActiveFault struct {
+	Fault       string `json:"fault"`
+	SecondsLeft int    `json:"secondsLeft"`
 }
 
 // Misbehaves reports whether the faults make a validator equivocate, withhold or censor.
@@ -42,7 +60,7 @@ func (f Faults) Misbehaves() bool { return f.Equivocate || f.Withhold || f.Censo
 
 // IsEmpty reports whether there is no fault. An order with empty faults ends all.
 func (f Faults) IsEmpty() bool {
-	return len(f.Disconnect)+len(f.Cut)+len(f.Delay) == 0 && !f.Misbehaves()
+	return len(f.Disconnect)+len(f.Cut)+len(f.Delay)+len(f.Notices) == 0 && !f.Misbehaves()
 }
 
 // FaultOrder is the request of op faults. The network's authority signs it for one node.
@@ -76,12 +94,16 @@ const (
 	misbehaviorDomain = "posnet/faults/v2"
 	// cutDomain is that of orders to cut links. A node that cannot cut them rejects their signature.
 	cutDomain = "posnet/faults/v3"
+	// noticeDomain is that of orders with notices.
+	noticeDomain = "posnet/faults/v4"
 )
 
 // SignBytes returns what the authority signs, as docs/protocol.md specifies.
 func (o *FaultOrder) SignBytes() []byte {
 	domain := faultsDomain
 	switch {
+	case len(o.Notices) > 0:
+		domain = noticeDomain
 	case len(o.Cut) > 0:
 		domain = cutDomain
 	case o.Misbehaves():
@@ -116,8 +138,15 @@ func (o *FaultOrder) SignBytes() []byte {
 		}
 		e.Uint32(flags)
 	}
-	if domain == cutDomain {
+	if domain == cutDomain || domain == noticeDomain {
 		encodeNames(o.Cut)
+	}
+	if domain == noticeDomain {
+		e.Uint32(uint32(len(o.Notices)))
+		for _, n := range o.Notices {
+			e.Bytes([]byte(n.Fault))
+			e.Uint64(uint64(n.Until))
+		}
 	}
 	return e.Data()
 }
@@ -128,6 +157,8 @@ type FaultStatus struct {
 	SecondsLeft int         `json:"secondsLeft"` // until the node ends the faults
 	Links       []LinkFault `json:"links"`       // sorted by validator
 	Misbehavior
+
+	Active []ActiveFault `json:"active,omitempty"` // of the whole network, from posnet fault
 }
 
 // Misbehavior is what a validator has done on an order. A field is nil unless it is ordered.
@@ -152,6 +183,10 @@ func (s *FaultStatus) String() string {
 	if s == nil {
 		return ""
 	}
+	if len(s.Active) > 0 {
+		return describeActive(s.Active)
+	}
+
 	var away, cut, slow []string
 	for _, l := range s.Links {
 		switch {
@@ -184,6 +219,14 @@ func (s *FaultStatus) String() string {
 		parts = append(parts, "slow connection to "+strings.Join(slow, ", "))
 	}
 	return fmt.Sprintf("%s by test %s, %d s left", strings.Join(parts, " and "), s.Test, s.SecondsLeft)
+}
+
+func describeActive(faults []ActiveFault) string {
+	var parts []string
+	for _, f := range faults {
+		parts = append(parts, fmt.Sprintf("%s (%v left)", f.Fault, time.Duration(f.SecondsLeft)*time.Second))
+	}
+	return "fault: " + strings.Join(parts, ", ")
 }
 
 // LinkFault is the fault of the connection to one validator. Its counters include all messages that

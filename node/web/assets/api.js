@@ -34,7 +34,7 @@ const operations = {
   join: "balance! bpm! lease token",
   leave: "token!",
   challenge: "",
-  faults: "network! challenge! signature! test disconnect delay duration equivocate withhold censor cut",
+  faults: "network! challenge! signature! test disconnect delay duration equivocate withhold censor cut notices",
 };
 const flags = [
   "details", "ids", "times", "items", "certified", "empty", "newest", "lease", "equivocate", "withhold", "censor",

@@ -88,7 +88,11 @@ function faultText(links) {
   return links.some((l) => l.cut) ? "cut" : "delayed";
 }
 
-const faults = ({ faults: f }) => f && t(faultText(f.links), { test: clean(f.test), time: duration(1000 * f.secondsLeft) });
+/** @param {{ fault: string, secondsLeft: number }} f a fault of the whole network */
+const activeFault = (f) => t("fault", { fault: clean(f.fault), time: duration(1000 * f.secondsLeft) });
+
+const faults = ({ faults: f }) =>
+  f && (f.active?.map(activeFault).join(" · ") ?? t(faultText(f.links), { test: clean(f.test), time: duration(1000 * f.secondsLeft) }));
 
 const halted = ({ warning, onlineStake: stake, totalStake: total }) =>
   warning && `${t("quorumIs", { stake: number(stake), total: number(total), needed: number(Math.floor((2 * total) / 3) + 1) })} ${t("quorumLost")}`;
@@ -96,7 +100,7 @@ const halted = ({ warning, onlineStake: stake, totalStake: total }) =>
 /** Says what is wrong, if anything is. */
 function Notice() {
   const s = status.value;
-  const text = node.value && (faults(s) || halted(s) || s.notReady);
+  const text = node.value && ([faults(s), halted(s)].filter(Boolean).join(" · ") || s.notReady);
   return html`<div role="status" class="notice bad" hidden=${!text}>${text}</div>`;
 }
 

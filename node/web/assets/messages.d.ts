@@ -333,6 +333,7 @@ export interface FaultOrder {
   withhold?: boolean;
   censor?: boolean;
   cut?: string[];
+  notices?: { fault: string; until: string }[];
 }
 
 export interface FaultEffect {
@@ -349,6 +350,8 @@ export interface FaultStatus {
   equivocate?: FaultEffect;
   withhold?: FaultEffect;
   censor?: FaultEffect;
+  /** The faults of the whole network that were ordered with `posnet fault`. */
+  active?: { fault: string; secondsLeft: number }[];
 }
 
 export type NodeEvent =
