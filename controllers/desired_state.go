@@ -31,7 +31,12 @@ func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
 	// differs from the last time.
 	d := r.build(s, h.budget, nil)
 	state := s.loopState(d)
-	state.Postpone = func() string { return r.limitUpgrades(s, h) }
+	state.Postpone = func() string {
+		if s.faults.AreApplied() { // a validator that withholds its votes looks healthy
+			return "waiting for the end of the faults"
+		}
+		return r.limitUpgrades(s, h)
+	}
 	actions := converge.Step(state, &h.loop, converge.Cluster)
 
 	budget := h.budget

@@ -49,8 +49,9 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 
 	v := converge.Validator{
 		Name: n.Name, Key: n.Keys.Sign, Stake: n.Stake,
-		IsNew: live == nil, IsLeaving: slices.Contains(s.keys.Leaving, n.Name), IsStopped: s.test.Stops(n.Name),
-		Online: s.isOnline(n), Pod: podState(desired, live, pod),
+		IsNew: live == nil, IsLeaving: slices.Contains(s.keys.Leaving, n.Name),
+		IsStopped: s.test.Stops(n.Name) || s.faults.Stops(n.Name),
+		Online:    s.isOnline(n), Pod: podState(desired, live, pod),
 		Applied: live != nil && desired != nil && resources.HasTemplate(live, desired) && !resources.IsHeld(live),
 		Failure: s.podIssues[n.Name], FailureMayEnd: s.awaitsScheduler(n.Name), CannotRestart: s.cannotRestart(n.Name),
 	}

@@ -37,7 +37,8 @@ func (s *observedState) testedNetwork(d *desiredState) *nettest.Network {
 	return &nettest.Network{
 		PosNetwork: s.network, Test: s.test, Now: s.now, Polled: s.nodes,
 		StatefulSets: s.cluster.StatefulSets, Pods: s.cluster.Pods, Claims: s.cluster.Claims,
-		Offline: s.offlineValidators(d), IsInvalid: len(s.specErrors) > 0, IsAccepted: s.isAcceptedAccount,
+		FaultStops: slices.DeleteFunc(slices.Clone(d.actions.Stop), func(name string) bool { return !s.faults.Stops(name) }),
+		Offline:    s.offlineValidators(d), IsInvalid: len(s.specErrors) > 0, IsAccepted: s.isAcceptedAccount,
 		Observe: func(now time.Time) conditions.Observation { return s.observation(d, now) },
 	}
 }

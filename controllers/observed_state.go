@@ -37,6 +37,7 @@ type observedState struct {
 	nodes         *nodemonitor.Snapshot
 	podIssues     map[string]conditions.Issue // by validator
 	test          *nettest.Test               // that runs now; nil: none does
+	faults        nettest.Faults
 
 	serviceIssues []conditions.Issue
 	blockers      []conditions.Issue
@@ -69,6 +70,7 @@ func (r *Reconciler) observe(ctx context.Context, s *observedState, h *networkHi
 	}
 	s.test, err = r.tests.Select(ctx, tests, n)
 	s.retryError = errors.Join(s.retryError, err)
+	s.faults = nettest.ReadFaults(n, s.test, s.nodes, s.now)
 
 	s.recordError(r.observeService(ctx, s))
 	s.podIssues, err = h.diagnosis.issues(ctx, s.cluster, s.now)

@@ -172,5 +172,6 @@ func (r *Reconciler) monitorNodes(s *observedState, d *desiredState) {
 		n.Targets = append(n.Targets, t)
 	}
 	r.tests.Monitor(s.test, &n)
+	s.faults.Monitor(&n)
 	r.monitor.Track(client.ObjectKeyFromObject(s.network), n)
 }

@@ -42,12 +42,13 @@ func (r *Reconciler) updateStatus(ctx context.Context, s *observedState, d *desi
 func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desiredState, h *networkHistory) (ctrl.Result, error) {
 	now, old := r.clock.Now(), s.network.Status
 	status := conditions.Status(s.observation(d, now), old)
+	status.Faults = s.faults.Status()
 	if s.isRetentionPending { // users wait for the generation before they delete the network
 		status.ObservedGeneration = old.ObservedGeneration
 	}
 
 	var result ctrl.Result
-	if s.needsRequeue(d) || s.test != nil { // a test has time limits
+	if s.needsRequeue(d) || s.test != nil || len(status.Faults) > 0 { // tests and faults have time limits
 		result.RequeueAfter = requeueInterval
 	}
 	isPolled := len(d.topology.Nodes) == 0 || !s.nodes.Time.IsZero() // the first snapshot triggers another reconcile

@@ -92,9 +92,44 @@ type PosNetworkStatus struct {
 	// +optional
 	Staking *StakingStatus `json:"staking,omitempty"`
 
+	// faults are those of "kubectl posnet fault" that have not ended.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=10
+	Faults []FaultStatus `json:"faults,omitempty"`
+
 	// endpoints are the addresses of the network.
 	// +optional
 	Endpoints Endpoints `json:"endpoints,omitzero"`
+}
+
+// FaultState is how far a fault has got.
+// +kubebuilder:validation:Enum=Pending;Active;Rejected;Ending
+type FaultState string
+
+// The states of a fault.
+const (
+	FaultPending  FaultState = "Pending"  // a node has not confirmed it
+	FaultActive   FaultState = "Active"   // all nodes that run have confirmed it
+	FaultRejected FaultState = "Rejected" // it is not applied
+	FaultEnding   FaultState = "Ending"   // it is withdrawn, but a node still has it
+)
+
+// FaultStatus is the state of a fault of a running network.
+type FaultStatus struct {
+	// fault is the arguments of the command, such as "delay 200ms dave".
+	Fault string `json:"fault"`
+
+	// until is the time at which the fault ends.
+	// +optional
+	Until metav1.Time `json:"until,omitzero"`
+
+	// state is Pending, Active, Rejected or Ending.
+	State FaultState `json:"state"`
+
+	// message says what to expect of an active fault, or why it is not active.
+	// +optional
+	Message string `json:"message,omitempty"`
 }
 
 // Winner is the winner of a block.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"reflect"
 	"sync"
+	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/poll"
@@ -19,6 +20,8 @@ const readBufferBytes = 2 << 10
 type connection struct {
 	client *client.Client // nil: not connected
 	faults message.Faults // that were ordered last
+
+	lacksNotices bool // the node is of a release that rejects orders with notices
 }
 
 // pollNode asks a node for its status, and renews its faults.
@@ -38,32 +41,57 @@ func (p *Poller) pollNode(ctx context.Context, n *poll.Node, c *connection) {
 	}
 }
 
-// minFaultSeconds is the remaining duration below which faults are renewed. They last for so long if
-// this process ends, and must not end before another one continues the test.
-const minFaultSeconds = 27
+// renewalAge is the age of an order at which it is renewed. The rest of its duration lets another process continue
+// the test if this one ends.
+const renewalAge = 3 * time.Second
 
 // renewFaults orders the desired faults of a node, and ends those that it ordered before. Errors have
 // no effect: the status contains the actual faults, and the next poll tries again.
 func (p *Poller) renewFaults(ctx context.Context, c *connection, name string, status *message.Status) {
-	want, isDesired := p.network.Faults[name]
+	want := p.network.Faults[name]
+	duration := orderDuration(want, p.now())
+	if c.lacksNotices {
+		want.Notices = nil
+	}
+	isDesired := !want.IsEmpty()
+
 	// The faults of a tested network can also be from before this process started.
-	isOrdered := c.faults.Test != "" || p.network.IsTested && status.Faults != nil
-	switch {
-	case !isDesired && !isOrdered:
-		return
-	case isDesired && reflect.DeepEqual(want, c.faults) && status.Faults != nil && status.Faults.SecondsLeft >= minFaultSeconds:
+	isOrdered := !c.faults.IsEmpty() || p.network.IsTested && status.Faults != nil
+	isFresh := status.Faults != nil && time.Duration(status.Faults.SecondsLeft)*time.Second >= duration-renewalAge
+	if !isDesired && !isOrdered || isDesired && isFresh && reflect.DeepEqual(want, c.faults) {
 		return
 	}
+
 	order := want
-	order.Duration = message.MaxFaultDuration
+	order.Duration = duration
 	result, err := c.client.SetFaults(ctx, p.network.Authority, order)
+
+	var refusal *client.Error
+	if errors.As(err, &refusal) && refusal.Status == message.StatusBadRequest && len(want.Notices) > 0 {
+		c.lacksNotices = true
+		p.renewFaults(ctx, c, name, status)
+	}
 	if err != nil {
 		return
 	}
+
 	c.faults = want
 	if status.Faults = nil; isDesired {
 		status.Faults = &result
 	}
+}
+
+// orderDuration returns how long an order may last. One with notices does not outlast them.
+func orderDuration(f message.Faults, now time.Time) time.Duration {
+	if len(f.Notices) == 0 {
+		return message.MaxFaultDuration
+	}
+
+	left := time.Nanosecond // the shortest that a node accepts
+	for _, n := range f.Notices {
+		left = max(left, types.Time(n.Until).Std().Sub(now))
+	}
+	return min(left, message.MaxFaultDuration)
 }
 
 func (p *Poller) connect(ctx context.Context, c *connection, address string) error {
@@ -76,6 +104,7 @@ func (p *Poller) connect(ctx context.Context, c *connection, address string) err
 		return err
 	}
 	c.client = dialed
+	c.lacksNotices = false // the node may have another program now
 	if p.options.OnDisconnect != nil {
 		p.wg.Go(func() {
 			if <-dialed.Done(); !errors.Is(dialed.Err(), client.ErrClosed) {

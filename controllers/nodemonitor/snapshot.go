@@ -105,6 +105,17 @@ func (s *Snapshot) TestNodes() map[string]testrun.Node {
 	return out
 }
 
+// Statuses returns those of the nodes that respond, by name.
+func (s *Snapshot) Statuses() map[string]*message.Status {
+	out := map[string]*message.Status{}
+	for _, n := range s.Nodes {
+		if n.Status != nil {
+			out[n.Name] = n.Status
+		}
+	}
+	return out
+}
+
 // Online returns the keys of the nodes that are online.
 func (s *Snapshot) Online() map[types.PublicKey]bool {
 	out := map[types.PublicKey]bool{}

@@ -11,7 +11,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/testfault"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 const (
@@ -118,8 +117,7 @@ func (w faultWatch) findUnconfirmed() string {
 			}
 			continue // a node that crashed exchanges no messages
 		}
-		dropped, issue := compareFaults(want, node.Faults)
-		issue = cmp.Or(compareMisbehavior(want, node), issue)
+		dropped, issue := testfault.Compare(want, node.Faults, testfault.IsOldNode(node.Status))
 		if issue != "" {
 			return name + issue
 		}
@@ -130,64 +128,6 @@ func (w faultWatch) findUnconfirmed() string {
 		return "disconnected validators still exchange messages"
 	}
 	return ""
-}
-
-// compareFaults returns the number of messages that crossed disconnected connections, and how the
-// faults of a node differ from the desired ones.
-func compareFaults(want message.Faults, have *message.FaultStatus) (messages int64, issue string) {
-	links := map[string]message.LinkFault{}
-	if have != nil {
-		for _, l := range have.Links {
-			links[l.Validator] = l
-		}
-	}
-	for _, other := range want.Disconnect {
-		l := links[other]
-		if !l.Disconnected {
-			return 0, " is not disconnected from " + other
-		}
-		messages += int64(l.Sent + l.Received)
-		delete(links, other)
-	}
-	for _, other := range want.Cut {
-		if !links[other].Cut {
-			return 0, " still sends messages to " + other + ", as it does if its version of posnet has no cut"
-		}
-		delete(links, other)
-	}
-	for other, delay := range want.Delay {
-		if l := links[other]; l.Disconnected || l.Cut || l.Delay != delay {
-			return 0, fmt.Sprintf(" does not delay messages to %s by %v", other, delay)
-		}
-		delete(links, other)
-	}
-	for other := range links {
-		return 0, " still has a fault of the last step, for messages to " + other
-	}
-	return messages, ""
-}
-
-// cannotMisbehave completes a sentence about a node for which isOldNode is true.
-const cannotMisbehave = " runs a version of posnet that cannot equivocate, withhold or censor: use a newer image"
-
-// isOldNode reports whether a node is from before orders to misbehave, which came together with StartedAt.
-func isOldNode(n Node) bool { return n.Status != nil && n.Status.StartedAt == 0 }
-
-// compareMisbehavior returns how the misbehavior of a node differs from the desired one.
-func compareMisbehavior(want message.Faults, n Node) string {
-	differs := func(k *testfault.Kind) bool {
-		return k.Misbehavior != nil && k.Misbehavior.IsOrdered(want) != (k.Misbehavior.Effect(n.Faults) != nil)
-	}
-
-	switch {
-	case !slices.ContainsFunc(testfault.Kinds, differs):
-		return ""
-	case !want.Misbehaves():
-		return " still misbehaves as in the last step"
-	case isOldNode(n):
-		return cannotMisbehave
-	}
-	return " has not accepted the order to misbehave"
 }
 
 // observeEffects decides the checks of the step's faults, which the nodes have just confirmed.

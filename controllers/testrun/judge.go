@@ -70,7 +70,7 @@ func (j *judge) begin() outcome {
 // findGap ends a test that could have missed a jail term, because the driver has read only the newest blocks.
 func (j *judge) findGap(changes []change) outcome {
 	hasEvents := func(c change) bool { return c.block != nil && c.block.HasEvents }
-	if j.vars.hasEvents || !jails(&j.Network.Spec) || !slices.ContainsFunc(changes, hasEvents) {
+	if j.vars.hasEvents || !testfault.Jails(&j.Network.Spec) || !slices.ContainsFunc(changes, hasEvents) {
 		return outcome{}
 	}
 

@@ -108,7 +108,7 @@ func (s start) findIssue() string {
 }
 
 func (s start) needsWarmUp() bool {
-	return len(s.test.steps[0].faults) > 0 && jails(&s.Network.Spec) && forecastBlock(s.Network, s.test.load).isPrompt()
+	return len(s.test.steps[0].faults) > 0 && testfault.Jails(&s.Network.Spec) && forecastBlock(s.Network, s.test.load).isPrompt()
 }
 
 // findMistake returns why the test must not begin on the observed network.
@@ -127,15 +127,15 @@ func (s start) findMistake() error {
 			return fmt.Errorf("step %q: equivocate and wipe do lasting harm: to allow them, "+
 				"set spec.disruption.allowDestructiveTests of network %s to true", one.Name, s.test.network)
 		}
-		if isProtected && burnsDowntime(&s.Network.Spec) && len(one.faults) > 0 {
+		if isProtected && testfault.BurnsDowntime(&s.Network.Spec) && len(one.faults) > 0 {
 			return fmt.Errorf("step %q: faults can burn tokens, because downtime is slashed: to allow them, "+
 				"set spec.disruption.allowDestructiveTests of network %s to true", one.Name, s.test.network)
 		}
 
 		mayBeUpgraded = mayBeUpgraded || one.Apply != nil
 		for _, name := range testfault.Misbehaving(&one.TestStep) {
-			if !mayBeUpgraded && isOldNode(s.Nodes[name]) {
-				return fmt.Errorf("step %q: %s%s", one.Name, name, cannotMisbehave)
+			if !mayBeUpgraded && testfault.IsOldNode(s.Nodes[name].Status) {
+				return fmt.Errorf("step %q: %s%s", one.Name, name, testfault.CannotMisbehave)
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package testrun
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -21,13 +20,8 @@ import (
 // findContradictions returns the faults of a step that exclude each other.
 func (s *step) findContradictions(path *field.Path) field.ErrorList {
 	var errs field.ErrorList
-	for _, f := range s.faults {
-		excluded := testfault.Validators(&s.TestStep, func(k *testfault.Kind) bool {
-			return slices.Contains(f.Excludes, k.Field)
-		})
-		if i := slices.IndexFunc(f.Validators, func(v string) bool { return slices.Contains(excluded, v) }); i >= 0 {
-			errs = append(errs, field.Invalid(path.Child(f.Field), f.Validators[i], f.Exclusion))
-		}
+	for _, c := range testfault.FindContradictions(s.faults) {
+		errs = append(errs, field.Invalid(path.Child(c.Field), c.Validator, c.Exclusion))
 	}
 
 	if len(s.Equivocate) > 0 && len(s.listDelegations()) > 0 {
@@ -71,11 +65,12 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 
 		names := topology.ValidatorNames(network)
 		err := cmp.Or(t.validateNames(s, names, everKnown), s.validateStaking(network, equivocators),
-			s.validateEffect(nodes, names), s.validateStake(nodes), s.validateArchive(nodes))
+			testfault.CheckEffect(s.faults, nodes, names), testfault.CheckStake(s.faults, nodes),
+			testfault.CheckArchive(s.faults, nodes))
 		if err != nil {
 			return fmt.Errorf("step %q: %w", s.Name, err)
 		}
-		if err := s.validateStake(rolledOut); err != nil {
+		if err := testfault.CheckStake(s.faults, rolledOut); err != nil {
 			return fmt.Errorf("step %q: unless an earlier step with apply and until changes the stakes, %w",
 				s.Name, err)
 		}
@@ -136,83 +131,4 @@ func (s *step) findUnknownName(current, everKnown []string) (string, bool) {
 		}
 	}
 	return "", false
-}
-
-// validateEffect rejects faults that cannot have an effect.
-func (s *step) validateEffect(nodes []topology.Validator, names []string) error {
-	network := testfault.NewNetwork(&s.TestStep, names)
-	for _, f := range s.faults {
-		listsAll := f.Field == testfault.Disconnect && len(f.Validators) == len(names)
-		if f.Links != nil && (listsAll || network.CountLinks(f.Links) == 0) {
-			return errors.New(f.Links.NoEffect)
-		}
-
-		for _, v := range nodes {
-			if f.Misbehavior != nil && v.Stake == 0 && slices.Contains(f.Validators, v.Name) {
-				return fmt.Errorf("%s has no effect on the full node %s: list a validator with stake", f.Field, v.Name)
-			}
-		}
-	}
-
-	for _, name := range s.Equivocate {
-		if !network.IsHeard(name) {
-			return fmt.Errorf("equivocate has no effect, because %s is cut off from all nodes that could get evidence: "+
-				"use two steps", name)
-		}
-	}
-	return nil
-}
-
-// validateStake rejects faults that could fork the chain or lose its blocks.
-func (s *step) validateStake(nodes []topology.Validator) error {
-	names := slices.Clone(s.Wipe) // a new node is not on the chain yet
-	for _, v := range nodes {
-		names = append(names, v.Name)
-	}
-	groups := testfault.NewNetwork(&s.TestStep, names).Groups()
-
-	var total, equivocating uint64
-	honest := map[int]uint64{}
-	faulty := slices.Concat(s.Wipe, s.Stop, s.Withhold)
-	for _, v := range nodes {
-		total += v.Stake
-		if slices.Contains(s.Equivocate, v.Name) {
-			equivocating += v.Stake
-		} else if !slices.Contains(faulty, v.Name) {
-			honest[groups[v.Name]] += v.Stake
-		}
-	}
-
-	if equivocating > 0 && 3*equivocating >= total {
-		return fmt.Errorf(
-			"equivocate lists %d of %d stake, and a third or more can fork the chain: list fewer validators",
-			equivocating, total)
-	}
-	for _, name := range s.Wipe {
-		if stake := honest[groups[name]]; !topology.IsQuorum(stake, total) {
-			return fmt.Errorf("the others cannot restore %s after wipe: it reaches %d of %d stake without faults, "+
-				"and %d is needed", name, stake, total, quorumOf(int64(total)))
-		}
-	}
-	return nil
-}
-
-// validateArchive rejects wiping all nodes that have the oldest blocks.
-func (s *step) validateArchive(nodes []topology.Validator) error {
-	var wiped []string
-	for _, v := range nodes {
-		switch {
-		case v.KeepBlocks > 0:
-		case slices.Contains(s.Wipe, v.Name):
-			wiped = append(wiped, v.Name)
-		default:
-			return nil
-		}
-	}
-
-	if len(wiped) > 0 {
-		return fmt.Errorf("the others cannot restore %s after wipe, because they prune old blocks: add another archive",
-			testfault.ListNames(wiped))
-	}
-	return nil
 }

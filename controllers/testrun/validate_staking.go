@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/expression"
@@ -86,17 +84,7 @@ func (s *step) findStakingUse() string {
 	return ""
 }
 
-// jails reports whether a network jails validators that are absent.
-func jails(network *v1alpha1.PosNetworkSpec) bool {
-	return network.Staking != nil && ptr.Deref(network.Staking.Downtime.MinSignedPercent, 0) > 0
-}
-
-// burnsDowntime reports whether it also slashes them.
-func burnsDowntime(network *v1alpha1.PosNetworkSpec) bool {
-	return jails(network) && network.Staking.Downtime.SlashPercent > 0
-}
-
-// validateWeights repeats validateStake before a step orders its faults: delegations, rewards and penalties have
+// validateWeights repeats the check of the stakes before a step orders its faults: delegations, rewards and penalties have
 // moved the weights away from the spec. It uses those of the newest block, and those after the epoch.
 func (s *step) validateWeights(staking *message.Staking) error {
 	if staking == nil {
@@ -111,7 +99,7 @@ func (s *step) validateWeights(staking *message.Staking) error {
 	}
 
 	for _, weights := range [][]topology.Validator{now, later} {
-		if err := s.validateStake(weights); err != nil {
+		if err := testfault.CheckStake(s.faults, weights); err != nil {
 			return fmt.Errorf("with delegations, rewards and penalties, %w", err)
 		}
 	}

@@ -14,17 +14,21 @@ type Link struct {
 	Delay        time.Duration
 }
 
-// Network is the nodes of a network under the faults of a step.
+// Network is the nodes of a network under faults.
 type Network struct {
 	faults  []Fault
 	running []string
 }
 
 // NewNetwork applies the faults of a step to nodes.
-func NewNetwork(s *step, nodes []string) Network {
-	isStopped := func(name string) bool { return slices.Contains(s.Stop, name) }
+func NewNetwork(s *step, nodes []string) Network { return Apply(Of(s), nodes) }
 
-	return Network{faults: Of(s), running: slices.DeleteFunc(slices.Clone(nodes), isStopped)}
+// Apply applies faults to nodes. Several can be of the same kind.
+func Apply(faults []Fault, nodes []string) Network {
+	stopped := Listed(faults, Stop)
+	isStopped := func(name string) bool { return slices.Contains(stopped, name) }
+
+	return Network{faults: faults, running: slices.DeleteFunc(slices.Clone(nodes), isStopped)}
 }
 
 // Link returns the fault of the messages from one node to another.
@@ -53,8 +57,8 @@ func (n Network) Order(test, node string) (message.Faults, bool) {
 	}
 
 	for _, f := range n.faults {
-		if f.Misbehavior != nil {
-			*f.Misbehavior.flag(&order) = slices.Contains(f.Validators, node)
+		if f.Misbehavior != nil && slices.Contains(f.Validators, node) {
+			*f.Misbehavior.flag(&order) = true
 		}
 	}
 

@@ -32,8 +32,15 @@ func Of(s *step) []Fault {
 }
 
 // Validators returns those that a step lists in the selected kinds of faults.
-func Validators(s *step, selects func(*Kind) bool) (names []string) {
-	for _, f := range Of(s) {
+func Validators(s *step, selects func(*Kind) bool) []string { return listed(Of(s), selects) }
+
+// Listed returns the validators that the faults with these fields list.
+func Listed(faults []Fault, fields ...string) []string {
+	return listed(faults, func(k *Kind) bool { return slices.Contains(fields, k.Field) })
+}
+
+func listed(faults []Fault, selects func(*Kind) bool) (names []string) {
+	for _, f := range faults {
 		if selects(f.Kind) {
 			names = append(names, f.Validators...)
 		}

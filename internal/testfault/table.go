@@ -1,5 +1,5 @@
 // Package testfault has the table of the faults that a step of a test can have. Validation, the orders to the nodes,
-// evidence, reports and shrinking all read it, so that a fault is one row and one field of TestStep.
+// evidence, reports, shrinking and posnet fault all read it, so that a fault is one row and one field of TestStep.
 package testfault
 
 import (
@@ -30,6 +30,7 @@ type step = v1alpha1.TestStep
 type Kind struct {
 	Field       string
 	Description string // of its check
+	Command     Command
 
 	Kills         bool // it ends the processes of its validators
 	IsDestructive bool // it does lasting harm
@@ -78,6 +79,9 @@ const hadNoTurn = "had nothing to propose or vote on"
 var Kinds = []*Kind{
 	listing(func(s *step) *[]string { return &s.Disconnect }, Kind{
 		Field: Disconnect, Description: "no message crosses the disconnected links",
+		Command: Command{
+			Example: "dave", Short: "Disconnect validators from all others",
+		},
 		Links: &LinkFault{
 			Is: isDisconnected, Evidence: silentLinks,
 			NoEffect: "disconnect has no effect with all validators that run, " +
@@ -90,6 +94,10 @@ var Kinds = []*Kind{
 	}),
 	{
 		Field: Partition, Description: "no message crosses between the groups",
+		Command: Command{
+			Arguments: "GROUP...", Example: "alice,bob", parse: parsePartition,
+			Short: "Split the network into groups; the validators that are not listed form one more",
+		},
 		Lists:  partitionLists,
 		Remove: func(s *step) { s.Partition = nil },
 		Links: &LinkFault{
@@ -104,6 +112,10 @@ var Kinds = []*Kind{
 	},
 	{
 		Field: Cut, Description: "no message crosses the links in the cut direction",
+		Command: Command{
+			Arguments: "[FROM]:[TO]...", Example: "dave:", parse: parseCuts,
+			Short: "Drop messages in one direction; an empty side stands for all others",
+		},
 		Lists:  cutLists,
 		Remove: func(s *step) { s.Cut = nil },
 		Links: &LinkFault{
@@ -111,10 +123,9 @@ var Kinds = []*Kind{
 			Evidence: func(_ *step, links string) string {
 				return "the senders on " + links + " report that they drop all messages"
 			},
-			NoEffect: "cut has no effect, because its senders exchange no messages with its receivers in this step: " +
-				"remove it",
+			NoEffect: "cut has no effect, because its senders exchange no messages with its receivers: remove it",
 			apply: func(s *step, from, to string, l *Link) {
-				l.Cut = slices.ContainsFunc(s.Cut, func(c v1alpha1.TestCut) bool { return cuts(c, from, to) })
+				l.Cut = l.Cut || slices.ContainsFunc(s.Cut, func(c v1alpha1.TestCut) bool { return cuts(c, from, to) })
 			},
 		},
 		value: describeCuts,
@@ -122,15 +133,25 @@ var Kinds = []*Kind{
 	},
 	listing(func(s *step) *[]string { return &s.Stop }, Kind{
 		Field: Stop, Description: "the nodes are stopped", Kills: true,
+		Command: Command{
+			Example: "dave", Short: "Kill validators, and start them again when the fault ends",
+		},
 		Excludes:  []string{Equivocate, Withhold, Censor, Wipe},
-		Exclusion: "a stopped validator cannot also be in equivocate, withhold, censor or wipe: use two steps",
+		Exclusion: "a stopped validator cannot also be in equivocate, withhold, censor or wipe: use one after the other",
 	}),
 	listing(func(s *step) *[]string { return &s.Wipe }, Kind{
 		Field: Wipe, Description: "the nodes lose their data, and the others restore them",
+		Command: Command{
+			Example: "dave", Short: "Restart validators without their data",
+		},
 		Kills: true, IsDestructive: true,
 	}),
 	listing(func(s *step) *[]string { return &s.Equivocate }, Kind{
 		Field: Equivocate, Description: "the validators sign conflicting messages, which become evidence",
+		Command: Command{
+			Example: "dave", Short: "Make validators sign conflicting proposals and votes",
+			Expect: "the others get evidence as soon as a block is due",
+		},
 		IsDestructive: true,
 		Misbehavior: &Misbehavior{
 			NoEffect: hadNoTurn,
@@ -140,8 +161,11 @@ var Kinds = []*Kind{
 	}),
 	listing(func(s *step) *[]string { return &s.Withhold }, Kind{
 		Field: Withhold, Description: "the validators withhold proposals or votes",
+		Command: Command{
+			Example: "dave", Short: "Make validators stay connected, but send no proposals or votes",
+		},
 		Excludes:  []string{Equivocate, Censor},
-		Exclusion: "a validator that withholds its messages cannot also equivocate or censor: use two steps",
+		Exclusion: "a validator that withholds its messages cannot also equivocate or censor: use one after the other",
 		Misbehavior: &Misbehavior{
 			NoEffect: hadNoTurn,
 			flag:     func(f *message.Faults) *bool { return &f.Withhold },
@@ -150,6 +174,10 @@ var Kinds = []*Kind{
 	}),
 	listing(func(s *step) *[]string { return &s.Censor }, Kind{
 		Field: Censor, Description: "the validators propose blocks without the records that wait",
+		Command: Command{
+			Example: "dave", Short: "Make validators propose blocks without records",
+			Expect: "records wait until another validator wins",
+		},
 		Misbehavior: &Misbehavior{
 			NoEffect: "proposed no block while records waited",
 			flag:     func(f *message.Faults) *bool { return &f.Censor },
@@ -158,6 +186,11 @@ var Kinds = []*Kind{
 	}),
 	{
 		Field: Delay, Description: "messages are delayed",
+		Command: Command{
+			Arguments: "DURATION [VALIDATOR...]", Example: "200ms dave", parse: parseDelay,
+			Short:  "Delay the messages of validators, or all messages",
+			Expect: "blocks can take longer",
+		},
 		Lists:  delayLists,
 		Remove: func(s *step) { s.Delay = nil },
 		Links: &LinkFault{
@@ -165,10 +198,10 @@ var Kinds = []*Kind{
 			Evidence: func(s *step, links string) string {
 				return fmt.Sprintf("both ends of %s report a delay of %v", links, s.Delay.By.Duration)
 			},
-			NoEffect: "delay has no effect, because its validators exchange no messages in this step: remove it",
+			NoEffect: "delay has no effect, because its validators exchange no messages: remove it",
 			apply: func(s *step, from, to string, l *Link) {
 				if delays(s, from) || delays(s, to) {
-					l.Delay = s.Delay.By.Duration
+					l.Delay = max(l.Delay, s.Delay.By.Duration)
 				}
 			},
 		},
@@ -182,6 +215,11 @@ var Kinds = []*Kind{
 func listing(field func(*step) *[]string, k Kind) *Kind {
 	k.Lists = func(s *step) []*[]string { return []*[]string{field(s)} }
 	k.Remove = func(s *step) { *field(s) = nil }
+	k.Command.Arguments = "VALIDATOR..."
+	k.Command.parse = func(args []string, s *step) (err error) {
+		*field(s), err = parseNames(args...)
+		return err
+	}
 	return &k
 }
 

@@ -3497,6 +3497,39 @@ spec:
                   loss of the quorum.
                 format: int64
                 type: integer
+              faults:
+                description: faults are those of "kubectl posnet fault" that have
+                  not ended.
+                items:
+                  description: FaultStatus is the state of a fault of a running network.
+                  properties:
+                    fault:
+                      description: fault is the arguments of the command, such as
+                        "delay 200ms dave".
+                      type: string
+                    message:
+                      description: message says what to expect of an active fault,
+                        or why it is not active.
+                      type: string
+                    state:
+                      description: state is Pending, Active, Rejected or Ending.
+                      enum:
+                      - Pending
+                      - Active
+                      - Rejected
+                      - Ending
+                      type: string
+                    until:
+                      description: until is the time at which the fault ends.
+                      format: date-time
+                      type: string
+                  required:
+                  - fault
+                  - state
+                  type: object
+                maxItems: 10
+                type: array
+                x-kubernetes-list-type: atomic
               fullNodes:
                 description: fullNodes is the number of full nodes, including replicas.
                 format: int32

@@ -24,6 +24,8 @@ type Network struct {
 	Pods         map[string]*corev1.Pod
 	Claims       map[string]*corev1.PersistentVolumeClaim
 
+	FaultStops []string // validators that Faults stop, as far as the control loop allows it
+
 	Offline   []string // validators that are not online
 	IsInvalid bool     // the spec has errors
 

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -98,6 +99,9 @@ func (n *Network) findUnsettled(h *History) string {
 	}
 
 	for _, node := range n.Polled.Nodes {
+		if livefault.HasOrder(node.Status) {
+			return "the network has faults: wait for their end, or run kubectl posnet fault clear"
+		}
 		if node.Status != nil && node.Status.Faults != nil {
 			return node.Name + " still has the faults of an earlier test"
 		}

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -104,12 +105,13 @@ func (r *Runner) Monitor(t *Test, n *nodemonitor.Network) {
 // Apply runs the load generator of the test, and kills the pods of stopped validators.
 func (r *Runner) Apply(ctx context.Context, n *Network) error {
 	errs := r.pruneLoads(ctx, client.ObjectKeyFromObject(n.PosNetwork), n.Test)
-	if n.Test == nil {
-		return errs
+	stopped := n.FaultStops
+	if n.Test != nil {
+		n.Test.loadError = r.createLoad(ctx, n)
+		stopped = slices.Concat(stopped, n.Test.orders.Stop)
 	}
-	n.Test.loadError = r.createLoad(ctx, n)
 
-	for _, name := range n.Test.orders.Stop {
+	for _, name := range stopped {
 		pod := n.Pods[name]
 		if pod == nil || pod.DeletionGracePeriodSeconds != nil && *pod.DeletionGracePeriodSeconds <= killGracePeriod {
 			continue

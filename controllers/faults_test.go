@@ -1,0 +1,72 @@
+package controllers_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	apitypes "k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/livefault"
+)
+
+// setFaults writes the annotation without the checks of the command.
+func (r *testEnv) setFaults(network string, faults ...string) {
+	r.t.Helper()
+
+	requests := []livefault.Request{}
+	for _, fault := range faults {
+		requests = append(requests, livefault.NewRequest(fault, r.clock.Now(), time.Hour))
+	}
+	list, _ := json.Marshal(requests)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, livefault.Annotation, list)
+
+	if err := r.client.Patch(r.t.Context(), r.get(network), client.RawPatch(apitypes.MergePatchType, patch)); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// awaitFaults waits until each fault has a state, followed by the beginning of its message.
+func (r *testEnv) awaitFaults(network string, want ...string) {
+	r.t.Helper()
+	r.await(network, fmt.Sprintf("the faults are %q", want), func(n *v1alpha1.PosNetwork) bool {
+		return slices.EqualFunc(n.Status.Faults, want, func(f v1alpha1.FaultStatus, want string) bool {
+			return strings.HasPrefix(fmt.Sprint(f.State, " ", f.Message), want)
+		})
+	})
+}
+
+func TestFaults(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", fourValidators+activeBuilder)
+	r.awaitReady("alpha")
+	before := r.pods("alpha")
+
+	r.setFaults("alpha", "partition alice,bob", "equivocate dave", "wipe dave", "explode")
+	r.awaitFaults("alpha", "Active no group has a quorum", "Rejected equivocate leaves evidence", "Rejected", "Rejected")
+
+	// A validator that withholds its votes looks healthy, so a rollout waits.
+	r.setFaults("alpha", "withhold dave")
+	r.awaitFaults("alpha", "Active the chain continues without dave")
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.LogLevel = "warn" })
+	r.await("alpha", "the rollout waits", func(n *v1alpha1.PosNetwork) bool {
+		return strings.Contains(formatStatus(n), "waiting for the end of the faults")
+	})
+	r.assertPodsUnchanged("alpha", before, "")
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.LogLevel = "" })
+
+	r.setFaults("alpha", "stop dave")
+	r.awaitFaults("alpha", "Active the chain continues without dave")
+	r.awaitDeleted(before["dave"])
+
+	// It ends by itself.
+	r.clock.Step(time.Hour + time.Second)
+	r.awaitFaults("alpha")
+	r.awaitReady("alpha")
+}

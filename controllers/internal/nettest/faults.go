@@ -1,0 +1,52 @@
+package nettest
+
+import (
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/internal/livefault"
+)
+
+// Faults are those that kubectl posnet fault has stored in the annotation of a network. The zero value has none.
+type Faults struct {
+	plan    livefault.Plan
+	invalid error // of the annotation
+	polled  *nodemonitor.Snapshot
+}
+
+// ReadFaults returns the faults of a network at a time. A test that is under way excludes them; t can be nil.
+func ReadFaults(n *v1alpha1.PosNetwork, t *Test, polled *nodemonitor.Snapshot, now time.Time) Faults {
+	network := livefault.Network{PosNetwork: n}
+	if t.IsUnderWay() {
+		network.Test = t.Name
+	}
+	requests, err := livefault.Stored(n)
+
+	return Faults{plan: network.Plan(requests, now), invalid: err, polled: polled}
+}
+
+// AreApplied reports whether the nodes must have any.
+func (f Faults) AreApplied() bool { return !f.plan.IsEmpty() }
+
+// Stops reports whether a validator must not run.
+func (f Faults) Stops(validator string) bool { return slices.Contains(f.plan.Stop, validator) }
+
+// Monitor adds the orders to what the monitor does. It also ends those that nodes have from an earlier operator.
+func (f Faults) Monitor(n *nodemonitor.Network) {
+	if f.AreApplied() {
+		n.Faults = f.plan.Orders
+	}
+
+	hasOrder := func(node nodemonitor.Node) bool { return livefault.HasOrder(node.Status) }
+	n.IsTested = n.IsTested || f.AreApplied() || slices.ContainsFunc(f.polled.Nodes, hasOrder)
+}
+
+// Status returns the value of status.faults.
+func (f Faults) Status() []v1alpha1.FaultStatus {
+	if f.invalid != nil {
+		return []v1alpha1.FaultStatus{{Fault: "invalid", State: v1alpha1.FaultRejected, Message: f.invalid.Error()}}
+	}
+	return f.plan.Status(f.polled.Statuses())
+}

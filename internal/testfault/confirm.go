@@ -1,0 +1,72 @@
+package testfault
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// CannotMisbehave completes a sentence about a node for which IsOldNode is true.
+const CannotMisbehave = " runs a version of posnet that cannot equivocate, withhold or censor: use a newer image"
+
+// IsOldNode reports whether a node is from before orders to misbehave, which came together with StartedAt.
+func IsOldNode(s *message.Status) bool { return s != nil && s.StartedAt == 0 }
+
+// Compare returns the number of messages that crossed disconnected connections, and how the faults of a node differ
+// from its order. The issue completes a sentence about the node; empty: it follows the order.
+func Compare(want message.Faults, have *message.FaultStatus, isOldNode bool) (messages int64, issue string) {
+	messages, issue = compareLinks(want, have)
+
+	return messages, cmp.Or(compareMisbehavior(want, have, isOldNode), issue)
+}
+
+func compareLinks(want message.Faults, have *message.FaultStatus) (messages int64, issue string) {
+	links := map[string]message.LinkFault{}
+	if have != nil {
+		for _, l := range have.Links {
+			links[l.Validator] = l
+		}
+	}
+	for _, other := range want.Disconnect {
+		l := links[other]
+		if !l.Disconnected {
+			return 0, " is not disconnected from " + other
+		}
+		messages += int64(l.Sent + l.Received)
+		delete(links, other)
+	}
+	for _, other := range want.Cut {
+		if !links[other].Cut {
+			return 0, " still sends messages to " + other + ", as it does if its version of posnet has no cut"
+		}
+		delete(links, other)
+	}
+	for other, delay := range want.Delay {
+		if l := links[other]; l.Disconnected || l.Cut || l.Delay != delay {
+			return 0, fmt.Sprintf(" does not delay messages to %s by %v", other, delay)
+		}
+		delete(links, other)
+	}
+	for other := range links {
+		return 0, " still has an earlier fault for messages to " + other
+	}
+	return messages, ""
+}
+
+func compareMisbehavior(want message.Faults, have *message.FaultStatus, isOldNode bool) string {
+	differs := func(k *Kind) bool {
+		return k.Misbehavior != nil && k.Misbehavior.IsOrdered(want) != (k.Misbehavior.Effect(have) != nil)
+	}
+
+	switch {
+	case !slices.ContainsFunc(Kinds, differs):
+		return ""
+	case !want.Misbehaves():
+		return " still misbehaves on an earlier order"
+	case isOldNode:
+		return CannotMisbehave
+	}
+	return " has not accepted the order to misbehave"
+}
