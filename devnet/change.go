@@ -209,7 +209,7 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 // runAll starts the validators that should run, and updates the peers of the others.
 func (n *Network) runAll(isFirstStart bool) error {
 	if n.setup.manifest.Spec.Hibernate {
-		interruptAll(n.validators)
+		interruptAll(n.validators, nil)
 	}
 
 	var errs []error

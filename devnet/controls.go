@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 )
@@ -32,6 +33,7 @@ const saveTimeout = time.Minute
 type controls struct {
 	*Network
 	options RunOptions
+	faults  *faultDriver
 	ctx     context.Context          // ends with the network
 	notices atomic.Pointer[[]string] // about the files of the last reset
 
@@ -45,16 +47,17 @@ type controls struct {
 
 // startControls starts watching the manifest, and the server for posnet stop, start, reset and down.
 func startControls(ctx context.Context, n *Network, o RunOptions, down func()) (*controls, error) {
-	c := &controls{Network: n, options: o}
+	c := &controls{Network: n, options: o, faults: newFaultDriver(n)}
 	c.ctx, c.cancel = context.WithCancel(ctx)
 
 	var err error
-	handlers := localnet.Handlers{Stop: c.Stop, Start: c.Start, Reset: c.Reset, Info: c.info, Down: down}
+	handlers := localnet.Handlers{Stop: c.Stop, Start: c.Start, Reset: c.Reset, Info: c.info, Down: down, Faults: c.faults}
 	if c.stopServer, err = localnet.Serve(ctx, n.dir, handlers); err != nil {
 		c.cancel()
 		return nil, err
 	}
 
+	c.wg.Go(func() { c.faults.run(c.ctx) })
 	if o.File != nil {
 		c.wg.Go(func() { wait.UntilWithContext(c.ctx, c.checkManifest, manifestPollInterval) })
 	}
@@ -72,6 +75,9 @@ func (c *controls) info() localnet.Info {
 	targets := c.Targets()
 	info := localnet.Info{Name: c.Name(), ID: targets.ID, Dir: c.Dir(), PID: os.Getpid()}
 	info.Warnings = ptr.Deref(c.notices.Load(), nil)
+	if dev := targets.Manifest.Spec.Ledger.DevAccounts; dev != nil {
+		info.DevAccounts = int(dev.Count)
+	}
 
 	for _, n := range targets.Nodes {
 		node := localnet.Node{Name: n.Name, URL: "ws://" + n.Address + "/ws", Running: n.PID != 0}
@@ -84,8 +90,21 @@ func (c *controls) info() localnet.Info {
 	return info
 }
 
+// Faults implements the optional interface of the screen.
+func (c *controls) Faults() (context.Context, livefault.Target) { return c.ctx, c.faults }
+
+// Stop kills a validator. It stays stopped, even if a fault had stopped it first.
+func (c *controls) Stop(name string) error {
+	c.faults.keepStopped(name)
+
+	return c.Network.Stop(name)
+}
+
 // Start starts a validator, and waits until it is ready.
 func (c *controls) Start(name string) error {
+	if err := c.faults.checkStart(name); err != nil {
+		return err
+	}
 	if err := c.Network.Start(name); err != nil {
 		return err
 	}
@@ -194,7 +213,7 @@ func (c *controls) checkManifest(context.Context) {
 
 	in, err := c.options.File.ReloadInput()
 	if in != nil {
-		err = c.apply(c.options.withAllowedHosts(in.Network))
+		err = c.apply(c.options.withAllowedHosts(forExistingChain(c.options.Dir, in.Network)))
 		c.noticeUnusedSnapshot(in.Snapshots)
 		for _, text := range in.Notices {
 			c.notice(c.Name(), text)

@@ -7,12 +7,14 @@
 //
 //	network, err := devnet.Start(devnet.Options{Manifest: manifest, Dir: dir, Ports: devnet.Ports{Host: "127.0.0.1"}})
 //	defer network.Close()
+//	err = network.WaitReady(ctx)
 //	err = network.Stop("bob")   // SIGKILL
 //	err = network.Start("bob")
 //	err = network.Apply(&spec)  // like kubectl apply
 //
 // The program that uses this package must call validator.Main first in main, or in TestMain,
-// because validators are child processes of the same program.
+// because validators are child processes of the same program. The tests of an application
+// need only package posnettest.
 package devnet
 
 import (
@@ -32,6 +34,7 @@ import (
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/nodeprogram"
 )
@@ -80,7 +83,7 @@ type Network struct {
 	progress   string              // the change that is being made; empty: none
 }
 
-// Start starts the processes of all validators, and does not wait until they are ready. In the
+// Start starts the processes of all validators, and does not wait: see WaitReady. In the
 // background, processes that exit are restarted, and the stakes of the manifest are applied to the
 // chain.
 func Start(o Options) (*Network, error) {
@@ -93,6 +96,11 @@ func Start(o Options) (*Network, error) {
 
 	var err error
 	if o.Programs, err = nodeprogram.Resolve(o.Programs); err != nil {
+		return nil, err
+	}
+
+	isStock := func(name string) bool { return o.Programs[name] == "" }
+	if err := validator.CheckMain(); err != nil && slices.ContainsFunc(topology.ValidatorNames(&o.Manifest.Spec), isStock) {
 		return nil, err
 	}
 

@@ -205,17 +205,20 @@ func (n *Network) writePeers(v *validatorProcess) error {
 }
 
 // interruptAll lets all processes shut down at the same time. Otherwise, the last ones could jail the first.
-func interruptAll(validators []*validatorProcess) {
+func interruptAll(validators []*validatorProcess, cause error) {
 	for _, v := range validators {
 		if v.done != nil {
-			v.cancel(nil)
+			v.cancel(cause)
 		}
 	}
 }
 
 // closeAll stops validators that are not started again.
 func (n *Network) closeAll(validators []*validatorProcess) error {
-	interruptAll(validators)
+	if n.dir.IsLost() { // a graceful shutdown could write to the directory of another network
+		interruptAll(validators, validator.ErrKill)
+	}
+	interruptAll(validators, nil)
 
 	var errs []error
 	for _, v := range validators {

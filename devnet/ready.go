@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // readyTimeout limits the wait for nodes that start. Four need less than a second, but 100 on two cores can
@@ -19,6 +20,23 @@ const readyTimeout = 3 * time.Minute
 // startPollInterval is the time between two polls of nodes that start. It keeps the rate of requests constant.
 func startPollInterval(nodes int) time.Duration {
 	return time.Duration(max(nodes, 1)) * 5 * time.Millisecond
+}
+
+// WaitReady waits until all nodes that are not stopped have caught up, and a quorum votes. It fails if such a node
+// exits, when ctx ends, and after three minutes.
+func (n *Network) WaitReady(ctx context.Context) error {
+	n.change.Lock()
+	isClosed := n.closed
+	n.change.Unlock()
+	if isClosed {
+		return errClosed
+	}
+
+	err := n.awaitReady(ctx, "", readyTimeout)
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("network %s is not ready: %w", n.Name(), context.Cause(ctx))
+	}
+	return err
 }
 
 // awaitReady waits until clients can use the node with a name. Without a name, it waits for all nodes that are
@@ -101,12 +119,14 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 
 	peers := -1
 	hasValidator := false
+	hasFaultyLink := false
 	var height uint64
 	for i, node := range s.Nodes {
 		switch {
 		case node.Status != nil:
 			peers++
 			hasValidator = hasValidator || node.Stake > 0
+			hasFaultyLink = hasFaultyLink || isSeparated(node.Status.Faults)
 			height = max(height, node.Status.Height)
 		case r.awaits(nodes[i]):
 			return errors.New(node.Issue)
@@ -114,8 +134,8 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 	}
 	r.height = cmp.Or(min(r.height, height), height)
 
-	// Until the user starts other nodes, a node without a validator to ask can only respond.
-	canCatchUp := peers > 0 && hasValidator
+	// Until the user starts other nodes or ends a fault, a node without a validator to ask can only respond.
+	canCatchUp := peers > 0 && hasValidator && !hasFaultyLink
 
 	for i, node := range s.Nodes {
 		switch status := node.Status; {
@@ -130,6 +150,11 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 	}
 
 	return nil
+}
+
+// isSeparated reports whether a fault keeps the messages of a node from another one.
+func isSeparated(f *message.FaultStatus) bool {
+	return f != nil && slices.ContainsFunc(f.Links, func(l message.LinkFault) bool { return l.Disconnected || l.Cut })
 }
 
 // checkQuorum returns the reason why the chain cannot commit blocks.

@@ -15,22 +15,12 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/devsample"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
-
-const (
-	builtinSource = "the built-in network dev"
-)
-
-// builtinManifest returns the manifest for a new chain of the network dev.
-func builtinManifest() (*v1alpha1.PosNetwork, error) {
-	return manifest.Read(builtinSource, strings.NewReader(devsample.Manifest()))
-}
 
 // devManifest returns the manifest of the network dev in dir. An existing chain continues with the manifest of
 // its last run, because that of this release can have another genesis.

@@ -136,6 +136,9 @@ func (o *RunOptions) startOptions() (start Options, err error) {
 			return start, err
 		}
 	}
+	if !o.Reset {
+		start.Manifest = forExistingChain(o.Dir, start.Manifest)
+	}
 	start.Manifest = o.withAllowedHosts(start.Manifest)
 
 	m := start.Manifest
@@ -210,6 +213,11 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 		case w := <-m.warnings:
 			v.Warn(w)
 		case <-next:
+			if m.network.dir.IsLost() {
+				return fmt.Errorf("network %s has stopped, because its directory %s was deleted or moved",
+					m.network.Name(), m.network.Dir())
+			}
+
 			s := m.watcher.Poll(ctx, m.network.Targets())
 			if s == nil {
 				return nil

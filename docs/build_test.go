@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/devsample"
 	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
@@ -38,11 +36,11 @@ func TestGoApplications(t *testing.T) {
 		t.Fatal("build.md lacks the poll or the notary")
 	}
 
-	dev, err := manifest.Read("dev", strings.NewReader(devsample.Manifest()))
+	dev, err := topologytest.Sample("dev")
 	if err != nil {
 		t.Fatal(err)
 	}
-	network := inprocess.Start(t, topologytest.New(dev), 0)
+	network := inprocess.Start(t, dev, 0)
 	address := network.Nodes[0].Addresses().API
 	id := network.Genesis.Network().String()
 

@@ -30,7 +30,7 @@ spec:
   ledger:
     devAccounts: {count: 10, balance: 1000000}
     # With this limit, transfers can carry signed data: posnet send --data TEXT.
-    # maxDataBytes: 1024
+    maxDataBytes: 1024
 
   # The faucet mints tokens for anyone, up to maxAmount per request: posnet mint dev0 100.
   faucet:

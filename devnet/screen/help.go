@@ -69,6 +69,7 @@ func (m Model) helpPage() []string {
 		"The bars show who was drawn first; "+markerStyle.Render("┃")+" marks the share expected by stake.",
 		"CAN FAIL: whether the chain continues if this validator fails, too.",
 		"↑ ↓ select a validator. s kills its process, or starts it again.",
+		"f applies a fault, such as partition alice,bob --for 30s.",
 		"w saves the accounts to a file. R starts a new chain with the accounts that were saved last.",
 		"Saving the manifest changes the running network.", "")
 	if m.snap != nil {

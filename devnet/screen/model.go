@@ -40,9 +40,10 @@ type Model struct {
 	warnedAt time.Time
 	history  *history // nil: empty
 	help     bool
-	asking   bool   // whether to delete the chain
-	selected string // validator; empty: none
-	scroll   int    // index of the first visible row of the table
+	asking   bool         // whether to delete the chain
+	prompt   *faultPrompt // nil: closed
+	selected string       // validator; empty: none
+	scroll   int          // index of the first visible row of the table
 }
 
 // New returns the screen of a network with its name and directory.
@@ -78,8 +79,15 @@ func (m Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		m.width, m.height = msg.Width, msg.Height
 		m.scroll = m.clampScroll(m.scroll)
+	case *faultPrompt:
+		m.prompt = msg
 	case tea.KeyPressMsg:
 		m.warning = logs.Warning{}
+		if m.prompt != nil && msg.String() != "ctrl+c" {
+			var cmd tea.Cmd
+			m.prompt, cmd = m.prompt.handleKey(msg)
+			return m, cmd
+		}
 		return m.handleKey(msg.String())
 	}
 	return m, nil
@@ -118,6 +126,10 @@ func (m Model) handleKey(key string) (tea.Model, tea.Cmd) {
 		return m.moveSelection(m.layout().validators), nil
 	case "s":
 		return m, m.toggleSelected()
+	case "f":
+		if control, ok := m.control.(faultControl); ok {
+			m.prompt = &faultPrompt{control: control, network: m.network}
+		}
 	case "w":
 		return m, run(m.network, m.control.Save)
 	case "R": // upper case, because it deletes the chain

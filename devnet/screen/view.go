@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/printable"
 )
 
 // View implements tea.Model.
@@ -101,7 +102,7 @@ func (m Model) summary() []string {
 		stake = m.quorum()
 	}
 	if faults := m.snap.Head.Faults; faults != nil {
-		stake = warningStyle.Render(faults.String())
+		stake = warningStyle.Render(printable.Line(faults.String(), maxPromptBytes))
 	}
 	second := []string{stake, m.lottery()}
 	if f := m.snap.Fairness; f != nil && !f.Fair {
@@ -184,13 +185,13 @@ func (m Model) footer() string {
 	case m.snap == nil || m.snap.Starting:
 		return faintStyle.Render(" ? help   " + quit)
 	case i < 0:
-		return faintStyle.Render(" ↑↓ select a validator   ? help   w save   R restore   " + quit)
+		return faintStyle.Render(" ↑↓ select   f fault   ? help   w save   R restore   " + quit)
 	}
 	action := "stop "
 	if m.node(m.selected).Stopped {
 		action = "start "
 	}
-	return boldStyle.Render(" s "+action+m.selected) + faintStyle.Render("   ↑↓ select   ? help   "+quit)
+	return boldStyle.Render(" s "+action+m.selected) + faintStyle.Render("   ↑↓ select   f fault   ? help   "+quit)
 }
 
 // maxMessageRows limits the part of the screen that a long message covers.
@@ -198,6 +199,9 @@ const maxMessageRows = 8
 
 // message returns the lines of the open question, or of the last warning or event if it is recent.
 func (m Model) message() []string {
+	if m.prompt != nil {
+		return m.promptLines()
+	}
 	if m.asking {
 		return m.wrapMessage(errorStyle, "Delete this chain, and start a new one with the saved accounts? [y/N]")
 	}

@@ -58,7 +58,8 @@ const maxFileBytes = 64 << 10
 type NetworkDir struct {
 	path string
 	lock io.Closer
-	disk vfs.FS // for the steps of a reset, which tests interrupt
+	held fs.FileInfo // of the locked file
+	disk vfs.FS      // for the steps of a reset, which tests interrupt
 }
 
 // Open locks the directory of a network in dir. It creates the directory if it does not exist.
@@ -97,6 +98,9 @@ func Open(dir, network string) (*NetworkDir, error) {
 	}
 
 	d := &NetworkDir{path: path, lock: lock, disk: vfs.Default}
+	if d.held, err = os.Stat(filepath.Join(path, lockFile)); err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
 	if err := d.finishReset(); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
@@ -106,6 +110,14 @@ func Open(dir, network string) (*NetworkDir, error) {
 
 // Path returns the absolute path.
 func (d *NetworkDir) Path() string { return d.path }
+
+// IsLost reports whether the directory was deleted or moved, as by git clean. Other processes then find neither
+// this network nor its lock.
+func (d *NetworkDir) IsLost() bool {
+	current, err := os.Stat(filepath.Join(d.path, lockFile))
+
+	return errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(current, d.held)
+}
 
 // Close unlocks the directory.
 func (d *NetworkDir) Close() error { return d.lock.Close() }

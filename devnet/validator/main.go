@@ -8,6 +8,7 @@ package validator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -29,9 +30,22 @@ const (
 	exitOrphaned = 4 // the parent process is gone
 )
 
+var hasMain atomic.Bool
+
+// CheckMain returns an error unless the program has called Main. Its child processes would otherwise run its own
+// main function or its tests, and start further networks.
+func CheckMain() error {
+	if hasMain.Load() {
+		return nil
+	}
+	return errors.New("validators are child processes of this program: call validator.Main first in main or TestMain, " +
+		"or use package posnettest")
+}
+
 // Main runs a validator and exits if this is a child process. Call it first in main. version is
 // the version of the program.
 func Main(version string) {
+	hasMain.Store(true)
 	if len(os.Args) == 3 && os.Args[1] == childArgument {
 		os.Exit(run(os.Args[2], version, os.Stdin, os.Stderr))
 	}

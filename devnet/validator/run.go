@@ -30,7 +30,7 @@ type StartError struct{ error }
 // of a shutdown that failed.
 func Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart func(pid int)) error {
 	program, err := executable()
-	if err != nil {
+	if err = cmp.Or(CheckMain(), err); err != nil {
 		return StartError{err}
 	}
 

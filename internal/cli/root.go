@@ -79,6 +79,7 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 		network.NewLogs(),
 		network.NewStop(),
 		network.NewStart(),
+		network.NewFault(),
 		network.NewReset(),
 		network.NewSnapshot(&endpoint.Flags{}),
 		network.NewFork(),

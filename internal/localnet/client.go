@@ -96,6 +96,14 @@ func Find(ctx context.Context, dir, name string) (*Network, error) {
 		names = append(names, n.Name)
 	}
 
+	for _, stored := range Stored(dir) {
+		isWanted := stored == name || name == "" && len(running) == 0
+		if isWanted && isSilent(dir, stored) {
+			return nil, fmt.Errorf("network %s has a process, but does not respond: it may be busy or suspended: "+
+				"try again, or continue it with fg", stored)
+		}
+	}
+
 	switch list := strings.Join(names, ", "); {
 	case len(running) == 0:
 		err = fmt.Errorf("no network is running in %s: start one with posnet up, or set --dir", dir)
@@ -103,10 +111,21 @@ func Find(ctx context.Context, dir, name string) (*Network, error) {
 		err = fmt.Errorf("network %s is not running in %s: running networks are %s", name, dir, list)
 	default:
 		return nil, fmt.Errorf("several networks are running in %s: name one of %s, "+
-			"as in reset NETWORK or stop NETWORK/VALIDATOR", dir, list)
+			"as in reset NETWORK, stop NETWORK/VALIDATOR or fault list --network NETWORK", dir, list)
 	}
 
 	return nil, NotRunningError{err}
+}
+
+// isSilent reports whether a network that does not respond has a process. Without an endpoint it is not tested,
+// because the test takes the lock for a moment, which would fail a start.
+func isSilent(dir, name string) bool {
+	if !isRegular(filepath.Join(dir, name, state.ControlFile)) {
+		return false
+	}
+	locked, err := IsLocked(dir, name)
+
+	return locked && err == nil
 }
 
 // Refresh updates Info.

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -37,6 +38,16 @@ type Info struct {
 	URL      string     `json:"url,omitempty"` // of the first node that runs
 	Nodes    []Node     `json:"nodes,omitempty"`
 	Warnings []string   `json:"warnings,omitempty"` // about files and objects that the last reset did not use
+
+	DevAccounts int `json:"devAccounts,omitempty"` // how many of dev0, dev1, … have tokens in the genesis
+}
+
+// URLs returns those of all nodes.
+func (i Info) URLs() (urls []string) {
+	for _, n := range i.Nodes {
+		urls = append(urls, n.URL)
+	}
+	return urls
 }
 
 // Node is a validator or a full node.
@@ -53,6 +64,8 @@ type Handlers struct {
 	Reset func(snapshotFile string) error // empty: with the accounts of the manifest
 	Info  func() Info                     // nil: clients learn only the name
 	Down  func()                          // begins the shutdown; nil: not supported
+
+	Faults livefault.Target // nil: not supported
 }
 
 const (
@@ -82,7 +95,9 @@ func Serve(ctx context.Context, dir *state.NetworkDir, h Handlers) (stop func() 
 		defer wg.Wait()
 
 		// Windows refuses this while a client reads the file. Clients ignore a file that is left over.
-		_ = os.Remove(filepath.Join(dir.Path(), state.ControlFile))
+		if !dir.IsLost() { // otherwise it is that of another process
+			_ = os.Remove(filepath.Join(dir.Path(), state.ControlFile))
+		}
 
 		ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 		defer cancel()
@@ -129,6 +144,9 @@ func (h Handlers) routes() http.Handler {
 			h.Down()
 			return nil
 		})
+	}
+	if h.Faults != nil {
+		addFaultRoutes(mux, h.Faults)
 	}
 	if h.Info != nil {
 		mux.HandleFunc("GET /info", func(w http.ResponseWriter, _ *http.Request) {

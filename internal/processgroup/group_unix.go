@@ -13,12 +13,29 @@ import (
 type Group struct {
 	id       int
 	watchdog *exec.Cmd
+	process  *os.Process // instead of both, if the command has no group of its own
 }
 
 // watchdogScript kills its own process group when its input ends, which happens if posnet itself is killed.
 const watchdogScript = `trap '' HUP INT TERM; read line; kill -s KILL 0`
 
-// Start starts a command in a new group, which the caller must close.
+// StartInteractive is like Start, unless this process has a terminal. Only the foreground group of a terminal can read
+// from it, so the command then stays in the group of this process. That is a job of the shell, which sends Ctrl-C,
+// Ctrl-Z, kill %1 and the hangup to all of its processes.
+func StartInteractive(command *exec.Cmd) (*Group, error) {
+	terminal, err := os.Open("/dev/tty")
+	if err != nil {
+		return Start(command)
+	}
+	defer terminal.Close()
+
+	if err := command.Start(); err != nil {
+		return nil, err
+	}
+	return &Group{process: command.Process}, nil
+}
+
+// Start starts a command in a new group, which the caller must close. It does not receive the Ctrl-C of the terminal.
 func Start(command *exec.Cmd) (*Group, error) {
 	g := &Group{watchdog: exec.Command("/bin/sh", "-c", watchdogScript)}
 	g.watchdog.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -43,7 +60,9 @@ func Start(command *exec.Cmd) (*Group, error) {
 
 // Signal sends a signal to all processes of the group. On Windows, each signal kills them.
 func (g *Group) Signal(s os.Signal) {
-	if number, ok := s.(syscall.Signal); ok {
+	if g.process != nil {
+		_ = g.process.Signal(s) // it may have exited meanwhile
+	} else if number, ok := s.(syscall.Signal); ok {
 		_ = syscall.Kill(-g.id, number) // all may have exited meanwhile
 	}
 }
@@ -51,5 +70,7 @@ func (g *Group) Signal(s os.Signal) {
 // Close kills the processes that are left.
 func (g *Group) Close() {
 	g.Signal(os.Kill)
-	_ = g.watchdog.Wait() // it was killed, or never started
+	if g.watchdog != nil {
+		_ = g.watchdog.Wait() // it was killed, or never started
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"syscall"
+	"unsafe"
 
 	"golang.org/x/sys/windows"
 )
@@ -14,14 +15,40 @@ type Group struct {
 	process *os.Process
 }
 
-// Start starts a command in a new group, which the caller must close.
+// StartInteractive is like Start, but the command receives the Ctrl-C of the console.
+func StartInteractive(command *exec.Cmd) (*Group, error) { return start(command) }
+
+// Start starts a command in a new group, which the caller must close. It does not receive the Ctrl-C of the console.
 func Start(command *exec.Cmd) (*Group, error) {
+	command.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP}
+
+	return start(command)
+}
+
+// newJob returns a job whose processes end when its handle is closed, as happens at the exit of this process.
+func newJob() (windows.Handle, error) {
 	job, err := windows.CreateJobObject(nil, nil)
+	if err != nil {
+		return 0, err
+	}
+
+	var limits windows.JOBOBJECT_EXTENDED_LIMIT_INFORMATION
+	limits.BasicLimitInformation.LimitFlags = windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE
+	_, err = windows.SetInformationJobObject(job, windows.JobObjectExtendedLimitInformation,
+		uintptr(unsafe.Pointer(&limits)), uint32(unsafe.Sizeof(limits)))
+	if err != nil {
+		_ = windows.CloseHandle(job) // it is empty
+		return 0, err
+	}
+	return job, nil
+}
+
+func start(command *exec.Cmd) (*Group, error) {
+	job, err := newJob()
 	if err != nil {
 		return nil, err
 	}
 
-	command.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP}
 	if err := command.Start(); err != nil {
 		_ = windows.CloseHandle(job) // it is empty
 		return nil, err

@@ -76,7 +76,36 @@ func testByzantine(t *testing.T, w *suite) {
 			t.Errorf("the report does not contain %q", part)
 		}
 	}
+
+	checkFaults(t, n, p)
 	p.delete(t, file)
+}
+
+// checkFaults breaks a running network with kubectl posnet fault.
+func checkFaults(t *testing.T, n *network, p *plugin) {
+	n.awaitRunning(t)
+	claim := n.claimUID(t, "dave")
+
+	for _, step := range []struct{ args, want string }{
+		{"partition alice,bob --for 10m", "no group has a quorum"},
+		{"list", "Active"},
+		{"clear", "no faults"},
+		{"stop dave --for 10m", "the chain continues without dave"},
+		{"clear", "no faults"},
+		{"wipe dave", "restarted without data"},
+	} {
+		args := strings.Fields("fault " + step.args + " --network=" + n.key.Name)
+		if out := p.run(t, args...); !strings.Contains(out, step.want) {
+			t.Fatalf("fault %s:\n%s", step.args, out)
+		}
+		if step.args == "clear" {
+			n.awaitRunning(t)
+		}
+	}
+
+	if n.claimUID(t, "dave") == claim {
+		t.Error("dave still has its volume claim")
+	}
 }
 
 func (n *network) claimUID(t *testing.T, validator string) apitypes.UID {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/internal/suitetest"
@@ -197,12 +196,12 @@ func (c *stakingClass) jail() {
 }
 
 func (c *stakingClass) slash() {
-	c.says("He and his delegator lose 5 %, and he is banned")
-	c.next("init")
-	c.edit("posnet.yaml", testPace, lessonPace) // leaves processor time to the test
+	c.says("dave and his delegators lose 5 %, and he is banned")
+	c.next("fault")
 
-	if report := c.next("test"); !strings.Contains(report, "both lose 5 %") {
-		c.t.Errorf("the report is %s", report)
+	dave := c.awaitDave(message.ValidatorBanned)
+	if share := float64(dave.Slashed) / float64(dave.Slashed+dave.OwnStake+dave.DelegatedStake); share < 0.04 || share > 0.06 {
+		c.t.Errorf("dave has lost %f of his tokens: %+v", share, dave)
 	}
 	c.run("down")
 }

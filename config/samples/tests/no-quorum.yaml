@@ -16,6 +16,10 @@ spec:
     interval: 250ms
   consensus:
     minBlockInterval: 500ms
+  # For your application: posnet test -f no-quorum.yaml -- npm test
+  ledger:
+    devAccounts: {count: 10, balance: 1000000}
+    maxDataBytes: 1024
   storage:
     whenDeleted: Delete
 ---

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/processgroup"
 )
 
 func newOpen(c *cluster) *cobra.Command {
@@ -143,7 +144,7 @@ func (c *cluster) forwardOnce(ctx context.Context, target, address string, onRea
 	cmd.WaitDelay = time.Second // credential plugins can keep the standard error open
 	var wg sync.WaitGroup
 	wg.Go(func() { cancel(checkPort(ctx, address, onReady)) })
-	err := cmd.Run()
+	err := processgroup.Run(cmd)
 	if cause := context.Cause(ctx); cause != nil {
 		err = cause
 	} else if err == nil {

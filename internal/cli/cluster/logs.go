@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/processgroup"
 )
 
 const (
@@ -145,7 +146,11 @@ func (c *cluster) followLog(ctx context.Context, validator, pod string, args []s
 		cmd := c.command(ctx, append([]string{"logs", pod, "--timestamps", "--follow"}, args...)...)
 		cmd.WaitDelay = time.Second
 		stdout, err := cmd.StdoutPipe()
-		if err != nil || cmd.Start() != nil {
+		if err != nil {
+			continue
+		}
+		group, err := processgroup.StartInteractive(cmd)
+		if err != nil {
 			continue
 		}
 		lines := bufio.NewScanner(stdout)
@@ -157,11 +162,13 @@ func (c *cluster) followLog(ctx context.Context, validator, pod string, args []s
 			}
 			last = l.time
 			if err := write(l); err != nil {
-				return err // the caller ends ctx, and kubectl with it
+				group.Close()
+				return err
 			}
 		}
 		_ = stdout.Close() // ends kubectl after a line that is too long
 		_ = cmd.Wait()     // the pod may be restarting
+		group.Close()
 	}
 	return nil
 }

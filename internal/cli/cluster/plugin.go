@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/cli/chain"
+	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -38,6 +39,7 @@ the result is unknown, such as without access to the cluster.`
 	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), wallet.NewHistory(c),
 		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), wallet.NewResolve(c),
 		chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
-		newClusterTest(c), network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReplace(c), newReport(c))
+		newClusterTest(c), fault.New("kubectl posnet", c),
+		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReplace(c), newReport(c))
 	return root
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/nodestatus"
@@ -71,6 +72,10 @@ func printNetworks(out io.Writer, networks []v1alpha1.PosNetwork, now time.Time)
 				v.Name, v.EffectiveStake, v.Online, v.Height, v.Drawn, v.Won, v.Missed, version)
 		}
 		printStaking(w, &networks[0].Status)
+		if faults := networks[0].Status.Faults; len(faults) > 0 {
+			fmt.Fprintln(w)
+			fault.PrintTable(w, faults, now)
+		}
 	}
 	return w.Flush()
 }

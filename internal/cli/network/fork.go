@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/processgroup"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -185,7 +186,7 @@ func (f *forkFlags) runBinary(cmd *cobra.Command) error {
 	program := exec.CommandContext(cmd.Context(), f.binary, args...)
 	program.Stdin, program.Stdout, program.Stderr = os.Stdin, cmd.OutOrStdout(), cmd.ErrOrStderr()
 	program.Cancel, program.WaitDelay = func() error { return program.Process.Signal(os.Interrupt) }, binaryStopTimeout
-	if err := program.Run(); err != nil && cmd.Context().Err() == nil {
+	if err := processgroup.Run(program); err != nil && cmd.Context().Err() == nil {
 		return fmt.Errorf("%s up: %w", f.binary, err)
 	}
 	return nil

@@ -15,7 +15,6 @@ import (
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/devsample"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
@@ -59,8 +58,8 @@ Samples (default dev):` + list.String(),
 		if err != nil {
 			return err
 		}
-		if s.name == devName && !hasDevChainWithoutData() {
-			s.text = devsample.Manifest()
+		if s.name == devName && hasDevChainWithoutData() {
+			s.text = strings.Replace(s.text, "maxDataBytes:", "# maxDataBytes:", 1)
 		}
 
 		return s.write(cmd, *file)

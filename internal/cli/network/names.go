@@ -14,12 +14,15 @@ import (
 	"github.com/posnet/posnet/internal/localnet"
 )
 
-const dirEnv = "POSNET_DIR"
+const (
+	dirEnv  = "POSNET_DIR"
+	dirHelp = "parent of the network's directory, as for posnet up"
+)
 
 func defaultDir() string { return cmp.Or(os.Getenv(dirEnv), localnet.DefaultDir) }
 
 func addDirFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("dir", defaultDir(), "parent of the network's directory, as for posnet up")
+	return cmd.Flags().String("dir", defaultDir(), dirHelp)
 }
 
 // splitValidator parses VALIDATOR or NETWORK/VALIDATOR.

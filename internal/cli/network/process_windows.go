@@ -11,3 +11,6 @@ import (
 func detachedAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{CreationFlags: windows.CREATE_NEW_PROCESS_GROUP | windows.CREATE_NO_WINDOW}
 }
+
+// withholdDescriptors has nothing to do: a child process inherits only the handles that it is given.
+func withholdDescriptors([]string) {}

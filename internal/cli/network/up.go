@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,7 +31,7 @@ type upFlags struct {
 	timeout                      time.Duration
 	ports                        devnet.Ports
 	allowedHosts, nodes          []string
-	detach                       bool
+	detach, tethered             bool
 	command                      []string // after --
 }
 
@@ -55,15 +56,16 @@ Saving the manifest changes the running network, like kubectl apply in a cluster
 validators, builder rules and timeouts. The settings of ledger, faucet and guests are part
 of the genesis and immutable: use posnet reset to start a new chain with them.
 
-posnet stop and posnet start kill and start a validator from another terminal.
+From another terminal, posnet stop and posnet start kill and start a validator, and
+posnet fault breaks the network in other ways.
 
-COMMAND runs when the network is ready, with its address in POSNET_URL. Then the network
-stops, and posnet exits with the exit code of the command.`,
+COMMAND runs when the network is ready, with a node in POSNET_URL and all nodes in
+POSNET_URLS. Then the network stops, and posnet exits with the exit code of the command.`,
 		Example: `  # run a network
   posnet up
 
   # run tests against a new chain
-  posnet up --reset -- go test ./...
+  posnet up --reset -- go test -count=1 ./...
 
   # run in the background until posnet down
   posnet up --detach
@@ -94,6 +96,8 @@ stops, and posnet exits with the exit code of the command.`,
 	cmd.Flags().StringArrayVarP(&f.files, "filename", "f", nil,
 		"file or directory with the manifest, or with the snapshot of ledger.snapshot; - for standard input")
 	cmd.Flags().BoolVarP(&f.detach, "detach", "d", false, "return when the network is ready, and leave it running")
+	cmd.Flags().BoolVar(&f.tethered, "tethered", false,
+		"for test helpers: print the network as a line of JSON when it is ready, and stop it when standard input ends")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	f.addFlags(cmd.Flags())
 
@@ -115,6 +119,8 @@ func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 		return usage.Errorf("a command cannot be combined with --detach, --until or --output")
 	case f.detach && f.until != "":
 		return usage.Errorf("--detach cannot be combined with --until")
+	case f.tethered && (f.detach || len(args) > 0 || f.until != "" || f.output != "" || slices.Contains(f.files, "-")):
+		return usage.Errorf("--tethered cannot be combined with a command, --detach, --until, --output or -f -")
 	}
 
 	return nil
@@ -153,6 +159,9 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 
 	if f.detach {
 		return runDetached(cmd.Context(), o)
+	}
+	if f.tethered {
+		return runTethered(cmd.Context(), o, cmd.OutOrStdout())
 	}
 	if len(f.command) > 0 {
 		return runWithCommand(cmd.Context(), o, f.command)
@@ -208,7 +217,7 @@ func (f *upFlags) runOptions(out, errs io.Writer) (devnet.RunOptions, error) {
 	return o, nil
 }
 
-func (f *upFlags) awaitsReady() bool { return f.detach || len(f.command) > 0 }
+func (f *upFlags) awaitsReady() bool { return f.detach || f.tethered || len(f.command) > 0 }
 
 // readFiles sets the manifest and the snapshots, unless the network is the built-in one.
 func (f *upFlags) readFiles(o *devnet.RunOptions) error {

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/posnet/posnet/devnet"
@@ -56,8 +57,13 @@ func runWithCommand(ctx context.Context, o devnet.RunOptions, args []string) err
 			return errors.New("interrupted before the command started")
 		}
 
+		n, _, err := findByPID(ctx, dir, os.Getpid())
+		if err != nil {
+			return err
+		}
+
 		command := exec.Command(args[0], args[1:]...)
-		command.Env = append(os.Environ(), "POSNET_URL="+url, dirEnv+"="+dir)
+		command.Env = append(os.Environ(), "POSNET_URL="+url, "POSNET_URLS="+strings.Join(n.URLs(), ","), dirEnv+"="+dir)
 		command.Stdin = os.Stdin
 		command.Stdout = os.Stdout
 		command.Stderr = os.Stderr

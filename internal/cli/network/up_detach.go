@@ -42,6 +42,8 @@ func (f *upFlags) startDetached(cmd *cobra.Command) error {
 		child.Stdin = os.Stdin
 	}
 
+	withholdDescriptors(f.files)
+
 	messages, err := child.StderrPipe()
 	if err != nil {
 		return err
@@ -78,19 +80,13 @@ func copyUntilReady(out io.Writer, messages io.Reader) (ready bool) {
 }
 
 func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
-	running, err := localnet.Running(cmd.Context(), f.dir)
+	n, running, err := findByPID(cmd.Context(), f.dir, pid)
 	if err != nil {
 		return err
 	}
 
-	i := slices.IndexFunc(running, func(n *localnet.Network) bool { return n.PID == pid })
-	if i < 0 {
-		return errors.New("the network does not respond after its start: see posnet logs")
-	}
-	n := running[i]
-
 	down := "posnet down"
-	if len(running) > 1 {
+	if running > 1 {
 		down += " " + n.Name
 	}
 	if f.dir != defaultDir() {
@@ -100,6 +96,20 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 	text := fmt.Sprintf("network %s is ready at %s: stop it with %s", n.Name, n.URL, down)
 
 	return output.Format(f.output).Print(cmd, n.Info, text)
+}
+
+// findByPID returns the network that a process runs, and the number of running networks in dir.
+func findByPID(ctx context.Context, dir string, pid int) (*localnet.Network, int, error) {
+	running, err := localnet.Running(ctx, dir)
+	if err != nil {
+		return nil, 0, err
+	}
+
+	i := slices.IndexFunc(running, func(n *localnet.Network) bool { return n.PID == pid })
+	if i < 0 {
+		return nil, 0, errors.New("the network does not respond after its start: see posnet logs")
+	}
+	return running[i], len(running), nil
 }
 
 // runDetached runs the network in the background process.

@@ -27,10 +27,13 @@ var ErrStopped = errors.New("the command was stopped")
 
 // RunAttached runs a command that shares the terminal, passes signals on to it, and returns its exit code.
 func RunAttached(ctx context.Context, command *exec.Cmd, signals <-chan os.Signal) (int, error) {
-	if err := command.Start(); err != nil {
+	g, err := processgroup.StartInteractive(command)
+	if err != nil {
 		return 0, fmt.Errorf("cannot run the command: %w", err)
 	}
-	return supervise(ctx, command, signals, func(s os.Signal) { Signal(command.Process, s) })
+	defer g.Close()
+
+	return supervise(ctx, command, signals, g.Signal)
 }
 
 // RunGroup runs a command without a terminal, and returns its exit code. Its child processes end with it.

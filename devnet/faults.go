@@ -1,0 +1,254 @@
+package devnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/node/types"
+)
+
+// confirmInterval is the time between two polls while a command waits for the nodes.
+const confirmInterval = 20 * time.Millisecond
+
+// faultDriver applies the faults of posnet fault to a network. It implements livefault.Target, and is safe for
+// concurrent use.
+type faultDriver struct {
+	network *Network
+
+	command sync.Mutex // held by Add and Clear, so that the limits apply to one fault after the other
+
+	mu       sync.Mutex // guards the fields below, and is held during a poll
+	watcher  *watch.Watcher
+	chain    types.Hash // to which the requests belong
+	requests []livefault.Request
+	stopped  []string             // validators that a fault has stopped, and that must start again
+	last     *v1alpha1.PosNetwork // with the status of the last poll; nil: there was none
+}
+
+func newFaultDriver(n *Network) *faultDriver {
+	return &faultDriver{network: n, watcher: watch.New(time.Now())}
+}
+
+// run renews and ends faults until ctx ends. Without faults, it does not poll.
+func (d *faultDriver) run(ctx context.Context) {
+	for pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
+		d.mu.Lock()
+		isBusy := len(d.requests)+len(d.stopped) > 0 || d.last != nil && len(d.last.Status.Faults) > 0
+		d.mu.Unlock()
+
+		if !isBusy {
+			continue
+		}
+		if _, err := d.step(ctx); err != nil && ctx.Err() == nil {
+			d.network.warn(d.network.Name(), fmt.Errorf("cannot apply the faults: %w", err))
+		}
+	}
+
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.watcher.Close()
+}
+
+// step orders the faults, and returns the network with its status.
+func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	targets := d.network.Targets()
+	if targets.ID != d.chain { // a reset ends all faults
+		d.chain = targets.ID
+		d.requests = nil
+		d.stopped = nil
+		d.last = nil
+	}
+	if err := ctx.Err(); err != nil {
+		return livefault.Network{}, err
+	}
+
+	network := livefault.Network{PosNetwork: new(*targets.Manifest), IsDisposable: true}
+	if d.last != nil {
+		network.Status = d.last.Status
+	}
+	d.expire(time.Now())
+	plan := network.Plan(d.requests, time.Now())
+	if err := d.stopAndStart(targets.Nodes, plan.Stop); err != nil {
+		return network, err
+	}
+
+	targets.Faults = plan.Orders
+	s := d.watcher.Poll(ctx, targets)
+	if s == nil {
+		return network, ctx.Err()
+	}
+
+	network.Status = s.Status
+	network.Status.Faults = plan.Status(s.Polled.Statuses())
+	d.last = network.PosNetwork
+
+	return network, nil
+}
+
+func (d *faultDriver) expire(now time.Time) {
+	lasting := livefault.Unexpired(d.requests, now)
+	for _, r := range d.requests {
+		if !slices.Contains(lasting, r) {
+			d.network.report(d.network.Name(), "fault ended: "+r.Fault)
+		}
+	}
+	d.requests = lasting
+}
+
+// stopAndStart leaves alone the validators that the user had stopped before.
+func (d *faultDriver) stopAndStart(nodes []watch.Node, stop []string) error {
+	var stopped []string
+	var errs []error
+
+	for _, n := range nodes {
+		switch mustStop, isOurs := slices.Contains(stop, n.Name), slices.Contains(d.stopped, n.Name); {
+		case mustStop && !n.Stopped:
+			errs = append(errs, d.network.Stop(n.Name))
+			stopped = append(stopped, n.Name)
+		case mustStop && isOurs:
+			stopped = append(stopped, n.Name)
+		case isOurs && !d.network.Manifest().Spec.Hibernate:
+			errs = append(errs, d.network.Start(n.Name))
+		case isOurs:
+			stopped = append(stopped, n.Name)
+		}
+	}
+	d.stopped = stopped
+
+	return errors.Join(errs...)
+}
+
+// keepStopped lets a validator stay stopped after its fault.
+func (d *faultDriver) keepStopped(name string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	d.stopped = slices.DeleteFunc(d.stopped, func(other string) bool { return other == name })
+}
+
+// checkStart returns an error if a fault would stop a validator again.
+func (d *faultDriver) checkStart(name string) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	if d.last == nil || d.chain != d.network.Targets().ID {
+		return nil
+	}
+
+	network := livefault.Network{PosNetwork: d.last, IsDisposable: true}
+	if slices.Contains(network.Plan(d.requests, time.Now()).Stop, name) {
+		return fmt.Errorf("a fault stops %s: end it with posnet fault clear", name)
+	}
+	return nil
+}
+
+// change replaces the requests by the result of f.
+func (d *faultDriver) change(f func([]livefault.Request) []livefault.Request) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	d.requests = f(d.requests)
+}
+
+func (d *faultDriver) admit(ctx context.Context, fault string, duration time.Duration) (livefault.Admission, error) {
+	if err := livefault.CheckDuration(duration); err != nil {
+		return livefault.Admission{}, err
+	}
+	network, err := d.step(ctx)
+	if err != nil {
+		return livefault.Admission{}, err
+	}
+
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	return network.Admit(d.requests, livefault.NewRequest(fault, time.Now(), duration), time.Now())
+}
+
+func (d *faultDriver) Check(ctx context.Context, fault string) (harm string, err error) {
+	a, err := d.admit(ctx, fault, livefault.DefaultDuration)
+
+	return a.Harm, err
+}
+
+func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Duration) (v1alpha1.FaultStatus, error) {
+	d.command.Lock()
+	defer d.command.Unlock()
+
+	a, err := d.admit(ctx, fault, duration)
+	if err != nil {
+		return v1alpha1.FaultStatus{}, err
+	}
+	if len(a.Wipe) > 0 {
+		return a.WipeStatus(), d.wipe(ctx, a.Wipe)
+	}
+
+	d.change(func([]livefault.Request) []livefault.Request { return a.Requests })
+	status, err := a.Await(ctx, confirmInterval, d.List)
+	if err != nil {
+		d.change(a.Revert)
+		return status, err
+	}
+
+	d.network.report(d.network.Name(), fmt.Sprintf("fault: %s: %s", status.Fault, status.Message))
+
+	return status, nil
+}
+
+func (d *faultDriver) wipe(ctx context.Context, names []string) error {
+	for _, name := range names {
+		if err := d.network.Stop(name); err != nil {
+			return err
+		}
+		if err := errors.Join(d.network.Wipe(name), d.network.Start(name)); err != nil {
+			return err
+		}
+	}
+
+	return d.awaitReady(ctx, names)
+}
+
+func (d *faultDriver) awaitReady(ctx context.Context, names []string) error {
+	for _, name := range names {
+		if err := d.network.awaitReady(ctx, name, readyTimeout); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *faultDriver) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
+	network, err := d.step(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return network.Status.Faults, nil
+}
+
+func (d *faultDriver) Clear(ctx context.Context) error {
+	d.command.Lock()
+	defer d.command.Unlock()
+
+	d.mu.Lock()
+	stopped := slices.Clone(d.stopped)
+	d.requests = nil
+	d.mu.Unlock()
+
+	if err := livefault.AwaitEnd(ctx, confirmInterval, d.List); err != nil {
+		return err
+	}
+	d.network.report(d.network.Name(), "all faults have ended")
+
+	return d.awaitReady(ctx, stopped)
+}

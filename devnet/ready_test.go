@@ -1,0 +1,43 @@
+package devnet
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/client"
+)
+
+func TestWaitReady(t *testing.T) {
+	t.Parallel()
+
+	n, err := Start(testRunOptions(t, t.TempDir(), testManifest(t, "[{name: a, stake: 1}, {name: b, stake: 1}]", ""), 0).Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.Close()
+
+	if err := n.WaitReady(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	c, err := client.Connect(t.Context(), []string{n.Validators()[1].URL()}, client.NetworkOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Close()
+
+	// Without a quorum it is not ready.
+	if err := n.Stop("b"); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if err := n.WaitReady(ctx); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("got %v", err)
+	}
+
+	if n.Close(); n.WaitReady(t.Context()) == nil {
+		t.Error("a closed network is ready")
+	}
+}

@@ -1,0 +1,193 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/pause"
+)
+
+const (
+	// faultPollInterval is shorter than the shortest fault.
+	faultPollInterval = 250 * time.Millisecond
+	// wipeTimeout limits the wait for a new volume and the blocks on it.
+	wipeTimeout = 10 * time.Minute
+	// maxStoreAttempts limits the retries after conflicts. The operator writes the status every few seconds.
+	maxStoreAttempts = 10
+)
+
+// FaultTarget implements fault.Selector.
+func (c *cluster) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
+	return clusterFaults{cluster: c, progress: progress(cmd)}, c.selectNetwork(cmd.Context())
+}
+
+// clusterFaults stores requests in the annotation of a network. The operator signs the orders, so that the user needs
+// no access to the authority's key.
+type clusterFaults struct {
+	cluster  *cluster
+	progress func(string)
+}
+
+func (f clusterFaults) get(ctx context.Context) (*v1alpha1.PosNetwork, error) {
+	networks, err := f.cluster.networks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &networks[0], nil
+}
+
+// update stores the requests that edit returns for the current network, unless that has changed meanwhile.
+func (f clusterFaults) update(ctx context.Context, edit func(*v1alpha1.PosNetwork) ([]livefault.Request, error)) error {
+	for attempt := 1; ; attempt++ {
+		n, err := f.get(ctx)
+		if err != nil {
+			return err
+		}
+		requests, err := edit(n)
+		if err != nil {
+			return err
+		}
+
+		err = f.store(ctx, n, requests)
+		isConflict := err != nil && strings.Contains(err.Error(), "(Conflict)")
+		if !isConflict || attempt == maxStoreAttempts || !pause.For(ctx, faultPollInterval) {
+			return err
+		}
+	}
+}
+
+func (f clusterFaults) store(ctx context.Context, n *v1alpha1.PosNetwork, requests []livefault.Request) error {
+	var value *string // null deletes the annotation
+	if len(requests) > 0 {
+		list, err := json.Marshal(requests)
+		if err != nil {
+			return err
+		}
+		value = new(string(list))
+	}
+
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
+		"resourceVersion": n.ResourceVersion,
+		"annotations":     map[string]*string{livefault.Annotation: value},
+	}})
+	if err != nil {
+		return err
+	}
+	return f.cluster.patch(ctx, n.Name, string(patch))
+}
+
+func (f clusterFaults) admit(
+	ctx context.Context, n *v1alpha1.PosNetwork, fault string, d time.Duration,
+) (livefault.Admission, error) {
+	requests, err := livefault.Stored(n)
+	if err != nil {
+		return livefault.Admission{}, err
+	}
+
+	network := livefault.Network{PosNetwork: n}
+	a, err := network.Admit(requests, livefault.NewRequest(fault, time.Now(), d), time.Now())
+	if err != nil || len(a.Wipe) == 0 {
+		return a, err
+	}
+
+	// The operator does not see a wipe, so it cannot reject one during a test.
+	if network.Test, err = f.findTest(ctx); err != nil {
+		return a, err
+	}
+	return network.Admit(requests, livefault.NewRequest(fault, time.Now(), d), time.Now())
+}
+
+// findTest returns the name of a test of the network that has no verdict; empty: there is none.
+func (f clusterFaults) findTest(ctx context.Context) (string, error) {
+	var list v1alpha1.PosTestList
+	if err := f.cluster.get(ctx, &list, testResource); err != nil {
+		return "", err
+	}
+
+	for _, t := range list.Items {
+		if t.Spec.Network == f.cluster.network && t.Status.Verdict == "" {
+			return t.Name, nil
+		}
+	}
+	return "", nil
+}
+
+func (f clusterFaults) Check(ctx context.Context, fault string) (string, error) {
+	n, err := f.get(ctx)
+	if err != nil {
+		return "", err
+	}
+	a, err := f.admit(ctx, n, fault, livefault.DefaultDuration)
+
+	return a.Harm, err
+}
+
+func (f clusterFaults) Add(ctx context.Context, fault string, d time.Duration) (v1alpha1.FaultStatus, error) {
+	var a livefault.Admission
+	err := f.update(ctx, func(n *v1alpha1.PosNetwork) (_ []livefault.Request, err error) {
+		a, err = f.admit(ctx, n, fault, d)
+		return a.Requests, err
+	})
+	if err != nil {
+		return v1alpha1.FaultStatus{}, err
+	}
+	if len(a.Wipe) > 0 {
+		return a.WipeStatus(), f.wipe(ctx, a.Wipe)
+	}
+
+	status, err := a.Await(ctx, faultPollInterval, f.List)
+	if err != nil {
+		err = errors.Join(err, f.withdraw(ctx, a))
+	}
+	return status, err
+}
+
+// withdraw also runs after Ctrl-C.
+func (f clusterFaults) withdraw(ctx context.Context, a livefault.Admission) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), livefault.ConfirmTimeout)
+	defer cancel()
+
+	err := f.update(ctx, func(n *v1alpha1.PosNetwork) ([]livefault.Request, error) {
+		requests, err := livefault.Stored(n)
+		return a.Revert(requests), err
+	})
+	if err != nil {
+		return fmt.Errorf("the fault is still stored: run kubectl posnet fault clear: %w", err)
+	}
+	return nil
+}
+
+func (f clusterFaults) wipe(ctx context.Context, names []string) error {
+	ctx, cancel := context.WithTimeout(ctx, wipeTimeout)
+	defer cancel()
+
+	for _, name := range names {
+		if err := f.cluster.replace(ctx, name, false, f.progress); err != nil {
+			return fmt.Errorf("wipe %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+func (f clusterFaults) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
+	n, err := f.get(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return n.Status.Faults, nil
+}
+
+func (f clusterFaults) Clear(ctx context.Context) error {
+	if err := f.update(ctx, func(*v1alpha1.PosNetwork) ([]livefault.Request, error) { return nil, nil }); err != nil {
+		return err
+	}
+	return livefault.AwaitEnd(ctx, faultPollInterval, f.List)
+}

@@ -1,0 +1,196 @@
+// Package fault has the command fault, for a laptop and for a cluster.
+package fault
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/testfault"
+)
+
+// Selector finds the network of a command.
+type Selector interface {
+	// AddFlags adds the flags that select the network.
+	AddFlags(*cobra.Command)
+	// FaultTarget returns the selected network.
+	FaultTarget(*cobra.Command) (livefault.Target, error)
+}
+
+// New returns the command fault. program is what the user types before it.
+func New(program string, network Selector) *cobra.Command {
+	cmd := usage.NewGroup("fault", "Break a running network for some time")
+	cmd.Long = `Apply a fault of a test to a running network. The command returns when the nodes have confirmed
+the fault, and says what to expect. Faults add up, and each ends by itself after the time of
+--for. To prolong a fault, repeat its command.
+
+Faults affect the messages between validators. Clients still reach all nodes that run.`
+	cmd.Example = strings.ReplaceAll(`  posnet fault partition alice,bob --for 30s
+  posnet fault delay 200ms dave
+  posnet fault equivocate dave
+  posnet fault list
+  posnet fault clear`, "posnet", program)
+
+	for _, kind := range testfault.Kinds {
+		cmd.AddCommand(newAdd(program, kind, network))
+	}
+	cmd.AddCommand(newList(network), newClear(network))
+
+	for _, sub := range cmd.Commands() {
+		network.AddFlags(sub)
+	}
+	return cmd
+}
+
+type addFlags struct {
+	duration time.Duration
+	yes      bool
+	format   output.Format
+}
+
+func newAdd(program string, kind *testfault.Kind, network Selector) *cobra.Command {
+	f := addFlags{duration: livefault.DefaultDuration}
+	cmd := &cobra.Command{
+		Use:     kind.Field + " " + kind.Command.Arguments,
+		Short:   kind.Command.Short,
+		Example: fmt.Sprintf("  %s fault %s %s", program, kind.Field, kind.Command.Example),
+		Args:    cobra.ArbitraryArgs,
+	}
+
+	f.format.AddFlag(cmd)
+	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before lasting harm")
+	if kind.Field != testfault.Wipe {
+		cmd.Flags().DurationVar(&f.duration, "for", f.duration, "time after which the fault ends, from 1s to 24h")
+	}
+
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return f.add(cmd, kind.Field+" "+strings.Join(args, " "), network)
+	}
+	return cmd
+}
+
+func (f *addFlags) add(cmd *cobra.Command, fault string, network Selector) error {
+	if _, err := testfault.Parse(fault); err != nil {
+		return usage.Invalid(err)
+	}
+	if err := livefault.CheckDuration(f.duration); err != nil {
+		return usage.Invalid(err)
+	}
+
+	target, err := network.FaultTarget(cmd)
+	if err != nil {
+		return err
+	}
+	if !f.yes && output.IsTerminal(os.Stdin) {
+		if err := confirm(cmd, target, fault); err != nil {
+			return err
+		}
+	}
+
+	status, err := target.Add(cmd.Context(), fault, f.duration)
+	if err != nil {
+		return err
+	}
+
+	text := fmt.Sprintf("%s for %v: %s", status.Fault, f.duration, status.Message)
+	if status.Until.IsZero() {
+		text = status.Fault + ": " + status.Message
+	}
+	return f.format.Print(cmd, status, text)
+}
+
+// confirm asks the user if a fault does lasting harm.
+func confirm(cmd *cobra.Command, target livefault.Target, fault string) error {
+	harm, err := target.Check(cmd.Context(), fault)
+	if err != nil || harm == "" {
+		return err
+	}
+
+	fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "%s. Continue? [y/N] ", harm)
+	answers := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(os.Stdin).ReadString('\n') // an error is no consent
+		answers <- strings.ToLower(strings.TrimSpace(line))
+	}()
+
+	select {
+	case answer := <-answers:
+		if answer == "y" || answer == "yes" {
+			return nil
+		}
+	case <-cmd.Context().Done():
+	}
+	return errors.New("the fault was not applied")
+}
+
+type faultList struct {
+	Faults []v1alpha1.FaultStatus `json:"faults"`
+}
+
+func newList(network Selector) *cobra.Command {
+	cmd := &cobra.Command{Use: "list", Short: "List the faults that have not ended", Args: usage.Args("")}
+	var format output.Format
+	format.AddFlag(cmd)
+
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		target, err := network.FaultTarget(cmd)
+		if err != nil {
+			return err
+		}
+		faults, err := target.List(cmd.Context())
+		if err != nil {
+			return err
+		}
+
+		if format != "" || len(faults) == 0 {
+			return format.Print(cmd, faultList{append([]v1alpha1.FaultStatus{}, faults...)}, "the network has no faults")
+		}
+
+		w := tabwriter.NewWriter(output.Escaping(cmd.OutOrStdout()), 0, 0, 3, ' ', 0)
+		PrintTable(w, faults, time.Now())
+		return w.Flush()
+	}
+	return cmd
+}
+
+// PrintTable writes faults to a tabwriter.
+func PrintTable(w io.Writer, faults []v1alpha1.FaultStatus, now time.Time) {
+	fmt.Fprintln(w, "FAULT\tSTATE\tLEFT\tMESSAGE")
+	for _, f := range faults {
+		left := "-"
+		if !f.Until.IsZero() {
+			left = max(f.Until.Sub(now), 0).Round(time.Second).String()
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Fault, f.State, left, f.Message)
+	}
+}
+
+func newClear(network Selector) *cobra.Command {
+	cmd := &cobra.Command{Use: "clear", Short: "End all faults", Args: usage.Args("")}
+	var format output.Format
+	format.AddFlag(cmd)
+
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		target, err := network.FaultTarget(cmd)
+		if err != nil {
+			return err
+		}
+		if err := target.Clear(cmd.Context()); err != nil {
+			return err
+		}
+
+		return format.Print(cmd, faultList{[]v1alpha1.FaultStatus{}}, "the network has no faults")
+	}
+	return cmd
+}

@@ -1,0 +1,28 @@
+package network
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/cli/fault"
+	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/localnet"
+)
+
+// NewFault returns the command fault.
+func NewFault() *cobra.Command { return fault.New("posnet", &faultFlags{}) }
+
+// faultFlags select a network that posnet up runs.
+type faultFlags struct{ dir, network string }
+
+func (f *faultFlags) AddFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.dir, "dir", defaultDir(), dirHelp)
+	cmd.Flags().StringVar(&f.network, "network", "", "name of the network, if several run")
+}
+
+func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
+	n, err := localnet.Find(cmd.Context(), f.dir, f.network)
+	if err != nil {
+		return nil, err
+	}
+	return n.Faults(), nil
+}

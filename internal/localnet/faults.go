@@ -1,0 +1,76 @@
+package localnet
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/livefault"
+)
+
+// addFaultRoutes serves the methods of a target. A result is JSON, and an error is text.
+func addFaultRoutes(mux *http.ServeMux, target livefault.Target) {
+	handle := func(method string, f func(*http.Request) (any, error)) {
+		mux.HandleFunc("POST /faults/"+method, func(w http.ResponseWriter, r *http.Request) {
+			result, err := f(r)
+			if err != nil {
+				http.Error(w, err.Error(), http.StatusConflict)
+				return
+			}
+			_ = json.NewEncoder(w).Encode(result) // fails only if the client is gone
+		})
+	}
+
+	handle("check", func(r *http.Request) (any, error) { return target.Check(r.Context(), r.FormValue("fault")) })
+	handle("list", func(r *http.Request) (any, error) { return target.List(r.Context()) })
+	handle("clear", func(r *http.Request) (any, error) { return nil, target.Clear(r.Context()) })
+	handle("add", func(r *http.Request) (any, error) {
+		d, err := time.ParseDuration(r.FormValue("for"))
+		if err != nil {
+			return nil, err
+		}
+		return target.Add(r.Context(), r.FormValue("fault"), d)
+	})
+}
+
+// Faults returns the faults of the network.
+func (n *Network) Faults() livefault.Target { return faultClient{n} }
+
+type faultClient struct{ network *Network }
+
+func (c faultClient) Check(ctx context.Context, fault string) (harm string, err error) {
+	err = c.call(ctx, "check", url.Values{"fault": {fault}}, &harm)
+	return harm, err
+}
+
+func (c faultClient) Add(ctx context.Context, fault string, d time.Duration) (s v1alpha1.FaultStatus, err error) {
+	err = c.call(ctx, "add", url.Values{"fault": {fault}, "for": {d.String()}}, &s)
+	return s, err
+}
+
+func (c faultClient) List(ctx context.Context) (faults []v1alpha1.FaultStatus, err error) {
+	err = c.call(ctx, "list", nil, &faults)
+	return faults, err
+}
+
+func (c faultClient) Clear(ctx context.Context) error { return c.call(ctx, "clear", nil, new(any)) }
+
+func (c faultClient) call(ctx context.Context, method string, args url.Values, result any) error {
+	status, body, err := c.network.request(ctx, http.MethodPost, "/faults/"+method+"?"+args.Encode(), changeTimeout)
+
+	switch {
+	case err != nil:
+		return err
+	case status == http.StatusOK:
+		return json.Unmarshal(body, result)
+	case status == http.StatusMethodNotAllowed:
+		return fmt.Errorf("network %s: %w", c.network.Name, errUnsupported)
+	}
+	return errors.New(strings.TrimSpace(string(body)))
+}
