@@ -265,6 +265,12 @@ linters:
           deny:
             - {pkg: github.com/posnet/posnet, desc: "the client uses only the messages, the genesis, the ledger and the validation rules of the node"}
             - {pkg: k8s.io, desc: "the client does not depend on Kubernetes"}
+        posnettest:
+          list-mode: lax
+          files: ["${base-path}/posnettest/**", "!$test"]
+          allow: [github.com/posnet/posnet/client, github.com/posnet/posnet/node/types]
+          deny:
+            - {pkg: github.com/posnet/posnet, desc: "the tests of users compile only the client"}
         desired-state:
           list-mode: lax
           files: ["${base-path}/controllers/topology/**", "${base-path}/controllers/resources/**", "${base-path}/controllers/rollout/**", "${base-path}/controllers/conditions/**", "${base-path}/controllers/testrun/**", "!$test"]

@@ -6,21 +6,20 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
+	"github.com/posnet/posnet/internal/programtest"
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/posnettest"
 )
 
-func TestNotary(t *testing.T) {
-	design, err := topologytest.Sample("dev")
-	if err != nil {
-		t.Fatal(err)
-	}
-	design.Spec.Ledger.MaxDataBytes = new(int32(100))
-	design.Spec.Ledger.DevAccounts = nil
+// TestMain builds the posnet program of this repository. Your own tests need neither it nor DependOnSources.
+func TestMain(m *testing.M) { programtest.Main(m) }
 
-	network := inprocess.Start(t, design, 0)
-	urls := []string{network.Nodes[0].Addresses().API}
-	id := network.Genesis.Network().String()
+func TestNotary(t *testing.T) {
+	suitetest.DependOnSources(t)
+
+	network := posnettest.Start(t)
+	urls := network.URLs
+	id := network.Client.ID().String()
 
 	t.Chdir(t.TempDir())
 	os.WriteFile("original", []byte("pay 5"), 0o600)
@@ -33,8 +32,8 @@ func TestNotary(t *testing.T) {
 		t.Error("the earlier proof was overwritten")
 	}
 
-	for _, node := range network.Nodes {
-		node.Stop()
+	for _, validator := range network.Validators {
+		network.Stop(validator)
 	}
 	if result, err := check("original", id); err != nil || !strings.HasPrefix(result, "original existed at ") {
 		t.Fatalf("got %q, %v", result, err)

@@ -11,6 +11,8 @@ const root = path.join(here, "../..");
 const copied = [
   "LICENSE",
   "client/js/README.md",
+  "client/js/testing.d.ts",
+  "client/js/testing.js",
   "node/web/assets/client.d.ts",
   "node/web/assets/events.d.ts",
   "node/web/assets/messages.d.ts",

@@ -29,7 +29,8 @@ func TestShop(t *testing.T) {
 	mustRun(t, dir, nil, tsc(), "--noCheck", noCheck, "--typeRoots", filepath.Join(tools, "node_modules/@types"))
 
 	t.Run("one round", func(t *testing.T) {
-		env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
+		check(t, installProgram())
+		env := []string{"POSNET_URLS=", "POSNET_URL="} // so it starts a network of its own
 		expectPayments(t, mustRun(t, dir, env, "node", "dist/check.js", "0"))
 	})
 	t.Run("faults", func(t *testing.T) { testShopUnderFaults(t, dir) })

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { Network, type Outcome, createKey } from "posnet-client";
+import { startNetwork } from "posnet-client/testing";
 import type { Books, Order } from "./books.js";
 import { ShopProcess } from "./shopprocess.js";
 
@@ -26,8 +27,13 @@ const customers = [
   { amounts: [10], received: 0, data: Uint8Array.of(0xff, 0xfe) },
 ];
 
+// Under "posnet test" there is a network already.
+const given = process.env.POSNET_URLS || process.env.POSNET_URL;
+const own = given ? undefined : await startNetwork();
+process.env.POSNET_URLS = given || own?.urls.join(",");
+
 // The timeout is shorter than the faults, so that some outcomes are unknown at first.
-const network = new Network(process.env.POSNET_URLS ?? process.env.POSNET_URL, { timeout: 15_000 });
+const network = new Network(process.env.POSNET_URLS, { timeout: 15_000 });
 const payer = createKey();
 const { account } = createKey();
 
@@ -124,5 +130,6 @@ try {
 } finally {
   network.close();
   await shop.kill();
+  await own?.close();
   rmSync(directory, { recursive: true });
 }

@@ -1,0 +1,45 @@
+// The same tests for node:test and Vitest. runners_test.go sets RUNNER, and expects that the last one fails.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { startNetwork } from "posnet-client/testing";
+
+const { test } = await import(process.env.RUNNER);
+
+const manifest = `
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: solo}
+spec:
+  validators: [{name: lonely, stake: 1}]
+`;
+
+test("a payment waits for the end of a partition", async (t) => {
+  const network = await startNetwork(t);
+  const [payer, shop] = [network.account(0), network.account(1)];
+
+  assert.match(await network.fault("partition alice,bob --for 1h"), /no group has a quorum/);
+  let cleared = false;
+  const payment = network.client.transfer(payer, shop.account, 50).then(({ state }) => [state, cleared]);
+  await network.stop("dave");
+  cleared = true;
+  await network.fault("clear");
+  assert.deepEqual(await payment, ["committed", true]);
+
+  await network.start("dave");
+  await network.reset();
+  assert.equal((await network.client.balance(shop.account)).balance, 1_000_000);
+});
+
+test("mistakes have clear errors", async (t) => {
+  await assert.rejects(startNetwork({ manifest }), /options come second/);
+  await assert.rejects(startNetwork(t, { program: "no-such-posnet" }), /go install/);
+  await assert.rejects(startNetwork(t, { manifest: `${manifest}  stak: 1` }), /stak/);
+});
+
+test("a failure prints the logs", async (t) => {
+  const network = await startNetwork(t, { manifest });
+  writeFileSync("url.txt", network.urls[0]);
+
+  await assert.rejects(network.fault("censor bob"), /has no validator bob/);
+  network.account(0);
+});
