@@ -96,7 +96,8 @@ func allowNull(s *schema, t reflect.Type) {
 	}
 }
 
-// custom returns the schema of a type whose JSON does not follow from its definition, otherwise nil.
+// custom returns the schema of a type whose JSON does not follow from its definition, or of a number.
+// For other types it returns nil.
 func custom(t reflect.Type) *schema {
 	switch reflect.Zero(t).Interface().(type) {
 	case types.Hash, types.PublicKey, types.Signature, types.Account, types.Time, message.Hex, message.Timestamp:
@@ -116,5 +117,5 @@ func custom(t reflect.Type) *schema {
 		return kinds
 	}
 
-	return nil
+	return numberOf(t.Kind())
 }

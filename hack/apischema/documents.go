@@ -1,51 +1,105 @@
 package main
 
-import "github.com/posnet/posnet/node/rpc/message"
+import (
+	"maps"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
 
 type object = map[string]any
 
 func info(description string) object {
-	return object{"title": "posnet", "version": "1", "description": description}
+	license := object{"name": "Apache-2.0", "url": "https://www.apache.org/licenses/LICENSE-2.0"}
+	return object{"title": "posnet", "version": "1", "description": description, "license": license}
 }
 
 // openAPI returns the document of the HTTP API.
 func openAPI(c *components) object {
-	body := func(description string, s *schema) object {
-		return object{"description": description, "content": object{"application/json": object{"schema": s}}}
-	}
-	failure := body("An error.", c.errorResponse())
+	version := jsonBody("The version.", c.of(message.Version{}))
+	state := object{"description": "The state with its proof.", "content": object{"application/octet-stream": object{}}}
 
+	paths := object{
+		"/":        object{"post": anyOperation(c)},
+		"/version": object{"get": endpoint("version", "The version of the node.", object{"200": version})},
+		"/state":   object{"get": endpoint("state", "All accounts, in binary.", object{"200": state})},
+	}
+	for _, o := range httpOperations(c) {
+		paths["/"+string(o.name)] = object{"post": route(c, o)}
+	}
+
+	failure := jsonBody("An error.", c.errorResponse())
+
+	return object{
+		"openapi":    "3.1.0",
+		"info":       info("The API of a node over HTTP. asyncapi.json describes the websocket, which adds events."),
+		"servers":    []object{{"url": "."}}, // relative, for any path of an Ingress
+		"security":   []object{},             // records and orders are signed, requests are not
+		"paths":      paths,
+		"components": object{"schemas": c.schemas, "responses": object{"Failure": failure}},
+	}
+}
+
+func jsonBody(description string, s *schema) object {
+	return object{"description": description, "content": object{"application/json": object{"schema": s}}}
+}
+
+// endpoint describes one method of a path. It adds the errors to the responses, which are by status.
+func endpoint(id, summary string, responses object) object {
+	failure := object{"$ref": "#/components/responses/Failure"}
+	responses["4XX"] = failure
+	responses["default"] = failure
+
+	return object{"operationId": id, "summary": summary, "responses": responses}
+}
+
+// success returns the response of an operation by its status.
+func success(c *components, o operation) object {
+	if o.name == message.OpMerge {
+		return object{"202": jsonBody("The records of a merge are in the pool.", c.response(o))}
+	}
+
+	return object{"200": jsonBody("The result.", c.response(o))}
+}
+
+// route describes POST /OP.
+func route(c *components, o operation) object {
+	post := endpoint(string(o.name), o.summary, success(c, o))
+	if len(o.args) == 0 {
+		return post
+	}
+
+	// In a schema among the components, openapi-typescript would require each argument that has a default.
+	args := closedObjectOf(o.args...)
+	args.Title = title(o.name) + "Args"
+
+	body := jsonBody("The arguments.", args)
+	body["required"] = o.requiresArgs()
+	post["requestBody"] = body
+
+	return post
+}
+
+// anyOperation describes POST /.
+func anyOperation(c *components) object {
 	var requests, results []*schema
-	responses := object{"default": failure}
+	responses := object{}
 	for _, o := range httpOperations(c) {
 		requests = append(requests, c.request(o))
 		if o.name == message.OpMerge {
-			responses["202"] = body("The records of a merge are in the pool.", c.response(o))
+			maps.Copy(responses, success(c, o))
 		} else {
 			results = append(results, c.response(o))
 		}
 	}
-	responses["200"] = body("The result: BalanceResponse for BalanceRequest, and so on.", &schema{AnyOf: results})
+	responses["200"] = jsonBody("The result: BalanceResponse for BalanceRequest, and so on.", &schema{AnyOf: results})
 
-	request := body("An operation with its arguments.", &schema{OneOf: requests})
-	request["required"] = true
+	body := jsonBody("An operation with its arguments.", &schema{OneOf: requests})
+	body["required"] = true
 
-	get := func(id string, response object) object {
-		return object{"get": object{"operationId": id, "responses": object{"200": response, "default": failure}}}
-	}
-	state := object{"description": "The state with its proof.", "content": object{"application/octet-stream": object{}}}
+	post := endpoint("call", "Any operation, in the form of a websocket frame.", responses)
+	post["requestBody"] = body
 
-	return object{
-		"openapi": "3.1.0",
-		"info":    info("The API of a node over HTTP. asyncapi.json describes the websocket, which adds events."),
-		"servers": []object{{"url": "."}}, // relative, for any path of an Ingress
-		"paths": object{
-			"/":        object{"post": object{"operationId": "call", "requestBody": request, "responses": responses}},
-			"/version": get("version", body("The version of the node.", c.of(message.Version{}))),
-			"/state":   get("state", state),
-		},
-		"components": object{"schemas": c.schemas},
-	}
+	return post
 }
 
 // asyncAPI returns the document of the websocket API. Its actions are those of the node.

@@ -10,6 +10,9 @@ import (
 	"path/filepath"
 )
 
+// documents has the function that builds each file.
+var documents = map[string]func(*components) object{"openapi.json": openAPI, "asyncapi.json": asyncAPI}
+
 func main() {
 	if len(os.Args) != 2 {
 		fmt.Fprintln(os.Stderr, "usage: apischema OUTPUT_DIRECTORY")
@@ -27,7 +30,7 @@ func run(dir string) error {
 		return err
 	}
 
-	for name, build := range map[string]func(*components) object{"openapi.json": openAPI, "asyncapi.json": asyncAPI} {
+	for name, build := range documents {
 		c, err := newComponents()
 		if err != nil {
 			return err

@@ -19,6 +19,10 @@ func op(name message.Op, result any, summary string, args ...property) operation
 	return operation{name: name, result: result, summary: summary, args: args}
 }
 
+func (o operation) requiresArgs() bool {
+	return slices.ContainsFunc(o.args, func(p property) bool { return p.required })
+}
+
 // Arguments of several operations.
 var (
 	account   = required("account", ref("Account"), "")
@@ -133,7 +137,7 @@ var requestID = optional("id", &schema{}, "Any value of the client. The response
 
 func (c *components) request(o operation) *schema {
 	args := optional("args", orNull(closedObjectOf(o.args...)), "")
-	if slices.ContainsFunc(o.args, func(p property) bool { return p.required }) {
+	if o.requiresArgs() {
 		args = required("args", closedObjectOf(o.args...), "")
 	}
 

@@ -3,6 +3,8 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"math"
+	"reflect"
 	"strconv"
 
 	"github.com/invopop/jsonschema"
@@ -35,7 +37,28 @@ func text(pattern, description string) *schema {
 
 func integer(low, high int64) *schema {
 	number := func(n int64) json.Number { return json.Number(strconv.FormatInt(n, 10)) }
-	return &schema{Type: "integer", Minimum: number(low), Maximum: number(high)}
+
+	s := &schema{Type: "integer", Format: "int32", Minimum: number(low), Maximum: number(high)}
+	if low < math.MinInt32 || high > math.MaxInt32 {
+		s.Format = "int64"
+	}
+
+	return s
+}
+
+// numberOf returns the schema of a Go number, or nil for other kinds. Without a format, generated clients use 32 bits.
+// OpenAPI has only signed formats.
+func numberOf(kind reflect.Kind) *schema {
+	switch kind {
+	case reflect.Int8, reflect.Int16, reflect.Int32, reflect.Uint8, reflect.Uint16:
+		return &schema{Type: "integer", Format: "int32"}
+	case reflect.Int, reflect.Int64, reflect.Uint, reflect.Uint32, reflect.Uint64:
+		return &schema{Type: "integer", Format: "int64"}
+	case reflect.Float32, reflect.Float64:
+		return &schema{Type: "number", Format: "double"}
+	default:
+		return nil
+	}
 }
 
 func enum(values ...any) *schema { return &schema{Type: "string", Enum: values} }

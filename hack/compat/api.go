@@ -29,7 +29,10 @@ spec:
 
 // A server does not list its routes, so a new route has to be added here before its release is recorded.
 var (
-	apiRoutes        = []string{"GET /", "POST /", "OPTIONS /", "GET /version", "GET /state", "GET /client.js"}
+	apiRoutes = []string{
+		"GET /", "POST /", "OPTIONS /", "GET /version", "GET /state", "GET /client.js",
+		"POST /status", // stands for the routes of all operations
+	}
 	monitoringRoutes = []string{"GET /metrics", "GET /healthz", "GET /readyz"}
 )
 

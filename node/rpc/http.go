@@ -39,7 +39,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if origin := r.Header.Get("Origin"); origin != "" {
 		w.Header().Set("Access-Control-Allow-Origin", origin)
 	}
-	name := r.URL.Path[strings.LastIndexByte(r.URL.Path, '/')+1:]
+	name := lastElement(r)
+	isOperation := operationsByName[message.Op(name)] != nil
 	endpoint := map[string]http.HandlerFunc{
 		"ws":            s.handleWebsocket,
 		"version":       s.handleVersion,
@@ -49,7 +50,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}[name]
 	reads, exists := r.Method == http.MethodGet || r.Method == http.MethodHead, endpoint != nil || web.Has(name)
 	switch {
-	case name == "" && r.Method == http.MethodPost:
+	case (name == "" || isOperation) && r.Method == http.MethodPost:
 		s.handlePost(w, r)
 	case r.Method == http.MethodOptions: // CORS preflight request
 		w.Header().Set("Access-Control-Allow-Headers", "Content-Type")
@@ -58,6 +59,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		// A browser requested the path of an Ingress without the final slash, which relative URLs need.
 		w.Header().Set("Location", "./"+url.PathEscape(name)+"/") // relative: an Ingress may have removed a prefix
 		w.WriteHeader(http.StatusFound)
+	case isOperation:
+		w.Header().Set("Allow", "POST")
+		writeError(w, message.Errorf(http.StatusMethodNotAllowed,
+			"/%s takes POST only: send the arguments of the operation as the body", name))
 	case !exists:
 		writeError(w, message.Errorf(message.StatusNotFound,
 			"There is no page %s: there are / with the page and for POST requests, /version, /state, and /ws for websockets", quote(r.URL.Path)))
@@ -69,6 +74,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		web.Serve(w, r, name)
 	}
+}
+
+// lastElement returns what follows the last slash of the path.
+func lastElement(r *http.Request) string {
+	return r.URL.Path[strings.LastIndexByte(r.URL.Path, '/')+1:]
 }
 
 func (s *Server) handleVersion(w http.ResponseWriter, _ *http.Request) {
@@ -110,7 +120,7 @@ func (s *Server) isAllowed(host string) bool {
 	return strings.EqualFold(host, "localhost") || err == nil && ip.Unmap().IsLoopback() || slices.Contains(s.options.AllowedHosts, strings.ToLower(host))
 }
 
-// handlePost processes a request whose body is the JSON of a websocket frame. The response is the
+// handlePost processes POST /, whose body is the JSON of a websocket frame, and POST /OP. The response is the
 // same as over a websocket; its status is also the HTTP status.
 func (s *Server) handlePost(w http.ResponseWriter, post *http.Request) {
 	start := time.Now()
@@ -123,7 +133,7 @@ func (s *Server) handlePost(w http.ResponseWriter, post *http.Request) {
 
 	var r request
 	if err == nil {
-		r, err = parseRequest(f.data)
+		r, err = parsePost(post, f.data)
 	}
 	var out response
 	if err == nil {
@@ -142,6 +152,14 @@ func (s *Server) handlePost(w http.ResponseWriter, post *http.Request) {
 			return // the client disconnected
 		}
 	}
+}
+
+func parsePost(post *http.Request, body []byte) (request, error) {
+	if o := operationsByName[message.Op(lastElement(post))]; o != nil {
+		return parseRoute(o, body)
+	}
+
+	return parseRequest(body)
 }
 
 func (c *caller) readBody(body io.Reader, control *http.ResponseController) (frame, error) {

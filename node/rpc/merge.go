@@ -33,7 +33,7 @@ func (s *Server) readMerge(r request) (*merge, error) {
 	records, err := readRecords(pool)
 	switch {
 	case errors.Is(err, jsonscan.ErrSyntax):
-		return nil, jsonSyntaxError(r.frame)
+		return nil, jsonSyntaxError(r.frame, r.example)
 	case err != nil:
 		return nil, err
 	case busy != nil && (len(records) == 0 || slices.ContainsFunc(records, func(r *types.Record) bool { return r.Type != types.StakeChange })):

@@ -24,6 +24,7 @@ type request struct {
 	args      *arguments
 	id        []byte // valid JSON; nil if absent
 	frame     []byte // the complete frame
+	example   string // what to send instead of invalid JSON
 }
 
 const example = `send one object such as {"op": "pool"}`
@@ -35,19 +36,25 @@ func parseRequest(frame []byte) (request, error) {
 	frame = charset.ToUTF8(frame) // Windows saves files with a byte order mark, or as UTF-16
 	op, args, id, err := splitRequest(frame)
 	if errors.Is(err, jsonscan.ErrSyntax) {
-		err = jsonSyntaxError(frame)
+		err = jsonSyntaxError(frame, example)
 	}
 	if err != nil {
 		return request{}, err
 	}
-	r := request{operation: operationsByName[message.Op(op)], id: id, frame: frame}
+	r := request{operation: operationsByName[message.Op(op)], id: id, frame: frame, example: example}
 	if r.operation == nil {
 		return r, message.Errorf(message.StatusNotFound, "There is no operation %s: it must be one of %s", quote(string(op)), operationNames)
 	}
+	return r.withArguments(args, size)
+}
+
+// withArguments returns the request with its parsed arguments. size is that of the frame as it arrived.
+func (r request) withArguments(args []byte, size int) (request, error) {
+	var err error
 	r.args, err = readArguments(r.operation, args)
 	switch {
 	case errors.Is(err, jsonscan.ErrSyntax):
-		err = jsonSyntaxError(frame)
+		err = jsonSyntaxError(r.frame, r.example)
 	case err == nil && size > maxSmallFrameBytes && r.operation.name != message.OpMerge:
 		// A query can take seconds: it must not use the memory of large merges meanwhile.
 		err = message.Errorf(message.StatusRequestEntityTooLarge, "The frame has %d bytes: at most %d are allowed for %q, only merges may be larger", size, maxSmallFrameBytes, r.operation.name)
@@ -111,7 +118,7 @@ func badRequest(format string, args ...any) *message.Error {
 }
 
 // jsonSyntaxError returns an error with the position of the syntax error in a frame.
-func jsonSyntaxError(frame []byte) *message.Error {
+func jsonSyntaxError(frame []byte, example string) *message.Error {
 	err := json.Unmarshal(frame, new(json.RawMessage))
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {

@@ -21,7 +21,7 @@ func parseFrame(frame []byte) (request, []*types.Record, *message.Error) {
 	}
 	records, err := readRecords(r.args.values["pool"])
 	if err == jsonscan.ErrSyntax {
-		err = jsonSyntaxError(frame)
+		err = jsonSyntaxError(frame, example)
 	}
 	return r, records, rejectionOf(err)
 }

@@ -197,3 +197,25 @@ func TestSchemasRejectInvalidMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestEachOperationHasARouteWithItsOwnResult(t *testing.T) {
+	var document struct {
+		Paths map[string]struct{ Post json.RawMessage }
+	}
+	text, _ := schemas.ReadFile("schemas/openapi.json")
+	if err := json.Unmarshal(text, &document); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, o := range operations {
+		var want []string
+		if !o.needsConnection {
+			want = []string{schemaName(o, "Response")}
+		}
+
+		post := document.Paths["/"+string(o.name)].Post
+		if got := regexp.MustCompile(`\w+Response\b`).FindAllString(string(post), -1); !slices.Equal(got, want) {
+			t.Errorf("POST /%s has the results %v, want %v", o.name, got, want)
+		}
+	}
+}
