@@ -154,7 +154,7 @@ func (n *Network) attempt(ctx context.Context, f func(context.Context, *connecti
 		return true, err
 	}
 
-	return c.Err() != nil || statusOf(err) == message.StatusTooManyRequests, err
+	return c.Err() != nil || isTemporary(err), err
 }
 
 var errNodeGivenUp = errors.New("the node makes no progress: trying another connection")
@@ -240,8 +240,13 @@ func statusOf(err error) int {
 
 // isRejection reports whether a node has refused a request for its content.
 func isRejection(err error) bool {
-	status := statusOf(err)
-	return status/100 == 4 && status != message.StatusTooManyRequests
+	return statusOf(err)/100 == 4 && !isTemporary(err)
+}
+
+// isTemporary reports whether a node has refused a request that can succeed later.
+func isTemporary(err error) bool {
+	response, ok := errors.AsType[*Error](err)
+	return ok && response.IsTemporary()
 }
 
 // pause returns after d, when ctx ends, or when wake is closed.

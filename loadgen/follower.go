@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/loadgen/internal/blockstream"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -15,7 +16,7 @@ import (
 func (g *Generator) follow(ctx context.Context, c *client.Client) {
 	consumer := blockstream.Consumer{Height: g.currentHeight, OnBlock: g.onBlock, StallTimeout: g.options.CommitTimeout}
 	if consumer.Follow(ctx, c) != nil {
-		sleep(ctx, dialRetryDelay)
+		pause.For(ctx, dialRetryDelay)
 	}
 }
 

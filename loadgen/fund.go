@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -94,7 +95,7 @@ func generateKeys(count int) []types.PrivateKey {
 // awaitTokens waits until the accounts of all keys have tokens, but not longer than a limit. It returns
 // the keys whose accounts have none.
 func awaitTokens(ctx context.Context, c *client.Client, keys []types.PrivateKey, limit time.Duration) ([]types.PrivateKey, error) {
-	for end := time.Now().Add(limit); ; sleep(ctx, balancePollInterval) {
+	for end := time.Now().Add(limit); ; pause.For(ctx, balancePollInterval) {
 		var missing []types.PrivateKey
 		for _, key := range keys {
 			b, err := c.Balance(ctx, types.KeyedAccount(key.Public()))

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/loadgen/internal/blockstream"
 	"github.com/posnet/posnet/node/types"
 )
@@ -126,7 +127,7 @@ func (g *Generator) useNodes(ctx context.Context, first int, o client.Options, u
 	for i := first; ctx.Err() == nil; i++ {
 		c, err := g.dial(ctx, nodes[i%len(nodes)], o)
 		if err != nil {
-			sleep(ctx, dialRetryDelay)
+			pause.For(ctx, dialRetryDelay)
 			continue
 		}
 		use(ctx, c)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/internal/pause"
 )
 
 // rejectionDelay is how long a sender in a closed loop pauses after a rejection: about
@@ -70,13 +70,13 @@ func (s *sender) awaitTurn(ctx context.Context) time.Time {
 	g := s.generator
 	if g.options.Rate == 0 {
 		if s.rejected.Swap(false) {
-			sleep(ctx, rejectionDelay)
+			pause.For(ctx, rejectionDelay)
 		}
 		return time.Time{}
 	}
 	records := (s.requests*len(g.senders) + s.number) * g.options.BatchSize
 	due := g.began.Add(time.Duration(float64(records) / float64(g.options.Rate) * float64(time.Second)))
-	sleep(ctx, time.Until(due))
+	pause.For(ctx, time.Until(due))
 	return due
 }
 
@@ -151,7 +151,7 @@ func (s *sender) onResponse(batch []*transfer, err error) {
 	g := s.generator
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if rejection.Status != message.StatusTooManyRequests && rejection.Status != message.StatusServiceUnavailable {
+	if !rejection.IsTemporary() {
 		g.fail(fmt.Errorf("a node rejected a transfer with status %d: %w", rejection.Status, err))
 		return
 	}
@@ -161,17 +161,5 @@ func (s *sender) onResponse(batch []*transfer, err error) {
 		if slices.Contains(t.account.pending, t) { // else it was committed nevertheless
 			t.account.sendAgain(t)
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	if d <= 0 {
-		return
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-	case <-t.C:
 	}
 }

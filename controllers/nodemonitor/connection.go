@@ -135,12 +135,8 @@ func (c nodeClient) EvidenceList(ctx context.Context) (list message.EvidenceList
 
 func (c nodeClient) SubmitRecord(ctx context.Context, r *types.Record) string {
 	var refused *client.Error
-	if errors.As(c.Merge(ctx, r), &refused) && isPermanent(refused) {
+	if errors.As(c.Merge(ctx, r), &refused) && !refused.IsTemporary() {
 		return refused.Error()
 	}
 	return ""
-}
-
-func isPermanent(e *client.Error) bool {
-	return e.Status != message.StatusServiceUnavailable && e.Status != message.StatusTooManyRequests
 }

@@ -241,8 +241,7 @@ func (s *Submitter) merge(ctx context.Context, node Node, submissions []*submiss
 	}
 
 	var refused *message.Error
-	if errors.As(err, &refused) &&
-		refused.Status != message.StatusServiceUnavailable && refused.Status != message.StatusTooManyRequests {
+	if errors.As(err, &refused) && !refused.IsTemporary() {
 		s.batch = nil
 	}
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/internal/transfers"
 	"github.com/posnet/posnet/loadgen/internal/blockstream"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -59,7 +60,7 @@ func Start(nodes []string, rate int) *Load {
 
 func (l *Load) run(ctx context.Context, rate int) {
 	for i := 0; !l.startGenerator(ctx, l.nodes[i%len(l.nodes)], rate); i++ {
-		if !sleep(ctx, retryDelay) {
+		if !pause.For(ctx, retryDelay) {
 			return
 		}
 	}
@@ -69,7 +70,7 @@ func (l *Load) run(ctx context.Context, rate int) {
 		l.wg.Go(func() { l.follow(ctx, i*len(l.nodes)/count) })
 	}
 
-	for delay := time.Duration(0); sleep(ctx, delay); {
+	for delay := time.Duration(0); pause.For(ctx, delay); {
 		delay = min(max(time.Until(l.send(ctx)), minSendInterval), maxSendInterval)
 	}
 }
@@ -137,7 +138,7 @@ func (l *Load) follow(ctx context.Context, first int) {
 			c.Close()
 		}
 		if err != nil {
-			sleep(ctx, retryDelay)
+			pause.For(ctx, retryDelay)
 		}
 	}
 }
@@ -189,15 +190,5 @@ func (l *Load) Close() {
 		if n.client != nil {
 			n.client.Close()
 		}
-	}
-}
-
-// sleep returns false if ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }

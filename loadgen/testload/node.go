@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/transfers"
-	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -33,7 +32,7 @@ func (n *node) merge(ctx context.Context, records []*types.Record) (transfers.Re
 		return transfers.Accepted, nil
 	case !errors.As(err, &rejection):
 		return transfers.Unreachable, err
-	case rejection.Status == message.StatusTooManyRequests || rejection.Status == message.StatusServiceUnavailable:
+	case rejection.IsTemporary():
 		return transfers.Overloaded, err
 	}
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
@@ -171,14 +172,12 @@ func retryBusy[T any](ctx context.Context, request func() (T, error)) (T, error)
 	for start := time.Now(); ; {
 		response, err := request()
 		var rejection *client.Error
-		busy := errors.As(err, &rejection) && (rejection.Status == message.StatusTooManyRequests || rejection.Status == message.StatusServiceUnavailable)
+		busy := errors.As(err, &rejection) && rejection.IsTemporary()
 		if !busy || time.Since(start) > busyRetryTimeout {
 			return response, err
 		}
-		select {
-		case <-ctx.Done():
+		if !pause.For(ctx, busyRetryDelay) {
 			return response, ctx.Err()
-		case <-time.After(busyRetryDelay):
 		}
 	}
 }

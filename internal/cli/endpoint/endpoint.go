@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -40,7 +41,7 @@ func WithHint(err error) error {
 // IsRejected reports whether a node rejected a request, and would reject it again.
 func IsRejected(err error) bool {
 	e, ok := errors.AsType[*client.Error](err)
-	return ok && e.Status != message.StatusTooManyRequests && e.Status != message.StatusServiceUnavailable
+	return ok && !e.IsTemporary()
 }
 
 const (
@@ -93,7 +94,7 @@ func (c *Connection) KeepNetwork() { c.expected = c.Node.NetworkID }
 // if it finds another network than the expected one.
 func (c *Connection) Reconnect(ctx context.Context) error {
 	var err error
-	for Sleep(ctx, RetryDelay); ctx.Err() == nil; Sleep(ctx, RetryDelay) {
+	for pause.For(ctx, RetryDelay) {
 		if c.Err() == nil {
 			return nil
 		}
@@ -209,9 +210,4 @@ func (c *Connection) verifyInclusion(ctx context.Context, node *client.Client, r
 const RequestTimeout = 10 * time.Second
 
 // Sleep returns after d, or when ctx ends.
-func Sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-}
+func Sleep(ctx context.Context, d time.Duration) { pause.For(ctx, d) }
