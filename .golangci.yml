@@ -318,6 +318,12 @@ linters:
             - {pkg: net$, desc: "the driver of a poll owns the connections"}
             - {pkg: net/, desc: "the driver of a poll owns the connections"}
             - {pkg: sync$, desc: "the driver of a poll owns the goroutines"}
+        failover:
+          list-mode: lax
+          files: ["${base-path}/internal/failover/**", "!$test"]
+          allow: [github.com/posnet/posnet/internal/nodestatus, github.com/posnet/posnet/internal/nodeurl, github.com/posnet/posnet/node/rpc/message, github.com/posnet/posnet/node/types]
+          deny:
+            - {pkg: github.com/posnet/posnet, desc: "the client imports this package, and passes its function to dial"}
         loadgen:
           list-mode: lax
           files: ["${base-path}/loadgen/**", "!$test"]

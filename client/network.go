@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -59,7 +60,7 @@ func Connect(ctx context.Context, urls []string, o NetworkOptions) (*Network, er
 
 	n := &Network{
 		options:  o,
-		nodes:    nodeSet{id: o.ID, urls: o.Discover},
+		nodes:    nodeSet{dialer: failover.New(Dial, o.ID), urls: o.Discover},
 		dialing:  make(semaphore, 1),
 		newBlock: make(chan struct{}),
 	}
@@ -79,7 +80,7 @@ func Connect(ctx context.Context, urls []string, o NetworkOptions) (*Network, er
 }
 
 // ID returns the network id.
-func (n *Network) ID() types.Hash { return n.nodes.id }
+func (n *Network) ID() types.Hash { return n.nodes.dialer.Network }
 
 // Close closes the connections. Pending calls end with ErrClosed.
 func (n *Network) Close() {

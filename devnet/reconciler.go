@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/internal/authority"
 	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
 )
@@ -37,7 +38,7 @@ type loopState struct {
 type reconciler struct {
 	*Network
 	poller      *nodemonitor.Poller
-	failures    int // of submissions; selects the node for the next one
+	failedNode  string // address at which a submission has failed last; the next one prefers the others
 	lastWarning string
 }
 
@@ -162,27 +163,30 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 
 // submit submits stake records through a node that is online: one without peers accepts records that no block includes.
 func (r *reconciler) submit(ctx context.Context, polled *nodemonitor.Snapshot, a converge.Actions) (err error) {
-	var c *client.Client
+	var node *failover.Node[*client.Client]
 	connect := func() authority.Node {
-		online := slices.DeleteFunc(slices.Clone(polled.Nodes), func(n nodemonitor.Node) bool { return !n.Online })
-		if len(online) == 0 {
-			return nil
+		var online []string
+		for _, n := range polled.Nodes {
+			if n.Online {
+				online = append(online, n.Address)
+			}
 		}
 
 		var dialErr error
-		if c, dialErr = client.Dial(ctx, online[r.failures%len(online)].Address, client.Options{}); dialErr != nil {
-			r.failures++
-			return nil
+		dialer := failover.New(client.Dial, r.setup.id)
+		node, dialErr = dialer.DialBest(ctx, online, client.Options{}, failover.Preference{After: r.failedNode})
+		if dialErr != nil {
+			return nil // the next poll reports the nodes as offline
 		}
-		return c
+		return node.Client
 	}
 
 	r.loop.submissions, err = r.loop.submitter.Submit(ctx, connect, time.Now(), a.Records)
-	if err != nil {
-		r.failures++
-	}
-	if c != nil {
-		c.Close()
+	if node != nil {
+		node.Client.Close()
+		if err != nil {
+			r.failedNode = node.URL
+		}
 	}
 
 	return err

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -44,12 +45,8 @@ func IsRejected(err error) bool {
 	return ok && !e.IsTemporary()
 }
 
-const (
-	// RetryDelay is the time between two attempts to reach a node.
-	RetryDelay = 500 * time.Millisecond
-	// failoverTimeout is the time for a node of a local network to respond before the next one is tried.
-	failoverTimeout = 2 * time.Second
-)
+// RetryDelay is the time between two attempts to reach a node.
+const RetryDelay = 500 * time.Millisecond
 
 // Connection is a connection to a node of the required network.
 type Connection struct {
@@ -61,11 +58,8 @@ type Connection struct {
 
 	endpoint      Endpoint
 	closeEndpoint func()
-	expected      types.Hash // Network, or the id at the time of KeepNetwork
+	dialer        *failover.Dialer[*client.Client, client.Options] // for Network, or the id at KeepNetwork
 }
-
-// otherNetworkError means that a node does not belong to the expected network.
-type otherNetworkError struct{ error }
 
 // Connect connects to a node, and checks that it reports the required network id.
 func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
@@ -78,7 +72,10 @@ func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
 		return nil, err
 	}
 
-	c := &Connection{URL: url, Network: network, endpoint: e, closeEndpoint: closeEndpoint, expected: network}
+	c := &Connection{
+		URL: url, Network: network,
+		endpoint: e, closeEndpoint: closeEndpoint, dialer: failover.New(client.Dial, network),
+	}
 	if err := c.dialNetwork(ctx); err != nil {
 		closeEndpoint()
 		return nil, WithHint(err)
@@ -88,7 +85,7 @@ func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
 }
 
 // KeepNetwork makes Reconnect fail on another network than the current one, even if none is required.
-func (c *Connection) KeepNetwork() { c.expected = c.Node.NetworkID }
+func (c *Connection) KeepNetwork() { c.dialer.Network = c.Node.NetworkID }
 
 // Reconnect waits for RetryDelay, and replaces the connection if it has ended. It fails when ctx ends, or
 // if it finds another network than the expected one.
@@ -98,7 +95,7 @@ func (c *Connection) Reconnect(ctx context.Context) error {
 		if c.Err() == nil {
 			return nil
 		}
-		if err = c.dialNetwork(ctx); err == nil || errors.As(err, new(otherNetworkError)) {
+		if err = c.dialNetwork(ctx); err == nil || errors.As(err, new(*failover.OtherNetworkError)) {
 			return err
 		}
 	}
@@ -106,38 +103,25 @@ func (c *Connection) Reconnect(ctx context.Context) error {
 	return cmp.Or(err, ctx.Err())
 }
 
-// dialNetwork connects to the first node that is ready, or else to the first one that responds.
+// dialNetwork connects to the best node.
 func (c *Connection) dialNetwork(ctx context.Context) (err error) {
 	if c.URLs, err = c.discover(ctx); err != nil {
 		return err
 	}
 
-	isConnected := false
-	for i, url := range c.URLs {
-		timeout := failoverTimeout
-		if i == len(c.URLs)-1 && !isConnected {
-			timeout = RequestTimeout
-		}
-
-		next, status, dialErr := c.dialNode(ctx, url, timeout)
-		switch {
-		case dialErr != nil:
-			err = dialErr
-		case status.Ready:
-			c.use(next, url, status)
-			return nil
-		case isConnected:
-			next.Close()
-		default:
-			c.use(next, url, status)
-			isConnected = true
-		}
+	best, err := c.dialer.DialBest(ctx, c.URLs, client.Options{}, failover.Preference{})
+	if err != nil {
+		return err
 	}
 
-	if isConnected {
-		return nil
+	if c.Client != nil {
+		c.Client.Close()
 	}
-	return err
+	c.Client = best.Client
+	c.URL = best.URL
+	c.Node = best.Status
+
+	return nil
 }
 
 // discover returns the current addresses of the network's nodes.
@@ -146,39 +130,6 @@ func (c *Connection) discover(ctx context.Context) ([]string, error) {
 		return flags.nodes(ctx, c.URL)
 	}
 	return []string{c.URL}, nil
-}
-
-func (c *Connection) use(next *client.Client, url string, status message.Status) {
-	if c.Client != nil {
-		c.Client.Close()
-	}
-
-	c.Client = next
-	c.URL = url
-	c.Node = status
-}
-
-func (c *Connection) dialNode(
-	ctx context.Context, url string, timeout time.Duration,
-) (*client.Client, message.Status, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-
-	node, err := client.Dial(ctx, url, client.Options{})
-	if err != nil {
-		return nil, message.Status{}, err
-	}
-
-	status, err := node.Status(ctx)
-	if err == nil && !c.expected.IsZero() && status.NetworkID != c.expected {
-		err = otherNetworkError{fmt.Errorf("the node belongs to network %s, expected %s", status.NetworkID, c.expected)}
-	}
-	if err != nil {
-		node.Close()
-		return nil, status, err
-	}
-
-	return node, status, nil
 }
 
 // Close ends the connection.
@@ -207,7 +158,7 @@ func (c *Connection) verifyInclusion(ctx context.Context, node *client.Client, r
 }
 
 // RequestTimeout limits the time for all requests of a command. They take milliseconds.
-const RequestTimeout = 10 * time.Second
+const RequestTimeout = failover.RequestTimeout
 
 // Sleep returns after d, or when ctx ends.
 func Sleep(ctx context.Context, d time.Duration) { pause.For(ctx, d) }
