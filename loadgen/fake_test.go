@@ -28,7 +28,9 @@ type fakeChain struct {
 }
 
 func newFakeChain(filter func([]*types.Record) ([]*types.Record, error)) *fakeChain {
-	return &fakeChain{filter: filter, nonces: map[types.Account]uint64{}, changed: make(chan struct{})}
+	return &fakeChain{
+		network: types.Hash{2}, filter: filter, nonces: map[types.Account]uint64{}, changed: make(chan struct{}),
+	}
 }
 
 // startNode serves the chain's API until stop is called.

@@ -1,24 +1,11 @@
 package loadgen
 
 import (
-	"context"
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/pause"
-	"github.com/posnet/posnet/loadgen/internal/blockstream"
 	"github.com/posnet/posnet/node/rpc/message"
 )
-
-// follow processes the blocks of the network until ctx ends, the connection ends, or the chain of the
-// node stalls.
-func (g *Generator) follow(ctx context.Context, c *client.Client) {
-	consumer := blockstream.Consumer{Height: g.currentHeight, OnBlock: g.onBlock, StallTimeout: g.options.CommitTimeout}
-	if consumer.Follow(ctx, c) != nil {
-		pause.For(ctx, dialRetryDelay)
-	}
-}
 
 func (g *Generator) currentHeight() uint64 {
 	g.mu.Lock()

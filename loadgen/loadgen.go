@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/loadgen/internal/blockstream"
 	"github.com/posnet/posnet/node/types"
@@ -68,13 +69,20 @@ func (o Options) withDefaults() (Options, error) {
 	return o, nil
 }
 
+// allNodes returns the nodes, and then the fallbacks.
+func (o *Options) allNodes() []string {
+	isNode := func(address string) bool { return slices.Contains(o.Nodes, address) }
+
+	return slices.Concat(o.Nodes, slices.DeleteFunc(slices.Clone(o.Fallbacks), isNode))
+}
+
 // maxPerBatch is the number of records that an account may have in one request.
 func (o *Options) maxPerBatch() int { return min(o.InFlight, o.BatchSize) }
 
 // Generator is a load that is running.
 type Generator struct {
 	options  Options
-	network  types.Hash
+	dialer   *blockstream.Dialer
 	accounts map[types.Account]*account
 	senders  []*sender
 	began    time.Time
@@ -95,90 +103,71 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &Generator{options: o, accounts: make(map[types.Account]*account, len(o.Keys)), done: make(chan struct{})}
+
+	g := &Generator{
+		options: o, dialer: failover.New(client.Dial, types.Hash{}),
+		accounts: make(map[types.Account]*account, len(o.Keys)), done: make(chan struct{}),
+	}
 	if err := g.openAccounts(ctx); err != nil {
 		return nil, err
 	}
 	g.began = time.Now()
 	g.stats = newStats(g.began)
 	ctx, g.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	buffered := client.Options{EventBuffer: blockstream.EventBuffer}
+
+	nodes := o.allNodes()
+	blocks := blockstream.Consumer{Height: g.currentHeight, OnBlock: g.onBlock, StallTimeout: o.CommitTimeout}
 	for i := range o.Streams {
-		g.wg.Go(func() { g.useNodes(ctx, i*len(o.Nodes)/o.Streams, buffered, g.follow) })
+		g.wg.Go(func() { blocks.Run(ctx, g.dialer, nodes, i*len(o.Nodes)/o.Streams) })
 	}
-	for i, s := range g.senders {
-		g.wg.Go(func() { g.useNodes(ctx, i, client.Options{MaxInFlightRequests: len(s.accounts)}, s.send) })
+	for _, s := range g.senders {
+		g.wg.Go(func() { g.runSender(ctx, s, nodes) })
 	}
+
 	return g, nil
 }
 
 // dialRetryDelay is the time between two attempts to connect.
 const dialRetryDelay = 20 * time.Millisecond
 
-// useNodes connects to one node after the other and calls use with each connection, until ctx ends.
-func (g *Generator) useNodes(ctx context.Context, first int, o client.Options, use func(context.Context, *client.Client)) {
-	nodes := slices.Clone(g.options.Nodes)
-	for _, node := range g.options.Fallbacks {
-		if !slices.Contains(nodes, node) {
-			nodes = append(nodes, node)
-		}
-	}
-
-	for i := first; ctx.Err() == nil; i++ {
-		c, err := g.dial(ctx, nodes[i%len(nodes)], o)
-		if err != nil {
-			pause.For(ctx, dialRetryDelay)
+// runSender sends through one node after the other, until ctx ends. The load fails at a node of another network, as
+// after a reset.
+func (g *Generator) runSender(ctx context.Context, s *sender, nodes []string) {
+	for i := s.number; ctx.Err() == nil; i++ {
+		n, err := g.dialer.Dial(ctx, nodes[i%len(nodes)], client.Options{MaxInFlightRequests: len(s.accounts)})
+		if err == nil {
+			s.send(ctx, n.Client)
+			n.Client.Close()
 			continue
 		}
-		use(ctx, c)
-		c.Close()
-	}
-}
 
-// dial connects to a node. The load fails if the node belongs to another network, as after a reset.
-func (g *Generator) dial(ctx context.Context, node string, o client.Options) (*client.Client, error) {
-	c, err := client.Dial(ctx, node, o)
-	if err != nil {
-		return nil, err
+		if errors.As(err, new(*failover.OtherNetworkError)) {
+			g.mu.Lock()
+			g.fail(err)
+			g.mu.Unlock()
+		}
+		pause.For(ctx, dialRetryDelay)
 	}
-
-	ctx, cancel := context.WithTimeout(ctx, g.options.CommitTimeout)
-	defer cancel()
-	status, err := c.Status(ctx)
-	if err == nil && status.NetworkID != g.network {
-		err = fmt.Errorf("a node belongs to network %s, expected %s", status.NetworkID, g.network)
-		g.mu.Lock()
-		g.fail(err)
-		g.mu.Unlock()
-	}
-	if err != nil {
-		c.Close()
-		return nil, err
-	}
-
-	return c, nil
 }
 
 // openAccounts reads the nonces of the accounts, signs records in advance and gives each
 // account to a sender.
 func (g *Generator) openAccounts(ctx context.Context) error {
-	c, err := client.Dial(ctx, g.options.Nodes[0], client.Options{})
+	first, err := g.dialer.Dial(ctx, g.options.Nodes[0], client.Options{})
 	if err != nil {
 		return err
 	}
-	defer c.Close()
-	status, err := c.Status(ctx)
-	if err != nil {
-		return err
-	}
-	g.height = status.Height
-	g.network = status.NetworkID
+	defer first.Client.Close()
+
+	g.height = first.Status.Height
+	g.dialer.Network = first.Status.NetworkID
+
 	all := make([]*account, len(g.options.Keys))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(32)
 	for i, key := range g.options.Keys {
 		group.Go(func() error {
-			a, err := openAccount(ctx, c, key, status.NetworkID)
+			a, err := openAccount(ctx, first.Client, key, g.dialer.Network)
 			if err != nil {
 				return err
 			}

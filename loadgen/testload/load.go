@@ -6,11 +6,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/internal/transfers"
 	"github.com/posnet/posnet/loadgen/internal/blockstream"
@@ -31,6 +33,7 @@ const (
 
 // Load is a load that starts as soon as the network accepts it. It is safe for concurrent use.
 type Load struct {
+	dialer *blockstream.Dialer
 	nodes  []*node
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
@@ -50,24 +53,29 @@ func Start(nodes []string, rate int) *Load {
 		return l
 	}
 
+	l.dialer = failover.New(client.Dial, types.Hash{})
+	l.dialer.Timeout = requestTimeout
 	for _, address := range nodes {
-		l.nodes = append(l.nodes, &node{address: address})
+		l.nodes = append(l.nodes, &node{dialer: l.dialer, address: address})
 	}
-	l.wg.Go(func() { l.run(ctx, rate) })
+
+	nodes = slices.Clone(nodes)
+	l.wg.Go(func() { l.run(ctx, nodes, rate) })
 
 	return l
 }
 
-func (l *Load) run(ctx context.Context, rate int) {
-	for i := 0; !l.startGenerator(ctx, l.nodes[i%len(l.nodes)], rate); i++ {
+func (l *Load) run(ctx context.Context, nodes []string, rate int) {
+	for !l.startGenerator(ctx, nodes, rate) {
 		if !pause.For(ctx, retryDelay) {
 			return
 		}
 	}
 
+	blocks := blockstream.Consumer{Height: l.currentHeight, OnBlock: l.onBlock, StallTimeout: transfers.CommitTimeout}
 	count := min(streams, len(l.nodes))
 	for i := range count {
-		l.wg.Go(func() { l.follow(ctx, i*len(l.nodes)/count) })
+		l.wg.Go(func() { blocks.Run(ctx, l.dialer, nodes, i*len(nodes)/count) })
 	}
 
 	for delay := time.Duration(0); pause.For(ctx, delay); {
@@ -75,13 +83,14 @@ func (l *Load) run(ctx context.Context, rate int) {
 	}
 }
 
-// startGenerator reports whether the node has described a network that can have a load.
-func (l *Load) startGenerator(ctx context.Context, n *node, rate int) bool {
+// startGenerator reports whether a node has described a network that can have a load.
+func (l *Load) startGenerator(ctx context.Context, nodes []string, rate int) bool {
 	var status message.Status
-	err := n.call(ctx, func(ctx context.Context, c *client.Client) (err error) {
-		status, err = c.Status(ctx)
-		return err
-	})
+	n, err := l.dialer.DialBest(ctx, nodes, client.Options{}, failover.Preference{})
+	if err == nil {
+		status = n.Status
+		n.Client.Close()
+	}
 	if err == nil && !status.Params.Faucet {
 		err = errors.New("the network has no faucet")
 	}
@@ -98,6 +107,7 @@ func (l *Load) startGenerator(ctx context.Context, n *node, rate int) bool {
 	rand.Read(o.Seed[:]) // never returns an error
 	l.generator = transfers.New(o)
 	l.height = status.Height
+	l.dialer.Network = status.NetworkID
 
 	return true
 }
@@ -121,25 +131,6 @@ func (l *Load) send(ctx context.Context) time.Time {
 			defer l.mu.Unlock()
 			l.generator.Finish(r, result, err, time.Now())
 		})
-	}
-}
-
-// follow receives blocks from one node after the other, until ctx ends.
-func (l *Load) follow(ctx context.Context, first int) {
-	consumer := blockstream.Consumer{Height: l.currentHeight, OnBlock: l.onBlock, StallTimeout: transfers.CommitTimeout}
-
-	for i := first; ctx.Err() == nil; i++ {
-		dialCtx, cancel := context.WithTimeout(ctx, requestTimeout)
-		c, err := client.Dial(dialCtx, l.nodes[i%len(l.nodes)].address, client.Options{EventBuffer: blockstream.EventBuffer})
-		cancel()
-
-		if err == nil {
-			err = consumer.Follow(ctx, c)
-			c.Close()
-		}
-		if err != nil {
-			pause.For(ctx, retryDelay)
-		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/loadgen/internal/blockstream"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -17,6 +18,7 @@ const requestTimeout = 2 * time.Second
 
 // node is the connection for requests to one node.
 type node struct {
+	dialer  *blockstream.Dialer
 	address string
 
 	mu     sync.Mutex
@@ -24,7 +26,7 @@ type node struct {
 }
 
 func (n *node) merge(ctx context.Context, records []*types.Record) (transfers.Result, error) {
-	err := n.call(ctx, func(ctx context.Context, c *client.Client) error { return c.Merge(ctx, records...) })
+	err := n.send(ctx, records)
 
 	var rejection *client.Error
 	switch {
@@ -39,8 +41,8 @@ func (n *node) merge(ctx context.Context, records []*types.Record) (transfers.Re
 	return transfers.Invalid, err
 }
 
-// call sends a request. After a timeout, the next one gets a new connection.
-func (n *node) call(ctx context.Context, request func(context.Context, *client.Client) error) error {
+// send sends a request. After a timeout, the next one gets a new connection.
+func (n *node) send(ctx context.Context, records []*types.Record) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
@@ -49,7 +51,7 @@ func (n *node) call(ctx context.Context, request func(context.Context, *client.C
 		return err
 	}
 
-	err = request(ctx, c)
+	err = c.Merge(ctx, records...)
 	if ctx.Err() != nil {
 		c.Close()
 	}
@@ -68,8 +70,11 @@ func (n *node) connect(ctx context.Context) (*client.Client, error) {
 		n.client.Close()
 	}
 
-	var err error
-	n.client, err = client.Dial(ctx, n.address, client.Options{})
+	opened, err := n.dialer.Dial(ctx, n.address, client.Options{})
+	if err != nil {
+		return nil, err
+	}
+	n.client = opened.Client
 
-	return n.client, err
+	return n.client, nil
 }

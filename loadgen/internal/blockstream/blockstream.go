@@ -1,17 +1,27 @@
-// Package blockstream receives the blocks of a node for load generators.
+// Package blockstream receives the blocks of a network for load generators.
 package blockstream
 
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/failover"
+	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// EventBuffer is the number of blocks that may wait to be processed: several seconds of the fastest network.
-const EventBuffer = 4096
+const (
+	// eventBuffer is the number of blocks that may wait to be processed: several seconds of the fastest network.
+	eventBuffer = 4096
+	// retryDelay is the pause after a failure, for each node that the next attempt can dial.
+	retryDelay = 20 * time.Millisecond
+)
+
+// Dialer opens the connections of a load.
+type Dialer = failover.Dialer[*client.Client, client.Options]
 
 // Consumer processes blocks. It can follow several nodes, and then receives each block several times.
 type Consumer struct {
@@ -20,9 +30,27 @@ type Consumer struct {
 	StallTimeout time.Duration
 }
 
-// Follow delivers the blocks of a node until ctx ends, the connection ends, or the height stalls. It returns
+// Run receives blocks from one node after the other, beginning at the index first, until ctx ends.
+func (to Consumer) Run(ctx context.Context, dialer *Dialer, nodes []string, first int) {
+	nodes = slices.Concat(nodes[first:], nodes[:first])
+
+	for last := ""; ctx.Err() == nil; {
+		preference := failover.Preference{After: last, Block: to.Height() + 1}
+		n, err := dialer.DialBest(ctx, nodes, client.Options{EventBuffer: eventBuffer}, preference)
+		if err == nil {
+			last = n.URL
+			err = to.follow(ctx, n.Client)
+			n.Client.Close()
+		}
+		if err != nil {
+			pause.For(ctx, time.Duration(len(nodes))*retryDelay)
+		}
+	}
+}
+
+// follow delivers the blocks of a node until ctx ends, the connection ends, or the height stalls. It returns
 // an error if it could not catch up.
-func (to Consumer) Follow(ctx context.Context, c *client.Client) error {
+func (to Consumer) follow(ctx context.Context, c *client.Client) error {
 	blocks, err := c.Subscribe(ctx, message.TopicBlocks)
 	if err != nil {
 		return err
