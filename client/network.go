@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -59,7 +60,7 @@ func Connect(ctx context.Context, urls []string, o NetworkOptions) (*Network, er
 
 	n := &Network{
 		options:  o,
-		nodes:    nodeSet{id: o.ID, urls: o.Discover},
+		nodes:    nodeSet{dialer: failover.New(Dial, o.ID), urls: o.Discover},
 		dialing:  make(semaphore, 1),
 		newBlock: make(chan struct{}),
 	}
@@ -79,7 +80,7 @@ func Connect(ctx context.Context, urls []string, o NetworkOptions) (*Network, er
 }
 
 // ID returns the network id.
-func (n *Network) ID() types.Hash { return n.nodes.id }
+func (n *Network) ID() types.Hash { return n.nodes.dialer.Network }
 
 // Close closes the connections. Pending calls end with ErrClosed.
 func (n *Network) Close() {
@@ -154,7 +155,7 @@ func (n *Network) attempt(ctx context.Context, f func(context.Context, *connecti
 		return true, err
 	}
 
-	return c.Err() != nil || statusOf(err) == message.StatusTooManyRequests, err
+	return c.Err() != nil || isTemporary(err), err
 }
 
 var errNodeGivenUp = errors.New("the node makes no progress: trying another connection")
@@ -240,8 +241,13 @@ func statusOf(err error) int {
 
 // isRejection reports whether a node has refused a request for its content.
 func isRejection(err error) bool {
-	status := statusOf(err)
-	return status/100 == 4 && status != message.StatusTooManyRequests
+	return statusOf(err)/100 == 4 && !isTemporary(err)
+}
+
+// isTemporary reports whether a node has refused a request that can succeed later.
+func isTemporary(err error) bool {
+	response, ok := errors.AsType[*Error](err)
+	return ok && response.IsTemporary()
 }
 
 // pause returns after d, when ctx ends, or when wake is closed.
