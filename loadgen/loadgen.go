@@ -20,8 +20,8 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/failover"
-	"github.com/posnet/posnet/internal/pause"
-	"github.com/posnet/posnet/loadgen/internal/blockstream"
+	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/loadgen/internal/driver"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -59,7 +59,10 @@ func (o Options) withDefaults() (Options, error) {
 	if len(o.Nodes) == 0 || len(o.Keys) < len(o.Nodes) {
 		return o, fmt.Errorf("%d accounts for %d nodes: there must be a node, and an account for each node", len(o.Keys), len(o.Nodes))
 	}
-	o.InFlight, o.BatchSize, o.Streams = max(1, o.InFlight), max(1, o.BatchSize), min(max(1, o.Streams), len(o.Nodes))
+
+	o.InFlight = max(1, o.InFlight)
+	o.BatchSize = max(1, o.BatchSize)
+	o.Streams = max(1, o.Streams)
 	if o.CommitTimeout == 0 {
 		o.CommitTimeout = 10 * time.Second
 	}
@@ -70,31 +73,19 @@ func (o Options) withDefaults() (Options, error) {
 }
 
 // allNodes returns the nodes, and then the fallbacks.
-func (o *Options) allNodes() []string {
+func (o Options) allNodes() []string {
 	isNode := func(address string) bool { return slices.Contains(o.Nodes, address) }
 
 	return slices.Concat(o.Nodes, slices.DeleteFunc(slices.Clone(o.Fallbacks), isNode))
 }
 
-// maxPerBatch is the number of records that an account may have in one request.
-func (o *Options) maxPerBatch() int { return min(o.InFlight, o.BatchSize) }
-
 // Generator is a load that is running.
 type Generator struct {
-	options  Options
-	dialer   *blockstream.Dialer
-	accounts map[types.Account]*account
-	senders  []*sender
-	began    time.Time
-	cancel   context.CancelFunc
-	wg       sync.WaitGroup
+	driver *driver.Driver
+	done   chan struct{} // closed when the generator is stopping and nothing is in flight, or after an error
 
 	mu       sync.Mutex
-	stats    Stats
-	height   uint64        // of the newest block
-	stopping bool          // no new records are sent
-	done     chan struct{} // closed when the generator is stopping and nothing is in flight, or after an error
-	err      error
+	schedule schedule
 }
 
 // Start begins to send. Call Stop to end the load.
@@ -104,112 +95,78 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 		return nil, err
 	}
 
-	g := &Generator{
-		options: o, dialer: failover.New(client.Dial, types.Hash{}),
-		accounts: make(map[types.Account]*account, len(o.Keys)), done: make(chan struct{}),
-	}
-	if err := g.openAccounts(ctx); err != nil {
+	dialer := failover.New(client.Dial, types.Hash{})
+	first, err := dialer.Dial(ctx, o.Nodes[0], client.Options{})
+	if err != nil {
 		return nil, err
 	}
-	g.began = time.Now()
-	g.stats = newStats(g.began)
-	ctx, g.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	defer first.Client.Close()
+	dialer.Network = first.Status.NetworkID
 
 	nodes := o.allNodes()
-	blocks := blockstream.Consumer{Height: g.currentHeight, OnBlock: g.onBlock, StallTimeout: o.CommitTimeout}
-	for i := range o.Streams {
-		g.wg.Go(func() { blocks.Run(ctx, g.dialer, nodes, i*len(o.Nodes)/o.Streams) })
+	pipeline := transfers.NewPipeline(transfers.PipelineOptions{
+		Network: dialer.Network, Keys: o.Keys, Senders: len(o.Nodes), Nodes: len(nodes),
+		Rate: o.Rate, InFlight: o.InFlight, BatchSize: o.BatchSize, Receiver: o.Receiver, CommitTimeout: o.CommitTimeout,
+	})
+	if err := openAccounts(ctx, first.Client, pipeline, o); err != nil {
+		return nil, err
 	}
-	for _, s := range g.senders {
-		g.wg.Go(func() { g.runSender(ctx, s, nodes) })
+
+	g := &Generator{done: make(chan struct{})}
+	g.schedule = schedule{Pipeline: pipeline, stats: newStats(time.Now()), done: sync.OnceFunc(func() { close(g.done) })}
+	pipeline.Start(g.schedule.stats.begin)
+
+	g.driver = &driver.Driver{
+		Schedule: &g.schedule, Lock: &g.mu, Dialer: dialer, Nodes: nodes, Height: first.Status.Height,
+		Streams: driver.Spread(o.Streams, len(o.Nodes)), StallTimeout: o.CommitTimeout,
+		Pipelines: len(o.Nodes), MaxRequests: len(o.Keys) / len(o.Nodes), AfterSend: pipeline.SignAhead,
+		OnViolation: g.schedule.fail,
 	}
+	g.driver.Start()
 
 	return g, nil
 }
 
-// dialRetryDelay is the time between two attempts to connect.
-const dialRetryDelay = 20 * time.Millisecond
-
-// runSender sends through one node after the other, until ctx ends. The load fails at a node of another network, as
-// after a reset.
-func (g *Generator) runSender(ctx context.Context, s *sender, nodes []string) {
-	for i := s.number; ctx.Err() == nil; i++ {
-		n, err := g.dialer.Dial(ctx, nodes[i%len(nodes)], client.Options{MaxInFlightRequests: len(s.accounts)})
-		if err == nil {
-			s.send(ctx, n.Client)
-			n.Client.Close()
-			continue
-		}
-
-		if errors.As(err, new(*failover.OtherNetworkError)) {
-			g.mu.Lock()
-			g.fail(err)
-			g.mu.Unlock()
-		}
-		pause.For(ctx, dialRetryDelay)
-	}
-}
-
-// openAccounts reads the nonces of the accounts, signs records in advance and gives each
-// account to a sender.
-func (g *Generator) openAccounts(ctx context.Context) error {
-	first, err := g.dialer.Dial(ctx, g.options.Nodes[0], client.Options{})
-	if err != nil {
-		return err
-	}
-	defer first.Client.Close()
-
-	g.height = first.Status.Height
-	g.dialer.Network = first.Status.NetworkID
-
-	all := make([]*account, len(g.options.Keys))
+// openAccounts reads the nonces of the accounts, and signs records in advance.
+func openAccounts(ctx context.Context, c *client.Client, pipeline *transfers.Pipeline, o Options) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(32)
-	for i, key := range g.options.Keys {
+
+	for i, key := range o.Keys {
 		group.Go(func() error {
-			a, err := openAccount(ctx, first.Client, key, g.dialer.Network)
+			address := types.KeyedAccount(key.Public())
+			b, err := c.Balance(ctx, address)
 			if err != nil {
 				return err
 			}
-			a.receiver, a.n, a.step = g.options.Receiver, i, len(all)
-			a.signAhead(max(g.options.Presigned, g.options.maxPerBatch()))
-			all[i] = a
+			if b.Balance == 0 || b.PendingNonce != b.Nonce {
+				return fmt.Errorf("account %s has %d tokens and %d pending records: it needs tokens and no pending records",
+					address, b.Balance, b.PendingNonce-b.Nonce)
+			}
+
+			pipeline.Open(i, b.Nonce, o.Presigned, time.Now())
 			return nil
 		})
 	}
-	if err := group.Wait(); err != nil {
-		return err
-	}
-	for i := range g.options.Nodes {
-		g.senders = append(g.senders, &sender{generator: g, number: i, ready: make(chan *account, len(all)*g.options.InFlight)})
-	}
-	for i, a := range all {
-		g.accounts[a.address] = a
-		a.sender = g.senders[i%len(g.senders)]
-		a.sender.accounts = append(a.sender.accounts, a)
-	}
-	for range g.options.InFlight {
-		for _, a := range all {
-			a.sender.ready <- a
-		}
-	}
-	return nil
+
+	return group.Wait()
 }
 
 // Reset begins a new interval of statistics.
 func (g *Generator) Reset() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	sent, inFlight := g.stats.Sent, g.stats.InFlight
-	g.stats = newStats(time.Now())
-	g.stats.Sent, g.stats.InFlight = sent, inFlight
+
+	g.schedule.stats = newStats(time.Now())
 }
 
 // Stats returns the statistics since Start or Reset.
 func (g *Generator) Stats() Stats {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.stats.snapshot()
+
+	stats, _ := g.schedule.snapshot() // Pending and Stop return the error
+	return stats
 }
 
 // Pending returns the number of records that were first sent before a time and are not committed. The
@@ -217,57 +174,35 @@ func (g *Generator) Stats() Stats {
 func (g *Generator) Pending(before time.Time) (int, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	pending := 0
-	for _, a := range g.accounts {
-		for _, t := range a.pending {
-			if t.firstSent.Before(before) {
-				pending++
-			}
-		}
-	}
-	return pending, g.err
+
+	_, _, err := g.schedule.Progress()
+	return g.schedule.Pending(before), err
 }
 
 // Stop sends no new records, waits until those in flight are committed, and returns the
 // statistics. The error says which record was lost or committed twice, if one was.
 func (g *Generator) Stop(ctx context.Context) (Stats, error) {
 	g.mu.Lock()
-	g.stopping = true
-	g.stats.end = time.Now()
-	g.checkDone()
+	g.schedule.Stop()
+	g.schedule.stats.end = time.Now()
+	g.schedule.checkDone()
 	g.mu.Unlock()
+
 	select {
 	case <-g.done:
 	case <-ctx.Done():
 	}
-	g.cancel()
-	g.wg.Wait()
+	g.driver.Close()
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.err == nil && g.stats.InFlight > 0 {
-		g.err = fmt.Errorf("%d records are not committed at height %d: %w", g.stats.InFlight, g.height, context.Cause(ctx))
-	}
-	return g.stats.snapshot(), g.err
-}
 
-// checkDone closes done if nothing is left to wait for. The caller holds the lock.
-func (g *Generator) checkDone() {
-	if g.err == nil && (!g.stopping || g.stats.InFlight > 0) {
-		return
+	if _, inFlight, err := g.schedule.Progress(); err == nil && inFlight > 0 {
+		g.schedule.fail(fmt.Errorf("%d records are not committed at height %d: %w",
+			inFlight, g.driver.Height, context.Cause(ctx)))
 	}
-	select {
-	case <-g.done:
-	default:
-		close(g.done)
-	}
-}
 
-// fail keeps the first error. The caller holds the lock.
-func (g *Generator) fail(err error) {
-	if g.err == nil {
-		g.err = err
-		g.checkDone()
-	}
+	return g.schedule.snapshot()
 }
 
 // stopTimeout limits how long Run waits for the last records.

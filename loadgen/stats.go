@@ -76,12 +76,12 @@ func (s *Stats) addBlock(now time.Time, committed int) {
 }
 
 // addRecord records the latencies that begin in the interval.
-func (s *Stats) addRecord(t *transfer, now time.Time) {
+func (s *Stats) addRecord(due, lastSent, now time.Time) {
 	record := func(h *hdrhistogram.Histogram, from time.Time) {
 		if !from.Before(s.begin) && (s.end.IsZero() || from.Before(s.end)) {
 			_ = h.RecordValue(min(now.Sub(from), maxLatency).Microseconds()) // within its range
 		}
 	}
-	record(s.Latency, t.due)
-	record(s.AcceptedLatency, t.sent)
+	record(s.Latency, due)
+	record(s.AcceptedLatency, lastSent)
 }

@@ -1,9 +1,3 @@
-// Package transfers generates the load of network tests, and accounts for each transfer. It has no clock
-// and no connections: the drivers for laptop, cluster and simulator deliver its requests, and report the
-// responses and the blocks.
-//
-// The generator first funds its accounts from the faucet. From then on, transfers are due at a constant
-// rate. Each is sent as soon as possible, and again with the same bytes until a block contains it.
 package transfers
 
 import (
@@ -35,9 +29,20 @@ const (
 	// trickleInterval is the time without progress after which more records are sent in spite of these
 	// limits: a builder rule can wait for their arrival.
 	trickleInterval = time.Second
+
+	// CommitTimeout is how long a transfer may wait at one node before it is sent to the next one.
+	CommitTimeout = 5 * time.Second
+
+	// The pause after a failed request doubles from minBackoff to maxBackoff.
+	minBackoff = 25 * time.Millisecond
+	maxBackoff = 500 * time.Millisecond
+
+	// maxInvalid is the number of rejections as invalid, in a row, at which the load fails. A single one can
+	// be right: the transfer was committed meanwhile, in a block that this node does not keep.
+	maxInvalid = 8
 )
 
-// Options describe a load.
+// Options describe a Generator.
 type Options struct {
 	Rate      int // transfers per second, at least 1
 	Nodes     int // number of nodes that accept requests, at least 1
@@ -46,59 +51,38 @@ type Options struct {
 	Seed      types.Hash // determines the keys; secret, and used once on a network
 }
 
-// Generator is the state of a load. It must not be used concurrently.
+// Generator is the schedule of network tests. It first funds its accounts from the faucet. From then on, transfers
+// are due at a constant rate, and are sent as soon as possible. It must not be used concurrently.
 type Generator struct {
+	tracker
 	options  Options
-	accounts []*account
-	byName   map[types.Account]*account
-	senders  []*sender
-	turn     int // index of the sender of the next new transfers
+	balances [accounts]uint64 // on the chain, without the pending transfers
+	pacers   []pacer          // by index of the sender
+	turn     int              // index of the sender of the next new transfers
 
 	lastProgress time.Time // when new records were sent, or an account was funded
 	lastFailure  error     // of the last request; nil: it was accepted
 	stats        *stats    // nil: the accounts are being funded
-	err          error     // the first violation by the network
 }
 
-type account struct {
-	key      types.PrivateKey
-	name     types.Account
-	receiver *account
-	nonce    uint64      // of the next transfer
-	balance  uint64      // on the chain, without the pending transfers
-	pending  []*transfer // by nonce
-}
-
-type transfer struct {
-	record      *types.Record
-	number      int64     // in the schedule
-	sent        time.Time // for the first time
-	isCommitted bool
+// pacer limits a sender to one open request, so that nonces arrive in order.
+type pacer struct {
+	isBusy  bool
+	turn    int // index of the sender's account that pays next
+	backoff time.Duration
+	invalid int // see maxInvalid
 }
 
 // New returns a generator whose accounts have no tokens yet.
 func New(o Options) *Generator {
-	g := &Generator{options: o, byName: map[types.Account]*account{}}
-	for i := range min(o.Nodes, accounts/2) {
-		g.senders = append(g.senders, &sender{node: i, nodes: o.Nodes})
+	keys := make([]types.PrivateKey, accounts)
+	for i := range keys {
+		keys[i] = types.NewPrivateKey(types.SumHash(o.Seed[:], []byte{byte(i)}))
 	}
 
-	for i := range accounts {
-		key := types.NewPrivateKey(types.SumHash(o.Seed[:], []byte{byte(i)}))
-		a := &account{key: key, name: types.KeyedAccount(key.Public())}
-		g.accounts = append(g.accounts, a)
-		g.byName[a.name] = a
-
-		s := g.senders[i%len(g.senders)]
-		s.accounts = append(s.accounts, a)
-	}
-
-	// Tokens stay with their sender, so that one with a slow node does not collect them all.
-	for _, s := range g.senders {
-		for i, a := range s.accounts {
-			a.receiver = s.accounts[(i+1)%len(s.accounts)]
-		}
-	}
+	g := &Generator{tracker: tracker{network: o.Network, nodes: o.Nodes, commitTimeout: CommitTimeout}, options: o}
+	g.assign(keys, min(o.Nodes, accounts/2))
+	g.pacers = make([]pacer, len(g.senders))
 
 	return g
 }
@@ -110,8 +94,11 @@ func (g *Generator) Next(now time.Time) *Request {
 	}
 
 	for _, s := range g.senders {
-		if r := s.nextRetry(now); r != nil {
-			return r
+		if !g.isReady(s, now) {
+			continue
+		}
+		if batch := g.takeRetries(s, maxRetryBatch, now); len(batch) > 0 {
+			return g.request(s, batch, now)
 		}
 	}
 
@@ -123,17 +110,32 @@ func (g *Generator) Next(now time.Time) *Request {
 	for range g.senders {
 		s := g.senders[g.turn]
 		g.turn = (g.turn + 1) % len(g.senders)
-		if !s.isReady(now) {
+		if !g.isReady(s, now) {
 			continue
 		}
 
-		if batch := g.sign(s, count, now); len(batch) > 0 {
+		if batch := g.newTransfers(s, count, now); len(batch) > 0 {
 			g.lastProgress = now
-			return s.request(batch)
+			return g.request(s, batch, now)
 		}
 	}
 
 	return nil
+}
+
+func (g *Generator) isReady(s *sender, now time.Time) bool {
+	return !g.pacers[s.index].isBusy && !now.Before(s.resumeAt)
+}
+
+func (g *Generator) request(s *sender, batch []*transfer, now time.Time) *Request {
+	g.pacers[s.index].isBusy = true
+
+	r := s.request(batch, now)
+	for _, t := range batch {
+		r.Records = append(r.Records, t.record)
+	}
+
+	return r
 }
 
 // NextDue returns when the next new records are due.
@@ -148,16 +150,16 @@ func (g *Generator) NextDue(now time.Time) time.Time {
 // nextMints returns the mints of the accounts without tokens, each time for another node.
 func (g *Generator) nextMints(now time.Time) *Request {
 	s := g.senders[g.turn]
-	if s.isBusy || now.Sub(g.lastProgress) < trickleInterval {
+	if g.pacers[s.index].isBusy || now.Sub(g.lastProgress) < trickleInterval {
 		return nil
 	}
 	g.turn = (g.turn + 1) % len(g.senders)
 	g.lastProgress = now
 
-	r := s.request(nil)
+	r := g.request(s, nil, now)
 	amount := min(tokens, g.options.FaucetMax)
 	for _, a := range g.accounts {
-		if a.balance == 0 {
+		if g.balances[a.index] == 0 {
 			mint := &types.Record{Type: types.Transfer, Sender: types.Genesis, Receiver: a.name, Amount: amount}
 			r.Records = append(r.Records, mint)
 		}
@@ -168,81 +170,82 @@ func (g *Generator) nextMints(now time.Time) *Request {
 
 // sendable returns the number of new transfers for the next request.
 func (g *Generator) sendable(now time.Time) int {
-	totals := &g.stats.totals
 	limit := int64(min(max(g.options.Rate*backlogSeconds, minInFlight), maxInFlight))
 
-	room := max(0, limit-(totals.Sent-totals.Committed))
+	room := max(0, limit-(g.sent-g.committed))
 	if now.Sub(g.lastProgress) >= trickleInterval {
 		room = max(room, 1)
 	}
 
-	return int(min(g.stats.dueCount(now)-totals.Sent, room, maxBatch))
+	return int(min(g.stats.dueCount(now)-g.sent, room, maxBatch))
 }
 
-// sign returns new transfers, or fewer if the accounts of the sender cannot pay them.
-func (g *Generator) sign(s *sender, count int, now time.Time) []*transfer {
-	var batch []*transfer
-	for range count {
-		a := s.nextPayer()
-		if a == nil {
-			break
+// newTransfers returns count transfers, or fewer if the accounts of the sender cannot pay them.
+func (g *Generator) newTransfers(s *sender, count int, now time.Time) (batch []*transfer) {
+	p := &g.pacers[s.index]
+	for skipped := 0; len(batch) < count && skipped < len(s.accounts); {
+		a := s.accounts[p.turn]
+		p.turn = (p.turn + 1) % len(s.accounts)
+		if g.balances[a.index] == 0 {
+			skipped++
+			continue
 		}
+		skipped = 0
 
-		r := &types.Record{
-			Type: types.Transfer, Time: types.TimeOf(now),
-			Sender: a.name, Receiver: a.receiver.name, Amount: 1, Nonce: a.nonce,
-		}
-		t := &transfer{record: r.Sign(g.options.Network, a.key), number: g.stats.addSent(), sent: now}
+		// Tokens stay with their sender, so that one with a slow node does not collect them all.
+		r := g.sign(a, s.accounts[p.turn].name, now)
+		g.balances[a.index]--
 
-		a.nonce++
-		a.balance--
-		a.pending = append(a.pending, t)
+		t := &transfer{account: a, signature: r.Signature, record: r}
+		g.add(t, g.stats.dueTime(g.sent), now)
+		g.stats.addSent()
 		batch = append(batch, t)
 	}
-	s.pending = append(s.pending, batch...)
 
 	return batch
 }
 
-// OnBlock accounts for the records of a block. It must be called once for each block, in their order.
-func (g *Generator) OnBlock(height uint64, records []*types.Record, now time.Time) {
-	for _, r := range records {
-		if a := g.byName[r.Sender]; a != nil {
-			g.commit(a, height, r, now)
-		}
+// Finish records the response to a request. err describes a result other than Accepted.
+func (g *Generator) Finish(r *Request, result Result, err error, now time.Time) {
+	p := &g.pacers[r.Sender]
+	p.isBusy = false
+	g.lastFailure = err
 
-		if a := g.byName[r.Receiver]; a != nil {
-			if g.stats == nil && a.balance == 0 {
-				g.lastProgress = now
-			}
-			a.balance += r.Amount
-		}
-	}
-
-	for _, s := range g.senders {
-		s.dropCommitted()
-	}
-
-	if g.stats == nil && !slices.ContainsFunc(g.accounts, func(a *account) bool { return a.balance == 0 }) {
-		g.stats = newStats(g.accounts[0].key.Public().Short(), g.options.Rate, now)
-	}
-}
-
-func (g *Generator) commit(a *account, height uint64, r *types.Record, now time.Time) {
-	if len(a.pending) == 0 || a.pending[0].record.Signature != r.Signature {
-		g.fail(fmt.Errorf("block %d has the transfer with nonce %d of account %s, which is not the next one: "+
-			"it was committed twice or out of order", height, r.Nonce, a.name))
+	if result == Accepted || len(r.transfers) == 0 { // mints are repeated anyway
+		p.backoff = 0
+		p.invalid = 0
 		return
 	}
 
-	t := a.pending[0]
-	a.pending = a.pending[1:]
-	t.isCommitted = true
-	g.stats.addCommitted(t.number, now)
+	p.backoff = min(max(2*p.backoff, minBackoff), maxBackoff)
+	g.senders[r.Sender].resumeAt = now.Add(p.backoff)
+	g.repeat(r, result, now)
+
+	if result == Overloaded {
+		g.stats.addRejected(len(r.transfers))
+	}
+	if result == Invalid {
+		p.invalid++
+		if p.invalid == maxInvalid {
+			g.Fail(fmt.Errorf("the nodes reject a transfer: %w", err))
+		}
+	}
 }
 
-func (g *Generator) fail(err error) {
-	if g.err == nil {
-		g.err = err
+// OnBlock accounts for the records of a block. It must be called once for each block, in their order.
+func (g *Generator) OnBlock(height uint64, records []*types.Record, now time.Time) {
+	g.commit(height, records, func(t *transfer) { g.stats.addCommitted(now.Sub(t.due)) })
+
+	for _, r := range records {
+		if a := g.byName[r.Receiver]; a != nil {
+			if g.stats == nil && g.balances[a.index] == 0 {
+				g.lastProgress = now
+			}
+			g.balances[a.index] += r.Amount
+		}
+	}
+
+	if g.stats == nil && !slices.Contains(g.balances[:], 0) {
+		g.stats = newStats(g.accounts[0].key.Public().Short(), g.options.Rate, now)
 	}
 }

@@ -39,23 +39,22 @@ func newStats(instance string, rate int, start time.Time) *stats {
 	}
 }
 
-func (s *stats) dueTime(number int64) time.Time {
-	return s.start.Add(time.Duration(float64(number) / float64(s.rate) * float64(time.Second)))
+func dueTime(start time.Time, number, rate int64) time.Time {
+	return start.Add(time.Duration(float64(number) / float64(rate) * float64(time.Second)))
 }
+
+func (s *stats) dueTime(number int64) time.Time { return dueTime(s.start, number, s.rate) }
 
 func (s *stats) dueCount(now time.Time) int64 {
 	return 1 + now.Sub(s.start).Microseconds()*s.rate/time.Second.Microseconds()
 }
 
-// addSent returns the number of the transfer.
-func (s *stats) addSent() int64 {
+func (s *stats) addSent() {
 	s.status.Sent++
 	s.totals.Sent++
 	if !s.isStopped {
 		s.required++
 	}
-
-	return s.totals.Sent - 1
 }
 
 func (s *stats) addRejected(count int) {
@@ -63,8 +62,7 @@ func (s *stats) addRejected(count int) {
 	s.totals.Rejected += int64(count)
 }
 
-func (s *stats) addCommitted(number int64, now time.Time) {
-	latency := now.Sub(s.dueTime(number))
+func (s *stats) addCommitted(latency time.Duration) {
 	s.totals.Committed++
 	s.totals.Latency.Add(latency, 1)
 

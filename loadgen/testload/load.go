@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/pause"
 	"github.com/posnet/posnet/internal/transfers"
-	"github.com/posnet/posnet/loadgen/internal/blockstream"
+	"github.com/posnet/posnet/loadgen/internal/driver"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -29,19 +29,19 @@ const (
 	maxSendInterval = 50 * time.Millisecond
 	// retryDelay is the delay between attempts to connect.
 	retryDelay = 100 * time.Millisecond
+	// requestTimeout limits a request or a connection attempt. The address of a deleted pod does not refuse
+	// connections, and transfers wait meanwhile.
+	requestTimeout = 2 * time.Second
 )
 
 // Load is a load that starts as soon as the network accepts it. It is safe for concurrent use.
 type Load struct {
-	dialer *blockstream.Dialer
-	nodes  []*node
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
 	mu        sync.Mutex
 	generator *transfers.Generator // nil: the load has not started
 	err       error                // why
-	height    uint64               // of the newest block that the generator knows
 }
 
 // Start starts a load of transfers per second. nodes are the addresses of client APIs.
@@ -53,12 +53,6 @@ func Start(nodes []string, rate int) *Load {
 		return l
 	}
 
-	l.dialer = failover.New(client.Dial, types.Hash{})
-	l.dialer.Timeout = requestTimeout
-	for _, address := range nodes {
-		l.nodes = append(l.nodes, &node{dialer: l.dialer, address: address})
-	}
-
 	nodes = slices.Clone(nodes)
 	l.wg.Go(func() { l.run(ctx, nodes, rate) })
 
@@ -66,96 +60,59 @@ func Start(nodes []string, rate int) *Load {
 }
 
 func (l *Load) run(ctx context.Context, nodes []string, rate int) {
-	for !l.startGenerator(ctx, nodes, rate) {
-		if !pause.For(ctx, retryDelay) {
-			return
-		}
-	}
+	dialer := failover.New(client.Dial, types.Hash{})
+	dialer.Timeout = requestTimeout
 
-	blocks := blockstream.Consumer{Height: l.currentHeight, OnBlock: l.onBlock, StallTimeout: transfers.CommitTimeout}
-	count := min(streams, len(l.nodes))
-	for i := range count {
-		l.wg.Go(func() { blocks.Run(ctx, l.dialer, nodes, i*len(nodes)/count) })
-	}
-
-	for delay := time.Duration(0); pause.For(ctx, delay); {
-		delay = min(max(time.Until(l.send(ctx)), minSendInterval), maxSendInterval)
-	}
-}
-
-// startGenerator reports whether a node has described a network that can have a load.
-func (l *Load) startGenerator(ctx context.Context, nodes []string, rate int) bool {
-	var status message.Status
-	n, err := l.dialer.DialBest(ctx, nodes, client.Options{}, failover.Preference{})
-	if err == nil {
-		status = n.Status
-		n.Client.Close()
-	}
-	if err == nil && !status.Params.Faucet {
-		err = errors.New("the network has no faucet")
-	}
-
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	if err != nil {
-		l.err = err
-		return false
-	}
-
-	o := transfers.Options{Rate: rate, Nodes: len(l.nodes), Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
-	rand.Read(o.Seed[:]) // never returns an error
-	l.generator = transfers.New(o)
-	l.height = status.Height
-	l.dialer.Network = status.NetworkID
-
-	return true
-}
-
-// send starts the requests that are due, and returns the time of the next one.
-func (l *Load) send(ctx context.Context) time.Time {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	now := time.Now()
-	for {
-		r := l.generator.Next(now)
-		if r == nil {
-			return l.generator.NextDue(now)
-		}
-
-		l.wg.Go(func() {
-			result, err := l.nodes[r.Node].merge(ctx, r.Records)
-
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			l.generator.Finish(r, result, err, time.Now())
-		})
-	}
-}
-
-func (l *Load) currentHeight() uint64 {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	return l.height
-}
-
-func (l *Load) onBlock(b *message.Block) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	// A node skips blocks when it state-syncs. Other nodes deliver them.
-	if b.Index != l.height+1 {
+	status, ok := l.awaitNetwork(ctx, dialer, nodes)
+	if !ok {
 		return
 	}
-	l.height = b.Index
+	dialer.Network = status.NetworkID
 
-	records := make([]*types.Record, len(b.Items))
-	for i, item := range b.Items {
-		records[i] = item.Record
+	o := transfers.Options{Rate: rate, Nodes: len(nodes), Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
+	rand.Read(o.Seed[:]) // never returns an error
+	l.mu.Lock()
+	l.generator = transfers.New(o)
+	l.mu.Unlock()
+
+	d := &driver.Driver{
+		Schedule: schedule{l.generator}, Lock: &l.mu, Dialer: dialer, Nodes: nodes, Height: status.Height,
+		Streams: driver.Spread(streams, len(nodes)), StallTimeout: transfers.CommitTimeout,
 	}
-	l.generator.OnBlock(b.Index, records, time.Now())
+	d.Start()
+	<-ctx.Done()
+	d.Close()
+}
+
+// awaitNetwork returns the status of a network that can have a load, or false when ctx ends.
+func (l *Load) awaitNetwork(ctx context.Context, dialer *driver.Dialer, nodes []string) (message.Status, bool) {
+	for {
+		n, err := dialer.DialBest(ctx, nodes, client.Options{}, failover.Preference{})
+		if err == nil {
+			n.Client.Close()
+			if n.Status.Params.Faucet {
+				return n.Status, true
+			}
+			err = errors.New("the network has no faucet")
+		}
+
+		l.mu.Lock()
+		l.err = err
+		l.mu.Unlock()
+
+		if !pause.For(ctx, retryDelay) {
+			return message.Status{}, false
+		}
+	}
+}
+
+// schedule tells the driver when to poll a generator.
+type schedule struct{ *transfers.Generator }
+
+func (s schedule) Next(_ int, now time.Time) (*transfers.Request, time.Time) {
+	r := s.Generator.Next(now)
+
+	return r, now.Add(min(max(s.NextDue(now).Sub(now), minSendInterval), maxSendInterval))
 }
 
 // Observe returns the state of the load. When interval changes, a new interval of statistics begins.
@@ -176,10 +133,4 @@ func (l *Load) Observe(interval int, stop bool) (*testrun.Load, error) {
 func (l *Load) Close() {
 	l.cancel()
 	l.wg.Wait()
-
-	for _, n := range l.nodes {
-		if n.client != nil {
-			n.client.Close()
-		}
-	}
 }

@@ -1,0 +1,217 @@
+// Package transfers generates loads, and accounts for each transfer. It has no clock and no connections: a driver
+// delivers its requests, and reports the responses and the blocks.
+//
+// Each transfer is sent again with the same bytes until a block contains it. Two schedules decide when new ones are
+// sent: Generator for network tests, and Pipeline for measurements.
+package transfers
+
+import (
+	"container/heap"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/node/types"
+)
+
+// Request asks a node to add records to its pool. It has either Records or Encoded.
+type Request struct {
+	Sender  int // index of the sender
+	Node    int // index of the node
+	Session int // changes with each change of the sender's node
+
+	Records []*types.Record // mints have no time: the node sets it
+	Encoded []json.RawMessage
+
+	transfers []*transfer
+}
+
+// Result is the response to a request.
+type Result int
+
+// The results of a request.
+const (
+	Accepted    Result = iota
+	Overloaded         // the node cannot accept records now
+	Unreachable        // the node did not respond
+	Invalid            // the node will never accept these records
+)
+
+// tracker follows the transfers of both schedules from their first request to their block.
+type tracker struct {
+	network       types.Hash
+	nodes         int
+	commitTimeout time.Duration // how long a transfer may wait at one node before it is sent to the next one
+
+	accounts []*account
+	byName   map[types.Account]*account
+	senders  []*sender
+
+	sent, committed int64 // different transfers
+	err             error // the first violation by the network
+}
+
+type account struct {
+	key     types.PrivateKey
+	name    types.Account
+	index   int
+	sender  *sender
+	nonce   uint64      // of the next transfer to sign
+	pending []*transfer // sent and not committed, by nonce
+}
+
+type transfer struct {
+	account   *account
+	signature types.Signature
+	record    *types.Record   // of a Generator
+	encoded   json.RawMessage // of a Pipeline
+
+	number                   int64 // in the order of sending
+	due, firstSent, lastSent time.Time
+	isCommitted              bool
+}
+
+// sender sends the transfers of some accounts to one node at a time.
+type sender struct {
+	index    int
+	accounts []*account
+
+	node      int
+	session   int
+	nodeSince time.Time
+	resumeAt  time.Time // end of the pause after a failed request
+
+	pending []*transfer // sent and not committed, oldest first
+	retry   retryQueue  // those of them that the node may not have
+}
+
+// assign spreads accounts over senders, each of which begins at the node with its index.
+func (k *tracker) assign(keys []types.PrivateKey, senders int) {
+	for i := range senders {
+		k.senders = append(k.senders, &sender{index: i, node: i})
+	}
+
+	k.byName = make(map[types.Account]*account, len(keys))
+	for i, key := range keys {
+		a := &account{key: key, name: types.KeyedAccount(key.Public()), index: i, sender: k.senders[i%senders]}
+		k.accounts = append(k.accounts, a)
+		k.byName[a.name] = a
+		a.sender.accounts = append(a.sender.accounts, a)
+	}
+}
+
+// sign returns the next transfer of an account, which pays one token.
+func (k *tracker) sign(a *account, receiver types.Account, now time.Time) *types.Record {
+	r := &types.Record{
+		Type: types.Transfer, Time: types.TimeOf(now), Sender: a.name, Receiver: receiver, Amount: 1, Nonce: a.nonce,
+	}
+	a.nonce++
+
+	return r.Sign(k.network, a.key)
+}
+
+// add tracks a transfer that is sent for the first time.
+func (k *tracker) add(t *transfer, due, now time.Time) {
+	t.number = k.sent
+	t.due = due
+	t.firstSent = now
+	k.sent++
+
+	t.account.pending = append(t.account.pending, t)
+	t.account.sender.pending = append(t.account.sender.pending, t)
+}
+
+// takeRetries returns the oldest transfers to send again.
+func (k *tracker) takeRetries(s *sender, limit int, now time.Time) (batch []*transfer) {
+	if len(s.pending) > 0 && min(now.Sub(s.pending[0].firstSent), now.Sub(s.nodeSince)) >= k.commitTimeout {
+		k.changeNode(s, now)
+	}
+
+	for len(batch) < limit && len(s.retry) > 0 {
+		if t := heap.Pop(&s.retry).(*transfer); !t.isCommitted {
+			batch = append(batch, t)
+		}
+	}
+
+	return batch
+}
+
+// changeNode repeats all pending transfers at the next node: the last one may have lost them.
+func (k *tracker) changeNode(s *sender, now time.Time) {
+	s.node = (s.node + 1) % k.nodes
+	s.session++
+	s.nodeSince = now
+	s.retry = slices.Clone(s.pending) // sorted, and so a heap
+}
+
+func (s *sender) request(batch []*transfer, now time.Time) *Request {
+	for _, t := range batch {
+		t.lastSent = now
+	}
+
+	return &Request{Sender: s.index, Node: s.node, Session: s.session, transfers: batch}
+}
+
+// repeat enqueues the transfers of a request that has failed.
+func (k *tracker) repeat(r *Request, result Result, now time.Time) {
+	switch s := k.senders[r.Sender]; {
+	case r.Session != s.session: // the change of the node has enqueued them
+	case result == Overloaded:
+		for _, t := range r.transfers {
+			heap.Push(&s.retry, t)
+		}
+	default:
+		k.changeNode(s, now)
+	}
+}
+
+// Disconnect records that the connection of a request has ended, possibly after the response.
+func (k *tracker) Disconnect(r *Request, now time.Time) { k.repeat(r, Unreachable, now) }
+
+// commit calls onCommit for the transfers in a block. Each must be the next one of its account.
+func (k *tracker) commit(height uint64, records []*types.Record, onCommit func(*transfer)) {
+	for _, r := range records {
+		a := k.byName[r.Sender]
+		if a == nil {
+			continue
+		}
+		if len(a.pending) == 0 || a.pending[0].signature != r.Signature {
+			k.Fail(fmt.Errorf("block %d has the transfer with nonce %d of account %s, which is not the next one: "+
+				"it was committed twice or out of order", height, r.Nonce, a.name))
+			continue
+		}
+
+		t := a.pending[0]
+		a.pending = a.pending[1:]
+		t.isCommitted = true
+		k.committed++
+		onCommit(t)
+	}
+
+	for _, s := range k.senders {
+		s.pending = slices.DeleteFunc(s.pending, func(t *transfer) bool { return t.isCommitted })
+	}
+}
+
+// Fail records a violation by the network, unless there was one before.
+func (k *tracker) Fail(err error) {
+	if k.err == nil {
+		k.err = err
+	}
+}
+
+// retryQueue is a heap with the oldest transfer on top: a node cannot commit the later nonces without it.
+type retryQueue []*transfer
+
+func (q *retryQueue) Len() int           { return len(*q) }
+func (q *retryQueue) Less(i, j int) bool { return (*q)[i].number < (*q)[j].number }
+func (q *retryQueue) Swap(i, j int)      { (*q)[i], (*q)[j] = (*q)[j], (*q)[i] }
+func (q *retryQueue) Push(t any)         { *q = append(*q, t.(*transfer)) }
+
+func (q *retryQueue) Pop() any {
+	last := (*q)[len(*q)-1]
+	*q = (*q)[:len(*q)-1]
+
+	return last
+}
