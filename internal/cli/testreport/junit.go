@@ -2,27 +2,37 @@ package testreport
 
 import (
 	"encoding/xml"
+	"fmt"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/printable"
 )
 
-// The elements of a JUnit report. Times are in seconds.
+// The elements of a JUnit report. The xUnit plugin of Jenkins rejects a report with an attribute that its schema
+// junit-10.xsd lacks, such as skipped in the root.
 type (
 	junitReport struct {
-		XMLName xml.Name     `xml:"testsuites"`
-		Suites  []junitSuite `xml:"testsuite"`
+		XMLName  xml.Name     `xml:"testsuites"`
+		Tests    int          `xml:"tests,attr"`
+		Failures int          `xml:"failures,attr"`
+		Errors   int          `xml:"errors,attr"`
+		Time     junitTime    `xml:"time,attr"`
+		Suites   []junitSuite `xml:"testsuite"`
 	}
 	junitSuite struct {
 		Name       string          `xml:"name,attr"`
 		Tests      int             `xml:"tests,attr"`
 		Failures   int             `xml:"failures,attr"`
 		Errors     int             `xml:"errors,attr"`
-		Time       float64         `xml:"time,attr"`
+		Time       junitTime       `xml:"time,attr"`
 		Skipped    int             `xml:"skipped,attr"`
 		Properties []junitProperty `xml:"properties>property"`
 		Cases      []junitCase     `xml:"testcase"`
 		Summary    string          `xml:"system-out"`
+
+		caseNames nameSet
 	}
 	junitProperty struct {
 		Name  string `xml:"name,attr"`
@@ -31,7 +41,7 @@ type (
 	junitCase struct {
 		Name    string        `xml:"name,attr"`
 		Class   string        `xml:"classname,attr"`
-		Time    float64       `xml:"time,attr"`
+		Time    junitTime     `xml:"time,attr"`
 		Failure *junitMessage `xml:"failure,omitempty"`
 		Error   *junitMessage `xml:"error,omitempty"`
 		Skipped *junitMessage `xml:"skipped,omitempty"`
@@ -43,6 +53,30 @@ type (
 	}
 )
 
+// junitTime is a duration in seconds. Jenkins allows three decimals, no exponent and no sign.
+type junitTime time.Duration
+
+// MarshalText implements encoding.TextMarshaler.
+func (t junitTime) MarshalText() ([]byte, error) {
+	return fmt.Appendf(nil, "%.3f", time.Duration(max(t, 0)).Seconds()), nil
+}
+
+// nameSet has the names of the suites of a report, or of the cases of a suite. GitLab shows only one of several
+// cases with the same name and class.
+type nameSet map[string]bool
+
+// add returns a name that is new in the set. It escapes control characters, which XML would make all alike.
+func (s nameSet) add(name string) string {
+	name = printable.Escape(name)
+
+	unique := name
+	for i := 2; s[unique]; i++ {
+		unique = fmt.Sprintf("%s (%d)", name, i)
+	}
+	s[unique] = true
+	return unique
+}
+
 // checkVerdicts are the verdicts that correspond to the results of a check.
 var checkVerdicts = map[v1alpha1.CheckResult]v1alpha1.Verdict{
 	v1alpha1.CheckHeld:     v1alpha1.VerdictPassed,
@@ -53,17 +87,26 @@ var checkVerdicts = map[v1alpha1.CheckResult]v1alpha1.Verdict{
 // JUnit returns a report with a suite for each run, and a case for each step, spec.always and the user's command.
 func JUnit(runs []*Run) ([]byte, error) {
 	var report junitReport
+	names := nameSet{}
 	for _, r := range runs {
-		report.Suites = append(report.Suites, newSuite(r))
+		suite := newSuite(r, names.add(r.Test.Name))
+		report.Suites = append(report.Suites, suite)
+
+		report.Tests += suite.Tests
+		report.Failures += suite.Failures
+		report.Errors += suite.Errors
+		report.Time += max(suite.Time, 0)
 	}
 
 	text, err := xml.MarshalIndent(report, "", "  ")
 	return []byte(xml.Header + string(text) + "\n"), err
 }
 
-func newSuite(r *Run) junitSuite {
+func newSuite(r *Run, name string) junitSuite {
 	s := &r.Test.Status
-	suite := junitSuite{Name: r.Test.Name, Time: r.Duration().Seconds(), Summary: strings.Join(summary(r, true), "\n")}
+	suite := junitSuite{
+		Name: name, Time: junitTime(r.Duration()), Summary: strings.Join(summary(r, true), "\n"), caseNames: nameSet{},
+	}
 	for _, f := range r.Facts() {
 		suite.Properties = append(suite.Properties, junitProperty{f.Key, f.Value})
 	}
@@ -72,7 +115,8 @@ func newSuite(r *Run) junitSuite {
 		suite.add(junitCase{Name: "start"}, s.Verdict, r.Message())
 	}
 	for _, step := range s.Steps {
-		c := junitCase{Name: step.Name, Time: step.Duration.Seconds(), Output: stepLine(&step) + "\n" + step.Message}
+		c := junitCase{Name: step.Name, Time: junitTime(step.Duration.Duration)}
+		c.Output = stepLine(&step) + "\n" + step.Message
 		suite.add(c, step.Verdict, step.Message)
 	}
 	for _, name := range s.SkippedSteps {
@@ -84,7 +128,7 @@ func newSuite(r *Run) junitSuite {
 		case check.Name == CommandCheck:
 			c := junitCase{Name: CommandCheck}
 			if r.Command != nil {
-				c.Time = r.Command.End.Sub(r.Command.Start).Seconds()
+				c.Time = junitTime(r.Command.End.Sub(r.Command.Start))
 				c.Output = r.Command.Output
 			}
 			suite.add(c, checkVerdicts[check.Result], check.Evidence)
@@ -104,21 +148,22 @@ func newSuite(r *Run) junitSuite {
 	return suite
 }
 
-// add adds a case; without a verdict, it was skipped. A failure repeats the summary, because many CI systems show
-// nothing else.
+// add adds a case; without a verdict, it was skipped. The text of a failure repeats its message and the summary,
+// because GitLab shows nothing else.
 func (s *junitSuite) add(c junitCase, verdict v1alpha1.Verdict, message string) {
 	switch verdict {
 	case v1alpha1.VerdictFailed:
 		s.Failures++
-		c.Failure = &junitMessage{message, s.Summary}
+		c.Failure = &junitMessage{message, message + "\n\n" + s.Summary}
 	case v1alpha1.VerdictError:
 		s.Errors++
-		c.Error = &junitMessage{message, s.Summary}
+		c.Error = &junitMessage{message, message + "\n\n" + s.Summary}
 	case "":
 		s.Skipped++
-		c.Skipped = &junitMessage{Message: message}
+		c.Skipped = &junitMessage{message, message}
 	}
 
+	c.Name = s.caseNames.add(c.Name)
 	c.Class = s.Name
 	s.Tests++
 	s.Cases = append(s.Cases, c)

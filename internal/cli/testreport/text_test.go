@@ -46,7 +46,7 @@ func TestJUnitHasCaseForAlways(t *testing.T) {
 			{Name: "always", Result: result},
 		}
 
-		s := newSuite(r)
+		s := newSuite(r, "test")
 		if len(s.Cases) != 2 || s.Cases[1].Name != "spec.always" || [3]int{s.Failures, s.Errors, s.Skipped} != want {
 			t.Errorf("%s: got %+v, want the counts %v", result, s, want)
 		}
