@@ -85,6 +85,10 @@ func newEntry(source string, object document.Object) (entry, error) {
 	case e.kind == v1alpha1.TestKind:
 		e.value = &v1alpha1.PosTest{}
 		err = decode(object, loadTestSchema(), e.value)
+	case e.kind == v1alpha1.SnapshotKind: // only an API server uses and validates it
+		v := &validator{object: object}
+		v.checkSpelling(loadSnapshotSchema())
+		err = v.error()
 	case isSnapshot:
 		e.kind = snapshotEntry
 		e.namespace = "" // Snapshots has only names

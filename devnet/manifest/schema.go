@@ -80,6 +80,8 @@ properties:
 var (
 	loadSchema     = sync.OnceValue(func() *schema { return newSchema(crd.PosNetworks) })
 	loadTestSchema = sync.OnceValue(func() *schema { return newSchema(crd.PosTests) })
+
+	loadSnapshotSchema = sync.OnceValue(func() *schema { return newSchema(crd.PosSnapshots) })
 )
 
 // newSchema returns the schema of a CRD. An error is a bug, because the CRD is generated and tested.

@@ -19,6 +19,7 @@ func validate(object document.Object, s *schema) error {
 
 	v := &validator{object: object}
 	v.validate("", object.Fields, s)
+	v.checkSpelling(s)
 	if len(v.problems) == 0 { // the rules expect valid values
 		v.checkRules("", object.Fields, s)
 	}
@@ -44,8 +45,10 @@ func (v *validator) error() error {
 	if len(v.problems) == 0 {
 		return nil
 	}
-	for i := range v.problems {
-		v.problems[i].Line, _ = v.object.Locate(v.problems[i].Field)
+	for i, p := range v.problems {
+		if p.Line == 0 {
+			v.problems[i].Line = v.object.Locate(p.Field)
+		}
 	}
 	slices.SortFunc(v.problems, func(a, b Problem) int {
 		return cmp.Or(a.Line-b.Line, strings.Compare(a.Field, b.Field), strings.Compare(a.Message, b.Message))
@@ -87,12 +90,6 @@ func (v *validator) validate(path string, value any, s *schema) {
 // the message of the rule is more specific than the range.
 func (v *validator) addInvalid(path string, value any, s *schema) {
 	if len(v.problems) == maxProblems {
-		return
-	}
-
-	// YAML reads 007 as a number and no as a boolean.
-	if _, text := v.object.Locate(path); !s.hasType(value) && text != "" && s.accepts(text) {
-		v.add(path, "%s is invalid: must be a string: write it in quotes", printable.Truncate(text, maxQuotedBytes))
 		return
 	}
 

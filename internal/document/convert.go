@@ -94,6 +94,9 @@ func (c *converter) mapping(node *yaml.Node, depth int) (any, error) {
 		if err := c.count(resolve(key), depth); err != nil {
 			return nil, err
 		}
+		if isMergeKey(key) && isCutOff(node, pair[1]) {
+			return nil, cutOffError(key)
+		}
 		if isMergeKey(key) {
 			if err := c.merge(fields, pair[1], depth); err != nil {
 				return nil, err
@@ -106,6 +109,9 @@ func (c *converter) mapping(node *yaml.Node, depth int) (any, error) {
 			return nil, err
 		}
 		if first, exists := lines[name]; exists {
+			if isCutOff(node, pair[1]) { // as in {stake: 1,000,000}
+				return nil, cutOffError(key)
+			}
 			return nil, duplicateError(name, key.Line, first)
 		}
 		lines[name] = key.Line
@@ -119,6 +125,18 @@ func (c *converter) mapping(node *yaml.Node, depth int) (any, error) {
 		c.snapshots[text].owners = append(c.snapshots[text].owners, fields)
 	}
 	return fields, nil
+}
+
+// CommaAdvice is the advice for a key in { } that is the rest of the value before it.
+const CommaAdvice = "a comma ends a value in { }: write a string in quotes, and an integer without commas"
+
+// isCutOff reports whether an invalid field is probably the rest of the value before it.
+func isCutOff(object, value *yaml.Node) bool {
+	return object.Style&yaml.FlowStyle != 0 && value.Tag == "!!null" && value.Value == ""
+}
+
+func cutOffError(key *yaml.Node) error {
+	return errorAt(key.Line, "%.80q has no value: %s", key.Value, CommaAdvice)
 }
 
 func duplicateError(name string, line, first int) error {
@@ -158,7 +176,8 @@ func (c *converter) merge(fields map[string]any, value *yaml.Node, depth int) er
 
 func fieldName(key *yaml.Node) (string, error) {
 	if key.Kind != yaml.ScalarNode || key.Tag == "!!null" || key.Tag == "!!binary" {
-		return "", errorAt(key.Line, "a key must be a string: if the file is a template, render it first")
+		return "", errorAt(key.Line,
+			"a key must be a string: render the file if it is a template, or write the value in quotes")
 	}
 
 	value, err := scalar(key)
@@ -191,7 +210,8 @@ func scalar(node *yaml.Node) (any, error) {
 		return float64(number), nil
 	case float64:
 		if math.IsInf(number, 0) || math.IsNaN(number) {
-			return nil, errorAt(node.Line, "%s is not a finite number", node.Value)
+			return nil, errorAt(node.Line,
+				"%s is not a finite number: if it is a string, write it in quotes", node.Value)
 		}
 		if number == math.Trunc(number) && math.Abs(number) < 1<<63 { // such as 1e6
 			return int64(number), nil

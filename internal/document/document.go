@@ -1,6 +1,7 @@
 // Package document reads Kubernetes objects from files as kubectl does: YAML and JSON streams in UTF-8 or UTF-16,
 // lists, directories and standard input. Unlike kubectl, it limits time and memory, knows the line of each value,
-// and rejects duplicate keys, which hide a value or a whole object. It knows no schemas.
+// and rejects duplicate keys, which hide a value or a whole object. It knows no schemas: Object.Written lets the
+// caller compare a value with its spelling.
 package document
 
 import (
@@ -48,7 +49,8 @@ type Object struct {
 	Fields map[string]any // the types of JSON; integers are int64
 	Line   int            // at which it begins
 
-	node *yaml.Node // nil: the object is not from a file
+	node   *yaml.Node // nil: the object is not from a file
+	markup map[*yaml.Node]Markup
 }
 
 // Parse returns the objects in the content of a file, with lists replaced by their items. The error is an *Error.
@@ -61,7 +63,7 @@ func Parse(data []byte) ([]Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	roots, err := parseStream(text)
+	roots, markup, err := parseStream(text)
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +84,9 @@ func Parse(data []byte) ([]Object, error) {
 		}
 	}
 
+	for i := range objects {
+		objects[i].markup = markup
+	}
 	if err := restoreSnapshots(snapshots); err != nil {
 		return nil, err
 	}
@@ -140,24 +145,24 @@ func (o Object) String(names ...string) string {
 // pathElement matches the name of a field or the index of an item in a path.
 var pathElement = regexp.MustCompile(`[^.\[\]]+`)
 
-// Locate returns the line of the value at a path such as spec.validators[0].stake, and its spelling if it is a
-// scalar. If the value is not in the file, the line is that of the nearest value around it.
-func (o Object) Locate(path string) (line int, text string) {
+// Locate returns the line of the value at a path such as spec.validators[0].stake. If the value is not in the file,
+// the line is that of the nearest value around it.
+func (o Object) Locate(path string) int {
 	node := o.node
-	line = o.Line
+	line := o.Line
 	if node == nil {
-		return line, ""
+		return line
 	}
 
 	for _, element := range pathElement.FindAllString(path, -1) {
 		next, nextLine := child(node, element)
 		if next == nil {
-			return line, ""
+			return line
 		}
 		node = next
 		line = nextLine
 	}
-	return line, node.Value
+	return line
 }
 
 // child returns a field or an item of a converted node, with its line; nil: there is none.

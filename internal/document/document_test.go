@@ -106,7 +106,7 @@ func TestLines(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%.80q: %v", text, err)
 		}
-		if got, _ := objects[len(objects)-1].Locate("spec[1].k"); got != want {
+		if got := objects[len(objects)-1].Locate("spec[1].k"); got != want {
 			t.Errorf("%.80q: got line %d, want %d", text, got, want)
 		}
 	}

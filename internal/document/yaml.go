@@ -14,11 +14,11 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// parseStream returns the syntax tree of each document. As in kubectl, YAML can follow JSON. JSON has a parser of
-// its own, because its objects need no separator, and YAML lacks some of its escape sequences.
-func parseStream(text []byte) ([]*yaml.Node, error) {
+// parseStream returns the syntax tree of each document, and their markup. As in kubectl, YAML can follow JSON. JSON
+// has a parser of its own, because its objects need no separator, and YAML lacks some of its escape sequences.
+func parseStream(text []byte) ([]*yaml.Node, map[*yaml.Node]Markup, error) {
 	if err := checkParserInput(text); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 
 	// kubectl also replaces invalid bytes, such as in a comment in Latin-1, and ends the last line.
@@ -33,7 +33,7 @@ func parseStream(text []byte) ([]*yaml.Node, error) {
 	if end > 0 {
 		rest := bytes.TrimLeft(text[end:], " \t")
 		if len(bytes.TrimSpace(rest)) == 0 {
-			return roots, nil
+			return roots, nil, nil
 		}
 		text = append(emptyLines(text[:end]), rest...)
 	}
@@ -43,11 +43,11 @@ func parseStream(text []byte) ([]*yaml.Node, error) {
 		var document yaml.Node
 		switch err := decoder.Decode(&document); {
 		case errors.Is(err, io.EOF):
-			return roots, nil
+			return roots, findMarkup(text, roots), nil
 		case err != nil && jsonErr != nil:
-			return nil, jsonErr
+			return nil, nil, jsonErr
 		case err != nil:
-			return nil, yamlError(text, err)
+			return nil, nil, yamlError(text, err)
 		}
 
 		roots = append(roots, document.Content...)
@@ -85,7 +85,8 @@ func checkParserInput(text []byte) error {
 var (
 	yamlMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.*)`)
 	// grammarProblem matches the messages whose lines the library counts from 0.
-	grammarProblem = regexp.MustCompile(`^did not find expected (key|node content|'-'|','|<document start>)`)
+	grammarProblem = regexp.MustCompile(
+		`^did not find expected (key|node content|'-'|','|<document start>)|^found undefined tag handle`)
 	// indentationProblem matches the messages whose line is the first one of the enclosing value.
 	indentationProblem = regexp.MustCompile(`^did not find expected (key|'-')|^found a tab`)
 	unknownAnchor      = regexp.MustCompile(`^unknown anchor '(.*)' referenced`)
@@ -117,7 +118,22 @@ func yamlError(text []byte, err error) error {
 	if err := checkPastedText(text, line); err != nil {
 		return err
 	}
+	if !strings.Contains(message, "in quotes") && hasInvalidValue(text, line) {
+		return errorAt(line, "invalid YAML: %.200s; if the value is a string, write all of it in quotes", message)
+	}
 	return errorAt(line, "invalid YAML: %.200s", message)
+}
+
+// hasInvalidValue reports whether a line has a value that is invalid by itself, such as !(a > b) or a ? b : c.
+func hasInvalidValue(text []byte, number int) bool {
+	for line := range bytes.Lines(text) {
+		if number--; number == 0 {
+			line = bytes.TrimSpace(line)
+			hasValue := bytes.Contains(line, []byte(": ")) || bytes.HasPrefix(line, []byte("- "))
+			return hasValue && len(line) <= maxMarkupBytes && yaml.Unmarshal(line, &yaml.Node{}) != nil
+		}
+	}
+	return false
 }
 
 // checkPastedText looks for the cause of a syntax error in what web pages and chats add to a text. The parser

@@ -1,0 +1,251 @@
+package manifest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+	sigsyaml "sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/internal/document"
+)
+
+const (
+	testHeader  = "apiVersion: posnet.dev/v1alpha1\nkind: PosTest\nmetadata: {name: t}\nspec:\n  network: alpha\n"
+	stepHeader  = testHeader + "  steps:\n  - for: 5s\n"
+	aliceHeader = manifestHeader + "  validators: [{name: alice, stake: 1}]\n"
+)
+
+// place is a field in the last line of a file.
+type place struct {
+	text string // with % for the value
+	path string
+}
+
+var (
+	stepName   = place{stepHeader + "    name: %", "spec.steps.0.name"}
+	expression = place{stepHeader + "    name: a\n    always: %", "spec.steps.0.always"}
+	annotation = place{aliceHeader + "  template:\n    annotations:\n      a: %", "spec.template.annotations.a"}
+	inFlow     = place{aliceHeader + "  template: {annotations: {b: é, a: %}}", "spec.template.annotations.a"}
+	appliedEnv = place{
+		stepHeader + "    name: a\n    apply:\n      template:\n        env:\n        - name: A\n          value: %",
+		"spec.steps.0.apply.template.env.0.value",
+	}
+	validatorName = place{manifestHeader + "  validators:\n  - stake: 1\n    name: %", "spec.validators.0.name"}
+
+	reward        = place{aliceHeader + "  ledger:\n    blockReward: %", "spec.ledger.blockReward"}
+	rewardInFlow  = place{aliceHeader + "  ledger: {blockReward: %}", "spec.ledger.blockReward"}
+	appliedAmount = place{
+		stepHeader + "    name: a\n    apply:\n      faucet:\n        maxAmount: %",
+		"spec.steps.0.apply.faucet.maxAmount",
+	}
+	cpu = place{aliceHeader + "  template: {resources: {limits: {cpu: %}}}", "spec.template.resources.limits.cpu"}
+)
+
+// load returns the value that posnet reads, which must be the one that kubectl reads, or the problems.
+func (p place) load(t rapid.TB, written string) (value any, problems string) {
+	t.Helper()
+
+	text := strings.Replace(p.text, "%", written, 1) + "\n"
+	o := &Objects{}
+	if err := o.parse("m.yaml", []byte(text)); err != nil {
+		e, ok := errors.AsType[*Error](err)
+		if !ok || e.Source != "m.yaml" || e.Problems[len(e.Problems)-1].Line < strings.Count(p.text, "\n")+1 {
+			t.Fatalf("%s: the error lacks the file or the line of %q: %v", p.path, written, err)
+		}
+		return nil, err.Error()
+	}
+
+	var sent, loaded any
+	encoded, err := json.Marshal(o.Unstructured[0])
+	if err := errors.Join(err, json.Unmarshal(encoded, &loaded), sigsyaml.Unmarshal([]byte(text), &sent)); err != nil {
+		t.Fatalf("%s: %q: %v", p.path, written, err)
+	}
+	if !reflect.DeepEqual(loaded, sent) {
+		t.Fatalf("got %v, but kubectl reads %v", loaded, sent)
+	}
+
+	value = o.Unstructured[0]
+	for name := range strings.SplitSeq(p.path, ".") {
+		if list, isList := value.([]any); isList {
+			value = list[0]
+		} else {
+			value = value.(map[string]any)[name]
+		}
+	}
+	return value, ""
+}
+
+func genText(fragments ...string) *rapid.Generator[string] {
+	return rapid.Map(rapid.SliceOfN(rapid.SampledFrom(fragments), 1, 4), func(parts []string) string {
+		return strings.TrimSpace(strings.Join(parts, ""))
+	})
+}
+
+// deliberateSyntax matches what counts as YAML: nothing, null, an empty block, a comment, and a trailing comma.
+var deliberateSyntax = regexp.MustCompile(
+	`^(|~|null|(&\S+ +)?!!null|(&\S+ +)?[|>]-?( *#.*)?)$|(^|\s)#(\s|$|#)|\s\s#|,$`)
+
+func TestStringsAreReadAsWritten(t *testing.T) {
+	texts := genText(
+		"!", "! ", "!!", "!fair", "&x", "&x ", " && ", "*x", " #", "#", " #2", ": ", ":", " ? ", ", ", ",", " ", "-",
+		"- ", "|", ">", "%", "@", "[a]", "{a}", "(height > 0)", "fair", "x == 'a #b'", "é", "no", "on", "null", "~",
+		"5", "010", "1.10", "1e3", "0x10", "1_000", "1:30", "2026-01-02", ".inf", "<<", "=",
+	).Filter(func(text string) bool { return !deliberateSyntax.MatchString(text) })
+
+	rapid.Check(t, func(t *rapid.T) {
+		for _, written := range rapid.SliceOfN(texts, 5, 5).Draw(t, "texts") {
+			for _, p := range []place{stepName, annotation, inFlow, appliedEnv} {
+				value, problems := p.load(t, written)
+				if value != written && !strings.Contains(problems, "quotes") {
+					t.Fatalf("%s: %q is read as %#v, with the problems %q", p.path, written, value, problems)
+				}
+
+				if value, problems := p.load(t, strconv.Quote(written)); value != written {
+					t.Fatalf("%s: the advice for %q does not help: got %#v %s", p.path, written, value, problems)
+				}
+			}
+		}
+	})
+}
+
+// commandLineInteger matches the amounts of the command line that YAML reads as numbers, too.
+var commandLineInteger = regexp.MustCompile(`^[-+]?(\d+|[1-9]\d{0,2}(_\d{3})+)$`)
+
+func TestIntegersAreReadAsOnCommandLine(t *testing.T) {
+	texts := genText(
+		"0", "1", "7", "8", "10", "000", "_", "_000", ",000", ".000", ".0", ".5", "e3", "e-400", "0x", "0o", "0b", "+",
+		":30", "9007199254740993", ".00000000000000000001",
+	)
+
+	rapid.Check(t, func(t *rapid.T) {
+		for _, written := range rapid.SliceOfN(texts, 5, 5).Draw(t, "texts") {
+			want, err := strconv.ParseInt(strings.ReplaceAll(written, "_", ""), 10, 54)
+			isInteger := err == nil && commandLineInteger.MatchString(written)
+
+			for _, p := range []place{reward, rewardInFlow, appliedAmount} {
+				switch value, problems := p.load(t, written); {
+				case problems == "" && isInteger && value == want:
+				case problems == "" && p == appliedAmount && !isValidReward(value): // Merge rejects it
+				case problems == "", isInteger && !strings.HasPrefix(strings.TrimPrefix(written, "+"), "0"):
+					t.Fatalf("%s: %q is read as %#v, with the problems %q", p.path, written, value, problems)
+				case !strings.Contains(problems, "integer") && !strings.Contains(problems, "quotes"):
+					t.Fatalf("%s: %q has no advice: %s", p.path, written, problems)
+				}
+			}
+		}
+	})
+}
+
+func isValidReward(value any) bool {
+	s := schemaAt("spec.ledger.blockReward")
+	return s.hasType(value) && s.isInRange(value)
+}
+
+func TestAdviceOnSpelling(t *testing.T) {
+	label := place{aliceHeader + "  template:\n    labels:\n      %: a", "spec.template.labels"}
+	stop := place{stepHeader + "    name: a\n    stop: %", "spec.steps.0.stop"}
+	const quotes = "in quotes"
+
+	for _, tt := range []struct {
+		place         place
+		written, want string
+	}{
+		{expression, "! (height > 0)", `m.yaml:9: spec.steps[0].always: YAML reads "!" as a tag, and removes it: `},
+		{expression, "\n      ! fair", "m.yaml:10: "},
+		{expression, "&a ! fair", quotes},
+		{expression, "!fair", `"!fair" as a tag`},
+		{expression, "!!fair", quotes},
+		{expression, "!(height > 0)", quotes},
+		{expression, "!fair && height > 0", quotes},
+		{expression, "fair ? true : false", quotes},
+		{expression, `"alice" in winners`, quotes},
+		{expression, "&fair", "anchor"},
+		{expression, "winner == 'a # b'", "comment"},
+		{expression, "fair &&\n      winner == \"a #b\"", "comment"},
+		{stepName, "issue #32", `"#32" as a comment`},
+		{stop, "! [alice]", "tag"},
+		{validatorName, "null", quotes},
+		{label, "on", "reads the key on as true"},
+		{label, "1.10", "reads the key 1.10 as 1.1"},
+		{reward, "010", "m.yaml:7: spec.ledger.blockReward: 010 is invalid: YAML reads it as 8: "},
+		{reward, "1.000", "reads it as 1:"},
+		{reward, "1e6", "reads it as 1000000:"},
+		{reward, "0x10", "reads it as 16:"},
+		{reward, "!!int '010'", "reads it as 8:"},
+		{rewardInFlow, "1,000", "without commas"},
+		{rewardInFlow, "1,000,000", "without commas"},
+		{cpu, "010", "reads it as 8:"},
+	} {
+		if value, problems := tt.place.load(t, tt.written); !strings.Contains(problems, tt.want) {
+			t.Errorf("%q: got %#v and the problems %q, want %q", tt.written, value, problems, tt.want)
+		}
+	}
+}
+
+func TestClearSpellingsAreAccepted(t *testing.T) {
+	aliased := place{stepHeader + "    name: &a %\n    always: *a", "spec.steps.0.always"}
+
+	for _, tt := range []struct {
+		place   place
+		written string
+		want    any
+	}{
+		{expression, "fair && !halted # why", "fair && !halted"},
+		{expression, "winner == 'a' #|| winner == 'b'", "winner == 'a'"},
+		{expression, "&unused fair", "fair"},
+		{expression, ">-\n      ! fair", "! fair"},
+		{expression, "null", nil},
+		{aliased, "fair", "fair"},
+		{stepName, "alice's turn # isn't long", "alice's turn"},
+		{stepName, "first   #aligned", "first"},
+		{stepName, "'a' #b", "a"},
+		{stepName, "!!str 010", "010"},
+		{stepName, "2026-01-02", "2026-01-02"},
+		{validatorName, "&unused alice #first", "alice"},
+		{annotation, "|", ""},
+		{reward, "1_000_000 #much", int64(1000000)},
+		{reward, "007", int64(7)},
+		{cpu, "2.0", int64(2)},
+		{cpu, "1e3", int64(1000)},
+	} {
+		if value, problems := tt.place.load(t, tt.written); value != tt.want || problems != "" {
+			t.Errorf("%q: got %#v and the problems %q, want %#v", tt.written, value, problems, tt.want)
+		}
+	}
+}
+
+func TestSpellingInOtherFormsOfFiles(t *testing.T) {
+	negation := strings.Replace(expression.text, "%", "! fair", 1)
+	const network = `{"apiVersion": "posnet.dev/v1alpha1", "kind": "PosNetwork", "metadata": {"name": "a"},
+		"spec": {"validators": [{"name": "a", "stake": %s}]}}`
+
+	for text, wantLine := range map[string]int{
+		"\ufeff" + strings.ReplaceAll(negation, "\n", "\r\n"):          9,
+		strings.ReplaceAll(negation, "\n", "\r"):                       9,
+		"# 中\u2028\n" + negation:                                       11,
+		fmt.Sprintf(network, "1") + "\n---\n" + negation:               12,
+		fmt.Sprintf(network, "1.000"):                                  2,
+		aliceHeader + "  faucet: {<<: {maxAmount: 010}}":               6,
+		"status: &a 010\n" + aliceHeader + "  faucet: {maxAmount: *a}": 1,
+
+		"apiVersion: posnet.dev/v1alpha1\nkind: PosSnapshot\nmetadata: {name: a}\nspec: {network: ! a}": 4,
+
+		"apiVersion: v1\nkind: Pod\nspec: {defaultMode: 0644, a: !Ref b}": 0,
+		aliceHeader + "status: {height: 1e3}":                             0,
+	} {
+		line := 0
+		if e, ok := errors.AsType[*Error]((&Objects{}).parse("m.yaml", []byte(text))); ok {
+			line = e.Problems[0].Line
+		}
+		if _, err := document.Parse([]byte(text)); err != nil || line != wantLine {
+			t.Errorf("%q: got a problem in line %d, want %d; syntax error: %v", text, line, wantLine, err)
+		}
+	}
+}
