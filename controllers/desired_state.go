@@ -32,7 +32,7 @@ func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
 	d := r.build(s, h.budget, nil)
 	state := s.loopState(d)
 	state.Postpone = func() string {
-		if s.faults.AreApplied() { // a validator that withholds its votes looks healthy
+		if s.faults.AreApplied() { // the polls show too late that a partition has cost the quorum
 			return "waiting for the end of the faults"
 		}
 		return r.limitUpgrades(s, h)

@@ -51,9 +51,9 @@ func TestFaults(t *testing.T) {
 	r.setFaults("alpha", "partition alice,bob", "equivocate dave", "wipe dave", "explode")
 	r.awaitFaults("alpha", "Active no group has a quorum", "Rejected equivocate leaves evidence", "Rejected", "Rejected")
 
-	// A validator that withholds its votes looks healthy, so a rollout waits.
-	r.setFaults("alpha", "withhold dave")
-	r.awaitFaults("alpha", "Active the chain continues without dave")
+	// A rollout waits for the end of a fault.
+	r.setFaults("alpha", "delay 1ms")
+	r.awaitFaults("alpha", "Active the chain continues")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.LogLevel = "warn" })
 	r.await("alpha", "the rollout waits", func(n *v1alpha1.PosNetwork) bool {
 		return strings.Contains(formatStatus(n), "waiting for the end of the faults")

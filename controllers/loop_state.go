@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/internal/stakeplan"
 )
 

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -145,7 +146,7 @@ func (c *controls) Reset(file string) error {
 	c.change.Unlock()
 
 	spec := c.options.withAllowedHosts(in.Network).Spec
-	if err := c.Network.Reset(&spec, snapshot); err != nil {
+	if err := c.faults.forgetDuring(func() error { return c.Network.Reset(&spec, snapshot) }); err != nil {
 		return err
 	}
 	c.report(c.Name(), what)
@@ -213,9 +214,10 @@ func (c *controls) checkManifest(context.Context) {
 
 	in, err := c.options.File.ReloadInput()
 	if in != nil {
-		err = c.apply(c.options.withAllowedHosts(forExistingChain(c.options.Dir, in.Network)))
+		m, notices := forExistingChain(c.options.Dir, in.Network)
+		err = c.apply(c.options.withAllowedHosts(m))
 		c.noticeUnusedSnapshot(in.Snapshots)
-		for _, text := range in.Notices {
+		for _, text := range slices.Concat(in.Notices, notices) {
 			c.notice(c.Name(), text)
 		}
 	}

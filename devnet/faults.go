@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,7 +13,6 @@ import (
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/internal/pause"
-	"github.com/posnet/posnet/node/types"
 )
 
 // confirmInterval is the time between two polls while a command waits for the nodes.
@@ -27,7 +27,7 @@ type faultDriver struct {
 
 	mu       sync.Mutex // guards the fields below, and is held during a poll
 	watcher  *watch.Watcher
-	chain    types.Hash // to which the requests belong
+	isBusy   bool // nodes may have orders, or be stopped
 	requests []livefault.Request
 	stopped  []string             // validators that a fault has stopped, and that must start again
 	last     *v1alpha1.PosNetwork // with the status of the last poll; nil: there was none
@@ -41,7 +41,7 @@ func newFaultDriver(n *Network) *faultDriver {
 func (d *faultDriver) run(ctx context.Context) {
 	for pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
 		d.mu.Lock()
-		isBusy := len(d.requests)+len(d.stopped) > 0 || d.last != nil && len(d.last.Status.Faults) > 0
+		isBusy := d.isBusy
 		d.mu.Unlock()
 
 		if !isBusy {
@@ -63,12 +63,6 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	defer d.mu.Unlock()
 
 	targets := d.network.Targets()
-	if targets.ID != d.chain { // a reset ends all faults
-		d.chain = targets.ID
-		d.requests = nil
-		d.stopped = nil
-		d.last = nil
-	}
 	if err := ctx.Err(); err != nil {
 		return livefault.Network{}, err
 	}
@@ -84,6 +78,7 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	}
 
 	targets.Faults = plan.Orders
+	targets.EndsOtherFaults = d.isBusy
 	s := d.watcher.Poll(ctx, targets)
 	if s == nil {
 		return network, ctx.Err()
@@ -92,6 +87,7 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	network.Status = s.Status
 	network.Status.Faults = plan.Status(s.Polled.Statuses())
 	d.last = network.PosNetwork
+	d.isBusy = len(network.Status.Faults)+len(d.stopped) > 0
 
 	return network, nil
 }
@@ -142,12 +138,7 @@ func (d *faultDriver) checkStart(name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if d.last == nil || d.chain != d.network.Targets().ID {
-		return nil
-	}
-
-	network := livefault.Network{PosNetwork: d.last, IsDisposable: true}
-	if slices.Contains(network.Plan(d.requests, time.Now()).Stop, name) {
+	if slices.Contains(livefault.Stopped(d.requests, time.Now()), name) {
 		return fmt.Errorf("a fault stops %s: end it with posnet fault clear", name)
 	}
 	return nil
@@ -159,6 +150,24 @@ func (d *faultDriver) change(f func([]livefault.Request) []livefault.Request) {
 	defer d.mu.Unlock()
 
 	d.requests = f(d.requests)
+	d.isBusy = true
+}
+
+// forgetDuring ends all faults if a reset succeeds. Meanwhile, none is applied to the old or the new chain.
+func (d *faultDriver) forgetDuring(reset func() error) error {
+	d.command.Lock()
+	defer d.command.Unlock()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	chain := d.network.Targets().ID
+	err := reset()
+	if d.network.Targets().ID != chain {
+		d.requests = nil
+		d.stopped = nil
+		d.last = nil
+	}
+	return err
 }
 
 func (d *faultDriver) admit(ctx context.Context, fault string, duration time.Duration) (livefault.Admission, error) {
@@ -216,16 +225,21 @@ func (d *faultDriver) wipe(ctx context.Context, names []string) error {
 		}
 	}
 
-	return d.awaitReady(ctx, names)
+	return d.awaitVotes(ctx, names)
 }
 
-func (d *faultDriver) awaitReady(ctx context.Context, names []string) error {
-	for _, name := range names {
-		if err := d.network.awaitReady(ctx, name, readyTimeout); err != nil {
-			return err
+// awaitVotes waits until validators have caught up and vote. Until then, the chain must not need them.
+func (d *faultDriver) awaitVotes(ctx context.Context, names []string) error {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+
+	isMissing := func(v v1alpha1.ValidatorStatus) bool { return !v.Voting && slices.Contains(names, v.Name) }
+	for pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
+		if network, err := d.step(ctx); err == nil && !slices.ContainsFunc(network.Status.ValidatorStatuses, isMissing) {
+			return nil
 		}
 	}
-	return nil
+	return fmt.Errorf("the data is deleted, but %s did not vote again: see posnet logs", strings.Join(names, ", "))
 }
 
 func (d *faultDriver) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
@@ -250,5 +264,10 @@ func (d *faultDriver) Clear(ctx context.Context) error {
 	}
 	d.network.report(d.network.Name(), "all faults have ended")
 
-	return d.awaitReady(ctx, stopped)
+	for _, name := range stopped {
+		if err := d.network.awaitReady(ctx, name, readyTimeout); err != nil {
+			return err
+		}
+	}
+	return nil
 }

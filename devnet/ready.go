@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // readyTimeout limits the wait for nodes that start. Four need less than a second, but 100 on two cores can
@@ -119,14 +118,12 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 
 	peers := -1
 	hasValidator := false
-	hasFaultyLink := false
 	var height uint64
 	for i, node := range s.Nodes {
 		switch {
 		case node.Status != nil:
 			peers++
 			hasValidator = hasValidator || node.Stake > 0
-			hasFaultyLink = hasFaultyLink || isSeparated(node.Status.Faults)
 			height = max(height, node.Status.Height)
 		case r.awaits(nodes[i]):
 			return errors.New(node.Issue)
@@ -135,11 +132,12 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 	r.height = cmp.Or(min(r.height, height), height)
 
 	// Until the user starts other nodes or ends a fault, a node without a validator to ask can only respond.
-	canCatchUp := peers > 0 && hasValidator && !hasFaultyLink
+	canCatchUp := peers > 0 && hasValidator
+	separated := findSeparated(s)
 
 	for i, node := range s.Nodes {
 		switch status := node.Status; {
-		case !r.awaits(nodes[i]) || !canCatchUp:
+		case !r.awaits(nodes[i]) || !canCatchUp || separated[node.Name]:
 		case !status.Ready:
 			return fmt.Errorf("%s: %s", node.Name, status.NotReadyReason)
 		case status.Peers < peers:
@@ -152,9 +150,22 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 	return nil
 }
 
-// isSeparated reports whether a fault keeps the messages of a node from another one.
-func isSeparated(f *message.FaultStatus) bool {
-	return f != nil && slices.ContainsFunc(f.Links, func(l message.LinkFault) bool { return l.Disconnected || l.Cut })
+// findSeparated returns the nodes at both ends of the links that a fault interrupts.
+func findSeparated(s *nodemonitor.Snapshot) map[string]bool {
+	separated := map[string]bool{}
+	for name, status := range s.Statuses() {
+		if status.Faults == nil {
+			continue
+		}
+
+		for _, l := range status.Faults.Links {
+			if l.Disconnected || l.Cut {
+				separated[name] = true
+				separated[l.Validator] = true
+			}
+		}
+	}
+	return separated
 }
 
 // checkQuorum returns the reason why the chain cannot commit blocks.

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/authority"
 	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/failover"
+	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
 )
@@ -154,7 +155,8 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
 			Name: v.node.Name, Key: v.node.Key, Stake: v.planned.Stake, Instance: strconv.Itoa(v.starts),
 			IsLeaving: slices.Contains(r.setup.leaving, v.node.Name), IsStopped: v.node.Stopped,
-			Online: polled.Nodes[i].Online, Unknown: polled.Nodes[i].Unknown,
+			Online:  polled.Nodes[i].Online && !livefault.IsWithholding(polled.Nodes[i].Status),
+			Unknown: polled.Nodes[i].Unknown,
 		}, v.done != nil, v.isOutdated()))
 	}
 

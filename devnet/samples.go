@@ -42,29 +42,32 @@ func builtinManifest() (*v1alpha1.PosNetwork, error) { return readSample("dev.ya
 
 // forExistingChain returns the manifest with which a chain in dir continues. That is m, unless it equals a grown
 // sample and the chain is older: the user has changed nothing, so nothing must be rejected.
-func forExistingChain(dir string, m *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
+func forExistingChain(dir string, m *v1alpha1.PosNetwork) (_ *v1alpha1.PosNetwork, notices []string) {
 	grown, isSample := grownSamples[m.Name]
 	if !isSample {
-		return m
+		return m, nil
 	}
 
 	sample, err := readSample(grown.file, grown.file)
 	if err != nil || !reflect.DeepEqual(m.Spec, sample.Spec) {
-		return m
+		return m, nil
 	}
 
 	path := filepath.Join(dir, m.Name, layout.Genesis)
 	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() { // to open a pipe can block forever
-		return m
+		return m, nil
 	}
 	if g, err := genesis.Load(path); err != nil || g.Params.MaxDataBytes > 0 {
-		return m
+		return m, nil
 	}
 
 	m = m.DeepCopy()
 	m.Spec.Ledger.MaxDataBytes = nil
+	missing := "ledger.maxDataBytes"
 	if !grown.hadDevAccounts {
 		m.Spec.Ledger.DevAccounts = nil
+		missing += " and ledger.devAccounts"
 	}
-	return m
+
+	return m, []string{"the chain continues without " + missing + ", which its genesis lacks: posnet reset starts a new one"}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -137,7 +138,9 @@ func (o *RunOptions) startOptions() (start Options, err error) {
 		}
 	}
 	if !o.Reset {
-		start.Manifest = forExistingChain(o.Dir, start.Manifest)
+		var notices []string
+		start.Manifest, notices = forExistingChain(o.Dir, start.Manifest)
+		o.Notices = slices.Concat(o.Notices, notices)
 	}
 	start.Manifest = o.withAllowedHosts(start.Manifest)
 

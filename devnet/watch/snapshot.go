@@ -21,6 +21,8 @@ type Network struct {
 
 	Faults    map[string]message.Faults // that a test requires, by validator
 	Authority types.PrivateKey          // signs the orders for faults
+
+	EndsOtherFaults bool // also those for which this watcher has seen no confirmation
 }
 
 // Node is a node to poll. Its addresses are host:port, and empty if it does not listen.

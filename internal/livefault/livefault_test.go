@@ -234,3 +234,37 @@ func FuzzAnnotation(f *testing.F) {
 		}
 	})
 }
+
+// A node that does not respond holds up exactly the faults that only it can apply.
+func TestSilentNode(t *testing.T) {
+	for fault, want := range map[string]v1alpha1.FaultState{
+		"cut d:": v1alpha1.FaultPending, "withhold d": v1alpha1.FaultPending,
+		"cut :d": v1alpha1.FaultActive, "disconnect d": v1alpha1.FaultActive, "withhold c": v1alpha1.FaultActive,
+	} {
+		requests := []livefault.Request{livefault.NewRequest(fault, start, time.Minute)}
+		if !strings.HasPrefix(fault, "withhold d") {
+			requests = append(requests, livefault.NewRequest("withhold d", start, time.Minute))
+		}
+
+		p := newNetwork(30, 27, 23, 20).Plan(requests, start)
+		nodes := obey(p)
+		delete(nodes, "d")
+		if got := p.Status(nodes)[0]; got.State != want {
+			t.Errorf("%s: got %+v, want %s", fault, got, want)
+		}
+	}
+}
+
+func TestPendingDelegations(t *testing.T) {
+	for pending, isAllowed := range map[int64]bool{19: true, 20: false} {
+		n := newNetwork(30, 27, 23, 20)
+		n.Status.Staking = &v1alpha1.StakingStatus{Pending: pending}
+		for i, v := range n.Status.ValidatorStatuses {
+			n.Status.ValidatorStatuses[i].Staking.OwnStake = v.Stake
+		}
+
+		if _, err := n.Admit(nil, livefault.NewRequest("equivocate d", start, time.Minute), start); (err == nil) != isAllowed {
+			t.Errorf("%d pending tokens: got %v", pending, err)
+		}
+	}
+}

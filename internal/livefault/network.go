@@ -62,7 +62,8 @@ func (n Network) Admit(requests []Request, added Request, now time.Time) (Admiss
 
 	lasting := n.Plan(others, now).faults
 	all := append(slices.Clone(lasting), fault)
-	if err := cmp.Or(n.checkNames(fault), n.checkLimits(all), n.checkEffect(lasting, fault)); err != nil {
+	err = cmp.Or(n.checkNames(fault), n.checkLimits(all), n.checkEffect(lasting, fault), n.checkPending(all, fault))
+	if err != nil {
 		return Admission{}, err
 	}
 
@@ -161,15 +162,15 @@ func (n Network) absences() []testfault.Fault {
 
 // checkEffect returns why a fault would change nothing.
 func (n Network) checkEffect(lasting []testfault.Fault, f testfault.Fault) error {
+	penalties := []v1alpha1.ValidatorState{v1alpha1.ValidatorBanned, v1alpha1.ValidatorJailed}
 	for _, name := range f.Validators {
 		switch v := n.status(name); {
 		case f.Kills && v.CannotRestart != "":
 			return fmt.Errorf("%s could not start again: %s", name, v.CannotRestart)
-		case f.Misbehavior == nil:
-		case v.Staking.State == v1alpha1.ValidatorBanned || v.Staking.State == v1alpha1.ValidatorJailed:
+		case f.Misbehavior != nil && slices.Contains(penalties, v.Staking.State):
 			return fmt.Errorf("%s has no effect, because %s is %s: list another validator",
 				f.Field, name, strings.ToLower(string(v.Staking.State)))
-		case !v.Online:
+		case !v.Online && n.needs(f, name):
 			return fmt.Errorf("%s has no effect, because %s does not run: start it first", f.Field, name)
 		}
 	}
@@ -179,6 +180,38 @@ func (n Network) checkEffect(lasting []testfault.Fault, f testfault.Fault) error
 		return err
 	}
 	return testfault.CheckHeard(append(slices.Clone(lasting), f), n.names())
+}
+
+// needs reports whether a fault lists a node for something that the other end of its links cannot do for it.
+func (n Network) needs(f testfault.Fault, name string) bool {
+	order, _ := testfault.Apply([]testfault.Fault{f}, n.names()).Order(orderName, name)
+	order.Disconnect = nil
+
+	return slices.Contains(f.Validators, name) && !order.IsEmpty()
+}
+
+// checkPending repeats the limit of equivocation for the end of the epoch. The status has only the sum of the pending
+// tokens, so all count for the validators that equivocate.
+func (n Network) checkPending(faults []testfault.Fault, added testfault.Fault) error {
+	if added.Field != testfault.Equivocate || n.Status.Staking == nil {
+		return nil
+	}
+
+	weights := n.weights()
+	for i, v := range weights {
+		pool := n.status(v.Name).Staking
+		if v.Stake > 0 {
+			weights[i].Stake = uint64(pool.OwnStake + pool.DelegatedStake)
+		}
+		if v.Name == added.Validators[0] {
+			weights[i].Stake += uint64(n.Status.Staking.Pending)
+		}
+	}
+
+	if err := testfault.CheckStake(faults, weights); err != nil {
+		return fmt.Errorf("with the delegations and rewards that may count after this epoch, %w", err)
+	}
+	return nil
 }
 
 // harm describes what outlasts a fault; empty: nothing.

@@ -88,6 +88,21 @@ func HasOrder(s *message.Status) bool {
 	return s != nil && s.Faults != nil && s.Faults.Test == orderName
 }
 
+// IsWithholding reports whether a node sends no votes on the order of a plan, although it looks healthy.
+func IsWithholding(s *message.Status) bool { return HasOrder(s) && s.Faults.Withhold != nil }
+
+// Current returns a stored status at a later time. An operator that does not run cannot report an end.
+func Current(faults []v1alpha1.FaultStatus, now time.Time) []v1alpha1.FaultStatus {
+	faults = slices.Clone(faults)
+	for i, f := range faults {
+		if !f.Until.IsZero() && f.Until.Time.Before(now) {
+			faults[i].State = v1alpha1.FaultEnding
+			faults[i].Message = "its time is over, but the operator has not reported its end"
+		}
+	}
+	return faults
+}
+
 // Status returns the state of each request. nodes has the status of those that respond, by name.
 func (p Plan) Status(nodes map[string]*message.Status) []v1alpha1.FaultStatus {
 	statuses := slices.Clone(p.statuses)
@@ -95,7 +110,6 @@ func (p Plan) Status(nodes map[string]*message.Status) []v1alpha1.FaultStatus {
 		return p.findEnding(nodes)
 	}
 
-	issue := p.findUnconfirmed(nodes)
 	next := 0
 	for i := range statuses {
 		s := &statuses[i]
@@ -103,8 +117,8 @@ func (p Plan) Status(nodes map[string]*message.Status) []v1alpha1.FaultStatus {
 			continue
 		}
 
-		s.Message = issue
-		if issue == "" {
+		s.Message = p.findUnconfirmed(p.faults[next], nodes)
+		if s.Message == "" {
 			s.State = v1alpha1.FaultActive
 			s.Message = p.expect(p.faults[next])
 		}
@@ -131,9 +145,9 @@ func (p Plan) findEnding(nodes map[string]*message.Status) []v1alpha1.FaultStatu
 	return []v1alpha1.FaultStatus{{Fault: "clear", State: v1alpha1.FaultEnding, Message: waiting}}
 }
 
-// findUnconfirmed returns which node does not follow the plan; empty: all do. A node that is down exchanges no
-// messages, which agrees with any fault of its links.
-func (p Plan) findUnconfirmed(nodes map[string]*message.Status) string {
+// findUnconfirmed returns which node does not follow the plan; empty: all do. A node that does not respond
+// counts as down, unless the fault f needs it.
+func (p Plan) findUnconfirmed(f testfault.Fault, nodes map[string]*message.Status) string {
 	if len(nodes) == 0 && len(p.Orders) > 0 {
 		return "no node responds"
 	}
@@ -141,7 +155,7 @@ func (p Plan) findUnconfirmed(nodes map[string]*message.Status) string {
 	for _, name := range p.network.names() {
 		s, want := nodes[name], p.Orders[name]
 		switch {
-		case s == nil && want.Misbehaves():
+		case s == nil && p.network.needs(f, name) && !slices.Contains(p.Stop, name):
 			return name + " does not respond"
 		case s == nil:
 		case slices.Contains(p.Stop, name):

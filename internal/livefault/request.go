@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/testfault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -75,6 +76,16 @@ func Unexpired(requests []Request, now time.Time) []Request {
 // Without returns the requests without those of a fault.
 func Without(requests []Request, fault string) []Request {
 	return slices.DeleteFunc(slices.Clone(requests), func(r Request) bool { return r.Fault == fault })
+}
+
+// Stopped returns the validators that requests ask to stop at a time.
+func Stopped(requests []Request, now time.Time) (names []string) {
+	for _, r := range Unexpired(requests, now) {
+		if f, err := testfault.Parse(r.Fault); err == nil && f.Field == testfault.Stop {
+			names = append(names, f.Validators...)
+		}
+	}
+	return names
 }
 
 // Stored returns the requests in the annotation of a network.

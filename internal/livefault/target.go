@@ -49,6 +49,9 @@ func (a Admission) Await(ctx context.Context, interval time.Duration, list Liste
 		}
 	}
 
+	if a.Harm != "" {
+		issue += "; it may have done its harm meanwhile"
+	}
 	return v1alpha1.FaultStatus{}, fmt.Errorf("the fault was not confirmed, and is withdrawn: %s", issue)
 }
 
@@ -61,7 +64,11 @@ func AwaitEnd(ctx context.Context, interval time.Duration, list Lister) error {
 			return err
 		}
 		if time.Now().After(deadline) || !pause.For(ctx, interval) {
-			return fmt.Errorf("the faults are withdrawn, but their end was not confirmed: %s", faults[0].Message)
+			issue := "check that the operator runs"
+			if faults[0].State == v1alpha1.FaultEnding {
+				issue = faults[0].Message
+			}
+			return fmt.Errorf("the faults are withdrawn, but their end was not confirmed: %s", issue)
 		}
 	}
 }

@@ -1,11 +1,11 @@
 // Package processgroup starts a program so that it can be stopped together with its child processes. They are killed
-// if this process ends, even by SIGKILL.
+// if this process ends, even by SIGKILL. StartInteractive has an exception.
 package processgroup
 
 import "os/exec"
 
 // Run is like command.Run for a program that may need the terminal, see StartInteractive. When it has exited, its
-// child processes are killed.
+// group is killed.
 func Run(command *exec.Cmd) error {
 	g, err := StartInteractive(command)
 	if err != nil {

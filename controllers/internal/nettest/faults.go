@@ -16,10 +16,10 @@ type Faults struct {
 	polled  *nodemonitor.Snapshot
 }
 
-// ReadFaults returns the faults of a network at a time. A test that is under way excludes them; t can be nil.
+// ReadFaults returns the faults of a network at a time. A test that has begun excludes them; t can be nil.
 func ReadFaults(n *v1alpha1.PosNetwork, t *Test, polled *nodemonitor.Snapshot, now time.Time) Faults {
 	network := livefault.Network{PosNetwork: n}
-	if t.IsUnderWay() {
+	if t != nil && hasBegun(t.PosTest) {
 		network.Test = t.Name
 	}
 	requests, err := livefault.Stored(n)

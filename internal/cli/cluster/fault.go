@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,8 +19,8 @@ import (
 const (
 	// faultPollInterval is shorter than the shortest fault.
 	faultPollInterval = 250 * time.Millisecond
-	// wipeTimeout limits the wait for a new volume and the blocks on it.
-	wipeTimeout = 10 * time.Minute
+	// podTimeout limits the wait for a new pod, with a new volume and the blocks on it.
+	podTimeout = 10 * time.Minute
 	// maxStoreAttempts limits the retries after conflicts. The operator writes the status every few seconds.
 	maxStoreAttempts = 10
 )
@@ -166,7 +167,7 @@ func (f clusterFaults) withdraw(ctx context.Context, a livefault.Admission) erro
 }
 
 func (f clusterFaults) wipe(ctx context.Context, names []string) error {
-	ctx, cancel := context.WithTimeout(ctx, wipeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, podTimeout)
 	defer cancel()
 
 	for _, name := range names {
@@ -182,12 +183,46 @@ func (f clusterFaults) List(ctx context.Context) ([]v1alpha1.FaultStatus, error)
 	if err != nil {
 		return nil, err
 	}
-	return n.Status.Faults, nil
+	return livefault.Current(n.Status.Faults, time.Now()), nil
 }
 
 func (f clusterFaults) Clear(ctx context.Context) error {
-	if err := f.update(ctx, func(*v1alpha1.PosNetwork) ([]livefault.Request, error) { return nil, nil }); err != nil {
+	var stopped []string
+	err := f.update(ctx, func(n *v1alpha1.PosNetwork) ([]livefault.Request, error) {
+		requests, _ := livefault.Stored(n) // an invalid annotation stops nothing
+		stopped = livefault.Stopped(requests, time.Now())
+		return nil, nil
+	})
+	if err != nil {
 		return err
 	}
-	return livefault.AwaitEnd(ctx, faultPollInterval, f.List)
+
+	if err := livefault.AwaitEnd(ctx, faultPollInterval, f.List); err != nil || len(stopped) == 0 {
+		return err
+	}
+	return f.awaitOnline(ctx, stopped)
+}
+
+// awaitOnline waits until validators have started again.
+func (f clusterFaults) awaitOnline(ctx context.Context, names []string) error {
+	ctx, cancel := context.WithTimeout(ctx, podTimeout)
+	defer cancel()
+
+	return poll(ctx, f.progress, func() (string, error) {
+		n, err := f.get(ctx)
+		if err != nil {
+			return "", err
+		}
+
+		for _, v := range n.Status.ValidatorStatuses {
+			switch {
+			case v.Online || !slices.Contains(names, v.Name):
+			case n.Spec.Paused || n.Spec.Hibernate:
+				return "", fmt.Errorf("the faults have ended, but %s stays down while the network is paused or hibernated", v.Name)
+			default:
+				return "waiting until " + v.Name + " has started", nil
+			}
+		}
+		return "", nil
+	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -74,7 +75,7 @@ func printNetworks(out io.Writer, networks []v1alpha1.PosNetwork, now time.Time)
 		printStaking(w, &networks[0].Status)
 		if faults := networks[0].Status.Faults; len(faults) > 0 {
 			fmt.Fprintln(w)
-			fault.PrintTable(w, faults, now)
+			fault.PrintTable(w, livefault.Current(faults, now), now)
 		}
 	}
 	return w.Flush()
