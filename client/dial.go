@@ -143,7 +143,7 @@ func nodeError(body []byte) error {
 		return nil
 	}
 
-	return &Error{Status: reply.Status, Message: errorMessage(&reply)}
+	return responseError(&reply)
 }
 
 // statusError describes the response of a gateway, a proxy or another server that is not a node. It does

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"strings"
 
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -22,8 +21,7 @@ func (c *Client) Events(ctx context.Context, q message.EventQuery) (out message.
 		minHeightArgs
 	}{q, c.minHeightArgs()}, &out)
 
-	// All releases begin the error in this way. Missing events have the same status.
-	if statusOf(err) == message.StatusNotFound && strings.Contains(err.Error(), "There is no operation") {
+	if hasReason(err, message.ReasonUnknownOperation) {
 		return out, tooOldError{err}
 	}
 
@@ -54,6 +52,8 @@ type FollowEventsOptions struct {
 	// OnHeight, if set, is called when the loop has processed all events up to a height, also if none matched.
 	// An error ends the sequence.
 	OnHeight func(height uint64) error
+	// OnWait is as in FollowOptions.
+	OnWait func(reason error)
 }
 
 // FollowEvents is like Follow for events. The sequence also ends with ErrNoEvents if all responding nodes are too old.
@@ -61,7 +61,7 @@ func (n *Network) FollowEvents(ctx context.Context, o FollowEventsOptions) iter.
 	return func(yield func(message.ChainEvent, error) bool) {
 		f := follower[message.ChainEvent, *message.BlockEvents]{
 			network: n, topic: eventsTopic(o.EventFilter), yield: yield,
-			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight,
+			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
 		}
 		f.follow(ctx)
 	}

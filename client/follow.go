@@ -20,6 +20,9 @@ type FollowOptions struct {
 	// OnHeight, if set, is called when the loop has processed all records up to a height, also if none matched.
 	// Store the height, so that pruning does not overtake a quiet account. An error ends the sequence.
 	OnHeight func(height uint64) error
+	// OnWait, if set, is called in the goroutine of the loop when it waits for more than the next block: no node
+	// responds, the node cannot commit blocks, or all nodes are behind the position (ErrBeyondHead).
+	OnWait func(reason error)
 }
 
 // streamBuffer is the number of blocks that wait for the loop of Follow. It is small because blocks can be large.
@@ -30,11 +33,14 @@ const streamBuffer = 4
 //
 // The sequence ends with an error: that of ctx or OnHeight, ErrClosed, ErrOtherNetwork after a reset, or an *Error.
 // Its status is 404 if all responding nodes have pruned the next block.
+//
+// Without NetworkOptions.ID, it also ends with ErrBeyondHead if no responding node reaches the position within five
+// seconds. The position may be from before a reset, and waiting for it would skip records.
 func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message.CommittedRecord, error] {
 	return func(yield func(message.CommittedRecord, error) bool) {
 		f := follower[message.CommittedRecord, *message.BlockRecords]{
 			network: n, topic: recordsTopic{o.Account}, yield: yield,
-			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight,
+			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
 		}
 		f.follow(ctx)
 	}
@@ -77,6 +83,9 @@ type follower[Item, Frame any] struct {
 	topic    resumableTopic[Item, Frame]
 	yield    func(Item, error) bool
 	onHeight func(height uint64) error // can be nil
+	waits    waitReporter
+
+	isPositionChecked bool // later positions come from the network itself
 
 	// The position of the first item that was not delivered.
 	from  uint64
@@ -103,12 +112,13 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 			return err
 		}
 		if err != nil {
+			f.reportFailure(ctx, errUnreachable, err)
 			continue
 		}
 
 		lastURL = c.url
 		err = f.followNode(ctx, c)
-		if errors.Is(err, errLoopEnded) {
+		if errors.Is(err, errLoopEnded) || errors.Is(err, ErrBeyondHead) {
 			return err
 		}
 
@@ -119,28 +129,59 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 			}
 			rejections[c.url] = f.from
 		}
+		f.reportFailure(ctx, errInterrupted, err)
 	}
 
 	return context.Cause(ctx)
+}
+
+// reportFailure reports an error, unless it only follows from the end of the loop.
+func (f *follower[Item, Frame]) reportFailure(ctx context.Context, cause, err error) {
+	if ctx.Err() == nil {
+		f.waits.report(cause, err.Error())
+	}
 }
 
 // followNode delivers items until the connection is of no use, and closes it.
 func (f *follower[Item, Frame]) followNode(ctx context.Context, c *connection) error {
 	defer c.Close()
 
+	if err := f.checkPosition(ctx, c); err != nil {
+		return err
+	}
 	blocks, err := f.subscribe(ctx, c)
 	if err != nil {
 		return err
 	}
 
+	return f.receive(ctx, c, blocks)
+}
+
+// receive delivers the frames of a subscription, and probes the node while there are none.
+func (f *follower[Item, Frame]) receive(ctx context.Context, c *connection, blocks <-chan Frame) error {
+	var probed chan string // nil without a pending probe
+
 	for {
 		select {
 		case block := <-blocks:
+			f.waits.endWait()
 			if err := f.deliver(ctx, block); err != nil {
 				return err
 			}
 		case <-time.After(stallTimeout):
-			go c.probe(ctx) // its response can be behind events, which this goroutine must read
+			if probed != nil {
+				f.waits.report(errSilentNode, "")
+				continue
+			}
+			probed = make(chan string, 1)
+			go c.probe(ctx, probed) // its response can be behind events, which this goroutine must read
+		case obstacle := <-probed:
+			probed = nil
+			if obstacle == "" {
+				f.waits.endWait()
+			} else {
+				f.waits.report(errNoProgress, obstacle)
+			}
 		case <-c.Done():
 			if len(blocks) == 0 {
 				return c.Err()
@@ -196,14 +237,4 @@ func (f *follower[Item, Frame]) deliver(ctx context.Context, frame Frame) error 
 	}
 
 	return nil
-}
-
-// probe ends a silent connection, unless the chain is merely idle.
-func (c *connection) probe(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-
-	if status, err := c.Status(ctx); err != nil || c.isStalled(status) {
-		c.fail(errNodeGivenUp)
-	}
 }

@@ -105,7 +105,7 @@ func (c *Client) receive(text []byte) error {
 		return fmt.Errorf("the node sent an unexpected response: id %.64q, status %d, %s", a.ID, a.Status, sanitizeText(a.Error))
 	}
 	if a.Status >= message.StatusBadRequest {
-		onResponse(nil, &Error{Status: a.Status, Message: errorMessage(&a)})
+		onResponse(nil, responseError(&a))
 	} else {
 		onResponse(&a, nil)
 	}

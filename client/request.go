@@ -81,7 +81,8 @@ func encode(r message.Request) ([]byte, error) {
 		return nil, fmt.Errorf("%q: encode request: %w", r.Op, err)
 	}
 	if b.Len() > message.MaxFrameBytes {
-		return nil, &Error{Status: message.StatusRequestEntityTooLarge, Message: fmt.Sprintf("%q: request has %d bytes: at most %d are allowed; split it", r.Op, b.Len(), message.MaxFrameBytes)}
+		return nil, message.Errorf(message.StatusRequestEntityTooLarge,
+			"%q: request has %d bytes: at most %d are allowed; split it", r.Op, b.Len(), message.MaxFrameBytes)
 	}
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), nil
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/internal/nodestatus"
@@ -165,9 +164,7 @@ func (s *submission) submit(ctx context.Context, c *connection) error {
 	return nil
 }
 
-func isNonceError(err error) bool {
-	return statusOf(err) == message.StatusBadRequest && strings.HasPrefix(err.Error(), "pool[0].nonce ")
-}
+func isNonceError(err error) bool { return hasReason(err, message.ReasonNonceConflict) }
 
 // sign checks the balance, and creates the record with the next free nonce.
 func (s *submission) sign(ctx context.Context, c *connection) error {

@@ -15,7 +15,7 @@ const expireInterval = time.Minute
 // its sender.
 func (c *Controller) Drop(r *types.Record, reason error) {
 	c.Logger.Warn("record dropped", "id", r.ID(), "type", r.Type.String(), "reason", reason)
-	c.Pool.Drop(r.ID(), reason.Error())
+	c.Pool.DropWithError(r.ID(), reason)
 }
 
 // Expire drops the records that waited too long for a lower nonce. Each minute it also drops the unsigned
@@ -47,7 +47,7 @@ func (c *Controller) Resync() {
 	c.Pool.Resync(now)
 	for ready := range c.Pool.Ready() {
 		if err := c.Chain.State().CheckRecord(ready.Record(), now); err != nil {
-			c.Pool.Drop(ready.Record().ID(), err.Error())
+			c.Pool.DropWithError(ready.Record().ID(), err)
 		}
 	}
 }

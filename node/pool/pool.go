@@ -100,7 +100,7 @@ func New(authority types.PublicKey, nonce func(types.PublicKey) uint64) *Pool {
 		byID:          map[types.Hash]*item{},
 		bySignerNonce: map[signerNonce]*item{},
 		signers:       map[types.PublicKey]*signerState{},
-		dropped:       dropLog{reasons: map[types.Hash]string{}},
+		dropped:       dropLog{reasons: map[types.Hash]error{}},
 	}
 }
 

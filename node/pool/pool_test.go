@@ -429,14 +429,14 @@ func TestDropReason(t *testing.T) {
 		t.Error("a reason is known before any record was dropped")
 	}
 	for i := range MaxDropped {
-		p.dropped.add(id(i), "first")
+		p.dropped.add(id(i), errors.New("first"))
 	}
-	p.dropped.add(id(0), "second")
+	p.dropped.add(id(0), errors.New("second"))
 	if reason, ok := p.DropReason(id(0)); !ok || reason != "second" {
 		t.Errorf("the reason is %q, want the last one", reason)
 	}
-	p.dropped.add(id(MaxDropped), "third")
-	p.dropped.add(id(MaxDropped+1), "third")
+	p.dropped.add(id(MaxDropped), errors.New("third"))
+	p.dropped.add(id(MaxDropped+1), errors.New("third"))
 	for i, want := range map[int]bool{0: false, 1: false, 2: true, MaxDropped: true} {
 		if _, ok := p.DropReason(id(i)); ok != want {
 			t.Errorf("the reason of record %d is known: %v, want %v", i, ok, want)

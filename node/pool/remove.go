@@ -2,7 +2,7 @@ package pool
 
 import (
 	"bytes"
-	"fmt"
+	"errors"
 	"maps"
 	"slices"
 
@@ -31,7 +31,9 @@ func (p *Pool) Commit(block *types.Block, now types.Time) (arrival types.Time) {
 		if signed {
 			p.removeUsedNonces(key, r.Nonce+1, now, func(id types.Hash) {
 				if id != r.ID() {
-					p.dropped.add(id, fmt.Sprintf("another record of its signer with the same nonce, or a later one, is in block %d", block.Header.Height))
+					p.dropped.add(id, dropErrorf(ErrNonceUsed,
+						"another record of its signer with the same nonce, or a later one, is in block %d",
+						block.Header.Height))
 				}
 			})
 		} else if it != nil {
@@ -54,7 +56,7 @@ func (p *Pool) Resync(now types.Time) {
 	byKey := func(a, b types.PublicKey) int { return bytes.Compare(a[:], b[:]) }
 	for _, key := range slices.SortedFunc(maps.Keys(p.signers), byKey) {
 		p.removeUsedNonces(key, p.accountNonce(key), now, func(id types.Hash) {
-			p.dropped.add(id, "its nonce was used in a block that this node does not have")
+			p.dropped.add(id, dropErrorf(ErrNonceUsed, "its nonce was used in a block that this node does not have"))
 		})
 	}
 	p.notify()
@@ -85,7 +87,10 @@ const maxRequeued = 100
 
 // Drop removes a record that has no place in the next block, and remembers why. The
 // next records of its signer are queued, so that a replacement is enough.
-func (p *Pool) Drop(id types.Hash, reason string) {
+func (p *Pool) Drop(id types.Hash, reason string) { p.DropWithError(id, errors.New(reason)) }
+
+// DropWithError is like Drop. DropError returns the reason, which must not be nil.
+func (p *Pool) DropWithError(id types.Hash, reason error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	it := p.byID[id]
@@ -110,7 +115,8 @@ func (p *Pool) requeue(dropped signerNonce) {
 			p.move(next, &p.queued)
 			continue
 		}
-		p.dropped.add(next.record.Record().ID(), fmt.Sprintf("the record of its signer with nonce %d was dropped", dropped.nonce))
+		p.dropped.add(next.record.Record().ID(),
+			dropErrorf(ErrNonceGap, "the record of its signer with nonce %d was dropped", dropped.nonce))
 		p.remove(next)
 	}
 	s.pendingNonce = dropped.nonce
@@ -121,7 +127,8 @@ func (p *Pool) Expire(before types.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for p.queued.head != nil && p.queued.head.arrival < before {
-		p.dropQueued(fmt.Sprintf("no record with a lower nonce that it waits for came within %v", QueueTimeout))
+		p.dropQueued(dropErrorf(ErrNonceGap,
+			"no record with a lower nonce that it waits for came within %v", QueueTimeout))
 	}
 }
 
@@ -130,11 +137,12 @@ func (p *Pool) Expire(before types.Time) {
 func (p *Pool) evictQueued() {
 	const most = MaxRecords + ReservedForAuthority + MaxQueued
 	for p.queued.count > MaxQueued || p.queued.bytes > MaxQueuedBytes || p.queued.count > 0 && p.ready.count+p.queued.count > most {
-		p.dropQueued("a lower nonce of its signer is missing, and newer records that wait for one took its place")
+		p.dropQueued(dropErrorf(ErrNonceGap,
+			"a lower nonce of its signer is missing, and newer records that wait for one took its place"))
 	}
 }
 
-func (p *Pool) dropQueued(reason string) {
+func (p *Pool) dropQueued(reason error) {
 	it := p.queued.head
 	p.dropped.add(it.record.Record().ID(), reason)
 	p.remove(it)

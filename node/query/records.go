@@ -1,11 +1,16 @@
 package query
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/recordreason"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -75,7 +80,8 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 	defer view.Close()
 	found := message.Record{ID: id, Head: view.Head().Height}
 	if pooled, ok := r.config.Pool.Get(id); ok {
-		found.State, found.Record, found.Reason = message.Pooled, &message.Item{Record: pooled.Record()}, r.waitReason(view, pooled.Record())
+		found.State, found.Record = message.Pooled, &message.Item{Record: pooled.Record()}
+		found.ReasonCode, found.Reason = r.waitReason(view, pooled.Record())
 		return found, nil
 	}
 	height, index, ok, err := view.RecordLocation(id)
@@ -90,8 +96,9 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 		found.State, found.Record = message.Pooled, &message.Item{Record: pending}
 		return found, nil
 	}
-	if reason, ok := r.config.Pool.DropReason(id); ok {
-		found.State, found.Reason = message.Dropped, reason
+	if cause := r.config.Pool.DropError(id); cause != nil {
+		found.State = message.Dropped
+		found.ReasonCode, found.Reason = dropReasonCode(cause), cause.Error()
 		return found, nil
 	}
 	if earliest := r.EarliestHeight(); earliest > 1 {
@@ -101,25 +108,39 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 	return message.Record{}, errdefs.NotFound.Errorf("record %s is neither in the pool nor in a block, and this node does not remember dropping it", id)
 }
 
+func dropReasonCode(err error) message.ErrorReason {
+	switch {
+	case errors.Is(err, pool.ErrNonceUsed):
+		return message.ReasonNonceConflict
+	case errors.Is(err, pool.ErrNonceGap), errors.As(err, new(*ledger.NonceGapError)):
+		return message.ReasonNonceGap
+	}
+
+	return cmp.Or(recordreason.Of(err), message.ReasonRejected)
+}
+
 // waitReason returns why the next block may not include a record of the pool, or "".
-func (r *Reader) waitReason(view chain.View, record *types.Record) string {
+func (r *Reader) waitReason(view chain.View, record *types.Record) (code message.ErrorReason, text string) {
 	key, signed := record.Signer(r.config.Genesis.Authority)
 	if signed {
 		if next := r.nextNonce(key); record.Nonce > next {
-			return fmt.Sprintf("nonce is %d: the record waits for one of its signer with nonce %d", record.Nonce, next)
+			return message.ReasonNonceGap,
+				fmt.Sprintf("nonce is %d: the record waits for one of its signer with nonce %d", record.Nonce, next)
 		}
 	}
 
 	spends := record.Type == types.Transfer && !record.IsMint() || record.Type == types.Delegate
 	if balance := view.Account(record.Sender).Balance; spends && balance < record.Amount {
-		return fmt.Sprintf("amount is %d: the sender has %d after block %d", record.Amount, balance, view.Head().Height)
+		return message.ReasonInsufficientFunds,
+			fmt.Sprintf("amount is %d: the sender has %d after block %d", record.Amount, balance, view.Head().Height)
 	}
 
 	if limit := r.config.Genesis.Params.MaxUnsignedPerSecond; !signed && r.config.Pool.UnsignedBacklog(limit) > 0 {
-		return fmt.Sprintf("more unsigned records wait than the network's limit of %d per second (ledger.maxUnsignedPerSecond)", limit)
+		return message.ReasonRateLimited, fmt.Sprintf(
+			"more unsigned records wait than the network's limit of %d per second (ledger.maxUnsignedPerSecond)", limit)
 	}
 
-	return ""
+	return "", ""
 }
 
 // RecordStatuses returns the states of records that the node has accepted.
@@ -130,7 +151,10 @@ func (r *Reader) RecordStatuses(records []*types.Record) ([]message.RecordStatus
 		if err != nil {
 			return nil, err
 		}
-		out[i] = message.RecordStatus{ID: found.ID, State: found.State, Reason: found.Reason}
+		out[i] = message.RecordStatus{
+			ID: found.ID, State: found.State, Reason: found.Reason,
+			ReasonCode: found.ReasonCode,
+		}
 	}
 	return out, nil
 }

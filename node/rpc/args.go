@@ -43,9 +43,19 @@ func readArguments(o *operation, args []byte) (*arguments, error) {
 	}
 	missing := slices.DeleteFunc(slices.Clone(o.required), func(name string) bool { return a.values[name] != nil })
 	if err == nil && len(missing) > 0 && a.values[o.alternative] == nil {
-		err = message.Errorf(message.StatusInternalServerError, `Operation %q requires the following "args": %s`, o.name, quoteAll(missing))
+		err = missingArgumentsError(o.name, missing)
 	}
 	return a, err
+}
+
+func missingArgumentsError(op message.Op, names []string) *message.Error {
+	err := message.Errorf(message.StatusInternalServerError,
+		`Operation %q requires the following "args": %s`, op, quoteAll(names))
+	if op == message.OpMerge {
+		return err.WithReason("") // the dialogue of the teaching programs has this response, byte for byte
+	}
+
+	return err.WithReason(message.ReasonMissingArgument)
 }
 
 func quoteAll[T ~string](names []T) string {

@@ -34,7 +34,7 @@ func (s testClient) writeRaw(n int, b byte) error {
 // The server rejects an oversized frame without storing it, and the connection remains usable.
 func TestLargeFrame(t *testing.T) {
 	s := connect(t, serve(t, newFakeBackend(), rpc.Options{}))
-	want := `{"status":413,"error":"The frame is too large: at most 4194304 bytes are allowed; send the records in several","response":null}`
+	want := `{"status":413,"error":"The frame is too large: at most 4194304 bytes are allowed; send the records in several","reason":"RequestEntityTooLarge","response":null}`
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	const size = 40 << 20
@@ -61,7 +61,7 @@ func TestLargeFrame(t *testing.T) {
 	}{
 		{merge, message.MaxFrameBytes, `{"status":202,"error":"Accepted"}`},
 		{pool, 16 << 10, `{"status":200,"error":"OK","response":{"pool":[]}}`},
-		{pool, 16<<10 + 1, `{"status":413,"error":"The frame has 16385 bytes: at most 16384 are allowed for \"pool\", only merges may be larger","response":null}`},
+		{pool, 16<<10 + 1, `{"status":413,"error":"The frame has 16385 bytes: at most 16384 are allowed for \"pool\", only merges may be larger","reason":"RequestEntityTooLarge","response":null}`},
 	} {
 		if got := s.request(strings.Repeat(" ", c.size-len(c.request)) + c.request); got != c.want {
 			t.Errorf("%s in a frame of %d bytes: got %s", c.request, c.size, got)
@@ -88,13 +88,13 @@ func TestInvalidFrames(t *testing.T) {
 	if err := s.WriteMessage(websocket.BinaryMessage, []byte(`{"op":"pool"}`)); err != nil {
 		t.Fatal(err)
 	}
-	if got := s.receive(); got != `{"status":400,"error":"The frame is binary: send JSON as a text frame","response":null}` {
+	if got := s.receive(); got != `{"status":400,"error":"The frame is binary: send JSON as a text frame","reason":"BadRequest","response":null}` {
 		t.Errorf("binary: got %s", got)
 	}
-	if got := s.request("{\"op\":\"po\xffl\"}"); got != `{"status":400,"error":"The frame is not valid UTF-8: send one object such as {\"op\": \"pool\"}","response":null}` {
+	if got := s.request("{\"op\":\"po\xffl\"}"); got != `{"status":400,"error":"The frame is not valid UTF-8: send one object such as {\"op\": \"pool\"}","reason":"BadRequest","response":null}` {
 		t.Errorf("bad UTF-8: got %s", got)
 	}
-	if got := s.request(`{"op":"pool","id":"` + strings.Repeat("x", 300) + `"}`); got != `{"status":400,"error":"\"id\" takes 302 bytes: at most 256 are allowed","response":null}` {
+	if got := s.request(`{"op":"pool","id":"` + strings.Repeat("x", 300) + `"}`); got != `{"status":400,"error":"\"id\" takes 302 bytes: at most 256 are allowed","reason":"BadRequest","response":null}` {
 		t.Errorf("long id: got %s", got)
 	}
 	if got := s.request(`{"op":"pool"}`); got != `{"status":200,"error":"OK","response":{"pool":[]}}` {

@@ -49,7 +49,7 @@ func TestPipelining(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
-	if got, want := s.receive(), `{"status":429,"error":"the last","response":null,"id":20}`; got != want {
+	if got, want := s.receive(), `{"status":429,"error":"the last","reason":"TooManyRequests","response":null,"id":20}`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	var response struct {
@@ -120,7 +120,7 @@ func TestTooManyConnections(t *testing.T) {
 			t.Fatalf("the second connection: %v, %v", err, response)
 		}
 		body, err := io.ReadAll(response.Body)
-		if want := `{"status":503,"error":"The node has the maximum of 1 connections: close some, or use another node","response":null}` + "\n"; err != nil || string(body) != want {
+		if want := `{"status":503,"error":"The node has the maximum of 1 connections: close some, or use another node","reason":"ServiceUnavailable","response":null}` + "\n"; err != nil || string(body) != want {
 			t.Errorf("the second connection gets %s", body)
 		}
 		first.Close()
@@ -383,7 +383,7 @@ func TestOverload(t *testing.T) {
 	f := newFakeBackend()
 	f.busy = errdefs.ResourceExhausted.Errorf("the pool is full")
 	s := connect(t, serve(t, f, rpc.Options{}))
-	want := `{"status":429,"error":"the pool is full","response":null,"id":1}`
+	want := `{"status":429,"error":"the pool is full","reason":"TooManyRequests","response":null,"id":1}`
 	for _, request := range []string{fmt.Sprintf(mintRequest, 5, 1), `{"op":"merge","args":{"pool":[{"no":"record"}]},"id":1}`} {
 		if got := s.request(request); got != want {
 			t.Errorf("%s: got %s", request, got)

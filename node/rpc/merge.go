@@ -84,8 +84,8 @@ func (c *caller) mergeResponse(m *merge, id []byte) (response, error) {
 	return accepted, nil
 }
 
-// readRecords parses the records of a merge. The error of an invalid record is a
-// *types.RecordError.
+// readRecords parses the records of a merge. A malformed record has the reason BadRequest, whatever its field:
+// another nonce or time would not help.
 func readRecords(pool []byte) ([]*types.Record, error) {
 	if pool[0] != '[' {
 		return nil, badRequest(`Operation "merge": "pool" is %s: it must be an array of records`, quoteJSON(pool))
@@ -112,7 +112,7 @@ func readRecord(value []byte, index int) (*types.Record, error) {
 		return r, nil
 	}
 	if field := new(types.FieldError); errors.As(err, &field) {
-		return nil, &types.RecordError{Index: index, Err: err}
+		return nil, badRequest("%v", &types.RecordError{Index: index, Err: err})
 	}
 	if _, name, ok := strings.Cut(err.Error(), "unknown field "); ok {
 		if field, err := strconv.Unquote(name); err == nil {

@@ -24,7 +24,7 @@ func TestMergeDetails(t *testing.T) {
 	for _, c := range []struct{ args, id, want string }{
 		{"", "", plain + "}"},
 		{`,"details":false`, `,"id":7`, plain + `,"id":7}`},
-		{`,"details":1`, `,"id":7`, `{"status":400,"error":"Operation \"merge\": \"details\" is 1: it must be true or false","response":null,"id":7}`},
+		{`,"details":1`, `,"id":7`, `{"status":400,"error":"Operation \"merge\": \"details\" is 1: it must be true or false","reason":"BadRequest","response":null,"id":7}`},
 	} {
 		if got := s.request(fmt.Sprintf(request, 1, c.args, c.id)); got != c.want {
 			t.Errorf("merge%s%s: got %s, want %s", c.args, c.id, got, c.want)

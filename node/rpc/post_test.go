@@ -92,7 +92,7 @@ func TestPostMerge(t *testing.T) {
 // Operations on the state of a connection require a websocket.
 func TestPostSubscribe(t *testing.T) {
 	address := serve(t, newFakeBackend(), rpc.Options{})
-	want := `{"status":400,"error":"Operation \"subscribe\" belongs to a connection: send it over the websocket at /ws","response":null,"id":1}`
+	want := `{"status":400,"error":"Operation \"subscribe\" belongs to a connection: send it over the websocket at /ws","reason":"BadRequest","response":null,"id":1}`
 	if _, got := post(t, "http://"+address, `{"op":"subscribe","args":{"topics":["pool"]},"id":1}`, nil); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -42,7 +42,9 @@ func parseRequest(frame []byte) (request, error) {
 	}
 	r := request{operation: operationsByName[message.Op(op)], id: id, frame: frame}
 	if r.operation == nil {
-		return r, message.Errorf(message.StatusNotFound, "There is no operation %s: it must be one of %s", quote(string(op)), operationNames)
+		unknown := message.Errorf(message.StatusNotFound,
+			"There is no operation %s: it must be one of %s", quote(string(op)), operationNames)
+		return r, unknown.WithReason(message.ReasonUnknownOperation)
 	}
 	r.args, err = readArguments(r.operation, args)
 	switch {

@@ -2,12 +2,14 @@ package rpc
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"slices"
 	"strconv"
 
+	"github.com/posnet/posnet/internal/recordreason"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -33,16 +35,28 @@ func (r response) chunks() [][]byte {
 
 // encodeResponse returns the JSON of a response.
 func encodeResponse(status int, text string, result any, id []byte) ([]byte, error) {
-	b := bytes.NewBufferString(`{"status":` + strconv.Itoa(status) + `,"error":`)
-	_ = encode(b, text) // JSON can represent every string
+	b := beginResponse(status, text)
 	b.WriteString(`,"response":`)
 	err := encode(b, result)
 	return appendID(b.Bytes(), id), err
 }
 
 func encodeError(e *message.Error, id []byte) []byte {
-	body, _ := encodeResponse(e.Status, e.Message, nil, id)
-	return body
+	b := beginResponse(e.Status, e.Message)
+	if e.Reason != "" {
+		b.WriteString(`,"reason":`)
+		_ = encode(b, e.Reason) // JSON can represent every string
+	}
+	b.WriteString(`,"response":null`)
+
+	return appendID(b.Bytes(), id)
+}
+
+func beginResponse(status int, text string) *bytes.Buffer {
+	b := bytes.NewBufferString(`{"status":` + strconv.Itoa(status) + `,"error":`)
+	_ = encode(b, text) // JSON can represent every string
+
+	return b
 }
 
 // appendID appends the id, if any, and the end of the response.
@@ -76,10 +90,12 @@ func toAPIError(err error) *message.Error {
 	switch response := new(message.Error); {
 	case errors.As(err, &response):
 		return response
+	case errdefs.KindOf(err) == errdefs.Pruned:
+		return message.Errorf(status, "%v", err).WithReason(message.ReasonPruned)
 	case status != 0:
-		return &message.Error{Status: status, Message: err.Error()}
+		return message.Errorf(status, "%v", err)
 	case errors.As(err, new(*types.RecordError)):
-		return &message.Error{Status: message.StatusBadRequest, Message: err.Error()}
+		return badRequest("%v", err).WithReason(cmp.Or(recordreason.Of(err), message.ReasonBadRequest))
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return message.Errorf(message.StatusServiceUnavailable, "The node is busy or shutting down: try again, or use another node")
 	}

@@ -109,7 +109,7 @@ func (h *hub) subscribe(c *conn, s subscription) (message.Topics, error) {
 		}
 	}
 
-	return message.Topics{Topics: h.topicsOf(c), Height: height}, nil
+	return message.Topics{Topics: h.topicsOf(c), Height: height, Head: h.height}, nil
 }
 
 func runUnsubscribe(q *query) (any, error) {
@@ -128,7 +128,7 @@ func runUnsubscribe(q *query) (any, error) {
 		q.conn.stopStream(t)
 	}
 
-	return message.Topics{Topics: h.topicsOf(q.conn), Height: h.height}, nil
+	return message.Topics{Topics: h.topicsOf(q.conn), Height: h.height, Head: h.height}, nil
 }
 
 // isSubscribed requires that the caller holds h.mu.

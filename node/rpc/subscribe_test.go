@@ -28,7 +28,7 @@ func TestSubscribe(t *testing.T) {
 	address := serve(t, f, rpc.Options{})
 	f.commitRecords(1)
 	both, blocks := connect(t, address), connect(t, address)
-	if got, want := both.request(`{"op":"subscribe","args":{"topics":["blocks","winners"]},"id":1}`), `{"status":200,"error":"OK","response":{"topics":["blocks","winners"],"height":1},"id":1}`; got != want {
+	if got, want := both.request(`{"op":"subscribe","args":{"topics":["blocks","winners"]},"id":1}`), `{"status":200,"error":"OK","response":{"topics":["blocks","winners"],"height":1,"head":1},"id":1}`; got != want {
 		t.Fatalf("got %s, want %s", got, want)
 	}
 	for range 50 {
@@ -101,12 +101,12 @@ func TestPages(t *testing.T) {
 		{"HEAD", "/version", 200, ""},
 		{"GET", "/version", 200, `{"version":"v1.2.3","go":"go1.`},
 		{"GET", "/", 200, "<!DOCTYPE html>"},
-		{"GET", "/wallet", 404, `{"status":404,"error":"There is no page \"/wallet\": there are / with the page and for POST requests, /version, /state, and /ws for websockets","response":null}`},
+		{"GET", "/wallet", 404, `{"status":404,"error":"There is no page \"/wallet\": there are / with the page and for POST requests, /version, /state, and /ws for websockets","reason":"NotFound","response":null}`},
 		{"GET", "/some/ingress/", 200, "<!DOCTYPE html>"},
 		{"GET", "/some/ingress/state", 200, "state"},
 		{"GET", "/some/ingress/version", 200, `{"version":"v1.2.3",`},
-		{"POST", "/version", 405, `{"status":405,"error":"/version takes GET only: send operations to / as POST requests, or over the websocket at /ws","response":null}`},
-		{"GET", "/ws", 400, `{"status":400,"error":"/ws is for websockets (RFC 6455, version 13): connect with a websocket client","response":null}`},
+		{"POST", "/version", 405, `{"status":405,"error":"/version takes GET only: send operations to / as POST requests, or over the websocket at /ws","reason":"MethodNotAllowed","response":null}`},
+		{"GET", "/ws", 400, `{"status":400,"error":"/ws is for websockets (RFC 6455, version 13): connect with a websocket client","reason":"BadRequest","response":null}`},
 	} {
 		if status, body := get(t, test.method, "http://"+address+test.path); status != test.status || !strings.HasPrefix(body, test.body) {
 			t.Errorf("%s %s: %d %s", test.method, test.path, status, body)

@@ -122,11 +122,11 @@ func testInvalidFrames(t *testing.T, n *processes.Network) {
 	if err := s.WriteMessage(websocket.BinaryMessage, []byte(`{"op":"pool"}`)); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := s.Receive(), `{"status":400,"error":"The frame is binary: send JSON as a text frame","response":null}`; got != want {
+	if got, want := s.Receive(), `{"status":400,"error":"The frame is binary: send JSON as a text frame","reason":"BadRequest","response":null}`; got != want {
 		t.Errorf("binary: got %s, want %s", got, want)
 	}
-	s.Expect("{\"op\":\"po\xffl\"}", `{"status":400,"error":"The frame is not valid UTF-8: send one object such as {\"op\": \"pool\"}","response":null}`)
-	s.Expect(strings.Repeat(" ", 10<<20), `{"status":413,"error":"The frame is too large: at most 4194304 bytes are allowed; send the records in several","response":null}`)
+	s.Expect("{\"op\":\"po\xffl\"}", `{"status":400,"error":"The frame is not valid UTF-8: send one object such as {\"op\": \"pool\"}","reason":"BadRequest","response":null}`)
+	s.Expect(strings.Repeat(" ", 10<<20), `{"status":413,"error":"The frame is too large: at most 4194304 bytes are allowed; send the records in several","reason":"RequestEntityTooLarge","response":null}`)
 	s.Expect(`{"op":"blocks"}`, `{"status":200,"error":"OK","response":{"blocks":[],"next":0}}`)
 
 	// The node closes the connection of an endless frame.
@@ -155,7 +155,7 @@ func testTooManyRecords(t *testing.T, n *processes.Network) {
 	from := strings.Index(mintRequest, `{"sender"`)
 	one := mintRequest[from:strings.Index(mintRequest, `]}}`)]
 	got := s.RoundTrip(mintRequest[:from] + strings.Repeat(one+",", message.MaxMergeRecords) + one + `]}}`)
-	if want := `{"status":413,"error":"A merge takes at most 10000 records: send the rest in another","response":null}`; got != want {
+	if want := `{"status":413,"error":"A merge takes at most 10000 records: send the rest in another","reason":"RequestEntityTooLarge","response":null}`; got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
 }

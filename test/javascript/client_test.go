@@ -2,6 +2,7 @@ package javascript_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/test/dialect"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -103,6 +105,22 @@ func TestClient(t *testing.T) {
 			t.Log(mustRun(t, dir, env, "node", "--test-reporter=spec", script+".test.js"))
 		})
 	}
+}
+
+func TestReasonsAndWaits(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+	address := addresses(inprocess.Start(t, newDesign(t, 1), 0))
+
+	urls := map[string]string{}
+	for name, d := range dialect.All() {
+		urls[name] = d.Serve(t, address)
+	}
+	encoded, err := json.Marshal(urls)
+	check(t, err)
+
+	env := []string{"POSNET_URLS=" + address, "DIALECT_URLS=" + string(encoded)}
+	t.Log(mustRun(t, dir, env, "node", "--test-reporter=spec", "reasons.test.js"))
 }
 
 func TestStaking(t *testing.T) {

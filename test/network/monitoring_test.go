@@ -171,8 +171,8 @@ func TestHTTPEndpoints(t *testing.T) {
 	check(http.MethodGet, probes+"/healthz", 200, plain, "ok\n")
 	check(http.MethodGet, probes+"/readyz", 200, plain, "ready\n")
 	check(http.MethodGet, api+"/version", 200, "application/json", fmt.Sprintf("{\"version\":%q,\"go\":%q,\"api\":1}\n", inprocess.Version, runtime.Version()))
-	check(http.MethodGet, api+"/nothing", 404, "application/json", `{"status":404,"error":"There is no page \"/nothing\": there are / with the page and for POST requests, /version, /state, and /ws for websockets","response":null}`+"\n")
-	check(http.MethodPost, api+"/version", 405, "application/json", `{"status":405,"error":"/version takes GET only: send operations to / as POST requests, or over the websocket at /ws","response":null}`+"\n")
+	check(http.MethodGet, api+"/nothing", 404, "application/json", `{"status":404,"error":"There is no page \"/nothing\": there are / with the page and for POST requests, /version, /state, and /ws for websockets","reason":"NotFound","response":null}`+"\n")
+	check(http.MethodPost, api+"/version", 405, "application/json", `{"status":405,"error":"/version takes GET only: send operations to / as POST requests, or over the websocket at /ws","reason":"MethodNotAllowed","response":null}`+"\n")
 	if status, kind, body := fetchPage(t, http.MethodGet, api+"/"); status != 200 || kind != "text/html; charset=utf-8" || !strings.Contains(body, "posnet") {
 		t.Errorf("the response to / is %d, %s, %q", status, kind, body)
 	}

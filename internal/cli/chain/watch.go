@@ -1,12 +1,14 @@
 package chain
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +17,8 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -29,6 +33,8 @@ type watcher struct {
 	height    uint64     // of the block printed last
 	lastTime  types.Time // of that block, 0 if unknown
 	printed   int
+
+	isWaitExplained bool // since that block
 }
 
 // NewWatch returns the command watch.
@@ -39,7 +45,8 @@ func NewWatch(node endpoint.Endpoint) *cobra.Command {
 		Short: "Print each new block with its winner",
 		Long: `Print each new block with its winner until Ctrl-C. If the connection breaks, the command
 connects again and continues with the next block. After posnet reset it follows the new
-chain, or fails if --network is set.`,
+chain, or fails if --network is set. Standard error says if the node is silent, lags, or
+cannot commit blocks.`,
 		Example: `  posnet watch
   posnet watch --count 1 -o json`,
 		Args: usage.Args(""),
@@ -122,9 +129,12 @@ const winnersPerPage = 1000
 // stream prints blocks until the connection ends, beginning with those since the last connection.
 func (w *watcher) stream(ctx context.Context, c *client.Client) error {
 	defer context.AfterFunc(ctx, c.Close)()
-	winners, err := c.Subscribe(ctx, message.TopicWinners)
+
+	requestCtx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
+	winners, err := c.Subscribe(requestCtx, message.TopicWinners)
+	cancel()
 	if err != nil {
-		return err
+		return describeTimeout(err)
 	}
 	if !w.started {
 		w.started = true
@@ -133,9 +143,11 @@ func (w *watcher) stream(ctx context.Context, c *client.Client) error {
 
 	for w.height < winners.Height {
 		to := min(w.height+winnersPerPage, winners.Height)
-		missed, err := c.WinnersUpTo(ctx, to, int(to-w.height))
+		requestCtx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
+		missed, err := c.WinnersUpTo(requestCtx, to, int(to-w.height))
+		cancel()
 		if err != nil {
-			return err
+			return describeTimeout(err)
 		}
 		slices.Reverse(missed)
 		for _, one := range missed {
@@ -145,12 +157,72 @@ func (w *watcher) stream(ctx context.Context, c *client.Client) error {
 		}
 		w.height = to
 	}
-	for event := range winners.Events {
-		if err := w.print(*event.Winner); err != nil {
+
+	return w.printEvents(ctx, c, winners.Events)
+}
+
+const (
+	// idleTimeout is the time without a block after which the node is polled, to tell an idle chain from a failure.
+	idleTimeout = 2 * time.Second
+	// statusTimeout is the time for the node to respond, after which the command connects again.
+	statusTimeout = 4 * time.Second
+)
+
+// printEvents prints new blocks until the connection ends or the node is silent.
+func (w *watcher) printEvents(ctx context.Context, c *client.Client, events <-chan message.Event) error {
+	for {
+		var err error
+
+		select {
+		case event, ok := <-events:
+			if !ok {
+				return c.Err()
+			}
+			err = w.print(*event.Winner)
+		case <-time.After(idleTimeout):
+			err = w.explainWait(ctx, c)
+		}
+
+		if err != nil {
 			return err
 		}
 	}
-	return c.Err()
+}
+
+// explainWait says once why no blocks arrive, unless the chain is merely idle.
+func (w *watcher) explainWait(ctx context.Context, c *client.Client) error {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+
+	status, err := c.Status(ctx)
+	if err != nil {
+		return describeTimeout(err)
+	}
+
+	var reason string
+	switch {
+	case status.Height < w.height:
+		reason = fmt.Sprintf("the node has block %d, and is behind block %d", status.Height, w.height)
+	case !status.Ready || nodestatus.IsBlocked(status):
+		reason = "the node cannot commit blocks: " + cmp.Or(status.NotReadyReason, status.Warning)
+	}
+
+	if reason != "" && !w.isWaitExplained {
+		fmt.Fprintf(w.errs, "waiting: %s\n", printable.Line(reason, maxReasonBytes))
+	}
+	w.isWaitExplained = reason != ""
+
+	return nil
+}
+
+// maxReasonBytes limits the text of a node, which may be untrusted.
+const maxReasonBytes = 900
+
+func describeTimeout(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return errors.New("the node does not respond")
+	}
+	return err
 }
 
 func (w *watcher) print(b message.Winner) error {
@@ -167,6 +239,7 @@ func (w *watcher) print(b message.Winner) error {
 		line = string(encoded)
 	}
 	w.height, w.lastTime = b.Height, types.Time(b.Time)
+	w.isWaitExplained = false
 	if _, err := fmt.Fprintln(w.out, line); err != nil {
 		return printError{err}
 	}

@@ -41,7 +41,8 @@ With --account, a slash is listed if it has cost the account tokens, and shows t
 Standard error says if there are more events, or if the node lacks some.
 
 --follow prints the events so far, and then each new one until Ctrl-C. It reconnects without
-a gap. With -o json it prints one event per line.`,
+a gap, and says on standard error why it waits. It fails if --from is beyond the next block,
+unless --network is set. With -o json it prints one event per line.`,
 		Example: `  posnet events --kind slash,jail,ban
   posnet events --account dev0 --follow -o json`,
 		Args: usage.Args(""),
@@ -175,7 +176,19 @@ func (e *eventsCommand) printAndFollow(
 	}
 	defer network.Close()
 
-	for event, err := range network.FollowEvents(cmd.Context(), next) {
+	ctx, stop := context.WithCancelCause(cmd.Context())
+	defer stop(nil)
+
+	next.OnWait = func(reason error) {
+		// The client has the id of the first connection. Only --network tells that --from belongs to that chain.
+		if errors.Is(reason, client.ErrBeyondHead) && c.Network.IsZero() && e.query.From > page.Index.Head+1 {
+			stop(fmt.Errorf("--from %d: %w; after a reset, omit --from; to wait, set --network", next.From, reason))
+			return
+		}
+		printNote(cmd, "waiting: "+reason.Error())
+	}
+
+	for event, err := range network.FollowEvents(ctx, next) {
 		if err == nil {
 			err = e.printLine(cmd, names, event)
 		}

@@ -69,6 +69,8 @@ type RecordStatus struct {
 	ID     types.Hash  `json:"id"`
 	State  RecordState `json:"state"`
 	Reason string      `json:"reason,omitempty"` // as in Record
+	// ReasonCode is as in Record.
+	ReasonCode ErrorReason `json:"reasonCode,omitempty"`
 }
 
 // Record is the response of op record.
@@ -80,6 +82,8 @@ type Record struct {
 	Reason string      `json:"reason,omitempty"` // dropped: why; pooled: why the next block may not include it, if known
 	Record *Item       `json:"record,omitempty"` // absent if only the state is still known
 	Head   uint64      `json:"head"`             // height of the newest block to which the state refers
+	// ReasonCode is the stable form of Reason, for programs. Older nodes omit it.
+	ReasonCode ErrorReason `json:"reasonCode,omitempty"`
 }
 
 // Balance is the response of op balance.

@@ -101,6 +101,7 @@ type Request struct {
 type Response struct {
 	Status   int             `json:"status"`
 	Error    string          `json:"error"`
+	Reason   ErrorReason     `json:"reason,omitempty"` // of an error
 	Response json.RawMessage `json:"response"`
 	ID       json.RawMessage `json:"id"`
 	Topic    Topic           `json:"topic"`
@@ -124,6 +125,9 @@ const (
 type Error struct {
 	Status  int
 	Message string
+	// Reason is for programs to decide on. Older nodes send none: package client then infers NonceConflict,
+	// TimeOutOfRange and UnknownOperation, and leaves the others empty.
+	Reason ErrorReason
 }
 
 // Error returns the message.
@@ -134,7 +138,7 @@ func (e *Error) IsTemporary() bool {
 	return e.Status == StatusTooManyRequests || e.Status == StatusServiceUnavailable
 }
 
-// Errorf returns an Error with a formatted message.
+// Errorf returns an Error with a formatted message, and the default reason of its status.
 func Errorf(status int, format string, args ...any) *Error {
-	return &Error{Status: status, Message: fmt.Sprintf(format, args...)}
+	return &Error{Status: status, Message: fmt.Sprintf(format, args...), Reason: defaultReasons[status]}
 }

@@ -159,6 +159,9 @@ type Event struct {
 type Topics struct {
 	Topics []Topic `json:"topics"`
 	Height uint64  `json:"height"`
+	// Head is the height of the node's newest block. If it is below Height, the node lags, or "from" belongs to
+	// another chain.
+	Head uint64 `json:"head"`
 	// NetworkID is present if the request has "from" or the topic records or events. Heights of another
 	// network, as after a reset, are unrelated.
 	NetworkID types.Hash `json:"networkId,omitzero"`

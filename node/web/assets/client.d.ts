@@ -83,6 +83,8 @@ export interface FollowOptions {
   after?: { height: number; index: number };
   /** Is awaited when the loop has processed all records up to a height, also if none matched. */
   onheight?: (height: number) => unknown;
+  /** Is told why the loop waits, unless the chain is merely idle: the nodes are silent, behind, or without a quorum. */
+  onwait?: (reason: string) => void;
   /** Ends the loop without an error. */
   signal?: AbortSignal;
 }
@@ -106,7 +108,10 @@ export class Network {
   /** Returns a page of records, the newest first. Its field next is the cursor of the next page. */
   history(account: string, page?: { limit?: number; cursor?: string }): Promise<History>;
   delegations(account: string): Promise<Delegations>;
-  /** Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. */
+  /**
+   * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. Without
+   * a networkId, it throws RangeError if no responding node reaches the position within five seconds.
+   */
   follow(options?: FollowOptions): AsyncGenerator<CommittedRecord, void, undefined>;
   /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */
   events(query?: EventQuery): Promise<EventPage>;
@@ -179,8 +184,13 @@ export class Client {
 
 /** The error response of a node. */
 export class RejectedError extends Error {
-  constructor(status: number, message: string);
+  constructor(status: number, message: string, reason?: string);
   status: number;
+  /**
+   * A stable code, such as NonceConflict, TimeOutOfRange, UnknownOperation or Pruned. Older nodes send none: the
+   * client then infers the first three.
+   */
+  reason?: string;
 }
 
 /** A node has sent inconsistent data. */

@@ -8,6 +8,7 @@
 import { expandName, parseKey } from "./accounts.js";
 import { websocketURL } from "./address.js";
 import { maxDelay } from "./failover.js";
+import { errorReason, isHeldByNonce } from "./reasons.js";
 import { fillNonce } from "./submission.js";
 import { newTransfer } from "./transfers.js";
 import { ValidatorSets, handoversBelow } from "./validatorsets.js";
@@ -21,9 +22,10 @@ export { dataText } from "./transfers.js";
 
 /** The error response of a node. */
 export class RejectedError extends Error {
-  constructor(status, message) {
+  constructor(status, message, reason) {
     super(message);
     this.status = status;
+    this.reason = reason;
   }
 }
 
@@ -103,7 +105,7 @@ export class Client {
       const request = this.#waiting.get(message.id);
       if (!request) return;
       this.#waiting.delete(message.id);
-      if (message.status >= 300) request.reject(new RejectedError(message.status, message.error));
+      if (message.status >= 300) request.reject(new RejectedError(message.status, message.error, errorReason(message)));
       else request.resolve(request.raw ? data : message.response);
     };
   }
@@ -165,12 +167,12 @@ export class Client {
     for (;;) {
       const record = await this.call("record", { id });
       if (record.state === "committed") return record;
-      if (record.state === "dropped") throw new RejectedError(409, record.reason);
+      if (record.state === "dropped") throw new RejectedError(409, record.reason, record.reasonCode);
       if (Date.now() >= deadline) {
         throw new Error(`record ${id} is still pooled after ${timeout} ms: ${record.reason ?? "it waits for a block"}`);
       }
 
-      if (record.reason?.startsWith("nonce ")) await this.#fillGap(record.record);
+      if (isHeldByNonce(record)) await this.#fillGap(record.record);
       await new Promise((resolve) => setTimeout(resolve, 200));
     }
   }

@@ -55,8 +55,8 @@ export const messageOf = (error) => (error instanceof Error ? error.message : St
 
 /**
  * What the connections of a Network share: the URLs at which it has responded, its id, and the greatest height that a
- * response has shown.
- * @typedef {{ urls: URL[], members: Set<URL>, networkId?: string, height: number }} Chain
+ * response has shown. isPinned: the caller has named the id.
+ * @typedef {{ urls: URL[], members: Set<URL>, networkId?: string, isPinned: boolean, height: number }} Chain
  */
 
 export class Failover {
@@ -65,9 +65,13 @@ export class Failover {
   #attempts = 0;
   #closed = new AbortController();
 
-  /** @param {Chain} chain */
-  constructor(chain) {
+  /**
+   * @param {Chain} chain
+   * @param {(issue?: string) => void} [oncheck] receives why the node shows no new blocks, if it has an issue
+   */
+  constructor(chain, oncheck) {
     this.chain = chain;
+    this.oncheck = oncheck;
   }
 
   close() {
@@ -104,15 +108,20 @@ export class Failover {
     throw replaced ?? new ConnectionError(errors.map(messageOf).join("; "));
   }
 
-  /** Sets the id on which all responding nodes agree. Otherwise chance would select the network of a payment. */
-  async #identify() {
+  /** Returns the network id and the height of all responding nodes. */
+  async poll(timeout = identifyTimeout) {
     const results = await Promise.allSettled(this.chain.urls.map(async (url) => {
-      const client = await connect(url, { timeout: identifyTimeout, signal: this.#closed.signal });
-      const { networkId } = await readStatus(client, identifyTimeout).finally(() => client.close());
-      return { url, networkId };
+      const client = await connect(url, { timeout, signal: this.#closed.signal });
+      const { networkId, height } = await readStatus(client, timeout).finally(() => client.close());
+      return { url, networkId, height };
     }));
 
-    const nodes = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+    return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+  }
+
+  /** Sets the id on which all responding nodes agree. Otherwise chance would select the network of a payment. */
+  async #identify() {
+    const nodes = await this.poll();
     const expected = this.chain.networkId ?? nodes[0]?.networkId;
     const foreign = nodes.find((node) => node.networkId !== expected);
     if (foreign) throw new ResetError(expected, foreign.networkId);
@@ -148,9 +157,13 @@ export class Failover {
    * @param {Client} client
    */
   async #check(client) {
+    const timer = setTimeout(() => this.oncheck?.("the node does not respond"), checkInterval);
     const status = await readStatus(client).catch(() => undefined);
+    clearTimeout(timer);
+
     const isHealthy = status?.ready && isQuorum({ signed: status.onlineStake, total: status.totalStake });
     if (this.chain.urls.length > 1 && !isHealthy) client.close();
+    if (status) this.oncheck?.(isHealthy ? undefined : "the node is not ready, or has no quorum");
   }
 }
 

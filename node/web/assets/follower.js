@@ -2,7 +2,8 @@
 /** @import * as api from "./client.js" */
 /** @import { Chain } from "./failover.js" */
 import { parseAccount } from "./accounts.js";
-import { Failover, abortable, backoff, hasStatus, isTemporary } from "./failover.js";
+import { ConnectionError } from "./client.js";
+import { Failover, abortable, backoff, hasStatus, isTemporary, messageOf } from "./failover.js";
 
 /** @typedef {{ records: api.CommittedRecord, events: api.ChainEvent }} Items by topic */
 /** @typedef {{ height: number, more?: boolean } & { [T in keyof Items]?: Items[T][] }} Frame */
@@ -13,13 +14,16 @@ import { Failover, abortable, backoff, hasStatus, isTemporary } from "./failover
  */
 const maxBuffered = 2000;
 
+/** Milliseconds for a node to reach the position of a follower. One that has just started can be behind. */
+const beyondHeadTimeout = 5000;
+
 /**
  * Throws an error again, with a clear message if the node does not know the operation events.
- * @param {Error} error
+ * @param {Error & { reason?: string }} error
  * @returns {never}
  */
 export function explainOldNode(error) {
-  if (error.message.includes("There is no operation")) error.message = "the node is too old for events: upgrade it";
+  if (error.reason === "UnknownOperation") error.message = "the node is too old for events: upgrade it";
   throw error;
 }
 
@@ -32,7 +36,9 @@ export function explainOldNode(error) {
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<Items[T], void, undefined>}
  */
-export async function* followTopic(chain, topic, { account, validator, kinds, from, after, onheight }, signal) {
+export async function* followTopic(chain, topic, options, signal) {
+  const { account, validator, kinds, from, onheight, onwait } = options;
+  let { after } = options;
   if (after && (from !== undefined || ![after.height, after.index].every(Number.isInteger))) {
     throw new TypeError("after must have a height and an index, and excludes from");
   }
@@ -44,7 +50,11 @@ export async function* followTopic(chain, topic, { account, validator, kinds, fr
     kinds,
   };
 
-  for await (const frame of followBlocks(chain, topic, filter, signal)) {
+  // The caller has seen the blocks below the first one, and with an index also a part of that.
+  const required = after && after.index >= 0 ? after.height : (filter.from ?? 1) - 1;
+  const waits = { required, report: reportOnce(onwait) };
+
+  for await (const frame of followBlocks(chain, topic, filter, waits, signal)) {
     for (const item of /** @type {Items[T][]} */ (frame[topic] ?? [])) {
       if (signal.aborted) return;
       if (item.height === after?.height && item.index <= after.index) continue;
@@ -57,14 +67,59 @@ export async function* followTopic(chain, topic, { account, validator, kinds, fr
 }
 
 /**
+ * Returns a function that passes on each reason of a wait once. A call without a reason ends the wait.
+ * @param {api.FollowOptions["onwait"]} onwait
+ */
+function reportOnce(onwait) {
+  const reported = new Set();
+
+  return (/** @type {string | undefined} */ reason = undefined) => {
+    if (!reason) return reported.clear();
+    if (reported.has(reason)) return;
+
+    reported.add(reason);
+    onwait?.(reason);
+  };
+}
+
+/** @typedef {{ required: number, report: (reason?: string) => void }} Waits */
+
+/**
+ * Throws if the position seems to belong to another chain. With a pinned id it cannot, so the nodes merely lag.
+ * @param {Failover} failover
+ * @param {Waits} waits
+ * @param {AbortSignal} signal
+ */
+async function checkPosition(failover, { required, report }, signal) {
+  const { chain } = failover;
+  const deadline = performance.now() + beyondHeadTimeout;
+
+  while (chain.height < required) {
+    const nodes = (await failover.poll(beyondHeadTimeout)).filter((node) => node.networkId === chain.networkId);
+    if (nodes.length === 0) throw new ConnectionError("no node responds");
+
+    const head = Math.max(...nodes.map((node) => node.height));
+    if (head >= required) return;
+
+    if (performance.now() > deadline) {
+      const reason = `the position is beyond the newest block: it requires block ${required}, the nodes have ${head}`;
+      if (chain.isPinned) return report(reason);
+      throw new RangeError(`${reason}; after a reset, start again at height 1; to wait, set networkId`);
+    }
+    await backoff(0, signal, 500);
+  }
+}
+
+/**
  * @param {Chain} chain
  * @param {keyof Items} topic
  * @param {api.EventFilter & { from?: number }} filter
+ * @param {Waits} waits
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<Frame>}
  */
-async function* followBlocks(chain, topic, { from, ...filter }, signal) {
-  const failover = new Failover(chain);
+async function* followBlocks(chain, topic, { from, ...filter }, waits, signal) {
+  const failover = new Failover(chain, waits.report);
   signal.addEventListener("abort", () => failover.close());
 
   let refusals = 0;
@@ -76,8 +131,11 @@ async function* followBlocks(chain, topic, { from, ...filter }, signal) {
 
       const blocks = bufferBlocks(client, topic);
       if (topic === "events") await client.call(topic, { limit: 1 }).catch(explainOldNode);
-      const { height } = await client.call("subscribe", { topics: [topic], ...filter, from });
+      const { height, head = 0 } = await client.call("subscribe", { topics: [topic], ...filter, from });
       refusals = 0;
+
+      if (head < waits.required) await checkPosition(failover, waits, signal);
+      waits.required = 0; // later positions come from the network itself
 
       if (from === undefined) {
         from = height + 1;
@@ -86,6 +144,7 @@ async function* followBlocks(chain, topic, { from, ...filter }, signal) {
 
       for (let next = await blocks.read(); !next.done && !signal.aborted; next = await blocks.read()) {
         attempt = 0;
+        waits.report();
         if (next.value.height < from) continue;
 
         from = next.value.height + (next.value.more ? 0 : 1);
@@ -95,7 +154,9 @@ async function* followBlocks(chain, topic, { from, ...filter }, signal) {
     } catch (error) {
       // Another node may have the pruned blocks, or a newer version.
       const tryNext = hasStatus(error, 400, 404) && ++refusals < chain.urls.length;
-      if (!signal.aborted && !tryNext && !isTemporary(error)) throw error;
+      if (signal.aborted) return;
+      if (!tryNext && !isTemporary(error)) throw error;
+      waits.report(messageOf(error));
     } finally {
       client?.close();
     }

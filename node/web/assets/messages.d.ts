@@ -37,8 +37,8 @@ export interface Winner {
 
 export type RecordState = { id: string; index: number; head: number } & (
   | { state: "committed"; height: number; record: Item }
-  | { state: "pooled"; reason?: string; record: Item }
-  | { state: "dropped"; reason: string; height?: number; record?: Item }
+  | { state: "pooled"; reason?: string; reasonCode?: string; record: Item }
+  | { state: "dropped"; reason: string; reasonCode?: string; height?: number; record?: Item }
 );
 
 export interface Balance {
@@ -363,6 +363,8 @@ export type Topic = NodeEvent["topic"];
 export interface Topics {
   topics: Topic[];
   height: number;
+  /** The height of the node's newest block. Older nodes omit it. */
+  head?: number;
   networkId?: string;
   index?: IndexStatus;
 }
@@ -423,7 +425,7 @@ export interface Responses {
   history: History;
   join: { session: string; balance: number; bpm: number; token?: string };
   leave: Responses["join"];
-  merge: { records: { id: string; state: RecordState["state"]; reason?: string }[] } | undefined;
+  merge: { records: { id: string; state: RecordState["state"]; reason?: string; reasonCode?: string }[] } | undefined;
   peers: { peers: Peer[] };
   pool: { pool: Item[]; more?: number };
   proof: Proof;

@@ -50,7 +50,7 @@ export class Network {
     const urls = (typeof addresses === "string" ? addresses.split(",") : [addresses].flat()).map(websocketURL);
     if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
 
-    this.#failover = new Failover({ urls, members: new Set(), networkId, height: 0 });
+    this.#failover = new Failover({ urls, members: new Set(), networkId, isPinned: !!networkId, height: 0 });
     this.#timeout = timeout;
   }
 
@@ -119,7 +119,7 @@ export class Network {
    * @param {string[]} filters
    */
   async *#follow(topic, options, filters) {
-    checkOptions(options, ["account", ...filters, "from", "after", "onheight", "signal"]);
+    checkOptions(options, ["account", ...filters, "from", "after", "onheight", "onwait", "signal"]);
 
     const { signal, end } = this.#begin({ signal: options.signal, timeout: Infinity });
     try {

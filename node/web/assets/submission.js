@@ -7,6 +7,7 @@
 import { ResetError } from "./client.js";
 import { abortable, backoff, hasStatus, isTemporary, messageOf } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
+import { isHeldByNonce } from "./reasons.js";
 
 /** Seconds after its time t in which a block can include an unsigned record. */
 const unsignedMaxAge = 2 * 60 * 60;
@@ -210,22 +211,23 @@ export class Submission {
       if (hasStatus(error, 400, 403, 413, 429)) this.#sent = wasSent;
       if (!hasStatus(error, 400, 403, 413)) throw error;
 
-      return this.#rejected(messageOf(error).replace(/^pool\[0]\./, ""));
+      return this.#rejected(/** @type {api.RejectedError} */ (error));
     }
 
     this.#report("pooled");
   }
 
-  /** @param {string} reason */
-  #rejected(reason) {
-    const isConflict = reason.startsWith("nonce ") && this.#pending?.signer;
+  /** @param {api.RejectedError} error */
+  #rejected(error) {
+    const reason = error.message.replace(/^pool\[0]\./, "");
+    const isConflict = error.reason === "NonceConflict" && this.#pending?.signer;
     this.#reason = reason;
 
     if (this.#sent) {
       if (!isConflict) this.#refusal = reason;
     } else if (isConflict) {
       this.#pending = undefined;
-    } else if (reason.startsWith("t ") && !this.#hasWrongClock) {
+    } else if (error.reason === "TimeOutOfRange" && !this.#hasWrongClock) {
       // The time of an unsigned record must fit the node's clock. The next attempt takes one from the node.
       this.#hasWrongClock = true;
       this.#pending = undefined;
@@ -271,7 +273,7 @@ export class Submission {
     if (found?.state === "committed") return; // the next check reports it
 
     // A record that was dropped because of a nonce is valid in itself.
-    if (found?.state === "dropped" && !found.reason.includes("nonce")) this.#refusal = found.reason;
+    if (found?.state === "dropped" && !isHeldByNonce(found)) this.#refusal = found.reason;
 
     if (found?.state === "pooled") {
       this.#report("pooled", found.reason);

@@ -12,7 +12,7 @@ test("a payment in a pruned block is neither dropped nor skipped", async (t) => 
 
   const payments = { account: "dev0", from: outcome.height };
   expect(await pruning.resolve(stored, { key: "dev0" }), "unknown", /pruned/);
-  await assert.rejects(pruning.follow(payments).next(), { status: 404 });
+  await assert.rejects(pruning.follow(payments).next(), { status: 404, reason: "Pruned" });
 
   const both = open(t);
   assert.deepEqual(await both.resolve(stored), outcome);

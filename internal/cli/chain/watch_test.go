@@ -1,0 +1,112 @@
+package chain_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/cli/chain"
+	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/dialect"
+	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/test/topologytest"
+)
+
+// fixedEndpoint stands for --url and --network.
+type fixedEndpoint struct {
+	url     string
+	network types.Hash
+}
+
+func (fixedEndpoint) AddFlags(*cobra.Command) {}
+
+func (e fixedEndpoint) NetworkID(context.Context) (types.Hash, error) { return e.network, nil }
+
+func (e fixedEndpoint) Open(context.Context) (string, func(), error) { return e.url, func() {}, nil }
+
+// interrupter ends a command when it has written a line.
+type interrupter struct {
+	text   strings.Builder
+	cancel func()
+}
+
+func (w *interrupter) Write(p []byte) (int, error) {
+	if bytes.ContainsRune(p, '\n') {
+		w.cancel()
+	}
+	return w.text.Write(p)
+}
+
+// firstNote returns the first line that a command writes to standard error.
+func firstNote(t *testing.T, cmd *cobra.Command, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(t.Context(), await.Timeout)
+	defer cancel()
+
+	stderr := &interrupter{cancel: cancel}
+	cmd.SetArgs(append([]string{}, args...))
+	cmd.SetOut(io.Discard)
+	cmd.SetErr(stderr)
+	cmd.SilenceErrors = true
+
+	err := cmd.ExecuteContext(ctx)
+	return stderr.text.String(), err
+}
+
+func TestCommandsDoNotWaitInSilence(t *testing.T) {
+	m, err := manifest.Read("test", strings.NewReader(`
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: test}
+spec:
+  validators: [{name: alice, stake: 100}]
+  builder: {when: "pool.size >= 1"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	network := inprocess.Start(t, topologytest.New(m), 0)
+	url := network.Nodes[0].Addresses().API
+
+	var isSubscribed atomic.Bool
+	hanging := dialect.Dialect(func(frame []byte) []byte {
+		if isSubscribed.Load() {
+			return nil
+		}
+		isSubscribed.Store(bytes.Contains(frame, []byte(`"topics"`)))
+		return frame
+	}).Serve(t, url)
+
+	t.Run("watch on a node that hangs", func(t *testing.T) {
+		t.Parallel()
+		note, err := firstNote(t, chain.NewWatch(fixedEndpoint{url: hanging}))
+		if err != nil || !strings.HasPrefix(note, "the node does not respond") {
+			t.Errorf("got %q, %v", note, err)
+		}
+	})
+
+	t.Run("events beyond the head", func(t *testing.T) {
+		t.Parallel()
+		note, err := firstNote(t, wallet.NewEvents(fixedEndpoint{url: url}), "--follow", "--from=5000")
+		if !errors.Is(err, client.ErrBeyondHead) {
+			t.Errorf("got %q, %v", note, err)
+		}
+	})
+
+	t.Run("events beyond the head of a required network", func(t *testing.T) {
+		t.Parallel()
+		pinned := fixedEndpoint{url: url, network: network.Genesis.Network()}
+		note, err := firstNote(t, wallet.NewEvents(pinned), "--follow", "--from=5000")
+		if err != nil || !strings.HasPrefix(note, "waiting: "+client.ErrBeyondHead.Error()) {
+			t.Errorf("got %q, %v", note, err)
+		}
+	})
+}
