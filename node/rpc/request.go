@@ -43,7 +43,9 @@ func parseRequest(frame []byte) (request, error) {
 	}
 	r := request{operation: operationsByName[message.Op(op)], id: id, frame: frame, example: example}
 	if r.operation == nil {
-		return r, message.Errorf(message.StatusNotFound, "There is no operation %s: it must be one of %s", quote(string(op)), operationNames)
+		unknown := message.Errorf(message.StatusNotFound,
+			"There is no operation %s: it must be one of %s", quote(string(op)), operationNames)
+		return r, unknown.WithReason(message.ReasonUnknownOperation)
 	}
 	return r.withArguments(args, size)
 }
