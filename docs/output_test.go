@@ -52,7 +52,7 @@ var outputRules = []outputRule{
 	{`delegations dev0`, `^VALIDATOR +STATE +BONDED +PENDING +EXITING +UNBONDING\ndave +\w+ +(0 +1000+|[1-9]\d{3,} +0) `},
 	{`events --account dev0`, `\AHEIGHT +AGE +KIND .*\n.* deposit +delegate +dave +1000 of dev0 `},
 	{`events --kind .* -o json`, `(?s)"events": \[.*"complete": true`},
-	{`undelegate --from (\w+) --validator (\w+) (\w+)`, `^undelegated ${3} tokens of ${1} from ${2}` + committed},
+	{`undelegate --from (\w+) --validator (\w+) (\w+)`, `^undelegated ${3}( \d+)? tokens of ${1} from ${2}` + committed},
 
 	{`call .*"winners".*`, `^\{"status":200,.*"winners":\[\{"height":2,.*\{"height":1,`},
 	{`call .*"merge".*`, `^\{"status":202,`},

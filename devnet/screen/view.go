@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/nodestatus"
 )
 
 // View implements tea.Model.
@@ -144,18 +145,14 @@ func worstCondition(s *watch.Snapshot) (string, time.Time) {
 	return "", time.Time{}
 }
 
-// minDraws is the number of draws from which a lottery is called fair, as on the web page. Before that, the audit
-// would miss even a validator that is drawn twice as often as it should be.
-const minDraws = 50
-
 func (m Model) lottery() string {
 	switch f := m.snap.Fairness; {
 	case f == nil || f.Draws == 0:
 		return ""
 	case !f.Fair:
 		return errorStyle.Render(fmt.Sprintf("lottery UNFAIR (p = %.2g, %s)", f.PValue, pluralize(int64(f.Draws), "draw")))
-	case f.Draws < minDraws:
-		return fmt.Sprintf("too few draws to judge (%d of %d)", f.Draws, minDraws)
+	case nodestatus.HasTooFewDraws(*f):
+		return fmt.Sprintf("too few draws to judge (%d of %d)", f.Draws, nodestatus.MinDraws)
 	default:
 		return fmt.Sprintf("lottery fair (p = %.2f, %s)", f.PValue, pluralize(int64(f.Draws), "draw"))
 	}

@@ -156,6 +156,8 @@ func TestSearch(t *testing.T) {
 		{testchain.Account("alice").String(), `alice\s+● online`},
 		{strings.ToLower(guest), guest + `\s+Balance`},
 		{"dev3", "Several matches.*Validator dev3.*Account dev3"},
+		{"label:My/Shop", client.AccountOf("My/Shop").String()[:6] + `.*label:My/Shop\s+Balance`},
+		{"label:", "Nothing found"},
 		{"0", "Nothing found"},
 		{"41", "Nothing found.*the newest is 40"},
 		{"dev100", "Nothing found"},
@@ -266,6 +268,7 @@ func TestDataIsTextOrHex(t *testing.T) {
 		{"\x1b[31mred\x00", false},
 		{"pay \u202Eecila", false},
 		{"\xff\xfe", false},
+		{"two\nlines\u3000👩\u200d💻", true},
 		{strings.Repeat("W", 4096), true},
 	}
 
@@ -289,7 +292,7 @@ func TestDataIsTextOrHex(t *testing.T) {
 	c.Add(records...)
 
 	p.open("http://" + serveChain(t, c, 1) + "/#/account/dev0")
-	p.awaitText(`dev0 → alice\s+fffe.*<img src=x.*invoice 发票`)
+	p.awaitText(`two lines\x{3000}👩\x{200d}💻.*dev0 → alice\s+fffe.*<img src=x.*invoice 发票`)
 	p.assertNoText("[\u202E\x1b]")
 	p.check("history")
 

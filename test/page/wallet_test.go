@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -64,6 +66,49 @@ func TestLostConnectionIsNotADrop(t *testing.T) {
 	p.open(x.url + "#/wallet")
 	p.awaitText(`\s970 tokens.*→ dev1\s+30.*✓\s*Final.*From the faucet`)
 	p.assertNoText("Dropped|not known")
+}
+
+func TestWalletAcceptsNames(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	node, x := startClassroom(t)
+
+	p.open(x.url)
+	p.click("Get tokens")
+	p.awaitText("1 of 3 records")
+	completeBlock(t, node)
+	p.awaitText(`\s1,000 tokens`)
+
+	shop := client.AccountOf("Shop").String()
+	for _, test := range []struct{ receiver, shown string }{
+		{"zoe", "is not an account"},
+		{"Class", `→ class\s+7`},
+		{"label:Shop", "→ " + shop[:6]},
+	} {
+		p.fill("receiver", test.receiver)
+		p.fill("amount", "7")
+		p.click("Send")
+		p.awaitText(test.shown)
+	}
+
+	// The record with which a client cancels is no heart rate.
+	status, err := node.Backend().Status(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	dev := client.NewAccount(topology.DevKey(0), status.NetworkID, 0)
+	cancellation := dev.Sign(&types.Record{Type: types.Reading, Sender: dev.Address()})
+	if err := node.Dial().Merge(t.Context(), cancellation); err != nil {
+		t.Fatal(err)
+	}
+
+	p.visit("record/%s", cancellation.ID())
+	p.awaitText(`Cancellation\s+dev0 cancels a dropped record.*Details`)
+	p.assertNoText("Heart rate")
+
+	p.visit("account/class")
+	p.awaitText(`class\s+Balance.*→ class\s+\+7`)
 }
 
 func TestStaleDataLooksStale(t *testing.T) {

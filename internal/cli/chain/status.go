@@ -76,16 +76,57 @@ func fetchReport(ctx context.Context, node endpoint.Endpoint) (*report, error) {
 
 	r := &report{Status: c.Node}
 	var errs [5]error
-	r.Validators, errs[0] = c.Validators(ctx, 0)
-	r.Winners, errs[1] = c.Winners(ctx, 0)
-	r.Fairness, errs[2] = c.Fairness(ctx)
-	r.Peers, errs[3] = c.Peers(ctx)
+	r.Peers, errs[0] = c.Peers(ctx) // before the validators, whose heights are then at least as new
+	r.Validators, errs[1] = c.Validators(ctx, 0)
+	r.Winners, errs[2] = c.Winners(ctx, 0)
+	r.Fairness, errs[3] = c.Fairness(ctx)
 	if r.Status.Params.Staking.Enabled() {
 		r.Staking = new(message.Staking)
 		*r.Staking, errs[4] = c.Staking(ctx)
 	}
 
-	return r, cmp.Or(errs[:]...)
+	if err := cmp.Or(errs[:]...); err != nil {
+		return nil, err
+	}
+
+	r.awaitPeerHeights(ctx, c)
+	return r, nil
+}
+
+const (
+	// peerReportTimeout exceeds the second between two reports of a peer's height.
+	peerReportTimeout = 1500 * time.Millisecond
+	peerPollInterval  = 50 * time.Millisecond
+)
+
+// heightSource is the part of a client that reports the heights of other nodes.
+type heightSource interface {
+	Peers(ctx context.Context) ([]message.Peer, error)
+	Validators(ctx context.Context, height uint64) (message.Validators, error)
+}
+
+// awaitPeerHeights updates the heights of the peers, which seem to lack the newest blocks until they report again.
+// It gives up on a peer that is really behind, and on a chain that grows meanwhile.
+func (r *report) awaitPeerHeights(ctx context.Context, c heightSource) {
+	ctx, cancel := context.WithTimeout(ctx, peerReportTimeout)
+	defer cancel()
+
+	isBehind := func(p message.Peer) bool { return p.Online && p.Height < r.Status.Height }
+	for slices.ContainsFunc(r.Peers, isBehind) {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(peerPollInterval):
+		}
+
+		peers, peersErr := c.Peers(ctx)
+		validators, err := c.Validators(ctx, 0)
+		if peersErr != nil || err != nil || validators.Height != r.Status.Height+1 {
+			return
+		}
+
+		r.Peers, r.Validators = peers, validators
+	}
 }
 
 // fullNodes returns the nodes that are not validators: of the node's peers, and itself.
@@ -165,6 +206,8 @@ func (r *report) lottery() string {
 	switch f := r.Fairness; {
 	case f.Draws == 0:
 		return "no draws yet"
+	case nodestatus.HasTooFewDraws(f):
+		return fmt.Sprintf("too few draws (%d of %d)", f.Draws, nodestatus.MinDraws)
 	case f.Fair:
 		return fmt.Sprintf("fair (p=%.2f)", f.PValue)
 	default:

@@ -1,22 +1,16 @@
 package wallet
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
 )
-
-// accountFormats completes an error about an account.
-const accountFormats = "use dev0 to dev99, a name of posnet key list, label:TEXT, or 64 hex digits"
 
 // cleanName returns a name as it is stored. Valid names have no capitals.
 func cleanName(text string) string { return strings.ToLower(usage.Clean(text)) }
@@ -40,34 +34,14 @@ func parseAccount(text string) (types.Account, error) {
 	return types.ParseAccount(strings.Trim(usage.CleanHex(text), "{}"))
 }
 
-// findAccount returns the account of an argument: the name of a key, a label, or an account itself.
-func findAccount(text string) (types.Account, error) {
-	if label, ok := strings.CutPrefix(text, "label:"); ok && label != "" {
-		return client.AccountOf(label), nil // not cleaned: programs must derive the same account
-	}
-	if account, err := parseAccount(text); err == nil {
-		if err := account.Check(); err != nil {
-			return account, usage.Invalid(err)
-		}
-		return account, nil
-	}
-	if strings.Contains(text, "…") || strings.Contains(text, "...") {
-		return types.Account{}, usage.Errorf("%.80q is a shortened account: use all of its digits", text)
-	}
-
-	key, err := FindKey(text)
-	if errors.Is(err, fs.ErrNotExist) {
-		return types.Account{}, usage.Errorf("%.80q is not an account: %s", text, accountFormats)
-	}
-	return types.KeyedAccount(key.Public()), err
-}
-
 var (
 	// groupedAmount matches thousands separators that cannot be a decimal mark.
 	groupedAmount = regexp.MustCompile(`^[1-9]\d{0,2}(([_'’\p{Zs}]\d{3})+|(,\d{3}){2,}|(\.\d{3}){2,})$`)
 	// ambiguousAmount matches a number with either a thousands separator or a decimal mark.
 	ambiguousAmount = regexp.MustCompile(`^[1-9]\d{0,2}[,.]\d{3}$`)
-	nonDigit        = regexp.MustCompile(`\D`)
+	// decimalNumber matches a number that may have a fraction or an exponent.
+	decimalNumber = regexp.MustCompile(`^-?\d+(\.\d*)?([eE][-+]?\d+)?$`)
+	nonDigit      = regexp.MustCompile(`\D`)
 )
 
 func parseAmount(text string) (uint64, error) {
@@ -79,6 +53,9 @@ func parseAmount(text string) (uint64, error) {
 	}
 	if groupedAmount.MatchString(text) {
 		text = digits
+	}
+	if digits != "" && !decimalNumber.MatchString(text) {
+		return 0, usage.Errorf("AMOUNT is %.40q: write the number of tokens in decimal digits, without a unit", text)
 	}
 
 	amount, err := types.ParseInteger(text, 1)

@@ -24,6 +24,17 @@ func TestParseAmount(t *testing.T) {
 	}
 }
 
+// An error must not blame what the user has not written.
+func TestAmountWithUnit(t *testing.T) {
+	for _, unit := range []string{"stake", " tokens", "eth", "E", "k", "%", "€", "个", "uatom.e"} {
+		for _, number := range []string{"100", "1_000", "1.5"} {
+			if _, err := parseAmount(number + unit); err == nil || !strings.HasSuffix(err.Error(), "without a unit") {
+				t.Errorf("%s%s: got %v", number, unit, err)
+			}
+		}
+	}
+}
+
 func FuzzParseAmount(f *testing.F) {
 	for text := range amounts {
 		f.Add(text)
@@ -38,7 +49,7 @@ func FuzzParseAmount(f *testing.F) {
 	})
 }
 
-func TestFindAccount(t *testing.T) {
+func TestParseAccountArgument(t *testing.T) {
 	const uuid = "bc70b89d-4521-454c-bebc-6c2456074bf2"
 	for text, want := range map[string]string{
 		"0x" + strings.ToUpper(testAccount): testAccount,
@@ -46,12 +57,12 @@ func TestFindAccount(t *testing.T) {
 		"{" + uuid + "}":                    uuid,
 		"Dev１":                              topology.DevKey(1).Public().String(),
 	} {
-		if got, err := findAccount(text); err != nil || got.String() != want {
-			t.Errorf("%q: got %s, %v", text, got, err)
+		if got, err := parseAccountArgument(text); err != nil || got.account.String() != want {
+			t.Errorf("%q: got %s, %v", text, got.account, err)
 		}
 	}
 
-	if _, err := findAccount("d75a98…511a"); err == nil || !strings.Contains(err.Error(), "shortened") {
+	if _, err := parseAccountArgument("d75a98…511a"); err == nil || !strings.Contains(err.Error(), "shortened") {
 		t.Errorf("got %v", err)
 	}
 }

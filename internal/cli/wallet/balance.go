@@ -18,7 +18,7 @@ func NewBalance(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "balance ACCOUNT",
 		Short: "Print the tokens of an account",
-		Long:  "Print the tokens of an account: dev0, the name of a key, label:TEXT, or 64 hex digits.",
+		Long:  "Print the tokens of an account.\n\n" + accountHelp,
 		Example: `  posnet balance dev0
   posnet balance mine -o json`,
 		Args:              usage.Args("ACCOUNT"),

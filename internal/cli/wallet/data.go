@@ -5,6 +5,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -81,15 +85,39 @@ func checkDataSize(data []byte, limit uint32) error {
 // maxShownData is the number of bytes that a table shows of formatted data. A SHA-256 hash fits, with a prefix.
 const maxShownData = 80
 
-// formatData returns printable text in quotes, and all other data as hex.
+// formatData returns text in quotes, and all other data as hex. Neither can control a terminal.
 func formatData(data []byte) string {
-	text := string(data)
-	switch {
+	switch text := string(data); {
 	case text == "":
 		return "-"
-	case printable.Escape(text) == text:
-		return printable.Quote(text, maxShownData)
+	case utf8.ValidString(text) && !strings.ContainsFunc(text, isNeverText):
+		return quoteText(printable.Truncate(text, maxShownData))
 	}
 
 	return printable.Truncate(fmt.Sprintf("%#x", data), maxShownData)
+}
+
+// isNeverText reports whether a character makes data binary. The web page has the same rule, in transfers.js.
+func isNeverText(r rune) bool {
+	if r == '\t' || r == '\n' || r == '\r' {
+		return false
+	}
+
+	return r == '\u200b' || r == '\ufeff' || unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
+}
+
+// quoteText is like strconv.Quote, but keeps all kinds of spaces, and the joiners that scripts and emoji need.
+func quoteText(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if unicode.Is(unicode.Join_Control, r) {
+			b.WriteRune(r)
+			continue
+		}
+
+		quoted := strconv.QuoteToGraphic(string(r))
+		b.WriteString(quoted[1 : len(quoted)-1])
+	}
+
+	return `"` + b.String() + `"`
 }

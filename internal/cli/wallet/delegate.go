@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
@@ -63,7 +64,7 @@ func NewUndelegate(node endpoint.Endpoint) *cobra.Command {
 		Use:   "undelegate --from NAME --validator VALIDATOR AMOUNT|all",
 		Short: "Start to unbond delegated tokens",
 		Long: `Unbond tokens that the key NAME has delegated, and wait until the record is in a block.
-"all" includes the rewards.
+"all" includes the rewards, and the result has the number of tokens.
 
 The tokens leave the validator's pool at the end of the epoch, and return to the balance after
 staking.unbondingBlocks. They can be slashed until then. Tokens that have not entered the pool
@@ -97,12 +98,10 @@ func (f *delegateFlags) add(cmd *cobra.Command) {
 }
 
 func (f *delegateFlags) run(cmd *cobra.Command, record types.Record, amount string) (err error) {
-	tokens := "all tokens"
 	if !record.All {
 		if record.Amount, err = parseAmount(amount); err != nil {
 			return err
 		}
-		tokens = formatTokens(record.Amount)
 	}
 
 	s, err := f.connect(cmd)
@@ -121,22 +120,38 @@ func (f *delegateFlags) run(cmd *cobra.Command, record types.Record, amount stri
 
 	record.Validator = validator.Key
 	r, err := s.submit(record)
+	if record.Type == types.Undelegate && r.State == client.Dropped {
+		return s.suggestAll(record, err)
+	}
 	if err != nil {
 		return err
 	}
 
-	// Without a response, the schedule lacks a delay. The command must not fail, because the record is final.
-	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
-	defer cancel()
-	now, _ := s.connection.Delegations(ctx, s.sender)
-	r.schedule = scheduleOf(record.Type, r.Height, s.connection.Node, now)
+	lines := s.addEffect(&r, record.Type)
 
-	summary := fmt.Sprintf("delegated %s of %s to %s", tokens, f.from, validator.Name)
+	summary := fmt.Sprintf("delegated %s of %s to %s", r.tokens(), f.from, validator.Name)
 	if record.Type == types.Undelegate {
-		summary = fmt.Sprintf("undelegated %s of %s from %s", tokens, f.from, validator.Name)
+		summary = fmt.Sprintf("undelegated %s of %s from %s", r.tokens(), f.from, validator.Name)
 	}
 
-	return s.print(r, summary, r.describe(record.Type)...)
+	return s.print(r, summary, lines...)
+}
+
+// suggestAll completes the error of an undelegation that exceeds its delegation.
+func (s *submitter) suggestAll(record types.Record, cause error) error {
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
+
+	list, _ := s.connection.Delegations(ctx, s.sender) // without a response, the error has no suggestion
+	for _, d := range list.Delegations {
+		available := d.Pending + d.Tokens - d.Exiting
+		if d.Validator == record.Validator && available > 0 && available < record.Amount {
+			return fmt.Errorf("%w; rounding and slashes can leave less than was delegated: "+
+				"use the amount \"all\" to take back the rest", cause)
+		}
+	}
+
+	return cause
 }
 
 func cleanValidator(text string) string {

@@ -36,7 +36,9 @@ func NewDelegations(node endpoint.Endpoint) *cobra.Command {
 BONDED is the value of its shares, with rewards and slashing. At the end of the epoch, PENDING
 enters the pool, and EXITING, a part of BONDED, leaves it. UNBONDING waits for its payout.
 
-A second table has the newest events of the account, such as payouts and losses by slashes.`,
+A second table has the newest events of the account, such as payouts and losses by slashes.
+
+` + accountHelp,
 		Example:           "  posnet delegations dev0",
 		Args:              usage.Args("ACCOUNT"),
 		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),

@@ -52,7 +52,7 @@ a gap. With -o json it prints one event per line.`,
 	e.format.AddFlag(cmd)
 
 	flags := cmd.Flags()
-	flags.StringVar(&e.account, "account", "", "only the events of this account, such as dev0")
+	flags.StringVar(&e.account, "account", "", "only the events of this account, such as dev0, alice or label:TEXT")
 	flags.StringVar(&e.query.Validator, "validator", "", "only the events of the validator with this name or key")
 	flags.StringSliceVar(&e.kinds, "kind", nil, "only the events of these kinds: "+strings.Join(kindNames(), ", "))
 	flags.Uint64Var(&e.query.From, "from", 0, "first height; by default, where the events of the node begin")
@@ -77,10 +77,10 @@ func kindNames() (names []string) {
 }
 
 // readFlags completes the query.
-func (e *eventsCommand) readFlags(cmd *cobra.Command) (err error) {
+func (e *eventsCommand) readFlags(cmd *cobra.Command) error {
 	q := &e.query
 	q.Cursor = usage.Clean(q.Cursor)
-	q.Validator = cleanName(q.Validator)
+	q.Validator = cleanValidator(q.Validator)
 
 	for _, kind := range e.kinds {
 		if !slices.Contains(kindNames(), kind) {
@@ -100,15 +100,19 @@ func (e *eventsCommand) readFlags(cmd *cobra.Command) (err error) {
 		return usage.Errorf("--follow cannot print yaml: use -o json")
 	}
 
-	if cmd.Flags().Changed("account") {
-		q.Account, err = findAccount(e.account)
-	}
-	return err
+	return nil
 }
 
-func (e *eventsCommand) run(cmd *cobra.Command, _ []string) error {
+func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 	if err := e.readFlags(cmd); err != nil {
 		return err
+	}
+
+	var account accountArgument
+	if cmd.Flags().Changed("account") {
+		if account, err = parseAccountArgument(e.account); err != nil {
+			return err
+		}
 	}
 
 	c, err := endpoint.Connect(cmd.Context(), e.node)
@@ -119,6 +123,10 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) error {
 
 	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
 	defer cancel()
+
+	if e.query.Account, err = account.resolve(ctx, c); err != nil {
+		return err
+	}
 
 	page, err := fetchEvents(ctx, c, e.query)
 	if errors.Is(err, client.ErrNoEvents) {

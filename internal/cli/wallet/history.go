@@ -1,19 +1,17 @@
 package wallet
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -23,11 +21,13 @@ func NewHistory(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "history ACCOUNT",
 		Short: "Print the records of an account, newest first",
-		Long: `Print the committed records of an account: dev0, the name of a key, label:TEXT, or 64 hex
-digits. With staking, the list also has its refunds, payouts and losses by slashes, which are
-events. Block rewards and the tokens of the genesis are not listed.
+		Long: `Print the committed records of an account. With staking, the list also has its refunds,
+payouts and losses by slashes, which are events. Block rewards and the tokens of the genesis
+are not listed. The type cancel is a record that used up the nonce of a dropped one.
 
-Data is shown in quotes if it is printable text, and otherwise as hex. -o json has all of it,
+` + accountHelp + `
+
+Data is shown in quotes if it is text, and otherwise as hex. -o json has all of it,
 always as hex. Standard error says if there are older records, or if the node lacks some.`,
 		Example: `  posnet history dev0
   posnet history label:shop --limit 100 -o json`,
@@ -57,7 +57,8 @@ always as hex. Standard error says if there are older records, or if the node la
 			return format.Print(cmd, result, "")
 		}
 
-		err = format.Print(cmd, nil, knownNames(ctx, c).formatHistory(result, time.Now()))
+		// Each cell is safe for a terminal. format.Print would also escape the spaces and joiners of text.
+		_, err = fmt.Fprintln(cmd.OutOrStdout(), knownNames(ctx, c).formatHistory(result, time.Now()))
 		printNote(cmd, historyNote(history))
 		events.printNotes(cmd, account)
 		return err
@@ -146,45 +147,15 @@ func historyNote(h message.History) string {
 	return ""
 }
 
-// accountNames has the names that a table shows instead of accounts.
-type accountNames map[types.Account]string
-
-// knownNames names validators, dev accounts and stored keys. After an error, an account is shown by its digits.
-func knownNames(ctx context.Context, c *endpoint.Connection) accountNames {
-	names := accountNames{types.Genesis: "GENESIS"}
-
-	if c.Node.Params.Staking.Enabled() {
-		staking, _ := c.Staking(ctx)
-		for _, v := range staking.Validators {
-			names[types.KeyedAccount(v.Key)] = printable.Line(v.Name, types.MaxNameBytes)
-		}
-	}
-
-	keys := devNames(topology.MaxDevAccounts)
-	if store, err := openKeyStore(); err == nil {
-		stored, _ := store.list()
-		keys = append(keys, stored...)
-	}
-	for _, name := range keys {
-		if key, err := FindKey(name); err == nil {
-			names[types.KeyedAccount(key.Public())] = name
-		}
-	}
-
-	return names
-}
-
-// shortAccountDigits is the length of an account without a name in a table.
-const shortAccountDigits = 8
-
-func (n accountNames) of(account types.Account) string {
-	return cmp.Or(n[account], printable.Truncate(account.String(), shortAccountDigits), "-")
-}
-
 func (n accountNames) formatHistory(h accountHistory, now time.Time) string {
 	if len(h.Records)+len(h.Events) == 0 {
 		return "no records"
 	}
+
+	isGuest := slices.ContainsFunc(h.Records, func(c message.CommittedRecord) bool {
+		r := c.Record.Record
+		return r.Type == types.Entry && types.KeyedAccount(r.Session) == h.Account
+	})
 
 	rows := []string{"HEIGHT\tAGE\tTYPE\tFROM\tTO\tAMOUNT\tID\tDATA"}
 	events := h.Events
@@ -196,14 +167,25 @@ func (n accountNames) formatHistory(h accountHistory, now time.Time) string {
 		r := committed.Record.Record
 		from, to := parties(r)
 
+		kind, data := r.Type.String(), formatData(r.Data)
+		if isCancellation(r) && !isGuest {
+			kind, data = "cancel", fmt.Sprintf("(in place of a dropped record with nonce %d)", r.Nonce)
+		}
+
 		rows = append(rows, fmt.Sprintf("%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s", committed.Height,
-			output.Age(committed.Time, now), r.Type, n.of(from), n.of(to), formatAmount(r), r.ID(), formatData(r.Data)))
+			output.Age(committed.Time, now), kind, n.of(from), n.of(to), formatAmount(r), r.ID(), data))
 	}
 	for _, e := range events {
 		rows = append(rows, n.formatHistoryEvent(h.Account, e, now))
 	}
 
 	return formatTable(rows)
+}
+
+// isCancellation reports whether a record is what the clients send to use up a nonce: a signed reading of 0.
+// The reading of a guest can look the same.
+func isCancellation(r *types.Record) bool {
+	return r.Type == types.Reading && r.BPM == 0 && r.Sender.Kind == types.Keyed
 }
 
 // parties returns the accounts of a record, in the direction of its tokens.

@@ -17,7 +17,7 @@ func queryAccount(
 	cmd *cobra.Command, node endpoint.Endpoint, argument string,
 	query func(context.Context, *endpoint.Connection, types.Account) error,
 ) error {
-	account, err := findAccount(argument)
+	parsed, err := parseAccountArgument(argument)
 	if err != nil {
 		return err
 	}
@@ -30,6 +30,11 @@ func queryAccount(
 		return err
 	}
 	defer c.Close()
+
+	account, err := parsed.resolve(ctx, c)
+	if err != nil {
+		return err
+	}
 
 	return query(ctx, c, account)
 }

@@ -63,7 +63,8 @@ func (f *submitFlags) resolve(cmd *cobra.Command, args []string) error {
 		return usage.Unknown(errors.Join(s.unknownError(outcome, err), s.printForPrograms(r)))
 	}
 
-	if err := s.print(r, "committed"); err != nil {
+	lines := s.addEffect(&r, pending.Record.Type)
+	if err := s.print(r, "committed", lines...); err != nil {
 		return usage.Unknown(err)
 	}
 	return nil

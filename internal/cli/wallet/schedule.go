@@ -46,19 +46,38 @@ func scheduleOf(kind types.RecordType, height uint64, node message.Status, now m
 	return s
 }
 
-// describe returns the schedule as lines of text.
-func (s schedule) describe(kind types.RecordType) []string {
-	lines := []string{fmt.Sprintf(
-		"the tokens enter the pool when the epoch ends with block %d, and count as stake from block %d",
-		s.EpochEnd, s.EffectiveHeight)}
-	if kind == types.Undelegate {
-		lines = []string{
-			fmt.Sprintf("bonded tokens leave the pool when the epoch ends with block %d, and are paid out from block %d",
-				s.EpochEnd, s.PayoutHeight),
-			"tokens that had not entered the pool yet are back in the balance",
-		}
+// describe returns what a committed change of a delegation did and will do, as lines of text.
+func (r receipt) describe(kind types.RecordType) []string {
+	switch {
+	case kind == types.Delegate:
+		return r.withCaveat(fmt.Sprintf(
+			"the tokens enter the pool when the epoch ends with block %d, and count as stake from block %d",
+			r.EpochEnd, r.EffectiveHeight))
+	case r.Exiting == nil:
+		return r.withCaveat(r.describeExit("bonded tokens, if any"), "tokens that had not entered the pool yet, "+
+			"if any, are back in the balance: the node does not report the amounts, see posnet delegations")
 	}
 
+	refund := "back in the balance: " + formatTokens(*r.Refunded) + " that had not entered the pool yet"
+	exit := r.describeExit(formatTokens(*r.Exiting))
+
+	switch {
+	case *r.Exiting == 0:
+		return []string{refund}
+	case *r.Refunded == 0:
+		return r.withCaveat(exit)
+	}
+
+	return r.withCaveat(refund, exit)
+}
+
+func (s schedule) describeExit(tokens string) string {
+	return fmt.Sprintf("leaving the pool when the epoch ends with block %d, and paid out from block %d: %s",
+		s.EpochEnd, s.PayoutHeight, tokens)
+}
+
+// withCaveat adds a line if the heights in the other ones can be too early.
+func (s schedule) withCaveat(lines ...string) []string {
 	switch {
 	case len(s.Awaited) > 0:
 		return append(lines, "these heights are the earliest: "+nodestatus.ExplainAwaited(s.Awaited))

@@ -30,7 +30,7 @@ func TestSchedule(t *testing.T) {
 		node := message.Status{ProtocolVersion: tt.version, Params: genesis.Params{Staking: genesis.DefaultStaking()}}
 		s := scheduleOf(types.Undelegate, tt.height, node, tt.now)
 
-		text := strings.Join(s.describe(types.Undelegate), "\n")
+		text := strings.Join(receipt{schedule: s}.describe(types.Undelegate), "\n")
 		if s.EpochEnd != tt.epochEnd || s.PayoutHeight != tt.epochEnd+202 || !strings.Contains(text, tt.note) {
 			t.Errorf("%s: %+v\n%s", name, s, text)
 		}

@@ -27,8 +27,10 @@ func NewSend(node endpoint.Endpoint) *cobra.Command {
 the error says why. Several commands can send from one account at the same time.
 
 NAME is dev0, dev1 and so on, if the network has spec.ledger.devAccounts, or a key of posnet
-key list. ACCOUNT is such a name or an ed25519 public key (64 hex digits). In a network with
-open accounts, both can also be a UUID. label:TEXT is an account that no one can spend from.
+key list. In a network with open accounts, it can also be a UUID.
+
+` + accountHelp + `
+No one can spend from the account of a label.
 
 --data and --data-file store bytes in the transfer, up to the network's ledger.maxDataBytes.
 Everyone can read them. With data, AMOUNT may be 0 or omitted; --to is then optional, too.
@@ -78,8 +80,10 @@ func (f *sendFlags) run(cmd *cobra.Command, args []string) (err error) {
 			return err
 		}
 	}
+
+	var receiver accountArgument
 	if cmd.Flags().Changed("to") {
-		if record.Receiver, err = findAccount(f.to); err != nil {
+		if receiver, err = parseAccountArgument(f.to); err != nil {
 			return fmt.Errorf("--to: %w", err)
 		}
 	}
@@ -89,7 +93,8 @@ func (f *sendFlags) run(cmd *cobra.Command, args []string) (err error) {
 		content += " and " + formatCount(uint64(len(record.Data)), "byte") + " of data"
 	}
 
-	return f.transfer(cmd, record, fmt.Sprintf("sent %s from %s to %s", content, cleanName(f.from), usage.Clean(f.to)))
+	summary := fmt.Sprintf("sent %s from %s to %s", content, cleanName(f.from), usage.Clean(f.to))
+	return f.transfer(cmd, record, receiver, summary)
 }
 
 // NewMint returns the command for transfers from the account GENESIS, which needs no key.
@@ -101,13 +106,12 @@ func NewMint() *cobra.Command {
 		Long: `Send a transfer from the account GENESIS, which mints tokens, to a running node, and wait
 until it is in a block. The faucet of the network must be enabled.
 
-ACCOUNT is dev0, the name of a key (see posnet key), an ed25519 public key (64 hex digits)
-or, in a network with open accounts, a UUID.`,
+` + accountHelp,
 		Example:           "  posnet mint mine 100",
 		Args:              usage.Args("ACCOUNT AMOUNT"),
 		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			receiver, err := findAccount(args[0])
+			receiver, err := parseAccountArgument(args[0])
 			if err != nil {
 				return err
 			}
@@ -117,7 +121,7 @@ or, in a network with open accounts, a UUID.`,
 			}
 
 			summary := fmt.Sprintf("minted %s for %s", formatTokens(amount), usage.Clean(args[0]))
-			return f.transfer(cmd, types.Record{Type: types.Transfer, Receiver: receiver, Amount: amount}, summary)
+			return f.transfer(cmd, types.Record{Type: types.Transfer, Amount: amount}, receiver, summary)
 		},
 	}
 	f.add(cmd)
@@ -126,7 +130,7 @@ or, in a network with open accounts, a UUID.`,
 }
 
 // transfer sends a transfer and waits until it is in a block. Without a receiver, it goes to the sender.
-func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, summary string) error {
+func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, to accountArgument, summary string) error {
 	s, err := f.connect(cmd)
 	if err != nil {
 		return err
@@ -137,7 +141,12 @@ func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, summary 
 		return err
 	}
 
-	record.Receiver = cmp.Or(record.Receiver, s.sender)
+	receiver, err := to.resolve(cmd.Context(), s.connection)
+	if err != nil {
+		return err
+	}
+
+	record.Receiver = cmp.Or(receiver, s.sender)
 	r, err := s.submit(record)
 	if err != nil {
 		return err

@@ -46,6 +46,10 @@ type receipt struct {
 	NetworkID types.Hash          `json:"networkId"`
 	Pending   string              `json:"pending,omitempty"` // unknown: the argument of resolve
 
+	// The parts of an undelegated amount. They are absent if the node cannot report them.
+	Refunded *uint64 `json:"refunded,omitempty"` // back in the balance
+	Exiting  *uint64 `json:"exiting,omitempty"`  // leaves the pool at the end of the epoch
+
 	schedule
 }
 

@@ -1,26 +1,28 @@
 // One account: its balance, delegations and history.
 import { useState } from "./vendor.js";
-import { isKeyed, parseAccount } from "./client.js";
+import { isLabel } from "./accounts.js";
+import { isKeyed } from "./client.js";
 import { CursorPager, Heading, KeyFigures, blockLink, pageSize, tokens } from "./layout.js";
 import { second, status } from "./live.js";
 import { guestName } from "./names.js";
 import { Awaited } from "./notice.js";
 import { RecordTable } from "./records.js";
 import { indexGap } from "./search.js";
-import { number, short, t } from "./text.js";
-import { Card, Hash, Participant, Pending, Table, accountName, html, useNode } from "./ui.js";
+import { clean, number, short, t } from "./text.js";
+import { Card, Hash, Participant, Pending, Table, accountName, findAccount, html, useNode } from "./ui.js";
 
 /** @param {{id: string, view: "account" | "guest"}} props A guest's session is an account, too. */
 export function AccountView({ id, view }) {
   const { data, error } = useNode(async (client) => {
-    const account = parseAccount(id);
+    const account = findAccount(id);
     return { ...(await client.call("balance", { account })), account };
   }, second.value);
   if (!data) return html`<${Heading} title=${t(view)} /><${Pending} error=${error} />`;
 
   const { account, balance, nonce, pendingNonce } = data;
   const keyed = isKeyed(account);
-  const name = view === "guest" ? guestName(account) : accountName(account) ?? short(account);
+  const known = isLabel(id) ? clean(id) : accountName(account);
+  const name = view === "guest" ? guestName(account) : known ?? short(account);
 
   return html`
     <${Heading} facts=${[t(view), html`<${Hash} text=${account} />`]} title=${name} lead=${!keyed && t("noKey")} />

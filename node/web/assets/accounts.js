@@ -27,20 +27,37 @@ export const devName = (account) => devNames.find((name) => devKey(name).account
 /** @param {api.Signer} key */
 export const parseKey = (key) => (typeof key === "string" ? devKey(key) : key);
 
+/** @param {string} text */
+export const isLabel = (text) => /^label:./s.test(text);
+
 /**
- * Returns the account of a dev name, and any other text unchanged.
+ * Returns the account of a dev name or a label, and any other text unchanged.
  * @param {string} text
  */
-export const expandName = (text) => (devNames.includes(text) ? devKey(text).account : text);
+export function expandName(text) {
+  if (isLabel(text)) return accountOf(text.slice("label:".length));
+  return devNames.includes(text) ? devKey(text).account : text;
+}
 
 /** @type {typeof api.parseAccount} */
 export const parseAccount = (text) => {
-  const account = expandName(String(text).trim().toLowerCase());
+  const account = expandName(isLabel(text) ? text : String(text).trim().toLowerCase());
   if (isAccount(account)) return account;
 
   const value = JSON.stringify(String(text).slice(0, 80));
-  throw new TypeError(`${value} is not an account: use 64 hex digits, a UUID, dev0 to dev99, or accountOf(label)`);
+  throw new TypeError(`${value} is not an account: use 64 hex digits, a UUID, dev0 to dev99, or label:TEXT`);
 };
+
+/**
+ * Finds a validator by its name. One that got a new key is listed twice for a while.
+ * @template {{name: string, state?: string, stake?: number}} V
+ * @param {V[]} validators
+ * @param {string} name
+ */
+export function findValidator(validators, name) {
+  const named = validators.filter((v) => v.name === String(name).trim().toLowerCase());
+  return named.find((v) => (v.state ? v.state === "active" || v.state === "jailed" : v.stake)) ?? named.at(0);
+}
 
 /** @type {typeof api.isPublicKey} */
 export const isPublicKey = (text) => {

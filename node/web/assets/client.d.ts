@@ -197,7 +197,7 @@ export class ResetError extends Error {
 /** Returns the key of dev0 to dev99. These keys are the same on all networks, and not secret. */
 export function devKey(name: string): Key;
 export function devName(account: string): string | undefined;
-/** Returns the account of a dev name, 64 hex digits or a UUID. Throws for any other text. */
+/** Returns the account of a dev name, "label:TEXT", 64 hex digits or a UUID. Throws for any other text. */
 export function parseAccount(text: string): string;
 /** Derives a valid account whose key is unknown: its tokens cannot be spent. */
 export function accountOf(label: string): string;

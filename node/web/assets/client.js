@@ -21,6 +21,8 @@ export { dataText } from "./transfers.js";
 
 /** The error response of a node. */
 export class RejectedError extends Error {
+  name = "RejectedError";
+
   constructor(status, message) {
     super(message);
     this.status = status;
@@ -28,13 +30,19 @@ export class RejectedError extends Error {
 }
 
 /** The error for inconsistent data from a node. */
-export class VerificationError extends Error {}
+export class VerificationError extends Error {
+  name = "VerificationError";
+}
 
 /** The error for a request without a response. The node may have processed it. */
-export class ConnectionError extends Error {}
+export class ConnectionError extends Error {
+  name = "ConnectionError";
+}
 
 /** The error for a node with another chain than expected. */
 export class ResetError extends Error {
+  name = "ResetError";
+
   constructor(expected, found) {
     super(`the network was reset, or the node belongs to another: its id is ${found}, not ${expected}`);
   }

@@ -1,7 +1,7 @@
 // The client for applications. client.d.ts documents its methods.
 /** @import * as api from "./client.js" */
 /** @import { SignerQueue } from "./submission.js" */
-import { parseAccount, parseKey } from "./accounts.js";
+import { findValidator, parseAccount, parseKey } from "./accounts.js";
 import { websocketURL } from "./address.js";
 import { ConnectionError } from "./client.js";
 import { Failover, abortable, backoff, isTemporary, maxDelay, messageOf } from "./failover.js";
@@ -16,6 +16,8 @@ const readsWithMinHeight = [
   "balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking", "winners",
 ];
 const sendOptions = ["timeout", "signal", "onpending", "onprogress"];
+
+const validName = /^[-a-z\d]{1,63}$/i;
 
 /** Data that some network allows. With megabytes, a node would close the connection instead of responding. */
 const validData = /^([0-9a-f]{2}){0,4096}$/;
@@ -72,7 +74,7 @@ export class Network {
     const { chain } = this.#failover;
     const all = { ...(readsWithMinHeight.includes(op) && { minHeight: chain.height }), ...args };
     if ("account" in all && all.account !== undefined) {
-      all.account = parseAccount(String(all.account)); // a key must not reach the node
+      all.account = await this.#account(String(all.account), options); // a key must not reach the node
     }
 
     const rest = /** @type {api.Arguments<typeof op>} */ (/** @type {unknown} */ ([all]));
@@ -123,7 +125,10 @@ export class Network {
 
     const { signal, end } = this.#begin({ signal: options.signal, timeout: Infinity });
     try {
-      yield* followTopic(this.#failover.chain, topic, options, signal);
+      const account = options.account && (await this.#account(options.account, { signal, timeout: Infinity }));
+      yield* followTopic(this.#failover.chain, topic, { ...options, account }, signal);
+    } catch (error) {
+      if (!(signal.aborted && error instanceof ConnectionError)) throw error; // an abort also ends the lookup
     } finally {
       end();
     }
@@ -157,6 +162,26 @@ export class Network {
   }
 
   /**
+   * Is like parseAccount, but asks a node if the text could be the name of a validator.
+   * @param {string} text
+   * @param {api.WaitOptions} [options]
+   */
+  async #account(text, options) {
+    try {
+      return parseAccount(text);
+    } catch (error) {
+      if (!validName.test(text)) throw error;
+
+      const { params } = await this.call("status", {}, options);
+      const { validators } = await this.call(params.staking ? "staking" : "validators", {}, options);
+      const found = findValidator(/** @type {{name: string, key: string}[]} */ (validators), text);
+      if (!found) throw error;
+
+      return found.key;
+    }
+  }
+
+  /**
    * Returns the sender and the validator of a staking record.
    * @param {api.Signer} key
    * @param {string} name
@@ -166,10 +191,8 @@ export class Network {
     const sender = parseKey(key).account;
     if (isKeyed(name)) return { sender, validator: name };
 
-    // A validator that got a new key is listed twice for a while.
     const { validators } = await this.call("staking", {}, options);
-    const named = validators.filter((v) => v.name === name);
-    const found = named.find((v) => v.state === "active" || v.state === "jailed") ?? named[0];
+    const found = findValidator(validators, name);
     if (found) return { sender, validator: found.key };
 
     throw new Error(`there is no validator ${JSON.stringify(name)}: use ${validators.map((v) => v.name).join(", ")}`);
@@ -185,7 +208,7 @@ export class Network {
     const body = { ...record };
     if ("amount" in body) checkAmount(/** @type {number} */ (body.amount));
     if ("sender" in body) body.sender = parseAccount(body.sender);
-    if ("receiver" in body) body.receiver = parseAccount(body.receiver);
+    if ("receiver" in body) body.receiver = await this.#account(body.receiver, options);
     if ("author" in body) body.author = parseAccount(body.author);
 
     const { data = "", author, sender = author } = /** @type {Record<string, unknown>} */ (body);

@@ -1,11 +1,11 @@
 // One record: its state, its fields and its JSON.
 import { useState } from "./vendor.js";
-import { dataText } from "./client.js";
 import { Facts, Heading, blockLink, dateAndTime, tokens } from "./layout.js";
 import { node, second } from "./live.js";
 import { clean, number, t } from "./text.js";
+import { multilineText } from "./transfers.js";
 import {
-  Card, Copy, Hash, Participant, Pending, Progress, Summary, Verdict, accountName, download, html, useNode,
+  Card, Copy, Hash, Participant, Pending, Progress, Summary, Verdict, accountName, download, html, kindOf, useNode,
 } from "./ui.js";
 
 /** @import { FieldName, Fields } from "./records.js" */
@@ -25,7 +25,7 @@ const hash = (text) => html`<${Hash} text=${text} />`;
  */
 function Data({ hex }) {
   const [asHex, setAsHex] = useState(false);
-  const text = dataText(hex);
+  const text = multilineText(hex);
   const isText = text !== undefined && !asHex;
 
   return html`
@@ -78,12 +78,13 @@ function field(record, name) {
 /** @param {{record: Fields}} props */
 function Details({ record }) {
   const names = /** @type {FieldName[]} */ (Object.keys(formats));
+  const fields = kindOf(record) === "cancel" ? { ...record, bpm: undefined } : record;
 
   // A JavaScript number has too few digits for t.
   const json = JSON.stringify({ ...record, time: undefined }, null, 2).replace(/"t": [^,\n]+/, `"t": ${record.time}`);
 
   return html`
-    <${Card} title=${t("details")}><${Facts} list=${names.map((name) => field(record, name))} /><//>
+    <${Card} title=${t("details")}><${Facts} list=${names.map((name) => field(fields, name))} /><//>
     <${Card} title="JSON" action=${html`<${Copy} text=${json} label=${t("copyJson")}>${t("copyJson")}<//>`}>
       <pre tabindex="0">${json}</pre>
     <//>`;
@@ -117,7 +118,7 @@ export function RecordView({ id }) {
   const isSystem = record?.type === "signers" || record?.type === "evidence"; // they are never in a pool
 
   return html`
-    <${Heading} facts=${[t("record"), hash(id)]} title=${t(record ? `type.${record.type ?? "transfer"}` : "record")}
+    <${Heading} facts=${[t("record"), hash(id)]} title=${t(record ? `type.${kindOf(record)}` : "record")}
       lead=${record && html`<${Summary} record=${record} />`} />
     <${Card}>
       ${state === "dropped" && html`<${Verdict}>${t("dropped")} ${reason}<//>`}

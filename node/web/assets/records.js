@@ -1,7 +1,7 @@
 // Lists of records.
-import { dataText } from "./client.js";
 import { head, rate, second, since } from "./live.js";
 import { clean, duration, number, short, t } from "./text.js";
+import { multilineText } from "./transfers.js";
 import { Card, Summary, Table, html, useNode } from "./ui.js";
 
 /** @import { Client, Item } from "./client.js" */
@@ -30,7 +30,7 @@ export function RecordTable({ list, account }) {
     html`<a href="#/record/${record.id}"><code>${short(record.id)}</code></a>`,
     html`
       <${Summary} record=${record} />
-      ${record.data && html`<bdi class="excerpt">${clean(dataText(record.data) ?? record.data)}</bdi>`}`,
+      ${record.data && html`<bdi class="excerpt">${clean(multilineText(record.data) ?? record.data)}</bdi>`}`,
     amountOf(record, account),
     ...(time ? [html`<a href="#/block/${height}">${number(height)}</a>`, duration(since(time))] : []),
   ]);

@@ -1,5 +1,6 @@
 // The search box, and the view of its result.
 import { useEffect } from "./vendor.js";
+import { isLabel } from "./accounts.js";
 import { RejectedError, isAccount, isKeyed, parseAccount } from "./client.js";
 import { Heading } from "./layout.js";
 import { blocks, node } from "./live.js";
@@ -129,7 +130,8 @@ const routeOf = ({ view, id }) => `#/${view}/${id}`;
 export function Search({ id = "", page }) {
   const text = normalize(id);
   const { data, error } = useNode((client) => search(client, text), page);
-  const only = data?.matches.length === 1 && routeOf(data.matches[0]);
+  const found = data?.matches.length === 1 && routeOf(data.matches[0]);
+  const only = isLabel(id) ? routeOf({ view: "account", id: encodeURIComponent(id) }) : found;
   const facts = [t("search"), html`<bdi>${isAccount(text) ? text : clean(id)}</bdi>`];
 
   useEffect(() => {

@@ -26,11 +26,12 @@ export function duration(milliseconds) {
 const longest = 32;
 
 /**
- * Makes a stranger's text fit to be shown: not too long, without control characters and marks
- * of direction.
+ * Makes a stranger's text fit to be shown: one short line, without control characters and marks
+ * of direction. Joiners stay, because scripts and emoji need them.
  */
 export function clean(text) {
-  const visible = [...String(text ?? "").slice(0, 4 * longest).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "")];
+  const line = String(text ?? "").slice(0, 4 * longest).replace(/[\t\n\r]+/g, " ");
+  const visible = [...line.replace(/(?!\p{Join_Control})[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "")];
   return visible.length > longest ? `${visible.slice(0, longest - 1).join("")}…` : visible.join("");
 }
 

@@ -25,12 +25,21 @@ export function newTransfer(sender, receiver, amount, data = "") {
   return data.length > 0 ? { ...transfer, data: hex(concat(data)) } : transfer;
 }
 
-/** @type {typeof api.dataText} */
-export const dataText = (data = "") => {
+/**
+ * Is like dataText, but also accepts tabs and line breaks. posnet history has the same rule.
+ * @param {string} [data]
+ */
+export function multilineText(data = "") {
   try {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(unhex(data));
-    return /[\p{Cc}\p{Bidi_Control}\u200b\u2028\u2029\ufeff]/u.test(text) ? undefined : text;
+    return /(?![\t\n\r])[\p{Cc}\p{Bidi_Control}\u200b\u2028\u2029\ufeff]/u.test(text) ? undefined : text;
   } catch {
     return undefined;
   }
+}
+
+/** @type {typeof api.dataText} */
+export const dataText = (data) => {
+  const text = multilineText(data);
+  return text && /[\t\n\r]/.test(text) ? undefined : text;
 };

@@ -1,7 +1,8 @@
 // Parts that the views share. Behind each chart is a table.
 import { computed, h, htm, useEffect, useRef, useState } from "./vendor.js";
+import { findValidator } from "./accounts.js";
 import { blocks, node, rate, staking, status, validators } from "./live.js";
-import { ConnectionError, GENESIS, VerificationError, devName } from "./client.js";
+import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount } from "./client.js";
 import { guestColor, guestName } from "./names.js";
 import { clean, compose, number, short, t } from "./text.js";
 
@@ -239,13 +240,27 @@ export function download(name, text) {
   setTimeout(() => URL.revokeObjectURL(url), 1000);
 }
 
+const isRecentGuest = (id) => blocks.value.some((b) => b.guest && b.key === id);
+
+/** Is like parseAccount, but also accepts the name of a validator. */
+export function findAccount(text) {
+  const found = findValidator(allValidators.value, text);
+
+  try {
+    return parseAccount(text);
+  } catch (error) {
+    if (found) return found.key;
+    throw error;
+  }
+}
+
 /**
  * Returns the name of the faucet, a validator, a guest who has won lately, or a dev account.
  * @returns {string | undefined}
  */
 export function accountName(id) {
   if (id === GENESIS) return t("faucet");
-  if (blocks.value.some((b) => b.guest && b.key === id)) return guestName(id);
+  if (isRecentGuest(id)) return guestName(id);
 
   return validatorName(id) ?? devName(id);
 }
@@ -253,6 +268,12 @@ export function accountName(id) {
 /** A link to an account, by its name if it has one. */
 export const Account = ({ id }) =>
   id === GENESIS ? t("faucet") : html`<a href="#/account/${encodeURIComponent(id)}">${accountName(id) ?? short(id)}</a>`;
+
+/** Returns the type of a record, or "cancel" for the signed reading of 0 with which a client uses up a nonce. */
+export function kindOf(r) {
+  const isCancellation = r.type === "reading" && !r.bpm && isKeyed(r.author) && !isRecentGuest(r.author);
+  return isCancellation ? "cancel" : r.type ?? "transfer";
+}
 
 /** What a record does, in a line. */
 export function Summary({ record: r }) {
@@ -266,7 +287,7 @@ export function Summary({ record: r }) {
     n: () => number(r.bpm ?? r.stake ?? r.doubleSign?.height ?? r.height),
   };
 
-  return compose(`type.${r.type ?? "transfer"}.summary`, (name) => parts[name]());
+  return compose(`type.${kindOf(r)}.summary`, (name) => parts[name]());
 }
 
 /** The state of a record: in the pool, then in a block. */

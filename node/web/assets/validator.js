@@ -42,7 +42,7 @@ export function describe(v, peers) {
     "expected": known(draws?.expected, 1),
     "won": known(v.won ?? draws?.won),
     "missed": known(v.missed ?? draws?.missed),
-    "height": known(v.height ?? report?.height),
+    "height": known(v.online === false ? undefined : v.height ?? report?.height),
     "version": clean(report?.version) || "–",
     "account": html`<${Account} id=${v.key} />`,
     "stake.next": known(v.nextStake ?? v.stake),

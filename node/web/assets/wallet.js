@@ -1,12 +1,13 @@
 // The view Wallet.
-import { GENESIS, dataText, devName, parseAccount } from "./client.js";
+import { GENESIS } from "./client.js";
 import { NextBlock } from "./home.js";
 import { second, staking, stale, status } from "./live.js";
 import { Message } from "./notice.js";
 import { ensureKey, key, message, pay, payments, signing } from "./payments.js";
 import { Delegations } from "./delegations.js";
 import { clean, number, short, t } from "./text.js";
-import { Card, Copy, Progress, html, useNode } from "./ui.js";
+import { multilineText } from "./transfers.js";
+import { Card, Copy, Progress, accountName, findAccount, html, useNode } from "./ui.js";
 
 /** @import { Payment } from "./payments.js" */
 
@@ -34,7 +35,7 @@ function send(event) {
 
   let receiver = "";
   try {
-    receiver = parseAccount(form.receiver.value.trim().toLowerCase());
+    receiver = findAccount(form.receiver.value.trim());
   } catch {
     message.value = t("noAccount");
     return;
@@ -58,7 +59,8 @@ function Transfer({ balance }) {
       <form class="fields" onSubmit=${send}>
         <label class="long">
           ${t("receiver")}
-          <input name="receiver" required autocomplete="off" spellcheck=${false} placeholder=${t("accountHint")} />
+          <input name="receiver" required autocomplete="off" autocapitalize="off" spellcheck=${false}
+            placeholder=${t("accountHint")} />
         </label>
         ${maxDataBytes() > 0 && html`
           <label class="long">
@@ -114,7 +116,7 @@ export function Wallet() {
 /** @param {Payment["pending"]["record"]} record */
 function describe(record) {
   if ("receiver" in record) {
-    return record.sender === GENESIS ? t("fromFaucet") : `→ ${devName(record.receiver) ?? short(record.receiver)}`;
+    return record.sender === GENESIS ? t("fromFaucet") : `→ ${accountName(record.receiver) ?? short(record.receiver)}`;
   }
 
   const validator = "validator" in record ? record.validator : "";
@@ -140,7 +142,7 @@ const Sent = ({ pending: { id, record }, state, reason }) => html`
   <div class="sent">
     <p>
       <a href=${`#/record/${id}`}>${describe(record)}</a>
-      ${"data" in record && record.data && html`<bdi>${clean(dataText(record.data) ?? record.data)}</bdi>`}
+      ${"data" in record && record.data && html`<bdi>${clean(multilineText(record.data) ?? record.data)}</bdi>`}
       <b>${"amount" in record ? number(record.amount) : t("everything")}</b>
     </p>
     <${State} state=${state} reason=${reason} />

@@ -28,6 +28,25 @@ test("data arrives unchanged, and only plain text counts as text", async (t) => 
   await assert.rejects(network.history("dev1", { cursor: first.next }), { status: 400 });
 });
 
+test("names work wherever an account does", async (t) => {
+  const network = open(t);
+  const { key } = await network.call("status");
+
+  for (const [name, account] of [["Alice", key], ["label:Shop", accountOf("Shop")]]) {
+    const { id, height } = expect(await network.transfer("dev3", name, 1), "committed");
+    assert.equal((await network.history(account)).records[0].record.id, id);
+    assert.equal((await network.history(name)).account, account);
+    assert.equal((await network.balance(name)).account, account);
+
+    for await (const { record } of network.follow({ account: name, from: height })) {
+      assert.equal(record.id, id);
+      break;
+    }
+  }
+
+  for (const name of ["zoe", "label:", "Label:Shop"]) await assert.rejects(network.balance(name), /not an account/);
+});
+
 test("bad input moves no token and uses no nonce", async (t) => {
   const network = open(t);
   const key = await fundedKey(10, network);
@@ -35,7 +54,7 @@ test("bad input moves no token and uses no nonce", async (t) => {
   for (const amount of [-1, 1.5, "1", undefined, NaN, 2 ** 53]) {
     await assert.rejects(network.transfer(key, "dev1", amount), /amount is/);
   }
-  await assert.rejects(network.transfer(key, "bob", 1), /"bob" is not an account/);
+  await assert.rejects(network.transfer(key, "zoe", 1), /"zoe" is not an account/);
   await assert.rejects(network.transfer(key, "dev1", 1, { data: 7 }), /data is 7/);
   for (const options of ["invoice", 7, Uint8Array.of(1), { memo: "invoice" }]) {
     await assert.rejects(network.transfer(key, "dev1", 1, options), /options must be an object with only data, /);

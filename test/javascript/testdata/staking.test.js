@@ -34,6 +34,7 @@ test("invalid staking records move no token, and leave no gap", async (t) => {
   expect(await network.delegate(key, "alice", 2 ** 53 - 1), "dropped", /the sender has 10/);
   expect(await network.undelegate(key, "alice", "all"), "dropped");
 
+  assert.equal((await network.delegations("alice")).delegations[0].name, "alice");
   expect(await network.transfer(key, "dev1", 1), "committed");
   assert.equal(await tokens(network, key), 9);
 });

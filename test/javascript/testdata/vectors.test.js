@@ -54,6 +54,20 @@ test("labels and dev names have Go's accounts", () => {
   for (const name of ["dev100", "dev01", "dev", "dev-1"]) assert.throws(() => client.devKey(name), TypeError);
 });
 
+test("each error has the name of its class", () => {
+  const classes = Object.entries(client).filter(([, value]) => value?.prototype instanceof Error);
+
+  assert(classes.length >= 4);
+  for (const [name, Class] of classes) assert.equal(new Class().name, name);
+});
+
+test("dataText returns one line only", () => {
+  const decode = (text) => client.dataText(Buffer.from(text).toString("hex"));
+
+  for (const text of ["", "a\u3000b\u00a0c\u200d"]) assert.equal(decode(text), text);
+  for (const text of ["a\n", "\r", "\t"]) assert.equal(decode(text), undefined);
+});
+
 test("a public key is a canonical point of large order", () => {
   const noPoint = "cafe".padEnd(64, "0");
   const smallOrder = "01".padEnd(64, "0");

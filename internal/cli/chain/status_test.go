@@ -1,0 +1,56 @@
+package chain
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// lateReporter is a node with one peer, which is at height 0 until it reports the node's height.
+type lateReporter struct {
+	head     uint64
+	reportAt time.Time
+}
+
+func (l lateReporter) peerHeight() uint64 {
+	if time.Now().Before(l.reportAt) {
+		return 0
+	}
+	return l.head
+}
+
+func (l lateReporter) Peers(context.Context) ([]message.Peer, error) {
+	return []message.Peer{{Online: true, Height: l.peerHeight()}}, nil
+}
+
+func (l lateReporter) Validators(context.Context, uint64) (message.Validators, error) {
+	return message.Validators{Height: l.head + 1, Validators: []message.Validator{{Height: l.peerHeight()}}}, nil
+}
+
+func TestAwaitPeerHeights(t *testing.T) {
+	for name, tt := range map[string]struct {
+		online      bool
+		head, want  uint64
+		delay, wait time.Duration
+	}{
+		"the peer reports late": {online: true, head: 2, delay: time.Second, want: 2, wait: time.Second},
+		"it is really behind":   {online: true, head: 2, delay: time.Hour, wait: peerReportTimeout},
+		"it is offline":         {head: 2},
+		"the chain grows":       {online: true, head: 3, wait: peerPollInterval},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := report{Status: message.Status{Height: 2}, Peers: []message.Peer{{Online: tt.online}}}
+			r.Validators.Validators = []message.Validator{{}}
+
+			start := time.Now()
+			r.awaitPeerHeights(t.Context(), lateReporter{tt.head, start.Add(tt.delay)})
+
+			if got := r.Validators.Validators[0].Height; got != tt.want || time.Since(start) != tt.wait {
+				t.Errorf("%s: height %d after %v, want %d after %v", name, got, time.Since(start), tt.want, tt.wait)
+			}
+		})
+	}
+}
