@@ -73,8 +73,8 @@ func TestNamesWorkWhereverAnAccountDoes(t *testing.T) {
 		t.Fatalf("only these commands take an account: %q", lines)
 	}
 
-	// Two transfers differ in these fields.
-	variable := regexp.MustCompile(`"(id|height)": .*`)
+	// These fields change with each block.
+	variable := regexp.MustCompile(`"(id|height|head)": .*`)
 	run := func(line, account string) string {
 		return variable.ReplaceAllString(mustRun(t, n, strings.Replace(line, "ACCOUNT", account, 1)+" -o json"), "")
 	}

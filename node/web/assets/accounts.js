@@ -41,7 +41,10 @@ export function expandName(text) {
 
 /** @type {typeof api.parseAccount} */
 export const parseAccount = (text) => {
-  const account = expandName(isLabel(text) ? text : String(text).trim().toLowerCase());
+  if (isLabel(text)) return expandName(text); // with its exact spelling
+
+  const name = String(text).trim().toLowerCase();
+  const account = devNames.includes(name) ? devKey(name).account : name;
   if (isAccount(account)) return account;
 
   const value = JSON.stringify(String(text).slice(0, 80));
