@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/posnet/posnet/internal/failover"
 )
 
 // ErrBeyondHead means that no responding node has the blocks before the position of a follower.
@@ -122,21 +124,13 @@ func (n *Network) heightAt(ctx context.Context, url string) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, beyondHeadTimeout)
 	defer cancel()
 
-	c, err := Dial(ctx, url, Options{})
+	node, err := n.nodes.dialer.Dial(ctx, url, Options{})
 	if err != nil {
 		return 0, err
 	}
-	defer c.Close()
+	node.Client.Close()
 
-	status, err := c.Status(ctx)
-	if err != nil {
-		return 0, err
-	}
-	if status.NetworkID != n.ID() {
-		return 0, ErrOtherNetwork
-	}
-
-	return status.Height, nil
+	return node.Status.Height, nil
 }
 
 // probe ends a silent connection, unless the chain is merely idle. The channel receives why a node that responds
@@ -149,7 +143,7 @@ func (c *connection) probe(ctx context.Context, obstacle chan<- string) {
 	switch {
 	case err != nil || c.isStalled(status):
 		c.fail(errNodeGivenUp)
-	case isHealthy(status):
+	case failover.IsHealthy(status):
 		obstacle <- ""
 	default:
 		obstacle <- cmp.Or(status.NotReadyReason, status.Warning, "it is not ready")

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -203,7 +203,7 @@ func (w *watcher) explainWait(ctx context.Context, c *client.Client) error {
 	switch {
 	case status.Height < w.height:
 		reason = fmt.Sprintf("the node has block %d, and is behind block %d", status.Height, w.height)
-	case !status.Ready || nodestatus.IsBlocked(status):
+	case !failover.IsHealthy(status):
 		reason = "the node cannot commit blocks: " + cmp.Or(status.NotReadyReason, status.Warning)
 	}
 
