@@ -176,7 +176,7 @@ var Kinds = []*Kind{
 		Field: Censor, Description: "the validators propose blocks without the records that wait",
 		Command: Command{
 			Example: "dave", Short: "Make validators propose blocks without records",
-			Expect: "records wait until another validator wins",
+			Expect: "records wait for a block of a validator that does not censor",
 		},
 		Misbehavior: &Misbehavior{
 			NoEffect: "proposed no block while records waited",
@@ -189,7 +189,7 @@ var Kinds = []*Kind{
 		Command: Command{
 			Arguments: "DURATION [VALIDATOR...]", Example: "200ms dave", parse: parseDelay,
 			Short:  "Delay the messages of validators, or all messages",
-			Expect: "blocks can take longer",
+			Expect: "a block can take several times the delay",
 		},
 		Lists:  delayLists,
 		Remove: func(s *step) { s.Delay = nil },

@@ -52,12 +52,14 @@ not ready, or if the chain is halted because too little stake is online.`,
 			if err != nil {
 				return err
 			}
+
+			now := time.Now()
 			if format != "" {
 				err = output.PrintObject(cmd.OutOrStdout(), format, r)
 			} else {
-				err = r.print(output.Escaping(cmd.OutOrStdout()), time.Now())
+				err = r.print(output.Escaping(cmd.OutOrStdout()), now)
 			}
-			return errors.Join(err, statusError(r.Status))
+			return errors.Join(err, statusError(r.Status, now))
 		},
 	}
 	node.AddFlags(cmd)
@@ -171,7 +173,7 @@ func (r *report) print(out io.Writer, now time.Time) error {
 	s := r.Status
 	fmt.Fprintln(w, "NETWORK\tHEIGHT\tHEAD\tAGE\tPOOL\tONLINE STAKE\tLOTTERY\tREADY")
 	fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d\t%d/%d\t%s\t%s\n", s.Network, s.Height, s.HeadHash.Short(), output.Age(s.HeadTime, now),
-		s.PoolSize, s.OnlineStake, s.TotalStake, r.lottery(), ready(s))
+		s.PoolSize, s.OnlineStake, s.TotalStake, r.lottery(), ready(s, now))
 	fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION")
 	byName := func(a, b message.Validator) int { return cmp.Compare(a.Name, b.Name) }
 	for _, v := range slices.SortedFunc(slices.Values(r.Validators.Validators), byName) {
@@ -217,8 +219,12 @@ func (r *report) lottery() string {
 
 // statusError returns why the network cannot commit blocks, or why this node has not caught up; nil: it
 // is ready.
-func statusError(s message.Status) error {
+func statusError(s message.Status, now time.Time) error {
+	hasFaults := s.Faults != nil && len(s.Faults.Active) > 0
+
 	switch {
+	case hasFaults && (nodestatus.IsBlocked(s) || isOverdue(s, now)):
+		return errors.New("the chain is halted under a fault: wait for its end, or run posnet fault clear")
 	case nodestatus.IsBlocked(s):
 		return fmt.Errorf("the chain is halted: %s", s.Warning)
 	case !s.Ready:
@@ -227,9 +233,20 @@ func statusError(s message.Status) error {
 	return nil
 }
 
-func ready(s message.Status) string {
+// overdueTime is how long a block may be due before the chain counts as halted. It allows for some rounds.
+const overdueTime = 15 * time.Second
+
+// isOverdue reports whether a node has worked on a block for long. Validators that withhold their votes or whose
+// messages are lost still count as online.
+func isOverdue(s message.Status, now time.Time) bool {
+	since := types.Time(max(s.HeadTime, s.StartedAt, s.PoolOldest)).Std()
+
+	return s.Step != "idle" && s.Step != "wait" && now.Sub(since) > overdueTime
+}
+
+func ready(s message.Status, now time.Time) string {
 	state := "yes"
-	if statusError(s) != nil {
+	if statusError(s, now) != nil {
 		state = "no"
 	}
 	if s.Faults != nil {

@@ -170,7 +170,7 @@ func PrintTable(w io.Writer, faults []v1alpha1.FaultStatus, now time.Time) {
 	for _, f := range faults {
 		left := "-"
 		if !f.Until.IsZero() {
-			left = max(f.Until.Sub(now), 0).Round(time.Second).String()
+			left = max(f.Until.Sub(now), 0).Truncate(time.Second).String()
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Fault, f.State, left, f.Message)
 	}
