@@ -7,8 +7,7 @@
 // For Node and bundlers, install the archive posnet-client-VERSION.tgz of a release with npm.
 import { expandName, parseKey } from "./accounts.js";
 import { websocketURL } from "./address.js";
-import { maxDelay } from "./failover.js";
-import { errorReason, isHeldByNonce } from "./reasons.js";
+import { errorReason, isHeldByNonce, maxDelay } from "./failover.js";
 import { fillNonce } from "./submission.js";
 import { newTransfer } from "./transfers.js";
 import { ValidatorSets, handoversBelow } from "./validatorsets.js";

@@ -1,4 +1,4 @@
-// A connection that moves to another node when its node fails.
+// A connection that moves to another node when its node fails, and the rules that tell failures apart.
 /** @import { Client } from "./client.js" */
 import { ConnectionError, RejectedError, ResetError, connect } from "./client.js";
 import { isQuorum } from "./protocol.js";
@@ -52,6 +52,27 @@ export const isTemporary = (error) => error instanceof ConnectionError || hasSta
 
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/**
+ * Returns the reason of an error. Older nodes send only texts, on which only this function and the next may depend.
+ * @param {{ error: string, reason?: string }} response
+ * @returns {string | undefined}
+ */
+export function errorReason({ error, reason }) {
+  if (reason) return reason;
+
+  if (/^pool\[0]\.nonce /.test(error)) return "NonceConflict";
+  if (/^pool\[0]\.t /.test(error)) return "TimeOutOfRange";
+  if (/^There is no operation/.test(error)) return "UnknownOperation";
+}
+
+/**
+ * Reports whether a record waits, or was dropped, only because of the other nonces of its signer.
+ * @param {{ reason?: string, reasonCode?: string }} record
+ */
+export function isHeldByNonce({ reason = "", reasonCode }) {
+  return reasonCode ? ["NonceConflict", "NonceGap"].includes(reasonCode) : reason.includes("nonce");
+}
 
 /**
  * What the connections of a Network share: the URLs at which it has responded, its id, and the greatest height that a

@@ -5,9 +5,8 @@
 /** @import * as api from "./client.js" */
 /** @import { Failover } from "./failover.js" */
 import { ResetError } from "./client.js";
-import { abortable, backoff, hasStatus, isTemporary, messageOf } from "./failover.js";
+import { abortable, backoff, hasStatus, isHeldByNonce, isTemporary, messageOf } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
-import { isHeldByNonce } from "./reasons.js";
 
 /** Seconds after its time t in which a block can include an unsigned record. */
 const unsignedMaxAge = 2 * 60 * 60;
