@@ -1,17 +1,18 @@
 package web
 
 import (
+	"encoding/json"
+	"io"
 	"path"
 	"regexp"
 
 	"github.com/tdewolff/minify/v2"
 	"github.com/tdewolff/minify/v2/css"
 	"github.com/tdewolff/minify/v2/js"
-	"github.com/tdewolff/minify/v2/json"
 )
 
 var (
-	minifiers   = map[string]minify.MinifierFunc{".js": js.Minify, ".css": css.Minify, ".json": json.Minify}
+	minifiers   = map[string]minify.MinifierFunc{".js": js.Minify, ".css": css.Minify, ".json": minifyTexts}
 	indentation = regexp.MustCompile(`(?m)^ +`)
 )
 
@@ -28,4 +29,17 @@ func minified(name string, source []byte) ([]byte, error) {
 	m.AddFunc(extension, minifier)
 
 	return m.Bytes(extension, indentation.ReplaceAll(source, nil))
+}
+
+// minifyTexts also sorts the texts by their keys, which compresses better.
+func minifyTexts(_ *minify.M, w io.Writer, r io.Reader, _ map[string]string) error {
+	var texts map[string]string
+	if err := json.NewDecoder(r).Decode(&texts); err != nil {
+		return err
+	}
+
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+
+	return encoder.Encode(texts)
 }
