@@ -408,7 +408,7 @@ linters:
 
         testhelpers:
           list-mode: lax
-          files: ["!$test", "!${base-path}/**/*test/**", "!${base-path}/hack/**", "!${base-path}/test/**"]
+          files: ["!$test", "!${base-path}/**/*test/**", "!${base-path}/posnettest/**", "!${base-path}/hack/**", "!${base-path}/test/**"]
           deny:
             - {pkg: testing$, desc: "test helpers belong in a package named *test, which no program imports"}
             - {pkg: pgregory.net/rapid, desc: "test helpers belong in a package named *test, which no program imports"}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
@@ -36,11 +37,11 @@ func TestGoApplications(t *testing.T) {
 		t.Fatal("build.md lacks the poll or the notary")
 	}
 
-	dev, err := topologytest.Sample("dev")
+	dev, err := manifest.Load("../config/samples/dev.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	network := inprocess.Start(t, dev, 0)
+	network := inprocess.Start(t, topologytest.New(dev), 0)
 	address := network.Nodes[0].Addresses().API
 	id := network.Genesis.Network().String()
 

@@ -62,7 +62,7 @@ func TestControl(t *testing.T) {
 	}
 
 	_, stopSecond := serve(t, dir, "beta")
-	findError(t, dir, "", "several networks are running in "+dir+": name one of alpha, beta, as in reset NETWORK or stop NETWORK/VALIDATOR")
+	findError(t, dir, "", "several networks are running in "+dir+": name one of alpha, beta, as in reset NETWORK, stop NETWORK/VALIDATOR or fault list --network NETWORK")
 	findError(t, dir, "gamma", "network gamma is not running in "+dir+": running networks are alpha, beta")
 	if c, err := Find(t.Context(), dir, "beta"); err != nil || c.Name != "beta" {
 		t.Errorf("client %+v, error %v", c, err)
@@ -70,6 +70,11 @@ func TestControl(t *testing.T) {
 	file := filepath.Join(dir, "alpha", state.ControlFile)
 	text, err := os.ReadFile(file)
 	if err := errors.Join(err, stop(), stopSecond(), os.WriteFile(file, text, 0o600)); err != nil { // alpha leaves its file, like a killed process
+		t.Fatal(err)
+	}
+	findError(t, dir, "", "network alpha has a process, but does not respond: it may be busy or suspended: try again, or continue it with fg")
+
+	if err := os.Remove(filepath.Join(dir, "alpha", "network.lock")); err != nil { // a killed process has no lock
 		t.Fatal(err)
 	}
 	findError(t, dir, "", "no network is running in "+dir+": start one with posnet up, or set --dir")

@@ -13,6 +13,9 @@ import (
 const (
 	npmManifest = "client/js/package.json"
 	npmScript   = "hack/page/pack.mjs"
+
+	// ownName is how another entry point of the package imports the main one.
+	ownName = "posnet-client"
 )
 
 // These match the parts of npmScript that say where the files of the package come from.

@@ -96,6 +96,9 @@ func (r *typeReader) parseFile(file string) (terms, error) {
 // readImported reads the file at the end of an import or an export.
 func (r *typeReader) readImported(statement terms) map[string][]terms {
 	module := strings.Trim(statement.at(len(statement)-1), `"'`)
+	if module == ownName {
+		module = "client.js"
+	}
 	return r.readFile(strings.TrimSuffix(module, ".js") + ".d.ts")
 }
 

@@ -79,6 +79,8 @@ type commandSource struct {
 	packages map[string]bool
 	literals map[*declaration][]commandLiteral // by the function that contains them
 	methods  map[string][]*declaration         // by name
+
+	generators []*declaration // functions that concatenate the Use of their commands, one for each row of a table
 }
 
 // commandLiteral has the constant fields of a cobra.Command that its help shows.
@@ -129,7 +131,11 @@ func (s *commandSource) index(d *declaration) {
 		fields := map[string]string{}
 		for _, element := range literal.Elts {
 			if pair, ok := element.(*ast.KeyValueExpr); ok {
-				fields[types.ExprString(pair.Key)], _ = constantString(d.info, pair.Value)
+				key := types.ExprString(pair.Key)
+				fields[key], _ = constantString(d.info, pair.Value)
+				if _, isSum := pair.Value.(*ast.BinaryExpr); isSum && key == "Use" && fields[key] == "" {
+					s.generators = append(s.generators, d)
+				}
 			}
 		}
 
@@ -168,6 +174,10 @@ func (s *commandSource) constructorOf(help string) (*declaration, error) {
 				byDescription = append(byDescription, d)
 			}
 		}
+	}
+
+	if len(byUse) == 0 && len(s.generators) == 1 {
+		return s.generators[0], nil
 	}
 
 	found := byUse

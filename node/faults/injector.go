@@ -62,10 +62,10 @@ type Injector struct {
 
 	mu         sync.Mutex
 	challenges challenges
-	test       string      // of the current faults
-	end        time.Time   // of the current faults
-	timer      *time.Timer // ends the current faults; nil: there are none
-	notices    []message.FaultNotice
+	test       string          // of the current faults
+	end        time.Time       // of the current faults
+	timer      *time.Timer     // ends the current faults; nil: there are none
+	current    *message.Faults // nil: there are no faults
 }
 
 // New returns an injector without faults. authority signs the orders.
@@ -115,7 +115,7 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 	}
 	i.stopTimer()
 	i.test, i.end = o.Test, time.Now().Add(o.Duration)
-	i.notices = o.Notices
+	i.current = new(o.Faults)
 	i.timer = time.AfterFunc(o.Duration, i.expire)
 	i.mesh.SetFaults(faults)
 	return i.status(), nil
@@ -202,7 +202,7 @@ func (i *Injector) clear(reason string) {
 	}
 	i.stopTimer()
 	i.test, i.end = "", time.Time{}
-	i.notices = nil
+	i.current = nil
 	i.mesh.SetFaults(nil)
 	_ = i.validator.SetMisbehavior(message.Faults{}) // empty faults never fail
 }
@@ -238,9 +238,10 @@ func (i *Injector) status() message.FaultStatus {
 	}
 	if i.timer != nil {
 		s.SecondsLeft = secondsUntil(i.end)
-	}
-	for _, n := range i.notices {
-		s.Active = append(s.Active, message.ActiveFault{Fault: n.Fault, SecondsLeft: secondsUntil(types.Time(n.Until).Std())})
+		for _, n := range i.current.Notices {
+			left := secondsUntil(types.Time(n.Until).Std())
+			s.Active = append(s.Active, message.ActiveFault{Fault: n.Fault, SecondsLeft: left})
+		}
 	}
 	return s
 }
