@@ -20,7 +20,7 @@ const (
 // outputRules are for the commands whose output the pages describe in words. The first rule that matches applies.
 var outputRules = []outputRule{
 	{`init.* -f (\S+)`, `^wrote ${1}: run it with posnet up -f ${1}$`},
-	{`init (no-quorum)`, `^wrote ${1}.yaml: run it with posnet test -f ${1}.yaml$`},
+	{`init (no-quorum|double-sign)`, `^wrote ${1}.yaml: run it with posnet test -f ${1}.yaml$`},
 	{`init.*`, `^wrote posnet.yaml: run it with posnet up$`},
 
 	{`up --reset -- posnet send.*`, `(?s)dev: deleted from .*^sent 50 tokens from dev0 to dev1` + committed},
@@ -34,7 +34,6 @@ var outputRules = []outputRule{
 	{`fault (partition \S+) --for 30s`, `^${1} for 30s: no group has a quorum`},
 	{`fault list`, `^partition \S+ +Active `},
 	{`fault clear`, `^the network has no faults$`},
-	{`fault equivocate dave`, `^equivocate dave for .* slashes and bans dave$`},
 	{`logs (\w+) --tail (\d+)`, `\A(.* ${1}: .*\n){${2}}\z`},
 	{`status`, `(?s)^NETWORK +HEIGHT .* yes$.*^alice +30+ .*^bob +270* .*^carol +230* .*^dave +20+ `},
 	{`watch --count (\d+)`, `\A(` + blockLine + `){${1}}\z`},
@@ -64,6 +63,7 @@ var outputRules = []outputRule{
 
 	{`test .*--random.* --seed (\d+)`, `(?s)^test random-${1}: .* in the simulator.*^Passed: `},
 	{`test -f no-quorum.yaml --simulate.*`, `(?s) in the simulator.*^  Passed  no quorum .*^Passed: `},
+	{`test -f double-sign.yaml`, `(?s)^  Passed  dave signs twice .*^  Passed  both lose 5 % .*^Passed: `},
 }
 
 // checkOutput compares the output of a command with the one that its page shows, or else with a rule.
