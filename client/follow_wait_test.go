@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/dialecttest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/dialect"
 )
 
 // followers run each kind of loop until its first error.
@@ -69,7 +69,7 @@ func TestFollowersNoticePositionBeyondHead(t *testing.T) {
 	beyond := client.ErrBeyondHead.Error()
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 2}, beyond)
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 1, Index: 1}, beyond)
-	wantEnd(t, &wg, connect(t, dialect.All()["older"].Serve(t, urls[0])), client.FollowOptions{From: 5000}, beyond)
+	wantEnd(t, &wg, connect(t, dialecttest.All()["older"].Serve(t, urls[0])), client.FollowOptions{From: 5000}, beyond)
 	wantEnd(t, &wg, pinned, client.FollowOptions{From: 5000}, "reported\n"+beyond)
 }
 
@@ -102,7 +102,7 @@ func TestFollowersReportFailedNodes(t *testing.T) {
 	pay(t.Context(), connect(t, urls...), 1).want(t, client.Committed, "")
 
 	var streams atomic.Int64
-	hangs := dialect.Dialect(func(frame []byte) []byte {
+	hangs := dialecttest.Dialect(func(frame []byte) []byte {
 		if streams.Load() >= int64(len(followers)) {
 			return nil
 		}

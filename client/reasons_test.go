@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/dialecttest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/dialect"
 )
 
 func wantReason(t *testing.T, err error, want message.ErrorReason) {
@@ -24,7 +24,7 @@ func wantReason(t *testing.T, err error, want message.ErrorReason) {
 func TestOutcomesDoNotDependOnTexts(t *testing.T) {
 	t.Parallel()
 
-	for name, d := range dialect.All() {
+	for name, d := range dialecttest.All() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx := t.Context()
@@ -60,7 +60,7 @@ func TestErrorsHaveReasonsInAllDialects(t *testing.T) {
 	early := &types.Record{Type: types.Transfer, Sender: types.Genesis, Receiver: payerAccount, Amount: 1}
 	early.Time = types.TimeOf(time.Now().Add(24 * time.Hour))
 
-	for _, d := range dialect.All() {
+	for _, d := range dialecttest.All() {
 		c, err := client.Dial(ctx, d.Serve(t, urls[0]), client.Options{})
 		if err != nil {
 			t.Fatal(err)

@@ -134,7 +134,7 @@ func (j *judge) visit() outcome {
 }
 
 // decide evaluates the expressions with the values of the observation too, and ends the step if all its checks held.
-// It returns only a failure, because the history goes on after a step that has passed.
+// It returns only a failure, because the history continues after a step that has passed.
 func (j *judge) decide() outcome {
 	var o outcome
 	if j.overall, o = j.evaluateOverall(true); j.overall.err != nil {

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/dialecttest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/test/dialect"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -113,7 +113,7 @@ func TestReasonsAndWaits(t *testing.T) {
 	address := addresses(inprocess.Start(t, newDesign(t, 1), 0))
 
 	urls := map[string]string{}
-	for name, d := range dialect.All() {
+	for name, d := range dialecttest.All() {
 		urls[name] = d.Serve(t, address)
 	}
 	encoded, err := json.Marshal(urls)

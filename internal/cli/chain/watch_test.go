@@ -15,9 +15,9 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/internal/dialecttest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/dialect"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -77,7 +77,7 @@ spec:
 	url := network.Nodes[0].Addresses().API
 
 	var isSubscribed atomic.Bool
-	hanging := dialect.Dialect(func(frame []byte) []byte {
+	hanging := dialecttest.Dialect(func(frame []byte) []byte {
 		if isSubscribed.Load() {
 			return nil
 		}

@@ -1,5 +1,5 @@
-// Package dialect makes a real node respond like one of another release, or not at all.
-package dialect
+// Package dialecttest makes a real node respond like one of another release, or not at all.
+package dialecttest
 
 import (
 	"net/http"
