@@ -180,7 +180,8 @@ func (n *Node) openPorts(
 		{"console", "listen.console", listen.Console, &n.addresses.Console, console.New(backend, console.Options{Logger: o.Logger, Guests: guests}).Serve},
 		{"metrics", "listen.metrics", listen.Metrics, &n.addresses.Metrics, func(ctx context.Context, l net.Listener) error {
 			probes := monitoring.Probes{Alive: n.engine.Alive, Ready: n.ready}
-			return monitoring.ServeProbes(ctx, l, probes, registry, o.Logger)
+			server := monitoring.Server{Probes: probes, Metrics: registry, Logger: o.Logger, Pprof: o.Config.Pprof}
+			return server.Serve(ctx, l)
 		}},
 	} {
 		if port.address == "" {

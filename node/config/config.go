@@ -104,6 +104,9 @@ type Config struct {
 	// addresses and localhost are always allowed. "null" allows local files.
 	AllowedHosts []string `json:"allowedHosts,omitempty"`
 	LogLevel     string   `json:"logLevel,omitempty"` // debug, info (default), warn or error
+	// Pprof serves profiles of the process at /debug/pprof/ on Listen.Metrics, which it requires. It is omitted
+	// when false, because older programs reject the field.
+	Pprof bool `json:"pprof,omitempty"`
 	// FirstStart states that the validator has never signed on this network. It is for nodes that
 	// start without files; the others read the FirstStartFile.
 	FirstStart bool `json:"-"`
@@ -245,6 +248,8 @@ func (c *Config) Check() error {
 			c.Storage.MaxBytes, minStorageBytes)
 	case c.Storage.MaxBytes > 0 && c.Storage.KeepBlocks == 0:
 		return fmt.Errorf("config: storage.maxBytes is set, but storage.keepBlocks is 0 (all blocks): change one of them")
+	case c.Pprof && c.Listen.Metrics == "":
+		return fmt.Errorf("config: pprof is true, but listen.metrics is missing: set it to host:port")
 	}
 	if _, err := c.Level(); err != nil {
 		return err

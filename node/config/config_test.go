@@ -67,6 +67,10 @@ func TestInvalidConfig(t *testing.T) {
 		{func(c *Config) { c.Listen.API = "::1:9000" }, `config: listen.api is "::1:9000": it must be host:port, such as "127.0.0.1:9000", or :port for all addresses`},
 		{func(c *Config) { c.Listen.Console = "localhost:" }, `config: listen.console is "localhost:": it must be host:port, such as "127.0.0.1:9000", or :port for all addresses`},
 		{func(c *Config) { c.Listen.Metrics = ":65536" }, `config: listen.metrics is ":65536": it must be host:port, such as "127.0.0.1:9000", or :port for all addresses`},
+		{
+			func(c *Config) { c.Pprof, c.Listen.Metrics = true, "" },
+			"config: pprof is true, but listen.metrics is missing: set it to host:port",
+		},
 		{func(c *Config) { c.Builder.When = "" }, `config: builder.when is missing: it must be a rule such as "pool.size >= 3"`},
 		{func(c *Config) { c.Storage.KeepBlocks = 999 }, "config: storage.keepBlocks is 999: it must be 0 (all blocks) or at least 1000"},
 		{

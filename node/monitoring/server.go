@@ -1,4 +1,4 @@
-// Package monitoring serves health probes and Prometheus metrics of a node. They have a separate
+// Package monitoring serves health probes, Prometheus metrics and optional profiles of a node. They have a separate
 // port, so that API clients cannot make a probe fail.
 package monitoring
 
@@ -44,11 +44,30 @@ func Serve(ctx context.Context, l net.Listener, ready Ready, metrics *prometheus
 	return ServeProbes(ctx, l, Probes{Alive: func() error { return nil }, Ready: ready}, metrics, log)
 }
 
-// ServeProbes serves l until ctx is canceled, and then returns nil.
+// ServeProbes is Server.Serve without profiles.
 func ServeProbes(ctx context.Context, l net.Listener, p Probes, metrics *prometheus.Registry, log *slog.Logger) error {
+	return Server{Probes: p, Metrics: metrics, Logger: log}.Serve(ctx, l)
+}
+
+// Server is the server of the metrics port. All fields except Pprof are required.
+type Server struct {
+	Probes  Probes
+	Metrics *prometheus.Registry
+	Logger  *slog.Logger
+	Pprof   bool // serve profiles of the whole process at /debug/pprof/
+}
+
+// Serve serves l until ctx is canceled, and then returns nil.
+func (s Server) Serve(ctx context.Context, l net.Listener) error {
+	mux := newMux(s.Probes, s.Metrics)
+	if s.Pprof {
+		handlePprof(mux)
+	}
+
 	server := &http.Server{
-		Handler: handler(p, metrics), ReadHeaderTimeout: requestTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
-		MaxHeaderBytes: maxHeaderBytes, ConnState: quota.New(maxConnections, 0).ConnState(), ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		Handler: mux, ReadHeaderTimeout: requestTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
+		MaxHeaderBytes: maxHeaderBytes, ConnState: quota.New(maxConnections, 0).ConnState(),
+		ErrorLog: slog.NewLogLogger(s.Logger.Handler(), slog.LevelDebug),
 	}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
@@ -57,7 +76,7 @@ func ServeProbes(ctx context.Context, l net.Listener, p Probes, metrics *prometh
 	return nil
 }
 
-func handler(p Probes, metrics *prometheus.Registry) http.Handler {
+func newMux(p Probes, metrics *prometheus.Registry) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{Registry: metrics}))
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
