@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/release"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -215,6 +216,10 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 		network := p.Labels[resources.LabelNetwork]
 		return newIssue(conditions.ReasonUnsupportedProtocol, "pod %s cannot run network %s: %s. To move to the rules of this image, upgrade the operator to the same release, and fork the network: kubectl posnet fork -n %s %s NEW --image %s",
 			p.Name, network, cause, p.Namespace, network, c.Image)
+	}
+	if release.LacksPprof(cause) {
+		return newIssue(conditions.ReasonCrashing, "pod %s keeps crashing, because image %s is too old for spec.pprof. "+
+			"Remove that field, or set a newer release", p.Name, c.Image)
 	}
 	return newIssue(conditions.ReasonCrashing, "pod %s keeps crashing: %s", p.Name, cause)
 }

@@ -41,3 +41,17 @@ func TestImageWithoutVersion3(t *testing.T) {
 		}
 	}
 }
+
+func TestImageWithoutPprof(t *testing.T) {
+	for field, isTooOld := range map[string]bool{"pprof": true, "other": false} {
+		exit := fmt.Sprintf("Error: config: unknown field %q (in /etc/posnet/config.json)", field)
+		c := corev1.ContainerStatus{Image: "posnet:0.1.0"}
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
+
+		issue := newCrashLoopIssue(&corev1.Pod{}, c)
+		isExplained := strings.Contains(issue.Message, "image posnet:0.1.0 is too old for spec.pprof")
+		if issue.Reason != conditions.ReasonCrashing || isExplained != isTooOld {
+			t.Errorf("%s: %s: %s", field, issue.Reason, issue.Message)
+		}
+	}
+}

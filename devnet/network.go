@@ -48,6 +48,7 @@ type Options struct {
 	Reset     bool                 // delete the existing network first
 	Ports     Ports
 	LogLevel  slog.Level
+	Pprof     bool               // serve profiles on the metrics port, even if spec.pprof is false; it is not stored
 	Warn      func(logs.Warning) // receives warnings of the validators and of devnet; must not block; nil: not needed
 
 	// Programs are the paths of other builds of cmd/node, by the name of the validator that runs them. That

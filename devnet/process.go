@@ -65,7 +65,7 @@ func (v *validatorProcess) setPlan(planned topology.Node, lanIP string) {
 	v.node = watch.Node{
 		Target: nodemonitor.Target{Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Address: replaceWildcard(listen.API, loopback)},
 		API:    replaceWildcard(listen.API, lanIP), Console: replaceWildcard(listen.Console, lanIP), Metrics: listen.Metrics,
-		Program: v.node.Program, PID: v.node.PID, Stopped: v.node.Stopped,
+		Program: v.node.Program, PID: v.node.PID, Stopped: v.node.Stopped, Pprof: planned.Config.Pprof,
 	}
 }
 
@@ -80,6 +80,9 @@ func (n *Network) run(v *validatorProcess, isFirstStart bool) error {
 		return err
 	}
 	n.recordStart(v)
+	if v.config.Pprof {
+		n.report(v.config.Name, "profile it with "+watch.PprofCommand(v.config.Listen.Metrics))
+	}
 
 	ctx, cancel := context.WithCancelCause(context.Background())
 	done := make(chan error, 1)

@@ -136,7 +136,7 @@ func publicKeys(k config.Keys) topology.Keys {
 func (n *Network) newTopologyInput(m *v1alpha1.PosNetwork) topology.Input {
 	in := topology.Input{
 		Name: m.Name, Spec: &m.Spec, Time: types.TimeOf(time.Now()),
-		LogLevel: strings.ToLower(n.options.LogLevel.String()),
+		LogLevel: strings.ToLower(n.options.LogLevel.String()), Pprof: n.options.Pprof,
 	}
 	rand.Read(in.Nonce[:]) // never returns an error
 

@@ -126,6 +126,11 @@ type PosNetworkSpec struct {
 	// +kubebuilder:validation:Enum=debug;info;warn;error
 	LogLevel string `json:"logLevel,omitempty"`
 
+	// pprof serves Go profiles at /debug/pprof/ on the metrics port (TCP port 9464), without authentication.
+	// A change restarts the nodes. It requires nodes of version 0.2.0 or later. The default is false.
+	// +optional
+	Pprof bool `json:"pprof,omitempty"`
+
 	// protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3
 	// with staking, 2 with ledger.maxDataBytes, and else 1. An existing network keeps its version, and
 	// accepts only the value of status.protocolVersion.

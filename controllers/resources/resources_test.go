@@ -141,6 +141,7 @@ func TestConfigsAndTemplates(t *testing.T) {
 		"rule":     func(c *config.Config) { c.Builder.When = "true" },
 		"timeout":  func(c *config.Config) { c.Consensus.ProposeTimeout++ },
 		"logLevel": func(c *config.Config) { c.LogLevel = "debug" },
+		"pprof":    func(c *config.Config) { c.Pprof = true },
 	} {
 		now := build(change)
 		if now.Validators[0].Config.Name == old.Validators[0].Config.Name || resources.HasTemplate(old.Validators[0].StatefulSet, now.Validators[0].StatefulSet) {

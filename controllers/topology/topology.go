@@ -55,6 +55,7 @@ type Input struct {
 	// LeavingOverrides are the last Node.Overrides of leaving validators, so that these need no restart.
 	LeavingOverrides map[string]v1alpha1.Validator
 	LogLevel         string // of the nodes for which the spec has none; empty: info
+	Pprof            bool   // serve profiles, even if the spec does not enable them
 }
 
 // Node is one node of a topology.
@@ -103,6 +104,7 @@ func New(in Input) (*Topology, error) {
 		own := overrides[v.Name]
 		c := newConfig(in, v, validators)
 		c.LogLevel = cmp.Or(ptr.Deref(own, v1alpha1.Validator{}).LogLevel, in.Spec.LogLevel, in.LogLevel)
+		c.Pprof = (in.Spec.Pprof || in.Pprof) && c.Listen.Metrics != "" // on a laptop, only one node has that port
 		if err := c.Check(); err != nil {
 			return nil, fmt.Errorf("validator %s: %w", v.Name, err)
 		}

@@ -33,6 +33,9 @@ func (m Model) addresses() []string {
 		if n.Metrics != "" {
 			add("metrics", metricsURL(n))
 		}
+		if n.Pprof {
+			add("profile", watch.PprofCommand(n.Metrics))
+		}
 	}
 	return lines
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/processgroup"
+	"github.com/posnet/posnet/internal/release"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -63,6 +64,11 @@ func (p Program) explainExit(exit *os.ProcessState, stderr *logs.StderrWriter) e
 		versions, _, _ = strings.Cut(versions, ": ") // the advice that follows is for a network that has to stay
 		return StartError{fmt.Errorf("program %s is too old for the genesis: %s: "+
 			"use a newer build, or start a new chain with a lower spec.protocolVersion", p.Path, versions)}
+	}
+
+	if release.LacksPprof(reason) {
+		return StartError{fmt.Errorf("program %s is too old for pprof: "+
+			"use a newer build, or remove --pprof and spec.pprof", p.Path)}
 	}
 
 	if exit.Success() || strings.Contains(reason, "--genesis") {

@@ -31,6 +31,7 @@ type Node struct {
 	API                string // address of the client API for the user and other hosts
 	Console            string
 	Metrics            string
+	Pprof              bool   // Metrics also serves profiles
 	Program            string // path of the user's build of the node; empty: the stock node
 	PID                int    // process ID; 0: there is no process
 	Stopped            bool   // by the user, until started; false without a process: it will be restarted
@@ -38,6 +39,11 @@ type Node struct {
 
 // URL returns the websocket URL of the client API for the user.
 func (n Node) URL() string { return "ws://" + n.API + "/ws" }
+
+// PprofCommand returns the command that records a CPU profile from a metrics port, which is host:port.
+func PprofCommand(metrics string) string {
+	return "go tool pprof http://" + metrics + "/debug/pprof/profile"
+}
 
 // Share is one participant's share of the lottery.
 type Share struct {

@@ -456,6 +456,11 @@ spec:
                   paused prevents the operator from changing objects of the network. The chain continues.
                   A change of storage.whenDeleted to Retain takes effect nevertheless.
                 type: boolean
+              pprof:
+                description: |-
+                  pprof serves Go profiles at /debug/pprof/ on the metrics port (TCP port 9464), without authentication.
+                  A change restarts the nodes. It requires nodes of version 0.2.0 or later. The default is false.
+                type: boolean
               protocolVersion:
                 description: |-
                   protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3

@@ -27,7 +27,7 @@ import (
 type upFlags struct {
 	files                        []string
 	dir, until, output, logLevel string
-	reset, plain                 bool
+	reset, plain, pprof          bool
 	timeout                      time.Duration
 	ports                        devnet.Ports
 	allowedHosts, nodes          []string
@@ -140,6 +140,7 @@ func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&f.ports.P2P, "p2p-port", d.P2P, "p2p connections of the first validator; the others have the next ports; 0 for any free ports")
 	flags.IntVar(&f.ports.Console, "console-port", d.Console, "line console of the first validator, if the manifest enables it; 0 for any free port")
 	flags.IntVar(&f.ports.Metrics, "metrics-port", d.Metrics, "Prometheus metrics of the first validator; 0 for any free port")
+	flags.BoolVar(&f.pprof, "pprof", false, "serve Go profiles of the first validator on its metrics port, for this run")
 	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil, "host names of the client API, and hosts of web pages that may use it, in addition to the manifest; null for local files")
 	flags.StringVar(&f.logLevel, "log-level", "info",
 		"log level of the nodes for which the manifest sets none: debug, info, warn or error")
@@ -208,6 +209,7 @@ func (f *upFlags) runOptions(out, errs io.Writer) (devnet.RunOptions, error) {
 		return o, err
 	}
 	o.AllowedHosts = f.allowedHosts
+	o.Pprof = f.pprof
 	o.Dir, o.Reset, o.Ports = f.dir, f.reset, f.ports
 	if f.output != "" || f.awaitsReady() {
 		o.Out = io.Discard
