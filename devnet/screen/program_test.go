@@ -23,10 +23,14 @@ func TestProgramIsShown(t *testing.T) {
 func TestPprofCommandIsShown(t *testing.T) {
 	s := quickstart(128)
 	s.Nodes[0].Pprof = true
-	m := sendMessages(newModel(&fakeControl{}), tea.WindowSizeMsg{Width: 80, Height: 30}, s)
 
 	const want = "go tool pprof http://127.0.0.1:9464/debug/pprof/profile"
-	if text := ansi.Strip(m.render()); !strings.Contains(text, want) {
-		t.Errorf("want %q in\n%s", want, text)
+	for height := 10; height <= 40; height++ {
+		m := sendMessages(newModel(&fakeControl{}), tea.WindowSizeMsg{Width: 80, Height: height}, s)
+
+		text := ansi.Strip(m.render())
+		if (height == 40 || strings.Contains(text, "/metrics")) && !strings.Contains(text, want) {
+			t.Errorf("want %q in\n%s", want, text)
+		}
 	}
 }

@@ -238,7 +238,7 @@ type layout struct {
 const (
 	headerRows      = 3 // title and summary
 	footerRows      = 1
-	addressRows     = 3
+	minAddressRows  = 3
 	minSpacedHeight = 20 // from which there are blank lines
 	minBlocks       = 3  // shown before a long list of validators gets more rows
 )
@@ -251,8 +251,10 @@ func (m Model) layout() layout {
 	if l.spaced {
 		rest -= 3
 	}
+	addressRows := minAddressRows
 	if m.snap != nil {
 		rest -= len(m.problem()) + len(m.averageNote())
+		addressRows = max(addressRows, len(m.addresses()))
 	}
 	participants := m.participants()
 	if rest >= participants+1+minBlocks+addressRows {
