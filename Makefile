@@ -196,7 +196,7 @@ linear: ## Check linearizability during crashes and partitions (ROUNDS=300 SEED=
 	$(GO) test ./test/linearizability -count=1 -timeout 24h -v -run TestLinearizable -rounds $(ROUNDS) -seed $(SEED)
 
 # Which benchmarks run, how often each, and the node program.
-BENCH ?= Latency|Throughput|Overload|Restart|CatchUp
+BENCH ?= Latency|Throughput|ManySenders|Overload|Restart|CatchUp
 COUNT ?= 1
 NODE ?= $(CURDIR)/bin/node
 GO_BENCH = $(GO) test -C bench -run '^$$' -timeout 0
@@ -212,7 +212,7 @@ bench-peers: build ## Compare the benchmarks with CometBFT (BENCH=Latency ROUNDS
 
 .PHONY: scale
 scale: build ## Benchmark networks with many validators, accounts and blocks.
-	$(GO_BENCH) -bench 'Validators|Accounts|Blocks|BenchmarkUp|SnapshotStart' . -node $(NODE)
+	$(GO_BENCH) -bench 'Validators|EmptyBlocks|Accounts|Blocks|BenchmarkUp|SnapshotStart' . -node $(NODE)
 
 .PHONY: soak
 soak: TIME ?= 1h

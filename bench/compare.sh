@@ -28,7 +28,7 @@ status=0
 for round in $(seq "${ROUNDS:-5}"); do
   for i in "${!names[@]}"; do
     echo "== round $round: ${names[i]}"
-    "$results/bench.test" -test.run '^$' -test.bench "${BENCH:-Latency|Throughput|Overload|Restart|CatchUp}" -test.timeout 0 \
+    "$results/bench.test" -test.run '^$' -test.bench "${BENCH:-Latency|Throughput|ManySenders|Overload|Restart|CatchUp}" -test.timeout 0 \
       -node "${programs[i]}" -duration "${DURATION:-10s}" | tee -a "$results/${names[i]}.txt" || status=1
   done
 done

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/node/types"
 )
 
 // BenchmarkLatency sends one record per request at a constant rate.
@@ -25,6 +27,21 @@ func saturation() loadgen.Options {
 // BenchmarkThroughput sends as fast as the network commits.
 func BenchmarkThroughput(b *testing.B) {
 	startNetwork(b, nil).measure(saturation())
+}
+
+// BenchmarkManySenders is BenchmarkThroughput with 100,000 accounts that take turns. No cache holds their keys.
+func BenchmarkManySenders(b *testing.B) {
+	const senders = 100_000
+
+	var others []types.PrivateKey
+	n := startNetwork(b, func(s *v1alpha1.PosNetworkSpec) { others = newAccounts(s, senders-accountCount) })
+	n.keys = append(n.keys, others...)
+
+	o := saturation()
+	o.TotalInFlight = o.InFlight * accountCount
+	o.InFlight = 1
+	o.Presigned = 1 + o.Presigned*accountCount/senders
+	n.measure(o)
 }
 
 // BenchmarkOverload sends twice as many records per second as the network committed just

@@ -37,6 +37,18 @@ func startNetwork(b *testing.B, change func(*v1alpha1.PosNetworkSpec)) *network 
 	return startNetworkOf(b, *nodeProgram, change)
 }
 
+// newAccounts adds accounts with tokens to a manifest, and returns their keys.
+func newAccounts(s *v1alpha1.PosNetworkSpec, count int) []types.PrivateKey {
+	keys := make([]types.PrivateKey, count)
+	for i := range keys {
+		keys[i] = types.GenerateKey()
+		account := v1alpha1.AccountBalance{Account: keys[i].Public().String(), Balance: initialBalance}
+		s.Ledger.Accounts = append(s.Ledger.Accounts, account)
+	}
+
+	return keys
+}
+
 // startNetworkOf is like startNetwork, with any node program.
 func startNetworkOf(b *testing.B, program string, change func(*v1alpha1.PosNetworkSpec)) *network {
 	b.Helper()
@@ -46,11 +58,7 @@ func startNetworkOf(b *testing.B, program string, change func(*v1alpha1.PosNetwo
 	n.check(err)
 	d := topologytest.New(m)
 	d.LogLevel = "warn"
-	for range accountCount {
-		key := types.GenerateKey()
-		n.keys = append(n.keys, key)
-		d.Spec.Ledger.Accounts = append(d.Spec.Ledger.Accounts, v1alpha1.AccountBalance{Account: key.Public().String(), Balance: initialBalance})
-	}
+	n.keys = newAccounts(&d.Spec, accountCount)
 	if change != nil {
 		change(&d.Spec)
 	}

@@ -45,37 +45,45 @@ func BenchmarkRestart(b *testing.B) {
 	n.stopLoad(g)
 }
 
-// BenchmarkCatchUp restarts a node without its data, at 1,000 records per second, on a
-// chain that was filled as fast as the network commits.
+// BenchmarkCatchUp restarts a node without its data. The chain has 100,000 records, which were committed as fast
+// as the network could, and does not grow meanwhile.
 //
 //	caught-up-records/s  in the time from the start of the process until it has the newest block
 func BenchmarkCatchUp(b *testing.B) {
+	const records = 100_000
+
 	n := startNetwork(b, nil)
-	n.stopLoad(n.fill())
-	c, killed := n.dial(n.Nodes[0]), n.Nodes[len(n.Nodes)-1]
+	n.fill(records)
+	head := n.height(n.dial(n.Nodes[0]))
+
+	killed := n.Nodes[len(n.Nodes)-1]
 	n.check(killed.Kill())
 	n.check(os.RemoveAll(killed.DataDir()))
-	g := n.startLoad(loadgen.Options{Rate: 1000, InFlight: 20})
+
+	var caughtUp uint64
 	began := time.Now()
 	n.check(killed.Start())
-	var records uint64
 	n.check(killed.AwaitStatus(n.ctx, func(s message.Status) error {
-		records = s.Totals.Records
-		if head := n.height(c); s.Height+1 < head {
+		caughtUp = s.Totals.Records
+		if s.Height+1 < head { // CometBFT syncs a block once it has the next one
 			return fmt.Errorf("it is at height %d of %d", s.Height, head)
 		}
 		return nil
 	}))
-	b.ReportMetric(float64(records)/time.Since(began).Seconds(), "caught-up-records/s")
-	n.stopLoad(g)
+	b.ReportMetric(float64(caughtUp)/time.Since(began).Seconds(), "caught-up-records/s")
 }
 
-// fill runs a closed loop for the duration of a benchmark.
-func (n *network) fill() *loadgen.Generator {
+// fill runs a closed loop until the chain has a number of records.
+func (n *network) fill(records int) {
 	n.b.Helper()
-	g := n.startLoad(saturation())
-	time.Sleep(*duration)
-	return g
+
+	o := saturation()
+	o.Presigned = 0
+	g := n.startLoad(o)
+	for g.Stats().Sent < records {
+		time.Sleep(10 * pollInterval)
+	}
+	n.stopLoad(g)
 }
 
 func (n *network) height(c *client.Client) uint64 {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/processes"
 )
 
@@ -30,14 +31,22 @@ const (
 
 // BenchmarkSoak checks that what nodes need does not grow with time. Each metric is the
 // median of the last quarter of the run, for the node where it grew the most; growth-%
-// compares it with the quarter before.
+// compares it with the quarter before. The network has staking, and besides the load, accounts
+// delegate, undelegate and send data.
 func BenchmarkSoak(b *testing.B) {
 	if *soakDuration == 0 {
 		b.Skip("-soak is 0")
 	}
+
+	var delegators []types.PrivateKey
 	n := startNetwork(b, func(s *v1alpha1.PosNetworkSpec) {
 		s.Consensus.MinBlockInterval = &metav1.Duration{Duration: 50 * time.Millisecond} // as many blocks however busy the machine is
+		s.Validators[0].Stake = 1_000_000
+		s.Staking = sampleStaking(b)
+		s.Ledger.MaxDataBytes = new(int32(soakDataBytes))
+		delegators = newAccounts(s, soakDelegators)
 	})
+	stopDelegators := n.startDelegators(delegators)
 	g := n.startLoad(loadgen.Options{Rate: soakRate, InFlight: 20})
 	samples := map[string][][]float64{} // by metric and node
 	for range soakSamples {
@@ -52,7 +61,9 @@ func BenchmarkSoak(b *testing.B) {
 			}
 		}
 	}
+	b.ReportMetric(float64(stopDelegators()), "delegations")
 	n.stopLoad(g)
+	n.checkUptime()
 	for name, nodes := range samples {
 		reportGrowth(b, name, nodes)
 	}

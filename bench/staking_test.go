@@ -14,11 +14,6 @@ import (
 //
 //	%-with-staking  records/s with staking, of those without
 func BenchmarkStaking(b *testing.B) {
-	sample, err := manifest.Load("../config/samples/staking.yaml")
-	if err != nil {
-		b.Fatal(err)
-	}
-
 	order := []bool{false, true, true, false}
 	throughput := map[bool]float64{}
 	runs := map[bool]float64{}
@@ -28,7 +23,7 @@ func BenchmarkStaking(b *testing.B) {
 			n := startNetwork(b, func(s *v1alpha1.PosNetworkSpec) {
 				s.Validators[0].Stake = 1_000_000 // so that rewards hardly change the shares
 				if enabled {
-					s.Staking = sample.Spec.Staking
+					s.Staking = sampleStaking(b)
 				}
 			})
 
@@ -43,6 +38,16 @@ func BenchmarkStaking(b *testing.B) {
 			}
 		})
 	}
+}
+
+// sampleStaking returns the staking rules of the sample.
+func sampleStaking(b *testing.B) *v1alpha1.Staking {
+	sample, err := manifest.Load("../config/samples/staking.yaml")
+	if err != nil {
+		b.Fatal(err)
+	}
+
+	return sample.Spec.Staking
 }
 
 // checkUptime fails unless blocks have carried the signatures of all validators. Fewer would cost less.

@@ -49,14 +49,21 @@ func (n *network) readUsage() usage {
 	return u
 }
 
-// report reports what was used since before, and how busy the rest of the machine was.
+// report reports what a load has used since before.
 func (u usage) report(b *testing.B, before usage, s loadgen.Stats) {
+	b.ReportMetric(1e6*(u.nodes-before.nodes)/float64(max(1, s.Committed)), "cpu-µs/record")
+	u.reportBlocks(b, before, s.Blocks)
+}
+
+// reportBlocks reports what a number of blocks has used since before, and how busy the rest of the machine was.
+func (u usage) reportBlocks(b *testing.B, before usage, blocks int) {
 	nodes, own := u.nodes-before.nodes, u.own-before.own
-	b.ReportMetric(1e6*nodes/float64(max(1, s.Committed)), "cpu-µs/record")
-	b.ReportMetric(1e3*nodes/float64(s.Blocks), "cpu-ms/block")
-	b.ReportMetric(1e3*s.Duration().Seconds()/float64(s.Blocks), "ms/block")
+	seconds := u.at.Sub(before.at).Seconds()
+
+	b.ReportMetric(1e3*nodes/float64(blocks), "cpu-ms/block")
+	b.ReportMetric(1e3*seconds/float64(blocks), "ms/block")
 	b.ReportMetric(float64(u.peakMemory)/mebibyte, "peak-MiB")
-	b.ReportMetric(max(0, u.machine-before.machine-nodes-own)/u.at.Sub(before.at).Seconds(), "other-cores")
+	b.ReportMetric(max(0, u.machine-before.machine-nodes-own)/seconds, "other-cores")
 }
 
 func reportLatency(b *testing.B, h *hdrhistogram.Histogram) {

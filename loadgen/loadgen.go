@@ -34,6 +34,9 @@ type Options struct {
 	// InFlight is the number of records that each account may have in flight. 0 stands for
 	// 1. A rate needs as many in all as are sent in the time of a commit.
 	InFlight int
+	// TotalInFlight limits the records that all accounts together have in flight. The accounts then take turns.
+	// 0 stands for no limit.
+	TotalInFlight int
 	// Rate is the number of records sent per second, in which repeated ones count. 0 is a
 	// closed loop: an account sends its next record as soon as one is committed.
 	Rate int
@@ -106,7 +109,8 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 	nodes := o.allNodes()
 	pipeline := transfers.NewPipeline(transfers.PipelineOptions{
 		Network: dialer.Network, Keys: o.Keys, Senders: len(o.Nodes), Nodes: len(nodes),
-		Rate: o.Rate, InFlight: o.InFlight, BatchSize: o.BatchSize, Receiver: o.Receiver, CommitTimeout: o.CommitTimeout,
+		Rate: o.Rate, InFlight: o.InFlight, TotalInFlight: o.TotalInFlight, BatchSize: o.BatchSize,
+		Receiver: o.Receiver, CommitTimeout: o.CommitTimeout,
 	})
 	if err := openAccounts(ctx, first.Client, pipeline, o); err != nil {
 		return nil, err

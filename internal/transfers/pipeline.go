@@ -20,9 +20,10 @@ type PipelineOptions struct {
 	Keys           []types.PrivateKey
 	Senders, Nodes int // the further nodes are fallbacks
 
-	Rate, InFlight, BatchSize int
-	Receiver                  func(n int) types.Account
-	CommitTimeout             time.Duration
+	Rate, BatchSize         int
+	InFlight, TotalInFlight int
+	Receiver                func(n int) types.Account
+	CommitTimeout           time.Duration
 }
 
 // Pipeline is the schedule of measurements: given accounts keep a number of transfers in flight, and senders do not
@@ -116,7 +117,7 @@ func (p *Pipeline) Next(sender int, now time.Time) (*Request, time.Time) {
 	}
 
 	batch := p.takeRetries(s, p.options.BatchSize, now)
-	for ; len(batch) < p.options.BatchSize && len(l.ready) > 0 && !p.isStopped; l.ready = l.ready[1:] {
+	for ; len(batch) < p.options.BatchSize && p.maySendNew(sender); l.ready = l.ready[1:] {
 		payer := &p.payers[l.ready[0].index]
 		p.add(payer.signed[0], cmp.Or(due, now), now)
 		batch = append(batch, payer.signed[0])
@@ -133,6 +134,15 @@ func (p *Pipeline) Next(sender int, now time.Time) (*Request, time.Time) {
 	}
 
 	return r, now
+}
+
+// maySendNew reports whether a sender may send another new transfer. Each sender has an equal share of
+// TotalInFlight, so that a slow node does not collect it all.
+func (p *Pipeline) maySendNew(sender int) bool {
+	total := p.options.TotalInFlight
+	isFull := total > 0 && len(p.senders[sender].pending) >= max(1, total/len(p.senders))
+
+	return len(p.lanes[sender].ready) > 0 && !isFull && !p.isStopped
 }
 
 // Finish records the response to a request.
