@@ -3,6 +3,8 @@ package bench
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/processes"
@@ -52,6 +55,15 @@ func newAccounts(s *v1alpha1.PosNetworkSpec, count int) []types.PrivateKey {
 // startNetworkOf is like startNetwork, with any node program.
 func startNetworkOf(b *testing.B, program string, change func(*v1alpha1.PosNetworkSpec)) *network {
 	b.Helper()
+
+	n := writeNetwork(b, program, change)
+	n.start()
+	return n
+}
+
+// writeNetwork is like startNetworkOf, without the start.
+func writeNetwork(b *testing.B, program string, change func(*v1alpha1.PosNetworkSpec)) *network {
+	b.Helper()
 	b.ReportMetric(0, "ns/op") // meaningless; a zero is not printed
 	n := &network{b: b, ctx: b.Context()}
 	m, err := manifest.Load("../config/samples/bench.yaml")
@@ -69,10 +81,26 @@ func startNetworkOf(b *testing.B, program string, change func(*v1alpha1.PosNetwo
 			b.Error(err)
 		}
 	})
+	return n
+}
+
+func (n *network) start() {
+	n.b.Helper()
+
 	ctx, cancel := context.WithTimeout(n.ctx, stepTimeout)
 	defer cancel()
 	n.check(n.Start(ctx))
-	return n
+}
+
+// declareFirstStart does what posnet up and the operator do for new validators. Otherwise those that connect slowly
+// wait for ten propose timeouts before they vote.
+func (n *network) declareFirstStart() {
+	n.b.Helper()
+
+	for _, p := range n.Nodes {
+		list := config.FirstStart{Keys: []types.PublicKey{p.Config.Key}}
+		n.check(os.WriteFile(filepath.Join(p.Dir, config.FirstStartFile), list.Encode(), 0o600))
+	}
 }
 
 func (n *network) check(err error) {

@@ -78,31 +78,28 @@ func (n *network) servesMetrics() bool {
 }
 
 // BenchmarkEmptyBlocks measures 20 empty blocks of a large network, after all validators are connected and have
-// committed some. It reports cpu-ms/block, ms/block, peak-MiB and other-cores, and messages/block as
-// BenchmarkValidators does.
+// committed some. It reports cpu-ms/block, ms/block, peak-MiB and other-cores.
 func BenchmarkEmptyBlocks(b *testing.B) {
 	const warmUpBlocks, blocks = 3, 20
 
 	for _, validators := range []int32{31, 100} {
 		b.Run(fmt.Sprintf("validators=%d", validators), func(b *testing.B) {
-			n := startNetwork(b, func(s *v1alpha1.PosNetworkSpec) {
+			n := writeNetwork(b, *nodeProgram, func(s *v1alpha1.PosNetworkSpec) {
 				s.Validators[0].Replicas = &validators
 				s.Builder.When = "pool.size > 0 || height > 1" // the first record starts the chain
 				s.Builder.Interval.Duration = time.Second
 				s.Consensus.ProposeTimeout.Duration = 10 * time.Second // many processes share the cores
 			})
+			n.declareFirstStart()
+			n.start()
+
 			n.check(n.dial(n.Nodes[0]).Merge(n.ctx, client.Mint(types.KeyedAccount(n.keys[0].Public()), 1)))
 			n.awaitBlocks(warmUpBlocks)
-			traffic := n.readTraffic()
 
-			n.awaitBlocks(1)
 			before := n.readUsage()
 			n.awaitBlocks(blocks)
 			after := n.readUsage()
 			after.reportBlocks(b, before, blocks)
-
-			sent := n.readTraffic()
-			b.ReportMetric((sent.messages-traffic.messages)/(sent.blocks-traffic.blocks), "messages/block")
 		})
 	}
 }

@@ -89,11 +89,10 @@ func (c *Controller) VerifyNext() bool {
 	if c.recentlyRejected() {
 		requests = c.rejectNonceGaps(requests)
 	}
-	records := make([]*types.Record, 0, maxVerifyBatch)
-	for _, r := range requests {
-		records = append(records, r.records...)
-	}
-	verified, errs := c.Verifier.Verify(records)
+	popped := recordsOf(requests)
+	c.filterGossip(requests)
+
+	verified, errs := c.Verifier.Verify(recordsOf(requests))
 	var added []*types.Record
 	rest, restErrs := verified, errs
 	for _, r := range requests {
@@ -109,10 +108,18 @@ func (c *Controller) VerifyNext() bool {
 		}
 		rest, restErrs = rest[n:], restErrs[n:]
 	}
-	c.queue.release(records) // after they are in the pool, so that they are not requested from peers in between
+	c.queue.release(popped) // after they are in the pool, so that they are not requested from peers in between
 	c.OnVerified()
 	gossip(added, c.Gossip)
 	return true
+}
+
+func recordsOf(requests []request) (records []*types.Record) {
+	for _, r := range requests {
+		records = append(records, r.records...)
+	}
+
+	return records
 }
 
 // IsVerifying reports whether a record waits for the verification of its signature.

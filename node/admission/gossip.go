@@ -17,9 +17,8 @@ const (
 	maxInitialGossipRecords = 10_000
 )
 
-// ReceiveGossip queues the records that a peer sends, except for those that the node has or that
-// the state does not allow. If the queue is full, they are lost, and requested when proposals contain
-// them.
+// ReceiveGossip queues the records that a peer sends, except for those that the node has. If the queue is full,
+// they are lost, and requested when proposals contain them.
 func (c *Controller) ReceiveGossip(from types.PublicKey, payload []byte) error {
 	if c.Peers.IsGossipIgnored(from) {
 		return nil
@@ -28,14 +27,13 @@ func (c *Controller) ReceiveGossip(from types.PublicKey, payload []byte) error {
 	if err != nil {
 		return err
 	}
-	if records = detachRecords(c.filterAllowed(records), len(payload)); len(records) > 0 {
-		_ = c.queue.push(request{records: records, peer: from})
+	if records = detachRecords(records, len(payload)); len(records) > 0 {
+		_ = c.queue.push(request{records: records, peer: from, messageBytes: len(payload)})
 	}
 	return nil
 }
 
-// decodeMissing decodes the records of a message that are not in the pool. After a reconnection or a retry
-// most are, and the id of a record is the hash of its encoding.
+// decodeMissing decodes the records of a message that are not in the pool.
 func (c *Controller) decodeMissing(payload []byte) ([]*types.Record, error) {
 	d := types.NewDecoder(payload)
 	count := d.Uint32()
@@ -43,37 +41,42 @@ func (c *Controller) decodeMissing(payload []byte) ([]*types.Record, error) {
 		return nil, fmt.Errorf("%d records in one message: at most %d are allowed", count, maxGossipRecords)
 	}
 
-	var records []*types.Record
+	records := make([]*types.Record, 0, count)
 	for i := range count {
 		raw := d.Bytes(types.MaxRecordBytes + types.MaxDataBytes)
 		if d.Err() != nil {
 			break
-		}
-		if c.Pool.Has(types.SumHash(raw)) {
-			continue
 		}
 
 		r, err := types.DecodeRecord(raw)
 		if err != nil {
 			return nil, fmt.Errorf("record %d: %w", i, err)
 		}
-		records = append(records, r)
+		if !c.Pool.Has(r.ID()) {
+			records = append(records, r)
+		}
 	}
 
 	return records, d.Finish()
 }
 
-// filterAllowed returns the records that the state allows.
-func (c *Controller) filterAllowed(records []*types.Record) []*types.Record {
+// filterGossip removes the records of peers that the state does not allow. Directly before their verification,
+// that includes those that were committed while they waited.
+func (c *Controller) filterGossip(requests []request) {
 	view := c.Chain.View()
 	defer view.Close()
-	now, out := c.now(), records[:0]
-	for _, r := range records {
-		if view.State().CheckRecord(r, now) == nil {
-			out = append(out, r)
+
+	now := c.now()
+	for i, r := range requests {
+		if r.result != nil {
+			continue
 		}
+
+		allowed := slices.DeleteFunc(r.records, func(record *types.Record) bool {
+			return view.State().CheckRecord(record, now) != nil
+		})
+		requests[i].records = detachRecords(allowed, r.messageBytes)
 	}
-	return out
 }
 
 // addGossip adds the records of a peer to the pool one by one. Errors do not matter: if a proposal
@@ -88,7 +91,13 @@ func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs 
 	defer view.Close()
 	now := c.now()
 	for i, one := range verified {
-		if errs[i] == nil && view.State().CheckRecord(one.Record(), now) == nil {
+		if errs[i] != nil {
+			continue
+		}
+
+		// A block may have come meanwhile. The pool knows its nonces, but not its unsigned records.
+		_, signed := one.Record().Signer(view.State().Authority())
+		if signed || view.State().CheckRecord(one.Record(), now) == nil {
 			_ = c.Pool.Add(one, now)
 		}
 	}

@@ -131,3 +131,56 @@ func TestDetachRecords(t *testing.T) {
 		}
 	})
 }
+
+// Whenever a block commits the records of a peer, they do not stay in the pool.
+func TestGossipThatIsCommittedMeanwhile(t *testing.T) {
+	for _, moment := range []string{"before it arrives", "in the queue", "during its verification"} {
+		run(t, func(t *testing.T, f *fixture) {
+			unsigned := mint(1)
+			unsigned.Time = f.now()
+			records := []*types.Record{f.transfer("alice", 1, 0), unsigned.Finalize()}
+			commitAt := func(now string) {
+				if now == moment {
+					f.commit(records...)
+				}
+			}
+
+			commitAt("before it arrives")
+			if err := f.ReceiveGossip(testchain.Key("w").Public(), types.EncodeRecords(records)); err != nil {
+				t.Fatal(err)
+			}
+			commitAt("in the queue")
+
+			requests := f.queue.popBatch()
+			f.filterGossip(requests)
+			verified, errs := f.Verifier.Verify(recordsOf(requests))
+			if len(verified) > 0 && moment != "during its verification" {
+				t.Errorf("%s: %d committed records are verified", moment, len(verified))
+			}
+			commitAt("during its verification")
+
+			f.addGossip(requests[0], verified, errs)
+			if stats := f.Pool.Stats(); stats.Size+stats.Queued > 0 {
+				t.Errorf("%s: the pool has %+v", moment, stats)
+			}
+		})
+	}
+}
+
+// Records that the state rejects do not keep their room in the queue.
+func TestRejectedGossipLeavesTheQueue(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		used := f.transfer("alice", 1, 0)
+		f.commit(used)
+
+		message := types.EncodeRecords([]*types.Record{used, f.transfer("bob", 1, 0)})
+		if err := f.ReceiveGossip(testchain.Key("w").Public(), message); err != nil {
+			t.Fatal(err)
+		}
+		f.VerifyNext()
+
+		if f.queue.len() > 0 || f.IsVerifying(used.ID()) || f.Pool.Stats().Size != 1 {
+			t.Errorf("%d records are in the queue, and %d in the pool", f.queue.len(), f.Pool.Stats().Size)
+		}
+	})
+}

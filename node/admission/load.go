@@ -14,12 +14,12 @@ const (
 	// maxExtraLatency is how much longer than without load a record may wait for its block, on
 	// average. Most records wait less than three times as long.
 	maxExtraLatency = 75 * time.Millisecond
-	// minPendingRecords is the lowest limit: a slow computer still commits them quickly, and
-	// the constant cost of a block does not limit the throughput.
-	minPendingRecords = 1_500
+	// minPendingRecords is the lowest limit: one full batch of signatures, and as many records in the block
+	// that is being decided. With fewer, small batches and blocks would lower the throughput when it is needed most.
+	minPendingRecords = 2 * maxVerifyBatch
 	// loadThreshold is the number of records, in a block or left for the next, that count as
 	// load.
-	loadThreshold = minPendingRecords / 2
+	loadThreshold = 750
 	// baselineBlocks is the number of blocks without load over which the latency is averaged.
 	baselineBlocks = 8
 	// busyGap is the longest pause between two heights that does not interrupt a busy period.

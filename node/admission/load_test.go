@@ -33,7 +33,8 @@ func TestNextLimit(t *testing.T) {
 }
 
 // Under a constant overload the latency converges to the maximum, whatever the throughput of the
-// network, although its nodes together accept twice as many records as each of them.
+// network, although its nodes together accept twice as many records as each of them. A slow network stops at the
+// lowest limit.
 func TestLimitConverges(t *testing.T) {
 	for _, perSecond := range []float64{40_000, 100_000, 400_000} {
 		limit := pool.MaxRecords
@@ -46,8 +47,10 @@ func TestLimitConverges(t *testing.T) {
 			}
 			limit = nextLimit(limit, waiting, latency, maxExtraLatency)
 		}
-		if mean := sum / blocks; mean < maxExtraLatency*6/10 || mean > maxExtraLatency*12/10 {
-			t.Errorf("at %.0f records per second the latency is %v, want about %v", perSecond, mean, maxExtraLatency)
+
+		want := max(maxExtraLatency, time.Duration(2*minPendingRecords/perSecond*1e9))
+		if mean := sum / blocks; mean < want*6/10 || mean > want*12/10 {
+			t.Errorf("at %.0f records per second the latency is %v, want about %v", perSecond, mean, want)
 		}
 	}
 }

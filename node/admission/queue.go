@@ -24,7 +24,7 @@ const (
 	reservedStakeRequests = 64
 	// maxVerifyBatch is the number of signatures that are verified at once. More would save
 	// little and delay the first of them.
-	maxVerifyBatch = 512
+	maxVerifyBatch = 2_000
 )
 
 var errQueueFull = errdefs.ResourceExhausted.Errorf("more records are waiting than this node can check: send more slowly, or through another node")
@@ -35,6 +35,7 @@ type request struct {
 	result       chan<- error    // of a client: receives the error, or nil
 	stakeChanges bool            // of a client: all are stake changes, which have reserved room
 	peer         types.PublicKey // sender of the records; zero if there is a result
+	messageBytes int             // of a peer: the size of the message, whose memory the records may share
 }
 
 // queue contains the requests that wait for verification.

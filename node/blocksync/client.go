@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/internal/pacing"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
@@ -45,8 +46,8 @@ type Chain interface {
 	Apply(from types.PublicKey, blocks []Block)
 }
 
-// Block is a block whose records and certificate have valid signatures. Only the chain can
-// check whether the certificate is that of a quorum.
+// Block is a block whose records match its header, and whose certificate has valid signatures. The chain
+// must check that the certificate is that of a quorum for this header before it trusts the records.
 type Block struct {
 	Block       *types.Block
 	Raw         []byte // the encoded block
@@ -54,14 +55,15 @@ type Block struct {
 	Records     []types.VerifiedRecord
 }
 
-// Config is the configuration of a Client. All fields are required.
+// Config is the configuration of a Client. All fields are required but Verify.
 type Config struct {
 	Network types.Hash
 	Chain   Chain
 	Links   p2p.Sender
 	Peers   *peers.Tracker
 	Clock   clock.Clock
-	// Verify verifies the signatures of records.
+	// Verify verifies the signatures of records. Without it they count as valid, because honest validators
+	// precommit no block with an invalid one.
 	Verify func([]*types.Record) ([]types.VerifiedRecord, []error)
 	// Enqueue calls a function later on the goroutine that owns the chain.
 	Enqueue func(func())
@@ -81,7 +83,27 @@ type Client struct {
 }
 
 // NewClient returns a client that has sent no request.
-func NewClient(c Config) *Client { return &Client{Config: c} }
+func NewClient(c Config) *Client {
+	if c.Verify == nil {
+		c.Verify = assumeVerified
+	}
+
+	return &Client{Config: c}
+}
+
+func assumeVerified(records []*types.Record) ([]types.VerifiedRecord, []error) {
+	verified := make([]types.VerifiedRecord, len(records))
+	for i, r := range records {
+		verified[i] = types.AssumeRecordVerified(r)
+	}
+
+	return verified, make([]error, len(records))
+}
+
+// paced prolongs a delay in a large network, whose steps take longer.
+func (c *Client) paced(delay time.Duration) time.Duration {
+	return delay * time.Duration(pacing.Factor(len(c.Peers.Connected())))
+}
 
 // Poll requests blocks if the node is behind, unless a response is pending or being applied.
 // Call it about once per second.
@@ -91,7 +113,7 @@ func (c *Client) Poll() {
 	if !c.requestedAt.IsZero() {
 		age := c.Clock.Now().Sub(c.requestedAt)
 		if _, waiting := c.expected.Load(c.peer); !waiting || age < requestTimeout {
-			if age >= hedgeDelay {
+			if age >= c.paced(hedgeDelay) {
 				c.hedge(c.requestedAt) // a further block may be missing by now
 			}
 			return // the response may come, or is being decoded
@@ -112,7 +134,7 @@ func (c *Client) PollSoon() {
 		return
 	}
 	c.scheduledFor = missing
-	c.Clock.AfterFunc(smallGapWait, func() {
+	c.Clock.AfterFunc(c.paced(smallGapWait), func() {
 		c.Enqueue(func() {
 			if c.scheduledFor == missing {
 				c.scheduledFor = 0
@@ -178,7 +200,7 @@ func (c *Client) request(peer types.PublicKey, from uint64) {
 		c.peer, c.requestedAt, c.requestHead = peer, c.Clock.Now(), c.Chain.Height()
 
 		sentAt := c.requestedAt
-		c.Clock.AfterFunc(hedgeDelay, func() { c.Enqueue(func() { c.hedge(sentAt) }) })
+		c.Clock.AfterFunc(c.paced(hedgeDelay), func() { c.Enqueue(func() { c.hedge(sentAt) }) })
 	}
 }
 

@@ -408,3 +408,17 @@ func TestMissingDecidedBlock(t *testing.T) {
 		f.expectRequests(request{peer(1), 1})
 	})
 }
+
+// In a large network the votes take longer, and a request would only add to the load.
+func TestSmallGapOfLargeNetwork(t *testing.T) {
+	run(t, types.MaxValidators-1, 1, func(f *fixture) {
+		f.OnPeerHeight(1)
+		f.wait(4*smallGapWait - 1)
+		f.expectRequests()
+
+		f.wait(1)
+		if len(f.requests) != 1 {
+			t.Errorf("the requests are %v, want one", f.requests)
+		}
+	})
+}

@@ -61,7 +61,7 @@ type Head struct {
 	Staking *staking.State // nil on a network without staking
 }
 
-// DecidedBlock is a valid block with the certificate that makes it final.
+// DecidedBlock is a valid block with the verified certificate that makes it final.
 type DecidedBlock struct {
 	*validation.ExecutedBlock
 	Raw         []byte // the encoded block

@@ -39,7 +39,12 @@ func (c *Chain) Advance(b DecidedBlock) error {
 	c.records, c.savedParticipants, c.pendingNames = meta.TotalRecords, meta.Participants, nil
 	c.savedValidators = []types.Hash{h.Validators, h.NextValidators}
 	c.unpersisted, c.commits = append(c.unpersisted, b), append(c.commits, commit)
-	return c.prepareNext(validation.Head{Height: h.Height, Hash: meta.Hash, Time: h.Time})
+	if err := c.prepareNext(validation.Head{Height: h.Height, Hash: meta.Hash, Time: h.Time}); err != nil {
+		return err
+	}
+
+	c.next = c.next.WithVerified(b.Certificate)
+	return nil
 }
 
 // newValidatorSets returns the validator sets of this height and the next, except for

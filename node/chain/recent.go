@@ -8,11 +8,11 @@ import (
 
 // maxRecentBlocks is how many of the newest blocks are cached decoded: all subscribers
 // request each block when it is committed. maxRecentRecords limits the records in them,
-// which take about 70 MB, and maxRecentBytes their encoded size, which only records with
+// which take about 5 MB, and maxRecentBytes their encoded size, which only records with
 // data reach first. The newest block is always cached.
 const (
 	maxRecentBlocks  = 16
-	maxRecentRecords = 100_000
+	maxRecentRecords = 8_000
 	maxRecentBytes   = 2 * types.MaxBlockBytes
 )
 

@@ -139,10 +139,7 @@ func readConfig(path string) (data []byte, c *Config, err error) {
 	if len(c.Peers) > 0 {
 		return data, nil, fmt.Errorf("config: peers and peersFile are both set: remove one of them (in %s)", path)
 	}
-	peersPath := c.PeersFile
-	if !filepath.IsAbs(peersPath) {
-		peersPath = filepath.Join(filepath.Dir(path), peersPath)
-	}
+	peersPath := c.peersPath(path)
 	peers, err := read(peersPath, "peers")
 	if err != nil {
 		return nil, nil, err
@@ -157,6 +154,15 @@ func readConfig(path string) (data []byte, c *Config, err error) {
 		return data, nil, fmt.Errorf("%w (in %s)", err, peersPath)
 	}
 	return data, c, nil
+}
+
+// peersPath returns the path of the peers file, given that of the configuration file.
+func (c *Config) peersPath(configPath string) string {
+	if filepath.IsAbs(c.PeersFile) {
+		return c.PeersFile
+	}
+
+	return filepath.Join(filepath.Dir(configPath), c.PeersFile)
 }
 
 func parse(data []byte, path string) (*Config, error) {

@@ -52,6 +52,7 @@ type heightState struct {
 	timedOutRounds    int64 // number of rounds with a timeout
 	lastTimedOutRound int64 // last round with a timeout
 	failedSchedules   int64 // consecutive schedules without a valid proposal
+	stalls            int   // statuses that the gossip timer has sent while the height was in progress
 	sawValidBlock     bool  // a proposed block was valid since the last restart delay
 
 	highestRounds   []int64 // highest round of each validator's messages

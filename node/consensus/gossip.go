@@ -1,6 +1,11 @@
 package consensus
 
-import "github.com/posnet/posnet/node/types"
+import (
+	"time"
+
+	"github.com/posnet/posnet/node/internal/pacing"
+	"github.com/posnet/posnet/node/types"
+)
 
 // Messages are lost when connections break or nodes restart. If a height makes no progress, the
 // node periodically sends its round status, and peers send what it is missing.
@@ -21,6 +26,9 @@ const (
 	// maxMeanFanout is about the most receivers per status, on average, of a node without links to a
 	// quorum. All nodes are in that state while a large network connects.
 	maxMeanFanout = 16
+	// pacedStalls is the number of statuses in a height for which a large network assumes that messages are only
+	// late. Afterwards they are probably lost, and a longer interval would slow the recovery.
+	pacedStalls = 3
 )
 
 // gossipState is the state of the gossip timer. It is kept across heights.
@@ -40,9 +48,18 @@ func (c *Core) setGossipTimer(fast bool) {
 	c.gossip.active = fast
 	after := gossipIntervalIdle
 	if fast {
-		after = gossipIntervalActive
+		after = c.activeGossipInterval()
 	}
 	c.setTimer(GossipTimer, int64(c.gossip.timerSequence), after)
+}
+
+// activeGossipInterval is longer in a large network, until the height has stalled several times.
+func (c *Core) activeGossipInterval() time.Duration {
+	if c.stalls >= pacedStalls {
+		return gossipIntervalActive
+	}
+
+	return gossipIntervalActive * time.Duration(pacing.Factor(c.validators.Len()-1))
 }
 
 func (c *Core) onGossipTimer() {
@@ -57,6 +74,9 @@ func (c *Core) onGossipTimer() {
 	} else {
 		c.gossip.skipped = 0
 		c.sendRoundStatus()
+		if c.heightInProgress() {
+			c.stalls++
+		}
 	}
 
 	c.gossip.progressed = false

@@ -23,7 +23,7 @@ const (
 	maxRestartDelay = 5 * time.Second
 
 	// gossipIntervalActive is the interval for detecting lost messages while a height is in
-	// progress, and gossipIntervalIdle otherwise.
+	// progress, and gossipIntervalIdle otherwise. See also activeGossipInterval.
 	gossipIntervalActive = 250 * time.Millisecond
 	gossipIntervalIdle   = 2 * time.Second
 	// maxSkippedGossips limits the number of consecutive gossip timers without a status while a height

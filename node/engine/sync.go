@@ -26,7 +26,7 @@ func (e *Engine) initSync() {
 	e.readiness = peers.NewReadiness(e.peers, len(configured) > 0)
 	e.blockSync = blocksync.NewClient(blocksync.Config{
 		Network: e.network, Chain: syncTarget{e}, Links: o.Links, Peers: e.peers, Clock: o.Clock,
-		Verify: func(records []*types.Record) ([]types.VerifiedRecord, []error) { return e.verifier.VerifyMany(records) }, Enqueue: e.enqueueCall,
+		Enqueue: e.enqueueCall,
 	})
 	e.stateSync = statesync.NewClient(statesync.Config{
 		Network: e.network, Self: e.self, Configured: configured, KeepBlocks: o.Config.Storage.KeepBlocks,
@@ -98,7 +98,13 @@ func (t syncTarget) executeCertified(b blocksync.Block) (*validation.ExecutedBlo
 	if x := t.proposals.Executed(b.Certificate.Block); x != nil {
 		return x, nil
 	}
-	x, err := t.chain.Next().Execute(b.Block.Header, b.Records)
+
+	next := t.chain.Next()
+	if len(b.Block.Records) > 0 {
+		next = next.WithVerified(b.Block.Records[0].Certificate) // the quorum has verified the signers record, too
+	}
+
+	x, err := next.Execute(b.Block.Header, b.Records)
 	if err != nil {
 		return nil, fmt.Errorf("a quorum decided a block that is invalid on the chain of this node: %w: "+
 			"the data directory is damaged or the versions differ: start with an empty directory and the version of the other nodes", err)

@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/internal/pacing"
 	"github.com/posnet/posnet/node/types"
 )
 
 const (
 	// maxVoteDelay is how long a vote may wait for the rest of its quorum. It is shorter than the
-	// core's gossip interval, so that the core does not request votes that have arrived.
+	// core's gossip interval, so that the core does not request votes that have arrived. Large networks
+	// multiply it by pacing.Factor, as the core does.
 	maxVoteDelay = 100 * time.Millisecond
 	// batchedRounds is the number of rounds of a height whose votes may wait. It limits the memory for
 	// unverified votes to about 1 MB. Few heights have more rounds.
@@ -100,7 +102,8 @@ func (b *voteBatcher) addToGroup(g *voteGroup, index int, r *receivedVote) (chec
 		return g.verify(b.network), true
 	}
 	if b.timer == nil {
-		b.timer = b.clock.AfterFunc(maxVoteDelay, b.flush)
+		factor := pacing.Factor(g.validators.Len() - 1)
+		b.timer = b.clock.AfterFunc(time.Duration(factor)*maxVoteDelay, b.flush)
 	}
 
 	return nil, true

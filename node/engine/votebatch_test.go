@@ -59,9 +59,11 @@ func newBatcherFixture(t rapid.TB, stakes ...uint64) *batcherFixture {
 type manualTimers struct {
 	clock.System
 	pending func()
+	delay   time.Duration
 }
 
-func (m *manualTimers) AfterFunc(_ time.Duration, call func()) clock.Timer {
+func (m *manualTimers) AfterFunc(delay time.Duration, call func()) clock.Timer {
+	m.delay = delay
 	m.pending = call
 	return m
 }
@@ -198,5 +200,16 @@ func TestVoteBatcherLimits(t *testing.T) {
 
 	if len(f.groups) != batchedRounds {
 		t.Errorf("%d groups of votes, want %d", len(f.groups), batchedRounds)
+	}
+}
+
+func TestVotesOfLargeNetworksWaitLonger(t *testing.T) {
+	for validators, want := range map[int]time.Duration{25: maxVoteDelay, 26: 2 * maxVoteDelay, 100: 4 * maxVoteDelay} {
+		f := newBatcherFixture(t, slices.Repeat([]uint64{1}, validators)...)
+		f.receive(f.keys[1].Public(), f.vote(1, 1))
+
+		if f.timers.delay != want {
+			t.Errorf("%d validators: a vote waits for %v, want %v", validators, f.timers.delay, want)
+		}
 	}
 }

@@ -26,7 +26,7 @@ func (s *State) CheckRecord(r *types.Record, clock types.Time) error {
 
 	e := BlockExecution{state: s, height: s.height + 1, guestTotals: s.guestTotals, minted: s.minted, rate: unsignedRate{time: s.NextTime(clock)}} // read-only
 	key, signed := r.Signer(s.authority)
-	if err := ignoreNotYetValid(r, e.checkReplay(r)); err != nil {
+	if err := e.checkPendingReplay(r); err != nil {
 		return err
 	}
 	switch r.Type {
@@ -46,22 +46,23 @@ func (s *State) CheckRecord(r *types.Record, clock types.Time) error {
 	return nil
 }
 
-// ignoreNotYetValid returns nil for the error of a record that may wait in the pool until it
-// is valid.
-func ignoreNotYetValid(r *types.Record, err error) error {
-	if err == nil {
-		return nil
-	}
-
-	var gap *NonceGapError
-	switch {
-	case errors.Is(err, errFutureTime):
-		return reject("t", "is %s: it is more than %v ahead of this node's clock", r.Time, UnsignedMaxLead)
-	case !errors.As(err, &gap):
+// checkPendingReplay is checkReplay for a record that may wait in the pool until it is valid.
+func (e *BlockExecution) checkPendingReplay(r *types.Record) error {
+	key, signed := r.Signer(e.state.authority)
+	if !signed {
+		err := e.checkUnsigned(r)
+		if errors.Is(err, errFutureTime) {
+			return reject("t", "is %s: it is more than %v ahead of this node's clock", r.Time, UnsignedMaxLead)
+		}
 		return err
 	}
-	if gap.Nonce-gap.Next <= MaxNonceGap {
-		return nil
+
+	switch next := e.Account(types.KeyedAccount(key)).Nonce; {
+	case r.Nonce < next:
+		return checkNonce(key, r.Nonce, next)
+	case r.Nonce-next > MaxNonceGap:
+		return reject("nonce", "is %d: the next nonce of %s is %d, and the pool accepts nonces up to %d ahead",
+			r.Nonce, key.Short(), next, MaxNonceGap)
 	}
-	return reject("nonce", "is %d: the next nonce of %s is %d, and the pool accepts nonces up to %d ahead", gap.Nonce, gap.Signer.Short(), gap.Next, MaxNonceGap)
+	return nil
 }

@@ -17,6 +17,7 @@ type stakingExecution struct {
 	// firstDrawn says that the winner is the first of the draw. Only such blocks pay a reward and count
 	// absences. Otherwise a validator with an eager builder rule would take all rewards and judge all others.
 	firstDrawn bool
+	verified   *types.Certificate // see AssumeVerified; may be nil
 }
 
 func (e *BlockExecution) credit(account types.PublicKey, tokens uint64) {
@@ -167,13 +168,35 @@ func (e *BlockExecution) checkSigners(r *types.Record) error {
 
 	err := r.Certificate.CheckQuorum(e.state.lastValidators)
 	if err == nil {
-		err = types.VerifyCertificates(e.state.network, []*types.Certificate{r.Certificate})[0]
+		err = types.VerifyCertificates(e.state.network, []*types.Certificate{e.staking.unverified(r.Certificate)})[0]
 	}
 	if err != nil {
 		return reject("certificate", "is invalid: %v", err)
 	}
 
 	return nil
+}
+
+// AssumeVerified states that all signatures of a certificate are valid. Those that the signers record of the block
+// repeats are then not verified again. c may be nil.
+func (e *BlockExecution) AssumeVerified(c *types.Certificate) {
+	if e.staking != nil {
+		e.staking.verified = c
+	}
+}
+
+// unverified returns a certificate without the signatures that are known to be valid.
+func (e *stakingExecution) unverified(c *types.Certificate) *types.Certificate {
+	known := e.verified
+	if known == nil || known.Height != c.Height || known.Round != c.Round || known.Block != c.Block {
+		return c
+	}
+
+	rest := *c
+	rest.Signatures = slices.DeleteFunc(slices.Clone(c.Signatures), func(s types.CertificateSignature) bool {
+		return slices.Contains(known.Signatures, s)
+	})
+	return &rest
 }
 
 // finishStaking pays the reward, does the scheduled work and derives the validators from the pools.

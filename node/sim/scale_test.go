@@ -17,10 +17,11 @@ func TestMessagesPerBlock(t *testing.T) {
 	)
 
 	for name, change := range map[string]func(*Scenario){
-		"local network":  func(*Scenario) {},
-		"slow disks":     func(s *Scenario) { s.Sync = Range{5 * time.Millisecond, 40 * time.Millisecond} },
-		"long distances": func(s *Scenario) { s.Delay = Range{10 * time.Millisecond, 150 * time.Millisecond} },
-		"block interval": func(s *Scenario) { s.Interval = 5 * time.Second },
+		"local network":   func(*Scenario) {},
+		"slow disks":      func(s *Scenario) { s.Sync = Range{5 * time.Millisecond, 40 * time.Millisecond} },
+		"long distances":  func(s *Scenario) { s.Delay = Range{10 * time.Millisecond, 150 * time.Millisecond} },
+		"overloaded host": func(s *Scenario) { s.Delay = Range{200 * time.Millisecond, 450 * time.Millisecond} },
+		"block interval":  func(s *Scenario) { s.Interval = 5 * time.Second },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := faultFree(1, warmUp+heights, n, nil)
@@ -53,12 +54,16 @@ func TestMessagesPerBlock(t *testing.T) {
 // TestRoundGossipLiveness checks that a network in which statuses are not broadcast commits blocks
 // during faults that never end.
 func TestRoundGossipLiveness(t *testing.T) {
-	const n = 13
+	for _, n := range []int{13, 26} { // the larger one sends statuses less often
+		t.Run(fmt.Sprint(n), func(t *testing.T) { checkRoundGossipLiveness(t, n) })
+	}
+}
 
+func checkRoundGossipLiveness(t *testing.T, n int) {
 	notNeighbors := func(a, b int) bool { return (a-b+n)%n > 2 && (b-a+n)%n > 2 }
 	acrossBridge := func(a, b int) bool { return a != 0 && b != 0 && a%2 != b%2 }
 
-	for name, change := range map[string]func(*Scenario){
+	faults := map[string]func(*Scenario){
 		"lost messages": func(s *Scenario) {
 			s.DropMessage = func(w *Simulation, _, _ int, _ any) bool { return w.rng.Float64() < 0.4 }
 		},
@@ -70,7 +75,13 @@ func TestRoundGossipLiveness(t *testing.T) {
 			clear(s.CandidateRules[1:])
 			silenceLinks(s, func(from, to int) bool { return from == 0 && to == 1 })
 		},
-	} {
+	}
+	if n > 13 {
+		delete(faults, "silent ring") // so many hops take longer than the rounds
+		delete(faults, "cut bridge")  // slow to simulate
+	}
+
+	for name, change := range faults {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(3) {
 				s := faultFree(seed, 5, n, nil)

@@ -49,7 +49,7 @@ type VerifiedRecord struct{ record *Record }
 func (v VerifiedRecord) Record() *Record { return v.record }
 
 // AssumeRecordVerified marks a record as verified without checking it. Use it for records
-// read from the local disk and for simulations.
+// read from the local disk, those of certified blocks, and simulations.
 func AssumeRecordVerified(r *Record) VerifiedRecord { return VerifiedRecord{r} }
 
 // RecordVerifier verifies the signatures of the records of one network.

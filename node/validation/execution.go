@@ -39,6 +39,7 @@ func (n *HeightContext) Apply(header types.Header, records []types.VerifiedRecor
 	}
 
 	exec := n.state.NewExecution(header.Height, header.Time, header.Winner, header.Proposer)
+	exec.AssumeVerified(n.verified)
 	for i, r := range records {
 		if err := exec.Apply(r); err != nil {
 			return nil, recordError(n.Height, i, err)

@@ -33,8 +33,9 @@ type HeightContext struct {
 	Seed           lottery.Seed
 	Draw           *lottery.Draw // nil if unknown
 
-	network types.Hash
-	state   *ledger.State // nil if unknown
+	network  types.Hash
+	state    *ledger.State      // nil if unknown
+	verified *types.Certificate // see WithVerified
 }
 
 // NewHeightContext returns the context after head. state must be the one after head. It fails if
@@ -64,6 +65,14 @@ func NewHeaderContext(network types.Hash, head Head, set, next *types.ValidatorS
 	var err error
 	n.Draw, err = lottery.NewDraw(seed, n.Height, ledger.EligibleValidators(set, n.Height))
 	return n, err
+}
+
+// WithVerified returns a copy that executes blocks with ledger.BlockExecution.AssumeVerified.
+func (n *HeightContext) WithVerified(c *types.Certificate) *HeightContext {
+	with := *n
+	with.verified = c
+
+	return &with
 }
 
 // ProposerAt returns the winner of a round and its proposer: the winner itself, or the host of a

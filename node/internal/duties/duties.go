@@ -217,6 +217,7 @@ func (d *stakingDuties) HasPool(state *ledger.State, key types.PublicKey) bool {
 
 func (d *stakingDuties) BeginBlock(execution *ledger.BlockExecution) ([]*types.Record, error) {
 	records := []*types.Record{d.signers.record()}
+	execution.AssumeVerified(records[0].Certificate) // the tracker has verified it
 	if err := execution.Apply(types.AssumeRecordVerified(records[0])); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,8 @@
 // Package pacing slows down the periodic messages of large networks.
 //
 // The number of links grows with the square of the number of nodes. With one heartbeat or status per
-// link and second, a hundred idle validators would use more than a core.
+// link and second, a hundred idle validators would use more than a core. Their steps of consensus also take
+// longer, and asking early for votes or blocks that are only late would slow them down further.
 package pacing
 
 const (

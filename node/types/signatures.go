@@ -1,0 +1,123 @@
+package types
+
+import (
+	"crypto/rand"
+	"slices"
+	"sync/atomic"
+
+	"github.com/oasisprotocol/curve25519-voi/curve"
+	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
+	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/cache"
+
+	"github.com/posnet/posnet/node/internal/signaturecache"
+)
+
+// keyCacheSize is the number of cached expanded public keys, of 1.3 kB each. A busy
+// network has about a thousand active senders.
+const keyCacheSize = 4096
+
+// largeBatch is the size from which the library uses Pippenger's method, which needs no tables of expanded keys.
+const largeBatch = 95
+
+// expandedShare says that a large batch expands one in so many unknown keys, once the cache is full. Frequent senders
+// still enter it soon, and a crowd that does not fit costs little.
+const expandedShare = 8
+
+// expansions counts the keys that large batches have added to the cache.
+var expansions atomic.Int64
+
+// signatureRules follow ZIP-215 for the signature, so that single and batch verification agree in all
+// edge cases. They are stricter for the key: ZIP-215 also accepts keys of small order and non-canonical
+// encodings, which these rules reject, like PublicKey.Check.
+var (
+	signatureRules = &voi.Options{Verify: &voi.VerifyOptions{AllowSmallOrderR: true, AllowNonCanonicalR: true}}
+	expandedKeys   = cache.NewLRUCache(keyCacheSize)
+	keyVerifier    = cache.NewVerifier(expandedKeys)
+)
+
+// VerifySignature reports whether key is valid and sig is its signature of message.
+func VerifySignature(key PublicKey, message []byte, sig Signature) bool {
+	return signaturecache.Contains(key, message, sig[:]) ||
+		keyVerifier.VerifyWithOptions(key[:], message, sig[:], signatureRules)
+}
+
+// SignatureBatch verifies many signatures at once, at less than half the cost of single
+// verification. The zero value is ready to use. It is not safe for concurrent use.
+type SignatureBatch struct{ pending []pendingSignature }
+
+// pendingSignature is a signature to verify.
+type pendingSignature struct {
+	key     PublicKey
+	message []byte
+	sig     Signature
+}
+
+// Add adds a signature to the batch. message must not change before Verify.
+func (b *SignatureBatch) Add(key PublicKey, message []byte, sig Signature) {
+	b.pending = append(b.pending, pendingSignature{key, message, sig})
+}
+
+// Verify returns whether each signature is valid, in the order added.
+func (b *SignatureBatch) Verify() []bool {
+	if !signaturecache.Enabled() {
+		return b.verifyAll()
+	}
+
+	valid := make([]bool, len(b.pending))
+	var unknown SignatureBatch
+	var places []int
+	for i := range b.pending {
+		s := &b.pending[i]
+		if valid[i] = signaturecache.Contains(s.key, s.message, s.sig[:]); !valid[i] {
+			unknown.pending = append(unknown.pending, *s)
+			places = append(places, i)
+		}
+	}
+
+	for k, ok := range unknown.verifyAll() {
+		valid[places[k]] = ok
+	}
+	return valid
+}
+
+func (b *SignatureBatch) verifyAll() []bool {
+	switch len(b.pending) {
+	case 0:
+		return nil
+	case 1: // single verification is cheaper
+		s := &b.pending[0]
+		return []bool{VerifySignature(s.key, s.message, s.sig)}
+	}
+
+	verifier := voi.NewBatchVerifierWithCapacity(len(b.pending))
+	add := (*pendingSignature).addWithCachedKey
+	if len(b.pending) >= largeBatch {
+		verifier.ForceNoPublicKeyExpansion()
+		add = (*pendingSignature).addToLargeBatch
+	}
+	for i := range b.pending {
+		add(&b.pending[i], verifier)
+	}
+
+	if all, each := verifier.Verify(rand.Reader); !all {
+		return each
+	}
+	return slices.Repeat([]bool{true}, len(b.pending))
+}
+
+func (s *pendingSignature) addWithCachedKey(batch *voi.BatchVerifier) {
+	keyVerifier.AddWithOptions(batch, s.key[:], s.message, s.sig[:], signatureRules)
+}
+
+// addToLargeBatch uses the cache only to save the decompression of a key. The first byte of a signature is random.
+func (s *pendingSignature) addToLargeBatch(batch *voi.BatchVerifier) {
+	switch expanded := expandedKeys.Get((*curve.CompressedEdwardsY)(&s.key)); {
+	case expanded != nil:
+		batch.AddExpandedWithOptions(expanded, s.message, s.sig[:], signatureRules)
+	case expansions.Load() < keyCacheSize || s.sig[0]%expandedShare == 0:
+		expansions.Add(1)
+		s.addWithCachedKey(batch)
+	default:
+		batch.AddWithOptions(s.key[:], s.message, s.sig[:], signatureRules)
+	}
+}
