@@ -80,8 +80,10 @@ func (n *network) fill(records int) {
 	o := saturation()
 	o.Presigned = 0
 	g := n.startLoad(o)
-	for g.Stats().Sent < records {
-		time.Sleep(10 * pollInterval)
+	for deadline := time.Now().Add(stepTimeout); g.Stats().Sent < records; time.Sleep(10 * pollInterval) {
+		if time.Now().After(deadline) {
+			n.b.Fatalf("the network has taken %d of %d records in %v", g.Stats().Sent, records, stepTimeout)
+		}
 	}
 	n.stopLoad(g)
 }

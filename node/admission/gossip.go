@@ -33,7 +33,8 @@ func (c *Controller) ReceiveGossip(from types.PublicKey, payload []byte) error {
 	return nil
 }
 
-// decodeMissing decodes the records of a message that are not in the pool.
+// decodeMissing decodes the records of a message that are not in the pool. It skips system records, which never
+// enter a pool, and whose size the queue does not count.
 func (c *Controller) decodeMissing(payload []byte) ([]*types.Record, error) {
 	d := types.NewDecoder(payload)
 	count := d.Uint32()
@@ -52,7 +53,7 @@ func (c *Controller) decodeMissing(payload []byte) ([]*types.Record, error) {
 		if err != nil {
 			return nil, fmt.Errorf("record %d: %w", i, err)
 		}
-		if !c.Pool.Has(r.ID()) {
+		if !r.IsSystem() && !c.Pool.Has(r.ID()) {
 			records = append(records, r)
 		}
 	}

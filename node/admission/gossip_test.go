@@ -184,3 +184,16 @@ func TestRejectedGossipLeavesTheQueue(t *testing.T) {
 		}
 	})
 }
+
+// System records are large and have no data, so the limits of the queue would not bound their memory.
+func TestSystemRecordsOfPeersAreNotQueued(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		signers := (&types.Record{Type: types.Signers}).Finalize()
+		if err := f.ReceiveGossip(testchain.Key("w").Public(), types.EncodeRecords([]*types.Record{signers})); err != nil {
+			t.Fatal(err)
+		}
+		if f.queue.len() > 0 {
+			t.Error("a system record is in the queue")
+		}
+	})
+}

@@ -20,7 +20,7 @@ const (
 	maxQueuedRequests = 4_096
 	// reservedStakeRequests is the number of requests with stake changes that a full queue
 	// still accepts, with pool.ReservedForAuthority records. Anybody can fill this room with
-	// invalid signatures, but it is free again within milliseconds.
+	// invalid signatures, but it is free again once they are verified.
 	reservedStakeRequests = 64
 	// maxVerifyBatch is the number of signatures that are verified at once. More would save
 	// little and delay the first of them.

@@ -24,7 +24,7 @@ const (
 	// deliver them, if there is no other source.
 	peerRetryDelay = 5 * time.Second
 	// A node that lacks at most smallGap blocks probably gets the votes for them soon. It waits
-	// for smallGapWait before it requests the blocks.
+	// for smallGapWait, in a large network times pacing.Factor, before it requests the blocks.
 	smallGap     = 2
 	smallGapWait = 100 * time.Millisecond
 	// A node that lacks at most nearGap blocks also asks the next peer after hedgeDelay. Otherwise one peer that does
@@ -100,11 +100,6 @@ func assumeVerified(records []*types.Record) ([]types.VerifiedRecord, []error) {
 	return verified, make([]error, len(records))
 }
 
-// paced prolongs a delay in a large network, whose steps take longer.
-func (c *Client) paced(delay time.Duration) time.Duration {
-	return delay * time.Duration(pacing.Factor(len(c.Peers.Connected())))
-}
-
 // Poll requests blocks if the node is behind, unless a response is pending or being applied.
 // Call it about once per second.
 func (c *Client) Poll() {
@@ -113,7 +108,7 @@ func (c *Client) Poll() {
 	if !c.requestedAt.IsZero() {
 		age := c.Clock.Now().Sub(c.requestedAt)
 		if _, waiting := c.expected.Load(c.peer); !waiting || age < requestTimeout {
-			if age >= c.paced(hedgeDelay) {
+			if age >= hedgeDelay {
 				c.hedge(c.requestedAt) // a further block may be missing by now
 			}
 			return // the response may come, or is being decoded
@@ -134,7 +129,8 @@ func (c *Client) PollSoon() {
 		return
 	}
 	c.scheduledFor = missing
-	c.Clock.AfterFunc(c.paced(smallGapWait), func() {
+	wait := smallGapWait * time.Duration(pacing.Factor(len(c.Peers.Connected())))
+	c.Clock.AfterFunc(wait, func() {
 		c.Enqueue(func() {
 			if c.scheduledFor == missing {
 				c.scheduledFor = 0
@@ -200,7 +196,7 @@ func (c *Client) request(peer types.PublicKey, from uint64) {
 		c.peer, c.requestedAt, c.requestHead = peer, c.Clock.Now(), c.Chain.Height()
 
 		sentAt := c.requestedAt
-		c.Clock.AfterFunc(c.paced(hedgeDelay), func() { c.Enqueue(func() { c.hedge(sentAt) }) })
+		c.Clock.AfterFunc(hedgeDelay, func() { c.Enqueue(func() { c.hedge(sentAt) }) })
 	}
 }
 
@@ -234,7 +230,7 @@ func (c *Client) requestFailed() {
 	}
 }
 
-// HandleResponse verifies the signatures of received blocks and enqueues the blocks for the
+// HandleResponse verifies the certificates of received blocks and enqueues the blocks for the
 // chain. Meanwhile it requests the next blocks. It is safe for concurrent use.
 func (c *Client) HandleResponse(from types.PublicKey, payload []byte) error {
 	if _, ok := c.expected.LoadAndDelete(from); !ok {
@@ -263,7 +259,8 @@ func (c *Client) prefetch(from types.PublicKey, last uint64) {
 	}
 }
 
-// verify checks the signatures of blocks and returns the blocks before the first invalid one.
+// verify checks the signatures of certificates, applies Config.Verify to the records, and returns the blocks before
+// the first invalid one.
 func (c *Client) verify(received []Block) ([]Block, error) {
 	var records []*types.Record
 	certificates := make([]*types.Certificate, len(received))

@@ -12,7 +12,7 @@ type File struct {
 	path      string
 	initial   *Config // content at Open
 	data      []byte  // raw content of the last read
-	peersPath string  // of the last read; empty without a valid configuration that names one
+	valid     *Config // content of the last read; nil if it is invalid
 	lastError string  // error of the last read, or empty
 }
 
@@ -22,19 +22,7 @@ func Open(path string) (*File, error) {
 	if data == nil {
 		return nil, err
 	}
-
-	f := &File{path: path, initial: c}
-	f.remember(data, c)
-	return f, err
-}
-
-// remember stores the result of a read. c is nil if the content is invalid.
-func (f *File) remember(data []byte, c *Config) {
-	f.data = data
-	f.peersPath = ""
-	if c != nil && c.PeersFile != "" {
-		f.peersPath = c.peersPath(f.path)
-	}
+	return &File{path: path, initial: c, data: data, valid: c}, err
 }
 
 // Config returns a copy of the configuration at Open.
@@ -46,7 +34,7 @@ func (f *File) Config() *Config {
 // Reload reads the file again. It returns nil if the content has not changed. An error is returned
 // only once as long as the file does not change.
 func (f *File) Reload() (*Config, error) {
-	if f.lastError == "" && f.isUnchanged() {
+	if f.lastError == "" && f.valid != nil && f.isUnchanged() {
 		return nil, nil
 	}
 
@@ -62,16 +50,16 @@ func (f *File) Reload() (*Config, error) {
 	if bytes.Equal(data, f.data) {
 		return nil, nil
 	}
-	f.remember(data, c)
+	f.data, f.valid = data, c
 	return c, err
 }
 
-// isUnchanged compares the files with the last read, without the cost of parsing a hundred peers.
+// isUnchanged compares the files with the last read, which was valid, without parsing a hundred peers again.
 func (f *File) isUnchanged() bool {
 	data, err := read(f.path, "config")
-	if err == nil && f.peersPath != "" {
+	if err == nil && f.valid.PeersFile != "" {
 		var peers []byte
-		peers, err = read(f.peersPath, "peers")
+		peers, err = read(f.valid.peersPath(f.path), "peers")
 		data = append(data, peers...)
 	}
 

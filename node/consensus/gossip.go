@@ -203,7 +203,7 @@ func (c *Core) onRoundStatus(e RoundStatusReceived) {
 func (c *Core) allowResponse(to types.PublicKey) bool {
 	limit := maxResponsesIdle
 	if c.gossip.active {
-		limit = maxResponsesActive
+		limit = maxResponsesActive * int(c.activeGossipInterval()/gossipIntervalActive)
 	}
 	if c.gossip.responsesByPeer == nil {
 		c.gossip.responsesByPeer = map[types.PublicKey]int{}

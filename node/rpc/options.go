@@ -37,8 +37,8 @@ type Options struct {
 	// the line console.
 	GuestIdleTimeout time.Duration
 	// MaxInFlightRequests is the maximum number of unanswered requests of one connection, beyond
-	// which the server stops reading from it. The default is 512, enough to fill a batch of
-	// signatures.
+	// which the server stops reading from it. The default is 512, enough for an efficient
+	// batch of signatures.
 	MaxInFlightRequests int
 	// QueriesPerSecond limits the requests of one connection, merges excepted, with bursts of twice
 	// as many. The default is 10,000, more than a client reaches that waits for each response.

@@ -29,7 +29,7 @@ const (
 	// messagesPerRound is the number of message delays in a round: the end of the previous one, the announcement, the
 	// proposal, two to fetch its records, and two votes.
 	messagesPerRound = 7
-	// localDelays is what a node adds to a round: it batches votes for 100 ms.
+	// localDelays is what a node adds to a round: with up to 25 validators, it batches votes for 100 ms.
 	localDelays = 100 * time.Millisecond
 	// paceTolerance covers a few slow heights in a short run, in addition to one propose timeout.
 	paceTolerance = 3 * time.Second
