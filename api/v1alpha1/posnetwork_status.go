@@ -203,7 +203,7 @@ type ValidatorStatus struct {
 	// +optional
 	Won int64 `json:"won"`
 
-	// missed is the number of heights at which it was drawn and had a candidate, but proposed none.
+	// missed is the number of heights at which it was drawn, but another one won.
 	// +optional
 	Missed int64 `json:"missed"`
 

@@ -3643,7 +3643,7 @@ spec:
                       type: integer
                     missed:
                       description: missed is the number of heights at which it was
-                        drawn and had a candidate, but proposed none.
+                        drawn, but another one won.
                       format: int64
                       type: integer
                     name:
