@@ -12,6 +12,16 @@ import (
 
 const referenceDir = "docs/reference"
 
+// runnerFields are the fields of the status of a PosTest in which the runner keeps its progress, so that another
+// operator can continue the test. The reference omits them and their fields.
+var runnerFields = []string{
+	"network",
+	"steps[].confirmTime",
+	"steps[].generation",
+	"steps[].messages",
+	"steps[].records",
+}
+
 // schema is the part of an OpenAPI schema that the reference shows.
 type schema struct {
 	Type        string            `json:"type"`
@@ -43,25 +53,43 @@ func reference(kind, crd string) (string, error) {
 	fmt.Fprintf(&b, "<!-- Written by \"make manifests\" from api/v1alpha1. -->\n\n# %[1]s fields\n\n`apiVersion: posnet.dev/v1alpha1`, `kind: %[1]s`\n", kind)
 	for _, name := range []string{"spec", "status"} {
 		fmt.Fprintf(&b, "\n## %s\n\n| field | type | default | description |\n| --- | --- | --- | --- |\n", name)
-		writeFields(&b, "", root.Properties[name])
+
+		omitted := omittedFields(kind, name)
+		writeFields(&b, "", root.Properties[name], omitted)
+		if len(omitted) > 0 {
+			fmt.Fprintf(&b, "\nThe runner keeps its progress in `%s`. `kubectl explain` describes them.\n",
+				strings.Join(omitted, "`, `"))
+		}
 	}
 	return b.String(), nil
 }
 
+// omittedFields returns the paths below spec or status that the reference of a kind leaves out.
+func omittedFields(kind, section string) []string {
+	if kind == "PosTest" && section == "status" {
+		return runnerFields
+	}
+	return nil
+}
+
 // writeFields writes a table row for each field of an object. It does not descend into types of
 // Kubernetes.
-func writeFields(b *strings.Builder, prefix string, s schema) {
+func writeFields(b *strings.Builder, prefix string, s schema, omitted []string) {
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		field := s.Properties[name]
 		path, object := prefix+name, field
 		if field.Items != nil {
 			path, object = path+"[]", *field.Items
 		}
+		if slices.Contains(omitted, path) {
+			continue
+		}
+
 		fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", path, fieldType(object), defaultValue(field), strings.Join(strings.Fields(field.Description), " "))
 
 		// Kubernetes documents the fields of pods and conditions, and a validator's template is that of the network.
 		if prefix != "template." && name != "conditions" && path != "validators[].template" {
-			writeFields(b, path+".", object)
+			writeFields(b, path+".", object, omitted)
 		}
 	}
 }
