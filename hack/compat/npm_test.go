@@ -49,16 +49,20 @@ func TestNPMEntryPoints(t *testing.T) {
 
 func TestNPMCode(t *testing.T) {
 	checkNPMChanges(t, assets+"client.js", map[string]change{
-		"new export":      {"export class Client", "export const limit = 1; export class Client", ""},
-		"separate export": {"export class Client", "export { Client }; class Client", ""},
+		"new export":      {"export { Client,", "export const limit = 1; export { Client,", ""},
 		"imported export": {`export { Network } from`, `export { Network }; import { Network } from`, ""},
-		"private member":  {"#lastId", "#previousId", ""},
-		"function":        {"export function connect", "function connect", "node connect: removed"},
+		"function":        {"{ Client, connect }", "{ Client }", "node connect: removed"},
 		"renamed export":  {"{ dataText }", "{ dataText as text }", "node dataText: removed"},
 		"exported module": {`export * from "./protocol.js";`, "", "node signRecord: removed"},
+	})
+	checkNPMChanges(t, assets+"connection.js", map[string]change{
+		"separate export": {"export class Client", "export { Client }; class Client", ""},
+		"private member":  {"#lastId", "#previousId", ""},
 		"method":          {"verifyDraw(", "checkDraw(", "node Client.verifyDraw: removed"},
 		"static method":   {"async verifyDraw(", "static async verifyDraw(", "node Client.verifyDraw: removed"},
-		"property":        {"this.status =", "this.code =", "node RejectedError.status: removed"},
+	})
+	checkNPMChanges(t, assets+"failover.js", map[string]change{
+		"property": {"this.status =", "this.code =", "node RejectedError.status: removed"},
 	})
 	checkNPMChanges(t, assets+"network.js", map[string]change{
 		"new method": {"  close() {", "  open() {}\n  close() {", ""},
@@ -99,7 +103,7 @@ func TestNPMUnreadable(t *testing.T) {
 		"unknown file":     {npmManifest, "./node.js", "./server.js", "neither copies nor bundles ./server.js"},
 		"types not packed": {npmScript, `"node/web/assets/messages.d.ts",`, "", "neither copies nor bundles messages.d.ts"},
 		"computed entry":   {npmScript, `["node/web/assets/client.js"]`, "entries", "requires exactly one"},
-		"default export":   {assets + "client.js", "export class Client", "export default class Client", "default export"},
+		"default export":   {assets + "client.js", "export { Client,", "export default 1; export { Client,", "default export"},
 		"missing export":   {assets + "network.js", "export class Network", "class Network", "does not export Network"},
 		"enum":             {assets + "client.d.ts", "export type Op ", "export enum E { A }\nexport type Op ", "enum E"},
 		"no semicolon":     {assets + "client.d.ts", "  id: string;", "  id: string", "cannot read the TypeScript"},

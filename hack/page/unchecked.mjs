@@ -10,7 +10,6 @@ export const unchecked = [
   "hack/page/vendor.mjs",
   "node/web/assets/api.js",
   "node/web/assets/app.js",
-  "node/web/assets/client.js",
   "node/web/assets/home.js",
   "node/web/assets/live.js",
   "node/web/assets/protocol.js",

@@ -193,9 +193,6 @@ export class RejectedError extends Error {
   reason?: string;
 }
 
-/** A node has sent inconsistent data. */
-export class VerificationError extends Error {}
-
 /** A request got no response. */
 export class ConnectionError extends Error {}
 

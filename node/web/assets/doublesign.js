@@ -1,7 +1,8 @@
 // Verification of the evidence in a block.
 /** @import * as api from "./client.js" */
-import { VerificationError } from "./client.js";
-import { DOUBLE_SIGN_KINDS, concat, u32, u64, unhex, verifySignature, voteSignBytes } from "./protocol.js";
+import {
+  DOUBLE_SIGN_KINDS, VerificationError, concat, u32, u64, unhex, verifySignature, voteSignBytes,
+} from "./protocol.js";
 
 /** @type {typeof api.verifyDoubleSign} */
 export const verifyDoubleSign = ({ validator, kind, height, round, first, second }, network) => {

@@ -1,6 +1,5 @@
-// A connection that moves to another node when its node fails, and the rules that tell failures apart.
-/** @import { Client } from "./client.js" */
-import { ConnectionError, RejectedError, ResetError, connect } from "./client.js";
+// A connection that moves to another node when its node fails, and the errors that tell failures apart.
+/** @import { Client, connect } from "./client.js" */
 import { isQuorum } from "./protocol.js";
 
 /** Milliseconds between two checks of the node. */
@@ -11,6 +10,40 @@ const responseTimeout = 8000;
 const identifyTimeout = 2000;
 /** A longer delay, in milliseconds, makes setTimeout fire at once. */
 export const maxDelay = 2 ** 31 - 1;
+
+/** The error response of a node. */
+export class RejectedError extends Error {
+  name = "RejectedError";
+
+  /**
+   * @param {number} status
+   * @param {string} message
+   * @param {string} [reason]
+   */
+  constructor(status, message, reason) {
+    super(message);
+    this.status = status;
+    this.reason = reason;
+  }
+}
+
+/** The error for a request without a response. The node may have processed it. */
+export class ConnectionError extends Error {
+  name = "ConnectionError";
+}
+
+/** The error for a node with another chain than expected. */
+export class ResetError extends Error {
+  name = "ResetError";
+
+  /**
+   * @param {string} expected
+   * @param {string} found
+   */
+  constructor(expected, found) {
+    super(`the network was reset, or the node belongs to another: its id is ${found}, not ${expected}`);
+  }
+}
 
 /**
  * Waits for a promise, or throws the reason of the signal.
@@ -77,7 +110,10 @@ export function isHeldByNonce({ reason = "", reasonCode }) {
 /**
  * What the connections of a Network share: the URLs at which it has responded, its id, and the greatest height that a
  * response has shown. isPinned: the caller has named the id.
- * @typedef {{ urls: URL[], members: Set<URL>, networkId?: string, isPinned: boolean, height: number }} Chain
+ * connect is passed in, because its module imports this one.
+ * @typedef {{
+ *   urls: URL[], members: Set<URL>, networkId?: string, isPinned: boolean, height: number, connect: typeof connect,
+ * }} Chain
  */
 
 export class Failover {
@@ -132,7 +168,7 @@ export class Failover {
   /** Returns the network id and the height of all responding nodes. */
   async poll(timeout = identifyTimeout) {
     const results = await Promise.allSettled(this.chain.urls.map(async (url) => {
-      const client = await connect(url, { timeout, signal: this.#closed.signal });
+      const client = await this.chain.connect(url, { timeout, signal: this.#closed.signal });
       const { networkId, height } = await readStatus(client, timeout).finally(() => client.close());
       return { url, networkId, height };
     }));
@@ -153,7 +189,7 @@ export class Failover {
 
   /** @param {URL} url */
   async #connect(url) {
-    const client = await connect(url, { timeout: responseTimeout, signal: this.#closed.signal });
+    const client = await this.chain.connect(url, { timeout: responseTimeout, signal: this.#closed.signal });
 
     try {
       const { networkId } = await readStatus(client);

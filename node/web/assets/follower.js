@@ -2,8 +2,7 @@
 /** @import * as api from "./client.js" */
 /** @import { Chain } from "./failover.js" */
 import { parseAccount } from "./accounts.js";
-import { ConnectionError } from "./client.js";
-import { Failover, abortable, backoff, hasStatus, isTemporary, messageOf } from "./failover.js";
+import { ConnectionError, Failover, abortable, backoff, hasStatus, isTemporary, messageOf } from "./failover.js";
 
 /** @typedef {{ records: api.CommittedRecord, events: api.ChainEvent }} Items by topic */
 /** @typedef {{ height: number, more?: boolean } & { [T in keyof Items]?: Items[T][] }} Frame */

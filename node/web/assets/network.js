@@ -2,9 +2,8 @@
 /** @import * as api from "./client.js" */
 /** @import { SignerQueue } from "./submission.js" */
 import { findValidator, parseAccount, parseKey } from "./accounts.js";
-import { websocketURL } from "./address.js";
-import { ConnectionError } from "./client.js";
-import { Failover, abortable, backoff, isTemporary, maxDelay, messageOf } from "./failover.js";
+import { connect, websocketURL } from "./connection.js";
+import { ConnectionError, Failover, abortable, backoff, isTemporary, maxDelay, messageOf } from "./failover.js";
 import { explainOldNode, followTopic } from "./follower.js";
 import { GENESIS, isKeyed, recordId } from "./protocol.js";
 import { Submission } from "./submission.js";
@@ -52,7 +51,7 @@ export class Network {
     const urls = (typeof addresses === "string" ? addresses.split(",") : [addresses].flat()).map(websocketURL);
     if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
 
-    this.#failover = new Failover({ urls, members: new Set(), networkId, isPinned: !!networkId, height: 0 });
+    this.#failover = new Failover({ urls, members: new Set(), networkId, isPinned: !!networkId, height: 0, connect });
     this.#timeout = timeout;
   }
 

@@ -1,5 +1,8 @@
 // The types of protocol.js. Keys, hashes, signatures and data are strings of lowercase hex digits.
 
+/** A node has sent inconsistent data. */
+export class VerificationError extends Error {}
+
 export interface Key {
   /** The private key, which can spend the tokens of the account. */
   secret: string;

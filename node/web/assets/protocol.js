@@ -6,6 +6,11 @@ hashes.sha512 = sha512;
 
 export const GENESIS = "00000000-0000-0000-0000-000000000000";
 
+/** The error for inconsistent data from a node. */
+export class VerificationError extends Error {
+  name = "VerificationError";
+}
+
 export const hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
 
 /** Reads hexadecimal text. It throws if the text has another length than expected, in bytes. */

@@ -4,8 +4,7 @@
 // its nonce, the same bytes are sent again. It is not signed again, and not reported as dropped.
 /** @import * as api from "./client.js" */
 /** @import { Failover } from "./failover.js" */
-import { ResetError } from "./client.js";
-import { abortable, backoff, hasStatus, isHeldByNonce, isTemporary, messageOf } from "./failover.js";
+import { ResetError, abortable, backoff, hasStatus, isHeldByNonce, isTemporary, messageOf } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
 
 /** Seconds after its time t in which a block can include an unsigned record. */

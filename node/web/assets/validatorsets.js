@@ -1,8 +1,9 @@
 // Proves the validators of a block from the genesis. With staking they change with each epoch, and a browser would take
 // minutes to verify all changes. So it skips them, by bisection, as far as a quorum of a proved set still signs.
 // From protocol version 3 on, nodes prune changes, and more than a third suffices: docs/protocol.md, "Proofs".
-import { VerificationError } from "./client.js";
-import { headerHash, isQuorum, validatorSetHash, verifySignature, voteSignBytes } from "./protocol.js";
+import {
+  VerificationError, headerHash, isQuorum, validatorSetHash, verifySignature, voteSignBytes,
+} from "./protocol.js";
 
 /** @import { Certificate, Client, Handover, Header, Validator } from "./client.js" */
 /** @typedef {{from: number, set: Validator[]}} ProvedSet the validators of the height from */

@@ -1,0 +1,359 @@
+// One connection to one node. client.d.ts documents the functions and methods.
+/** @import * as api from "./client.js" */
+import { expandName, parseKey } from "./accounts.js";
+import { ConnectionError, RejectedError, errorReason, isHeldByNonce, maxDelay } from "./failover.js";
+import {
+  GENESIS, VerificationError, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId,
+  signRecord, verifyPath, verifyProof,
+} from "./protocol.js";
+import { fillNonce } from "./submission.js";
+import { newTransfer } from "./transfers.js";
+import { ValidatorSets, handoversBelow } from "./validatorsets.js";
+
+/**
+ * A WebSocket whose handler can also be called without an event.
+ * @typedef {WebSocket & { onclose: (event: { reason: string }) => void }} Socket
+ */
+
+/** @typedef {api.Responses["genesis"] & { text: string }} Genesis */
+/** @typedef {{ sender?: string, author?: string, nonce: number }} SignedRecord */
+
+/** @type {(holds: unknown, message: string) => asserts holds} */
+const check = (holds, message) => {
+  if (!holds) throw new VerificationError(message);
+};
+
+/**
+ * Returns the URL of a node's websocket, from a port, HOST:PORT, or the URL of its page or websocket.
+ * @param {string | URL} address
+ */
+export function websocketURL(address) {
+  const text = String(address).trim().replace(/^:?(\d+)$/, "127.0.0.1:$1");
+
+  let url;
+  try {
+    url = new URL(text.includes("://") ? text : `http://${text}`);
+  } catch {
+    // The error would quote the address, which can contain a password.
+  }
+  if (!url || !/^(http|ws)s?:$/.test(url.protocol)) {
+    throw new TypeError("the address of a node must be HOST:PORT, or a URL with http, https, ws or wss");
+  }
+
+  url.protocol = url.protocol.replace("http", "ws");
+  url.pathname = `${url.pathname.replace(/\/(ws|[^/]*\.(html|js))?$/, "")}/ws`;
+  url.hash = "";
+  return url;
+}
+
+/**
+ * Connects to a node: by default to that of this module.
+ * @param {api.Address} [url]
+ * @param {api.WaitOptions} [options]
+ * @returns {Promise<api.Client>}
+ */
+export function connect(url = new URL("./", import.meta.url), { timeout = 30_000, signal } = {}) {
+  const address = websocketURL(url);
+
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+
+    const socket = /** @type {Socket} */ (new WebSocket(address));
+    const client = new Client(socket);
+    const close = () => client.close();
+    const timer = setTimeout(close, Math.min(timeout, maxDelay));
+    signal?.addEventListener("abort", close);
+
+    let detail = "";
+    socket.onerror = (/** @type {Event & { message?: string }} */ { message }) => {
+      if (message) detail = `: ${message}`; // browsers hide it
+      socket.onclose({ reason: "" });
+    };
+    socket.onopen = () => {
+      clearTimeout(timer);
+      resolve(client);
+    };
+
+    client.closed.then(() => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", close);
+      reject(new ConnectionError(`cannot connect to ${address.origin}${address.pathname}${detail}`));
+    });
+  });
+}
+
+/** @implements {api.Client} */
+export class Client {
+  #socket;
+  #waiting = new Map();
+  #lastId = 0;
+  /** @type {Promise<unknown>} */
+  #lastSend = Promise.resolve();
+  /** @type {Map<string | undefined, api.Key | undefined>} */
+  #keys = new Map(); // of the accounts whose nonces this client chooses
+  /** @type {Genesis | undefined} */
+  #genesis;
+  /** @type {ValidatorSets | undefined} */
+  #sets;
+
+  /** @param {Socket} socket */
+  constructor(socket) {
+    this.#socket = socket;
+    /** @type {api.Client["onevent"]} */
+    this.onevent = () => {};
+    /** @type {Promise<string>} */
+    this.closed = new Promise((resolve) => {
+      socket.onclose = (/** @type {{ reason: string }} */ event) => {
+        for (const { reject } of this.#waiting.values()) reject(new ConnectionError("the connection has ended"));
+        this.#waiting.clear();
+        resolve(event.reason);
+      };
+    });
+
+    socket.onmessage = ({ data }) => {
+      const message = JSON.parse(data);
+      if (message.topic) this.onevent(message);
+
+      const request = this.#waiting.get(message.id);
+      if (!request) return;
+      this.#waiting.delete(message.id);
+
+      if (message.status >= 300) request.reject(new RejectedError(message.status, message.error, errorReason(message)));
+      else request.resolve(request.raw ? data : message.response);
+    };
+  }
+
+  close() {
+    this.#socket.close();
+
+    // A node that hangs does not confirm the end.
+    this.#socket.onmessage = null;
+    this.#socket.onclose({ reason: "" });
+  }
+
+  /**
+   * Processes an operation of docs/api.md and returns the response; raw returns all of its text.
+   * @template {api.Op} O
+   * @template {boolean} [Raw=false]
+   * @param {O} op
+   * @param {{ account?: string, [name: string]: unknown }} [args]
+   * @param {Raw} [raw]
+   * @returns {Promise<Raw extends true ? string : api.Responses[O]>}
+   */
+  call(op, args = {}, raw = /** @type {Raw} */ (false)) {
+    const id = ++this.#lastId;
+    return new Promise((resolve, reject) => {
+      if (this.#socket.readyState !== WebSocket.OPEN) return reject(new ConnectionError("the connection has ended"));
+      if (args?.account) args = { ...args, account: expandName(args.account) };
+      this.#waiting.set(id, { resolve, reject, raw });
+      this.#socket.send(JSON.stringify({ op, args, id }));
+    });
+  }
+
+  // Records.
+
+  /**
+   * Sends a record and returns its id. A keyed sender signs with its key.
+   * @param {api.ChainRecord} record
+   * @param {api.Signer} [key]
+   */
+  send(record, key) {
+    // One record after another: a node counts a record into the next nonce once it has it.
+    const id = this.#lastSend.then(() => this.#send(record, key && parseKey(key)));
+    this.#lastSend = id.catch(() => {});
+    return id;
+  }
+
+  /**
+   * @param {api.ChainRecord} record
+   * @param {api.Key} [key]
+   */
+  async #send(record, key) {
+    if (key) {
+      const { pendingNonce } = await this.call("balance", { account: key.account });
+      const { networkId } = await this.genesis();
+      this.#keys.set(key.account, record.nonce === undefined ? key : undefined);
+      record = signRecord({ nonce: pendingNonce, ...record }, key, networkId);
+    }
+
+    const { records } = /** @type {NonNullable<api.Responses["merge"]>} */ (
+      await this.call("merge", { pool: [record], details: true })
+    );
+    check(!key || records[0].id === recordId(record), "the node accepted another record");
+    return records[0].id;
+  }
+
+  /**
+   * @param {api.Signer} key
+   * @param {string} receiver
+   * @param {number} amount
+   * @param {api.TransferData} [options]
+   */
+  async transfer(key, receiver, amount, { data } = {}) {
+    const { account } = parseKey(key);
+    return this.send(newTransfer(account, expandName(receiver), amount, data), isKeyed(account) ? key : undefined);
+  }
+
+  /**
+   * Gets tokens from the faucet.
+   * @param {string} receiver
+   * @param {number} amount
+   */
+  async mint(receiver, amount) {
+    return this.send(newTransfer(GENESIS, expandName(receiver), amount));
+  }
+
+  /**
+   * Returns a record once it is in a block. It throws if the record was dropped, or after the timeout.
+   * @param {string} id
+   */
+  async committed(id, { timeout = Infinity } = {}) {
+    const deadline = Date.now() + timeout;
+
+    for (;;) {
+      const record = await this.call("record", { id });
+      if (record.state === "committed") return record;
+      if (record.state === "dropped") throw new RejectedError(409, record.reason, record.reasonCode);
+      if (Date.now() >= deadline) {
+        throw new Error(`record ${id} is still pooled after ${timeout} ms: ${record.reason ?? "it waits for a block"}`);
+      }
+
+      if (isHeldByNonce(record)) await this.#fillGap(/** @type {SignedRecord} */ (record.record));
+      await new Promise((resolve) => setTimeout(resolve, 200));
+    }
+  }
+
+  /**
+   * Uses up the nonce of a dropped record for which this one waits. It takes its turn among the sends.
+   * @param {SignedRecord} record
+   */
+  #fillGap({ sender, author, nonce }) {
+    const key = this.#keys.get(sender ?? author);
+    if (!key) return;
+
+    const fill = async () => {
+      const { pendingNonce } = await this.call("balance", { account: key.account });
+      if (pendingNonce < nonce) await fillNonce(this, key, pendingNonce, (await this.genesis()).networkId);
+    };
+    this.#lastSend = this.#lastSend.then(fill).catch(() => {}); // the next poll tries again
+    return this.#lastSend;
+  }
+
+  // Verification: docs/protocol.md, "Proofs".
+
+  /** Returns the response of op genesis, whose hash is the network's id, and the exact text. */
+  async genesis() {
+    if (!this.#genesis) {
+      const text = await this.call("genesis", {}, true);
+      /** @type {{ response: api.Responses["genesis"] }} */
+      const { response } = JSON.parse(text);
+      const exact = text.slice(text.indexOf('"genesis":') + '"genesis":'.length, text.lastIndexOf('},"id":'));
+      check(networkId(exact) === response.networkId, "the network's id is not the hash of its genesis");
+      this.#genesis = { ...response, text: exact };
+      const first = response.genesis.validators.map((v) => ({ ...v, drawFrom: 1 }));
+      this.#sets = new ValidatorSets(this, response.networkId, first, response.genesis.protocolVersion);
+    }
+    return this.#genesis;
+  }
+
+  /**
+   * @param {api.Header} header
+   * @param {api.Certificate} certificate
+   */
+  async #verifyHeader(header, certificate) {
+    const { networkId } = await this.genesis();
+    const set = await /** @type {ValidatorSets} */ (this.#sets).of(header, certificate);
+
+    let stake;
+    try {
+      stake = certifiedStake(networkId, set, header, certificate);
+    } catch (error) {
+      throw new VerificationError(`block ${header.height}: ${/** @type {Error} */ (error).message}`);
+    }
+
+    check(
+      isQuorum(stake),
+      `block ${header.height} is signed by ${stake.signed} of ${stake.total} stake: more than two thirds are needed`,
+    );
+    return { header, hash: certificate.block, set, stake };
+  }
+
+  /**
+   * Returns the header, hash, validators and signed stake of a block. It throws if no quorum signed it.
+   * @param {number} height
+   */
+  async verifyBlock(height) {
+    const block = /** @type {Required<api.Block>} */ (
+      await this.call("block", { height, items: false, certified: true })
+    );
+    check(
+      block.header.height === height && headerHash(block.header) === block.hash,
+      `block ${height} has another hash than its header`,
+    );
+    return this.#verifyHeader(block.header, block.certificate);
+  }
+
+  /**
+   * Repeats the draw of a block. It throws if the chain has another winner.
+   * @param {number} height
+   */
+  async verifyDraw(height) {
+    const { header, set, stake } = await this.verifyBlock(height);
+    const { seed, participants } = await this.call("draw", { height, limit: 1 });
+
+    const proposer = set.find((v) => v.key === header.proposer);
+    check(proposer, `block ${height} was proposed by no validator`);
+    try {
+      verifyProof(proposer.vrfKey, seed, height, header.proof);
+    } catch {
+      throw new VerificationError(`the node names a false seed for height ${height}`);
+    }
+
+    const eligible = set.filter((v) => v.drawFrom <= height);
+    /** @param {{ key: string, weight?: number, stake?: number }[]} list */
+    const weights = (list) => JSON.stringify(list.map((p) => [p.key, p.weight ?? p.stake]).sort());
+    check(
+      weights(participants.filter((p) => !p.host)) === weights(eligible.length ? eligible : set),
+      `the node names false stakes for height ${height}`,
+    );
+
+    const order = draw(seed, height, participants, placeOf(header.round, participants));
+    const winner = /** @type {api.Participant} */ (participants.find((p) => p.key === order.at(-1)?.key));
+    check(
+      winner.key === header.winner && (winner.host ?? winner.key) === header.proposer,
+      `the draw of height ${height} has another winner than the block`,
+    );
+
+    return { header, set, stake, seed, participants, order };
+  }
+
+  /**
+   * Returns the proof that a record is in a block, after verifying it.
+   * @param {string} id
+   */
+  async verifyRecord(id) {
+    const proof = await this.call("proof", { id });
+    check(
+      proof.id === id && proof.count === proof.header.records && verifyPath(proof, proof.header.recordsRoot),
+      `record ${id} is not in block ${proof.height}`,
+    );
+
+    await this.#verifyHeader(proof.header, proof.certificate);
+    return proof;
+  }
+
+  /**
+   * Returns the proof of a record, for "posnet proof --check".
+   * @param {string} id
+   */
+  async proofFile(id) {
+    const proof = await this.verifyRecord(id);
+    const { record } = /** @type {{ record: api.Item }} */ (await this.call("record", { id, times: true }));
+    const handovers = await handoversBelow(this, proof.height);
+
+    // Times are copied as text: numbers have too few digits.
+    const exact = JSON.stringify(record).replace(/"t":[^,}]+/, `"t":${record.time}`);
+    return `{"genesis":${this.#genesis?.text},"handovers":${JSON.stringify(handovers)},` +
+      `"proof":${JSON.stringify(proof)},"record":${exact}}`;
+  }
+}
