@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/posnet/posnet/internal/charset"
+	"github.com/posnet/posnet/internal/printable"
 )
 
 // The limits of one file.
@@ -59,7 +59,7 @@ func Parse(data []byte) ([]Object, error) {
 		return nil, errorAt(0, "the file is larger than %d MiB: check the path", maxFileBytes>>20)
 	}
 
-	text, snapshots, err := extractSnapshots(charset.ToUTF8(data))
+	text, snapshots, err := extractSnapshots(printable.ToUTF8(data))
 	if err != nil {
 		return nil, err
 	}

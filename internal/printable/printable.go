@@ -1,5 +1,6 @@
 // Package printable prepares text from files, peers and clients for errors, logs and
 // terminals. Such text can be long, invalid UTF-8, or contain terminal control sequences.
+// ToUTF8 converts it from the encodings in which editors and shells save it.
 package printable
 
 import (

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/posnet/posnet/internal/charset"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -60,7 +60,7 @@ var errEmptyStaking = errors.New("genesis: params: staking is empty: set its fie
 
 // hasEmptyStaking reports whether data, from which g was decoded, asks for staking without enabling it.
 func hasEmptyStaking(g *Genesis, data []byte) bool {
-	data = charset.ToUTF8(data)
+	data = printable.ToUTF8(data)
 	if g.Params.Staking.Enabled() || !bytes.Contains(data, []byte(`"staking"`)) { // large files are decoded once
 		return false
 	}

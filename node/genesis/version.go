@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/charset"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -123,7 +123,7 @@ func isVersion0File(g *Genesis, data []byte) bool {
 	var file struct {
 		Params map[string]json.RawMessage `json:"params"`
 	}
-	if err := json.Unmarshal(charset.ToUTF8(data), &file); err != nil || file.Params["maxUnsignedPerSecond"] != nil {
+	if err := json.Unmarshal(printable.ToUTF8(data), &file); err != nil || file.Params["maxUnsignedPerSecond"] != nil {
 		return false
 	}
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/charset"
 	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types/jsonscan"
@@ -33,7 +32,7 @@ const example = `send one object such as {"op": "pool"}`
 // what the response and the metrics need.
 func parseRequest(frame []byte) (request, error) {
 	size := len(frame)
-	frame = charset.ToUTF8(frame) // Windows saves files with a byte order mark, or as UTF-16
+	frame = printable.ToUTF8(frame) // Windows saves files with a byte order mark, or as UTF-16
 	op, args, id, err := splitRequest(frame)
 	if errors.Is(err, jsonscan.ErrSyntax) {
 		err = jsonSyntaxError(frame, example)

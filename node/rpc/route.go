@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"unicode/utf8"
 
-	"github.com/posnet/posnet/internal/charset"
+	"github.com/posnet/posnet/internal/printable"
 )
 
 // routeExample replaces example in the errors of POST /OP.
@@ -14,7 +14,7 @@ const routeExample = `send the arguments as one object, such as {"limit": 10}`
 
 // parseRoute parses the body of POST /OP, which has only the arguments. An empty body has none.
 func parseRoute(o *operation, body []byte) (request, error) {
-	r := request{operation: o, frame: charset.ToUTF8(body), example: routeExample}
+	r := request{operation: o, frame: printable.ToUTF8(body), example: routeExample}
 
 	args := bytes.Trim(r.frame, " \t\r\n")
 	switch {

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/internal/charset"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
 )
@@ -180,7 +180,7 @@ func (f *proofFlags) checkFile(cmd *cobra.Command) error {
 		return fmt.Errorf("cannot read the proof: %w", err)
 	}
 	proof := &light.InclusionProof{}
-	if err := json.Unmarshal(charset.ToUTF8(data), proof); err != nil {
+	if err := json.Unmarshal(printable.ToUTF8(data), proof); err != nil {
 		return fmt.Errorf("%s is not a proof: %w", f.check, err)
 	}
 	verified, err := proof.VerifyFrom(f.trusted)

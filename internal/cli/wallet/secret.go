@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/posnet/posnet/internal/charset"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -62,7 +62,7 @@ func parseSecret(data []byte) (types.PrivateKey, error) {
 		return types.PrivateKey{}, fmt.Errorf("the input has more than %d bytes: it is not a key", maxSecretBytes)
 	}
 
-	text := usage.Clean(string(charset.ToUTF8(data)))
+	text := usage.Clean(string(printable.ToUTF8(data)))
 	if strings.Contains(text, pemPrefix) {
 		return parsePEM(text)
 	}

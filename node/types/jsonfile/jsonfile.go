@@ -15,7 +15,6 @@ import (
 
 	"sigs.k8s.io/json"
 
-	"github.com/posnet/posnet/internal/charset"
 	"github.com/posnet/posnet/internal/printable"
 )
 
@@ -40,7 +39,7 @@ func Read(path string, limit int) ([]byte, error) {
 // Decode parses data, which must be one JSON object, into a struct. Field names are
 // case-sensitive. The text can have a byte order mark, or be in UTF-16.
 func Decode(data []byte, into any) error {
-	data = charset.ToUTF8(data)
+	data = printable.ToUTF8(data)
 	if !bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) {
 		return errors.New("the file must contain one JSON object")
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/charset"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
@@ -115,7 +115,7 @@ func FuzzDecode(f *testing.F) {
 		var err error
 		fuzzcheck.CheckMemory(t, len(data), func() { err = Decode(data, &v) })
 		fuzzcheck.CheckError(t, err)
-		if err == nil && !json.Valid(charset.ToUTF8(data)) {
+		if err == nil && !json.Valid(printable.ToUTF8(data)) {
 			t.Errorf("%q is accepted", data)
 		}
 	})

@@ -1,6 +1,4 @@
-// Package charset converts text to UTF-8 from the encodings in which editors and shells save it. Windows
-// PowerShell writes UTF-16 for "command > file", and Notepad can add a byte order mark to UTF-8.
-package charset
+package printable
 
 import (
 	"bytes"
@@ -12,6 +10,8 @@ import (
 // ToUTF8 returns text in UTF-8 without a byte order mark. It detects UTF-16 by its byte order mark or, as YAML
 // does, by a first character in ASCII. Invalid UTF-16 becomes U+FFFD. All other input is neither copied nor
 // validated. The result has at most three bytes for two of the input.
+//
+// Windows PowerShell writes UTF-16 for "command > file", and Notepad can add a byte order mark to UTF-8.
 func ToUTF8(text []byte) []byte {
 	if len(text) >= 2 {
 		switch first, second := text[0], text[1]; {

@@ -1,4 +1,4 @@
-package charset
+package printable
 
 import (
 	"encoding/binary"
