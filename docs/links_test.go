@@ -1,95 +1,94 @@
 package docs_test
 
 import (
-	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
-
-	"github.com/posnet/posnet/devnet/manifest"
 )
+
+// repositoryURL is the prefix of links in files that are also read outside of the repository.
+const repositoryURL = "https://github.com/posnet/posnet/blob/main/"
 
 var (
 	codeBlock    = regexp.MustCompile("(?s)```.*?```")
 	markdownLink = regexp.MustCompile(`\]\(([^)]+)\)`)
 	heading      = regexp.MustCompile(`(?m)^#+ (.+)$`)
-	yamlBlock    = regexp.MustCompile("(?s)```yaml\n(apiVersion: .*?)```")
+	punctuation  = regexp.MustCompile(`[^\pL\pN _-]`)
+
+	// pageMention matches a page that a message, a comment or a URL names, with its anchor or its quoted heading.
+	pageMention = regexp.MustCompile(`(?:blob/main/|\.\./|[^\w/])(docs/[\w./-]+\.md)(?:#([\w-]+)|, "([^"]+)")?`)
 )
 
-// TestLinks checks that the targets of all relative links exist, including headings.
+// TestLinks checks that the links of all Markdown files lead to files and headings that exist.
 func TestLinks(t *testing.T) {
-	var pages []string
-	for _, pattern := range []string{"*.md", "reference/*.md", "../*.md"} {
-		found, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
-		pages = append(pages, found...)
-	}
-	for _, page := range pages {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, link := range words(markdownLink, codeBlock.ReplaceAllString(string(text), "")) {
-			if strings.Contains(link, "://") {
+	for _, page := range repositoryFiles(t, ".md") {
+		for _, link := range words(markdownLink, codeBlock.ReplaceAllString(readText(t, page), "")) {
+			target, anchor, _ := strings.Cut(link, "#")
+
+			switch path, isOwn := strings.CutPrefix(target, repositoryURL); {
+			case isOwn:
+				target = filepath.Join("..", path)
+			case strings.Contains(target, ":"):
 				continue
+			case target == "":
+				target = page
+			default:
+				target = filepath.Join(filepath.Dir(page), target)
 			}
-			file, anchor, _ := strings.Cut(link, "#")
-			target := page
-			if file != "" {
-				target = filepath.Join(filepath.Dir(page), file)
-			}
-			if _, err := os.Stat(target); err != nil {
+
+			if err := checkTarget(t, target, anchor); err != nil {
 				t.Errorf("%s links to %s: %v", page, link, err)
-			} else if anchor != "" && !hasHeading(t, target, anchor) {
-				t.Errorf("%s links to %s, but %s has no such heading", page, link, target)
 			}
 		}
 	}
 }
 
-// TestLineLength checks that the lines of the README fit an editor.
-func TestLineLength(t *testing.T) {
-	text, err := os.ReadFile("../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, line := range strings.Split(string(text), "\n") {
-		if len(line) > 120 {
-			t.Errorf("line %d of the README has %d characters, want at most 120", i+1, len(line))
+// TestMentions checks the pages and headings that help texts, errors, comments and manifests name.
+func TestMentions(t *testing.T) {
+	for _, file := range repositoryFiles(t, ".go", ".js", ".mjs", ".ts", ".json", ".yaml", ".yml", ".txt", ".sh") {
+		for line := range strings.Lines(readText(t, file)) {
+			if !strings.Contains(line, "docs/") {
+				continue // the pattern is slow
+			}
+
+			for _, match := range pageMention.FindAllStringSubmatch(line, -1) {
+				if err := checkTarget(t, filepath.Join("..", match[1]), match[2]+anchorOf(match[3])); err != nil {
+					t.Errorf("%s names %s: %v", file, match[1], err)
+				}
+			}
 		}
 	}
 }
 
-// hasHeading reports whether a page has the heading of an anchor.
-func hasHeading(t *testing.T, page, anchor string) bool {
+// checkTarget returns an error unless a file exists, and has the heading of the anchor if there is one.
+func checkTarget(t *testing.T, file, anchor string) error {
 	t.Helper()
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
+
+	if _, err := os.Stat(file); err != nil || anchor == "" {
+		return err
 	}
-	for _, title := range words(heading, string(text)) {
-		if strings.NewReplacer(" ", "-", ":", "", ",", "").Replace(strings.ToLower(title)) == anchor {
-			return true
-		}
+
+	// A comment in a code block looks like a heading. Repeated headings are numbered.
+	var anchors []string
+	seen := map[string]int{}
+	for _, title := range words(heading, codeBlock.ReplaceAllString(readText(t, file), "")) {
+		name := anchorOf(title)
+		anchors = append(anchors, strings.TrimSuffix(fmt.Sprintf("%s-%d", name, seen[name]), "-0"))
+		seen[name]++
 	}
-	return false
+
+	if !slices.Contains(anchors, anchor) {
+		return fmt.Errorf("there is no heading #%s, only %v", anchor, anchors)
+	}
+
+	return nil
 }
 
-// The manifest in the README is valid.
-func TestReadmeManifest(t *testing.T) {
-	text, err := os.ReadFile("../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	block := yamlBlock.FindSubmatch(text)
-	if block == nil {
-		t.Fatal("the README has no manifest")
-	}
-	if _, err := manifest.Read("README.md", bytes.NewReader(block[1])); err != nil {
-		t.Error(err)
-	}
+// anchorOf returns the anchor that GitHub and the site give to a heading.
+func anchorOf(title string) string {
+	return strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
 }

@@ -20,12 +20,11 @@ const (
 // outputRules are for the commands whose output the pages describe in words. The first rule that matches applies.
 var outputRules = []outputRule{
 	{`init.* -f (\S+)`, `^wrote ${1}: run it with posnet up -f ${1}$`},
-	{`init (no-quorum|double-sign)`, `^wrote ${1}.yaml: run it with posnet test -f ${1}.yaml$`},
+	{`init (double-sign)`, `^wrote ${1}.yaml: run it with posnet test -f ${1}.yaml$`},
 	{`init.*`, `^wrote posnet.yaml: run it with posnet up$`},
 
 	{`up --reset -- posnet send.*`, `(?s)dev: deleted from .*^sent 50 tokens from dev0 to dev1` + committed},
 	{`up --detach -o json`, `(?s)"networkId": "[0-9a-f]{64}"(.*"url": "ws://[^"]+",\s+"running": true){4}`},
-	{`up .*--until height=3 -o json`, `(?s)"kind": "PosNetwork".*"status": \{.*"height": ([3-9]|\d\d+),`},
 	{`up.*`, `^network \w+ is ready at ws://`},
 	{`down`, `^network \w+ is stopped: `},
 	{`reset`, `^network dev has a new chain$`},
@@ -53,7 +52,7 @@ var outputRules = []outputRule{
 
 	{`delegate --from (\w+) --to (\w+) (\d+)`, `^delegated ${3} tokens of ${1} to ${2}` + committed + `\n.* epoch ends `},
 	{`delegations dev0`, `^VALIDATOR +STATE +BONDED +PENDING +EXITING +UNBONDING\ndave +\w+ +(0 +1000+|[1-9]\d{3,} +0) `},
-	{`events --account dev0`, `\AHEIGHT +AGE +KIND .*\n.* deposit +delegate +dave +1000 of dev0 `},
+	{`events --account dev0`, `\AHEIGHT +AGE +KIND .*\n.* deposit +delegate +dave +1000000 of dev0 `},
 	{`events --kind .* -o json`, `(?s)"events": \[.*"complete": true`},
 	{`undelegate --from (\w+) --validator (\w+) (\w+)`, `^undelegated ${3}( \d+)? tokens of ${1} from ${2}` + committed},
 
@@ -62,7 +61,8 @@ var outputRules = []outputRule{
 	{`call .*"pool".*`, `^\{"status":200,.*"pool":\[\{[^}]*"amount":10000,[^}]*\}\]`},
 
 	{`test .*--random.* --seed (\d+)`, `(?s)^test random-${1}: .* in the simulator.*^Passed: `},
-	{`test -f no-quorum.yaml --simulate.*`, `(?s) in the simulator.*^  Passed  no quorum .*^Passed: `},
+	{`test -f outage.yaml .*--seeds (\d+)`, `^Passed: .*\b${1} `},
+	{`test -f outage.yaml .*`, `(?s)^  Passed  one away .*^  Passed  no quorum .*^  Passed  recovery .*^Passed: `},
 	{`test -f double-sign.yaml`, `(?s)^  Passed  dave signs twice .*^  Passed  both lose 5 % .*^Passed: `},
 }
 

@@ -1,152 +1,113 @@
 package docs_test
 
 import (
-	"context"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/config/samples"
-	"github.com/posnet/posnet/test/await"
+	"sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/devnet/manifest"
 )
+
+const readme = "../README.md"
 
 var (
-	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
-	posnetLine = regexp.MustCompile(`(?m)^(?:go run \./cmd/)?posnet (.+?)(?:\s+#.*)?$`)
-	shellWord  = regexp.MustCompile(`'[^']*'|\S+`)
+	yamlBlock = regexp.MustCompile("(?s)```yaml\n(apiVersion: .*?)```")
+	// contentsLine matches a heading or a page in the list of the documentation. The site makes its navigation of them.
+	contentsLine = regexp.MustCompile(`(?m)^(?:### |- \[.+?\]\((docs/[^)]+)\))`)
+	// statusTable matches the header and the row that kubectl get prints.
+	statusTable = regexp.MustCompile("```text\n(NAME .*)\n(.*)\n```")
+	columnGap   = regexp.MustCompile(`  +`)
 )
 
-// shownOutput matches a text block that is the next block of its section.
-var shownOutput = regexp.MustCompile("\\A[^#]*?\n```(\\w+)\n([^`]*)")
+// TestContents checks that the README lists each page once, and that its translation has the same groups and pages.
+func TestContents(t *testing.T) {
+	pages := repositoryFiles(t, ".md")
+	listed := words(contentsLine, readText(t, readme))
 
-// documentedCommand is a posnet command of a page.
-type documentedCommand struct {
-	line  string // without "posnet"
-	shown string // its output, if the page has it
+	for _, path := range pages {
+		page := strings.TrimPrefix(path, "../")
+		if !strings.HasPrefix(page, "docs/") || strings.HasSuffix(page, ".zh-CN.md") {
+			continue
+		}
+		if i := slices.Index(listed, page); i < 0 || slices.Contains(listed[i+1:], page) {
+			t.Errorf("the README must list %s once, under Documentation", page)
+		}
+	}
+
+	for i, page := range listed {
+		if translation := strings.Replace(page, ".md", ".zh-CN.md", 1); slices.Contains(pages, "../"+translation) {
+			listed[i] = translation
+		}
+	}
+	if got := words(contentsLine, readText(t, "../README.zh-CN.md")); !slices.Equal(got, listed) {
+		t.Errorf("the Chinese README lists\n%q\nwant\n%q", got, listed)
+	}
 }
 
-// readCommands returns the commands of a page. A text block after a block of commands is the output of the last one.
-func readCommands(t *testing.T, page string) (commands []documentedCommand) {
-	t.Helper()
+// TestLineLength checks that the lines of the README fit an editor.
+func TestLineLength(t *testing.T) {
+	for i, line := range strings.Split(readText(t, readme), "\n") {
+		if len(line) > 120 {
+			t.Errorf("line %d of the README has %d characters, want at most 120", i+1, len(line))
+		}
+	}
+}
 
-	raw, err := os.ReadFile(page)
+// TestReadmeManifest checks that the manifest is valid, and that the status is one of this network, with the columns
+// of the CRD.
+func TestReadmeManifest(t *testing.T) {
+	text := readText(t, readme)
+	block, table := yamlBlock.FindStringSubmatch(text), statusTable.FindStringSubmatch(text)
+	if block == nil || table == nil {
+		t.Fatal("the README lacks the manifest or its status")
+	}
+
+	network, err := manifest.Read("README.md", strings.NewReader(block[1]))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := string(raw)
 
-	for _, block := range shellBlock.FindAllStringIndex(text, -1) {
-		lines := posnetLine.FindAllStringSubmatch(text[block[0]:block[1]], -1)
-		for _, line := range lines {
-			commands = append(commands, documentedCommand{line: line[1]})
-		}
-
-		if next := shownOutput.FindStringSubmatch(text[block[1]:]); len(lines) > 0 && next != nil && next[1] == "text" {
-			commands[len(commands)-1].shown = next[2]
-		}
+	columns, row := columnGap.Split(table[1], -1), strings.Fields(table[2])
+	if want := printerColumns(t); !slices.Equal(columns, want) || len(row) != len(want) {
+		t.Fatalf("the status has the columns %q and the values %q, but kubectl prints %q", columns, row, want)
 	}
 
-	return commands
-}
-
-// TestCommands runs the posnet commands of the README and of the first pages in their order, in a directory
-// that has only the samples, and checks what they print. A network that would occupy the terminal runs in the
-// background until the next "up". Apart from that, only addresses and the duration of the load differ from the text.
-func TestCommands(t *testing.T) {
-	t.Parallel()
-
-	for page, least := range map[string]int{"../README.md": 1, "getting-started.md": 8, "cli.md": 9, "teach.md": 1, "break.md": 1, "build.md": 1, "reports.md": 3} {
-		t.Run(filepath.Base(page), func(t *testing.T) {
-			t.Parallel()
-
-			dir := t.TempDir()
-			if err := os.CopyFS(filepath.Join(dir, "config", "samples"), samples.Files); err != nil {
-				t.Fatal(err)
-			}
-			runPage(t, page, dir, least)
-		})
+	count := strconv.Itoa(len(network.Spec.Validators))
+	for column, want := range map[string]string{"NAME": network.Name, "READY": count, "VALIDATORS": count} {
+		if got := row[slices.Index(columns, column)]; got != want {
+			t.Errorf("%s is %s, but %s in the manifest", column, got, want)
+		}
 	}
 }
 
-// runPage runs the commands of a page, which must have at least so many.
-func runPage(t *testing.T, page, dir string, least int) {
+// printerColumns returns the header of kubectl get posnet.
+func printerColumns(t *testing.T) []string {
 	t.Helper()
 
-	commands := readCommands(t, page)
-	if len(commands) < least {
-		t.Errorf("%s has %d posnet commands, want at least %d", page, len(commands), least)
-	}
-
-	s := &shell{t: t, program: buildPosnet(t), dir: dir}
-	defer s.stopNetwork()
-
-	for _, c := range commands {
-		checkOutput(t, c, s.execute(c.line))
-	}
-}
-
-// shell runs documented commands.
-type shell struct {
-	t            *testing.T
-	program, dir string
-	isRunning    bool // a network may run
-}
-
-// execute runs a command of a page, and returns its output.
-func (s *shell) execute(line string) string {
-	s.t.Helper()
-	args := shellWord.FindAllString(line, -1)
-	for i := range args {
-		args[i] = strings.Trim(args[i], "'")
-	}
-
-	switch args[0] {
-	case "load":
-		args = append(args, "--for", "1s")
-	case "up":
-		s.stopNetwork()
-
-		flags := []string{"--host=127.0.0.1", "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0"}
-		end := slices.Index(args, "--")
-		if end < 0 {
-			end = len(args)
-			s.isRunning = !slices.Contains(args, "--until")
-		} else if args[end+1] == "posnet" {
-			args[end+1] = s.program
+	var crd struct {
+		Spec struct {
+			Versions []struct {
+				AdditionalPrinterColumns []struct {
+					Name     string
+					Priority int
+				}
+			}
 		}
-		if s.isRunning {
-			flags = append(flags, "--detach")
+	}
+	if err := yaml.Unmarshal([]byte(readText(t, "../config/crd/bases/posnet.dev_posnetworks.yaml")), &crd); err != nil {
+		t.Fatal(err)
+	}
+
+	columns := []string{"NAME"}
+	for _, column := range crd.Spec.Versions[0].AdditionalPrinterColumns {
+		if column.Priority == 0 { // the others need -o wide
+			columns = append(columns, strings.ToUpper(column.Name))
 		}
-		args = slices.Insert(args, end, flags...)
 	}
 
-	return s.run(args...)
-}
-
-func (s *shell) run(args ...string) string {
-	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), await.Timeout)
-	defer cancel()
-
-	cmd := exec.CommandContext(ctx, s.program, args...)
-	cmd.Dir = s.dir
-	cmd.Env = append(os.Environ(), "POSNET_URL=", "POSNET_DIR=", "HOME="+s.dir, "XDG_CONFIG_HOME="+s.dir)
-
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out)
-	}
-
-	return string(out)
-}
-
-func (s *shell) stopNetwork() {
-	if s.isRunning {
-		s.isRunning = false
-		s.run("down")
-	}
+	return columns
 }

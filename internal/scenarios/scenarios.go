@@ -1,5 +1,7 @@
 // Package scenarios has network tests with known verdicts, for the tests of posnet itself. The drivers for
-// simulator, laptop and cluster must all reach these verdicts.
+// simulator, laptop and cluster must all reach these verdicts: make test runs the first, make scenarios-local and make
+// scenarios-kind the others. No verdict may change with a poll interval of 50 ms, 500 ms or 3 s. The first tier tries
+// one of them per scenario, the second all.
 package scenarios
 
 import (

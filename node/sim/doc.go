@@ -6,4 +6,59 @@
 // Some validators are adversaries. A checker checks the invariants of all that honest nodes
 // sign and commit, and after the end of all faults that the chain gets blocks. In liveness mode,
 // the faults of less than a third of the stake never end.
+//
+// # Invariants
+//
+//   - No two honest nodes commit different blocks at one height.
+//   - No honest node equivocates, even after crashes.
+//   - Each precommit has a quorum of prevotes, and each block a quorum of precommits.
+//   - A node that is locked on a block prevotes another one only after a newer quorum for it.
+//   - The time of a block is at most the allowed drift ahead of the latest honest clock.
+//   - After the end of all faults, every honest node commits blocks.
+//
+// In networks of whole nodes, clients send transfers and follow each of them. Half of the clients rely on the node
+// that accepted their record, for as long as it runs. In addition:
+//
+//   - Each accepted record is in exactly one block, or reported as dropped with a reason.
+//   - All balances follow from the blocks, and their sum is the number of minted tokens.
+//   - The double-sign state and the state on disk do not grow with the traffic.
+//   - Each node has the events of its blocks, and all nodes report the same ones.
+//
+// With staking, clients also delegate and undelegate, and one validator is down for a while. The test fails if its
+// seeds (-staking-seeds) contain no crash, equivocation, ban, unjail, lost disk or state sync. In addition:
+//
+//   - After each block, genesis + minted - burned = balances + pools + pending + unbonding.
+//   - No block has evidence against an honest validator.
+//   - Each equivocation that an honest node has observed is slashed, unless it expires within ten blocks of the last
+//     fault or earlier. -v counts those as Expired.
+//   - In the end no honest validator is jailed, and all vote.
+//
+// # Adversaries
+//
+// Adversaries equivocate, withhold messages, propose invalid blocks, corrupt and replay messages, report false
+// heights, forget their lock (the amnesia attack) or run twice with one key. With a third of the stake or more they
+// can fork the chain, and the checker must notice it. Validators that misbehave on an order run the same code as in
+// real nodes: the checker exempts only the conflicting messages that the order adds.
+//
+// Twins (Bano et al., arXiv:2004.10617) enumerates all scenarios in which one of four validators runs twice, with a
+// leader and a partition for each round. The first tier runs a sample of them.
+//
+// Whole nodes sign with Ed25519. A signature or VRF proof that the same process has made is looked up instead of
+// verified. Any other, such as one that an adversary has damaged, is verified as in a real node.
+//
+// # Liveness
+//
+// TestLiveness follows TigerBeetle's liveness mode; -first and -liveness-seeds select its seeds. After random faults
+// it heals a core with more than two thirds of the weight. Each other validator gets a fault that never ends. Clients
+// mint, delegate and undelegate, and the authority edits stakes. In addition to the other invariants:
+//
+//   - The core commits blocks, and the records that it has accepted.
+//   - Heights take no longer than their messages, plus the timeouts of the rounds in which the others propose.
+//   - The core lists no member as absent, and the others get no member jailed. If their blocks count for uptime, so
+//     do the core's.
+//   - The core loses its quorum only to validators that sign. Such a run ends early, and counts as Outgrown.
+//   - Exits are paid at their due height.
+//   - No map or slice in a member's memory grows with the chain, unless it has a limit of its own (second tier).
+//
+// TestMutations and TestLivenessMutations plant earlier defects, which the seeds must find.
 package sim

@@ -1,13 +1,18 @@
 package javascript_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/processes"
 )
@@ -33,9 +38,76 @@ func TestShop(t *testing.T) {
 		env := []string{"POSNET_URLS=", "POSNET_URL="} // so it starts a network of its own
 		expectPayments(t, mustRun(t, dir, env, "node", "dist/check.js", "0"))
 	})
+	t.Run("manual", func(t *testing.T) { testShopTranscript(t, dir) })
 	t.Run("faults", func(t *testing.T) { testShopUnderFaults(t, dir) })
 	t.Run("defects", func(t *testing.T) { testDefectiveShops(t, filepath.Join(dir, "dist")) })
 	t.Run("refusals", func(t *testing.T) { testShopRefusesToStart(t, dir) })
+}
+
+// testShopTranscript orders and pays as docs/build.md does, and compares the responses with those of the page.
+func testShopTranscript(t *testing.T, dir string) {
+	if _, err := exec.LookPath("curl"); err != nil {
+		suitetest.SkipMissing(t, "curl is not installed")
+	}
+	check(t, installProgram())
+
+	_, transcript, _ := strings.Cut(read(t, "../../docs/build.md"), "```console\n$ curl ")
+	transcript, _, _ = strings.Cut(transcript, "```")
+	steps := strings.Split("curl "+transcript, "$ ")
+
+	node := addresses(inprocess.Start(t, newDesign(t, 1), 0))
+	env := []string{"POSNET_URL=" + node}
+	address := startShop(t, dir, node)
+
+	// The first response has the values that the reader fills in.
+	var order struct{ Reference, Account string }
+	shownReference := regexp.MustCompile(`order-\w+`).FindString(transcript)
+	fill := func(text string) string {
+		return strings.NewReplacer("localhost:8080", address, shownReference, order.Reference, "ACCOUNT", order.Account).
+			Replace(text)
+	}
+
+	for i, step := range steps {
+		command, want, _ := strings.Cut(step, "\n")
+		command = strings.Replace(fill(command), "curl ", "curl --silent ", 1)
+
+		got := mustRun(t, dir, env, "sh", "-c", command)
+		if i == 0 {
+			check(t, json.Unmarshal([]byte(got), &order))
+		}
+		if want == "" || got == fill(want) {
+			continue
+		}
+
+		await.NoError(t, command, func() error { // the shop books a payment shortly after its block
+			if got, err := run(dir, env, "sh", "-c", command); got != fill(want) {
+				return fmt.Errorf("got %q, %v, but the page shows %q", got, err, fill(want))
+			}
+			return nil
+		})
+	}
+}
+
+// startShop runs the shop until the end of the test, and returns its address.
+func startShop(t *testing.T, dir, node string) string {
+	t.Helper()
+
+	shop := exec.CommandContext(t.Context(), "node", "dist/shop.js")
+	shop.Dir = dir
+	shop.Stderr = os.Stderr
+	shop.Env = append(shop.Environ(), "PORT=0", "SHOP_FILE="+filepath.Join(t.TempDir(), "books.json"))
+	shop.Env = append(shop.Env, "POSNET_URLS="+node)
+
+	output, err := shop.StdoutPipe()
+	check(t, err)
+	check(t, shop.Start())
+	t.Cleanup(func() { _ = shop.Wait() })
+
+	var address string
+	_, err = fmt.Fscanf(output, "listening on http://%s", &address)
+	check(t, err)
+
+	return address
 }
 
 func expectPayments(t *testing.T, output string) {
@@ -52,7 +124,7 @@ func testShopUnderFaults(t *testing.T, dir string) {
 	posnet, err := processes.Build(t.Context(), "posnet", dir)
 	check(t, err)
 
-	for _, file := range []string{"no-quorum.yaml", "restarts.yaml"} {
+	for _, file := range []string{"pause.yaml", "restarts.yaml"} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 

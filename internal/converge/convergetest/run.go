@@ -13,7 +13,18 @@
 //	status.go    the invariants about the status
 //
 // A run has two phases. First come faults. Then the network must settle as Ready, or as Stalled with a message whose
-// remedy leads there.
+// remedy leads there. These invariants hold throughout:
+//
+//   - No restart, eviction or stake change loses the quorum, unless allowQuorumLoss is set and waiting would not help.
+//   - Nothing is stopped on purpose that cannot start again, and no validator is deleted that the chain needs.
+//   - No reverted change is executed later.
+//   - Ready, Stalled and the health for Argo CD agree with the true state.
+//
+// A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
+// seconds old. The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
+//
+// The model has no partitions, crash loops, failed writes, invalid or paused specs, or lost genesis. Its budgets change
+// at once, and its user has a backup of each Secret. The tests in controllers cover these with examples.
 package convergetest
 
 import (

@@ -1,10 +1,10 @@
 # Does the shop book each payment once if the chain pauses?
 #
-#   posnet test -f no-quorum.yaml -- npm test
+#   posnet test -f pause.yaml -- npm test
 apiVersion: posnet.dev/v1alpha1
 kind: PosNetwork
 metadata:
-  name: shop-no-quorum
+  name: shop-pause
 spec:
   validators:
     - {name: alice, stake: 30}
@@ -24,9 +24,9 @@ spec:
 apiVersion: posnet.dev/v1alpha1
 kind: PosTest
 metadata:
-  name: shop-no-quorum
+  name: shop-pause
 spec:
-  network: shop-no-quorum
+  network: shop-pause
   steps:
     # Only payments make blocks, so the faults start while customers pay, however long the program takes to start.
     - name: first payments

@@ -1,0 +1,161 @@
+package docs_test
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/config/samples"
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/test/await"
+)
+
+var (
+	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
+	posnetLine = regexp.MustCompile(`(?m)^(?:go run \./cmd/)?posnet (.+?)(?:\s+#.*)?$`)
+	shellWord  = regexp.MustCompile(`'[^']*'|\S+`)
+)
+
+// shownOutput matches a text block that is the next block of its section.
+var shownOutput = regexp.MustCompile("\\A[^#]*?\n```(\\w+)\n([^`]*)")
+
+// documentedCommand is a posnet command of a page.
+type documentedCommand struct {
+	line  string // without "posnet"
+	shown string // its output, if the page has it
+}
+
+// readCommands returns the commands of a page. A text block after a block of commands is the output of the last one.
+func readCommands(t *testing.T, page string) (commands []documentedCommand) {
+	t.Helper()
+
+	raw, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(raw)
+
+	for _, block := range shellBlock.FindAllStringIndex(text, -1) {
+		lines := posnetLine.FindAllStringSubmatch(text[block[0]:block[1]], -1)
+		for _, line := range lines {
+			commands = append(commands, documentedCommand{line: line[1]})
+		}
+
+		if next := shownOutput.FindStringSubmatch(text[block[1]:]); len(lines) > 0 && next != nil && next[1] == "text" {
+			commands[len(commands)-1].shown = next[2]
+		}
+	}
+
+	return commands
+}
+
+// TestCommands runs the posnet commands of the README and of the first pages in their order, in a directory
+// that has only the samples, and checks what they print. A network that would occupy the terminal runs in the
+// background until the next "up". The first tier simulates network tests. Apart from that, only addresses and the
+// duration of the load differ from the text.
+func TestCommands(t *testing.T) {
+	t.Parallel()
+
+	pages := map[string]int{
+		readme: 1, "getting-started.md": 8, "cli.md": 9, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8,
+	}
+	for page, least := range pages {
+		t.Run(filepath.Base(page), func(t *testing.T) {
+			t.Parallel()
+
+			dir := t.TempDir()
+			if err := os.CopyFS(filepath.Join(dir, "config", "samples"), samples.Files); err != nil {
+				t.Fatal(err)
+			}
+			runPage(t, page, dir, least)
+		})
+	}
+}
+
+// runPage runs the commands of a page, which must have at least so many.
+func runPage(t *testing.T, page, dir string, least int) {
+	t.Helper()
+
+	commands := readCommands(t, page)
+	if len(commands) < least {
+		t.Errorf("%s has %d posnet commands, want at least %d", page, len(commands), least)
+	}
+
+	s := &shell{t: t, program: buildPosnet(t), dir: dir}
+	defer s.stopNetwork()
+
+	for _, c := range commands {
+		checkOutput(t, c, s.execute(c.line))
+	}
+}
+
+// shell runs documented commands.
+type shell struct {
+	t            *testing.T
+	program, dir string
+	isRunning    bool // a network may run
+}
+
+// execute runs a command of a page, and returns its output.
+func (s *shell) execute(line string) string {
+	s.t.Helper()
+	args := shellWord.FindAllString(line, -1)
+	for i := range args {
+		args[i] = strings.Trim(args[i], "'")
+	}
+
+	switch args[0] {
+	case "load":
+		args = append(args, "--for", "1s")
+	case "test":
+		if !suitetest.IsFull() && !slices.Contains(args, "--simulate") {
+			args = append(args, "--simulate")
+		}
+	case "up":
+		s.stopNetwork()
+
+		flags := []string{"--host=127.0.0.1", "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0"}
+		end := slices.Index(args, "--")
+		if end < 0 {
+			end = len(args)
+			s.isRunning = true
+		} else if args[end+1] == "posnet" {
+			args[end+1] = s.program
+		}
+		if s.isRunning {
+			flags = append(flags, "--detach")
+		}
+		args = slices.Insert(args, end, flags...)
+	}
+
+	return s.run(args...)
+}
+
+func (s *shell) run(args ...string) string {
+	s.t.Helper()
+	ctx, cancel := context.WithTimeout(s.t.Context(), await.Timeout)
+	defer cancel()
+
+	cmd := exec.CommandContext(ctx, s.program, args...)
+	cmd.Dir = s.dir
+	cmd.Env = append(os.Environ(), "POSNET_URL=", "POSNET_DIR=", "HOME="+s.dir, "XDG_CONFIG_HOME="+s.dir)
+
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out)
+	}
+
+	return string(out)
+}
+
+func (s *shell) stopNetwork() {
+	if s.isRunning {
+		s.isRunning = false
+		s.run("down")
+	}
+}
