@@ -20,7 +20,7 @@ var (
 	punctuation  = regexp.MustCompile(`[^\pL\pN _-]`)
 
 	// pageMention matches a page that a message, a comment or a URL names, with its anchor or its quoted heading.
-	pageMention = regexp.MustCompile(`(?:blob/main/|\.\./|[^\w/])(docs/[\w./-]+\.md)(?:#([\w-]+)|, "([^"]+)")?`)
+	pageMention = regexp.MustCompile(`(?:^|blob/main/|\.\./|[^\w/])(docs/[\w./-]+\.md)(?:#([\w-]+)|, "([^"]+)")?`)
 )
 
 // TestLinks checks that the links of all Markdown files lead to files and headings that exist.
