@@ -51,7 +51,7 @@ var (
 )
 
 // writeContent writes the pages and their pictures as Hugo reads them: with a title, an order, and
-// links that are addresses of the site. The order is that of the links in the README.
+// links that are addresses of the site. The order is that of the README in each language.
 func writeContent(dir string) error {
 	sources, err := filepath.Glob("docs/*.md")
 	if err != nil {
@@ -74,12 +74,16 @@ func writeContent(dir string) error {
 		}
 		pages[p.source], urls[p.url()] = p, source
 	}
-	order, err := readOrder()
-	if err != nil {
-		return err
+
+	weights := map[string]int{} // by source
+	for _, readme := range readmes {
+		if err := writeNavigation(dir, pages[readme], weights); err != nil {
+			return err
+		}
 	}
+
 	for _, p := range pages {
-		if err := p.write(dir, pages, order); err != nil {
+		if err := p.write(dir, pages, weights[p.source]); err != nil {
 			return fmt.Errorf("%s: %w", p.source, err)
 		}
 	}
@@ -94,24 +98,7 @@ func copyFile(source, dir string) error {
 	return os.WriteFile(filepath.Join(dir, path.Base(source)), content, 0o644)
 }
 
-// readOrder returns the pages to which the README links, in this order.
-func readOrder() ([]string, error) {
-	text, err := os.ReadFile(home)
-	if err != nil {
-		return nil, err
-	}
-	_, table, found := strings.Cut(string(text), "\n## Documentation\n")
-	if !found {
-		return nil, errors.New(home + " has no section Documentation")
-	}
-	var order []string
-	for _, match := range link.FindAllStringSubmatch(table, -1) {
-		order = append(order, newPage(match[1]).name)
-	}
-	return order, nil
-}
-
-func (p page) write(dir string, pages map[string]page, order []string) error {
+func (p page) write(dir string, pages map[string]page, weight int) error {
 	raw, err := os.ReadFile(p.source)
 	if err != nil {
 		return err
@@ -120,20 +107,13 @@ func (p page) write(dir string, pages map[string]page, order []string) error {
 	if heading == nil {
 		return errors.New("the page has no title")
 	}
-	// Hugo sorts pages without a weight last.
-	front := fmt.Sprintf("---\ntitle: %q\nweight: %d\ntype: docs\nbreadcrumbs: false\n---\n", raw[heading[2]:heading[3]], slices.Index(order, p.name)+1)
-	file := filepath.Join(dir, p.name+".md")
-	if p.name == "" {
-		file = filepath.Join(dir, "_index.md")
-	}
-	if p.language != "" {
-		file = strings.TrimSuffix(file, ".md") + "." + p.language + ".md"
-	}
+	front := fmt.Sprintf("---\ntitle: %q\nweight: %d\ntype: docs\nbreadcrumbs: false\n---\n",
+		raw[heading[2]:heading[3]], weight)
 	text, err := p.rewriteLinks(string(raw[heading[1]:]), dir, pages)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(file, []byte(front+text), 0o644)
+	return os.WriteFile(p.file(dir), []byte(front+text), 0o644)
 }
 
 // rewriteLinks replaces relative links outside of code blocks.
