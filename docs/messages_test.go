@@ -42,7 +42,8 @@ func TestQuotedMessages(t *testing.T) {
 			}
 
 			for _, phrase := range variablePart.Split(text, -1) {
-				if phrase = strings.TrimSpace(phrase); strings.Contains(phrase, " ") && !strings.Contains(printed, phrase) {
+				phrase = strings.TrimSpace(phrase)
+				if strings.Contains(phrase, " ") && !strings.Contains(printed, phrase) {
 					t.Errorf("%s quotes %q, which no program prints", page, phrase)
 				}
 			}

@@ -88,7 +88,9 @@ func (h *helpTexts) unknownWord(t *testing.T, args []string) string {
 		if arg == "--" {
 			break
 		}
-		if name := flagName.FindString(arg); name != "" && !regexp.MustCompile(`(?m)^ +(-\w, )?`+name+`[ ,]`).MatchString(help) {
+
+		name := flagName.FindString(arg)
+		if name != "" && !regexp.MustCompile(`(?m)^ +(-\w, )?`+name+`[ ,]`).MatchString(help) {
 			return name
 		}
 	}
