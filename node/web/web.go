@@ -36,29 +36,28 @@ var contentTypes = map[string]string{
 	".json": "application/json", ".svg": "image/svg+xml", ".ts": "text/plain; charset=utf-8",
 }
 
-// files are the assets by name, minified and compressed when the first is requested. The empty name is
-// the page itself.
+// files are the assets by name, bundled, minified and compressed when the first is requested. The empty
+// name is the page itself.
 var files = sync.OnceValue(func() map[string]file {
 	all := map[string]file{}
-	entries, err := assets.ReadDir("assets")
+	dir, _ := fs.Sub(assets, "assets") // the path is valid
+	sources, err := bundled(dir)
 	if err != nil {
-		panic("web: cannot read the embedded files: " + err.Error())
+		panic("web: cannot bundle the embedded files: " + err.Error())
 	}
+
 	w, _ := gzip.NewWriterLevel(nil, gzip.BestCompression) // the level is valid; a writer takes a megabyte
-	for _, entry := range entries {
-		plain, err := assets.ReadFile("assets/" + entry.Name())
+	for name, source := range sources {
+		plain, err := minified(name, source)
 		if err != nil {
-			panic("web: cannot read an embedded file: " + err.Error())
-		}
-		if plain, err = minified(entry.Name(), plain); err != nil {
-			panic("web: cannot minify " + entry.Name() + ": " + err.Error())
+			panic("web: cannot minify " + name + ": " + err.Error())
 		}
 
 		var compressed bytes.Buffer
 		w.Reset(&compressed)
 		_, _ = w.Write(plain) // a buffer returns no errors
 		_ = w.Close()
-		all[entry.Name()] = file{contentTypes[path.Ext(entry.Name())], fmt.Sprintf("%.16x", sha256.Sum256(plain)), plain, compressed.Bytes()}
+		all[name] = file{contentTypes[path.Ext(name)], fmt.Sprintf("%.16x", sha256.Sum256(plain)), plain, compressed.Bytes()}
 	}
 	all[""] = all["index.html"]
 	return all
@@ -66,8 +65,15 @@ var files = sync.OnceValue(func() map[string]file {
 
 // Has reports whether the page has a file of a name; the empty name is the page itself.
 func Has(name string) bool {
-	_, err := fs.Stat(assets, "assets/"+name) // cheaper than files, because most nodes never serve the page
-	return err == nil || name == "" || name == invitationName
+	if name == "" || name == invitationName {
+		return true
+	}
+	if _, err := fs.Stat(assets, "assets/"+name); err != nil {
+		return false // cheaper than files, because most nodes never serve the page
+	}
+
+	_, isServed := files()[name]
+	return isServed
 }
 
 // Serve sends a file of the page.

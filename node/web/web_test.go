@@ -2,6 +2,7 @@ package web
 
 import (
 	"encoding/json"
+	"io/fs"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -43,6 +44,40 @@ func readTexts(t *testing.T, language string) (texts map[string]string) {
 	return texts
 }
 
+// readScripts returns the sources of all modules but the libraries.
+func readScripts(t *testing.T) (code []byte) {
+	t.Helper()
+
+	names, err := fs.Glob(assets, "assets/*.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == "assets/vendor.js" }) {
+		source, err := assets.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		code = append(code, source...)
+	}
+
+	return code
+}
+
+// Each class of the style sheets is one that a script can set.
+func TestStylesAreUsed(t *testing.T) {
+	code := readScripts(t)
+	composed := regexp.MustCompile(`^(c|g|slide-)\d$`)
+
+	for _, name := range []string{"style.css", "explorer.css"} {
+		for _, m := range regexp.MustCompile(`\.([a-z][\w-]*)`).FindAllSubmatch(files()[name].plain, -1) {
+			if !composed.Match(m[1]) && !regexp.MustCompile("[\"` ]"+string(m[1])+"[\"` ]").Match(code) {
+				t.Errorf("%s has the unused class %s", name, m[1])
+			}
+		}
+	}
+}
+
 // Both languages have the same texts, with the same values in them, and no others than those
 // that the page uses.
 func TestLanguages(t *testing.T) {
@@ -65,22 +100,13 @@ func TestLanguages(t *testing.T) {
 			t.Errorf("en.json lacks %q", key)
 		}
 	}
-	var code []byte
-	for name, f := range files() {
-		if f.contentType == contentTypes[".js"] && name != "vendor.js" {
-			source, err := assets.ReadFile("assets/" + name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			code = append(code, source...)
-		}
-	}
+	code := readScripts(t)
 	for _, m := range regexp.MustCompile(`\bt\("([\w.]+)"`).FindAllSubmatch(code, -1) {
 		if _, ok := texts["en"][string(m[1])]; !ok {
 			t.Errorf("the page uses the text %q, which en.json lacks", m[1])
 		}
 	}
-	family := regexp.MustCompile(`^(op|progress|field|type|state)\.`) // their keys are composed
+	family := regexp.MustCompile(`^(op|progress|event|flag|field|type|state)\.`) // their keys are composed
 	for _, key := range slices.Sorted(maps.Keys(texts["en"])) {
 		if !family.MatchString(key) && !regexp.MustCompile(`["\s]`+regexp.QuoteMeta(key)+`\b`).Match(code) {
 			t.Errorf("the page does not use the text %q", key)
@@ -107,7 +133,7 @@ func TestServe(t *testing.T) {
 	if again := get("", http.Header{"If-None-Match": {plain.Header().Get("ETag")}}); again.Code != http.StatusNotModified {
 		t.Errorf("a current copy is sent again: %d", again.Code)
 	}
-	if Has("vendor") || Has("..") || get("missing.js", http.Header{}).Code != http.StatusNotFound {
+	if Has("vendor") || Has("live.js") || Has("..") || get("missing.js", http.Header{}).Code != http.StatusNotFound {
 		t.Error("a file that does not exist is served")
 	}
 }

@@ -20,7 +20,7 @@ func TestEarlierBlocksLoadAfterANewOne(t *testing.T) {
 		const realFetch = fetch;
 		window.fetch = async (url, options) => {
 			if (options?.method === "HEAD") {
-				const { blocks } = await import("/live.js");
+				const { knownBlocks: blocks } = await import("/app.js");
 				await new Promise((resolve) => blocks.subscribe((list) => list.length && resolve()));
 			}
 			return realFetch(url, options);

@@ -100,7 +100,7 @@ type liveState struct {
 }
 
 const readState = `
-	const { blocks } = await import("./live.js");
+	const { knownBlocks: blocks } = await import("./app.js");
 	return { heights: blocks.value.map((b) => b.height), frames: window.frames_, changes: window.changes };`
 
 // TestFastChain floods the page with blocks: it shows at most one state per frame and keeps 500.

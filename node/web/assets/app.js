@@ -1,6 +1,6 @@
 // The page: navigation, and one view at a time by the URL's fragment.
 import { effect, render, signal } from "./vendor.js";
-import { node, start, status } from "./live.js";
+import { blocks, node, start, status } from "./live.js";
 import { clean, duration, language, languages, number, t } from "./text.js";
 import { html } from "./ui.js";
 import { Home } from "./home.js";
@@ -18,6 +18,9 @@ import { Search, SearchBox } from "./search.js";
 import { Slash } from "./slash.js";
 import { ValidatorView } from "./validator.js";
 import { Validators } from "./validators.js";
+
+/** The blocks that the page keeps, for tests and the console of the browser. */
+export const knownBlocks = blocks;
 
 // A route is #/VIEW/ID/PAGE.
 const views = {

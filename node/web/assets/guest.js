@@ -14,7 +14,7 @@ export const guest = stored("sessionStorage", "guest", /** @type {Lease | null} 
 /** Whether the node has confirmed the lease over the current connection. */
 export const confirmed = signal(false);
 export const entering = signal(false);
-export const message = signal(/** @type {unknown} */ (""));
+export const guestMessage = signal(/** @type {unknown} */ (""));
 
 /**
  * @param {number} balance
@@ -22,7 +22,7 @@ export const message = signal(/** @type {unknown} */ (""));
  */
 export async function enter(balance, bpm) {
   entering.value = true;
-  message.value = "";
+  guestMessage.value = "";
 
   let client;
   try {
@@ -30,7 +30,7 @@ export async function enter(balance, bpm) {
     guest.value = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true }));
     confirmed.value = true;
   } catch (error) {
-    message.value = error;
+    guestMessage.value = error;
   } finally {
     client?.close();
     entering.value = false;
@@ -60,11 +60,11 @@ async function renew() {
   if (guest.value?.token !== token) return;
 
   confirmed.value = !failure;
-  message.value = failure;
+  guestMessage.value = failure;
 
   if (failure ? failure.status === 404 : leaving) {
     guest.value = null;
-    message.value = t(leaving ? "sessionEnded" : "leaseEnded");
+    guestMessage.value = t(leaving ? "sessionEnded" : "leaseEnded");
   }
 }
 

@@ -1,5 +1,5 @@
 // The view Join: guests take part in the draw from a phone.
-import { change, confirmed, enter, entering, guest, message } from "./guest.js";
+import { change, confirmed, enter, entering, guest, guestMessage } from "./guest.js";
 import { blocks, fairness, head, second, stale, status } from "./live.js";
 import { guestColor, guestName } from "./names.js";
 import { Message } from "./notice.js";
@@ -47,7 +47,7 @@ export function Join() {
         ${own && html`
           <button type="button" class="button" onClick=${() => change({ leaving: true })}>${t("leave")}</button>`}
       </form>
-      <${Message} value=${message.value} />
+      <${Message} value=${guestMessage.value} />
       <p>${own ? t("leaseRules") : t("guestRules", { guests: number(params.maxGuests), balance: number(most) })}</p>
     <//>`;
 }

@@ -1,0 +1,135 @@
+package web
+
+import (
+	"fmt"
+	"io/fs"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const (
+	// pageModule is served together with the modules that only the page uses. One file compresses much better than
+	// many, and a phone needs fewer requests.
+	pageModule = "app.js"
+	// clientModule is public, so it and its imports are served one by one.
+	clientModule = "client.js"
+)
+
+var (
+	importLine  = regexp.MustCompile(`(?m)^import \{([\w\s,]*)\} from "\./([\w.]+)";$`)
+	exportLine  = regexp.MustCompile(`(?m)^export ((?:const|function|async function) (\w+))`)
+	dependency  = regexp.MustCompile(`(?m)^(?:import|export|\}) .*?"\./([\w.]+)";$`)
+	unsupported = regexp.MustCompile(`(?m)^(import|export)\b.*`)
+)
+
+// bundle joins the modules of the page. Each keeps its own scope, but their exports share one. So exported names
+// must be unique and constant, and imports must not rename them or form a cycle.
+type bundle struct {
+	sources  map[string][]byte
+	separate map[string]bool     // the modules of the client
+	imports  map[string][]string // names, by separate module
+	joined   map[string]bool     // false while the imports of the module are being added
+	code     strings.Builder
+}
+
+// bundled returns the files of a directory, with the modules of the page joined into one.
+func bundled(dir fs.FS) (map[string][]byte, error) {
+	b := bundle{
+		sources: map[string][]byte{}, separate: map[string]bool{}, imports: map[string][]string{}, joined: map[string]bool{},
+	}
+
+	entries, err := fs.ReadDir(dir, ".")
+	if err != nil {
+		return nil, err
+	}
+	for _, entry := range entries {
+		if b.sources[entry.Name()], err = fs.ReadFile(dir, entry.Name()); err != nil {
+			return nil, err
+		}
+	}
+
+	b.keepSeparate(clientModule)
+	if err := b.add(pageModule); err != nil {
+		return nil, err
+	}
+
+	page := b.importLines() + "export " + scoped(b.code.String(), exportsOf(b.sources[pageModule]))
+	maps.DeleteFunc(b.sources, func(name string, _ []byte) bool { return b.joined[name] })
+	b.sources[pageModule] = []byte(page)
+
+	return b.sources, nil
+}
+
+func (b *bundle) keepSeparate(name string) {
+	if b.separate[name] {
+		return
+	}
+
+	b.separate[name] = true
+	for _, match := range dependency.FindAllSubmatch(b.sources[name], -1) {
+		b.keepSeparate(string(match[1]))
+	}
+}
+
+// add appends a module after those that it imports, which is the order in which a browser would run them.
+func (b *bundle) add(name string) error {
+	source, exists := b.sources[name]
+	isJoined, isStarted := b.joined[name]
+	switch {
+	case isJoined:
+		return nil
+	case isStarted:
+		return fmt.Errorf("%s is part of an import cycle: move the shared code to another module", name)
+	case !exists:
+		return fmt.Errorf("the imported module %s does not exist", name)
+	}
+	b.joined[name] = false
+
+	for _, match := range importLine.FindAllStringSubmatch(string(source), -1) {
+		names, module := strings.Fields(strings.ReplaceAll(match[1], ",", " ")), match[2]
+		if slices.Contains(names, "as") {
+			return fmt.Errorf("%s renames an import from %s: use the exported name", name, module)
+		}
+
+		if b.separate[module] {
+			b.imports[module] = append(b.imports[module], names...)
+		} else if err := b.add(module); err != nil {
+			return err
+		}
+	}
+
+	body := exportLine.ReplaceAll(importLine.ReplaceAll(source, nil), []byte("$1"))
+	if line := unsupported.Find(body); line != nil {
+		return fmt.Errorf("%s has %q: use named imports, and export constants or functions", name, line)
+	}
+
+	b.code.WriteString(scoped(string(body), exportsOf(source)))
+	b.joined[name] = true
+
+	return nil
+}
+
+func (b *bundle) importLines() string {
+	var lines strings.Builder
+	for _, module := range slices.Sorted(maps.Keys(b.imports)) {
+		names := slices.Compact(slices.Sorted(slices.Values(b.imports[module])))
+		fmt.Fprintf(&lines, "import { %s } from \"./%s\";\n", strings.Join(names, ", "), module)
+	}
+
+	return lines.String()
+}
+
+func exportsOf(source []byte) (names []string) {
+	for _, match := range exportLine.FindAllSubmatch(source, -1) {
+		names = append(names, string(match[2]))
+	}
+
+	return names
+}
+
+// scoped returns a statement that runs code in a scope of its own, and declares its exports outside.
+func scoped(code string, exports []string) string {
+	return fmt.Sprintf("const [%[2]s] = await (async () => {\n%[1]s\nreturn [%[2]s];\n})();\n", code, strings.Join(exports, ", "))
+}
