@@ -1,6 +1,7 @@
 package web
 
 import (
+	"bytes"
 	"encoding/json"
 	"io/fs"
 	"maps"
@@ -66,12 +67,12 @@ func readScripts(t *testing.T) (code []byte) {
 
 // Each class of the style sheets is one that a script can set.
 func TestStylesAreUsed(t *testing.T) {
-	code := readScripts(t)
+	words := strings.FieldsFunc(string(readScripts(t)), func(r rune) bool { return strings.ContainsRune("\"` ", r) })
 	composed := regexp.MustCompile(`^(c|g|slide-)\d$`)
 
 	for _, name := range []string{"style.css", "explorer.css"} {
 		for _, m := range regexp.MustCompile(`\.([a-z][\w-]*)`).FindAllSubmatch(files()[name].plain, -1) {
-			if !composed.Match(m[1]) && !regexp.MustCompile("[\"` ]"+string(m[1])+"[\"` ]").Match(code) {
+			if !composed.Match(m[1]) && !slices.Contains(words, string(m[1])) {
 				t.Errorf("%s has the unused class %s", name, m[1])
 			}
 		}
@@ -108,7 +109,7 @@ func TestLanguages(t *testing.T) {
 	}
 	family := regexp.MustCompile(`^(op|progress|event|flag|field|type|state)\.`) // their keys are composed
 	for _, key := range slices.Sorted(maps.Keys(texts["en"])) {
-		if !family.MatchString(key) && !regexp.MustCompile(`["\s]`+regexp.QuoteMeta(key)+`\b`).Match(code) {
+		if !family.MatchString(key) && !bytes.Contains(code, []byte(`"`+key+`"`)) {
 			t.Errorf("the page does not use the text %q", key)
 		}
 	}

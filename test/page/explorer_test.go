@@ -142,7 +142,7 @@ func TestSearch(t *testing.T) {
 	p.awaitText("Who wins")
 
 	p.visit("block/2")
-	guest := p.awaitText(`(\w+ \d+) enters the draw`)[1]
+	guest := p.awaitText(`(\w+ \d+) is in the draw`)[1]
 
 	for _, test := range []struct{ text, shown string }{
 		{"2", `Block 2\s+Details`},
@@ -154,7 +154,7 @@ func TestSearch(t *testing.T) {
 		{"DEV7", `dev7\s+Balance\s+0 tokens`},
 		{"Alice", `alice\s+● online.*Latest blocks won`},
 		{testchain.Account("alice").String(), `alice\s+● online`},
-		{strings.ToLower(guest), guest + `\s+Balance`},
+		{strings.ToLower(guest), guest + `\s+(Balance in the draw|In its account)`},
 		{"dev3", "Several matches.*Validator dev3.*Account dev3"},
 		{"label:My/Shop", client.AccountOf("My/Shop").String()[:6] + `.*label:My/Shop\s+Balance`},
 		{"label:", "Nothing found"},

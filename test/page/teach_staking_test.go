@@ -32,16 +32,17 @@ func TestSecondLesson(t *testing.T) {
 	c := &stakingClass{projector: newTab(t), delegator: newTab(t), holder: newTab(t)}
 	c.lesson = newLesson(t, "teach-staking.md")
 
+	c.compound()
+
 	c.next("init")
 	c.edit("posnet.yaml", lessonPace, testPace)
 	c.edit("posnet.yaml", withJail, withoutJail)
 	c.next("up")
 
-	c.delegate()
+	c.earn()
 	c.compareShares()
 	c.jail()
 	c.slash()
-	c.compound()
 }
 
 // bonds returns the height, and the validators by name.
@@ -82,25 +83,31 @@ func (c *stakingClass) shares() map[string]float64 {
 	return shares
 }
 
-func (c *stakingClass) delegate() {
-	c.open(c.delegator, devices[1])
-	c.open(c.holder, devices[2])
-	for _, phone := range []*tab{c.delegator, c.holder} {
-		phone.click("Get tokens")
-		phone.awaitText(`1,000 tokens.*Stake tokens`)
-	}
-	c.holder.open("about:blank") // saves processor time
-
+// delegate lets a student delegate the tokens of the faucet.
+func (c *stakingClass) delegate(validator string) {
 	c.says("chooses a validator, enters 1,000 and taps **Delegate**")
+	c.open(c.delegator, devices[1])
+	c.delegator.click("Get tokens")
+	c.delegator.awaitText(`1,000 tokens.*Stake tokens`)
+
 	_, bonds := c.bonds()
-	c.delegator.fill("validator", bonds["carol"].Key.String())
+	c.delegator.fill("validator", bonds[validator].Key.String())
 	c.delegator.fill("stake", "1000")
 	c.delegator.click("Delegate")
-	c.delegator.awaitText(`\s0 tokens.*carol\s+At stake\s+[\d,]+\s+Earnings.*Delegate to carol.*Final`)
+	c.delegator.awaitText(`Spendable\s+0\s.*` + validator + `\s+Bonded\s+[\d,]+.*Delegate to ` + validator + `.*Final`)
+}
+
+func (c *stakingClass) earn() {
+	c.open(c.holder, devices[2])
+	c.holder.click("Get tokens")
+	c.holder.awaitText(`1,000 tokens.*Stake tokens`)
+	c.holder.open("about:blank") // saves processor time
+
+	c.delegate("carol")
 	c.delegator.check("delegate")
 
 	c.says("After three minutes, compare the phones")
-	c.says("see *Earnings* of about 35 tokens")
+	c.says("have *Earned* about 30 tokens")
 	start, before := c.bonds()
 	c.awaitHeight(start + 3*blocksPerMinute)
 	end, after := c.bonds()
@@ -111,19 +118,18 @@ func (c *stakingClass) delegate() {
 	if earned < 15 || earned > 55 {
 		c.t.Errorf("the delegation earned %.0f tokens in three minutes", earned)
 	}
-	if shown := c.number(c.delegator.awaitText(`Earnings\s+\+([\d,]+)`)[1]); shown < 15 {
+	if shown := c.number(c.delegator.awaitText(`Earned\s+\+([\d,]+)`)[1]); shown < 15 {
 		c.t.Errorf("the phone shows earnings of %.0f", shown)
 	}
 
 	c.says("The others still have 1,000 tokens.")
 	c.open(c.holder, devices[2])
 	c.holder.click("Wallet")
-	c.holder.awaitText(`\s1,000 tokens`)
-	c.holder.assertNoText("Earnings")
+	c.holder.awaitText(`\s1,000 tokens.*Earned\s+0\s`)
 	c.holder.open("about:blank")
 
 	c.delegator.click("Undelegate")
-	c.delegator.awaitText(`\s1,\d\d\d tokens.*Undelegate from carol\s+all.*Final`)
+	c.delegator.awaitText(`Spendable\s+1,\d\d\d\s+At stake\s+0\s+Earned\s+\+.*Undelegate from carol\s+all.*Final`)
 	c.delegator.open("about:blank")
 }
 
@@ -178,7 +184,7 @@ func (c *stakingClass) jail() {
 	c.next("stop")
 	jailed := c.awaitDave(message.ValidatorJailed)
 	share := c.shares()["dave"]
-	c.projector.awaitText(`dave\s+20\.0% → 0\.0%.*dave\s+jailed`)
+	c.projector.awaitText(`dave was jailed.*dave\s+20\.0% → 0\.0%.*dave\s+jailed`)
 
 	c.awaitHeight(c.height() + 10)
 	if dave := c.awaitDave(message.ValidatorJailed); dave.OwnStake != jailed.OwnStake || dave.Slashed > 0 {
@@ -192,10 +198,11 @@ func (c *stakingClass) jail() {
 	c.next("start")
 	c.awaitDave(message.ValidatorActive)
 	c.projector.awaitText(`dave\s+20\.0% → [12]\d\.\d%`)
-	c.projector.open("about:blank")
 }
 
 func (c *stakingClass) slash() {
+	c.delegate("dave") // the reset for the jail has ended the first delegation
+
 	c.says("dave and his delegators lose 5 %, and he is banned")
 	c.next("fault")
 
@@ -203,7 +210,18 @@ func (c *stakingClass) slash() {
 	if share := float64(dave.Slashed) / float64(dave.Slashed+dave.OwnStake+dave.DelegatedStake); share < 0.04 || share > 0.06 {
 		c.t.Errorf("dave has lost %f of his tokens: %+v", share, dave)
 	}
-	c.run("down")
+	c.projector.awaitText(`dave signed twice and is banned.*Height`)
+
+	c.says("Their wallets say how much they have *Lost*")
+	wallet := c.delegator.awaitText(`([\d,]+) tokens.*Earned\s+\+?([\d,]+)\s+Lost\s+−(\d+)`)
+	total, earned, lost := c.number(wallet[1]), c.number(wallet[2]), c.number(wallet[3])
+	if math.Abs(1000+earned-lost-total) > 1 || math.Abs(lost-0.05*(1000+earned)) > 1.5 { // rounding costs a token
+		c.t.Errorf("the wallet has %.0f tokens, has earned %.0f and lost %.0f", total, earned, lost)
+	}
+
+	c.says("Everyone taps **Why was dave slashed?**")
+	c.delegator.click("Why was dave slashed?")
+	c.delegator.awaitText("Verified in your browser.*The key of dave made both signatures")
 }
 
 // extremes returns the smallest and the largest share after a minute.
@@ -246,4 +264,7 @@ func (c *stakingClass) compound() {
 	if smallest, largest := c.extremes(); smallest < 22 || largest > 28 {
 		c.t.Errorf("the shares are between %.1f %% and %.1f %%", smallest, largest)
 	}
+
+	c.says("Press Ctrl-C")
+	c.run("down")
 }

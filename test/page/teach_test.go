@@ -187,25 +187,26 @@ func (c *class) compareGroups() {
 
 func (c *class) examineDraw() {
 	c.says("each contains the heart rate of its winner")
-	c.projector.click("♥")
+	c.projector.clickHeart()
 	match := c.projector.awaitText(`Why did ([A-Z][a-z]+ \d\d) win block ([\d,]+)\?`)
 	name, height := match[1], int(c.number(match[2]))
 
 	c.says("Not before the previous block")
 	c.projector.awaitText(`Nobody knew it before that block`)
 
-	c.says("Each phone repeats the draw.")
+	c.says("Each phone repeats the draw, so it cannot name another winner. But it could lie about the balances of guests")
 	c.phone.visit("draw/%d", height)
-	c.phone.awaitText("Why did " + name + " win.*Recomputed in your browser: same winner")
+	c.phone.awaitText("Why did " + name + " win.*Recomputed in your browser: same winner.*Not verified: the balances")
 
-	c.says("Move a slider, and click **Draw 10,000 times**. The shares approach the balances.")
-	c.projector.must(`
-		const slider = [...document.querySelectorAll("[type=range]")].at(-1);
-		slider.value = 100;
-		slider.dispatchEvent(new Event("input"));`, nil)
-	c.projector.awaitText(`\s100\s+5\.8%\s+With these`)
+	c.says("click **Draw 10,000 times**: the shares are near 85 % and 9 %")
 	c.projector.click("Draw 10,000 times")
-	c.projector.awaitText(`\s100\s+[4-7]\.\d%\s+Drawn 10,000 times`)
+	c.projector.awaitText(`14 guests with 100\s+100 each\s+8[3-7]\.\d%.*14 guests with 10\s+10 each\s+[7-9]\.\d%.*Drawn 10,000`)
+
+	c.says("Move the slider of the group with 10 to its end, and draw again. Now both groups win about 48 %.")
+	c.projector.moveSliderToEnd(2)
+	c.projector.awaitText(`14 guests with 10\s+100 each\s+48\.3%\s+With these`)
+	c.projector.click("Draw 10,000 times")
+	c.projector.awaitText(`100 each\s+(4[5-9]|5[01])\.\d%\s+Drawn 10,000 times`)
 
 	c.projector.visit("block/%d", height)
 	c.projector.awaitText(`(?i)heart rate of ` + name + `\D+(61|1[0-2]\d)`)
@@ -325,6 +326,10 @@ func (c *class) stopValidators() {
 	c.projector.awaitText("50 of 100 stake online, 67 needed. No block can be made")
 	c.awaitPause()
 	paused := c.height()
+
+	c.says("the last known height of the stopped ones")
+	c.projector.click("Validators")
+	c.projector.awaitText(`halted.*class-1\s+○ offline[^\n]*\s[1-9][\d,]* last known.*No block can be made`)
 
 	c.says("`posnet start class-1` ends the pause.")
 	c.run("start class-1")

@@ -75,7 +75,9 @@ func TestViews(t *testing.T) {
 	p.click("Validators")
 	p.awaitText(`alice.*online.*Who is connected\?.*has seen no validator`)
 	await.NoError(t, "all validators report their connections", func() error {
-		return p.run(`if (/·|–/.test(document.querySelector("main").innerText)) throw new Error("not all results are complete")`, nil)
+		return p.run(`
+			const text = (selector) => document.querySelector(selector).innerText;
+			if (/–/.test(text("main")) || /\?/.test(text(".matrix"))) throw new Error("not all results are complete")`, nil)
 	})
 	p.check("validators")
 	p.visitWallet()
@@ -85,13 +87,13 @@ func TestViews(t *testing.T) {
 	if _, err := n.Nodes[0].Dial().SetFaults(t.Context(), n.Design.Authority, f); err != nil {
 		t.Fatal(err)
 	}
-	p.awaitText(`Disconnected by test one-away, \d+ s left`)
+	p.awaitText(`Disconnected by test one-away\. \d+ s left`)
 
 	f = message.Faults{Test: "one-way", Cut: []string{"dave"}, Duration: message.MaxFaultDuration}
 	if _, err := n.Nodes[0].Dial().SetFaults(t.Context(), n.Design.Authority, f); err != nil {
 		t.Fatal(err)
 	}
-	p.awaitText(`Outgoing messages dropped by test one-way, \d+ s left`)
+	p.awaitText(`Outgoing messages dropped by test one-way\. \d+ s left`)
 }
 
 // visitWallet gets tokens, sends some, and downloads the proof.
@@ -138,9 +140,29 @@ func (p *tab) visitJoin() {
 	p.click("Leave the draw")
 	p.awaitText("You left the draw")
 	p.click("Live")
-	p.click("♥")
-	p.awaitText(`Why did [A-Z]\w+ \d\d win.*What if\?.*[A-Z]\w+ \d\d\s+100`)
+	p.clickHeart()
+	p.awaitText(`Why did [A-Z]\w+ \d\d win.*Not verified: the balances of guests.*What if\?.*[A-Z]\w+ \d\d\s+100`)
 	p.check("guest-draw")
+
+	p.moveSliderToEnd(0)
+	p.awaitText(`What if\?.*\s1,000\s+90\.9%`)
+}
+
+// moveSliderToEnd gives a row of "What if?" the most that it can have.
+func (p *tab) moveSliderToEnd(row int) {
+	p.t.Helper()
+	p.must(fmt.Sprintf(`
+		const slider = document.querySelectorAll("[type=range]")[%d];
+		slider.value = slider.max;
+		slider.dispatchEvent(new Event("input"));`, row), nil)
+}
+
+// clickHeart opens the draw of the newest block that a guest has won.
+func (p *tab) clickHeart() {
+	p.t.Helper()
+	await.NoError(p.t, "clicking a heart", func() error {
+		return p.run(`[...document.querySelectorAll(".strip a")].findLast((a) => a.text.includes("♥")).click()`, nil)
+	})
 }
 
 // visitAPI sends a request from its form. All operations and arguments of the node must have

@@ -2,8 +2,9 @@
 import { useState } from "./vendor.js";
 import { isLabel } from "./accounts.js";
 import { isKeyed } from "./client.js";
-import { CursorPager, Heading, KeyFigures, blockLink, pageSize, tokens } from "./layout.js";
-import { second, status } from "./live.js";
+import { HoldingFigures, useHoldings } from "./holdings.js";
+import { CursorPager, Facts, Heading, KeyFigures, blockLink, pageSize, tokens } from "./layout.js";
+import { fairness, second } from "./live.js";
 import { guestName } from "./names.js";
 import { Awaited } from "./notice.js";
 import { RecordTable } from "./records.js";
@@ -11,36 +12,57 @@ import { indexGap } from "./search.js";
 import { clean, number, short, t } from "./text.js";
 import { Card, Hash, Participant, Pending, Table, accountName, findAccount, html, useNode } from "./ui.js";
 
+/** @import { Delegation } from "./client.js" */
+/** @import { Holdings } from "./holdings.js" */
+
 /** @param {{id: string, view: "account" | "guest"}} props A guest's session is an account, too. */
 export function AccountView({ id, view }) {
-  const { data, error } = useNode(async (client) => {
-    const account = findAccount(id);
-    return { ...(await client.call("balance", { account })), account };
-  }, second.value);
+  const { data, error } = useHoldings(() => findAccount(id));
   if (!data) return html`<${Heading} title=${t(view)} /><${Pending} error=${error} />`;
 
-  const { account, balance, nonce, pendingNonce } = data;
+  const { account, nonce, pendingNonce, delegations } = data;
   const keyed = isKeyed(account);
   const known = isLabel(id) ? clean(id) : accountName(account);
   const name = view === "guest" ? guestName(account) : known ?? short(account);
+  const isValidator = delegations?.some((d) => d.validator === account);
 
   return html`
     <${Heading} facts=${[t(view), html`<${Hash} text=${account} />`]} title=${name} lead=${!keyed && t("noKey")} />
-    <${KeyFigures} list=${[
-      [t("balance"), tokens(balance)],
-      keyed && [t("nextNonce"), number(nonce)],
-      keyed && [t("pendingNonce"), number(pendingNonce - nonce)],
-      [t("asOf"), data.head ? blockLink(data.head) : t("genesis")],
-    ]} />
-    ${keyed && status.value?.params.staking && html`<${Delegations} account=${account} />`}
-    <${History} account=${account} />`;
+    <${view === "guest" ? GuestFigures : Figures} ...${data} />
+    ${isValidator && html`<p class="note">${t("commissionNote")}</p>`}
+    ${!!delegations?.length && html`<${Positions} ...${data} />`}
+    <${History} account=${account} />
+    <${Card} title=${t("details")}>
+      <${Facts} list=${[
+        keyed && [t("nextNonce"), number(nonce)],
+        keyed && [t("pendingNonce"), number(pendingNonce - nonce)],
+        [t("asOf"), data.head ? blockLink(data.head) : t("genesis")],
+      ]} />
+    <//>`;
 }
 
-/** @param {{account: string}} props */
-function Delegations({ account }) {
-  const { data, error } = useNode((client) => client.call("delegations", { account }), second.value);
-  if (!data?.delegations.length) return error && html`<${Pending} error=${error} />`;
+/** @param {Holdings} holdings */
+const Figures = (holdings) => holdings.delegations
+  ? html`<${HoldingFigures} ...${holdings} withTotal />`
+  : html`<${KeyFigures} list=${[[t("balance"), tokens(holdings.balance)]]} />`;
 
+/**
+ * The balance that a guest has entered is a weight. Its account has only its rewards.
+ * @param {Holdings} holdings
+ */
+function GuestFigures({ account, balance }) {
+  const stats = fairness.value?.guests?.find((g) => g.session === account);
+
+  return html`
+    <${KeyFigures} list=${[
+      stats && [t("balanceInDraw"), number(stats.balance)],
+      stats && [t("yourWins"), t("of", { value: number(stats.won), total: number(stats.heights) })],
+      [t("inAccount"), tokens(balance)],
+    ]} />`;
+}
+
+/** @param {{delegations: Delegation[], epochEnd: number}} data */
+function Positions(data) {
   /** @type {(amount: number, height: number) => unknown} */
   const due = (amount, height) =>
     amount ? html`<div>${number(amount)} <small>${t("dueAt", { height: number(height) })}</small></div>` : "–";
@@ -48,7 +70,7 @@ function Delegations({ account }) {
   const rows = data.delegations.map((d) => [
     html`<${Participant} id=${d.validator} name=${d.name} />`,
     html`<span class=${d.state === "active" ? "good" : "bad"}>${t(`state.${d.state}`)}</span>`,
-    number(d.tokens),
+    number(d.tokens - d.exiting),
     due(d.pending, data.epochEnd),
     due(d.exiting, data.epochEnd),
     d.unbonding.length ? html`<div>${d.unbonding.map((u) => due(u.amount, u.due))}</div>` : "–",
@@ -58,7 +80,7 @@ function Delegations({ account }) {
   return html`
     <${Card} title=${t("stake.delegations")}>
       <${Awaited} />
-      <${Table} stacked head=${labels.map((key) => t(key))} rows=${rows} />
+      <${Table} layout="stacked" head=${labels.map((key) => t(key))} rows=${rows} />
     <//>`;
 }
 

@@ -1,7 +1,8 @@
 // Charts of block time and records over the newest blocks.
-import { blocks } from "./live.js";
+import { blocks, head } from "./live.js";
+import { Plot, roundUp } from "./plot.js";
 import { language, number, t } from "./text.js";
-import { Card, Chart, html } from "./ui.js";
+import { Card, html } from "./ui.js";
 
 /** With more blocks, a bar shows the mean of several. */
 const maxBars = 60;
@@ -39,22 +40,21 @@ function Bars({ title, bars, of, format }) {
   const sum = (field) => bars.reduce((n, bar) => n + bar[field], 0);
 
   const values = bars.map((bar) => bar[of] / bar.count);
-  const top = Math.max(...values) || 1;
+  const top = roundUp(Math.max(...values) || 1);
   const width = Math.min(0.8, bars.length / minBars);
   const lead = t("meanOver", { mean: format(sum(of) / sum("count")), n: number(sum("count")) });
   const rows = () => bars.map((bar, i) => [number(bar.height), clock(bar), format(values[i])]);
 
   return html`
     <${Card} title=${title} lead=${lead}>
-      <${Chart} label="${title}: ${lead}" head=${[t("height"), t("time"), title]} rows=${rows}>
-        <p class="plot-axis">${format(top)}</p>
-        <svg class="plot" viewBox="0 -1 ${bars.length} 1" preserveAspectRatio="none">
+      <${Plot} from=${bars[0].height} to=${head.value} values=${[top, top / 2, 0].map(format)}
+        label="${title}: ${lead}" head=${[t("height"), t("time"), title]} rows=${rows}>
+        <svg viewBox="0 -1 ${bars.length} 1" preserveAspectRatio="none">
           ${values.map((value, i) => html`
             <rect x=${i + (1 - width) / 2} y=${-value / top} width=${width} height=${value / top}>
               <title>${t("block", { height: number(bars[i].height) })}: ${format(value)}</title>
             </rect>`)}
         </svg>
-        <p class="plot-axis"><span>${clock(bars[0])}</span><span>${clock(bars[bars.length - 1])}</span></p>
       <//>
     <//>`;
 }
@@ -63,7 +63,7 @@ function Bars({ title, bars, of, format }) {
 const seconds = (value) => t("seconds", { n: number(value, 2) });
 
 /** @param {number} value */
-const count = (value) => number(value, value % 1 ? 1 : 0);
+const count = (value) => number(value, value % 1 ? (value < 1 ? 2 : 1) : 0);
 
 export function Activity() {
   const bars = groupBlocks();

@@ -1,8 +1,9 @@
 // The page: navigation, and one view at a time by the URL's fragment.
 import { effect, render, signal } from "./vendor.js";
 import { blocks, node, start, status } from "./live.js";
-import { clean, duration, language, languages, number, t } from "./text.js";
+import { language, languages, t } from "./text.js";
 import { html } from "./ui.js";
+import { Banners } from "./feed.js";
 import { Home } from "./home.js";
 import { ConnectionNotice } from "./notice.js";
 import { Join } from "./join.js";
@@ -15,7 +16,7 @@ import { Draw } from "./draw.js";
 import { Pool } from "./pool.js";
 import { RecordView } from "./record.js";
 import { Search, SearchBox } from "./search.js";
-import { Slash } from "./slash.js";
+import { Jail, Slash } from "./slash.js";
 import { ValidatorView } from "./validator.js";
 import { Validators } from "./validators.js";
 
@@ -25,7 +26,7 @@ export const knownBlocks = blocks;
 // A route is #/VIEW/ID/PAGE.
 const views = {
   "": Home, blocks: Blocks, draw: Draw, block: Block, record: RecordView, account: AccountView, guest: AccountView,
-  pool: Pool, validators: Validators, validator: ValidatorView, slash: Slash, search: Search,
+  pool: Pool, validators: Validators, validator: ValidatorView, slash: Slash, jail: Jail, search: Search,
   join: Join, wallet: Wallet, api: Api,
 };
 const tabs = {
@@ -33,7 +34,7 @@ const tabs = {
 };
 const tabOf = {
   draw: "blocks", block: "blocks", record: "blocks", account: "blocks", guest: "blocks",
-  validator: "validators", slash: "validators",
+  validator: "validators", slash: "validators", jail: "validators",
 };
 
 function readPath() {
@@ -81,29 +82,9 @@ function Navigation({ view }) {
     </header>`;
 }
 
-/**
- * @param {{ disconnected?: boolean, cut?: boolean }[]} links
- * @returns {string} the key of the text that describes the faults of a node
- */
-function faultText(links) {
-  if (links.length === 0) return "misbehaving";
-  if (links.some((l) => l.disconnected)) return "disconnected";
-  return links.some((l) => l.cut) ? "cut" : "delayed";
-}
-
-/** @param {{ fault: string, secondsLeft: number }} f a fault of the whole network */
-const activeFault = (f) => t("fault", { fault: clean(f.fault), time: duration(1000 * f.secondsLeft) });
-
-const faults = ({ faults: f }) =>
-  f && (f.active?.map(activeFault).join(" · ") ?? t(faultText(f.links), { test: clean(f.test), time: duration(1000 * f.secondsLeft) }));
-
-const halted = ({ warning, onlineStake: stake, totalStake: total }) =>
-  warning && `${t("quorumIs", { stake: number(stake), total: number(total), needed: number(Math.floor((2 * total) / 3) + 1) })} ${t("quorumLost")}`;
-
-/** Says what is wrong, if anything is. */
-function Notice() {
-  const s = status.value;
-  const text = node.value && ([faults(s), halted(s)].filter(Boolean).join(" · ") || s.notReady);
+/** A node without a quorum is not ready either, but the banner of the halt says more. */
+function NotReady() {
+  const text = node.value && !status.value.warning && status.value.notReady;
   return html`<div role="status" class="notice bad" hidden=${!text}>${text}</div>`;
 }
 
@@ -112,7 +93,8 @@ function Page() {
   return html`
     <${Navigation} view=${view} />
     <${ConnectionNotice} />
-    <${Notice} />
+    <${NotReady} />
+    <${Banners} withPenalties=${view === ""} />
     <main id="main" tabindex="-1">
       ${status.value && html`<${views[view]} key="${view}/${id}" view=${view} id=${id} page=${page} />`}
     </main>`;

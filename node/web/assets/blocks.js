@@ -4,7 +4,7 @@ import { Activity } from "./activity.js";
 import { CursorPager, Heading, pageSize } from "./layout.js";
 import { second, since, status } from "./live.js";
 import { guestName } from "./names.js";
-import { duration, number, t } from "./text.js";
+import { duration, number, short, t } from "./text.js";
 import { Card, Participant, Pending, Table, html, useNode } from "./ui.js";
 
 /** @import { Winner } from "./client.js" */
@@ -16,7 +16,7 @@ function rowOf(block) {
 
   return [
     html`<a href="#/block/${block.height}">${height}</a>`,
-    html`<code class="clipped">${block.hash}</code>`,
+    html`<code>${short(block.hash)}</code>`,
     html`<${Participant} id=${block.key} name=${name} guest=${block.guest} />`,
     number(block.round),
     number(block.records),

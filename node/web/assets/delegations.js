@@ -1,43 +1,21 @@
 // The part of the wallet that stakes tokens.
-import { second, staking, stale, status } from "./live.js";
+import { staking, stale, status } from "./live.js";
 import { Awaited, Message } from "./notice.js";
 import { ensureKey, pay, payments, signing } from "./payments.js";
 import { clean, number, t } from "./text.js";
-import { Card, Who, html, useNode } from "./ui.js";
+import { Card, Participant, html } from "./ui.js";
 
-/** @import { Client, Delegation } from "./client.js" */
+/** @import { Delegation } from "./client.js" */
 
-/**
- * Returns the delegations of an account. With each comes its principal: the tokens delegated, less those
- * undelegated, since the last full exit. The chain stores only shares, so it is unknown without the whole history.
- * @param {Client} client
- * @param {string} account
- */
-async function load(client, account) {
-  const { delegations, head, epochEnd } = await client.call("delegations", { account });
-  if (!delegations.length) return [];
+/** @param {{ delegations: Delegation[], head: number, epochEnd: number }} props */
+export const Delegations = ({ delegations, head, epochEnd }) => delegations.length > 0 && html`
+  <${Card} title=${t("stake.delegations")}>
+    <${Awaited} />
+    ${delegations.map((d) => html`<${Position} key=${d.validator} ...${d} head=${head} epochEnd=${epochEnd} />`)}
+  <//>`;
 
-  const { records, next, index } = await client.call("history", { account, limit: 100 });
-  const isComplete = !next && index.complete && index.head >= head;
-
-  return delegations.map((delegation) => {
-    let principal = 0;
-    for (const { height, record } of records) {
-      if (record.type !== "delegate" && record.type !== "undelegate") continue;
-      if (height > head || record.validator !== delegation.validator) continue;
-      if (record.type === "undelegate" && record.all) break;
-
-      principal += (record.type === "delegate" ? 1 : -1) * (record.amount ?? 0);
-    }
-
-    return { ...delegation, head, epochEnd, principal: isComplete ? principal : undefined };
-  });
-}
-
-/** @param {{ account: string, balance: number }} props */
-export function Delegations({ account, balance }) {
-  const { data, error } = useNode((client) => load(client, account), account, second.value);
-
+/** @param {{ balance: number }} props */
+export function StakeForm({ balance }) {
   const active = staking.value?.validators.filter((v) => v.state === "active") ?? [];
   const blocks = number(status.value?.params.staking?.unbondingBlocks ?? 0);
   const [last] = payments.value;
@@ -70,16 +48,13 @@ export function Delegations({ account, balance }) {
         </label>
         <button class="button primary" disabled=${stale.value || signing.value || !balance}>${t("doDelegate")}</button>
       </form>
-      <${Message} value=${rejection || (!stale.value && error)} />
-      <${Awaited} />
-      ${data?.map((d) => html`<${Position} key=${d.validator} ...${d} />`)}
+      <${Message} value=${rejection} />
     <//>`;
 }
 
-/** @param {Delegation & { head: number, epochEnd: number, principal?: number }} d */
+/** @param {Delegation & { head: number, epochEnd: number }} d */
 function Position(d) {
   const bonded = d.tokens - d.exiting;
-  const earned = bonded + d.pending - (d.principal ?? 0);
 
   /** @type {(label: string, value: string) => unknown} */
   const row = (label, value) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
@@ -97,12 +72,10 @@ function Position(d) {
 
   return html`
     <div class="position">
-      <${Who} id=${d.validator} name=${d.name} strong />
-      ${d.state !== "active" && html` <span class="bad">${t(`state.${d.state}`)}</span>`}
+      <b><${Participant} id=${d.validator} name=${d.name} /></b>
+      ${d.state !== "active" && html` <span class="tag">${t(`state.${d.state}`)}</span>`}
       <dl>
-        ${bonded > 0 && row(t("atStake"), number(bonded))}
-        ${bonded > 0 && row(t("earnings"),
-          d.principal === undefined ? t("earningsUnknown") : `${earned > 0 ? "+" : ""}${number(earned)}`)}
+        ${bonded > 0 && row(t("stake.bonded"), number(bonded))}
         ${d.pending > 0 && row(t("bondsAt", until(d.epochEnd)), number(d.pending))}
         ${d.exiting > 0 && row(t("exitsAt", until(d.epochEnd)), number(d.exiting))}
         ${d.unbonding.map((u) => row(t("returnsAt", until(u.due)), number(u.amount)))}

@@ -1,11 +1,10 @@
 // The draw of a block, repeated in the browser.
-import { useEffect, useRef, useState } from "./vendor.js";
 import { blockFacts } from "./block.js";
-import { draw } from "./client.js";
 import { Heading, Neighbors, blockLink } from "./layout.js";
 import { guestName } from "./names.js";
 import { clean, number, percent, t } from "./text.js";
-import { Card, Chart, Copy, Pending, StakeBar, Verdict, Who, colorOf, html, useNode } from "./ui.js";
+import { Card, Chart, Copy, Pending, StakeBar, Verdict, Who, html, useNode } from "./ui.js";
+import { WhatIf } from "./whatif.js";
 
 /** @import { Client } from "./client.js" */
 /** @typedef {Awaited<ReturnType<Client["verifyDraw"]>>} VerifiedDraw */
@@ -27,9 +26,11 @@ export function Draw({ id }) {
   const { header, participants, order, stake } = data;
   const names = Object.fromEntries(participants.map((p) => [p.key, p.host ? guestName(p.key) : clean(p.name)]));
   const last = order[order.length - 1];
+  const hasGuests = participants.some((p) => p.host);
 
   return html`
-    <${Heading} title=${t("whyWon", { name: names[last.key], height: number(height) })} lead=${t("whyWonLead")}
+    <${Heading} title=${t("whyWon", { name: names[last.key], height: number(height) })}
+      lead=${t(hasGuests ? "whyWonLeadGuests" : "whyWonLead")}
       facts=${[blockLink(height), ...blockFacts(header)]}>${neighbors}<//>
     <${Steps} height=${height} seed=${data.seed} place=${last} name=${names[last.key]} />
     <${Card}>
@@ -40,7 +41,7 @@ export function Draw({ id }) {
         </div>`)}
       <${Places} place=${last} names=${names} />
       <${Verdict} good>${t("recomputed", { share: percent(stake.signed / stake.total, 0) })}<//>
-      ${participants.some((p) => p.host) && html`<p>${t("guestWeights")}</p>`}
+      ${hasGuests && html`<p class="verdict caution"><span aria-hidden="true">!</span> ${t("guestWeights")}</p>`}
     <//>
     <${WhatIf} ...${data} names=${names} />`;
 }
@@ -93,77 +94,3 @@ function Places({ place, names }) {
       <${StakeBar} height=${64} segments=${list} needle=${{ at: Number(place.number) + 0.5, label: drawn }} />
     <//>`;
 }
-
-const draws = 10_000;
-const drawsPerFrame = 125;
-
-/**
- * The same draw with other stakes, and many of them.
- * @param {VerifiedDraw & {names: Names}} props
- */
-function WhatIf({ seed, header, participants, names }) {
-  const [stakes, setStakes] = useState(() => [...participants].sort((a, b) => b.weight - a.weight));
-  const [result, setResult] = useState(/** @type {{done: number, won: Record<string, number>} | null} */ (null));
-  const frame = useRef(0);
-  const stop = () => cancelAnimationFrame(frame.current);
-  useEffect(() => stop, []);
-
-  const eligible = stakes.filter((p) => p.weight > 0);
-  const total = stakes.reduce((n, p) => n + p.weight, 0);
-  const most = Math.max(...participants.map((p) => p.weight)) * 2;
-
-  /** @type {(key: string) => (event: {currentTarget: HTMLInputElement}) => void} */
-  const change = (key) => (event) => {
-    stop();
-    setResult(null);
-    setStakes(stakes.map((p) => (p.key === key ? { ...p, weight: Number(event.currentTarget.value) } : p)));
-  };
-
-  const run = () => {
-    const won = Object.fromEntries(stakes.map((p) => [p.key, 0]));
-    let done = 0;
-
-    const step = () => {
-      for (let i = 0; i < drawsPerFrame; i++) {
-        done++;
-        won[draw(seed, header.height + done, eligible)[0].key]++;
-      }
-
-      setResult({ done, won });
-      if (done < draws) frame.current = requestAnimationFrame(step);
-    };
-
-    stop();
-    step();
-  };
-
-  const [again] = draw(seed, header.height, eligible);
-  const single = again && { number: number(again.number), total: number(again.total), name: names[again.key] };
-  const outcome = result ? t("drawnMany", { n: number(result.done) }) : single && t("drawAgain", single);
-  const button = html`
-    <button class="button" disabled=${!total} onClick=${run}>${t("drawMany", { n: number(draws) })}</button>`;
-
-  return html`
-    <${Card} title=${t("whatIf")} lead=${t("whatIfLead")} action=${button}>
-      ${stakes.map(({ key, weight }) => html`
-        <div class="whatif" key=${key}>
-          <${Who} id=${key} name=${names[key]} />
-          <input type="range" min="0" max=${most} value=${weight} onInput=${change(key)}
-            aria-label=${t("stakeOfName", { name: names[key] })} />
-          <output>${number(weight)}</output>
-          <${Share} id=${key} won=${result && result.won[key] / result.done} expected=${total ? weight / total : 0} />
-        </div>`)}
-      <p aria-live="polite">${outcome}</p>
-    <//>`;
-}
-
-/** @param {{id: string, won: number | null, expected: number}} props */
-const Share = ({ id, won, expected }) => html`
-  <span class="share">
-    <svg width="100%" height="20" aria-hidden="true" class=${colorOf(id)}>
-      <rect class="track" y="5" width="100%" height="10" rx="5" />
-      <rect y="5" width="${100 * (won ?? expected)}%" height="10" rx="5" class=${won === null ? "faint" : ""} />
-      <line class="expected" x1="${100 * expected}%" x2="${100 * expected}%" y1="0" y2="20" />
-    </svg>
-    <span>${percent(won ?? expected)}</span>
-  </span>`;

@@ -1,10 +1,15 @@
+import { Feed } from "./feed.js";
 import { Invitation } from "./invitation.js";
-import { blocks, head, lastBlockAt, now, pool, rate, since, staking, stale, status, validators } from "./live.js";
+import { head, lastBlockAt, now, pool, rate, since, staking, stale, status } from "./live.js";
+import { Quorum } from "./quorum.js";
 import { LatestRecords } from "./records.js";
 import { StakeShares } from "./shares.js";
+import { Strip } from "./strip.js";
 import { duration, number, t } from "./text.js";
-import { Card, StakeBar, Strip, Who, byName, html } from "./ui.js";
+import { Card, html } from "./ui.js";
 import { GuestWins, Winners } from "./winners.js";
+
+const shownEvents = 4;
 
 export function Home() {
   return html`
@@ -13,7 +18,7 @@ export function Home() {
       <div><${GuestWins} /><${StakeShares} /><${Winners} /><${LatestRecords} /></div>
       <div>
         <${Invitation} optional=${!status.value.params.guests} />
-        <div class="first"><${NextBlock} /><${Quorum} /></div>
+        <div class="first"><${NextBlock} /><${Feed} limit=${shownEvents} /><${Quorum} /></div>
       </div>
     </div>`;
 }
@@ -36,7 +41,7 @@ function Top() {
         ${burned > 0 && html`<${Figure} label=${t("burnedTotal")}>${number(burned)}<//>`}
       </div>
     </div>
-    ${head.value > 0 ? html`<${Strip} list=${blocks.value.slice(-24)} />` : html`<p class="empty">${t("noBlocks")}</p>`}`;
+    ${head.value > 0 ? html`<${Strip} />` : html`<p class="empty">${t("noBlocks")}</p>`}`;
 }
 
 // A comparison in a builder rule. Other terms are shown as code.
@@ -61,11 +66,11 @@ export const alternatives = (rule) =>
 // In milliseconds. After such a pause, the guests that the status counts have left: they stay until the next block.
 const guestPause = 5000;
 
-/** The builder rule with its current values. */
+/** The builder rule with its current values, unless it always holds. */
 export function NextBlock() {
-  if (stale.value) return null;
-
   const { poolOldest, poolNewest, guests, rule } = status.value;
+  if (stale.value || rule.trim() === "true") return null;
+
   const waiting = pool.value.records;
   const conditions = alternatives(rule);
   const values = {
@@ -98,44 +103,4 @@ function Progress({ name, value, limit }) {
   return html`
     <div class="progress" aria-hidden="true">${Array.from({ length: Math.max(1, parts) }, (_, i) => html`<svg key=${i} height="8"><rect class="track" width="100%" height="8" rx="4" /><rect width=${`${100 * filled(i)}%`} height="8" rx="4" /></svg>`)}</div>
     <p>${t(`progress.${name}`, { value: show(value), limit: show(limit) })}</p>`;
-}
-
-function Quorum() {
-  if (stale.value) return html`<${Card} title=${t("quorum")}><p>${t("quorumUnknown")}</p><//>`;
-
-  const list = validators.value
-    .filter((v) => v.effectiveStake > 0)
-    .sort((a, b) => b.online - a.online || b.effectiveStake - a.effectiveStake || byName(a, b));
-  const total = list.reduce((n, v) => n + v.effectiveStake, 0);
-  const online = list.filter((v) => v.online);
-  const stake = online.reduce((n, v) => n + v.effectiveStake, 0);
-  const quorum = (n) => 3 * n > 2 * total;
-  const spare = quorum(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
-  const values = { stake: number(stake), total: number(total), needed: number(Math.floor((2 * total) / 3) + 1) };
-
-  const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !v.online }));
-  const punished = staking.value?.validators.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key)) ?? [];
-
-  return html`
-    <${Card} title=${t("quorum")}>
-      <${StakeBar} segments=${segments} mark=${{ at: (2 * total) / 3, label: t("twoThirds") }} />
-      <p>${t("quorumIs", values)} ${t(!quorum(stake) ? "quorumLost" : spare ? "quorumSpare" : "quorumTight")}</p>
-      <ul class="voters">${[...list, ...punished].map((v) => html`<${Voter} key=${v.key} validator=${v} />`)}</ul>
-    <//>`;
-}
-
-const isPunished = (bond) => bond?.state === "jailed" || bond?.state === "banned";
-
-function Voter({ validator: { key, name, online, effectiveStake } }) {
-  const bond = staking.value?.validators.find((v) => v.key === key);
-  const problem = isPunished(bond) ? t(`state.${bond.state}`) : !online && t("offline");
-  const view = bond?.state === "banned" ? "slash" : "validator";
-
-  return html`
-    <li>
-      <a href=${`#/${view}/${encodeURIComponent(name)}`}><${Who} id=${key} name=${name} /></a>
-      <span class="bad">${problem}</span>
-      ${number(effectiveStake)}
-      ${bond?.delegatedStake > 0 && html`<small>${t("withDelegated", { n: number(bond.delegatedStake) })}</small>`}
-    </li>`;
 }

@@ -3,8 +3,9 @@ import { change, confirmed, enter, entering, guest, guestMessage } from "./guest
 import { blocks, fairness, head, second, stale, status } from "./live.js";
 import { guestColor, guestName } from "./names.js";
 import { Message } from "./notice.js";
+import { Strip } from "./strip.js";
 import { number, percent, t } from "./text.js";
-import { Card, Chart, StakeBar, Strip, html, useNode } from "./ui.js";
+import { Card, Chart, StakeBar, html, useNode } from "./ui.js";
 
 /** @import { Lease } from "./guest.js" */
 /** @typedef {{ key: string, name: string, weight: number, host?: string }} Participant */
@@ -100,6 +101,6 @@ function Chances({ own }) {
         <${Chart} label=${t("nextDraw")} head=${[t("participant"), t("balance")]} rows=${rows}>
           <${StakeBar} height=${48} segments=${segments} needle=${needle} />
         <//>`}
-      <${Strip} list=${blocks.value.slice(-24)} mine=${own.session} />
+      <${Strip} mine=${own.session} />
     <//>`;
 }

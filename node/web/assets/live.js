@@ -4,9 +4,10 @@ import { connect } from "./client.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
 
-/** @import { Client, Fairness, Staking, Status, ValidatorStatus, Winner } from "./client.js" */
+/** @import { ChainEvent, Client, Fairness, Staking, Status, ValidatorStatus, Winner } from "./client.js" */
 
 const keptBlocks = 500;
+const keptPenalties = 100;
 const refreshInterval = 1000; // milliseconds between requests for what has no events
 const retryDelays = [250, 500, 1000, 2000, 4000];
 // A connection can die without closing, as when a phone leaves the Wi-Fi. These count refreshes without a response.
@@ -22,6 +23,10 @@ export const validators = signal(/** @type {ValidatorStatus[]} */ ([]));
 export const fairness = signal(/** @type {Fairness | null} */ (null));
 /** Also has the jailed and banned validators. It is null on a network without staking. */
 export const staking = signal(/** @type {Staking | null} */ (null));
+/** The newest slashes, jail terms, returns and bans, the newest first. */
+export const penalties = signal(/** @type {ChainEvent[]} */ ([]));
+/** @type {Map<string, {height: number, at: number}>} When each validator was last online, by key. */
+export const lastSeen = new Map();
 export const pool = signal({ records: 0, bytes: 0 });
 /** The newest winners, the oldest first. */
 export const blocks = signal(/** @type {Winner[]} */ ([]));
@@ -105,7 +110,8 @@ async function load(client) {
     throw new Error("the network was reset");
   }
 
-  const bonds = s.params.staking ? await client.call("staking") : null;
+  const query = { kinds: ["slash", "jail", "return", "ban"], newest: true, limit: keptPenalties };
+  const [bonds, page] = s.params.staking ? await Promise.all([client.call("staking"), client.call("events", query)]) : [];
 
   return () => {
     if (!status.value) {
@@ -115,7 +121,12 @@ async function load(client) {
 
     missedRefreshes.value = 0;
     updatedAt.value = Date.now();
-    staking.value = bonds;
+    for (const { key, online, height } of v.validators) {
+      if (online && height) lastSeen.set(key, { height, at: updatedAt.value });
+    }
+
+    staking.value = bonds ?? null;
+    penalties.value = page?.events ?? [];
     status.value = { ...s, network: clean(s.network), name: clean(s.name), version: clean(s.version) };
     validators.value = v.validators.map((x) => ({ ...x, name: clean(x.name) }));
     fairness.value = f;

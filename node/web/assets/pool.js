@@ -15,7 +15,8 @@ export function Pool({ id }) {
   if (!data) return html`<${Heading} title=${t("pool")} /><${Pending} error=${error} />`;
 
   const { status, offset, pool, more = 0 } = data;
-  const rule = html`${t("nextBlockLead", { name: clean(status.name) })} <code>${status.rule}</code>`;
+  const rule = status.rule.trim() !== "true" &&
+    html`${t("nextBlockLead", { name: clean(status.name) })} <code>${status.rule}</code>`;
 
   return html`
     <${Heading} title=${t("pool")} lead=${t("poolLead")} />

@@ -37,8 +37,8 @@ export function RecordTable({ list, account }) {
   const labels = [t("record"), t("content"), t("field.amount"), t("height"), t("age")];
 
   return html`
-    <${Table} head=${labels.slice(0, rows[0].length)} rows=${rows}
-      classes=${["", "wrapped", "numeric", "numeric optional", "numeric optional"]} />`;
+    <${Table} layout="records" head=${labels.slice(0, rows[0].length)} rows=${rows}
+      classes=${["", "wrapped", "numeric", "numeric", "numeric"]} />`;
 }
 
 /**

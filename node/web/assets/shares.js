@@ -1,9 +1,14 @@
 // The chart of each validator's share of the stake since the genesis.
 import { second, status } from "./live.js";
+import { Plot } from "./plot.js";
 import { clean, number, percent, t } from "./text.js";
-import { Card, Chart, Pending, Who, allValidators, colorOf, html, useNode } from "./ui.js";
+import { Card, Pending, Who, allValidators, colorOf, html, useNode } from "./ui.js";
 
 const refreshSeconds = 3;
+
+/** A thinner band has no room for its name. */
+const minLabeledShare = 0.1;
+const axis = [1, 0.75, 0.5, 0.25, 0].map((share) => percent(share, 0));
 
 /** Without staking, it shows nothing. */
 export const StakeShares = () => status.value?.params.staking && html`<${Shares} />`;
@@ -35,13 +40,14 @@ function Shares() {
       <ul class="names">${bands.map(({ key, name, shares }) => html`
         <li><${Who} id=${key} name=${name} /> <small>${percent(shares[0])} → ${percent(shares[last])}</small></li>`)}
       </ul>
-      <${Chart} label=${title} head=${[t("height"), ...bands.map((band) => band.name)]} rows=${rows}>
+      <${Plot} tall from=${samples[0].height} to=${samples[last].height} values=${axis}
+        label=${title} head=${[t("height"), ...bands.map((band) => band.name)]} rows=${rows}>
         <svg class="bands" viewBox="0 0 ${samples.length} 1" preserveAspectRatio="none">
           ${bands.map(({ key, name, path }) => html`<path class=${colorOf(key)} d=${path}><title>${name}</title><//>`)}
         </svg>
-        <p class="plot-axis">
-          ${[0, last].map((i) => html`<span>${t("block", { height: number(samples[i].height) })}</span>`)}
-        </p>
+        <div class="band-names">${bands.map(({ key, name, shares: [first] }) => html`
+          <b class=${colorOf(key)} style=${{ height: `${100 * first}%` }}>${first >= minLabeledShare && name}</b>`)}
+        </div>
       <//>
     <//>`;
 }

@@ -1,4 +1,4 @@
-// Why a validator was slashed: the evidence, verified in the browser.
+// Why a validator was slashed or jailed. The browser verifies the evidence of double signing.
 import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
 import { Facts, Heading, KeyFigures, blockLink, tokens } from "./layout.js";
 import { status } from "./live.js";
@@ -64,6 +64,7 @@ function Equivocation({ v, id }) {
   return html`
     <${Heading} title=${t("whySlashed", { name })} lead="${offense} ${t("doubleSignLead")}"
       facts=${[blockLink(height), html`<a href="#/record/${id}">${t("type.evidence")}</a>`]} />
+    <${Penalty} v=${v} slashPercent=${status.value?.params.staking?.doubleSign.slashPercent} />
     <div class="halves">
       ${[doubleSign.first, doubleSign.second].map((message, i) => html`
         <${Message} n=${i + 1} name=${name} ...${doubleSign} ...${message} />`)}
@@ -72,18 +73,16 @@ function Equivocation({ v, id }) {
       <${Verdict} good>${t("verifiedSignatures", { name })}<//>
       <${Verdict} good>${t("verifiedConflict")}<//>
       <${Verdict} good>${t("verifiedInclusion", { height: number(height), share })}<//>
-      <p>${t("penaltyLead")}</p>
-    <//>
-    <${Penalty} v=${v} slashPercent=${status.value?.params.staking?.doubleSign.slashPercent} />`;
+    <//>`;
 }
 
 /** @param {DoubleSign & DoubleSign["first"] & {n: number, name: string}} props */
 const Message = ({ n, name, kind, validator, height, round, block, validRound, signature }) => html`
-  <${Card} title="${t(`type.${kind}`)} ${n}">
+  <${Card} title=${t(kind === "proposal" ? "nthProposal" : "nthVote", { n })}>
     <${Facts} list=${[
       [t("validator"), html`<${Participant} id=${validator} name=${name} />`],
       [t("height"), number(height)],
-      [t("field.round"), number(round)],
+      [t("field.round"), `${number(round)} · ${t(`type.${kind}`)}`],
       [t("forBlock"), html`<b class="bad">${/^0+$/.test(block) ? t("nilBlock") : html`<${Copy} text=${block} />`}</b>`],
       kind === "proposal" && [t("validRound"), validRound < 0 ? "–" : number(validRound)],
       [t("field.signature"), html`<${Copy} text=${signature} />`],
@@ -96,4 +95,32 @@ const Penalty = ({ v, slashPercent }) => html`
     [t("penalty"), `${slashPercent}%`],
     [t("stake.burned"), tokens(v.slashed ?? 0)],
     [t("state"), html`<${State} v=${v} />`],
-  ]} />`;
+  ]} />
+  <p class="note">${t("penaltyLead")}</p>`;
+
+/**
+ * Why a validator was jailed, also after its return.
+ * @param {{id: string, page?: string}} props page is the height.
+ */
+export function Jail({ id, page }) {
+  const height = Number(page);
+  const { data, error } = useNode((client) => client.call("events", { validator: id, from: height, to: height }), page);
+  if (!data) return html`<${Heading} title=${t("events")} /><${Pending} error=${error} />`;
+
+  const jail = data.events.find((e) => e.kind === "jail");
+  if (!jail) return html`<${Heading} title=${t("searchNothing")} />`;
+
+  const [v] = findValidators(id);
+  const burned = data.events.find((e) => e.kind === "slash" && e.reason === "downtime")?.amount ?? 0;
+
+  return html`
+    <${Heading} title=${t("whyJailed", { name: clean(jail.name) })}
+      facts=${[blockLink(jail.height), html`<${Participant} id=${id} name=${jail.name} />`]}
+      lead=${t("downtimeLead", status.value?.params.staking?.downtime)} />
+    <${KeyFigures} list=${[
+      [t("jailEnd"), t("block", { height: number(jail.due) })],
+      [t("stake.burned"), tokens(burned)],
+      v && [t("stateNow"), html`<${State} v=${v} />`],
+    ]} />
+    <p class="note">${t("jailNote")}</p>`;
+}

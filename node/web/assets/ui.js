@@ -1,7 +1,7 @@
 // Parts that the views share. Behind each chart is a table.
 import { computed, h, htm, useEffect, useRef, useState } from "./vendor.js";
 import { findValidator } from "./accounts.js";
-import { blocks, node, rate, staking, status, validators } from "./live.js";
+import { blocks, node, staking, status, validators } from "./live.js";
 import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount } from "./client.js";
 import { guestColor, guestName } from "./names.js";
 import { clean, compose, number, short, t } from "./text.js";
@@ -9,6 +9,9 @@ import { clean, compose, number, short, t } from "./text.js";
 /** @import { Client, StakingValidator, ValidatorStatus } from "./client.js" */
 
 export const html = htm.bind(h);
+
+/** @type {<T>(list: T[], value: (item: T) => number) => number} */
+export const sum = (list, value) => list.reduce((total, item) => total + value(item), 0);
 
 /**
  * Loads something from the node: {data} or {error}, and neither until then. It loads again when an input changes.
@@ -117,11 +120,11 @@ export function Chart({ label, head, rows, children }) {
 }
 
 /**
- * On a phone, a stacked table shows each row as a block. classes are by column: "numeric", "wrapped", and "optional"
- * for those that a phone leaves out.
+ * On a phone, the layouts "stacked" and "records" show each row as a block. classes are by column: "numeric",
+ * "wrapped", and "optional" for those that a phone leaves out.
  */
-export const Table = ({ head, rows, label, stacked, classes = [] }) => html`
-  <div class="scroll" tabindex="0" role="group" aria-label=${label ?? head[0]}><table class=${stacked ? "stacked" : ""}>
+export const Table = ({ head, rows, label, layout, classes = [] }) => html`
+  <div class="scroll" tabindex="0" role="group" aria-label=${label ?? head[0]}><table class=${layout}>
     <thead><tr>${head.map((text, i) => html`<th scope="col" class=${classes[i]}>${text}</th>`)}</tr></thead>
     <tbody>${rows.map((row) => html`
       <tr>${row.map((cell, i) => html`<td data-head=${head[i]} class=${classes[i]}>${cell}</td>`)}</tr>`)}
@@ -184,27 +187,6 @@ function scale(segments, total) {
     if (end - shown.at(-1) >= room && total - end >= 1.5 * room) shown.push(end);
   }
   return [...shown, total];
-}
-
-function StripLink({ block: { height, key, guest, validator }, isOwn }) {
-  const mark = isOwn ? "★" : guest ? "♥" : initials(validator);
-  const label = t("wonBy", { height: number(height), name: guest ? guestName(key) : validator });
-
-  return html`
-    <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} aria-label="${mark}: ${label}">${mark}</a>`;
-}
-
-/** Blocks in the colors of their winners, the newest at the right. */
-export function Strip({ list, selected, mine }) {
-  const last = list.at(-1)?.height ?? 0;
-  return html`
-    <ol class=${`strip ${rate.value < 2 ? `slide-${last % 2}` : ""}`}>
-      ${list.map((b) => html`
-        <li key=${b.height} class=${b.height === (selected ?? last) ? "newest" : ""}>
-          <${StripLink} block=${b} isOwn=${b.key === mine} />
-          <span aria-hidden="true">${b.height === last || (b.height % 5 === 0 && last - b.height > 1) ? b.height : ""}</span>
-        </li>`)}
-    </ol>`;
 }
 
 /** A long text, such as a hash, shortened on screen and whole in the clipboard. */
@@ -284,6 +266,7 @@ export function Summary({ record: r }) {
     validator: () => html`
       <a href="#/validator/${validator}">${clean(r.name ?? validatorName(validator) ?? short(validator))}</a>`,
     guest: () => html`<a href="#/guest/${r.session}">${guestName(r.session)}</a>`,
+    balance: () => number(r.balance),
     n: () => number(r.bpm ?? r.stake ?? r.doubleSign?.height ?? r.height),
   };
 

@@ -1,8 +1,10 @@
 // One validator: its stake, its performance and its newest blocks.
 import { History } from "./account.js";
 import { BlockTable } from "./blocks.js";
+import { Delegators } from "./delegators.js";
+import { Feed } from "./feed.js";
 import { Facts, Heading, KeyFigures } from "./layout.js";
-import { blocks, fairness, second, status } from "./live.js";
+import { blocks, fairness, lastSeen, second, status } from "./live.js";
 import { clean, number, percent, t } from "./text.js";
 import { Account, Card, Hash, Verdict, Who, allValidators, html, useNode } from "./ui.js";
 
@@ -27,6 +29,34 @@ export const SlashLink = ({ v }) => html`<a href="#/slash/${v.key}">${t("whySlas
 const known = (value, digits) => (value === undefined ? "–" : number(value, digits));
 
 /**
+ * The node forgets the height of a validator that disconnects. The page knows what it has seen, or a block that the
+ * validator has won.
+ * @param {KnownValidator} v
+ * @param {number} [reported]
+ */
+function heightOf(v, reported) {
+  if (v.online !== false && reported) return number(reported);
+
+  const last = lastSeen.get(v.key)?.height ?? blocks.value.findLast((b) => b.key === v.key)?.height;
+  return last ? html`${number(last)} <small>${t("lastKnown")}</small>` : known(v.online ? reported : undefined);
+}
+
+/** The yield is per this many blocks. */
+const yieldBlocks = 1000;
+
+export const yieldNote = () => t("stake.yieldNote", { blocks: number(yieldBlocks) });
+
+/**
+ * Returns what a delegated token can expect. Each token of the stake has the same chance of a reward.
+ * @param {KnownValidator} v
+ * @param {number} total the stake of all validators
+ */
+function yieldOf(v, total) {
+  const reward = v.state === "active" && v.online ? status.value?.params.blockReward ?? 0 : 0;
+  return (yieldBlocks * reward * (1 - (v.commissionPercent ?? 0) / 100)) / total;
+}
+
+/**
  * Returns what is known of a validator, by the key of its label.
  * @param {KnownValidator} v
  * @param {Peer[]} peers
@@ -34,17 +64,19 @@ const known = (value, digits) => (value === undefined ? "–" : number(value, di
  */
 export function describe(v, peers) {
   const total = allValidators.value.reduce((n, other) => n + other.effectiveStake, 0);
-  const draws = fairness.value?.participants.find((p) => p.key === v.key);
+  const stats = fairness.value?.participants.find((p) => p.key === v.key);
   const report = [status.value, ...peers].find((p) => p?.key === v.key);
 
   return {
     "stake": html`${number(v.effectiveStake)} <small>(${percent(v.effectiveStake / total, 0)})</small>`,
-    "expected": known(draws?.expected, 1),
-    "won": known(v.won ?? draws?.won),
-    "missed": known(v.missed ?? draws?.missed),
-    "height": known(v.online === false ? undefined : v.height ?? report?.height),
+    "expected": known(stats?.expected, 1),
+    "won": known(v.won ?? stats?.won),
+    "missed": known(v.missed ?? stats?.missed),
+    "height": heightOf(v, v.height ?? report?.height),
     "version": clean(report?.version) || "–",
     "account": html`<${Account} id=${v.key} />`,
+    "stake.power": percent(v.effectiveStake / total),
+    "stake.yield": percent(yieldOf(v, total)),
     "stake.next": known(v.nextStake ?? v.stake),
     "stake.own": known(v.ownStake),
     "stake.delegated": known(v.delegatedStake),
@@ -67,6 +99,7 @@ export const findValidators = (id) =>
 export const NoValidator = ({ id }) =>
   html`<${Heading} title=${t("searchNothing")} lead=${t("noSuchValidator", { name: clean(id) })} />`;
 
+const draws = ["expected", "missed"];
 const bondFacts = [
   "stake.own", "stake.delegated", "stake.pending", "field.commissionPercent", "stake.rewards", "stake.slashed",
 ];
@@ -79,7 +112,8 @@ export function ValidatorView({ id }) {
 
   const values = describe(v, data?.peers ?? []);
   const won = blocks.value.filter((b) => b.key === v.key).slice(-shownBlocks).reverse();
-  const details = [...(v.state ? ["stake.uptime"] : []), "stake.next", "height", "version", "account"];
+  const figures = v.state ? ["stake.power", "stake.yield", "stake.uptime", "won"] : ["stake", "won", ...draws];
+  const details = [...(v.state ? [...draws, "stake"] : []), "stake.next", "height", "version", "account"];
 
   /** @param {string[]} keys */
   const pick = (keys) => keys.map((key) => [t(key), values[key]]);
@@ -90,7 +124,9 @@ export function ValidatorView({ id }) {
     ${v.state === "jailed" && html`
       <${Card}><${Verdict}>${t("jailedFor", { height: known(v.jailedUntil) })}<//><//>`}
     ${v.kept && html`<${Card}><p>${t("keptVoting")}</p><//>`}
-    <${KeyFigures} list=${pick(["stake", "won", "expected", "missed"])} />
+    <${KeyFigures} list=${pick(figures)} />
+    ${v.state && html`<p class="note">${yieldNote()}</p>`}
+    <div class="halves"><${Feed} validator=${v.key} />${v.state && html`<${Delegators} v=${v} />`}</div>
     <div class="halves">
       ${v.state && html`<${Card} title=${t("stake")}><${Facts} list=${pick(bondFacts)} /><//>`}
       <${Card} title=${t("details")}><${Facts} list=${pick(details)} /><//>

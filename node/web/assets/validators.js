@@ -1,24 +1,33 @@
 // The list of validators, their connections, and evidence against them.
+import { Feed } from "./feed.js";
 import { Heading, KeyFigures } from "./layout.js";
-import { second, staking, status, validators } from "./live.js";
+import { head, lastSeen, now, second, staking, status, validators } from "./live.js";
 import { Awaited } from "./notice.js";
+import { Quorum } from "./quorum.js";
 import { StakeShares } from "./shares.js";
+import { Strip } from "./strip.js";
 import { clean, number, t } from "./text.js";
 import { Card, Participant, Table, Verdict, Who, allValidators, byName, html, initials, useNode } from "./ui.js";
-import { SlashLink, State, describe } from "./validator.js";
+import { SlashLink, State, describe, yieldNote } from "./validator.js";
 
 /** @import { Peer, ValidatorStatus } from "./client.js" */
 
 const plainColumns = ["stake", "expected", "won", "missed", "height", "version"];
 const stakingColumns = [
-  "stake", "stake.own", "stake.delegated", "field.commissionPercent", "stake.rewards", "stake.uptime", "stake.slashed",
+  "stake.power", "stake.own", "stake.delegated", "field.commissionPercent", "stake.yield", "stake.uptime",
 ];
+
+/** In milliseconds. Validators report their connections every ten seconds. */
+const reportAge = 12_000;
+
+/** The class, the mark and the key of the text for each state of a connection. */
+const signs = { up: ["good", "●", "connected"], down: ["bad", "○", "notConnected"], unknown: ["", "?", "unknown"] };
 
 export function Validators() {
   const { data } = useNode((client) => client.call("peers"), second.value);
   const peers = data?.peers ?? [];
   const bonds = staking.value;
-  const columns = bonds ? stakingColumns : plainColumns;
+  const columns = bonds ? [...stakingColumns, ...(bonds.totals.burned ? ["stake.slashed"] : [])] : plainColumns;
   const list = [...allValidators.value].sort((a, b) => b.effectiveStake - a.effectiveStake || byName(a, b));
 
   const rows = list.map((v) => {
@@ -36,12 +45,14 @@ export function Validators() {
     ]} />`}
     <${Card}>
       <${Awaited} />
-      <${Table} stacked label=${t("validators")} rows=${rows} classes=${["", "", ...columns.map(() => "numeric")]}
+      <${Table} layout="stacked" label=${t("validators")} rows=${rows} classes=${["", "", ...columns.map(() => "numeric")]}
         head=${["validator", "state", ...columns].map((key) => t(key))} />
-      ${bonds && html`<p>${t("stake.weightNote")}</p>`}
+      ${bonds && html`<p>${t("stake.weightNote")} ${yieldNote()}</p>`}
     <//>
+    <${Quorum}>${head.value > 0 && html`<${Strip} />`}<//>
     <${StakeShares} />
-    <div class="halves"><${Connections} peers=${peers} /><${Evidence} /></div>`;
+    <div class="halves"><${Connections} peers=${peers} /><${Evidence} /></div>
+    <${Feed} />`;
 }
 
 /**
@@ -52,17 +63,18 @@ function Connections({ peers }) {
   const list = [...validators.value].sort(byName);
   const byKey = new Map(peers.map((p) => [p.key, p]));
 
-  /** @type {(a: ValidatorStatus, b: ValidatorStatus) => string[]} class, mark and text */
+  /** @type {(a: ValidatorStatus, b: ValidatorStatus) => string[]} */
   const connection = (a, b) => {
-    const reported = a.online ? byKey.get(a.key)?.connected?.includes(b.name) : undefined;
+    const hasJustLeft = !b.online && now.value - (lastSeen.get(b.key)?.at ?? 0) < reportAge;
+    const reported = a.online && !hasJustLeft ? byKey.get(a.key)?.connected?.includes(b.name) : undefined;
     const connected = a.key === status.value?.key ? byKey.get(b.key)?.online : reported;
 
-    if (connected === undefined) return ["", "·", t("unknown")];
-    return connected ? ["good", "●", t("connected")] : ["bad", "○", t("notConnected")];
+    if (connected === undefined) return signs.unknown;
+    return connected ? signs.up : signs.down;
   };
 
   /** @param {string[]} connection */
-  const sign = ([kind, mark, text]) => html`<span class=${kind} role="img" title=${text}>${mark}</span>`;
+  const sign = ([kind, mark, text]) => html`<span class=${kind} role="img" title=${t(text)}>${mark}</span>`;
 
   return list.length > 1 && html`
     <${Card} title=${t("connections")} lead=${t("connectionsLead")}>
@@ -79,6 +91,9 @@ function Connections({ peers }) {
           </tbody>
         </table>
       </div>
+      <p class="names">${Object.values(signs).map(([kind, mark, text]) => html`
+        <span><span class=${kind}>${mark}</span> ${t(text)}</span>`)}
+      </p>
     <//>`;
 }
 

@@ -1,13 +1,14 @@
 // The view Wallet.
 import { GENESIS } from "./client.js";
+import { HoldingFigures, useHoldings } from "./holdings.js";
 import { NextBlock } from "./home.js";
-import { second, staking, stale, status } from "./live.js";
+import { staking, stale, status } from "./live.js";
 import { Message } from "./notice.js";
 import { ensureKey, key, message, pay, payments, signing } from "./payments.js";
-import { Delegations } from "./delegations.js";
+import { Delegations, StakeForm } from "./delegations.js";
 import { clean, number, short, t } from "./text.js";
 import { multilineText } from "./transfers.js";
-import { Card, Copy, Progress, accountName, findAccount, html, useNode } from "./ui.js";
+import { Card, Copy, Progress, accountName, findAccount, html } from "./ui.js";
 
 /** @import { Payment } from "./payments.js" */
 
@@ -78,8 +79,7 @@ function Transfer({ balance }) {
 
 export function Wallet() {
   const account = key.value?.account;
-  const { data } = useNode(
-    async (client) => (account ? client.call("balance", { account }) : undefined), account, second.value);
+  const { data } = useHoldings(() => account, account);
 
   if (!key.value) {
     return html`
@@ -95,11 +95,12 @@ export function Wallet() {
       <p class="facts">
         <a href=${`#/account/${account}`}>${t("yourAccount")}</a><span><${Copy} text=${account} /></span>
       </p>
-      <h1>${data ? t("tokens", { n: number(data.balance) }) : "…"}</h1>
+      <h1>${data ? t("tokens", { n: number(data.balance + (data.atStake ?? 0)) }) : "…"}</h1>
     </div>
+    ${data?.delegations && html`<${HoldingFigures} ...${data} />`}
     <div class="columns">
       <div>
-        ${staking.value && data && html`<${Delegations} ...${data} />`}
+        ${data?.delegations && html`<${Delegations} ...${data} /><${StakeForm} ...${data} />`}
         <${Transfer} balance=${data?.balance ?? 0} />
         ${list.length > 0 && html`
           <${Card} title=${t("sentRecords")}>${list.map((p) => html`<${Sent} key=${p.pending.id} ...${p} />`)}<//>`}

@@ -1,8 +1,9 @@
 // Results of the lottery against what the weights promise.
-import { blocks, fairness, validators } from "./live.js";
+import { blocks, fairness } from "./live.js";
 import { guestColor, guestName } from "./names.js";
+import { PenaltyTag } from "./quorum.js";
 import { number, percent, t } from "./text.js";
-import { Card, Chart, Verdict, Who, byName, colorOf, html } from "./ui.js";
+import { Card, Chart, Verdict, Who, allValidators, byName, colorOf, html, sum } from "./ui.js";
 
 /** @import { GuestStats } from "./client.js" */
 
@@ -11,9 +12,6 @@ import { Card, Chart, Verdict, Who, byName, colorOf, html } from "./ui.js";
 const minDraws = 50;
 // A ratio is mostly noise until the smaller group can expect this many wins.
 const minExpectedWins = 5;
-
-/** @type {<T>(list: T[], value: (item: T) => number) => number} */
-const sum = (list, value) => list.reduce((total, item) => total + value(item), 0);
 
 /** @param {{ color: string, scale: number, value: number, expected: number, low?: number, high?: number }} props */
 function Bar({ color, scale, value, expected, low = 0, high }) {
@@ -39,7 +37,7 @@ export function Winners() {
   if (!f?.draws) return html`<${Card} title=${t("whoWins")}><p class="empty">${t("noDraws")}</p><//>`;
 
   const list = f.participants
-    .filter((p) => validators.value.some((v) => v.key === p.key))
+    .filter((p) => allValidators.value.some((v) => v.key === p.key))
     .map((p) => ({ name: "", ...p }))
     .sort((a, b) => b.expected - a.expected || byName(a, b));
   if (f.guests) list.unshift({ ...f.others, name: t("allGuests") });
@@ -56,7 +54,9 @@ export function Winners() {
       <${Chart} label=${t("whoWins")} rows=${rows} head=${head}>
         ${list.map((p) => html`
           <div class="won" key=${p.key}>
-            ${p.key ? html`<${Who} id=${p.key} name=${p.name} />` : html`<span>♥ ${p.name}</span>`}
+            <span>
+              ${p.key ? html`<${Who} id=${p.key} name=${p.name} /> <${PenaltyTag} id=${p.key} />` : `♥ ${p.name}`}
+            </span>
             <${Bar} ...${p} color=${p.key ? colorOf(p.key) : "guest"} value=${p.observed} scale=${scale} />
             <span class="value">
               ${percent(p.observed / f.draws)} <small>/ ${percent(p.expected / f.draws)}</small>
@@ -129,7 +129,7 @@ export function GuestWins() {
         <ul class="guests">
           ${group.members.map((g) => html`
             <li key=${g.session} class=${g.left ? "left" : guestColor(g.session)} aria-current=${g.session === newest}>
-              ${guestName(g.session)} <b>${number(g.won)}</b>
+              ${guestName(g.session)} <b>♥ ${number(g.won)}</b>
             </li>`)}
         </ul>`)}
       ${skipped && html`<p>${t("guestsSkipped")}</p>`}

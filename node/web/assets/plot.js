@@ -1,0 +1,76 @@
+// The frame of a chart over heights: its axes, and a mark for each event.
+import { number, t } from "./text.js";
+import { incidents } from "./timeline.js";
+import { Chart, html } from "./ui.js";
+
+/** The part of the width that the label of a mark takes on a phone. */
+const flagWidth = 0.28;
+const flagRows = 3;
+
+/**
+ * Rounds up to 1, 2 or 5 times a power of ten.
+ * @param {number} value
+ */
+export function roundUp(value) {
+  const power = 10 ** Math.floor(Math.log10(value));
+  return power * ([1, 2, 5].find((factor) => factor * power >= value) ?? 10);
+}
+
+/**
+ * Marks for the events from a height on. The newest come first, and those without room get only their line.
+ * @param {{from: number, position: (height: number) => number}} props
+ */
+function Flags({ from, position }) {
+  /** @type {number[]} the position of the leftmost label in each row */
+  const rows = [];
+
+  const flags = incidents.value.filter((e) => e.kind !== "return" && e.height >= from).map((e) => {
+    const at = position(e.height);
+    const row = [...rows, Infinity].findIndex((left) => left - at > flagWidth);
+    const hasRoom = row < flagRows;
+    if (hasRoom) rows[row] = at;
+
+    const label = html`
+      <a href="#/${e.route}" title=${e.text} style=${{ translate: `${-100 * at}%` }}>
+        <span class="on-desktop">${e.name} </span>${t(`flag.${e.kind}`)}
+      </a>`;
+    return html`
+      <div class="flag ${e.kind}" style=${{ "left": `${100 * at}%`, "--row": hasRoom ? row + 1 : 0 }}>
+        ${hasRoom && label}
+      </div>`;
+  });
+
+  return html`<div class="flags" style=${{ "--row": rows.length }}>${flags}</div>`;
+}
+
+/**
+ * @param {{from: number, to: number, values: string[], tall?: boolean, children: unknown}} props
+ *   values label the vertical axis from the top. The other properties are those of Chart.
+ */
+export function Plot({ from, to, values, tall, children, ...chart }) {
+  const span = Math.max(1, to - from);
+  const step = roundUp(Math.max(1, span / 5));
+
+  /** @param {number} height */
+  const position = (height) => Math.min(1, (height - from) / span);
+
+  // The title of the axis and the edge of the card need room.
+  const ticks = [0, 1, 2, 3, 4, 5]
+    .map((i) => step * (Math.ceil(from / step) + i))
+    .filter((height) => position(height) > 0.05 && position(height) < 0.97);
+
+  return html`
+    <div class="plot ${tall ? "tall" : ""}">
+      <${Flags} from=${from} position=${position} />
+      <${Chart} ...${chart}>
+        <div class="area">
+          ${children}
+          <div class="y-axis">${values.map((text) => html`<span>${text}</span>`)}</div>
+        </div>
+        <div class="x-axis">
+          <b>${t("height")}</b>
+          ${ticks.map((height) => html`<span style=${{ left: `${100 * position(height)}%` }}>${number(height)}</span>`)}
+        </div>
+      <//>
+    </div>`;
+}

@@ -1,0 +1,55 @@
+// Whether enough stake is online for a block.
+import { staking, stale, validators } from "./live.js";
+import { number, t } from "./text.js";
+import { quorumText } from "./timeline.js";
+import { Card, StakeBar, Who, allValidators, byName, html } from "./ui.js";
+
+/** @import { KnownValidator } from "./ui.js" */
+
+/** @param {KnownValidator} v */
+const isPunished = (v) => v.state === "jailed" || v.state === "banned";
+
+/**
+ * Names the penalty of a validator, if it has one.
+ * @param {{id?: string}} props
+ */
+export function PenaltyTag({ id }) {
+  const v = staking.value?.validators.find((one) => one.key === id);
+  return v && isPunished(v) && html`<span class="tag">${t(`state.${v.state}`)}</span>`;
+}
+
+/** @param {{children?: unknown}} props The children replace the list of validators. */
+export function Quorum({ children }) {
+  if (stale.value) return html`<${Card} title=${t("quorum")}><p>${t("quorumUnknown")}</p><//>`;
+
+  const list = validators.value
+    .filter((v) => v.effectiveStake > 0)
+    .sort((a, b) => Number(b.online) - Number(a.online) || b.effectiveStake - a.effectiveStake || byName(a, b));
+  const total = list.reduce((n, v) => n + v.effectiveStake, 0);
+  const online = list.filter((v) => v.online);
+  const stake = online.reduce((n, v) => n + v.effectiveStake, 0);
+
+  /** @param {number} n */
+  const isEnough = (n) => 3 * n > 2 * total;
+  const hasSpare = isEnough(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
+  const outlook = !isEnough(stake) ? "quorumLost" : hasSpare ? "quorumSpare" : "quorumTight";
+
+  const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !v.online }));
+  const punished = allValidators.value.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key));
+
+  return html`
+    <${Card} title=${t("quorum")}>
+      <${StakeBar} segments=${segments} mark=${{ at: (2 * total) / 3, label: t("twoThirds") }} />
+      <p>${quorumText(stake, total)} ${t(outlook)}</p>
+      ${children ?? html`
+        <ul class="voters">${[...list, ...punished].map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
+    <//>`;
+}
+
+/** @param {{v: KnownValidator}} props */
+const Voter = ({ v }) => html`
+  <li>
+    <a href="#/validator/${v.key}"><${Who} id=${v.key} name=${v.name} /></a>
+    <span class="bad"><${PenaltyTag} id=${v.key} /> ${v.online === false && t("offline")}</span>
+    ${number(v.effectiveStake)}
+  </li>`;

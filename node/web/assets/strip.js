@@ -1,0 +1,60 @@
+// The newest blocks in the colors of their winners.
+import { useRef, useState } from "./vendor.js";
+import { blocks, rate } from "./live.js";
+import { guestName } from "./names.js";
+import { number, t } from "./text.js";
+import { colorOf, html, initials } from "./ui.js";
+
+/** @import { Winner } from "./client.js" */
+
+const shownBlocks = 24;
+
+/** In milliseconds. A finger leaves the strip before its tap becomes a click. */
+const releaseDelay = 300;
+
+/** @param {{block: Winner, isOwn: boolean}} props */
+function StripLink({ block: { height, key, guest, validator }, isOwn }) {
+  const name = guest ? guestName(key) : validator;
+  const mark = isOwn ? "★" : guest ? "♥" : initials(name);
+  const label = t("wonBy", { height: number(height), name });
+  const [animal, digits] = name.split(" ");
+
+  return html`
+    <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} title=${label} aria-label="${mark}: ${label}">
+      ${mark}${guest && html`<small class="on-desktop">${animal}</small><small class="on-phone">${digits}</small>`}
+    </a>`;
+}
+
+/**
+ * The newest block is at the right. The strip holds still under the pointer and while it has the focus.
+ * @param {{mine?: string}} props
+ */
+export function Strip({ mine }) {
+  const [held, setHeld] = useState(/** @type {Winner[] | null} */ (null));
+  const timer = useRef(0);
+  const list = held ?? blocks.value.slice(-shownBlocks);
+  const last = list.at(-1)?.height ?? 0;
+
+  const hold = () => {
+    clearTimeout(timer.current);
+    setHeld(list);
+  };
+  const release = () => {
+    clearTimeout(timer.current);
+    timer.current = window.setTimeout(() => setHeld(null), releaseDelay);
+  };
+
+  return html`
+    <div class="strip" onPointerEnter=${hold} onPointerLeave=${release} onfocusin=${hold} onfocusout=${release}>
+      <ol class=${!held && rate.value < 2 ? `slide-${last % 2}` : ""}>
+        ${list.map((b) => html`
+          <li key=${b.height} class=${b.height === last ? "newest" : ""}>
+            <${StripLink} block=${b} isOwn=${b.key === mine} />
+            <span aria-hidden="true">
+              ${(b.height === last || (b.height % 5 === 0 && last - b.height > 1)) && b.height}
+            </span>
+          </li>`)}
+      </ol>
+      ${held && html`<small class="paused">${t("paused")}</small>`}
+    </div>`;
+}

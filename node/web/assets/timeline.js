@@ -1,0 +1,123 @@
+// The events that banners, the feed and the marks on charts show. Penalties come from the chain. Halts and faults leave
+// no trace there, so the page knows only those that it has seen.
+import { computed, signal } from "./vendor.js";
+import { node, penalties, since, staking, status } from "./live.js";
+import { clean, duration, number, t } from "./text.js";
+
+/** @import { ChainEvent, FaultStatus, Status } from "./client.js" */
+
+/**
+ * @typedef {object} Incident
+ * @property {string} kind ban, jail, return, halt or fault
+ * @property {number} height
+ * @property {string} text
+ * @property {string} route of the view with the reason
+ * @property {string} question the text of the link to it
+ * @property {boolean} isActive whether it deserves a banner
+ * @property {string} [detail] changes while it lasts
+ * @property {string} [key] of the validator
+ * @property {string} [name]
+ * @property {string} [time] of the block
+ */
+
+/** In milliseconds. A ban is forever, but its banner is not. */
+const banBanner = 5 * 60_000;
+const keptDisruptions = 50;
+
+/**
+ * Returns the link to the reason of a slash, a jail term or a ban.
+ * @param {ChainEvent} event
+ */
+export function reasonOf({ reason, validator, name, height }) {
+  const values = { name: clean(name) };
+
+  return reason === "downtime"
+    ? { route: `jail/${validator}/${height}`, question: t("whyJailed", values) }
+    : { route: `slash/${validator}`, question: t("whySlashed", values) };
+}
+
+/**
+ * @param {ChainEvent} event
+ * @returns {Incident}
+ */
+function fromChain(event) {
+  const { kind, height, time, validator: key } = event;
+  const name = clean(event.name);
+  const slash = penalties.value.find((e) => e.kind === "slash" && e.height === height && e.validator === key);
+  const common = { kind, height, time, key, name, text: t(`event.${kind}`, { name }) };
+
+  if (kind === "return") {
+    return { ...common, route: `block/${height}`, question: t("showBlock"), isActive: false };
+  }
+
+  const bond = staking.value?.validators.find((v) => v.key === key);
+  return {
+    ...common,
+    ...reasonOf(event),
+    detail: slash?.amount ? t("event.slash", { n: number(slash.amount) }) : "",
+    isActive: kind === "ban" ? since(time) < banBanner : bond?.state === "jailed" && bond.jailedUntil === event.due,
+  };
+}
+
+/**
+ * Returns the key of the text that describes the faults of a test.
+ * @param {FaultStatus["links"]} links
+ */
+function testFault(links) {
+  if (links.length === 0) return "misbehaving";
+  if (links.some((l) => l.disconnected)) return "disconnected";
+  return links.some((l) => l.cut) ? "cut" : "delayed";
+}
+
+/**
+ * Returns the halt and the faults that a node reports.
+ * @param {Status} s
+ * @returns {Incident[]}
+ */
+function disruptionsOf({ height, faults, warning, onlineStake, totalStake }) {
+  const common = { height, route: "validators", question: t("whoIsAffected"), isActive: true };
+
+  /** @type {(text: string, secondsLeft: number) => Incident} */
+  const fault = (text, secondsLeft) =>
+    ({ ...common, kind: "fault", text, detail: t("timeLeft", { time: duration(1000 * secondsLeft) }) });
+
+  const list = faults?.active?.map((f) => fault(t("event.fault", { fault: clean(f.fault) }), f.secondsLeft)) ?? [];
+  if (faults && !faults.active) {
+    list.push(fault(t(testFault(faults.links), { test: clean(faults.test) }), faults.secondsLeft));
+  }
+  if (warning) {
+    list.unshift({ ...common, kind: "halt", text: t("event.halt"), detail: quorumText(onlineStake, totalStake) });
+  }
+
+  return list;
+}
+
+/** @type {(stake: number, total: number) => string} */
+export const quorumText = (stake, total) =>
+  t("quorumIs", { stake: number(stake), total: number(total), needed: number(Math.floor((2 * total) / 3) + 1) });
+
+/** The newest first. */
+const disruptions = signal(/** @type {Incident[]} */ ([]));
+
+status.subscribe((current) => {
+  const reported = new Map((current ? disruptionsOf(current) : []).map((d) => [d.text, d]));
+
+  const known = disruptions.value.map((old) => {
+    const update = old.isActive && reported.get(old.text);
+    if (!update) return { ...old, isActive: false, detail: "" };
+
+    reported.delete(old.text);
+    return { ...update, height: old.height };
+  });
+
+  disruptions.value = [...reported.values(), ...known].slice(0, keptDisruptions);
+});
+
+/** All events, the newest first. A slash is a part of its ban or jail term. */
+export const incidents = computed(() => {
+  const fromBlocks = penalties.value.filter((e) => e.kind !== "slash").map(fromChain);
+  return [...fromBlocks, ...disruptions.value].sort((a, b) => b.height - a.height);
+});
+
+/** Without a connection, the page cannot know what still holds. */
+export const activeIncidents = computed(() => (node.value ? incidents.value.filter((e) => e.isActive) : []));
