@@ -55,7 +55,7 @@ func TestStakingViews(t *testing.T) {
 	p.awaitText(`It signed too few blocks.*Own\s+2,277.*Slashed\s+23`)
 	p.check("validator")
 	p.click("23")
-	p.awaitText(`Why was carol slashed.*less than 50% of 4 blocks.*1%.*23 tokens`)
+	p.awaitText(`Why was carol slashed.*less than 50% of 4 blocks.*1%.*Tokens burned\s+23`)
 	p.visit("slash/alice")
 	p.awaitText("alice was not slashed")
 	p.visit("slash/nobody")

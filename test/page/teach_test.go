@@ -203,10 +203,10 @@ func (c *class) examineDraw() {
 	c.projector.awaitText(`14 guests with 100\s+100 each\s+8[3-7]\.\d%.*14 guests with 10\s+10 each\s+[7-9]\.\d%.*Drawn 10,000`)
 
 	c.says("Move the slider of the group with 10 to its end, and draw again. Now both groups win about 48 %.")
-	c.projector.moveSliderToEnd(2)
-	c.projector.awaitText(`14 guests with 10\s+100 each\s+48\.3%\s+With these`)
+	c.projector.moveSliderToEnd(1)
+	c.projector.awaitText(`14 guests with 10\s+100 each\s+48\.3%.*With these`)
 	c.projector.click("Draw 10,000 times")
-	c.projector.awaitText(`100 each\s+(4[5-9]|5[01])\.\d%\s+Drawn 10,000 times`)
+	c.projector.awaitText(`with 10\s+100 each\s+(4[5-9]|5[01])\.\d%.*Drawn 10,000 times`)
 
 	c.projector.visit("block/%d", height)
 	c.projector.awaitText(`(?i)heart rate of ` + name + `\D+(61|1[0-2]\d)`)

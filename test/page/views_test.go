@@ -205,6 +205,9 @@ func (p *tab) visitAPI() {
 // axe checks the accessibility of a page: https://github.com/dequelabs/axe-core.
 const axe = "../../node/web/testdata/axe.min.js"
 
+// maxHeader is the height in pixels above the content: an eighth of a phone.
+const maxHeader = 105
+
 // check checks the current view on all screens. If POSNET_PICTURES is set, it writes screenshots to that
 // directory.
 //
@@ -226,6 +229,8 @@ func (p *tab) check(view string) {
 		var found struct {
 			Violations []string
 			Width      int
+			Header     int
+			Wrapped    []string
 		}
 		p.must(`
 		await Promise.all(document.getAnimations().map((a) => a.finished.catch(() => {})));
@@ -233,12 +238,19 @@ func (p *tab) check(view string) {
 		return {
 			violations: violations.map((v) => v.id + ": " + v.help + ": " + v.nodes.slice(0, 3).map((n) => n.html.slice(0, 200) + " " + (n.any[0]?.message ?? "")).join("; ")),
 			width: document.documentElement.scrollWidth,
+			header: document.querySelector("header.page")?.offsetHeight,
+			wrapped: [...document.querySelectorAll(".figures strong, .key-figures dd")]
+				.filter((e) => e.offsetHeight > 2 * parseFloat(getComputedStyle(e).fontSize)).map((e) => e.innerText),
 		}`, &found)
 		for _, v := range found.Violations {
 			p.t.Errorf("%s: %s", view, v)
 		}
 		if found.Width > s.width {
 			p.t.Errorf("%s is %d pixels wide, but the screen has %d", view, found.Width, s.width)
+		}
+		if found.Header > maxHeader || len(found.Wrapped) > 0 {
+			p.t.Errorf("%s at %d pixels: the header is %d high, and these figures wrap: %q",
+				view, s.width, found.Header, found.Wrapped)
 		}
 		if dir := os.Getenv("POSNET_PICTURES"); dir != "" {
 			p.takePicture(filepath.Join(dir, fmt.Sprintf("%s-%d.png", strings.ToLower(view), s.width)))

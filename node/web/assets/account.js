@@ -65,7 +65,7 @@ function GuestFigures({ account, balance }) {
 function Positions(data) {
   /** @type {(amount: number, height: number) => unknown} */
   const due = (amount, height) =>
-    amount ? html`<div>${number(amount)} <small>${t("dueAt", { height: number(height) })}</small></div>` : "–";
+    amount ? html`<div>${number(amount)} <small>${t("dueAt", { height: number(height) })}</small></div>` : null;
 
   const rows = data.delegations.map((d) => [
     html`<${Participant} id=${d.validator} name=${d.name} />`,
@@ -73,7 +73,7 @@ function Positions(data) {
     number(d.tokens - d.exiting),
     due(d.pending, data.epochEnd),
     due(d.exiting, data.epochEnd),
-    d.unbonding.length ? html`<div>${d.unbonding.map((u) => due(u.amount, u.due))}</div>` : "–",
+    d.unbonding.length ? html`<div>${d.unbonding.map((u) => due(u.amount, u.due))}</div>` : null,
   ]);
   const labels = ["validator", "state", "stake.bonded", "stake.pending", "stake.exiting", "stake.unbonding"];
 

@@ -43,11 +43,13 @@ function Bars({ title, bars, of, format }) {
   const top = roundUp(Math.max(...values) || 1);
   const width = Math.min(0.8, bars.length / minBars);
   const lead = t("meanOver", { mean: format(sum(of) / sum("count")), n: number(sum("count")) });
+  const axis = [top, top / 2, 0].map((value) => value.toLocaleString(language))
+    .map((n) => (of === "seconds" ? t("seconds", { n }) : n));
   const rows = () => bars.map((bar, i) => [number(bar.height), clock(bar), format(values[i])]);
 
   return html`
     <${Card} title=${title} lead=${lead}>
-      <${Plot} from=${bars[0].height} to=${head.value} values=${[top, top / 2, 0].map(format)}
+      <${Plot} from=${bars[0].height} to=${head.value} values=${axis}
         label="${title}: ${lead}" head=${[t("height"), t("time"), title]} rows=${rows}>
         <svg viewBox="0 -1 ${bars.length} 1" preserveAspectRatio="none">
           ${values.map((value, i) => html`

@@ -94,7 +94,7 @@ function Page() {
     <${Navigation} view=${view} />
     <${ConnectionNotice} />
     <${NotReady} />
-    <${Banners} withPenalties=${view === ""} />
+    <${Banners} view=${view} />
     <main id="main" tabindex="-1">
       ${status.value && html`<${views[view]} key="${view}/${id}" view=${view} id=${id} page=${page} />`}
     </main>`;

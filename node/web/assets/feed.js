@@ -14,14 +14,23 @@ const maxBanners = 3;
 export const Banner = ({ kind, text, detail, route, question }) => html`
   <div class="banner ${kind}">
     <p><b>${text}</b> ${detail}</p>
-    <a class="button" href="#/${route}">${question}</a>
+    ${route && html`<a class=${kind === "fault" ? "" : "button"} href="#/${route}">${question}</a>`}
   </div>`;
 
-/** @param {{withPenalties: boolean}} props Halts and faults concern every view. */
-export function Banners({ withPenalties }) {
-  const list = activeIncidents.value.filter((e) => withPenalties || !e.key).slice(0, maxBanners);
+/** @param {Incident} incident */
+const isFault = (incident) => Number(incident.kind === "fault");
 
-  return html`<div role="status">${list.map((e) => html`<${Banner} ...${e} key=${e.text} />`)}</div>`;
+/**
+ * Halts and faults concern every view, penalties only the live one. A fault matters less than what it causes.
+ * @param {{view: string}} props
+ */
+export function Banners({ view }) {
+  const list = activeIncidents.value.filter((e) => !view || !e.key).sort((a, b) => isFault(a) - isFault(b));
+
+  return html`
+    <div role="status">${list.slice(0, maxBanners).map((e) => html`
+      <${Banner} ...${e} key=${e.text} route=${e.route !== view && e.route} />`)}
+    </div>`;
 }
 
 /** @param {Incident} incident */
@@ -40,7 +49,7 @@ export function Feed({ limit, validator }) {
         <li class=${e.kind}>
           <p><b>${e.text}</b> ${e.detail}</p>
           <p class="facts">
-            <span>${e.height ? blockLink(e.height) : t("genesis")}</span><span>${age(e)}</span>
+            ${e.height > 0 && !e.beganEarlier && html`<span>${blockLink(e.height)}</span>`}<span>${age(e)}</span>
           </p>
           <a href="#/${e.route}">${e.question}</a>
         </li>`)}

@@ -18,7 +18,9 @@ export function Home() {
       <div><${GuestWins} /><${StakeShares} /><${Winners} /><${LatestRecords} /></div>
       <div>
         <${Invitation} optional=${!status.value.params.guests} />
-        <div class="first"><${NextBlock} /><${Feed} limit=${shownEvents} /><${Quorum} /></div>
+        <div class="first"><${NextBlock} /></div>
+        <${Feed} limit=${shownEvents} />
+        <${Quorum} />
       </div>
     </div>`;
 }

@@ -16,6 +16,9 @@ export function roundUp(value) {
   return power * ([1, 2, 5].find((factor) => factor * power >= value) ?? 10);
 }
 
+/** @param {import("./timeline.js").Incident} incident */
+const hasMark = ({ kind, beganEarlier }) => kind !== "return" && !beganEarlier;
+
 /**
  * Marks for the events from a height on. The newest come first, and those without room get only their line.
  * @param {{from: number, position: (height: number) => number}} props
@@ -24,7 +27,7 @@ function Flags({ from, position }) {
   /** @type {number[]} the position of the leftmost label in each row */
   const rows = [];
 
-  const flags = incidents.value.filter((e) => e.kind !== "return" && e.height >= from).map((e) => {
+  const flags = incidents.value.filter((e) => hasMark(e) && e.height >= from).map((e) => {
     const at = position(e.height);
     const row = [...rows, Infinity].findIndex((left) => left - at > flagWidth);
     const hasRoom = row < flagRows;

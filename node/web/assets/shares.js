@@ -37,7 +37,7 @@ function Shares() {
 
   return html`
     <${Card} title=${title} lead=${t("stake.sharesLead")}>
-      <ul class="names">${bands.map(({ key, name, shares }) => html`
+      <ul class="legend">${bands.map(({ key, name, shares }) => html`
         <li><${Who} id=${key} name=${name} /> <small>${percent(shares[0])} → ${percent(shares[last])}</small></li>`)}
       </ul>
       <${Plot} tall from=${samples[0].height} to=${samples[last].height} values=${axis}

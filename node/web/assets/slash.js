@@ -1,6 +1,6 @@
 // Why a validator was slashed or jailed. The browser verifies the evidence of double signing.
 import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
-import { Facts, Heading, KeyFigures, blockLink, tokens } from "./layout.js";
+import { Facts, Heading, KeyFigures, blockLink } from "./layout.js";
 import { status } from "./live.js";
 import { clean, number, percent, t } from "./text.js";
 import { Card, Copy, Participant, Pending, Verdict, html, useNode } from "./ui.js";
@@ -82,7 +82,8 @@ const Message = ({ n, name, kind, validator, height, round, block, validRound, s
     <${Facts} list=${[
       [t("validator"), html`<${Participant} id=${validator} name=${name} />`],
       [t("height"), number(height)],
-      [t("field.round"), `${number(round)} · ${t(`type.${kind}`)}`],
+      [t("field.round"), number(round)],
+      kind !== "proposal" && [t("step"), t(`type.${kind}`)],
       [t("forBlock"), html`<b class="bad">${/^0+$/.test(block) ? t("nilBlock") : html`<${Copy} text=${block} />`}</b>`],
       kind === "proposal" && [t("validRound"), validRound < 0 ? "–" : number(validRound)],
       [t("field.signature"), html`<${Copy} text=${signature} />`],
@@ -93,7 +94,7 @@ const Message = ({ n, name, kind, validator, height, round, block, validRound, s
 const Penalty = ({ v, slashPercent }) => html`
   <${KeyFigures} list=${[
     [t("penalty"), `${slashPercent}%`],
-    [t("stake.burned"), tokens(v.slashed ?? 0)],
+    [t("tokensBurned"), number(v.slashed ?? 0)],
     [t("state"), html`<${State} v=${v} />`],
   ]} />
   <p class="note">${t("penaltyLead")}</p>`;
@@ -119,7 +120,7 @@ export function Jail({ id, page }) {
       lead=${t("downtimeLead", status.value?.params.staking?.downtime)} />
     <${KeyFigures} list=${[
       [t("jailEnd"), t("block", { height: number(jail.due) })],
-      [t("stake.burned"), tokens(burned)],
+      [t("tokensBurned"), number(burned)],
       v && [t("stateNow"), html`<${State} v=${v} />`],
     ]} />
     <p class="note">${t("jailNote")}</p>`;

@@ -15,6 +15,7 @@ import { clean, duration, number, t } from "./text.js";
  * @property {string} question the text of the link to it
  * @property {boolean} isActive whether it deserves a banner
  * @property {string} [detail] changes while it lasts
+ * @property {boolean} [beganEarlier] the page has missed its start, so the height is only an upper bound
  * @property {string} [key] of the validator
  * @property {string} [name]
  * @property {string} [time] of the block
@@ -23,6 +24,8 @@ import { clean, duration, number, t } from "./text.js";
 /** In milliseconds. A ban is forever, but its banner is not. */
 const banBanner = 5 * 60_000;
 const keptDisruptions = 50;
+/** In milliseconds. After a longer time without a status, the page cannot tell when a fault began. */
+const maxReportGap = 5000;
 
 /**
  * Returns the link to the reason of a slash, a jail term or a ban.
@@ -99,18 +102,26 @@ export const quorumText = (stake, total) =>
 /** The newest first. */
 const disruptions = signal(/** @type {Incident[]} */ ([]));
 
+let lastReport = 0;
+
 status.subscribe((current) => {
-  const reported = new Map((current ? disruptionsOf(current) : []).map((d) => [d.text, d]));
+  if (!current) return;
+
+  const wasAway = Date.now() - lastReport > maxReportGap;
+  lastReport = Date.now();
+
+  const reported = new Map(disruptionsOf(current).map((d) => [d.text, d]));
 
   const known = disruptions.value.map((old) => {
     const update = old.isActive && reported.get(old.text);
     if (!update) return { ...old, isActive: false, detail: "" };
 
     reported.delete(old.text);
-    return { ...update, height: old.height };
+    return { ...update, height: old.height, beganEarlier: old.beganEarlier };
   });
 
-  disruptions.value = [...reported.values(), ...known].slice(0, keptDisruptions);
+  const fresh = [...reported.values()].map((d) => ({ ...d, beganEarlier: wasAway && d.kind === "fault" }));
+  disruptions.value = [...fresh, ...known].slice(0, keptDisruptions);
 });
 
 /** All events, the newest first. A slash is a part of its ban or jail term. */

@@ -99,10 +99,9 @@ export const findValidators = (id) =>
 export const NoValidator = ({ id }) =>
   html`<${Heading} title=${t("searchNothing")} lead=${t("noSuchValidator", { name: clean(id) })} />`;
 
-const draws = ["expected", "missed"];
-const bondFacts = [
-  "stake.own", "stake.delegated", "stake.pending", "field.commissionPercent", "stake.rewards", "stake.slashed",
-];
+const draws = ["won", "expected", "missed"];
+const stakingFigures = ["stake.power", "stake.yield", "field.commissionPercent", "stake.uptime"];
+const bondFacts = ["stake.own", "stake.delegated", "stake.pending", "stake.rewards", "stake.slashed"];
 
 /** @param {{id: string}} props */
 export function ValidatorView({ id }) {
@@ -112,7 +111,7 @@ export function ValidatorView({ id }) {
 
   const values = describe(v, data?.peers ?? []);
   const won = blocks.value.filter((b) => b.key === v.key).slice(-shownBlocks).reverse();
-  const figures = v.state ? ["stake.power", "stake.yield", "stake.uptime", "won"] : ["stake", "won", ...draws];
+  const figures = v.state ? stakingFigures : ["stake", ...draws];
   const details = [...(v.state ? [...draws, "stake"] : []), "stake.next", "height", "version", "account"];
 
   /** @param {string[]} keys */

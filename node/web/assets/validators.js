@@ -32,6 +32,8 @@ export function Validators() {
 
   const rows = list.map((v) => {
     const values = describe(v, peers);
+    if (!v.slashed) values["stake.slashed"] = null; // a phone leaves out empty cells
+
     return [html`<${Participant} id=${v.key} />`, html`<${State} v=${v} />`, ...columns.map((key) => values[key])];
   });
 

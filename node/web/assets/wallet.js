@@ -79,7 +79,7 @@ function Transfer({ balance }) {
 
 export function Wallet() {
   const account = key.value?.account;
-  const { data } = useHoldings(() => account, account);
+  const { data, error } = useHoldings(() => account, account);
 
   if (!key.value) {
     return html`
@@ -97,6 +97,7 @@ export function Wallet() {
       </p>
       <h1>${data ? t("tokens", { n: number(data.balance + (data.atStake ?? 0)) }) : "…"}</h1>
     </div>
+    <${Message} value=${!stale.value && error} />
     ${data?.delegations && html`<${HoldingFigures} ...${data} />`}
     <div class="columns">
       <div>

@@ -15,7 +15,7 @@ const drawsPerFrame = 125;
 const maxFactor = 10;
 
 /**
- * With guests, equal weights form a group: the share of one pupil is too small to see.
+ * With guests, equal weights form a group: the share of one pupil is too small to see. Guests come first.
  * @param {Participant[]} participants
  * @returns {Group[]}
  */
@@ -29,7 +29,10 @@ function groupByWeight(participants) {
     groups.set(id, { members: [...(groups.get(id)?.members ?? []), p], weight: p.weight });
   }
 
-  return [...groups.values()].sort((a, b) => b.weight - a.weight);
+  /** @param {Group} group */
+  const isValidator = (group) => Number(!group.members[0].host);
+
+  return [...groups.values()].sort((a, b) => isValidator(a) - isValidator(b) || b.weight - a.weight);
 }
 
 /** @param {VerifiedDraw & {names: Names}} props */
