@@ -37,7 +37,10 @@ type bundle struct {
 // bundled returns the files of a directory, with the modules of the page joined into one.
 func bundled(dir fs.FS) (map[string][]byte, error) {
 	b := bundle{
-		sources: map[string][]byte{}, separate: map[string]bool{}, imports: map[string][]string{}, joined: map[string]bool{},
+		sources:  map[string][]byte{},
+		separate: map[string]bool{},
+		imports:  map[string][]string{},
+		joined:   map[string]bool{},
 	}
 
 	entries, err := fs.ReadDir(dir, ".")
@@ -131,5 +134,6 @@ func exportsOf(source []byte) (names []string) {
 
 // scoped returns a statement that runs code in a scope of its own, and declares its exports outside.
 func scoped(code string, exports []string) string {
-	return fmt.Sprintf("const [%[2]s] = await (async () => {\n%[1]s\nreturn [%[2]s];\n})();\n", code, strings.Join(exports, ", "))
+	names := strings.Join(exports, ", ")
+	return fmt.Sprintf("const [%s] = await (async () => {\n%s\nreturn [%s];\n})();\n", names, code, names)
 }

@@ -57,7 +57,9 @@ var files = sync.OnceValue(func() map[string]file {
 		w.Reset(&compressed)
 		_, _ = w.Write(plain) // a buffer returns no errors
 		_ = w.Close()
-		all[name] = file{contentTypes[path.Ext(name)], fmt.Sprintf("%.16x", sha256.Sum256(plain)), plain, compressed.Bytes()}
+
+		etag := fmt.Sprintf("%.16x", sha256.Sum256(plain))
+		all[name] = file{contentTypes[path.Ext(name)], etag, plain, compressed.Bytes()}
 	}
 	all[""] = all["index.html"]
 	return all

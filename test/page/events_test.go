@@ -149,7 +149,11 @@ func TestEventsLinkToTheirReasons(t *testing.T) {
 	p.awaitText("bob banned.*Who wins")
 	p.check("events")
 
-	const carol, ban, jail = "Why was carol jailed.*✕ jailed", "Why was bob slashed.*Verified", "Why was bob jailed.*banned"
+	const (
+		carol = "Why was carol jailed.*✕ jailed"
+		ban   = "Why was bob slashed.*Verified"
+		jail  = "Why was bob jailed.*banned"
+	)
 	for _, test := range []struct {
 		view, links string
 		reasons     []string
@@ -208,7 +212,8 @@ func TestStripHoldsStill(t *testing.T) {
 		const { x, y } = document.querySelector(".strip [href$='/2']").getBoundingClientRect();
 		return { x: x + 20, y: y + 20 };`, &at)
 	mouse := func(kind, button string, y float64) {
-		p.call("Input.dispatchMouseEvent", map[string]any{"type": kind, "button": button, "x": at.X, "y": y, "clickCount": 1}, nil)
+		event := map[string]any{"type": kind, "button": button, "x": at.X, "y": y, "clickCount": 1}
+		p.call("Input.dispatchMouseEvent", event, nil)
 	}
 
 	api := n.Nodes[0].Dial()

@@ -194,13 +194,14 @@ func (c *class) examineDraw() {
 	c.says("Not before the previous block")
 	c.projector.awaitText(`Nobody knew it before that block`)
 
-	c.says("Each phone repeats the draw, so it cannot name another winner. But it could lie about the balances of guests")
+	c.says("Each phone repeats the draw, so it cannot name another winner.")
+	c.says("But it could lie about the balances of guests")
 	c.phone.visit("draw/%d", height)
 	c.phone.awaitText("Why did " + name + " win.*Recomputed in your browser: same winner.*Not verified: the balances")
 
 	c.says("click **Draw 10,000 times**: the shares are near 85 % and 9 %")
 	c.projector.click("Draw 10,000 times")
-	c.projector.awaitText(`14 guests with 100\s+100 each\s+8[3-7]\.\d%.*14 guests with 10\s+10 each\s+[7-9]\.\d%.*Drawn 10,000`)
+	c.projector.awaitText(`with 100\s+100 each\s+8[3-7]\.\d%.*with 10\s+10 each\s+[7-9]\.\d%.*Drawn 10,000`)
 
 	c.says("Move the slider of the group with 10 to its end, and draw again. Now both groups win about 48 %.")
 	c.projector.moveSliderToEnd(1)

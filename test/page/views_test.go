@@ -77,7 +77,7 @@ func TestViews(t *testing.T) {
 	await.NoError(t, "all validators report their connections", func() error {
 		return p.run(`
 			const text = (selector) => document.querySelector(selector).innerText;
-			if (/–/.test(text("main")) || /\?/.test(text(".matrix"))) throw new Error("not all results are complete")`, nil)
+			if (/–/.test(text("main")) || /\?/.test(text(".matrix"))) throw new Error("results are missing")`, nil)
 	})
 	p.check("validators")
 	p.visitWallet()

@@ -73,6 +73,7 @@ export function Activity() {
   return bars.length > 1 && html`
     <div class="halves">
       <${Bars} title=${t("blockTime")} bars=${bars} of="seconds" format=${seconds} />
-      <${Bars} title=${t("recordsPerBlock")} bars=${bars} of="records" format=${count} />
+      ${bars.some((bar) => bar.records) && html`
+        <${Bars} title=${t("recordsPerBlock")} bars=${bars} of="records" format=${count} />`}
     </div>`;
 }

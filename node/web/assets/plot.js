@@ -52,7 +52,8 @@ function Flags({ from, position }) {
  */
 export function Plot({ from, to, values, tall, children, ...chart }) {
   const span = Math.max(1, to - from);
-  const step = roundUp(Math.max(1, span / 5));
+  const maxTicks = to < 10_000 ? 5 : 3; // longer numbers would overlap on a phone
+  const step = roundUp(Math.max(1, span / maxTicks));
 
   /** @param {number} height */
   const position = (height) => Math.min(1, (height - from) / span);

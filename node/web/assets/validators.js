@@ -47,7 +47,8 @@ export function Validators() {
     ]} />`}
     <${Card}>
       <${Awaited} />
-      <${Table} layout="stacked" label=${t("validators")} rows=${rows} classes=${["", "", ...columns.map(() => "numeric")]}
+      <${Table} layout="stacked" label=${t("validators")} rows=${rows}
+        classes=${["", "", ...columns.map(() => "numeric")]}
         head=${["validator", "state", ...columns].map((key) => t(key))} />
       ${bonds && html`<p>${t("stake.weightNote")} ${yieldNote()}</p>`}
     <//>
