@@ -330,7 +330,7 @@ func (c *class) stopValidators() {
 
 	c.says("the last known height of the stopped ones")
 	c.projector.click("Validators")
-	c.projector.awaitText(`halted.*class-1\s+○ offline[^\n]*\s[1-9][\d,]* last known.*No block can be made`)
+	c.projector.awaitText(`halted.*class-1\s+○ offline.*\s[1-9][\d,]* last known.*class-2.*No block can be made`)
 
 	c.says("`posnet start class-1` ends the pause.")
 	c.run("start class-1")
