@@ -5,8 +5,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/testchain"
@@ -195,6 +197,37 @@ func TestHaltKeepsTheLastKnownHeights(t *testing.T) {
 
 	n.Nodes[1].Start()
 	p.awaitText(`Events\s+The chain halted: no quorum\.\s+Block 3\s+over`)
+}
+
+// A node also warns about its own validator, which is no halt.
+func TestOnlyALostQuorumIsAHalt(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	n, url := startNetwork(t)
+	p.open(url)
+	p.awaitText(`Height\s+3\s`)
+
+	wiped := n.Nodes[3]
+	wiped.Stop()
+	wiped.Config.DataDir = t.TempDir()
+	wiped.Config.FirstStart = false
+	wiped.Config.Consensus.ProposeTimeout = config.Duration(time.Minute) // it waits for ten of them
+	wiped.Start()
+
+	api := wiped.Dial()
+	await.NoError(t, "the node has all peers, and a warning", func() error {
+		s, err := api.Status(t.Context())
+		if err == nil && (s.OnlineStake < s.TotalStake || s.Warning == "") {
+			err = fmt.Errorf("the online stake is %d, and the warning %q", s.OnlineStake, s.Warning)
+		}
+		return err
+	})
+
+	p.open("http://" + wiped.Addresses().API + "/")
+	if text := p.awaitText(`.*100 of 100 stake online.*`)[0]; strings.Contains(text, "halted") {
+		t.Errorf("the page reports a halt: %s", text)
+	}
 }
 
 // A person points at a block, and clicks some time later.

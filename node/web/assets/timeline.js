@@ -1,6 +1,7 @@
 // The events that banners, the feed and the marks on charts show. Penalties come from the chain. Halts and faults leave
 // no trace there, so the page knows only those that it has seen.
 import { computed, signal } from "./vendor.js";
+import { isQuorum } from "./client.js";
 import { node, penalties, since, staking, status } from "./live.js";
 import { clean, duration, number, t } from "./text.js";
 
@@ -77,7 +78,7 @@ function testFault(links) {
  * @param {Status} s
  * @returns {Incident[]}
  */
-function disruptionsOf({ height, faults, warning, onlineStake, totalStake }) {
+function disruptionsOf({ height, faults, onlineStake, totalStake }) {
   const common = { height, route: "validators", question: t("whoIsAffected"), isActive: true };
 
   /** @type {(text: string, secondsLeft: number) => Incident} */
@@ -88,7 +89,7 @@ function disruptionsOf({ height, faults, warning, onlineStake, totalStake }) {
   if (faults && !faults.active) {
     list.push(fault(t(testFault(faults.links), { test: clean(faults.test) }), faults.secondsLeft));
   }
-  if (warning) {
+  if (!isQuorum({ signed: onlineStake, total: totalStake })) {
     list.unshift({ ...common, kind: "halt", text: t("event.halt"), detail: quorumText(onlineStake, totalStake) });
   }
 
