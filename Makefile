@@ -282,7 +282,6 @@ release: ## Build the files of a release into dist/release (VERSION=… GORELEAS
 
 .PHONY: docs
 docs: ## Build the documentation site into dist/site (the first build takes some minutes).
-	$(GO) test -C hack/site -count=1 .
 	$(GO) build -C hack/site -o $(CURDIR)/bin/site .
 	bin/site -url $(or $(URL),/)
 

@@ -49,10 +49,15 @@ func build(dir, url string) error {
 	if err != nil {
 		return err
 	}
-	return commands.Execute([]string{
+	err = commands.Execute([]string{
 		"--source", "hack/site", "--contentDir", content, "--destination", destination, "--baseURL", url,
 		"--themesDir", filepath.Dir(themeDir), "--theme", filepath.Base(themeDir), "--noBuildLock", "--quiet", "--panicOnWarning",
 	})
+	if err != nil {
+		return err
+	}
+
+	return errors.Join(checkSidebar(dir, home), checkSidebar(dir, "README"+chineseSuffix))
 }
 
 // downloadTheme returns the directory of the theme.
