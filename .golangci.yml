@@ -160,6 +160,7 @@ linters:
             - github.com/posnet/posnet/node/blockmeta
             - github.com/posnet/posnet/node/clock
             - github.com/posnet/posnet/node/ledger
+            - github.com/posnet/posnet/node/internal/pacing
             - github.com/posnet/posnet/node/p2p
             - github.com/posnet/posnet/node/peers
             - github.com/posnet/posnet/node/store
