@@ -49,10 +49,14 @@ func (l *Log) Query(head Head, q message.EventQuery) (message.EventPage, error) 
 	s.low = max(s.low, positionOf(status.From, 0))
 	s.run()
 
-	// Pruning or state sync may have deleted events meanwhile.
-	status, err = l.statusWith(head.Height, needed)
+	// The page covers the heights that had their events during the whole search. Pruning or state sync may have
+	// deleted events meanwhile, and a backfill may have added some below the searched range.
+	after, err := l.statusWith(head.Height, needed)
 	if err := cmp.Or(s.err, err); err != nil {
 		return message.EventPage{}, err
+	}
+	if after.From > status.From {
+		status = after
 	}
 	s.dropBelow(status.From)
 
