@@ -42,7 +42,7 @@ func (v *Verifier) Verify(records []*types.Record) ([]types.VerifiedRecord, []er
 
 // VerifyMany is like Verify, for thousands of records. It uses all cores.
 //
-// Deprecated: Use Verify. Block sync relies on certificates, so nothing verifies that many records at once.
+// Deprecated: Use Verify. The node no longer calls it, because block sync relies on certificates.
 func (v *Verifier) VerifyMany(records []*types.Record) ([]types.VerifiedRecord, []error) {
 	verified, errs := make([]types.VerifiedRecord, len(records)), make([]error, len(records))
 	var workers errgroup.Group // without errors

@@ -12,8 +12,8 @@ import (
 
 const (
 	// maxVoteDelay is how long a vote may wait for the rest of its quorum. It is shorter than the
-	// core's gossip interval, so that the core does not request votes that have arrived. Large networks
-	// multiply it by pacing.Factor, as the core does.
+	// core's delay before the first round status of a height, so that the core does not request votes that
+	// have arrived. Large networks multiply both by pacing.Factor.
 	maxVoteDelay = 100 * time.Millisecond
 	// batchedRounds is the number of rounds of a height whose votes may wait. It limits the memory for
 	// unverified votes to about 1 MB. Few heights have more rounds.
