@@ -50,12 +50,12 @@ func TestVectors(t *testing.T) {
 func checkListing(t *testing.T, listing string) {
 	t.Helper()
 
-	page, err := os.ReadFile("../../docs/protocol-staking.md")
+	page, err := os.ReadFile("testdata/vectors.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(strings.ReplaceAll(string(page), "\r", ""), listing) {
-		t.Errorf("the specification does not have:\n%s", listing)
+		t.Errorf("testdata/vectors.md does not have:\n%s", listing)
 	}
 }
 

@@ -16,7 +16,10 @@ import (
 var urnRuns = flag.Int("urn.runs", 0, "chains per case of TestPolyaUrn; 20000 give a standard error of 1%")
 
 // Compounding rewards make a Pólya urn: the mean share stays, and its variance grows with the reward. The
-// variances are exact for an urn in which a reward counts two heights later.
+// variances are exact for an urn in which a reward counts two heights later. The draw uses hashes instead of VRF
+// proofs, and the results may differ by three standard errors. For a standard error of about 1 %, run:
+//
+//	POSNET_TEST_FULL=1 go test ./node/ledger -run PolyaUrn -v -urn.runs 20000
 func TestPolyaUrn(t *testing.T) {
 	for _, c := range []struct {
 		reward, blocks uint64
