@@ -25,7 +25,7 @@ type Expiry struct {
 }
 
 // Apply returns m without the validators that all calls have listed for too long. Only blocks use up that time, so
-// a halt or a hibernation does not.
+// a halt or a hibernation does not. The time is in memory: a restart of the operator begins it again.
 func (e *Expiry) Apply(m Maintenance, c Chain, now time.Time) Maintenance {
 	var passed time.Duration
 	if c.Staking != nil && c.Staking.Head > e.head {
