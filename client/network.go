@@ -24,6 +24,7 @@ type NetworkOptions struct {
 	Discover func(context.Context) ([]string, error)
 	// Verify, if set, must confirm that a record is in a block, for example with light.Fetch. It is called for
 	// a committed record, and for the one that has taken the nonce of another. Without it, nodes are trusted.
+	// Timeout includes the time for the proof, which grows with each change of the validator set.
 	Verify func(ctx context.Context, c *Client, record types.Hash) error
 }
 

@@ -80,7 +80,11 @@ func (n *Network) Mint(ctx context.Context, receiver types.Account, amount uint6
 //
 // A signed record never expires. If one node drops it, another may still include it. Send therefore cancels it
 // with a reading of 0 that has the same nonce, and reports what the next blocks decide. Such readings also
-// replace missing records with lower nonces.
+// replace records with lower nonces that are missing for a second. An unsigned record cannot be canceled: if a node
+// drops it, the outcome is Unknown, because another node may include it for two hours.
+//
+// If the connection breaks or the node reports no quorum, Send continues on the next node. If pending records leave
+// the sender too few tokens, the outcome is Dropped, and nothing is sent.
 func (n *Network) Send(ctx context.Context, record *types.Record, o SendOptions) (Outcome, error) {
 	if !record.Signature.IsZero() { // not Dropped: the caller may have sent it before
 		err := errors.New("the record is already signed, and a new signature could pay twice: use Resolve")

@@ -1,5 +1,7 @@
 // Package store persists the data of a node: the chain with state and indexes (Store) and the
 // double-sign state (SignState). Open stores both in a directory on disk, NewMemory in memory.
+//
+// The database is Pebble, because record ids and accounts are random keys, for which a B-tree rewrites many pages.
 package store
 
 import (

@@ -1,5 +1,9 @@
 // Package faults_test injects faults into node processes and their disks under load, and checks
 // that the chain remains consistent.
+//
+// Four validators get one fault after another: SIGKILL, SIGSTOP, a crash at a fail point, a full or read-only disk,
+// damaged or missing files, and a lost disk. After each, every node has to vote and commit. A fifth validator checks
+// all messages for equivocation. At the end, all nodes have one chain with every accepted record exactly once.
 package faults_test
 
 import (
