@@ -1,0 +1,61 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"sigs.k8s.io/yaml"
+)
+
+// Each field of a spec has a row, or its object names another one that has a row for this field.
+func TestReferenceHasAllSpecFields(t *testing.T) {
+	for _, kind := range []string{"PosNetwork", "PosSnapshot", "PosTest"} {
+		text, err := os.ReadFile(filepath.Join("../..", crdDir, "posnet.dev_"+strings.ToLower(kind)+"s.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var crd apiextensionsv1.CustomResourceDefinition
+		if err := yaml.Unmarshal(text, &crd); err != nil {
+			t.Fatal(err)
+		}
+
+		page, err := reference(kind, string(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		table, _, _ := strings.Cut(page, "## status")
+
+		for _, path := range fieldPaths("", crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]) {
+			row := path
+			for object, other := range layouts[kind+".spec"].sameFields {
+				row = strings.Replace(row, object+".", other+".", 1)
+			}
+
+			if !strings.Contains(table, "\n| `"+row+"` |") {
+				t.Errorf("the reference of %s does not describe spec.%s", kind, path)
+			}
+		}
+	}
+}
+
+// fieldPaths returns the paths of all fields below an object, except those within the template of pods.
+func fieldPaths(prefix string, object apiextensionsv1.JSONSchemaProps) []string {
+	var paths []string
+	for name, field := range object.Properties {
+		path := prefix + name
+		if field.Items != nil {
+			path, field = path+"[]", *field.Items.Schema
+		}
+
+		paths = append(paths, path)
+		if name != "template" {
+			paths = append(paths, fieldPaths(path+".", field)...)
+		}
+	}
+
+	return paths
+}
