@@ -36,21 +36,16 @@ type bundle struct {
 
 // bundled returns the files of a directory, with the modules of the page joined into one.
 func bundled(dir fs.FS) (map[string][]byte, error) {
-	b := bundle{
-		sources:  map[string][]byte{},
-		separate: map[string]bool{},
-		imports:  map[string][]string{},
-		joined:   map[string]bool{},
-	}
-
-	entries, err := fs.ReadDir(dir, ".")
+	sources, err := readSources(dir)
 	if err != nil {
 		return nil, err
 	}
-	for _, entry := range entries {
-		if b.sources[entry.Name()], err = fs.ReadFile(dir, entry.Name()); err != nil {
-			return nil, err
-		}
+
+	b := bundle{
+		sources:  sources,
+		separate: map[string]bool{},
+		imports:  map[string][]string{},
+		joined:   map[string]bool{},
 	}
 
 	b.keepSeparate(clientModule)
@@ -63,6 +58,23 @@ func bundled(dir fs.FS) (map[string][]byte, error) {
 	b.sources[pageModule] = []byte(page)
 
 	return b.sources, nil
+}
+
+// readSources returns the files of a directory by name.
+func readSources(dir fs.FS) (map[string][]byte, error) {
+	entries, err := fs.ReadDir(dir, ".")
+	if err != nil {
+		return nil, err
+	}
+
+	sources := map[string][]byte{}
+	for _, entry := range entries {
+		if sources[entry.Name()], err = fs.ReadFile(dir, entry.Name()); err != nil {
+			return nil, err
+		}
+	}
+
+	return sources, nil
 }
 
 func (b *bundle) keepSeparate(name string) {

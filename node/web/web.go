@@ -36,15 +36,40 @@ var contentTypes = map[string]string{
 	".json": "application/json", ".svg": "image/svg+xml", ".ts": "text/plain; charset=utf-8",
 }
 
-// files are the assets by name, bundled, minified and compressed when the first is requested. The empty
-// name is the page itself.
+// files are the files of the page and the client by name, prepared when the first is requested. The empty name is
+// the page itself.
 var files = sync.OnceValue(func() map[string]file {
-	all := map[string]file{}
 	dir, _ := fs.Sub(assets, "assets") // the path is valid
 	sources, err := bundled(dir)
 	if err != nil {
 		panic("web: cannot bundle the embedded files: " + err.Error())
 	}
+
+	all := prepare(sources)
+	all[""] = all["index.html"]
+
+	return all
+})
+
+// singleModules are the modules that the page loads as a part of pageModule. Releases serve them one by one, so
+// their URLs stay.
+var singleModules = sync.OnceValue(func() map[string]file {
+	dir, _ := fs.Sub(assets, "assets") // the path is valid
+	sources, err := readSources(dir)
+	if err != nil {
+		panic("web: cannot read the embedded files: " + err.Error())
+	}
+
+	for name := range files() {
+		delete(sources, name)
+	}
+
+	return prepare(sources)
+})
+
+// prepare minifies and compresses files.
+func prepare(sources map[string][]byte) map[string]file {
+	all := map[string]file{}
 
 	w, _ := gzip.NewWriterLevel(nil, gzip.BestCompression) // the level is valid; a writer takes a megabyte
 	for name, source := range sources {
@@ -61,21 +86,14 @@ var files = sync.OnceValue(func() map[string]file {
 		etag := fmt.Sprintf("%.16x", sha256.Sum256(plain))
 		all[name] = file{contentTypes[path.Ext(name)], etag, plain, compressed.Bytes()}
 	}
-	all[""] = all["index.html"]
+
 	return all
-})
+}
 
 // Has reports whether the page has a file of a name; the empty name is the page itself.
 func Has(name string) bool {
-	if name == "" || name == invitationName {
-		return true
-	}
-	if _, err := fs.Stat(assets, "assets/"+name); err != nil {
-		return false // cheaper than files, because most nodes never serve the page
-	}
-
-	_, isServed := files()[name]
-	return isServed
+	_, err := fs.Stat(assets, "assets/"+name) // cheaper than files, because most nodes never serve the page
+	return err == nil || name == "" || name == invitationName
 }
 
 // Serve sends a file of the page.
@@ -87,9 +105,13 @@ func Serve(w http.ResponseWriter, r *http.Request, name string) {
 
 	f, ok := files()[name]
 	if !ok {
+		f, ok = singleModules()[name]
+	}
+	if !ok {
 		http.NotFound(w, r)
 		return
 	}
+
 	h := w.Header()
 	h.Set("Content-Type", f.contentType)
 	h.Set("Content-Security-Policy", contentSecurityPolicy)

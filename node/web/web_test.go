@@ -134,7 +134,7 @@ func TestServe(t *testing.T) {
 	if again := get("", http.Header{"If-None-Match": {plain.Header().Get("ETag")}}); again.Code != http.StatusNotModified {
 		t.Errorf("a current copy is sent again: %d", again.Code)
 	}
-	if Has("vendor") || Has("live.js") || Has("..") || get("missing.js", http.Header{}).Code != http.StatusNotFound {
+	if Has("vendor") || Has("..") || get("missing.js", http.Header{}).Code != http.StatusNotFound {
 		t.Error("a file that does not exist is served")
 	}
 }

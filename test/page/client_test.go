@@ -3,14 +3,10 @@ package page_test
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/posnet/posnet/node/web"
 )
 
 // documentVectors returns the test vectors of protocol.md: values by vector and label.
@@ -54,9 +50,7 @@ func TestVectors(t *testing.T) {
 	t.Parallel()
 
 	p := newTab(t)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { web.Serve(w, r, r.URL.Path[1:]) }))
-	t.Cleanup(server.Close)
-	p.open(server.URL + "/vendor.js") // any page of the origin
+	p.open(serveFiles(t) + "/vendor.js") // any page of the origin
 	vectors, err := json.Marshal(map[string]any{
 		"document": documentVectors(t),
 		"types":    exactTimes(read(t, "../../node/types/testdata/vectors.json")),
