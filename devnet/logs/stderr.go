@@ -22,6 +22,14 @@ type Warning struct {
 	Error bool // level error or above
 	Info  bool // an event that the user has caused, not a problem
 	Text  string
+	// Record has the parts of Text if it is from the log of a node; otherwise nil.
+	Record *Record
+}
+
+// Record is a log record. Unlike the text of a warning, it can contain control characters.
+type Record struct {
+	Message    string
+	Attributes map[string]string // without the time, the level and the node
 }
 
 const (
@@ -126,8 +134,13 @@ func parseRecord(line []byte) (w Warning, ok bool) {
 	w.Error = strings.HasPrefix(text(slog.LevelKey), slog.LevelError.String())
 	w.Text = text(slog.MessageKey)
 	delete(attributes, "node") // the same as Warning.Node
+
+	w.Record = &Record{Message: w.Text, Attributes: map[string]string{}}
 	for _, key := range slices.Sorted(maps.Keys(attributes)) {
-		w.Text += fmt.Sprintf(" %s=%v", key, attributes[key])
+		value := fmt.Sprint(attributes[key])
+		w.Record.Attributes[key] = value
+		w.Text += " " + key + "=" + value
 	}
+
 	return w, true
 }

@@ -7,7 +7,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/node/types"
 )
@@ -21,7 +20,7 @@ const (
 type history struct {
 	chain  types.Hash
 	blocks []v1alpha1.Winner // without gaps
-	events []logs.Warning
+	events []event
 }
 
 func (m Model) past() history { return ptr.Deref(m.history, history{}) }
@@ -41,8 +40,8 @@ func (h history) withBlocks(s *watch.Snapshot) *history {
 	return &h
 }
 
-func (h history) withEvent(w logs.Warning) *history {
-	h.events = append([]logs.Warning{w}, h.events[:min(len(h.events), maxEvents-1)]...)
+func (h history) withEvent(e event) *history {
+	h.events = append([]event{e}, h.events[:min(len(h.events), maxEvents-1)]...)
 
 	return &h
 }
@@ -51,7 +50,7 @@ func (m Model) events(rows int) []string {
 	lines := []string{headingStyle.Render("   EVENTS")}
 
 	for _, e := range m.past().events[:rows] {
-		text := e.Node + ": " + e.Text
+		text := e.sentence
 		if !e.Info {
 			text = warningStyle.Render(text)
 		}

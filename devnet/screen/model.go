@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/printable"
 )
 
 // Control changes the running network. Its methods can take seconds.
@@ -21,7 +20,7 @@ type Control interface {
 	Restore() error
 }
 
-// The last lines show a message for this time, or until a key is pressed.
+// The lines above the key hints show an event for this time, or until a key is pressed.
 const (
 	warningDuration = 15 * time.Second
 	infoDuration    = 4 * time.Second
@@ -36,9 +35,8 @@ type Model struct {
 	width    int
 	height   int
 	snap     *watch.Snapshot // nil until the first poll
-	warning  logs.Warning
-	warnedAt time.Time
-	history  *history // nil: empty
+	shown    []event         // above the key hints, oldest first
+	history  *history        // nil: empty
 	help     bool
 	asking   bool         // whether to delete the chain
 	prompt   *faultPrompt // nil: closed
@@ -71,18 +69,14 @@ func (m Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.now = laterTime(m.now, time.Time(msg))
 		return m, nextTick()
 	case logs.Warning:
-		msg.Text = printable.Line(msg.Text, len(msg.Text))
-		m.history = m.past().withEvent(msg)
-		if !msg.Info || msg.Node != m.selected { // the selected row shows the result of a key
-			m.warning, m.warnedAt = msg, m.now
-		}
+		return m.withWarning(msg), nil
 	case tea.WindowSizeMsg:
 		m.width, m.height = msg.Width, msg.Height
 		m.scroll = m.clampScroll(m.scroll)
 	case *faultPrompt:
 		m.prompt = msg
 	case tea.KeyPressMsg:
-		m.warning = logs.Warning{}
+		m.shown = nil
 		if m.prompt != nil && msg.String() != "ctrl+c" {
 			var cmd tea.Cmd
 			m.prompt, cmd = m.prompt.handleKey(msg)

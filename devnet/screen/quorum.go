@@ -3,6 +3,7 @@ package screen
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -15,12 +16,15 @@ const (
 	shareTolerance = 0.005
 )
 
+// stakesOfQuorum matches the stakes in the message of a condition. Its other numbers are heights or parts of names.
+var stakesOfQuorum = regexp.MustCompile(`\d+ of a total stake of \d+`)
+
 // quorum returns the online stake with a bar, which has a mark at the quorum.
 func (m Model) quorum() string {
 	s := m.snap.Status
 	needed := 2*s.TotalStake/3 + 1
 	text := fmt.Sprintf("%s of %s stake online, %s needed",
-		formatNumber(s.OnlineStake), formatNumber(s.TotalStake), formatNumber(needed))
+		formatStake(s.OnlineStake), formatStake(s.TotalStake), formatStake(needed))
 
 	width := min(quorumBarWidth, m.width-len(text)-2*columnGap)
 	if s.OnlineStake < needed {
@@ -41,6 +45,7 @@ func (m Model) problem() []string {
 	if text == "" {
 		return nil
 	}
+	text = stakesOfQuorum.ReplaceAllStringFunc(text, groupNumbers)
 
 	lines := strings.SplitN(ansi.Wrap(text, max(m.width-2, 1), " "), "\n", maxProblemRows)
 	for i, line := range lines {

@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"regexp"
 	"time"
 
 	"charm.land/lipgloss/v2"
@@ -63,6 +64,21 @@ func formatNumber(n int64) string {
 		}
 	}
 	return ""
+}
+
+// formatStake is like formatNumber with separators, such as 8,435,450.
+func formatStake(n int64) string { return groupNumbers(formatNumber(n)) }
+
+var longNumber = regexp.MustCompile(`\d{4,}`)
+
+// groupNumbers separates the thousands of each integer in a text.
+func groupNumbers(text string) string {
+	return longNumber.ReplaceAllStringFunc(text, func(digits string) string {
+		for i := len(digits) - 3; i > 0; i -= 3 {
+			digits = digits[:i] + "," + digits[i:]
+		}
+		return digits
+	})
 }
 
 // pluralize returns a count and a noun, such as "2 records".

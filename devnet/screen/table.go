@@ -155,13 +155,13 @@ func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 
 	delegated := ""
 	if v.Staking.State != "" {
-		delegated = formatNumber(v.Staking.DelegatedStake)
+		delegated = formatStake(v.Staking.DelegatedStake)
 	}
 
 	b := bar{value: m.snap.Drawn[v.Name], mark: m.snap.Shares[v.Name].Expected}
 
 	return row{[columnCount]string{
-		name, canFail, formatNumber(displayedStake(v)), delegated, percent(b.mark), "",
+		name, canFail, formatStake(displayedStake(v)), delegated, percent(b.mark), "",
 		percent(b.value), fmt.Sprint(v.Won), m.missed(v.Name), height, v.Address,
 	}, b}
 }

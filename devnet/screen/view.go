@@ -41,14 +41,24 @@ func (m Model) render() string {
 	for len(lines) < body {
 		lines = append(lines, "")
 	}
-	lines = append(lines[:body], m.footer())
-	if message := m.message(); len(message) > 0 {
-		lines = append(lines[:len(lines)-len(message)], message...)
+
+	if question := m.question(); len(question) > 0 { // it covers the hints, because it takes all keys
+		lines = coverEnd(append(lines[:body], ""), question)
+	} else {
+		lines = append(coverEnd(lines[:body], m.eventLines()), m.footer())
 	}
+
 	for i := range lines {
 		lines[i] = truncate(lines[i], m.width)
 	}
 	return strings.Join(lines[:min(len(lines), max(m.height, 1))], "\n")
+}
+
+// coverEnd replaces the last lines with those of a cover that fit.
+func coverEnd(lines, cover []string) []string {
+	copy(lines[max(len(lines)-len(cover), 0):], cover)
+
+	return lines
 }
 
 func (m Model) page() []string {
@@ -98,7 +108,8 @@ func (m Model) headline() string {
 func (m Model) summary() []string {
 	s := m.snap.Status
 	first := []string{"pool " + pluralize(int64(m.snap.Head.PoolSize), "record"), m.consensusStep(), pluralize(int64(m.snap.Head.Totals.Records), "record") + " committed"}
-	stake := fmt.Sprintf("online stake %s of %s, fault margin %s", formatNumber(s.OnlineStake), formatNumber(s.TotalStake), formatNumber(s.FaultMargin))
+	stake := fmt.Sprintf("online stake %s of %s, fault margin %s",
+		formatStake(s.OnlineStake), formatStake(s.TotalStake), formatStake(s.FaultMargin))
 	if s.OnlineStake < s.TotalStake {
 		stake = m.quorum()
 	}
@@ -194,8 +205,8 @@ func (m Model) footer() string {
 // maxMessageRows limits the part of the screen that a long message covers.
 const maxMessageRows = 8
 
-// message returns the lines of the open question, or of the last warning or event if it is recent.
-func (m Model) message() []string {
+// question returns the lines of the open question, if there is one.
+func (m Model) question() []string {
 	if m.prompt != nil {
 		return m.promptLines()
 	}
@@ -203,18 +214,7 @@ func (m Model) message() []string {
 		return m.wrapMessage(errorStyle, "Delete this chain, and start a new one with the saved accounts? [y/N]")
 	}
 
-	style, duration := warningStyle, warningDuration
-	switch {
-	case m.warning.Error:
-		style = errorStyle
-	case m.warning.Info:
-		style, duration = okStyle, infoDuration
-	}
-	if m.warning.Text == "" || m.now.Sub(m.warnedAt) >= duration {
-		return nil
-	}
-
-	return m.wrapMessage(style, m.warning.Node+": "+m.warning.Text)
+	return nil
 }
 
 func (m Model) wrapMessage(style lipgloss.Style, text string) []string {
