@@ -118,6 +118,9 @@ func TestStakesHaveSeparators(t *testing.T) {
 		t.Helper()
 
 		text := ansi.Strip(sendMessages(newModel(nil), s).render())
+		if !strings.Contains(text, "DELEGATED  EXPECTED") {
+			t.Errorf("the separators hide a column:\n%s", text)
+		}
 		if !strings.Contains(text, "8,435,450  1,435,450") || regexp.MustCompile(`\s\d{5,7}\s`).MatchString(text) {
 			t.Errorf("a stake has no separators:\n%s", text)
 		}

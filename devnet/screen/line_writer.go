@@ -91,7 +91,8 @@ func (l *LineWriter) writeHeader(text *strings.Builder, s *watch.Snapshot) {
 // FormatBlock describes a block in a line. The line ends with the time since the previous block,
 // unless that is 0.
 func FormatBlock(w message.Winner, previous types.Time) string {
-	line := fmt.Sprintf("height %d  winner %s  round %d  %s  hash %s", w.Height, conditions.WinnerName(w), w.Round, pluralize(int64(w.Records), "record"), w.Hash.Short())
+	line := fmt.Sprintf("height %d  winner %s  round %d  %s  hash %s",
+		w.Height, FormatWinner(conditions.WinnerName(w)), w.Round, pluralize(int64(w.Records), "record"), w.Hash.Short())
 	if previous != 0 && w.Height > 1 {
 		line += fmt.Sprintf("  %.1fs", types.Time(w.Time).Sub(previous).Seconds())
 	}

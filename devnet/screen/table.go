@@ -38,7 +38,7 @@ type row struct {
 type bar struct{ value, mark float64 }
 
 const (
-	minBarWidth  = 16 // other columns are hidden to reach it
+	minBarWidth  = 14 // that of its heading; other columns are hidden to reach it
 	maxBarWidth  = 60
 	minNameWidth = 11 // to which long names are truncated
 	columnGap    = 2

@@ -284,11 +284,13 @@ func (m Model) blocks(rows int) []string {
 	height, name := 0, 0
 	for _, b := range list {
 		height = max(height, len(fmt.Sprint(b.Height)))
-		name = max(name, len(b.Validator))
+		name = max(name, len(FormatWinner(b.Validator)))
 	}
 	for _, b := range list[:min(rows, len(list))] {
-		line := fmt.Sprintf("   %s  %s  %s  %s  %s", padLeft(fmt.Sprint(b.Height), height), boldStyle.Render(padRight(b.Validator, name)),
-			padRight(pluralize(b.Records, "record"), len("20000 records")), faintStyle.Render(b.Hash[:min(8, len(b.Hash))]), relativeTime(m.now.Sub(b.Time.Time)))
+		line := fmt.Sprintf("   %s  %s  %s  %s  %s",
+			padLeft(fmt.Sprint(b.Height), height), boldStyle.Render(padRight(FormatWinner(b.Validator), name)),
+			padRight(pluralize(b.Records, "record"), len("20000 records")),
+			faintStyle.Render(b.Hash[:min(8, len(b.Hash))]), relativeTime(m.now.Sub(b.Time.Time)))
 		if b.Round > 0 {
 			line += "  " + warningStyle.Render(fmt.Sprintf("round %d", b.Round))
 		}

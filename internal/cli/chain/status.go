@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/devnet/screen"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -191,7 +192,8 @@ func (r *report) print(out io.Writer, now time.Time) error {
 		fmt.Fprintln(w, "\nHEIGHT\tWINNER\tROUND\tRECORDS\tHASH\tAGE")
 	}
 	for _, b := range r.Winners {
-		fmt.Fprintf(w, "%d\t%s\t%d\t%d\t%s\t%s\n", b.Height, conditions.WinnerName(b), b.Round, b.Records, b.Hash.Short(), output.Age(b.Time, now))
+		fmt.Fprintf(w, "%d\t%s\t%d\t%d\t%s\t%s\n", b.Height, screen.FormatWinner(conditions.WinnerName(b)),
+			b.Round, b.Records, b.Hash.Short(), output.Age(b.Time, now))
 	}
 	return w.Flush()
 }

@@ -1,4 +1,5 @@
 // Names and colors of guests. They follow from the session key, so every screen shows the same.
+// The terminal has the rule of the names in ../names.go.
 import { t } from "./text.js";
 
 const animals = t("guestNames").split(" ");
