@@ -53,6 +53,7 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 	}
 
 	f.AddFlags(cmd)
+	test.RejectPortFlags(cmd)
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 0,
 		"time to wait for all verdicts (default the steps' durations, plus 5m per step and 20m per test)")
 	return cmd

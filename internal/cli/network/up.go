@@ -127,7 +127,8 @@ func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 }
 
 func (f *upFlags) addFlags(flags *pflag.FlagSet) {
-	d := devnet.DefaultPorts()
+	f.ports = devnet.DefaultPorts()
+
 	flags.StringVar(&f.dir, "dir", defaultDir(), "parent of the network's directory")
 	flags.BoolVar(&f.reset, "reset", false, "delete the chain and the keys of the network first")
 	flags.StringVar(&f.until, "until", "", "stop when all running nodes have a block: height=N")
@@ -135,11 +136,9 @@ func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 		"time limit for --until (default none), or for the start with --detach or a command (default 3m)")
 	flags.StringVarP(&f.output, "output", "o", "", "print only the network with its final status: json or yaml")
 	flags.BoolVar(&f.plain, "plain", false, "print lines instead of the live screen")
-	flags.StringVar(&f.ports.Host, "host", d.Host, "address of the client API and the console; 0.0.0.0 for access from other hosts")
-	flags.IntVar(&f.ports.API, "api-port", d.API, "client API of the first validator; the others have the next ports; 0 for any free ports")
-	flags.IntVar(&f.ports.P2P, "p2p-port", d.P2P, "p2p connections of the first validator; the others have the next ports; 0 for any free ports")
-	flags.IntVar(&f.ports.Console, "console-port", d.Console, "line console of the first validator, if the manifest enables it; 0 for any free port")
-	flags.IntVar(&f.ports.Metrics, "metrics-port", d.Metrics, "Prometheus metrics of the first validator; 0 for any free port")
+	flags.StringVar(&f.ports.Host, "host", f.ports.Host,
+		"address of the client API and the console; 0.0.0.0 for access from other hosts")
+	flags.AddFlagSet(PortFlags(&f.ports))
 	flags.BoolVar(&f.pprof, "pprof", false, "serve Go profiles of the first validator on its metrics port, for this run")
 	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil, "host names of the client API, and hosts of web pages that may use it, in addition to the manifest; null for local files")
 	flags.StringVar(&f.logLevel, "log-level", "info",

@@ -27,6 +27,7 @@ type testFlags struct {
 	dir   string
 	nodes []string
 	simulationFlags
+	portFlags
 
 	programs map[string]string // of nodes
 	usedDirs []string          // by the tests so far
@@ -38,9 +39,12 @@ func NewTest() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "test [-f FILE...] [-- COMMAND [ARG...]]",
 		Short: "Test networks on this host: faults, load and a verdict",
-		Long: `Run each PosTest of the files on this host, on a new network with free ports. The files also
-contain the networks (PosNetwork) and their snapshots. Without -f, the file is ./posnet.yaml. A
-network without a test gets a short one: it must commit blocks, and a load if it has a faucet.
+		Long: `Run each PosTest of the files on this host, on a new network. The files also contain the
+networks (PosNetwork) and their snapshots. Without -f, the file is ./posnet.yaml. A network
+without a test gets a short one: it must commit blocks, and a load if it has a faucet.
+
+The networks get free ports, unless flags such as --api-port name others. The tests run one
+after another and use the same named ports, so runs in parallel need different ones.
 
 In every test, validators must not have different blocks at one height, sign conflicting votes,
 exit, or lose a transfer, and all must recover within a minute after the last step.
@@ -62,6 +66,9 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
   # begin the faults when your program is ready, and repeat them until it exits
   posnet test -f no-quorum.yaml --ready-line '^listening' --repeat -- ./soak.sh
 
+  # run a program that expects a node at the default port
+  posnet test -f no-quorum.yaml --api-port 9000 -- ./app.sh
+
   # test your own build of the node among stock validators
   posnet test --node dave=bin/node`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -75,6 +82,7 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 	cmd.Flags().StringVar(&f.dir, "dir", "", "parent of the directories with chains and logs, which are kept; by default, only those of failed tests are kept, in a temporary directory")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	f.addSimulationFlags(cmd.Flags())
+	f.addPortFlags(cmd.Flags())
 	return cmd
 }
 
@@ -132,6 +140,7 @@ func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
 	for _, node := range f.nodes {
 		flags = append(flags, "--node", node)
 	}
+	flags = append(flags, f.portArgs()...)
 
 	r.Replay = "posnet test " + f.ReplayArgs(flags...)
 	return r
@@ -146,7 +155,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	o := testdriver.Options{
 		Network: devnet.Options{
 			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot},
-			Reset: true, Ports: devnet.Ports{Host: "127.0.0.1"}, Programs: f.programs,
+			Reset: true, Ports: f.ports, Programs: f.programs,
 		},
 		Test: r.Test,
 		OnStart: func(started *devnet.Network) {

@@ -51,6 +51,8 @@ func (f *testFlags) checkSimulationFlags() error {
 		return usage.Errorf("a command cannot be combined with --simulate: simulated nodes have no address")
 	case f.simulate && len(f.nodes) > 0:
 		return usage.Errorf("--node cannot be combined with --simulate: simulated nodes are a part of posnet")
+	case f.simulate && len(f.portArgs()) > 0:
+		return usage.Errorf("%s cannot be combined with --simulate: simulated nodes have no ports", f.portArgs()[0])
 	case f.seeds > 1 && !f.simulate:
 		return usage.Errorf("--seeds requires --simulate")
 	case f.seed != defaultSeed && !f.simulate && !f.random:

@@ -1,0 +1,49 @@
+package test
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/posnet/posnet/devnet"
+	"github.com/posnet/posnet/internal/cli/network"
+	"github.com/posnet/posnet/internal/cli/usage"
+)
+
+// portFlags are the port flags of posnet up. The default is free ports, so that several runs do not collide.
+type portFlags struct {
+	ports   devnet.Ports
+	portSet *pflag.FlagSet
+}
+
+func (f *portFlags) addPortFlags(flags *pflag.FlagSet) {
+	f.ports = devnet.Ports{Host: devnet.DefaultPorts().Host}
+	f.portSet = network.PortFlags(&f.ports)
+
+	flags.AddFlagSet(f.portSet)
+}
+
+// portArgs returns the name and the value of each flag that selects a port.
+func (f *portFlags) portArgs() (args []string) {
+	f.portSet.VisitAll(func(flag *pflag.Flag) {
+		if value := flag.Value.String(); value != flag.DefValue {
+			args = append(args, "--"+flag.Name, value)
+		}
+	})
+
+	return args
+}
+
+// RejectPortFlags explains the port flags to a user who gives them to a command for clusters.
+func RejectPortFlags(cmd *cobra.Command) {
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		var unknown *pflag.NotExistError
+		if errors.As(err, &unknown) && network.PortFlags(&devnet.Ports{}).Lookup(unknown.GetSpecifiedName()) != nil {
+			return usage.Errorf("--%s is for tests on this host: remove it, or run posnet test",
+				unknown.GetSpecifiedName())
+		}
+
+		return cmd.Parent().FlagErrorFunc()(cmd, err)
+	})
+}
