@@ -2,6 +2,7 @@ package page_test
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"strings"
 	"sync"
@@ -11,6 +12,8 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/web"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -25,6 +28,7 @@ type class struct {
 	*lesson
 	projector, phone *tab
 	leases           []string // the tokens of the other students
+	lastGuest        types.PublicKey
 	stopRenewing     func()
 	rule             string
 }
@@ -39,6 +43,7 @@ func TestFirstLesson(t *testing.T) {
 	c.prepare()
 	c.makeBlock()
 	c.enterDraw()
+	c.findGuest()
 	c.compareGroups()
 	c.examineDraw()
 	c.leaveDraw()
@@ -140,6 +145,7 @@ func (c *class) enterDraw() {
 			c.t.Fatal(err)
 		}
 		c.leases = append(c.leases, guest.Token)
+		c.lastGuest = guest.Session
 	}
 	c.renewLeases(api)
 	c.awaitStatus("the class is in the draw", func(s message.Status) bool { return s.Guests == classSize })
@@ -151,6 +157,15 @@ func (c *class) enterDraw() {
 	c.says("A phone stays in the draw after a reload")
 	c.phone.reload()
 	c.phone.awaitText(`You are in the draw.*` + name + `.*Your share\s+6\.1%`)
+}
+
+// findGuest finds a guest by its key, which is all that a student at the line console knows.
+func (c *class) findGuest() {
+	c.says("Paste them into the search box of the page to see the guest's name.")
+
+	c.projector.search(c.lastGuest.String())
+	c.projector.awaitText(web.GuestName(binary.BigEndian.Uint32(c.lastGuest[:])) + `.*Balance`)
+	c.projector.click("Live")
 }
 
 func (c *class) compareGroups() {
