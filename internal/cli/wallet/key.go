@@ -46,7 +46,8 @@ func newKeyImport() *cobra.Command {
 		Use:   "import NAME",
 		Short: "Store a secret from standard input",
 		Long: `Store a secret from standard input: 64 hex digits, as from the web page or posnet key export,
-or an ed25519 private key in PEM.`,
+or an ed25519 private key in PEM. 128 hex digits are a secret followed by its public key, as Go
+and libsodium write it.`,
 		Example: "  posnet key import phone < secret.txt",
 	}
 

@@ -12,6 +12,8 @@ const (
 	maxFactor = 4
 )
 
-// Factor returns by how much a node with that many configured peers multiplies its intervals, and the
-// timeouts that depend on them.
+// Factor returns by how much a node with that many peers multiplies its intervals, and the timeouts that
+// depend on them. For heartbeats and reports, the configured peers at the start count, so a later change of
+// peers needs a restart to affect them. The waits for votes count the validators, and those for blocks the
+// connected peers.
 func Factor(peers int) int { return min(1+peers/peersPerStep, maxFactor) }
