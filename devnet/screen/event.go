@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/internal/printable"
 )
@@ -134,13 +136,14 @@ func (m Model) withWarning(w logs.Warning) Model {
 	}
 	m.history = m.past().withEvent(e)
 
+	shown := ptr.Deref(m.shown, nil)
 	switch {
 	case e.Info && e.Node == m.selected: // the selected row shows the result of a key
-	case e.offense != "" && len(m.shown) > 0 && m.shown[0].offense != "":
-		kept := m.shown[max(len(m.shown)+1-maxShownOffenses, 0):]
-		m.shown = slices.Concat(kept, []event{e})
+	case e.offense != "" && len(shown) > 0 && shown[0].offense != "":
+		kept := shown[max(len(shown)+1-maxShownOffenses, 0):]
+		m.shown = ptr.To(slices.Concat(kept, []event{e}))
 	default:
-		m.shown = []event{e}
+		m.shown = &[]event{e}
 	}
 
 	return m
@@ -148,7 +151,7 @@ func (m Model) withWarning(w logs.Warning) Model {
 
 // eventLines returns the lines of the events that are shown above the key hints.
 func (m Model) eventLines() (lines []string) {
-	for _, e := range m.shown {
+	for _, e := range ptr.Deref(m.shown, nil) {
 		style := warningStyle
 		switch {
 		case e.Error:

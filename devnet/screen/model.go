@@ -35,7 +35,7 @@ type Model struct {
 	width    int
 	height   int
 	snap     *watch.Snapshot // nil until the first poll
-	shown    []event         // above the key hints, oldest first
+	shown    *[]event        // above the key hints, oldest first; a pointer keeps Model comparable
 	history  *history        // nil: empty
 	help     bool
 	asking   bool         // whether to delete the chain
