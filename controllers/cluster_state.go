@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/cacheindex"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -56,7 +57,8 @@ func readCluster(ctx context.Context, cache client.Reader, n *v1alpha1.PosNetwor
 		Claims:       map[string]*corev1.PersistentVolumeClaim{},
 	}
 	for _, list := range objectKinds() {
-		err := cache.List(ctx, list, client.InNamespace(n.Namespace), client.MatchingLabels{resources.LabelNetwork: n.Name}, client.UnsafeDisableDeepCopy)
+		err := cache.List(ctx, list,
+			client.InNamespace(n.Namespace), cacheindex.OfNetwork(n.Name), client.UnsafeDisableDeepCopy)
 		if err != nil {
 			return nil, fmt.Errorf("list the objects of network %s: %w", n.Name, err)
 		}

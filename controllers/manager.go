@@ -37,6 +37,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/cacheindex"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/internal/timing"
@@ -227,6 +228,7 @@ func addReconciler(m manager.Manager, o Options) error {
 	b = b.Watches(stored.Kind(v1alpha1.TestKind), handler.EnqueueRequestsFromMapFunc(nettest.MapToNetwork))
 	for kind := range objectKinds() {
 		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(mapToNetwork))
+		b = b.WatchesRawSource(cacheindex.Source(m.GetCache(), kind))
 	}
 	if err := snapshots.Add(m, r.monitor); err != nil {
 		return err

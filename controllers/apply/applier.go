@@ -172,12 +172,15 @@ func (a *Applier) DeleteUnchanged(ctx context.Context, n *v1alpha1.PosNetwork, l
 
 // SetPodMetadata sets labels and annotations of a running pod. Others remain.
 func (a *Applier) SetPodMetadata(ctx context.Context, pod *corev1.Pod, podLabels, annotations map[string]string) error {
-	updated := pod.DeepCopy()
-	updated.Labels = labels.Merge(pod.Labels, podLabels)
-	updated.Annotations = labels.Merge(pod.Annotations, annotations)
-	if equality.Semantic.DeepEqual(updated, pod) {
+	podLabels = labels.Merge(pod.Labels, podLabels)
+	annotations = labels.Merge(pod.Annotations, annotations)
+	if maps.Equal(podLabels, pod.Labels) && maps.Equal(annotations, pod.Annotations) {
 		return nil
 	}
+
+	updated := pod.DeepCopy()
+	updated.Labels = podLabels
+	updated.Annotations = annotations
 	err := a.client.Patch(ctx, updated, client.MergeFrom(pod), client.FieldOwner(resources.ManagedBy))
 	return a.recordWrite(ctx, "patch", pod, client.IgnoreNotFound(err))
 }

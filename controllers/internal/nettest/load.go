@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/controllers/internal/cacheindex"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/testrun"
@@ -22,7 +23,7 @@ func (r *Runner) pruneLoads(ctx context.Context, network client.ObjectKey, curre
 	var policies networkingv1.NetworkPolicyList
 	options := []client.ListOption{
 		client.InNamespace(network.Namespace),
-		client.MatchingLabels{resources.LabelNetwork: network.Name},
+		cacheindex.OfNetwork(network.Name),
 		client.HasLabels{resources.LabelTest},
 	}
 	errs := errors.Join(r.Client.List(ctx, &pods, options...), r.Client.List(ctx, &policies, options...))
