@@ -3,7 +3,9 @@
 package e2e
 
 import (
+	"net/http"
 	"slices"
+	"strconv"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,17 +14,21 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
 )
 
-// testRollout changes the resources of all nodes under load. The nodes restart one at a time, by
-// ascending stake. The online stake stays above 2/3, and no record is lost.
+// testRollout changes the resources of all nodes and turns on their profiles, under load. The nodes restart one at a
+// time, by ascending stake. The online stake stays above 2/3, and no record is lost.
 func testRollout(t *testing.T, w *suite) {
 	n := w.quickstart(t)
+	n.checkProfiles(t, http.StatusNotFound)
+
 	before := n.get(t)
 	load, sampler := n.startLoad(t, n.validators(t)...), n.startSampler(t)
 	requested := resource.MustParse("17Mi")
 	n.edit(t, func(s *v1alpha1.PosNetworkSpec) {
 		s.Template.Resources.Requests = corev1.ResourceList{corev1.ResourceMemory: requested}
+		s.Pprof = true
 	})
 	byStake := []string{"dave", "carol", "bob", "alice"} // the lightest first
 	var started []metav1.Time
@@ -40,6 +46,21 @@ func testRollout(t *testing.T, w *suite) {
 	load.finish(t)
 	n.checkConditionUnchanged(t, v1alpha1.ConditionQuorumLost, before)
 	t.Logf("the longest pause between two blocks was %s", longestBlockInterval(n.checkSameBlocks(t), uint64(before.Status.Height)))
+
+	n.checkProfiles(t, http.StatusOK)
+}
+
+// checkProfiles checks the status with which each node answers a request for a profile.
+func (n *network) checkProfiles(t *testing.T, want int) {
+	t.Helper()
+
+	for _, validator := range n.validators(t) {
+		pod := n.podKey(validator)
+		status, body := n.suite.get(t, pod.Namespace, pod.Name, strconv.Itoa(resources.PortMetrics), "/debug/pprof/heap")
+		if status != want {
+			t.Errorf("the heap profile of %s has status %d, want %d: %.100q", validator, status, want, body)
+		}
+	}
 }
 
 // testStuckRollout sets an unavailable image. The rollout stops at the first pod, a condition
