@@ -87,7 +87,7 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 }
 
 func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
-	if err := cmp.Or(f.Check(cmd), f.checkSimulationFlags(), f.parsePrograms(), f.FindCommand()); err != nil {
+	if err := cmp.Or(f.Check(cmd), f.checkSimulationFlags(), f.checkPorts(), f.parsePrograms(), f.FindCommand()); err != nil {
 		return nil, err
 	}
 	cases, err := f.loadCases(cmd.ErrOrStderr())

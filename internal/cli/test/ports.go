@@ -2,6 +2,7 @@ package test
 
 import (
 	"errors"
+	"strconv"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -33,6 +34,17 @@ func (f *portFlags) portArgs() (args []string) {
 	})
 
 	return args
+}
+
+// checkPorts rejects a number that is no port, which would otherwise be reported as a test that could not run.
+func (f *portFlags) checkPorts() (err error) {
+	f.portSet.VisitAll(func(flag *pflag.Flag) {
+		if _, parseErr := strconv.ParseUint(flag.Value.String(), 10, 16); parseErr != nil {
+			err = usage.Errorf("--%s %s is invalid: must be 1 to 65535, or 0 for any free port", flag.Name, flag.Value)
+		}
+	})
+
+	return err
 }
 
 // RejectPortFlags explains the port flags to a user who gives them to a command for clusters.
