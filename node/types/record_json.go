@@ -126,9 +126,9 @@ func (m *rawFields) recordType() (RecordType, error) {
 	}
 	if raw[0] == '"' {
 		name, err := jsonscan.Unquote(raw)
-		for t := Transfer; t <= Signers; t++ {
-			if err == nil && len(name) > 0 && string(name) == recordNames[t] {
-				return t, nil
+		for t, known := range &recordNames {
+			if err == nil && len(name) > 0 && string(name) == known {
+				return RecordType(t), nil
 			}
 		}
 	}
