@@ -372,7 +372,8 @@ type Console struct {
 	// +kubebuilder:default=false
 	Enabled bool `json:"enabled,omitempty"`
 
-	// guests allows clients of the console to take part in the lottery.
+	// guests allows users of the web page, the client API and the console to take part in the lottery.
+	// It requires enabled.
 	// +optional
 	// +kubebuilder:default=false
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="guests is part of the genesis and immutable; create a new network to change it"

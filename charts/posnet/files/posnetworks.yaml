@@ -234,8 +234,9 @@ spec:
                     type: boolean
                   guests:
                     default: false
-                    description: guests allows clients of the console to take part
-                      in the lottery.
+                    description: |-
+                      guests allows users of the web page, the client API and the console to take part in the lottery.
+                      It requires enabled.
                     type: boolean
                     x-kubernetes-validations:
                     - message: guests is part of the genesis and immutable; create

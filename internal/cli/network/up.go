@@ -53,8 +53,8 @@ On a terminal, a live screen shows the network. Elsewhere, or with --plain, the 
 prints a line for each block. Ctrl-C stops the network.
 
 Saving the manifest changes the running network, like kubectl apply in a cluster: stakes,
-validators, builder rules and timeouts. The settings of ledger, faucet and guests are part
-of the genesis and immutable: use posnet reset to start a new chain with them.
+validators, builder rules and timeouts. The settings of ledger, faucet, staking and guests
+are part of the genesis and immutable: use posnet reset to start a new chain with them.
 
 From another terminal, posnet stop and posnet start kill and start a validator, and
 posnet fault breaks the network in other ways.
