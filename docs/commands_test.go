@@ -2,6 +2,7 @@ package docs_test
 
 import (
 	"context"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -136,21 +137,36 @@ func (s *shell) execute(line string) string {
 	return s.run(args...)
 }
 
+// run returns what posnet prints on the terminal. The arguments may end with "> FILE".
 func (s *shell) run(args ...string) string {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), await.Timeout)
 	defer cancel()
 
+	var out strings.Builder
+	var stdout io.Writer = &out
+	if i := slices.Index(args, ">"); i >= 0 {
+		file, err := os.Create(filepath.Join(s.dir, args[i+1]))
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		defer file.Close()
+
+		stdout = file
+		args = args[:i]
+	}
+
 	cmd := exec.CommandContext(ctx, s.program, args...)
+	cmd.Stdout = stdout
+	cmd.Stderr = &out
 	cmd.Dir = s.dir
 	cmd.Env = append(os.Environ(), "POSNET_URL=", "POSNET_DIR=", "HOME="+s.dir, "XDG_CONFIG_HOME="+s.dir)
 
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out)
+	if err := cmd.Run(); err != nil {
+		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out.String())
 	}
 
-	return string(out)
+	return out.String()
 }
 
 func (s *shell) stopNetwork() {

@@ -28,6 +28,8 @@ var outputRules = []outputRule{
 	{`up.*`, `^network \w+ is ready at ws://`},
 	{`down`, `^network \w+ is stopped: `},
 	{`reset`, `^network dev has a new chain$`},
+	{`snapshot save (\w+) > \S+`, `^saved .* as ${1}$`},
+	{`reset --snapshot \S+`, `^network dev has a new chain`},
 	{`stop (\S+)`, `^${1} is stopped$`},
 	{`start (\S+)`, `^${1} is started$`},
 	{`fault (partition \S+) --for 30s`, `^${1} for 30s: no group has a quorum`},
