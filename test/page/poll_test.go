@@ -29,6 +29,7 @@ func TestPoll(t *testing.T) {
 	p.checkProblems()
 
 	// The page continues after a restart of its node, until the voter's three tokens are spent.
+	p.must(fmt.Sprintf(reorderOutcomes, url+"client.js"), nil)
 	n.Nodes[0].Stop()
 	n.Nodes[0].Start()
 	p.click("tea: 1")
@@ -36,3 +37,18 @@ func TestPoll(t *testing.T) {
 	p.click("tea: 2")
 	p.awaitText(`Your vote is dropped: amount is 1: the sender has 0`)
 }
+
+// reorderOutcomes withholds the outcomes of committed transfers until a later one is dropped. A slow connection can
+// cause the same order. Its argument is the URL of the client.
+const reorderOutcomes = `
+	const { Network } = await import(%q);
+	const transfer = Network.prototype.transfer;
+	const dropped = Promise.withResolvers();
+
+	Network.prototype.transfer = async function (...args) {
+		const outcome = await transfer.apply(this, args);
+		if (outcome.state === "committed") await dropped.promise;
+		else setTimeout(dropped.resolve);
+
+		return outcome;
+	};`
