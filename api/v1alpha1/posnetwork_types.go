@@ -373,7 +373,7 @@ type Console struct {
 	Enabled bool `json:"enabled,omitempty"`
 
 	// guests allows users of the web page, the client API and the console to take part in the lottery.
-	// It requires enabled.
+	// It requires console.enabled.
 	// +optional
 	// +kubebuilder:default=false
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="guests is part of the genesis and immutable; create a new network to change it"

@@ -236,7 +236,7 @@ spec:
                     default: false
                     description: |-
                       guests allows users of the web page, the client API and the console to take part in the lottery.
-                      It requires enabled.
+                      It requires console.enabled.
                     type: boolean
                     x-kubernetes-validations:
                     - message: guests is part of the genesis and immutable; create
