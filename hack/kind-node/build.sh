@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Builds a kind node image without a container registry. Kubernetes comes from conda-forge if micromamba is
-# installed, and otherwise from its source, in a newer version. The rest comes from Go modules and Debian packages.
+# installed, and otherwise from its source, in a newer version. CoreDNS and the storage provisioner are compiled.
+# The rest comes from Debian.
 #
 #   build.sh                 builds the image and prints its tag on the last line
 #   build.sh programs NAME…  builds etcd or programs of Kubernetes, such as kube-apiserver, into bin of the cache
 #   build.sh control-plane   the same as hack/control-plane.sh
-#   build.sh tag             prints the tag of the image, or fails if none is built
+#   build.sh tag             prints the tag of the image, or fails if none is built from these sources
 #
 # The results are cached in $KIND_NODE_CACHE (default ~/.cache/kind-node). Delete that directory to
 # rebuild everything. Concurrent runs wait for each other.
@@ -21,9 +22,17 @@ conda_packages=(kubernetes-{server,node,client}=$conda_version)
 
 source "$here/../conda.sh"
 
+# tag_of VERSION prints the tag for a version of Kubernetes. It ends with a checksum of this directory, so that an image
+# of other sources is not used.
+tag_of() {
+  local checksum
+  checksum=$(cd "$here" && find . -type f ! -name '*.md' ! -name cluster.yaml -exec cksum {} + | LC_ALL=C sort | cksum)
+  printf 'kind-node:%s-%08x\n' "$1" "${checksum%% *}"
+}
+
 built_tag() {
   local tag
-  for tag in kind-node:{v$conda_version,$source_version}; do
+  for tag in "$(tag_of v$conda_version)" "$(tag_of $source_version)"; do
     docker image inspect "$tag" >/dev/null 2>&1 && echo "$tag" && return
   done
   return 1
@@ -32,7 +41,6 @@ built_tag() {
 [ "${1:-}" = tag ] && { built_tag; exit; }
 [ "${1:-}" = control-plane ] && exec bash "$here/../control-plane.sh"
 mkdir -p "$bin"
-export CGO_ENABLED=0 GOFLAGS=-buildvcs=false
 
 # log prints a message and the time since the start.
 log() { printf 'kind-node: %dm%02ds %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*" >&2; }
@@ -43,32 +51,30 @@ if command -v flock >/dev/null; then
   flock -n 9 || { log "waiting for another build"; flock 9; }
 fi
 
-# go_build MODULE LDFLAGS TAGS PACKAGE... builds the commands that do not exist yet.
+# go_build MODULE OUTPUT LDFLAGS PACKAGE... uses the caller's GOFLAGS, to share compiled packages with the main module.
 go_build() {
-  local module=$1 ldflags=$2 tags=$3 package name
-  shift 3
-  for package in "$@"; do
-    name=$(basename "$package")
-    [ "$package" = . ] && name=$module
+  CGO_ENABLED=0 go build -C "$here/modules/$1" -buildvcs=false -trimpath -o "$2" -ldflags "-s -w $3" "${@:4}" \
+    2> >(grep -v '^go: downloading' >&2)
+}
+
+# build_programs NAME... builds etcd or programs of Kubernetes, unless they exist.
+build_programs() {
+  local name version=k8s.io/component-base/version
+  local stamp="-X $version.gitVersion=$source_version -X $version.gitMajor=1 -X $version.gitMinor=36 -X $version.gitTreeState=clean"
+
+  for name in "$@"; do
     [ -x "$bin/$name" ] && continue
     log "building $name"
-    (cd "$here/modules/$module" &&
-      go build -trimpath -tags "$tags" -ldflags "-s -w $ldflags" -o "$bin/$name.part" "$package" 2> >(grep -v '^go: downloading' >&2))
+    case $name in
+    etcd) go_build etcd "$bin/$name.part" "" . ;;
+    *) go_build kubernetes "$bin/$name.part" "$stamp" "k8s.io/kubernetes/cmd/$name" ;;
+    esac
     mv "$bin/$name.part" "$bin/$name"
   done
 }
 
-version=k8s.io/component-base/version
-stamp="-X $version.gitVersion=$source_version -X $version.gitMajor=1 -X $version.gitMinor=36 -X $version.gitTreeState=clean"
-kubernetes() { go_build kubernetes "$stamp" "" "${@/#/k8s.io/kubernetes/cmd/}"; }
-
 if [ "${1:-}" = programs ]; then
-  for name in "${@:2}"; do
-    case $name in
-    etcd) go_build etcd "" "" . ;;
-    *) kubernetes "$name" ;;
-    esac
-  done
+  build_programs "${@:2}"
   exit
 fi
 
@@ -84,43 +90,56 @@ if conda_fetch "${conda_packages[@]}"; then
   kube=v$conda_version
   kube_bin=$(conda_bin "${conda_packages[@]}")
 else
-  kubernetes kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubeadm kubectl
+  build_programs kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubeadm kubectl
   kube=$source_version
   kube_bin=$bin
 fi
-tag=kind-node:$kube
+tag=$(tag_of "$kube")
 
 # For hosts without a kubectl.
 mkdir -p "$cache/client"
 ln -sf "$kube_bin/kubectl" "$cache/client/"
 
-go_build etcd "" "" .
-go_build containerd "" "no_btrfs no_devmapper no_zfs no_aufs" \
-  github.com/containerd/containerd/v2/cmd/{containerd,containerd-shim-runc-v2,ctr}
-plugins=github.com/containernetworking/plugins/plugins
-go_build cni "" "" $plugins/ipam/host-local $plugins/main/{loopback,bridge,ptp} $plugins/meta/portmap
-go_build addons "" "" ./coredns github.com/rancher/local-path-provisioner
-
 built_tag && exit 0
+
+root=$cache/root
+context=$cache/context
+images=$cache/images
+rm -rf "$root" "$context" "$images"
+mkdir -p "$images"
 
 # image_of COMPONENT prints the name of the image that kubeadm expects.
 image_of() { "$kube_bin/kubeadm" config images list --kubernetes-version "$kube" | grep "/$1:"; }
 
-# --- Debian packages of the node -------------------------------------------
-root=$cache/root
-rm -rf "$root"
-log "installing Debian"
-debootstrap --variant=minbase --include=systemd,dbus,conntrack,iptables,nftables,iproute2,ethtool,util-linux,mount,kmod,libseccomp2,e2fsprogs,ca-certificates,curl,jq,procps,runc,busybox-static \
-  bookworm "$root" >"$cache/debootstrap.log" 2>&1
+# These words before a program of the node run it on the host, whose C library can be older.
+with_node_libraries=("$root/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2" --library-path "$root/lib/x86_64-linux-gnu")
+ctr() { "${with_node_libraries[@]}" "$root/usr/bin/ctr" "$@"; }
+
+# It warns on each call that /proc is not mounted.
+systemctl() { chroot "$root" systemctl "$@" 2>"$cache/systemctl.log" || { cat "$cache/systemctl.log" >&2; return 1; }; }
+
+# --- Debian packages of the node, and the programs that Debian lacks -------
+log "installing Debian, and building CoreDNS and the storage provisioner"
+go_build addons "$bin/" "" ./coredns github.com/rancher/local-path-provisioner &
+compiler=$!
+
+packages=systemd,dbus,conntrack,iptables,nftables,iproute2,ethtool,kmod,e2fsprogs,ca-certificates,curl,jq,procps
+packages+=,runc,containerd,containernetworking-plugins,etcd-server,catatonit,busybox-static
+if ! debootstrap --variant=minbase --include=$packages trixie "$root" >"$cache/debootstrap.log" 2>&1; then
+  log "installing Debian failed: $(tail -n 1 "$cache/debootstrap.log"); see $cache/debootstrap.log"
+  wait
+  exit 1
+fi
+rm -rf "$root"/var/cache/apt/archives/*.deb "$root"/var/lib/apt/lists/* "$root"/usr/share/{locale,man}
+wait $compiler
 
 # --- kind's own entrypoint, units and containerd configuration -------------
 files=$(cd "$here/modules/kind" && go mod download -json sigs.k8s.io/kind@$kind | jq -r .Dir)/images/base/files
 cp -r --no-preserve=mode,ownership "$files/." "$root/"
 chmod 755 "$root"/usr/local/bin/* "$root"/kind/bin/*
 install -m 755 "$kube_bin"/{kubelet,kubeadm,kubectl} "$root/usr/bin/"
-install -m 755 "$bin"/{containerd,containerd-shim-runc-v2,ctr} "$root/usr/local/bin/"
-mkdir -p "$root/opt/cni/bin" "$root/etc/cni/net.d" "$root/etc/kubernetes/manifests" "$root/kind/manifests"
-install -m 755 "$bin"/{host-local,loopback,bridge,ptp,portmap} "$root/opt/cni/bin/"
+ln -s /usr/bin/containerd "$root/usr/local/bin/"
+mkdir -p "$root/etc/cni/net.d" "$root/etc/kubernetes/manifests" "$root/kind/manifests"
 cp "$here/bridge.conflist" "$root/etc/cni/net.d/10-bridge.conflist"
 cp "$here/storage.yaml" "$root/kind/manifests/default-storage.yaml"
 echo "$kube" >"$root/kind/version"
@@ -132,85 +151,120 @@ rm -f "$root"/lib/systemd/system/multi-user.target.wants/* "$root"/etc/systemd/s
   "$root"/lib/systemd/system/sockets.target.wants/*initctl* "$root"/lib/systemd/system/basic.target.wants/* \
   "$root"/lib/systemd/system/sysinit.target.wants/systemd-tmpfiles-setup.service
 ln -sf /lib/systemd/systemd "$root/sbin/init"
-chroot "$root" systemctl enable -q kubelet.service containerd.service undo-mount-hacks.service
-chroot "$root" systemctl mask -q systemd-binfmt.service
-"$bin/ctr" oci spec |
+systemctl enable -q kubelet.service containerd.service undo-mount-hacks.service
+systemctl mask -q systemd-binfmt.service
+ctr oci spec |
   jq '.hooks.createContainer[.hooks.createContainer|length] |= . + {"path": "/kind/bin/mount-product-files.sh"} | del(.process.rlimits)' \
     >"$root/etc/containerd/cri-base.json"
 
-# --- images of the cluster components, each with one static binary ---------
-images=$cache/images
-rm -rf "$images"
-mkdir -p "$images"
-image() { # image NAME:TAG CONTEXT ENTRYPOINT
-  printf 'FROM scratch\nADD . /\nENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n%s\n' "${3:-}" >"$2.Dockerfile"
-  docker build -q -t "$1" -f "$2.Dockerfile" "$2" >/dev/null 2>"$cache/docker-build.log" || { cat "$cache/docker-build.log" >&2; return 1; }
-  docker save "$1" -o "$images/$(basename "$2").tar"
-  log "built $1"
-}
-context() { # context NAME BINARY... copies the binaries to a directory and prints its path
-  local dir=$cache/context/$1
-  shift
-  rm -rf "$dir"
-  mkdir -p "$dir/usr/local/bin" "$dir/tmp"
-  [ $# -eq 0 ] || cp "$@" "$dir/usr/local/bin/"
+# --- keep the traffic of the cluster on the node ---------------------------
+install -m 644 "$here/egress.nft" "$root/etc/"
+install -m 644 "$here/egress-guard.service" "$root/etc/systemd/system/"
+systemctl enable -q egress-guard.service
+systemctl mask -q nftables.service # it deletes all rules
+
+# Only Docker Desktop knows this name. Any other Docker would forward the query to the resolver of the host.
+sed -i "s/getent \(ahostsv4 'host.docker.internal'\)/getent --service files \1/" "$root/usr/local/bin/entrypoint"
+
+# --- images of the cluster components --------------------------------------
+# add_programs FILE... adds programs of the host to the next image.
+add_programs() {
+  install -D -t "$context/usr/local/bin" "$@"
 
   # The programs of conda-forge are position-independent, and need the loader.
-  install -D "$root/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2" "$dir/lib64/ld-linux-x86-64.so.2"
-  echo "$dir"
+  install -D "$root/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2" "$context/lib64/ld-linux-x86-64.so.2"
 }
+
+# add_debian_files PATH... adds programs or libraries of the node to the next image, with the libraries that they need.
+add_debian_files() {
+  local file
+  for file in $({ printf '%s\n' "$@"; chroot "$root" ldd "$@" 2>/dev/null | grep -o '/[^ :]*'; } | sort -u); do
+    install -D "$root$file" "$context$file"
+  done
+}
+
+add_shell() {
+  local applet
+  add_debian_files /bin/busybox
+  for applet in sh mkdir rm chmod ls cat sleep nc wget ping; do
+    ln -s busybox "$context/bin/$applet"
+  done
+}
+
+# save_image NAME:TAG [INSTRUCTION] writes an image with the added files to the directory of images.
+save_image() {
+  mkdir -p "$context"/{run,tmp}
+  tar -C "$context" -c . |
+    docker import --change 'ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' ${2:+--change "$2"} - "$1" >/dev/null
+  docker save "$1" >"$images/${1//[\/:]/-}.tar"
+
+  docker rmi "$1" >/dev/null
+  rm -rf "$context"
+  log "built $1"
+}
+
 for component in kube-apiserver kube-controller-manager kube-scheduler; do
-  image "$(image_of $component)" "$(context $component "$kube_bin/$component")"
+  add_programs "$kube_bin/$component"
+  save_image "$(image_of $component)"
 done
-image "$(image_of etcd)" "$(context etcd "$bin/etcd")"
-dir=$(context coredns); cp "$bin/coredns" "$dir/coredns"
-image "$(image_of coredns)" "$dir" 'ENTRYPOINT ["/coredns"]'
-dir=$(context local-path-provisioner "$bin/local-path-provisioner")
-image local-path-provisioner:v0.0.30 "$dir" 'ENTRYPOINT ["local-path-provisioner"]'
-dir=$(context busybox); mkdir -p "$dir/bin"; cp "$root/bin/busybox" "$dir/bin/"
-for applet in sh mkdir rm chmod ls cat sleep nc wget ping; do ln -s busybox "$dir/bin/$applet"; done
-image busybox:local "$dir" 'CMD ["sh"]'
-dir=$(context pause)
-(cd "$here/modules/pause" && go build -trimpath -ldflags "-s -w" -o "$dir/usr/local/bin/pause" .)
-image "$(image_of pause)" "$dir" 'ENTRYPOINT ["pause"]'
-# kube-proxy needs iptables and nftables with their extensions and shared libraries.
-dir=$(context kube-proxy "$kube_bin/kube-proxy")
-mkdir -p "$dir/run"
-for file in /usr/sbin/{xtables-nft-multi,xtables-legacy-multi,conntrack,nft} $(cd "$root" && find usr/lib/x86_64-linux-gnu/xtables -name '*.so' -printf '/%p '); do
-  install -D "$root$file" "$dir$file"
-  chroot "$root" ldd "$file" | grep -o '/[^ ]*'
-done | sort -u | while read -r lib; do install -D "$root$lib" "$dir$lib"; done
-for link in iptables iptables-save iptables-restore ip6tables ip6tables-save ip6tables-restore; do
-  ln -sf xtables-nft-multi "$dir/usr/sbin/$link"
+
+add_shell
+add_debian_files /usr/bin/etcd
+install -D "$here/etcd.sh" "$context/usr/local/bin/etcd"
+save_image "$(image_of etcd)"
+
+add_programs "$bin/coredns"
+save_image "$(image_of coredns)" 'ENTRYPOINT ["coredns"]'
+
+add_programs "$bin/local-path-provisioner"
+save_image local-path-provisioner:v0.0.30 'ENTRYPOINT ["local-path-provisioner"]'
+
+add_shell
+save_image busybox:local 'CMD ["sh"]'
+
+add_debian_files /usr/bin/catatonit
+save_image "$(image_of pause)" 'ENTRYPOINT ["catatonit", "-P"]'
+
+# kube-proxy needs nftables, and iptables with its extensions.
+extensions=("$root"/usr/lib/x86_64-linux-gnu/xtables/*.so)
+add_programs "$kube_bin/kube-proxy"
+add_debian_files /usr/sbin/{xtables-nft-multi,xtables-legacy-multi,conntrack,nft} "${extensions[@]#"$root"}"
+for link in ip{,6}tables{,-save,-restore}; do
+  ln -s xtables-nft-multi "$context/usr/sbin/$link"
 done
-image "$(image_of kube-proxy)" "$dir"
+save_image "$(image_of kube-proxy)"
 
 # --- import the images into the containerd store, and create the node image ---
 log "importing the images"
 run=$(mktemp -d)
 cat >"$run/config.toml" <<TOML
-version = 3
+version = 2
 root = "$root/var/lib/containerd"
 state = "$run/state"
-disabled_plugins = ["io.containerd.cri.v1.images", "io.containerd.cri.v1.runtime", "io.containerd.grpc.v1.cri", "io.containerd.snapshotter.v1.erofs", "io.containerd.nri.v1.nri"]
+disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]
 [grpc]
 address = "$run/containerd.sock"
-[ttrpc]
-address = "$run/ttrpc.sock"
 TOML
-"$bin/containerd" -c "$run/config.toml" >"$cache/containerd.log" 2>&1 &
+"${with_node_libraries[@]}" "$root/usr/bin/containerd" -c "$run/config.toml" >"$cache/containerd.log" 2>&1 &
 pid=$!
 trap 'kill $pid 2>/dev/null || true' EXIT
-for _ in $(seq 50); do [ -S "$run/containerd.sock" ] && break; sleep 0.2; done
-for tar in "$images"/*.tar; do
-  "$bin/ctr" -a "$run/containerd.sock" -n k8s.io images import --label=io.cri-containerd.pinned=pinned --no-unpack --digests "$tar" >>"$cache/containerd.log" 2>&1
+
+for _ in $(seq 300); do
+  [ -S "$run/containerd.sock" ] && break
+  sleep 0.2
 done
-kill $pid; wait $pid || true
+for tar in "$images"/*.tar; do
+  ctr -a "$run/containerd.sock" -n k8s.io images import --no-unpack --digests "$tar" >/dev/null
+done
+
+kill $pid
+wait $pid || true
 trap - EXIT
 
 log "creating $tag"
 tar -C "$root" -c . | docker import - "$tag-root" >/dev/null
 printf 'FROM %s\nENV container=docker\nSTOPSIGNAL SIGRTMIN+3\nENTRYPOINT ["/usr/local/bin/entrypoint","/sbin/init"]\n' "$tag-root" |
-  docker build -q -t "$tag" - >/dev/null 2>"$cache/docker-build.log"
-rm -rf "$root" "$images" "$cache/context"
+  docker build -q -t "$tag" - >/dev/null 2>"$cache/docker-build.log" || { cat "$cache/docker-build.log" >&2; exit 1; }
+docker rmi "$tag-root" >/dev/null
+rm -rf "$root" "$images" "$run"
 echo "$tag"
