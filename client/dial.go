@@ -15,11 +15,15 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/release"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // handshakeTimeout limits connecting, including the websocket handshake.
 const handshakeTimeout = 10 * time.Second
+
+// userAgent lets a node adapt to what this release can decode. With the default of Go, blocks would lack a field.
+const userAgent = "posnet/" + release.Version
 
 // dial connects to a node.
 func dial(ctx context.Context, address string, d websocket.Dialer) (*websocket.Conn, error) {
@@ -51,6 +55,7 @@ func handshake(ctx context.Context, target url.URL, proxy *url.URL, d websocket.
 	defer cancel()
 
 	header := authorization("Authorization", target.User)
+	header.Set("User-Agent", userAgent)
 	target.User = nil // not allowed in the URL of a websocket
 
 	isTunnel := proxy != nil && proxyPorts[proxy.Scheme] != ""

@@ -44,7 +44,7 @@ func runBlocks(q *query) (any, error) {
 			break
 		}
 
-		out.Blocks = append(out.Blocks, message.NewBlock(b, certificate, q.server.backend.Name(b.Header.Proposer), options))
+		out.Blocks = append(out.Blocks, q.newBlock(b, certificate, options))
 		out.Next++
 	}
 
@@ -70,7 +70,7 @@ func runBlock(q *query) (any, error) {
 		return nil, err
 	}
 
-	out := message.NewBlock(b, certificate, q.server.backend.Name(b.Header.Proposer), options)
+	out := q.newBlock(b, certificate, options)
 	if isPaged {
 		total := len(out.Items)
 		if offset < 0 {
@@ -123,6 +123,10 @@ func (q *query) blockOptions() message.BlockOptions {
 		Times:     q.boolean("times", false),
 		Certified: q.boolean("certified", false),
 	}
+}
+
+func (q *query) newBlock(b *types.Block, certificate *types.Certificate, options message.BlockOptions) message.Block {
+	return q.legacy.adapt(message.NewBlock(b, certificate, q.server.backend.Name(b.Header.Proposer), options))
 }
 
 // readBlock returns a block, and waits for a list slot if it is large.

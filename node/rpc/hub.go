@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -69,16 +70,32 @@ func (h *hub) publishBlocks() {
 			h.height = head
 			return
 		}
-		block, winner, err := h.encodeBlockEvents(h.height + 1)
-		if err != nil {
-			h.server.options.Logger.Error("cannot publish a block to subscribers", "height", h.height+1, "error", err)
+		h.publishBlock(h.height + 1)
+	}
+}
+
+// publishBlock requires that the caller holds h.mu.
+func (h *hub) publishBlock(height uint64) {
+	block, winner, failure := h.readBlock(height)
+	if failure != nil {
+		h.server.options.Logger.Error("cannot publish a block to subscribers", "height", height, "error", failure)
+	}
+
+	complete := sync.OnceValues(func() ([]byte, error) { return encodeBlockEvent(block) })
+	legacy := sync.OnceValues(func() ([]byte, error) { return encodeBlockEvent(withoutExcuses(block)) })
+	for c := range h.subscribers[message.TopicBlocks] {
+		encoded := complete
+		if c.legacy != nil && hasExcuses(block) {
+			encoded = legacy
 		}
-		for c := range h.subscribers[message.TopicBlocks] {
-			h.send(c, block, err)
-		}
-		for c := range h.subscribers[message.TopicWinners] {
-			h.send(c, winner, err)
-		}
+
+		event, err := encoded()
+		h.send(c, event, cmp.Or(failure, err))
+	}
+
+	event, err := encodeEvent(message.Event{Topic: message.TopicWinners, Winner: &winner})
+	for c := range h.subscribers[message.TopicWinners] {
+		h.send(c, event, cmp.Or(failure, err))
 	}
 }
 
@@ -96,20 +113,18 @@ func (h *hub) send(c *conn, event []byte, failure error) {
 	h.unsubscribe(c)
 }
 
-func (h *hub) encodeBlockEvents(height uint64) (block, winner []byte, err error) {
+func (h *hub) readBlock(height uint64) (message.Block, message.Winner, error) {
 	b, _, err := h.server.backend.Block(h.server.ctx, height)
 	if err != nil {
-		return nil, nil, err
+		return message.Block{}, message.Winner{}, err
 	}
+
 	name := h.server.backend.Name(b.Header.Proposer)
-	view := message.NewBlock(b, nil, name, message.BlockOptions{})
-	won := message.NewWinner(&b.Header, view.Hash, name)
-	won.Records = blockstats.Records(b)
-	if block, err = encodeBlockEvent(view); err != nil {
-		return nil, nil, err
-	}
-	winner, err = encodeEvent(message.Event{Topic: message.TopicWinners, Winner: &won})
-	return block, winner, err
+	block := message.NewBlock(b, nil, name, message.BlockOptions{})
+	winner := message.NewWinner(&b.Header, block.Hash, name)
+	winner.Records = blockstats.Records(b)
+
+	return block, winner, nil
 }
 
 // watchPool publishes changes of the pool's size until ctx ends.

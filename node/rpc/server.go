@@ -147,7 +147,9 @@ func (s *Server) handleWebsocket(w http.ResponseWriter, r *http.Request) {
 		return // the upgrader has sent an error response
 	}
 	s.options.Logger.Debug("client connected", "address", r.RemoteAddr)
-	newConn(ctx, cancel, s, ws, r.Context().Value(connKey{}).(*corkconn.Conn), share).serve()
+	c := newConn(ctx, cancel, s, ws, r.Context().Value(connKey{}).(*corkconn.Conn), share)
+	c.legacy = detectLegacyClient(r)
+	c.serve()
 	s.options.Logger.Debug("client disconnected", "address", r.RemoteAddr)
 }
 

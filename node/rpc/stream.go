@@ -149,8 +149,8 @@ func (s *stream) encode(ctx context.Context, height uint64) ([]byte, error) {
 		return nil, err
 	}
 
-	options := message.BlockOptions{IDs: true, Times: true}
-	return encodeBlockEvent(message.NewBlock(b, nil, backend.Name(b.Header.Proposer), options))
+	block := message.NewBlock(b, nil, backend.Name(b.Header.Proposer), message.BlockOptions{IDs: true, Times: true})
+	return encodeBlockEvent(s.conn.legacy.adapt(block))
 }
 
 func (s *stream) encodeRecords(ctx context.Context, height uint64) ([]byte, error) {

@@ -22,7 +22,8 @@ type Socket struct {
 func Dial(t testing.TB, address string) *Socket {
 	t.Helper()
 	d := websocket.Dialer{HandshakeTimeout: await.Timeout}
-	ws, response, err := d.Dial("ws://"+address+"/ws", http.Header{})
+	header := http.Header{"User-Agent": {"rawsocket"}} // nodes adapt blocks to the default of Go
+	ws, response, err := d.Dial("ws://"+address+"/ws", header)
 	if err != nil {
 		t.Fatalf("connect to %s: %v (%v)", address, err, response)
 	}

@@ -1,0 +1,158 @@
+package releases_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
+)
+
+// network is run by the program of this tree. Its client observes what the old ones have done. Package posnettest
+// would hide the directory, in which old commands find the network.
+type network struct {
+	dir    string
+	url    string // of alice, who never stops
+	client *client.Client
+}
+
+func startNetwork(t *testing.T, manifest string) *network {
+	n := &network{dir: t.TempDir()}
+	n.apply(t, manifest)
+
+	up := n.command("up --tethered -f network.yaml --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0")
+	up.Stderr = t.Output()
+	tether, err := up.StdinPipe()
+	check(t, err)
+	stdout, err := up.StdoutPipe()
+	check(t, err)
+
+	check(t, up.Start())
+	t.Cleanup(func() {
+		tether.Close()
+		up.Wait()
+	})
+
+	var ready struct{ URL string }
+	check(t, json.NewDecoder(stdout).Decode(&ready))
+	n.url = ready.URL
+	n.client = n.dial(t)
+
+	return n
+}
+
+func (n *network) dial(t *testing.T) *client.Client {
+	c, err := client.Dial(t.Context(), n.url, client.Options{})
+	check(t, err)
+	t.Cleanup(c.Close)
+
+	return c
+}
+
+func (n *network) apply(t *testing.T, manifest string) {
+	check(t, os.WriteFile(filepath.Join(n.dir, "network.yaml"), []byte(manifest), 0o600))
+}
+
+func (n *network) environment() []string {
+	return append(os.Environ(), "POSNET_DIR="+filepath.Join(n.dir, ".posnet"), "POSNET_URL="+n.url, "POSNET_URLS="+n.url, "no_proxy=*")
+}
+
+func (n *network) command(line string) *exec.Cmd {
+	cmd := exec.Command("posnet", strings.Fields(line)...)
+	cmd.Dir = n.dir
+	cmd.Env = n.environment()
+
+	return cmd
+}
+
+// posnet runs the command of this tree.
+func (n *network) posnet(t *testing.T, line string) {
+	t.Helper()
+
+	if out, err := n.command(line).CombinedOutput(); err != nil {
+		t.Fatalf("posnet %s: %v: %s", line, err, out)
+	}
+}
+
+func (n *network) status(t *testing.T) message.Status {
+	status, err := n.client.Status(t.Context())
+	check(t, err)
+
+	return status
+}
+
+func (n *network) balance(t *testing.T, account types.Account) message.Balance {
+	balance, err := n.client.Balance(t.Context(), account)
+	check(t, err)
+
+	return balance
+}
+
+// committed waits until alice has a record in a block: a client may have used another node.
+func (n *network) committed(t *testing.T, id types.Hash) (found message.Record) {
+	t.Helper()
+
+	await.NoError(t, "the record "+id.String(), func() (err error) {
+		if found, err = n.client.Record(t.Context(), id); err == nil && found.State != message.Committed {
+			return fmt.Errorf("it is %s", found.State)
+		}
+		return err
+	})
+
+	return found
+}
+
+func (n *network) blocks(t *testing.T) (blocks []message.Block) {
+	for head := n.status(t).Height; uint64(len(blocks)) < head; {
+		page, err := n.client.Blocks(t.Context(), client.BlocksArgs{Start: int64(len(blocks))})
+		check(t, err)
+		blocks = append(blocks, page.Blocks...)
+	}
+
+	return blocks
+}
+
+// awaitEvent returns the first event of a kind that matches a filter.
+func (n *network) awaitEvent(t *testing.T, kind message.EventKind, filter message.EventFilter) message.ChainEvent {
+	t.Helper()
+	filter.Kinds = []message.EventKind{kind}
+
+	var page message.EventPage
+	await.NoError(t, "the event "+string(kind), func() (err error) {
+		if page, err = n.client.Events(t.Context(), message.EventQuery{EventFilter: filter}); err == nil && len(page.Events) == 0 {
+			return errors.New("the chain has none")
+		}
+		return err
+	})
+
+	return page.Events[0]
+}
+
+// awaitExcuse returns the first block that excuses a validator.
+func (n *network) awaitExcuse(t *testing.T) (block message.Block) {
+	await.NoError(t, "an excuse", func() error {
+		for _, block = range n.blocks(t) {
+			if len(block.Items[0].Excused) > 0 {
+				return nil
+			}
+		}
+		return errors.New("no block has one")
+	})
+
+	return block
+}
+
+func accountOf(t *testing.T, name string) types.Account {
+	account, err := client.ParseAccount(name)
+	check(t, err)
+
+	return account
+}

@@ -1,0 +1,176 @@
+// Package releases_test runs the clients of earlier releases against the nodes of this tree. It builds them from the
+// git history.
+package releases_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/internal/suitetest"
+)
+
+// lastReleases are the last two releases, the older one first.
+var lastReleases = []release{
+	{commit: "5d71f238", protocolVersion: 2},
+	{commit: "2f694022", protocolVersion: 3},
+}
+
+// programTimeout ends a client that hangs. Followers run for a whole scenario.
+const programTimeout = 4 * time.Minute
+
+type release struct {
+	commit          string
+	protocolVersion uint32 // the newest one that it verifies
+	dir             string // has its sources, and its programs in bin
+}
+
+// build compiles the Go programs of a release, and installs its npm package in its shop.
+func (r *release) build(t *testing.T) {
+	root, err := suitetest.Root()
+	check(t, err)
+
+	tools := filepath.Join(root, "hack/page/node_modules")
+	if _, err := os.Stat(tools); err != nil {
+		suitetest.SkipMissing(t, `the npm packages of hack/page are missing: run "npm ci --prefix hack/page"`)
+	}
+	if exec.Command("git", "-C", root, "cat-file", "-e", r.commit).Run() != nil {
+		suitetest.SkipMissing(t, `the git history lacks a release: use a clone, and run "git fetch --unshallow"`)
+	}
+
+	r.dir = t.TempDir()
+	build := exec.CommandContext(t.Context(), "sh", "testdata/build.sh", root, r.commit, r.dir)
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("cannot build %s: %v: %s", r.commit, err, out)
+	}
+}
+
+func (r *release) path(name string) string { return filepath.Join(r.dir, name) }
+
+func (r *release) sample(t *testing.T, name string) string {
+	text, err := os.ReadFile(r.path("config/samples/" + name + ".yaml"))
+	check(t, err)
+
+	return string(text)
+}
+
+// user runs the programs of one release against one network.
+type user struct {
+	*release
+	network *network
+	home    string // the working directory, with the key store
+	key     string // a dev account that no other user has
+}
+
+// result is the end of a program.
+type result struct {
+	command        string
+	exitCode       int
+	stdout, stderr string
+}
+
+// start runs a program in the background. The returned function waits for it.
+func (u *user) start(t *testing.T, program string, args ...string) (wait func() result) {
+	t.Helper()
+
+	ctx, cancel := context.WithTimeout(t.Context(), programTimeout)
+	t.Cleanup(cancel)
+
+	var stdout, stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir = u.home
+	cmd.Env = append(u.network.environment(), "HOME="+u.home, "XDG_CONFIG_HOME="+u.home)
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
+	cmd.WaitDelay = time.Second
+	check(t, cmd.Start())
+
+	return func() result {
+		if err := cmd.Wait(); err != nil && !errors.As(err, new(*exec.ExitError)) {
+			t.Errorf("%s: %v", cmd, err)
+		}
+
+		command := u.commit + ": " + filepath.Base(program) + " " + strings.Join(args, " ")
+		return result{command, cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
+	}
+}
+
+func (u *user) run(t *testing.T, program string, args ...string) result {
+	t.Helper()
+	return u.start(t, program, args...)()
+}
+
+// posnet runs the command of the release. No argument can contain a space.
+func (u *user) posnet(t *testing.T, format string, values ...any) result {
+	t.Helper()
+
+	args := strings.Fields(fmt.Sprintf(format, values...))
+	usedCommands.Store(u.commit+" "+args[0], true)
+
+	return u.run(t, u.path("bin/posnet"), args...)
+}
+
+// verifies reports whether the release implements the protocol of the network. If so, the program must have succeeded.
+// Otherwise it must have named the cause.
+func (u *user) verifies(t *testing.T, r result) bool {
+	t.Helper()
+
+	if u.protocolVersion >= u.network.status(t).ProtocolVersion {
+		r.want(t)
+		return true
+	}
+
+	if r.exitCode == 0 || !strings.Contains(r.stderr, "unsupported protocol version") {
+		t.Errorf("%s: got exit code %d, want an error about the protocol version:\n%s%s", r.command, r.exitCode, r.stdout, r.stderr)
+	}
+
+	return false
+}
+
+// want checks that the program has succeeded and printed all texts.
+func (r result) want(t *testing.T, texts ...string) {
+	t.Helper()
+
+	if r.exitCode != 0 {
+		t.Fatalf("%s: exit code %d:\n%.2000s\n%s", r.command, r.exitCode, r.stdout, r.stderr)
+	}
+	for _, text := range texts {
+		if !strings.Contains(r.stdout, text) {
+			t.Errorf("%s: the output lacks %q:\n%.2000s", r.command, text, r.stdout)
+		}
+	}
+}
+
+// decode returns the JSON output of a successful program.
+func decode[T any](t *testing.T, r result) (out T) {
+	t.Helper()
+
+	r.want(t)
+	check(t, json.Unmarshal([]byte(r.stdout), &out))
+
+	return out
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantEqual[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+
+	if got != want {
+		t.Errorf("%s: got %v, want %v", what, got, want)
+	}
+}

@@ -1,0 +1,161 @@
+package releases_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/posnet/posnet/internal/programtest"
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// Each step builds on the earlier ones, so a selection of subtests fails.
+func TestClientsOfReleases(t *testing.T) {
+	suitetest.FullOnly(t, "the clients of earlier releases")
+	suitetest.DependOnSources(t)
+
+	releases := slices.Clone(lastReleases)
+	for i := range releases {
+		releases[i].build(t)
+	}
+	check(t, programtest.Install(t.TempDir()))
+
+	var wg sync.WaitGroup
+	wg.Go(func() { t.Run("staking", func(t *testing.T) { testStakingSample(t, releases) }) })
+	for _, r := range releases {
+		t.Run("dev/"+r.commit, func(t *testing.T) { testDevSample(t, &r) })
+	}
+	wg.Wait()
+
+	for _, r := range releases {
+		u := user{release: &r, network: &network{dir: t.TempDir()}, home: t.TempDir()}
+		u.checkAllCommandsRan(t)
+	}
+}
+
+// testDevSample uses the unchanged sample of a release, which that release must be able to verify.
+func testDevSample(t *testing.T, r *release) {
+	n := startNetwork(t, r.sample(t, "dev"))
+	if version := n.status(t).ProtocolVersion; version > r.protocolVersion {
+		t.Fatalf("the sample gets protocol version %d, but its release verifies only %d", version, r.protocolVersion)
+	}
+
+	u := &user{release: r, network: n, home: t.TempDir(), key: "dev1"}
+	u.testWallet(t)
+	u.testVerification(t, n.blocks(t)[0])
+	u.testControl(t)
+}
+
+// testStakingSample lets all releases use one network. It is their sample with shorter times, and with the settings
+// that all kinds of records need.
+func testStakingSample(t *testing.T, releases []release) {
+	manifest := replaceOnce(t, releases[0].sample(t, "staking"),
+		"minBlockInterval: 500ms", "minBlockInterval: 50ms",
+		"epochBlocks: 20", "epochBlocks: 5",
+		"unbondingBlocks: 200", "unbondingBlocks: 15",
+		"windowBlocks: 100, minSignedPercent: 50, slashPercent: 0, jailBlocks: 60",
+		"windowBlocks: 30, minSignedPercent: 10, slashPercent: 1, jailBlocks: 5",
+		"  ledger:\n", "  ledger:\n    maxDataBytes: 1024\n")
+	n := startNetwork(t, manifest)
+	wantEqual(t, "protocol version", n.status(t).ProtocolVersion, 3)
+
+	var all users
+	var readers []func() result
+	for i, r := range releases {
+		u := &user{release: &r, network: n, home: t.TempDir(), key: fmt.Sprintf("dev%d", i+1)}
+		all = append(all, u)
+		readers = append(readers, u.startReaders(t)...)
+	}
+
+	// The precommits of dave miss the next block, so its proposer excuses him.
+	newest := all[len(all)-1]
+	newest.posnet(t, "fault delay 60ms dave --for 1h").want(t)
+	excusing := n.awaitExcuse(t)
+
+	all.run(t, "wallet", (*user).testWallet)
+	all.run(t, "load", (*user).testLoad)
+	all.run(t, "delegation", (*user).testDelegation)
+	all.run(t, "JavaScript", (*user).testJavaScript)
+	all.run(t, "shop", (*user).testShop)
+	all.run(t, "Python", (*user).testPython)
+	newest.posnet(t, "fault clear").want(t)
+
+	// Stake records have one encoding with a commission, and another without.
+	n.apply(t, replaceOnce(t, manifest, "stake: 2700000", "stake: 2700001", "stake: 2300000", "stake: 2300001"))
+	n.awaitEvent(t, message.EventDeposit, message.EventFilter{Validator: "carol"})
+
+	punishDave(t, n, all)
+	all.run(t, "watch", (*user).testWatch)
+	all.run(t, "notary", (*user).testNotary)
+	all.run(t, "verification", func(u *user, t *testing.T) { u.testVerification(t, excusing) })
+	newest.posnet(t, "proof %s", excusing.Items[0].ID()).want(t, fmt.Sprintf("is in block %d ", excusing.Index))
+
+	last := newest.submit(t, "mint %s 1", lastReceiver)
+	blocks := n.blocks(t)[:last.Height]
+	checkAllEncodings(t, blocks)
+	for _, wait := range readers {
+		t.Run("reader", func(t *testing.T) { checkReader(t, wait(), blocks) })
+	}
+}
+
+func punishDave(t *testing.T, n *network, all users) {
+	dave := message.EventFilter{Validator: "dave"}
+
+	n.posnet(t, "stop dave")
+	n.awaitEvent(t, message.EventJail, dave)
+	all.run(t, "jail", func(u *user, t *testing.T) { u.testPenalty(t, "jailed") })
+
+	n.posnet(t, "start dave")
+	n.awaitEvent(t, message.EventReturn, dave)
+
+	n.posnet(t, "fault equivocate dave --yes")
+	n.awaitEvent(t, message.EventBan, dave)
+	all.run(t, "ban", func(u *user, t *testing.T) { u.testPenalty(t, "banned") })
+}
+
+// checkAllEncodings checks that the blocks have a record with each type number that this tree decodes.
+func checkAllEncodings(t *testing.T, blocks []message.Block) {
+	isCovered := [1 << 8]bool{types.Entry: true, types.Leave: true} // staking excludes guests
+	for _, block := range blocks {
+		for _, item := range block.Items {
+			isCovered[item.Raw()[0]] = true
+		}
+	}
+
+	for number := range isCovered {
+		_, err := types.DecodeRecord(append([]byte{byte(number)}, make([]byte, 8)...)) // type and time
+		if !isCovered[number] && !strings.Contains(fmt.Sprint(err), "it must be 1 to") {
+			t.Errorf("no block has a record with the type number %d: add a step that causes one", number)
+		}
+	}
+}
+
+// users has one user of each release.
+type users []*user
+
+// run runs a step for all users concurrently.
+func (all users) run(t *testing.T, name string, step func(*user, *testing.T)) {
+	var wg sync.WaitGroup
+	for _, u := range all {
+		wg.Go(func() { t.Run(name+"/"+u.commit, func(t *testing.T) { step(u, t) }) })
+	}
+	wg.Wait()
+}
+
+// replaceOnce applies pairs of old and new texts to a sample.
+func replaceOnce(t *testing.T, text string, pairs ...string) string {
+	t.Helper()
+
+	for pair := range slices.Chunk(pairs, 2) {
+		if strings.Count(text, pair[0]) != 1 {
+			t.Fatalf("the sample must have %q once:\n%s", pair[0], text)
+		}
+		text = strings.Replace(text, pair[0], pair[1], 1)
+	}
+
+	return text
+}

@@ -1,0 +1,27 @@
+#!/bin/sh
+# usage: build.sh REPOSITORY COMMIT DIRECTORY
+#
+# Builds the clients and examples of a release in an empty directory.
+set -eu
+
+testdata=$1/test/releases/testdata
+tools=$1/hack/page/node_modules
+
+git -C "$1" archive "$2" | tar -x -C "$3"
+cd "$3"
+
+# With -trimpath, the build cache does not depend on the directory. Unlike go build, go run also caches the linked program.
+mkdir bin
+cp -R "$testdata/reader" examples/reader
+for package in cmd/posnet examples/notary examples/reader; do
+  go run -trimpath -exec cp "./$package" "bin/${package#*/}"
+done
+
+ln -s "$tools" hack/page/node_modules
+node hack/page/pack.mjs 0.0.0 dist
+
+cd examples/shop
+mkdir -p node_modules/posnet-client
+tar -xzf ../../dist/posnet-client-0.0.0.tgz --strip-components 1 -C node_modules/posnet-client
+"$tools/.bin/esbuild" src/*.ts --outdir=dist --target=node20
+cp "$testdata"/*.js .
