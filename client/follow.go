@@ -22,6 +22,7 @@ type FollowOptions struct {
 	OnHeight func(height uint64) error
 	// OnWait, if set, is called in the goroutine of the loop when it waits for more than the next block: no node
 	// responds, the node cannot commit blocks, or all nodes are behind the position (ErrBeyondHead).
+	// Without NetworkOptions.ID, the last one ends the sequence instead.
 	OnWait func(reason error)
 }
 
@@ -34,13 +35,15 @@ const streamBuffer = 4
 // The sequence ends with an error: that of ctx or OnHeight, ErrClosed, ErrOtherNetwork after a reset, or an *Error.
 // Its status is 404 if all responding nodes have pruned the next block.
 //
-// Without NetworkOptions.ID, it also ends with ErrBeyondHead if no responding node reaches the position within five
-// seconds. The position may be from before a reset, and waiting for it would skip records.
+// It waits for a position beyond the newest block. That skips records if the position is from before a reset, which
+// NetworkOptions.ID reveals. With OnWait and without that id, the sequence ends with ErrBeyondHead if no responding node
+// reaches the position within five seconds.
 func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message.CommittedRecord, error] {
 	return func(yield func(message.CommittedRecord, error) bool) {
 		f := follower[message.CommittedRecord, *message.BlockRecords]{
 			network: n, topic: recordsTopic{o.Account}, yield: yield,
 			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
+			isPositionAccepted: o.OnWait == nil,
 		}
 		f.follow(ctx)
 	}
@@ -85,7 +88,7 @@ type follower[Item, Frame any] struct {
 	onHeight func(height uint64) error // can be nil
 	waits    waitReporter
 
-	isPositionChecked bool // later positions come from the network itself
+	isPositionAccepted bool // only the first position can need a check: later ones come from the network itself
 
 	// The position of the first item that was not delivered.
 	from  uint64

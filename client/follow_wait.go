@@ -60,8 +60,8 @@ func (f *follower[Item, Frame]) checkPosition(ctx context.Context, c *connection
 		required = f.from
 	}
 
-	if f.isPositionChecked || max(c.status.Height, f.network.heights.Height()) >= required {
-		f.isPositionChecked = true
+	if f.isPositionAccepted || max(c.status.Height, f.network.heights.Height()) >= required {
+		f.isPositionAccepted = true
 		return nil
 	}
 
@@ -69,7 +69,7 @@ func (f *follower[Item, Frame]) checkPosition(ctx context.Context, c *connection
 	if err != nil {
 		return err
 	}
-	f.isPositionChecked = true
+	f.isPositionAccepted = true
 
 	details := fmt.Sprintf("it requires block %d, and the nodes have reached block %d", required, head)
 	switch {

@@ -64,13 +64,26 @@ func TestFollowersNoticePositionBeyondHead(t *testing.T) {
 	defer pinned.Close()
 
 	var wg sync.WaitGroup
-	defer wg.Wait()
+	patient := make(chan error, 1)
+	go func() {
+		onHeight := func(uint64) error { return errReported }
+		patient <- followError(t.Context(), n, client.FollowOptions{From: head + 2, OnHeight: onHeight})
+	}()
 
 	beyond := client.ErrBeyondHead.Error()
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 2}, beyond)
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 1, Index: 1}, beyond)
 	wantEnd(t, &wg, connect(t, dialecttest.All()["older"].Serve(t, urls[0])), client.FollowOptions{From: 5000}, beyond)
 	wantEnd(t, &wg, pinned, client.FollowOptions{From: 5000}, "reported\n"+beyond)
+	wg.Wait()
+
+	// Without OnWait, a loop outlasts the others and gets its block.
+	for range 2 {
+		pay(t.Context(), n, 1).want(t, client.Committed, "")
+	}
+	if err := <-patient; !errors.Is(err, errReported) {
+		t.Errorf("the loop without OnWait has ended with %v", err)
+	}
 }
 
 // One node that lags does not make a position wrong.

@@ -109,13 +109,17 @@ export class Network {
   history(account: string, page?: { limit?: number; cursor?: string }): Promise<History>;
   delegations(account: string): Promise<Delegations>;
   /**
-   * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. Without
-   * a networkId, it throws RangeError if no responding node reaches the position within five seconds.
+   * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. It waits
+   * for a position beyond the newest block. With onwait and without a networkId, it throws RangeError if no responding
+   * node reaches the position within five seconds.
    */
   follow(options?: FollowOptions): AsyncGenerator<CommittedRecord, void, undefined>;
   /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */
   events(query?: EventQuery): Promise<EventPage>;
-  /** Is like follow for events. Both methods throw RejectedError if the node is too old for them. */
+  /**
+   * Is like follow for events, but can throw RangeError even without onwait. This method and events throw
+   * RejectedError if the node is too old for them.
+   */
   followEvents(options?: FollowOptions & EventFilter): AsyncGenerator<ChainEvent, void, undefined>;
 
   /** Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect. */

@@ -63,6 +63,11 @@ function firstWait(network, method, options) {
 }
 
 describe("loops do not wait in silence", { concurrency: true }, () => {
+  test("follow without onwait outlasts the check of a position", async (t) => {
+    const loop = open(t).follow({ from: 5000, signal: AbortSignal.timeout(6500) });
+    assert.equal((await loop.next()).done, true);
+  });
+
   for (const method of ["follow", "followEvents"]) {
     for (const name of ["current", "older"]) {
       test(`${method}, ${name}: a position beyond the head is an error`, async (t) => {
@@ -70,7 +75,8 @@ describe("loops do not wait in silence", { concurrency: true }, () => {
         const { height } = await network.call("status");
 
         const positions = [{ from: height + 2 }, { after: { height: height + 1, index: 0 } }];
-        await Promise.all(positions.map((position) => assert.rejects(network[method](position).next(), RangeError)));
+        const onwait = method === "follow" ? () => {} : undefined;
+        await Promise.all(positions.map((at) => assert.rejects(network[method]({ ...at, onwait }).next(), RangeError)));
       });
     }
 
