@@ -47,6 +47,17 @@ func TestUndelegationReportsItsEffect(t *testing.T) {
 	assertMatch(t, mustRun(t, n, "balance dev0"), `^999700\n$`)
 }
 
+// Scripts wait for payoutHeight after any undelegation.
+func TestReceiptOfARefundHasTheHeights(t *testing.T) {
+	t.Parallel()
+
+	n := startStaking(t, "pool.size >= 1", 8)
+	mustRun(t, n, "delegate --from dev0 --to alice 100")
+
+	assertMatch(t, mustRun(t, n, "undelegate --from dev0 --validator alice all -o json"),
+		`(?s)"refunded": 100,\s+"exiting": 0,.*"epochEnd": 9,\s+"effectiveHeight": 11,\s+"payoutHeight"`)
+}
+
 func TestUndelegationsInOneBlock(t *testing.T) {
 	t.Parallel()
 

@@ -29,9 +29,11 @@ func (s *submitter) addEffect(r *receipt, kind types.RecordType) []string {
 		}
 	}
 
-	if r.Exiting == nil || *r.Exiting > 0 {
-		now, _ := s.connection.Delegations(ctx, r.Sender)
-		r.schedule = scheduleOf(kind, r.Height, s.connection.Node, now)
+	// Scripts read the heights of every receipt, even if a refund has completed the undelegation.
+	now, _ := s.connection.Delegations(ctx, r.Sender)
+	r.schedule = scheduleOf(kind, r.Height, s.connection.Node, now)
+	if r.Exiting != nil && *r.Exiting == 0 {
+		r.Awaited = nil
 	}
 
 	return r.describe(kind)
