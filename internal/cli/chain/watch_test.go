@@ -101,6 +101,15 @@ spec:
 		}
 	})
 
+	for _, flag := range []string{"--from=5000", "--to=5000"} {
+		t.Run("events "+flag, func(t *testing.T) {
+			note, err := firstNote(t, wallet.NewEvents(fixedEndpoint{url: url}), flag)
+			if err != nil || !strings.Contains(note, "has not reached block 5000") {
+				t.Errorf("got %q, %v", note, err)
+			}
+		})
+	}
+
 	t.Run("events beyond the head of a required network", func(t *testing.T) {
 		t.Parallel()
 		pinned := fixedEndpoint{url: url, network: network.Genesis.Network()}

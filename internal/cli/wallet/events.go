@@ -147,6 +147,10 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 		printNote(cmd, "for more events, add --cursor="+output.ShellWords(page.Next))
 	}
 	printNote(cmd, e.coverageNote(page.Index))
+	if last := max(e.query.From, e.query.To); last > page.Index.Head {
+		printNote(cmd, fmt.Sprintf("the node has not reached block %d, so the events end with block %d: try again, or use another node",
+			last, page.Index.Head))
+	}
 
 	return err
 }
