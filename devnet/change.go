@@ -102,7 +102,7 @@ func (n *Network) setStopped(v *validatorProcess, stopped bool) (pid int) {
 // Targets. The spec must have defaults and be valid, see package manifest. If it changes a field
 // that no running network can change, the error says so, and nothing changes.
 func (n *Network) Apply(spec *v1alpha1.PosNetworkSpec) error {
-	if err := plan.CheckSpec(n.options.Source, spec, &n.Manifest().Spec); err != nil {
+	if err := plan.CheckRules(n.options.Source, spec); err != nil {
 		return err
 	}
 	return n.exclusive(func() error {
@@ -124,7 +124,7 @@ func (n *Network) Reset(spec *v1alpha1.PosNetworkSpec, snapshot *genesis.Snapsho
 		if spec != nil {
 			m = n.withSpec(spec)
 		}
-		if err := plan.CheckSpec(n.options.Source, &m.Spec, &n.setup.manifest.Spec); err != nil {
+		if err := plan.CheckSpec(n.options.Source, &m.Spec); err != nil {
 			return err
 		}
 		return n.replaceChain(m, snapshot)

@@ -91,7 +91,7 @@ func Start(o Options) (*Network, error) {
 	if o.Warn == nil {
 		o.Warn = func(logs.Warning) {}
 	}
-	if err := plan.CheckSpec(o.Source, &o.Manifest.Spec, acceptedSpec(o)); err != nil {
+	if err := plan.CheckRules(o.Source, &o.Manifest.Spec); err != nil {
 		return nil, err
 	}
 

@@ -53,24 +53,6 @@ func devManifest(dir string, reset bool) (*v1alpha1.PosNetwork, error) {
 	return m, nil
 }
 
-// acceptedSpec returns the spec of the last run of the chain that Start continues; nil: the chain is new. The first
-// two releases stored no manifest, so the given one counts as theirs.
-func acceptedSpec(o Options) *v1alpha1.PosNetworkSpec {
-	path := filepath.Join(o.Dir, o.Manifest.Name)
-	if o.Reset || isMissing(filepath.Join(path, layout.Genesis)) {
-		return nil
-	}
-
-	stored := filepath.Join(path, layout.Manifest)
-	if info, err := os.Lstat(stored); err == nil && info.Mode().IsRegular() { // state.Open rejects other types later
-		if last, err := manifest.Load(stored); err == nil {
-			return &last.Spec
-		}
-	}
-
-	return &o.Manifest.Spec
-}
-
 func loadLastManifest(d *state.NetworkDir) (*v1alpha1.PosNetwork, error) {
 	return manifest.Load(filepath.Join(d.Path(), layout.Manifest))
 }

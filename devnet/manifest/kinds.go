@@ -55,8 +55,23 @@ func (o *Objects) parse(source string, data []byte) error {
 			return inFile(source, err)
 		}
 		o.add(e)
+		o.addWarnings(e, object)
 	}
 	return nil
+}
+
+// addWarnings adds a notice for each doubtful spelling in a valid object.
+func (o *Objects) addWarnings(e entry, object document.Object) {
+	load, isOurs := schemaByKind[e.kind]
+	if !isOurs {
+		return
+	}
+
+	for _, p := range checkSpelling(object, load()).warnings {
+		text := notice("%s%s", e.source, p)
+		o.Notices = append(o.Notices, text)
+		o.warnings = append(o.warnings, text)
+	}
 }
 
 // inFile returns an error in the content of a file as an *Error.
@@ -87,7 +102,7 @@ func newEntry(source string, object document.Object) (entry, error) {
 		err = decode(object, loadTestSchema(), e.value)
 	case e.kind == v1alpha1.SnapshotKind: // only an API server uses and validates it
 		v := &validator{object: object}
-		v.checkSpelling(loadSnapshotSchema())
+		v.addMisread(loadSnapshotSchema())
 		err = v.error()
 	case isSnapshot:
 		e.kind = snapshotEntry

@@ -22,11 +22,12 @@ type Objects struct {
 
 	// Unstructured has the objects of all kinds as they are in the files, for an API server.
 	Unstructured []map[string]any
-	// Notices name the files that contribute nothing, and objects that occur twice. See also Unused.
+	// Notices name the files that contribute nothing, objects that occur twice, and doubtful spellings. See also Unused.
 	Notices []string
 
-	sources []string // the files and directories that were given
-	entries []entry
+	sources  []string // the files and directories that were given
+	entries  []entry
+	warnings []string // the Notices about spellings, for which nothing is ignored
 }
 
 // LoadObjects reads what kubectl reads: YAML or JSON files with any number of objects of any kind, and
@@ -101,8 +102,12 @@ func (o *Objects) onlyNetwork() (*v1alpha1.PosNetwork, error) {
 		return nil, o.errorf("the file has %d objects, and must have one: %s", len(o.Unstructured), networkHint)
 	case len(o.Networks) == 0:
 		return nil, o.errorf("%s is not a PosNetwork: %s", o.entries[0].title(), networkHint)
-	case len(o.Notices) > 0:
-		return nil, o.errorf("%s", o.Notices[0])
+	}
+
+	for _, text := range o.Notices {
+		if !slices.Contains(o.warnings, text) {
+			return nil, o.errorf("%s", text)
+		}
 	}
 	return o.Networks[0], nil
 }
@@ -123,7 +128,8 @@ func (o *Objects) Source(object any) string {
 }
 
 // Unused returns the Notices, and one for each object that is not among the given networks, tests and snapshots.
-// A network also uses the snapshot that it names. Images that only some nodes or steps would get have a notice, too.
+// A network also uses the snapshot that it names. Images that only some nodes or steps would get have a notice, too,
+// and so do values that only a cluster rejects.
 func (o *Objects) Unused(used ...any) []string {
 	isUsed := map[any]bool{}
 	for _, value := range used {
@@ -138,7 +144,7 @@ func (o *Objects) Unused(used ...any) []string {
 		reason := "only a cluster uses this kind"
 		switch {
 		case isUsed[e.value]:
-			notices = append(notices, e.unusedImages()...)
+			notices = slices.Concat(notices, e.unusedImages(), o.clusterErrors(e))
 			continue
 		case e.kind == v1alpha1.SnapshotKind && o.Snapshots[e.name] != nil:
 			continue

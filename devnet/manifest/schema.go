@@ -15,6 +15,7 @@ import (
 	sigsjson "sigs.k8s.io/json"
 	sigsyaml "sigs.k8s.io/yaml"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/crd"
 )
 
@@ -82,6 +83,10 @@ var (
 	loadTestSchema = sync.OnceValue(func() *schema { return newSchema(crd.PosTests) })
 
 	loadSnapshotSchema = sync.OnceValue(func() *schema { return newSchema(crd.PosSnapshots) })
+
+	schemaByKind = map[string]func() *schema{
+		v1alpha1.Kind: loadSchema, v1alpha1.TestKind: loadTestSchema, v1alpha1.SnapshotKind: loadSnapshotSchema,
+	}
 )
 
 // newSchema returns the schema of a CRD. An error is a bug, because the CRD is generated and tested.

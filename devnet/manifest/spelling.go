@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/internal/document"
@@ -12,7 +11,8 @@ import (
 )
 
 // YAML reads some values differently than people do: 010 is 8, and "! fair" is "fair". Such a value is rejected.
-// To read it as it was meant would give the file another meaning than it has for kubectl.
+// To read it as it was meant would give the file another meaning than it has for kubectl. If the author can have
+// meant what YAML reads, as with the comment in "issue #32", the value is accepted with a warning.
 
 const quoteAdvice = "write the whole value in quotes"
 
@@ -24,22 +24,16 @@ var (
 	attachedComment = regexp.MustCompile(`^ #[^\s#]`)
 	// openString matches an expression that ends inside of a string, with the quote of that string.
 	openString = regexp.MustCompile(`^(?:[^'"]|'[^']*'|"[^"]*")*?\B(['"])[^'"]*$`)
-	// decimalInteger matches the amounts of the command line that are numbers in YAML, too.
-	decimalInteger = regexp.MustCompile(`^[-+]?(\d+|[1-9]\d{0,2}(_\d{3})+)$`)
+	// expressionField matches the fields with CEL expressions, in which ! is the negation.
+	expressionField = regexp.MustCompile(`\.(always|until|after|when)$`)
 	// appliedSpec matches the field of a test that contains a part of the spec of a network.
 	appliedSpec = regexp.MustCompile(`^spec\.steps\[\d+\]\.apply$`)
 )
 
-// checkSpelling reports the values of an object that YAML does not read as they are written. These problems replace
+// addMisread reports the values of an object that YAML does not read as they are written. These problems replace
 // others of the same field, which are their consequences.
-func (v *validator) checkSpelling(s *schema) {
-	root, isFromFile := v.object.Written()
-	if !isFromFile {
-		return
-	}
-
-	c := &spellingCheck{}
-	c.value("", root, s, false)
+func (v *validator) addMisread(s *schema) {
+	c := checkSpelling(v.object, s)
 
 	misread := map[string]bool{}
 	for _, p := range c.problems {
@@ -49,7 +43,22 @@ func (v *validator) checkSpelling(s *schema) {
 	v.problems = append(v.problems, c.problems...)
 }
 
-type spellingCheck struct{ problems []Problem }
+type spellingCheck struct{ problems, warnings []Problem }
+
+func checkSpelling(object document.Object, s *schema) *spellingCheck {
+	c := &spellingCheck{}
+	if root, isFromFile := object.Written(); isFromFile {
+		c.value("", root, s, false)
+	}
+
+	return c
+}
+
+func (c *spellingCheck) warn(path string, w document.Written, message string) {
+	if message != "" && len(c.warnings) < maxListed {
+		c.warnings = append(c.warnings, Problem{Field: path, Line: w.Line(), Message: message})
+	}
+}
 
 func (c *spellingCheck) add(path string, w document.Written, message string) {
 	if message != "" && len(c.problems) < maxProblems {
@@ -66,10 +75,13 @@ func (c *spellingCheck) value(path string, w document.Written, s *schema, isRequ
 		return
 	}
 
-	if message := markupProblem(path, w); message != "" {
+	message := markupProblem(path, w)
+	if message != "" && changesMeaning(path, w, s) {
 		c.add(path, w, message)
 		return
 	}
+	c.warn(path, w, message)
+
 	if value, isScalar := w.Scalar(); isScalar && (value != nil || isRequired) {
 		c.add(path, w, scalarProblem(w.Text(), value, s))
 	} else if !isScalar && s.Type == "string" {
@@ -89,10 +101,13 @@ func (c *spellingCheck) value(path string, w document.Written, s *schema, isRequ
 }
 
 func (c *spellingCheck) field(path string, f document.Field, parent *schema) {
-	switch m, key := f.Key.Markup(), shorten(f.Key.Text()); {
-	case m.Tag != "":
-		c.add(path, f.Key, fmt.Sprintf("YAML reads %.80q as a tag, and removes it: write the key in quotes", m.Tag))
-	case m.IsBare:
+	m := f.Key.Markup()
+	if m.Tag != "" {
+		c.warn(path, f.Key, fmt.Sprintf("YAML reads %.80q as a tag, and removes it: write the key in quotes", m.Tag))
+	}
+
+	switch key := shorten(f.Key.Text()); {
+	case m.IsBare && f.Value.IsOmitted():
 		c.add(path, f.Key, fmt.Sprintf("%s has no value: %s", key, document.CommaAdvice))
 	case f.Name != f.Key.Text():
 		c.add(path, f.Key, fmt.Sprintf("YAML reads the key %s as %s: write it in quotes", key, shorten(f.Name)))
@@ -107,7 +122,7 @@ func markupProblem(path string, w document.Written) string {
 
 	switch m := w.Markup(); {
 	case m.Tag != "":
-		return fmt.Sprintf(format, m.Tag, "a tag", quoteAdvice)
+		return fmt.Sprintf(format, m.Tag, "a tag", quoteAdvice+", or delete the tag")
 	case m.Header != "":
 		return fmt.Sprintf(format, m.Header, "the beginning of a block", quoteAdvice)
 	case m.Anchor != "" && (w.Text() == "" || freeText.MatchString(path)):
@@ -120,6 +135,16 @@ func markupProblem(path string, w document.Written) string {
 	return ""
 }
 
+// changesMeaning reports whether a value says something else without its markup: nothing is left of it, it is an
+// expression, or it has lost a negation.
+func changesMeaning(path string, w document.Written, s *schema) bool {
+	isEmptied := s.isScalar() && w.IsOmitted() || w.Markup().Header != ""
+	isExpression := expressionField.MatchString(path) && !freeText.MatchString(path)
+	isNegated := w.Markup().Tag == "!" && (s.Type == "boolean" || s.Type == "array")
+
+	return isEmptied || isExpression || isNegated
+}
+
 // cutsString reports whether a comment begins between the quotes of a string in a text.
 func cutsString(text, comment string) bool {
 	match := openString.FindStringSubmatch(text)
@@ -128,7 +153,7 @@ func cutsString(text, comment string) bool {
 
 // scalarProblem describes how a value differs from its text, if it does.
 func scalarProblem(text string, value any, s *schema) string {
-	const format = "%s is invalid: YAML reads it as %d: write the integer in decimal digits, without leading zeros"
+	const format = "%s is invalid: YAML reads it as %d: write the integer without leading zeros or a decimal point"
 
 	number, isInteger := value.(int64)
 	switch {
@@ -138,16 +163,6 @@ func scalarProblem(text string, value any, s *schema) string {
 		return fmt.Sprintf(format, shorten(text), number)
 	}
 	return ""
-}
-
-// spellsNumber reports whether the command line reads a text as a number. A quantity follows the rules of Kubernetes
-// instead, which allow 2.0 and 1e9.
-func spellsNumber(text string, number int64, s *schema) bool {
-	if decimalInteger.MatchString(text) {
-		read, err := strconv.ParseInt(strings.ReplaceAll(text, "_", ""), 10, 64)
-		return err == nil && read == number
-	}
-	return s.IntOrString && s.accepts(text)
 }
 
 func shorten(text string) string { return printable.Truncate(text, maxQuotedBytes) }

@@ -48,7 +48,7 @@ var (
 	cpu = place{aliceHeader + "  template: {resources: {limits: {cpu: %}}}", "spec.template.resources.limits.cpu"}
 )
 
-// load returns the value that posnet reads, which must be the one that kubectl reads, or the problems.
+// load returns the value that posnet reads, which must be the one that kubectl reads, and the errors or warnings.
 func (p place) load(t rapid.TB, written string) (value any, problems string) {
 	t.Helper()
 
@@ -79,7 +79,7 @@ func (p place) load(t rapid.TB, written string) (value any, problems string) {
 			value = value.(map[string]any)[name]
 		}
 	}
-	return value, ""
+	return value, strings.Join(o.Notices, "\n")
 }
 
 func genText(fragments ...string) *rapid.Generator[string] {
@@ -115,39 +115,6 @@ func TestStringsAreReadAsWritten(t *testing.T) {
 	})
 }
 
-// commandLineInteger matches the amounts of the command line that YAML reads as numbers, too.
-var commandLineInteger = regexp.MustCompile(`^[-+]?(\d+|[1-9]\d{0,2}(_\d{3})+)$`)
-
-func TestIntegersAreReadAsOnCommandLine(t *testing.T) {
-	texts := genText(
-		"0", "1", "7", "8", "10", "000", "_", "_000", ",000", ".000", ".0", ".5", "e3", "e-400", "0x", "0o", "0b", "+",
-		":30", "9007199254740993", ".00000000000000000001",
-	)
-
-	rapid.Check(t, func(t *rapid.T) {
-		for _, written := range rapid.SliceOfN(texts, 5, 5).Draw(t, "texts") {
-			want, err := strconv.ParseInt(strings.ReplaceAll(written, "_", ""), 10, 54)
-			isInteger := err == nil && commandLineInteger.MatchString(written)
-
-			for _, p := range []place{reward, rewardInFlow, appliedAmount} {
-				switch value, problems := p.load(t, written); {
-				case problems == "" && isInteger && value == want:
-				case problems == "" && p == appliedAmount && !isValidReward(value): // Merge rejects it
-				case problems == "", isInteger && !strings.HasPrefix(strings.TrimPrefix(written, "+"), "0"):
-					t.Fatalf("%s: %q is read as %#v, with the problems %q", p.path, written, value, problems)
-				case !strings.Contains(problems, "integer") && !strings.Contains(problems, "quotes"):
-					t.Fatalf("%s: %q has no advice: %s", p.path, written, problems)
-				}
-			}
-		}
-	})
-}
-
-func isValidReward(value any) bool {
-	s := schemaAt("spec.ledger.blockReward")
-	return s.hasType(value) && s.isInRange(value)
-}
-
 func TestAdviceOnSpelling(t *testing.T) {
 	label := place{aliceHeader + "  template:\n    labels:\n      %: a", "spec.template.labels"}
 	stop := place{stepHeader + "    name: a\n    stop: %", "spec.steps.0.stop"}
@@ -169,21 +136,24 @@ func TestAdviceOnSpelling(t *testing.T) {
 		{expression, "&fair", "anchor"},
 		{expression, "winner == 'a # b'", "comment"},
 		{expression, "fair &&\n      winner == \"a #b\"", "comment"},
-		{stepName, "issue #32", `"#32" as a comment`},
+		{annotation, "&more", "anchor"},
+		{annotation, "!more", "tag"},
+		{annotation, ">5", "block"},
 		{stop, "! [alice]", "tag"},
 		{validatorName, "null", quotes},
 		{label, "on", "reads the key on as true"},
 		{label, "1.10", "reads the key 1.10 as 1.1"},
 		{reward, "010", "m.yaml:7: spec.ledger.blockReward: 010 is invalid: YAML reads it as 8: "},
 		{reward, "1.000", "reads it as 1:"},
-		{reward, "1e6", "reads it as 1000000:"},
-		{reward, "0x10", "reads it as 16:"},
+		{reward, "1e-400", "reads it as 0:"},
+		{reward, "4503599627370497.5", "reads it as 4503599627370498:"},
+		{cpu, "9_007_199_254_740_993.0", "reads it as 9007199254740992:"},
 		{reward, "!!int '010'", "reads it as 8:"},
 		{rewardInFlow, "1,000", "without commas"},
 		{rewardInFlow, "1,000,000", "without commas"},
 		{cpu, "010", "reads it as 8:"},
 	} {
-		if value, problems := tt.place.load(t, tt.written); !strings.Contains(problems, tt.want) {
+		if value, problems := tt.place.load(t, tt.written); value != nil || !strings.Contains(problems, tt.want) {
 			t.Errorf("%q: got %#v and the problems %q, want %q", tt.written, value, problems, tt.want)
 		}
 	}
@@ -212,12 +182,50 @@ func TestClearSpellingsAreAccepted(t *testing.T) {
 		{annotation, "|", ""},
 		{reward, "1_000_000 #much", int64(1000000)},
 		{reward, "007", int64(7)},
+		{reward, "1e+06", int64(1000000)},
+		{reward, "1.000e3", int64(1000)},
+		{reward, "0e999999999", int64(0)},
+		{rewardInFlow, "010, <<: {blockReward: 5}", int64(5)},
+		{rewardInFlow, "5, ? openAccounts # why\n    : true", int64(5)},
+		{cpu, "2.000", int64(2)},
 		{cpu, "2.0", int64(2)},
 		{cpu, "1e3", int64(1000)},
 	} {
 		if value, problems := tt.place.load(t, tt.written); value != tt.want || problems != "" {
 			t.Errorf("%q: got %#v and the problems %q, want %#v", tt.written, value, problems, tt.want)
 		}
+	}
+}
+
+// These are valid YAML that a person or a program can have meant, and that releases have accepted.
+func TestDoubtfulSpellingsAreWarnings(t *testing.T) {
+	taggedObject := place{aliceHeader + "  ledger: % {blockReward: 5}", "spec.ledger.blockReward"}
+	taggedKey := place{aliceHeader + "  ledger: {% blockReward: 5}", "spec.ledger.blockReward"}
+
+	for _, tt := range []struct {
+		place   place
+		written string
+		want    any
+	}{
+		{stepName, "issue #32", "issue"},
+		{stepName, "the '90s # it's old", "the '90s"},
+		{annotation, "&owner team", "team"},
+		{annotation, "! ''", ""},
+		{annotation, "! '@team'", "@team"},
+		{validatorName, "!!python/unicode alice", "alice"},
+		{taggedObject, "!!com.example.Ledger", int64(5)},
+		{taggedKey, "!!python/unicode", int64(5)},
+	} {
+		if value, warning := tt.place.load(t, tt.written); value != tt.want || !strings.Contains(warning, "YAML reads") {
+			t.Errorf("%q: got %#v and the warning %q, want %#v", tt.written, value, warning, tt.want)
+		}
+	}
+
+	if _, err := Read("m.yaml", strings.NewReader("--- !network\n"+aliceHeader)); err != nil {
+		t.Errorf("a warning is an error for Read: %v", err)
+	}
+	if _, err := Read("m.yaml", strings.NewReader(aliceHeader+"  ledger: !a {blockReward: 010}")); err == nil {
+		t.Error("a warning hides an error")
 	}
 }
 
@@ -235,7 +243,7 @@ func TestSpellingInOtherFormsOfFiles(t *testing.T) {
 		aliceHeader + "  faucet: {<<: {maxAmount: 010}}":               6,
 		"status: &a 010\n" + aliceHeader + "  faucet: {maxAmount: *a}": 1,
 
-		"apiVersion: posnet.dev/v1alpha1\nkind: PosSnapshot\nmetadata: {name: a}\nspec: {network: ! a}": 4,
+		"apiVersion: posnet.dev/v1alpha1\nkind: PosSnapshot\nmetadata: {name: a}\nspec: {network: !a }": 4,
 
 		"apiVersion: v1\nkind: Pod\nspec: {defaultMode: 0644, a: !Ref b}": 0,
 		aliceHeader + "status: {height: 1e3}":                             0,

@@ -19,7 +19,7 @@ func validate(object document.Object, s *schema) error {
 
 	v := &validator{object: object}
 	v.validate("", object.Fields, s)
-	v.checkSpelling(s)
+	v.addMisread(s)
 	if len(v.problems) == 0 { // the rules expect valid values
 		v.checkRules("", object.Fields, s)
 	}

@@ -57,7 +57,7 @@ func newNetwork(o Options) (*network, error) {
 		startDelays: rand.New(rand.NewPCG(o.Seed, 2)),
 	}
 	n.manifest.Generation = 1
-	if err := plan.CheckSpec("network "+o.Network.Name, &o.Network.Spec, nil); err != nil {
+	if err := plan.CheckSpec("network "+o.Network.Name, &o.Network.Spec); err != nil {
 		return nil, err
 	}
 

@@ -29,6 +29,11 @@ func (w Written) Line() int { return w.node.Line }
 // Text returns the spelling of a scalar without quotes and markup, and "" for a list or an object.
 func (w Written) Text() string { return w.node.Value }
 
+// IsOmitted reports whether nothing but markup is written, not even quotes.
+func (w Written) IsOmitted() bool {
+	return w.node.Kind == yaml.ScalarNode && w.node.Value == "" && w.node.Style&^yaml.TaggedStyle == 0
+}
+
 // Markup returns what YAML has removed around the value.
 func (w Written) Markup() Markup { return w.markup[w.node] }
 
@@ -59,20 +64,34 @@ type Field struct {
 	Key, Value Written
 }
 
-// Fields returns the fields of an object, also all that merge keys add. Other values have none.
+// Fields returns the fields of an object, also those that merge keys add. Of several with one name, it returns the
+// one that counts. Other values have none.
 func (w Written) Fields() []Field {
 	if w.node.Kind != yaml.MappingNode {
 		return nil
 	}
 
 	var fields []Field
+	positions := map[string]int{}
+	set := func(f Field) {
+		if i, exists := positions[f.Name]; exists {
+			fields[i] = f
+			return
+		}
+
+		positions[f.Name] = len(fields)
+		fields = append(fields, f)
+	}
+
 	for pair := range slices.Chunk(w.node.Content, 2) {
 		if isMergeKey(pair[0]) {
-			for _, source := range mergeSources(pair[1]) {
-				fields = append(fields, w.at(source).Fields()...)
+			for _, source := range slices.Backward(mergeSources(pair[1])) {
+				for _, f := range w.at(source).Fields() {
+					set(f)
+				}
 			}
 		} else if name, err := fieldName(resolve(pair[0])); err == nil { // Parse has rejected other keys
-			fields = append(fields, Field{name, w.at(pair[0]), w.at(pair[1])})
+			set(Field{name, w.at(pair[0]), w.at(pair[1])})
 		}
 	}
 	return fields

@@ -7,48 +7,32 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/controllers/validation"
+	"github.com/posnet/posnet/devnet/internal/speccheck"
 	"github.com/posnet/posnet/devnet/manifest"
 )
 
-// CheckSpec returns the errors for which a cluster rejects a spec that matches its schema.
-//
-// accepted is the spec with which an existing network has run; nil: the network is new. Its errors are tolerated,
-// because releases did not check everything, unless they are in a builder rule that a node would have to compile.
-func CheckSpec(source string, spec, accepted *v1alpha1.PosNetworkSpec) error {
-	tolerated := map[manifest.Problem]bool{}
-	if accepted != nil {
-		for _, e := range validation.Spec(accepted, nil) {
-			tolerated[newProblem(e)] = true
-		}
-	}
+// CheckSpec returns the errors that keep a new network from running without a cluster. The spec matches its schema.
+func CheckSpec(source string, spec *v1alpha1.PosNetworkSpec) error {
+	errs := speccheck.Check(spec)
 
-	usedRules := map[string]bool{}
-	for _, v := range topology.Validators(spec) {
-		usedRules[v.RuleField] = true
+	return newError(source, append(errs.Rules, errs.Accounts...))
+}
+
+// CheckRules is like CheckSpec for a network that may exist. It leaves the accounts to the topology, which knows the genesis.
+func CheckRules(source string, spec *v1alpha1.PosNetworkSpec) error {
+	return newError(source, speccheck.Check(spec).Rules)
+}
+
+func newError(source string, errs field.ErrorList) error {
+	if len(errs) == 0 {
+		return nil
 	}
 
 	invalid := &manifest.Error{Source: source}
-	for _, e := range validation.Spec(spec, nil) {
-		if p := newProblem(e); !tolerated[p] || usedRules[p.Field] {
-			invalid.Problems = append(invalid.Problems, p)
-		}
+	for _, e := range errs {
+		invalid.Problems = append(invalid.Problems, manifest.Problem{Field: e.Field, Message: speccheck.Describe(e)})
 	}
-
-	if len(invalid.Problems) > 0 {
-		return invalid
-	}
-
-	return nil
-}
-
-func newProblem(e *field.Error) manifest.Problem {
-	if value, hasValue := e.BadValue.(string); hasValue {
-		return manifest.Problem{Field: e.Field, Message: fmt.Sprintf("%q is invalid: %s", value, e.Detail)}
-	}
-
-	return manifest.Problem{Field: e.Field, Message: e.Detail}
+	return invalid
 }
 
 // CheckTest returns the errors of a test that can be found before it runs on a new network.
@@ -61,7 +45,7 @@ func CheckTest(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 	if n.Spec.Hibernate || n.Spec.Paused { // in a cluster, a test waits for the user to change this
 		return fmt.Errorf("network %s is hibernated or paused: set spec.hibernate and spec.paused to false", n.Name)
 	}
-	if err := CheckSpec("network "+n.Name, &n.Spec, nil); err != nil {
+	if err := CheckSpec("network "+n.Name, &n.Spec); err != nil {
 		return err
 	}
 	if err := compiled.CheckNetwork(&n.Spec); err != nil {
@@ -77,7 +61,7 @@ func CheckTest(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 		if err != nil {
 			return fmt.Errorf("step %q: apply%w", s.Name, err)
 		}
-		if err := CheckSpec(fmt.Sprintf("step %q: apply", s.Name), &edited.Spec, nil); err != nil {
+		if err := CheckSpec(fmt.Sprintf("step %q: apply", s.Name), &edited.Spec); err != nil {
 			return err
 		}
 		n = edited
