@@ -319,7 +319,8 @@ func (l *keyLoader) createGenesis(ctx context.Context) error {
 	}
 	authority := types.GenerateKey()
 	in := topology.Input{
-		Name: l.network.Name, Spec: &l.network.Spec, Keys: l.PublicKeys, HostConfigs: resources.HostConfigs(l.network, l.PublicKeys),
+		Name: l.network.Name, Spec: withVersionOfImages(&l.network.Spec, l.image),
+		Keys: l.PublicKeys, HostConfigs: resources.HostConfigs(l.network, l.PublicKeys),
 		Authority: authority.Public(), Time: types.TimeOf(l.clock.Now()),
 	}
 	rand.Read(in.Nonce[:]) // never returns an error

@@ -121,8 +121,8 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 	}
 	spec := f.forkSpec(original.Spec, s.Name)
 	if image := findImage(spec); image != nil && spec["staking"] != nil && spec["protocolVersion"] == nil {
-		progress(cmd)(fmt.Sprintf("Warning: %s gets protocol version 3: if image %v is too old for it, "+
-			"fork with --protocol-version 2", f.name, image))
+		progress(cmd)(fmt.Sprintf("Warning: %s gets protocol version 3, unless an image has the tag of an older release: "+
+			"if image %v is too old for it, fork with --protocol-version 2", f.name, image))
 	}
 	if _, err := f.create(ctx, v1alpha1.Kind, map[string]any{"name": f.name}, spec); err != nil {
 		return err
