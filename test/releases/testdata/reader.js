@@ -26,7 +26,8 @@ const client = await network.client();
 assert.equal((await client.verifyDraw(head)).header.height, head);
 
 for (let start = 0; start < head; start += 100) {
-  const { blocks } = await network.call("blocks", { start, limit: Math.min(head - start, 100), ids: true, times: true });
+  const limit = Math.min(head - start, 100);
+  const { blocks } = await network.call("blocks", { start, limit, ids: true, times: true });
   for (const item of blocks.flatMap((block) => block.items)) {
     if (item.type !== "signers") ids.blocks.push(recordId(item));
     if (knowsProtocol) assert.equal(recordId(item), item.id);
