@@ -1,21 +1,24 @@
 #!/usr/bin/env bash
-# Prints the paths of kube-apiserver, etcd and kube-controller-manager for the tests, one per line.
+# Prints the paths of programs of the tests' control plane, one per line, and gets those that the host does not have.
 #
-#   control-plane.sh        gets the programs that the host does not have
-#   control-plane.sh plan   only prints how it would get them, or nothing if the host has them all
+#   control-plane.sh [NAME…]   the default is kube-apiserver, etcd and kube-controller-manager
 #
-# Each program comes from the first of: KUBEBUILDER_ASSETS, the PATH, an earlier run, setup-envtest, conda-forge if
-# micromamba is installed, and its source.
+# Each program comes from the first of: KUBEBUILDER_ASSETS, the PATH, an earlier run, envtest's download, conda-forge
+# if micromamba is installed, and its source. ENVTEST_INDEX_URL selects a mirror for the download.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
-programs=(kube-apiserver etcd kube-controller-manager)
+[ $# -gt 0 ] || set -- kube-apiserver etcd kube-controller-manager
+programs=("$@")
+
+envtest_version=1.34.1
 packages=(kubernetes-server=1.34.3 etcd=3.4.16)
 
 source "$here/conda.sh"
 conda_dir=$(conda_bin "${packages[@]}")
 source_dir=${KIND_NODE_CACHE:-$HOME/.cache/kind-node}
 
+# The directory of setup-envtest, so that other projects share the download.
 envtest_dir=${XDG_DATA_HOME:-$HOME/.local/share}/kubebuilder-envtest/k8s
 if [ "$(uname)" = Darwin ]; then
   envtest_dir="$HOME/Library/Application Support/io.kubebuilder.envtest/k8s"
@@ -23,13 +26,9 @@ fi
 
 # locate NAME prints the path of a program, or fails.
 locate() {
-  local path newest_envtest=
-  for path in "$envtest_dir"/*/"$1"; do
-    newest_envtest=$path
-  done
-
+  local path
   for path in "${KUBEBUILDER_ASSETS:+$KUBEBUILDER_ASSETS/$1}" "$(command -v "$1")" \
-    "$conda_dir/$1" "$source_dir/bin/$1" "$newest_envtest"; do
+    "$conda_dir/$1" "$source_dir/bin/$1" "$envtest_dir/$envtest_version"-*/"$1"; do
     if [ -f "$path" ] && [ -x "$path" ]; then
       echo "$path"
       return
@@ -38,36 +37,38 @@ locate() {
   return 1
 }
 
-# missing prints the names of the programs that the host does not have.
-missing() {
-  local name names=()
+# is_incomplete sets missing to the programs that the host does not have, and fails if there are none.
+is_incomplete() {
+  local name
+  missing=()
   for name in "${programs[@]}"; do
-    locate "$name" >/dev/null || names+=("$name")
+    locate "$name" >/dev/null || missing+=("$name")
   done
-  echo "${names[*]:-}"
+  [ ${#missing[@]} -gt 0 ]
 }
 
-plan() {
-  if has_micromamba; then
-    echo "fetch $(missing) from conda-forge (${packages[*]})"
-  else
-    echo "compile $(missing) (about 6 minutes on 2 cores; with micromamba, they are fetched instead)"
-  fi
-}
+lacks() { [[ " ${missing[*]} " == *" $1 "* ]]; }
+log() { echo "control plane: $*" >&2; }
 
-if [ "${1:-}" = plan ]; then
-  [ -z "$(missing)" ] || plan
-  exit
+# envtest's archive has no controller manager.
+if is_incomplete && ! lacks kube-controller-manager; then
+  log "downloading ${missing[*]} with envtest (Kubernetes $envtest_version)"
+  "${GO:-go}" run -C "$here" ./envtest -version $envtest_version -dir "$envtest_dir" -index "${ENVTEST_INDEX_URL:-}" >&2 || true
 fi
 
-if [ -n "$(missing)" ]; then
-  echo "control plane: $(plan)" >&2
+if is_incomplete && has_micromamba; then
+  log "fetching ${missing[*]} from conda-forge (${packages[*]})"
   conda_fetch "${packages[@]}" || true
 fi
 
-read -r -a names <<<"$(missing)"
-if [ ${#names[@]} -gt 0 ]; then
-  bash "$here/kind-node/build.sh" programs "${names[@]}" >&2
+if is_incomplete; then
+  # The source is newer than the download, and the controllers must not be newer than their API server.
+  if lacks kube-controller-manager && ! lacks kube-apiserver; then
+    missing+=(kube-apiserver)
+  fi
+
+  log "compiling ${missing[*]} (about 6 minutes on 2 cores)"
+  bash "$here/kind-node/build.sh" programs "${missing[@]}" >&2
 fi
 
 for name in "${programs[@]}"; do

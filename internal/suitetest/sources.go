@@ -28,40 +28,78 @@ var Root = sync.OnceValues(func() (string, error) {
 	return strings.TrimSpace(string(out)), nil
 })
 
-// DependOnSources makes the cached result of a test depend on every file of the repository. A test needs it if
-// another program reads sources for it, such as the compiler, Helm or Node: the test cache does not see that.
+// DependOnSources makes the cached result of a test depend on the files below some directories, which are relative
+// to Root. Without any, it depends on the whole repository. A test needs it if another program reads sources for it,
+// such as Helm or Node: the test cache does not see that.
 //
 // It has no effect in a nested module, because the cache ignores files outside the module of a test. The suite runs
 // those modules without the cache.
-func DependOnSources(t testing.TB) {
+func DependOnSources(t testing.TB, dirs ...string) {
 	t.Helper()
 
-	if err := StatSources(); err != nil {
+	root, err := Root()
+	if err != nil {
 		t.Fatal(err)
+	}
+
+	if len(dirs) == 0 {
+		dirs = []string{"."}
+	}
+	for _, dir := range dirs {
+		if err := openDirectories(filepath.Join(root, dir)); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
-// StatSources is DependOnSources for a helper that has no testing.TB.
-func StatSources() error {
-	root, err := Root()
-	if err != nil {
-		return err
-	}
+// openDirectories opens top and the directories below it. The cache records the size and the time of their entries.
+func openDirectories(top string) error {
+	top += string(filepath.Separator) // so that WalkDir also enters a symbolic link
 
-	// The cache records the size and the time of each entry of a directory that the test opens.
-	// With the separator, WalkDir also enters a root that is a symbolic link.
-	root += string(filepath.Separator)
-	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+	return filepath.WalkDir(top, func(path string, entry fs.DirEntry, err error) error {
 		switch {
+		case path == top:
+			return err
 		case os.IsNotExist(err): // another test has deleted a file of its own
 			return nil
 		case err != nil:
 			return err
-		case entry.IsDir() && path != root && !hasSources(entry.Name()):
+		case entry.IsDir() && !hasSources(entry.Name()):
 			return filepath.SkipDir
 		}
 		return nil
 	})
+}
+
+// DependOnProgram makes the cached result of the running test depend on the directories from which a package and
+// its imports are compiled, and on the versions of the libraries.
+func DependOnProgram(importPath string, tags ...string) error {
+	const sources = `{{if and .Module .Module.Main}}{{.Module.GoMod}}
+{{range .GoFiles}}{{$.Dir}}/{{.}}
+{{end}}{{range .EmbedFiles}}{{$.Dir}}/{{.}}
+{{end}}{{end}}`
+
+	list := exec.Command("go", "list", "-e", "-deps", "-tags", strings.Join(tags, ","), "-f", sources, importPath)
+	out, err := list.Output()
+	if err != nil {
+		return fmt.Errorf("list the sources of %s: %w", importPath, err)
+	}
+
+	for line := range strings.Lines(string(out)) {
+		file := strings.TrimSpace(line)
+		if _, err := os.Stat(file); err != nil {
+			return err
+		}
+		if filepath.Base(file) == "go.mod" {
+			continue
+		}
+
+		// A new file changes the time of its directory.
+		if _, err := os.Stat(filepath.Dir(file)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // preventCaching keeps the result of the running package out of the test cache. The cache stores no result of a test

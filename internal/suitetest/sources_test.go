@@ -24,7 +24,7 @@ import (
 // test with the real go command and checks its output. The directory is a symbolic link, as that of a clone can be.
 func newProject(t *testing.T, body string) (dir string, expect func(pattern string)) {
 	t.Helper()
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "internal/suitetest")
 
 	const header = `package a
 
@@ -32,9 +32,12 @@ import ("os/exec"; "testing"; "github.com/posnet/posnet/suitetest")
 
 func Test(t *testing.T) {`
 	files := fstest.MapFS{
-		"go.mod":             {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
-		"a/a_test.go":        {Data: []byte(header + body + "}")},
-		"program/program.go": {Data: []byte("package program\n")},
+		"go.mod":               {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
+		"a/a_test.go":          {Data: []byte(header + body + "}")},
+		"docs/page.md":         {},
+		"program/program.go":   {Data: []byte("package program\nimport _ \"github.com/posnet/posnet/program/lib\"\n")},
+		"program/lib/lib.go":   {Data: []byte("package lib\nimport _ \"embed\"\n//go:embed web/page\nvar page string\n")},
+		"program/lib/web/page": {},
 	}
 	for _, name := range []string{"sources.go", "tier.go"} {
 		data, err := os.ReadFile(name)
@@ -55,26 +58,55 @@ func Test(t *testing.T) {`
 
 		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "./a")
 		cmd.Dir = dir
-		cmd.Env = append(cmd.Environ(), "CI=", "GOFLAGS=-trimpath") // without a -count of the caller
+		cmd.Env = append(cmd.Environ(), "CI=", "GOFLAGS="+countFlag.ReplaceAllString(os.Getenv("GOFLAGS"), ""))
 		if out, _ := cmd.CombinedOutput(); !regexp.MustCompile(pattern).Match(out) {
 			t.Fatalf("want %s in:\n%s", pattern, out)
 		}
 	}
 }
 
+// countFlag turns the test cache off. The other flags of the caller stay, so that nothing is compiled again.
+var countFlag = regexp.MustCompile(`-count=\d+`)
+
 const passedWithoutCache = `ok\s+\S+\s+[0-9.]+s`
 
 func TestChangedSourceEndsTheCachedResult(t *testing.T) {
-	dir, expect := newProject(t, `
-		suitetest.DependOnSources(t)
-		if exec.Command("go", "build", "../program").Run() != nil { t.Error("the program is broken") }`)
-	expect(passedWithoutCache)
-	expect(`\(cached\)`)
+	const cached = `\(cached\)`
 
-	if err := os.WriteFile(filepath.Join(dir, "program", "program.go"), []byte("package program\nfunc {"), 0o600); err != nil {
-		t.Fatal(err)
+	for name, c := range map[string]struct{ call, afterOtherEdit string }{
+		"repository": {`suitetest.DependOnSources(t)`, passedWithoutCache},
+		"directory":  {`suitetest.DependOnSources(t, "program")`, cached},
+		"program":    {`if err := suitetest.DependOnProgram("../program"); err != nil { t.Fatal(err) }`, cached},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir, expect := newProject(t, c.call+`
+				if exec.Command("go", "build", "../program").Run() != nil { t.Error("the program is broken") }`)
+			write := func(name, text string) {
+				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			expect(passedWithoutCache)
+			expect(cached)
+
+			write("docs/page.md", "text")
+			expect(c.afterOtherEdit)
+
+			write("program/lib/web/page", "text")
+			expect(passedWithoutCache)
+
+			write("program/lib/new.go", "package lib\n")
+			expect(passedWithoutCache)
+
+			write("program/lib/new.go", "package lib\nfunc {")
+			expect("the program is broken")
+		})
 	}
-	expect("the program is broken")
+}
+
+func TestDependencyOnAMissingDirectoryFails(t *testing.T) {
+	_, expect := newProject(t, `suitetest.DependOnSources(t, "renamed"); _ = exec.ErrNotFound`)
+	expect(`(?s)FAIL: Test.*renamed`)
 }
 
 func TestSkipForAMissingProgramIsNotCached(t *testing.T) {
@@ -101,7 +133,7 @@ func TestPackagesThatStartProgramsDependOnSources(t *testing.T) {
 				if !slices.ContainsFunc(args, func(e ast.Expr) bool { return types.ExprString(e) == "os.Args[0]" }) {
 					starts[dir] = path
 				}
-			case "suitetest.DependOnSources", "suitetest.StatSources", "processes.Build":
+			case "suitetest.DependOnSources", "suitetest.DependOnProgram", "processes.Build":
 				depends[dir] = depends[dir] || caller != "TestMain"
 			}
 		})

@@ -36,12 +36,11 @@ const startTimeout = 2 * time.Minute
 // Cluster is an API server with the CustomResourceDefinitions of posnet. Its controllers start with the
 // first FakeKubelet.
 type Cluster struct {
-	Config            *rest.Config
-	Client            client.WithWatch // without a cache
-	env               *envtest.Environment
-	mu                sync.Mutex // envtest is not safe for concurrent use when it adds users
-	controllerManager string     // path of kube-controller-manager
-	controllers       *exec.Cmd  // nil: not started
+	Config      *rest.Config
+	Client      client.WithWatch // without a cache
+	env         *envtest.Environment
+	mu          sync.Mutex // envtest is not safe for concurrent use when it adds users
+	controllers *exec.Cmd  // nil: not started
 }
 
 // shared is the cluster of this test binary. It is nil until a test needs it.
@@ -83,7 +82,7 @@ func Shared() *Cluster {
 
 // Start starts an API server and its etcd.
 func Start() (*Cluster, error) {
-	programs, err := findPrograms()
+	programs, err := findPrograms("kube-apiserver", "etcd")
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +94,7 @@ func Start() (*Cluster, error) {
 		}
 		definitions = append(definitions, d)
 	}
-	c := &Cluster{controllerManager: programs[2], env: &envtest.Environment{
+	c := &Cluster{env: &envtest.Environment{
 		ControlPlane:             envtest.ControlPlane{APIServer: &envtest.APIServer{Path: programs[0]}, Etcd: &envtest.Etcd{Path: programs[1]}},
 		CRDs:                     definitions,
 		ControlPlaneStartTimeout: startTimeout,
@@ -119,11 +118,17 @@ func (c *Cluster) startControllers() error {
 	if c.controllers != nil {
 		return nil
 	}
+
+	programs, err := findPrograms("kube-controller-manager")
+	if err != nil {
+		return err
+	}
+
 	kubeconfig := filepath.Join(c.env.ControlPlane.APIServer.CertDir, "controllers.kubeconfig") // deleted with the API server
 	if err := os.WriteFile(kubeconfig, c.env.KubeConfig, 0o600); err != nil {
 		return err
 	}
-	controllers := exec.Command(c.controllerManager,
+	controllers := exec.Command(programs[0],
 		"--kubeconfig", kubeconfig, "--leader-elect=false", "--secure-port=0", "--kube-api-qps=500", "--kube-api-burst=1000",
 		"--controllers=statefulset-controller,job-controller,disruption-controller,ttl-after-finished-controller,"+
 			"garbage-collector-controller,persistentvolumeclaim-protection-controller")
@@ -177,9 +182,8 @@ func (c *Cluster) AddUser(t testing.TB, name string) *rest.Config {
 	return user.Config()
 }
 
-// findPrograms returns the paths of kube-apiserver, etcd and kube-controller-manager. Those that the host does
-// not have are fetched or built.
-func findPrograms() ([]string, error) {
+// findPrograms returns the paths of programs of the control plane. Those that the host does not have are fetched or built.
+func findPrograms(names ...string) ([]string, error) {
 	root, err := suitetest.Root()
 	if err != nil {
 		return nil, err
@@ -191,12 +195,12 @@ func findPrograms() ([]string, error) {
 	if _, err := os.Stat(script); err != nil {
 		return nil, err
 	}
-	find := exec.Command("bash", script)
+	find := exec.Command("bash", append([]string{script}, names...)...)
 	find.Env = append(os.Environ(), "KUBEBUILDER_ASSETS="+os.Getenv("KUBEBUILDER_ASSETS"))
 	find.Stderr = os.Stderr // the first run takes minutes and prints its progress
 	out, err := find.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; or set KUBEBUILDER_ASSETS to a directory with kube-apiserver, etcd and kube-controller-manager", script, err)
+		return nil, fmt.Errorf("%s: %w; or set KUBEBUILDER_ASSETS to a directory with %s", script, err, strings.Join(names, " and "))
 	}
 	return strings.Split(strings.TrimSpace(string(out)), "\n"), nil
 }

@@ -36,14 +36,15 @@ type Network struct {
 // "go build", "go run" links it only if its source or the build tags have changed. With an empty cache
 // that takes minutes, so ctx should have no deadline.
 //
-// The cached result of a test that calls Build depends on the sources. That does not hold for a call in TestMain.
+// The cached result of a test that calls Build depends on the program's sources. That does not hold for a call in TestMain.
 func Build(ctx context.Context, program, dir string, tags ...string) (string, error) {
-	if err := suitetest.StatSources(); err != nil {
+	source := "github.com/posnet/posnet/cmd/" + program
+	if err := suitetest.DependOnProgram(source, tags...); err != nil {
 		return "", err
 	}
 
 	path := filepath.Join(dir, program+".program") // validator names contain no dot
-	c := exec.CommandContext(ctx, "go", "run", "-exec", "cp", "-tags", strings.Join(tags, ","), "github.com/posnet/posnet/cmd/"+program, path)
+	c := exec.CommandContext(ctx, "go", "run", "-exec", "cp", "-tags", strings.Join(tags, ","), source, path)
 	if out, err := c.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot build the program %s: %w: %s", program, err, out)
 	}
