@@ -1,6 +1,6 @@
 // Package prometheus_test runs a Prometheus server that scrapes real nodes and a real operator, with
 // the alerts and dashboards of the chart. It is a module of its own, because no other part of posnet
-// needs the server.
+// needs Grafana's schemas.
 package prometheus_test
 
 import (

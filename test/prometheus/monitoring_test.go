@@ -4,24 +4,23 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/prometheus/prometheus/discovery/targetgroup"
-	"github.com/prometheus/prometheus/promql/parser"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/test/await"
 )
 
+// selectorPattern matches a metric in a query, with its label matchers.
+var selectorPattern = regexp.MustCompile(`posnet_\w+(\{[^}]*\})?`)
+
 func TestMonitoring(t *testing.T) {
 	e := newTestEnv(t)
 	e.awaitCondition(v1alpha1.ConditionReady)
 	nodes, operator := readServiceMonitor(t, "nodes"), readServiceMonitor(t, "operator")
-	s := startServer(t, []map[string]any{nodes.scrapeConfig(t, "nodes"), operator.scrapeConfig(t, "operator")},
-		map[string][]*targetgroup.Group{"nodes": {e.nodeTargets(nodes)}, "operator": {e.operatorTarget()}})
+	s := startServer(t, nodes.scrapeConfig(t, "nodes", e.nodeTargets(nodes)...), operator.scrapeConfig(t, "operator", e.operatorTarget()))
 
 	t.Log("each node is scraped once, with its labels")
 	for _, validator := range []string{"alice", "bob", "carol", "dave"} {
@@ -34,8 +33,12 @@ func TestMonitoring(t *testing.T) {
 		e.awaitData(s, panel, query)
 	}
 	for _, r := range s.rules {
-		for _, selector := range parser.ExtractSelectors(r.Query()) {
-			e.awaitData(s, r.Name(), (&parser.VectorSelector{LabelMatchers: selector}).String())
+		selectors := selectorPattern.FindAllString(r.Query, -1)
+		if len(selectors) == 0 {
+			t.Errorf("%s reads no metric of posnet: %s", r.Name, r.Query)
+		}
+		for _, selector := range selectors {
+			e.awaitData(s, r.Name, selector)
 		}
 	}
 
@@ -57,8 +60,8 @@ func TestMonitoring(t *testing.T) {
 func (e *testEnv) awaitValue(s *server, query string, want float64) {
 	e.Helper()
 	await.NoError(e, query, func() error {
-		got, err := s.query(e.Context(), query, time.Time{})
-		if err == nil && (len(got) != 1 || got[0].F != want) {
+		got, err := s.query(e.Context(), query)
+		if err == nil && (len(got) != 1 || float64(got[0].Value) != want) {
 			err = fmt.Errorf("got %v, want %v", got, want)
 		}
 		return err
@@ -69,12 +72,12 @@ func (e *testEnv) awaitValue(s *server, query string, want float64) {
 func (e *testEnv) awaitData(s *server, user, query string) {
 	e.Helper()
 	await.NoError(e, user+": "+query, func() error {
-		got, err := s.query(e.Context(), query, time.Time{})
+		got, err := s.query(e.Context(), query)
 		if err != nil {
 			return err
 		}
 		for _, sample := range got {
-			if !math.IsNaN(sample.F) {
+			if !math.IsNaN(float64(sample.Value)) {
 				return nil
 			}
 		}

@@ -16,16 +16,16 @@ func TestRunbooks(t *testing.T) {
 	for _, heading := range regexp.MustCompile(`(?m)^## (Posnet\w+)$`).FindAllStringSubmatch(string(text), -1) {
 		sections = append(sections, heading[1])
 	}
-	slices.Sort(sections) // like the rules
-	s := &server{}
-	s.loadRules(t)
-	for _, r := range s.rules {
-		alerts = append(alerts, r.Name())
-		want := "https://github.com/posnet/posnet/blob/main/docs/alerts.md#" + strings.ToLower(r.Name())
-		if got := r.Annotations().Get("runbook_url"); got != want {
-			t.Errorf("the runbook of %s is %s, want %s", r.Name(), got, want)
+	for _, r := range startServer(t).rules {
+		alerts = append(alerts, r.Name)
+		want := "https://github.com/posnet/posnet/blob/main/docs/alerts.md#" + strings.ToLower(r.Name)
+		if got := string(r.Annotations["runbook_url"]); got != want {
+			t.Errorf("the runbook of %s is %s, want %s", r.Name, got, want)
 		}
 	}
+
+	slices.Sort(sections)
+	slices.Sort(alerts)
 	if !slices.Equal(sections, alerts) {
 		t.Errorf("docs/alerts.md describes %q, the alerts are %q", sections, alerts)
 	}

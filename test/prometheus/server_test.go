@@ -4,62 +4,81 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/api"
+	apiv1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
-	"github.com/prometheus/common/promslog"
-	"github.com/prometheus/prometheus/config"
-	"github.com/prometheus/prometheus/discovery/targetgroup"
-	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/promql"
-	"github.com/prometheus/prometheus/rules"
-	"github.com/prometheus/prometheus/scrape"
-	"github.com/prometheus/prometheus/tsdb"
 	"sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/freeport"
 )
 
-// server is a Prometheus server without its web interface.
+// server is a running Prometheus.
 type server struct {
-	query    rules.QueryFunc
-	rules    []*rules.AlertingRule
-	ruleTime time.Time // see alerts
+	api   apiv1.API
+	rules []apiv1.AlertingRule
 }
 
-// startServer starts a server that scrapes targets by job until the end of the test.
-func startServer(t *testing.T, jobs []map[string]any, targets map[string][]*targetgroup.Group) *server {
+// startServer starts a server with the alerts of the chart, which scrapes the jobs until the end of the test.
+func startServer(t *testing.T, jobs ...map[string]any) *server {
 	t.Helper()
-	log := promslog.NewNopLogger()
-	db, err := tsdb.Open(t.TempDir(), log, nil, tsdb.DefaultOptions(), nil)
-	check(t, err)
-	t.Cleanup(func() { check(t, db.Close()) })
 
-	text, err := yaml.Marshal(map[string]any{"global": map[string]string{"scrape_interval": "1s", "scrape_timeout": "1s"}, "scrape_configs": jobs})
+	if _, err := exec.LookPath("prometheus"); err != nil {
+		suitetest.SkipMissing(t, "prometheus is not installed: on Debian, install the package prometheus")
+	}
+
+	ports, err := freeport.Allocate(1)
 	check(t, err)
-	settings, err := config.Load(string(text), log)
+	t.Cleanup(ports.Release)
+
+	cmd := exec.CommandContext(t.Context(), "prometheus",
+		"--config.file=config.yaml", "--storage.tsdb.path=data", "--web.listen-address="+ports.Address(0), "--log.level=warn")
+	cmd.Dir = writeConfig(t, jobs)
+	cmd.Stderr = t.Output()
+	check(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the test kills it
+
+	client, err := api.NewClient(api.Config{Address: "http://" + ports.Address(0)})
 	check(t, err)
-	scraper, err := scrape.NewManager(&scrape.Options{DiscoveryReloadInterval: model.Duration(100 * time.Millisecond)}, log, nil, nil, db, prometheus.NewRegistry())
-	check(t, err)
-	check(t, scraper.ApplyConfig(settings))
-	discovered := make(chan map[string][]*targetgroup.Group, 1)
-	discovered <- targets
-	result := make(chan error, 1)
-	go func() { result <- scraper.Run(discovered) }()
-	t.Cleanup(func() {
-		scraper.Stop()
-		check(t, <-result)
+	s := &server{api: apiv1.NewAPI(client)}
+
+	await.NoError(t, "Prometheus has evaluated the rules", func() error {
+		s.rules, err = s.evaluatedRules(t.Context())
+		return err
 	})
-
-	engine := promql.NewEngine(promql.EngineOpts{Logger: log, MaxSamples: 1e6, Timeout: time.Minute})
-	query := rules.EngineQueryFunc(engine, db)
-	s := &server{ruleTime: time.Now(), query: func(ctx context.Context, q string, _ time.Time) (promql.Vector, error) {
-		return query(ctx, q, time.Now())
-	}}
-	s.loadRules(t)
 	return s
+}
+
+// writeConfig returns a directory with config.yaml and the rules of the PrometheusRule.
+func writeConfig(t *testing.T, jobs []map[string]any) string {
+	t.Helper()
+
+	text, err := os.ReadFile("../../config/alerts/alerts.yaml")
+	check(t, err)
+	var rule map[string]any
+	check(t, yaml.Unmarshal(text, &rule))
+
+	dir := t.TempDir()
+	for name, content := range map[string]any{
+		"rules.yaml": rule["spec"],
+		"config.yaml": map[string]any{
+			"global":         map[string]string{"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "500ms"},
+			"rule_files":     []string{"rules.yaml"},
+			"scrape_configs": jobs,
+		},
+	} {
+		text, err := yaml.Marshal(content)
+		check(t, err)
+		check(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
+	}
+	return dir
 }
 
 func check(t *testing.T, err error) {
@@ -69,44 +88,52 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// loadRules loads the alerts of the PrometheusRule.
-func (s *server) loadRules(t *testing.T) {
-	t.Helper()
-	text, err := os.ReadFile("../../config/alerts/alerts.yaml")
-	check(t, err)
-	var object struct {
-		Spec any `json:"spec"`
+func (s *server) query(ctx context.Context, query string) (model.Vector, error) {
+	value, _, _, err := s.api.Query(ctx, query, time.Now())
+	if err != nil {
+		return nil, err
 	}
-	check(t, yaml.Unmarshal(text, &object))
-	text, err = yaml.Marshal(object.Spec)
-	check(t, err)
-	file := filepath.Join(t.TempDir(), "rules.yaml")
-	check(t, os.WriteFile(file, text, 0o600))
-	groups, errs := rules.NewManager(&rules.ManagerOptions{QueryFunc: s.query, Logger: promslog.NewNopLogger()}).LoadGroups(time.Minute, labels.EmptyLabels(), "", nil, false, file)
-	for _, err := range errs {
-		t.Fatal(err)
+
+	vector, ok := value.(model.Vector)
+	if !ok {
+		return nil, fmt.Errorf("the result is a %s", value.Type())
 	}
-	for _, g := range groups {
-		s.rules = append(s.rules, g.AlertingRules()...)
-	}
+	return vector, nil
 }
 
-// alerts evaluates all rules and returns the alerts that fire, as "Name namespace/network". The
-// time of the rules advances by an hour with each call, which is longer than all waiting times
-// ("for"), while their queries return the current data.
-func (s *server) alerts(ctx context.Context) ([]string, error) {
-	s.ruleTime = s.ruleTime.Add(time.Hour)
-	var firing []string
-	for _, r := range s.rules {
-		if _, err := r.Eval(ctx, 0, s.ruleTime, s.query, nil, 0); err != nil {
-			return nil, fmt.Errorf("%s: %w", r.Name(), err)
-		}
-		for _, a := range r.ActiveAlerts() {
-			if a.State == rules.StateFiring {
-				firing = append(firing, fmt.Sprintf("%s %s/%s", r.Name(), a.Labels.Get("namespace"), a.Labels.Get("network")))
+// evaluatedRules fails unless the last evaluation of each rule has succeeded.
+func (s *server) evaluatedRules(ctx context.Context) ([]apiv1.AlertingRule, error) {
+	result, err := s.api.Rules(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	var rules []apiv1.AlertingRule
+	for _, group := range result.Groups {
+		for _, rule := range group.Rules {
+			r := rule.(apiv1.AlertingRule)
+			if r.Health != apiv1.RuleHealthGood {
+				return nil, fmt.Errorf("the health of %s is %s: %s", r.Name, r.Health, r.LastError)
 			}
+			rules = append(rules, r)
 		}
 	}
-	slices.Sort(firing)
-	return firing, nil
+	return rules, nil
+}
+
+// alerts returns the alerts that fire, or will fire after their waiting time ("for"), as "Name namespace/network".
+func (s *server) alerts(ctx context.Context) ([]string, error) {
+	rules, err := s.evaluatedRules(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	var active []string
+	for _, r := range rules {
+		for _, a := range r.Alerts {
+			active = append(active, fmt.Sprintf("%s %s/%s", r.Name, a.Labels["namespace"], a.Labels["network"]))
+		}
+	}
+	slices.Sort(active)
+	return active, nil
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/prometheus/common/model"
-	"github.com/prometheus/prometheus/discovery/targetgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -40,7 +39,7 @@ func readServiceMonitor(t *testing.T, name string) (m serviceMonitor) {
 }
 
 // scrapeConfig returns the configuration of one job, as the Prometheus operator writes it.
-func (m serviceMonitor) scrapeConfig(t *testing.T, job string) map[string]any {
+func (m serviceMonitor) scrapeConfig(t *testing.T, job string, targets ...model.LabelSet) map[string]any {
 	t.Helper()
 	relabelings, err := json.Marshal(m.Spec.Endpoints[0].Relabelings)
 	if err != nil {
@@ -51,14 +50,25 @@ func (m serviceMonitor) scrapeConfig(t *testing.T, job string) map[string]any {
 	if err := json.Unmarshal([]byte(text), &snakeCase); err != nil {
 		t.Fatal(err)
 	}
-	return map[string]any{"job_name": job, "honor_labels": m.Spec.Endpoints[0].HonorLabels, "relabel_configs": snakeCase}
+
+	var static []map[string]any
+	for _, labels := range targets {
+		static = append(static, map[string]any{"targets": []model.LabelValue{labels[model.AddressLabel]}, "labels": labels})
+	}
+
+	return map[string]any{
+		"job_name":        job,
+		"honor_labels":    m.Spec.Endpoints[0].HonorLabels,
+		"relabel_configs": snakeCase,
+		"static_configs":  static,
+	}
 }
 
 // nodeTargets returns the nodes that a ServiceMonitor selects, with the labels that service
 // discovery adds: one target for each Service with the port and each of its pods.
-func (e *testEnv) nodeTargets(m serviceMonitor) *targetgroup.Group {
+func (e *testEnv) nodeTargets(m serviceMonitor) []model.LabelSet {
 	e.Helper()
-	g := &targetgroup.Group{Source: "nodes"}
+	var targets []model.LabelSet
 	var services corev1.ServiceList
 	e.check(e.client.List(e.Context(), &services, client.InNamespace(e.namespace), client.MatchingLabels(m.Spec.Selector.MatchLabels)))
 	for _, s := range services.Items {
@@ -74,17 +84,17 @@ func (e *testEnv) nodeTargets(m serviceMonitor) *targetgroup.Group {
 					key = strings.NewReplacer(".", "_", "/", "_", "-", "_").Replace(key)
 					target[model.LabelName("__meta_kubernetes_pod_label_"+key)] = model.LabelValue(value)
 				}
-				g.Targets = append(g.Targets, target)
+				targets = append(targets, target)
 			}
 		}
 	}
-	return g
+	return targets
 }
 
 // operatorTarget returns the operator as if it ran in a pod.
-func (e *testEnv) operatorTarget() *targetgroup.Group {
+func (e *testEnv) operatorTarget() model.LabelSet {
 	const name = "posnet-operator"
-	return &targetgroup.Group{Source: "operator", Targets: []model.LabelSet{targetLabels("posnet-system", name, name+"-0", e.metrics)}}
+	return targetLabels("posnet-system", name, name+"-0", e.metrics)
 }
 
 // targetLabels returns the labels that the Prometheus operator adds to each target.
