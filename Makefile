@@ -7,9 +7,14 @@ tool = PATH="$$($(GO) env GOROOT)/bin:$$PATH" "$$(GO='$(GO)' bash '$(CURDIR)/hac
 KUBECTL ?= kubectl
 CONTAINER_TOOL ?= docker
 
-# Tests, image and release are compiled with the same settings, so that they share the build cache.
+# Programs, tools, tests, image and release are compiled with the same settings, so that they share the build cache.
+# Debug information costs time in each build. For a debugger, run: make build BUILD_FLAGS=
+BUILD_FLAGS = -trimpath -gcflags=all=-dwarf=false
 export CGO_ENABLED := 0
-export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+export GOFLAGS := $(strip $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS)))
+
+# With GOGC=400, the compiler and the tests use more memory and up to a quarter less processor time.
+export GOGC ?= 400
 
 # $(call generate,DIR) writes the generated files below DIR, which contains config and charts.
 generate = $(call tool,controller-gen) object crd rbac:roleName=posnet-operator paths=./api/... paths=./controllers/... \
@@ -37,8 +42,16 @@ WITH_JS := $(or $(filter true,$(CI)),$(shell command -v npm))
 help: ## Print this help.
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
+.PHONY: env
+env: ## Print the compiler settings for your own go commands: eval "$(make -s env)".
+	@echo "export CGO_ENABLED=$$CGO_ENABLED GOFLAGS='$$GOFLAGS' GOGC=$$GOGC"
+
+.PHONY: posnet
+posnet: ## Build bin/posnet.
+	$(GO) build -o bin/ ./cmd/posnet
+
 .PHONY: build
-build: ## Build the programs into bin/.
+build: ## Build all programs into bin/.
 	$(GO) build -o bin/ ./cmd/...
 
 .PHONY: manifests
@@ -90,7 +103,7 @@ lint-js: $(NODE_MODULES) ## Check JavaScript and TypeScript with ESLint and stri
 
 .PHONY: lint-workflows
 lint-workflows: ## Check the GitHub workflows.
-	$(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+	$(call tool,actionlint)
 
 .PHONY: compat
 compat: ## Check that the interfaces of the releases still exist.
@@ -104,62 +117,60 @@ baseline: ## Record the interfaces of a release for "make compat" (RELEASE=commi
 
 SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
-# With GOGC=400, programs use more memory and up to a quarter less processor time.
-unit test-full test-jitter race cover: export GOGC ?= 400
-
 # The seed of all random tests: fixed, but new in each run of the second tier and of the long tests.
 unit test-jitter race cover: SEED ?= 1
 test-full crash linear: SEED ?= $(NEW_SEED)
 NEW_SEED := $(shell date +%s)
-unit test-full test-jitter race cover: export POSNET_TEST_SEED = $(SEED)
-unit test-full test-jitter race cover: export RAPID_SEED = $(SEED)
-
-# The test cache does not see the seed of rapid.
-unit test-full test-jitter race cover: export GOFLAGS += $(if $(filter 1,$(SEED)),,-count=1)
-
-test-full test-race cover: export POSNET_TEST_FULL = 1
-test-full cover: TIER = -full
 
 # The steps of a test print in order, and the summary is last.
 .NOTPARALLEL:
 
-TEST_PROGRAMS = control-plane $(if $(WITH_JS),$(NODE_MODULES))
+SECOND_TIER_PROGRAMS = control-plane chart-tools $(if $(WITH_JS),$(NODE_MODULES))
 
 .PHONY: test
-test: test-plan verify compat unit ## Check generated files and compatibility, and run the first tier of tests.
+test: smoke verify compat unit ## Check the program, generated files and compatibility, and run the first tier of tests.
+
+.PHONY: smoke
+smoke: posnet ## Commit a transfer with bin/posnet, and find it after a restart.
+	@bash .ci/smoke '$(CURDIR)/bin/posnet'
 
 .PHONY: unit
-unit: $(TEST_PROGRAMS) ## Run the first tier of tests (SEED=…).
-	@$(SUITE) run
+unit: api-server ## Run the first tier of tests (SEED=…).
+	@$(SUITE) first -seed $(SEED)
 
 .PHONY: test-full
-test-full: test-plan $(TEST_PROGRAMS) ## Run both tiers with a new seed, then the race detector (SEED=…; needs a C compiler).
-	@echo 'The seed is $(SEED). Replay with: make test-full SEED=$(SEED)'
-	@$(SUITE) run $(TIER)
+test-full: $(SECOND_TIER_PROGRAMS) ## Run both tiers, the second with a new seed and the race detector (SEED=…; needs a C compiler).
+	@$(SUITE) both -seed $(SEED)
 
-.PHONY: test-plan
-test-plan: # Print what the tests have to fetch or compile.
-	@$(SUITE) plan $(TIER)
+# Tests get the following programs themselves, but a build takes longer than a test may.
+.PHONY: api-server
+api-server:
+	@GO='$(GO)' bash hack/control-plane.sh kube-apiserver etcd >/dev/null
 
 .PHONY: control-plane
-control-plane: # Get the API server, the controllers and etcd for the tests. A build takes longer than a test may.
-	@bash hack/control-plane.sh >/dev/null
+control-plane:
+	@GO='$(GO)' bash hack/control-plane.sh >/dev/null
+
+.PHONY: chart-tools
+chart-tools:
+	@$(call tool,helm) version >/dev/null
+	@$(call tool,kustomize) version >/dev/null
 
 .PHONY: race
 race: ## Run the tests of concurrent packages with the race detector (needs a C compiler).
-	@$(SUITE) race
+	@$(SUITE) race -seed $(SEED)
 
 .PHONY: test-jitter
-test-jitter: $(TEST_PROGRAMS) ## Run the first tier with random pauses in goroutines (ARGS='./node/console -count=20').
-	@$(SUITE) jitter $(ARGS)
+test-jitter: api-server ## Run the first tier with random pauses in goroutines (ARGS='./node/console -count=20').
+	@$(SUITE) jitter -seed $(SEED) $(ARGS)
 
 .PHONY: test-race
 test-race: control-plane ## Run all tests with the race detector (needs a C compiler; slow).
-	CGO_ENABLED=1 $(GO) test -race -timeout 60m ./...
+	POSNET_TEST_FULL=1 CGO_ENABLED=1 $(GO) test -race -timeout 60m ./...
 
 .PHONY: cover
-cover: $(TEST_PROGRAMS) ## Run both tiers and print the coverage, including that of child processes.
-	@data=$$(mktemp -d) && trap 'rm -rf "$$data"' EXIT && { $(SUITE) run $(TIER) -cover "$$data"; status=$$?; } && \
+cover: $(SECOND_TIER_PROGRAMS) ## Run both tiers and print the coverage, including that of child processes.
+	@data=$$(mktemp -d) && trap 'rm -rf "$$data"' EXIT && { $(SUITE) both -seed $(SEED) -cover "$$data"; status=$$?; } && \
 	$(GO) tool covdata textfmt -i="$$data" -pkg="$$($(GO) list ./... | paste -s -d , -)" -o=cover.out && \
 	$(GO) tool cover -func=cover.out | tail -n 1 && exit $$status
 
@@ -200,6 +211,11 @@ BENCH ?= Latency|Throughput|ManySenders|Overload|Restart|CatchUp
 COUNT ?= 1
 NODE ?= $(CURDIR)/bin/node
 GO_BENCH = $(GO) test -C bench -run '^$$' -timeout 0
+
+# Benchmarks measure the programs as users run them, without the GOGC of this file.
+ifeq ($(origin GOGC),file)
+bench bench-peers scale soak bench-operator run: GOGC =
+endif
 
 .PHONY: bench
 bench: build ## Benchmark a network of four nodes (BENCH=Latency COUNT=5 NODE=/path/to/node).

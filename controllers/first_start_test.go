@@ -12,7 +12,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/test/await"
 )
@@ -71,7 +70,6 @@ func TestFirstStartList(t *testing.T) {
 
 // A validator that is a quorum by itself starts no second chain after the loss of its volume.
 func TestLostVolumeWithoutPeers(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", "  validators: [{name: alice, stake: 7}, {name: bob, stake: 3}]\n"+activeBuilder)

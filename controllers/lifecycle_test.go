@@ -28,7 +28,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/freeport"
 )
@@ -168,7 +167,6 @@ func TestStatusWriteRate(t *testing.T) {
 	t.Parallel()
 	t.Run("without staking", func(t *testing.T) { testStatusWriteRate(t, "") })
 	t.Run("with rewards", func(t *testing.T) {
-		suitetest.FullOnly(t, furtherCase)
 		testStatusWriteRate(t, "  staking: {epochBlocks: 1, downtime: {minSignedPercent: 0}}\n")
 	})
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
-	"github.com/posnet/posnet/internal/suitetest"
 )
 
 // ageTest moves a time in the status of a test an hour into the past, so that a time limit expires.
@@ -31,7 +30,6 @@ func (r *testEnv) ageTest(name, path string) {
 
 // No edit that is invalid, fails or is not rolled out lets a test pass, or blocks the next one.
 func TestEditsWithoutEffect(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newEnvWithoutOperator(t)
 	r.requests, r.stop = r.startManager(controllers.Options{ForbiddenPodLabels: []string{"team"}})
@@ -83,7 +81,6 @@ func TestEditsWithoutEffect(t *testing.T) {
 
 // An edit that has passed its dry run ends the test if it is rejected later, or if a user edits the network first.
 func TestEditFailsAfterDryRun(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	const edit = "  network: alpha\n  steps: [{name: one, apply: {image: new}}]\n"
 	r := newTestEnv(t)
@@ -112,7 +109,6 @@ func TestEditFailsAfterDryRun(t *testing.T) {
 
 // After a test, the user's manifest reverts an edit and removes an edited validator, without force.
 func TestApplyAfterEdits(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", "  validators: [{name: alice, stake: 20}, {name: bob, stake: 1}]\n"+activeBuilder)

@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -53,7 +52,6 @@ func (r *testEnv) claimUID(validator string) apitypes.UID {
 
 // Misbehavior restarts no pod, and is not blamed on the next test.
 func TestMisbehavior(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", fourValidators+activeBuilder+allowDestructive)
@@ -88,7 +86,6 @@ func TestMisbehavior(t *testing.T) {
 
 // A step deletes one claim, even if the operator restarts before and after it has recorded that.
 func TestWipe(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	const network = "  validators: [{name: alice, stake: 9}, {name: bob, stake: 1}]\n" + quietBuilder
 	const wipe = "  network: alpha\n  steps: [{name: one, wipe: [bob], until: \"restarts.bob == 1\"}]\n"
@@ -136,7 +133,6 @@ func TestWipe(t *testing.T) {
 
 // Only the crash of a node fails a test. What the cluster does to its pods is an error.
 func TestPodsEndDuringTest(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	const loaded = endlessTest + "  load: {rate: 1}\n"
 	r := newTestEnv(t)

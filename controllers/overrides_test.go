@@ -10,7 +10,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -18,7 +17,6 @@ const canaryImage = "posnet.example/node:canary"
 
 // The edit of a test gives one validator another image, and a later one reverts that. No other pod restarts.
 func TestCanary(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", twoValidators+activeBuilder+"  staking: {}\n")
@@ -45,7 +43,6 @@ func TestCanary(t *testing.T) {
 
 // A validator that leaves keeps the settings with which it runs. If it cannot start, it gets those of the network.
 func TestLeavingValidatorKeepsOverrides(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	const missing = "posnet.example/node:missing"
 	r := newTestEnv(t)
@@ -84,7 +81,6 @@ func TestOperatorUpgradeDuringTest(t *testing.T) {
 	t.Parallel()
 	t.Run("from this release", func(t *testing.T) { testOperatorUpgradeDuringTest(t, true) })
 	t.Run("from 5d71f238", func(t *testing.T) {
-		suitetest.FullOnly(t, furtherCase)
 		testOperatorUpgradeDuringTest(t, false)
 	})
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -51,7 +50,6 @@ func (r *testEnv) restore(saved *unstructured.Unstructured, name string) {
 
 // A restored network continues its chain, snapshots keep their content, and tests do not run again.
 func TestBackupAndRestore(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", singleValidator+activeBuilder+"  storage: {whenDeleted: Delete}\n")

@@ -14,7 +14,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -52,7 +51,6 @@ func hasBlock(n *v1alpha1.PosNetwork) bool { return n.Status.Height > 0 }
 func isObserved(n *v1alpha1.PosNetwork) bool { return n.Status.ObservedGeneration == n.Generation }
 
 func TestRetainWhileChangesFail(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	obstacles := map[string]func(*v1alpha1.PosNetworkSpec){
@@ -82,7 +80,6 @@ func TestRetainWhileChangesFail(t *testing.T) {
 
 // A chain may have blocks that the operator has not seen.
 func TestRetainUnobservedChain(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("idle", singleValidator+idleBuilder)
@@ -141,7 +138,6 @@ func (r *testEnv) applyWithoutImage(network, spec string) {
 
 // A quorum may have committed a block after the last poll.
 func TestRetainAfterQuorumHasRun(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	for _, name := range []string{"running", "hibernated"} {

@@ -17,7 +17,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
@@ -127,7 +126,6 @@ func TestRollout(t *testing.T) {
 
 // A builder rule restarts its validator only.
 func TestBuilderRuleRollout(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", twoValidators+idleBuilder)
@@ -146,7 +144,6 @@ func TestBuilderRuleRollout(t *testing.T) {
 
 // A missing image stops the rollout at the first pod. Reverting the change repairs it.
 func TestRolloutWithMissingImage(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", fourValidators+activeBuilder)
@@ -177,7 +174,6 @@ func TestRolloutWithMissingImage(t *testing.T) {
 }
 
 func TestRolloutWithImageMirror(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	testkube.MirrorImages(t, testkube.Shared(), r.namespace, "mirror.example/")

@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/suitetest"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
@@ -67,7 +66,6 @@ func TestServiceTypes(t *testing.T) {
 }
 
 func TestForwardTarget(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", singleValidator+"  hibernate: true\n  api: {forwardTo: beta}\n")
@@ -82,7 +80,6 @@ func TestForwardTarget(t *testing.T) {
 
 // Clients reach a halted chain through the remaining validators, and finally through full nodes.
 func TestHaltedChainIsReadable(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", "  validators: [{name: v, stake: 1, replicas: 2}, {name: api, stake: 0}]\n"+idleBuilder)

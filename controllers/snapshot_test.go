@@ -16,7 +16,6 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -150,7 +149,6 @@ func (r *testEnv) createContent(name, text string) *corev1.ConfigMap {
 
 // A snapshot can come from a file. The largest one fits into the objects of a network.
 func TestSnapshotFromFile(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	s := exampleSnapshot(5000)
@@ -186,7 +184,6 @@ func TestSnapshotFromFile(t *testing.T) {
 
 // An image with other rules stops a rollout at the first node, and the status names the remedy.
 func TestUnsupportedProtocol(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", twoValidators+idleBuilder)

@@ -14,7 +14,6 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	laptop "github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
@@ -230,7 +229,6 @@ func TestRolloutAndHibernationJailNoValidator(t *testing.T) {
 
 // The operator does not excuse a validator that it has not stopped.
 func TestJailedValidator(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", jailingSpec)
@@ -250,7 +248,6 @@ func TestJailedValidator(t *testing.T) {
 }
 
 func TestDelegationAndBan(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", banningSpec)

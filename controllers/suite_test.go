@@ -33,6 +33,7 @@ import (
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/internal/timing/timingtest"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
@@ -48,9 +49,6 @@ func TestMain(m *testing.M) {
 }
 
 const image = "posnet.example/node:v1"
-
-// furtherCase is the reason of tests in the second tier. The first has another test of the same area.
-const furtherCase = "further cases of the operator with real nodes"
 
 type faults = testkube.Faults
 
@@ -74,8 +72,20 @@ func newTestEnv(t *testing.T) *testEnv {
 	return r
 }
 
+// newEnvWithoutPods returns an operator that needs only the API server and etcd. Its nodes never run.
+func newEnvWithoutPods(t *testing.T) *testEnv {
+	t.Helper()
+
+	r := newNamespaceEnv(t, testkube.Shared())
+	r.config = operatorConfig(t, r.namespace)
+	r.startOperator()
+	return r
+}
+
 func newEnvWithoutOperator(t *testing.T) *testEnv {
 	t.Helper()
+	suitetest.FullOnly(t, "the operator with Kubernetes' controllers and real nodes")
+
 	r := newNamespaceEnv(t, testkube.Shared())
 	r.config = operatorConfig(t, r.namespace)
 	r.kubelet = testkube.StartFakeKubelet(t, testkube.Shared(), r.namespace)
@@ -120,7 +130,7 @@ func (r *testEnv) startWithOwnTiming(o controllers.Options) (*requestRecorder, f
 	o.Image, o.WatchNamespaces = cmp.Or(o.Image, image), []string{r.namespace}
 	o.MetricsAddress, o.ProbeAddress = cmp.Or(o.MetricsAddress, "0"), cmp.Or(o.ProbeAddress, "0")
 	o.Logger = funcr.New(r.log, funcr.Options{})
-	if o.PodAddress == nil {
+	if o.PodAddress == nil && r.kubelet != nil {
 		o.PodAddress = r.kubelet.Address
 	}
 	m, err := controllers.NewManager(config, o)

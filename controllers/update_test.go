@@ -13,7 +13,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -76,7 +75,6 @@ func TestStakeAndValidatorUpdates(t *testing.T) {
 }
 
 func TestReplaceValidatorKeys(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", twoValidators+activeBuilder)
@@ -211,7 +209,6 @@ func TestDeleteAndRecreate(t *testing.T) {
 
 // The validators of an earlier network run until new ones have replaced them.
 func TestRecreateWithNewValidators(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("demo", singleValidator+activeBuilder)
@@ -244,7 +241,6 @@ func TestRecreateWithNewValidators(t *testing.T) {
 
 // Until a quorum has run, the genesis can change, and a deleted network retains nothing.
 func TestResetBeforeFirstBlock(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.kubelet.InjectFaults(faults{MissingImage: upgradedImage})
@@ -265,7 +261,6 @@ func TestResetBeforeFirstBlock(t *testing.T) {
 
 // A validator that runs already gets new keys, too.
 func TestResetWithRunningValidator(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	notStarted := map[string]bool{"part-bob-0": true, "part-carol-0": true, "part-dave-0": true}

@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -117,7 +116,6 @@ func TestInfeasibleExpansion(t *testing.T) {
 
 // An expansion is progress at first. If it does not end, the message names a remedy that works.
 func TestOverdueExpansion(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newHibernatedVolume(t)
 	r.setClaimStatus(boundStatus("1Gi"))
@@ -153,7 +151,6 @@ func TestOverdueExpansion(t *testing.T) {
 
 // A new network whose volumes cannot be provisioned starts once its size is corrected.
 func TestUnboundClaimsAreReplaced(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newTestEnv(t)
 	r.kubelet.InjectFaults(faults{VolumesPending: true})
@@ -172,7 +169,6 @@ func TestUnboundClaimsAreReplaced(t *testing.T) {
 
 // A claim that may have data is never deleted for its size.
 func TestClaimsWithDataAreKept(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	patch := func(r *testEnv, text string) {
 		if err := r.client.Patch(r.t.Context(), r.aliceClaim(), client.RawPatch(apitypes.MergePatchType, []byte(text))); err != nil {
@@ -210,7 +206,6 @@ func TestClaimsWithDataAreKept(t *testing.T) {
 
 // A restore creates claims before their network. They wait for their data, whatever their size is.
 func TestRestoredClaimIsKept(t *testing.T) {
-	suitetest.FullOnly(t, furtherCase)
 	t.Parallel()
 	r := newHibernatedVolume(t)
 	r.awaitCondition("alpha", v1alpha1.ConditionReady, "True Hibernated")

@@ -12,13 +12,12 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/config/samples"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
 var (
 	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
-	posnetLine = regexp.MustCompile(`(?m)^(?:go run \./cmd/)?posnet (.+?)(?:\s+#.*)?$`)
+	posnetLine = regexp.MustCompile(`(?m)^(?:make posnet && bin/)?posnet (.+?)(?:\s+#.*)?$`)
 	shellWord  = regexp.MustCompile(`'[^']*'|\S+`)
 )
 
@@ -57,8 +56,7 @@ func readCommands(t *testing.T, page string) (commands []documentedCommand) {
 
 // TestCommands runs the posnet commands of the README and of the first pages in their order, in a directory
 // that has only the samples, and checks what they print. A network that would occupy the terminal runs in the
-// background until the next "up". The first tier simulates network tests. Apart from that, only addresses and the
-// duration of the load differ from the text.
+// background until the next "up". Apart from that, only addresses and the duration of the load differ from the text.
 func TestCommands(t *testing.T) {
 	t.Parallel()
 
@@ -113,10 +111,6 @@ func (s *shell) execute(line string) string {
 	switch args[0] {
 	case "load":
 		args = append(args, "--for", "1s")
-	case "test":
-		if !suitetest.IsFull() && !slices.Contains(args, "--simulate") {
-			args = append(args, "--simulate")
-		}
 	case "up":
 		s.stopNetwork()
 

@@ -23,7 +23,6 @@ var (
 // TestOwnNode runs the commands of own-node.md. The edit is an overlay of the compiler, so that the sources stay
 // unchanged.
 func TestOwnNode(t *testing.T) {
-	suitetest.FullOnly(t, "builds of changed nodes")
 	t.Parallel()
 
 	text, err := os.ReadFile("own-node.md")
@@ -63,7 +62,6 @@ func TestOwnNode(t *testing.T) {
 
 // A node with invalid proposals follows the chain, so that only the check of its program fails.
 func TestOwnNodeWithInvalidProposals(t *testing.T) {
-	suitetest.FullOnly(t, "builds of changed nodes")
 	t.Parallel()
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}

@@ -1,37 +1,52 @@
 #!/usr/bin/env bash
-# Provides the tools of hack/tools/go.mod.
+# Prints the path of a tool, which it fetches or compiles on first use:
 #
-#   tool.sh NAME       prints the path of a tool, which it fetches or compiles on first use
-#   tool.sh plan NAME  prints "compile", or what it would fetch, or nothing if the host has fetched the tool
+#   tool.sh NAME
 #
-# Each tool takes minutes to compile. If micromamba is installed, golangci-lint and Helm come from conda-forge, in
-# somewhat older versions.
+# If micromamba is installed, the tools that conda-forge has come from there, some in older versions than those of
+# hack/tools/go.mod. The others are compiled with the caller's GOFLAGS, so that they share posnet's build cache.
 set -euo pipefail
 
 cd "$(dirname "$0")/.." >/dev/null
 source hack/conda.sh
 
-name=${!#}
+name=$1
+package=
+modfile=-modfile=hack/tools/go.mod
 case $name in
-golangci-lint) package=golangci-lint=2.12.2 ;;
-helm) package=kubernetes-helm=4.2.0 ;;
-*) package= ;; # conda-forge's kustomize gives a namespace to a ValidatingAdmissionPolicyBinding
+actionlint)
+  package=actionlint=1.7.12
+  build=(github.com/rhysd/actionlint/cmd/actionlint@v1.7.12)
+  ;;
+controller-gen)
+  build=("$modfile" sigs.k8s.io/controller-tools/cmd/controller-gen)
+  ;;
+golangci-lint)
+  package=golangci-lint=2.12.2
+  build=("$modfile" github.com/golangci/golangci-lint/v2/cmd/golangci-lint)
+  ;;
+helm)
+  package=kubernetes-helm=4.2.0
+  build=("$modfile" helm.sh/helm/v4/cmd/helm)
+  ;;
+kustomize) # that of conda-forge gives a namespace to a ValidatingAdmissionPolicyBinding
+  build=("$modfile" sigs.k8s.io/kustomize/kustomize/v5)
+  ;;
+*)
+  echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, helm or kustomize" >&2
+  exit 2
+  ;;
 esac
 
-plan() {
-  if [ -n "$package" ] && [ -d "$(conda_bin "$package")" ]; then
-    return
-  elif [ -n "$package" ] && has_micromamba; then
-    echo "fetch $name from conda-forge ($package)"
-  else
-    echo compile
-  fi
-}
-
-if [ "$1" = plan ]; then
-  plan
-elif [ -n "$package" ] && conda_fetch "$package"; then
+if [ -n "$package" ] && conda_fetch "$package"; then
   echo "$(conda_bin "$package")/$name"
-else
-  "${GO:-go}" tool -modfile=hack/tools/go.mod -n "$name"
+  exit
 fi
+
+# "go run" keeps the linked program in the build cache. So does "go tool", but it ignores the compiler flags.
+# Another test may run the tool now, so the file is replaced and not written.
+program=$PWD/bin/tools/$name
+mkdir -p bin/tools
+"${GO:-go}" run -exec cp "${build[@]}" "$program.$$"
+mv "$program.$$" "$program"
+echo "$program"

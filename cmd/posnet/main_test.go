@@ -42,7 +42,7 @@ func TestLongScripts(t *testing.T) {
 }
 
 func runScripts(t *testing.T, dir string) {
-	suitetest.DependOnSources(t) // the commands read the samples
+	suitetest.DependOnSources(t, "config/samples") // the commands read the samples
 
 	samples, err := filepath.Abs("../../config/samples")
 	if err != nil {

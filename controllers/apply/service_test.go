@@ -86,7 +86,7 @@ func TestServiceTypeChanges(t *testing.T) {
 	r := newTestApplier(t, quickstart)
 	desired := map[corev1.ServiceType]*corev1.Service{}
 	all := []corev1.ServiceType{clusterIP, nodePort, loadBalancer}
-	for _, to := range suitetest.ByTier(all[:1], all) {
+	for _, to := range suitetest.ByTier(t, all[:1], all) {
 		desired[to] = r.service(v1alpha1.APIService{Type: to})
 	}
 

@@ -27,7 +27,7 @@ console.log(readFileSync(0, "utf8").trim().split("\n").map(guestName).join("\n")
 func namesOnPage(t *testing.T, keys []types.PublicKey) []string {
 	t.Helper()
 
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "node/web/assets")
 	if _, err := exec.LookPath("node"); err != nil {
 		suitetest.SkipMissing(t, "node is not installed: install Node 20.19 or later")
 	}

@@ -65,7 +65,7 @@ func passRandomTests(t *testing.T, network *v1alpha1.PosNetwork) {
 
 	// The seeds are fixed in both tiers. A rare one can wipe a validator whose only message has reached no peer, before
 	// the first block. It then signs again: see "First start and lost disks" in docs/node.md.
-	for seed := range cmp.Or(*randomSeeds, suitetest.ByTier[uint64](1, 10)) {
+	for seed := range cmp.Or(*randomSeeds, suitetest.ByTier[uint64](t, 1, 10)) {
 		test := simulation.RandomTest(network, seed)
 		if verdict, message := simulate(t, network, test, seed); verdict != v1alpha1.VerdictPassed {
 			spec, _ := json.Marshal(test.Spec)
@@ -79,7 +79,7 @@ func TestRandomTestsWithLargeRewards(t *testing.T) {
 	t.Parallel()
 
 	n, _ := load(t, "../../config/samples/compounding.yaml")
-	for seed := range suitetest.ByTier[uint64](3, 8) {
+	for seed := range suitetest.ByTier[uint64](t, 3, 8) {
 		if verdict, message := simulate(t, n, simulation.RandomTest(n, seed), seed); verdict != v1alpha1.VerdictPassed {
 			t.Errorf("seed %d: %s: %s", seed, verdict, message)
 		}

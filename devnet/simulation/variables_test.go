@@ -53,7 +53,7 @@ spec:
 			}
 
 			seen := map[string]bool{}
-			for seed := range suitetest.ByTier[uint64](1, 30) {
+			for seed := range suitetest.ByTier[uint64](t, 1, 30) {
 				interval := []time.Duration{3 * time.Second, 0}[seed%2]
 				o := Options{Network: n, Test: randomTestWithRollout(n, seed), Seed: seed, PollInterval: interval}
 				if err := compareWithTruth(t, o, seen); err != nil {

@@ -28,7 +28,7 @@ func findPython(t *testing.T) string {
 
 func TestSend(t *testing.T) {
 	python := findPython(t)
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "examples/python")
 
 	design, err := topologytest.Sample("dev")
 	if err != nil {

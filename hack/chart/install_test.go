@@ -25,12 +25,9 @@ func TestMain(m *testing.M) {
 func enterRepository(t *testing.T) {
 	t.Helper()
 
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "charts", "config", "hack")
 	t.Chdir("../..")
 }
-
-// helmInstallation is why a test belongs to the second tier.
-const helmInstallation = "Helm installations"
 
 // manifests returns the objects of config/default.
 func manifests(t *testing.T) []*unstructured.Unstructured {
@@ -70,7 +67,6 @@ func uninstall(t *testing.T, c client.Client) {
 // Helm can take over objects that "kubectl apply -k" created. Server-side apply
 // reports a conflict if the chart omits a field that the API server has defaulted.
 func TestHelmTakesOverKustomize(t *testing.T) {
-	suitetest.FullOnly(t, helmInstallation)
 	enterRepository(t)
 	c := testkube.Shared()
 	defer uninstall(t, c.Client)
@@ -98,7 +94,6 @@ func TestHelmTakesOverKustomize(t *testing.T) {
 
 // The kustomization can be applied to what Helm installed.
 func TestKustomizeTakesOverHelm(t *testing.T) {
-	suitetest.FullOnly(t, helmInstallation)
 	enterRepository(t)
 	c := testkube.Shared()
 	defer uninstall(t, c.Client)
@@ -118,7 +113,6 @@ func TestKustomizeTakesOverHelm(t *testing.T) {
 
 // Two operators can be installed for different namespaces, and not for the same one.
 func TestOperatorsOfDifferentNamespaces(t *testing.T) {
-	suitetest.FullOnly(t, helmInstallation)
 	enterRepository(t)
 	c := testkube.Shared()
 	config := c.Kubeconfig(t)

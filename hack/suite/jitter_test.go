@@ -66,7 +66,7 @@ func TestJitterDelaysGoroutines(t *testing.T) {
 	}
 
 	var out strings.Builder
-	err = runSuite(t.Context(), &out, jitterSuite(j, overlay))
+	_, err = runSuite(t.Context(), &out, jitterSuite(j, overlay))
 
 	const want = "lucky_test.go:30: goroutines start late"
 	if err == nil || !strings.Contains(out.String(), want) {

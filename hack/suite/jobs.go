@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,7 +9,6 @@ import (
 
 // job is one "go test" command.
 type job struct {
-	name       string
 	dir        string   // of the module
 	buildFlags []string // flags that change what is compiled
 	flags      []string // other flags of "go test"
@@ -27,59 +25,42 @@ type suite struct {
 
 // The test cache ignores files outside the module of a test, and the tests of nested modules read such files.
 func nestedModule(dir string) job {
-	return job{name: dir, dir: dir, flags: []string{"-count=1"}, packages: []string{"./..."}}
+	return job{dir: dir, flags: []string{"-count=1"}, packages: []string{"./..."}}
 }
 
-var mainJob = job{
-	name: "posnet",
-	dir:  ".",
-	// Many tests wait for blocks or processes, so more packages run at a time than there are processors.
-	// Those that wait longest start first, so that no processor is idle at the end.
-	flags:    []string{"-p=" + strconv.Itoa(runtime.NumCPU()+2)},
-	packages: []string{"./controllers", "./test/...", "./node/sim", "./..."},
+func mainModule(packages ...string) job {
+	return job{dir: ".", flags: []string{"-p=" + strconv.Itoa(concurrency)}, packages: packages}
 }
 
-var firstTier = []job{
-	mainJob,
-	{name: "fail points", dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}},
-	nestedModule("hack/compat"),
-	nestedModule("hack/suite"),
-}
-
-// secondTier has the modules that take minutes to compile.
-var secondTier = []job{
-	nestedModule("hack/artifacts"),
-	nestedModule("test/prometheus"),
-}
-
-// raceJob has the packages in which goroutines share data. It runs their first tier.
-var raceJob = job{
-	name:       "the race detector",
-	dir:        ".",
-	buildFlags: []string{"-race"},
-	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1)},
-	packages: []string{
-		"./client/...", "./devnet/...", "./internal/staking", "./node", "./node/console", "./node/engine",
-		"./node/internal/...", "./node/p2p", "./node/pool", "./node/rpc/...", "./node/store", "./test/linearizability",
-	},
-	env: []string{"CGO_ENABLED=1", "POSNET_TEST_FULL="},
-}
-
-func newSuite(isFull bool) suite {
-	if isFull {
-		// The many nodes of the lessons and of the crashes would starve the operator's API server, so ./test is last.
-		first := slices.Clone(firstTier)
-		first[0].packages = []string{"./controllers", "./node/sim", "./..."}
-
-		// The second stage begins with minutes of compiling, which would starve the networks of the first.
-		return suite{stages: [][]job{first, append(slices.Clone(secondTier), raceJob)}}
-	}
-
-	s := suite{stages: [][]job{firstTier}}
-	for _, j := range slices.Concat(secondTier, []job{raceJob}) {
-		s.omitted = append(s.omitted, j.name)
+// withJobs returns a copy of the suite in which each job is changed.
+func (s suite) withJobs(change func(*job)) suite {
+	s.stages = slices.Clone(s.stages)
+	for i, jobs := range s.stages {
+		s.stages[i] = slices.Clone(jobs)
+		for k := range jobs {
+			change(&s.stages[i][k])
+		}
 	}
 	return s
+}
+
+// withEnv sets environment variables for the jobs that do not set them.
+func (s suite) withEnv(variables ...string) suite {
+	return s.withJobs(func(j *job) { j.env = slices.Concat(variables, j.env) })
+}
+
+// defaultSeed is the seed of the first tier.
+const defaultSeed = "1"
+
+// withSeed sets the seed of all random tests.
+func (s suite) withSeed(seed string) suite {
+	s = s.withEnv("POSNET_TEST_SEED="+seed, "RAPID_SEED="+seed)
+	if seed == defaultSeed {
+		return s
+	}
+
+	// The test cache does not see the seed of rapid.
+	return s.withJobs(func(j *job) { j.flags = slices.Concat(j.flags, []string{"-count=1"}) })
 }
 
 // jitterSuite runs a job with an overlay. It is in the environment, so that the programs which tests build have it too.
@@ -90,18 +71,22 @@ func jitterSuite(j job, overlay string) suite {
 }
 
 // withCoverage returns the suite without the race detector. Its tests write coverage data to dir, and so do the
-// programs that they build, because the flags are in the environment.
+// programs that they build, because the flags are in the environment. An empty dir changes nothing.
 func (s suite) withCoverage(dir string) suite {
-	goFlags := strings.TrimSpace(os.Getenv("GOFLAGS") + " -cover -coverpkg=github.com/posnet/posnet/...")
-
-	jobs := slices.DeleteFunc(slices.Concat(s.stages...), func(j job) bool { return j.name == raceJob.name })
-	for i, j := range jobs {
-		// "go test" would give child processes a temporary directory.
-		jobs[i].flags = slices.Concat(j.flags, []string{"-exec=env 'GOCOVERDIR=" + dir + "'"})
-		jobs[i].binaryArgs = []string{"-test.gocoverdir=" + dir}
-		jobs[i].env = slices.Concat(j.env, []string{"GOFLAGS=" + goFlags})
+	if dir == "" {
+		return s
 	}
-	return suite{stages: [][]job{jobs}, omitted: s.omitted}
+
+	s = s.withEnv("GOFLAGS=" + strings.TrimSpace(os.Getenv("GOFLAGS")+" -cover -coverpkg=github.com/posnet/posnet/..."))
+	for i, jobs := range s.stages {
+		s.stages[i] = slices.DeleteFunc(jobs, func(j job) bool { return slices.Contains(j.buildFlags, "-race") })
+	}
+
+	return s.withJobs(func(j *job) {
+		// "go test" would give child processes a temporary directory.
+		j.flags = slices.Concat(j.flags, []string{"-exec=env 'GOCOVERDIR=" + dir + "'"})
+		j.binaryArgs = []string{"-test.gocoverdir=" + dir}
+	})
 }
 
 // label returns what precedes the names of the job's packages in the output.

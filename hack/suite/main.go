@@ -1,10 +1,9 @@
-// Command suite runs the tests of all modules and prints one summary, with the packages of gotestsum. The Makefile
-// calls it, and sets the tier and the seed in the environment:
+// Command suite runs the tiers of tests and prints a summary of each, with the packages of gotestsum:
 //
-//	go run -C hack/suite . plan [-full]             # what has to be fetched or compiled
-//	go run -C hack/suite . run [-full] [-cover DIR]
-//	go run -C hack/suite . race
-//	go run -C hack/suite . jitter [ARGUMENTS]       # packages and flags for "go test"
+//	go run -C hack/suite . first [-seed N]
+//	go run -C hack/suite . both [-seed N] [-cover DIR]   # the seed is that of the second tier
+//	go run -C hack/suite . race [-seed N]
+//	go run -C hack/suite . jitter [-seed N] [ARGUMENTS]  # packages and flags for "go test"
 package main
 
 import (
@@ -31,11 +30,11 @@ func main() {
 
 func run(args []string) error {
 	if len(args) == 0 {
-		return errors.New("a command is required: plan, run, race or jitter")
+		return errors.New("a command is required: first, both, race or jitter")
 	}
 
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
-	isFull := flags.Bool("full", false, "include the second tier")
+	seed := flags.String("seed", defaultSeed, "seed of the random tests")
 	coverDir := flags.String("cover", "", "write coverage data, also of child processes, to this `directory`")
 	if err := flags.Parse(args[1:]); err != nil {
 		return err
@@ -48,26 +47,41 @@ func run(args []string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	s := newSuite(*isFull)
-	switch args[0] {
-	case "plan":
-		return printPlan(ctx, os.Stdout, s)
-	case "race":
-		s = suite{stages: [][]job{{raceJob}}}
-	case "jitter":
-		return runWithJitter(ctx, flags.Args())
-	case "run":
-		if *coverDir != "" {
-			s = s.withCoverage(*coverDir)
-		}
-	default:
-		return fmt.Errorf("unknown command %q: use plan, run, race or jitter", args[0])
+	t, err := listTiers(ctx)
+	if err != nil {
+		return err
 	}
-	return runSuite(ctx, os.Stdout, s)
+
+	switch args[0] {
+	case "first":
+		_, err = runSuite(ctx, os.Stdout, t.firstSuite().withSeed(*seed))
+	case "both":
+		err = runBothTiers(ctx, t, *seed, *coverDir)
+	case "race":
+		_, err = runSuite(ctx, os.Stdout, suite{stages: [][]job{{raceJob}}}.withSeed(*seed))
+	case "jitter":
+		err = runWithJitter(ctx, t, *seed, flags.Args())
+	default:
+		err = fmt.Errorf("unknown command %q: use first, both, race or jitter", args[0])
+	}
+	return err
 }
 
-// runWithJitter runs the given packages, or else the first tier of the main module, with random pauses.
-func runWithJitter(ctx context.Context, packages []string) error {
+// runBothTiers begins with the first tier, whose output names the tests that continue in the second. After
+// "make test", that output comes from the test cache.
+func runBothTiers(ctx context.Context, t tiers, seed, coverDir string) error {
+	deferred, err := runSuite(ctx, os.Stdout, t.firstSuite().withSeed(defaultSeed).withCoverage(coverDir))
+	if err != nil {
+		return err
+	}
+
+	fmt.Printf("\nThe second tier has the seed %s. Replay with: make test-full SEED=%[1]s\n", seed)
+	_, err = runSuite(ctx, os.Stdout, t.secondSuite(deferred).withSeed(seed).withCoverage(coverDir))
+	return err
+}
+
+// runWithJitter runs the given packages, or else the first tier, with random pauses.
+func runWithJitter(ctx context.Context, t tiers, seed string, packages []string) error {
 	dir, err := os.MkdirTemp("", "posnet-jitter-")
 	if err != nil {
 		return err
@@ -79,9 +93,10 @@ func runWithJitter(ctx context.Context, packages []string) error {
 		return fmt.Errorf("add pauses to the source: %w", err)
 	}
 
-	j := mainJob
+	j := mainModule(t.first...)
 	if len(packages) > 0 {
 		j.packages = packages
 	}
-	return runSuite(ctx, os.Stdout, jitterSuite(j, overlay))
+	_, err = runSuite(ctx, os.Stdout, jitterSuite(j, overlay).withSeed(seed))
+	return err
 }

@@ -17,7 +17,7 @@ const module = "github.com/posnet/posnet/"
 var errTestsFailed = errors.New("tests failed")
 
 // runSuite runs all jobs, prints a line for each package and each failure at once, and ends with the summary.
-func runSuite(ctx context.Context, out io.Writer, s suite) error {
+func runSuite(ctx context.Context, out io.Writer, s suite) (deferredTests, error) {
 	reader, writer := io.Pipe()
 	var jobsErr error
 	go func() {
@@ -25,14 +25,15 @@ func runSuite(ctx context.Context, out io.Writer, s suite) error {
 		jobsErr = runStages(ctx, writer, s.stages)
 	}()
 
+	deferred := deferredTests{}
 	formatter := testjson.NewEventFormatter(out, "pkgname-and-test-fails", testjson.FormatOptions{HideEmptyPackages: true})
 	execution, err := testjson.ScanTestOutput(testjson.ScanConfig{
 		Stdout:                   reader,
-		Handler:                  progress{formatter, out},
+		Handler:                  progress{formatter, out, deferred},
 		IgnoreNonJSONOutputLines: true,
 	})
 	if err != nil {
-		return fmt.Errorf("read the output of go test: %w", err)
+		return nil, fmt.Errorf("read the output of go test: %w", err)
 	}
 
 	printSkipped(out, execution, s.omitted)
@@ -40,13 +41,13 @@ func runSuite(ctx context.Context, out io.Writer, s suite) error {
 
 	switch {
 	case len(execution.Failed()) > 0:
-		return errTestsFailed
+		return nil, errTestsFailed
 	case jobsErr != nil:
-		return jobsErr
+		return nil, jobsErr
 	case execution.Total() == len(execution.Skipped()):
-		return errors.New("no test ran")
+		return nil, errors.New("no test ran")
 	}
-	return nil
+	return deferred, nil
 }
 
 // runStages writes the output of all jobs to out, in whole lines. A failed job does not prevent the others.
@@ -54,9 +55,14 @@ func runStages(ctx context.Context, out *io.PipeWriter, stages [][]job) error {
 	var all error
 	for _, jobs := range stages {
 		errs := make([]error, len(jobs))
+		running := make(chan struct{}, concurrency)
 		var wg sync.WaitGroup
 		for i, j := range jobs {
-			wg.Go(func() { errs[i] = runJob(ctx, out, j) })
+			running <- struct{}{}
+			wg.Go(func() {
+				errs[i] = runJob(ctx, out, j)
+				<-running
+			})
 		}
 		wg.Wait()
 
@@ -74,7 +80,7 @@ func runJob(ctx context.Context, out io.Writer, j job) error {
 	cmd.Stderr = &lineWriter{out: out, replacer: names}
 
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("%s in %s: %w", strings.Join(cmd.Args, " "), j.dir, err)
+		return fmt.Errorf("go test %sin %s: %w", j.label(), j.dir, err)
 	}
 	return nil
 }
@@ -99,9 +105,11 @@ func (w *lineWriter) Write(data []byte) (int, error) {
 type progress struct {
 	formatter testjson.EventFormatter
 	out       io.Writer
+	deferred  deferredTests
 }
 
 func (p progress) Event(event testjson.TestEvent, execution *testjson.Execution) error {
+	p.deferred.observe(event)
 	return p.formatter.Format(event, execution)
 }
 

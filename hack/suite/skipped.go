@@ -39,7 +39,7 @@ func printSkipped(out io.Writer, execution *testjson.Execution, omitted []string
 	}
 
 	if len(omitted) > 0 {
-		fmt.Fprintln(out, "runs in make test-full:", strings.Join(omitted, ", "))
+		fmt.Fprintln(out, fullPrefix+strings.Join(omitted, ", "))
 	}
 }
 

@@ -40,7 +40,7 @@ func TestEveryFailureFailsTheSuite(t *testing.T) {
 
 			var out strings.Builder
 			stages := [][]job{{newModule(t, c.source)}, {again}}
-			err := runSuite(t.Context(), &out, suite{stages: stages})
+			_, err := runSuite(t.Context(), &out, suite{stages: stages})
 
 			if err == nil || !strings.Contains(out.String(), c.want) {
 				t.Errorf("got %v, want an error and %q in:\n%s", err, c.want, &out)
@@ -52,7 +52,7 @@ func TestEveryFailureFailsTheSuite(t *testing.T) {
 func TestJobThatCannotStartFailsTheSuite(t *testing.T) {
 	jobs := []job{newModule(t, passing), nestedModule(filepath.Join(t.TempDir(), "absent"))}
 
-	err := runSuite(t.Context(), &strings.Builder{}, suite{stages: [][]job{jobs}})
+	_, err := runSuite(t.Context(), &strings.Builder{}, suite{stages: [][]job{jobs}})
 	if err == nil || !strings.Contains(err.Error(), "absent") {
 		t.Errorf("got %v, want an error that names the directory", err)
 	}
@@ -61,7 +61,7 @@ func TestJobThatCannotStartFailsTheSuite(t *testing.T) {
 func TestSuiteWithoutATestFails(t *testing.T) {
 	j := newModule(t, `func TestA(t *testing.T) { t.Skip("later") }`)
 
-	if err := runSuite(t.Context(), &strings.Builder{}, suite{stages: [][]job{{j}}}); err == nil {
+	if _, err := runSuite(t.Context(), &strings.Builder{}, suite{stages: [][]job{{j}}}); err == nil {
 		t.Error("the suite passed")
 	}
 }
@@ -72,7 +72,7 @@ func TestA(t *testing.T) { t.Log("started"); t.Skip("install a browser") }
 func TestB(t *testing.T) { t.Skip("install a browser") }`)
 
 	var out strings.Builder
-	if err := runSuite(t.Context(), &out, suite{stages: [][]job{{j}}, omitted: []string{"lessons"}}); err != nil {
+	if _, err := runSuite(t.Context(), &out, suite{stages: [][]job{{j}}, omitted: []string{"lessons"}}); err != nil {
 		t.Fatal(err)
 	}
 
@@ -82,38 +82,10 @@ func TestB(t *testing.T) { t.Skip("install a browser") }`)
 	}
 }
 
-func TestPlanNamesWhatIsMissing(t *testing.T) {
-	j := newModule(t, passing)
-	write := func(name, text string) {
-		if err := os.WriteFile(filepath.Join(j.dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	write("a.go", "package a\n\nconst dir = `"+j.dir+"`\n") // no earlier run has compiled this
-	if got := planJob(t.Context(), j); !strings.HasPrefix(got, "compile 1 ") {
-		t.Errorf("before the build: %q", got)
-	}
-
-	if out, err := j.goCommand(t.Context(), "build").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	if got := planJob(t.Context(), j); got != "" {
-		t.Errorf("after the build: %q", got)
-	}
-
-	write("a.go", "package a\n\nimport _ \"absent.example/b\"\n")
-	write("go.mod", "module example\n\ngo 1.26\n\nrequire absent.example/b v1.0.0\n")
-	write("go.sum", "absent.example/b v1.0.0 h1:AAAA\nabsent.example/b v1.0.0/go.mod h1:AAAA\n")
-	if got := planJob(t.Context(), j); !strings.HasPrefix(got, "fetch ") {
-		t.Errorf("without a module: %q", got)
-	}
-}
-
 // A module that is in no tier would lose its tests unnoticed.
 func TestEveryModuleWithTestsIsInATier(t *testing.T) {
 	t.Chdir(root)
-	jobs := slices.Concat(newSuite(true).stages...)
+	jobs := slices.Concat(tiers{}.secondSuite(nil).stages...)
 	testFunction := regexp.MustCompile(`(?m)^func Test\w*\(\w+ \*testing\.T\)`)
 
 	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {

@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"cmp"
 	"flag"
 	"reflect"
 	"slices"
@@ -19,15 +20,16 @@ import (
 
 var (
 	firstSeed = flag.Uint64("seed", 0, "first seed of TestRandomOperations")
-	seedCount = flag.Uint64("seeds", suitetest.ByTier[uint64](100, 500), "number of seeds of TestRandomOperations")
+	seedCount = flag.Uint64("seeds", 0, "number of seeds of TestRandomOperations; 0: that of the tier")
 )
 
 func TestRandomOperations(t *testing.T) {
 	t.Parallel()
 
 	first := *firstSeed
+	seeds := cmp.Or(*seedCount, suitetest.ByTier[uint64](t, 100, 500))
 	counts := map[string]int{}
-	for seed := first; seed < first+*seedCount; seed++ {
+	for seed := first; seed < first+seeds; seed++ {
 		if v := convergetest.Run(convergetest.Options{Seed: seed, Counts: counts}); v != nil {
 			t.Fatalf("%v\nreplay: go test ./internal/converge -run TestRandomOperations -seed %d -seeds 1", v, seed)
 		}
@@ -38,7 +40,7 @@ func TestRandomOperations(t *testing.T) {
 		"scale down", "stake record", "rejected record", "settings record", "jail", "return", "ban",
 		"repair of RolloutBlocked",
 	} {
-		if counts[event] == 0 && *seedCount >= 100 {
+		if counts[event] == 0 && seeds >= 100 {
 			t.Errorf("no run has the event %q", event)
 		}
 	}

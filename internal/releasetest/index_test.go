@@ -83,6 +83,8 @@ func (f *fixture) deletePostings() {
 
 func TestStoredIndexIsContinued(t *testing.T) {
 	forEachFixture(t, []string{dataKind}, func(f *fixture) {
+		f.fullOnlyExcept("2f694022")
+
 		history := f.reportedHistory()
 
 		api, stop := f.up("-f", "network.yaml")
@@ -95,7 +97,7 @@ func TestStoredIndexIsContinued(t *testing.T) {
 		stop()
 
 		// In the second tier, the node stores the next segment, which has records of both programs.
-		height := suitetest.ByTier(sent.Height+1, 2*segmentBlocks+1)
+		height := suitetest.ByTier(t, sent.Height+1, 2*segmentBlocks+1)
 		c := f.dial(f.startAlone(fmt.Sprintf("height <= %d", height)), height)
 		f.checkHistory(c, history.Account, slices.Insert(history.Records, 0, sent))
 	})

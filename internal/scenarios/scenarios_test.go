@@ -66,7 +66,7 @@ func TestSimulator(t *testing.T) {
 		for seed := range *seeds {
 			one := []time.Duration{pollIntervals[min(int(seed), 1)*fixed]}
 
-			for _, interval := range suitetest.ByTier(one, pollIntervals) {
+			for _, interval := range suitetest.ByTier(t, one, pollIntervals) {
 				o := simulation.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval}
 				if err := simulation.Run(t.Context(), o); err != nil {
 					t.Fatal(err)

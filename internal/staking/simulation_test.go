@@ -26,7 +26,7 @@ const (
 
 func TestInvariantsWithRandomSigners(t *testing.T) {
 	first := suitetest.FirstSeed(t)
-	for seed := first; seed < first+suitetest.ByTier[uint64](15, 300); seed++ {
+	for seed := first; seed < first+suitetest.ByTier[uint64](t, 15, 300); seed++ {
 		for invariant, height := range simulate(t, 3, seed) {
 			t.Errorf("seed %d, height %d: it is false that %s", seed, height, invariant)
 		}
@@ -36,7 +36,7 @@ func TestInvariantsWithRandomSigners(t *testing.T) {
 // Version 3 exists because of these three. The test also shows that the simulation can find them.
 func TestVersion2BreaksOnlyTheInvariantsOfSigners(t *testing.T) {
 	broken := map[string]uint64{}
-	for seed := range suitetest.ByTier[uint64](10, 100) {
+	for seed := range suitetest.ByTier[uint64](t, 10, 100) {
 		maps.Copy(broken, simulate(t, 2, seed))
 	}
 

@@ -21,6 +21,10 @@ const (
 func Seed(t testing.TB) uint64 {
 	t.Helper()
 
+	if !isFull() {
+		t.Log(fullPrefix + "a new seed")
+	}
+
 	text := os.Getenv(SeedVariable)
 	if text == "" {
 		return DefaultSeed

@@ -14,12 +14,12 @@ const (
 	// FullVariable is the environment variable that selects the second tier if it is not empty.
 	FullVariable = "POSNET_TEST_FULL"
 
-	// FullPrefix begins the message of a test that is skipped because it belongs to the second tier.
-	FullPrefix = "runs in make test-full: "
+	// fullPrefix begins the message of a test that leaves work to the second tier. hack/suite selects the tests of
+	// that tier by it.
+	fullPrefix = "runs in make test-full: "
 )
 
-// IsFull reports whether the second tier runs.
-func IsFull() bool {
+func isFull() bool {
 	return os.Getenv(FullVariable) != ""
 }
 
@@ -28,16 +28,20 @@ func IsFull() bool {
 func FullOnly(t testing.TB, reason string) {
 	t.Helper()
 
-	if !IsFull() {
-		t.Skip(FullPrefix + reason)
+	if !isFull() {
+		t.Skip(fullPrefix + reason)
 	}
 }
 
 // ByTier returns quick in the first tier and full in the second, such as a number of seeds.
-func ByTier[T any](quick, full T) T {
-	if IsFull() {
+func ByTier[T any](t testing.TB, quick, full T) T {
+	t.Helper()
+
+	if isFull() {
 		return full
 	}
+
+	t.Log(fullPrefix + "a larger size")
 	return quick
 }
 

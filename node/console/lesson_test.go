@@ -17,7 +17,7 @@ var lessonCommand = regexp.MustCompile(`(?m)^nc \S+ 9090 \| (.+)$`)
 
 // The command of the first lesson hides the chain and the wins of others, and nothing that concerns the student.
 func TestFilterOfTheLesson(t *testing.T) {
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "node/console")
 	if _, err := exec.LookPath("sh"); err != nil {
 		suitetest.SkipMissing(t, "sh is not installed: install a POSIX shell with grep")
 	}

@@ -80,7 +80,7 @@ func TestBlockSyncFromFaultyPeers(t *testing.T) {
 						s.send(from, p2p.KindBlocksResponse, respond(s))
 					}
 				}}
-				blocks := suitetest.ByTier(30, 300)
+				blocks := suitetest.ByTier(t, 30, 300)
 				w := newClusterWithLaggingNode(t, blocks, faulty)
 				w.setPartitioned([]int{3}, []int{0, 1}, true)
 				w.start(3)
@@ -195,7 +195,7 @@ func TestBlockSyncDuringCommits(t *testing.T) {
 		})
 		w.waitHeight(1, 3)
 		w.stop(3)
-		missed := suitetest.ByTier[uint64](300, 1500)
+		missed := suitetest.ByTier[uint64](t, 300, 1500)
 		w.waitHeight(missed, 0)
 		w.start(3)
 		w.waitFor("the node has caught up", func() bool {

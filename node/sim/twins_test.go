@@ -36,7 +36,7 @@ func TestTwins(t *testing.T) {
 // TestLongTwins runs some of the million scenarios of four rounds.
 func TestLongTwins(t *testing.T) {
 	first := suitetest.FirstSeed(t)
-	for n := range uint64(cmp.Or(*longTwins, suitetest.ByTier(50, 500))) {
+	for n := range uint64(cmp.Or(*longTwins, suitetest.ByTier(t, 50, 500))) {
 		c := randomTwins(seeded(first+n, 4), 4)
 		if r, _ := c.Run(nil); r.Err != nil {
 			t.Fatalf("%v: %v", c, r.Err)

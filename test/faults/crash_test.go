@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: each once, but in the first tier only one of each kind")
+	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: each once")
 	faultFilter = flag.String("fault", "", "TestCrashes injects only faults whose name contains this text")
 	seed        = flag.Uint64("seed", 0, "seed of the faults and nodes of TestCrashes; 0: that of the suite")
 )
@@ -25,9 +25,6 @@ func TestCrashes(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(*seed, 0))
 	faults, count := allFaults(), *rounds
-	if count == 0 && !suitetest.IsFull() {
-		faults = append(basicFaults(), randomFailpointKills(random)...)
-	}
 	faults = slices.DeleteFunc(faults, func(b fault) bool { return !strings.Contains(b.name, *faultFilter) })
 	if len(faults) == 0 {
 		t.Fatalf("no fault has a name with %q", *faultFilter)
@@ -35,10 +32,9 @@ func TestCrashes(t *testing.T) {
 	if count == 0 {
 		count = len(faults)
 	}
-	replayRounds := suitetest.ByTier(*rounds, count)
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("to repeat these faults: go test ./test/faults -run TestCrashes -v -rounds %d -seed %d -fault %q", replayRounds, *seed, *faultFilter)
+			t.Logf("to repeat these faults: go test ./test/faults -run TestCrashes -v -rounds %d -seed %d -fault %q", count, *seed, *faultFilter)
 		}
 	})
 	a := startTestbed(t, random)

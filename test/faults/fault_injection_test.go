@@ -3,7 +3,6 @@ package faults_test
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -22,7 +21,6 @@ type fault struct {
 	inject func(a *testbed)
 }
 
-// allFaults returns the faults of the second tier.
 func allFaults() []fault {
 	return slices.Concat(basicFaults(), faultVariants(), failpointKills())
 }
@@ -66,13 +64,6 @@ func failpointKills() (all []fault) {
 		all = append(all, fault{"one node is killed at " + string(at), func(a *testbed) { killAtFailpoint(a, at) }})
 	}
 	return all
-}
-
-// randomFailpointKills returns one fault at a failpoint of every height, and one at another
-// failpoint.
-func randomFailpointKills(random *rand.Rand) []fault {
-	all := failpointKills()
-	return []fault{all[random.IntN(len(blockFailpoints))], all[len(blockFailpoints)+random.IntN(len(all)-len(blockFailpoints))]}
 }
 
 // blockFailpoints are the failpoints that a node passes at every height. They are the first of all.

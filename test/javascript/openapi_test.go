@@ -14,7 +14,6 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -41,7 +40,6 @@ type routeResponse struct {
 
 // A client that is generated from the document of a node compiles without casts, and works with that node.
 func TestGeneratedClient(t *testing.T) {
-	suitetest.FullOnly(t, "generation and type check of a client")
 	t.Parallel()
 	dir := filepath.Join(newDirectory(t), "openapi")
 	check(t, os.Symlink(filepath.Join(tools, "node_modules"), filepath.Join(dir, "node_modules")))

@@ -6,14 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 )
 
 // One run of the compiler checks three files: a program, the comparison of the declarations with schemas and
 // exports, and mistakes.ts, in which each marked line must be an error.
 func TestTypes(t *testing.T) {
-	suitetest.FullOnly(t, "type checks of the declarations")
 	t.Parallel()
 	dir := newDirectory(t)
 

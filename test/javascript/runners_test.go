@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/programtest"
-	"github.com/posnet/posnet/internal/suitetest"
 )
 
 // installProgram puts posnet into the PATH, for posnet-client/testing.
@@ -35,9 +34,6 @@ func TestRunners(t *testing.T) {
 		"vitest":    {[]string{vitest, "run", "--testTimeout=120000", "--hookTimeout=120000"}, `Tests +1 failed \| 2 passed`},
 	} {
 		t.Run(runner, func(t *testing.T) {
-			if runner == "vitest" {
-				suitetest.FullOnly(t, "the test helper with Vitest")
-			}
 			t.Parallel()
 			dir := newDirectory(t)
 			check(t, installProgram())

@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -19,9 +18,6 @@ import (
 
 const shopSource = "../../examples/shop"
 
-// shopVariants is why a test belongs to the second tier.
-const shopVariants = "the shop with faults and defects"
-
 func TestShop(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)
@@ -29,9 +25,7 @@ func TestShop(t *testing.T) {
 	check(t, os.CopyFS(filepath.Join(dir, "src"), os.DirFS(filepath.Join(shopSource, "src"))))
 	write(t, dir, "tsconfig.json", read(t, shopSource, "tsconfig.json"))
 
-	// The type check takes longer than the other tests of the first tier.
-	noCheck := strconv.FormatBool(!suitetest.IsFull())
-	mustRun(t, dir, nil, tsc(), "--noCheck", noCheck, "--typeRoots", filepath.Join(tools, "node_modules/@types"))
+	mustRun(t, dir, nil, tsc(), "--typeRoots", filepath.Join(tools, "node_modules/@types"))
 
 	t.Run("one round", func(t *testing.T) {
 		check(t, installProgram())
@@ -119,8 +113,6 @@ func expectPayments(t *testing.T, output string) {
 }
 
 func testShopUnderFaults(t *testing.T, dir string) {
-	suitetest.FullOnly(t, shopVariants)
-
 	posnet, err := processes.Build(t.Context(), "posnet", dir)
 	check(t, err)
 
@@ -145,8 +137,6 @@ func expectFailure(t *testing.T, want, dir string, env []string, args ...string)
 }
 
 func testDefectiveShops(t *testing.T, compiled string) {
-	suitetest.FullOnly(t, shopVariants)
-
 	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
 
 	for _, defect := range []struct{ file, right, wrong, want string }{

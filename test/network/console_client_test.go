@@ -69,7 +69,7 @@ func dialConsole(t *testing.T, address string, onOutput func(p *consoleClient)) 
 // runConsoleProgram connects to a console with a program such as nc.
 func runConsoleProgram(t *testing.T, name string, args ...string) *consoleClient {
 	t.Helper()
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "test/network")
 
 	c := exec.Command(name, args...)
 	in, err := c.StdinPipe()

@@ -15,7 +15,6 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
@@ -140,8 +139,8 @@ func startGuest(t *testing.T, address, balance string) *guestPlayer {
 	return p
 }
 
-// measuredDraws returns the number of draws with all three guests that are tested.
-func measuredDraws() uint64 { return suitetest.ByTier[uint64](60, 200) }
+// measuredDraws is the number of draws with all three guests that are tested.
+const measuredDraws = 200
 
 // Three guests are drawn in proportion to their balances, among validators with their stakes. Each
 // console shows all winners.
@@ -153,11 +152,11 @@ func TestGuestsWinInProportion(t *testing.T) {
 	c := n.Nodes[0].Dial()
 	players := []*guestPlayer{startGuest(t, console, "100"), startGuest(t, console, "50"), startGuest(t, console, "10")}
 	first := awaitAllDrawn(t, c, players)
-	awaitHeight(t, first+measuredDraws(), n.Nodes...)
+	awaitHeight(t, first+measuredDraws, n.Nodes...)
 
 	checkProportion(t, c, first, players)
 	f, err := c.Fairness(context.Background())
-	if err != nil || f.Draws < measuredDraws() || f.PValue < minPValue {
+	if err != nil || f.Draws < measuredDraws || f.PValue < minPValue {
 		t.Errorf("the audit returns %+v (%v)", f, err)
 	}
 	for _, p := range players {
@@ -219,7 +218,7 @@ const minPValue = 1e-9
 func checkProportion(t *testing.T, c *client.Client, first uint64, players []*guestPlayer) {
 	t.Helper()
 	expected, drawn, won := map[string]float64{}, map[string]float64{}, map[string]float64{}
-	for height := first; height < first+measuredDraws(); height++ {
+	for height := first; height < first+measuredDraws; height++ {
 		d := drawAt(t, c, height)
 		if d.TotalWeight != 4*25+100+50+10 || d.Winner == nil {
 			t.Fatalf("the draw of height %d is %+v", height, d)
@@ -231,7 +230,7 @@ func checkProportion(t *testing.T, c *client.Client, first uint64, players []*gu
 		won[d.Winner.Key.String()]++
 	}
 	for _, p := range players {
-		t.Logf("guest with balance %s: expected %.1f, drawn %v, won %v of %d", p.balance, expected[p.key], drawn[p.key], won[p.key], measuredDraws())
+		t.Logf("guest with balance %s: expected %.1f, drawn %v, won %v of %d", p.balance, expected[p.key], drawn[p.key], won[p.key], measuredDraws)
 	}
 	if p := chiSquarePValue(expected, drawn); p < minPValue {
 		t.Errorf("drawn: %v, expected %v: the p-value is %g", drawn, expected, p)
@@ -256,7 +255,7 @@ func checkWinnersShown(t *testing.T, c *client.Client, p *guestPlayer) {
 	t.Helper()
 	var shown []string
 	await.NoError(t, "the console shows the measured draws", func() error {
-		if shown = p.winners(); uint64(len(shown)) < measuredDraws() {
+		if shown = p.winners(); uint64(len(shown)) < measuredDraws {
 			return fmt.Errorf("it shows %d", len(shown))
 		}
 		return nil

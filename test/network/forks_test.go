@@ -9,7 +9,6 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/loadgen"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/replay"
@@ -44,7 +43,7 @@ func TestForksUnderLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	snapshots := map[uint64]*genesis.Snapshot{}
-	for i := range suitetest.ByTier(1, 5) {
+	for i := range 5 {
 		node := original.Nodes[i%len(original.Nodes)]
 		awaitHeight(t, node.Backend().Head()+blocksBefore, node)
 		s, _, err := light.FetchSnapshot(ctx, node.Addresses().API, light.SnapshotOptions{Network: original.Genesis.Network(), MaxBytes: maxState})

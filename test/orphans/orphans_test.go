@@ -172,7 +172,6 @@ func TestDetachKeepsNoPipe(t *testing.T) {
 }
 
 func TestSuspendedNetwork(t *testing.T) {
-	suitetest.FullOnly(t, "a command that waits for its timeout")
 	t.Parallel()
 
 	r := newRun(t)

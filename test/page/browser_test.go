@@ -122,7 +122,6 @@ type tab struct {
 	ws       *websocket.Conn
 	lastID   int
 	problems []string // exceptions and errors that the browser reported
-	audited  bool     // check has run
 }
 
 // newTab opens an empty page. It has a window of its own, because a tab in the background stops refreshing.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
@@ -69,10 +68,6 @@ func TestPrefilledRequestsWork(t *testing.T) {
 		{"staking", true, []string{"faults", "join", "leave"}},
 	} {
 		t.Run(fmt.Sprintf("%s, faucet %v", test.sample, test.faucet), func(t *testing.T) {
-			if test.sample != "staking" { // it supports the most operations
-				suitetest.FullOnly(t, pageVariants)
-			}
-
 			p := newTab(t)
 			design, err := topologytest.Sample(test.sample)
 			if err != nil {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -176,7 +175,6 @@ func TestSearch(t *testing.T) {
 }
 
 func TestSearchSaysWhenItCannotKnow(t *testing.T) {
-	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)

@@ -26,12 +26,6 @@ const (
 	blocksPerMinute = 120
 )
 
-// The reasons why a test belongs to the second tier.
-const (
-	lessons      = "the lessons"
-	pageVariants = "further cases in the browser"
-)
-
 // devices are the host names by which the browser reaches a node. Each has its own storage, and is no secure
 // context, like the address of a teacher's computer.
 var devices = []string{"projector.test", "phone1.test", "phone2.test"}

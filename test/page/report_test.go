@@ -13,13 +13,11 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/sim"
 )
 
 // TestReport opens the report of a failed test, in which all of the user's text is markup.
 func TestReport(t *testing.T) {
-	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)

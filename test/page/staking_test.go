@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/testchain"
 )
@@ -79,7 +78,6 @@ func TestStakingViews(t *testing.T) {
 }
 
 func TestWaitingDeposit(t *testing.T) {
-	suitetest.FullOnly(t, "it opens another tab for one message")
 	t.Parallel()
 
 	p := newTab(t)

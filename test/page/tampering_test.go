@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
@@ -105,7 +104,6 @@ const readState = `
 
 // TestFastChain floods the page with blocks: it shows at most one state per frame and keeps 500.
 func TestFastChain(t *testing.T) {
-	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)

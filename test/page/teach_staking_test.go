@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 )
@@ -26,7 +25,6 @@ type stakingClass struct {
 // TestSecondLesson plays docs/teach-staking.md, and checks each outcome that it predicts. TestPolyaUrn of the
 // ledger checks the statements about many runs.
 func TestSecondLesson(t *testing.T) {
-	suitetest.FullOnly(t, lessons)
 	t.Parallel()
 
 	c := &stakingClass{projector: newTab(t), delegator: newTab(t), holder: newTab(t)}

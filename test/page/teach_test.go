@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/web"
@@ -35,7 +34,6 @@ type class struct {
 
 // TestFirstLesson plays docs/teach.md, and checks each outcome that it predicts.
 func TestFirstLesson(t *testing.T) {
-	suitetest.FullOnly(t, lessons)
 	t.Parallel()
 
 	c := &class{projector: newTab(t), phone: newTab(t), lesson: newLesson(t, "teach.md"), rule: "pool.size >= 3"}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/testchain"
@@ -36,7 +35,6 @@ func changingChain(blocks int) *testchain.Chain {
 }
 
 func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
-	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	const blocks = 2000
@@ -79,7 +77,6 @@ func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
 
 // In protocol version 3, more than a third of a proved set must sign the next change that the node has kept.
 func TestPrunedValidatorSetChanges(t *testing.T) {
-	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)

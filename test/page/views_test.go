@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
@@ -210,8 +208,6 @@ const maxHeader = 105
 
 // check checks the current view on all screens. If POSNET_PICTURES is set, it writes screenshots to that
 // directory.
-//
-// The accessibility checks are slow. After the first view of a test, the first tier runs them only on the phone.
 func (p *tab) check(view string) {
 	p.t.Helper()
 	library, err := os.ReadFile(axe)
@@ -220,12 +216,8 @@ func (p *tab) check(view string) {
 	}
 	p.must(`if (!window.axe) {`+string(library)+`}`, nil)
 
-	auditsAll := suitetest.IsFull() || !p.audited
-	p.audited = true
-
 	for _, s := range screens {
 		p.resize(s)
-		audits := auditsAll || s == phoneScreen
 		var found struct {
 			Violations []string
 			Width      int
@@ -234,7 +226,7 @@ func (p *tab) check(view string) {
 		}
 		p.must(`
 		await Promise.all(document.getAnimations().map((a) => a.finished.catch(() => {})));
-		const { violations = [] } = `+strconv.FormatBool(audits)+` && await axe.run(document, { resultTypes: ["violations"] });
+		const { violations } = await axe.run(document, { resultTypes: ["violations"] });
 		return {
 			violations: violations.map((v) => v.id + ": " + v.help + ": " + v.nodes.slice(0, 3).map((n) => n.html.slice(0, 200) + " " + (n.any[0]?.message ?? "")).join("; ")),
 			width: document.documentElement.scrollWidth,

@@ -5,7 +5,6 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
@@ -112,7 +111,6 @@ func TestWalletAcceptsNames(t *testing.T) {
 }
 
 func TestStaleDataLooksStale(t *testing.T) {
-	suitetest.FullOnly(t, pageVariants)
 	t.Parallel()
 
 	p := newTab(t)

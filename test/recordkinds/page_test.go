@@ -107,7 +107,7 @@ func checkPageInNode(t *testing.T, examples []example) {
 		suitetest.SkipMissing(t, "node is not installed: install Node 20.19 or later")
 	}
 
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "node/web/assets")
 
 	dir := t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS(assetsDir)))

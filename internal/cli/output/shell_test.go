@@ -10,7 +10,7 @@ import (
 )
 
 func TestShellWords(t *testing.T) {
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "internal/cli/output")
 	if _, err := exec.LookPath("bash"); err != nil {
 		suitetest.SkipMissing(t, "bash is missing: install it")
 	}

@@ -64,7 +64,7 @@ func TestPagesAreTheFilteredList(t *testing.T) {
 
 	seed := suitetest.FirstSeed(t)
 	r := rand.New(rand.NewPCG(seed, 0))
-	for range suitetest.ByTier(300, 5000) {
+	for range suitetest.ByTier(t, 300, 5000) {
 		q := randomQuery(r)
 		want := selected(whole.Events, func(e message.ChainEvent) bool { return matches(q, e) })
 		if q.Newest {

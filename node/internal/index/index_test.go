@@ -26,7 +26,7 @@ const (
 // index does nothing is also what a release without an index leaves behind.
 func TestIndexEqualsScan(t *testing.T) {
 	first := suitetest.Seed(t)
-	for i := range suitetest.ByTier[uint64](12, 40) {
+	for i := range suitetest.ByTier[uint64](t, 12, 40) {
 		seed := first + i
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))

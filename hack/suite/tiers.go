@@ -1,0 +1,108 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// secondTierPackages are not even compiled for the first tier. The longest are first, so that no processor is idle
+// at the end.
+var secondTierPackages = []string{
+	"./test/page", "./test/...", // crashes, the browser, whole networks, the programs of earlier releases
+	"./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", // networks of processes
+	"./docs", "./examples/...", "./internal/release", // the manual
+	"./hack/...", "./internal/suitetest", // tools
+	"./config/crd", // it compiles much of the API server
+}
+
+// nestedModules belong to the second tier.
+var nestedModules = []string{"hack/artifacts", "hack/compat", "hack/suite", "test/prometheus"}
+
+// longestPackages start before the other packages of the first tier.
+var longestPackages = []string{"./controllers", "./node/sim", "./node/engine"}
+
+// concurrency is the number of packages that run at a time. Many tests wait for blocks or processes.
+var concurrency = runtime.NumCPU() + 2
+
+// raceJob has the packages in which goroutines share data. It runs them in the sizes of the first tier.
+var raceJob = job{
+	dir:        ".",
+	buildFlags: []string{"-race"},
+	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1)},
+	packages: []string{
+		"./client/...", "./devnet/...", "./internal/staking", "./node", "./node/console", "./node/engine",
+		"./node/internal/...", "./node/p2p", "./node/pool", "./node/rpc/...", "./node/store", "./test/linearizability",
+	},
+	env: []string{"CGO_ENABLED=1", fullVariable + "="},
+}
+
+var failpointJob = job{dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}}
+
+// fullVariable selects the second tier in a test. Package suitetest reads it.
+const fullVariable = "POSNET_TEST_FULL"
+
+// tiers has the import paths of the packages with tests in the main module.
+type tiers struct{ first, second []string }
+
+func listTiers(ctx context.Context) (tiers, error) {
+	all, err := listTested(ctx, append(slices.Clone(longestPackages), "./..."))
+	if err != nil {
+		return tiers{}, err
+	}
+
+	second, err := listTested(ctx, secondTierPackages)
+	if err != nil {
+		return tiers{}, err
+	}
+
+	first := slices.DeleteFunc(all, func(path string) bool { return slices.Contains(second, path) })
+	return tiers{first, second}, nil
+}
+
+// listTested returns the packages that match the patterns and have tests, in the order of the patterns.
+func listTested(ctx context.Context, patterns []string) ([]string, error) {
+	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}"
+
+	list := job{dir: "."}.goCommand(ctx, append([]string{"list", "-find", "-f", format}, patterns...)...)
+	list.Stderr = os.Stderr
+	out, err := list.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list %s: %w", strings.Join(patterns, " "), err)
+	}
+	return strings.Fields(string(out)), nil
+}
+
+func (t tiers) firstSuite() suite {
+	s := suite{
+		stages:  [][]job{{mainModule(t.first...)}},
+		omitted: []string{fmt.Sprintf("%d more packages", len(t.second)), "the nested modules", "the race detector"},
+	}
+	return s.withEnv(fullVariable + "=")
+}
+
+// secondSuite runs what the first tier has left. Its stages are separate because the many nodes of the lessons and
+// the crashes would starve the operator's API server, and minutes of compiling would starve these nodes.
+func (t tiers) secondSuite(deferred deferredTests) suite {
+	var rest []job
+	for _, path := range t.first {
+		if tests := deferred[strings.TrimPrefix(path, module)]; len(tests) > 0 {
+			j := mainModule(path)
+			j.flags = append(j.flags, "-run=^("+strings.Join(slices.Sorted(maps.Keys(tests)), "|")+")$")
+			rest = append(rest, j)
+		}
+	}
+
+	otherBuilds := []job{raceJob, failpointJob}
+	for _, dir := range nestedModules {
+		otherBuilds = append(otherBuilds, nestedModule(dir))
+	}
+
+	s := suite{stages: [][]job{rest, {mainModule(t.second...)}, otherBuilds}}
+	return s.withEnv(fullVariable + "=1")
+}

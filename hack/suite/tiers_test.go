@@ -1,0 +1,137 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// tieredTests write a line for each run to the file runs.
+const tieredTests = `package a
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/posnet/posnet/example/suitetest"
+	"pgregory.net/rapid"
+)
+
+func record(t *testing.T, value any) {
+	file, _ := os.OpenFile("runs", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	fmt.Fprintln(file, t.Name(), value)
+	file.Close()
+}
+
+func TestSlowNot(t *testing.T) { t.Parallel(); record(t, "once") }
+func TestSlow(t *testing.T)    { t.Parallel(); suitetest.FullOnly(t, "slow"); record(t, "once") }
+func TestSize(t *testing.T)    { t.Parallel(); record(t, suitetest.ByTier(t, "small", "large")) }
+func TestSeed(t *testing.T)    { t.Parallel(); record(t, suitetest.Seed(t)) }
+func TestRapid(t *testing.T)   { rapid.Check(t, func(*rapid.T) {}); record(t, os.Getenv("RAPID_SEED")) }
+
+func TestCases(t *testing.T) {
+	t.Run("slow", func(t *testing.T) { suitetest.FullOnly(t, "slow"); record(t, "once") })
+}
+`
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func goOutput(t *testing.T, dir string, args ...string) string {
+	t.Helper()
+
+	cmd := job{dir: dir}.goCommand(t.Context(), args...)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	check(t, err)
+	return string(out)
+}
+
+func TestSecondTierRunsWhatTheFirstHasLeft(t *testing.T) {
+	const example = module + "example"
+
+	dir := t.TempDir()
+	for _, name := range []string{"go.mod", "go.sum"} {
+		text, err := os.ReadFile(filepath.Join(root, name))
+		check(t, err)
+		check(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
+	}
+	goOutput(t, dir, "mod", "edit", "-module", example)
+	check(t, os.CopyFS(filepath.Join(dir, "suitetest"), os.DirFS(root+"/internal/suitetest")))
+	check(t, os.WriteFile(filepath.Join(dir, "a_test.go"), []byte(tieredTests), 0o600))
+	t.Chdir(dir)
+
+	both := tiers{first: []string{example}}
+	deferred, err := runSuite(t.Context(), t.Output(), both.firstSuite().withSeed("2"))
+	check(t, err)
+
+	second := both.secondSuite(deferred).withSeed("3")
+	second.stages = second.stages[:1] // the others name packages of posnet
+	_, err = runSuite(t.Context(), t.Output(), second)
+	check(t, err)
+
+	runs, err := os.ReadFile("runs")
+	check(t, err)
+	got := slices.Sorted(strings.SplitSeq(strings.TrimSpace(string(runs)), "\n"))
+	want := []string{
+		"TestCases/slow once", "TestRapid 2", "TestRapid 3", "TestSeed 2", "TestSeed 3",
+		"TestSize large", "TestSize small", "TestSlow once", "TestSlowNot once",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the runs are %q, want %q", got, want)
+	}
+}
+
+func TestEveryPackageIsInOneTier(t *testing.T) {
+	t.Chdir(root)
+
+	both, err := listTiers(t.Context())
+	check(t, err)
+	got := slices.Concat(both.first, both.second)
+
+	var want []string
+	for name := range strings.Lines(goOutput(t, ".", "list", "-test", "./...")) {
+		if path, isTest := strings.CutSuffix(name, ".test\n"); isTest {
+			want = append(want, path)
+		}
+	}
+
+	slices.Sort(got)
+	slices.Sort(want)
+	if len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("the tiers have %q, but go test has %q", got, want)
+	}
+}
+
+// With another version of one library, all packages that import it are compiled twice.
+func TestToolsShareTheBuildCache(t *testing.T) {
+	versions := func(dir string, args ...string) map[string]string {
+		const format = `{{with .Module}}{{.Path}} {{(or .Replace .).Version}}{{end}}`
+
+		found := map[string]string{}
+		for line := range strings.Lines(goOutput(t, dir, append([]string{"list", "-deps", "-f", format}, args...)...)) {
+			path, version, _ := strings.Cut(strings.TrimSpace(line), " ")
+			found[path] = version
+		}
+		return found
+	}
+
+	product := versions(root, "./cmd/...")
+	for dir, tool := range map[string]map[string]string{
+		"hack/tools":      versions(root, "-modfile=hack/tools/go.mod", "sigs.k8s.io/controller-tools/cmd/controller-gen"),
+		"test/prometheus": versions(root+"/test/prometheus", "-test", "."),
+	} {
+		for path, version := range tool {
+			if want, isShared := product[path]; isShared && version != want {
+				t.Errorf("%s/go.mod has %s %s: require or replace it with %s, as in the main module", dir, path, version, want)
+			}
+		}
+	}
+}
