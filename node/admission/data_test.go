@@ -39,9 +39,7 @@ func TestGossipOfDataIsBoundedInBytes(t *testing.T) {
 			}
 			peer.VerifyNext()
 		}
-		if got := peer.Pool.Stats().Size; got != len(records) {
-			t.Errorf("the peer has %d of %d records", got, len(records))
-		}
+		peer.checkPool(records...)
 
 		announced := 0
 		f.Announce(func(message []byte) { announced += len(message) })
@@ -51,13 +49,18 @@ func TestGossipOfDataIsBoundedInBytes(t *testing.T) {
 
 		f.Peers.Connect(testchain.Key("v").Public())
 		sent := make([]int, 2*regossipDelay+2)
-		total := 0
+		var swept []*types.Record
 		for i := range sent {
-			f.Regossip(types.PublicKey{}, func(_ types.PublicKey, message []byte) { sent[i] += len(message) })
-			total += sent[i]
+			f.Regossip(types.PublicKey{}, func(_ types.PublicKey, message []byte) {
+				sent[i] += len(message)
+				swept = append(swept, f.decode(message)...)
+			})
 		}
-		if slices.Max(sent) > 1_300_000 || total < f.Pool.Stats().Bytes {
+		if slices.Max(sent) > 1_300_000 {
 			t.Errorf("a sweep over %d bytes sends %v per call", f.Pool.Stats().Bytes, sent)
+		}
+		if !haveSameIDs(swept, records) {
+			t.Errorf("a sweep sends %d records, want the %d of the pool in order", len(swept), len(records))
 		}
 	})
 }

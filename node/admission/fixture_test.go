@@ -3,6 +3,7 @@ package admission
 import (
 	"fmt"
 	"log/slog"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -79,6 +80,39 @@ func (f *fixture) submit(records ...*types.Record) error {
 	for f.VerifyNext() {
 	}
 	return <-result
+}
+
+// decode returns the records of gossip messages.
+func (f *fixture) decode(messages ...[]byte) (records []*types.Record) {
+	f.t.Helper()
+
+	for _, message := range messages {
+		part, err := types.DecodeRecords(message)
+		if err != nil {
+			f.t.Fatal(err)
+		}
+		records = append(records, part...)
+	}
+
+	return records
+}
+
+func haveSameIDs(a, b []*types.Record) bool {
+	return slices.EqualFunc(a, b, func(x, y *types.Record) bool { return x.ID() == y.ID() })
+}
+
+// checkPool checks that the pool contains exactly these records.
+func (f *fixture) checkPool(want ...*types.Record) {
+	f.t.Helper()
+
+	if stats := f.Pool.Stats(); stats.Size != len(want) || stats.Queued > 0 {
+		f.t.Errorf("the pool has %+v, want %d records that are ready", stats, len(want))
+	}
+	for i, r := range want {
+		if !f.Pool.Has(r.ID()) {
+			f.t.Fatalf("the pool lacks record %d of %d", i+1, len(want))
+		}
+	}
 }
 
 // commit adds a block to the chain, without changing the pool.

@@ -15,22 +15,26 @@ func TestGossipWithInvalidSignature(t *testing.T) {
 		forged := f.transfer("alice", 1, 1)
 		forged.Signature[3]++
 		forged.Finalize()
-		send := func(want int, records ...*types.Record) {
+		send := func(records ...*types.Record) {
 			t.Helper()
 			if err := f.ReceiveGossip(peer, types.EncodeRecords(records)); err != nil {
 				t.Error(err)
 			}
 			for f.VerifyNext() {
 			}
-			if size := f.Pool.Stats().Size; size != want {
-				t.Errorf("%d records in the pool, want %d", size, want)
-			}
 		}
-		send(1, f.transfer("alice", 1, 0))
-		send(2, forged, f.transfer("bob", 1, 0))
-		send(2, f.transfer("bob", 1, 1))
+
+		before := f.transfer("alice", 1, 0)
+		withForged := f.transfer("bob", 1, 0)
+		after := f.transfer("bob", 1, 1)
+		send(before)
+		send(forged, withForged)
+		send(after)
+		f.checkPool(before, withForged)
+
 		time.Sleep(time.Minute)
-		send(3, f.transfer("bob", 1, 1))
+		send(after)
+		f.checkPool(before, withForged, after)
 		if f.invalid != 1 || len(f.gossip) != 0 {
 			t.Errorf("%d invalid messages, %d messages were passed on", f.invalid, len(f.gossip))
 		}
@@ -94,16 +98,13 @@ func TestGossipIsSplit(t *testing.T) {
 		var announced [][]byte
 		f.Announce(func(records []byte) { announced = append(announced, records) })
 		for name, messages := range map[string][][]byte{"submission": f.gossip, "announcement": announced} {
-			total := 0
 			for _, raw := range messages {
-				part, err := types.DecodeRecords(raw)
-				if err != nil || len(part) > maxGossipRecords {
-					t.Errorf("%s: %d records in one message, %v", name, len(part), err)
+				if part := f.decode(raw); len(part) > maxGossipRecords {
+					t.Errorf("%s: %d records in one message", name, len(part))
 				}
-				total += len(part)
 			}
-			if total != len(records) || len(messages) != 3 {
-				t.Errorf("%s: %d records in %d messages", name, total, len(messages))
+			if got := f.decode(messages...); !haveSameIDs(got, records) || len(messages) != 3 {
+				t.Errorf("%s: %d records in %d messages, want the submitted ones in order, in 3 messages", name, len(got), len(messages))
 			}
 		}
 	})
@@ -173,15 +174,17 @@ func TestRejectedGossipLeavesTheQueue(t *testing.T) {
 		used := f.transfer("alice", 1, 0)
 		f.commit(used)
 
-		message := types.EncodeRecords([]*types.Record{used, f.transfer("bob", 1, 0)})
+		valid := f.transfer("bob", 1, 0)
+		message := types.EncodeRecords([]*types.Record{used, valid})
 		if err := f.ReceiveGossip(testchain.Key("w").Public(), message); err != nil {
 			t.Fatal(err)
 		}
 		f.VerifyNext()
 
-		if f.queue.len() > 0 || f.IsVerifying(used.ID()) || f.Pool.Stats().Size != 1 {
-			t.Errorf("%d records are in the queue, and %d in the pool", f.queue.len(), f.Pool.Stats().Size)
+		if f.queue.len() > 0 || f.IsVerifying(used.ID()) {
+			t.Errorf("%d records are in the queue", f.queue.len())
 		}
+		f.checkPool(valid)
 	})
 }
 

@@ -18,7 +18,8 @@ func TestSubmitIsAtomic(t *testing.T) {
 		forged := f.transfer("alice", 1, 1)
 		forged.Signature[3]++
 		forged.Finalize()
-		if err := f.submit(f.transfer("bob", 1, 0)); err != nil {
+		valid := f.transfer("bob", 1, 0)
+		if err := f.submit(valid); err != nil {
 			t.Fatal(err)
 		}
 		entry := &types.Record{Type: types.Entry, Validator: testchain.Key("v").Public(), Amount: 1, BPM: 1, Session: testchain.Key("x").Public()}
@@ -45,7 +46,7 @@ func TestSubmitIsAtomic(t *testing.T) {
 				t.Errorf("%s: the pool has changed", name)
 			}
 		}
-		if len(f.gossip) != 1 {
+		if len(f.gossip) != 1 || !haveSameIDs(f.decode(f.gossip...), []*types.Record{valid}) {
 			t.Errorf("%d messages to the peers, want that of the valid record", len(f.gossip))
 		}
 	})
@@ -66,9 +67,11 @@ func TestSubmitKnownRecords(t *testing.T) {
 		if result, err := f.Submit([]*types.Record{signed, unsigned}); result != nil || err != nil {
 			t.Errorf("both are in a block: %v", err)
 		}
-		if err := f.submit(signed, f.transfer("alice", 1, 1), unsigned); err != nil || f.Pool.Stats().Size != 1 {
-			t.Errorf("one of three is new: %d records in the pool, %v", f.Pool.Stats().Size, err)
+		next := f.transfer("alice", 1, 1)
+		if err := f.submit(signed, next, unsigned); err != nil {
+			t.Errorf("one of three is new: %v", err)
 		}
+		f.checkPool(next)
 		used := f.transfer("alice", 2, 0)
 		if err := f.submit(signed, used); err == nil || !strings.HasPrefix(err.Error(), "pool[1].nonce is 0") {
 			t.Errorf("another record with a used nonce: %v", err)

@@ -22,6 +22,13 @@ func record(name string) *types.Record {
 	return r.Sign(network, testchain.Key(name))
 }
 
+func idsOf(records ...*types.Record) (ids []types.Hash) {
+	for _, r := range records {
+		ids = append(ids, r.ID())
+	}
+	return ids
+}
+
 func peer(name string) types.PublicKey { return testchain.Key(name).Public() }
 
 // sentMessages records what is sent.
@@ -33,6 +40,22 @@ type sentMessages struct {
 func (s *sentMessages) Send(to types.PublicKey, _ p2p.Kind, payload []byte) bool {
 	s.to, s.payloads = append(s.to, to), append(s.payloads, payload)
 	return true
+}
+
+// lastResponse returns the block and the records of the last message.
+func (s *sentMessages) lastResponse(t *testing.T) (types.Hash, []*types.Record) {
+	t.Helper()
+
+	block, raw, err := splitResponse(s.payloads[len(s.payloads)-1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	records, err := types.DecodeRecords(raw)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return block, records
 }
 
 // fixture is a client with three peers. Calls to the goroutine that owns the chain run at once.
@@ -60,18 +83,14 @@ func newFixture() *fixture {
 
 // proposal returns a proposal of a validator with records.
 func proposal(validator string, records ...*types.Record) *types.Proposal {
-	p := &types.Proposal{Validator: peer(validator)}
-	for _, r := range records {
-		p.RecordIDs = append(p.RecordIDs, r.ID())
-	}
-	return p
+	return &types.Proposal{Validator: peer(validator), RecordIDs: idsOf(records...)}
 }
 
 // The proposer is polled first, then the other peers in turn, until a limit is reached.
 func TestFetchAsksPeersInTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, r := newFixture(), record("r")
-		p := proposal("b", r)
+		p := proposal("b", record("pooled"), r)
 		f.Retry = func(p *types.Proposal) {
 			f.retried++
 			if err := f.Fetch(p, []types.Hash{r.ID()}); err != nil {
@@ -93,6 +112,11 @@ func TestFetchAsksPeersInTurn(t *testing.T) {
 		for i := range f.sent.to[3:] {
 			if f.sent.to[i] != f.sent.to[i+3] || f.sent.to[i] == f.sent.to[i+1] {
 				t.Errorf("request %d is not sent to the peers in turn", i)
+			}
+		}
+		for i, payload := range f.sent.payloads {
+			if got, err := decodeRequest(payload); err != nil || got.block != p.Block() || !slices.Equal(got.ids, idsOf(r)) {
+				t.Errorf("request %d is for %v, want only the missing record %s: %v", i, got.ids, r.ID(), err)
 			}
 		}
 		if retried := f.retried; retried != maxRequests || time.Since(start) > time.Minute {
@@ -170,21 +194,23 @@ func TestServer(t *testing.T) {
 	for _, c := range []struct {
 		block types.Hash
 		ids   []types.Hash
-		want  int
+		want  []types.Hash
 	}{
-		{block, []types.Hash{pooled.ID()}, 1},
-		{block, []types.Hash{pooled.ID(), recent.ID()}, 2},
-		{types.Hash{}, []types.Hash{pooled.ID(), recent.ID()}, 1},
+		{block, idsOf(pooled), idsOf(pooled)},
+		{block, idsOf(pooled, recent), idsOf(pooled, recent)},
+		{block, idsOf(record("unknown")), nil},
+		{types.Hash{}, idsOf(pooled, recent), idsOf(pooled)},
 	} {
 		if err := s.HandleRequest(peer("a"), (&request{c.block, c.ids}).encode()); err != nil {
 			t.Fatal(err)
 		}
-		got, raw, err := splitResponse(sent.payloads[len(sent.payloads)-1])
-		if err != nil || got != c.block {
-			t.Errorf("a response for block %s: %v", got, err)
+
+		got, records := sent.lastResponse(t)
+		if to := sent.to[len(sent.to)-1]; got != c.block || to != peer("a") {
+			t.Errorf("a response for block %s to %s", got, to.Short())
 		}
-		if records, err := types.DecodeRecords(raw); err != nil || len(records) != c.want {
-			t.Errorf("%d of %d records: %v", len(records), len(c.ids), err)
+		if ids := idsOf(records...); !slices.Equal(ids, c.want) {
+			t.Errorf("the response to %v contains %v, want %v", c.ids, ids, c.want)
 		}
 	}
 	if err := s.HandleRequest(peer("a"), []byte("invalid")); err == nil {
@@ -201,6 +227,12 @@ func TestResponseLimit(t *testing.T) {
 		(&Server{Links: sent}).respond(peer("a"), types.Hash{}, slices.Repeat([]*types.Record{r}, 4*types.MaxBlockRecords))
 		if len(sent.payloads) != 1 || len(sent.payloads[0]) > types.MaxBlockBytes+10*types.MaxBlockRecords {
 			t.Errorf("a response of %d bytes", len(sent.payloads[0]))
+		}
+
+		_, records := sent.lastResponse(t)
+		fitting := min(types.MaxBlockRecords, types.MaxBlockBytes/len(r.Raw()))
+		if !slices.Equal(idsOf(records...), slices.Repeat(idsOf(r), fitting)) {
+			t.Errorf("a response with %d records, want the %d that fit into a block", len(records), fitting)
 		}
 	}
 }
