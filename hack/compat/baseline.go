@@ -101,6 +101,7 @@ func readLines(path string) ([]string, error) {
 func (s *surface) breaks(tree *surface) []string {
 	all := append(packageBreaks(s.packages, tree.packages), s.features.breaks(tree.features)...)
 	slices.Sort(all)
+	all = slices.Compact(all)
 
 	return slices.DeleteFunc(all, func(message string) bool { return slices.Contains(s.exceptions, message) })
 }

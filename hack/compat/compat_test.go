@@ -2,10 +2,6 @@ package main
 
 import (
 	"errors"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -93,16 +89,7 @@ func TestGoAPI(t *testing.T) {
 		func Dial(url string) {}
 		func First[T any](list []T) {}`
 
-	read := func(t *testing.T, text string) *surface {
-		files := token.NewFileSet()
-		file, err := parser.ParseFile(files, "client.go", text, 0)
-		must(t, err)
-		p, err := new(types.Config).Check(file.Name.Name, files, []*ast.File{file}, nil)
-		must(t, err)
-		return &surface{packages: map[string]*types.Package{p.Path(): p}}
-	}
-
-	checkChanges(t, text, read, map[string]change{
+	checkChanges(t, text, readPackages, map[string]change{
 		"new function":     {"func Dial", "func Close() {}; func Dial", ""},
 		"new field":        {"private int", "Verbose bool", ""},
 		"package":          {"package client", "package other", "package client: removed"},

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -32,49 +31,72 @@ func (m *module) publicPackages() (map[string]*types.Package, error) {
 	return public, nil
 }
 
+// packageBreaks returns the incompatible changes of public packages, and of the types that they expose. It can return
+// a change several times.
 func packageBreaks(release, tree map[string]*types.Package) []string {
 	var breaks []string
-	for path, old := range release {
-		report := func(message string) {
-			breaks = append(breaks, strings.ReplaceAll("package "+path+": "+message, modulePrefix, ""))
+	report := func(p *types.Package, messages ...string) {
+		for _, message := range messages {
+			breaks = append(breaks, strings.ReplaceAll("package "+p.Path()+": "+message, modulePrefix, ""))
 		}
+	}
 
-		current := tree[path]
-		if current == nil {
-			report("removed")
+	exposed := newReachable()
+	for path, old := range release {
+		if tree[path] == nil {
+			report(old, "removed")
 			continue
 		}
 
-		for _, change := range apidiff.Changes(old, current).Changes {
-			if !change.Compatible {
-				report(change.Message)
-			}
-		}
+		both := pair[*types.Package]{old, tree[path]}
+		report(old, incompatibleChanges(both)...)
+		exposed.walkPackage(both)
+	}
 
-		// apidiff ignores tags, but they name the fields of responses and files.
-		names := jsonNames(current)
-		for field, was := range jsonNames(old) {
-			if is, exists := names[field]; exists && was != "" && was != "-" && is != was {
-				report(fmt.Sprintf("%s: JSON name changed from %q to %q", field, was, is))
-			}
+	for both, byPlace := range exposed.types {
+		report(both.old, typeBreaks(both, byPlace)...)
+	}
+
+	// apidiff ignores tags, but they name the fields of responses and files.
+	for field, name := range exposed.jsonNames {
+		if name.old != "" && name.old != "-" && name.current != name.old {
+			report(field.packages.old, fmt.Sprintf("%s: JSON name changed from %q to %q", field.name, name.old, name.current))
 		}
 	}
 	return breaks
 }
 
-// jsonNames returns the names in the JSON tags of exported structs, by "Type.Field".
-func jsonNames(p *types.Package) map[string]string {
-	names := map[string]string{}
-	for _, name := range p.Scope().Names() {
-		fields, isStruct := p.Scope().Lookup(name).Type().Underlying().(*types.Struct)
-		if !isStruct || !token.IsExported(name) {
-			continue
-		}
-
-		for i := range fields.NumFields() {
-			tag, _, _ := strings.Cut(reflect.StructTag(fields.Tag(i)).Get("json"), ",")
-			names[name+"."+fields.Field(i).Name()] = tag
+func incompatibleChanges(p pair[*types.Package]) []string {
+	var messages []string
+	for _, change := range apidiff.Changes(p.old, p.current).Changes {
+		if !change.Compatible {
+			messages = append(messages, change.Message)
 		}
 	}
-	return names
+	return messages
+}
+
+// typeBreaks compares some types of a package, and ignores its other declarations.
+//
+// apidiff compares whole packages, and looks into a type only if it points to the compared package. So for this call,
+// each package keeps its address, but declares nothing except an exported variable of each type.
+func typeBreaks(p pair[*types.Package], byPlace map[string]pair[types.Type]) []string {
+	const exportedPrefix = "Exposed "
+
+	for _, emptied := range []*types.Package{p.old, p.current} {
+		original := *emptied
+		defer func() { *emptied = original }()
+		*emptied = *types.NewPackage(original.Path(), original.Name())
+	}
+
+	for name, t := range byPlace {
+		p.old.Scope().Insert(types.NewVar(token.NoPos, p.old, exportedPrefix+name, t.old))
+		p.current.Scope().Insert(types.NewVar(token.NoPos, p.current, exportedPrefix+name, t.current))
+	}
+
+	messages := incompatibleChanges(p)
+	for i := range messages {
+		messages[i] = strings.TrimPrefix(messages[i], exportedPrefix)
+	}
+	return messages
 }
