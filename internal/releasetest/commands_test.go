@@ -18,6 +18,8 @@ import (
 // TestUpgrade follows docs/upgrading.md with the files of each release.
 func TestUpgrade(t *testing.T) {
 	forEachRelease(t, func(f *fixture) {
+		f.fullOnlyExcept("8bc7d42", "2f694022")
+
 		id := f.status.NetworkID.String()
 
 		for _, name := range []string{".DS_Store", "genesis.json~", "alice/Thumbs.db", "alice/data/.DS_Store"} {

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
@@ -31,11 +32,13 @@ const (
 	basicKind   = ""
 	dataKind    = "data"
 	stakingKind = "staking"
+	waitingKind = "waiting"
 )
 
 // fixture is an unpacked fixture, and the working directory of commands.
 type fixture struct {
 	*testing.T
+	name    string // such as "5d71f238-data"
 	release string
 	dir     string
 	genesis *genesis.Genesis
@@ -72,7 +75,7 @@ func forEachFixture(t *testing.T, kinds []string, test func(f *fixture)) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			f := &fixture{T: t, release: release, dir: Unpack(t, name)}
+			f := &fixture{T: t, name: name, release: release, dir: Unpack(t, name)}
 			f.load(kind)
 			test(f)
 		})
@@ -80,6 +83,16 @@ func forEachFixture(t *testing.T, kinds []string, test func(f *fixture)) {
 
 	if len(found) != len(kinds) {
 		t.Errorf("there are fixtures of the kinds %v, want %q", found, kinds)
+	}
+}
+
+// fullOnlyExcept leaves an expensive test to the second tier, except for some fixtures. Cheaper tests open the data of
+// every fixture in the first tier.
+func (f *fixture) fullOnlyExcept(names ...string) {
+	f.Helper()
+
+	if !slices.Contains(names, f.name) {
+		suitetest.FullOnly(f, "the data of further releases")
 	}
 }
 
@@ -225,16 +238,22 @@ func (f *fixture) up(args ...string) (api *freeport.Block, stop func()) {
 
 // startAlone runs alice's node without peers, with a builder rule, and returns the address of its API.
 func (f *fixture) startAlone(rule string) string {
-	file, err := config.Open(f.path(networkDir, "alice", "config.json"))
+	return f.startNode("alice", func(c *config.Config) { c.Builder.When = rule })
+}
+
+// startNode runs a validator in this process, and returns the address of its API. It has no peers unless configure
+// adds them.
+func (f *fixture) startNode(validator string, configure func(*config.Config)) string {
+	file, err := config.Open(f.path(networkDir, validator, "config.json"))
 	f.must(err)
 
 	c := file.Config()
-	c.DataDir = f.path(networkDir, "alice", c.DataDir)
+	c.DataDir = f.path(networkDir, validator, c.DataDir)
 	c.Listen = config.Listen{P2P: "127.0.0.1:0", API: "127.0.0.1:0"}
 	c.Peers = nil
-	c.Builder.When = rule
+	configure(c)
 
-	n, err := node.Start(f.Context(), node.Options{Genesis: f.genesis, Config: c, Keys: f.keys("alice")})
+	n, err := node.Start(f.Context(), node.Options{Genesis: f.genesis, Config: c, Keys: f.keys(validator)})
 	f.must(err)
 	f.Cleanup(func() { f.must(n.Close()) })
 

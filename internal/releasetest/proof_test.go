@@ -20,7 +20,7 @@ func (f *fixture) trustedProof() (proof *light.InclusionProof, trustedBlock stri
 }
 
 func TestProofNeedsItsTrustedBlock(t *testing.T) {
-	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
+	forEachFixture(t, []string{stakingKind, waitingKind}, func(f *fixture) {
 		proof, trustedBlock := f.trustedProof()
 		const file = "--check=trusted-proof.json"
 
@@ -43,10 +43,10 @@ func TestTamperedProofIsRejected(t *testing.T) {
 		"does not lead to the root": func(p *proof) { p.Proof.Path[0][0]++ },
 		"invalid signature":         func(p *proof) { p.Proof.Certificate.Signatures[0].Signature[0]++ },
 		"names other validators":    func(p *proof) { p.Start.Validators[0].Stake++ },
-		"unknown validator set":     func(p *proof) { p.ValidatorSetChanges = p.ValidatorSetChanges[1:] },
+		"unknown validator set":     func(p *proof) { p.ValidatorSetChanges = p.ValidatorSetChanges[:len(p.ValidatorSetChanges)-1] },
 	}
 
-	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
+	forEachFixture(t, []string{stakingKind, waitingKind}, func(f *fixture) {
 		// write returns the command that checks a changed copy of the proof.
 		write := func(change func(p *proof)) []string {
 			p, trustedBlock := f.trustedProof()
@@ -62,6 +62,14 @@ func TestTamperedProofIsRejected(t *testing.T) {
 		f.posnet(write(func(*proof) {})...)
 		for want, change := range changesByError {
 			f.checkFails(want, write(change)...)
+		}
+
+		// From version 3 on, a verifier can skip changes.
+		withoutFirst := write(func(p *proof) { p.ValidatorSetChanges = p.ValidatorSetChanges[1:] })
+		if f.genesis.Version() < 3 {
+			f.checkFails("unknown validator set", withoutFirst...)
+		} else {
+			f.posnet(withoutFirst...)
 		}
 	})
 }

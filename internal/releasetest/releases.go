@@ -20,6 +20,9 @@
 //	restored.yaml        the manifest of a network that starts from them
 //	trusted-block.txt    HEIGHT:HASH of a block
 //	trusted-proof.json   a proof that starts at this block
+//
+// From 2f694022 on, staking has protocol version 3, and nodes store events. In RELEASE-waiting, dave is slashed, and a
+// deposit of dev1 waits until carol signs again. Its quorum needs alice and bob. It also contains the last two files.
 package releasetest
 
 import (

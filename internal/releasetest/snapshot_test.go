@@ -11,6 +11,8 @@ import (
 
 func TestSnapshotWithStakingIsRestored(t *testing.T) {
 	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
+		f.fullOnlyExcept("5d71f238-staking")
+
 		var liquid, restored message.Balance
 		f.decode("reported/node/balance-dev0.json", &liquid)
 		f.decode("reported/restored/balance-dev0.json", &restored)
@@ -20,7 +22,11 @@ func TestSnapshotWithStakingIsRestored(t *testing.T) {
 
 		f.replace("restored.yaml", "  builder:", "  staking: {}\n  builder:")
 		api, _ := f.up("-f", "restored.yaml", "-f", "snapshot.yaml")
-		f.checkVersion(f.dial(api.Address(0), 0), 3)
+		s, err := f.dial(api.Address(0), 0).Status(f.Context())
+		f.must(err)
+		if s.ProtocolVersion != 3 || s.NetworkID == f.status.NetworkID {
+			f.Errorf("the network has version %d and id %s, want version 3 and a new id", s.ProtocolVersion, s.NetworkID)
+		}
 		f.checkReports("restored", "--url", api.Address(0))
 
 		f.posnet("send", "--url", api.Address(0), "--from", "dev0", "--to", "dev1", fmt.Sprint(restored.Balance))

@@ -13,9 +13,9 @@ import (
 // TestStakingContinues commits blocks until everything that the release had begun is done.
 func TestStakingContinues(t *testing.T) {
 	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
-		var reported struct{ Response message.Staking }
-		f.decode("reported/node/staking.json", &reported)
-		before := reported.Response
+		f.fullOnlyExcept("5d71f238-staking") // TestWaitingDepositTakesEffect continues version 3
+
+		before := f.reportedStaking()
 
 		// Exits leave their pool at the end of the epoch, and vote for two more blocks.
 		lastPayout := before.EpochEnd + 2 + f.status.Params.Staking.UnbondingBlocks
@@ -25,7 +25,8 @@ func TestStakingContinues(t *testing.T) {
 		api, stop := f.up("-f", "network.yaml")
 		c := f.dial(api.Address(0), lastPayout)
 
-		f.checkVersion(c, 2)
+		f.checkSameNetwork(c)
+		f.awaitPayouts(c)
 		f.checkUnbondingIsPaid(c)
 		f.checkDepositIsBonded(c)
 		f.checkExitIsPaid(c)
@@ -40,14 +41,26 @@ func TestStakingContinues(t *testing.T) {
 	})
 }
 
-// checkVersion also checks that the network of the fixture has kept its id.
-func (f *fixture) checkVersion(c *client.Client, want uint32) {
+// checkSameNetwork checks that the network of the fixture has kept its protocol version and its id.
+func (f *fixture) checkSameNetwork(c *client.Client) {
 	s, err := c.Status(f.Context())
 	f.must(err)
 
-	if s.ProtocolVersion != want || (s.NetworkID == f.status.NetworkID) != (want == f.genesis.Version()) {
-		f.Errorf("the network has version %d and id %s, want version %d", s.ProtocolVersion, s.NetworkID, want)
+	if s.ProtocolVersion != f.genesis.Version() || s.NetworkID != f.status.NetworkID {
+		f.Errorf("the network has version %d and id %s, want %d and %s",
+			s.ProtocolVersion, s.NetworkID, f.genesis.Version(), f.status.NetworkID)
 	}
+}
+
+// awaitPayouts is for version 3, in which an epoch can end later than announced.
+func (f *fixture) awaitPayouts(c *client.Client) {
+	await.NoError(f, "all tokens are bonded or paid", func() error {
+		s, err := c.Staking(f.Context())
+		if err == nil && s.Totals.Pending+s.Totals.Unbonding > 0 {
+			return fmt.Errorf("the totals are %+v", s.Totals)
+		}
+		return err
+	})
 }
 
 // holding is the balance of an account, and its delegation to one validator.

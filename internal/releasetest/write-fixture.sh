@@ -27,6 +27,8 @@ call() {
     sed -n 's/^{"status":200,"error":"OK","response":\(.*\)}$/\1/p' | grep .
 }
 
+run() { "$posnet" "$@" --url "$url"; }
+
 holds() { call "$1" "${3:-}" | jq -e "$2"; }
 
 await() {
@@ -57,6 +59,19 @@ report() {
   mkdir -p "$(dirname "$file")"
   printf '%s\n' "$@" >"$file.args"
   POSNET_URL=$url "$posnet" "$@" >"$file.json"
+}
+
+# report_proofs RECORD stores and checks a proof from the genesis, and one from the block in trusted-block.txt.
+report_proofs() {
+  local record=$1 network trusted
+  network=$(jq -r .networkId reported/status.json)
+  trusted=$(cat trusted-block.txt)
+
+  report node/trusted-proof proof "$record" --trust "$trusted" -o json
+  run proof "$record" --write proof.json
+  run proof "$record" --trust "$trusted" --write trusted-proof.json
+  report offline/proof proof --check proof.json --network "$network" -o json
+  report offline/trusted-proof proof --check trusted-proof.json --trust "$trusted" -o json
 }
 
 mkdir -p "$work/source" "$work/fixture/reported"

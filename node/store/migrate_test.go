@@ -202,7 +202,7 @@ func TestNewerFormatIsUntouched(t *testing.T) {
 }
 
 func TestPebbleFormatIsThatOfTheReleases(t *testing.T) {
-	for _, release := range []string{"8bc7d42", "f1d728b", "5d71f238"} {
+	for _, release := range []string{"8bc7d42", "f1d728b", "5d71f238", "2f694022"} {
 		marker := matches(t, releasetest.Unpack(t, release), ".posnet/stored/alice/data/chain/marker.format-version.*")[0]
 		if filepath.Ext(marker) != "."+pebbleFormat.String() {
 			t.Errorf("%s wrote %s, but the format is %v", release, filepath.Base(marker), pebbleFormat)

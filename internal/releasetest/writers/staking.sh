@@ -36,8 +36,6 @@ spec:
   ledger: {snapshot: saved}
 EOF
 
-run() { "$posnet" "$@" --url "$url"; }
-
 await_state() { await holds staking "any(.validators[]; .name == \"$1\" and .state == \"$2\")"; }
 
 go build -C "$testdata" -o "$work/equivocate" equivocate.go
@@ -76,14 +74,7 @@ for account in "${accounts[@]}"; do
   done
 done
 
-network=$(jq -r .networkId reported/status.json)
-trusted=$(cat trusted-block.txt)
-report node/trusted-proof proof "$record" --trust "$trusted" -o json
-run proof "$record" --write proof.json
-run proof "$record" --trust "$trusted" --write trusted-proof.json
-report offline/proof proof --check proof.json --network "$network" -o json
-report offline/trusted-proof proof --check trusted-proof.json --trust "$trusted" -o json
-
+report_proofs "$record"
 run snapshot save saved >snapshot.yaml
 stop
 
