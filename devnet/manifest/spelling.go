@@ -35,6 +35,13 @@ var (
 func (v *validator) addMisread(s *schema) {
 	c := checkSpelling(v.object, s)
 
+	// If the field is invalid, a doubtful spelling may be the cause.
+	for _, w := range c.warnings {
+		if slices.ContainsFunc(v.problems, func(p Problem) bool { return p.Field == w.Field }) {
+			c.problems = append(c.problems, w)
+		}
+	}
+
 	misread := map[string]bool{}
 	for _, p := range c.problems {
 		misread[p.Field] = true
@@ -136,13 +143,17 @@ func markupProblem(path string, w document.Written) string {
 }
 
 // changesMeaning reports whether a value says something else without its markup: nothing is left of it, it is an
-// expression, or it has lost a negation.
+// expression, it has lost a negation, or it has another type.
 func changesMeaning(path string, w document.Written, s *schema) bool {
 	isEmptied := s.isScalar() && w.IsOmitted() || w.Markup().Header != ""
 	isExpression := expressionField.MatchString(path) && !freeText.MatchString(path)
-	isNegated := w.Markup().Tag == "!" && (s.Type == "boolean" || s.Type == "array")
+	isNegated := w.Markup().Tag == "!" && s.Type == "array"
 
-	return isEmptied || isExpression || isNegated
+	// For kubectl, a tag turns null, a number or a boolean into a string.
+	value, isScalar := w.Scalar()
+	isRetyped := w.Markup().Tag != "" && isScalar && value != w.Text()
+
+	return isEmptied || isExpression || isNegated || isRetyped
 }
 
 // cutsString reports whether a comment begins between the quotes of a string in a text.

@@ -127,6 +127,8 @@ func TestAdviceOnSpelling(t *testing.T) {
 		{expression, "! (height > 0)", `m.yaml:9: spec.steps[0].always: YAML reads "!" as a tag, and removes it: `},
 		{expression, "\n      ! fair", "m.yaml:10: "},
 		{expression, "&a ! fair", quotes},
+		{stepName, "! |", quotes},
+		{annotation, "! null", quotes},
 		{expression, "!fair", `"!fair" as a tag`},
 		{expression, "!!fair", quotes},
 		{expression, "!(height > 0)", quotes},
