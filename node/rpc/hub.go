@@ -85,7 +85,7 @@ func (h *hub) publishBlock(height uint64) {
 	legacy := sync.OnceValues(func() ([]byte, error) { return encodeBlockEvent(withoutExcuses(block)) })
 	for c := range h.subscribers[message.TopicBlocks] {
 		encoded := complete
-		if c.legacy != nil && hasExcuses(block) {
+		if c.isLegacy && hasExcuses(block) {
 			encoded = legacy
 		}
 

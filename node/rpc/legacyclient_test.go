@@ -49,14 +49,8 @@ func TestOnlyLegacyGoClientsMissExcuses(t *testing.T) {
 		expect(c.request(`{"op":"blocks"}`), isCurrent)
 		expect(c.request(`{"op":"block","args":{"height":1}}`), isCurrent)
 		expect(c.request(`{"op":"blocks","args":{"certified":true}}`), true)
-
-		const certified = `{"op":"block","args":{"height":1,"certified":true}}`
-		id := `"args":{"id":"` + signers.ID().String() + `"}}`
-		c.request(`{"op":"genesis"}`)
-		c.request(`{"op":"proof",` + id)
-		expect(c.request(`{"op":"record",`+id), true)
-		expect(c.request(certified), isCurrent)
-		expect(c.request(certified), true)
+		expect(c.request(`{"op":"block","args":{"height":1,"certified":true}}`), true)
+		expect(c.request(`{"op":"record","args":{"id":"`+signers.ID().String()+`"}}`), true)
 
 		c.request(`{"op":"unsubscribe","args":{"topics":["blocks"]}}`)
 		c.request(`{"op":"subscribe","args":{"topics":["blocks"],"from":1}}`)

@@ -17,7 +17,8 @@ type caller struct {
 	address string
 	conn    *conn               // nil for HTTP
 	evict   func(reason string) // disconnects a client that reads a large response too slowly
-	legacy  *legacyClient
+
+	isLegacy bool // see isLegacyClient
 }
 
 // query is an operation in progress, except for merges.
@@ -30,7 +31,6 @@ type query struct {
 
 // runOperation processes an operation other than merge and returns its response.
 func (c *caller) runOperation(r request) (response, error) {
-	c.legacy.observe(r.operation.name)
 	if r.operation.name == message.OpGenesis {
 		return c.server.genesis.response(c.ctx, c.server.backend, r.id)
 	}

@@ -15,7 +15,6 @@ import (
 
 // Each step builds on the earlier ones, so a selection of subtests fails.
 func TestClientsOfReleases(t *testing.T) {
-	suitetest.FullOnly(t, "the clients of earlier releases")
 	suitetest.DependOnSources(t)
 
 	releases := slices.Clone(lastReleases)
@@ -91,7 +90,13 @@ func testStakingSample(t *testing.T, releases []release) {
 	punishDave(t, n, all)
 	all.run(t, "watch", (*user).testWatch)
 	all.run(t, "notary", (*user).testNotary)
-	all.run(t, "verification", func(u *user, t *testing.T) { u.testVerification(t, excusing) })
+	all.run(t, "verification", func(u *user, t *testing.T) {
+		trusted := excusing
+		if u.protocolVersion < 3 { // it would report the unknown field "excused" before it gets to the version
+			trusted = n.blocks(t)[0]
+		}
+		u.testVerification(t, trusted)
+	})
 	newest.posnet(t, "proof %s", excusing.Items[0].ID()).want(t, fmt.Sprintf("is in block %d ", excusing.Index))
 
 	last := newest.submit(t, "mint %s 1", lastReceiver)
