@@ -59,7 +59,7 @@ func TestImageWithoutPprof(t *testing.T) {
 
 func TestVersionOfImages(t *testing.T) {
 	const older = "posnet/posnet:0.1.0"
-	const operator = "own/build:0.1.0"
+	const operator = "own/posnet:0.1.0"
 
 	for _, tt := range []struct {
 		network, validator string
@@ -74,6 +74,7 @@ func TestVersionOfImages(t *testing.T) {
 		{network: operator},
 		{network: "posnet:0.1.0-9-gabcdef0"},
 		{network: "posnet:10.1.0"},
+		{network: "own/node:0.1.0"},
 		{network: "posnet@sha256:5d71f238"},
 		{},
 	} {

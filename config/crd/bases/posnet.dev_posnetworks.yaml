@@ -466,7 +466,7 @@ spec:
                 description: |-
                   protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3
                   with staking, 2 with ledger.maxDataBytes, and else 1. In a cluster, staking gets 2 if an image
-                  has the tag 0.1.0. An existing network keeps its version, and accepts only the value of
+                  is posnet:0.1.0. An existing network keeps its version, and accepts only the value of
                   status.protocolVersion.
                 format: int32
                 maximum: 3
