@@ -89,7 +89,10 @@ fmt: ## Format the code.
 	$(GO) fmt ./...
 
 .PHONY: lint
-lint: $(if $(WITH_JS),lint-js,no-js) ## Check the format and run the linters, including go vet.
+lint: $(if $(WITH_JS),lint-js,no-js) lint-go ## Check the format and run the linters.
+
+.PHONY: lint-go
+lint-go: ## Check the format of Go, and run golangci-lint with go vet.
 	@unformatted=$$(find . -name node_modules -prune -o -name '*.go' -exec gofmt -l {} +) && test -z "$$unformatted" || \
 	{ echo "not formatted, run make fmt:" "$$unformatted" >&2; exit 1; }
 	$(call tool,golangci-lint) run ./...
