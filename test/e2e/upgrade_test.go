@@ -24,7 +24,7 @@ import (
 
 const (
 	// previousRelease is the commit of the newest release, and the version of its programs.
-	previousRelease = "5d71f238"
+	previousRelease = "2f694022"
 
 	// releaseWithoutStaking runs its quickstart sample instead of stakingSpec.
 	releaseWithoutStaking = "f1d728b"
@@ -64,7 +64,7 @@ func testUpgrade(t *testing.T, w *suite) {
 
 	tested.checkUpgradeWaits(t)
 	n.awaitRunning(t)
-	if hasStaking { // the pods of the release before have another template
+	if hasStaking { // the pods of releaseWithoutStaking have another template
 		n.checkPodsNotRestarted(t, pinned)
 	}
 	n.checkVersion(t, *upgradeFrom, n.validators(t)...)
