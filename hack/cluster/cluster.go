@@ -5,13 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"sigs.k8s.io/kind/pkg/apis/config/v1alpha4"
 	"sigs.k8s.io/kind/pkg/cluster"
 	"sigs.k8s.io/kind/pkg/cluster/nodeutils"
 	"sigs.k8s.io/kind/pkg/cmd"
+	"sigs.k8s.io/yaml"
 )
 
 // nodeReadyTimeout is how long the node of a new cluster may take to become ready. On two busy
@@ -22,8 +25,12 @@ const nodeReadyTimeout = 5 * time.Minute
 type Cluster struct {
 	Name       string
 	Kubeconfig string // path; empty for the default of kubectl
-	host       *Host
-	provider   *cluster.Provider
+
+	// KubeadmPatch is an optional entry of kind's kubeadmConfigPatches for Create.
+	KubeadmPatch string
+
+	host     *Host
+	provider *cluster.Provider
 }
 
 // Cluster returns the cluster with a name, which need not exist. Create adds it to the file
@@ -47,17 +54,41 @@ func (c *Cluster) Create(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	config, err := c.config(image)
+	if err != nil {
+		return err
+	}
 	options := []cluster.CreateOption{
 		cluster.CreateWithNodeImage(image), cluster.CreateWithWaitForReady(nodeReadyTimeout), cluster.CreateWithKubeconfigPath(c.Kubeconfig),
+		cluster.CreateWithV1Alpha4Config(config),
 	}
-	if strings.HasPrefix(image, ownNodeImage) {
-		options = append(options, cluster.CreateWithConfigFile(c.host.SourcePath("hack", "kind-node", "cluster.yaml")))
-	}
+
 	c.host.LogStep("creating the cluster %s with the node image %s (1 to 2 min)", c.Name, image)
 	if err := c.provider.Create(c.Name, options...); err != nil {
 		return fmt.Errorf("create the kind cluster %s: %w", c.Name, err)
 	}
 	return ctx.Err()
+}
+
+// config returns kind's configuration for a node image.
+func (c *Cluster) config(image string) (*v1alpha4.Cluster, error) {
+	config := &v1alpha4.Cluster{}
+	if strings.HasPrefix(image, ownNodeImage) {
+		path := c.host.SourcePath("hack", "kind-node", "cluster.yaml")
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		if err := yaml.UnmarshalStrict(text, config); err != nil {
+			return nil, fmt.Errorf("read %s: %w", path, err)
+		}
+	}
+
+	if c.KubeadmPatch != "" {
+		config.KubeadmConfigPatches = append(config.KubeadmConfigPatches, c.KubeadmPatch)
+	}
+	return config, nil
 }
 
 // Delete deletes the cluster. It succeeds if the cluster does not exist.

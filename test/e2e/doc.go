@@ -1,5 +1,6 @@
 // Package e2e contains the end-to-end tests. "make e2e" creates a kind cluster, installs the chart
-// and runs the tests in the order of TestCluster. They need Docker and the build tag e2e.
+// and runs the tests of TestCluster, some concurrently. They need Docker and the build tag e2e.
+// The cluster resolves no outside names, so a test must load each image that it uses.
 //
 // KIND_NODE_IMAGE selects the node image. E2E_KEEP=1 keeps the cluster (posnet-e2e) and prints the
 // path of its kubeconfig. -run 'TestCluster/(install|rollout)' selects tests; install is always

@@ -35,7 +35,7 @@ func (w *suite) dumpIfFailed(t *testing.T) {
 		fmt.Fprintln(&b, "pods:", err)
 	}
 	for _, pod := range pods.Items {
-		if pod.Namespace == namespace || pod.Namespace == operatorNamespace || !isPodReady(&pod) {
+		if pod.Namespace == w.namespace || pod.Namespace == operatorNamespace || !isPodReady(&pod) {
 			w.dumpPod(ctx, &b, &pod)
 		}
 	}
@@ -45,7 +45,7 @@ func (w *suite) dumpIfFailed(t *testing.T) {
 
 func (w *suite) dumpNetworks(ctx context.Context, b *strings.Builder) {
 	var networks v1alpha1.PosNetworkList
-	if err := w.kube.List(ctx, &networks); err != nil {
+	if err := w.kube.List(ctx, &networks, client.InNamespace(w.namespace)); err != nil {
 		fmt.Fprintln(b, "networks:", err)
 	}
 	for _, n := range networks.Items {
@@ -57,7 +57,7 @@ func (w *suite) dumpNetworks(ctx context.Context, b *strings.Builder) {
 
 func (w *suite) dumpTests(ctx context.Context, b *strings.Builder) {
 	var tests v1alpha1.PosTestList
-	if err := w.kube.List(ctx, &tests); err != nil {
+	if err := w.kube.List(ctx, &tests, client.InNamespace(w.namespace)); err != nil {
 		fmt.Fprintln(b, "tests:", err)
 	}
 
@@ -86,7 +86,7 @@ func (w *suite) dumpPod(ctx context.Context, b *strings.Builder, pod *corev1.Pod
 }
 
 func (w *suite) dumpEvents(ctx context.Context, b *strings.Builder) {
-	for _, where := range []string{operatorNamespace, namespace} {
+	for _, where := range []string{operatorNamespace, w.namespace} {
 		var events corev1.EventList
 		if err := w.kube.List(ctx, &events, client.InNamespace(where)); err != nil {
 			fmt.Fprintln(b, "events:", err)

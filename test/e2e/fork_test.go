@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
@@ -47,9 +46,9 @@ func testFork(t *testing.T, w *suite) {
 	fork.awaitServiceLeadsHere(t, "origin")
 
 	// The snapshot and the original are not needed any longer.
-	snapshot := &v1alpha1.PosSnapshot{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fork.get(t).Spec.Ledger.Snapshot}}
+	snapshot := &v1alpha1.PosSnapshot{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: fork.get(t).Spec.Ledger.Snapshot}}
 	must(t, w.kube.Delete(t.Context(), snapshot))
-	awaitObject(t, w, &corev1.ConfigMapList{}, client.ObjectKey{Namespace: namespace, Name: v1alpha1.SnapshotConfigMap(snapshot.Name)}, "it is deleted",
+	awaitObject(t, w, &corev1.ConfigMapList{}, fork.objectKey(v1alpha1.SnapshotConfigMap(snapshot.Name)), "it is deleted",
 		func(c *corev1.ConfigMap) bool { return c == nil })
 	source.edit(t, func(spec *v1alpha1.PosNetworkSpec) { spec.Hibernate = true })
 	p.run(t, "restart", "fork")
@@ -59,7 +58,8 @@ func testFork(t *testing.T, w *suite) {
 // awaitServiceLeadsHere waits until clients of another network's Service reach this network.
 func (n *network) awaitServiceLeadsHere(t *testing.T, other string) {
 	t.Helper()
-	url := fmt.Sprintf("ws://%s/api/v1/namespaces/%s/services/%s:%d/proxy/ws", n.proxy, namespace, resources.APIName(other), resources.PortAPI)
+	url := fmt.Sprintf("ws://%s/api/v1/namespaces/%s/services/%s:%d/proxy/ws",
+		n.proxy, n.namespace, resources.APIName(other), resources.PortAPI)
 	await.NoErrorWithin(t, testTimeout, "the Service leads to "+n.key.Name, func() error {
 		c, err := nodeclient.Dial(withTimeout(t, testTimeout), url, nodeclient.Options{})
 		if err != nil {

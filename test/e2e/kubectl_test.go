@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -15,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/hack/cluster"
 )
 
 // testKubectl uses the network of the sample with kubectl posnet, while a restart breaks the
@@ -79,22 +82,27 @@ func testKubectl(t *testing.T, w *suite) {
 
 // plugin runs kubectl posnet.
 type plugin struct {
-	kubeconfig, dir string
+	kubeconfig, namespace, dir string
 }
 
 func newPlugin(t *testing.T, w *suite) *plugin {
 	t.Helper()
-	p := &plugin{kubeconfig: w.cluster.Kubeconfig, dir: t.TempDir()}
-	build := exec.Command("go", "build", "-o", filepath.Join(p.dir, "kubectl-posnet"), "./cmd/posnet")
-	build.Dir = w.host.SourcePath()
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+
+	dir, err := w.pluginDir()
+	must(t, err)
+	return &plugin{kubeconfig: w.cluster.Kubeconfig, namespace: w.namespace, dir: dir}
+}
+
+// buildPlugin builds the command into a directory, as posnet and as kubectl-posnet.
+func buildPlugin(host *cluster.Host, dir string) error {
+	if out, err := exec.Command("go", "build", "-C", host.SourcePath(), "-o", dir, "./cmd/posnet").CombinedOutput(); err != nil {
+		return fmt.Errorf("build the plugin: %w\n%s", err, out)
 	}
-	return p
+	return os.Link(filepath.Join(dir, "posnet"), filepath.Join(dir, "kubectl-posnet"))
 }
 
 func (p *plugin) command(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "kubectl", append([]string{"posnet", "--namespace=" + namespace}, args...)...)
+	cmd := exec.CommandContext(ctx, "kubectl", append([]string{"posnet", "--namespace=" + p.namespace}, args...)...)
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+p.kubeconfig, "PATH="+p.dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	return cmd
 }

@@ -49,8 +49,7 @@ func testByzantine(t *testing.T, w *suite) {
 
 	n := w.create(t, "byzantine", fourValidators+"  disruption: {allowDestructiveTests: true}\n")
 	p := newPlugin(t, w)
-	must(t, os.Link(filepath.Join(p.dir, "kubectl-posnet"), filepath.Join(p.dir, "posnet")))
-	file := filepath.Join(p.dir, "test.yaml")
+	file := filepath.Join(t.TempDir(), "test.yaml")
 	must(t, os.WriteFile(file, []byte(byzantineTest), 0o600))
 
 	n.awaitRunning(t)
@@ -58,7 +57,7 @@ func testByzantine(t *testing.T, w *suite) {
 	must(t, err)
 	claim := n.claimUID(t, "dave")
 
-	report := filepath.Join(p.dir, "report.html")
+	report := filepath.Join(t.TempDir(), "report.html")
 	out := p.run(t, "test", "-f", file, "--report", report, "--ready-line", "^ready$", "--", "sh", "-c",
 		`test -n "$POSNET_URL" && test -n "$POSNET_URLS" && posnet call '{"op":"status"}' && echo ready && sleep 30`)
 	if !strings.Contains(out, "Passed: all steps passed") {
@@ -119,7 +118,8 @@ func (n *network) claimUID(t *testing.T, validator string) apitypes.UID {
 // delete deletes the objects of a file.
 func (p *plugin) delete(t *testing.T, file string) {
 	t.Helper()
-	cmd := exec.CommandContext(withTimeout(t, testTimeout), "kubectl", "delete", "--namespace="+namespace, "--kubeconfig="+p.kubeconfig, "--filename="+file)
+	cmd := exec.CommandContext(withTimeout(t, testTimeout),
+		"kubectl", "delete", "--namespace="+p.namespace, "--kubeconfig="+p.kubeconfig, "--filename="+file)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

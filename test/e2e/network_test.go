@@ -35,7 +35,7 @@ type network struct {
 }
 
 func (w *suite) network(name string) *network {
-	return &network{w, client.ObjectKey{Namespace: namespace, Name: name}, &nodeclient.HeightTracker{}}
+	return &network{w, client.ObjectKey{Namespace: w.namespace, Name: name}, &nodeclient.HeightTracker{}}
 }
 
 // fourValidators are validators of which any one can fail: none has a third of the stake.

@@ -69,7 +69,7 @@ func (w *suite) runScenarios(t *testing.T) {
 // deleteScenarios deletes the tests and networks of all scenarios.
 func (w *suite) deleteScenarios(t *testing.T) {
 	var tests v1alpha1.PosTestList
-	must(t, w.kube.List(t.Context(), &tests, client.InNamespace(namespace)))
+	must(t, w.kube.List(t.Context(), &tests, client.InNamespace(w.namespace)))
 	for _, test := range tests.Items {
 		if strings.HasPrefix(test.Spec.Network, scenarioPrefix) {
 			must(t, w.kube.Delete(t.Context(), &test))
@@ -77,7 +77,7 @@ func (w *suite) deleteScenarios(t *testing.T) {
 	}
 
 	var networks v1alpha1.PosNetworkList
-	must(t, w.kube.List(t.Context(), &networks, client.InNamespace(namespace)))
+	must(t, w.kube.List(t.Context(), &networks, client.InNamespace(w.namespace)))
 	for _, n := range networks.Items {
 		if strings.HasPrefix(n.Name, scenarioPrefix) {
 			w.network(n.Name).delete(t)
@@ -100,7 +100,7 @@ func (r *scenarioRunner) run(t *testing.T, s scenarios.Scenario) {
 
 	test := &unstructured.Unstructured{}
 	must(t, test.UnmarshalJSON(s.TestJSON(r.current.key.Name)))
-	test.SetNamespace(namespace)
+	test.SetNamespace(r.namespace)
 	if err := r.kube.Create(t.Context(), test); err != nil {
 		must(t, s.CheckRefusal(err))
 		return

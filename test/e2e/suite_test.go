@@ -7,6 +7,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -32,10 +34,6 @@ const (
 	operatorNamespace = "posnet-system"
 	operatorName      = "posnet-operator"
 
-	// namespace contains the networks. Like that of the operator, it has the Pod Security level
-	// restricted.
-	namespace = "chains"
-
 	// version is the version of the image under test.
 	version = release.Version + "-e2e"
 )
@@ -49,49 +47,10 @@ type suite struct {
 	clientset kubernetes.Interface
 	proxy     string // host:port of a proxy to the API server, without credentials
 	image     cluster.Image
-}
+	namespace string // of the networks
 
-// TestCluster runs all tests on one cluster.
-func TestCluster(t *testing.T) {
-	w := newSuite(t, false)
-	for _, s := range []struct {
-		name string
-		run  func(*testing.T, *suite)
-	}{
-		{"upgrade", testUpgrade}, // needs a cluster without the CRDs
-		{"install", testInstall},
-		{"quickstart", testQuickstart},
-		{"kubectl", testKubectl},
-		{"records", testRecords},
-		{"rule", testRule},
-		{"pod", testPod},
-		{"stakes", testStakes},
-		{"rollout", testRollout},
-		{"stuck", testStuckRollout},
-		{"eviction", testEviction},
-		{"operator", testOperator},
-		{"quorum", testQuorum},
-		{"nodeport", testNodePort},
-		{"tests", testNetworkTests},
-		{"byzantine", testByzantine},
-		{"penalties", testPenalties},
-		{"maintenance", testMaintenance},
-		{"fork", testFork},
-		{"hibernate", testHibernate},
-		{"delete", testDelete},
-		{"isolation", testNetworkIsolation},
-		{"uninstall", testUninstall},
-	} {
-		ok := t.Run(s.name, func(t *testing.T) {
-			began := time.Now()
-			defer func() { t.Logf("took %s", time.Since(began).Round(time.Second)) }()
-			defer w.dumpIfFailed(t)
-			s.run(t, w)
-		})
-		if !ok && s.name == "install" {
-			t.Fatal("all other tests need the operator")
-		}
-	}
+	// pluginDir builds the posnet command on first use and returns its directory.
+	pluginDir func() (string, error)
 }
 
 // newSuite creates the cluster. It is deleted at the end of the test unless E2E_KEEP is 1. With reuse,
@@ -101,7 +60,9 @@ func newSuite(t *testing.T, reuse bool) *suite {
 	host, err := cluster.NewHost(ctx, os.Stderr)
 	must(t, err)
 	must(t, host.EnsureDocker(ctx))
-	w := &suite{host: host}
+
+	dir := t.TempDir()
+	w := &suite{host: host, pluginDir: sync.OnceValues(func() (string, error) { return dir, buildPlugin(host, dir) })}
 	w.image, err = host.BuildImage(ctx, version)
 	must(t, err)
 
@@ -112,7 +73,7 @@ func newSuite(t *testing.T, reuse bool) *suite {
 	if !reuse || !exists {
 		must(t, w.cluster.Delete()) // of an interrupted run
 		t.Cleanup(func() { w.teardown(t) })
-		must(t, w.cluster.Create(ctx))
+		w.createOfflineCluster(t)
 	}
 	must(t, w.cluster.LoadImage(ctx, w.image))
 
@@ -120,13 +81,44 @@ func newSuite(t *testing.T, reuse bool) *suite {
 	must(t, err)
 	w.rest, err = clientcmd.RESTConfigFromKubeConfig([]byte(text))
 	must(t, err)
+	w.rest.QPS = -1 // no limit, because concurrent tests share the clients
 	w.kube = newClient(t, w.rest)
 	w.clientset, err = kubernetes.NewForConfig(w.rest)
 	must(t, err)
 	w.proxy = serveProxy(t, w.rest)
 	w.makeNamespace(t, operatorNamespace)
-	w.makeNamespace(t, namespace)
-	return w
+	return w.withNamespace(t, "chains")
+}
+
+// withNamespace creates a namespace and returns a suite that has its networks there.
+func (w *suite) withNamespace(t *testing.T, name string) *suite {
+	w.makeNamespace(t, name)
+
+	other := *w
+	other.namespace = name
+	return &other
+}
+
+// volumeHelperRequests applies to the pods that create and delete volumes.
+const volumeHelperRequests = `
+apiVersion: v1
+kind: LimitRange
+metadata: {name: requests, namespace: local-path-storage}
+spec: {limits: [{type: Container, defaultRequest: {cpu: 50m}}]}
+`
+
+// reserveCPU gives requests to the system pods that have none. Otherwise, busy validators starve them for minutes.
+// A node with two cores still has room for 30 validators.
+func (w *suite) reserveCPU(t *testing.T) {
+	must(t, w.cluster.Kubectl(t.Context(), strings.NewReader(volumeHelperRequests), "create", "--filename=-"))
+
+	for _, command := range []string{
+		"--namespace=local-path-storage set resources deployment/local-path-provisioner --requests=cpu=50m",
+		"--namespace=kube-system set resources daemonset/kube-proxy --requests=cpu=50m",
+		"--namespace=kube-system scale deployment/coredns --replicas=1",
+	} {
+		must(t, w.cluster.Kubectl(t.Context(), nil, strings.Fields(command)...))
+	}
 }
 
 // newClient returns a client that knows the types of Kubernetes and posnet.

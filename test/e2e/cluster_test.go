@@ -1,0 +1,65 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"sync"
+	"testing"
+)
+
+// TestCluster runs all tests on one cluster.
+func TestCluster(t *testing.T) {
+	w := newSuite(t, false)
+
+	w.run(t, "upgrade", testUpgrade) // needs a cluster without the CRDs
+	if !w.run(t, "install", testInstall) {
+		t.Fatal("all other tests need the operator")
+	}
+	w.run(t, "quickstart", testQuickstart) // alone, because it logs latencies
+
+	// These tests change only their own namespace. The groups take about the same time.
+	samples := w.withNamespace(t, "samples")
+	others := w.withNamespace(t, "others")
+	var groups sync.WaitGroup
+	groups.Go(func() {
+		w.run(t, "kubectl", testKubectl)
+		w.run(t, "records", testRecords)
+		w.run(t, "rule", testRule)
+		w.run(t, "pod", testPod)
+		w.run(t, "stakes", testStakes)
+		w.run(t, "rollout", testRollout)
+		w.run(t, "stuck", testStuckRollout)
+		w.run(t, "hibernate", testHibernate)
+		w.run(t, "delete", testDelete)
+		w.run(t, "isolation", testNetworkIsolation)
+	})
+	groups.Go(func() {
+		samples.run(t, "tests", testNetworkTests)
+		samples.run(t, "penalties", testPenalties)
+	})
+	groups.Go(func() {
+		others.run(t, "nodeport", testNodePort)
+		others.run(t, "byzantine", testByzantine)
+		others.run(t, "fork", testFork)
+	})
+	groups.Wait()
+
+	// These tests cordon the node or stop the operator.
+	w.run(t, "eviction", testEviction)
+	w.run(t, "operator", testOperator)
+	w.run(t, "quorum", testQuorum)
+	w.run(t, "maintenance", testMaintenance)
+	w.run(t, "uninstall", testUninstall)
+
+	w.run(t, "egress", testEgress) // last, so that it sees the traffic of all tests
+}
+
+// run runs a subtest and reports whether it has passed.
+func (w *suite) run(t *testing.T, name string, test func(*testing.T, *suite)) bool {
+	return t.Run(name, func(t *testing.T) {
+		defer w.host.LogStep("%s has ended", t.Name())
+		defer w.dumpIfFailed(t)
+
+		test(t, w)
+	})
+}
