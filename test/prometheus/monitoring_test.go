@@ -46,12 +46,12 @@ func TestMonitoring(t *testing.T) {
 	e.awaitAlerts(s)
 	name := " " + e.namespace + "/" + networkName
 	e.punish()
-	e.awaitAlerts(s, "PosnetValidatorBanned"+name, "PosnetValidatorJailed"+name)
+	e.awaitAlerts(s, "PosnetStalled"+name, "PosnetValidatorBanned"+name, "PosnetValidatorJailed"+name) // a ban needs a repair
 
 	e.stopValidator("alice")
 	e.stopValidator("bob")
 	e.awaitCondition(v1alpha1.ConditionQuorumLost)
-	e.awaitAlerts(s, "PosnetQuorumLost"+name, "PosnetStalled"+name, "PosnetValidatorBanned"+name) // stalled by the quota
+	e.awaitAlerts(s, "PosnetQuorumLost"+name, "PosnetStalled"+name, "PosnetValidatorBanned"+name)
 	e.stopOperator()
 	e.awaitAlerts(s, "PosnetOperatorDown /")
 }
