@@ -80,6 +80,9 @@ func testKubectl(t *testing.T, w *suite) {
 	checkReport(t, file)
 }
 
+// commandTimeout is longer than testTimeout, because one command can start a network and run all steps of a test.
+const commandTimeout = 3 * testTimeout
+
 // plugin runs kubectl posnet.
 type plugin struct {
 	kubeconfig, namespace, dir string
@@ -109,7 +112,7 @@ func (p *plugin) command(ctx context.Context, args ...string) *exec.Cmd {
 
 func (p *plugin) run(t *testing.T, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), commandTimeout)
 	defer cancel()
 	cmd := p.command(ctx, args...)
 	cmd.WaitDelay = time.Second
