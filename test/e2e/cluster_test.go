@@ -17,9 +17,9 @@ func TestCluster(t *testing.T) {
 	}
 	w.run(t, "quickstart", testQuickstart) // alone, because it logs latencies
 
-	// These tests change only their own namespace. The groups take about the same time.
+	// These tests change only their own namespace. The groups take about the same time. A third one would leave too little
+	// of two cores for the deadlines of the samples.
 	samples := w.withNamespace(t, "samples")
-	others := w.withNamespace(t, "others")
 	var groups sync.WaitGroup
 	groups.Go(func() {
 		w.run(t, "kubectl", testKubectl)
@@ -32,15 +32,13 @@ func TestCluster(t *testing.T) {
 		w.run(t, "hibernate", testHibernate)
 		w.run(t, "delete", testDelete)
 		w.run(t, "isolation", testNetworkIsolation)
+		w.run(t, "nodeport", testNodePort)
+		w.run(t, "fork", testFork)
 	})
 	groups.Go(func() {
 		samples.run(t, "tests", testNetworkTests)
 		samples.run(t, "penalties", testPenalties)
-	})
-	groups.Go(func() {
-		others.run(t, "nodeport", testNodePort)
-		others.run(t, "byzantine", testByzantine)
-		others.run(t, "fork", testFork)
+		samples.run(t, "byzantine", testByzantine)
 	})
 	groups.Wait()
 
