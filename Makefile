@@ -19,7 +19,7 @@ export GOGC ?= 400
 # $(call generate,DIR) writes the generated files below DIR, which contains config and charts.
 generate = $(call tool,controller-gen) object crd rbac:roleName=posnet-operator paths=./api/... paths=./controllers/... \
 	output:object:dir=$(1)/api/v1alpha1 output:crd:dir=$(1)/config/crd/bases output:rbac:dir=$(1)/config/rbac && \
-	$(GO) run ./hack/chart $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas
+	$(GO) run ./hack/chart $(CHART_FLAGS) $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas
 
 # "make image" builds the image that the chart refers to, unless VERSION or IMAGE is set. IMG is Kubebuilder's name.
 VERSION ?= $(shell sed -n 's/^appVersion: *\([^ ]*\).*/\1/p' charts/posnet/Chart.yaml)
@@ -76,8 +76,10 @@ page: $(NODE_MODULES) ## Bundle the libraries of the web page into node/web (nee
 npm: $(NODE_MODULES) ## Pack the JavaScript client as dist/extra/posnet-client-VERSION.tgz (needs npm).
 	node hack/page/pack.mjs $(VERSION) dist/extra
 
-.PHONY: verify
+.PHONY: verify verify-without-helm
 verify: ## Check that the generated files are up to date.
+verify-without-helm: CHART_FLAGS = -helm=false
+verify verify-without-helm:
 	@fresh=$$(mktemp -d) && trap 'rm -rf "$$fresh"' EXIT && cp -r config charts "$$fresh" && $(call generate,"$$fresh") && \
 	{ diff -u api/v1alpha1/zz_generated.deepcopy.go "$$fresh/api/v1alpha1/zz_generated.deepcopy.go" && \
 	diff -ur node/rpc/schemas "$$fresh/node/rpc/schemas" && \
@@ -130,8 +132,10 @@ NEW_SEED := $(shell date +%s)
 
 SECOND_TIER_PROGRAMS = control-plane chart-tools $(if $(WITH_JS),$(NODE_MODULES))
 
+# Any other tool would take minutes to compile on a host without micromamba.
 .PHONY: test
-test: smoke verify compat unit ## Check the program, generated files and compatibility, and run the first tier of tests.
+test: export ONLY_TOOL = controller-gen
+test: smoke verify-without-helm compat unit ## Check the program, generated files and compatibility, and run the first tier.
 
 .PHONY: smoke
 smoke: posnet ## Commit a transfer with bin/posnet, and find it after a restart.
@@ -142,7 +146,7 @@ unit: api-server ## Run the first tier of tests (SEED=…).
 	@$(SUITE) first -seed $(SEED)
 
 .PHONY: test-full
-test-full: $(SECOND_TIER_PROGRAMS) ## Run both tiers, the second with a new seed and the race detector (SEED=…; needs a C compiler).
+test-full: $(SECOND_TIER_PROGRAMS) verify ## Run both tiers, with a new seed and the race detector (SEED=…; needs a C compiler).
 	@$(SUITE) both -seed $(SEED)
 
 # Tests get the following programs themselves, but a build takes longer than a test may.
@@ -168,14 +172,14 @@ test-jitter: api-server ## Run the first tier with random pauses in goroutines (
 	@$(SUITE) jitter -seed $(SEED) $(ARGS)
 
 .PHONY: test-race
-test-race: control-plane ## Run all tests with the race detector (needs a C compiler; slow).
+test-race: $(SECOND_TIER_PROGRAMS) ## Run all tests with the race detector (needs a C compiler; slow).
 	POSNET_TEST_FULL=1 CGO_ENABLED=1 $(GO) test -race -timeout 60m ./...
 
 .PHONY: cover
 cover: $(SECOND_TIER_PROGRAMS) ## Run both tiers and print the coverage, including that of child processes.
-	@data=$$(mktemp -d) && trap 'rm -rf "$$data"' EXIT && { $(SUITE) both -seed $(SEED) -cover "$$data"; status=$$?; } && \
+	@data=$$(mktemp -d) && trap 'rm -rf "$$data"' EXIT && $(SUITE) both -seed $(SEED) -cover "$$data" && \
 	$(GO) tool covdata textfmt -i="$$data" -pkg="$$($(GO) list ./... | paste -s -d , -)" -o=cover.out && \
-	$(GO) tool cover -func=cover.out | tail -n 1 && exit $$status
+	$(GO) tool cover -func=cover.out | tail -n 1
 
 .PHONY: fuzz
 fuzz: RUNS ?= 100000

@@ -11,6 +11,11 @@ cd "$(dirname "$0")/.." >/dev/null
 source hack/conda.sh
 
 name=$1
+if [ "${ONLY_TOOL:-$name}" != "$name" ]; then
+  echo "make test must not need $name: move its use to the second tier" >&2
+  exit 1
+fi
+
 package=
 modfile=-modfile=hack/tools/go.mod
 case $name in

@@ -7,7 +7,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -26,26 +28,29 @@ const (
 )
 
 func main() {
-	out := "."
-	if len(os.Args) > 1 {
-		out = os.Args[1]
-	}
-	if err := generate(context.Background(), out); err != nil {
+	usesHelm := flag.Bool("helm", true, "render the chart; without it, those files of config stay as they are")
+	flag.Parse()
+
+	if err := generate(context.Background(), cmp.Or(flag.Arg(0), "."), *usesHelm); err != nil {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 		os.Exit(1)
 	}
 }
 
-func generate(ctx context.Context, out string) error {
+func generate(ctx context.Context, out string, usesHelm bool) error {
 	if err := copyToChart(out); err != nil {
 		return err
 	}
 
-	rendered, err := render(ctx, filepath.Join(out, chartDir), "--set", "serviceMonitor=true,alerts=true")
-	if err != nil {
-		return err
+	files := map[string]string{}
+	if usesHelm {
+		rendered, err := render(ctx, filepath.Join(out, chartDir), "--set", "serviceMonitor=true,alerts=true")
+		if err != nil {
+			return err
+		}
+		files = configFiles(rendered)
 	}
-	files := configFiles(rendered)
+
 	for _, kind := range []string{"PosNetwork", "PosSnapshot", "PosTest"} {
 		name := strings.ToLower(kind)
 		crd, err := os.ReadFile(filepath.Join(out, crdDir, "posnet.dev_"+name+"s.yaml"))
