@@ -36,14 +36,14 @@ const streamBuffer = 4
 // Its status is 404 if all responding nodes have pruned the next block.
 //
 // It waits for a position beyond the newest block. That skips records if the position is from before a reset, which
-// NetworkOptions.ID reveals. With OnWait and without that id, the sequence ends with ErrBeyondHead if no responding node
-// reaches the position within five seconds.
+// NetworkOptions.ID reveals. With OnWait or an Index, and without that id, the sequence ends with ErrBeyondHead if no
+// responding node reaches the position within five seconds.
 func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message.CommittedRecord, error] {
 	return func(yield func(message.CommittedRecord, error) bool) {
 		f := follower[message.CommittedRecord, *message.BlockRecords]{
 			network: n, topic: recordsTopic{o.Account}, yield: yield,
 			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
-			isPositionAccepted: o.OnWait == nil,
+			isPositionAccepted: o.OnWait == nil && o.Index == 0,
 		}
 		f.follow(ctx)
 	}

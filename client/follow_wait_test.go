@@ -64,10 +64,10 @@ func TestFollowersNoticePositionBeyondHead(t *testing.T) {
 	defer pinned.Close()
 
 	var wg sync.WaitGroup
-	patient := make(chan error, 1)
+	waiting := make(chan error, 1)
 	go func() {
 		onHeight := func(uint64) error { return errReported }
-		patient <- followError(t.Context(), n, client.FollowOptions{From: head + 2, OnHeight: onHeight})
+		waiting <- followError(t.Context(), n, client.FollowOptions{From: head + 2, OnHeight: onHeight})
 	}()
 
 	beyond := client.ErrBeyondHead.Error()
@@ -75,13 +75,16 @@ func TestFollowersNoticePositionBeyondHead(t *testing.T) {
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 1, Index: 1}, beyond)
 	wantEnd(t, &wg, connect(t, dialecttest.All()["older"].Serve(t, urls[0])), client.FollowOptions{From: 5000}, beyond)
 	wantEnd(t, &wg, pinned, client.FollowOptions{From: 5000}, "reported\n"+beyond)
+	if err := followError(t.Context(), n, client.FollowOptions{From: head + 1, Index: 1}); !errors.Is(err, client.ErrBeyondHead) {
+		t.Errorf("the loop that resumes without OnWait has ended with %v", err)
+	}
 	wg.Wait()
 
 	// Without OnWait, a loop outlasts the others and gets its block.
 	for range 2 {
 		pay(t.Context(), n, 1).want(t, client.Committed, "")
 	}
-	if err := <-patient; !errors.Is(err, errReported) {
+	if err := <-waiting; !errors.Is(err, errReported) {
 		t.Errorf("the loop without OnWait has ended with %v", err)
 	}
 }

@@ -28,7 +28,7 @@ func (c *caller) adapt(b message.Block) message.Block {
 
 func hasExcuses(b message.Block) bool { return len(b.Items) > 0 && len(b.Items[0].Excused) > 0 }
 
-// withoutExcuses does not modify the records of b, which the node shares. All ids remain those of the chain.
+// withoutExcuses does not modify the records of b, which the node shares. The ids in the JSON remain those of the chain.
 func withoutExcuses(b message.Block) message.Block {
 	if !hasExcuses(b) {
 		return b

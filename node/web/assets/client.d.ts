@@ -110,8 +110,8 @@ export class Network {
   delegations(account: string): Promise<Delegations>;
   /**
    * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. It waits
-   * for a position beyond the newest block. With onwait and without a networkId, it throws RangeError if no responding
-   * node reaches the position within five seconds.
+   * for a position beyond the newest block. With after or onwait, and without a networkId, it throws RangeError if no
+   * responding node reaches the position within five seconds.
    */
   follow(options?: FollowOptions): AsyncGenerator<CommittedRecord, void, undefined>;
   /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */

@@ -74,9 +74,9 @@ describe("loops do not wait in silence", { concurrency: true }, () => {
         const network = open(t, dialects[name]);
         const { height } = await network.call("status");
 
-        const positions = [{ from: height + 2 }, { after: { height: height + 1, index: 0 } }];
         const onwait = method === "follow" ? () => {} : undefined;
-        await Promise.all(positions.map((at) => assert.rejects(network[method]({ ...at, onwait }).next(), RangeError)));
+        const positions = [{ from: height + 2, onwait }, { after: { height: height + 1, index: 0 } }];
+        await Promise.all(positions.map((position) => assert.rejects(network[method](position).next(), RangeError)));
       });
     }
 
