@@ -2,11 +2,16 @@ package devnet
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/validation"
+	"github.com/posnet/posnet/internal/localnet/layout"
 )
 
 const (
@@ -57,5 +62,42 @@ func TestRejectsOnlyWhatCannotRun(t *testing.T) {
 				t.Errorf("%s with manifest %d: got error %v, want one about %q", action, i, err, tt.rejected)
 			}
 		}
+	}
+}
+
+// Releases accepted a small volume and an invalid rule that no validator uses. Some of them stored no manifest.
+func TestExistingNetworkKeepsItsManifest(t *testing.T) {
+	old := testManifest(t, ownRule, hibernate)
+	old.Spec.Builder.When = "nonsense"
+	old.Spec.Validators[0].Storage = &v1alpha1.StorageOverride{Size: new(resource.MustParse("1Mi"))}
+
+	dir := t.TempDir()
+	open := func(m *v1alpha1.PosNetwork) error {
+		n, err := startIn(dir, m)
+		if err != nil {
+			return err
+		}
+		defer n.Close()
+
+		edited := m.Spec.DeepCopy()
+		edited.Validators[0].Stake++
+		return n.Apply(edited)
+	}
+	if err := open(testManifest(t, ownRule, hibernate)); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := os.Remove(filepath.Join(dir, "alpha", layout.Manifest)); err != nil {
+		t.Fatal(err)
+	}
+	for _, stored := range []string{"no manifest", "this manifest"} {
+		if err := open(old); err != nil {
+			t.Errorf("the network has stored %s: %v", stored, err)
+		}
+	}
+
+	old.Spec.Validators[0].Builder = nil
+	if err := open(old); !strings.HasPrefix(fmt.Sprint(err), "test.yaml: spec.builder.when: ") {
+		t.Errorf("a validator uses the invalid rule: error %v", err)
 	}
 }

@@ -63,7 +63,7 @@ fi
 
 if is_incomplete; then
   # The source is newer than the download, and the controllers must not be newer than their API server.
-  if lacks kube-controller-manager && ! lacks kube-apiserver; then
+  if lacks kube-controller-manager && [[ $(locate kube-apiserver) == "$envtest_dir"/* ]]; then
     missing+=(kube-apiserver)
   fi
 

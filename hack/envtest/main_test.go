@@ -81,6 +81,10 @@ func newHost(t *testing.T, indexURL string) host {
 	t.Helper()
 	suitetest.DependOnSources(t, "hack")
 
+	if _, err := os.Stat("/usr/bin/kube-apiserver"); err == nil {
+		t.Skip("the script would find the API server of the system")
+	}
+
 	home := t.TempDir()
 	goProgram := filepath.Join(output(t, "go", "env", "GOROOT"), "bin", "go")
 	check(t, os.CopyFS(home, fstest.MapFS{
@@ -89,6 +93,7 @@ func newHost(t *testing.T, indexURL string) host {
 	}))
 
 	h := host{home: home, env: []string{"HOME=" + home, "PATH=" + home + "/bin:/usr/bin:/bin", "ENVTEST_INDEX_URL=" + indexURL}}
+	h.env = append(h.env, "GOPROXY=off")
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOFLAGS", "CGO_ENABLED"} {
 		h.env = append(h.env, name+"="+output(t, "go", "env", name))
 	}

@@ -18,7 +18,7 @@ var secondTierPackages = []string{
 	"./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", // networks of processes
 	"./docs", "./examples/...", "./internal/release", // the manual
 	"./hack/...", "./internal/suitetest", // tools
-	"./config/crd", // it compiles much of the API server
+	"./config/crd", // the CRDs in the API server's own code
 }
 
 // nestedModules belong to the second tier.

@@ -31,7 +31,7 @@ func startServer(t *testing.T, jobs ...map[string]any) *server {
 	t.Helper()
 
 	if _, err := exec.LookPath("prometheus"); err != nil {
-		suitetest.SkipMissing(t, "prometheus is not installed: on Debian, install the package prometheus")
+		suitetest.SkipMissing(t, "prometheus is not installed: on Debian, install that package, and disable its service on port 9090")
 	}
 
 	ports, err := freeport.Allocate(1)

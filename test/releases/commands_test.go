@@ -81,10 +81,17 @@ func (u *user) testLoad(t *testing.T) {
 	before := u.network.status(t).Totals.Records
 
 	report := decode[struct{ Sent, Committed uint64 }](t, u.posnet(t, "load --from %s --rate 20 --for 1s -o json", u.key))
-	added := u.network.status(t).Totals.Records - before
-	if report.Sent == 0 || report.Committed != report.Sent || added < report.Sent {
-		t.Errorf("the load reports %+v, and the chain has %d more records", report, added)
+	if report.Sent == 0 || report.Committed != report.Sent {
+		t.Errorf("the load reports %+v", report)
 	}
+
+	// The load can have seen its last block on another node.
+	await.NoError(t, "the chain has the load", func() error {
+		if added := u.network.status(t).Totals.Records - before; added < report.Sent {
+			return fmt.Errorf("it has %d of %d records", added, report.Sent)
+		}
+		return nil
+	})
 }
 
 func (u *user) testWatch(t *testing.T) {
