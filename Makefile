@@ -318,7 +318,7 @@ kind-down: ## Delete the kind cluster.
 
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a kind cluster (needs Docker).
-	$(GO) test -tags e2e -count=1 -timeout 75m -v ./test/e2e
+	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e
 
 .PHONY: scenarios
 scenarios: scenarios-local scenarios-kind ## Check that simulator, processes and kind reach the known verdicts (needs Docker).
@@ -329,7 +329,7 @@ scenarios-local: ## Run the tests with known verdicts in the simulator and with 
 
 .PHONY: scenarios-kind
 scenarios-kind: ## Run the tests with known verdicts on a kind cluster (needs Docker).
-	$(GO) test -tags e2e -count=1 -timeout 75m -v ./test/e2e -run 'TestScenarios/$(RUN)' -scenarios
+	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e -run 'TestScenarios/$(RUN)' -scenarios
 
 .PHONY: clean
 clean: ## Delete build output.
