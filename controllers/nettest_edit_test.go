@@ -75,6 +75,7 @@ func TestEditsWithoutEffect(t *testing.T) {
 	r.awaitTest("blocked", "the edit is applied", func(s *v1alpha1.PosTestStatus) bool {
 		return len(s.Steps) > 0 && s.Steps[0].Generation > 0
 	})
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True RolloutBlocked") // the verdict quotes the status
 	r.passTestTime("blocked", 2*time.Second)
 	r.awaitVerdict("blocked", v1alpha1.VerdictFailed, "allowQuorumLoss")
 }
