@@ -76,10 +76,15 @@ func (n *network) command(line string) *exec.Cmd {
 // posnet runs the command of this tree.
 func (n *network) posnet(t *testing.T, line string) {
 	t.Helper()
+	check(t, n.tryPosnet(line))
+}
 
+func (n *network) tryPosnet(line string) error {
 	if out, err := n.command(line).CombinedOutput(); err != nil {
-		t.Fatalf("posnet %s: %v: %s", line, err, out)
+		return fmt.Errorf("posnet %s: %w: %s", line, err, out)
 	}
+
+	return nil
 }
 
 func (n *network) status(t *testing.T) message.Status {

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 )
 
 // Each step builds on the earlier ones, so a selection of subtests fails.
@@ -117,7 +118,8 @@ func punishDave(t *testing.T, n *network, all users) {
 	n.posnet(t, "start dave")
 	n.awaitEvent(t, message.EventReturn, dave)
 
-	n.posnet(t, "fault equivocate dave --yes")
+	// The command rejects a validator without weight, and that of dave returns some blocks after the event.
+	await.NoError(t, "the fault is accepted", func() error { return n.tryPosnet("fault equivocate dave --yes") })
 	n.awaitEvent(t, message.EventBan, dave)
 	all.run(t, "ban", func(u *user, t *testing.T) { u.testPenalty(t, "banned") })
 }
