@@ -31,6 +31,22 @@ type peerFault struct {
 	sent, received atomic.Uint64
 }
 
+// FaultSource covers the moments at which a call of SetFaults would come too late. Its fields can be nil.
+type FaultSource struct {
+	// OfNewPeer returns the fault of a peer that SetFaults did not list. It must not call the mesh.
+	OfNewPeer func(name string) Fault
+	// BeforeWrite is called before queued messages leave, and may call SetFaults. The process may have been frozen.
+	BeforeWrite func()
+}
+
+// SetFaultSource must be called before Start.
+func (m *Mesh) SetFaultSource(s FaultSource) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	m.faultSource = s
+}
+
 // SetFaults replaces the faults of all peers. A fault that does not change keeps its counters.
 func (m *Mesh) SetFaults(faults map[types.PublicKey]Fault) {
 	m.mu.Lock()
@@ -46,6 +62,7 @@ func (m *Mesh) SetFaults(faults map[types.PublicKey]Fault) {
 		before := p.fault.Load().Fault
 		if m.updateFault(p); p.fault.Load().Fault != before {
 			changed = append(changed, p)
+			p.wakeWriters()
 		}
 	}
 	m.mu.Unlock()
@@ -59,8 +76,22 @@ func (m *Mesh) updateFault(p *peer) {
 	f := m.faults[p.Key]
 	if f == nil {
 		f = &peerFault{}
+		if m.faultSource.OfNewPeer != nil {
+			f.Fault = m.faultSource.OfNewPeer(p.Name)
+		}
 	}
 	p.fault.Store(f)
+}
+
+func (p *peer) currentFault() Fault { return p.fault.Load().Fault }
+
+// wakeWriters releases the messages that the current fault no longer holds. The caller holds Mesh.mu.
+func (p *peer) wakeWriters() {
+	for _, l := range p.links {
+		if l != nil {
+			l.queue.signal()
+		}
+	}
 }
 
 // Faults returns the current faults.

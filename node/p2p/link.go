@@ -77,11 +77,7 @@ func (l *link) send(kind Kind, payload []byte) bool {
 	if fault.Cut {
 		return true // the sender does not notice the loss
 	}
-	m := message{kind: kind, payload: payload}
-	if fault.Delay > 0 {
-		m.due = time.Now().Add(fault.Delay)
-	}
-	if !l.queue.put(m) {
+	if !l.queue.put(message{kind: kind, payload: payload, isDelayed: fault.Delay > 0}) {
 		l.metrics.queueOverflows.Inc()
 		l.close(errSlowPeer)
 		return false
@@ -143,7 +139,7 @@ func truncatedBatchError(err error) error {
 }
 
 // write sends queued messages and heartbeats until the link ends.
-func (l *link) write(allowed func(types.PublicKey) bool) {
+func (l *link) write(allowed func(types.PublicKey) bool, beforeWrite func()) {
 	tick := time.NewTimer(l.untilHeartbeat())
 	defer tick.Stop()
 	var batch []message
@@ -153,7 +149,7 @@ func (l *link) write(allowed func(types.PublicKey) bool) {
 		case <-l.ctx.Done():
 			return
 		case <-l.queue.ready:
-			batch, err = l.sendQueued(batch)
+			batch, err = l.sendQueued(batch, beforeWrite)
 		case <-tick.C:
 			err = l.sendHeartbeat(allowed)
 			tick.Reset(l.untilHeartbeat())
@@ -175,12 +171,17 @@ func (l *link) untilHeartbeat() time.Duration {
 }
 
 // sendQueued writes all queued messages. It returns batch for reuse.
-func (l *link) sendQueued(batch []message) ([]message, error) {
+func (l *link) sendQueued(batch []message, beforeWrite func()) ([]message, error) {
 	for {
-		if batch = l.queue.take(batch[:0]); len(batch) == 0 {
+		if beforeWrite != nil {
+			beforeWrite()
+		}
+
+		var fault Fault
+		if batch, fault = l.queue.take(batch[:0], l.peer.currentFault); len(batch) == 0 {
 			return batch, nil
 		}
-		if fault := l.peer.fault.Load(); fault.Disconnected || fault.Cut { // the messages were queued before
+		if fault.Disconnected || fault.Cut { // the messages were queued before
 			clear(batch)
 			continue
 		}
@@ -247,7 +248,7 @@ func (m *Mesh) runLink(l *link) {
 	}
 	if err == nil {
 		l.endHandshake()
-		m.wg.Go(func() { l.write(m.allowed) })
+		m.wg.Go(func() { l.write(m.allowed, m.faultSource.BeforeWrite) })
 		m.notifyHandler(l.peer)
 		l.awaitReplaced()
 		err = l.read(func(kind Kind, payload []byte) {

@@ -39,10 +39,12 @@ type Mesh struct {
 	wg        sync.WaitGroup // all goroutines but those of the HTTP server
 	closeOnce sync.Once      // Close
 
-	mu      sync.RWMutex // guards the fields below
-	peers   map[types.PublicKey]*peer
-	faults  map[types.PublicKey]*peerFault
-	started bool
+	mu     sync.RWMutex // guards the fields below
+	peers  map[types.PublicKey]*peer
+	faults map[types.PublicKey]*peerFault
+
+	faultSource FaultSource // does not change after Start
+	started     bool
 }
 
 // New creates a mesh and opens its port. Connections are accepted after Start.

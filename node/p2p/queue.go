@@ -8,19 +8,12 @@ import (
 type message struct {
 	kind    Kind
 	payload []byte
-	due     time.Time // when it may be sent; zero: at once
+
+	queuedAt  time.Time
+	isDelayed bool // a fault delayed the link when it was queued
 }
 
 func (m message) size() int { return entryHeaderBytes + len(m.payload) }
-
-// wait returns how long a fault still delays the message.
-func (m message) wait() time.Duration {
-	if m.due.IsZero() {
-		return 0
-	}
-
-	return time.Until(m.due)
-}
 
 // queue is a link's send queue: FIFO, limited by count and bytes, with one consumer.
 type queue struct {
@@ -48,7 +41,7 @@ func newQueue(kind LinkKind) *queue {
 }
 
 func (q *queue) usageOf(m message) *queueUsage {
-	if m.due.IsZero() {
+	if !m.isDelayed {
 		return &q.prompt
 	}
 
@@ -60,13 +53,7 @@ func (q *queue) put(m message) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	// After a delay was shortened or has ended, new messages still wait behind the older ones.
-	if len(q.items) > 0 {
-		if last := q.items[len(q.items)-1]; last.wait() > 0 && last.due.After(m.due) {
-			m.due = last.due
-		}
-	}
-
+	m.queuedAt = time.Now()
 	u := q.usageOf(m)
 	if u.messages > 0 && (u.messages >= u.limits.messages || u.bytes+m.size() > u.limits.bytes) {
 		return false
@@ -97,14 +84,18 @@ func (q *queue) signalAfter(wait time.Duration) {
 }
 
 // take moves the next messages that are due to batch, which is empty: up to batchBytes, but at least
-// one if there is any.
-func (q *queue) take(batch []message) []message {
+// one if there is any. The current fault decides what is due, so that a delay holds no message beyond its own end.
+// take returns that fault, which it reads after the messages were queued.
+func (q *queue) take(batch []message, current func() Fault) ([]message, Fault) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
+	fault := current()
+	now := time.Now()
+
 	size := 0
 	for _, m := range q.items {
-		if wait := m.wait(); wait > 0 {
+		if wait := fault.Delay - now.Sub(m.queuedAt); wait > 0 {
 			q.signalAfter(wait)
 			break
 		}
@@ -125,5 +116,5 @@ func (q *queue) take(batch []message) []message {
 		q.items = q.items[len(batch):] // moving the rest would be slow with many delayed messages
 	}
 
-	return batch
+	return batch, fault
 }

@@ -19,16 +19,20 @@ func TestDelayDoesNotFillQueue(t *testing.T) {
 		received := uint32(0)
 		for i := range uint32(messages) {
 			m := message{kind: KindVote, payload: binary.BigEndian.AppendUint32(nil, i)}
+			var fault Fault
 			if i < messages/2 {
-				m.due = time.Now().Add(delay)
+				m.isDelayed = true
+				fault.Delay = delay
 			}
 			if !q.put(m) {
 				t.Fatalf("the queue is full at message %d", i)
 			}
 
-			for _, m := range q.take(nil) {
-				if got := binary.BigEndian.Uint32(m.payload); got != received || m.wait() > 0 {
-					t.Fatalf("message %d came at position %d, %v early", got, received, m.wait())
+			batch, _ := q.take(nil, func() Fault { return fault })
+			for _, m := range batch {
+				early := fault.Delay - time.Since(m.queuedAt)
+				if got := binary.BigEndian.Uint32(m.payload); got != received || early > 0 {
+					t.Fatalf("message %d came at position %d, %v early", got, received, early)
 				}
 				received++
 			}
@@ -44,7 +48,7 @@ func TestDelayDoesNotFillQueue(t *testing.T) {
 func TestDelayedMessagesAreLimited(t *testing.T) {
 	for _, size := range []int{0, 1 << 20} {
 		q := newQueue(BulkLink)
-		m := message{kind: KindRecords, payload: make([]byte, size), due: time.Now().Add(time.Hour)}
+		m := message{kind: KindRecords, payload: make([]byte, size), isDelayed: true}
 
 		room := min(delayedLimit.messages, delayedLimit.bytes/m.size())
 		for i := range room + 1 {
