@@ -27,6 +27,9 @@ type Links interface {
 // Validator implements Links. Without an order it changes nothing. It is safe for concurrent use.
 type Validator struct {
 	Links
+	// RequestBlock starts a height on an idle chain; nil: not needed. Set it before the first order.
+	RequestBlock func()
+
 	key     signer.Key
 	network types.Hash
 
@@ -51,7 +54,17 @@ func (v *Validator) SetMisbehavior(f message.Faults) error {
 	if f.Withhold && (f.Equivocate || f.Censor) {
 		return errExclusive
 	}
+	v.replaceOrder(f)
 
+	// Only posnet fault sends notices. A test brings its own load, and reports an order without effect.
+	effect := v.Misbehavior().Equivocate
+	if effect != nil && effect.FirstHeight == 0 && len(f.Notices) > 0 && v.RequestBlock != nil {
+		v.RequestBlock()
+	}
+	return nil
+}
+
+func (v *Validator) replaceOrder(f message.Faults) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
@@ -70,8 +83,6 @@ func (v *Validator) SetMisbehavior(f message.Faults) error {
 		Censor:     renew(f.Censor, v.effects.Censor),
 	}
 	v.test = f.Test
-
-	return nil
 }
 
 // Misbehavior returns the effects of the current order.
