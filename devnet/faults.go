@@ -73,21 +73,32 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	}
 	d.expire(time.Now())
 	plan := network.Plan(d.requests, time.Now())
+
+	plan.File.Binding = true // the nodes end with this process
+	if err := d.network.faultFiles.set(plan.File.Encode(targets.ID)); err != nil {
+		return network, err
+	}
 	if err := d.stopAndStart(targets.Nodes, plan.Stop); err != nil {
 		return network, err
 	}
 
 	targets.Faults = plan.Orders
+	targets.ConfirmedFaults = plan.Confirmed
 	targets.EndsOtherFaults = d.isBusy
 	s := d.watcher.Poll(ctx, targets)
 	if s == nil {
 		return network, ctx.Err()
 	}
 
+	s.Status.Faults = network.Status.Faults // the plan compares them with the poll
 	network.Status = s.Status
-	network.Status.Faults = plan.Status(s.Polled.Statuses())
+	network.Status.Faults = plan.Status(s.Polled.Statuses(), s.Polled.MissedFaults)
 	d.last = network.PosNetwork
-	d.isBusy = len(network.Status.Faults)+len(d.stopped) > 0
+
+	// A frozen node may still have an order when it continues.
+	responding := s.Polled.Statuses()
+	isSilent := func(n watch.Node) bool { return n.PID != 0 && responding[n.Name] == nil }
+	d.isBusy = len(network.Status.Faults)+len(d.stopped) > 0 || d.isBusy && slices.ContainsFunc(targets.Nodes, isSilent)
 
 	return network, nil
 }
@@ -95,7 +106,11 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 func (d *faultDriver) expire(now time.Time) {
 	lasting := livefault.Unexpired(d.requests, now)
 	for _, r := range d.requests {
-		if !slices.Contains(lasting, r) {
+		switch {
+		case slices.Contains(lasting, r):
+		case d.last != nil && livefault.LacksEvidence(r.Find(d.last.Status.Faults)):
+			d.network.notice(d.network.Name(), "fault ended without evidence: "+r.Fault)
+		default:
 			d.network.report(d.network.Name(), "fault ended: "+r.Fault)
 		}
 	}
@@ -207,6 +222,7 @@ func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Durat
 	status, err := a.Await(ctx, confirmInterval, d.List)
 	if err != nil {
 		d.change(a.Revert)
+		_, _ = d.step(context.WithoutCancel(ctx)) // run tries again
 		return status, err
 	}
 
@@ -250,24 +266,42 @@ func (d *faultDriver) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) 
 	return network.Status.Faults, nil
 }
 
-func (d *faultDriver) Clear(ctx context.Context) error {
+func (d *faultDriver) Clear(ctx context.Context, faults livefault.Selection) error {
 	d.command.Lock()
 	defer d.command.Unlock()
 
-	d.mu.Lock()
-	stopped := slices.Clone(d.stopped)
-	d.requests = nil
-	d.mu.Unlock()
-
-	if err := livefault.AwaitEnd(ctx, confirmInterval, d.List); err != nil {
+	started, err := d.withdraw(faults)
+	if err != nil {
 		return err
 	}
-	d.network.report(d.network.Name(), "all faults have ended")
+	if err := faults.AwaitEnd(ctx, confirmInterval, d.List); err != nil {
+		return err
+	}
 
-	for _, name := range stopped {
+	if faults == "" {
+		d.network.report(d.network.Name(), "all faults have ended")
+	} else {
+		d.network.report(d.network.Name(), "fault ended: "+string(faults))
+	}
+
+	for _, name := range started {
 		if err := d.network.awaitReady(ctx, name, readyTimeout); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// withdraw removes requests, and returns the validators that start again.
+func (d *faultDriver) withdraw(faults livefault.Selection) ([]string, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	remaining, started, err := faults.Remove(d.requests, time.Now())
+	if err != nil {
+		return nil, err
+	}
+	d.requests = remaining
+
+	return slices.DeleteFunc(started, func(name string) bool { return !slices.Contains(d.stopped, name) }), nil
 }

@@ -64,6 +64,7 @@ type Network struct {
 	startErrors chan error // buffers the first error
 	logFile     *logs.File
 	log         *slog.Logger // of changes by the user, and of exits
+	faultFiles  faultFiles
 
 	// change serializes the methods that change the network. While one of them runs, the
 	// reconciler is stopped.

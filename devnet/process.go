@@ -157,6 +157,11 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 
 // runProcess runs one process of a validator until it exits.
 func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name string) error {
+	defer n.faultFiles.remove(n.dir.NodeDir(name))
+	if err := n.faultFiles.add(n.dir.NodeDir(name)); err != nil {
+		return err
+	}
+
 	stderr := logs.NewStderrWriter(v.log, name, n.options.Warn)
 	onStart := func(pid int) { n.setPID(v, pid) }
 	defer n.setPID(v, 0)

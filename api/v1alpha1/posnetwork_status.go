@@ -130,6 +130,14 @@ type FaultStatus struct {
 	// message says what to expect of an active fault, or why it is not active.
 	// +optional
 	Message string `json:"message,omitempty"`
+
+	// gap says why the fault did not hold all the time since its confirmation. The message repeats it.
+	// +optional
+	Gap string `json:"gap,omitempty"`
+
+	// renewTime is when the operator last renewed the fault, rounded down to ten seconds.
+	// +optional
+	RenewTime metav1.Time `json:"renewTime,omitzero"`
 }
 
 // Winner is the winner of a block.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
@@ -20,8 +21,10 @@ const readBufferBytes = 2 << 10
 type connection struct {
 	client *client.Client // nil: not connected
 	faults message.Faults // that were ordered last
+	missed []string       // see Snapshot.MissedFaults
 
-	lacksNotices bool // the node is of a release that rejects orders with notices
+	startedAt    message.Timestamp // of the process that got the last order
+	lacksNotices bool              // the node is of a release that rejects orders with notices
 }
 
 // pollNode asks a node for its status, and renews its faults.
@@ -29,6 +32,7 @@ func (p *Poller) pollNode(ctx context.Context, n *poll.Node, c *connection) {
 	ctx, cancel := context.WithTimeout(ctx, p.timeout())
 	defer cancel()
 
+	c.missed = p.findMissed(c.missed, nil)
 	if err := p.connect(ctx, c, n.Address); err != nil {
 		n.Fail(err)
 		return
@@ -37,8 +41,25 @@ func (p *Poller) pollNode(ctx context.Context, n *poll.Node, c *connection) {
 	if err := p.state.Ask(ctx, n, nodeClient{c.client}); err != nil {
 		p.disconnect(c)
 	} else if n.Status != nil {
+		c.missed = p.findMissed(c.missed, n.Status)
 		p.renewFaults(ctx, c, n.Name, n.Status)
 	}
+}
+
+// findMissed returns the confirmed faults that a node has missed before, or lacks in a status. That can be nil.
+func (p *Poller) findMissed(before []string, s *message.Status) (missed []string) {
+	for _, n := range p.network.ConfirmedFaults {
+		lasts := types.Time(n.Until).Std().Sub(p.now()) > time.Second // the node's clock may be ahead
+		if slices.Contains(before, n.Fault) || lasts && s != nil && lacksFault(s.Faults, n.Fault) {
+			missed = append(missed, n.Fault)
+		}
+	}
+	return missed
+}
+
+// lacksFault accepts any order of a node whose release reports no notices.
+func lacksFault(s *message.FaultStatus, fault string) bool {
+	return s == nil || len(s.Active) > 0 && !slices.ContainsFunc(s.Active, func(f message.ActiveFault) bool { return f.Fault == fault })
 }
 
 // renewalAge is the age of an order at which it is renewed. The rest of its duration lets another process continue
@@ -58,6 +79,7 @@ func (p *Poller) renewFaults(ctx context.Context, c *connection, name string, st
 	// The faults of a tested network can also be from before this process started.
 	isOrdered := !c.faults.IsEmpty() || p.network.IsTested && status.Faults != nil
 	isFresh := status.Faults != nil && time.Duration(status.Faults.SecondsLeft)*time.Second >= duration-renewalAge
+	isFresh = isFresh && status.StartedAt == c.startedAt // a new process may have read an outdated fault file
 	if !isDesired && !isOrdered || isDesired && isFresh && reflect.DeepEqual(want, c.faults) {
 		return
 	}
@@ -76,6 +98,7 @@ func (p *Poller) renewFaults(ctx context.Context, c *connection, name string, st
 	}
 
 	c.faults = want
+	c.startedAt = status.StartedAt
 	if status.Faults = nil; isDesired {
 		status.Faults = &result
 	}

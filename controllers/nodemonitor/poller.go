@@ -119,7 +119,13 @@ func (p *Poller) snapshot(r poll.Result) *Snapshot {
 	s := &Snapshot{
 		Time: p.now(), Nodes: make([]Node, len(r.Nodes)),
 		Validators: r.Validators, Staking: r.Staking, Fairness: r.Fairness,
-		Evidence: r.Evidence, ProposalEvidence: r.ProposalEvidence,
+		Evidence: r.Evidence, ProposalEvidence: r.ProposalEvidence, MissedFaults: map[string][]string{},
+	}
+
+	for n, c := range p.connections {
+		if len(c.missed) > 0 {
+			s.MissedFaults[n.Name] = c.missed
+		}
 	}
 
 	for i := range r.Nodes {

@@ -31,6 +31,9 @@ type Network struct {
 	IsTested  bool // the network is polled more often, and each poll is reported
 	Load      LoadTarget
 	Ledger    testrun.LedgerOrders // which a Monitor executes after each poll
+
+	// ConfirmedFaults are those that each node must have already when it is polled.
+	ConfirmedFaults []message.FaultNotice
 }
 
 // Target is a node to poll.
@@ -67,6 +70,9 @@ type Snapshot struct {
 	LoadError string        // why
 	LoadPod   string        // LoadTarget.Pod of this poll
 	Ledger    testrun.Ledger
+
+	// MissedFaults has the ConfirmedFaults that a node lacked in this poll or an earlier one, by its name.
+	MissedFaults map[string][]string
 
 	StakeSync      stakesync.Progress
 	StakeSyncError string // why stake changes cannot be submitted; empty: they can

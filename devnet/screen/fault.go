@@ -66,8 +66,8 @@ func (p faultPrompt) submit() tea.Msg {
 // apply changes nothing if it returns a harm to which the user has not agreed.
 func (p faultPrompt) apply() (harm string, err error) {
 	ctx, target := p.control.Faults()
-	if strings.TrimSpace(p.text) == "clear" {
-		return "", target.Clear(ctx)
+	if verb, faults, _ := strings.Cut(strings.TrimSpace(p.text), " "); verb == "clear" {
+		return "", target.Clear(ctx, livefault.Selection(faults))
 	}
 
 	fault, duration, err := splitDuration(p.text)
@@ -104,6 +104,9 @@ func (m Model) promptLines() []string {
 
 	hint := strings.Join(testfault.Fields(), " ") + " clear"
 	kind, _, _ := strings.Cut(m.prompt.text, " ")
+	if kind == "clear" {
+		hint = "clear [FAULT], as in clear delay 200ms dave, or clear delay"
+	}
 	for _, k := range testfault.Kinds {
 		if k.Field == kind {
 			hint = fmt.Sprintf("%s %s [--for 1m], as in %s %s", k.Field, k.Command.Arguments, k.Field, k.Command.Example)

@@ -37,8 +37,8 @@ func (f *faultRecorder) Add(_ context.Context, fault string, d time.Duration) (v
 	return v1alpha1.FaultStatus{}, nil
 }
 
-func (f *faultRecorder) Clear(context.Context) error {
-	f.request = "clear"
+func (f *faultRecorder) Clear(_ context.Context, faults livefault.Selection) error {
+	f.request = strings.TrimSpace("clear " + string(faults))
 	return nil
 }
 
@@ -55,6 +55,7 @@ func TestFaultPrompt(t *testing.T) {
 		"fwipe a\n":             {"", "it is lost. Continue?"},
 		"fwipe a\n\n":           {"", "f fault"},
 		"fwipe a\ny":            {"wipe a 1m0s", ""},
+		"fclear stop a\n":       {"clear stop a", ""},
 		"fclear\n":              {"clear", ""},
 	} {
 		f := &faultRecorder{}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/config"
 )
@@ -26,7 +27,7 @@ var (
 	// chainFiles are the files of a network that a reset deletes.
 	chainFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes}
 	// nodeFiles are those of a validator. The last two identify its directory, so that they are deleted last.
-	nodeFiles = []string{logFile, logFile + layout.RotatedSuffix, config.FirstStartFile, configFile, dataDir, keysFile}
+	nodeFiles = []string{logFile, logFile + layout.RotatedSuffix, config.FirstStartFile, faultfile.Name, configFile, dataDir, keysFile}
 )
 
 // Reset deletes the network with its keys and logs, and returns the names of the deleted files and

@@ -23,6 +23,8 @@ type Network struct {
 	Authority types.PrivateKey          // signs the orders for faults
 
 	EndsOtherFaults bool // also those for which this watcher has seen no confirmation
+	// ConfirmedFaults are those that each node must have already when it is polled.
+	ConfirmedFaults []message.FaultNotice
 }
 
 // Node is a node to poll. Its addresses are host:port, and empty if it does not listen.

@@ -59,6 +59,7 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 		*w = Watcher{since: w.since, poller: newPoller(), network: n.ID, firstPoll: time.Now()}
 	}
 	targets := nodemonitor.Network{ID: n.ID, Faults: n.Faults, Authority: n.Authority, IsTested: n.EndsOtherFaults}
+	targets.ConfirmedFaults = n.ConfirmedFaults
 	for _, one := range n.Nodes {
 		targets.Targets = append(targets.Targets, one.Target)
 	}

@@ -164,7 +164,7 @@ func checkPlan(t *rapid.T, n livefault.Network, p livefault.Plan, now time.Time)
 		order.Notices = nil
 		hasEffect = hasEffect || !order.IsEmpty()
 	}
-	for _, s := range p.Status(healthy) {
+	for _, s := range p.Status(healthy, nil) {
 		if s.State == v1alpha1.FaultActive && hasEffect {
 			t.Fatalf("%s is active without a confirmation", s.Fault)
 		}
@@ -205,12 +205,12 @@ func TestExpectations(t *testing.T) {
 		}
 
 		p := newNetwork(30, 27, 23, 20).Plan(requests, start)
-		if got := p.Status(obey(p))[0]; got.State != v1alpha1.FaultActive || got.Message != want {
+		if got := p.Status(obey(p), nil)[0]; got.State != v1alpha1.FaultActive || got.Message != want {
 			t.Errorf("%s: got %+v, want %q", faults, got, want)
 		}
 
 		ended := newNetwork(30, 27, 23, 20).Plan(requests, start.Add(time.Minute))
-		if got := ended.Status(obey(p)); len(got) != 1 || got[0].State != v1alpha1.FaultEnding || ended.Status(nil) != nil {
+		if got := ended.Status(obey(p), nil); len(got) != 1 || got[0].State != v1alpha1.FaultEnding || ended.Status(nil, nil) != nil {
 			t.Errorf("%s: after its end, the status is %+v", faults, got)
 		}
 	}
@@ -226,7 +226,7 @@ func FuzzAnnotation(f *testing.F) {
 		n.Annotations = map[string]string{livefault.Annotation: text}
 		requests, _ := livefault.Stored(n.PosNetwork)
 
-		statuses := n.Plan(requests, start).Status(nil)
+		statuses := n.Plan(requests, start).Status(nil, nil)
 		for _, s := range statuses {
 			if len(statuses) > livefault.MaxRequests || len(s.Fault) > message.MaxFaultNoticeBytes || len(s.Message) > 1000 {
 				t.Fatalf("the status is too large: %+v", statuses)
@@ -249,7 +249,7 @@ func TestSilentNode(t *testing.T) {
 		p := newNetwork(30, 27, 23, 20).Plan(requests, start)
 		nodes := obey(p)
 		delete(nodes, "d")
-		if got := p.Status(nodes)[0]; got.State != want {
+		if got := p.Status(nodes, nil)[0]; got.State != want {
 			t.Errorf("%s: got %+v, want %s", fault, got, want)
 		}
 	}

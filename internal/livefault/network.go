@@ -170,6 +170,8 @@ func (n Network) checkEffect(lasting []testfault.Fault, f testfault.Fault) error
 		case f.Misbehavior != nil && slices.Contains(penalties, v.Staking.State):
 			return fmt.Errorf("%s has no effect, because %s is %s: list another validator",
 				f.Field, name, strings.ToLower(string(v.Staking.State)))
+		case f.Misbehavior != nil && v.Stake > 0 && v.EffectiveStake == 0:
+			return fmt.Errorf("%s has no effect, because the stake of %s does not count yet: wait until posnet status shows it", f.Field, name)
 		case !v.Online && n.needs(f, name):
 			return fmt.Errorf("%s has no effect, because %s does not run: start it first", f.Field, name)
 		}

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/internal/testfault"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -25,7 +26,12 @@ type Plan struct {
 	Orders map[string]message.Faults
 	// Stop lists the validators that must not run.
 	Stop []string
+	// File must be stored for the nodes before they get the orders.
+	File faultfile.File
+	// Confirmed lists the faults that were reported as active. A node that runs without one causes a gap.
+	Confirmed []message.FaultNotice
 
+	now      time.Time
 	network  Network
 	faults   []testfault.Fault
 	statuses []v1alpha1.FaultStatus
@@ -33,8 +39,7 @@ type Plan struct {
 
 // Plan applies the requests that last and are within the limits. Earlier ones have precedence.
 func (n Network) Plan(requests []Request, now time.Time) Plan {
-	p := Plan{network: n}
-	var notices []message.FaultNotice
+	p := Plan{network: n, now: now, File: faultfile.File{Test: orderName}}
 
 	for _, r := range Unexpired(requests, now) {
 		status := v1alpha1.FaultStatus{Fault: r.label(), Until: metav1.NewTime(r.Until), State: v1alpha1.FaultPending}
@@ -42,8 +47,7 @@ func (n Network) Plan(requests []Request, now time.Time) Plan {
 			status.State = v1alpha1.FaultRejected
 			status.Message = err.Error()
 		} else {
-			p.faults = append(p.faults, f)
-			notices = append(notices, message.FaultNotice{Fault: r.label(), Until: message.Timestamp(types.TimeOf(r.Until))})
+			p.add(r, f)
 		}
 		p.statuses = append(p.statuses, status)
 	}
@@ -58,12 +62,23 @@ func (n Network) Plan(requests []Request, now time.Time) Plan {
 	for _, name := range names {
 		if !slices.Contains(p.Stop, name) {
 			order, _ := faulty.Order(orderName, name) // a node without faults gets the notices
-			order.Notices = notices
+			order.Notices = p.File.Notices()
 			p.Orders[name] = order
 		}
 	}
 
 	return p
+}
+
+func (p *Plan) add(r Request, f testfault.Fault) {
+	rule := f.Rule()
+	rule.Notice = message.FaultNotice{Fault: r.label(), Until: message.Timestamp(types.TimeOf(r.Until))}
+
+	p.faults = append(p.faults, f)
+	p.File.Faults = append(p.File.Faults, rule)
+	if s := r.Find(p.network.Status.Faults); s != nil && s.State == v1alpha1.FaultActive {
+		p.Confirmed = append(p.Confirmed, rule.Notice)
+	}
 }
 
 func (p Plan) check(r Request, now time.Time) (testfault.Fault, error) {
@@ -90,82 +105,3 @@ func HasOrder(s *message.Status) bool {
 
 // IsWithholding reports whether a node sends no votes on the order of a plan, although it looks healthy.
 func IsWithholding(s *message.Status) bool { return HasOrder(s) && s.Faults.Withhold != nil }
-
-// Current returns a stored status at a later time. An operator that does not run cannot report an end.
-func Current(faults []v1alpha1.FaultStatus, now time.Time) []v1alpha1.FaultStatus {
-	faults = slices.Clone(faults)
-	for i, f := range faults {
-		if !f.Until.IsZero() && f.Until.Time.Before(now) {
-			faults[i].State = v1alpha1.FaultEnding
-			faults[i].Message = "its time is over, but the operator has not reported its end"
-		}
-	}
-	return faults
-}
-
-// Status returns the state of each request. nodes has the status of those that respond, by name.
-func (p Plan) Status(nodes map[string]*message.Status) []v1alpha1.FaultStatus {
-	statuses := slices.Clone(p.statuses)
-	if len(statuses) == 0 {
-		return p.findEnding(nodes)
-	}
-
-	next := 0
-	for i := range statuses {
-		s := &statuses[i]
-		if s.State == v1alpha1.FaultRejected {
-			continue
-		}
-
-		s.Message = p.findUnconfirmed(p.faults[next], nodes)
-		if s.Message == "" {
-			s.State = v1alpha1.FaultActive
-			s.Message = p.expect(p.faults[next])
-		}
-		next++
-	}
-
-	return statuses
-}
-
-func (p Plan) findEnding(nodes map[string]*message.Status) []v1alpha1.FaultStatus {
-	var names []string
-	for name, s := range nodes {
-		if HasOrder(s) {
-			names = append(names, name)
-		}
-	}
-	if len(names) == 0 {
-		return nil
-	}
-
-	slices.Sort(names)
-	waiting := "waiting for " + testfault.ListNames(names)
-
-	return []v1alpha1.FaultStatus{{Fault: "clear", State: v1alpha1.FaultEnding, Message: waiting}}
-}
-
-// findUnconfirmed returns which node does not follow the plan; empty: all do. A node that does not respond
-// counts as down, unless the fault f needs it.
-func (p Plan) findUnconfirmed(f testfault.Fault, nodes map[string]*message.Status) string {
-	if len(nodes) == 0 && len(p.Orders) > 0 {
-		return "no node responds"
-	}
-
-	for _, name := range p.network.names() {
-		s, want := nodes[name], p.Orders[name]
-		switch {
-		case s == nil && p.network.needs(f, name) && !slices.Contains(p.Stop, name):
-			return name + " does not respond"
-		case s == nil:
-		case slices.Contains(p.Stop, name):
-			return name + " is not stopped yet"
-		default:
-			if _, issue := testfault.Compare(want, s.Faults, testfault.IsOldNode(s)); issue != "" {
-				return name + issue
-			}
-		}
-	}
-
-	return ""
-}

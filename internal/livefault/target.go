@@ -9,6 +9,10 @@ import (
 	"github.com/posnet/posnet/internal/pause"
 )
 
+// evidenceTimeout is how long a command waits for the effect of an equivocation, which takes one vote. After that, its
+// result says that there is none yet.
+const evidenceTimeout = 5 * time.Second
+
 // Target is a running network, as commands and the live screen use it.
 type Target interface {
 	// Check returns the lasting harm of a fault, or why it is not allowed. It changes nothing.
@@ -17,8 +21,8 @@ type Target interface {
 	Add(ctx context.Context, fault string, d time.Duration) (v1alpha1.FaultStatus, error)
 	// List returns the faults that have not ended.
 	List(ctx context.Context) ([]v1alpha1.FaultStatus, error)
-	// Clear returns when no node has a fault.
-	Clear(ctx context.Context) error
+	// Clear returns when no node has the selected faults.
+	Clear(ctx context.Context, faults Selection) error
 }
 
 // Lister is the method List of a Target.
@@ -41,7 +45,7 @@ func (a Admission) Await(ctx context.Context, interval time.Duration, list Liste
 		switch s := a.added.Find(faults); {
 		case s == nil:
 		case s.State == v1alpha1.FaultActive:
-			return *s, nil
+			return a.awaitEvidence(ctx, interval, list, *s), nil
 		case s.State == v1alpha1.FaultRejected:
 			return *s, fmt.Errorf("the fault was rejected: %s", s.Message)
 		default:
@@ -55,20 +59,16 @@ func (a Admission) Await(ctx context.Context, interval time.Duration, list Liste
 	return v1alpha1.FaultStatus{}, fmt.Errorf("the fault was not confirmed, and is withdrawn: %s", issue)
 }
 
-// AwaitEnd polls until no fault is listed.
-func AwaitEnd(ctx context.Context, interval time.Duration, list Lister) error {
-	deadline := time.Now().Add(ConfirmTimeout)
-	for {
-		faults, err := list(ctx)
-		if err != nil || len(faults) == 0 {
-			return err
+// awaitEvidence returns the newest status of an active fault.
+func (a Admission) awaitEvidence(ctx context.Context, interval time.Duration, list Lister, s v1alpha1.FaultStatus) v1alpha1.FaultStatus {
+	deadline := time.Now().Add(evidenceTimeout)
+	for LacksEvidence(&s) && time.Now().Before(deadline) && pause.For(ctx, interval) {
+		faults, _ := list(ctx) // the fault is confirmed in any case
+		next := a.added.Find(faults)
+		if next == nil || next.State != v1alpha1.FaultActive {
+			break
 		}
-		if time.Now().After(deadline) || !pause.For(ctx, interval) {
-			issue := "check that the operator runs"
-			if faults[0].State == v1alpha1.FaultEnding {
-				issue = faults[0].Message
-			}
-			return fmt.Errorf("the faults are withdrawn, but their end was not confirmed: %s", issue)
-		}
+		s = *next
 	}
+	return s
 }

@@ -29,7 +29,10 @@ func addFaultRoutes(mux *http.ServeMux, target livefault.Target) {
 
 	handle("check", func(r *http.Request) (any, error) { return target.Check(r.Context(), r.FormValue("fault")) })
 	handle("list", func(r *http.Request) (any, error) { return target.List(r.Context()) })
-	handle("clear", func(r *http.Request) (any, error) { return nil, target.Clear(r.Context()) })
+	handle("clear", func(r *http.Request) (any, error) { return nil, target.Clear(r.Context(), "") })
+	handle("end", func(r *http.Request) (any, error) {
+		return nil, target.Clear(r.Context(), livefault.Selection(r.FormValue("fault")))
+	})
 	handle("add", func(r *http.Request) (any, error) {
 		d, err := time.ParseDuration(r.FormValue("for"))
 		if err != nil {
@@ -59,7 +62,13 @@ func (c faultClient) List(ctx context.Context) (faults []v1alpha1.FaultStatus, e
 	return faults, err
 }
 
-func (c faultClient) Clear(ctx context.Context) error { return c.call(ctx, "clear", nil, new(any)) }
+// Clear has another route for a selection, because posnet up 0.2.0 would ignore the argument and end all faults.
+func (c faultClient) Clear(ctx context.Context, faults livefault.Selection) error {
+	if faults == "" {
+		return c.call(ctx, "clear", nil, new(any))
+	}
+	return c.call(ctx, "end", url.Values{"fault": {string(faults)}}, new(any))
+}
 
 func (c faultClient) call(ctx context.Context, method string, args url.Values, result any) error {
 	status, body, err := c.network.request(ctx, http.MethodPost, "/faults/"+method+"?"+args.Encode(), changeTimeout)

@@ -2,21 +2,17 @@ package testfault
 
 import (
 	"slices"
-	"time"
 
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// Link is what happens to the messages from one node to another. At most one field is set.
-type Link struct {
-	Disconnected bool // in both directions
-	Cut          bool
-	Delay        time.Duration
-}
+// Link is what happens to the messages from one node to another.
+type Link = faultfile.Link
 
 // Network is the nodes of a network under faults.
 type Network struct {
-	faults  []Fault
+	rules   faultfile.File
 	running []string
 }
 
@@ -28,54 +24,30 @@ func Apply(faults []Fault, nodes []string) Network {
 	stopped := Listed(faults, Stop)
 	isStopped := func(name string) bool { return slices.Contains(stopped, name) }
 
-	return Network{faults: faults, running: slices.DeleteFunc(slices.Clone(nodes), isStopped)}
+	n := Network{running: slices.DeleteFunc(slices.Clone(nodes), isStopped)}
+	for _, f := range faults {
+		n.rules.Faults = append(n.rules.Faults, f.Rule())
+	}
+	return n
+}
+
+// Rule returns what the nodes do for a fault.
+func (f Fault) Rule() faultfile.Fault {
+	if f.rule == nil {
+		return faultfile.Fault{}
+	}
+	return f.rule(f.step)
 }
 
 // Link returns the fault of the messages from one node to another.
-func (n Network) Link(from, to string) Link {
-	var l Link
-	for _, f := range n.faults {
-		if f.Links != nil {
-			f.Links.apply(f.step, from, to, &l)
-		}
-	}
-
-	switch {
-	case l.Disconnected:
-		return Link{Disconnected: true}
-	case l.Cut:
-		return Link{Cut: true}
-	}
-	return l
-}
+func (n Network) Link(from, to string) Link { return n.rules.Link(from, to) }
 
 // Order returns what a node must do for a test; false: nothing.
-func (n Network) Order(test, node string) (message.Faults, bool) {
-	order := message.Faults{Test: test}
-	if len(n.faults) == 0 || !slices.Contains(n.running, node) {
-		return order, false
+func (n Network) Order(test, node string) (order message.Faults, hasFaults bool) {
+	if len(n.rules.Faults) > 0 && slices.Contains(n.running, node) {
+		order = n.rules.Order(node, n.running)
 	}
-
-	for _, f := range n.faults {
-		if f.Misbehavior != nil && slices.Contains(f.Validators, node) {
-			*f.Misbehavior.flag(&order) = true
-		}
-	}
-
-	for _, other := range n.running {
-		switch l := n.Link(node, other); {
-		case other == node:
-		case l.Disconnected:
-			order.Disconnect = append(order.Disconnect, other)
-		case l.Cut:
-			order.Cut = append(order.Cut, other)
-		case l.Delay > 0:
-			if order.Delay == nil {
-				order.Delay = map[string]time.Duration{}
-			}
-			order.Delay[other] = l.Delay
-		}
-	}
+	order.Test = test
 
 	return order, !order.IsEmpty()
 }

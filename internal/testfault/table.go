@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -47,6 +48,7 @@ type Kind struct {
 	Links       *LinkFault   // nil: it changes no link
 	Misbehavior *Misbehavior // nil: its validators follow the protocol
 
+	rule  func(*step) faultfile.Fault       // nil: the nodes have no part in it
 	isSet func(*step) bool                  // nil: it lists a validator
 	value func(*step) string                // nil: its validators
 	label func(s *step, node string) string // nil: the field, for its validators
@@ -60,8 +62,6 @@ type LinkFault struct {
 	Evidence func(s *step, links string) string
 	// NoEffect is the error for a step in which it changes no link.
 	NoEffect string
-
-	apply func(s *step, from, to string, l *Link)
 }
 
 // Misbehavior describes a fault by which a validator breaks the protocol.
@@ -86,11 +86,8 @@ var Kinds = []*Kind{
 			Is: isDisconnected, Evidence: silentLinks,
 			NoEffect: "disconnect has no effect with all validators that run, " +
 				"because these stay connected to each other: remove some",
-			apply: func(s *step, from, to string, l *Link) {
-				crosses := slices.Contains(s.Disconnect, from) != slices.Contains(s.Disconnect, to)
-				l.Disconnected = l.Disconnected || crosses
-			},
 		},
+		rule: func(s *step) faultfile.Fault { return faultfile.Fault{Disconnect: faultfile.Across(s.Disconnect)} },
 	}),
 	{
 		Field: Partition, Description: "no message crosses between the groups",
@@ -103,10 +100,8 @@ var Kinds = []*Kind{
 		Links: &LinkFault{
 			Is: isDisconnected, Evidence: silentLinks,
 			NoEffect: "partition has no effect, because all validators that run are in one group: split it",
-			apply: func(s *step, from, to string, l *Link) {
-				l.Disconnected = l.Disconnected || partitionOf(s, from) != partitionOf(s, to)
-			},
 		},
+		rule:  partitionRule,
 		value: func(s *step) string { return fmt.Sprint(s.Partition) },
 		label: func(s *step, node string) string { return fmt.Sprintf("partition group %d", partitionOf(s, node)+1) },
 	},
@@ -124,10 +119,8 @@ var Kinds = []*Kind{
 				return "the senders on " + links + " report that they drop all messages"
 			},
 			NoEffect: "cut has no effect, because its senders exchange no messages with its receivers: remove it",
-			apply: func(s *step, from, to string, l *Link) {
-				l.Cut = l.Cut || slices.ContainsFunc(s.Cut, func(c v1alpha1.TestCut) bool { return cuts(c, from, to) })
-			},
 		},
+		rule:  cutRule,
 		value: describeCuts,
 		label: labelCuts,
 	},
@@ -150,7 +143,7 @@ var Kinds = []*Kind{
 		Field: Equivocate, Description: "the validators sign conflicting messages, which become evidence",
 		Command: Command{
 			Example: "dave", Short: "Make validators sign conflicting proposals and votes",
-			Expect: "the others get evidence as soon as a block is due",
+			Expect: "the others get evidence",
 		},
 		IsDestructive: true,
 		Misbehavior: &Misbehavior{
@@ -158,6 +151,7 @@ var Kinds = []*Kind{
 			flag:     func(f *message.Faults) *bool { return &f.Equivocate },
 			effect:   func(m message.Misbehavior) *message.FaultEffect { return m.Equivocate },
 		},
+		rule: func(s *step) faultfile.Fault { return faultfile.Fault{Equivocate: s.Equivocate} },
 	}),
 	listing(func(s *step) *[]string { return &s.Withhold }, Kind{
 		Field: Withhold, Description: "the validators withhold proposals or votes",
@@ -171,6 +165,7 @@ var Kinds = []*Kind{
 			flag:     func(f *message.Faults) *bool { return &f.Withhold },
 			effect:   func(m message.Misbehavior) *message.FaultEffect { return m.Withhold },
 		},
+		rule: func(s *step) faultfile.Fault { return faultfile.Fault{Withhold: s.Withhold} },
 	}),
 	listing(func(s *step) *[]string { return &s.Censor }, Kind{
 		Field: Censor, Description: "the validators propose blocks without the records that wait",
@@ -183,12 +178,13 @@ var Kinds = []*Kind{
 			flag:     func(f *message.Faults) *bool { return &f.Censor },
 			effect:   func(m message.Misbehavior) *message.FaultEffect { return m.Censor },
 		},
+		rule: func(s *step) faultfile.Fault { return faultfile.Fault{Censor: s.Censor} },
 	}),
 	{
 		Field: Delay, Description: "messages are delayed",
 		Command: Command{
 			Arguments: "DURATION [VALIDATOR...]", Example: "200ms dave", parse: parseDelay,
-			Short:  "Delay the messages of validators, or all messages",
+			Short:  "Delay the messages of validators, or all messages; of several delays, the longest counts",
 			Expect: "a block can take several times the delay",
 		},
 		Lists:  delayLists,
@@ -199,12 +195,8 @@ var Kinds = []*Kind{
 				return fmt.Sprintf("both ends of %s report a delay of %v", links, s.Delay.By.Duration)
 			},
 			NoEffect: "delay has no effect, because its validators exchange no messages: remove it",
-			apply: func(s *step, from, to string, l *Link) {
-				if delays(s, from) || delays(s, to) {
-					l.Delay = max(l.Delay, s.Delay.By.Duration)
-				}
-			},
 		},
+		rule:  delayRule,
 		isSet: func(s *step) bool { return s.Delay != nil },
 		value: func(s *step) string { return s.Delay.By.Duration.String() },
 		label: labelDelay,
@@ -236,6 +228,15 @@ func partitionLists(s *step) (lists []*[]string) {
 	return lists
 }
 
+func partitionRule(s *step) (f faultfile.Fault) {
+	for _, group := range s.Partition {
+		if len(group) > 0 {
+			f.Disconnect = append(f.Disconnect, faultfile.Across(group)...)
+		}
+	}
+	return f
+}
+
 // partitionOf returns the index of a node's group. The nodes that are not listed follow the last group.
 func partitionOf(s *step, node string) int {
 	if i := slices.IndexFunc(s.Partition, func(group []string) bool { return slices.Contains(group, node) }); i >= 0 {
@@ -251,10 +252,11 @@ func cutLists(s *step) (lists []*[]string) {
 	return lists
 }
 
-func cuts(c v1alpha1.TestCut, from, to string) bool {
-	isSender := slices.Contains(c.From, from) || len(c.From) == 0 && !slices.Contains(c.To, from)
-	isReceiver := slices.Contains(c.To, to) || len(c.To) == 0 && !slices.Contains(c.From, to)
-	return isSender && isReceiver
+func cutRule(s *step) (f faultfile.Fault) {
+	for _, c := range s.Cut {
+		f.Cut = append(f.Cut, faultfile.Route{From: c.From, To: c.To})
+	}
+	return f
 }
 
 func describeCuts(s *step) string {
@@ -290,6 +292,12 @@ func delayLists(s *step) []*[]string {
 		return nil
 	}
 	return []*[]string{&s.Delay.Validators}
+}
+
+func delayRule(s *step) faultfile.Fault {
+	slow := s.Delay.Validators
+
+	return faultfile.Fault{Delay: append(faultfile.Across(slow), faultfile.Route{From: slow, To: slow}), DelayBy: s.Delay.By.Duration}
 }
 
 func delays(s *step, node string) bool {

@@ -23,13 +23,18 @@ type FirstStart struct {
 // Encode returns indented JSON.
 func (s FirstStart) Encode() []byte { return encode(s) }
 
+// PeersDir returns the directory of the peers file, or else of the configuration file.
+func (f *File) PeersDir() string {
+	dir := filepath.Dir(f.initial.PeersFile)
+	if filepath.IsAbs(dir) {
+		return dir
+	}
+	return filepath.Join(filepath.Dir(f.path), dir)
+}
+
 // IsFirstStart reads the FirstStartFile and reports whether it lists a key. A missing file lists none.
 func (f *File) IsFirstStart(key types.PublicKey) (bool, error) {
-	dir := filepath.Dir(f.initial.PeersFile)
-	if !filepath.IsAbs(dir) {
-		dir = filepath.Join(filepath.Dir(f.path), dir)
-	}
-	path := filepath.Join(dir, FirstStartFile)
+	path := filepath.Join(f.PeersDir(), FirstStartFile)
 
 	data, err := read(path, "first start")
 	if errors.Is(err, fs.ErrNotExist) {

@@ -2,7 +2,8 @@
 // makes it misbehave, when a test orders it.
 //
 // Only the network's authority can sign an order. An order is valid for one node, once, and for a short
-// time: it contains a challenge that the node has issued. Faults end by themselves.
+// time: it contains a challenge that the node has issued. Faults end by themselves. A node also reads its faults
+// from a file, so that they hold while no order can reach it: see package faultfile.
 package faults
 
 import (
@@ -52,6 +53,8 @@ func (honestValidator) SetMisbehavior(f message.Faults) error {
 	return nil
 }
 
+type linkFaults = map[types.PublicKey]p2p.Fault
+
 // Injector follows the orders for one node. It is safe for concurrent use.
 type Injector struct {
 	network   types.Hash
@@ -62,10 +65,12 @@ type Injector struct {
 
 	mu         sync.Mutex
 	challenges challenges
-	test       string          // of the current faults
-	end        time.Time       // of the current faults
-	timer      *time.Timer     // ends the current faults; nil: there are none
 	current    *message.Faults // nil: there are no faults
+	end        time.Time       // of the current faults, unless they are renewed
+	timer      *time.Timer     // calls check while there are faults
+	due        time.Time       // of the timer
+	file       fileState
+	isClosed   bool
 }
 
 // New returns an injector without faults. authority signs the orders.
@@ -96,6 +101,14 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 	if err := checkNotices(o.Notices); err != nil {
 		return message.FaultStatus{}, err
 	}
+
+	if f := i.readFile(); supersedes(f, o.Faults) {
+		i.challenges.use(o.Challenge.Challenge)
+		i.end = time.Now().Add(message.MaxFaultDuration)
+		i.follow(f)
+		return i.status(), nil
+	}
+
 	faults, err := i.resolve(o.Faults)
 	if err != nil {
 		return message.FaultStatus{}, err
@@ -109,16 +122,23 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 		i.clear("ordered")
 		return i.status(), nil
 	}
-	if i.timer == nil || i.test != o.Test {
-		i.log.Info("test faults started", "test", o.Test, "disconnect", o.Disconnect, "cut", o.Cut, "delay", o.Delay,
-			"equivocate", o.Equivocate, "withhold", o.Withhold, "censor", o.Censor)
-	}
-	i.stopTimer()
-	i.test, i.end = o.Test, time.Now().Add(o.Duration)
-	i.current = new(o.Faults)
-	i.timer = time.AfterFunc(o.Duration, i.expire)
-	i.mesh.SetFaults(faults)
+
+	i.end = time.Now().Add(o.Duration)
+	i.file.followed.Store(nil)
+	i.set(o.Faults, faults)
 	return i.status(), nil
+}
+
+// set makes faults the current ones, after the validator has accepted them. The caller holds i.mu.
+func (i *Injector) set(f message.Faults, links linkFaults) {
+	if i.current == nil || i.current.Test != f.Test {
+		i.log.Info("test faults started", "test", f.Test, "disconnect", f.Disconnect, "cut", f.Cut, "delay", f.Delay,
+			"equivocate", f.Equivocate, "withhold", f.Withhold, "censor", f.Censor)
+	}
+
+	i.current = &f
+	i.schedule()
+	i.mesh.SetFaults(links)
 }
 
 func (i *Injector) verify(o *message.FaultOrder) error {
@@ -162,10 +182,18 @@ func (i *Injector) resolve(f message.Faults) (map[types.PublicKey]p2p.Fault, err
 	case f.IsEmpty():
 	case f.Duration <= 0 || f.Duration > message.MaxFaultDuration:
 		return nil, invalid("The duration is %v: it must be above 0 and at most %v; repeat the order to prolong it", f.Duration, message.MaxFaultDuration)
-	case f.Test == "" || len(f.Test) > message.MaxTestNameBytes || f.Test != printable.Escape(f.Test):
-		return nil, invalid("The name of the test is %s: it must be printable text of 1 to %d bytes", printable.Quote(f.Test, message.MaxTestNameBytes), message.MaxTestNameBytes)
+	default:
+		return faults, checkTest(f.Test)
 	}
 	return faults, nil
+}
+
+func checkTest(name string) error {
+	if name == "" || len(name) > message.MaxTestNameBytes || name != printable.Escape(name) {
+		return invalid("The name of the test is %s: it must be printable text of 1 to %d bytes",
+			printable.Quote(name, message.MaxTestNameBytes), message.MaxTestNameBytes)
+	}
+	return nil
 }
 
 func checkNotices(notices []message.FaultNotice) error {
@@ -186,22 +214,13 @@ func invalid(format string, args ...any) error {
 	return message.Errorf(message.StatusBadRequest, format, args...)
 }
 
-// expire ends the faults, unless the order was renewed in the meantime.
-func (i *Injector) expire() {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if i.timer != nil && !time.Now().Before(i.end) {
-		i.clear("expired")
-	}
-}
-
 // clear ends all faults. The caller holds i.mu.
 func (i *Injector) clear(reason string) {
 	if i.timer != nil {
-		i.log.Info("test faults ended", "test", i.test, "reason", reason)
+		i.log.Info("test faults ended", "test", i.current.Test, "reason", reason)
 	}
 	i.stopTimer()
-	i.test, i.end = "", time.Time{}
+	i.file.followed.Store(nil)
 	i.current = nil
 	i.mesh.SetFaults(nil)
 	_ = i.validator.SetMisbehavior(message.Faults{}) // empty faults never fail
@@ -226,7 +245,7 @@ func (i *Injector) Status() *message.FaultStatus {
 }
 
 func (i *Injector) status() message.FaultStatus {
-	s := message.FaultStatus{Test: i.test, Links: []message.LinkFault{}, Misbehavior: i.validator.Misbehavior()}
+	s := message.FaultStatus{Links: []message.LinkFault{}, Misbehavior: i.validator.Misbehavior()}
 	faults := i.mesh.Faults()
 	for _, p := range i.mesh.Peers() {
 		if f, ok := faults[p.Key]; ok {
@@ -237,6 +256,7 @@ func (i *Injector) status() message.FaultStatus {
 		}
 	}
 	if i.timer != nil {
+		s.Test = i.current.Test
 		s.SecondsLeft = secondsUntil(i.end)
 		for _, n := range i.current.Notices {
 			left := secondsUntil(types.Time(n.Until).Std())
@@ -252,6 +272,7 @@ func secondsUntil(t time.Time) int { return int(math.Ceil(max(0, time.Until(t).S
 func (i *Injector) Close() error {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+	i.isClosed = true
 	i.stopTimer()
 	return nil
 }

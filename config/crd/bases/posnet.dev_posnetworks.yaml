@@ -3514,9 +3514,18 @@ spec:
                       description: fault is the arguments of the command, such as
                         "delay 200ms dave".
                       type: string
+                    gap:
+                      description: gap says why the fault did not hold all the time
+                        since its confirmation. The message repeats it.
+                      type: string
                     message:
                       description: message says what to expect of an active fault,
                         or why it is not active.
+                      type: string
+                    renewTime:
+                      description: renewTime is when the operator last renewed the
+                        fault, rounded down to ten seconds.
+                      format: date-time
                       type: string
                     state:
                       description: state is Pending, Active, Rejected or Ending.

@@ -37,6 +37,7 @@ func (f Faults) Stops(validator string) bool { return slices.Contains(f.plan.Sto
 func (f Faults) Monitor(n *nodemonitor.Network) {
 	if f.AreApplied() {
 		n.Faults = f.plan.Orders
+		n.ConfirmedFaults = f.plan.Confirmed
 	}
 
 	hasOrder := func(node nodemonitor.Node) bool { return livefault.HasOrder(node.Status) }
@@ -48,5 +49,5 @@ func (f Faults) Status() []v1alpha1.FaultStatus {
 	if f.invalid != nil {
 		return []v1alpha1.FaultStatus{{Fault: "invalid", State: v1alpha1.FaultRejected, Message: f.invalid.Error()}}
 	}
-	return f.plan.Status(f.polled.Statuses())
+	return f.plan.Status(f.polled.Statuses(), f.polled.MissedFaults)
 }

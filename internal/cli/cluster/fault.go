@@ -144,7 +144,7 @@ func (f clusterFaults) Add(ctx context.Context, fault string, d time.Duration) (
 		return a.WipeStatus(), f.wipe(ctx, a.Wipe)
 	}
 
-	status, err := a.Await(ctx, faultPollInterval, f.List)
+	status, err := a.Await(ctx, faultPollInterval, f.reported)
 	if err != nil {
 		err = errors.Join(err, f.withdraw(ctx, a))
 	}
@@ -179,28 +179,39 @@ func (f clusterFaults) wipe(ctx context.Context, names []string) error {
 }
 
 func (f clusterFaults) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
+	faults, err := f.reported(ctx)
+
+	return livefault.Current(faults, time.Now()), err
+}
+
+// reported returns the faults as the operator has written them, without regard to the user's clock.
+func (f clusterFaults) reported(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
 	n, err := f.get(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return livefault.Current(n.Status.Faults, time.Now()), nil
+	return n.Status.Faults, nil
 }
 
-func (f clusterFaults) Clear(ctx context.Context) error {
-	var stopped []string
+func (f clusterFaults) Clear(ctx context.Context, faults livefault.Selection) error {
+	var started []string
 	err := f.update(ctx, func(n *v1alpha1.PosNetwork) ([]livefault.Request, error) {
-		requests, _ := livefault.Stored(n) // an invalid annotation stops nothing
-		stopped = livefault.Stopped(requests, time.Now())
-		return nil, nil
+		requests, err := livefault.Stored(n)
+		if err != nil && faults != "" {
+			return nil, err
+		}
+
+		requests, started, err = faults.Remove(requests, time.Now())
+		return requests, err
 	})
 	if err != nil {
 		return err
 	}
 
-	if err := livefault.AwaitEnd(ctx, faultPollInterval, f.List); err != nil || len(stopped) == 0 {
+	if err := faults.AwaitEnd(ctx, faultPollInterval, f.List); err != nil || len(started) == 0 {
 		return err
 	}
-	return f.awaitOnline(ctx, stopped)
+	return f.awaitOnline(ctx, started)
 }
 
 // awaitOnline waits until validators have started again.

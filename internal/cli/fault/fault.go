@@ -32,20 +32,22 @@ type Selector interface {
 func New(program string, network Selector) *cobra.Command {
 	cmd := usage.NewGroup("fault", "Break a running network for some time")
 	cmd.Long = `Apply a fault of a test to a running network. The command returns when the nodes have confirmed
-the fault, and says what to expect. Faults add up, and each ends by itself after the time of
---for. To prolong a fault, repeat its command.
+the fault, and says what to expect. Each fault holds until the time of --for is over, also if nodes
+restart. To prolong a fault, repeat its command. Faults apply together; where delays overlap, only
+the longest counts.
 
 Faults affect the messages between validators. Clients still reach all nodes that run.`
 	cmd.Example = strings.ReplaceAll(`  posnet fault partition alice,bob --for 30s
   posnet fault delay 200ms dave
   posnet fault equivocate dave
   posnet fault list
+  posnet fault clear delay
   posnet fault clear`, "posnet", program)
 
 	for _, kind := range testfault.Kinds {
 		cmd.AddCommand(newAdd(program, kind, network))
 	}
-	cmd.AddCommand(newList(network), newClear(network))
+	cmd.AddCommand(newList(network), newClear(program, network))
 
 	for _, sub := range cmd.Commands() {
 		network.AddFlags(sub)
@@ -148,20 +150,26 @@ func newList(network Selector) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		faults, err := target.List(cmd.Context())
-		if err != nil {
-			return err
-		}
-
-		if format != "" || len(faults) == 0 {
-			return format.Print(cmd, faultList{append([]v1alpha1.FaultStatus{}, faults...)}, "the network has no faults")
-		}
-
-		w := tabwriter.NewWriter(output.Escaping(cmd.OutOrStdout()), 0, 0, 3, ' ', 0)
-		PrintTable(w, faults, time.Now())
-		return w.Flush()
+		return printList(cmd, format, target, "")
 	}
 	return cmd
+}
+
+// printList prints the faults of a network. The heading precedes a table.
+func printList(cmd *cobra.Command, format output.Format, target livefault.Target, heading string) error {
+	faults, err := target.List(cmd.Context())
+	if err != nil {
+		return err
+	}
+
+	if format != "" || len(faults) == 0 {
+		return format.Print(cmd, faultList{append([]v1alpha1.FaultStatus{}, faults...)}, "the network has no faults")
+	}
+
+	w := tabwriter.NewWriter(output.Escaping(cmd.OutOrStdout()), 0, 0, 3, ' ', 0)
+	fmt.Fprint(w, heading)
+	PrintTable(w, faults, time.Now())
+	return w.Flush()
 }
 
 // PrintTable writes faults to a tabwriter.
@@ -176,21 +184,33 @@ func PrintTable(w io.Writer, faults []v1alpha1.FaultStatus, now time.Time) {
 	}
 }
 
-func newClear(network Selector) *cobra.Command {
-	cmd := &cobra.Command{Use: "clear", Short: "End all faults", Args: usage.Args("")}
+func newClear(program string, network Selector) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "clear [FAULT...]",
+		Short: "End all faults, those of a kind, or a single one",
+		Long: `End a fault, written as the list shows it, and list the faults that remain. A kind alone ends all
+faults of that kind. Without arguments, all faults end.`,
+		Example: fmt.Sprintf("  %[1]s fault clear delay 200ms dave\n  %[1]s fault clear delay\n  %[1]s fault clear", program),
+		Args:    cobra.ArbitraryArgs,
+	}
 	var format output.Format
 	format.AddFlag(cmd)
 
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		faults := livefault.Selection(strings.TrimSpace(strings.Join(args, " ")))
+		if faults == "" && len(args) > 0 {
+			return usage.Errorf("the fault is empty: name one, or omit the argument to end all")
+		}
+
 		target, err := network.FaultTarget(cmd)
 		if err != nil {
 			return err
 		}
-		if err := target.Clear(cmd.Context()); err != nil {
+		if err := target.Clear(cmd.Context(), faults); err != nil {
 			return err
 		}
 
-		return format.Print(cmd, faultList{[]v1alpha1.FaultStatus{}}, "the network has no faults")
+		return printList(cmd, format, target, "these faults remain:\n")
 	}
 	return cmd
 }
