@@ -1,20 +1,46 @@
 package peers
 
-import "github.com/posnet/posnet/node/types"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/types"
+)
 
 // Status is what a node reports about its chain, once per second and to each new peer.
 type Status struct {
 	Height   uint64     // of the newest block on disk
-	Hash     types.Hash // of that block
+	Hash     types.Hash // of that block; sent only with VotingUnknown
 	Earliest uint64     // height of the earliest block that is not pruned
 	Snapshot uint64     // height of the newest snapshot that the node serves, 0 for none
+	Voting   Voting
+}
+
+// Voting is whether double-sign protection lets a node vote. If so, it has not signed far above its newest block.
+type Voting uint8
+
+// The values of Voting.
+const (
+	VotingUnknown   Voting = iota // releases up to 0.2.0 do not report it
+	VotingSuspended               // the node may have lost blocks and votes
+	VotingAllowed
+)
+
+// votingTags are sent in place of Status.Hash, which no release reads. Older ones reject a longer status.
+var votingTags = [...]types.Hash{
+	VotingSuspended: types.SumHash([]byte("posnet/status/suspended/v1")),
+	VotingAllowed:   types.SumHash([]byte("posnet/status/voting/v1")),
 }
 
 // Encode returns the bytes that DecodeStatus reads.
 func (s *Status) Encode() []byte {
+	hash := s.Hash
+	if s.Voting != VotingUnknown {
+		hash = votingTags[s.Voting]
+	}
+
 	e := types.NewEncoder("", 56)
 	e.Uint64(s.Height)
-	e.Fixed(s.Hash[:])
+	e.Fixed(hash[:])
 	e.Uint64(s.Earliest)
 	e.Uint64(s.Snapshot)
 	return e.Data()
@@ -28,6 +54,10 @@ func DecodeStatus(raw []byte) (Status, error) {
 	s.Earliest, s.Snapshot = d.Uint64(), d.Uint64()
 	if err := d.Finish(); err != nil {
 		return s, err
+	}
+
+	if i := slices.Index(votingTags[:], s.Hash); i >= 0 {
+		s.Voting, s.Hash = Voting(i), types.Hash{}
 	}
 	return s, types.CheckHeight(max(s.Height, s.Earliest, s.Snapshot))
 }

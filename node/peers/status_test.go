@@ -13,6 +13,9 @@ func FuzzStatus(f *testing.F) {
 		f.Add(s.Encode())
 		f.Add(s.Encode()[:55])
 	}
+	f.Add((&Status{Height: 7, Voting: VotingSuspended}).Encode())
+	f.Add((&Status{Height: 7, Voting: VotingAllowed}).Encode())
+
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		s, err := DecodeStatus(raw)
 		fuzzcheck.CheckError(t, err)

@@ -40,6 +40,11 @@ type Peer struct {
 	// LowestHeight is the lowest height that the peer has reported since this node started. It
 	// outlasts a connection.
 	LowestHeight uint64
+	// LastHeight and Voting are those of the last report. VotingSince is the lowest height that the peer has reported
+	// since Voting has changed. They outlast a connection.
+	LastHeight  uint64
+	Voting      Voting
+	VotingSince uint64
 
 	// BlocksFailedAt is when the peer did not deliver blocks that it had announced. It is
 	// zero if it delivered blocks since, or announces none that this node needs.
@@ -121,6 +126,11 @@ func (t *Tracker) Report(key types.PublicKey, s *Status) {
 		if !p.Reported || s.Height < p.LowestHeight {
 			p.LowestHeight = s.Height
 		}
+		if s.Voting != p.Voting || s.Height < p.VotingSince {
+			p.VotingSince = s.Height
+		}
+
+		p.LastHeight, p.Voting = s.Height, s.Voting
 		p.Reported, p.Height, p.Earliest, p.Snapshot = true, s.Height, s.Earliest, s.Snapshot
 	})
 }

@@ -1,5 +1,7 @@
 // Package rejoin decides where a validator without double-sign state may sign. It never signs where it may have signed
-// before, as long as it has less than a third of the stake together with the validators that lie.
+// before, as long as it has less than a third of the current stake together with the validators that lie.
+//
+// The validator first finds the end of the chain, and with it the current stakes: see Rule.Awaited.
 //
 // Each peer reports the height and round that it has reached after the validator has started. Two facts limit
 // how far the validator can have been ahead of these reports:
@@ -17,6 +19,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/types"
 )
@@ -35,6 +38,7 @@ const (
 type Config struct {
 	Self           types.PublicKey
 	ProposeTimeout time.Duration
+	Peers          *peers.Tracker
 	// Strict accepts a peer as a witness only once it has signed, which shows that it has not lost its disk too. The
 	// peers of an idle chain sign only on request, so the network must allow that.
 	Strict bool
@@ -52,6 +56,7 @@ type Rule struct {
 	reports  map[types.PublicKey]consensus.RoundStatus
 	signedAt map[types.PublicKey]uint64 // the greatest height
 
+	hasFoundEnd bool      // see Awaited
 	witnessedAt time.Time // when witnesses had first reported; zero until then
 	lastUnsafe  uint64    // the greatest height at which the validator may have signed; 0 while that is unknown
 }
@@ -101,10 +106,13 @@ func (r *Rule) missing(h Height) []types.PublicKey {
 }
 
 // Check reports whether the validator may sign from now on. If so, it must first store the floor, unless that is zero.
-func (r *Rule) Check(h Height, now time.Time) (floor signer.Floor, ok bool) {
+func (r *Rule) Check(h Height, configured []types.PublicKey, now time.Time) (floor signer.Floor, ok bool) {
 	missing := r.missing(h)
 	if r.witnessedAt.IsZero() && r.hasWitnesses(h, missing) {
 		r.witnessedAt = now
+	}
+	if len(r.Awaited(h, configured)) > 0 {
+		return floor, false
 	}
 
 	mayIgnoreMissing := len(missing) == 0 || r.hasWaited(stallTimeouts, now) && r.hasWitnesses(h, r.unproven(h))
@@ -143,9 +151,13 @@ func LowerFloor(floor signer.Floor, height uint64) signer.Floor {
 
 // hasWitnesses reports whether each quorum has another member than this validator and the absent ones.
 func (r *Rule) hasWitnesses(h Height, absent []types.PublicKey) bool {
-	keys := append(slices.Clip(absent), r.config.Self)
-	return len(absent) == 0 ||
-		!h.Validators.IsQuorum(stakeOf(h.Validators, keys...)) && !h.Next.IsQuorum(stakeOf(h.Next, keys...))
+	return len(absent) == 0 || !r.isQuorumWith(h, absent)
+}
+
+// isQuorumWith reports whether this validator and some others are a quorum at either height.
+func (r *Rule) isQuorumWith(h Height, others []types.PublicKey) bool {
+	keys := append(slices.Clip(others), r.config.Self)
+	return h.Validators.IsQuorum(stakeOf(h.Validators, keys...)) || h.Next.IsQuorum(stakeOf(h.Next, keys...))
 }
 
 // unproven returns the validators that are no witnesses.

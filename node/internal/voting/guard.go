@@ -50,6 +50,7 @@ type Guard struct {
 	guard  *doublesign.Guard
 	rejoin *rejoin.Rule
 
+	chainLost    atomic.Bool                 // see MayHaveLostChain
 	reason       atomic.Pointer[explanation] // why this validator does not vote
 	loggedReason string
 }
@@ -57,7 +58,7 @@ type Guard struct {
 // NewGuard returns a Guard. It suspends voting if the double-sign state is missing or damaged.
 func NewGuard(c Config) *Guard {
 	g := &Guard{Config: c}
-	g.rejoin = rejoin.New(rejoin.Config{Self: c.Self, ProposeTimeout: c.ProposeTimeout, Strict: c.AskForBlock != nil})
+	g.rejoin = rejoin.New(rejoin.Config{Self: c.Self, ProposeTimeout: c.ProposeTimeout, Peers: c.Peers, Strict: c.AskForBlock != nil})
 	g.guard = doublesign.NewGuard(doublesign.Config{
 		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, ProposeTimeout: c.ProposeTimeout,
 		Peers: c.Peers, Clock: c.Clock, Logger: c.Logger,
@@ -65,6 +66,7 @@ func NewGuard(c Config) *Guard {
 		Permit:       g.permitVoting,
 		Recheck:      func() { c.Enqueue(g.Check) },
 	}, c.SignState.Uncertain())
+	g.updateChainLost()
 
 	return g
 }
@@ -80,8 +82,8 @@ func (g *Guard) Start() {
 // Suspended reports whether this validator must not vote. Any goroutine may call it.
 func (g *Guard) Suspended() bool { return g.guard.Suspended() }
 
-// MayHaveLostChain reports whether this node may have had blocks that it does not know of.
-func (g *Guard) MayHaveLostChain() bool { return g.Suspended() && !g.guard.FirstStart }
+// MayHaveLostChain reports whether this node may have had blocks that it does not know of. Any goroutine may call it.
+func (g *Guard) MayHaveLostChain() bool { return g.Suspended() && g.chainLost.Load() }
 
 // SetFirstStart replaces Config.FirstStart. It has no effect on a validator that votes.
 func (g *Guard) SetFirstStart(firstStart bool) { g.guard.FirstStart = firstStart }
@@ -99,6 +101,7 @@ func (g *Guard) ObserveOwnVote(height uint64) {
 
 // Check lets this validator vote once that is safe.
 func (g *Guard) Check() {
+	g.updateChainLost()
 	if !g.guard.Check(g.Chain.Head().Height, g.Chain.Next().Validators) {
 		return
 	}

@@ -44,17 +44,22 @@ func (g *Guard) Explain() {
 	}
 }
 
-// suspensionReason returns why a validator does not vote, or not in all rounds. It is empty for other nodes.
+// suspensionReason returns why a validator does not vote, or not in all rounds. It is empty for other nodes, unless
+// they may be validators in blocks that they have lost.
 func (g *Guard) suspensionReason() string {
 	validators := g.Chain.Next().Validators
-	if _, isValidator := validators.Find(g.Self); !isValidator {
+	if _, isValidator := validators.Find(g.Self); !isValidator && !g.MayHaveLostChain() {
 		return ""
 	}
 	if !g.Suspended() {
 		return g.floorReason()
 	}
 
-	awaited := g.guard.Awaited(g.Chain.Head().Height, validators)
+	awaited := g.awaitedChains()
+	if len(awaited) == 0 {
+		awaited = g.guard.Awaited(g.Chain.Head().Height, validators)
+	}
+
 	switch {
 	case len(awaited) == 0:
 		return g.rejoinReason()

@@ -12,6 +12,22 @@ func (g *Guard) rejoinHeight() rejoin.Height {
 	return rejoin.Height{Number: next.Height, Validators: next.Validators, Next: next.NextValidators}
 }
 
+// awaitedChains returns the peers that may have blocks which this node has lost.
+func (g *Guard) awaitedChains() []types.PublicKey {
+	if !g.Suspended() || g.guard.FirstStart {
+		return nil
+	}
+
+	return g.rejoin.Awaited(g.rejoinHeight(), g.guard.Configured)
+}
+
+// updateChainLost publishes the result of MayHaveLostChain. It exempts a full node with blocks, which never signs and
+// so may lack the double-sign state after any restart.
+func (g *Guard) updateChainLost() {
+	_, isValidator := g.Chain.Next().Validators.Find(g.Self)
+	g.chainLost.Store(len(g.awaitedChains()) > 0 && (isValidator || g.Chain.Head().Height == 0))
+}
+
 // ObserveRound takes the round status of a peer. The main loop must not call it.
 func (g *Guard) ObserveRound(from types.PublicKey, s consensus.RoundStatus) {
 	if g.Suspended() {
@@ -29,7 +45,7 @@ func (g *Guard) ObserveSigned(m types.SignedMessage) {
 
 // permitVoting implements doublesign.Config.Permit.
 func (g *Guard) permitVoting() bool {
-	floor, ok := g.rejoin.Check(g.rejoinHeight(), g.Clock.Now())
+	floor, ok := g.rejoin.Check(g.rejoinHeight(), g.guard.Configured, g.Clock.Now())
 	if !ok || floor == (signer.Floor{}) {
 		return ok
 	}

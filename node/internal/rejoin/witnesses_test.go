@@ -1,0 +1,52 @@
+package rejoin
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/node/internal/parttest"
+	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/types"
+)
+
+// Of four validators, bob is a witness and dave is silent. The reports of carol decide.
+func TestWitness(t *testing.T) {
+	const head = 5
+	voting := func(height uint64) peers.Status { return peers.Status{Height: height, Voting: peers.VotingAllowed} }
+	wiped := func(height uint64) peers.Status { return peers.Status{Height: height, Voting: peers.VotingSuspended} }
+
+	for name, c := range map[string]struct {
+		reports         []peers.Status
+		hasSigned, want bool
+	}{
+		"silent":                      {},
+		"ahead":                       {reports: []peers.Status{voting(head + 1)}},
+		"ahead only later":            {reports: []peers.Status{voting(head), voting(head + 9)}, want: true},
+		"wiped, with a replayed vote": {reports: []peers.Status{wiped(head)}, hasSigned: true},
+		"restored":                    {reports: []peers.Status{wiped(0), voting(head)}, want: true},
+		"restored further ahead":      {reports: []peers.Status{wiped(0), voting(head + 1)}},
+		"older release":               {reports: []peers.Status{{Height: head}}, want: true},
+		"older release, wiped":        {reports: []peers.Status{{}, {Height: head}}},
+		"older release, restored":     {reports: []peers.Status{{}, {Height: head}}, hasSigned: true, want: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+				r := New(Config{Self: n.Self, Peers: n.Peers})
+				carol := parttest.Key("carol")
+
+				n.Peers.Report(parttest.Key("bob"), new(voting(head)))
+				for _, s := range c.reports {
+					n.Peers.Report(carol, &s)
+				}
+				if c.hasSigned {
+					r.ObserveSigned(carol, head+1)
+				}
+
+				validators := n.Chain.Next().Validators
+				awaited := r.Awaited(Height{Number: head + 1, Validators: validators, Next: validators}, []types.PublicKey{carol})
+				if (len(awaited) == 0) != c.want {
+					t.Errorf("it waits for %v", awaited)
+				}
+			})
+		})
+	}
+}
