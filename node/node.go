@@ -164,6 +164,7 @@ func (n *Node) openPorts(
 	backend, listen := n.engine.Backend(), o.Config.Listen
 	guests := console.NewGuests(backend, 0)
 	injector := faults.New(n.network, o.Genesis.Authority, n.mesh, o.Logger)
+	n.validator.RequestBlock = n.engine.RequestBlock
 	injector.SetValidator(n.validator)
 	n.addCloser(injector.Close)
 	api := rpc.New(backend, rpc.Options{
@@ -201,6 +202,11 @@ func (n *Node) openPorts(
 				o.Logger.Error("server stopped", "port", port.name, "error", err)
 			}
 		})
+	}
+
+	// The API port is open, so a fault that is stored later waits for this node's confirmation.
+	if o.ConfigFile != nil {
+		n.mesh.SetFaultSource(injector.FollowFile(o.ConfigFile.PeersDir(), o.Config.Name))
 	}
 	return servers, nil
 }
