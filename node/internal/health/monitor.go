@@ -30,7 +30,7 @@ var (
 	ErrIsolated = errdefs.Unavailable.Errorf(
 		"this full node is not connected to any validator, so its chain may be outdated: use another node")
 	errChainUnknown = errdefs.Unavailable.Errorf(
-		"the node has no blocks and no peer has reported its height yet: start its peers or use another node")
+		"the node may have lost blocks and waits for the chain of its peers: start or reconnect them, or use another node")
 )
 
 // Config is the configuration of a Monitor. All fields are required.
@@ -42,7 +42,7 @@ type Config struct {
 	Clock     clock.Clock
 
 	Err              func() error // the error that has stopped the node, or nil
-	MayHaveLostChain func() bool  // the node may have had blocks that it does not know of
+	MayHaveLostChain func() bool  // the node may have had blocks that it does not know of; any goroutine may call it
 }
 
 // Monitor holds what the main loop publishes for the probes, which must respond while it is stuck. Only the main
@@ -51,9 +51,8 @@ type Monitor struct {
 	Config
 	startedAt time.Time
 
-	heartbeat    atomic.Int64 // uptime at which the main loop last looked for work
-	isolated     atomic.Bool  // see ErrIsolated
-	chainUnknown atomic.Bool  // see errChainUnknown
+	heartbeat atomic.Int64 // uptime at which the main loop last looked for work
+	isolated  atomic.Bool  // see ErrIsolated
 
 	validatorSeenAt time.Time // of the main loop alone; zero if the node never reached a validator
 }
@@ -102,7 +101,7 @@ func (m *Monitor) CheckReady() error {
 	switch {
 	case m.isolated.Load():
 		return ErrIsolated
-	case m.chainUnknown.Load() && !m.Peers.HasReports():
+	case m.MayHaveLostChain():
 		return errChainUnknown
 	}
 	return nil
@@ -112,7 +111,6 @@ func (m *Monitor) CheckReady() error {
 func (m *Monitor) Update() {
 	head := m.Chain.Head().Height
 	m.Readiness.SetHeights(head, m.Peers.Heights(head, m.Chain.Next().Validators))
-	m.chainUnknown.Store(head == 0 && m.MayHaveLostChain())
 
 	now := m.Clock.Now()
 	if m.reachesValidator() {

@@ -33,6 +33,7 @@ type Exchange struct {
 
 	NewestSnapshot func() uint64
 	Uptime         func() time.Duration
+	IsSuspended    func() bool // by double-sign protection
 	IsIsolated     func() bool // then no report may wait for the next tick
 
 	// These are called on the main loop.
@@ -56,10 +57,16 @@ func (x *Exchange) BroadcastStatus() { x.Links.Broadcast(p2p.KindStatus, x.ownSt
 func (x *Exchange) BroadcastInfo() { x.Links.Broadcast(p2p.KindNodeInfo, x.ownInfo()) }
 
 func (x *Exchange) ownStatus() []byte {
+	// This comes first: a height from before the end of the suspension may be too low.
+	voting := peers.VotingAllowed
+	if x.IsSuspended() {
+		voting = peers.VotingSuspended
+	}
+
 	view := x.Chain.View()
 	defer view.Close()
 	head := view.Head()
-	return (&peers.Status{Height: head.Height, Hash: head.Hash, Earliest: x.Chain.EarliestHeight(), Snapshot: x.NewestSnapshot()}).Encode()
+	return (&peers.Status{Height: head.Height, Voting: voting, Earliest: x.Chain.EarliestHeight(), Snapshot: x.NewestSnapshot()}).Encode()
 }
 
 func (x *Exchange) ownInfo() []byte {
