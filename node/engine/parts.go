@@ -54,10 +54,10 @@ func (e *Engine) wire(rule *blockbuilder.Rule) (err error) {
 
 	if o.Genesis.Params.Staking.Enabled() {
 		e.voting = e.newVotingGuard(e.askForBlock)
-		e.duties = e.newStakingDuties()
+		e.duties = duties.New(e.dutiesConfig())
 	} else {
 		e.voting = e.newVotingGuard(nil)
-		e.duties = duties.None()
+		e.duties = duties.None(e.dutiesConfig())
 	}
 
 	e.initBlocks(rule)
@@ -129,9 +129,9 @@ func (e *Engine) askForBlock(height uint64) {
 	e.options.Links.Broadcast(p2p.KindBlockNeeded, duties.EncodeBlockNeeded(height))
 }
 
-func (e *Engine) newStakingDuties() duties.Duties {
+func (e *Engine) dutiesConfig() duties.Config {
 	o := &e.options
-	return duties.New(duties.Config{
+	return duties.Config{
 		Self: e.self, Key: o.Keys.Sign, Network: e.network,
 		ProposeTimeout: time.Duration(o.Config.Consensus.ProposeTimeout),
 
@@ -145,7 +145,7 @@ func (e *Engine) newStakingDuties() duties.Duties {
 		HasCandidate:   func() bool { return e.builder.HasCandidate() },
 		ShouldBuildFor: func(winner types.PublicKey) bool { return e.builder.ShouldBuildFor(winner) },
 		Build:          func(a consensus.BuildBlock) { e.step(e.builder.Build(a)) },
-	})
+	}
 }
 
 // initBlocks creates the parts that check the blocks of others and build those of this validator.

@@ -63,6 +63,27 @@ func noneEligible(set *types.ValidatorSet, height uint64) bool {
 	return true
 }
 
+// HasNewcomers reports whether a validator of the next two heights is not eligible for the draw yet. Until it is, a quorum
+// may lack a proposer.
+func (s *State) HasNewcomers() bool {
+	return !allEligible(s.validators, s.height+1) || !allEligible(s.nextValidators, s.height+1)
+}
+
+func allEligible(set *types.ValidatorSet, height uint64) bool {
+	for i := range set.Len() {
+		if set.At(i).EligibleFrom > height {
+			return false
+		}
+	}
+	return true
+}
+
+// IsDrawn reports whether a validator or a guest takes part in the draw of the next height.
+func (s *State) IsDrawn(id types.PublicKey) bool {
+	_, ok := s.participant(id)
+	return ok
+}
+
 // participant returns a participant in the draw of the next height by its id.
 func (s *State) participant(id types.PublicKey) (lottery.Participant, bool) {
 	height := s.height + 1

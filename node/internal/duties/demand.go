@@ -8,24 +8,19 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Pace is the time between blocks that only staking needs. Epochs, jail terms and unbondings count blocks:
-// with the defaults they take 5, 15 and 50 seconds on an idle chain.
-const Pace = 250 * time.Millisecond
-
 // demand implements Demand.
 //
 // Only blocks of the first-drawn validator pay a reward and count absences. A validator that could make the others
 // miss that turn would get all rewards, and jail them by omitting their signatures.
 type demand struct {
-	*Config
+	pacer
 	hasEvidence  func() bool // that waits for a block
 	neededHeight uint64      // a validator waits for the block of this height
-	pacedHeight  uint64      // the timer for a paced block of this height is set
 }
 
 func (d *demand) NeedsBlock() bool {
 	isAwaited := d.neededHeight >= d.Chain.Next().Height || d.Signer.Floor().Height > 0
-	return isAwaited || d.hasEvidence() || d.Chain.State().NeedsBlocks()
+	return isAwaited || d.hasEvidence() || d.Chain.State().NeedsBlocks() || d.Chain.State().HasNewcomers()
 }
 
 func (d *demand) HasValidatorRecords() bool { return d.Pool.HasValidatorRecords() }
@@ -39,22 +34,7 @@ func (d *demand) IsBlockDue() bool {
 		return d.HasValidatorRecords()
 	}
 
-	wait := d.untilPaced()
-	if height := d.Chain.Next().Height; wait > 0 && d.pacedHeight != height {
-		d.pacedHeight = height
-		d.Clock.AfterFunc(wait, func() { d.Enqueue(d.Reevaluate) })
-	}
-
-	return wait == 0
-}
-
-// untilPaced returns the time until a block that only staking needs. A clock that was set back does not prolong it.
-func (d *demand) untilPaced() time.Duration {
-	if idle := d.Idle(); idle >= 0 {
-		return max(0, Pace-idle)
-	}
-
-	return 0
+	return d.isPaced()
 }
 
 // forcedBlockWait returns the time until this validator builds a block for which it has no reason of its own.

@@ -1,6 +1,6 @@
 // Package duties does what staking asks of a node besides consensus: it lists the signers of the previous block,
 // brings evidence into blocks, ends the jail term of its validator, and asks for the blocks that epochs, jail terms
-// and unbondings count.
+// and unbondings count. With and without staking, it asks for blocks until new validators are in the draw.
 package duties
 
 import (
@@ -57,7 +57,7 @@ type Duties interface {
 	HasPool(state *ledger.State, key types.PublicKey) bool
 }
 
-// Demand gives the reasons for a block that staking adds to the builder rule.
+// Demand gives the reasons for a block in addition to the builder rule.
 type Demand interface {
 	// NeedsBlock reports whether something waits for blocks, even empty ones.
 	NeedsBlock() bool
@@ -66,7 +66,7 @@ type Demand interface {
 	// MustNotPass reports whether this validator builds a block for a height that another one has started,
 	// whatever its own builder rule says.
 	MustNotPass() bool
-	// IsBlockDue reports whether staking is a reason to start the height now. If it will be one later, it sets a
+	// IsBlockDue reports whether there is such a reason to start the height now. If it will be one later, it sets a
 	// timer. A drawn proposer does not wait for its own timer.
 	IsBlockDue() bool
 }
@@ -140,7 +140,7 @@ func New(c Config) Duties {
 	}
 
 	d := &stakingDuties{
-		demand:        &demand{Config: &c, hasEvidence: pending.exists},
+		demand:        &demand{pacer: pacer{Config: &c}, hasEvidence: pending.exists},
 		systemRecords: newSystemRecords(c.Enqueue),
 		signers:       newSigners(&c),
 		evidence:      pending,

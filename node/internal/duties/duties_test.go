@@ -194,7 +194,7 @@ func TestMetricsListEachValidator(t *testing.T) {
 }
 
 func TestNoneRejectsMessagesOfStaking(t *testing.T) {
-	err := None().Receive(parttest.Key("bob"), p2p.KindBlockNeeded, EncodeBlockNeeded(1))
+	err := None(Config{}).Receive(parttest.Key("bob"), p2p.KindBlockNeeded, EncodeBlockNeeded(1))
 	if !errors.Is(err, errNoStaking) {
 		t.Errorf("got %v", err)
 	}

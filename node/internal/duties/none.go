@@ -14,10 +14,20 @@ import (
 
 var errNoStaking = errors.New("this network has no staking")
 
-// None returns the duties of a network without staking. They do nothing, and reject the messages of staking.
-func None() Duties { return none{} }
+// None returns the duties of a network without staking. They only ask for the blocks that new validators wait for, and
+// reject the messages of staking.
+func None(c Config) Duties { return none{&pacer{Config: &c}} }
 
-type none struct{}
+type none struct{ *pacer }
+
+// NeedsBlock is false for a validator that cannot propose. Proposers of earlier releases would pass on its candidate, and
+// the rounds of that height would never end.
+func (n none) NeedsBlock() bool {
+	state := n.Chain.State()
+	return state.HasNewcomers() && state.IsDrawn(n.Self)
+}
+
+func (n none) IsBlockDue() bool { return n.NeedsBlock() && n.isPaced() }
 
 func (none) StartHeight()                                 {}
 func (none) OnCommit(chain.DecidedBlock) error            { return nil }
@@ -33,10 +43,8 @@ func (none) Observe(types.PublicKey, types.SignedMessage)    {}
 func (none) Receive(types.PublicKey, p2p.Kind, []byte) error { return errNoStaking }
 func (none) HasPool(*ledger.State, types.PublicKey) bool     { return false }
 
-func (none) NeedsBlock() bool          { return false }
 func (none) HasValidatorRecords() bool { return false }
 func (none) MustNotPass() bool         { return false }
-func (none) IsBlockDue() bool          { return false }
 
 func (none) LeaveRoom(limits blockbuilder.Limits) blockbuilder.Limits   { return limits }
 func (none) BeginBlock(*ledger.BlockExecution) ([]*types.Record, error) { return nil, nil }

@@ -13,7 +13,7 @@ func TestDecidedBlockWaitsForItsRecords(t *testing.T) {
 	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
 		var decided *types.Certificate
 		b := New(Config{
-			Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Admission: n.Admission, System: duties.None(),
+			Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Admission: n.Admission, System: duties.None(duties.Config{}),
 			Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
 			Decide: func(c *types.Certificate) []consensus.Event {
 				decided = c
