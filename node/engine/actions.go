@@ -44,7 +44,7 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 // equivocate. Any other error is that of the disk, and fatal.
 func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 	a, ok := e.voting.KeepAboveFloor(a)
-	if !ok {
+	if !ok || e.holdPrecommit(a) {
 		return nil
 	}
 

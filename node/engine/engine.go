@@ -45,7 +45,7 @@ import (
 	"github.com/posnet/posnet/node/validation"
 )
 
-// Options configures an engine. All fields are required but Registry, Clock and Censor.
+// Options configures an engine. All fields are required but Registry, Clock, Censor and Withholds.
 type Options struct {
 	Genesis  *genesis.Genesis
 	Config   *config.Config
@@ -62,6 +62,8 @@ type Options struct {
 	// Censor is for tests. It is called when the pool has records for a block of this validator, and
 	// reports whether to propose the block without them.
 	Censor func(height uint64) bool
+	// Withholds is for tests. It reports whether Links drops the votes of this validator.
+	Withholds func() bool
 }
 
 // Links is what the engine asks of the network between validators.
@@ -117,6 +119,8 @@ type Engine struct {
 	ruleDue       bool       // a height has started, or the pool has changed: evaluate the rule
 	lastCommit    time.Time  // when the head was committed, or the start of the network
 	recordArrival types.Time // average arrival of the records in the newest block; 0 if none was in the pool
+
+	heldPrecommit *consensus.Sign // see holdPrecommit; nil: none
 }
 
 // New returns an engine; Run starts it. The error is that of an invalid builder rule or of the data

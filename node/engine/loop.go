@@ -120,6 +120,7 @@ func (e *Engine) tick() {
 	e.duties.Tick()
 	e.voting.RequestBlock()
 	e.skipToFloor()
+	e.retryPrecommit()
 	e.builder.Evaluate(false) // the next second has room for more unsigned records
 }
 

@@ -119,10 +119,13 @@ func (v *Validator) Censor(height uint64) bool {
 	return true
 }
 
+// Withholds implements engine.Options.Withholds.
+func (v *Validator) Withholds() bool { return v.Misbehavior().Withhold != nil }
+
 // Send implements Links. It carries the responses of round gossip, which would deliver what Broadcast has
 // withheld.
 func (v *Validator) Send(to types.PublicKey, kind p2p.Kind, payload []byte) bool {
-	if isProposalOrVote(kind) && v.Misbehavior().Withhold != nil {
+	if isProposalOrVote(kind) && v.Withholds() {
 		return true
 	}
 	return v.Links.Send(to, kind, payload)

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/internal/duties"
 )
 
@@ -35,3 +36,32 @@ func withRequest(d duties.Demand, c *chain.Chain, height uint64) duties.Demand {
 func (r blockRequest) isOpen() bool     { return r.chain.Next().Height == r.height }
 func (r blockRequest) NeedsBlock() bool { return r.isOpen() || r.Demand.NeedsBlock() }
 func (r blockRequest) IsBlockDue() bool { return r.isOpen() || r.Demand.IsBlockDue() }
+
+// holdPrecommit postpones the precommit for a block if this validator withholds its votes and is a quorum by itself.
+// Otherwise it would commit the block alone, and its peers would fetch it. For the core, the signer is merely slow.
+func (e *Engine) holdPrecommit(a consensus.Sign) bool {
+	if a.Lock == nil || e.options.Withholds == nil || !e.options.Withholds() {
+		return false
+	}
+
+	validators := e.chain.Next().Validators
+	if v, ok := validators.ByKey(e.self); !ok || !validators.IsQuorum(v.Stake) {
+		return false
+	}
+
+	e.heldPrecommit = &a
+	return true
+}
+
+// retryPrecommit signs the postponed precommit once the fault has ended.
+func (e *Engine) retryPrecommit() {
+	a := e.heldPrecommit
+	e.heldPrecommit = nil
+	if a == nil || a.Lock.Proposal.Height != e.chain.Next().Height {
+		return
+	}
+
+	for _, event := range e.sign(*a) {
+		e.step(event)
+	}
+}
