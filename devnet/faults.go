@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -215,7 +214,7 @@ func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Durat
 		return v1alpha1.FaultStatus{}, err
 	}
 	if len(a.Wipe) > 0 {
-		return a.WipeStatus(), d.wipe(ctx, a.Wipe)
+		return a.WipeStatus(), d.wipe(ctx, a)
 	}
 
 	d.change(func([]livefault.Request) []livefault.Request { return a.Requests })
@@ -231,31 +230,36 @@ func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Durat
 	return status, nil
 }
 
-func (d *faultDriver) wipe(ctx context.Context, names []string) error {
-	for _, name := range names {
+func (d *faultDriver) wipe(ctx context.Context, a livefault.Admission) error {
+	for _, name := range a.Wipe {
 		if err := d.network.Stop(name); err != nil {
 			return err
 		}
+		_, _ = d.step(ctx) // the poller forgets the status of the old process
 		if err := errors.Join(d.network.Wipe(name), d.network.Start(name)); err != nil {
 			return err
 		}
 	}
 
-	return d.awaitVotes(ctx, names)
+	return d.awaitRestored(ctx, a)
 }
 
-// awaitVotes waits until validators have caught up and vote. Until then, the chain must not need them.
-func (d *faultDriver) awaitVotes(ctx context.Context, names []string) error {
+// awaitRestored waits until wiped validators have the chain of the others, and vote.
+func (d *faultDriver) awaitRestored(ctx context.Context, a livefault.Admission) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 
-	isMissing := func(v v1alpha1.ValidatorStatus) bool { return !v.Voting && slices.Contains(names, v.Name) }
+	waiting := "the nodes were not polled"
 	for pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
-		if network, err := d.step(ctx); err == nil && !slices.ContainsFunc(network.Status.ValidatorStatuses, isMissing) {
-			return nil
+		network, err := d.step(ctx)
+		if err != nil {
+			continue
+		}
+		if waiting, err = a.CheckRestored(network.PosNetwork); waiting == "" {
+			return err
 		}
 	}
-	return fmt.Errorf("the data is deleted, but %s did not vote again: see posnet logs", strings.Join(names, ", "))
+	return fmt.Errorf("the data is deleted, but %s: see posnet logs", waiting)
 }
 
 func (d *faultDriver) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {

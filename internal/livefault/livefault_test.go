@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"pgregory.net/rapid"
 	"sigs.k8s.io/yaml"
 
@@ -266,5 +267,66 @@ func TestPendingDelegations(t *testing.T) {
 		if _, err := n.Admit(nil, livefault.NewRequest("equivocate d", start, time.Minute), start); (err == nil) != isAllowed {
 			t.Errorf("%d pending tokens: got %v", pending, err)
 		}
+	}
+}
+
+// A node that has missed a fault causes a gap only if it has a part in it. The gap outlasts the report.
+func TestGaps(t *testing.T) {
+	for fault, hasGap := range map[string]bool{
+		"withhold d": true, "cut :a": true, "disconnect d": true,
+		"withhold a": false, "cut a:": false, "partition a,b": false,
+	} {
+		n := newNetwork(30, 27, 23, 20)
+		for _, missed := range []map[string][]string{nil, {"c": {fault}, "d": {fault}}, nil} {
+			p := n.Plan([]livefault.Request{livefault.NewRequest(fault, start, time.Minute)}, start)
+			n.Status.Faults = p.Status(obey(p), missed)
+		}
+
+		if got := n.Status.Faults[0]; got.State != v1alpha1.FaultActive || strings.Contains(got.Message, "gap") != hasGap {
+			t.Errorf("%s: got %+v", fault, got)
+		}
+	}
+}
+
+func TestRestored(t *testing.T) {
+	for name, tt := range map[string]struct {
+		wiped      v1alpha1.ValidatorStatus
+		others     int64 // their height
+		diverged   metav1.ConditionStatus
+		isRestored bool
+	}{
+		"votes":         {v1alpha1.ValidatorStatus{Height: 5, EffectiveStake: 20, Voting: true}, 6, "False", true},
+		"has no weight": {v1alpha1.ValidatorStatus{Height: 5}, 5, "False", true},
+		"does not vote": {v1alpha1.ValidatorStatus{Height: 5, EffectiveStake: 20}, 5, "False", false},
+		"lacks a block": {v1alpha1.ValidatorStatus{Height: 4, Voting: true}, 5, "False", false},
+		"is ahead":      {v1alpha1.ValidatorStatus{Height: 6, Voting: true}, 5, "False", false},
+		"not compared":  {v1alpha1.ValidatorStatus{Height: 5, Voting: true}, 15, "False", false},
+		"has forked":    {v1alpha1.ValidatorStatus{Height: 5, Voting: true}, 5, "True", false},
+	} {
+		n := newNetwork(30, 27, 23, 20)
+		n.Status.Height = 5
+		a, err := n.Admit(nil, livefault.NewRequest("wipe d", start, time.Minute), start)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		tt.wiped.Name = "d"
+		tt.wiped.Online = true
+		n.Status.ValidatorStatuses = []v1alpha1.ValidatorStatus{{Name: "a", Online: true, Height: tt.others}, tt.wiped}
+		n.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDiverged, Status: tt.diverged}}
+
+		if waiting, err := a.CheckRestored(n.PosNetwork); (waiting == "" && err == nil) != tt.isRestored {
+			t.Errorf("%s: got %q, %v", name, waiting, err)
+		}
+	}
+}
+
+func TestValidatorWithoutWeightIsNoFullNode(t *testing.T) {
+	n := newNetwork(30, 27, 23, 20)
+	n.Status.ValidatorStatuses[3].EffectiveStake = 0
+
+	_, err := n.Admit(nil, livefault.NewRequest("equivocate d", start, time.Minute), start)
+	if err == nil || !strings.Contains(err.Error(), "does not count yet") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -31,6 +31,7 @@ type Admission struct {
 	// Requests are those to store from now on.
 	Requests []Request
 
+	height   int64 // of the chain
 	added    Request
 	replaced []Request // the one with the same fault, if there was one
 }
@@ -38,13 +39,6 @@ type Admission struct {
 // Revert returns the requests without the admitted one, and with the one that it has replaced.
 func (a Admission) Revert(requests []Request) []Request {
 	return append(Without(requests, a.added.Fault), a.replaced...)
-}
-
-// WipeStatus returns the result of a wipe that is complete.
-func (a Admission) WipeStatus() v1alpha1.FaultStatus {
-	text := "restarted without data, and restored by the others"
-
-	return v1alpha1.FaultStatus{Fault: a.added.label(), State: v1alpha1.FaultActive, Message: text}
 }
 
 // Admit checks a new request against the limits of a test, together with those that last. It replaces one with the
@@ -67,7 +61,7 @@ func (n Network) Admit(requests []Request, added Request, now time.Time) (Admiss
 		return Admission{}, err
 	}
 
-	a := Admission{Harm: n.harm(fault), Requests: append(others, added), added: added}
+	a := Admission{Harm: n.harm(fault), Requests: append(others, added), added: added, height: n.Status.Height}
 	if i := slices.IndexFunc(requests, func(r Request) bool { return r.Fault == added.Fault }); i >= 0 {
 		a.replaced = []Request{requests[i]}
 	}

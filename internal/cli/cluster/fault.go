@@ -141,7 +141,7 @@ func (f clusterFaults) Add(ctx context.Context, fault string, d time.Duration) (
 		return v1alpha1.FaultStatus{}, err
 	}
 	if len(a.Wipe) > 0 {
-		return a.WipeStatus(), f.wipe(ctx, a.Wipe)
+		return a.WipeStatus(), f.wipe(ctx, a)
 	}
 
 	status, err := a.Await(ctx, faultPollInterval, f.reported)
@@ -166,16 +166,23 @@ func (f clusterFaults) withdraw(ctx context.Context, a livefault.Admission) erro
 	return nil
 }
 
-func (f clusterFaults) wipe(ctx context.Context, names []string) error {
+func (f clusterFaults) wipe(ctx context.Context, a livefault.Admission) error {
 	ctx, cancel := context.WithTimeout(ctx, podTimeout)
 	defer cancel()
 
-	for _, name := range names {
+	for _, name := range a.Wipe {
 		if err := f.cluster.replace(ctx, name, false, f.progress); err != nil {
 			return fmt.Errorf("wipe %s: %w", name, err)
 		}
 	}
-	return nil
+
+	return poll(ctx, f.progress, func() (string, error) {
+		n, err := f.get(ctx)
+		if err != nil {
+			return "", err
+		}
+		return a.CheckRestored(n)
+	})
 }
 
 func (f clusterFaults) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
