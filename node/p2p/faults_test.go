@@ -160,3 +160,21 @@ func TestFaultOfReconnectedPeer(t *testing.T) {
 		t.Errorf("peers that are gone are remembered: %+v", node.Peers())
 	}
 }
+
+func TestShorterDelayReleasesMessages(t *testing.T) {
+	for _, next := range []time.Duration{0, time.Second} {
+		virtualtest.Test(t, func(t *testing.T) {
+			nodes := newNetwork(t, 2, nil)
+			waitAllUp(t, nodes)
+			a, b := nodes[0], nodes[1]
+
+			a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: time.Hour}})
+			a.Send(b.key, KindVote, []byte("first"))
+			a.Send(b.key, KindVote, []byte("second"))
+			time.Sleep(time.Second)
+
+			a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: next}})
+			eventually(t, "b receives both in order", func() bool { return b.count() == 2 && string(b.all()[0].payload) == "first" })
+		})
+	}
+}
