@@ -120,7 +120,7 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	n.validator = misbehavior.New(links, o.Keys.Sign, n.network)
 	n.engine, err = engine.New(engine.Options{
 		Genesis: o.Genesis, Config: &initial, Keys: o.Keys, Data: data, Links: n.validator, Censor: n.validator.Censor,
-		Logger: o.Logger, Registry: registry, Version: o.Version,
+		Withholds: n.validator.Withholds, Logger: o.Logger, Registry: registry, Version: o.Version,
 	})
 	if err != nil {
 		return err

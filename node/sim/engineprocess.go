@@ -50,7 +50,7 @@ func (p *engineProcess) resume() {
 	var err error
 	p.engine, err = engine.New(engine.Options{
 		Genesis: p.w.reference.genesis, Config: &config, Keys: own.Keys, Data: p.data,
-		Links: checkedLinks{p.misbehavior, p}, Censor: p.misbehavior.Censor,
+		Links: checkedLinks{p.misbehavior, p}, Censor: p.misbehavior.Censor, Withholds: p.misbehavior.Withholds,
 		Clock: engineClock{p}, Logger: p.logger(), SnapshotInterval: p.w.Engines.SnapshotInterval,
 	})
 	if err != nil {
