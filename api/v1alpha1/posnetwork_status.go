@@ -182,6 +182,10 @@ type ValidatorStatus struct {
 	// +optional
 	EffectiveStake int64 `json:"effectiveStake"`
 
+	// drawFrom is the height from which a new validator can propose blocks. It is absent once the chain has reached it.
+	// +optional
+	DrawFrom int64 `json:"drawFrom,omitempty"`
+
 	// online is true if the node responds.
 	// +optional
 	Online bool `json:"online"`

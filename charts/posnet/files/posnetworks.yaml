@@ -3630,6 +3630,12 @@ spec:
                         cannotRestart says why a new pod of the node would not start, such as a lost key. The operator then keeps the
                         running pod from rollouts, evictions and hibernation.
                       type: string
+                    drawFrom:
+                      description: drawFrom is the height from which a new validator
+                        can propose blocks. It is absent once the chain has reached
+                        it.
+                      format: int64
+                      type: integer
                     drawn:
                       description: drawn is the number of heights at which the validator
                         was drawn first.
