@@ -25,6 +25,7 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 	if d.objects == nil || !s.recordError(r.clearRestoredFirstStart(ctx, s)) {
 		return
 	}
+	peersRevision := s.addFaultFile(d)
 	hasGenesis := true
 	for _, o := range d.objects.CreateOnce {
 		hasGenesis = r.createOnce(ctx, s, o) && hasGenesis
@@ -47,7 +48,7 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 		log.FromContext(ctx).Info("rollout step", "validators", a.Release, "progress", a.Progress)
 	}
 	for i := range d.objects.Validators {
-		r.applyValidator(ctx, s, d, i)
+		r.applyValidator(ctx, s, d, i, peersRevision)
 	}
 	if name := d.actions.ChainPausedBy; name != "" {
 		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventChainPaused, "restarting %s, which the quorum needs: the chain is paused until it is online", name)
@@ -92,7 +93,7 @@ func (r *Reconciler) applyObject(ctx context.Context, s *observedState, o client
 
 // applyValidator writes the objects of a validator. The StatefulSet is last, because its pod must
 // not mount objects that do not belong to the network.
-func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, i int) {
+func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, i int, peersRevision string) {
 	v := d.objects.Validators[i]
 	if v.Keys != nil && !r.createOnce(ctx, s, v.Keys) || !r.applyObject(ctx, s, v.Config) {
 		return
@@ -108,7 +109,7 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 	r.applyObject(ctx, s, v.StatefulSet)
 	if pod := s.cluster.Pods[v.Name]; pod != nil && pod.DeletionTimestamp.IsZero() {
 		s.recordError(r.applier.SetPodMetadata(ctx, pod, map[string]string{resources.LabelRole: v.Role},
-			map[string]string{resources.AnnotationPeers: resources.PeersHash(d.topology.Peers)}))
+			map[string]string{resources.AnnotationPeers: peersRevision}))
 	}
 }
 

@@ -8,11 +8,16 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 )
 
 // setFaults writes the annotation without the checks of the command.
@@ -69,4 +74,54 @@ func TestFaults(t *testing.T) {
 	r.clock.Step(time.Hour + time.Second)
 	r.awaitFaults("alpha")
 	r.awaitReady("alpha")
+}
+
+func TestFaultHoldsAcrossRestarts(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", fourValidators+activeBuilder)
+	r.awaitReady("alpha")
+	r.setFaults("alpha", "withhold alice bob")
+	r.awaitFaults("alpha", "Active")
+
+	// Only the file can give a new process its fault while no operator runs.
+	r.stop()
+	since := message.Timestamp(types.TimeOf(time.Now()))
+	r.kubelet.InjectFaults(faults{Crashes: map[apitypes.UID]int32{r.pods("alpha")["alice"].UID: 1}})
+	r.delete(r.pods("alpha")["bob"])
+	for _, name := range []string{"alice", "bob"} {
+		if s := r.awaitProcess("alpha", name, since); !livefault.IsWithholding(&s) {
+			t.Errorf("%s has started with the faults %v", name, s.Faults)
+		}
+	}
+
+	// A long absence is a gap.
+	r.clock.Step(time.Minute)
+	r.startOperator()
+	r.await("alpha", "the status shows the gap", func(n *v1alpha1.PosNetwork) bool {
+		f := n.Status.Faults[0]
+		return f.State == v1alpha1.FaultActive && strings.Contains(f.Message, "gap: the operator was absent")
+	})
+
+	r.setFaults("alpha")
+	r.awaitFaults("alpha")
+	if peers := (&corev1.ConfigMap{ObjectMeta: r.objectMeta("alpha-peers")}); !r.exists(peers) || peers.Data[faultfile.Name] != "" {
+		t.Errorf("after the end, the ConfigMap has %v", peers.Data)
+	}
+	r.awaitReady("alpha")
+}
+
+// awaitProcess returns the first status of a validator's process that has started after a time.
+func (r *testEnv) awaitProcess(network, validator string, since message.Timestamp) (s message.Status) {
+	r.t.Helper()
+	await.NoError(r.t, validator+" has restarted", func() (err error) {
+		if pod := r.pods(network)[validator]; pod != nil {
+			s, err = r.nodeStatus(pod)
+		}
+		if err == nil && s.StartedAt <= since {
+			err = fmt.Errorf("it started at %v", s.StartedAt)
+		}
+		return err
+	})
+	return s
 }

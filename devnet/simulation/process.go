@@ -40,6 +40,7 @@ func (n *network) startNode(i int) {
 		if p.isStarted && p.starts == start {
 			p.isStarting = false
 			n.Start(i)
+			_ = n.SetMisbehavior(i, n.orders.Faults[n.names[i]]) // like the fault file; the next poll reports an error
 		}
 	})
 }

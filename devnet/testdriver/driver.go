@@ -182,6 +182,10 @@ func (d *driver) observe(ctx context.Context) *testrun.Observation {
 
 // obey changes the network as ordered. The faults are ordered with the next poll.
 func (d *driver) obey(status *v1alpha1.PosTestStatus) error {
+	if err := d.network.SetStartFaults(d.orders.Faults); err != nil {
+		return err
+	}
+
 	if edit := d.orders.Edit; edit != nil {
 		edited, err := manifest.Merge(d.network.Manifest(), edit)
 		if err == nil {

@@ -77,6 +77,7 @@ func testByzantine(t *testing.T, w *suite) {
 	}
 
 	checkFaults(t, n, p)
+	checkFaultHolds(t, n, p)
 	p.delete(t, file)
 }
 
@@ -105,6 +106,29 @@ func checkFaults(t *testing.T, n *network, p *plugin) {
 	if n.claimUID(t, "dave") == claim {
 		t.Error("dave still has its volume claim")
 	}
+}
+
+// checkFaultHolds deletes one pod and kills another while both withhold. The operator reports a gap if a process
+// lacks its fault at the first poll.
+func checkFaultHolds(t *testing.T, n *network, p *plugin) {
+	fault := func(args string) string { return p.run(t, strings.Fields("fault "+args+" --network="+n.key.Name)...) }
+
+	n.awaitRunning(t)
+	fault("withhold alice bob --for 10m")
+	fault("delay 10ms --for 10m")
+
+	alice, bob := n.pod(t, "alice"), n.pod(t, "bob")
+	n.deletePod(t, "alice")
+	must(t, n.kube.Delete(t.Context(), bob, client.GracePeriodSeconds(0)))
+	n.awaitNewPod(t, "alice", alice.UID)
+	n.awaitNewPod(t, "bob", bob.UID)
+	fault("withhold alice bob --for 11m") // returns when the operator has polled both
+
+	if out := fault("clear delay 10ms"); !strings.Contains(out, "Active") || strings.Contains(out, "gap") || strings.Contains(out, "10ms") {
+		t.Errorf("want only withhold, without a gap:\n%s", out)
+	}
+	fault("clear withhold")
+	n.awaitRunning(t)
 }
 
 func (n *network) claimUID(t *testing.T, validator string) apitypes.UID {

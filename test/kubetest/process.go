@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/loadgen/testload"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
@@ -201,15 +202,17 @@ func (k *FakeKubelet) writeConfig(ctx context.Context, p *corev1.Pod, r *process
 			r.config.Peers = append(r.config.Peers, peer)
 		}
 	}
-	if err := k.writeFirstStart(ctx, p, r); err != nil {
-		return err
+	for _, name := range []string{config.FirstStartFile, faultfile.Name} {
+		if err := k.copyOptional(ctx, p, r, name); err != nil {
+			return err
+		}
 	}
 	return os.WriteFile(k.configFile(p), r.config.Encode(), 0o600)
 }
 
-// writeFirstStart copies the optional file that is mounted next to the peers file.
-func (k *FakeKubelet) writeFirstStart(ctx context.Context, p *corev1.Pod, r *process) error {
-	text, err := k.readFile(ctx, p, filepath.Join(filepath.Dir(r.peersFile), config.FirstStartFile))
+// copyOptional copies an optional file that is mounted next to the peers file.
+func (k *FakeKubelet) copyOptional(ctx context.Context, p *corev1.Pod, r *process, name string) error {
+	text, err := k.readFile(ctx, p, filepath.Join(filepath.Dir(r.peersFile), name))
 	if err != nil {
 		return err
 	}
@@ -219,9 +222,9 @@ func (k *FakeKubelet) writeFirstStart(ctx context.Context, p *corev1.Pod, r *pro
 		return err
 	}
 	if len(text) == 0 {
-		return os.RemoveAll(filepath.Join(dir, config.FirstStartFile))
+		return os.RemoveAll(filepath.Join(dir, name))
 	}
-	return os.WriteFile(filepath.Join(dir, config.FirstStartFile), text, 0o600)
+	return os.WriteFile(filepath.Join(dir, name), text, 0o600)
 }
 
 // p2pAddress returns the local address for the name of a pod or its DNS name. It never changes.

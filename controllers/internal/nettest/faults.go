@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/internal/livefault"
 )
 
@@ -32,6 +33,14 @@ func (f Faults) AreApplied() bool { return !f.plan.IsEmpty() }
 
 // Stops reports whether a validator must not run.
 func (f Faults) Stops(validator string) bool { return slices.Contains(f.plan.Stop, validator) }
+
+// File returns the faults with which nodes must start: these, or else those of a test. t can be nil.
+func (f Faults) File(t *Test) faultfile.File {
+	if t == nil || f.AreApplied() {
+		return f.plan.File
+	}
+	return faultfile.FromOrders(t.orders.Faults)
+}
 
 // Monitor adds the orders to what the monitor does. It also ends those that nodes have from an earlier operator.
 func (f Faults) Monitor(n *nodemonitor.Network) {
