@@ -80,8 +80,7 @@ type Storage struct {
 	// all. After state sync, blocks before the snapshot are missing in any case.
 	KeepBlocks uint64 `json:"keepBlocks,omitempty"`
 	// MaxBytes limits the size of the stored blocks with their indexes, even if fewer than KeepBlocks remain. If it
-	// is 0, the limit is a quarter of the volume, and applies once less than a third of the volume is free. There
-	// is no limit if KeepBlocks is 0.
+	// is 0, only the free space of the volume limits them. There is no limit if KeepBlocks is 0.
 	MaxBytes uint64 `json:"maxBytes,omitempty"`
 }
 

@@ -21,8 +21,13 @@ func (e *Engine) decide(cert *types.Certificate) []consensus.Event {
 		return nil
 	}
 
+	raw := x.Block.Encode()
+	if !e.awaitSpace(len(raw)) {
+		return nil
+	}
+
 	e.commitTimes.add(cert.Height, types.TimeOf(e.clock.Now())) // before clients see the block
-	if err := e.commit(chain.DecidedBlock{ExecutedBlock: x, Raw: x.Block.Encode(), Certificate: cert}); err != nil {
+	if err := e.commit(chain.DecidedBlock{ExecutedBlock: x, Raw: raw, Certificate: cert}); err != nil {
 		e.fail(err)
 		return nil
 	}

@@ -12,13 +12,16 @@ const maxMaintenance = 10 * time.Millisecond
 
 func newPruner(o Options) *pruning.Pruner {
 	return pruning.New(pruning.Config{
-		Genesis: o.Genesis, Store: o.Data.Store, Storage: o.Config.Storage, Volume: pruning.VolumeOf(o.Config.DataDir),
-		Logger: o.Logger,
+		Genesis: o.Genesis, Store: o.Data.Store, Storage: o.Config.Storage, Peers: len(o.Config.Peers), Logger: o.Logger,
 	})
 }
 
 // runMaintenance does work that no block waits for, with at most half a core.
 func (e *Engine) runMaintenance() {
+	if e.pruner.Space.IsLimited() {
+		e.every(spaceCheckInterval, e.wakeMaintenance)
+	}
+
 	for !e.stopping() {
 		start, busy := e.clock.Now(), true
 		for busy && e.clock.Now().Sub(start) < maxMaintenance {
@@ -61,7 +64,10 @@ func (e *Engine) maintain() bool {
 		return false
 	}
 	if newest := e.snapshotServer.Newest(); pruned && newest > 0 && newest+1 < e.chain.EarliestHeight() {
-		e.enqueueCall(e.replaceSnapshot)
+		select {
+		case e.calls <- e.replaceSnapshot:
+		default: // the main loop may be waiting for the pruner
+		}
 	}
 	return served || audited || derived || pruned
 }

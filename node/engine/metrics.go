@@ -45,7 +45,7 @@ func newMetrics(r prometheus.Registerer, e *Engine) *metrics {
 	gauge("p2p_peers", "Connected validators.", func() float64 { return float64(len(e.peers.Connected())) })
 	gauge("consensus_evidence_count", "Stored evidence of equivocation.", func() float64 { return float64(e.evidence.Votes.Len()) })
 	gauge("ready", "1 while the node is caught up with its peers.", func() float64 {
-		if e.health.CheckReady() == nil {
+		if e.checkReady() == nil {
 			return 1
 		}
 		return 0

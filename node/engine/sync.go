@@ -30,7 +30,7 @@ func (e *Engine) initSync() {
 	})
 	e.stateSync = statesync.NewClient(statesync.Config{
 		Network: e.network, Self: e.self, Configured: configured, KeepBlocks: o.Config.Storage.KeepBlocks,
-		Chain: syncTarget{e}, Store: e.pruner.Store(), Links: o.Links, Peers: e.peers, Clock: o.Clock, Logger: o.Logger,
+		Chain: syncTarget{e}, Store: stagingStore{e.pruner.Store(), e}, Links: o.Links, Peers: e.peers, Clock: o.Clock, Logger: o.Logger,
 		Version: o.Genesis.Version(), Enqueue: e.enqueueCall, Fail: e.fail,
 	})
 	e.snapshotServer = statesync.NewServer(statesync.ServerConfig{
@@ -65,9 +65,11 @@ func (t syncTarget) Apply(from types.PublicKey, blocks []blocksync.Block) {
 // commitGroup commits the first of the blocks and returns the others. After an invalid block it
 // returns none. An error is fatal.
 func (t syncTarget) commitGroup(from types.PublicKey, blocks []blocksync.Block) (rest []blocksync.Block, err error) {
-	start, records := t.clock.Now(), 0
+	start := t.clock.Now()
+	var records, size int
 	for i, b := range blocks {
-		if i == maxGroupBlocks || records >= maxGroupRecords || i > 0 && t.snapshotServer.IsDue(t.chain.PersistedStateHeight()) {
+		isFull := i == maxGroupBlocks || records >= maxGroupRecords || size > 0 && size+len(b.Raw) > t.pruner.Space.MaxBlockBytes()
+		if isFull || i > 0 && t.snapshotServer.IsDue(t.chain.PersistedStateHeight()) {
 			rest = blocks[i:]
 			break
 		}
@@ -80,6 +82,12 @@ func (t syncTarget) commitGroup(from types.PublicKey, blocks []blocksync.Block) 
 			t.log.Warn("peer sent an invalid block", "peer", from.Short(), "height", next.Height, "error", err)
 			break
 		}
+
+		size += len(b.Raw)
+		if !t.awaitSpace(size) {
+			break
+		}
+
 		x, err := t.executeCertified(b)
 		if err != nil {
 			return nil, err

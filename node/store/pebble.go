@@ -17,16 +17,16 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/internal/diskspace"
 	"github.com/posnet/posnet/internal/printable"
 )
 
 // Pebble gets little memory, because a node needs only 100 MiB in total.
 const (
-	memTableBytes   = 8 << 20 // at most two: one is filled while the other is flushed
+	memTableBytes   = diskspace.MaxUnit // at most two: one is filled while the other is flushed
 	cacheBytes      = 8 << 20
 	maxOpenFiles    = 256
-	tableFileBytes  = 8 << 20 // small, so that a compaction never needs many blocks in memory
-	bloomBitsPerKey = 10      // 1% false positives in lookups of unknown records
+	bloomBitsPerKey = 10 // 1% false positives in lookups of unknown records
 
 	// Most keys are hashes and rarely read. Larger blocks and later compactions than Pebble's
 	// defaults reduce the work by an eighth.
@@ -94,7 +94,6 @@ func pebbleOptions(disk pebbleFS, mode openMode, logger *slog.Logger) *pebble.Op
 		ErrorIfNotExists:            mode != modeCreate,
 		ReadOnly:                    mode == modeReadOnly,
 		FormatMajorVersion:          pebbleFormat,
-		MemTableSize:                memTableBytes,
 		MemTableStopWritesThreshold: 2,
 		CacheSize:                   cacheBytes + 2*memTableBytes, // includes the memtables
 		MaxOpenFiles:                maxOpenFiles,
@@ -104,7 +103,7 @@ func pebbleOptions(disk pebbleFS, mode openMode, logger *slog.Logger) *pebble.Op
 		EventListener:               newEventListener(disk.stop, logger),
 	}
 	o.Experimental.FileCacheShards = 1
-	o.TargetFileSizes[0] = tableFileBytes
+	fitToRoom(o, disk.room)
 	for i := range o.Levels {
 		o.Levels[i].FilterPolicy = bloom.FilterPolicy(bloomBitsPerKey)
 		o.Levels[i].BlockSize = tableBlockBytes
@@ -117,6 +116,7 @@ func pebbleOptions(disk pebbleFS, mode openMode, logger *slog.Logger) *pebble.Op
 // pebbleDatabase is the database on disk.
 type pebbleDatabase struct {
 	*pebble.DB
+	disk         pebbleFS
 	stop         *failStop
 	healthChecks io.Closer
 }
@@ -235,6 +235,9 @@ func openDiskStore(disk vfs.FS, dir string, create bool, stop *failStop, logger 
 		}
 	}
 
+	if err := freeSpaceForRecovery(disk, dir, logger); err != nil {
+		return nil, err
+	}
 	return openPebble(disk, dir, modeReadWrite, stop, logger)
 }
 
@@ -244,16 +247,18 @@ func openPebble(disk vfs.FS, dir string, mode openMode, stop *failStop, logger *
 		logger.Warn("slow disk", "file", info.Path, "operation", info.OpType.String(), "duration", info.Duration)
 	})
 
+	files := pebbleFS{disk, stop, roomOf(disk, dir)}
+
 	var c *chainStore
 	err := stop.run(func() (err error) {
 		defer recoverOpenError(dir, &err)
 
-		db, err := pebble.Open(dir, pebbleOptions(pebbleFS{disk, stop}, mode, logger))
+		db, err := pebble.Open(dir, pebbleOptions(files, mode, logger))
 		if err != nil {
 			return openError(dir, err)
 		}
 
-		c, err = openChainStore(pebbleDatabase{db, stop, healthChecks}, dir)
+		c, err = openChainStore(pebbleDatabase{db, files, stop, healthChecks}, dir)
 		return err
 	})
 	if failure := stop.err(); failure != nil {

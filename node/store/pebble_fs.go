@@ -6,10 +6,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/diskspace"
 )
 
 // pebbleFS is the file system of a database. A failed write halts the database before Pebble sees the
@@ -17,6 +20,37 @@ import (
 type pebbleFS struct {
 	vfs.FS
 	stop *failStop
+	room uint64 // see roomOf
+}
+
+const (
+	// compactionCategory is Pebble's name for the files that compactions write.
+	compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
+	// compactionRetryDelay is how long a compaction waits for pruning before it gives up. Pebble retries at once.
+	compactionRetryDelay = 500 * time.Millisecond
+	// expansionDivisor hides free space from Pebble, which would expand a compaction to half of it.
+	expansionDivisor = 8
+)
+
+func (p pebbleFS) GetDiskUsage(dir string) (vfs.DiskUsage, error) {
+	usage, err := p.FS.GetDiskUsage(dir)
+	usage.AvailBytes /= expansionDivisor
+
+	return usage, err
+}
+
+// awaitCompactionSpace reports whether a compaction may write another file.
+func (p pebbleFS) awaitCompactionSpace(dir string) bool {
+	hasSpace := func() bool {
+		v := volumeOf(p.FS, dir)
+		return v.Size == 0 || v.Free >= diskspace.CompactionUnits*diskspace.Unit(p.room)
+	}
+	if hasSpace() {
+		return true
+	}
+
+	time.Sleep(compactionRetryDelay)
+	return hasSpace()
 }
 
 // haltOn does not return if err is not nil.
@@ -47,6 +81,10 @@ func (p pebbleFS) List(dir string) ([]string, error) {
 // to it. Pebble syncs both directory entries at once, and some file systems can then lose only the first
 // one in a power failure.
 func (p pebbleFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if category == compactionCategory && !p.awaitCompactionSpace(p.PathDir(name)) {
+		return nil, pebble.ErrCancelledCompaction // Pebble deletes its files
+	}
+
 	f, err := p.FS.Create(name, category)
 	if err == nil && strings.HasPrefix(p.PathBase(name), "MANIFEST-") {
 		if err = atomicfile.SyncDir(p.FS, p.PathDir(name)); err != nil {

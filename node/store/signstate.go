@@ -62,6 +62,9 @@ const (
 	// of two: a write that changes no size is synced a third faster.
 	minSignFileBytes = 4 << 10
 
+	// maxSignPaddingBytes limits that growth, so that the locks of large blocks do not take twice their size.
+	maxSignPaddingBytes = 256 << 10
+
 	// maxSignFileBytes is the size of a file with the largest value.
 	maxSignFileBytes = 16 << 20
 
@@ -216,7 +219,7 @@ func (s *fileSignState) write(value SignValue, data []byte) error {
 	pair := &s.pairs[value]
 	file := &pair.files[1-pair.current]
 	if n := len(s.buf); n > file.size {
-		file.size = max(minSignFileBytes, 1<<bits.Len(uint(n-1)))
+		file.size = max(minSignFileBytes, min(1<<bits.Len(uint(n-1)), n+maxSignPaddingBytes))
 		s.buf = append(s.buf, make([]byte, file.size-n)...)
 	}
 	if _, err := file.WriteAt(s.buf, 0); err != nil {

@@ -14,11 +14,11 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/processes"
 )
 
-// fillDisk fills the disk of a running node. The node must exit with the reason, exit again while
-// the disk is full, and continue when there is space.
+// fillDisk fills the disk of a running node. The node must report that, and continue when there is space.
 func fillDisk(a *testbed) {
 	const why = "no space left on device"
 	victim := a.randomNodes(1)[0]
@@ -32,14 +32,26 @@ func fillDisk(a *testbed) {
 	a.restart(victim)
 	a.awaitBlocks(victim)
 	disk.fill()
-	a.awaitDiskFailure(victim, why)
-	a.restart(victim)
-	a.awaitDiskFailure(victim, why)
+	awaitFullDisk(a.t, victim)
+	a.kill(victim)
 	disk.free()
 	a.restart(victim)
 	a.awaitBlocks(victim)
 	a.kill(victim)
 	disk.leave()
+}
+
+// awaitFullDisk waits until a node reports its full disk. It waits for space, or exits if a write has failed.
+func awaitFullDisk(t *testing.T, p *processes.Process) {
+	t.Helper()
+	await.NoErrorWithin(t, stepTimeout, p.Name+" reports its full disk", func() error {
+		log, err := p.CurrentLog()
+		hasExited := !p.IsRunning() && p.ExitCode() == 1 && strings.Contains(log, "no space left on device")
+		if err == nil && !hasExited && !strings.Contains(log, "the volume is") {
+			return fmt.Errorf("the log ends with %s", p.LogTail())
+		}
+		return err
+	})
 }
 
 // makeDiskReadOnly starts a node on a read-only disk, as some systems leave it after a failure.

@@ -20,7 +20,6 @@ type fixture struct {
 	t       *testing.T
 	source  *testchain.Chain
 	storage config.Storage
-	volume  Volume
 	disk    *store.MemoryDisk
 
 	db     store.Store
@@ -48,7 +47,7 @@ func (f *fixture) restart() {
 	f.disk.Crash(false)
 	f.db = f.disk.Open().Store
 	f.pruner = New(Config{
-		Genesis: f.source.Genesis, Store: f.db, Storage: f.storage, Volume: func() Volume { return f.volume },
+		Genesis: f.source.Genesis, Store: f.db, Storage: f.storage,
 		Logger: slog.New(slog.DiscardHandler),
 	})
 

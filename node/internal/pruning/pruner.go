@@ -1,6 +1,6 @@
 // Package pruning deletes old blocks, and the entries that only they needed.
 //
-// Blocks go one by one, by their number or their size. Lists of participants and validator sets are stored by hash and
+// Blocks go one by one, by their number, their size or the free space. Lists of participants and validator sets are stored by hash and
 // shared between heights, so a garbage collector finds the unused ones. From protocol version 3 on, the changes of the
 // validator set that verifiers can skip are deleted too.
 package pruning
@@ -19,12 +19,14 @@ type Config struct {
 	Genesis *genesis.Genesis
 	Store   store.Store
 	Storage config.Storage
-	Volume  func() Volume // of the store; see VolumeOf
+	Peers   int // the number of other nodes, which may use the same volume
 	Logger  *slog.Logger
 }
 
 // Pruner prunes a store in small steps. Only one goroutine may call Step.
 type Pruner struct {
+	Space *Space
+
 	keepBlocks uint64
 	history    chain.History
 	store      *barrierStore
@@ -37,10 +39,11 @@ func New(c Config) *Pruner {
 	db := &barrierStore{Store: c.Store}
 
 	return &Pruner{
+		Space:      newSpace(c),
 		keepBlocks: c.Storage.KeepBlocks,
 		history:    chain.NewHistory(db),
 		store:      db,
-		size:       &sizeLimit{store: db, volume: c.Volume, log: c.Logger, maxBytes: c.Storage.MaxBytes},
+		size:       &sizeLimit{store: db, limit: c.Storage.MaxBytes},
 		collector:  &collector{store: db, genesis: c.Genesis},
 	}
 }
@@ -50,10 +53,11 @@ func New(c Config) *Pruner {
 func (p *Pruner) Store() store.Store { return p.store }
 
 // Step does a small piece of work, and reports whether there was any. It keeps the blocks from the height needed on.
-// It keeps those from the height wanted on only within the limit in bytes.
+// It keeps those from the height wanted on only within the limit in bytes and the volume.
 func (p *Pruner) Step(needed, wanted uint64) (bool, error) {
-	if p.keepBlocks == 0 {
-		return false, nil
+	freed, err := p.Space.step(needed)
+	if err != nil || p.keepBlocks == 0 || !p.Space.canWrite() {
+		return freed, err
 	}
 
 	counted, err := p.size.count()
@@ -67,7 +71,7 @@ func (p *Pruner) Step(needed, wanted uint64) (bool, error) {
 	}
 
 	collected, err := p.collector.step()
-	return counted || pruned || collected, err
+	return freed || counted || pruned || collected, err
 }
 
 func (p *Pruner) pruneBlock(needed, wanted uint64) (bool, error) {

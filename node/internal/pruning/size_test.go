@@ -59,27 +59,6 @@ func TestMaxBytes(t *testing.T) {
 	}
 }
 
-func TestDefaultLimitFollowsTheVolume(t *testing.T) {
-	f := newFixture(t, sizeGenesis(), config.Storage{KeepBlocks: 1000})
-
-	f.volume = Volume{Size: 4 * testLimit, Free: 2 * testLimit}
-	if f.grow(40); f.db.EarliestHeight() != 1 {
-		t.Fatal("blocks are pruned although half of the volume is free")
-	}
-
-	f.volume.Free = testLimit
-	f.grow(1)
-	f.expectLimit(testLimit)
-
-	f.volume.Free = 3 * testLimit
-	f.grow(20)
-	f.expectLimit(testLimit)
-
-	f.volume.Size *= 2
-	f.grow(40)
-	f.expectLimit(2 * testLimit)
-}
-
 func TestSizeOverridesOnlyWantedBlocks(t *testing.T) {
 	f := newFixture(t, sizeGenesis(), config.Storage{KeepBlocks: 1000, MaxBytes: 1})
 	for range 10 {
@@ -96,15 +75,6 @@ func TestSizeOverridesOnlyWantedBlocks(t *testing.T) {
 		if got := f.db.EarliestHeight(); got != test.earliest {
 			t.Errorf("the earliest block is %d, want %d", got, test.earliest)
 		}
-	}
-}
-
-func TestVolumeOf(t *testing.T) {
-	if v := VolumeOf(t.TempDir())(); v.Size == 0 || v.Free > v.Size {
-		t.Errorf("got %+v", v)
-	}
-	if v := VolumeOf("")(); v != (Volume{}) {
-		t.Errorf("a store in memory has %+v", v)
 	}
 }
 

@@ -1,0 +1,61 @@
+// Package diskspace has the rules by which a node divides its volume between the chain and free space. All sizes are
+// in bytes.
+package diskspace
+
+const (
+	// MaxUnit is the unit on volumes of a gibibyte or more. A larger one would need too much memory.
+	MaxUnit = 8 << 20
+	// minUnit keeps a flush worth its syncs.
+	minUnit = 128 << 10
+	// unitsPerRoom keeps logs, flushes and the usual compaction, about 20 units together, below a sixth of the room.
+	unitsPerRoom = 128
+
+	// FlushUnits is the space for flushing the memtables. A node needs it to free any space.
+	FlushUnits = 2
+	// CompactionUnits is the free space below which a compaction starts no file, so that flushes remain possible.
+	CompactionUnits = 2 * FlushUnits
+	// BlockUnits limits the blocks that a node proposes. A block is on disk up to four times: in the log, in a table,
+	// and in the double-sign state.
+	BlockUnits = 2
+
+	// The reserve has a fixed part for logs and flushes, and a share of the data for compactions.
+	reserveUnits   = 2 * CompactionUnits
+	reserveDivisor = 4
+	// maxCompactedBytes limits the data of a node that counts. Compactions of larger databases are hardly larger.
+	maxCompactedBytes = 2 << 30
+)
+
+// Volume is the space of a file system. It is zero if it is unknown.
+type Volume struct{ Size, Free uint64 }
+
+// Usage is the space that a store takes.
+type Usage struct {
+	Total    uint64
+	Blocks   uint64 // an estimate, without indexes and the newest blocks
+	Pruned   uint64 // an estimate of what Reclaim frees
+	Obsolete uint64 // files that are about to be deleted
+}
+
+// Store is the part of a store that manages its space. It is safe for concurrent use.
+type Store interface {
+	// Volume takes one system call. It is zero for a store in memory.
+	Volume() Volume
+	// Unit returns the size of a memtable.
+	Unit() uint64
+	Usage() (Usage, error)
+	// Reclaim deletes the files of pruned blocks, without waiting for a compaction.
+	Reclaim() error
+}
+
+// FileSize returns the size of the largest files of a store. room is its size plus the free space.
+func FileSize(room uint64) uint64 { return max(room/unitsPerRoom, minUnit) }
+
+// Unit returns the size of a memtable, to which the other sizes are proportional.
+func Unit(room uint64) uint64 { return min(FileSize(room), MaxUnit) }
+
+// Reserve returns the free space that a store needs. Any of the nodes of its network may use the same volume. They
+// store the same data, so they compact at the same time.
+func Reserve(v Volume, unit, stored, nodes uint64) uint64 {
+	used := v.Size - min(v.Free, v.Size)
+	return reserveUnits*unit + min(used, nodes*min(stored, maxCompactedBytes))/reserveDivisor
+}

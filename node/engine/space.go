@@ -1,0 +1,59 @@
+package engine
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/posnet/posnet/node/store"
+)
+
+const (
+	// spaceRetryDelay is about the time that a round of pruning takes.
+	spaceRetryDelay = 50 * time.Millisecond
+	// spaceCheckInterval is how soon an idle node notices that another program has filled or freed its volume.
+	spaceCheckInterval = time.Second
+)
+
+// awaitSpace blocks the main loop until a write of a size fits on the volume. It reports false if the engine stops first.
+func (e *Engine) awaitSpace(size int) bool {
+	for !e.pruner.Space.Request(size) {
+		e.health.Beat() // a restart would not help
+		e.wakeMaintenance()
+
+		retry := make(chan struct{})
+		e.clock.AfterFunc(spaceRetryDelay, func() { close(retry) })
+		select {
+		case <-retry:
+		case <-e.options.Data.Failed():
+			e.fail(e.options.Data.Err())
+			return false
+		case <-e.ctx.Done():
+			return false
+		}
+	}
+
+	return true
+}
+
+// checkReady returns an error if the node is not ready to serve clients. A full volume explains any lag.
+func (e *Engine) checkReady() error {
+	return cmp.Or(e.pruner.Space.CheckBlocks(), e.health.CheckReady())
+}
+
+// stagingStore makes state sync wait for space.
+type stagingStore struct {
+	store.Store
+	engine *Engine
+}
+
+func (s stagingStore) StageSnapshot(entries ...store.Change) error {
+	size := 0
+	for _, entry := range entries {
+		size += len(entry.Key) + len(entry.Value)
+	}
+
+	if !s.engine.awaitSpace(size) {
+		return s.engine.ctx.Err()
+	}
+	return s.Store.StageSnapshot(entries...)
+}
