@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -24,7 +25,7 @@ func (e *Engine) newBackend() *Backend {
 		Validator: e.self, Version: o.Version, Genesis: o.Genesis, Node: o.Config,
 		Chain: e.chain, Evidence: e.evidence.Votes, Pool: e.pool, Auditor: e.auditor, Tracker: e.peers, Mesh: o.Links.Peers,
 		Consensus: e.consensusStatus.Load, IsVoting: func() bool { return !e.voting.Suspended() },
-		CheckReady: e.health.CheckReady, Err: e.Err, Stopped: e.ctx.Done(),
+		CheckReady: e.checkReady, Err: e.Err, Stopped: e.ctx.Done(),
 	})}
 }
 
@@ -46,6 +47,9 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 
 	if reason := b.engine.voting.Reason(); reason != "" {
 		s.Warning = strings.TrimPrefix(s.Warning+"; "+reason, "; ")
+	}
+	if shortage := b.engine.pruner.Space.Warning(); shortage != "" {
+		s.Warning = strings.TrimPrefix(s.Warning+"; "+shortage, "; ")
 	}
 	return s, nil
 }
@@ -71,7 +75,9 @@ func (b *Backend) Events(_ context.Context, q message.EventQuery) (message.Event
 }
 
 // Busy implements rpc.Backend.
-func (b *Backend) Busy() error { return b.engine.admission.Busy() }
+func (b *Backend) Busy() error {
+	return cmp.Or(b.engine.pruner.Space.CheckRecords(), b.engine.admission.Busy())
+}
 
 // Submit implements rpc.Backend.
 func (b *Backend) Submit(records []*types.Record) (<-chan error, error) {

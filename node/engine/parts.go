@@ -160,7 +160,7 @@ func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
 	})
 	e.builder = &proposer.Builder{Config: proposer.Config{
 		Self: e.self, VRFKey: o.Keys.VRF, Params: o.Genesis.Params,
-		Limits: blockbuilder.Limits{Records: o.Config.Builder.MaxRecords, Bytes: o.Config.Builder.MaxBytes},
+		Limits: blockbuilder.Limits{Records: o.Config.Builder.MaxRecords, Bytes: min(o.Config.Builder.MaxBytes, e.pruner.Space.MaxBlockBytes())},
 		Rule:   &proposer.Rule{When: rule, Chain: e.chain, Pool: e.pool, Clock: e.clock, Logger: e.log, Idle: e.idle},
 		Demand: e.duties, System: e.duties,
 
