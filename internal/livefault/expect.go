@@ -71,7 +71,7 @@ func (p Plan) describeQuorum(isMember func(name string) bool) string {
 	case len(absent) == 0:
 		return "the chain continues"
 	case testfault.Jails(&p.network.Spec):
-		return fmt.Sprintf("the chain continues without %s, and jails those that miss too many blocks",
+		return fmt.Sprintf("the chain continues without %s, and jails those that miss too many blocks, unless it is idle",
 			testfault.ListNames(absent))
 	}
 	return "the chain continues without " + testfault.ListNames(absent)
