@@ -23,9 +23,14 @@ func (c *Core) startRound(round int64) {
 // schedule. Announcements do not expire: an honest validator could not renew them, and the chain
 // would halt.
 func (c *Core) noteWithholding() {
+	hadTurn := map[types.PublicKey]bool{} // a new validator is not in the draw yet
+	for i := range c.schedule.Len() {
+		hadTurn[c.schedule.At(i).Proposer] = true
+	}
+
 	c.withholding = nil
 	for i := range c.candidates {
-		if m := c.candidates[i]; m != nil && !c.proposers.Has(i) {
+		if m := c.candidates[i]; m != nil && !c.proposers.Has(i) && hadTurn[m.Validator] {
 			c.withholding = append(c.withholding, m.Validator)
 		}
 	}
