@@ -30,6 +30,7 @@ linters:
           files:
             - "!$test"
             - "${base-path}/internal/converge/*.go"
+            - "${base-path}/internal/liveness/**"
             - "${base-path}/internal/stakeplan/**"
             - "${base-path}/internal/staking/**"
             - "${base-path}/internal/testfault/**"

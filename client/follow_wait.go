@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/failover"
+	"github.com/posnet/posnet/internal/nodestatus"
 )
 
 // ErrBeyondHead means that no responding node has the blocks before the position of a follower.
@@ -146,6 +147,6 @@ func (c *connection) probe(ctx context.Context, obstacle chan<- string) {
 	case failover.IsHealthy(status):
 		obstacle <- ""
 	default:
-		obstacle <- cmp.Or(status.NotReadyReason, status.Warning, "it is not ready")
+		obstacle <- cmp.Or(status.NotReadyReason, status.Warning, nodestatus.ExplainHalt(status), "it is not ready")
 	}
 }

@@ -268,6 +268,7 @@ func (s *submission) awaitBlock(ctx context.Context, c *connection, obstacle str
 	if err != nil {
 		return err
 	}
+	status = nodestatus.Complete(ctx, c, status)
 	if c.isStalled(status) {
 		c.fail(errNodeGivenUp)
 	}
@@ -293,8 +294,8 @@ func delayReason(status message.Status, isSigned bool) string {
 	limit := int(status.Params.MaxUnsignedPerSecond)
 
 	switch {
-	case nodestatus.IsBlocked(status):
-		return "no quorum: " + status.Warning
+	case status.Halt != nil:
+		return nodestatus.ExplainHalt(status)
 	case !status.Ready:
 		return status.NotReadyReason
 	case !isSigned && limit > 0 && status.PoolSize > limit:
@@ -302,6 +303,5 @@ func delayReason(status message.Status, isSigned bool) string {
 			"records in the pool: %d", limit, status.PoolSize)
 	}
 
-	return fmt.Sprintf("the builder rule of the network, %s, determines when a block is built; records in the pool: %d",
-		status.BuilderRule, status.PoolSize)
+	return nodestatus.ExplainWait(status)
 }

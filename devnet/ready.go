@@ -10,6 +10,8 @@ import (
 
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/liveness"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // readyTimeout limits the wait for nodes that start. Four need less than a second, but 100 on two cores can
@@ -175,14 +177,9 @@ func checkQuorum(s *nodemonitor.Snapshot) error {
 	}
 
 	online := s.Online()
-	var voting uint64
-	for _, v := range s.Validators.Validators {
-		if online[v.Key] {
-			voting += v.EffectiveStake
-		}
-	}
-	if total := s.Validators.TotalStake; 3*voting <= 2*total {
-		return fmt.Errorf("only %d of %d stake votes", voting, total)
+	state := func(v message.Validator) liveness.State { return liveness.VotingIf(online[v.Key]) }
+	if halt := liveness.FromValidators(*s.Validators, state).Halt(); halt != nil {
+		return errors.New(halt.Message)
 	}
 
 	return nil

@@ -87,6 +87,9 @@ func fill(sentence string, r *logs.Record) (text string, ok bool) {
 // describe words a record of one node, in general as "message (details): error".
 func describe(r *logs.Record) string {
 	if text, ok := fill(stallSentence, r); ok && r.Message == stallMessage {
+		if cause := r.Attributes["cause"]; cause != "" {
+			return text + ": " + cause
+		}
 		if names := strings.Fields(strings.Trim(r.Attributes["withholding"], "[]")); len(names) > 0 {
 			text += "; " + strings.Join(names, ", ") + " did not propose"
 		}

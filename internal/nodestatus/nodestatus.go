@@ -3,10 +3,10 @@ package nodestatus
 
 import "github.com/posnet/posnet/node/rpc/message"
 
-// IsBlocked reports whether the warning of a node says that it sees no quorum, or cannot vote. The node of a jailed
+// IsBlocked reports whether a node expects no block, or cannot vote. The node of a jailed
 // or banned validator also has a warning, but follows a working chain.
 func IsBlocked(s message.Status) bool {
 	hasQuorum := 3*s.OnlineStake > 2*s.TotalStake
 
-	return s.Warning != "" && (!hasQuorum || !s.Voting)
+	return s.Halt != nil || s.Warning != "" && (!hasQuorum || !s.Voting)
 }

@@ -44,6 +44,10 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 	s.Equivocators = b.equivocators()
 	s.StartedAt = message.Timestamp(types.TimeOf(b.engine.health.StartedAt()))
 	s.RuleError = b.engine.builder.Rule.Failure()
+	s.RuleHolds = new(b.engine.builder.Rule.Holds())
+	if since := b.engine.admission.DecidingSince(); !since.IsZero() {
+		s.DecidingSince = message.Timestamp(types.TimeOf(since))
+	}
 
 	if reason := b.engine.voting.Reason(); reason != "" {
 		s.Warning = strings.TrimPrefix(s.Warning+"; "+reason, "; ")

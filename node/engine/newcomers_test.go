@@ -2,11 +2,13 @@ package engine
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -96,5 +98,26 @@ func TestBuilderRuleAppliesAgainOnceAllAreDrawn(t *testing.T) {
 		if head := w.nodes[1].Head(); head != 16 {
 			t.Errorf("the chain rests at height %d, want 16", head)
 		}
+	})
+}
+
+func TestStatusNamesTheMissingProposer(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := newFoundedCluster(t, 3, onDemand)
+		w.addNewcomers()
+		w.waitHeight(10, 1, 2, 3)
+		w.stop(0)
+		advanceTime(time.Minute)
+
+		s, err := w.nodes[1].Status(t.Context())
+		if err != nil || s.Halt == nil || s.Halt.Reason != message.HaltNoProposer || !strings.Contains(s.Warning, "offline: v0") {
+			t.Errorf("halt %v, warning %q: %v", s.Halt, s.Warning, err)
+		}
+		if len(s.Withholding) > 0 {
+			t.Errorf("%v had no turn, but count as withholding", s.Withholding)
+		}
+
+		w.start(0)
+		w.waitHeight(16, 1)
 	})
 }

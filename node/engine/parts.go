@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/node/internal/voting"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/pool"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -94,6 +95,10 @@ func (e *Engine) initHealth() {
 		Chain: e.chain, Clock: e.clock, Logger: e.log, Withholding: e.metrics.withholding,
 		Consensus: e.consensusStatus.Load, DecidingSince: e.admission.DecidingSince,
 		OnlineStake: func() uint64 { return e.peering.OnlineStake() },
+		Halt: func() *message.Halt {
+			s, _ := e.backend.Status(e.ctx) // fails only if the node stops
+			return s.Halt
+		},
 	}
 	e.clockCheck = &health.ClockCheck{Clock: e.clock, Logger: e.log, MaxDrift: proposals.MaxClockDrift}
 }
@@ -121,8 +126,17 @@ func (e *Engine) newVotingGuard(askForBlock func(height uint64)) *voting.Guard {
 		Chain: e.chain, Signer: e.signer, SignState: o.Data.SignState, Peers: e.peers, Clock: e.clock, Logger: e.log,
 		Mesh: o.Links.Peers, Uptime: e.health.Uptime,
 
-		Step: e.step, Reevaluate: e.reevaluate, Enqueue: e.enqueueCall, Fail: e.fail,
+		Step: e.stepVoting, Reevaluate: e.reevaluate, Enqueue: e.enqueueCall, Fail: e.fail,
 	})
+}
+
+// stepVoting passes an event of double-sign protection to the core. The peers learn at once that this validator votes,
+// because they may report a halt until then.
+func (e *Engine) stepVoting(event consensus.Event) {
+	if v, ok := event.(consensus.VotingAllowed); ok && v.Allowed {
+		e.peering.BroadcastStatus()
+	}
+	e.step(event)
 }
 
 func (e *Engine) askForBlock(height uint64) {

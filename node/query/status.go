@@ -2,13 +2,15 @@ package query
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/internal/liveness"
+	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // Ready returns an error if the node is not ready to serve clients.
@@ -27,6 +29,7 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 	if err := r.config.CheckReady(); err != nil {
 		s.Ready, s.NotReadyReason = false, err.Error()
 	}
+	peerStates := r.peerStates()
 	view, err := r.view()
 	if err != nil {
 		return message.Status{}, err
@@ -51,7 +54,9 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 			s.OnlineStake += v.Stake
 		}
 	}
-	s.Warning = stakeWarning(s.OnlineStake, s.TotalStake)
+	if s.Halt = liveness.Diagnose(s, listVoters(head.Next, online), peerStates); s.Halt != nil {
+		s.Warning = s.Halt.Message
+	}
 	if penalty := penaltyWarning(head.Staking, r.config.Validator); penalty != "" {
 		s.Warning = strings.TrimPrefix(s.Warning+"; "+penalty, "; ")
 	}
@@ -66,12 +71,14 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 	return s, nil
 }
 
-// stakeWarning returns a warning if the stake online is no quorum, or "".
-func stakeWarning(online, total uint64) string {
-	if 3*online > 2*total {
-		return ""
+// listVoters returns the validators of a height with the fields that its block depends on.
+func listVoters(next *validation.HeightContext, online map[types.PublicKey]bool) message.Validators {
+	list := message.Validators{Height: next.Height}
+	for _, v := range next.Validators.List() {
+		list.Validators = append(list.Validators,
+			message.Validator{Name: v.Name, Key: v.Key, EffectiveStake: v.Stake, DrawFrom: v.EligibleFrom, Online: online[v.Key]})
 	}
-	return fmt.Sprintf("only %d of %d stake is online: blocks need more than two thirds, so start more validators", online, total)
+	return list
 }
 
 // diskUsage returns the size and the free space of the volume that contains a directory. It is zero
@@ -100,6 +107,17 @@ func (r *Reader) onlineValidators() map[types.PublicKey]bool {
 
 // Peers returns the configured and the connected peers.
 func (r *Reader) Peers(context.Context) ([]message.Peer, error) {
+	out := r.peerStates()
+	for i, p := range out {
+		for _, key := range r.config.Tracker.Get(p.Key).Info.Connected {
+			out[i].Connected = append(out[i].Connected, r.Name(key))
+		}
+	}
+	return out, nil
+}
+
+// peerStates returns the peers without their own connections.
+func (r *Reader) peerStates() []message.Peer {
 	out := []message.Peer{}
 	for _, p := range r.config.Mesh() {
 		tracked := r.config.Tracker.Get(p.Key)
@@ -107,12 +125,10 @@ func (r *Reader) Peers(context.Context) ([]message.Peer, error) {
 		if !p.ConnectedSince.IsZero() {
 			peer.Since = message.Timestamp(types.TimeOf(p.ConnectedSince))
 		}
-		for _, key := range tracked.Info.Connected {
-			peer.Connected = append(peer.Connected, r.Name(key))
-		}
+		peer.Suspended = p.Up && tracked.Voting == peers.VotingSuspended
 		out = append(out, peer)
 	}
-	return out, nil
+	return out
 }
 
 // Evidence returns pairs of conflicting votes, the newest first.

@@ -3,6 +3,7 @@ package rpc
 import (
 	"time"
 
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -128,6 +129,9 @@ func runStatus(q *query) (any, error) {
 	status, err := q.server.backend.Status(q.ctx)
 	if faults := q.server.options.Faults; faults != nil {
 		status.Faults = faults.Status()
+	}
+	if status.Faults != nil { // the backend does not know them
+		status.Halt = nodestatus.QueryHalt(q.ctx, q.server.backend, status)
 	}
 	if index := q.server.options.Index; index != nil {
 		status.Index = new(index.Status())

@@ -41,7 +41,7 @@ func NewStatus() *cobra.Command {
 		Use:   "status",
 		Short: "Print the status of a running network",
 		Long: `Print the status of a network as one of its nodes reports it. The exit code is 1 if the node is
-not ready, or if the chain is halted because too little stake is online.`,
+not ready or cut off, or if the chain is halted: no quorum can vote, or none of it can propose.`,
 		Example: `  posnet status
   posnet status --url 127.0.0.1:9001 -o json`,
 		Args: usage.Args(""),
@@ -77,7 +77,7 @@ func fetchReport(ctx context.Context, node endpoint.Endpoint) (*report, error) {
 	}
 	defer c.Close()
 
-	r := &report{Status: c.Node}
+	r := &report{Status: nodestatus.Complete(ctx, c, c.Node)}
 	var errs [5]error
 	r.Peers, errs[0] = c.Peers(ctx) // before the validators, whose heights are then at least as new
 	r.Validators, errs[1] = c.Validators(ctx, 0)
@@ -222,15 +222,23 @@ func (r *report) lottery() string {
 // statusError returns why the network cannot commit blocks, or why this node has not caught up; nil: it
 // is ready.
 func statusError(s message.Status, now time.Time) error {
-	hasFaults := s.Faults != nil && len(s.Faults.Active) > 0
+	var faults string
+	if s.Faults != nil {
+		faults = "; " + nodestatus.NameFaults(s.Faults)
+	}
+	if s.Faults != nil && len(s.Faults.Active) > 0 {
+		faults += ": wait for its end, or run posnet fault clear"
+	}
 
 	switch {
-	case hasFaults && (nodestatus.IsBlocked(s) || isOverdue(s, now)):
-		return errors.New("the chain is halted under a fault: wait for its end, or run posnet fault clear")
-	case nodestatus.IsBlocked(s):
-		return fmt.Errorf("the chain is halted: %s", s.Warning)
+	case s.Halt != nil && s.Halt.Reason == message.HaltCutOff:
+		return fmt.Errorf("the node gets no blocks: %s%s", s.Halt.Message, faults)
+	case s.Halt != nil:
+		return fmt.Errorf("the chain is halted: %s%s", s.Halt.Message, faults)
 	case !s.Ready:
 		return fmt.Errorf("the node is not ready: %s", s.NotReadyReason)
+	case isOverdue(s, now):
+		return fmt.Errorf("the chain is halted: block %d has lacked votes for more than %v%s", s.Height+1, overdueTime, faults)
 	}
 	return nil
 }
@@ -238,12 +246,12 @@ func statusError(s message.Status, now time.Time) error {
 // overdueTime is how long a block may be due before the chain counts as halted. It allows for some rounds.
 const overdueTime = 15 * time.Second
 
-// isOverdue reports whether a node has worked on a block for long. Validators that withhold their votes or whose
-// messages are lost still count as online.
+// isOverdue reports whether a node has waited for votes for long. It covers the causes that a node cannot see, such as
+// the orders of a test to other nodes.
 func isOverdue(s message.Status, now time.Time) bool {
-	since := types.Time(max(s.HeadTime, s.StartedAt, s.PoolOldest)).Std()
+	since := types.Time(max(s.HeadTime, s.StartedAt, s.PoolOldest, s.DecidingSince)).Std()
 
-	return s.Step != "idle" && s.Step != "wait" && now.Sub(since) > overdueTime
+	return (s.Step == "prevote" || s.Step == "precommit") && !nodestatus.HasDelay(s.Faults) && now.Sub(since) > overdueTime
 }
 
 func ready(s message.Status, now time.Time) string {

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/failover"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -204,7 +205,7 @@ func (w *watcher) explainWait(ctx context.Context, c *client.Client) error {
 	case status.Height < w.height:
 		reason = fmt.Sprintf("the node has block %d, and is behind block %d", status.Height, w.height)
 	case !failover.IsHealthy(status):
-		reason = "the node cannot commit blocks: " + cmp.Or(status.NotReadyReason, status.Warning)
+		reason = "the node cannot commit blocks: " + cmp.Or(status.NotReadyReason, status.Warning, nodestatus.ExplainHalt(status))
 	}
 
 	if reason != "" && !w.isWaitExplained {

@@ -5,12 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/liveness"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // NewStop returns the command stop.
@@ -19,7 +24,8 @@ func NewStop() *cobra.Command {
 		Use:   "stop [NETWORK/]VALIDATOR",
 		Short: "Kill a validator of a network that posnet up runs",
 		Long: `Kill the process of a validator with SIGKILL. The validator is offline until posnet start.
-The chain continues while validators with more than two thirds of the stake are online.`,
+The chain continues while validators with more than two thirds of the stake are online,
+and one of them can propose. Otherwise the command warns.`,
 		Example: `  posnet stop bob`,
 	}, (*localnet.Network).Stop, false, "%s is stopped")
 }
@@ -60,10 +66,41 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 			return err
 		}
 
+		if !toRunning {
+			warnOfHalt(cmd, n.Info)
+		}
 		return format.Print(cmd, n.Info, fmt.Sprintf(result, validator))
 	}
 
 	return cmd
+}
+
+// haltCheckTimeout keeps a frozen node from holding up a command that has done its work.
+const haltCheckTimeout = 2 * time.Second
+
+// warnOfHalt prints a warning if the nodes that run cannot make a block. It prints nothing if that is unknown.
+func warnOfHalt(cmd *cobra.Command, info localnet.Info) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), haltCheckTimeout)
+	defer cancel()
+
+	c, err := client.Dial(ctx, info.URL, client.Options{})
+	if err != nil {
+		return
+	}
+	defer c.Close()
+
+	status, statusErr := c.Status(ctx)
+	list, err := c.Validators(ctx, 0)
+	if statusErr != nil || err != nil || !status.Ready {
+		return
+	}
+
+	network := liveness.FromValidators(list, func(v message.Validator) liveness.State {
+		return liveness.VotingIf(slices.ContainsFunc(info.Nodes, func(n localnet.Node) bool { return n.Name == v.Name && n.Running }))
+	})
+	if halt := network.Halt(); halt != nil {
+		fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "Warning: the chain is halted: %s\n", halt.Message)
+	}
 }
 
 // NewDown returns the command down.

@@ -159,10 +159,14 @@ func checkQuorum(ctx context.Context, c *client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
 	defer cancel()
 	status, err := c.Status(ctx)
-	if err == nil && nodestatus.IsBlocked(status) {
-		err = fmt.Errorf("no quorum: %s", status.Warning)
+	if err != nil {
+		return err
 	}
-	return err
+
+	if status = nodestatus.Complete(ctx, c, status); status.Halt != nil {
+		return errors.New(nodestatus.ExplainHalt(status))
+	}
+	return nil
 }
 
 // completeBlocks mints tokens while records wait, one per RetryDelay. Otherwise the last records would

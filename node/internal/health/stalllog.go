@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -26,6 +27,7 @@ type StallLog struct {
 	Consensus     func() *consensus.Status
 	DecidingSince func() time.Time // zero while no block is in progress
 	OnlineStake   func() uint64
+	Halt          func() *message.Halt // nil if there is no known cause
 
 	next time.Duration // without a block at this height, after which to log that again
 }
@@ -50,6 +52,9 @@ func (l *StallLog) Check() {
 	args := []any{
 		"height", view.Height, "round", view.Round, "for", stalled.Round(time.Second),
 		"onlineStake", l.OnlineStake(), "totalStake", validators.Total(),
+	}
+	if halt := l.Halt(); halt != nil && validators.IsQuorum(l.OnlineStake()) { // otherwise the stakes show it
+		args = append(args, "cause", halt.Message)
 	}
 	if len(view.Withholding) > 0 {
 		args = append(args, "withholding", l.validatorNames(view.Withholding))

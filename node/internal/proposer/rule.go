@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Rule evaluates the builder rule of this validator. Only Failure is safe for concurrent use.
+// Rule evaluates the builder rule of this validator. Only Holds and Failure are safe for concurrent use.
 type Rule struct {
 	When   *blockbuilder.Rule
 	Chain  *chain.Chain
@@ -22,12 +22,16 @@ type Rule struct {
 	Idle   func() time.Duration // since the head was committed
 
 	heldAt      uint64                 // the newest height at which the rule was true
+	holds       atomic.Bool            // result of the newest evaluation with the actual pool
 	failure     atomic.Pointer[string] // of the newest evaluation with the actual pool; nil: none
 	loggedError string
 }
 
 // Hold keeps the rule satisfied until the next block.
 func (r *Rule) Hold() { r.heldAt = r.Chain.Head().Height + 1 }
+
+// Holds returns the result of the newest evaluation with the actual pool.
+func (r *Rule) Holds() bool { return r.holds.Load() }
 
 // Failure returns the error of the newest evaluation with the actual pool, or "".
 func (r *Rule) Failure() string {
@@ -45,6 +49,7 @@ func (r *Rule) isSatisfied() bool {
 	}
 
 	holds, err := r.When.Eval(r.inputs())
+	r.holds.Store(holds && err == nil)
 	if err != nil {
 		text := err.Error()
 		r.failure.Store(&text)

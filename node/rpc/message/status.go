@@ -46,7 +46,7 @@ type Status struct {
 	Totals Totals         `json:"totals"`
 	Params genesis.Params `json:"params"`
 
-	// Warning says that no block can be committed, because too little stake is online, or why this
+	// Warning says that no block can be committed, for lack of a quorum or a proposer, or why this
 	// validator does not vote.
 	Warning string `json:"warning,omitempty"`
 	// Faults are those that a test has ordered; nil: none.
@@ -66,7 +66,30 @@ type Status struct {
 
 	// ProtocolVersion is that of the genesis. It is absent for version 0, and in the status of older programs.
 	ProtocolVersion uint32 `json:"protocolVersion,omitempty"`
+
+	// Halt is why this node expects no next block; nil: it expects one, or its release is 0.2.0 or earlier.
+	Halt *Halt `json:"halt,omitempty"`
+	// RuleHolds is the result of the newest evaluation of the builder rule; nil: the release is 0.2.0 or earlier.
+	RuleHolds *bool `json:"ruleHolds,omitempty"`
+	// DecidingSince is when the validators began to decide on the next block; absent: they have not.
+	DecidingSince Timestamp `json:"decidingSince,omitzero"`
 }
+
+// Halt is why a node expects no next block.
+type Halt struct {
+	Reason  HaltReason `json:"reason"`
+	Message string     `json:"message"` // one sentence
+}
+
+// HaltReason is the kind of a Halt. Later releases can add more.
+type HaltReason string
+
+// The reasons of a Halt.
+const (
+	HaltNoQuorum   HaltReason = "noQuorum"   // a third of the stake or more cannot vote
+	HaltNoProposer HaltReason = "noProposer" // all validators that can vote are too new for the draw
+	HaltCutOff     HaltReason = "cutOff"     // a fault separates this node from a chain that may continue
+)
 
 // Equivocator is a validator that has signed conflicting votes or proposals.
 type Equivocator struct {
@@ -135,6 +158,9 @@ type Peer struct {
 	// The peer reports the following fields every 10 s. They are absent before its first report.
 	Version   string   `json:"version,omitempty"`   // of its program
 	Connected []string `json:"connected,omitempty"` // names of the validators to which it is connected
+
+	// Suspended is true if the peer is online, and reports that double-sign protection keeps it from voting.
+	Suspended bool `json:"suspended,omitempty"`
 }
 
 // PoolSize is an event of the topic pool.

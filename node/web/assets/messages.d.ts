@@ -216,6 +216,9 @@ export interface Status {
   faults?: FaultStatus;
   startedAt?: string;
   ruleError?: string;
+  ruleHolds?: boolean;
+  halt?: { reason: string; message: string };
+  decidingSince?: string;
   equivocators?: { name: string; height: number }[];
   index?: IndexStatus;
   protocolVersion?: number;
@@ -233,6 +236,7 @@ export interface ValidatorStatus extends Validator {
 
 export interface Peer {
   name: string;
+  suspended?: boolean;
   key: string;
   address: string;
   online: boolean;

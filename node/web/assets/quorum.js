@@ -1,5 +1,5 @@
 // Whether enough stake is online for a block.
-import { staking, stale, validators } from "./live.js";
+import { head, staking, stale, status, validators } from "./live.js";
 import { number, t } from "./text.js";
 import { quorumText } from "./timeline.js";
 import { Card, StakeBar, Who, allValidators, byName, html } from "./ui.js";
@@ -31,8 +31,9 @@ export function Quorum({ children }) {
 
   /** @param {number} n */
   const isEnough = (n) => 3 * n > 2 * total;
-  const hasSpare = isEnough(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
-  const outlook = !isEnough(stake) ? "quorumLost" : hasSpare ? "quorumSpare" : "quorumTight";
+  const proposers = online.filter((v) => v.drawFrom <= head.value + 1);
+  const hasSpare = proposers.length !== 1 && isEnough(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
+  const outlook = !isEnough(stake) || status.value.halt ? "quorumLost" : hasSpare ? "quorumSpare" : "quorumTight";
 
   const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !v.online }));
   const punished = allValidators.value.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key));

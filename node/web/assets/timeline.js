@@ -78,7 +78,7 @@ function testFault(links) {
  * @param {Status} s
  * @returns {Incident[]}
  */
-function disruptionsOf({ height, faults, onlineStake, totalStake }) {
+function disruptionsOf({ height, faults, halt, onlineStake, totalStake }) {
   const common = { height, route: "validators", question: t("whoIsAffected"), isActive: true };
 
   /** @type {(text: string, secondsLeft: number) => Incident} */
@@ -89,8 +89,12 @@ function disruptionsOf({ height, faults, onlineStake, totalStake }) {
   if (faults && !faults.active) {
     list.push(fault(t(testFault(faults.links), { test: clean(faults.test) }), faults.secondsLeft));
   }
+  if (halt?.reason === "cutOff") return list; // the chain may continue elsewhere
+
   if (!isQuorum({ signed: onlineStake, total: totalStake })) {
     list.unshift({ ...common, kind: "halt", text: t("event.halt"), detail: quorumText(onlineStake, totalStake) });
+  } else if (halt) {
+    list.unshift({ ...common, kind: "halt", text: t("quorumLost"), detail: clean(halt.message) });
   }
 
   return list;
