@@ -46,7 +46,7 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	case "", v1alpha1.PhasePending, v1alpha1.PhaseHibernated:
 		e.isStarting = true
 	}
-	e.stallMessage = e.findStall()
+	e.stallMessage = cmp.Or(e.findHalt(), e.findStall())
 	e.acknowledgedFork, e.forkMessage = findForks(o.Nodes, o.AcknowledgedHeight)
 	return e
 }

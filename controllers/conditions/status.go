@@ -135,6 +135,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		if e.Validators != nil {
 			chain, isListed := e.stakes.validators[n.Name]
 			v.EffectiveStake = toInt64(chain.EffectiveStake)
+			v.DrawFrom = e.drawFrom(chain)
 			if isListed || v.Staking.State == "" { // the chain has no counters of a jailed or banned validator
 				v.Drawn, v.Won, v.Missed = toInt64(chain.Drawn), toInt64(chain.Won), toInt64(chain.Missed)
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/printable"
 )
 
@@ -127,6 +128,13 @@ func (r row) render(widths [columnCount]int, scale float64) string {
 	return strings.Join(visible, spaces(columnGap))
 }
 
+// isLastProposer reports whether all other validators that are online are too new for the draw.
+func (m Model) isLastProposer(v v1alpha1.ValidatorStatus) bool {
+	isLeft := func(other v1alpha1.ValidatorStatus) bool { return other.Online && other.Name != v.Name }
+
+	return converge.Liveness(&m.snap.Status, isLeft).LacksProposer()
+}
+
 func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 	mark, canFail := okStyle.Render("●"), "yes"
 	switch {
@@ -137,7 +145,7 @@ func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 		mark, canFail = errorStyle.Render("○"), "stopped"
 	case !v.Online:
 		mark, canFail = errorStyle.Render("○"), "offline"
-	case v.EffectiveStake > m.snap.Status.FaultMargin: // the chain would stop
+	case v.EffectiveStake > m.snap.Status.FaultMargin, m.isLastProposer(v): // the chain would stop
 		canFail = "no"
 	}
 	name, height := " "+mark+" "+v.Name, fmt.Sprint(v.Height)

@@ -12,7 +12,7 @@ type Budget struct {
 	// FullNodes have no stake. They need no budget, because their evictions do not affect the quorum.
 	FullNodes []string
 	// MaxUnavailable is the greatest number of non-critical validators that can be offline, in any combination,
-	// without loss of the quorum. It is 0 while the quorum needs one of them for the time being.
+	// without loss of the quorum or the last proposer. It is 0 while the chain needs one of them for the time being.
 	MaxUnavailable int
 	// IsClosed allows no eviction at all, also of full nodes and of pods that are not ready.
 	IsClosed bool
@@ -42,7 +42,8 @@ func (f Forecast) budget(isFullNode func(int) bool, nodes int) Budget {
 	b.NonCritical = len(shared)
 	b.MaxUnavailable = len(shared)
 	for _, set := range f.sets {
-		b.MaxUnavailable = min(b.MaxUnavailable, maxUnavailable(set, shared, f.critical))
+		b.MaxUnavailable = min(b.MaxUnavailable, maxUnavailable(set, shared, f.critical),
+			findProposers(set, f.drawWaits).maxUnavailable(shared))
 	}
 
 	return b

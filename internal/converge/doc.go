@@ -4,7 +4,8 @@
 //
 // The package is pure. Its rules uphold four invariants, which package convergetest checks with random operations:
 //
-//  1. No restart, eviction or stake change loses the quorum, unless the spec allows it and waiting would not help.
+//  1. No restart, eviction or stake change loses the quorum or its last proposer, unless the spec allows it and
+//     waiting would not help.
 //  2. Nothing is stopped that cannot start again.
 //  3. The network reaches its spec, or a blocker names the edit to make.
 //  4. Nothing is a blocker if waiting helps.
@@ -17,6 +18,7 @@
 //	state.go           input and policy
 //	step.go            the loop, its memory and its actions
 //	forecast.go        the stakes that can be in effect while a node is down
+//	draw.go            the proposers that a quorum needs while validators are new
 //	budget.go          evictions
 //	rollout.go         the next restart
 //	rollout_memory.go  what a rollout remembers between steps

@@ -19,6 +19,8 @@ type Forecast struct {
 	// critical marks the validators that the quorum needs even if all others are online, and for which waiting does
 	// not change that. Only these can ever be stopped at the price of a pause.
 	critical []bool
+	// drawWaits are the blocks until each validator can propose; nil: all can.
+	drawWaits []uint64
 }
 
 // NewForecast returns the forecast of one set, whose ranges are to last.
@@ -62,6 +64,7 @@ type outlook struct {
 	settled    uint64   // when all terms are served, and all changes are in effect
 	early      []uint64 // from next until the open epoch ends
 	late       []uint64 // after that
+	drawWait   uint64   // see drawWait
 	isChanging bool     // something other than rewards is on its way
 }
 
@@ -87,6 +90,9 @@ func newForecast(s *State, records *recordMemory, isIdle bool) Forecast {
 	}
 
 	f := Forecast{sets: [][]StakeRange{effective, next, settled}}
+	for _, o := range outlooks {
+		f.drawWaits = append(f.drawWaits, o.drawWait)
+	}
 	if !isIdle {
 		f.sets = append(f.sets,
 			set(func(o outlook) []uint64 { return o.early }),
@@ -100,7 +106,9 @@ func newForecast(s *State, records *recordMemory, isIdle bool) Forecast {
 		if waitingHelps {
 			critical = isCritical(effective, i) && isSettledKnown && isCritical(settled, i)
 		}
-		f.critical = append(f.critical, critical)
+
+		isLastProposer := isIdle && !f.hasProposer(func(k int) bool { return k != i })
+		f.critical = append(f.critical, critical || isLastProposer)
 	}
 
 	return f
@@ -130,6 +138,7 @@ func newOutlooks(s *State, records *recordMemory) []outlook {
 
 		o := newOutlook(*s.Chain, v, append(records.stakesInFlight(key), desired))
 		o.name = name
+		o.drawWait = drawWait(s.Chain.Set, key)
 		o.isChanging = o.isChanging || desired != v.ConfiguredStake && v.BannedAt == 0
 		outlooks = append(outlooks, o)
 	}
@@ -213,7 +222,7 @@ type idleTimer struct {
 
 // update reports whether the chain is idle, or else whether it becomes so without another change.
 func (t *idleTimer) update(s *State, hasRecords bool) (isIdle, isTiming bool) {
-	waits := s.Chain != nil && (hasRecords || awaitsBlocks(*s.Chain))
+	waits := s.Chain != nil && (hasRecords || awaitsBlocks(*s.Chain) || hasNewcomers(s.Chain.Set))
 	if !waits || t.height != s.Chain.Set.Height {
 		*t = idleTimer{height: s.chain().Set.Height}
 	}

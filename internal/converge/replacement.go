@@ -79,6 +79,13 @@ func (r Replacement) Risk() string {
 	if total == 0 {
 		return "no node has reported the stakes, so the chain may need the votes of " + r.validator.Name
 	}
+
+	isLeft := func(v v1alpha1.ValidatorStatus) bool { return v.Name != r.validator.Name && r.votes(v) }
+	if r.validator.EffectiveStake > 0 && Liveness(&r.network.Status, isLeft).LacksProposer() {
+		return fmt.Sprintf("the chain cannot continue without %s, which would vote again at heights that it may have "+
+			"signed: the others that vote are new, and cannot propose yet", r.validator.Name)
+	}
+
 	if topology.IsQuorum(others, total) {
 		others, total = r.countVotes(func(v v1alpha1.ValidatorStatus) bool { return v.Stake > 0 }) // the rest is leaving
 	}

@@ -158,17 +158,22 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 		step.BlockedReason = refuseStop(v, "restarted")
 	case v.Unknown && v.PodReady:
 		step.Waiting = "waiting for a response of " + v.Name
-	case !r.Forecast.hasStake(i), left == nil, !v.mayVote() && (v.Pod == PodNone || !isCritical):
+	case !r.Forecast.hasStake(i), left == nil && r.Forecast.hasProposer(isLeft), !v.mayVote() && (v.Pod == PodNone || !isCritical):
 		step.release(v)
 	case r.AllowQuorumLoss && (isCritical || r.Policy.QuickRestarts):
 		step.release(v)
 		step.ChainPausedBy = v.Name
+	case isCritical && r.Forecast.shortfall(isOther) == nil:
+		step.BlockedReason = "the new validators cannot propose yet, and no block comes: restarting " + v.Name +
+			" would pause the chain. To allow this, set spec.disruption.allowQuorumLoss to true"
 	case isCritical:
 		step.BlockedReason = v.Name + " has a third of the stake or more: restarting it would pause the chain. " +
 			"To allow this, set spec.disruption.allowQuorumLoss to true"
 	case r.Forecast.shortfall(isOther) != nil:
 		step.Waiting = "restarting " + v.Name + " could pause the chain. " +
 			"Waiting for jail terms to end and for changes of stake to take effect"
+	case left == nil:
+		step.Waiting = "restarting " + v.Name + " could pause the chain. Waiting until the new validators can propose"
 	default:
 		step.awaitsNodes = true
 		step.Waiting = fmt.Sprintf("restarting %s would leave %d of a total stake of %d online; more than two thirds "+

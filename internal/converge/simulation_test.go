@@ -74,6 +74,18 @@ func budgetOfRanges(s converge.State, a *converge.Actions) {
 	}
 }
 
+func withoutDrawFrom(s *converge.State) {
+	if s.Chain == nil {
+		return
+	}
+
+	s.Chain = new(*s.Chain)
+	s.Chain.Set.Validators = slices.Clone(s.Chain.Set.Validators)
+	for i := range s.Chain.Set.Validators {
+		s.Chain.Set.Validators[i].DrawFrom = 0
+	}
+}
+
 func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
 	return func(s *v1alpha1.PosNetworkStatus) {
 		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled); c.Reason == reason {
@@ -86,12 +98,15 @@ func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
 func TestMutations(t *testing.T) {
 	t.Parallel()
 	const maxSeeds = 2000
-	rare := []string{"nodes are offline until the first poll", "records follow one that the chain rejects"}
+	rare := []string{"new validators count as proposers", "nodes are offline until the first poll", "records follow one that the chain rejects"}
 
 	for name, tt := range map[string]struct {
 		mutation convergetest.Mutation
 		want     []string // parts of the violation
 	}{
+		"new validators count as proposers": {
+			convergetest.Mutation{State: withoutDrawFrom}, []string{"invariant 1"},
+		},
 		"a lost key does not prevent a restart": {
 			convergetest.Mutation{
 				State: func(s *converge.State) {

@@ -52,13 +52,19 @@ func (s Stakes) order(all []topology.StakeChange) Changes {
 	send, left := simulation.selectSendable(now)
 	out := Changes{Send: send}
 
+	when := "after the end of the epoch"
+	if slices.ContainsFunc(left, simulation.removesLastProposer) {
+		when = "once the new validators can propose"
+	}
+
 	simulation.beforeEpoch = nil
+	simulation.areAllDrawn = true
 	simulation.online = maps.Clone(s.Online) // once the joining validators are online too
 	for _, c := range later {
 		simulation.online[c.Key] = true
 	}
 	waiting, blocked := simulation.selectSendable(slices.Concat(later, left))
-	out.Waiting = waitingMessage(waiting, s.Online)
+	out.Waiting = waitingMessage(waiting, s.Online, when)
 	if len(blocked) > 0 {
 		out.BlockedReason = simulation.explainBlocked(blocked)
 	}
@@ -102,7 +108,8 @@ func splitByReadiness(all []topology.StakeChange, online map[types.PublicKey]boo
 	return now, later
 }
 
-func waitingMessage(waiting []topology.StakeChange, online map[types.PublicKey]bool) string {
+// waitingMessage describes changes that wait. when is the time of those that wait for no node.
+func waitingMessage(waiting []topology.StakeChange, online map[types.PublicKey]bool, when string) string {
 	var first, then []topology.StakeChange
 	for _, c := range waiting {
 		if isWaitingForNode(c, online) {
@@ -115,7 +122,7 @@ func waitingMessage(waiting []topology.StakeChange, online map[types.PublicKey]b
 	case len(waiting) == 0:
 		return ""
 	case len(first) == 0:
-		return topology.FormatChanges(then) + " after the end of the epoch"
+		return topology.FormatChanges(then) + " " + when
 	case len(then) == 0:
 		return topology.FormatChanges(first) + " once caught up"
 	}

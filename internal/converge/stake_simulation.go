@@ -21,6 +21,8 @@ type stakeSimulation struct {
 	// With staking, validators join and leave at once, but the other weights change at the end of the epoch.
 	// beforeEpoch has the totals until then; nil: they do not matter.
 	beforeEpoch *stakeTotals
+	// areAllDrawn assumes that the new validators can propose by now.
+	areAllDrawn bool
 }
 
 func newStakeSimulation(s Stakes) *stakeSimulation {
@@ -67,12 +69,35 @@ func (m *stakeSimulation) isAllowed(c topology.StakeChange) bool {
 		return false
 	}
 
+	if !m.areAllDrawn && m.removesLastProposer(c) {
+		return false
+	}
 	if m.beforeEpoch != nil && c.Stake == 0 {
 		if early := m.totalsBeforeEpoch(c); !early.isQuorum() && early.margin() <= m.beforeEpoch.margin() {
 			return false
 		}
 	}
 	return t.isQuorum() || t.margin() > m.margin()
+}
+
+// removesLastProposer reports whether a change can leave only validators in the draw that are offline.
+func (m *stakeSimulation) removesLastProposer(c topology.StakeChange) bool {
+	if c.Stake > 0 || !m.online[c.Key] {
+		return false
+	}
+
+	var set []StakeRange
+	var waits []uint64
+	var online []bool
+	for _, v := range m.chain.Set.Validators {
+		if _, stays := m.validators[v.Key]; stays && v.Key != c.Key {
+			set = append(set, NewStakeRange(v.Name, v.Stake))
+			waits = append(waits, drawWait(m.chain.Set, v.Key))
+			online = append(online, m.online[v.Key])
+		}
+	}
+
+	return !findProposers(set, waits).areOnline(func(i int) bool { return online[i] })
 }
 
 func (m *stakeSimulation) totalsAfter(c topology.StakeChange) stakeTotals {

@@ -5,8 +5,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/liveness"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -138,9 +140,10 @@ func (s *State) hasQuorum() bool {
 	if s.Chain == nil {
 		return false
 	}
-	totals := effectiveTotals(s.stakes(isOnline))
+	online := s.stakes(isOnline).Online
+	state := func(v message.Validator) liveness.State { return liveness.VotingIf(online[v.Key]) }
 
-	return totals.isQuorum()
+	return liveness.FromValidators(s.Chain.Set, state).Halt() == nil
 }
 
 func (s *State) areAllOnline() bool { return len(names(s.Validators, isOnline)) == len(s.Validators) }

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/testfault"
 )
 
@@ -45,9 +47,15 @@ func (p Plan) outlook() (text string, continues bool) {
 	}
 
 	for group, stake := range stakes {
-		if topology.IsQuorum(stake, total) { // at most one has it
-			return p.describeQuorum(func(name string) bool { return votes(name) && groups[name] == group }), true
+		if !topology.IsQuorum(stake, total) { // at most one has it
+			continue
 		}
+
+		isMember := func(name string) bool { return votes(name) && groups[name] == group }
+		if converge.Liveness(&n.Status, func(v v1alpha1.ValidatorStatus) bool { return isMember(v.Name) }).LacksProposer() {
+			return "the validators that vote are new and cannot propose yet: the chain halts", false
+		}
+		return p.describeQuorum(isMember), true
 	}
 
 	switch {

@@ -20,6 +20,8 @@ const (
 	gracePeriod second = 60
 	// maxRecordDelay is how long blocks may leave a record out.
 	maxRecordDelay second = 3
+	// drawDelay is the number of heights until a new validator is drawn, as in the ledger.
+	drawDelay = 16
 )
 
 // chain is the true chain.
@@ -105,7 +107,7 @@ func (c *chain) tick() {
 		clear(c.pool.waiting)
 	}
 
-	if !w.isQuorum(c.voters(), w.isUp) || c.isStuck() {
+	if !w.canCommit(w.isUp) || c.isStuck() {
 		c.lastHalt = w.now
 		return
 	}
@@ -130,7 +132,8 @@ func (c *chain) isIdle() bool {
 }
 
 func (c *chain) needsBlock() bool {
-	if c.hasBuilder(eagerRule) {
+	isNewcomer := func(v types.Validator) bool { return v.EligibleFrom > c.height()+1 }
+	if c.hasBuilder(eagerRule) || slices.ContainsFunc(c.sets[c.height()+2].List(), isNewcomer) {
 		return true
 	}
 	if c.staking == nil {
@@ -172,6 +175,8 @@ func (c *chain) commit() {
 	}
 	if c.voters().Hash() != before.Hash() {
 		w.log("new set", describeSet(c.voters()))
+	}
+	if c.voters().Hash() != before.Hash() || !w.canCommit(w.isUp) { // the draw also changes with the height alone
 		w.safety.checkNewSet()
 	}
 }
@@ -236,7 +241,7 @@ func (c *chain) executeStaking(signers map[types.PublicKey]bool) *types.Validato
 		if v, _ := b.Validator(r.Validator); r.Stake > v.Configured && w.now < c.refusedUntil[indexOf(r.Name)] {
 			return errors.New("the pool accepts no tokens")
 		}
-		return configure(b, r)
+		return configure(b, r, c.height()+1+drawDelay)
 	})
 
 	for _, e := range b.Events() {
@@ -259,11 +264,11 @@ func (c *chain) executeStaking(signers map[types.PublicKey]bool) *types.Validato
 }
 
 // configure applies a stake record, with the check of the name that the ledger makes.
-func configure(b *staking.Block, r *types.Record) error {
+func configure(b *staking.Block, r *types.Record, drawFrom uint64) error {
 	if slices.ContainsFunc(b.Members(), func(v types.Validator) bool { return v.Name == r.Name && v.Key != r.Validator }) {
 		return errors.New("the name is taken")
 	}
-	_, err := b.Configure(r, types.MaxAmount/2, 0)
+	_, err := b.Configure(r, types.MaxAmount/2, drawFrom)
 
 	return err
 }
@@ -302,12 +307,12 @@ func (c *chain) validators(height uint64) message.Validators {
 	for _, v := range effective.List() {
 		later, _ := next.ByKey(v.Key)
 		list.Validators = append(list.Validators,
-			message.Validator{Name: v.Name, Key: v.Key, VRFKey: v.VRFKey, Stake: later.Stake, EffectiveStake: v.Stake})
+			message.Validator{Name: v.Name, Key: v.Key, VRFKey: v.VRFKey, Stake: later.Stake, EffectiveStake: v.Stake, DrawFrom: v.EligibleFrom})
 	}
 	for _, v := range next.List() {
 		if _, votes := effective.Find(v.Key); !votes {
 			list.Validators = append(list.Validators,
-				message.Validator{Name: v.Name, Key: v.Key, VRFKey: v.VRFKey, Stake: v.Stake})
+				message.Validator{Name: v.Name, Key: v.Key, VRFKey: v.VRFKey, Stake: v.Stake, DrawFrom: v.EligibleFrom})
 		}
 	}
 

@@ -36,7 +36,7 @@ var allFaults = []func(*user){
 	(*user).changeOwnImage, (*user).changeOwnImage,
 	(*user).changeStake, (*user).changeStake, (*user).scaleStakes, (*user).changeCommission,
 	(*user).addValidator, (*user).addValidator, (*user).removeValidator, (*user).removeValidator,
-	(*user).revert, (*user).revert, (*user).toggleQuorumLoss, (*user).toggleHibernation,
+	(*user).outgrow, (*user).revert, (*user).revert, (*user).toggleQuorumLoss, (*user).toggleHibernation,
 	(*user).drain, (*user).drain, (*user).drain, (*user).replaceVolume, (*user).stopForTest,
 	(*user).loseSecret, (*user).loseAuthority, (*user).restoreSecrets, (*user).hang, (*user).hang, (*user).crash,
 	(*user).delegate, (*user).undelegate, (*user).signTwice, (*user).refuseRecords, (*user).refuseRecords,
@@ -198,6 +198,13 @@ func (u *user) changeStake() {
 	u.edit("new stake", func(s *v1alpha1.PosNetworkSpec) {
 		u.randomEntry(s).Stake = pick(u.world, 0, u.randomStake(), 1000)
 	})
+}
+
+// outgrow adds enough validators to be a quorum without the few that a network may have had.
+func (u *user) outgrow() {
+	for range 4 {
+		u.addValidator()
+	}
 }
 
 func (u *user) scaleStakes() {

@@ -3,8 +3,11 @@ package convergetest
 import (
 	"context"
 	"encoding/binary"
+	"slices"
 
 	"github.com/posnet/posnet/internal/poll"
+	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -164,4 +167,14 @@ func (w *world) stakeOf(set *types.ValidatorSet, counts func(int) bool) (stake u
 
 func (w *world) isQuorum(set *types.ValidatorSet, counts func(int) bool) bool {
 	return set.IsQuorum(w.stakeOf(set, counts))
+}
+
+// canCommit reports whether some nodes can make the next block: they are a quorum, and one of them is in the draw.
+func (w *world) canCommit(counts func(int) bool) bool {
+	set := w.chain.voters()
+	isProposer := func(p lottery.Participant) bool {
+		return w.stakeOf(set, func(i int) bool { return w.cluster.members[i].keys.sign == p.ID && counts(i) }) > 0
+	}
+
+	return w.isQuorum(set, counts) && slices.ContainsFunc(ledger.EligibleValidators(set, w.chain.height()+1), isProposer)
 }

@@ -116,7 +116,7 @@ func (s *safety) checkQuorum(i int, why cause, d decision) {
 	}
 
 	isLeft := func(k int) bool { return k != i && w.isUp(k) }
-	if !w.isQuorum(w.chain.voters(), w.isUp) || w.isQuorum(w.chain.voters(), isLeft) {
+	if !w.canCommit(w.isUp) || w.canCommit(isLeft) {
 		if why != replaced && s.knew(d, why) {
 			s.stopped[i] = d
 		} else if why == restarted {
@@ -128,7 +128,7 @@ func (s *safety) checkQuorum(i int, why cause, d decision) {
 	if allowsPause(d) && s.isInevitable(i, d) {
 		w.log("permitted pause", nodeNames[i])
 	} else if s.knew(d, why) && !(why == replaced && s.wasStoppedSince(d.viewed)) {
-		w.violate(1, "the %s of %s has lost the quorum of %v", why, nodeNames[i], describeSet(w.chain.voters()))
+		w.violate(1, "the %s of %s has lost the quorum or the last proposer of %v", why, nodeNames[i], describeSet(w.chain.voters()))
 	}
 }
 
@@ -181,7 +181,7 @@ func (s *safety) settledSet(d decision, isRefusalFinal bool) *types.ValidatorSet
 	for range settleBlocks {
 		b := state.Begin(func(types.PublicKey, uint64) {})
 		b.Confirm(func(types.PublicKey) bool { return true })
-		changes = slices.DeleteFunc(changes, func(c topology.StakeChange) bool { return configure(b, c.Record()) == nil })
+		changes = slices.DeleteFunc(changes, func(c topology.StakeChange) bool { return configure(b, c.Record(), 0) == nil })
 		for _, v := range b.Validators() {
 			if v.Status == staking.Jailed {
 				_ = b.Unjail(v.Key) // or with a later block
@@ -212,7 +212,7 @@ func (s *safety) checkMaintenance(i int, d decision) {
 func (s *safety) checkNewSet() {
 	w := s.world
 	set := w.chain.voters()
-	if w.isQuorum(set, w.isUp) {
+	if w.canCommit(w.isUp) {
 		return
 	}
 
@@ -220,7 +220,7 @@ func (s *safety) checkNewSet() {
 		d := s.stopped[i]
 		return d.manifest != nil && s.lastSurprise < min(d.viewed, d.polled) && w.nodes[i].upSince == 0
 	}
-	if w.isQuorum(set, func(i int) bool { return w.isUp(i) || isBlamed(i) }) {
+	if w.canCommit(func(i int) bool { return w.isUp(i) || isBlamed(i) }) {
 		w.violate(1, "validators were stopped although the stakes were about to become %v", describeSet(set))
 	}
 
