@@ -100,19 +100,19 @@ func TestCutLink(t *testing.T) {
 	})
 }
 
-// TestDelayedMessages checks that delayed messages are late and in order, even if the delay ends.
+// TestDelayedMessages checks that delayed messages are late and in order, even if the delay gets shorter.
 func TestDelayedMessages(t *testing.T) {
 	virtualtest.Test(t, func(t *testing.T) {
 		nodes := newNetwork(t, 2, nil)
 		waitAllUp(t, nodes)
 		a, b := nodes[0], nodes[1]
 		const delay = 100 * time.Millisecond
-		a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: delay}})
+		a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: 2 * delay}})
 		start := time.Now()
 		const count = 20
 		for i := range count {
 			if i == count/2 {
-				a.SetFaults(nil)
+				a.SetFaults(map[types.PublicKey]Fault{b.key: {Delay: delay}})
 			}
 			a.Send(b.key, KindVote, []byte{byte(i)})
 		}

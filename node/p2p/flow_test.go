@@ -139,7 +139,7 @@ func TestQueue(t *testing.T) {
 				}
 				continue
 			}
-			batch := q.take(nil)
+			batch, _ := q.take(nil, noFault)
 			for j, m := range batch {
 				if m.kind != list[j].kind || len(m.payload) != len(list[j].payload) {
 					t.Fatalf("message %d of a batch is %v, want %v", j, m.kind, list[j].kind)
@@ -161,7 +161,7 @@ func TestQueueReleasesMemory(t *testing.T) {
 	for range 10_000 {
 		q.put(message{kind: KindRecords, payload: make([]byte, 100)})
 		q.put(message{kind: KindRecords, payload: make([]byte, 100)})
-		q.take(nil)
+		q.take(nil, noFault)
 	}
 	if q.prompt.bytes != 0 || len(q.items) != 0 || cap(q.items) > 16 {
 		t.Errorf("an empty queue holds %d bytes and room for %d messages", q.prompt.bytes, cap(q.items))
@@ -172,3 +172,5 @@ func TestQueueReleasesMemory(t *testing.T) {
 		}
 	}
 }
+
+func noFault() Fault { return Fault{} }
