@@ -24,6 +24,7 @@ type connection struct {
 	missed []string       // see Snapshot.MissedFaults
 
 	startedAt    message.Timestamp // of the process that got the last order
+	duration     time.Duration     // of the last order
 	lacksNotices bool              // the node is of a release that rejects orders with notices
 }
 
@@ -78,8 +79,7 @@ func (p *Poller) renewFaults(ctx context.Context, c *connection, name string, st
 
 	// The faults of a tested network can also be from before this process started.
 	isOrdered := !c.faults.IsEmpty() || p.network.IsTested && status.Faults != nil
-	isFresh := status.Faults != nil && time.Duration(status.Faults.SecondsLeft)*time.Second >= duration-renewalAge
-	isFresh = isFresh && status.StartedAt == c.startedAt // a new process may have read an outdated fault file
+	isFresh := c.isFresh(status, duration)
 	if !isDesired && !isOrdered || isDesired && isFresh && reflect.DeepEqual(want, c.faults) {
 		return
 	}
@@ -99,9 +99,21 @@ func (p *Poller) renewFaults(ctx context.Context, c *connection, name string, st
 
 	c.faults = want
 	c.startedAt = status.StartedAt
+	c.duration = duration
 	if status.Faults = nil; isDesired {
 		status.Faults = &result
 	}
+}
+
+// isFresh reports whether the last order needs no renewal, which would have a duration.
+func (c *connection) isFresh(s *message.Status, duration time.Duration) bool {
+	switch {
+	case s.Faults == nil || s.StartedAt != c.startedAt: // a new process may have read an outdated fault file
+		return false
+	case duration < message.MaxFaultDuration && c.duration == message.MaxFaultDuration: // it ends before the fault
+		return false
+	}
+	return time.Duration(s.Faults.SecondsLeft)*time.Second >= duration-renewalAge
 }
 
 // orderDuration returns how long an order may last. One with notices does not outlast them.

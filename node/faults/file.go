@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
-// checkInterval is how often a node reads the fault file while it has faults or sends messages. It is shorter than
+// checkInterval is how often a node reads the fault file while it has faults or is in use. It is shorter than
 // the timeout after which a fault is confirmed without a frozen node, so that node reads the file before it sends again.
 const checkInterval = time.Second
 
@@ -133,7 +133,7 @@ func (i *Injector) follow(f faultfile.File) {
 
 // checkIfDue returns when the faults are at most checkInterval old.
 func (i *Injector) checkIfDue() {
-	if time.Since(*i.file.checkedAt.Load()) >= checkInterval {
+	if at := i.file.checkedAt.Load(); at != nil && time.Since(*at) >= checkInterval {
 		i.check()
 	}
 }

@@ -235,6 +235,8 @@ func (i *Injector) stopTimer() {
 
 // Status returns the current faults; nil: there are none.
 func (i *Injector) Status() *message.FaultStatus {
+	i.checkIfDue()
+
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.timer == nil {
