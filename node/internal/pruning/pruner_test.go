@@ -89,7 +89,6 @@ func TestParticipantsOfEarlierReleasesArePruned(t *testing.T) {
 
 func TestArchiveKeepsEverything(t *testing.T) {
 	f := newFixture(t, stakingGenesis(3), config.Storage{})
-	f.volume = Volume{Size: 1000}
 	for range 20 {
 		f.commit()
 	}
