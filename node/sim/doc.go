@@ -60,5 +60,18 @@
 //   - Exits are paid at their due height.
 //   - No map or slice in a member's memory grows with the chain, unless it has a limit of its own (second tier).
 //
+// # Growth
+//
+// In TestGrowth (-growth-seeds), a random user changes a network of honest nodes that starts with one to four founders.
+// The user adds, reweighs and removes validators, and stops or isolates any group that leaves a quorum. The user also
+// wipes any group below a third of the current stake, while other nodes are slow, isolated or down. In addition:
+//
+//   - While a quorum runs, each record gets a result, and each wiped node votes again.
+//   - A wiped node does not vote on an outdated chain, and is not ready with an empty one.
+//
+// The user waits for new validators only while the chain makes the blocks after which they may propose.
+//
+// # Mutations
+//
 // TestMutations and TestLivenessMutations plant earlier defects, which the seeds must find.
 package sim

@@ -25,6 +25,7 @@ type Engines struct {
 	rule     string        // of all builders; empty: buildOnDemand
 	farDelay time.Duration // of all messages from and to node 0, in addition to Scenario.Delay
 	liveness bool          // see livenessMode
+	hasUser  bool          // see user
 }
 
 const (

@@ -22,6 +22,7 @@ const maxSearchedSeeds = 500
 // livenessMutation is a defect that liveness mode must find in random networks with staking.
 type livenessMutation struct {
 	protocol uint32 // version 2 lacks the rules against some defects
+	grows    bool   // the networks are those of TestGrowth instead
 	edit     sourceEdit
 	want     string // matches the error
 	// firstSeed is where a search from 0 has ended. If a change moves the defect to another seed, the search continues.
@@ -44,6 +45,18 @@ var livenessMutations = map[string]livenessMutation{
 	"no_timeout_for_skipped_rounds": {
 		edit: sourceEdit{"../consensus/round.go", "if highest > c.round &&", "if highest < -1 &&"},
 		want: "has committed nothing|has no result",
+	},
+	"wiped_validators_are_witnesses": {
+		grows:     true,
+		edit:      sourceEdit{"../internal/rejoin/rule.go", "if len(r.Awaited(h, configured)) > 0 {", "if false {"},
+		want:      "a chain that is left behind",
+		firstSeed: 7,
+	},
+	"no_blocks_for_new_validators": {
+		grows:     true,
+		edit:      sourceEdit{"../ledger/participants.go", "HasNewcomers() bool {", "HasNewcomers() bool { return false;"},
+		want:      "although a quorum runs",
+		firstSeed: 25,
 	},
 }
 
@@ -70,6 +83,9 @@ func TestLivenessMutations(t *testing.T) {
 // shows reports whether this program has the defect in a seed.
 func (m livenessMutation) shows(seed uint64) bool {
 	s := livenessScenario(seed, true)
+	if m.grows {
+		s = growthScenario(seed)
+	}
 	s.Engines.protocol = m.protocol
 
 	err := Run(s, nil).Err

@@ -134,6 +134,9 @@ func Run(s *Scenario, trace io.Writer) Result {
 			w.liveness.begin()
 		}
 	})
+	if w.failure == nil && s.Engines != nil && s.Engines.hasUser {
+		newUser(w).run()
+	}
 	for w.failure == nil && !w.done() {
 		if !w.runNext(math.MaxInt64) {
 			w.fail("no event is scheduled")
