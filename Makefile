@@ -193,8 +193,8 @@ SEEDS ?= 1000
 
 .PHONY: sim
 sim: ## Run random networks in the simulator (SEEDS=10000).
-	$(GO) test ./node/sim -count=1 -timeout 0 -v -run 'TestSeeds|TestEngineSeeds|TestStakingSeeds|TestLiveness$$' \
-	-seeds $(SEEDS) -engine-seeds $(SEEDS) -staking-seeds $(SEEDS) -liveness-seeds $(SEEDS)
+	$(GO) test ./node/sim -count=1 -timeout 0 -v -run 'TestSeeds|TestEngineSeeds|TestStakingSeeds|TestGrowth|TestLiveness$$' \
+	-seeds $(SEEDS) -engine-seeds $(SEEDS) -staking-seeds $(SEEDS) -liveness-seeds $(SEEDS) -growth-seeds $(SEEDS)
 
 .PHONY: sim-operator
 sim-operator: ## Run the control loop against random operations (SEEDS=10000).
