@@ -3,7 +3,6 @@ package faults_test
 import (
 	"context"
 	"fmt"
-	"sync"
 	"testing"
 	"time"
 
@@ -14,19 +13,19 @@ import (
 	"github.com/posnet/posnet/test/processes"
 )
 
-// blockRecorder records each block that a node reports, across restarts, to detect lost blocks.
+// blockRecorder adds each block that a node announces to the history, across restarts, to detect lost blocks.
 type blockRecorder struct {
-	name   string
-	cancel context.CancelFunc
-	done   chan struct{}
-	mu     sync.Mutex
-	blocks map[uint64]types.Hash
+	t       *testing.T
+	history *history
+	cancel  context.CancelFunc
+	done    chan struct{}
+	count   int // of blocks; valid after stop
 }
 
 // startRecorder subscribes to the blocks of a node whenever it runs.
-func startRecorder(t *testing.T, p *processes.Process) *blockRecorder {
+func startRecorder(t *testing.T, p *processes.Process, h *history) *blockRecorder {
 	ctx, cancel := context.WithCancel(context.Background())
-	w := &blockRecorder{name: p.Name, cancel: cancel, done: make(chan struct{}), blocks: map[uint64]types.Hash{}}
+	w := &blockRecorder{t: t, history: h, cancel: cancel, done: make(chan struct{})}
 	go func() {
 		defer close(w.done)
 		for ctx.Err() == nil {
@@ -59,48 +58,14 @@ func (w *blockRecorder) subscribe(ctx context.Context, p *processes.Process) err
 			if !more {
 				return c.Err()
 			}
-			w.mu.Lock()
-			w.blocks[e.Winner.Height] = e.Winner.Hash
-			w.mu.Unlock()
+			w.count++
+			if err := w.history.report(p.Name, e.Winner.Height, e.Winner.Hash); err != nil {
+				w.t.Error(err)
+			}
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
-}
-
-// check checks that the chain contains all recorded blocks, and returns their number.
-func (w *blockRecorder) check(t *testing.T, chain []message.Block) int {
-	t.Helper()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for height, hash := range w.blocks {
-		if height > uint64(len(chain)) || chain[height-1].Hash != hash {
-			t.Errorf("%s reported block %d with hash %s, which is not in the chain", w.name, height, hash)
-		}
-	}
-	return len(w.blocks)
-}
-
-// fetchChain returns the blocks of a node up to a height and checks that they are linked.
-func fetchChain(t *testing.T, c *client.Client, network types.Hash, height uint64) []message.Block {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), stepTimeout)
-	defer cancel()
-	var chain []message.Block
-	prev := network
-	for uint64(len(chain)) < height {
-		page, err := c.Blocks(ctx, client.BlocksArgs{Start: int64(len(chain)), Limit: message.MaxBlocks})
-		if err != nil || len(page.Blocks) == 0 {
-			t.Fatalf("blocks after %d: got %d (%v)", len(chain), len(page.Blocks), err)
-		}
-		for _, b := range page.Blocks {
-			if b.PrevHash != prev || b.Index != uint64(len(chain)+1) {
-				t.Fatalf("the parent of block %d is %s, want %s", b.Index, b.PrevHash, prev)
-			}
-			chain, prev = append(chain, b), b.Hash
-		}
-	}
-	return chain[:height]
 }
 
 // verify stops the load. It checks that all nodes have the same chain, that each accepted record is
@@ -114,29 +79,30 @@ func (a *testbed) verify() {
 	for _, w := range a.recorders {
 		w.stop()
 	}
+	if reported := a.history.height(); reported > last.Height {
+		t.Errorf("a node has reported block %d, but the chain ends with block %d", reported, last.Height)
+	}
 	var chain []message.Block
 	for _, p := range a.network.Nodes {
 		c := dialNode(t, p)
-		own := fetchChain(t, c, a.network.Genesis.Network(), last.Height)
+		ctx, cancel := context.WithTimeout(context.Background(), stepTimeout)
+		defer cancel()
+		own, err := a.history.read(ctx, p.Name, c, 0, last.Height)
+		if err != nil {
+			t.Fatal(err)
+		}
 		if chain == nil {
 			chain = own
 			checkRecords(t, a.load, chain)
 		}
-		for i := range own {
-			if own[i].Hash != chain[i].Hash {
-				t.Fatalf("%s has block %s at height %d, but %s has %s", p.Name, own[i].Hash, i+1, a.network.Nodes[0].Name, chain[i].Hash)
-			}
-		}
 		a.checkBalances(c, p.Name, chain, last.Totals.Minted)
-		ctx, cancel := context.WithTimeout(context.Background(), stepTimeout)
-		defer cancel()
 		if e, err := c.Evidence(ctx); err != nil || len(e) > 0 {
 			t.Errorf("%s has evidence %+v (%v)", p.Name, e, err)
 		}
 	}
 	seen := 0
 	for _, w := range a.recorders {
-		seen += w.check(t, chain)
+		seen += w.count
 	}
 	t.Logf("%d blocks with %d records; the nodes reported %d blocks", len(chain), a.load.total(), seen)
 	if seen < len(chain) {

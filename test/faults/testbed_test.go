@@ -1,9 +1,11 @@
-// Package faults_test injects faults into node processes and their disks under load, and checks
-// that the chain remains consistent.
+// Package faults_test injects faults into real processes, and checks that the chain remains consistent.
 //
-// Four validators get one fault after another: SIGKILL, SIGSTOP, a crash at a fail point, a full or read-only disk,
-// damaged or missing files, and a lost disk. After each, every node has to vote and commit. A fifth validator checks
-// all messages for equivocation. At the end, all nodes have one chain with every accepted record exactly once.
+// In TestRandomUser, the commands and edits of the manual cause the faults. Its files begin with user.
+//
+// In TestCrashes, four validators under load get one fault after another: SIGKILL, SIGSTOP, a crash at a fail point,
+// a full or read-only disk, damaged or missing files, and a lost disk. After each, every node has to vote and commit.
+// A fifth validator checks all messages for equivocation. At the end, all nodes have one chain with every accepted
+// record exactly once.
 package faults_test
 
 import (
@@ -46,6 +48,7 @@ type testbed struct {
 	observer  *p2pObserver
 	signed    *signHistory
 	load      *load
+	history   *history
 	recorders []*blockRecorder
 	exits     int
 }
@@ -75,7 +78,7 @@ func startTestbed(t *testing.T, random *rand.Rand) *testbed {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := &testbed{t: t, network: n, random: random, signed: newSignHistory()}
+	a := &testbed{t: t, network: n, random: random, signed: newSignHistory(), history: newHistory(n.Genesis.Network())}
 	t.Cleanup(func() {
 		if t.Failed() {
 			a.logStatus()
@@ -91,7 +94,7 @@ func startTestbed(t *testing.T, random *rand.Rand) *testbed {
 	}
 	a.awaitHealthy()
 	for _, p := range n.Nodes {
-		a.recorders = append(a.recorders, startRecorder(t, p))
+		a.recorders = append(a.recorders, startRecorder(t, p, a.history))
 	}
 	a.load = startLoad(t, n, keys)
 	return a

@@ -1,0 +1,170 @@
+package faults_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// maxStake keeps repeated edits within the limit of a manifest.
+const maxStake = 1_000_000_000
+
+func save(u *user) {
+	u.shell.run("echo '%v' >edited.yaml", u.model.manifest)
+	u.shell.run("mv edited.yaml posnet.yaml")
+}
+
+// edit changes the manifest, and waits until posnet up has read it.
+func edit(u *user, change func(*manifest)) {
+	before := u.model.manifest.String()
+	if change(u.model.manifest); u.model.manifest.String() == before {
+		return
+	}
+
+	countEdits := func() int { return strings.Count(u.shell.peek("posnet logs").stdout, ": applied ") }
+	applied := countEdits()
+
+	u.model.isEdited = true
+	save(u)
+	u.await("the edit is applied", func(view) error {
+		if countEdits() == applied {
+			return errors.New(u.shell.peek("posnet logs --tail 3").stdout)
+		}
+		return nil
+	})
+}
+
+// maybeRest usually lets an edit take effect before the next action.
+func maybeRest(u *user) {
+	if u.random.IntN(3) > 0 && u.model.disturbances() == 0 {
+		u.awaitRest()
+	}
+}
+
+// chooseStake returns that of a full node, or one that is small, equal or large next to the others.
+func chooseStake(u *user) uint64 {
+	largest := u.model.largestStake()
+
+	return min(maxStake, pick(u.random, 0, 1000, largest, largest, 10*largest, 10*largest, 10*largest))
+}
+
+// addValidators can bring back a name that was removed.
+func addValidators(u *user) {
+	unused := filter(without(nodeNames, u.model.names()), func(name string) bool { return !u.model.isDown(name) })
+	if u.random.IntN(4) > 0 {
+		unused = without(unused, u.model.founders)
+	}
+	count := min(1+u.random.IntN(3), maxNodes-len(u.model.stakes), len(unused))
+	stake := chooseStake(u)
+
+	edit(u, func(m *manifest) {
+		for _, name := range unused[:count] {
+			m.stakes[name] = stake
+			u.model.empty[name] = true
+		}
+	})
+	maybeRest(u)
+}
+
+// canSpare reports whether a validator remains without a group, and is not banned.
+func canSpare(m *model, group []string) bool {
+	return slices.ContainsFunc(without(m.names(), group), func(name string) bool { return m.stakes[name] > 0 && !m.equivocators[name] })
+}
+
+func removeValidators(u *user) {
+	group := chooseGroup(u, u.model.names())
+	if !canSpare(u.model, group) {
+		return
+	}
+
+	edit(u, func(m *manifest) {
+		for _, name := range group {
+			delete(m.stakes, name)
+		}
+	})
+	maybeRest(u)
+}
+
+func changeStakes(u *user) {
+	group := chooseGroup(u, u.model.names())
+	stake := chooseStake(u)
+	if stake == 0 && !canSpare(u.model, group) {
+		return
+	}
+
+	edit(u, func(m *manifest) {
+		for _, name := range group {
+			u.model.empty[name] = u.model.empty[name] || m.stakes[name] == 0
+			m.stakes[name] = stake
+		}
+	})
+	maybeRest(u)
+}
+
+func changeConfiguration(u *user) {
+	rollOut(u, pick(u.random, onDemand, onTimer))
+	maybeRest(u)
+}
+
+func rollOut(u *user, p pace) {
+	edit(u, func(m *manifest) {
+		m.pace = p
+		m.revision++
+	})
+}
+
+// hibernate ends the faults first, because they are rejected meanwhile.
+func hibernate(u *user) {
+	clearAll(u)
+
+	edit(u, func(m *manifest) { m.isHibernated = true })
+	if v := u.look(); len(v.nodes) > 0 {
+		u.t.Fatalf("%v respond in a hibernated network", v.names())
+	}
+
+	edit(u, func(m *manifest) { m.isHibernated = false })
+}
+
+func pause(u *user) {
+	clearAll(u)
+
+	edit(u, func(m *manifest) { m.isPaused = true })
+	u.check()
+	edit(u, func(m *manifest) { m.isPaused = false })
+}
+
+// prune leaves some nodes behind, if the others have a quorum.
+func prune(u *user) {
+	before := u.model.pace
+	behind := chooseGroup(u, u.model.names())
+
+	heal(u)
+	rollOut(u, fullSpeed)
+	u.awaitRest()
+	stopNodes(u, behind)
+
+	// Each wait is for one block, because a thousand can take long on a busy host.
+	for goal := u.look().height + keepBlocks + 2*restBlocks; u.reader.history.height() < goal; {
+		height := u.reader.history.height()
+		u.await("the chain grows", func(v view) error {
+			if u.model.core(v) == nil {
+				heal(u)
+			}
+			if v.height <= height {
+				return fmt.Errorf("it has %d blocks", v.height)
+			}
+			return nil
+		})
+	}
+
+	// A node keeps the blocks since its snapshots, and takes a new one at its start.
+	rollOut(u, before)
+	downAndUp(u)
+	u.await("a node prunes", func(v view) error {
+		if slices.ContainsFunc(v.names(), func(name string) bool { return v.nodes[name].EarliestHeight > 1 }) {
+			return nil
+		}
+		return errors.Join(errors.New("all have block 1"), u.transferIsFinal(v))
+	})
+}

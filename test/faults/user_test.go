@@ -1,0 +1,233 @@
+package faults_test
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/internal/programtest"
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/freeport"
+)
+
+var (
+	userSeeds = flag.Uint64("seeds", 0, "number of seeds of TestRandomUser; 0: as many as fit in about three minutes")
+	users     = flag.Int("users", 3, "number of seeds that run at a time")
+	program   = flag.String("posnet", "", "absolute path of the program for TestRandomUser; empty: that of this tree")
+	waitLimit = flag.Duration("wait", await.Timeout, "time that TestRandomUser waits for what must happen")
+)
+
+const (
+	actionsPerSeed = 24
+	// lastSeedStart leaves the last seeds a minute.
+	lastSeedStart = 2 * time.Minute
+	// lastRelease is the commit of the program oldNodeProgram.
+	lastRelease    = "2f694022"
+	oldNodeProgram = "node-" + lastRelease
+)
+
+// TestRandomUser does what the manual offers, in random order. A seed determines the manifest and the choices, but
+// neither the keys nor the timing.
+func TestRandomUser(t *testing.T) {
+	installOldNode(t, installProgram(t))
+	first := cmp.Or(*seed, suitetest.FirstSeed(t)+1)
+
+	start := time.Now()
+	isDue := func(n uint64) bool { return n < *userSeeds || *userSeeds == 0 && time.Since(start) < lastSeedStart }
+
+	var started atomic.Uint64
+	var wg sync.WaitGroup
+	for range *users {
+		wg.Go(func() {
+			for n := started.Add(1) - 1; isDue(n); n = started.Add(1) - 1 {
+				t.Run(fmt.Sprint(first+n), func(t *testing.T) { playSeed(t, first+n) })
+			}
+		})
+	}
+	wg.Wait()
+}
+
+func playSeed(t *testing.T, seed uint64) {
+	u := newUser(t, seed)
+	save(u)
+	up(u)
+
+	if u.random.IntN(2) == 0 { // many networks begin small
+		addValidators(u)
+	}
+
+	habits := chooseHabits(u.random)
+	for step := range uint64(actionsPerSeed) {
+		// With a generator for each step, an action that depends on the timing hardly changes the later ones.
+		u.random = rand.New(rand.NewPCG(seed, step+1))
+		a := chooseAction(u, habits)
+
+		u.shell.comment(a.name)
+		a.do(u)
+
+		// A transfer after each action would leave no chain idle, and give each change time.
+		if u.look(); u.random.IntN(4) > 0 {
+			u.check()
+		}
+	}
+
+	u.shell.comment("the end")
+	u.checkChain()
+	u.shell.run("posnet down")
+	u.shell.run("posnet verify .posnet/%s", networkName)
+}
+
+// user has one network in a directory of its own.
+type user struct {
+	*checker
+	random     *rand.Rand
+	ports      *freeport.Block // those of the client API, and then those of p2p
+	hasOldNode bool
+}
+
+func newUser(t *testing.T, seed uint64) *user {
+	ports, err := freeport.Allocate(2 * len(nodeNames))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(ports.Release)
+
+	random := rand.New(rand.NewPCG(seed, 0))
+	sh := &shell{t: t, dir: t.ArtifactDir()}
+	m := &monitor{t: t, shell: sh, model: newModel(randomManifest(random)), reader: &reader{}}
+	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, hasOldNode: random.IntN(4) == 0}
+
+	t.Cleanup(func() {
+		os.WriteFile(filepath.Join(sh.dir, "actions.sh"), []byte(strings.Join(sh.script, "\n")), 0o600) // for -artifacts
+		if t.Failed() {
+			u.logFailure(seed)
+		}
+
+		u.reader.close()
+		sh.peek("pkill -CONT %s", processOf(".*"))
+		if err := sh.peek("posnet down").err(); err != nil {
+			t.Error(err)
+		}
+	})
+
+	return u
+}
+
+// follow begins the record of a new chain.
+func (u *user) follow(network types.Hash) {
+	u.reader.close()
+	u.reader = &reader{history: newHistory(network)}
+	for i := range nodeNames {
+		u.reader.ports = append(u.reader.ports, &apiPort{address: u.ports.Address(i)})
+	}
+
+	u.payments = &payments{t: u.t, shell: u.shell}
+}
+
+// checkChain ends all disturbances, and compares the whole chain with the user's record.
+func (u *user) checkChain() {
+	heal(u)
+	u.awaitRest()
+	u.check()
+
+	u.payments.check(u.reader.history)
+	u.checkExits()
+}
+
+func (u *user) logFailure(seed uint64) {
+	v, _ := u.reader.read(u.model.frozen) // a fork is reported already
+	for _, name := range v.names() {
+		n := v.nodes[name]
+		u.t.Logf("%s at %s: height %d, round %d, %s, %d peers, %d records, voting %v, ready %v; %s %s",
+			name, n.address, n.Height, n.Round, n.Step, n.Peers, n.PoolSize, n.Voting, n.Ready, n.NotReadyReason, n.Warning)
+	}
+	for _, member := range v.members() {
+		u.t.Logf("%s has the weight %d, and is drawn from height %d", member.Name, member.EffectiveStake, member.DrawFrom)
+	}
+
+	u.t.Logf("the actions, for sh in an empty directory:\n%s\nposnet down", strings.Join(u.shell.script, "\n"))
+	u.t.Logf("to repeat them and keep the logs: go test ./test/faults -run TestRandomUser -artifacts -seeds 1 -seed %d", seed)
+}
+
+// installProgram puts posnet in a directory of the PATH, and returns that.
+func installProgram(t *testing.T) string {
+	dir := t.TempDir()
+	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
+
+	var err error
+	if *program != "" {
+		err = os.Symlink(*program, filepath.Join(dir, "posnet"))
+	} else {
+		err = cmp.Or(suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet"), programtest.Install(dir))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return dir
+}
+
+func installOldNode(t *testing.T, dir string) {
+	if _, err := exec.LookPath("pkill"); err != nil {
+		suitetest.SkipMissing(t, "pkill is missing: install procps")
+	}
+	if exec.Command("git", "cat-file", "-e", lastRelease).Run() != nil {
+		suitetest.SkipMissing(t, `the git history lacks a release: use a clone, and run "git fetch --unshallow"`)
+	}
+
+	const script = `git -C ../.. archive "$0" | tar -x -C "$1" && go -C "$1" run -trimpath -exec cp ./cmd/node "$2"`
+	build := exec.CommandContext(t.Context(), "sh", "-c", script, lastRelease, t.TempDir(), filepath.Join(dir, oldNodeProgram))
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("cannot build the node of %s: %v: %s", lastRelease, err, out)
+	}
+}
+
+// TestUserKnowsAllCommands fails for a new command or fault, until it is an action or exempt.
+func TestUserKnowsAllCommands(t *testing.T) {
+	installProgram(t)
+	commands := listCommands(&shell{t: t, dir: t.TempDir()}, "")
+
+	var used []string
+	for _, a := range actions {
+		used = append(used, a.commands...)
+	}
+
+	for _, command := range commands {
+		if slices.Contains(used, command) == (exemptCommands[command] != "") {
+			t.Errorf("posnet %s must be either in actions, or in exemptCommands with a reason", command)
+		}
+	}
+
+	for command := range exemptCommands {
+		used = append(used, command)
+	}
+	if unknown := without(used, commands); len(unknown) > 0 {
+		t.Errorf("posnet has no commands %q", unknown)
+	}
+}
+
+// listCommands returns those that the program offers for completion. An exempt group counts as one.
+func listCommands(sh *shell, group string) (commands []string) {
+	if exemptCommands[group] != "" || !strings.Contains(sh.run("posnet %s --help", group).stdout, "[command]") {
+		return []string{group}
+	}
+
+	for line := range strings.Lines(sh.run("posnet __complete %s ''", group).stdout) {
+		if name, _, isCommand := strings.Cut(line, "\t"); isCommand {
+			commands = append(commands, listCommands(sh, strings.TrimSpace(group+" "+name))...)
+		}
+	}
+	return commands
+}
