@@ -43,22 +43,41 @@ type Network struct {
 	endpoint endpoint
 }
 
-// Running returns the running networks in dir, sorted by name. It is no error if dir does not exist.
+// Running returns the networks in dir that respond, sorted by name. It is no error if dir does not exist.
 func Running(ctx context.Context, dir string) ([]*Network, error) {
+	running, _, err := Scan(ctx, dir)
+
+	return running, err
+}
+
+// Scan is like Running, and also returns the names of the networks whose process accepts a request but does not
+// respond, as after Ctrl-Z.
+func Scan(ctx context.Context, dir string) (running []*Network, suspended []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("cannot read directory %s: %w", dir, err)
+		return nil, nil, fmt.Errorf("cannot read directory %s: %w", dir, err)
 	}
 
-	var running []*Network
 	for _, entry := range entries {
 		n := &Network{Info: Info{Name: entry.Name(), Dir: filepath.Join(dir, entry.Name())}}
-		if n.readEndpoint() && n.Refresh(ctx) == nil {
+		if !n.readEndpoint() {
+			continue
+		}
+
+		if err := n.Refresh(ctx); err == nil {
 			running = append(running, n)
+		} else if errors.Is(err, context.DeadlineExceeded) && isSilent(dir, n.Name) {
+			suspended = append(suspended, n.Name)
 		}
 	}
 
-	return running, ctx.Err()
+	return running, suspended, ctx.Err()
+}
+
+// SilentError returns the error for a network that has a process, but does not respond.
+func SilentError(name string) error {
+	return fmt.Errorf("network %s has a process, but does not respond: it may be busy or suspended: "+
+		"try again, or continue it with fg", name)
 }
 
 // readEndpoint reports whether the directory has a valid endpoint.
@@ -83,7 +102,10 @@ type NotRunningError struct{ error }
 
 // Find returns the running network with a name in dir. Without a name, exactly one network must be running.
 func Find(ctx context.Context, dir, name string) (*Network, error) {
-	running, err := Running(ctx, dir)
+	running, suspended, err := Scan(ctx, dir)
+	if name == "" && len(suspended) > 0 { // the user may mean this one
+		return nil, SilentError(suspended[0])
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -99,8 +121,7 @@ func Find(ctx context.Context, dir, name string) (*Network, error) {
 	for _, stored := range Stored(dir) {
 		isWanted := stored == name || name == "" && len(running) == 0
 		if isWanted && isSilent(dir, stored) {
-			return nil, fmt.Errorf("network %s has a process, but does not respond: it may be busy or suspended: "+
-				"try again, or continue it with fg", stored)
+			return nil, SilentError(stored)
 		}
 	}
 

@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -178,7 +179,22 @@ func TestSuspendedNetwork(t *testing.T) {
 	r.start(up)
 	check(t, r.main.Process.Signal(syscall.SIGSTOP))
 
-	if out, err := r.command("stop alice").CombinedOutput(); err == nil || !bytes.Contains(out, []byte("has a process")) {
-		t.Errorf("got %v: %s", err, out)
+	wantSuspended := func(commands ...string) {
+		var wg sync.WaitGroup
+		for _, args := range commands {
+			wg.Go(func() {
+				if out, err := r.command(args).CombinedOutput(); err == nil || !bytes.Contains(out, []byte("solo has a process")) {
+					t.Errorf("%s: got %v: %s", args, err, out)
+				}
+			})
+		}
+		wg.Wait()
 	}
+	wantSuspended("stop alice", "reset", "fault list", "status", "status --dir .posnet", "verify --dir .posnet", "watch --dir .posnet")
+
+	// Another network does not take its place, and still works under its name.
+	check(t, os.WriteFile(filepath.Join(r.dir, "other.yaml"), []byte(strings.ReplaceAll(manifest, "solo", "other")), 0o600))
+	check(t, r.command(up+"--detach -f other.yaml").Run())
+	wantSuspended("stop alice", "mint dev0 1 --dir .posnet")
+	check(t, r.command("stop other/alice").Run())
 }

@@ -33,7 +33,7 @@ const connectHint = "start a network with posnet up, or set --url"
 
 // WithHint adds what to do to an error, if nothing accepts connections at the address.
 func WithHint(err error) error {
-	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" {
+	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" && !failed.Timeout() {
 		return fmt.Errorf("%w: %s", err, connectHint)
 	}
 	return err

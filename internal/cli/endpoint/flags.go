@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -75,6 +76,8 @@ func (e *Flags) HasURL() bool {
 	return e.cmd.Flags().Changed("url")
 }
 
+func (e *Flags) hasDir() bool { return e.dir != "" || os.Getenv("POSNET_DIR") != "" }
+
 func (e *Flags) localDir() string { return cmp.Or(e.dir, os.Getenv("POSNET_DIR"), localnet.DefaultDir) }
 
 // resolve returns the address to try first, and sets e.local.
@@ -83,14 +86,22 @@ func (e *Flags) resolve(ctx context.Context) (string, error) {
 		return e.URL, checkURL("URL", e.URL)
 	}
 
-	running, err := localnet.Running(ctx, e.localDir())
+	running, suspended, err := localnet.Scan(ctx, e.localDir())
 	if url := os.Getenv("POSNET_URL"); url != "" && e.dir == "" {
 		e.local = networkAt(running, url)
 		return url, checkURL("POSNET_URL", url)
 	}
 
+	// The user may mean a suspended network, so no other one must take its place.
+	if len(suspended) > 0 && !e.selectsOneOf(running) {
+		if !e.hasDir() && slices.Contains(suspended, defaultNetworkName(ctx)) { // only posnet up is suspended
+			return client.DefaultURL, nil
+		}
+		return "", localnet.SilentError(suspended[0])
+	}
+
 	if len(running) == 0 {
-		if e.dir == "" && os.Getenv("POSNET_DIR") == "" {
+		if !e.hasDir() {
 			return client.DefaultURL, nil
 		}
 		return "", cmp.Or(err, fmt.Errorf("no network is running in %s: %s", e.localDir(), connectHint))
@@ -106,6 +117,31 @@ func (e *Flags) resolve(ctx context.Context) (string, error) {
 		return "", err
 	}
 	return e.local.URL, nil
+}
+
+// selectsOneOf reports whether one of the networks is chosen however many others run.
+func (e *Flags) selectsOneOf(running []*localnet.Network) bool {
+	if id, _ := usage.ParseNetworkID(e.Network); !id.IsZero() {
+		return slices.ContainsFunc(running, func(n *localnet.Network) bool { return n.ID == id })
+	}
+	return networkAt(running, client.DefaultURL) != nil
+}
+
+// probeTimeout limits the wait for a node on this host that is probably suspended.
+const probeTimeout = time.Second
+
+// defaultNetworkName returns the name of the network at the default URL; empty: no node responds.
+func defaultNetworkName(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+
+	c, err := Connect(ctx, &Flags{URL: client.DefaultURL})
+	if err != nil {
+		return ""
+	}
+	defer c.Close()
+
+	return c.Node.Network
 }
 
 // choose returns the only network, or that of --network, or the one at the default URL.
