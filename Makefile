@@ -124,7 +124,7 @@ SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
 # The seed of all random tests: fixed, but new in each run of the second tier and of the long tests.
 unit test-jitter race cover: SEED ?= 1
-test-full crash linear: SEED ?= $(NEW_SEED)
+test-full crash random-user linear: SEED ?= $(NEW_SEED)
 NEW_SEED := $(shell date +%s)
 
 # The steps of a test print in order, and the summary is last.
@@ -208,6 +208,11 @@ ROUNDS ?= 300
 .PHONY: crash
 crash: ## Crash nodes under load (ROUNDS=300 SEED=…).
 	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestCrashes -rounds $(ROUNDS) -seed $(SEED)
+
+.PHONY: random-user
+random-user: SEEDS = 200
+random-user: ## Use the real program at random, and check all that it says (SEEDS=200 SEED=…).
+	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestRandomUser -seeds $(SEEDS) -seed $(SEED) -users 6
 
 .PHONY: linear
 linear: ## Check linearizability during crashes and partitions (ROUNDS=300 SEED=…).
