@@ -68,6 +68,8 @@ func FuzzStoredBlock(f *testing.F) {
 // FuzzDataDir corrupts one file of a data directory and opens it for reading and for writing. The
 // content must be unchanged, or the error must say what to do.
 func FuzzDataDir(f *testing.F) {
+	allowFailedDatabases(f)
+
 	disk := vfs.NewCrashableMem()
 	var s workload
 	for heights := uint64(3); heights <= 9; heights += 3 { // each start creates new files

@@ -62,6 +62,7 @@ func fitToRoom(o *pebble.Options, room uint64) {
 	}
 	if unit < minRecyclingUnit {
 		o.Cleaner = nonRecyclingCleaner{}
+		o.EventListener.WriteStallBegin = func(pebble.WriteStallBeginInfo) {} // routine if one block fills a memtable
 	}
 }
 

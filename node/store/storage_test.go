@@ -132,7 +132,22 @@ func TestMain(m *testing.M) {
 
 	runFailingProcess()
 	runChildProcess()
-	// Ignored: goroutines that Pebble leaves behind if it cannot open a database, or if a store was
-	// not closed.
-	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/cockroachdb/pebble/v2.(*ConcurrencyLimitScheduler).periodicGranter"))
+
+	code := m.Run()
+	if err := goleak.Find(expectedGoroutines...); code == 0 && err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
+
+// expectedGoroutines starts with those that Pebble leaves behind if it cannot open a database, or if a store was not closed.
+var expectedGoroutines = []goleak.Option{
+	goleak.IgnoreTopFunction("github.com/cockroachdb/pebble/v2.(*ConcurrencyLimitScheduler).periodicGranter"),
+}
+
+// allowFailedDatabases ignores the goroutines of a fuzz target. A database that finds corruption in the background keeps them.
+func allowFailedDatabases(f *testing.F) {
+	goleak.VerifyNone(f, expectedGoroutines...)
+	f.Cleanup(func() { expectedGoroutines = append(expectedGoroutines, goleak.IgnoreCurrent()) })
 }
