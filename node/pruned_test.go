@@ -57,12 +57,15 @@ func TestClientsOfPrunedChanges(t *testing.T) {
 
 	proof, _, err := light.Fetch(ctx, c, made.Blocks[oldest-1].Records[0].ID())
 	check(err)
-	if _, err := proof.Verify(); err != nil || len(proof.ValidatorSetChanges) != 1 {
+	if v, err := proof.Verify(); err != nil || !v.SkippedSets || len(proof.ValidatorSetChanges) != 1 {
 		t.Errorf("the proof has %d changes: %v", len(proof.ValidatorSetChanges), err)
 	}
 
-	_, _, err = light.FetchSnapshot(ctx, n.Addresses().API, light.SnapshotOptions{MaxBytes: 1 << 20})
+	snapshot, err := light.FetchVerifiedSnapshot(ctx, n.Addresses().API, light.SnapshotOptions{MaxBytes: 1 << 20})
 	check(err)
+	if !snapshot.SkippedSets {
+		t.Error("the snapshot does not report the skipped sets")
+	}
 
 	var stakes message.Stakes
 	check(c.Do(ctx, message.OpStakes, nil, &stakes))
@@ -78,7 +81,7 @@ func TestClientsOfPrunedChanges(t *testing.T) {
 	check(err)
 	defer dir.Close()
 	report, err := verify.Run(ctx, o.Genesis, []source.Source{dir}, nil, nil)
-	if err != nil || !report.Sound {
+	if err != nil || !report.Sound || !report.Chains[0].SkippedSets {
 		t.Errorf("got %+v, %v", report, err)
 	}
 }

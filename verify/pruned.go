@@ -84,6 +84,8 @@ func (v *verification) validatorEpochs(ctx context.Context, first uint64) ([]val
 			if err := tracker.Advance(c.Header, c.Certificate, c.Validators); err != nil {
 				return nil, 0, err
 			}
+			v.result.SkippedSets = tracker.HasSkipped()
+
 			if tracker.NextHeight() <= first {
 				epochs = epochs[:0]
 				earlier++

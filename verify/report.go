@@ -49,6 +49,9 @@ type Chain struct {
 	Trusted    bool              `json:"trusted,omitempty"`    // the chain contains the trusted block
 	Seconds    float64           `json:"seconds"`
 
+	// SkippedSets reports whether the proof of the validators has skipped sets: see validation.ValidatorTracker.HasSkipped.
+	SkippedSets bool `json:"skippedSets"`
+
 	Fault *validation.ValidationError `json:"fault,omitempty"`
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // Text writes the report as text.
@@ -48,6 +49,9 @@ func (c *Chain) text(w io.Writer) {
 	}
 	if c.ProvenBy != "" {
 		fmt.Fprintf(w, "proven by\t%s\n", c.ProvenBy)
+	}
+	if c.SkippedSets {
+		fmt.Fprintf(w, "SKIPPED\t%s\n", validation.SkippedSetsWarning)
 	}
 	if c.Trusted {
 		fmt.Fprintf(w, "trusted\tthe chain contains the trusted block\n")

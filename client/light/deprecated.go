@@ -53,6 +53,9 @@ func (t *Trust) Network() types.Hash { return t.network }
 // Next returns the first height whose validator set changes are not known yet.
 func (t *Trust) Next() uint64 { return t.trackers[len(t.trackers)-1].NextHeight() }
 
+// HasSkipped is validation.ValidatorTracker.HasSkipped for all changes so far.
+func (t *Trust) HasSkipped() bool { return t.trackers[len(t.trackers)-1].HasSkipped() }
+
 // Take verifies and applies the next change of the validator set. An error changes nothing.
 func (t *Trust) Take(change *message.ValidatorSetChange) error {
 	tracker := t.trackers[len(t.trackers)-1]

@@ -31,6 +31,7 @@ type VerifiedInclusion struct {
 	Signers     []types.Validator // validators that certified the block
 	SignedStake uint64            // of the signers
 	TotalStake  uint64            // of all validators
+	SkippedSets bool              // see validation.ValidatorTracker.HasSkipped
 
 	// Deprecated: Use SignedStake.
 	Signed uint64
@@ -188,7 +189,7 @@ func (p *InclusionProof) verifyRecord(
 		return nil, fmt.Errorf("the record does not match the proof of %s", p.Proof.ID)
 	}
 	set := tracker.Validators()
-	out := &VerifiedInclusion{Genesis: g, Network: g.Network(), Header: header, TotalStake: set.Total()}
+	out := &VerifiedInclusion{Genesis: g, Network: g.Network(), Header: header, TotalStake: set.Total(), SkippedSets: tracker.HasSkipped()}
 	for _, s := range p.Proof.Certificate.Signatures {
 		if v, ok := set.ByKey(s.Validator); ok {
 			out.Signers = append(out.Signers, v)

@@ -28,39 +28,55 @@ type SnapshotOptions struct {
 // be trusted. It also returns the genesis of the network. The error wraps
 // stateproof.ErrTooLarge if the state is larger than the limit.
 func FetchSnapshot(ctx context.Context, url string, o SnapshotOptions) (*genesis.Snapshot, *genesis.Genesis, error) {
+	v, err := FetchVerifiedSnapshot(ctx, url, o)
+	if v == nil {
+		return nil, nil, err
+	}
+	return v.Snapshot, v.Genesis, err
+}
+
+// VerifiedSnapshot is the result of FetchVerifiedSnapshot.
+type VerifiedSnapshot struct {
+	Snapshot    *genesis.Snapshot
+	Genesis     *genesis.Genesis
+	SkippedSets bool // see validation.ValidatorTracker.HasSkipped
+}
+
+// FetchVerifiedSnapshot is FetchSnapshot, and also reports how the snapshot was verified.
+func FetchVerifiedSnapshot(ctx context.Context, url string, o SnapshotOptions) (*VerifiedSnapshot, error) {
 	c, err := client.Dial(ctx, url, client.Options{Limits: o.Limits})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	defer c.Close()
 	start, err := c.Genesis(ctx)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	g, tracker, err := parseGenesis(start.Genesis)
 	if err != nil {
-		return nil, nil, fmt.Errorf("invalid genesis from the node: %w", err)
+		return nil, fmt.Errorf("invalid genesis from the node: %w", err)
 	}
 	if id := g.Network(); !o.Network.IsZero() && id != o.Network {
-		return nil, nil, fmt.Errorf("the node belongs to network %s (%s), expected %s", id, g.Name, o.Network)
+		return nil, fmt.Errorf("the node belongs to network %s (%s), expected %s", id, g.Name, o.Network)
 	}
 	proof, err := fetchProof(ctx, url, o.MaxBytes)
 	if err != nil {
 		if status, statusErr := c.Status(ctx); statusErr == nil && status.Height == 0 {
 			state, err := ledger.New(g) // there is no block yet
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
 			s, err := newSnapshot(g, state, validation.GenesisHead(g))
-			return s, g, err
+			return &VerifiedSnapshot{Snapshot: s, Genesis: g}, err
 		}
-		return nil, nil, err
+		return nil, err
 	}
 	if err := followValidators(ctx, c, tracker, proof.Height(), func(*message.ValidatorSetChange) {}); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	s, err := verifySnapshot(g, tracker, proof)
-	return s, g, err
+	return &VerifiedSnapshot{Snapshot: s, Genesis: g, SkippedSets: tracker.HasSkipped()}, err
 }
 
 func fetchProof(ctx context.Context, url string, limit int64) (*stateproof.Proof, error) {

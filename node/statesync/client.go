@@ -336,9 +336,15 @@ func (c *Client) handleSetChanges(content []byte) error {
 		if change.Header.Validators == change.Header.NextValidators {
 			return fmt.Errorf("the validators do not change after height %d", change.Header.Height)
 		}
+
+		hadSkipped := s.validators.HasSkipped()
 		if err := s.validators.Advance(change.Header, change.Certificate, change.Validators); err != nil {
 			return err
 		}
+		if !hadSkipped && s.validators.HasSkipped() {
+			c.Logger.Info("state sync skipped validator sets", "peer", s.peer.Short(), "height", change.Header.Height)
+		}
+
 		if change.Header.Height <= c.Store.Head() {
 			continue // block sync has stored it, and it may be pruned already
 		}

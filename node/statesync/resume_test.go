@@ -1,7 +1,9 @@
 package statesync
 
 import (
+	"log/slog"
 	"math"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -101,6 +103,30 @@ func TestPrunedChanges(t *testing.T) {
 			n.wait(10)
 			c.expectHeight(test.want)
 			c.expectProof()
+		})
+	}
+}
+
+func TestSkippedSetsAreLogged(t *testing.T) {
+	for _, skips := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			var log strings.Builder
+			n := newTestNetwork(t, 0, 5)
+			c := n.clients[0]
+			c.Version = 3
+			c.Logger = slog.New(slog.NewTextHandler(&log, nil))
+
+			if peer := n.addPeer(); skips {
+				peer.respond = tamperSetChanges(func(all []blockmeta.ValidatorSetChange) []blockmeta.ValidatorSetChange {
+					return all[len(all)-1:]
+				})
+			}
+			n.wait(10)
+
+			c.expectHeight(snapshotHeight)
+			if strings.Contains(log.String(), "skipped validator sets") != skips {
+				t.Errorf("the peer skips changes: %v, but the log is %s", skips, &log)
+			}
 		})
 	}
 }

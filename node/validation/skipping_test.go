@@ -73,6 +73,10 @@ func TestTrackerSkipsChanges(t *testing.T) {
 		}
 
 		err := tracker.Advance(&test.block.Header, test.block.Certificate, test.block.NextSet)
+		if tracker.HasSkipped() != (err == nil) {
+			t.Errorf("%s: HasSkipped is %v after the error %v", name, tracker.HasSkipped(), err)
+		}
+
 		switch {
 		case test.want == "":
 			if err != nil || tracker.Validators() != last.NextSet || tracker.NextHeight() != 6 {

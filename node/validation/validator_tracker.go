@@ -6,18 +6,23 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
+// SkippedSetsWarning tells users what ValidatorTracker.HasSkipped means.
+const SkippedSetsWarning = "the proof skipped validator sets: " +
+	"keys with more than a third of an earlier set could have forged it, even after their removal"
+
 // ValidatorTracker is a light client. It starts with a trusted validator set, such as that of the
 // genesis, and follows the certified headers of the heights at which the set changed. It does not
 // need other blocks.
 //
 // This is secure if less than a third of every validator set is Byzantine, even after it was
 // replaced. Honest validators precommit only blocks that they validated, including the next
-// validators.
+// validators. There is no trusting period: the keys of a set stay trusted after their removal or ban.
 type ValidatorTracker struct {
 	network    types.Hash
 	validators *types.ValidatorSet
 	nextHeight uint64
 	canSkip    bool
+	hasSkipped bool
 }
 
 // NewValidatorTracker returns a tracker that trusts the validators of a height.
@@ -30,6 +35,10 @@ func NewValidatorTracker(network types.Hash, set *types.ValidatorSet, height uin
 func (t *ValidatorTracker) SetProtocolVersion(version uint32) {
 	t.canSkip = version >= FirstSkippingVersion
 }
+
+// HasSkipped reports whether Advance has accepted a change from a later set than the tracked one. More than a third of
+// any earlier set can forge such a change. Other changes need more than two thirds.
+func (t *ValidatorTracker) HasSkipped() bool { return t.hasSkipped }
 
 // NextHeight returns the first height whose validator set changes are not known yet.
 func (t *ValidatorTracker) NextHeight() uint64 { return t.nextHeight }
@@ -56,7 +65,8 @@ func (t *ValidatorTracker) Check(h *types.Header, c *types.Certificate) error {
 // error is a *ValidationError, and leaves the tracker unchanged.
 func (t *ValidatorTracker) Advance(h *types.Header, c *types.Certificate, set *types.ValidatorSet) error {
 	check := t.Check
-	if t.canSkip && h.Height > t.nextHeight && h.Validators != t.validators.Hash() {
+	skips := t.canSkip && h.Height > t.nextHeight && h.Validators != t.validators.Hash()
+	if skips {
 		check = t.checkEndorsed
 	}
 	if err := check(h, c); err != nil {
@@ -66,6 +76,7 @@ func (t *ValidatorTracker) Advance(h *types.Header, c *types.Certificate, set *t
 		return mismatch(h.Height, "header.nextValidators", "the header has other next validators", h.NextValidators, set.Hash())
 	}
 	t.validators, t.nextHeight = set, h.Height+1
+	t.hasSkipped = t.hasSkipped || skips
 	return nil
 }
 

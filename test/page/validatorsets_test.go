@@ -64,6 +64,15 @@ func TestVerificationSkipsValidatorSetChanges(t *testing.T) {
 		await Promise.all([670, 1, 669, 3, 671].map((height) => node.verifyBlock(height)));
 		return node.proofFile("%s");`, c.Blocks[700].Records[0].ID()), &file)
 
+	var skipped [2]bool
+	p.must(fmt.Sprintf(`
+		const node = await (await import("./client.js")).connect();
+		return [await node.verifyRecord("%s"), await node.verifyDraw(1)].map((v) => v.skippedSets);`,
+		c.Blocks[20].Records[0].ID()), &skipped)
+	if skipped != [2]bool{true, false} {
+		t.Errorf("skippedSets of blocks 21 and 1 is %v", skipped)
+	}
+
 	var proof light.InclusionProof
 	if err := json.Unmarshal([]byte(file), &proof); err != nil {
 		t.Fatal(err)
@@ -107,7 +116,7 @@ func TestPrunedValidatorSetChanges(t *testing.T) {
 		return err
 	})
 	p.open("http://" + api + "/#/block/12")
-	p.awaitText("Signed by 100%")
+	p.awaitText("(?s)Signed by 100%.*The proof skipped")
 
 	// Exactly a third cannot declare itself the only validator.
 	c = newChain(1, 2)

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // maxProofBytes limits the size of a proof file. A chain with a thousand changes of a hundred
@@ -50,6 +51,7 @@ type proofResult struct {
 	Pinned        bool          `json:"pinned"` // the id matches --network, or that of the block of --trust
 	Block         types.Hash    `json:"block"`
 	TrustedHeight uint64        `json:"trustedHeight,omitempty"`
+	SkippedSets   bool          `json:"skippedSets"`
 }
 
 // NewProof returns the command proof.
@@ -201,7 +203,7 @@ func (f *proofFlags) checkFile(cmd *cobra.Command) error {
 func (f *proofFlags) print(cmd *cobra.Command, p *light.InclusionProof, v *light.VerifiedInclusion, from string) error {
 	r := proofResult{
 		ID: p.Proof.ID, Height: v.Header.Height, Time: v.Header.Time.Std(), Record: p.Record.Record,
-		SignedStake: v.SignedStake, TotalStake: v.TotalStake,
+		SignedStake: v.SignedStake, TotalStake: v.TotalStake, SkippedSets: v.SkippedSets,
 		Network: v.Genesis.Name, NetworkID: v.Network, Pinned: f.node.Network != "", Block: v.Header.Hash(),
 	}
 	for _, validator := range v.Signers {
@@ -227,6 +229,9 @@ network %s, id %s, %s`,
 		r.ID, r.Height, p.Proof.Index+1, p.Proof.Count, r.Time.Format(time.DateTime),
 		strings.Join(r.Signers, ", "), r.SignedStake, r.TotalStake, len(p.ValidatorSetChanges), since,
 		r.Network, r.NetworkID, trust)
+	if r.SkippedSets {
+		text += "\n" + validation.SkippedSetsWarning
+	}
 	if len(r.Record.Data) > 0 {
 		text += fmt.Sprintf("\ndata %s, signed by %s", describeData(r.Record.Data), r.Record.Sender)
 	}

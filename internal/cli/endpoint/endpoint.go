@@ -56,6 +56,9 @@ type Connection struct {
 	Network types.Hash     // required id; zero: any
 	Node    message.Status // when the connection was opened
 
+	// OnSkippedSets, if set, is called for each valid proof of a record that has skipped validator sets.
+	OnSkippedSets func()
+
 	endpoint      Endpoint
 	closeEndpoint func()
 	dialer        *failover.Dialer[*client.Client, client.Options] // for Network, or the id at KeepNetwork
@@ -153,6 +156,9 @@ func (c *Connection) verifyInclusion(ctx context.Context, node *client.Client, r
 	_, verified, err := light.Fetch(ctx, node, record)
 	if err == nil && verified.Network != c.Network {
 		err = fmt.Errorf("the proof is valid for network %s, expected %s", verified.Network, c.Network)
+	}
+	if err == nil && verified.SkippedSets && c.OnSkippedSets != nil {
+		c.OnSkippedSets()
 	}
 	return err
 }

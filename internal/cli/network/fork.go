@@ -116,7 +116,7 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 		return nil, nil, err
 	}
 	defer c.Close()
-	snapshot, g, err := fetchSnapshot(ctx, c)
+	snapshot, g, err := fetchSnapshot(cmd, c)
 	if err != nil {
 		return nil, nil, err
 	}

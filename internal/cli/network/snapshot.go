@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/document"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // snapshotTimeout limits the time to save the accounts. It allows for slow connections.
@@ -42,7 +43,7 @@ ledger: {snapshot: NAME} starts with these accounts.`,
 				return err
 			}
 			defer c.Close()
-			s, _, err := fetchSnapshot(cmd.Context(), c)
+			s, _, err := fetchSnapshot(cmd, c)
 			if err != nil {
 				return err
 			}
@@ -87,10 +88,19 @@ func printSnapshot(cmd *cobra.Command, format output.Format, text []byte) error 
 	return format.Print(cmd, map[string]any{"apiVersion": "v1", "kind": "List", "items": items}, "")
 }
 
-func fetchSnapshot(ctx context.Context, c *endpoint.Connection) (*genesis.Snapshot, *genesis.Genesis, error) {
-	ctx, cancel := context.WithTimeout(ctx, snapshotTimeout)
+func fetchSnapshot(cmd *cobra.Command, c *endpoint.Connection) (*genesis.Snapshot, *genesis.Genesis, error) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), snapshotTimeout)
 	defer cancel()
-	return light.FetchSnapshot(ctx, c.URL, light.SnapshotOptions{Network: c.Network, MaxBytes: devnet.MaxStateBytes})
+
+	v, err := light.FetchVerifiedSnapshot(ctx, c.URL, light.SnapshotOptions{Network: c.Network, MaxBytes: devnet.MaxStateBytes})
+	if err != nil {
+		return nil, nil, err
+	}
+
+	if v.SkippedSets {
+		fmt.Fprintln(cmd.ErrOrStderr(), "Warning:", validation.SkippedSetsWarning)
+	}
+	return v.Snapshot, v.Genesis, nil
 }
 
 func snapshotName(s *genesis.Snapshot) string { return fmt.Sprintf("%s-%d", s.Name, s.Height) }

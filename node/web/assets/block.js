@@ -58,8 +58,12 @@ function Details({ header, hash, set }) {
     <//>`;
 }
 
+export function SkippedSets() {
+  return html`<p class="verdict caution"><span aria-hidden="true">!</span> ${t("skippedSets")}</p>`;
+}
+
 /** @param {VerifiedBlock} props */
-function Signers({ set, stake }) {
+function Signers({ set, stake, skippedSets }) {
   const list = set
     .map(({ key, name, stake: weight }) => ({ key, name, weight, off: !stake.signers.includes(key) }))
     .sort((a, b) => Number(a.off) - Number(b.off) || b.weight - a.weight);
@@ -75,6 +79,7 @@ function Signers({ set, stake }) {
       <${StakeBar} segments=${list} mark=${{ at: (2 * stake.total) / 3, label: t("twoThirds") }} />
       <${Table} head=${[t("validator"), t("stake"), t("signed")]} classes=${["", "numeric", "numeric"]} rows=${rows} />
       <${Verdict} good>${t("signedBy", { share: percent(stake.signed / stake.total, 0) })}<//>
+      ${skippedSets && html`<${SkippedSets} />`}
     <//>`;
 }
 

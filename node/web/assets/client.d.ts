@@ -142,6 +142,8 @@ export interface VerifiedBlock {
   hash: string;
   set: Validator[];
   stake: SignedStake;
+  /** Whether the proof of the set has skipped changes of the validators, and relies on the keys of an earlier set. */
+  skippedSets?: boolean;
 }
 
 export interface VerifiedDraw extends Omit<VerifiedBlock, "hash"> {
@@ -181,7 +183,7 @@ export class Client {
   /** Throws if the draw has another winner than the block. */
   verifyDraw(height: number): Promise<VerifiedDraw>;
   /** Throws unless the record is in a block that a quorum has signed. */
-  verifyRecord(id: string): Promise<Proof>;
+  verifyRecord(id: string): Promise<Proof & { skippedSets?: boolean }>;
   /** Returns the content of a file for "posnet proof --check". */
   proofFile(id: string): Promise<string>;
 }

@@ -262,7 +262,7 @@ export class Client {
    */
   async #verifyHeader(header, certificate) {
     const { networkId } = await this.genesis();
-    const set = await /** @type {ValidatorSets} */ (this.#sets).of(header, certificate);
+    const { set, skipped } = await /** @type {ValidatorSets} */ (this.#sets).of(header, certificate);
 
     let stake;
     try {
@@ -275,7 +275,7 @@ export class Client {
       isQuorum(stake),
       `block ${header.height} is signed by ${stake.signed} of ${stake.total} stake: more than two thirds are needed`,
     );
-    return { header, hash: certificate.block, set, stake };
+    return { header, hash: certificate.block, set, stake, skippedSets: skipped };
   }
 
   /**
@@ -298,7 +298,7 @@ export class Client {
    * @param {number} height
    */
   async verifyDraw(height) {
-    const { header, set, stake } = await this.verifyBlock(height);
+    const { header, set, stake, skippedSets } = await this.verifyBlock(height);
     const { seed, participants } = await this.call("draw", { height, limit: 1 });
 
     const proposer = set.find((v) => v.key === header.proposer);
@@ -324,7 +324,7 @@ export class Client {
       `the draw of height ${height} has another winner than the block`,
     );
 
-    return { header, set, stake, seed, participants, order };
+    return { header, set, stake, skippedSets, seed, participants, order };
   }
 
   /**
@@ -338,8 +338,8 @@ export class Client {
       `record ${id} is not in block ${proof.height}`,
     );
 
-    await this.#verifyHeader(proof.header, proof.certificate);
-    return proof;
+    const { skippedSets } = await this.#verifyHeader(proof.header, proof.certificate);
+    return { ...proof, skippedSets };
   }
 
   /**
@@ -347,7 +347,7 @@ export class Client {
    * @param {string} id
    */
   async proofFile(id) {
-    const proof = await this.verifyRecord(id);
+    const proof = { ...await this.verifyRecord(id), skippedSets: undefined }; // not a field of the file
     const { record } = /** @type {{ record: api.Item }} */ (await this.call("record", { id, times: true }));
     const handovers = await handoversBelow(this, proof.height);
 

@@ -1,5 +1,5 @@
 // The draw of a block, repeated in the browser.
-import { blockFacts } from "./block.js";
+import { SkippedSets, blockFacts } from "./block.js";
 import { Heading, Neighbors, blockLink } from "./layout.js";
 import { guestName } from "./names.js";
 import { clean, number, percent, t } from "./text.js";
@@ -41,6 +41,7 @@ export function Draw({ id }) {
         </div>`)}
       <${Places} place=${last} names=${names} />
       <${Verdict} good>${t("recomputed", { share: percent(stake.signed / stake.total, 0) })}<//>
+      ${data.skippedSets && html`<${SkippedSets} />`}
       ${hasGuests && html`<p class="verdict caution"><span aria-hidden="true">!</span> ${t("guestWeights")}</p>`}
     <//>
     <${WhatIf} ...${data} names=${names} />`;

@@ -1,4 +1,5 @@
 // Why a validator was slashed or jailed. The browser verifies the evidence of double signing.
+import { SkippedSets } from "./block.js";
 import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
 import { Facts, Heading, KeyFigures, blockLink } from "./layout.js";
 import { status } from "./live.js";
@@ -29,12 +30,12 @@ async function verifyEvidence(client, key, id) {
   }
 
   const { height } = (await client.verifyRecord(id)).header;
-  const { set, stake } = await client.verifyBlock(height);
+  const { set, stake, skippedSets } = await client.verifyBlock(height);
 
   // The node could give the key the name of an innocent validator.
   const name = clean([...set, ...genesis.validators].find((v) => v.key === key)?.name ?? key);
 
-  return { doubleSign, height, name, share: percent(stake.signed / stake.total, 0) };
+  return { doubleSign, height, name, skippedSets, share: percent(stake.signed / stake.total, 0) };
 }
 
 /** @param {{id: string}} props */
@@ -73,6 +74,7 @@ function Equivocation({ v, id }) {
       <${Verdict} good>${t("verifiedSignatures", { name })}<//>
       <${Verdict} good>${t("verifiedConflict")}<//>
       <${Verdict} good>${t("verifiedInclusion", { height: number(height), share })}<//>
+      ${data.skippedSets && html`<${SkippedSets} />`}
     <//>`;
 }
 

@@ -6,7 +6,7 @@ import {
 } from "./protocol.js";
 
 /** @import { Certificate, Client, Handover, Header, Validator } from "./client.js" */
-/** @typedef {{from: number, set: Validator[]}} ProvedSet the validators of the height from */
+/** @typedef {{from: number, set: Validator[], skipped: boolean}} ProvedSet the validators of the height from */
 
 /** Browsing a long chain must not fill the memory. The first set is always kept. */
 const keptSets = 1000;
@@ -27,11 +27,12 @@ export class ValidatorSets {
     this.#version = version;
     this.#client = client;
     this.#network = network;
-    this.#proved = [{ from: 1, set }];
+    this.#proved = [{ from: 1, set, skipped: false }];
   }
 
   /**
-   * Returns the validators that a header names. The caller must check that a quorum of them signed it.
+   * Returns the validators that a header names, and whether their proof has skipped changes.
+   * The caller must check that a quorum of them signed it.
    * @param {Header} header
    * @param {Certificate} certificate
    */
@@ -48,7 +49,7 @@ export class ValidatorSets {
       this.#proved = [...this.#proved.slice(0, keptSets - 1), next].sort((a, b) => a.from - b.from);
     }
 
-    return proved.set;
+    return proved;
   }
 
   /**
@@ -67,13 +68,14 @@ export class ValidatorSets {
       if (verifySignature(signatures.get(v.key) ?? "", message, v.key)) stake.signed += v.stake;
     }
 
-    return this.#version >= 3 ? 3n * BigInt(stake.signed) > BigInt(stake.total) : isQuorum(stake);
+    const thirdSuffices = this.#version >= 3 && validatorSetHash(set) !== header.validators;
+    return thirdSuffices ? 3n * BigInt(stake.signed) > BigInt(stake.total) : isQuorum(stake);
   }
 
   /** @param {Header} header */
   async #load({ height, validators: hash }) {
     const { validators } = await this.#client.call("validators", { height });
-    return checked(height, validators.map((v) => ({ ...v, stake: v.effectiveStake })), hash);
+    return checked(height, validators.map((v) => ({ ...v, stake: v.effectiveStake })), hash, true);
   }
 
   /**
@@ -81,14 +83,15 @@ export class ValidatorSets {
    * @param {ProvedSet} proved
    * @param {number} height
    */
-  async #advance({ from, set }, height) {
+  async #advance({ from, set, skipped }, height) {
     for (let distance = height - from; distance > 0;) {
       distance = Math.floor(distance / 2);
 
       const [change] = (await this.#client.call("handovers", { from: from + distance, limit: 1 })).handovers;
       const at = Number(change?.header.height);
       if (at >= from && at < height && this.#endorses(set, change.header, change.certificate)) {
-        return checked(at + 1, change.validators, change.header.nextValidators);
+        const skips = validatorSetHash(set) !== change.header.validators;
+        return checked(at + 1, change.validators, change.header.nextValidators, skipped || skips);
       }
     }
 
@@ -101,14 +104,15 @@ export class ValidatorSets {
  * @param {number} from
  * @param {Validator[]} validators
  * @param {string} hash
+ * @param {boolean} skipped
  */
-function checked(from, validators, hash) {
+function checked(from, validators, hash, skipped) {
   const set = validators.map(({ name, key, vrfKey, stake, drawFrom }) => ({ name, key, vrfKey, stake, drawFrom }));
 
   // The encoding is the same for "30" and for 30 + 2^64, but their sums are not.
   const exact = set.every((v) => Number.isSafeInteger(v.stake) && v.stake >= 0);
 
-  return exact && validatorSetHash(set) === hash ? { from, set } : null;
+  return exact && validatorSetHash(set) === hash ? { from, set, skipped } : null;
 }
 
 /**
