@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/validation"
 )
 
 // submitFlags are the flags of all commands that send a record.
@@ -94,6 +95,7 @@ func (f *submitFlags) connect(cmd *cobra.Command) (_ *submitter, err error) {
 	if s.connection, err = endpoint.Connect(cmd.Context(), f.node); err != nil {
 		return nil, err
 	}
+	s.connection.OnSkippedSets = sync.OnceFunc(func() { fmt.Fprintln(cmd.ErrOrStderr(), "Warning:", validation.SkippedSetsWarning) })
 	if s.network, err = s.connection.OpenNetwork(cmd.Context(), f.timeout); err != nil {
 		s.connection.Close()
 		return nil, err
