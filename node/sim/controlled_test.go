@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -104,7 +105,8 @@ func TestNetworkIsReproducible(t *testing.T) {
 		n := newTestNetwork(t, seed, &trace)
 		n.advance(t, 10*time.Second)
 		s, err := n.Backend(0).Status(context.Background())
-		return fmt.Append(trace.Bytes(), s, err)
+		status, jsonErr := json.Marshal(s) // fmt would print the addresses of its pointers
+		return fmt.Append(trace.Bytes(), status, err, jsonErr)
 	}
 	if first := run(1); !bytes.Equal(first, run(1)) || bytes.Equal(first, run(2)) {
 		t.Error("two runs of a seed differ, or runs of two seeds are equal")
