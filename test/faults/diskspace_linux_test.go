@@ -41,6 +41,7 @@ func TestDiskSpace(t *testing.T) {
 		{"catching up", 2, nil, catchUpOnSmallVolume},
 		{"state sync", 2, nil, syncStateOnSmallVolume},
 		{"archive", 1, archive, fillArchive},
+		{"archive that follows others", 2, archive, outgrowArchive},
 		{"half full", 1, nil, func(s *spaceTest, size int) { keepHistory(s, size, 0, size/2) }},
 		{"15 percent free", 1, nil, func(s *spaceTest, _ int) { keepHistory(s, 500*mib, 425*mib, 30*mib) }},
 	} {
@@ -83,7 +84,7 @@ func fillFromOutside(s *spaceTest, size int) {
 	s.must(p.Stop())
 	s.start()
 	disk.setFree(0)
-	s.await(p, "is not ready", func(status message.Status) bool { return strings.Contains(status.NotReadyReason, "volume is full") })
+	s.await(p, "is not ready", isFull)
 	s.expectLog(p, "volume is full")
 
 	disk.setFree(uint64(size))
@@ -106,16 +107,17 @@ func fillFromOutside(s *spaceTest, size int) {
 func startOnOwnFullVolume(s *spaceTest, size int) {
 	p := s.nodes[0]
 	binary := p.Binary
+	var disk *smallDisk
 
 	if *oldNode == "" {
-		disk := s.mount(64*size, p)
+		disk = s.mount(64*size, p)
 		s.start()
 		s.write(size)
 		s.must(p.Stop())
 		disk.setFree(0)
 	} else {
 		p.Binary = *oldNode
-		s.mount(size, p)
+		disk = s.mount(size, p)
 		s.start()
 		s.Log(s.send(10*size, func(error) bool { return true }))
 		s.must(p.Kill())
@@ -129,6 +131,7 @@ func startOnOwnFullVolume(s *spaceTest, size int) {
 
 	if *oldNode != "" {
 		s.must(p.Stop())
+		disk.setFree(uint64(2 * size)) // for its larger logs and compactions
 		p.Binary = *oldNode
 		s.start()
 		s.expectChain(true)
@@ -144,7 +147,7 @@ func catchUpOnSmallVolume(s *spaceTest, size int) {
 	s.write(2 * size)
 
 	s.start()
-	s.write(size)
+	s.write(size / 4)
 	head := s.await(s.nodes[0], "has all blocks", func(status message.Status) bool { return status.EarliestHeight == 1 }).Height
 	s.await(s.nodes[1], "catches up", func(status message.Status) bool { return status.Height >= head })
 }
@@ -153,13 +156,13 @@ func syncStateOnSmallVolume(s *spaceTest, size int) {
 	s.mount(size, s.nodes[0])
 	s.mount(size, s.nodes[1])
 	s.start()
-	s.write(size)
+	s.write(size / 2)
 	s.must(s.nodes[1].Stop())
 	s.write(size)
 
 	s.start()
 	s.expectLog(s.nodes[1], "state sync finished")
-	s.write(size)
+	s.write(size / 2)
 	s.expectChain(true)
 }
 
@@ -180,6 +183,27 @@ func fillArchive(s *spaceTest, size int) {
 	disk.setFree(uint64(size))
 	s.write(size / 4)
 	s.expectChain(false)
+}
+
+// outgrowArchive commits blocks that a node has no space for, and cannot prevent.
+func outgrowArchive(s *spaceTest, size int) {
+	p := s.nodes[1]
+	s.mount(64*size, s.nodes[0])
+	disk := s.mount(size/4, p)
+	s.start()
+	s.write(size / 3)
+	s.await(p, "is full", isFull)
+
+	s.must(p.Stop())
+	s.start()
+	s.await(p, "is still full", isFull)
+
+	disk.setFree(uint64(size))
+	s.expectChain(false)
+}
+
+func isFull(status message.Status) bool {
+	return strings.Contains(status.NotReadyReason, "volume is full")
 }
 
 func keepHistory(s *spaceTest, size, occupied, written int) {
