@@ -22,6 +22,9 @@ func TestDiskSpace(t *testing.T) {
 	}
 
 	archive := func(spec *v1alpha1.PosNetworkSpec) { spec.Storage.KeepBlocks = new(int64) }
+	largeBlocks := func(spec *v1alpha1.PosNetworkSpec) {
+		spec.Builder.When = `pool.size >= 960 || pool.size > 0 && idle > duration("1s")`
+	}
 	staking := func(spec *v1alpha1.PosNetworkSpec) {
 		downtime := v1alpha1.DowntimePenalty{WindowBlocks: 100, JailBlocks: 60}
 		spec.Staking = &v1alpha1.Staking{EpochBlocks: 20, UnbondingBlocks: 200, Downtime: downtime}
@@ -38,7 +41,7 @@ func TestDiskSpace(t *testing.T) {
 		{"small transfers on an occupied volume", 1, nil, overwriteOccupiedVolume},
 		{"filled by another program", 1, nil, fillFromOutside},
 		{"filled by the database", 1, nil, startOnOwnFullVolume},
-		{"catching up", 2, nil, catchUpOnSmallVolume},
+		{"catching up with large blocks", 2, largeBlocks, catchUpOnSmallVolume},
 		{"state sync", 2, nil, syncStateOnSmallVolume},
 		{"archive", 1, archive, fillArchive},
 		{"archive that follows others", 2, archive, outgrowArchive},
