@@ -227,7 +227,7 @@ func statusError(s message.Status, now time.Time) error {
 		faults = "; " + nodestatus.NameFaults(s.Faults)
 	}
 	if s.Faults != nil && len(s.Faults.Active) > 0 {
-		faults += ": wait for its end, or run posnet fault clear"
+		faults += " (wait for its end, or run posnet fault clear)"
 	}
 
 	switch {

@@ -17,7 +17,7 @@ import (
 // maxStallLogInterval is the longest time between two reports of the same stall.
 const maxStallLogInterval = time.Hour
 
-// StallLog reports heights that get no block. Only the main loop may call it. All fields are required.
+// StallLog reports heights that get no block. Only the main loop may call it. All fields are required but Halt.
 type StallLog struct {
 	Chain       *chain.Chain
 	Clock       clock.Clock
@@ -27,7 +27,7 @@ type StallLog struct {
 	Consensus     func() *consensus.Status
 	DecidingSince func() time.Time // zero while no block is in progress
 	OnlineStake   func() uint64
-	Halt          func() *message.Halt // nil if there is no known cause
+	Halt          func() *message.Halt // returns nil if there is no known cause
 
 	next time.Duration // without a block at this height, after which to log that again
 }
@@ -53,8 +53,10 @@ func (l *StallLog) Check() {
 		"height", view.Height, "round", view.Round, "for", stalled.Round(time.Second),
 		"onlineStake", l.OnlineStake(), "totalStake", validators.Total(),
 	}
-	if halt := l.Halt(); halt != nil && validators.IsQuorum(l.OnlineStake()) { // otherwise the stakes show it
-		args = append(args, "cause", halt.Message)
+	if l.Halt != nil && validators.IsQuorum(l.OnlineStake()) { // otherwise the stakes show the cause
+		if halt := l.Halt(); halt != nil {
+			args = append(args, "cause", halt.Message)
+		}
 	}
 	if len(view.Withholding) > 0 {
 		args = append(args, "withholding", l.validatorNames(view.Withholding))
