@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/internal/stakeplan"
 )
 
@@ -49,7 +50,7 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 	live, pod, polled := s.cluster.StatefulSets[n.Name], s.cluster.Pods[n.Name], s.nodeOf(n)
 
 	v := converge.Validator{
-		Name: n.Name, Key: n.Keys.Sign, Stake: n.Stake,
+		Name: n.Name, Key: n.Keys.Sign, Stake: n.Stake, Height: nodestatus.Height(polled.Status),
 		IsNew: live == nil, IsLeaving: slices.Contains(s.keys.Leaving, n.Name),
 		IsStopped: s.test.Stops(n.Name) || s.faults.Stops(n.Name),
 		Online:    s.isOnline(n) && !livefault.IsWithholding(polled.Status), Pod: podState(desired, live, pod),

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
 )
@@ -156,7 +157,7 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 			Name: v.node.Name, Key: v.node.Key, Stake: v.planned.Stake, Instance: strconv.Itoa(v.starts),
 			IsLeaving: slices.Contains(r.setup.leaving, v.node.Name), IsStopped: v.node.Stopped,
 			Online:  polled.Nodes[i].Online && !livefault.IsWithholding(polled.Nodes[i].Status),
-			Unknown: polled.Nodes[i].Unknown,
+			Unknown: polled.Nodes[i].Unknown, Height: nodestatus.Height(polled.Nodes[i].Status),
 		}, v.done != nil, v.isOutdated()))
 	}
 

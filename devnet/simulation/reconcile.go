@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/authority"
 	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/internal/poll"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/config"
@@ -178,6 +179,17 @@ func (n *network) state(name string) poll.State {
 	return poll.Unknown
 }
 
+// height returns that of a node in the last poll.
+func (n *network) height(name string) uint64 {
+	for _, node := range n.polled.Nodes {
+		if node.Name == name {
+			return nodestatus.Height(node.Status)
+		}
+	}
+
+	return 0
+}
+
 func (n *network) loopState() converge.State {
 	s := converge.State{
 		Time: n.now(), Spec: &n.manifest.Spec, Desired: n.planned.Genesis.Validators,
@@ -190,7 +202,7 @@ func (n *network) loopState() converge.State {
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
 			Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Instance: strconv.Itoa(p.starts),
 			IsLeaving: slices.Contains(n.leaving, planned.Name), IsStopped: slices.Contains(n.orders.Stop, planned.Name),
-			Online: p.isStarted && state == poll.Online, Unknown: state == poll.Unknown,
+			Online: p.isStarted && state == poll.Online, Unknown: state == poll.Unknown, Height: n.height(planned.Name),
 		}, p.isStarted, n.isOutdated(planned)))
 	}
 

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -19,6 +20,7 @@ const submitDelay = 10 * time.Second
 type recordMemory struct {
 	inFlight []orderedChange
 	rejected []stakeplan.Rejection
+	goneAt   map[string]uint64 // the first height that was seen without a leaving validator, by its name
 }
 
 type orderedChange struct {
@@ -83,17 +85,25 @@ func (m *recordMemory) isRejected(key types.PublicKey) bool {
 
 // departed returns the validators that have left spec and chain, and that no record can bring back. While nodes are
 // down, the only one that responds may report an earlier state of the chain, so it takes a quorum to know.
+//
+// That quorum must also have the blocks up to the departure. The validators that leave may have decided them alone,
+// and then have the only copies.
 func (m *recordMemory) departed(s *State) []string {
-	isLeaving := func(v Validator) bool { return v.IsLeaving }
-	if s.IsFrozen || s.Chain == nil || !slices.ContainsFunc(s.Validators, isLeaving) {
-		return nil
-	}
-	if !s.Spec.Hibernate && !s.hasQuorum() {
+	earlier := m.goneAt
+	m.goneAt = map[string]uint64{}
+	if s.IsFrozen || s.Chain == nil {
 		return nil
 	}
 
 	return names(s.Validators, func(v Validator) bool {
-		return v.IsLeaving && !s.Chain.HasName(v.Name) && len(m.stakesInFlight(v.Key)) == 0
+		if !v.IsLeaving || s.Chain.HasName(v.Name) || len(m.stakesInFlight(v.Key)) > 0 {
+			return false
+		}
+
+		height := min(s.Chain.Set.Height, cmp.Or(earlier[v.Name], s.Chain.Set.Height))
+		m.goneAt[v.Name] = height
+
+		return s.Spec.Hibernate || s.isQuorum(func(other Validator) bool { return other.Online && other.Height+1 >= height })
 	})
 }
 

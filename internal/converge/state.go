@@ -78,7 +78,8 @@ type Validator struct {
 	// By the last poll of the current pod, see package poll. If neither is true, the node is offline.
 	Online  bool
 	Unknown bool
-	HasRun  bool // it has responded to any poll
+	HasRun  bool   // it has responded to any poll
+	Height  uint64 // of its newest block; 0 if it has not responded
 
 	// Applied is true if the StatefulSet has the desired template and does not hold its pod at an earlier revision.
 	Applied    bool
@@ -136,11 +137,14 @@ func (s *State) stakes(isOnline func(Validator) bool) Stakes {
 }
 
 // hasQuorum reports whether the chain is known, and can make blocks with the nodes that are online.
-func (s *State) hasQuorum() bool {
+func (s *State) hasQuorum() bool { return s.isQuorum(isOnline) }
+
+// isQuorum is like hasQuorum, with other nodes.
+func (s *State) isQuorum(counts func(Validator) bool) bool {
 	if s.Chain == nil {
 		return false
 	}
-	online := s.stakes(isOnline).Online
+	online := s.stakes(counts).Online
 	state := func(v message.Validator) liveness.State { return liveness.VotingIf(online[v.Key]) }
 
 	return liveness.FromValidators(s.Chain.Set, state).Halt() == nil

@@ -112,6 +112,7 @@ func Step(s State, m *Memory, p Policy) Actions {
 	}
 
 	a.Remove = m.records.departed(&s)
+	a.Recheck = a.Recheck || len(m.records.goneAt) > len(a.Remove) && s.hasQuorum()
 	s.Validators = slices.DeleteFunc(slices.Clone(s.Validators), func(v Validator) bool {
 		return slices.Contains(a.Remove, v.Name)
 	})

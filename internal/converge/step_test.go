@@ -213,3 +213,22 @@ func TestReplacement(t *testing.T) {
 		}
 	}
 }
+
+// A validator with a quorum of its own commits its removal alone.
+func TestNodeLeavesWhenTheOthersHaveItsBlocks(t *testing.T) {
+	s := healthyState(9, 9, 0)
+	s.Validators[2].IsLeaving = true
+
+	var memory converge.Memory
+	for _, poll := range []struct {
+		head, a, b uint64
+		isRemoved  bool
+	}{{11, 10, 10, false}, {11, 11, 10, false}, {20, 19, 11, true}} {
+		s.Chain.Set.Height = poll.head + 1
+		s.Validators[0].Height, s.Validators[1].Height, s.Validators[2].Height = poll.a, poll.b, poll.head
+
+		if a := converge.Step(*s, &memory, converge.Cluster); (len(a.Remove) > 0) != poll.isRemoved || !poll.isRemoved && !a.Recheck {
+			t.Errorf("%+v: got %+v", poll, a)
+		}
+	}
+}

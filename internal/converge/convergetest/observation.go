@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/internal/poll"
 	"github.com/posnet/posnet/internal/stakeplan"
 	"github.com/posnet/posnet/node/genesis"
@@ -73,7 +74,7 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 	one := converge.Validator{
 		Name: name, Key: m.keys.sign, IsNew: !m.hasSet(), IsStopped: m.isStopped,
 		Online: polled.State == poll.Online && m.pod.endAt == 0, Unknown: polled.State == poll.Unknown && m.pod.exists(),
-		HasRun:  polled.Status != nil,
+		HasRun: polled.Status != nil, Height: nodestatus.Height(polled.Status),
 		Applied: m.set.template == desired && !m.set.isHeld, Pod: podState(m, desired), Instance: strconv.Itoa(m.pod.uid),
 		PodRunning: m.pod.isAlive(), PodReady: m.pod.isReady,
 	}
