@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -123,6 +124,30 @@ func kill(u *user) {
 	if group := chooseRunning(u); group != nil {
 		u.shell.try("pkill -KILL %s", processOf("("+strings.Join(group, "|")+")"))
 	}
+}
+
+// loseDisks deletes the data of less than a third of the stake. Unlike posnet fault wipe, that can happen while no
+// other node can restore it.
+func loseDisks(u *user) {
+	heal(u)
+	u.awaitRest()
+
+	v := u.look()
+	group := without(chooseMinority(u), []string{u.model.oldNode})
+	lost := filter(v.members(), func(member message.Validator) bool { return slices.Contains(group, member.Name) })
+	if 3*stakeOf(lost) >= v.validators.TotalStake {
+		return
+	}
+
+	stopNodes(u, group)
+	for _, name := range group {
+		u.shell.run("rm -r .posnet/%s/%s/data", networkName, name)
+		u.model.empty[name] = true
+	}
+
+	others := without(u.model.names(), group)
+	stopNodes(u, pick(u.random, others, chooseGroup(u, others)))
+	startNodes(u, group)
 }
 
 func freeze(u *user) {
