@@ -18,7 +18,8 @@ import (
 )
 
 // applyFirstStart updates the list of keys that have never signed, which is in the ConfigMap of the peers. A node
-// cannot know this: its volume is also empty after the loss of a disk.
+// cannot know this: its volume is also empty after the loss of a disk. An empty list stays, so that no node assumes
+// a first start.
 //
 // The operator adds a key only when it has generated the key or the genesis. A missing key is always safe: its
 // node waits for its peers. The list is patched with a lock instead of being applied, so that an outdated cache
@@ -26,7 +27,7 @@ import (
 func (r *Reconciler) applyFirstStart(ctx context.Context, s *observedState, d *desiredState) error {
 	key := client.ObjectKey{Namespace: s.network.Namespace, Name: resources.PeersName(s.network.Name)}
 	cached := find[*corev1.ConfigMap](s.cluster, key.Name)
-	if len(s.keys.Unused) == 0 && (cached == nil || cached.Data[config.FirstStartFile] == "") {
+	if len(s.keys.Unused) == 0 && (cached == nil || cached.Data[config.FirstStartFile] == string(config.FirstStart{}.Encode())) {
 		return nil
 	}
 
@@ -75,9 +76,6 @@ func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap
 	updated.Data = map[string]string{}
 	maps.Copy(updated.Data, live.Data)
 	updated.Data[config.FirstStartFile] = string(list.Encode())
-	if len(list.Keys) == 0 {
-		delete(updated.Data, config.FirstStartFile)
-	}
 
 	if maps.Equal(updated.Data, live.Data) {
 		return nil

@@ -108,6 +108,19 @@ func (n *Network) clearFirstStart(name string) error {
 	return atomicfile.Remove(vfs.Default, n.firstStartPath(name))
 }
 
+// ensureFirstStartList writes an empty list if there is none, so that the node assumes no first start. On a full disk,
+// a file without content suffices.
+func ensureFirstStartList(path string) error {
+	if !isMissing(path) {
+		return nil
+	}
+
+	if err := os.WriteFile(path, config.FirstStart{}.Encode(), 0o644); isMissing(path) {
+		return err
+	}
+	return nil
+}
+
 func (n *Network) firstStartPath(name string) string {
 	return filepath.Join(n.dir.NodeDir(name), config.FirstStartFile)
 }
@@ -158,7 +171,7 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 // runProcess runs one process of a validator until it exits.
 func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name string) error {
 	defer n.faultFiles.remove(n.dir.NodeDir(name))
-	if err := n.faultFiles.add(n.dir.NodeDir(name)); err != nil {
+	if err := errors.Join(n.faultFiles.add(n.dir.NodeDir(name)), ensureFirstStartList(n.firstStartPath(name))); err != nil {
 		return err
 	}
 

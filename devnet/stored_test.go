@@ -50,8 +50,8 @@ func TestFirstStartIsDeclaredOnce(t *testing.T) {
 	f.mustDo(os.RemoveAll(filepath.Join(f.Dir(), "a", "data")))
 	f.mustDo(f.Start("a"))
 	f.mustDo(f.awaitReady(t.Context(), "a", testTimeout))
-	if !isMissing(file) {
-		t.Error("the second start is declared as the first")
+	if list, err := os.ReadFile(file); string(list) != string(config.FirstStart{}.Encode()) {
+		t.Errorf("the second start is declared as %q, error %v", list, err)
 	}
 
 	if err := f.awaitReady(t.Context(), "", time.Millisecond); err == nil {

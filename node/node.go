@@ -115,6 +115,7 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	isFirstStart := firstStartReader(o)
 	initial := *o.Config
 	initial.FirstStart = isFirstStart()
+	initial.ListsFirstStarts = listsFirstStarts(o)
 
 	links := &lateMesh{}
 	n.validator = misbehavior.New(links, o.Keys.Sign, n.network)

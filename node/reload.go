@@ -2,6 +2,9 @@ package node
 
 import (
 	"context"
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -66,4 +69,14 @@ func firstStartReader(o Options) func() bool {
 		}
 		return listed
 	}
+}
+
+// listsFirstStarts reports whether the user keeps a list of first starts, even an empty or invalid one.
+func listsFirstStarts(o Options) bool {
+	if o.Config.ListsFirstStarts || o.ConfigFile == nil {
+		return o.Config.ListsFirstStarts
+	}
+
+	_, err := os.Stat(filepath.Join(o.ConfigFile.PeersDir(), config.FirstStartFile))
+	return !errors.Is(err, os.ErrNotExist)
 }

@@ -62,7 +62,7 @@ func TestFirstStartFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	isFirstStart := firstStartReader(o)
-	if isFirstStart() {
+	if isFirstStart() || listsFirstStarts(o) {
 		t.Error("a first start without the file")
 	}
 
@@ -70,7 +70,7 @@ func TestFirstStartFile(t *testing.T) {
 	other := config.FirstStart{Keys: []types.PublicKey{testchain.Key("bob").Public()}}.Encode()
 	for _, content := range [][]byte{own, other, own[:20], own[:20], own, config.FirstStart{}.Encode()} {
 		write(peersDir, config.FirstStartFile, content)
-		if got := isFirstStart(); got != bytes.Equal(content, own) {
+		if got := isFirstStart(); got != bytes.Equal(content, own) || !listsFirstStarts(o) {
 			t.Errorf("first start is %v with %s", got, content)
 		}
 	}

@@ -20,7 +20,7 @@ func TestStateSyncFromNodesAtTheirLimit(t *testing.T) {
 				}
 			})
 			for i := range 3 {
-				w.startFirst(i)
+				w.start(i)
 			}
 			advanceTime(2 * votingDelay)
 			w.commitUntil(height)

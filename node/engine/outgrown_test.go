@@ -105,3 +105,18 @@ func TestWipedValidatorReturnsOnAnIdleChainWithoutSomePeers(t *testing.T) {
 		})
 	}
 }
+
+// These three cannot tell a first start from the loss of their disks, unless first starts are listed.
+func TestWipedQuorumOfTheGenesisAssumesNoFirstStart(t *testing.T) {
+	withAndWithoutStaking(t, fourEqual, func(_ *testing.T, w *testCluster) {
+		for _, n := range w.nodes {
+			n.config.ListsFirstStarts = true
+		}
+		w.startAll()
+		w.outweigh(3)
+
+		w.stop(3)
+		w.wipe(0, 1, 2)
+		w.expectWaitingFor(3, 0, 1, 2)
+	})
+}

@@ -13,12 +13,6 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// startFirst starts a node whose key is listed as new for this process, so that it does not need all its peers.
-func (w *testCluster) startFirst(i int) {
-	w.start(i)
-	w.nodes[i].SetFirstStart(true)
-}
-
 // wipe restarts nodes with empty disks.
 func (w *testCluster) wipe(nodes ...int) {
 	for _, i := range nodes {

@@ -41,7 +41,7 @@ func newPruningCluster(t *testing.T, heights, accounts int, keeps map[int]uint64
 	for i, n := range w.nodes {
 		n.configure = func(e *Engine) { e.snapshotServer.Interval = testSnapshotInterval }
 		if i < 3 {
-			w.startFirst(i)
+			w.start(i)
 		}
 	}
 	advanceTime(2 * votingDelay)

@@ -110,7 +110,7 @@ func TestWithholdingValidatorIsReported(t *testing.T) {
 			s.send(peer, p2p.KindCandidate, c.Encode())
 		}})
 		for i := range 3 {
-			w.startFirst(i)
+			w.start(i)
 		}
 		advanceTime(time.Minute)
 		named := func() []string {

@@ -2,6 +2,7 @@ package rejoin
 
 import (
 	"slices"
+	"time"
 
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
@@ -36,6 +37,18 @@ func (r *Rule) Awaited(h Height, configured []types.PublicKey) []types.PublicKey
 
 	r.hasFoundEnd = true
 	return nil
+}
+
+// assumesFirstStart is the one exception, for users who keep no list of first starts. Their new network begins although
+// validators of its genesis have never appeared. Any other awaited peer shows that the network may have grown.
+func (r *Rule) assumesFirstStart(h Height, awaited []types.PublicKey, now time.Time) bool {
+	showsHistory := func(key types.PublicKey) bool {
+		_, isFounder := h.Validators.Find(key)
+		return !isFounder || r.config.Peers.Get(key).Reported
+	}
+
+	return !r.config.ListsFirstStarts && !r.config.Strict && h.Number == 1 &&
+		!slices.ContainsFunc(awaited, showsHistory) && r.hasWaited(stallTimeouts, now)
 }
 
 // mayBeAhead reports whether a peer may have the block of a height. A suspended one may have fetched it since its report.
