@@ -140,6 +140,8 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 	for i, node := range s.Nodes {
 		switch status := node.Status; {
 		case !r.awaits(nodes[i]) || !canCatchUp || separated[node.Name]:
+		case r.name != "" && !status.Voting && status.Height >= r.height && peers+1 < len(nodes):
+			// It has lost its data, and may wait for a node that the user starts next.
 		case !status.Ready:
 			return fmt.Errorf("%s: %s", node.Name, status.NotReadyReason)
 		case status.Peers < peers:

@@ -120,3 +120,20 @@ func TestWipedQuorumOfTheGenesisAssumesNoFirstStart(t *testing.T) {
 		w.expectWaitingFor(3, 0, 1, 2)
 	})
 }
+
+// On an idle chain, a restored validator may sign nothing before its next restart.
+func TestRestoredValidatorsVoteAfterARestart(t *testing.T) {
+	withAndWithoutStaking(t, fourEqual, func(t *testing.T, w *testCluster) {
+		w.startAll()
+		w.wipe(0, 1)
+		w.waitFor("they vote", func() bool { return w.status(0).Voting && w.status(1).Voting })
+
+		w.stop(3)
+		for i := range 2 {
+			w.stop(i)
+			if w.start(i); !w.status(i).Voting {
+				t.Fatalf("node %d waits again", i)
+			}
+		}
+	})
+}

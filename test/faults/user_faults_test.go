@@ -143,10 +143,10 @@ func wipe(u *user) {
 		height = max(height, before.nodes[name].Height)
 	}
 
-	timeout := commandTimeout(u.model)
+	timeout := commandTimeout(u.model.disturbances() > 0)
 	out := u.shell.tryFor(timeout, "posnet fault wipe %s --yes", strings.Join(group, " "))
 	for _, name := range group {
-		u.model.empty[name] = true
+		u.model.empty[name] = out.exitCode < 0 || out.exitCode > 0 && u.model.empty[name]
 	}
 
 	switch {

@@ -96,12 +96,13 @@ func startNodes(u *user, names []string) {
 
 		delete(u.model.stopped, name)
 		isCalm := u.model.disturbances() == 0
-		out := u.shell.tryFor(commandTimeout(u.model), "posnet start %s", name)
+		mayWait := len(u.model.faults)+len(u.model.frozen) > 0 || name == u.model.oldNode && !isCalm
+		out := u.shell.tryFor(commandTimeout(mayWait), "posnet start %s", name)
 
 		switch {
 		case wasStoppedByFault && strings.Contains(out.stderr, "a fault stops"):
 			u.model.stopped[name] = true
-		case !isInManifest, out.exitCode < 0 && !isCalm:
+		case !isInManifest, out.exitCode < 0 && mayWait:
 		case out.exitCode != 0:
 			u.t.Fatal(out)
 		case isCalm && !u.model.isEdited && len(before.nodes) == len(u.model.stakes)-1:
@@ -112,8 +113,8 @@ func startNodes(u *user, names []string) {
 	}
 }
 
-func commandTimeout(m *model) time.Duration {
-	if m.disturbances() > 0 {
+func commandTimeout(mayWait bool) time.Duration {
+	if mayWait {
 		return interruptAfter
 	}
 	return stepTimeout

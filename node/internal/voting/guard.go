@@ -109,11 +109,9 @@ func (g *Guard) Check() {
 		return
 	}
 
-	if g.guard.FirstStart {
-		if err := confirmSignState(g.SignState); err != nil {
-			g.Fail(fmt.Errorf("double-sign state: %w", err))
-			return
-		}
+	if err := confirmSignState(g.SignState); err != nil {
+		g.Fail(fmt.Errorf("double-sign state: %w", err))
+		return
 	}
 	g.Step(consensus.VotingAllowed{Allowed: true})
 }
@@ -126,7 +124,7 @@ func (g *Guard) requestVotes() {
 }
 
 // confirmSignState marks the double-sign state as complete. Otherwise a restart between the end of the
-// first start and the first vote would look like the loss of a disk.
+// suspension and the first vote would look like the loss of a disk.
 func confirmSignState(state store.SignState) error {
 	votes, err := state.Load(store.LastVotes)
 	if err != nil {

@@ -21,8 +21,8 @@ func (g *Guard) awaitedChains() []types.PublicKey {
 	return g.rejoin.Awaited(g.rejoinHeight(), g.guard.Configured)
 }
 
-// updateChainLost publishes the result of MayHaveLostChain. It exempts a full node with blocks, which never signs and
-// so may lack the double-sign state after any restart.
+// updateChainLost publishes the result of MayHaveLostChain. It exempts a full node with blocks, to which earlier
+// releases gave no double-sign state.
 func (g *Guard) updateChainLost() {
 	_, isValidator := g.Chain.Next().Validators.Find(g.Self)
 	g.chainLost.Store(len(g.awaitedChains()) > 0 && (isValidator || g.Chain.Head().Height == 0))
