@@ -3,20 +3,43 @@ package liveness
 import (
 	"slices"
 
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // Diagnose returns why a node expects no next block, from its own reports; nil: it does expect one.
 func Diagnose(s message.Status, list message.Validators, peers []message.Peer) *message.Halt {
+	return new(Cache).Diagnose(s, list, peers)
+}
+
+// Cache keeps the last diagnosis of one node. With faults of links, the work is cubic in the number of nodes, and any
+// client can ask for it.
+type Cache struct{ last *diagnosis }
+
+type diagnosis struct {
+	nodes   []Node
+	notices []string
+	halt    *message.Halt
+}
+
+// Diagnose is like the function.
+func (c *Cache) Diagnose(s message.Status, list message.Validators, peers []message.Peer) *message.Halt {
 	if !s.Ready && slices.ContainsFunc(peers, func(p message.Peer) bool { return p.Height > s.Height }) {
 		return nil // its validators may be outdated
 	}
 
 	n := observe(s, list, peers)
-	if halt := n.Halt(); halt != nil || !n.isCutOff(s.Name) {
-		return halt
+	d := &diagnosis{nodes: n.Nodes, notices: notices(s)}
+	if last := c.last; last != nil && slices.Equal(last.nodes, d.nodes) && slices.Equal(last.notices, d.notices) {
+		return last.halt
 	}
-	return newHalt(message.HaltCutOff, "%s is cut off from too many validators", s.Name)
+
+	if d.halt = n.Halt(); d.halt == nil && n.isCutOff(s.Name) {
+		d.halt = newHalt(message.HaltCutOff, "%s is cut off from too many validators", s.Name)
+	}
+	c.last = d
+
+	return d.halt
 }
 
 // observe returns the network as a node sees it. A peer that a fault hides from it counts as running.
@@ -38,13 +61,20 @@ func observe(s message.Status, list message.Validators, peers []message.Peer) Ne
 		return n
 	}
 
+	stopped := stoppedNodes(s)
 	for i, v := range n.Nodes {
-		switch {
+		switch isHidden := faults.Link(s.Name, v.Name).Disconnected; {
+		case slices.Contains(stopped, v.Name), v.State == Offline && !isHidden:
+			n.Nodes[i].State = Offline
 		case faults.Order(v.Name, nil).Withhold:
 			n.Nodes[i].State = Withholding
-		case faults.Link(s.Name, v.Name).Disconnected:
+		case isHidden:
 			n.Nodes[i].State = Voting
 		}
+	}
+
+	if !slices.ContainsFunc(faults.Faults, func(f faultfile.Fault) bool { return len(f.Disconnect)+len(f.Cut) > 0 }) {
+		return n
 	}
 	n.Drops = func(from, to string) bool {
 		link := faults.Link(from, to)

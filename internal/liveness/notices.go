@@ -36,6 +36,27 @@ func splitNames(lists string) []string {
 	return slices.Collect(strings.FieldsSeq(strings.ReplaceAll(lists, ",", " ")))
 }
 
+func notices(s message.Status) (texts []string) {
+	if s.Faults == nil {
+		return nil
+	}
+
+	for _, f := range s.Faults.Active {
+		texts = append(texts, f.Fault)
+	}
+	return texts
+}
+
+// stoppedNodes returns those that a fault stops.
+func stoppedNodes(s message.Status) (names []string) {
+	for _, notice := range notices(s) {
+		if args, isStop := strings.CutPrefix(notice, "stop "); isStop {
+			names = append(names, splitNames(args)...)
+		}
+	}
+	return names
+}
+
 // knownFaults returns the faults of the whole network, as far as a node reports them.
 func knownFaults(s message.Status) (file faultfile.File) {
 	if s.Faults == nil {

@@ -3,7 +3,6 @@ package rpc
 import (
 	"time"
 
-	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -131,7 +130,7 @@ func runStatus(q *query) (any, error) {
 		status.Faults = faults.Status()
 	}
 	if status.Faults != nil { // the backend does not know them
-		status.Halt = nodestatus.QueryHalt(q.ctx, q.server.backend, status)
+		status.Halt = q.server.halts.Query(q.ctx, q.server.backend, status)
 	}
 	if index := q.server.options.Index; index != nil {
 		status.Index = new(index.Status())

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/net/netutil"
 	"golang.org/x/sync/semaphore"
 
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/internal/fairqueue"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/corkconn"
@@ -46,6 +47,8 @@ type Server struct {
 
 	mu sync.Mutex // serializes wg.Add and the end of ctx
 	wg sync.WaitGroup
+
+	halts nodestatus.Halts
 }
 
 // New returns a server. Serve starts it.

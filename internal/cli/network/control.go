@@ -1,11 +1,11 @@
 package network
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,8 +13,8 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/liveness"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -78,28 +78,46 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 // haltCheckTimeout keeps a frozen node from holding up a command that has done its work.
 const haltCheckTimeout = 2 * time.Second
 
-// warnOfHalt prints a warning if the nodes that run cannot make a block. It prints nothing if that is unknown.
-func warnOfHalt(cmd *cobra.Command, info localnet.Info) {
-	ctx, cancel := context.WithTimeout(cmd.Context(), haltCheckTimeout)
+// findHalt returns why the nodes that run cannot make a block; empty: they can, or that is unknown.
+func findHalt(ctx context.Context, info localnet.Info) string {
+	if len(info.Nodes) == 0 { // an older release does not report them
+		return ""
+	}
+	if info.URL == "" {
+		return "no node is running"
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, haltCheckTimeout)
 	defer cancel()
 
 	c, err := client.Dial(ctx, info.URL, client.Options{})
 	if err != nil {
-		return
+		return ""
 	}
 	defer c.Close()
 
-	status, statusErr := c.Status(ctx)
-	list, err := c.Validators(ctx, 0)
-	if statusErr != nil || err != nil || !status.Ready {
-		return
+	status, err := c.Status(ctx)
+	if err != nil || !status.Ready {
+		return ""
 	}
 
-	network := liveness.FromValidators(list, func(v message.Validator) liveness.State {
-		return liveness.VotingIf(slices.ContainsFunc(info.Nodes, func(n localnet.Node) bool { return n.Name == v.Name && n.Running }))
-	})
-	if halt := network.Halt(); halt != nil {
-		fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "Warning: the chain is halted: %s\n", halt.Message)
+	// The node may not have noticed yet which of its peers are gone.
+	status.Faults = cmp.Or(status.Faults, &message.FaultStatus{})
+	for _, n := range info.Nodes {
+		if !n.Running {
+			status.Faults.Active = append(status.Faults.Active, message.ActiveFault{Fault: "stop " + n.Name})
+		}
+	}
+
+	if halt := new(nodestatus.Halts).Query(ctx, c, status); halt != nil && halt.Reason != message.HaltCutOff {
+		return halt.Message
+	}
+	return ""
+}
+
+func warnOfHalt(cmd *cobra.Command, info localnet.Info) {
+	if reason := findHalt(cmd.Context(), info); reason != "" {
+		fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "Warning: the chain is halted: %s\n", reason)
 	}
 }
 
