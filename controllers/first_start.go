@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types/jsonfile"
 )
@@ -68,14 +69,19 @@ func (r *Reconciler) clearRestoredFirstStart(ctx context.Context, s *observedSta
 	if metav1.GetControllerOf(live) != nil || live.Labels[resources.LabelNetwork] != s.network.Name {
 		return nil
 	}
-	return r.writeFirstStart(ctx, live, config.FirstStart{})
+
+	// The faults of the backup have ended. Their key has another manager now, so that applying would not remove it.
+	return r.writeFirstStart(ctx, live, config.FirstStart{}, faultfile.Name)
 }
 
-func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap, list config.FirstStart) error {
+func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap, list config.FirstStart, removed ...string) error {
 	updated := live.DeepCopy()
 	updated.Data = map[string]string{}
 	maps.Copy(updated.Data, live.Data)
 	updated.Data[config.FirstStartFile] = string(list.Encode())
+	for _, file := range removed {
+		delete(updated.Data, file)
+	}
 
 	if maps.Equal(updated.Data, live.Data) {
 		return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/test/await"
 )
@@ -105,6 +106,7 @@ func TestRestoredFirstStartList(t *testing.T) {
 	peers := &corev1.ConfigMap{ObjectMeta: r.objectMeta(resources.PeersName("alpha"))}
 	r.exists(peers)
 	peers.OwnerReferences = nil
+	peers.Data[faultfile.Name] = "{}"
 	if err := r.client.Update(t.Context(), peers); err != nil {
 		t.Fatal(err)
 	}
@@ -124,4 +126,9 @@ func TestRestoredFirstStartList(t *testing.T) {
 
 	r.requests.setFailure(nil)
 	r.awaitFirstStart("alpha")
+
+	adopted := &corev1.ConfigMap{ObjectMeta: r.objectMeta(peers.Name)}
+	if r.exists(adopted); adopted.Data[faultfile.Name] != "" || adopted.Data[config.FirstStartFile] == "" {
+		t.Errorf("want an empty list and no faults: %v", adopted.Data)
+	}
 }

@@ -207,14 +207,20 @@ func (d *faultDriver) Check(ctx context.Context, fault string) (harm string, err
 
 func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Duration) (v1alpha1.FaultStatus, error) {
 	d.command.Lock()
-	defer d.command.Unlock()
+	unlock := sync.OnceFunc(d.command.Unlock)
+	defer unlock()
 
 	a, err := d.admit(ctx, fault, duration)
 	if err != nil {
 		return v1alpha1.FaultStatus{}, err
 	}
 	if len(a.Wipe) > 0 {
-		return a.WipeStatus(), d.wipe(ctx, a)
+		if err := d.wipe(ctx, a); err != nil {
+			return v1alpha1.FaultStatus{}, err
+		}
+
+		unlock() // the user may have to end a fault that delays the nodes; the limits count them as absent
+		return a.WipeStatus(), d.awaitRestored(ctx, a)
 	}
 
 	d.change(func([]livefault.Request) []livefault.Request { return a.Requests })
@@ -241,7 +247,7 @@ func (d *faultDriver) wipe(ctx context.Context, a livefault.Admission) error {
 		}
 	}
 
-	return d.awaitRestored(ctx, a)
+	return nil
 }
 
 // awaitRestored waits until wiped validators have the chain of the others, and vote.

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/testfault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -70,6 +71,9 @@ func (p Plan) observe(s *v1alpha1.FaultStatus, f testfault.Fault, nodes map[stri
 	if names := p.findLeaks(f, func(name string) bool { return slices.Contains(missed[name], s.Fault) }); len(names) > 0 {
 		s.Gap = cmp.Or(s.Gap, testfault.ListNames(names)+" ran without it for some time")
 	}
+	if name := p.findSoleCommitter(f, nodes); name != "" {
+		s.Gap = cmp.Or(s.Gap, name+" has a quorum of its own and an earlier release, so it still commits blocks")
+	}
 
 	if isConfirmed := before.State == v1alpha1.FaultActive && before.Until.Equal(&s.Until); !isConfirmed || s.Gap != "" {
 		if s.Message = p.findUnconfirmed(f, nodes); s.Message != "" {
@@ -86,6 +90,27 @@ func (p Plan) observe(s *v1alpha1.FaultStatus, f testfault.Fault, nodes map[stri
 
 func isAbandoned(s v1alpha1.FaultStatus, now time.Time) bool {
 	return !s.RenewTime.IsZero() && now.Sub(s.RenewTime.Time) > renewInterval+message.MaxFaultDuration
+}
+
+// findSoleCommitter returns the validator that needs no other votes, and counts its own although it withholds them.
+// Releases up to 0.2.0 do that. Their status lacks RuleHolds.
+func (p Plan) findSoleCommitter(f testfault.Fault, nodes map[string]*message.Status) string {
+	if f.Field != testfault.Withhold {
+		return ""
+	}
+
+	var total uint64
+	for _, v := range p.network.weights() {
+		total += v.Stake
+	}
+
+	for _, name := range f.Validators {
+		isQuorum := topology.IsQuorum(uint64(p.network.status(name).EffectiveStake), total)
+		if s := nodes[name]; s != nil && s.RuleHolds == nil && isQuorum {
+			return name
+		}
+	}
+	return ""
 }
 
 // findLeaks returns the nodes that have missed a fault in which they have a part. One end can disconnect a link.
