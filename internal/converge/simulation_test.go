@@ -98,7 +98,9 @@ func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
 func TestMutations(t *testing.T) {
 	t.Parallel()
 	const maxSeeds = 2000
-	rare := []string{"new validators count as proposers", "nodes are offline until the first poll", "records follow one that the chain rejects"}
+	rare := []string{
+		"new validators count as proposers", "nodes are offline until the first poll", "records follow one that the chain rejects",
+	}
 
 	for name, tt := range map[string]struct {
 		mutation convergetest.Mutation
