@@ -218,7 +218,8 @@ export class Failover {
     const status = await readStatus(client).catch(() => undefined);
     clearTimeout(timer);
 
-    const isHealthy = status?.ready && !status.halt && isQuorum({ signed: status.onlineStake, total: status.totalStake });
+    const isHealthy =
+      status?.ready && !status.halt && isQuorum({ signed: status.onlineStake, total: status.totalStake });
     if (this.chain.urls.length > 1 && !isHealthy) client.close();
     if (status) this.oncheck?.(isHealthy ? undefined : "the node is not ready, or has no quorum");
   }
