@@ -2,6 +2,7 @@ package devnet
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -41,6 +42,7 @@ type validatorProcess struct {
 	exitErr    error // why there is no process until the next restart; guarded by Network.mu
 
 	starts  int             // on purpose, not after an exit
+	startID string          // of the last such start; unlike their number, it differs after a removal and a return
 	history testrun.Process // guarded by Network.mu
 
 	transitions []testrun.Transition // guarded by Network.mu
@@ -264,6 +266,7 @@ func (n *Network) recordStart(v *validatorProcess) {
 
 	v.exitErr = nil
 	v.starts++
+	v.startID = rand.Text()
 	v.history.Instance = strconv.Itoa(v.starts)
 }
 

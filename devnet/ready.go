@@ -125,7 +125,7 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 		switch {
 		case node.Status != nil:
 			peers++
-			hasValidator = hasValidator || node.Stake > 0
+			hasValidator = hasValidator || hasWeight(s, node)
 			height = max(height, node.Status.Height)
 		case r.awaits(nodes[i]):
 			return errors.New(node.Issue)
@@ -152,6 +152,15 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 	}
 
 	return nil
+}
+
+// hasWeight reports whether a node is a validator on the chain. The manifest also has those that are new or punished.
+func hasWeight(s *nodemonitor.Snapshot, node nodemonitor.Node) bool {
+	if s.Validators == nil {
+		return node.Status.OnlineStake > 0
+	}
+
+	return slices.ContainsFunc(s.Validators.Validators, func(v message.Validator) bool { return v.Key == node.Key && v.EffectiveStake > 0 })
 }
 
 // findSeparated returns the nodes at both ends of the links that a fault interrupts.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -154,7 +153,7 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 
 	for i, v := range r.validators {
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
-			Name: v.node.Name, Key: v.node.Key, Stake: v.planned.Stake, Instance: strconv.Itoa(v.starts),
+			Name: v.node.Name, Key: v.node.Key, Stake: v.planned.Stake, Instance: v.startID,
 			IsLeaving: slices.Contains(r.setup.leaving, v.node.Name), IsStopped: v.node.Stopped,
 			Online:  polled.Nodes[i].Online && !livefault.IsWithholding(polled.Nodes[i].Status),
 			Unknown: polled.Nodes[i].Unknown, Height: nodestatus.Height(polled.Nodes[i].Status),
