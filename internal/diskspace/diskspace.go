@@ -23,6 +23,8 @@ const (
 	reserveDivisor = 4
 	// maxCompactedBytes limits the data of a node that counts. Compactions of larger databases are hardly larger.
 	maxCompactedBytes = 2 << 30
+	// maxSharedBytes limits that of all nodes, so that a large network does not reject records with gigabytes free.
+	maxSharedBytes = 4 << 30
 )
 
 // Volume is the space of a file system. It is zero if it is unknown.
@@ -57,5 +59,5 @@ func Unit(room uint64) uint64 { return min(FileSize(room), MaxUnit) }
 // store the same data, so they compact at the same time.
 func Reserve(v Volume, unit, stored, nodes uint64) uint64 {
 	used := v.Size - min(v.Free, v.Size)
-	return reserveUnits*unit + min(used, nodes*min(stored, maxCompactedBytes))/reserveDivisor
+	return reserveUnits*unit + min(used, nodes*min(stored, maxCompactedBytes), maxSharedBytes)/reserveDivisor
 }
