@@ -14,7 +14,7 @@ import (
 var (
 	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: each once")
 	faultFilter = flag.String("fault", "", "TestCrashes injects only faults whose name contains this text")
-	seed        = flag.Uint64("seed", 0, "seed of TestCrashes, and first seed of TestRandomUser; 0: that of the suite")
+	seed        = flag.Uint64("seed", 0, "seed of TestCrashes (0: that of the suite), and first seed of TestRandomUser (0: 1)")
 )
 
 // TestCrashes injects faults into a network under load. It injects each fault once before it

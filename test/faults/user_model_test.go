@@ -91,6 +91,11 @@ func (m *model) runs(node string) bool { return !m.isDown(node) && !hasFault(m.f
 // core returns validators that must make a transfer final; nil: the manual promises nothing.
 func (m *model) core(v view) []message.Validator {
 	members := filter(v.members(), func(member message.Validator) bool {
+		// A node that is behind can list validators that have been removed.
+		if _, isListed := m.stakes[member.Name]; !isListed && v.nodes[member.Name].Name == "" {
+			return false
+		}
+
 		// A validator without its data can need all peers to return.
 		mayLackData := m.empty[member.Name] || member.Name == m.oldNode
 		isRecovering := mayLackData && !v.nodes[member.Name].Voting && m.disturbances() > 0
@@ -119,9 +124,10 @@ func (m *model) areConnected(group []message.Validator) bool {
 }
 
 // includeRecords reports whether the members of a group that do not censor win often enough to wait for them. Until
-// the network rests after an edit, new validators need not be in the draw.
+// the network rests after an edit, new validators need not be in the draw. The last release makes no blocks for them.
 func (m *model) includeRecords(v view, group []message.Validator) bool {
-	isDrawn := func(member message.Validator) bool { return !m.isEdited || member.DrawFrom <= v.validators.Height }
+	mayBeNew := m.isEdited || m.oldNode != ""
+	isDrawn := func(member message.Validator) bool { return !mayBeNew || member.DrawFrom <= v.validators.Height }
 	censors := func(member message.Validator) bool { return hasFault(m.faults, member.Name, "censor") }
 
 	drawn := filter(v.members(), isDrawn)

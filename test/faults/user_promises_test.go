@@ -221,7 +221,7 @@ func (c *checker) findDifference(v view, height uint64) error {
 			return fmt.Errorf("%s has %d of %d blocks, and does not vote: %s %s", name, node.Height, height, node.NotReadyReason, node.Warning)
 		case node.BuilderRule != c.model.rule():
 			return fmt.Errorf("%s has the rule %s", name, node.BuilderRule)
-		case pool.BannedAt > 0: // its key gets no stake again
+		case c.model.hasStaking && c.model.equivocators[name]: // a banned key gets no stake again
 		case c.model.hasStaking && pool.ConfiguredStake != stake:
 			return fmt.Errorf("the bond of %s is %d", name, pool.ConfiguredStake)
 		case !c.model.hasStaking && weights[name] != stake, weights[name] < stake/2, stake == 0 && weights[name] > 0:

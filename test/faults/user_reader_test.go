@@ -44,7 +44,7 @@ func (v view) isQuorum(group []message.Validator) bool {
 // pool returns the zero value without staking.
 func (v view) pool(name string) message.StakingValidator {
 	for _, p := range v.pools {
-		if p.Name == name && (p.State != message.ValidatorRemoved || p.BannedAt > 0) {
+		if p.Name == name && p.State != message.ValidatorRemoved {
 			return p
 		}
 	}

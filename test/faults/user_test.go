@@ -42,7 +42,7 @@ const (
 // neither the keys nor the timing.
 func TestRandomUser(t *testing.T) {
 	installOldNode(t, installProgram(t))
-	first := cmp.Or(*seed, suitetest.FirstSeed(t)+1)
+	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
 
 	start := time.Now()
 	isDue := func(n uint64) bool { return n < *userSeeds || *userSeeds == 0 && time.Since(start) < lastSeedStart }
