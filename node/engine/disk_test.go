@@ -124,8 +124,10 @@ func TestFailedNodeSignsNothing(t *testing.T) {
 		n.fail(errDiskFull)
 		n.step(n.newHeightEvent())
 		n.step(consensus.CandidateReady{Ready: true})
-		if !n.data.SignState.Uncertain() {
-			t.Error("it signed something")
+		for _, value := range []store.SignValue{store.LastProposal, store.LastVotes} {
+			if signed, err := n.data.SignState.Load(value); err != nil || len(signed) > 0 {
+				t.Errorf("it signed something: %x, error %v", signed, err)
+			}
 		}
 		n.Engine = nil
 	})
