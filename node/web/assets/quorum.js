@@ -33,7 +33,7 @@ export function Quorum({ children }) {
   const isEnough = (n) => 3 * n > 2 * total;
   const proposers = online.filter((v) => v.drawFrom <= head.value + 1);
   const hasSpare = proposers.length !== 1 && isEnough(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
-  const outlook = !isEnough(stake) || status.value.halt ? "quorumLost" : hasSpare ? "quorumSpare" : "quorumTight";
+  const outlook = !isEnough(stake) || status.value?.halt ? "quorumLost" : hasSpare ? "quorumSpare" : "quorumTight";
 
   const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !v.online }));
   const punished = allValidators.value.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key));
