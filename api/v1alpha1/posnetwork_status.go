@@ -23,6 +23,10 @@ type PosNetworkStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration"`
 
+	// networkId is the hash of the genesis.
+	// +optional
+	NetworkID string `json:"networkId,omitempty"`
+
 	// protocolVersion is the version of the rules in the genesis. It is absent for version 0.
 	// +optional
 	ProtocolVersion int32 `json:"protocolVersion,omitempty"`
@@ -193,6 +197,10 @@ type ValidatorStatus struct {
 	// version of the node's program, as the node last reported it.
 	// +optional
 	Version string `json:"version,omitempty"`
+
+	// image of the node's current pod.
+	// +optional
+	Image string `json:"image,omitempty"`
 
 	// voting is true if the node has caught up and signs votes. A node with a new volume responds before it votes.
 	// +optional

@@ -410,4 +410,11 @@ type Disruption struct {
 	// downtime is slashed, all faults need this consent.
 	// +optional
 	AllowDestructiveTests bool `json:"allowDestructiveTests,omitempty"`
+
+	// minReadySeconds is how long a restarted node must be ready without a break before a rollout
+	// restarts the next one. By default, a rollout does not wait. It has no effect on a laptop.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=86400
+	MinReadySeconds int32 `json:"minReadySeconds,omitempty"`
 }

@@ -288,6 +288,14 @@ spec:
                       allowQuorumLoss allows rollouts, stake changes and evictions to pause the chain if that is
                       inevitable, because one validator has a third of the stake or more.
                     type: boolean
+                  minReadySeconds:
+                    description: |-
+                      minReadySeconds is how long a restarted node must be ready without a break before a rollout
+                      restarts the next one. By default, a rollout does not wait. It has no effect on a laptop.
+                    format: int32
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
                 type: object
               faucet:
                 default: {}
@@ -3562,6 +3570,9 @@ spec:
                 description: height of the newest committed block. 0 is the genesis.
                 format: int64
                 type: integer
+              networkId:
+                description: networkId is the hash of the genesis.
+                type: string
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
                   this status refers to.
@@ -3658,6 +3669,9 @@ spec:
                       description: height of its newest block.
                       format: int64
                       type: integer
+                    image:
+                      description: image of the node's current pod.
+                      type: string
                     missed:
                       description: missed is the number of heights at which it was
                         drawn, but another one won.
