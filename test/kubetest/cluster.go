@@ -111,8 +111,8 @@ func Start() (*Cluster, error) {
 	return c, err
 }
 
-// startControllers starts the controllers that create and delete pods, unless they run.
-func (c *Cluster) startControllers() error {
+// StartControllers starts the controllers that create and delete pods, unless they run.
+func (c *Cluster) StartControllers() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.controllers != nil {

@@ -69,7 +69,7 @@ type Faults struct {
 // run. At the end of the test it stops with all its pods.
 func StartFakeKubelet(t testing.TB, c *Cluster, namespace string) *FakeKubelet {
 	t.Helper()
-	if err := c.startControllers(); err != nil {
+	if err := c.StartControllers(); err != nil {
 		t.Fatal(err)
 	}
 	ports, err := freeport.Allocate(freeport.Max)
