@@ -21,6 +21,7 @@ import (
 // +kubebuilder:printcolumn:name="Winner",type=string,JSONPath=`.status.winners[0].validator`
 // +kubebuilder:printcolumn:name="Online stake",type=integer,priority=1,JSONPath=`.status.onlineStake`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 24 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name: a network's name is a DNS label of at most 24 characters: lower-case letters, digits and '-', beginning with a letter, ending with a letter or digit"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.protocolVersion) || (has(oldSelf.spec.protocolVersion) ? self.spec.protocolVersion == oldSelf.spec.protocolVersion : !has(oldSelf.status) || !has(oldSelf.status.protocolVersion) || self.spec.protocolVersion == oldSelf.status.protocolVersion)",fieldPath=".spec.protocolVersion",message="protocolVersion is part of the genesis and immutable; create a new network to change it"
 type PosNetwork struct {

@@ -26,9 +26,14 @@ func TestSchemaIsValid(t *testing.T) {
 
 func checkSchema(t *testing.T, text string) {
 	t.Helper()
-	if size := len(text); size > maxAnnotationBytes {
-		t.Errorf("the CRD has %d bytes, kubectl apply accepts at most %d", size, maxAnnotationBytes)
+	annotation, err := yaml.YAMLToJSON([]byte(text))
+	if err != nil {
+		t.Fatal(err)
 	}
+	if size := len(annotation); size > maxAnnotationBytes {
+		t.Errorf("the CRD has %d bytes of JSON, kubectl apply accepts at most %d", size, maxAnnotationBytes)
+	}
+
 	var v1 apiextensionsv1.CustomResourceDefinition
 	if err := yaml.UnmarshalStrict([]byte(text), &v1); err != nil {
 		t.Fatal(err)

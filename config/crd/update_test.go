@@ -125,7 +125,7 @@ func TestNames(t *testing.T) {
 	for _, c := range v1.Spec.Versions[0].AdditionalPrinterColumns {
 		columns = append(columns, c.Name)
 	}
-	if got, want := strings.Join(columns, ", "), "Phase, Ready, Validators, Height, Last block, Winner, Online stake, Age"; got != want {
+	if got, want := strings.Join(columns, ", "), "Phase, Ready, Validators, Height, Last block, Winner, Online stake, Age, Reason"; got != want {
 		t.Errorf("columns %s, want %s", got, want)
 	}
 }

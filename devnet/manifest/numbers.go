@@ -21,7 +21,7 @@ func spellsNumber(text string, number int64, s *schema) bool {
 		return err == nil && decimal == number
 	case explicitBase.MatchString(plain):
 		return true
-	case s.IntOrString && s.accepts(text): // Kubernetes defines what a quantity means
+	case (s.IntOrString || s.isQuantity()) && s.accepts(text): // Kubernetes defines what a quantity means
 		return true
 	case thousandsPoint.MatchString(text):
 		return false

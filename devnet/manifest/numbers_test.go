@@ -31,7 +31,7 @@ func findNumericFields(text string, s *schema) (found []numericField) {
 		}
 	}
 
-	if s.Type == "integer" || s.IntOrString {
+	if s.Type == "integer" || s.IntOrString || s.isQuantity() {
 		return []numericField{{text, s}}
 	}
 	if strings.Contains(text, `"apply": %`) {

@@ -123,15 +123,24 @@ func (s *schema) defaultValue() (value any) {
 
 func (s *schema) isScalar() bool { return s.Type != "object" && s.Type != "array" }
 
+// isQuantity reports whether the value is a number, or a string that matches the pattern of quantities.
+func (s *schema) isQuantity() bool { return s.Type == "" && s.Pattern != nil }
+
+// isOpaque reports whether any value is valid.
+func (s *schema) isOpaque() bool { return s.PreserveUnknown && !s.isQuantity() }
+
 func (s *schema) hasType(value any) bool {
 	switch value := value.(type) {
 	case string:
-		return s.Type == "string" || s.IntOrString
+		return s.Type == "string" || s.IntOrString || s.isQuantity()
 	case bool:
 		return s.Type == "boolean"
 	case int64:
-		return s.Type == "integer" || s.IntOrString
+		return s.Type == "integer" || s.IntOrString || s.isQuantity()
 	case float64: // an integer with an exponent or beyond int64, or a fraction
+		if s.isQuantity() && !s.IntOrString {
+			return math.Abs(value) <= math.MaxFloat64 // JSON has neither infinity nor NaN
+		}
 		return s.Type == "integer" && value == math.Trunc(value) && math.Abs(value) <= 1<<53
 	case []any:
 		return s.Type == "array"
@@ -168,7 +177,7 @@ func (s *schema) describe() string {
 	switch {
 	case len(s.Enum) > 0:
 		return strings.Join(s.Enum, " or ")
-	case s.IntOrString && s.Pattern != nil:
+	case s.isQuantity():
 		return "a quantity such as 500m, 2 or 1Gi"
 	case s.IntOrString:
 		return "an integer or a string"

@@ -55,7 +55,7 @@ func TestSchemaMatchesNodeLimits(t *testing.T) {
 
 // TestSchemaKeywords checks that the CRDs have no keyword that this package would ignore.
 func TestSchemaKeywords(t *testing.T) {
-	known := []string{"description", "anyOf"} // anyOf accompanies x-kubernetes-int-or-string and repeats it
+	known := []string{"description", "anyOf", "not"} // the last two repeat the types of a quantity or an IntOrString
 	keywords := reflect.TypeFor[schema]()
 	for i := range keywords.NumField() {
 		known = append(known, keywords.Field(i).Tag.Get("json"))

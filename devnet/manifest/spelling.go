@@ -75,10 +75,10 @@ func (c *spellingCheck) add(path string, w document.Written, message string) {
 
 // value checks a value and all values in it. Unless it is required, null stands for a missing value.
 func (c *spellingCheck) value(path string, w document.Written, s *schema, isRequired bool) {
-	if s.PreserveUnknown && appliedSpec.MatchString(path) {
+	if s.isOpaque() && appliedSpec.MatchString(path) {
 		s = loadSchema().Properties["spec"]
 	}
-	if s.PreserveUnknown || path == "status" || len(c.problems) == maxProblems {
+	if s.isOpaque() || path == "status" || len(c.problems) == maxProblems {
 		return
 	}
 

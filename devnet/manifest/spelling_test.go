@@ -191,6 +191,7 @@ func TestClearSpellingsAreAccepted(t *testing.T) {
 		{rewardInFlow, "5, ? openAccounts # why\n    : true", int64(5)},
 		{cpu, "2.000", int64(2)},
 		{cpu, "2.0", int64(2)},
+		{cpu, "0.5", 0.5},
 		{cpu, "1e3", int64(1000)},
 	} {
 		if value, problems := tt.place.load(t, tt.written); value != tt.want || problems != "" {

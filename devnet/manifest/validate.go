@@ -62,7 +62,7 @@ func itemPath(list string, i int) string { return fmt.Sprintf("%s[%d]", list, i)
 
 // validate checks types and ranges of a value and of all values in it, and sets defaults.
 func (v *validator) validate(path string, value any, s *schema) {
-	if s.PreserveUnknown {
+	if s.isOpaque() {
 		return
 	}
 	hasType := s.hasType(value)
@@ -152,7 +152,7 @@ func (v *validator) checkDuplicates(path string, list []any, s *schema) {
 
 // checkRules evaluates the CEL rules for a valid value and for all values in it.
 func (v *validator) checkRules(path string, value any, s *schema) {
-	if s.PreserveUnknown {
+	if s.isOpaque() {
 		return
 	}
 	for _, r := range s.Rules {

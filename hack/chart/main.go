@@ -86,7 +86,9 @@ func copyToChart(out string) error {
 
 		text := string(data)
 		if strings.HasPrefix(source, crdDir) {
-			text = tightenSchema(text)
+			if text, err = completeSchema(text); err != nil {
+				return fmt.Errorf("%s: %w", source, err)
+			}
 			files[source] = text
 		}
 		files[chartDir+"/files/"+name] = text

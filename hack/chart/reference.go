@@ -153,6 +153,9 @@ var definitionVerb = regexp.MustCompile(`^ (?:is|are) ((?:the|an?|true|false|how
 // already shows: a definition loses it, and any other sentence has it as code.
 func description(name string, field schema) string {
 	text := strings.Join(strings.Fields(field.Description), " ")
+	if field.Default != nil { // it has a column
+		text, _, _ = strings.Cut(text, defaultPrefix)
+	}
 
 	rest, hasName := strings.CutPrefix(text, name)
 	if !hasName {

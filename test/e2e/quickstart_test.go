@@ -123,7 +123,8 @@ func (n *network) checkColumns(t *testing.T) {
 	for _, c := range table.ColumnDefinitions {
 		names = append(names, c.Name)
 	}
-	if want := []string{"Name", "Phase", "Ready", "Validators", "Height", "Last block", "Winner", "Online stake", "Age"}; !slices.Equal(names, want) || len(table.Rows) != 1 {
+	want := []string{"Name", "Phase", "Ready", "Validators", "Height", "Last block", "Winner", "Online stake", "Age", "Reason"}
+	if !slices.Equal(names, want) || len(table.Rows) != 1 {
 		t.Fatalf("the columns are %q in %d rows, want %q in 1", names, len(table.Rows), want)
 	}
 	t.Log("kubectl get posnet:", names, table.Rows[0].Cells)

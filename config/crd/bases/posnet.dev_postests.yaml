@@ -40,19 +40,14 @@ spec:
           The name has at most 50 characters, because the names of pods that generate the load are longer.
         properties:
           apiVersion:
-            description: |-
-              APIVersion defines the versioned schema of this representation of an object.
-              Servers should convert recognized schemas to the latest internal value, and
-              may reject unrecognized values.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            description: 'APIVersion defines the versioned schema of this representation
+              of an object. Servers should convert recognized schemas to the latest
+              internal value, and may reject unrecognized values. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources'
             type: string
           kind:
-            description: |-
-              Kind is a string value representing the REST resource this object represents.
-              Servers may infer this from the endpoint the client submits requests to.
-              Cannot be updated.
-              In CamelCase.
-              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            description: 'Kind is a string value representing the REST resource this
+              object represents. Servers may infer this from the endpoint the client
+              submits requests to. Cannot be updated. In CamelCase. More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds'
             type: string
           metadata:
             type: object
@@ -60,9 +55,9 @@ spec:
             description: spec is the test. It is immutable.
             properties:
               always:
-                description: |-
-                  always is a CEL expression that must not become false from the first step until the verdict,
-                  also between steps. Its counters, such as blocks, cover that whole time.
+                description: always is a CEL expression that must not become false
+                  from the first step until the verdict, also between steps. Its counters,
+                  such as blocks, cover that whole time.
                 maxLength: 1024
                 minLength: 1
                 type: string
@@ -84,9 +79,8 @@ spec:
                 - rate
                 type: object
               network:
-                description: |-
-                  network is the name of a PosNetwork in the same namespace. On a laptop, it is in one of the
-                  files of the command.
+                description: network is the name of a PosNetwork in the same namespace.
+                  On a laptop, it is in one of the files of the command.
                 maxLength: 24
                 minLength: 1
                 type: string
@@ -94,9 +88,9 @@ spec:
                 description: steps run one after another. Without steps, the test
                   waits for some blocks.
                 items:
-                  description: |-
-                    TestStep is a state of the network, and what must hold in it. Faults end with the step, unless the
-                    next one lists them, too.
+                  description: TestStep is a state of the network, and what must hold
+                    in it. Faults end with the step, unless the next one lists them,
+                    too.
                   properties:
                     after:
                       description: after is a CEL expression that must be true at
@@ -119,9 +113,9 @@ spec:
                           with another name
                         rule: self == oldSelf
                     apply:
-                      description: |-
-                        apply is an edit of the network's spec. It is merged like in server-side apply, and stays in
-                        place. A step with until does not end before the network matches the new spec.
+                      description: apply is an edit of the network's spec. It is merged
+                        like in server-side apply, and stays in place. A step with
+                        until does not end before the network matches the new spec.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     censor:
@@ -215,9 +209,9 @@ spec:
                           with another name
                         rule: has(self.validators) == has(oldSelf.validators)
                     delegate:
-                      description: |-
-                        delegate lists delegations of dev accounts, which stay in place. The step does not end before
-                        they are committed. It requires a network with staking.
+                      description: delegate lists delegations of dev accounts, which
+                        stay in place. The step does not end before they are committed.
+                        It requires a network with staking.
                       items:
                         description: TestDelegation moves tokens between a dev account
                           and the pool of a validator.
@@ -271,9 +265,10 @@ spec:
                           with another name
                         rule: self == oldSelf
                     equivocate:
-                      description: |-
-                        equivocate lists validators that sign conflicting proposals and votes for different peers. Together
-                        they must have less than a third of the stake. In a cluster, it requires allowDestructiveTests.
+                      description: equivocate lists validators that sign conflicting
+                        proposals and votes for different peers. Together they must
+                        have less than a third of the stake. In a cluster, it requires
+                        allowDestructiveTests.
                       items:
                         maxLength: 27
                         type: string
@@ -288,7 +283,7 @@ spec:
                     for:
                       default: 1m
                       description: for is the duration of the step, or its time limit
-                        if it has until; 1s to 24h.
+                        if it has until; 1s to 24h. The default is 1m.
                       maxLength: 20
                       type: string
                       x-kubernetes-validations:
@@ -306,9 +301,9 @@ spec:
                       minLength: 1
                       type: string
                     partition:
-                      description: |-
-                        partition lists groups of validators that exchange messages only within their group. Validators
-                        that are not listed form one more group.
+                      description: partition lists groups of validators that exchange
+                        messages only within their group. Validators that are not
+                        listed form one more group.
                       items:
                         items:
                           type: string
@@ -387,9 +382,9 @@ spec:
                           with another name
                         rule: self == oldSelf
                     wipe:
-                      description: |-
-                        wipe lists validators that restart with an empty data directory at the start of the step. The
-                        others must be able to restore them. In a cluster, it requires allowDestructiveTests.
+                      description: wipe lists validators that restart with an empty
+                        data directory at the start of the step. The others must be
+                        able to restore them. In a cluster, it requires allowDestructiveTests.
                       items:
                         maxLength: 27
                         type: string
@@ -516,31 +511,32 @@ spec:
                     state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: |-
-                        lastTransitionTime is the last time the condition transitioned from one status to another.
-                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      description: lastTransitionTime is the last time the condition
+                        transitioned from one status to another. This should be when
+                        the underlying condition changed.  If that is not known, then
+                        using the time when the API field changed is acceptable.
                       format: date-time
                       type: string
                     message:
-                      description: |-
-                        message is a human readable message indicating details about the transition.
-                        This may be an empty string.
+                      description: message is a human readable message indicating
+                        details about the transition. This may be an empty string.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: |-
-                        observedGeneration represents the .metadata.generation that the condition was set based upon.
-                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
-                        with respect to the current state of the instance.
+                      description: observedGeneration represents the .metadata.generation
+                        that the condition was set based upon. For instance, if .metadata.generation
+                        is currently 12, but the .status.conditions[x].observedGeneration
+                        is 9, the condition is out of date with respect to the current
+                        state of the instance.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: |-
-                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
-                        Producers of specific condition types may define expected values and meanings for this field,
-                        and whether the values are considered a guaranteed API.
-                        The value should be a CamelCase string.
+                      description: reason contains a programmatic identifier indicating
+                        the reason for the condition's last transition. Producers
+                        of specific condition types may define expected values and
+                        meanings for this field, and whether the values are considered
+                        a guaranteed API. The value should be a CamelCase string.
                         This field may not be empty.
                       maxLength: 1024
                       minLength: 1
@@ -571,9 +567,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               events:
-                description: |-
-                  events are up to 100 changes of processes and stakes during the test, the oldest first. Penalties
-                  are the last to give way to newer events.
+                description: events are up to 100 changes of processes and stakes
+                  during the test, the oldest first. Penalties are the last to give
+                  way to newer events.
                 items:
                   description: TestEvent is something that happened during a test.
                   properties:
@@ -741,8 +737,8 @@ spec:
                             format: int64
                             type: integer
                           p50:
-                            description: |-
-                              p50 is the median time from when a transfer was due until it was committed. Transfers that still
+                            description: p50 is the median time from when a transfer
+                              was due until it was committed. Transfers that still
                               wait count with their age, if that raises the value.
                             type: string
                           p99:
@@ -805,9 +801,9 @@ spec:
                         format: int64
                         type: integer
                       inFlight:
-                        description: |-
-                          inFlight is the number of blocks after fromHeight that do not count, because they had votes before
-                          the faults took effect.
+                        description: inFlight is the number of blocks after fromHeight
+                          that do not count, because they had votes before the faults
+                          took effect.
                         format: int64
                         type: integer
                       load:
@@ -823,8 +819,8 @@ spec:
                             format: int64
                             type: integer
                           p50:
-                            description: |-
-                              p50 is the median time from when a transfer was due until it was committed. Transfers that still
+                            description: p50 is the median time from when a transfer
+                              was due until it was committed. Transfers that still
                               wait count with their age, if that raises the value.
                             type: string
                           p99:
@@ -862,9 +858,9 @@ spec:
                         description: message says why the step did not pass.
                         type: string
                       messages:
-                        description: |-
-                          messages between disconnected validators that nodes have dropped. The faults are confirmed when
-                          this number stops growing.
+                        description: messages between disconnected validators that
+                          nodes have dropped. The faults are confirmed when this number
+                          stops growing.
                         format: int64
                         type: integer
                       missed:
@@ -933,9 +929,9 @@ spec:
                     format: int64
                     type: integer
                   termTime:
-                    description: |-
-                      termTime is the time of the last block at which the final check waited for stakeHeight, or for
-                      the end of a jail term.
+                    description: termTime is the time of the last block at which the
+                      final check waited for stakeHeight, or for the end of a jail
+                      term.
                     format: date-time
                     type: string
                   time:
@@ -994,9 +990,9 @@ spec:
                       description: staking is its pool on a network with staking.
                       properties:
                         awaited:
-                          description: |-
-                            awaited is true while changes of stake wait for the validator to sign: those that sign would have no
-                            quorum under the new weights.
+                          description: 'awaited is true while changes of stake wait
+                            for the validator to sign: those that sign would have
+                            no quorum under the new weights.'
                           type: boolean
                         commissionPercent:
                           description: commissionPercent on the chain.
@@ -1108,9 +1104,9 @@ spec:
                       format: int64
                       type: integer
                     inFlight:
-                      description: |-
-                        inFlight is the number of blocks after fromHeight that do not count, because they had votes before
-                        the faults took effect.
+                      description: inFlight is the number of blocks after fromHeight
+                        that do not count, because they had votes before the faults
+                        took effect.
                       format: int64
                       type: integer
                     load:
@@ -1126,9 +1122,9 @@ spec:
                           format: int64
                           type: integer
                         p50:
-                          description: |-
-                            p50 is the median time from when a transfer was due until it was committed. Transfers that still
-                            wait count with their age, if that raises the value.
+                          description: p50 is the median time from when a transfer
+                            was due until it was committed. Transfers that still wait
+                            count with their age, if that raises the value.
                           type: string
                         p99:
                           description: p99 is the 99th percentile of the same.
@@ -1165,9 +1161,9 @@ spec:
                       description: message says why the step did not pass.
                       type: string
                     messages:
-                      description: |-
-                        messages between disconnected validators that nodes have dropped. The faults are confirmed when
-                        this number stops growing.
+                      description: messages between disconnected validators that nodes
+                        have dropped. The faults are confirmed when this number stops
+                        growing.
                       format: int64
                       type: integer
                     missed:
@@ -1224,9 +1220,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               timeline:
-                description: |-
-                  timeline describes the test from the request of its first step, in at most 200 periods. The longer
-                  the test, the longer the periods.
+                description: timeline describes the test from the request of its first
+                  step, in at most 200 periods. The longer the test, the longer the
+                  periods.
                 items:
                   description: TestSample describes the period since the previous
                     sample.
@@ -1258,9 +1254,9 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     p50:
-                      description: |-
-                        p50 is the median latency of the transfers that were committed or waiting. If periods were
-                        merged, it is the highest of their medians.
+                      description: p50 is the median latency of the transfers that
+                        were committed or waiting. If periods were merged, it is the
+                        highest of their medians.
                       type: string
                     p99:
                       description: p99 is the 99th percentile of the same.
