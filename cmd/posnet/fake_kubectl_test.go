@@ -31,6 +31,8 @@ func recordedKubectl() {
 		}
 		fmt.Fprintln(log)
 	}
+	checkFieldManager(os.Args[1:])
+
 	var words []string
 	for _, arg := range os.Args[1:] {
 		if !strings.HasPrefix(arg, "-") {
@@ -48,6 +50,20 @@ func recordedKubectl() {
 		os.Exit(1)
 	}
 	os.Stdout.Write(content)
+}
+
+// checkFieldManager refuses a write under a name that begins with kubectl, as all defaults do. Flux would revert it.
+func checkFieldManager(args []string) {
+	withoutManager := []string{"config", "delete", "describe", "get", "logs", "port-forward", "version"}
+	isOwn := func(arg string) bool {
+		name, isManager := strings.CutPrefix(arg, "--field-manager=")
+		return isManager && !strings.HasPrefix(name, "kubectl")
+	}
+
+	if !slices.Contains(withoutManager, args[0]) && !slices.ContainsFunc(args, isOwn) {
+		fmt.Fprintf(os.Stderr, "error: kubectl %s writes with a field manager of kubectl\n", args[0])
+		os.Exit(1)
+	}
 }
 
 func forwardPort(local, target, breakFile string) {

@@ -14,7 +14,8 @@ import (
 // TestMain runs a command if a script starts this test program under its name.
 func TestMain(m *testing.M) {
 	testscript.Main(parallelTests{m}, map[string]func(){
-		"posnet": main, "kubectl-posnet": main, "kubectl": recordedKubectl, "own-node": ownNode,
+		"posnet": main, "kubectl-posnet": main, "kubectl_complete-posnet": main,
+		"kubectl": recordedKubectl, "own-node": ownNode,
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -35,9 +36,12 @@ func Run(version string) int {
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal terminates the process
 
-	root := newRoot(version)
-	if strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") == pluginName {
-		root = newPluginRoot(version)
+	root, args := selectProgram(version)
+	root.SetArgs(args)
+	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, completionTimeout)
+		defer cancel()
 	}
 
 	err := execute(ctx, root)
@@ -49,6 +53,22 @@ func Run(version string) int {
 	}
 
 	return usage.ExitCode(err)
+}
+
+// completionTimeout limits the time for which a completion blocks the shell.
+const completionTimeout = 3 * time.Second
+
+// selectProgram returns the commands that the name of the process stands for, and their arguments.
+func selectProgram(version string) (*cobra.Command, []string) {
+	args := os.Args[1:]
+
+	switch strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") {
+	case pluginName:
+		return newPluginRoot(version), args
+	case pluginCompleterName:
+		return newPluginRoot(version), append([]string{cobra.ShellCompRequestCmd}, args...)
+	}
+	return newRoot(version), args
 }
 
 // execute runs a command. It fails if any output was lost, whether or not the command noticed.
@@ -108,7 +128,7 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 		test.NewLoad(&endpoint.Flags{}),
 	)
 	addVersion(root, version)
-	usage.CompleteFormats(root)
+	usage.CompleteCommonFlags(root)
 
 	return root
 }
@@ -121,13 +141,16 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 	}
 }
 
-// pluginName is the name under which kubectl starts this program as "kubectl posnet".
-const pluginName = "kubectl-posnet"
+// The names under which kubectl starts this program as "kubectl posnet", and to complete its arguments.
+const (
+	pluginName          = "kubectl-posnet"
+	pluginCompleterName = "kubectl_complete-posnet"
+)
 
 func newPluginRoot(version string) *cobra.Command {
 	root := cluster.NewRoot(pluginName, version)
 	addVersion(root, version)
-	usage.CompleteFormats(root)
+	usage.CompleteCommonFlags(root)
 
 	return root
 }

@@ -43,7 +43,8 @@ docs/api.md lists all operations.
 
 A response with an error status is printed like any other. With --fail, the command then
 sends no further request and exits with code 1.`,
-		Example: `  posnet call '{"op":"pool"}'`,
+		Example:           `  posnet call '{"op":"pool"}'`,
+		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return usage.Errorf("%s requires a request, such as '{\"op\":\"pool\"}'", cmd.CommandPath())

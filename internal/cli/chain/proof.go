@@ -71,6 +71,7 @@ With staking, a proof grows with each epoch. --trust starts it at a block that y
 instead of the genesis. --check then needs the same --trust.`,
 		Example: `  posnet proof 1e2f72e0ccc29cb02d7642145e97a3235f78698d30ece7567a2f4f144ecd79d1 --write proof.json
   posnet proof --check proof.json --network 2f782beca6c497e09ee1b67bd6a1202048f19e97f7e1364a58d415ce7b3ecd9e`,
+		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 && f.check == "" || len(args) > 0 && f.check != "" {
 				return usage.Errorf("%s requires the id of a record or --check FILE", cmd.CommandPath())

@@ -47,7 +47,8 @@ The exit code is 1 if the chain is invalid. The output reports the first invalid
   posnet verify .posnet/quickstart               # all nodes of a stopped network
   posnet verify 127.0.0.1:9001 --plot draws.svg -o json
   posnet verify 127.0.0.1:9001 --trust 4711:0db5ed1dab0b1c2ad2c1c8e0a6e3d41d25ba6c04d6e8de54b29f5ea0c1b5f24b`,
-		Args: usage.Args("[SOURCE]"),
+		Args:              usage.Args("[SOURCE]"),
+		ValidArgsFunction: usage.CompleteArgs(usage.CompleteDirs),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return f.verify(cmd.Context(), args, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		},

@@ -30,6 +30,10 @@ const (
 	testResource    = "postests.posnet.dev"
 	// networkLabel is on all objects of a network.
 	networkLabel = "posnet.dev/network="
+
+	// fieldManager is a flag of each kubectl command that writes fields. Flux reverts the changes of all managers whose
+	// names begin with "kubectl": a fault would end early, and a restart would happen twice.
+	fieldManager = "--field-manager=posnet"
 )
 
 // cluster is a network in a cluster. It is used through the kubectl command of the user: with its
@@ -109,7 +113,7 @@ func (c *cluster) get(ctx context.Context, into any, args ...string) error {
 
 // patch changes the fields of a network that are in a JSON object.
 func (c *cluster) patch(ctx context.Context, network, fields string) error {
-	_, err := c.output(ctx, "patch", networkResource, network, "--type=merge", "--patch="+fields)
+	_, err := c.output(ctx, "patch", networkResource, network, fieldManager, "--type=merge", "--patch="+fields)
 	return err
 }
 
@@ -177,7 +181,7 @@ func (s *storedNetwork) decode() v1alpha1.PosNetwork {
 // selectNetwork sets the name of the network if the namespace has only one.
 func (c *cluster) selectNetwork(ctx context.Context) error {
 	if c.network != "" {
-		return nil
+		return usage.CheckNetworkName(c.network) // a completion has not checked it yet
 	}
 	networks, err := c.networks(ctx)
 	if err != nil {
@@ -197,6 +201,7 @@ func (c *cluster) selectNetwork(ctx context.Context) error {
 // AddFlags implements Endpoint.
 func (c *cluster) AddFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&c.network, "network", "", "name of the network, if the namespace has several")
+	usage.CompleteFlag(cmd, "network", c.completeNetworks())
 }
 
 // NetworkID implements endpoint. The id is the hash of the genesis that the operator has stored.

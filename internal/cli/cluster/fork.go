@@ -63,7 +63,7 @@ With --here, the new network runs on this host instead, and NEW can be omitted.`
 	flags.DurationVar(&f.timeout, "timeout", 10*time.Minute, "time to wait for the new network")
 	flags.BoolVar(&f.here, "here", false, "run the new network on this host")
 	flags.StringVar(&f.binary, "binary", "", "with --here: posnet program that runs the new network; the default is this one")
-	f.features.AddFlags(flags)
+	f.features.AddFlags(cmd)
 	f.format.AddFlag(cmd)
 	return cmd
 }
@@ -230,7 +230,7 @@ func (c *cluster) create(ctx context.Context, kind string, metadata, spec any) (
 	if err != nil {
 		return "", err
 	}
-	out, err := c.run(ctx, bytes.NewReader(text), "create", "--filename=-", "--output=name")
+	out, err := c.run(ctx, bytes.NewReader(text), "create", fieldManager, "--filename=-", "--output=name")
 	_, name, _ := strings.Cut(strings.TrimSpace(string(out)), "/")
 	return name, err
 }

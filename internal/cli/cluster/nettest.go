@@ -50,6 +50,8 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 		Example: `  posnet init no-quorum
   kubectl posnet test -f no-quorum.yaml --report report.html`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.Run(cmd, f.runTests) },
+
+		ValidArgsFunction: usage.CompleteCommand,
 	}
 
 	f.AddFlags(cmd)

@@ -97,7 +97,7 @@ func (c *cluster) apply(ctx context.Context, b batch) ([]*v1alpha1.PosTest, erro
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
 
-	out, err := c.run(ctx, bytes.NewReader(b.objects), append([]string{"apply", "--output=json"}, b.flags...)...)
+	out, err := c.run(ctx, bytes.NewReader(b.objects), append([]string{"apply", fieldManager, "--output=json"}, b.flags...)...)
 	if err != nil {
 		return nil, err
 	}

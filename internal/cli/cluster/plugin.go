@@ -27,7 +27,7 @@ NETWORK can be omitted if the namespace has only one.
 The exit code is 0 for yes or success, 1 for no or failure, 2 for invalid arguments, and 3 if
 the result is unknown, such as without access to the cluster.`
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
-		if len(args) > 0 && strings.Contains(cmd.Use, "NETWORK") { // the first argument of these commands
+		if len(args) > 0 && takesNetwork(cmd) {
 			c.network = args[0]
 		}
 		return usage.CheckNetworkName(c.network)
@@ -41,5 +41,9 @@ the result is unknown, such as without access to the cluster.`
 		chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
 		newClusterTest(c), fault.New("kubectl posnet", c),
 		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReplace(c), newReport(c))
+	c.addCompletions(root)
 	return root
 }
+
+// takesNetwork reports whether the first argument of a command is the name of a network.
+func takesNetwork(cmd *cobra.Command) bool { return strings.Contains(cmd.Use, "NETWORK") }

@@ -38,6 +38,22 @@ func (e *Flags) AddFlags(cmd *cobra.Command) {
 		"node as HOST:PORT or a URL; $POSNET_URL and a local network replace the default")
 	flags.StringVar(&e.dir, "dir", "", "parent of a local network's directory, as for posnet up")
 	flags.StringVar(&e.Network, "network", "", "required id of the network, 64 hex digits")
+
+	usage.CompleteFlag(cmd, "url", e.completeRunning(func(n *localnet.Network) string { return n.URL }))
+	usage.CompleteFlag(cmd, "network", e.completeRunning(func(n *localnet.Network) string { return n.ID.String() }))
+}
+
+// completeRunning offers a property of each local network that runs.
+func (e *Flags) completeRunning(property func(*localnet.Network) string) cobra.CompletionFunc {
+	return usage.Complete(func(cmd *cobra.Command, _ []string) (values []string) {
+		running, _ := localnet.Running(cmd.Context(), e.localDir())
+		for _, n := range running {
+			if n.PID != 0 { // an older release reports only the name
+				values = append(values, property(n))
+			}
+		}
+		return values
+	})
 }
 
 // NetworkID implements Endpoint.

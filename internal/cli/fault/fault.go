@@ -26,6 +26,8 @@ type Selector interface {
 	AddFlags(*cobra.Command)
 	// FaultTarget returns the selected network.
 	FaultTarget(*cobra.Command) (livefault.Target, error)
+	// Validators lists those of the selected network, as usage.Candidates.
+	Validators(*cobra.Command, []string) []string
 }
 
 // New returns the command fault. program is what the user types before it.
@@ -68,6 +70,8 @@ func newAdd(program string, kind *testfault.Kind, network Selector) *cobra.Comma
 		Short:   kind.Command.Short,
 		Example: fmt.Sprintf("  %s fault %s %s", program, kind.Field, kind.Command.Example),
 		Args:    cobra.ArbitraryArgs,
+
+		ValidArgsFunction: completeFault(kind, network),
 	}
 
 	f.format.AddFlag(cmd)
@@ -192,6 +196,8 @@ func newClear(program string, network Selector) *cobra.Command {
 faults of that kind. Without arguments, all faults end.`,
 		Example: fmt.Sprintf("  %[1]s fault clear delay 200ms dave\n  %[1]s fault clear delay\n  %[1]s fault clear", program),
 		Args:    cobra.ArbitraryArgs,
+
+		ValidArgsFunction: usage.Complete(nextWords(network)),
 	}
 	var format output.Format
 	format.AddFlag(cmd)

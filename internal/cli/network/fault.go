@@ -4,6 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/cli/fault"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/livefault"
 	"github.com/posnet/posnet/internal/localnet"
 )
@@ -17,6 +18,7 @@ type faultFlags struct{ dir, network string }
 func (f *faultFlags) AddFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.dir, "dir", defaultDir(), dirHelp)
 	cmd.Flags().StringVar(&f.network, "network", "", "name of the network, if several run")
+	usage.CompleteFlag(cmd, "network", usage.Complete(f.networks))
 }
 
 func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
@@ -25,4 +27,24 @@ func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
 		return nil, err
 	}
 	return n.Faults(), nil
+}
+
+func (f *faultFlags) Validators(cmd *cobra.Command, _ []string) (names []string) {
+	n, err := localnet.Find(cmd.Context(), f.dir, f.network)
+	if err != nil {
+		return nil
+	}
+
+	for _, node := range n.Nodes {
+		names = append(names, node.Name)
+	}
+	return names
+}
+
+func (f *faultFlags) networks(cmd *cobra.Command, _ []string) (names []string) {
+	running, _ := localnet.Running(cmd.Context(), f.dir)
+	for _, n := range running {
+		names = append(names, n.Name)
+	}
+	return names
 }

@@ -62,18 +62,20 @@ such as the block interval. Edit it to change the copy, and run it again with po
 	}
 	cmd.Flags().StringVar(&node.Network, "network", "", "required id of the network, 64 hex digits")
 	f.addFlags(cmd)
+	cmd.ValidArgsFunction = cobra.NoFileCompletions
 	return cmd
 }
 
 func (f *forkFlags) addFlags(cmd *cobra.Command) {
 	f.upFlags.addFlags(cmd.Flags())
+	usage.CompleteFlag(cmd, "log-level", completeLogLevels)
 	for _, name := range []string{"api-port", "p2p-port", "console-port", "metrics-port"} { // the original network may run on this host
 		cmd.Flags().Lookup(name).DefValue = "0"
 		_ = cmd.Flags().Set(name, "0")
 	}
 	cmd.Flags().StringVar(&f.name, "name", "", "name of the copy; the default is that of the network with the suffix -fork")
 	cmd.Flags().StringVar(&f.binary, "binary", "", "posnet program that runs the copy; the default is this one")
-	f.features.AddFlags(cmd.Flags())
+	f.features.AddFlags(cmd)
 }
 
 func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {

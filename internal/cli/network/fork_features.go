@@ -1,7 +1,9 @@
 package network
 
 import (
-	"github.com/spf13/pflag"
+	"strconv"
+
+	"github.com/spf13/cobra"
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -20,11 +22,18 @@ type ForkFeatures struct {
 }
 
 // AddFlags adds a flag for each feature.
-func (f *ForkFeatures) AddFlags(flags *pflag.FlagSet) {
+func (f *ForkFeatures) AddFlags(cmd *cobra.Command) {
+	flags := cmd.Flags()
 	flags.BoolVar(&f.Staking, "staking", false, "turn on staking with its defaults, and turn off guests")
 	flags.Int32Var(&f.MaxDataBytes, "max-data-bytes", 0, "allow this much data in a transfer; 0 keeps the limit")
 	flags.Int32Var(&f.ProtocolVersion, "protocol-version", 0,
 		"set spec.protocolVersion, such as 2 for an older image; without the field, staking gets version 3")
+
+	var versions []string
+	for version := range newestVersion {
+		versions = append(versions, strconv.Itoa(version+1))
+	}
+	usage.CompleteFlag(cmd, "protocol-version", usage.Complete(usage.Words(versions...)))
 }
 
 // newestVersion is the maximum of spec.protocolVersion.

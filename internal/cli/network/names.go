@@ -78,7 +78,7 @@ func selectNetwork(dir string, args []string) (string, error) {
 
 // completeArg completes the only argument of a command.
 func completeArg(list func(*cobra.Command) []string) cobra.CompletionFunc {
-	return usage.CompleteFirstArg(func(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+	return usage.CompleteArgs(func(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 		return list(cmd), cobra.ShellCompDirectiveNoFileComp
 	})
 }

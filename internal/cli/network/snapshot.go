@@ -36,7 +36,8 @@ The output is YAML for posnet up and kubectl apply. A network whose manifest has
 ledger: {snapshot: NAME} starts with these accounts.`,
 		Example: `  posnet snapshot save monday > monday.yaml
   posnet reset --snapshot monday.yaml`,
-		Args: usage.Args("[NAME]"),
+		Args:              usage.Args("[NAME]"),
+		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := endpoint.Connect(cmd.Context(), node)
 			if err != nil {

@@ -100,12 +100,13 @@ POSNET_URLS. Then the network stops, and posnet exits with the exit code of the 
 		"for test helpers: print the network as a line of JSON when it is ready, and stop it when standard input ends")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	f.addFlags(cmd.Flags())
-
-	levels := []string{"debug", "info", "warn", "error"}
-	usage.CompleteFlag(cmd, "log-level", cobra.FixedCompletions(levels, cobra.ShellCompDirectiveNoFileComp))
+	usage.CompleteFlag(cmd, "log-level", completeLogLevels)
+	cmd.ValidArgsFunction = usage.CompleteCommand
 
 	return cmd
 }
+
+var completeLogLevels = usage.Complete(usage.Words("debug", "info", "warn", "error"))
 
 func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 	f.command = args

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/testdriver"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/nodeprogram"
 )
@@ -71,6 +72,7 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 
   # test your own build of the node among stock validators
   posnet test --node dave=bin/node`,
+		ValidArgsFunction: usage.CompleteCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := os.Lstat(localnet.DefaultManifest); err == nil && len(f.Files) == 0 {
 				f.Files = []string{localnet.DefaultManifest}

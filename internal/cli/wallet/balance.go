@@ -22,7 +22,7 @@ func NewBalance(node endpoint.Endpoint) *cobra.Command {
 		Example: `  posnet balance dev0
   posnet balance mine -o json`,
 		Args:              usage.Args("ACCOUNT"),
-		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
+		ValidArgsFunction: usage.CompleteArgs(CompleteKeys),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := usage.CheckOutput(format, "", "json", "yaml"); err != nil {
 				return err

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -52,7 +50,7 @@ The exit code is 3 if the record may still be included after --timeout.`,
 
 	f.add(cmd)
 	cmd.Flags().StringVar(&f.validator, "to", "", "the same as --validator")
-	usage.CompleteFlag(cmd, "to", f.completeValidators)
+	usage.CompleteFlag(cmd, "to", completeValidators(f.node))
 
 	return cmd
 }
@@ -74,7 +72,7 @@ The exit code is 3 if the record may still be included after --timeout.`,
 		Example: `  posnet undelegate --from dev0 --validator dave 400
   posnet undelegate --from dev0 --validator dave all`,
 		Args: usage.Args("AMOUNT"),
-		ValidArgsFunction: usage.CompleteFirstArg(
+		ValidArgsFunction: usage.CompleteArgs(
 			cobra.FixedCompletions([]string{"all"}, cobra.ShellCompDirectiveNoFileComp)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.from == "" || f.validator == "" {
@@ -94,7 +92,7 @@ func (f *delegateFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.from, "from", "", "name of the key that owns the tokens (required)")
 	cmd.Flags().StringVar(&f.validator, "validator", "", "name or key of the validator (required)")
 	usage.CompleteFlag(cmd, "from", CompleteKeys)
-	usage.CompleteFlag(cmd, "validator", f.completeValidators)
+	usage.CompleteFlag(cmd, "validator", completeValidators(f.node))
 }
 
 func (f *delegateFlags) run(cmd *cobra.Command, record types.Record, amount string) (err error) {
@@ -161,28 +159,19 @@ func cleanValidator(text string) string {
 	return cleanName(text)
 }
 
-// completionTimeout limits the time for which a completion blocks the shell.
-const completionTimeout = 3 * time.Second
+// completeValidators offers the validators of a network with staking, including those that have joined.
+func completeValidators(node endpoint.Endpoint) cobra.CompletionFunc {
+	return usage.Complete(func(cmd *cobra.Command, _ []string) (names []string) {
+		c, err := endpoint.Connect(cmd.Context(), node)
+		if err != nil {
+			return nil
+		}
+		defer c.Close()
 
-// completeValidators asks the network. A completion cannot report errors.
-func (f *delegateFlags) completeValidators(
-	cmd *cobra.Command, _ []string, prefix string,
-) (names []string, _ cobra.ShellCompDirective) {
-	ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
-	defer cancel()
-
-	c, err := endpoint.Connect(ctx, f.node)
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	defer c.Close()
-
-	staking, _ := c.Staking(ctx)
-	for _, v := range staking.Validators {
-		if strings.HasPrefix(v.Name, prefix) && types.CheckName(v.Name) == nil {
+		staking, _ := c.Staking(cmd.Context())
+		for _, v := range staking.Validators {
 			names = append(names, v.Name)
 		}
-	}
-
-	return names, cobra.ShellCompDirectiveNoFileComp
+		return names
+	})
 }

@@ -41,7 +41,7 @@ A second table has the newest events of the account, such as payouts and losses 
 ` + accountHelp,
 		Example:           "  posnet delegations dev0",
 		Args:              usage.Args("ACCOUNT"),
-		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
+		ValidArgsFunction: usage.CompleteArgs(CompleteKeys),
 	}
 
 	var format output.Format

@@ -64,7 +64,8 @@ unless --network is set. With -o json it prints one event per line.`,
 	flags.BoolVarP(&e.follow, "follow", "f", false, "wait for new events")
 
 	usage.CompleteFlag(cmd, "account", CompleteKeys)
-	usage.CompleteFlag(cmd, "kind", cobra.FixedCompletions(kindNames(), cobra.ShellCompDirectiveNoFileComp))
+	usage.CompleteFlag(cmd, "kind", usage.CompleteList(usage.Words(kindNames()...)))
+	usage.CompleteFlag(cmd, "validator", completeValidators(node))
 
 	return cmd
 }

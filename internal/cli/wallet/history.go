@@ -32,7 +32,7 @@ always as hex. Standard error says if there are older records, or if the node la
 		Example: `  posnet history dev0
   posnet history label:shop --limit 100 -o json`,
 		Args:              usage.Args("ACCOUNT"),
-		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
+		ValidArgsFunction: usage.CompleteArgs(CompleteKeys),
 	}
 
 	var format output.Format

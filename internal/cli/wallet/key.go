@@ -100,7 +100,7 @@ func newKeyExport() *cobra.Command {
 		Long:              "Print the secret of a key. Anyone who has it can spend the account's tokens.",
 		Example:           "  posnet key export mine",
 		Args:              usage.Args("NAME"),
-		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
+		ValidArgsFunction: usage.CompleteArgs(CompleteKeys),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			key, err := FindKey(args[0])
 			if errors.Is(err, fs.ErrNotExist) {

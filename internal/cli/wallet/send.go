@@ -109,7 +109,7 @@ until it is in a block. The faucet of the network must be enabled.
 ` + accountHelp,
 		Example:           "  posnet mint mine 100",
 		Args:              usage.Args("ACCOUNT AMOUNT"),
-		ValidArgsFunction: usage.CompleteFirstArg(CompleteKeys),
+		ValidArgsFunction: usage.CompleteArgs(CompleteKeys),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			receiver, err := parseAccountArgument(args[0])
 			if err != nil {
