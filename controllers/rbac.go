@@ -30,9 +30,9 @@ package controllers
 // +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,namespace=posnet-system,verbs=get;create;update
 // +kubebuilder:rbac:groups="",resources=events,namespace=posnet-system,verbs=create;patch
 //
-// The webhook's certificate is in a Secret that the installation creates. Its CA is part of the
-// webhook configuration, which is cluster-scoped and therefore has a separate role.
+// The webhook's certificate is in a Secret, which the operator applies if it is missing. Its CA is part
+// of the webhook configuration, which is cluster-scoped and therefore has a separate role.
 // +kubebuilder:rbac:groups="",resources=secrets,namespace=posnet-system,verbs=get;list;watch
-// +kubebuilder:rbac:groups="",resources=secrets,namespace=posnet-system,resourceNames=posnet-webhook-cert,verbs=update
+// +kubebuilder:rbac:groups="",resources=secrets,namespace=posnet-system,resourceNames=posnet-webhook-cert,verbs=create;patch;update
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingwebhookconfigurations,roleName=posnet-operator-webhook,verbs=list;watch
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingwebhookconfigurations,resourceNames=posnet-webhook,roleName=posnet-operator-webhook,verbs=update

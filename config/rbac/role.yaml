@@ -166,6 +166,8 @@ rules:
   resources:
   - secrets
   verbs:
+  - create
+  - patch
   - update
 - apiGroups:
   - coordination.k8s.io

@@ -12,6 +12,7 @@ import (
 
 	"github.com/open-policy-agent/cert-controller/pkg/rotator"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
@@ -22,6 +23,7 @@ import (
 const (
 	serviceName = "posnet-webhook"
 	secretName  = "posnet-webhook-cert" // with the certificate
+	fieldOwner  = "posnet-operator"
 
 	// Files of the certificate, in its Secret and in Options.CertDir.
 	certFile = "tls.crt"
@@ -33,7 +35,7 @@ const (
 const certificateInterval = 2 * time.Second
 
 // Options configure the webhook. The installation creates the Service, an empty Secret and the
-// configuration. The operator creates and renews the certificate.
+// configuration. The operator creates and renews the certificate, and replaces a deleted Secret.
 type Options struct {
 	Namespace     string   // of the operator
 	Configuration string   // name of the ValidatingWebhookConfiguration
@@ -53,35 +55,18 @@ func (o Options) Server() crwebhook.Server {
 // Add adds the webhook to a manager. The manager is ready once there is a certificate. For
 // forbiddenPodLabels, see validation.Spec.
 func Add(m manager.Manager, o Options, forbiddenPodLabels []string) error {
-	ready := make(chan struct{})
-	secret := types.NamespacedName{Namespace: o.Namespace, Name: cmp.Or(o.Secret, secretName)}
-	service := cmp.Or(o.Service, serviceName)
 	if err := os.MkdirAll(o.CertDir, 0o700); err != nil {
 		return fmt.Errorf("create the directory for the webhook certificate: %w", err)
 	}
-	err := m.Add(nonLeaderRunnable(func(ctx context.Context) error {
-		wait.UntilWithContext(ctx, func(ctx context.Context) {
-			if err := copyCertificate(ctx, m, secret, o.CertDir); err != nil && ctx.Err() == nil {
-				m.GetLogger().Error(err, "copying the webhook certificate failed", "dir", o.CertDir)
-			}
-		}, certificateInterval)
-		return nil
-	}))
-	if err != nil {
+
+	ready := make(chan struct{})
+	rotation := &deferredManager{Manager: m}
+	if err := o.addRotator(rotation, ready); err != nil {
 		return err
 	}
-	// All replicas serve the webhook and renew the certificate. Concurrent updates cause a
-	// conflict, after which the rotator reads the Secret again.
-	err = rotator.AddRotator(m, &rotator.CertRotator{
-		SecretKey: secret, CertDir: o.CertDir, CertName: certFile, KeyName: keyFile,
-		CAName: "posnet-operator", CAOrganization: "posnet", FieldOwner: "posnet-operator",
-		DNSName:        fmt.Sprintf("%s.%s.svc", service, o.Namespace),
-		ExtraDNSNames:  append([]string{fmt.Sprintf("%s.%s.svc.cluster.local", service, o.Namespace)}, o.ExtraDNSNames...),
-		IsReady:        ready,
-		ControllerName: o.Configuration + "-certificate",
-		Webhooks:       []rotator.WebhookInfo{{Name: o.Configuration, Type: rotator.Validating}},
-	})
-	if err != nil {
+
+	keep := func(ctx context.Context) error { return o.keepCertificate(ctx, m, rotation.release) }
+	if err := m.Add(nonLeaderRunnable(keep)); err != nil {
 		return err
 	}
 	if err := m.AddReadyzCheck("webhook", isServing(m, ready)); err != nil {
@@ -95,6 +80,54 @@ func Add(m manager.Manager, o Options, forbiddenPodLabels []string) error {
 			return register(m, forbiddenPodLabels)
 		}
 	}))
+}
+
+func (o Options) secretKey() types.NamespacedName {
+	return types.NamespacedName{Namespace: o.Namespace, Name: cmp.Or(o.Secret, secretName)}
+}
+
+// keepCertificate keeps the Secret in existence and its certificate in CertDir, until ctx ends. The rotator starts only
+// when there is a Secret: without one it would end the manager, which can run the networks meanwhile.
+func (o Options) keepCertificate(ctx context.Context, m manager.Manager, startRotator func() error) error {
+	err := wait.PollUntilContextCancel(ctx, certificateInterval, true, func(ctx context.Context) (bool, error) {
+		var secret corev1.Secret
+		err := m.GetAPIReader().Get(ctx, o.secretKey(), &secret)
+
+		switch {
+		case apierrors.IsNotFound(err):
+			err = o.restoreSecret(ctx, m)
+		case err == nil:
+			if err := startRotator(); err != nil {
+				return false, err
+			}
+			err = copyCertificate(&secret, o.CertDir)
+		}
+
+		if err != nil && ctx.Err() == nil {
+			m.GetLogger().Error(err, "loading the webhook certificate failed", "dir", o.CertDir)
+		}
+		return false, nil
+	})
+	if ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+// addRotator adds what creates and renews the certificate, on all replicas. Concurrent updates cause a conflict,
+// after which the rotator reads the Secret again.
+func (o Options) addRotator(m manager.Manager, ready chan struct{}) error {
+	host := fmt.Sprintf("%s.%s.svc", cmp.Or(o.Service, serviceName), o.Namespace)
+
+	return rotator.AddRotator(m, &rotator.CertRotator{
+		SecretKey: o.secretKey(), CertDir: o.CertDir, CertName: certFile, KeyName: keyFile,
+		CAName: "posnet-operator", CAOrganization: "posnet", FieldOwner: fieldOwner,
+		DNSName:        host,
+		ExtraDNSNames:  append([]string{host + ".cluster.local"}, o.ExtraDNSNames...),
+		IsReady:        ready,
+		ControllerName: o.Configuration + "-certificate",
+		Webhooks:       []rotator.WebhookInfo{{Name: o.Configuration, Type: rotator.Validating}},
+	})
 }
 
 func isServing(m manager.Manager, ready <-chan struct{}) healthz.Checker {
@@ -115,13 +148,36 @@ func (f nonLeaderRunnable) Start(ctx context.Context) error { return f(ctx) }
 
 func (nonLeaderRunnable) NeedLeaderElection() bool { return false }
 
+// deferredManager holds back the runnables that are added to it.
+type deferredManager struct {
+	manager.Manager
+	held []manager.Runnable
+}
+
+func (d *deferredManager) Add(r manager.Runnable) error {
+	d.held = append(d.held, r)
+	return nil
+}
+
+// release passes the held runnables on to the manager, once.
+func (d *deferredManager) release() error {
+	for _, r := range d.held {
+		if err := d.Manager.Add(r); err != nil {
+			return err
+		}
+	}
+
+	d.held = nil
+	return nil
+}
+
 // copyCertificate copies the certificate from its Secret to the directory of the server. The kubelet
 // would take up to two minutes to update a volume.
-func copyCertificate(ctx context.Context, m manager.Manager, secret types.NamespacedName, dir string) error {
-	var s corev1.Secret
-	if err := m.GetAPIReader().Get(ctx, secret, &s); err != nil || len(s.Data[certFile]) == 0 {
-		return err
+func copyCertificate(s *corev1.Secret, dir string) error {
+	if len(s.Data[certFile]) == 0 {
+		return nil
 	}
+
 	for _, name := range []string{keyFile, certFile} { // the rotator waits for the certificate, which is last
 		path := filepath.Join(dir, name)
 		if err := os.WriteFile(path+".new", s.Data[name], 0o600); err != nil {

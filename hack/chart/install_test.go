@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -46,8 +47,27 @@ func manifests(t *testing.T) []*unstructured.Unstructured {
 // helm runs helm with a cluster and returns its error.
 func helm(t *testing.T, kubeconfig string, args ...string) error {
 	t.Helper()
-	_, err := runTool(t.Context(), "helm", append(args, "--kubeconfig", kubeconfig)...)
+	ctx := context.WithoutCancel(t.Context()) // cleanups use helm, too
+	_, err := runTool(ctx, "helm", append(args, "--kubeconfig", kubeconfig)...)
 	return err
+}
+
+// install installs the chart in the shared cluster until the test ends.
+func install(t *testing.T, values string) {
+	t.Helper()
+
+	config := testkube.Shared().Kubeconfig(t)
+	err := helm(t, config, "install", "posnet", chartDir, "--namespace", namespace, "--create-namespace",
+		"--set", "crd.install=false,"+values)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	t.Cleanup(func() {
+		if err := helm(t, config, "uninstall", "posnet", "--namespace", namespace, "--ignore-not-found"); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // uninstall deletes the objects of config/default, except the CustomResourceDefinition and the
@@ -117,20 +137,20 @@ func TestOperatorsOfDifferentNamespaces(t *testing.T) {
 	c := testkube.Shared()
 	config := c.Kubeconfig(t)
 	games, labs := c.Namespace(t), c.Namespace(t)
-	install := func(watched string, args ...string) error {
+	installFor := func(watched string, args ...string) error {
 		own := c.Namespace(t)
 		args = append([]string{"install", "posnet", chartDir, "--namespace", own, "--set", "watchNamespaces={" + watched + "}"}, args...)
 		err := helm(t, config, args...)
 		t.Cleanup(func() { helm(t, config, "uninstall", "posnet", "--namespace", own) })
 		return err
 	}
-	if err := install(games, "--take-ownership"); err != nil {
+	if err := installFor(games, "--take-ownership"); err != nil {
 		t.Fatalf("the first: %v", err)
 	}
-	if err := install(labs, "--set", "crd.install=false"); err != nil {
+	if err := installFor(labs, "--set", "crd.install=false"); err != nil {
 		t.Errorf("the second: %v", err)
 	}
-	if err := install(labs, "--set", "crd.install=false"); err == nil || !strings.Contains(err.Error(), "posnet-networks") {
+	if err := installFor(labs, "--set", "crd.install=false"); err == nil || !strings.Contains(err.Error(), "posnet-networks") {
 		t.Errorf("a second operator for the same namespace: got %v, want a conflict of the Role posnet-networks", err)
 	}
 }

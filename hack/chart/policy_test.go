@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -17,24 +18,30 @@ import (
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
+const operatorUser = "system:serviceaccount:" + namespace + ":posnet-operator"
+
+// operatorConfig returns the configuration of a client that has the rights of the operator's ServiceAccount.
+func operatorConfig() *rest.Config {
+	config := rest.CopyConfig(testkube.Shared().Config)
+	config.Impersonate = rest.ImpersonationConfig{UserName: operatorUser}
+	return config
+}
+
 // newOperatorClient returns a client with the token of the operator's ServiceAccount. RBAC lets
 // it write everything, so that only the policy can refuse.
 func newOperatorClient(t *testing.T) client.Client {
 	t.Helper()
 	c := testkube.Shared()
-	const user = "system:serviceaccount:" + namespace + ":posnet-operator"
 	binding := &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: "thief"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, APIGroup: rbacv1.GroupName, Name: user}},
+		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, APIGroup: rbacv1.GroupName, Name: operatorUser}},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "cluster-admin"},
 	}
 	if err := c.Client.Create(t.Context(), binding); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { c.Client.Delete(t.Context(), binding) })
-	config := rest.CopyConfig(c.Config)
-	config.Impersonate = rest.ImpersonationConfig{UserName: user}
-	as, err := client.New(config, client.Options{Scheme: c.Client.Scheme()})
+	t.Cleanup(func() { c.Client.Delete(context.Background(), binding) })
+	as, err := client.New(operatorConfig(), client.Options{Scheme: c.Client.Scheme()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +72,7 @@ func TestAdmissionPolicy(t *testing.T) {
 			if err := c.Client.Create(t.Context(), o); err != nil {
 				t.Fatal(err)
 			}
-			t.Cleanup(func() { c.Client.Delete(t.Context(), o) })
+			t.Cleanup(func() { c.Client.Delete(context.Background(), o) })
 		}
 	}
 	as, ns := newOperatorClient(t), c.Namespace(t)

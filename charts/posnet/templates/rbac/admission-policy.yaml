@@ -33,10 +33,15 @@ spec:
       expression: >-
         request.resource.resource != 'secrets' || request.operation != 'UPDATE' || request.name != 'posnet-webhook-cert'
   variables:
+    - name: createsWebhookCertificate
+      expression: >-
+        request.resource.resource == 'secrets' && request.operation == 'CREATE' && request.name == 'posnet-webhook-cert' &&
+        request.userInfo.username == 'system:serviceaccount:' + request.namespace + ':posnet-operator'
     - name: pod
       expression: "request.resource.resource in ['jobs', 'statefulsets'] && object != null ? object.spec.template.spec : null"
   validations:
     - expression: >-
+        variables.createsWebhookCertificate ||
         request.resource.resource == 'configmaps' && request.name.startsWith('posnet-snapshot-') ||
         (object == null || 'posnet.dev/network' in object.metadata.?labels.orValue({})) &&
         (oldObject == null || 'posnet.dev/network' in oldObject.metadata.?labels.orValue({}) ||
