@@ -85,7 +85,7 @@ func (r *Reconciler) build(s *observedState, budget rollout.Budget, removed []st
 
 	objects, err := resources.New(resources.Input{
 		Network: s.network, HasBlocks: s.keys.HasBlocks, Topology: t, Genesis: s.keys.Genesis, Keys: s.keys.Keys,
-		Authority: s.keys.Authority, Image: s.defaultImage(r.image), AssignedUser: r.assignedUser,
+		Authority: s.keys.Authority, Image: s.defaultImage(r.image), AssignedUser: r.assignedUser, ImagePullSecrets: r.pullSecrets,
 		Budget: budget, FullNodeReady: slices.ContainsFunc(budget.FullNodes, s.isReadyFullNode),
 	})
 	if !s.recordError(err) {

@@ -81,6 +81,8 @@ type Options struct {
 	AssignedUser *bool
 	// NoNetworkPolicies creates no NetworkPolicies for networks, and deletes existing ones.
 	NoNetworkPolicies bool
+	// ImagePullSecrets are added to all nodes and load Jobs. They name Secrets in the namespace of each network.
+	ImagePullSecrets []string
 
 	// PodAddress returns the host:port of a pod's client API, or "" if it has none yet. nil: the IP
 	// of the pod.
@@ -209,6 +211,7 @@ func addReconciler(m manager.Manager, o Options) error {
 
 		assignedUser:      assignedUser,
 		noNetworkPolicies: o.NoNetworkPolicies,
+		pullSecrets:       o.ImagePullSecrets,
 	}
 	if r.podAddress == nil {
 		r.podAddress = podAddress

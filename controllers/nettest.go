@@ -24,7 +24,13 @@ func newTestRunner(r *Reconciler) *nettest.Runner {
 func (r *Reconciler) loadObjects(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest) []resources.Object {
 	objects := slices.DeleteFunc(resources.Load(n, t, r.image), r.isDisabled)
 	for _, o := range objects {
-		if job, ok := o.(*batchv1.Job); ok && r.assignedUser {
+		job, ok := o.(*batchv1.Job)
+		if !ok {
+			continue
+		}
+
+		resources.AddPullSecrets(&job.Spec.Template.Spec, r.pullSecrets)
+		if r.assignedUser {
 			resources.UseAssignedUser(&job.Spec.Template.Spec)
 		}
 	}

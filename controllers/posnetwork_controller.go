@@ -40,6 +40,8 @@ type Reconciler struct {
 	assignedUser      bool // see Options.AssignedUser
 	noNetworkPolicies bool // see Options.NoNetworkPolicies
 
+	pullSecrets []string // see Options.ImagePullSecrets
+
 	mu        sync.Mutex
 	histories map[apitypes.NamespacedName]*networkHistory
 	upgrades  rollout.UpgradeLimiter

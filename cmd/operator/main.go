@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 
@@ -71,6 +72,8 @@ func (f *flags) addFlags(c *cobra.Command) {
 	set.StringVar(&f.podUser, "pod-user", "auto",
 		"user of the networks' pods: fixed (65532), assigned (by the cluster), or auto (assigned on OpenShift)")
 	set.BoolVar(&f.networkPolicies, "network-policies", true, "create a NetworkPolicy for each network")
+	set.StringSliceVar(&o.ImagePullSecrets, "image-pull-secrets", nil,
+		"comma-separated pull secrets of all nodes and load Jobs; they must exist in the namespace of each network")
 
 	set.StringVar(&w.Service, "webhook-service", "posnet-webhook", "Service of the webhook")
 	set.StringVar(&w.Secret, "webhook-secret", "posnet-webhook-cert", "Secret with the webhook's certificate")
@@ -117,6 +120,12 @@ func (f flags) validate() (controllers.Options, error) {
 			return o, fmt.Errorf("--webhook-port %d is invalid: must be 1 to 65535", f.webhook.Port)
 		}
 		o.Webhook = &f.webhook
+	}
+
+	for _, name := range o.ImagePullSecrets {
+		if len(validation.IsDNS1123Subdomain(name)) > 0 {
+			return o, fmt.Errorf("--image-pull-secrets %q is invalid: must be the name of a Secret, without a namespace", name)
+		}
 	}
 
 	if f.watchNamespace != "" {

@@ -76,7 +76,7 @@ func TestOptionsOfFlags(t *testing.T) {
 	}
 
 	o, err := parse("--webhook-service=a --webhook-secret=b --webhook-cert-dir=c --webhook-port=4 " +
-		"--watch-namespace=games --pod-user=assigned --network-policies=false")
+		"--watch-namespace=games --pod-user=assigned --network-policies=false --image-pull-secrets=one,two")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +87,11 @@ func TestOptionsOfFlags(t *testing.T) {
 		t.Errorf("the options are %+v", o)
 	}
 
-	for _, args := range []string{"--webhook-port=0", "--webhook-port=65536", "--pod-user=root"} {
+	if !slices.Equal(o.ImagePullSecrets, []string{"one", "two"}) {
+		t.Errorf("the pull secrets are %q", o.ImagePullSecrets)
+	}
+
+	for _, args := range []string{"--webhook-port=0", "--webhook-port=65536", "--pod-user=root", "--image-pull-secrets=system/one"} {
 		if _, err := parse(args); err == nil {
 			t.Errorf("%s was accepted", args)
 		}

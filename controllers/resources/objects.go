@@ -42,6 +42,8 @@ type Input struct {
 	FullNodeReady bool
 	// AssignedUser leaves user and groups of the pods to the cluster. See UseAssignedUser.
 	AssignedUser bool
+	// ImagePullSecrets of all nodes, in addition to those of the spec.
+	ImagePullSecrets []string
 }
 
 // role returns the value of LabelRole for a node.

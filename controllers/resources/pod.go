@@ -55,6 +55,7 @@ func podTemplate(in Input, node topology.Node) corev1.PodTemplateSpec {
 	if in.AssignedUser {
 		UseAssignedUser(&spec)
 	}
+	AddPullSecrets(&spec, in.ImagePullSecrets)
 	spec.Volumes = volumes(n.Name, node)
 	spec.Affinity = affinity(in)
 	spec.TopologySpreadConstraints = template.TopologySpreadConstraints
@@ -98,6 +99,16 @@ func UseAssignedUser(spec *corev1.PodSpec) {
 	spec.SecurityContext.RunAsUser = nil
 	spec.SecurityContext.RunAsGroup = nil
 	spec.SecurityContext.FSGroup = nil
+}
+
+// AddPullSecrets adds pull secrets after those that a pod has. Server-side apply would reject a duplicate.
+func AddPullSecrets(spec *corev1.PodSpec, names []string) {
+	for _, name := range names {
+		secret := corev1.LocalObjectReference{Name: name}
+		if !slices.Contains(spec.ImagePullSecrets, secret) {
+			spec.ImagePullSecrets = append(slices.Clip(spec.ImagePullSecrets), secret) // the list belongs to the network
+		}
+	}
 }
 
 // memoryLimit makes Go collect garbage before the container exceeds its limit. A tenth remains for memory that Go
