@@ -3,12 +3,13 @@
 image:
   repository: posnet/posnet
   # Tag of the image. The default is the chart's appVersion. The image contains operator and
-  # node, and is also the default image of networks.
+  # node, and is also the default image of networks. Quote a tag such as "1.0" or "0123": YAML
+  # changes these numbers.
   tag: ""
   # Digest of the image, "sha256:...". If it is set, it selects the image regardless of the tag.
   digest: ""
   pullPolicy: IfNotPresent
-# Names of Secrets in the operator's namespace.
+# Pull secrets of the operator's pods, in its namespace: [mirror] or [{name: mirror}].
 imagePullSecrets: []
 
 # Number of operator pods. One is the leader, the others are on standby. With more than one,
@@ -26,6 +27,9 @@ watchNamespaces: []
 forbiddenPodLabels: []
 
 networks:
+  # Pull secrets of all nodes and load Jobs, in addition to those of spec.template. They must exist in
+  # the namespace of each network. A change restarts all nodes, in a rollout.
+  imagePullSecrets: []
   # User and groups of the networks' pods: fixed (65532), assigned (by the cluster), or auto, which
   # is assigned on OpenShift and fixed elsewhere.
   podUser: auto

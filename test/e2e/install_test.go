@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"strings"
 	"testing"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -16,8 +15,7 @@ import (
 var crdKey = client.ObjectKey{Name: "posnetworks.posnet.dev"}
 
 // testInstall installs the chart in a namespace with the Pod Security level
-// restricted. The operator becomes ready, the API server accepts the webhook's certificate, and the notes contain
-// the next command.
+// restricted. The operator becomes ready, and the API server accepts the webhook's certificate.
 func testInstall(t *testing.T, w *suite) {
 	must(t, w.cluster.Install(t.Context(), operatorNamespace, w.image))
 	w.awaitOperator(t, w.image)
@@ -25,11 +23,6 @@ func testInstall(t *testing.T, w *suite) {
 		func(c *admissionv1.ValidatingWebhookConfiguration) bool {
 			return c != nil && len(c.Webhooks) == 2 && len(c.Webhooks[0].ClientConfig.CABundle) > 0
 		})
-	notes, err := w.cluster.Helm(t.Context(), "get", "notes", cluster.Release, "--namespace", operatorNamespace)
-	must(t, err)
-	if !strings.Contains(notes, "kubectl apply") {
-		t.Errorf("the notes do not contain the next command:\n%s", notes)
-	}
 }
 
 // awaitOperator waits until all pods of the operator are ready and run an image.

@@ -7,17 +7,22 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/test/await"
 )
 
 // testKubectl uses the network of the sample with kubectl posnet, while a restart breaks the
@@ -31,6 +36,7 @@ func testKubectl(t *testing.T, w *suite) {
 	if out := p.run(t, "status", "quickstart"); !strings.Contains(out, "4/4") {
 		t.Errorf("the status is\n%s", out)
 	}
+	p.awaitCompletion(t, "dave", "replace", "quickstart", "d")
 	p.run(t, "send", "--from", "dev0", "--to", "dev1", "50")
 	if out := p.run(t, "balance", "dev1"); out != "1000050\n" {
 		t.Errorf("dev1 has %s tokens", out)
@@ -52,6 +58,10 @@ func testKubectl(t *testing.T, w *suite) {
 		if before[pod] == incarnation {
 			t.Errorf("pod %s has not restarted", pod)
 		}
+	}
+	isPlugin := func(e metav1.ManagedFieldsEntry) bool { return e.Manager == "posnet" }
+	if !slices.ContainsFunc(n.get(t).ManagedFields, isPlugin) {
+		t.Error("the restart was not written by the field manager posnet")
 	}
 	p.run(t, "load", "--rate", "50", "--for", "5s")
 	must(t, blocks.Process.Signal(syscall.SIGINT))
@@ -96,12 +106,14 @@ func newPlugin(t *testing.T, w *suite) *plugin {
 	return &plugin{kubeconfig: w.cluster.Kubeconfig, namespace: w.namespace, dir: dir}
 }
 
-// buildPlugin builds the command into a directory, as posnet and as kubectl-posnet.
+// buildPlugin builds the command into a directory, as posnet, as the plugin and as its completion.
 func buildPlugin(host *cluster.Host, dir string) error {
 	if out, err := exec.Command("go", "build", "-C", host.SourcePath(), "-o", dir, "./cmd/posnet").CombinedOutput(); err != nil {
 		return fmt.Errorf("build the plugin: %w\n%s", err, out)
 	}
-	return os.Link(filepath.Join(dir, "posnet"), filepath.Join(dir, "kubectl-posnet"))
+
+	link := func(name string) error { return os.Link(filepath.Join(dir, "posnet"), filepath.Join(dir, name)) }
+	return errors.Join(link("kubectl-posnet"), link("kubectl_complete-posnet"))
 }
 
 func (p *plugin) command(ctx context.Context, args ...string) *exec.Cmd {
@@ -123,6 +135,22 @@ func (p *plugin) run(t *testing.T, args ...string) string {
 		t.Fatalf("kubectl posnet %s: %v\n%s%s", strings.Join(args, " "), err, out, errs.String())
 	}
 	return string(out)
+}
+
+// awaitCompletion waits until kubectl completes the last argument to a word. On a busy host, a completion can time out.
+func (p *plugin) awaitCompletion(t *testing.T, want string, args ...string) {
+	t.Helper()
+
+	await.NoError(t, "kubectl completes "+want, func() error {
+		cmd := p.command(t.Context(), args...)
+		cmd.Args = slices.Insert(cmd.Args, 1, "__complete")
+
+		out, err := cmd.Output()
+		if err == nil && !strings.HasPrefix(string(out), want+"\n") {
+			return fmt.Errorf("the completions are %q", out)
+		}
+		return err
+	})
 }
 
 // checkReport checks that a report has the logs of the validators and no Secret.

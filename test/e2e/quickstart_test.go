@@ -38,13 +38,14 @@ func (n *network) applySample(t *testing.T) {
 	n.apply(t, string(manifest))
 }
 
-// testQuickstart applies the sample. The status reports blocks, their winners, and the validators.
+// testQuickstart creates the sample with the chart's notes. The status reports blocks, their winners, and the validators.
 func testQuickstart(t *testing.T, w *suite) {
 	n := w.network("quickstart")
+	awaitShell := n.pasteNotes(t)
 	began := time.Now()
-	n.applySample(t)
 	n.awaitHeight(t, 1)
 	t.Logf("measured: %s from apply to height 1 (goal 10s)", time.Since(began).Round(100*time.Millisecond))
+	must(t, awaitShell())
 	n.awaitHeight(t, 5)
 	now := n.awaitRunning(t)
 	checkStatus(t, now)

@@ -3,11 +3,11 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: posnet
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
     {{- with (.Values.monitoring).labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- include "posnet.stringMap" . | nindent 4 }}
     {{- end }}
 spec:
   {{- .Files.Get "files/alerts.yaml" | trim | nindent 2 }}

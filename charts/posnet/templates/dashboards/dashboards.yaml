@@ -5,13 +5,13 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: posnet-dashboard-{{ . }}
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ toYaml $.Release.Namespace }}
   labels:
     {{- include "posnet.selector" $ | nindent 4 }}
     app.kubernetes.io/part-of: posnet
     grafana_dashboard: "1" # the sidecar selects it by default
     {{- with ($.Values.monitoring).labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- include "posnet.stringMap" . | nindent 4 }}
     {{- end }}
 data:
   posnet-{{ . }}.json: |

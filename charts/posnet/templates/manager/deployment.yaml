@@ -2,7 +2,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: posnet-operator
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
 spec:
@@ -15,12 +15,12 @@ spec:
       labels:
         {{- include "posnet.selector" . | nindent 8 }}
         {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
+        {{- include "posnet.stringMap" . | nindent 8 }}
         {{- end }}
       annotations:
         kubectl.kubernetes.io/default-container: operator
         {{- with .Values.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
+        {{- include "posnet.stringMap" . | nindent 8 }}
         {{- end }}
     spec:
       serviceAccountName: posnet-operator
@@ -28,22 +28,23 @@ spec:
       terminationGracePeriodSeconds: 15
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
-        {{- range . }}
-        - name: {{ . }}
+        {{- range include "posnet.names" . | fromJsonArray }}
+        - name: {{ toYaml . }}
         {{- end }}
       {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      {{- with include "posnet.string" .Values.priorityClassName }}
+      priorityClassName: {{ toYaml . }}
       {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:
-        {{- toYaml . | nindent 8 }}
+        {{- include "posnet.stringMap" . | nindent 8 }}
       {{- end }}
       tolerations: # move to another node after 30 s instead of 5 min
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-        {{- with .Values.tolerations }}
-        {{- toYaml . | nindent 8 }}
+        {{- range deepCopy (.Values.tolerations | default list) }}
+        {{- if hasKey . "value" }}{{ $_ := set . "value" (include "posnet.string" .value) }}{{ end }}
+        {{- list . | toYaml | nindent 8 }}
         {{- end }}
       {{- with .Values.affinity }}
       affinity:
@@ -62,17 +63,20 @@ spec:
             - --log-level={{ .Values.logLevel }}
             - --webhook={{ .Values.webhook.enabled }}
             {{- with .Values.watchNamespaces }}
-            - --watch-namespaces={{ join "," . }}
+            - --watch-namespaces={{ include "posnet.joinNames" . }}
             - --webhook-configuration=posnet-webhook{{ include "posnet.suffix" $ }}
             {{- end }}
             {{- with .Values.forbiddenPodLabels }}
-            - --forbidden-pod-labels={{ join "," . }}
+            - --forbidden-pod-labels={{ include "posnet.joinNames" . }}
             {{- end }}
             {{- with .Values.watchNamespace }}
             {{- if $.Values.watchNamespaces }}
             {{- fail "watchNamespace and watchNamespaces are both set: move the namespace to watchNamespaces" }}
             {{- end }}
             - --watch-namespaces={{ . }}
+            {{- end }}
+            {{- with (.Values.networks).imagePullSecrets }}
+            - --image-pull-secrets={{ include "posnet.joinNames" . }}
             {{- end }}
             {{- if has (.Values.networks).podUser (list "fixed" "assigned") }}
             - --pod-user={{ .Values.networks.podUser }}

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: posnet-operator
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
 spec:

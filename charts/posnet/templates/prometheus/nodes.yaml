@@ -6,15 +6,15 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: posnet-nodes
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
     {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- include "posnet.stringMap" . | nindent 4 }}
     {{- end }}
 spec:
   {{- if .Values.watchNamespaces }}
-  namespaceSelector: {matchNames: {{ toJson .Values.watchNamespaces }}}
+  namespaceSelector: {matchNames: {{ include "posnet.names" .Values.watchNamespaces }}}
   {{- else }}
   namespaceSelector: {any: true}
   {{- end }}

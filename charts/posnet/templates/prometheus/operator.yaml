@@ -4,11 +4,11 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: posnet-operator
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
     {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
+    {{- include "posnet.stringMap" . | nindent 4 }}
     {{- end }}
 spec:
   selector:

@@ -1,10 +1,10 @@
 {{- $labels := include "posnet.labels" . }}
-{{- $subjects := printf "[{kind: ServiceAccount, name: posnet-operator, namespace: %s}]" .Release.Namespace }}
+{{- $subjects := printf "[{kind: ServiceAccount, name: posnet-operator, namespace: %s}]" (toYaml .Release.Namespace) }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: posnet-operator
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: posnet-operator}
@@ -31,13 +31,13 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: posnet-operator}
 subjects: {{ $subjects }}
 {{- end }}
-{{- range .Values.watchNamespaces }}
+{{- range include "posnet.names" .Values.watchNamespaces | fromJsonArray }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: posnet-networks
-  namespace: {{ . }}
+  namespace: {{ toYaml . }}
   labels:
     {{- $labels | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: posnet-networks}

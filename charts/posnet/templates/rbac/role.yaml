@@ -8,7 +8,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: posnet-operator
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
 rules:
 {{ get $rules "Role/posnet-operator" }}
 {{- if .Values.webhook.enabled }}
@@ -29,13 +29,13 @@ metadata:
 rules:
 {{ get $rules "ClusterRole/posnet-operator" }}
 {{- end }}
-{{- range .Values.watchNamespaces }}
+{{- range include "posnet.names" .Values.watchNamespaces | fromJsonArray }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: posnet-networks
-  namespace: {{ . }}
+  namespace: {{ toYaml . }}
 rules:
 {{ get $rules "ClusterRole/posnet-operator" }}
 {{- end }}

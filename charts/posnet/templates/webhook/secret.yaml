@@ -4,7 +4,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: posnet-webhook-cert
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
 {{- end }}

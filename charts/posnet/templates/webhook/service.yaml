@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: posnet-webhook
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ toYaml .Release.Namespace }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
 spec:

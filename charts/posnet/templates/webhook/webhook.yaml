@@ -13,7 +13,7 @@ webhooks:
     clientConfig:
       service:
         name: posnet-webhook
-        namespace: {{ $.Release.Namespace }}
+        namespace: {{ toYaml $.Release.Namespace }}
         path: /validate-posnet-dev-v1alpha1-{{ $singular }}
     rules:
       - apiGroups: [posnet.dev]
@@ -24,7 +24,7 @@ webhooks:
     {{- with $.Values.watchNamespaces }}
     namespaceSelector:
       matchExpressions:
-        - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
+        - {key: kubernetes.io/metadata.name, operator: In, values: {{ include "posnet.names" . }}}
     {{- end }}
     failurePolicy: {{ $.Values.webhook.failurePolicy }}
     timeoutSeconds: {{ $.Values.webhook.timeoutSeconds }}
