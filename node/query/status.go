@@ -54,6 +54,9 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 			s.OnlineStake += v.Stake
 		}
 	}
+	if !head.Next.Validators.IsQuorum(s.OnlineStake) {
+		s.PeerError = r.peerError(head.Next.Validators)
+	}
 	if s.Halt = liveness.Diagnose(s, listVoters(head.Next, online), peerStates); s.Halt != nil {
 		s.Warning = s.Halt.Message
 	}
@@ -69,6 +72,16 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 		s.Withholding = append(s.Withholding, view.Name(key))
 	}
 	return s, nil
+}
+
+// peerError returns the error of a connection to a validator; empty: none is known.
+func (r *Reader) peerError(validators *types.ValidatorSet) string {
+	for _, p := range r.config.Mesh() {
+		if _, isValidator := validators.Find(p.Key); isValidator && p.LastError != "" {
+			return "cannot connect to " + p.Name + ": " + p.LastError
+		}
+	}
+	return ""
 }
 
 // listVoters returns the validators of a height with the fields that its block depends on.

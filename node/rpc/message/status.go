@@ -73,6 +73,8 @@ type Status struct {
 	RuleHolds *bool `json:"ruleHolds,omitempty"`
 	// DecidingSince is when the validators began to decide on the next block; absent: they have not.
 	DecidingSince Timestamp `json:"decidingSince,omitzero"`
+	// PeerError is why this node cannot connect to one of the validators. It is absent while a quorum is connected.
+	PeerError string `json:"peerError,omitempty"`
 }
 
 // Halt is why a node expects no next block.

@@ -219,6 +219,7 @@ export interface Status {
   ruleHolds?: boolean;
   halt?: { reason: string; message: string };
   decidingSince?: string;
+  peerError?: string;
   equivocators?: { name: string; height: number }[];
   index?: IndexStatus;
   protocolVersion?: number;
