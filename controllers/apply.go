@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -18,10 +19,40 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 	if d.budgets != nil {
 		r.replaceBudgets(ctx, s, d)
 	}
-	if d.objects == nil || !s.recordError(r.clearRestoredFirstStart(ctx, s)) {
+	if d.objects == nil {
 		return
 	}
+
 	peersRevision := s.addFaultFile(d)
+	if !r.applyShared(ctx, s, d) {
+		for _, v := range d.objects.Validators {
+			r.stopStatefulSet(ctx, s, v)
+		}
+		return
+	}
+	if r.replaceClaimTemplates(ctx, s) {
+		return
+	}
+
+	for _, v := range d.objects.Validators {
+		if r.applyValidator(ctx, s, d, v, peersRevision) && slices.Contains(d.actions.Release, v.Name) {
+			r.recordRelease(ctx, s, d, v.Name)
+		}
+	}
+	for _, name := range d.actions.Delete {
+		if pod := s.cluster.Pods[name]; pod != nil {
+			s.recordError(r.applier.Delete(ctx, pod))
+		}
+	}
+	r.prune(ctx, s, d)
+}
+
+// applyShared writes the objects of the whole network, and reports whether nodes may start.
+func (r *Reconciler) applyShared(ctx context.Context, s *observedState, d *desiredState) bool {
+	if !s.recordError(r.clearRestoredFirstStart(ctx, s)) {
+		return false
+	}
+
 	hasGenesis := true
 	for _, o := range d.objects.CreateOnce {
 		hasGenesis = r.createOnce(ctx, s, o) && hasGenesis
@@ -31,30 +62,17 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 			d.actions.WithholdStakeChanges()
 		}
 	}
-	if !hasGenesis {
-		return // nodes could start with the genesis of another network
+
+	// Otherwise a node could start with the genesis of another network, or take a new volume for its first one.
+	return hasGenesis && s.recordError(r.applyFirstStart(ctx, s, d))
+}
+
+func (r *Reconciler) recordRelease(ctx context.Context, s *observedState, d *desiredState, name string) {
+	log.FromContext(ctx).Info("rollout step", "validators", []string{name}, "progress", d.actions.Progress)
+	if name == d.actions.ChainPausedBy {
+		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventChainPaused,
+			"restarting %s, which the quorum needs: the chain is paused until it is online", name)
 	}
-	if !s.recordError(r.applyFirstStart(ctx, s, d)) {
-		return // a node could take a new volume for its first one
-	}
-	if r.replaceClaimTemplates(ctx, s) {
-		return
-	}
-	if a := d.actions; len(a.Release) > 0 {
-		log.FromContext(ctx).Info("rollout step", "validators", a.Release, "progress", a.Progress)
-	}
-	for i := range d.objects.Validators {
-		r.applyValidator(ctx, s, d, i, peersRevision)
-	}
-	if name := d.actions.ChainPausedBy; name != "" {
-		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventChainPaused, "restarting %s, which the quorum needs: the chain is paused until it is online", name)
-	}
-	for _, name := range d.actions.Delete {
-		if pod := s.cluster.Pods[name]; pod != nil {
-			s.recordError(r.applier.Delete(ctx, pod))
-		}
-	}
-	r.prune(ctx, s, d)
 }
 
 // replaceBudgets writes the budgets while no other object may change. No stake changes meanwhile.
@@ -87,24 +105,22 @@ func (r *Reconciler) applyObject(ctx context.Context, s *observedState, o client
 	return s.recordError(r.applier.Apply(ctx, s.network, o, s.cluster.live(o)))
 }
 
-// applyValidator writes the objects of a validator. The StatefulSet is last, because its pod must
-// not mount objects that do not belong to the network.
-func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, i int, peersRevision string) {
-	v := d.objects.Validators[i]
-	if v.Keys != nil && !r.createOnce(ctx, s, v.Keys) || !r.applyObject(ctx, s, v.Config) {
-		return
-	}
+// applyValidator writes the objects of a validator, and reports whether it has got the desired template. The
+// StatefulSet is last, because its pod must not mount objects that do not belong to the network.
+func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, v resources.Validator, peersRevision string) bool {
 	volumes := &r.historyOf(s.network).volumes
-	if !s.test.Wipes(v.Name) && !volumes.apply(ctx, r.applier, s, v.Claim, s.cluster.Claims[v.Name]) {
-		return
+	hasObjects := (v.Keys == nil || r.createOnce(ctx, s, v.Keys)) && r.applyObject(ctx, s, v.Config) &&
+		(s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || volumes.apply(ctx, r.applier, s, v.Claim, s.cluster.Claims[v.Name]))
+	if !hasObjects {
+		r.stopStatefulSet(ctx, s, v)
+		return false
 	}
-	if live := s.cluster.StatefulSets[v.Name]; live != nil {
-		resources.KeepRole(v.StatefulSet, live)
-		resources.KeepOverrides(v.StatefulSet, live)
-	}
-	r.applyObject(ctx, s, v.StatefulSet)
+
+	hasTemplate := r.applyStatefulSet(ctx, s, v, slices.Contains(d.held, v.Name))
 	if pod := s.cluster.Pods[v.Name]; pod != nil && pod.DeletionTimestamp.IsZero() {
 		s.recordError(r.applier.SetPodMetadata(ctx, pod, map[string]string{resources.LabelRole: v.Role},
 			map[string]string{resources.AnnotationPeers: peersRevision}))
 	}
+
+	return hasTemplate
 }

@@ -21,6 +21,7 @@ type desiredState struct {
 	objects  *resources.Objects // nil: no object may change, except for budgets
 	budgets  []resources.Object // to apply if there are no objects
 	actions  converge.Actions
+	held     []string // validators whose StatefulSets keep their templates
 }
 
 func newDesiredState() *desiredState { return &desiredState{topology: &topology.Topology{}} }
@@ -98,7 +99,7 @@ func (r *Reconciler) build(s *observedState, budget rollout.Budget, removed []st
 	return d
 }
 
-// setRevisionsAndReplicas holds the pods that are not released at their revision, and stops others.
+// setRevisionsAndReplicas holds the pods that are not on trial at their revision, and stops others.
 func (d *desiredState) setRevisionsAndReplicas(state converge.State) {
 	for _, v := range d.objects.Validators {
 		observed := state.Validators[slices.IndexFunc(state.Validators, func(o converge.Validator) bool {
@@ -106,6 +107,9 @@ func (d *desiredState) setRevisionsAndReplicas(state converge.State) {
 		})]
 
 		if d.actions.Holds(observed) {
+			d.held = append(d.held, v.Name)
+		}
+		if !slices.Contains(d.actions.Trial, v.Name) {
 			resources.HoldRevision(v.StatefulSet)
 		}
 		if slices.Contains(d.actions.Stop, v.Name) {

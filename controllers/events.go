@@ -16,19 +16,16 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/converge"
 )
 
 // Reasons of Events. Conditions that become true are reported with their own reason.
 const (
 	eventCreated        = "Created"
 	eventKeysReplaced   = "KeysReplaced"
-	eventQuorumLost     = "QuorumLost"
-	eventQuorumRestored = "QuorumRestored"
 	eventStakeChanged   = "StakeChanged"
 	eventEquivocation   = "Equivocation"
 	eventChainPaused    = "ChainPaused"
-	eventHibernated     = "Hibernated"
-	eventResumed        = "Resumed"
 	eventChainContinued = "ChainContinued"
 	eventDataRetained   = "DataRetained"
 	eventSlashed        = "Slashed"
@@ -99,7 +96,7 @@ func isExpected(previous, s v1alpha1.PosNetworkStatus, c *metav1.Condition) bool
 			return true
 		}
 		fallthrough
-	case conditions.ReasonValidatorsOffline:
+	case conditions.ReasonValidatorsOffline, conditions.ReasonValidatorsDisconnected:
 		return s.Phase == v1alpha1.PhasePending || meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProgressing) ||
 			meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionQuorumLost)
 	}
@@ -109,26 +106,17 @@ func isExpected(previous, s v1alpha1.PosNetworkStatus, c *metav1.Condition) bool
 
 func (r *Reconciler) recordChainEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
 	before, after := s.network.Status, now.Status
-	record := func(eventType, reason, format string, args ...any) {
-		r.recordEvent(ctx, now, "", eventType, reason, format, args...)
+	for _, e := range converge.ChainEvents(before, after) {
+		eventType := corev1.EventTypeNormal
+		if e.IsWarning {
+			eventType = corev1.EventTypeWarning
+		}
+		r.recordEvent(ctx, now, "", eventType, e.Reason, "%s", e.Message)
 	}
-	quorumLost := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionQuorumLost)
-	wasLost := meta.IsStatusConditionTrue(before.Conditions, v1alpha1.ConditionQuorumLost)
-	switch isLost := quorumLost.Status == metav1.ConditionTrue; {
-	case before.Phase == "" || before.Phase == v1alpha1.PhasePending:
-	case isLost && !wasLost:
-		record(corev1.EventTypeWarning, eventQuorumLost, "%s", quorumLost.Message)
-	case wasLost && !isLost && after.Phase != v1alpha1.PhaseHibernated:
-		record(corev1.EventTypeNormal, eventQuorumRestored, "%s", quorumLost.Message)
-	}
-	switch wasHibernated := before.Phase == v1alpha1.PhaseHibernated; {
-	case after.Phase == v1alpha1.PhaseHibernated && !wasHibernated:
-		record(corev1.EventTypeNormal, eventHibernated, "all nodes are stopped; volumes and keys are retained")
-	case wasHibernated && after.Phase != v1alpha1.PhaseHibernated:
-		record(corev1.EventTypeNormal, eventResumed, "the nodes are starting")
-	}
+
 	if before.Height == 0 && after.Height > 0 && s.continuesChain() {
-		record(corev1.EventTypeNormal, eventChainContinued, "the network continues the chain of an earlier network with the same name from height %d", after.Height)
+		r.recordEvent(ctx, now, "", corev1.EventTypeNormal, eventChainContinued,
+			"the network continues the chain of an earlier network with the same name from height %d", after.Height)
 	}
 }
 

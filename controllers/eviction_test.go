@@ -71,3 +71,20 @@ func TestEvictionOfCriticalValidator(t *testing.T) {
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Disruption.AllowQuorumLoss = new(true) })
 	await.NoError(t, "alice can be evicted", func() error { return r.evict("alpha-alice-0") })
 }
+
+// The height of a validator without peers is that of the others, because the chain is idle.
+func TestDisconnectedValidatorUsesUpTheBudget(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", fourValidators+idleBuilder)
+	r.awaitReady("alpha")
+
+	r.setFaults("alpha", "disconnect dave")
+	r.awaitCondition("alpha", v1alpha1.ConditionDegraded, "True ValidatorsDisconnected: not connected to a quorum: dave")
+	r.awaitBudget("alpha", 4)
+	r.assertNotEvictable("alpha-alice-0")
+
+	r.setFaults("alpha")
+	r.awaitReady("alpha")
+	await.NoError(t, "alice can be evicted", func() error { return r.evict("alpha-alice-0") })
+}

@@ -109,7 +109,7 @@ func (r *Reconciler) mayHaveSigned(ctx context.Context, s *observedState, n topo
 func (s *observedState) votingIssues() []conditions.Issue {
 	var out []conditions.Issue
 	for _, n := range s.nodes.Nodes {
-		if n.Stake > 0 && n.Status != nil && !n.Status.Voting && n.Status.Warning != "" {
+		if n.Stake > 0 && n.Status != nil && !n.IsIsolated && !n.Status.Voting && n.Status.Warning != "" {
 			warning := statustext.Normalize(n.Status.Warning)
 			out = append(out, *newIssue(conditions.ReasonValidatorsBehind, "%s does not vote: %s", n.Name, warning))
 		}

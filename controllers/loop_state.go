@@ -53,16 +53,21 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 		Name: n.Name, Key: n.Keys.Sign, Stake: n.Stake, Height: nodestatus.Height(polled.Status),
 		IsNew: live == nil, IsLeaving: slices.Contains(s.keys.Leaving, n.Name),
 		IsStopped: s.test.Stops(n.Name) || s.faults.Stops(n.Name),
-		Online:    s.isOnline(n) && !livefault.IsWithholding(polled.Status), Pod: podState(desired, live, pod),
-		Applied: live != nil && desired != nil && resources.HasTemplate(live, desired) && !resources.IsHeld(live),
+		Online:    s.isOnline(n) && !polled.IsIsolated && !livefault.IsWithholding(polled.Status),
+
+		Pod: podState(desired, live, pod), Applied: isApplied(desired, live, pod), IsReleased: live != nil && !resources.IsHeld(live),
 		Failure: s.podIssues[n.Name], FailureMayEnd: s.awaitsScheduler(n.Name), CannotRestart: s.cannotRestart(n.Name),
 	}
+	v.VolumeLoss, v.VolumeDeletedAt = s.volumeLoss(n.Name)
 	if pod != nil {
 		isAlive := pod.DeletionTimestamp.IsZero()
 		v.Instance = string(pod.UID)
 		v.Unknown = polled.Unknown || polled.Name == ""
 		v.PodRunning = isAlive && pod.Status.Phase == corev1.PodRunning
 		v.PodReady = isAlive && isPodReady(pod)
+	}
+	if v.PodReady {
+		v.ReadyFor = max(0, s.now.Sub(conditions.PodCondition(pod, corev1.PodReady).LastTransitionTime.Time))
 	}
 
 	responds := func(p nodemonitor.Node) bool { return p.Name == n.Name && p.Status != nil }
@@ -98,13 +103,33 @@ func isPodReady(pod *corev1.Pod) bool {
 	return pod != nil && conditions.IsPodTrue(pod, corev1.PodReady)
 }
 
+// isApplied reports whether a StatefulSet runs the desired template, or is about to. One that is held does not if
+// another program has changed its template.
+func isApplied(desired, live *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	switch {
+	case desired == nil || live == nil || !resources.HasTemplate(live, desired):
+		return false
+	case !resources.IsHeld(live):
+		return true
+	case pod != nil && pod.DeletionTimestamp.IsZero():
+		return hasNewestRevision(pod, live)
+	}
+
+	return live.Status.CurrentRevision == live.Status.UpdateRevision
+}
+
+func hasNewestRevision(pod *corev1.Pod, set *appsv1.StatefulSet) bool {
+	return pod.Labels[appsv1.ControllerRevisionHashLabelKey] == set.Status.UpdateRevision
+}
+
+// podState need not wait for the controller of a StatefulSet that is held, because that replaces no pod.
 func podState(desired, live *appsv1.StatefulSet, pod *corev1.Pod) converge.PodState {
 	switch {
 	case pod == nil:
 		return converge.PodNone
-	case desired == nil, live == nil, !resources.HasTemplate(live, desired), live.Status.ObservedGeneration < live.Generation:
+	case desired == nil, live == nil, live.Status.ObservedGeneration < live.Generation && !resources.IsHeld(live):
 		return converge.PodUnknown
-	case !pod.DeletionTimestamp.IsZero(), pod.Labels[appsv1.ControllerRevisionHashLabelKey] != live.Status.UpdateRevision:
+	case !resources.HasTemplate(live, desired), !pod.DeletionTimestamp.IsZero(), !hasNewestRevision(pod, live):
 		return converge.PodOld
 	}
 	return converge.PodCurrent

@@ -114,9 +114,10 @@ func (s *observedState) needsRequeue(d *desiredState) bool {
 }
 
 func (s *observedState) observation(d *desiredState, now time.Time) conditions.Observation {
-	n := s.network
+	n, hasPods := s.network, len(s.cluster.Pods) > 0
 	o := conditions.Observation{
-		Time: now, Generation: n.Generation, Hibernated: n.Spec.Hibernate, Paused: n.Spec.Paused, StallTimeout: conditions.StallTimeout(n.Spec.Consensus),
+		Time: now, Generation: n.Generation, Paused: n.Spec.Paused, StallTimeout: conditions.StallTimeout(n.Spec.Consensus),
+		Hibernated: d.actions.Hibernates(&n.Spec, n.Status.Phase, hasPods), HasPods: hasPods, NetworkID: s.networkID(),
 		AcknowledgedHeight: conditions.AcknowledgedHeight(n), Endpoints: resources.Endpoints(n),
 		Blockers: s.allBlockers(d), Issues: s.validatorIssues(), Progress: s.progressMessage(d),
 		Nodes: s.conditionNodes(d), Validators: s.nodes.Validators, Fairness: s.nodes.Fairness, Evidence: s.nodes.Evidence,
@@ -143,6 +144,7 @@ func (s *observedState) conditionNodes(d *desiredState) []conditions.Node {
 		node.CannotRestart = s.cannotRestart(n.Name)
 		if pod := s.cluster.Pods[n.Name]; pod != nil {
 			node.Host = pod.Spec.NodeName
+			node.Image = pod.Spec.Containers[0].Image
 		}
 		out = append(out, node)
 	}

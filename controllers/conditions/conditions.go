@@ -145,13 +145,15 @@ func degraded(e *evaluation) metav1.Condition {
 	reason := ""
 	switch {
 	case e.stallMessage != "":
-		reason = ReasonChainStalled
+		reason = e.stallReason()
 	case len(e.inconsistent) > 0:
 		reason = ReasonValidatorsInconsistent
 	case len(e.Issues) > 0:
 		reason = e.Issues[0].Reason
 	case len(e.offline) > 0 && !e.Hibernated:
 		reason = ReasonValidatorsOffline
+	case len(e.isolated) > 0:
+		reason = ReasonValidatorsDisconnected
 	case len(e.behind) > 0:
 		reason = ReasonValidatorsBehind
 	case len(e.awaited()) > 0 && e.Staking.EpochDelay >= minEpochDelay:
@@ -175,6 +177,9 @@ func (e *evaluation) degradedMessage() string {
 	if e.stallMessage != "" {
 		messages = append(messages, e.stallMessage)
 	}
+	if len(e.isolated) > 0 && e.stallMessage != e.isolationMessage() {
+		messages = append(messages, e.isolationMessage())
+	}
 	messages = append(messages, e.inconsistent...)
 	if len(e.behind) > 0 {
 		messages = append(messages, "validators not caught up: "+strings.Join(e.behind, ", "))
@@ -194,12 +199,15 @@ func (e *evaluation) degradedMessage() string {
 	return strings.Join(messages, "; ")
 }
 
+// ReasonQuorumOnline is the reason of the condition QuorumLost while a network runs with a quorum.
+const ReasonQuorumOnline = "QuorumOnline"
+
 func quorumLost(e *evaluation) metav1.Condition {
 	switch {
 	case e.Hibernated:
 		return conditionFalse("Hibernated", "the network is suspended")
 	case e.isQuorum(e.onlineStake):
-		return conditionFalse("QuorumOnline", "%s; more than two thirds are required", e.onlineStakeMessage())
+		return conditionFalse(ReasonQuorumOnline, "%s; more than two thirds are required", e.onlineStakeMessage())
 	case e.isStarting:
 		return conditionFalse("Starting", "the network is starting: %s", e.onlineStakeMessage())
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
@@ -23,6 +22,7 @@ type evaluation struct {
 	readyNodes       int      // validators that respond and have caught up
 	offline          []string // validators
 	behind           []string // validators
+	isolated         []*Node  // validators
 	fullNodes        int
 	unreadyFullNodes []string // full nodes that are offline or have not caught up
 	inconsistent     []string // a clause for each validator that reports a false height
@@ -46,7 +46,7 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	case "", v1alpha1.PhasePending, v1alpha1.PhaseHibernated:
 		e.isStarting = true
 	}
-	e.stallMessage = cmp.Or(e.findHalt(), e.findStall())
+	e.stallMessage = cmp.Or(e.findHalt(), e.findIsolation(), e.findStall())
 	e.acknowledgedFork, e.forkMessage = findForks(o.Nodes, o.AcknowledgedHeight)
 	return e
 }
@@ -54,7 +54,7 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 func (e *evaluation) addNode(n *Node) {
 	if e.stakes.isFullNode(n) { // its state has no effect on the quorum
 		e.fullNodes++
-		if n.Status == nil || !n.Status.Ready || n.ClaimedHeight > e.head.Status.Height {
+		if n.Status == nil || !n.Status.Ready || n.IsIsolated || n.ClaimedHeight > e.head.Status.Height {
 			e.unreadyFullNodes = append(e.unreadyFullNodes, n.Name)
 		}
 		return
@@ -66,6 +66,8 @@ func (e *evaluation) addNode(n *Node) {
 	stake := e.stakes.stakeOf(n)
 	e.onlineStake += stake
 	switch {
+	case n.IsIsolated:
+		e.isolated = append(e.isolated, n)
 	case n.ClaimedHeight > e.head.Status.Height:
 		e.inconsistent = append(e.inconsistent, fmt.Sprintf("%s reports block %d, which no other validator has", n.Name, n.ClaimedHeight))
 	case !n.Status.Ready:
@@ -82,10 +84,10 @@ func (e *evaluation) isQuorum(stake uint64) bool { return topology.IsQuorum(stak
 
 // faultMargin returns the stake that can go offline without loss of the quorum.
 func (e *evaluation) faultMargin() uint64 {
-	if !e.isQuorum(e.onlineStake) {
+	if !e.isQuorum(e.connectedStake()) {
 		return 0
 	}
-	return e.onlineStake - (2*e.stakes.total/3 + 1)
+	return e.connectedStake() - (2*e.stakes.total/3 + 1)
 }
 
 // findStall returns why the chain does not progress although a quorum is online: nodes with more
@@ -95,7 +97,6 @@ func (e *evaluation) findStall() string {
 		return ""
 	}
 	var stake uint64
-	var isolated []string
 	for i := range e.Nodes {
 		n := &e.Nodes[i]
 		if n.Status == nil {
@@ -104,18 +105,11 @@ func (e *evaluation) findStall() string {
 		if !n.WorkingSince.IsZero() && e.Time.Sub(n.WorkingSince) > e.StallTimeout {
 			stake += e.stakes.stakeOf(n)
 		}
-		if !topology.IsQuorum(n.Status.OnlineStake, n.Status.TotalStake) {
-			isolated = append(isolated, n.Name)
-		}
 	}
 	if 3*stake <= e.stakes.total {
 		return ""
 	}
-	message := fmt.Sprintf("no block was committed for more than %s; height %d is in round %d", e.StallTimeout, e.head.Status.Height+1, e.head.Status.Round)
-	if len(isolated) > 0 {
-		message += "; validators that are not connected to a quorum: " + strings.Join(isolated, ", ")
-	}
-	return message
+	return fmt.Sprintf("no block was committed for more than %s; height %d is in round %d", e.StallTimeout, e.head.Status.Height+1, e.head.Status.Round)
 }
 
 // findForks compares the block hashes of all nodes. It returns a fork up to the acknowledged

@@ -20,6 +20,25 @@ func (e *evaluation) findHalt() string {
 	return ""
 }
 
+// stallReason returns ReasonValidatorsBehind if the chain only waits for validators that do not vote yet.
+func (e *evaluation) stallReason() string {
+	if e.findHalt() == "" {
+		return ReasonChainStalled
+	}
+
+	network := e.network()
+	for i, n := range network.Nodes {
+		if n.State == liveness.Suspended {
+			network.Nodes[i].State = liveness.Voting
+		}
+	}
+
+	if network.Halt() == nil {
+		return ReasonValidatorsBehind
+	}
+	return ReasonChainStalled
+}
+
 // network combines what each node reports of itself.
 func (e *evaluation) network() liveness.Network {
 	network := liveness.FromValidators(*e.Validators, func(v message.Validator) liveness.State {

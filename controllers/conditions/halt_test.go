@@ -34,6 +34,9 @@ func TestHaltOfAnIdleChain(t *testing.T) {
 		change(&o)
 		after := conditions.Status(o, before)
 		ready := formatConditions(after)["Ready"]
+		if strings.HasPrefix(want, "not voting") != strings.HasPrefix(ready, "False ValidatorsBehind") {
+			t.Errorf("%s: the reason of %s is wrong", want, ready)
+		}
 		if before.Phase != v1alpha1.PhaseDegraded || after.Phase != v1alpha1.PhaseHalted || !strings.Contains(ready, want) {
 			t.Errorf("%s: %s, then %s: %s", want, before.Phase, after.Phase, ready)
 		}

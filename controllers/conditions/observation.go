@@ -19,7 +19,8 @@ import (
 type Observation struct {
 	Time       time.Time
 	Generation int64 // of the spec
-	Hibernated bool
+	Hibernated bool  // the nodes are stopped or stopping on purpose
+	HasPods    bool
 	Paused     bool
 	// AcknowledgedHeight is the value of AnnotationAcknowledged.
 	AcknowledgedHeight uint64
@@ -27,6 +28,8 @@ type Observation struct {
 	StallTimeout time.Duration
 	// ProtocolVersion is that of the genesis; 0: the one that the nodes report.
 	ProtocolVersion uint32
+	// NetworkID is the hash of the genesis; zero: there is none yet.
+	NetworkID types.Hash
 
 	InvalidSpec *Issue  // why nothing of the spec is applied; nil: it is
 	Blockers    []Issue // reasons why the network does not match its spec, most severe first
@@ -71,6 +74,7 @@ type Node struct {
 	Name    string
 	Address string           // host:port of its client API
 	Host    string           // Kubernetes node of its pod; empty: none
+	Image   string           // of its pod; empty: it has none
 	Stake   uint64           // of the spec, in tokens; 0: a full node, or a validator that is leaving
 	Status  *message.Status  // nil: the node does not respond
 	Winners []message.Winner // of its newest blocks, newest first
@@ -79,6 +83,8 @@ type Node struct {
 	Blocks map[uint64]types.Hash
 	// IsAbsent is true if a poll has timed out, or the node lacks blocks that the others had before.
 	IsAbsent bool
+	// IsIsolated is true if the node is not connected to a quorum, although the nodes that respond are one.
+	IsIsolated bool
 	// CannotRestart is why a new pod would not start; empty: it would.
 	CannotRestart string
 

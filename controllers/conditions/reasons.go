@@ -16,6 +16,7 @@ const (
 	ReasonSnapshotStalled = "SnapshotStalled" // the snapshot of spec.ledger.snapshot cannot be taken
 
 	ReasonVolumeExpansionFailed = "VolumeExpansionFailed" // a volume stays smaller than the spec; its pod runs
+	ReasonVolumeDeleted         = "VolumeDeleted"         // a claim remains only until its pod ends
 
 	// These blockers do not make Stalled true, because waiting helps.
 	ReasonAPIServerError     = "APIServerError"
@@ -43,6 +44,7 @@ const (
 	ReasonChainStalled           = "ChainStalled"
 	ReasonValidatorsInconsistent = "ValidatorsInconsistent" // they report blocks that no other node has
 	ReasonValidatorsOffline      = "ValidatorsOffline"
+	ReasonValidatorsDisconnected = "ValidatorsDisconnected" // they respond, but do not reach a quorum of their peers
 	ReasonValidatorsBehind       = "ValidatorsBehind"
 	ReasonValidatorsAwaited      = "ValidatorsAwaited" // an epoch cannot end without their signatures
 	ReasonFullNodesNotReady      = "FullNodesNotReady" // they are offline or have not caught up

@@ -34,7 +34,10 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 		Fairness:           previous.Fairness,
 		Staking:            stakingStatus(o.Staking, previous.Staking),
 	}
-	if e.head != nil {
+	if !o.NetworkID.IsZero() {
+		s.NetworkID = o.NetworkID.String()
+	}
+	if e.replacesHead(previous.Height) {
 		s.Height = toInt64(e.head.Status.Height)
 		s.HeadHash = e.head.Status.HeadHash.String()
 		s.HeadTime = headTime(e.head.Status.HeadTime)
@@ -53,6 +56,26 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 	}
 	s.Phase = e.phase(s.Conditions)
 	return s
+}
+
+// replacesHead reports whether the head is known. A lower one counts only if a quorum or all nodes vote, because those
+// that respond may be behind.
+func (e *evaluation) replacesHead(previous int64) bool {
+	if e.head == nil || toInt64(e.head.Status.Height) >= previous {
+		return e.head != nil
+	}
+
+	var stake uint64
+	areAllVoting := true
+	for i := range e.Nodes {
+		if s := e.Nodes[i].Status; s != nil && s.Ready && s.Voting {
+			stake += e.stakes.stakeOf(&e.Nodes[i])
+		} else {
+			areAllVoting = false
+		}
+	}
+
+	return areAllVoting || e.isQuorum(stake)
 }
 
 func (e *evaluation) protocolVersion(previous int32) int32 {
@@ -124,7 +147,8 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		n := &e.Nodes[i]
 		v := old[n.Name]
 		v.Name, v.Address, v.Stake, v.Online = n.Name, n.Address, toInt64(n.Stake), n.Status != nil
-		v.Voting = n.Status != nil && n.Status.Ready && n.Status.Voting && !n.IsAbsent
+		v.Voting = n.Status != nil && n.Status.Ready && n.Status.Voting && !n.IsAbsent && !n.IsIsolated
+		v.Image = n.Image
 		v.CannotRestart = n.CannotRestart
 		v.FullNode = e.stakes.isFullNode(n)
 		v.Staking = e.pools[n.Name]
@@ -169,11 +193,11 @@ func (e *evaluation) phase(conditions []metav1.Condition) v1alpha1.Phase {
 	switch {
 	case isTrue(v1alpha1.ConditionDiverged):
 		return v1alpha1.PhaseDiverged
-	case e.Hibernated:
+	case e.Hibernated && !e.HasPods:
 		return v1alpha1.PhaseHibernated
 	case e.isStarting && !e.isServing():
 		return v1alpha1.PhasePending
-	case isTrue(v1alpha1.ConditionQuorumLost), e.stallMessage != "":
+	case isTrue(v1alpha1.ConditionQuorumLost), e.stallMessage != "", e.Hibernated && !e.isQuorum(e.connectedStake()):
 		return v1alpha1.PhaseHalted
 	case e.Paused:
 		return v1alpha1.PhasePaused

@@ -226,7 +226,7 @@ func TestConditions(t *testing.T) {
 				o.Nodes[i].WorkingSince, o.Nodes[i].Status.Round = startTime.Add(-2*time.Minute), 7
 				o.Nodes[i].Status.OnlineStake, o.Nodes[i].Status.TotalStake = 160, 160
 			}
-			o.Nodes[1].Status.OnlineStake = 50
+			o.Nodes[1].IsIsolated = true
 		}, running, v1alpha1.PhaseHalted, map[string]string{
 			"Ready": "False ChainStalled: no block was committed for more than 1m0s; height 16 is in round 7; " +
 				"validators that are not connected to a quorum: b",

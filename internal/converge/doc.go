@@ -2,13 +2,15 @@
 // stakes change, how many pods may be evicted, and what prevents the network from matching its spec. Operator, laptop
 // and simulator observe a State, call Step, and carry out the Actions. Their differences are a Policy.
 //
-// The package is pure. Its rules uphold four invariants, which package convergetest checks with random operations:
+// The package is pure. Its rules uphold six invariants, which package convergetest checks with random operations:
 //
 //  1. No restart, eviction or stake change loses the quorum or its last proposer, unless the spec allows it and
 //     waiting would not help.
 //  2. Nothing is stopped that cannot start again.
 //  3. The network reaches its spec, or a blocker names the edit to make.
-//  4. Nothing is a blocker if waiting helps.
+//  4. Nothing is a blocker if waiting helps. Conditions, phase and Events are true.
+//  5. A template that fails reaches no further validator.
+//  6. The last copy of a block is never discarded, and its loss is reported.
 //
 // Less knowledge never permits more: a node whose state is unknown is not restarted, and does not count for the
 // restart of another.
@@ -22,7 +24,9 @@
 //	budget.go          evictions
 //	rollout.go         the next restart
 //	rollout_memory.go  what a rollout remembers between steps
+//	trial.go           how a restarted validator shows that its template works
 //	maintenance.go     excused absences, and hibernation
 //	stake_records.go   what the authority submits
 //	replacement.go     a new volume for a validator
+//	events.go          what a change of the status means
 package converge

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Rollout is the input for the next restart.
@@ -12,6 +13,7 @@ type Rollout struct {
 	Validators      []Validator
 	Forecast        Forecast // of Validators
 	AllowQuorumLoss bool
+	MinReady        time.Duration // how long the updated pods must be ready before the next restart
 	Policy          Policy
 
 	previous string // the validator whose restart may still be under way; empty: none
@@ -32,7 +34,7 @@ type RolloutStep struct {
 	awaitsNodes bool      // Waiting is about validators that are offline
 }
 
-// Next returns the next step. Pods that do not start, or that run the desired template already, are released at once.
+// Next returns the next step. Some pods are released at once: see needsNoTurn.
 // The others follow one at a time, each after the previous one is online: first those that are offline, then by
 // ascending stake. The result is the same until the state changes.
 func (r Rollout) Next() RolloutStep {
@@ -49,7 +51,7 @@ func (r Rollout) Next() RolloutStep {
 		switch {
 		case !v.Applied:
 			pending = append(pending, v)
-			if v.Pod == PodCurrent || v.isStuck() && !v.isIrreplaceable() {
+			if r.needsNoTurn(v) {
 				step.Release = append(step.Release, v.Name)
 			}
 		case r.isUpdating(v):
@@ -69,6 +71,7 @@ func (r Rollout) Next() RolloutStep {
 	switch {
 	case len(updating) > 0:
 		step.Progress += "; waiting for " + joinNames(updating)
+		step.Progress += r.describeMinReady(updating)
 		step.BlockedReason = failureMessage(updating)
 	case len(step.Release) > 0, slices.ContainsFunc(pending, func(v Validator) bool { return v.Pod == PodUnknown }):
 	default:
@@ -78,13 +81,31 @@ func (r Rollout) Next() RolloutStep {
 	return step
 }
 
+// needsNoTurn reports whether a pod runs the desired template already, or does not start. Such a pod may yet start with
+// a template that has worked, so it keeps that while the desired one is in doubt.
+func (r Rollout) needsNoTurn(v Validator) bool {
+	if v.Pod == PodCurrent {
+		return true
+	}
+
+	return v.isStuck() && !v.isIrreplaceable() && (v.IsReleased || !isTemplateInDoubt(r.Validators, r.MinReady))
+}
+
+func (r Rollout) describeMinReady(updating []Validator) string {
+	if r.Policy.QuickRestarts || slices.ContainsFunc(updating, func(v Validator) bool { return !v.hasPassed(0) }) {
+		return ""
+	}
+
+	return fmt.Sprintf(" to be ready for %v", r.MinReady)
+}
+
 // isUpdating reports whether a validator with the desired template holds up the next restart.
 func (r Rollout) isUpdating(v Validator) bool {
 	if r.Policy.QuickRestarts {
 		return v.Name == r.previous && !v.IsStopped
 	}
 
-	return v.Pod != PodCurrent || !v.Online || !v.PodReady
+	return !v.hasPassed(r.MinReady)
 }
 
 // restartingMessage names the validators whose pods do not have the applied template yet.
@@ -122,17 +143,19 @@ func (r Rollout) nextCandidate(pending []Validator) Validator {
 	rank := func(v Validator) int {
 		switch {
 		case v.isIrreplaceable():
-			return 5
+			return 6
 		case r.ending.has(v): // an outdated view does not show that it is released
 			return 0
-		case !v.mayVote():
+		case !v.mayVote() && v.IsReleased: // the cause of its failure may be in the new template too
 			return 1
-		case r.Forecast.critical[r.index(v)]:
-			return 4
-		case !v.Online && !v.Unknown:
+		case !v.mayVote():
 			return 2
+		case r.Forecast.critical[r.index(v)]:
+			return 5
+		case !v.Online && !v.Unknown:
+			return 3
 		}
-		return 3
+		return 4
 	}
 	weight := func(v Validator) uint64 { return r.Forecast.weight(r.index(v)) }
 

@@ -103,7 +103,9 @@ func (m *recordMemory) departed(s *State) []string {
 		height := min(s.Chain.Set.Height, cmp.Or(earlier[v.Name], s.Chain.Set.Height))
 		m.goneAt[v.Name] = height
 
-		return s.Spec.Hibernate || s.isQuorum(func(other Validator) bool { return other.Online && other.Height+1 >= height })
+		keepsBlocks := func(other Validator) bool { return other.Online && other.Height+1 >= height && other.VolumeLoss == "" }
+
+		return s.isQuorum(keepsBlocks)
 	})
 }
 

@@ -83,15 +83,20 @@ type Validator struct {
 
 	// Applied is true if the StatefulSet has the desired template and does not hold its pod at an earlier revision.
 	Applied    bool
+	IsReleased bool // its StatefulSet replaces the pod after any change of the template
 	Pod        PodState
 	Instance   string // identifies the pod
 	PodRunning bool   // its containers were created, and it is not being deleted
 	// PodReady follows the node's state with a delay. Services and disruption budgets depend on it.
 	PodReady bool
+	ReadyFor time.Duration // since the pod has last become ready; 0 if it is not
 
 	Failure       conditions.Issue // why the pod does not start; zero: it may still start
 	FailureMayEnd bool             // Failure is likely to end without intervention
 	CannotRestart string           // why a new pod would not start, such as a lost key; empty: it would
+
+	VolumeLoss      string    // why the data would end with the pod; empty: it would not
+	VolumeDeletedAt time.Time // with VolumeLoss
 }
 
 // mayVote reports whether stopping the node can take votes from the chain. A ready pod counts although it does not
@@ -107,7 +112,9 @@ func (v Validator) isFailureOutdated() bool {
 }
 
 // isIrreplaceable reports whether the pod has something that a new one would lack.
-func (v Validator) isIrreplaceable() bool { return v.CannotRestart != "" && v.PodRunning }
+func (v Validator) isIrreplaceable() bool {
+	return v.CannotRestart != "" && v.PodRunning || v.VolumeLoss != ""
+}
 
 func (s *State) allowsQuorumLoss() bool {
 	allow := s.Spec.Disruption.AllowQuorumLoss

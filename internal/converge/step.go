@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/stakeplan"
@@ -35,10 +36,12 @@ type Actions struct {
 	// Release are the validators whose pods may now run the desired template. At most one of them may vote and has to
 	// restart. See Holds for the others.
 	Release []string
+	// Trial are the validators whose StatefulSets may replace their pods: see trial.go.
+	Trial []string
 	// ChainPausedBy is the validator in Release that the quorum needs; empty: none.
 	ChainPausedBy string
-	// Delete are the validators whose pods must be deleted: they are offline with an earlier template, and a
-	// StatefulSet replaces available pods only.
+	// Delete are the validators whose pods must be deleted: they are offline with an earlier template. With the
+	// feature gate MaxUnavailableStatefulSet, a StatefulSet replaces available pods only.
 	Delete []string
 	// Stop are the validators that must have no pod.
 	Stop []string
@@ -55,15 +58,22 @@ type Actions struct {
 	Recheck      bool // the next step can differ although nothing else changes
 
 	restarting []string // validators that are about to be offline, whatever the poll shows
+	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
 }
 
-// Holds reports whether the pod of a validator must stay at its revision, even if it is deleted.
+// Holds reports whether the StatefulSet of a validator must keep its template.
 func (a *Actions) Holds(v Validator) bool {
-	if v.Pod == PodOld && v.isIrreplaceable() { // also after its release: Kubernetes restarts it once it is ready
-		return true
+	return !v.IsNew && !a.updatesAll && !slices.Contains(a.Release, v.Name)
+}
+
+// Hibernates reports whether the nodes are stopped or stopping on purpose. A hibernation can be blocked, and a network
+// that resumes has no nodes until its first pod.
+func (a *Actions) Hibernates(spec *v1alpha1.PosNetworkSpec, before v1alpha1.Phase, hasPods bool) bool {
+	if hasPods {
+		return spec.Hibernate && !spec.Paused && len(a.Stop) > 0
 	}
 
-	return a.IsRollingOut && !v.IsNew && !v.Applied && !slices.Contains(a.Release, v.Name)
+	return spec.Hibernate || before == v1alpha1.PhaseHibernated
 }
 
 // WithholdStakeChanges is for a driver that could not put the budget in force. It leaves the records of settings.
@@ -75,6 +85,11 @@ func (a *Actions) block(reason, message string) {
 	if message != "" {
 		a.Blockers = append(a.Blockers, conditions.Issue{Reason: reason, Message: message})
 	}
+}
+
+// hasBlocker reports whether a blocker names a cause.
+func (a *Actions) hasBlocker(cause string) bool {
+	return slices.ContainsFunc(a.Blockers, func(b conditions.Issue) bool { return strings.Contains(b.Message, cause) })
 }
 
 func (a *Actions) report(clause string) {
@@ -130,9 +145,11 @@ func Step(s State, m *Memory, p Policy) Actions {
 		a.Hold = true
 	case s.Spec.Hibernate:
 		excused := m.maintenance.hibernate(&s, &a)
+		suspendTrials(&s, &a)
 		m.records.submit(&s, excused, &a)
 	default:
 		excused := rollOut(&s, m, p, forecast, &a)
+		continueTrials(&s, &a)
 		m.records.submit(&s, excused, &a)
 		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() })
 	}
@@ -141,6 +158,7 @@ func Step(s State, m *Memory, p Policy) Actions {
 		a.Blockers = nil
 	}
 	reportFailures(&s, &a)
+	reportVolumeLosses(&s, &a)
 
 	return a
 }
@@ -156,7 +174,7 @@ func forgetPoll(s *State) {
 // rollOut plans the next restart, and returns whose absences must not count.
 func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stakeplan.Maintenance {
 	step := Rollout{
-		Validators: s.Validators, Forecast: forecast, AllowQuorumLoss: s.allowsQuorumLoss(), Policy: p,
+		Validators: s.Validators, Forecast: forecast, AllowQuorumLoss: s.allowsQuorumLoss(), MinReady: s.minReady(), Policy: p,
 		previous: m.restart.pending(s), ending: m.endingPods,
 	}.Next()
 
@@ -209,15 +227,34 @@ func reportStartAndStop(s *State, a *Actions) {
 // reportFailures adds the pods that do not start, unless a blocker has named the cause.
 func reportFailures(s *State, a *Actions) {
 	for _, v := range s.Validators {
-		namesIt := func(b conditions.Issue) bool { return strings.Contains(b.Message, v.Failure.Message) }
 		isReplaced := v.isFailureOutdated() && !a.Hold && !s.Spec.Paused
-		if v.Failure.Message != "" && !v.FailureMayEnd && !isReplaced && !slices.ContainsFunc(a.Blockers, namesIt) {
+		if v.Failure.Message != "" && !v.FailureMayEnd && !isReplaced && !a.hasBlocker(v.Failure.Message) {
 			a.Blockers = append(a.Blockers, v.Failure)
+		}
+	}
+}
+
+// podDeletionDelay is how long a claim may be deleted without its pod before that is reported. kubectl posnet replace
+// deletes one after the other.
+const podDeletionDelay = 5 * time.Second
+
+func reportVolumeLosses(s *State, a *Actions) {
+	for _, v := range s.Validators {
+		switch {
+		case v.VolumeLoss == "", a.hasBlocker(v.VolumeLoss):
+		case s.Time.Sub(v.VolumeDeletedAt) < podDeletionDelay:
+			a.Recheck = true
+		default:
+			a.block(conditions.ReasonVolumeDeleted, v.VolumeLoss)
 		}
 	}
 }
 
 // refuseStop explains why an irreplaceable pod keeps running.
 func refuseStop(v Validator, verb string) string {
+	if v.VolumeLoss != "" {
+		return fmt.Sprintf("%s is not %s, because it would lose its volume: %s", v.Name, verb, v.VolumeLoss)
+	}
+
 	return fmt.Sprintf("%s is not %s, because it could not start again: %s", v.Name, verb, v.CannotRestart)
 }

@@ -101,7 +101,9 @@ func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result 
 	}
 
 	r := Result{Nodes: make([]Node, len(p.nodes)), Lists: p.lists.Lists}
+	expectsQuorum := p.isQuorumResponding()
 	for i, n := range p.nodes {
+		n.IsIsolated = expectsQuorum && n.lacksQuorum()
 		n.IsAbsent = n.Status != nil && (n.timeouts > 0 || n.Status.Height < p.required.height)
 		n.State = n.state()
 		r.Nodes[i] = *n

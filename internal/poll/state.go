@@ -1,6 +1,11 @@
 package poll
 
-import "time"
+import (
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/controllers/topology"
+)
 
 // State is whether a node takes part in its chain.
 type State string
@@ -33,6 +38,30 @@ func (n *Node) state() State {
 	}
 
 	return Offline
+}
+
+// isQuorumResponding reports whether each node should be connected to a quorum.
+func (p *Poller) isQuorumResponding() bool {
+	if p.lists.Validators == nil {
+		return false
+	}
+
+	var stake, total uint64
+	for _, v := range p.lists.Validators.Validators {
+		total += v.EffectiveStake
+		if slices.ContainsFunc(p.nodes, func(n *Node) bool { return n.Key == v.Key && n.Status != nil }) {
+			stake += v.EffectiveStake
+		}
+	}
+
+	return topology.IsQuorum(stake, total)
+}
+
+// lacksQuorum reports whether a node has too few peers. On an idle chain, its height does not show that.
+func (n *Node) lacksQuorum() bool {
+	s := n.Status
+
+	return s != nil && s.TotalStake > 0 && !topology.IsQuorum(s.OnlineStake, s.TotalStake)
 }
 
 // requiredHeight is the height that a node must have to count as caught up. The node's own report is not enough: an

@@ -27,6 +27,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/test/freeport"
 )
@@ -258,8 +259,15 @@ func (k *FakeKubelet) addresses(p *corev1.Pod) node.Addresses {
 }
 
 func setCondition(p *corev1.Pod, kind corev1.PodConditionType, status corev1.ConditionStatus, reason, message string) {
+	next := corev1.PodCondition{Type: kind, Status: status, Reason: reason, Message: message}
+	if before := conditions.PodCondition(p, kind); before.Status == status {
+		next.LastTransitionTime = before.LastTransitionTime
+	} else if kind == corev1.PodReady {
+		next.LastTransitionTime = metav1.Now()
+	}
+
 	p.Status.Conditions = slices.DeleteFunc(p.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind })
-	p.Status.Conditions = append(p.Status.Conditions, corev1.PodCondition{Type: kind, Status: status, Reason: reason, Message: message})
+	p.Status.Conditions = append(p.Status.Conditions, next)
 }
 
 // RestoreVolume gives a claim the volume of a deleted one, by their UIDs. No pod may use either.

@@ -1,0 +1,45 @@
+package controllers_test
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
+)
+
+func TestDeletedClaimKeepsItsPod(t *testing.T) {
+	t.Parallel()
+
+	for _, policy := range []string{"Retain", "Delete"} {
+		t.Run(policy, func(t *testing.T) {
+			t.Parallel()
+			r := newTestEnv(t)
+			r.apply("alpha", singleValidator+activeBuilder+"  storage: {whenDeleted: "+policy+"}\n")
+			r.await("alpha", "there are blocks", func(n *v1alpha1.PosNetwork) bool { return isReady(n) && n.Status.Height > 1 })
+			before := r.pods("alpha")
+
+			r.delete(&corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta(resources.ClaimName("alpha", "alice"))})
+			r.awaitTimeout("alpha", "the claim is reported", func(n *v1alpha1.PosNetwork) bool {
+				r.reconcile("alpha")
+				return hasCondition(n, v1alpha1.ConditionStalled, "True VolumeDeleted: volume claim data-alpha-alice-0 is deleted")
+			})
+			r.awaitBudget("alpha", 1)
+			r.assertNotEvictable("alpha-alice-0")
+
+			r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
+			r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True RolloutBlocked: alice is not stopped for the hibernation")
+			r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate, s.Builder.When = false, "false" })
+			r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True RolloutBlocked: alice is not restarted, because it would lose its volume")
+			r.assertPodsUnchanged("alpha", before)
+
+			// The new chain is idle, so that it stays below the old one.
+			r.kubelet.InjectFaults(faults{NotStarted: map[string]bool{"alpha-alice-0": true}})
+			r.delete(before["alice"])
+			r.awaitCondition("alpha", v1alpha1.ConditionProgressing, "False Reconciled")
+			r.kubelet.InjectFaults(faults{})
+			r.awaitEvent("alpha", "Warning BlocksLost: the height has fallen from")
+		})
+	}
+}

@@ -1,0 +1,58 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/controllers/resources"
+)
+
+// applyStatefulSet reports whether a StatefulSet has got the desired template.
+//
+// One that is held keeps its template. A partition would not suffice: at zero replicas, Kubernetes makes the newest
+// template the current one.
+func (r *Reconciler) applyStatefulSet(ctx context.Context, s *observedState, v resources.Validator, isHeld bool) bool {
+	desired, live := v.StatefulSet, s.cluster.StatefulSets[v.Name]
+	if live == nil {
+		return r.applyObject(ctx, s, desired)
+	}
+
+	resources.KeepRole(desired, live)
+	if !isHeld || resources.HasTemplate(live, desired) {
+		if r.applyObject(ctx, s, desired) {
+			return true
+		}
+	} else {
+		resources.KeepOverrides(desired, live)
+		r.createOnce(ctx, s, desired) // its metadata
+	}
+
+	r.scale(ctx, s, live, *desired.Spec.Replicas)
+	return false
+}
+
+// stopStatefulSet is for a validator whose other objects cannot be written. Its pod may stop, but no new one may start.
+func (r *Reconciler) stopStatefulSet(ctx context.Context, s *observedState, v resources.Validator) {
+	live := s.cluster.StatefulSets[v.Name]
+	if live != nil && (*v.StatefulSet.Spec.Replicas == 0 || resources.IsHeld(v.StatefulSet)) {
+		r.scale(ctx, s, live, min(*v.StatefulSet.Spec.Replicas, ptr.Deref(live.Spec.Replicas, 1)))
+	}
+}
+
+// scale sets the replicas of a StatefulSet, and holds its pod. It leaves the template, which the API server may reject.
+func (r *Reconciler) scale(ctx context.Context, s *observedState, live *appsv1.StatefulSet, replicas int32) {
+	isDone := ptr.Deref(live.Spec.Replicas, 1) == replicas && resources.IsHeld(live)
+	if isDone || !metav1.IsControlledBy(live, s.network) || len(live.Spec.VolumeClaimTemplates) > 0 { // see replaceClaimTemplates
+		return
+	}
+
+	const format = `{"metadata":{"uid":%q},"spec":{"replicas":%d,"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":1}}}}`
+	patch := client.RawPatch(apitypes.MergePatchType, fmt.Appendf(nil, format, live.UID, replicas))
+	s.recordError(client.IgnoreNotFound(r.applier.Patch(ctx, live, patch)))
+}

@@ -1,0 +1,56 @@
+package converge
+
+import (
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/controllers/conditions"
+)
+
+// A validator is on trial from its release until its pod has shown that the template works. Only meanwhile may its
+// StatefulSet replace the pod, so that the edits of other programs take their turn in a rollout too. The partition of
+// the StatefulSet stores the trial, which therefore outlasts the pod and the operator.
+
+func (s *State) minReady() time.Duration {
+	return time.Duration(s.Spec.Disruption.MinReadySeconds) * time.Second
+}
+
+func (v Validator) isOnTrial() bool { return v.IsReleased && v.Applied }
+
+// runsTemplate reports whether the pod has the desired template, and has not failed with it.
+func (v Validator) runsTemplate() bool { return v.Pod == PodCurrent && v.Failure.Message == "" }
+
+// hasPassed reports whether a validator with the desired template lets a rollout continue.
+func (v Validator) hasPassed(minReady time.Duration) bool {
+	return v.runsTemplate() && v.Online && v.PodReady && v.ReadyFor >= minReady
+}
+
+// mayBlameTemplate reports whether a failure of the pod would be an argument against its template.
+func (v Validator) mayBlameTemplate() bool {
+	return v.isOnTrial() && v.CannotRestart == "" && v.Failure.Reason != conditions.ReasonNodeLost
+}
+
+// isTemplateInDoubt reports whether a validator on trial has not started. It need not be online, because it may wait
+// for the stuck pods that this holds back.
+func isTemplateInDoubt(validators []Validator, minReady time.Duration) bool {
+	return slices.ContainsFunc(validators, func(v Validator) bool {
+		return v.mayBlameTemplate() && !(v.runsTemplate() && v.PodRunning && v.ReadyFor >= minReady)
+	})
+}
+
+// continueTrials sets Actions.Trial during a rollout.
+func continueTrials(s *State, a *Actions) {
+	for _, v := range s.Validators {
+		continues := v.isOnTrial() && !v.hasPassed(s.minReady()) && !v.isIrreplaceable()
+		if continues || v.IsNew || slices.Contains(a.Release, v.Name) {
+			a.Trial = append(a.Trial, v.Name)
+		}
+		a.Recheck = a.Recheck || continues && v.PodReady
+	}
+}
+
+// suspendTrials gives the desired template to all validators of a hibernating network, unless it has not worked for one.
+func suspendTrials(s *State, a *Actions) {
+	a.Trial = names(s.Validators, func(v Validator) bool { return v.mayBlameTemplate() && !(v.runsTemplate() && v.PodReady) })
+	a.updatesAll = len(a.Trial) == 0
+}
