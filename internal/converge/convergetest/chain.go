@@ -169,7 +169,7 @@ func (c *chain) commit() {
 	c.lastBlock = w.now
 
 	for i := range w.nodes {
-		if w.isReady(i) {
+		if w.isReady(i) && !w.isIsolated(i) {
 			w.nodes[i].height = c.height()
 		}
 	}

@@ -7,15 +7,43 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/internal/converge"
 )
 
 // cluster is the content of the API server. It is a value, so that a copy is an outdated view.
 type cluster struct {
 	members         [maxNodes]member
 	isAuthorityLost bool
-	serial          int // of the last pod or key
+	rejected        requests // by a policy; empty: none
+	serial          int      // of the last pod or key
 }
+
+func (c *cluster) hasPods() bool {
+	return slices.ContainsFunc(c.members[:], func(m member) bool { return m.pod.exists() })
+}
+
+func (c *cluster) mayCrash() bool {
+	return slices.ContainsFunc(c.members[:], func(m member) bool { return m.pod.crashAt != 0 })
+}
+
+// withoutCrashes leaves out what changes with each crash of a container.
+func (c cluster) withoutCrashes() cluster {
+	for i, m := range c.members {
+		if m.pod.crashAt != 0 {
+			c.members[i].pod = pod{uid: m.pod.uid}
+		}
+	}
+
+	return c
+}
+
+// requests are those that a policy can reject.
+type requests string
+
+const (
+	setWrites    requests = "StatefulSets"
+	budgetWrites requests = "budgets"
+	podCreations requests = "pods"
+)
 
 // member has the objects of one name.
 type member struct {
@@ -25,6 +53,8 @@ type member struct {
 	set       statefulSet // zero: there is none
 	pod       pod         // zero: there is none
 	isStopped bool        // by a test
+
+	claimDeletedAt second // 0: the claim is not being deleted
 }
 
 func (m member) hasSet() bool { return m.set != statefulSet{} }
@@ -32,7 +62,13 @@ func (m member) hasSet() bool { return m.set != statefulSet{} }
 func (m member) hasLostKeys() bool { return m.keys != keyPair{} && !m.hasSecret }
 
 // revision is the part of the spec that changes the pod template.
-type revision struct{ image, rule string }
+type revision struct {
+	image, rule string
+	restartedAt second // the annotation of kubectl rollout restart, which the operator neither knows nor removes
+}
+
+// own returns the fields of the operator.
+func (r revision) own() revision { return revision{image: r.image, rule: r.rule} }
 
 // revisionOf returns the desired revision of a member.
 func (c *cluster) revisionOf(spec *v1alpha1.PosNetworkSpec, i int) revision {
@@ -44,14 +80,26 @@ func (c *cluster) ownImage(spec *v1alpha1.PosNetworkSpec, i int) string {
 	if v := findSpec(spec, nodeNames[i]); v != nil {
 		return v.Image
 	}
-	if p := c.members[i].pod; p.endAt == 0 && p.failure.Message != "" && !p.failureMayEnd {
+	if p := c.members[i].pod; p.endAt == 0 && p.hasLastingFailure() {
 		return ""
 	}
 
 	return c.members[i].set.ownImage
 }
 
-func isBroken(image string) bool { return strings.HasPrefix(image, "missing") }
+// The prefixes of images that do not work.
+const (
+	missingImage  = "missing-"
+	invalidImage  = "invalid-"  // stands for any template that the API server rejects
+	crashingImage = "crashing-" // runs for crashTime
+
+	crashTime, crashBackoff second = 50, 10
+)
+
+func isMissing(image string) bool  { return strings.HasPrefix(image, missingImage) }
+func isInvalid(image string) bool  { return strings.HasPrefix(image, invalidImage) }
+func isCrashing(image string) bool { return strings.HasPrefix(image, crashingImage) }
+func isBad(image string) bool      { return isMissing(image) || isInvalid(image) || isCrashing(image) }
 
 // The builder rules. No client sends records.
 const (
@@ -59,16 +107,6 @@ const (
 	lazyRule  = "false" // makes the blocks that staking needs
 	stuckRule = "stuck" // stands for a defect, with which nodes are online and make no block
 )
-
-type statefulSet struct {
-	template   revision
-	ownImage   string   // of the validator's entry in the spec, when it was last released
-	current    revision // of the last pod that was ready
-	isHeld     bool     // a new pod gets current instead of template
-	isScaledUp bool
-	isObserved bool     // its controller has seen the template
-	decision   decision // of the last change
-}
 
 type pod struct {
 	uid       int
@@ -78,6 +116,10 @@ type pod struct {
 	isRunning bool
 	isReady   bool
 
+	readySince second
+	crashAt    second // of its container; 0: never
+	crashes    int
+
 	failure       conditions.Issue
 	failureMayEnd bool
 }
@@ -86,6 +128,19 @@ func (p pod) exists() bool { return p.uid != 0 }
 
 func (p pod) isAlive() bool { return p.isRunning && p.endAt == 0 }
 
+func (p pod) hasLastingFailure() bool { return p.failure.Message != "" && !p.failureMayEnd }
+
+// protectsClaim reports whether a deleted claim remains for the pod, which has a host.
+func (m member) protectsClaim() bool {
+	return m.pod.exists() && (m.pod.isRunning || m.pod.hasLastingFailure())
+}
+
+// terminate marks a pod as being deleted until a time.
+func (p *pod) terminate(end second) {
+	p.endAt = end
+	p.isReady = false
+}
+
 // runKubernetes is the StatefulSet controller and the kubelet.
 func (w *world) runKubernetes() {
 	for i := range w.cluster.members {
@@ -93,41 +148,57 @@ func (w *world) runKubernetes() {
 		if m.pod.endAt != 0 && w.now >= m.pod.endAt {
 			m.pod = pod{}
 		}
+		if m.claimDeletedAt != 0 && !m.protectsClaim() {
+			w.loseVolume(i)
+		}
 
 		if m.hasSet() {
 			w.controlSet(i)
 		}
-		if m.pod.exists() && m.pod.endAt == 0 && !m.pod.isRunning {
-			w.startPod(i)
+		if m.pod.exists() && m.pod.endAt == 0 {
+			w.runPod(i)
 		}
 	}
 }
 
+func (w *world) loseVolume(i int) {
+	w.log("lost volume", nodeNames[i])
+	w.hasLostBlocks = w.hasLostBlocks || w.hasLastCopy(i)
+	w.safety.surprise()
+
+	m := &w.cluster.members[i]
+	m.hasClaim = false
+	m.claimDeletedAt = 0
+	w.nodes[i] = node{isWiped: true}
+}
+
+// hasLastCopy reports whether no other volume has the newest block.
+func (w *world) hasLastCopy(i int) bool {
+	for k, n := range w.nodes {
+		if k != i && n.height == w.chain.height() {
+			return false
+		}
+	}
+
+	return true
+}
+
 func (w *world) controlSet(i int) {
 	m := &w.cluster.members[i]
-	set := &m.set
-	set.isObserved = true
 
-	switch {
-	case !set.isScaledUp:
-		w.stop(i, scaledDown, set.decision)
-	case !m.pod.exists():
+	if why := m.syncSet(); why != "" {
+		w.stop(i, why, m.set.decision)
+	} else if m.lacksPod() && w.cluster.rejected != podCreations {
 		w.createPod(i)
-	case !m.pod.isReady: // a StatefulSet replaces available pods only
-	case m.pod.revision == set.template:
-		set.current = set.template
-	case !set.isHeld:
-		w.stop(i, restarted, set.decision)
 	}
 }
 
 func (w *world) createPod(i int) {
 	m := &w.cluster.members[i]
 	w.cluster.serial++
-	m.pod = pod{uid: w.cluster.serial, revision: m.set.template, startAt: w.now + w.between(1, 8)}
-	if m.set.isHeld {
-		m.pod.revision = m.set.current
-	}
+	m.pod = pod{uid: w.cluster.serial, revision: m.set.podRevision(), startAt: w.now + w.between(1, 8)}
+	w.templates.checkPod(i)
+	m.set.lastImage = m.pod.revision.image
 
 	if w.now < faultDuration && w.oneIn(8) {
 		m.pod.startAt += w.between(20, 90)
@@ -135,6 +206,36 @@ func (w *world) createPod(i int) {
 			Reason: conditions.ReasonUnschedulable, Message: "the pod of " + nodeNames[i] + " cannot be scheduled",
 		}
 		m.pod.failureMayEnd = true
+	}
+}
+
+func (w *world) runPod(i int) {
+	switch p := &w.cluster.members[i].pod; {
+	case !p.isRunning:
+		w.startPod(i)
+	case p.crashAt == 0:
+	case w.now == p.crashAt:
+		w.crashContainer(i)
+	case w.now == p.crashAt+crashBackoff:
+		w.startContainer(i)
+	}
+}
+
+func (w *world) startContainer(i int) {
+	if p := &w.cluster.members[i].pod; isCrashing(p.revision.image) {
+		p.crashAt = w.now + crashTime
+	}
+	w.nodes[i].start(w.now + w.between(1, 3))
+}
+
+func (w *world) crashContainer(i int) {
+	w.log("crashed container", nodeNames[i])
+	w.safety.surprise()
+	w.nodes[i].isRunning = false
+
+	p := &w.cluster.members[i].pod
+	if p.crashes++; p.crashes >= 2 {
+		p.failure = conditions.Issue{Reason: conditions.ReasonCrashing, Message: nodeNames[i] + " keeps crashing"}
 	}
 }
 
@@ -149,12 +250,12 @@ func (w *world) startPod(i int) {
 	switch {
 	case !m.hasSecret:
 		m.pod.failure = conditions.Issue{Reason: conditions.ReasonCannotStart, Message: name + " lacks its Secret"}
-	case isBroken(m.pod.revision.image):
+	case isMissing(m.pod.revision.image):
 		m.pod.failure = conditions.Issue{Reason: conditions.ReasonImageUnavailable, Message: name + " lacks its image"}
 	default:
 		m.pod.failure = conditions.Issue{}
 		m.pod.isRunning = true
-		w.nodes[i].start(w.now + w.between(1, 3))
+		w.startContainer(i)
 	}
 }
 
@@ -180,16 +281,8 @@ func (w *world) stop(i int, why cause, d decision) {
 	w.log(string(why), nodeNames[i], p.revision)
 	w.safety.checkStop(i, why, d)
 
-	p.endAt = w.now + w.between(1, 3)
-	p.isReady = false
+	p.terminate(w.now + w.between(1, 3))
 	w.nodes[i].isRunning = false
-}
-
-// budgets are the PodDisruptionBudgets of the network.
-type budgets struct {
-	converge.Budget
-	allowsCritical bool
-	decision       decision
 }
 
 // evict deletes a pod if its budget allows it.
@@ -200,29 +293,9 @@ func (w *world) evict(i int) {
 		return
 	}
 
-	if p.isRunning && !w.admitsEviction(b, i) {
+	if !b.admitsEviction(&w.cluster, i) {
 		w.log("refused eviction", nodeNames[i])
 		return
 	}
 	w.stop(i, evicted, b.decision)
-}
-
-func (w *world) admitsEviction(b budgets, i int) bool {
-	switch name := nodeNames[i]; {
-	case b.IsClosed:
-		return false
-	case !w.cluster.members[i].pod.isReady, slices.Contains(b.FullNodes, name):
-		return true
-	case slices.Contains(b.Critical, name):
-		return b.allowsCritical
-	}
-
-	available := 0
-	for k, m := range w.cluster.members {
-		if m.pod.isReady && !slices.Contains(b.Critical, nodeNames[k]) && !slices.Contains(b.FullNodes, nodeNames[k]) {
-			available++
-		}
-	}
-
-	return available > b.NonCritical-b.MaxUnavailable
 }

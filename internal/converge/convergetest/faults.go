@@ -41,6 +41,9 @@ var allFaults = []func(*user){
 	(*user).loseSecret, (*user).loseAuthority, (*user).restoreSecrets, (*user).hang, (*user).hang, (*user).crash,
 	(*user).delegate, (*user).undelegate, (*user).signTwice, (*user).refuseRecords, (*user).refuseRecords,
 	(*user).restartOperator, (*user).restartOperator, (*user).delayPolls, (*user).isolateOperator, (*user).delayCache,
+	(*user).breakImage, (*user).invalidateTemplate, (*user).useCrashingImage, (*user).disconnect, (*user).disconnect,
+	(*user).restartSets, (*user).scaleDown, (*user).deleteSet, (*user).deleteClaim,
+	(*user).enforcePolicy, (*user).liftPolicy, (*user).liftPolicy, (*user).liftPolicy,
 }
 
 var defaultManifest = sync.OnceValue(func() *v1alpha1.PosNetwork {
@@ -79,6 +82,7 @@ func newUser(w *world) *user {
 		}
 
 		spec.Disruption.AllowQuorumLoss = ptr.To(!w.oneIn(3))
+		spec.Disruption.MinReadySeconds = pick[int32](w, 0, 0, 0, 10, 60)
 		if w.oneIn(2) {
 			spec.Storage.WhenDeleted = v1alpha1.DeleteVolumes
 		}
@@ -131,6 +135,7 @@ func (u *user) endFaults() {
 
 	for i := range w.nodes {
 		w.nodes[i].hangsUntil = min(w.nodes[i].hangsUntil, w.now)
+		w.nodes[i].isolatedUntil = 0
 	}
 	u.endStops()
 	if w.manifest.Spec.Builder.When != eagerRule {
@@ -177,14 +182,14 @@ func (u *user) changeImage() {
 }
 
 func (u *user) breakImage() {
-	u.edit("bad image", func(s *v1alpha1.PosNetworkSpec) { s.Image = fmt.Sprint("missing-", u.world.now) })
+	u.edit("bad image", func(s *v1alpha1.PosNetworkSpec) { s.Image = fmt.Sprint(missingImage, u.world.now) })
 }
 
 // changeOwnImage begins or ends a canary.
 func (u *user) changeOwnImage() {
 	w := u.world
 	u.edit("own image", func(s *v1alpha1.PosNetworkSpec) {
-		u.randomEntry(s).Image = pick(w, "", s.Image, fmt.Sprint("canary-", w.now), fmt.Sprint("missing-", w.now))
+		u.randomEntry(s).Image = pick(w, "", s.Image, fmt.Sprint("canary-", w.now), fmt.Sprint(missingImage, w.now))
 	})
 }
 
@@ -273,8 +278,7 @@ func (u *user) replaceVolume() {
 
 	w.safety.checkReplacement(i, w.audit.lastWrite)
 	w.stop(i, replaced, w.audit.lastWrite)
-	w.cluster.members[i].hasClaim = false
-	w.nodes[i] = node{isWiped: true}
+	w.loseVolume(i)
 }
 
 // hasOnlyCopy reports whether the newest block could be lost with a volume. No operator can repair that.

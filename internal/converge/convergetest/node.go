@@ -29,10 +29,12 @@ type node struct {
 	hangsFrom  second
 	hangsUntil second
 	upSince    second // when it began to take part; 0: it does not
+
+	isolatedUntil second // it has no peers
 }
 
 func (n *node) start(readyAt second) {
-	*n = node{height: n.height, isWiped: n.isWiped, isRunning: true, readyAt: readyAt}
+	*n = node{height: n.height, isWiped: n.isWiped, isRunning: true, readyAt: readyAt, isolatedUntil: n.isolatedUntil}
 }
 
 func (w *world) responds(i int) bool { return w.nodes[i].isRunning && w.now >= w.nodes[i].hangsUntil }
@@ -40,22 +42,37 @@ func (w *world) responds(i int) bool { return w.nodes[i].isRunning && w.now >= w
 // isReady is what a node reports. If only nodes that are down have the newest block, it cannot know that it is behind.
 func (w *world) isReady(i int) bool { return w.responds(i) && w.now >= w.nodes[i].readyAt }
 
+// isIsolated spares a validator with its own quorum, which would make blocks alone.
+func (w *world) isIsolated(i int) bool {
+	return w.now < w.nodes[i].isolatedUntil && !w.isQuorum(w.chain.sets[w.nodes[i].height+1], func(k int) bool { return k == i })
+}
+
+func (w *world) isConnected(i int) bool { return w.responds(i) && !w.isIsolated(i) }
+
 // isUp reports whether a node takes part in the next block.
 func (w *world) isUp(i int) bool {
-	return w.isReady(i) && !w.nodes[i].isWiped && w.nodes[i].height == w.chain.height()
+	return w.isReady(i) && !w.nodes[i].isWiped && w.nodes[i].height == w.chain.height() && !w.isIsolated(i)
+}
+
+// wasUpBefore reports whether a node takes part, and has begun that before a time.
+func (w *world) wasUpBefore(i int, t second) bool {
+	return w.isUp(i) && w.nodes[i].upSince != 0 && w.nodes[i].upSince < t
 }
 
 func (w *world) runNodes() {
 	var newest uint64
 	for i, n := range w.nodes {
-		if w.responds(i) {
+		if w.isConnected(i) {
 			newest = max(newest, n.height)
 		}
 	}
 
 	for i := range w.nodes {
 		n := &w.nodes[i]
-		if w.isReady(i) {
+		if !w.isIsolated(i) {
+			n.isolatedUntil = 0
+		}
+		if w.isReady(i) && !w.isIsolated(i) {
 			n.height = newest
 			w.recoverVote(i)
 		}
@@ -69,6 +86,11 @@ func (w *world) runNodes() {
 		hasHung := w.now < n.hangsUntil && w.now >= n.hangsFrom+unreadyDelay
 		p := &w.cluster.members[i].pod
 		p.isReady = (p.isReady || w.responds(i)) && n.isRunning && w.now >= n.readyAt+readyDelay && !hasHung
+		if !p.isReady {
+			p.readySince = 0
+		} else if p.readySince == 0 {
+			p.readySince = w.now
+		}
 	}
 }
 
@@ -80,7 +102,8 @@ func (w *world) recoverVote(i int) {
 	}
 
 	w.safety.surprise() // its pod is ready before the operator can know that it does not vote
-	if n.height == w.chain.height() && (w.chain.lastBlock > n.readyAt+2 || w.now > n.readyAt+wipedTimeout) {
+	hasChain := n.height == w.chain.height() || w.hasLostBlocks
+	if hasChain && (w.chain.lastBlock > n.readyAt+2 || w.now > n.readyAt+wipedTimeout) {
 		n.isWiped = false
 	}
 }
@@ -105,7 +128,7 @@ func (c client) Status(context.Context) (message.Status, error) {
 
 	set := w.chain.sets[s.Height+1]
 	s.TotalStake = set.Total()
-	s.OnlineStake = w.stakeOf(set, w.responds)
+	s.OnlineStake = w.stakeOf(set, func(i int) bool { return i == c.index || w.isConnected(i) && !w.isIsolated(c.index) })
 
 	return s, nil
 }

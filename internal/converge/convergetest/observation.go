@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/internal/poll"
@@ -73,14 +74,25 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 
 	one := converge.Validator{
 		Name: name, Key: m.keys.sign, IsNew: !m.hasSet(), IsStopped: m.isStopped,
-		Online: polled.State == poll.Online && m.pod.endAt == 0, Unknown: polled.State == poll.Unknown && m.pod.exists(),
+		Online: polled.State == poll.Online && !polled.IsIsolated && m.pod.endAt == 0, Unknown: polled.State == poll.Unknown && m.pod.exists(),
 		HasRun: polled.Status != nil, Height: nodestatus.Height(polled.Status),
-		Applied: m.set.template == desired && !m.set.isHeld, Pod: podState(m, desired), Instance: strconv.Itoa(m.pod.uid),
+		Applied: isApplied(m, desired), IsReleased: m.hasSet() && !m.set.isHeld,
+		Pod: podState(m, desired), Instance: strconv.Itoa(m.pod.uid),
 		PodRunning: m.pod.isAlive(), PodReady: m.pod.isReady,
+	}
+	if m.pod.isReady {
+		one.ReadyFor = o.world.now.time().Sub(m.pod.readySince.time())
+	}
+	if m.claimDeletedAt != 0 && m.protectsClaim() && m.pod.endAt == 0 {
+		one.VolumeLoss = name + " will lose its volume"
+		one.VolumeDeletedAt = m.claimDeletedAt.time()
 	}
 	if m.pod.endAt == 0 {
 		one.Failure = m.pod.failure
 		one.FailureMayEnd = m.pod.failureMayEnd
+	}
+	if m.lacksPod() && v.cluster.rejected == podCreations {
+		one.Failure = conditions.Issue{Reason: conditions.ReasonQuotaExceeded, Message: "a policy rejects the pod of " + name}
 	}
 	if m.hasLostKeys() {
 		one.CannotRestart = name + " lacks its Secret"
@@ -96,13 +108,26 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 	return one
 }
 
+func isApplied(m member, desired revision) bool {
+	switch {
+	case m.set.template.own() != desired:
+		return false
+	case !m.set.isHeld:
+		return true
+	case m.pod.exists() && m.pod.endAt == 0:
+		return m.pod.revision == m.set.update
+	}
+
+	return m.set.current == m.set.update
+}
+
 func podState(m member, desired revision) converge.PodState {
 	switch {
 	case !m.pod.exists():
 		return converge.PodNone
-	case m.set.template != desired || !m.set.isObserved:
+	case !m.set.isObserved && !m.set.isHeld:
 		return converge.PodUnknown
-	case m.pod.endAt != 0 || m.pod.revision != desired:
+	case m.set.template.own() != desired || m.pod.endAt != 0 || m.pod.revision != m.set.update:
 		return converge.PodOld
 	}
 

@@ -62,6 +62,7 @@ type operatorProcess struct {
 	viewTime   second
 	lastView   view
 	reconciled second
+	rejections []conditions.Issue // of the writes of the last reconcile
 
 	poller          poll.Poller
 	submitter       *authority.Submitter
@@ -191,11 +192,13 @@ func (o *operator) reconcile(v *view) {
 	state.Validators = slices.DeleteFunc(state.Validators, func(one converge.Validator) bool {
 		return slices.Contains(actions.Remove, one.Name)
 	})
-	o.apply(v, state, actions, d)
+	o.apply(v, state, &actions, d)
 	o.track(v, state, actions, d)
 
 	if o.pollTime != 0 {
+		before := w.status
 		o.writeStatus(v, state, actions)
+		w.audit.checkChange(before, d)
 		w.audit.checkWrite(d)
 	}
 }
@@ -215,24 +218,46 @@ func (o *operator) createKeys(v *view) {
 	}
 }
 
-func (o *operator) apply(v *view, s converge.State, a converge.Actions, d decision) {
+func (o *operator) reject(message string) {
+	o.rejections = append(o.rejections, conditions.Issue{Reason: conditions.ReasonObjectRejected, Message: message})
+}
+
+func (o *operator) hasRejections() bool { return len(o.rejections) > 0 }
+
+// applyBudgets reports whether they are in force.
+func (o *operator) applyBudgets(s converge.State, b converge.Budget, d decision) bool {
 	w := o.world
-	if a.Budget != nil {
-		next := budgets{Budget: *a.Budget, allowsCritical: *s.Spec.Disruption.AllowQuorumLoss, decision: d}
-		if s.Chain == nil && s.IsStarting { // it cannot tell a chain that it has never reached from one that starts
-			next.decision.polled = 0
+	next := budgets{Budget: b, allowsCritical: *s.Spec.Disruption.AllowQuorumLoss, decision: d}
+	if s.Chain == nil && s.IsStarting { // it cannot tell a chain that it has never reached from one that starts
+		next.decision.polled = 0
+	}
+
+	if fmt.Sprint(b, next.allowsCritical) != fmt.Sprint(o.budgets.Budget, o.budgets.allowsCritical) {
+		if w.cluster.rejected == budgetWrites {
+			o.reject("a policy rejects the budgets")
+			w.safety.surprise()
+			return false
 		}
-		if fmt.Sprint(next.Budget) != fmt.Sprint(o.budgets.Budget) {
-			w.log("budget", fmt.Sprintf("%+v", next.Budget))
-		}
-		o.budgets = next
+		w.log("budget", fmt.Sprintf("%+v", b))
+	}
+	o.budgets = next
+
+	return true
+}
+
+func (o *operator) apply(v *view, s converge.State, a *converge.Actions, d decision) {
+	w := o.world
+	o.rejections = nil
+	if a.Budget != nil && !o.applyBudgets(s, *a.Budget, d) {
+		a.WithholdStakeChanges()
 	}
 	if a.Hold {
 		return
 	}
 
 	for _, one := range s.Validators {
-		o.applySet(v, indexOf(one.Name), a.Holds(one), !slices.Contains(a.Stop, one.Name), d)
+		desired := statefulSet{isHeld: !slices.Contains(a.Trial, one.Name), isScaledUp: !slices.Contains(a.Stop, one.Name), decision: d}
+		o.applyValidator(v, indexOf(one.Name), desired, a.Holds(one))
 	}
 
 	for _, name := range a.Delete {
@@ -245,33 +270,60 @@ func (o *operator) apply(v *view, s converge.State, a converge.Actions, d decisi
 	}
 }
 
-// applySet writes the objects of a validator, unless the cache shows that they are as desired.
-func (o *operator) applySet(v *view, i int, isHeld, isScaledUp bool, d decision) {
+// applyValidator writes the objects of a validator. desired lacks the template.
+func (o *operator) applyValidator(v *view, i int, desired statefulSet, keepsTemplate bool) {
 	cached, live := v.cluster.members[i], &o.world.cluster.members[i]
-	template := v.cluster.revisionOf(&v.manifest.Spec, i)
-	ownImage := v.cluster.ownImage(&v.manifest.Spec, i)
-	if isHeld {
-		ownImage = cached.set.ownImage
-	}
 	if live.keys != cached.keys { // the cache has a validator that is removed
 		return
 	}
-
 	live.hasClaim = live.hasClaim || !cached.hasClaim && live.pod.endAt == 0
-	hasSettings := cached.set.template == template && cached.set.ownImage == ownImage
-	if hasSettings && cached.set.isHeld == isHeld && cached.set.isScaledUp == isScaledUp {
+
+	desired.template = v.cluster.revisionOf(&v.manifest.Spec, i)
+	desired.ownImage = v.cluster.ownImage(&v.manifest.Spec, i)
+	if (!keepsTemplate || cached.set.template.own() == desired.template) && o.applySet(i, cached.set, desired) {
 		return
 	}
 
-	if !live.hasSet() {
-		live.set.current = template
+	isScaled := cached.set.isHeld && cached.set.isScaledUp == desired.isScaledUp
+	if cached.hasSet() && live.hasSet() && !isScaled && o.mayWriteSet(i) {
+		live.set.isHeld = true
+		live.set.isScaledUp = desired.isScaledUp
+		live.set.decision = desired.decision
 	}
-	live.set.isObserved = live.set.isObserved && live.set.template == template
-	live.set.template = template
-	live.set.ownImage = ownImage
-	live.set.isHeld = isHeld
-	live.set.isScaledUp = isScaledUp
-	live.set.decision = d
+}
+
+func (o *operator) mayWriteSet(i int) bool {
+	if o.world.cluster.rejected == setWrites {
+		o.reject("a policy rejects the StatefulSet of " + nodeNames[i])
+		return false
+	}
+
+	return true
+}
+
+// applySet writes a StatefulSet, unless the cache shows that it is as desired. It reports whether that has succeeded.
+func (o *operator) applySet(i int, cached, desired statefulSet) bool {
+	hasSettings := cached.template.own() == desired.template && cached.ownImage == desired.ownImage
+	if hasSettings && cached.isHeld == desired.isHeld && cached.isScaledUp == desired.isScaledUp {
+		return true
+	}
+	if !o.mayWriteSet(i) {
+		return false
+	}
+	if isInvalid(desired.template.image) {
+		o.reject("the template is invalid")
+		return false
+	}
+
+	live := &o.world.cluster.members[i]
+	desired.template.restartedAt = live.set.template.restartedAt
+	desired.current = cmp.Or(live.set.current, desired.template)
+	desired.update = live.set.update
+	desired.lastImage = live.set.lastImage
+	live.set = desired
+	o.world.templates.noteWrite(i, desired.decision)
+
+	return true
 }
 
 func (o *operator) remove(i int, d decision) {
@@ -314,8 +366,9 @@ func (o *operator) track(v *view, s converge.State, a converge.Actions, d decisi
 func (o *operator) writeStatus(v *view, s converge.State, a converge.Actions) {
 	w := o.world
 	observation := conditions.Observation{
-		Time: s.Time, Generation: v.manifest.Generation, Hibernated: s.Spec.Hibernate,
-		Blockers: a.Blockers, Progress: strings.Join(a.Progress, "; "),
+		Time: s.Time, Generation: v.manifest.Generation, HasPods: v.cluster.hasPods(),
+		Hibernated: a.Hibernates(s.Spec, w.status.Phase, v.cluster.hasPods()),
+		Blockers:   slices.Concat(o.rejections, a.Blockers), Progress: strings.Join(a.Progress, "; "),
 		Validators: o.polled.Validators, Staking: o.polled.Staking,
 	}
 	report := func(reason, message string) {

@@ -21,6 +21,10 @@ var remedies = []remedy{
 	{"lacks its Secret", (*user).hasLostSecret, (*user).restoreSecrets},
 	{"authority is lost", (*user).hasLostSecret, (*user).restoreSecrets},
 	{"lacks its image", (*user).hasBrokenImage, (*user).correctImages},
+	{"keeps crashing", (*user).hasBrokenImage, (*user).correctImages},
+	{"template is invalid", (*user).hasBrokenImage, (*user).correctImages},
+	{"a policy rejects", (*user).hasPolicy, (*user).liftPolicy},
+	{"lose its volume", (*user).hasDeletedClaim, (*user).deletePodsOfDeletedClaims},
 	{"allowQuorumLoss to true", (*user).needsPause, (*user).allowPause},
 	{"another name", (*user).hasPenalized, (*user).replacePenalized},
 	{"the chain rejected", (*user).hasStakeChanges, (*user).revertStakes},
@@ -58,20 +62,34 @@ func (u *user) hasLostSecret() bool {
 	return c.isAuthorityLost || slices.ContainsFunc(c.members[:], member.hasLostKeys)
 }
 
+func (u *user) hasPolicy() bool { return u.world.cluster.rejected != "" }
+
+func (u *user) hasDeletedClaim() bool {
+	return slices.ContainsFunc(u.world.cluster.members[:], func(m member) bool { return m.claimDeletedAt != 0 })
+}
+
+func (u *user) deletePodsOfDeletedClaims() {
+	for i, m := range u.world.cluster.members {
+		if m.claimDeletedAt != 0 {
+			u.world.stop(i, crashed, decision{})
+		}
+	}
+}
+
 func (u *user) hasBrokenImage() bool {
 	spec := &u.world.manifest.Spec
 
-	return isBroken(spec.Image) ||
-		slices.ContainsFunc(spec.Validators, func(v v1alpha1.Validator) bool { return isBroken(v.Image) })
+	return isBad(spec.Image) ||
+		slices.ContainsFunc(spec.Validators, func(v v1alpha1.Validator) bool { return isBad(v.Image) })
 }
 
 func (u *user) correctImages() {
 	u.edit("correct images", func(s *v1alpha1.PosNetworkSpec) {
-		if isBroken(s.Image) {
+		if isBad(s.Image) {
 			s.Image = fmt.Sprint("image-", u.world.now)
 		}
 		for i := range s.Validators {
-			if isBroken(s.Validators[i].Image) {
+			if isBad(s.Validators[i].Image) {
 				s.Validators[i].Image = ""
 			}
 		}
@@ -88,7 +106,7 @@ func (u *user) needsPause() bool {
 
 	isIdle := w.chain.isIdle()
 	for i, m := range w.cluster.members {
-		isOutdated := m.pod.exists() && m.pod.revision != w.cluster.revisionOf(&w.manifest.Spec, i)
+		isOutdated := m.pod.exists() && w.isOutdated(i, w.manifest)
 		if isOutdated && (isIdle || w.safety.isInevitable(i, d)) {
 			return true
 		}

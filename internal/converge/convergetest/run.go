@@ -3,14 +3,17 @@
 // The loop, the poller, the submitter of stake records, the conditions, the ledger and the rules of staking are the
 // real ones. The rest is a model:
 //
-//	chain.go     a block is committed each second in which a quorum runs
-//	node.go      the process of a validator, and its client API
-//	cluster.go   StatefulSets, pods, Secrets, volumes and evictions
-//	operator.go  a driver with an outdated view of the cluster, which can crash and lose its polls
-//	faults.go    what users and machines do
-//	repair.go    a user who follows the messages of the status
-//	safety.go    the invariants about stops and stake changes
-//	status.go    the invariants about the status
+//	chain.go       a block is committed each second in which a quorum runs
+//	node.go        the process of a validator, and its client API
+//	cluster.go     pods, Secrets and volumes
+//	kubernetes.go  StatefulSets and evictions, which a test compares with the real controllers
+//	operator.go    a driver with an outdated view of the cluster, which can crash and lose its polls
+//	faults.go      what users and machines do
+//	careless.go    what users and other controllers do to the objects
+//	repair.go      a user who follows the messages of the status
+//	safety.go      the invariants about stops and stake changes
+//	templates.go   the invariant about failing templates
+//	status.go      the invariants about the status
 //
 // A run has two phases. First come faults. Then the network must settle as Ready, or as Stalled with a message whose
 // remedy leads there. These invariants hold throughout:
@@ -18,13 +21,15 @@
 //   - No restart, eviction or stake change loses the quorum, unless allowQuorumLoss is set and waiting would not help.
 //   - Nothing is stopped on purpose that cannot start again, and no validator is deleted that the chain needs.
 //   - No reverted change is executed later.
-//   - Ready, Stalled and the health for Argo CD agree with the true state.
+//   - A template that fails reaches no further validator.
+//   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
+//   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
 //
 // A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
 // seconds old. The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
 //
-// The model has no partitions, crash loops, failed writes, invalid or paused specs, or lost genesis. Its budgets change
-// at once, and its user has a backup of each Secret. The tests in controllers cover these with examples.
+// The model has no invalid or paused specs, names, labels or predecessors. Its budgets change at once, and its user has
+// a backup of each Secret. The tests in controllers cover these with the real reconciler.
 package convergetest
 
 import (
@@ -45,9 +50,11 @@ type second int
 const (
 	faultDuration second = 300
 	// settleTimeout leaves time for a rollout of all validators, several epochs and a jail term.
-	settleTimeout second = 1500
+	settleTimeout second = 2000
 	// steadyTime is how long the status must stay the same to count as settled.
 	steadyTime second = 30
+	// lossTimeout lets the nodes start again after the loss of blocks.
+	lossTimeout second = 120
 	// maxRepairs is more than there are validators and kinds of damage.
 	maxRepairs = 25
 )
@@ -91,15 +98,18 @@ type world struct {
 	rng *rand.Rand
 	now second
 
-	manifest *v1alpha1.PosNetwork // replaced by each edit, so that views can share it; without its status
-	status   v1alpha1.PosNetworkStatus
-	cluster  cluster
-	nodes    [maxNodes]node
-	chain    *chain
-	operator *operator
-	user     *user
-	safety   *safety
-	audit    *statusAudit
+	manifest  *v1alpha1.PosNetwork // replaced by each edit, so that views can share it; without its status
+	status    v1alpha1.PosNetworkStatus
+	cluster   cluster
+	nodes     [maxNodes]node
+	chain     *chain
+	operator  *operator
+	user      *user
+	safety    *safety
+	audit     *statusAudit
+	templates *templateAudit
+
+	hasLostBlocks bool // no volume has the newest block; the model cannot continue such a chain
 
 	trace     []string
 	violation *Violation
@@ -110,11 +120,12 @@ func Run(o Options) *Violation {
 	w := &world{Options: o, rng: rand.New(rand.NewPCG(o.Seed, 0))}
 	w.safety = &safety{world: w}
 	w.audit = &statusAudit{world: w}
+	w.templates = &templateAudit{world: w}
 	w.user = newUser(w)
 	w.chain = newChain(w)
 	w.operator = newOperator(w)
 
-	for w.now < faultDuration && w.violation == nil {
+	for w.now < faultDuration && w.continues() {
 		w.user.act()
 		w.tick()
 	}
@@ -127,7 +138,24 @@ func Run(o Options) *Violation {
 		w.user.repair()
 	}
 
+	if w.hasLostBlocks {
+		for end := w.now + lossTimeout; w.now < end && w.violation == nil; {
+			w.tick()
+		}
+	}
+
 	return w.violation
+}
+
+func (w *world) continues() bool { return w.violation == nil && !w.hasLostBlocks }
+
+func (w *world) minReady() second { return second(w.manifest.Spec.Disruption.MinReadySeconds) }
+
+// isOutdated reports whether the pod of a member has another template than it should.
+func (w *world) isOutdated(i int, n *v1alpha1.PosNetwork) bool {
+	m := w.cluster.members[i]
+
+	return m.pod.revision.own() != w.cluster.revisionOf(&n.Spec, i) || m.pod.revision.restartedAt != m.set.template.restartedAt
 }
 
 func (w *world) tick() {
@@ -135,23 +163,24 @@ func (w *world) tick() {
 	w.runKubernetes()
 	w.runNodes()
 	w.chain.tick()
-	w.operator.tick()
+	w.templates.tick()
 	w.audit.tick()
+	w.operator.tick()
 }
 
 // settle waits until the status is steady, and reports whether the network needs a repair.
 func (w *world) settle() bool {
 	deadline := w.now + settleTimeout
 	steadySince := w.now
-	before := w.cluster
+	before := w.cluster.withoutCrashes()
 
-	for w.violation == nil && w.now-steadySince < steadyTime {
+	for w.continues() && w.now-steadySince < steadyTime {
 		w.tick()
 
-		isFinal := w.isTrue(v1alpha1.ConditionReady) || w.isTrue(v1alpha1.ConditionStalled)
-		if !isFinal || w.status.ObservedGeneration != w.manifest.Generation || w.cluster != before {
+		isFinal := w.isTrue(v1alpha1.ConditionReady) && !w.cluster.mayCrash() || w.isTrue(v1alpha1.ConditionStalled)
+		if now := w.cluster.withoutCrashes(); !isFinal || w.status.ObservedGeneration != w.manifest.Generation || now != before {
 			steadySince = w.now
-			before = w.cluster
+			before = now
 		}
 		if w.now == deadline {
 			w.violate(3, "the network is neither ready nor stalled: %s", w.message(v1alpha1.ConditionReady))
@@ -160,7 +189,7 @@ func (w *world) settle() bool {
 
 	w.audit.checkSettled()
 
-	return w.violation == nil && w.isTrue(v1alpha1.ConditionStalled)
+	return w.continues() && w.isTrue(v1alpha1.ConditionStalled)
 }
 
 func (w *world) isTrue(condition string) bool {
@@ -202,7 +231,7 @@ func (w *world) log(kind string, details ...any) {
 }
 
 func (w *world) violate(invariant int, format string, args ...any) {
-	if w.violation == nil {
+	if w.violation == nil && (!w.hasLostBlocks || invariant == 6) {
 		message := fmt.Sprintf("at %d s, ", w.now) + fmt.Sprintf(format, args...)
 		w.violation = &Violation{Invariant: invariant, Message: message, Trace: w.trace}
 	}

@@ -86,6 +86,14 @@ func (s *safety) knew(d decision, why cause) bool {
 func (s *safety) checkStop(i int, why cause, d decision) {
 	w := s.world
 	m, name := w.cluster.members[i], nodeNames[i]
+	if d.manifest == nil { // a user has caused it
+		why = crashed
+	}
+
+	isVoluntary := why == restarted || why == scaledDown || why == evicted && m.pod.isRunning
+	if isVoluntary && m.claimDeletedAt != 0 && max(m.claimDeletedAt, m.pod.startAt) < d.viewed && m.protectsClaim() {
+		w.violate(6, "the %s of %s has ended the pod that kept its deleted volume", why, name)
+	}
 	if why != crashed && why != removed && m.pod.isRunning && m.hasLostKeys() &&
 		max(s.lostSecret[i], w.nodes[i].readyAt) < d.viewed {
 		w.violate(2, "the %s of %s has ended the last process with its key", why, name)
@@ -111,7 +119,7 @@ func (s *safety) checkStop(i int, why cause, d decision) {
 func (s *safety) checkQuorum(i int, why cause, d decision) {
 	w := s.world
 	isIdle := w.chain.isIdle()
-	if !w.isUp(i) || w.nodes[i].upSince >= min(d.viewed, d.polled)-readyDelay || isIdle && allowsPause(d) {
+	if !w.wasUpBefore(i, min(d.viewed, d.polled)-readyDelay) || isIdle && allowsPause(d) {
 		return
 	}
 
@@ -196,7 +204,7 @@ func (s *safety) settledSet(d decision, isRefusalFinal bool) *types.ValidatorSet
 // checkMaintenance checks that a restart cannot jail. It may stop waiting for the record if chain or operator fail.
 func (s *safety) checkMaintenance(i int, d decision) {
 	w := s.world
-	if !w.isUp(i) || w.nodes[i].upSince >= d.viewed-reactionTime || w.cluster.members[i].isStopped ||
+	if !w.wasUpBefore(i, d.viewed-reactionTime) || w.cluster.members[i].isStopped ||
 		!w.chain.report().CountsAbsences(w.cluster.members[i].keys.sign) {
 		return
 	}
@@ -251,6 +259,10 @@ func (s *safety) checkRecord(r pooledRecord) {
 // checkRemoval checks that the chain does not need a validator whose objects are deleted.
 func (s *safety) checkRemoval(i int) {
 	w := s.world
+	if w.hasLastCopy(i) && s.lastSurprise < w.operator.contactTime {
+		w.violate(6, "%s is removed with the last copy of block %d", nodeNames[i], w.chain.height())
+	}
+
 	isNeeded := w.chain.report().HasName(nodeNames[i])
 	for _, r := range w.chain.pool.waiting {
 		if r.Name == nodeNames[i] && r.Stake > 0 && r.Nonce < w.chain.pool.pendingNonce() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/converge"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -16,6 +17,9 @@ type statusAudit struct {
 	world     *world
 	lastWrite decision
 	lastMatch second // when the network was as in its spec
+
+	lastQuorum, lastAbsence second // when nodes with a quorum ran and were connected, and when they did not
+	isLossReported          bool
 }
 
 func (a *statusAudit) tick() {
@@ -23,6 +27,71 @@ func (a *statusAudit) tick() {
 	w.safety.noteSpec()
 	if a.findDifference(w.manifest) == "" {
 		a.lastMatch = w.now
+	}
+
+	if w.isQuorum(w.chain.voters(), w.isConnected) {
+		a.lastQuorum = w.now
+	}
+	if !w.canCommit(w.isUp) {
+		a.lastAbsence = w.now
+	}
+}
+
+// checkChange checks the phase, the height and the Events of a new status.
+func (a *statusAudit) checkChange(before v1alpha1.PosNetworkStatus, d decision) {
+	w := a.world
+	if w.status.Phase == v1alpha1.PhaseHibernated && w.operator.history[d.viewed].cluster.hasPods() {
+		w.violate(4, "the phase is Hibernated, but there are pods")
+	}
+
+	known := min(d.viewed, d.polled) - statusDelay
+	if phase := w.status.Phase; (phase == v1alpha1.PhaseRunning || phase == v1alpha1.PhaseDegraded) &&
+		max(a.lastQuorum, w.operator.lastDisruption) < known {
+		w.violate(4, "the phase is %s, but there has been no quorum since %d s", phase, a.lastQuorum)
+	}
+
+	for _, e := range converge.ChainEvents(before, w.status) {
+		w.log("Event "+e.Reason, e.Message)
+		a.checkEvent(e, known)
+	}
+	a.checkHeight(before.Height)
+}
+
+func (a *statusAudit) checkEvent(e converge.Event, known second) {
+	w := a.world
+	isTrue := true
+
+	switch e.Reason {
+	case converge.EventQuorumLost:
+		isTrue = max(a.lastAbsence, w.operator.lastDisruption, w.safety.lastSurprise) >= known
+	case converge.EventQuorumRestored:
+		isTrue = w.isQuorum(w.chain.voters(), w.responds) || max(a.lastQuorum, w.safety.lastSurprise, w.operator.lastDisruption) >= known
+	case converge.EventBlocksLost:
+		isTrue = w.hasLostBlocks
+		a.isLossReported = true
+	}
+
+	if !isTrue {
+		w.violate(4, "the Event %s is false: %s", e.Reason, e.Message)
+	}
+}
+
+// checkHeight checks that the loss of blocks is reported once all nodes are back, and that nothing else lowers the height.
+func (a *statusAudit) checkHeight(before int64) {
+	w := a.world
+	if w.status.Height+1 < before && !a.isLossReported {
+		w.violate(6, "the height has fallen from %d to %d without an Event", before, w.status.Height)
+	}
+
+	var newest uint64
+	for _, v := range w.status.ValidatorStatuses {
+		if !v.Voting {
+			return
+		}
+		newest = max(newest, w.nodes[indexOf(v.Name)].height)
+	}
+	if w.hasLostBlocks && w.safety.lastSurprise < w.operator.contactTime && w.status.Height > int64(newest) {
+		w.violate(6, "the height is %d, but all nodes vote, and have %d blocks", w.status.Height, newest)
 	}
 }
 
@@ -59,12 +128,12 @@ func (a *statusAudit) checkSettled() {
 		w.violate(4, "the network is Ready, but %s", difference)
 	case isReady && w.isTrue(v1alpha1.ConditionStalled):
 		w.violate(4, "the network is both Ready and %s", w.message(v1alpha1.ConditionStalled))
-	case !isReady && difference == "":
+	case !isReady && difference == "" && !w.operator.hasRejections():
 		w.violate(4, "the network is healthy, but %s", w.message(v1alpha1.ConditionReady))
 	}
 
 	want := "Healthy"
-	if difference != "" {
+	if !isReady {
 		want = "Degraded"
 	}
 	if w.Health != nil && w.violation == nil {
@@ -86,12 +155,16 @@ func (a *statusAudit) findDifference(n *v1alpha1.PosNetwork) string {
 		switch isDesired := findSpec(&n.Spec, name) != nil; {
 		case m.hasLostKeys() && m.hasSet():
 			return name + " has lost its keys"
+		case m.claimDeletedAt != 0 && m.hasSet():
+			return name + " has a deleted claim"
 		case n.Spec.Hibernate && m.pod.isAlive(), !n.Spec.Hibernate && !isDesired && m.hasSet():
 			return name + " still runs"
 		case n.Spec.Hibernate || !isDesired:
-		case !w.isReady(i):
+		case !w.isReady(i), m.pod.hasLastingFailure():
 			return name + " is down"
-		case m.pod.revision != w.cluster.revisionOf(&n.Spec, i):
+		case w.isIsolated(i):
+			return name + " has no peers"
+		case w.isOutdated(i, n):
 			return name + " has another revision"
 		}
 	}
