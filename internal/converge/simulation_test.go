@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,7 +39,7 @@ func TestRandomOperations(t *testing.T) {
 	for _, event := range []string{
 		"restart", "eviction", "refused eviction", "permitted pause", "replacement", "refused replacement", "removal",
 		"scale down", "stake record", "rejected record", "settings record", "jail", "return", "ban",
-		"repair of RolloutBlocked",
+		"repair of RolloutBlocked", "rollout restart", "lost volume", "disconnection", "crashed container", "Event Hibernated",
 	} {
 		if counts[event] == 0 && seeds >= 100 {
 			t.Errorf("no run has the event %q", event)
@@ -83,6 +84,14 @@ func withoutDrawFrom(s *converge.State) {
 	s.Chain.Set.Validators = slices.Clone(s.Chain.Set.Validators)
 	for i := range s.Chain.Set.Validators {
 		s.Chain.Set.Validators[i].DrawFrom = 0
+	}
+}
+
+func changeValidators(change func(*converge.Validator)) func(*converge.State) {
+	return func(s *converge.State) {
+		for i := range s.Validators {
+			change(&s.Validators[i])
+		}
 	}
 }
 
@@ -154,6 +163,34 @@ func TestMutations(t *testing.T) {
 				}
 			}},
 			[]string{"invariant 3", "which was reverted"},
+		},
+		"a stuck pod gets a template that fails": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.IsReleased = v.IsReleased || v.FailureMayEnd })},
+			[]string{"invariant 5", "missing-"},
+		},
+		"there is no pause between restarts": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.ReadyFor = time.Hour })},
+			[]string{"invariant 5", "crashing-"},
+		},
+		"a deleted claim goes unnoticed": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.VolumeLoss = "" })},
+			[]string{"invariant 6", "the restart of"},
+		},
+		"StatefulSets follow the edits of others at once": {
+			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
+				for _, v := range s.Validators {
+					a.Trial = append(a.Trial, v.Name)
+				}
+			}},
+			[]string{"invariant 1", "the restart of"},
+		},
+		"the phase follows the spec": {
+			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
+				if strings.Contains(s.Conditions[0].Message, "stopping: ") {
+					s.Phase = v1alpha1.PhaseHibernated
+				}
+			}},
+			[]string{"invariant 4", "the phase is Hibernated"},
 		},
 		"a ban is progress": {
 			convergetest.Mutation{Status: withoutStalled(v1alpha1.ConditionValidatorBanned)},
