@@ -183,6 +183,8 @@ func (k *FakeKubelet) syncPod(ctx context.Context, p *corev1.Pod) error {
 	switch {
 	case !p.DeletionTimestamp.IsZero():
 		return k.client.Delete(ctx, p, client.GracePeriodSeconds(0), client.Preconditions{UID: &p.UID})
+	case p.Spec.NodeName == "" && p.Spec.SchedulerName != corev1.DefaultSchedulerName:
+		return nil // another scheduler is responsible
 	case p.Spec.NodeName == "":
 		message, err := k.bindClaims(ctx, p, faults)
 		if err == nil && message == "" {
