@@ -16,6 +16,7 @@ import (
 // apply writes the desired objects. If one of them cannot be written, only objects that depend on
 // it are skipped.
 func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredState) {
+	r.retryMissingPods(ctx, s)
 	if d.budgets != nil {
 		r.replaceBudgets(ctx, s, d)
 	}
@@ -64,7 +65,7 @@ func (r *Reconciler) applyShared(ctx context.Context, s *observedState, d *desir
 	}
 
 	// Otherwise a node could start with the genesis of another network, or take a new volume for its first one.
-	return hasGenesis && s.recordError(r.applyFirstStart(ctx, s, d))
+	return hasGenesis && r.applyFirstStart(ctx, s, d)
 }
 
 func (r *Reconciler) recordRelease(ctx context.Context, s *observedState, d *desiredState, name string) {
@@ -116,6 +117,7 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 		return false
 	}
 
+	delete(r.historyOf(s.network).unusedKeys, v.Name) // from now on, its pod may run
 	hasTemplate := r.applyStatefulSet(ctx, s, v, slices.Contains(d.held, v.Name))
 	if pod := s.cluster.Pods[v.Name]; pod != nil && pod.DeletionTimestamp.IsZero() {
 		s.recordError(r.applier.SetPodMetadata(ctx, pod, map[string]string{resources.LabelRole: v.Role},

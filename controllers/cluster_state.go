@@ -3,6 +3,9 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"reflect"
+	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -35,7 +38,10 @@ func objectKinds() map[client.Object]client.ObjectList {
 
 // clusterState is the state of one network in the cache. Its objects must not be modified.
 type clusterState struct {
-	objects map[objectRef]client.Object // except pods
+	network   *v1alpha1.PosNetwork
+	objects   map[objectRef]client.Object // except pods
+	unlabeled map[objectRef]unlabeledObject
+	leftovers []client.Object // that the garbage collector deletes with an earlier network of the same name
 
 	// By validator.
 	StatefulSets map[string]*appsv1.StatefulSet
@@ -45,13 +51,16 @@ type clusterState struct {
 
 type objectRef struct{ kind, name string }
 
-func newObjectRef(o client.Object) objectRef { return objectRef{fmt.Sprintf("%T", o), o.GetName()} }
+func newObjectRef(o client.Object) objectRef { return objectRef{kindOf(o), o.GetName()} }
 
-// readCluster reads the objects of a network from a cache. It ignores those that the garbage collector
-// deletes with an earlier network of the same name.
+func kindOf(o client.Object) string { return reflect.TypeOf(o).Elem().Name() }
+
+// readCluster reads the objects of a network from a cache.
 func readCluster(ctx context.Context, cache client.Reader, n *v1alpha1.PosNetwork) (*clusterState, error) {
 	s := &clusterState{
+		network:      n,
 		objects:      map[objectRef]client.Object{},
+		unlabeled:    map[objectRef]unlabeledObject{},
 		StatefulSets: map[string]*appsv1.StatefulSet{},
 		Pods:         map[string]*corev1.Pod{},
 		Claims:       map[string]*corev1.PersistentVolumeClaim{},
@@ -63,9 +72,10 @@ func readCluster(ctx context.Context, cache client.Reader, n *v1alpha1.PosNetwor
 			return nil, fmt.Errorf("list the objects of network %s: %w", n.Name, err)
 		}
 		err = meta.EachListItem(list, func(item runtime.Object) error {
-			o := item.(client.Object)
-			if owner := metav1.GetControllerOf(o); owner == nil || owner.Kind != v1alpha1.Kind || owner.UID == n.UID {
-				s.add(o)
+			if o := item.(client.Object); s.hasOtherNetwork(o) {
+				s.leftovers = append(s.leftovers, o)
+			} else {
+				s.add(o.GetLabels()[resources.LabelValidator], o)
 			}
 			return nil
 		})
@@ -76,23 +86,53 @@ func readCluster(ctx context.Context, cache client.Reader, n *v1alpha1.PosNetwor
 	return s, nil
 }
 
-func (s *clusterState) add(object client.Object) {
-	validator := object.GetLabels()[resources.LabelValidator]
+// hasOtherNetwork reports whether another network owns an object.
+func (s *clusterState) hasOtherNetwork(o client.Object) bool {
+	owner := metav1.GetControllerOf(o)
+	return owner != nil && owner.Kind == v1alpha1.Kind && owner.UID != s.network.UID
+}
+
+func (s *clusterState) add(validator string, object client.Object) {
+	if _, isPod := object.(*corev1.Pod); !isPod {
+		s.objects[newObjectRef(object)] = object
+	}
+	if !isValidatorName(s.network.Name, validator, object) {
+		return
+	}
+
 	switch o := object.(type) {
 	case *corev1.Pod:
-		if o.Name == resources.PodName(o.Labels[resources.LabelNetwork], validator) {
-			s.Pods[validator] = o
-		}
-		return
+		s.Pods[validator] = o
 	case *corev1.PersistentVolumeClaim:
-		if o.Name == resources.ClaimName(o.Labels[resources.LabelNetwork], validator) {
-			s.Claims[validator] = o
-		}
+		s.Claims[validator] = o
 	case *appsv1.StatefulSet:
 		s.StatefulSets[validator] = o
 	}
-	s.objects[newObjectRef(object)] = object
 }
+
+// predecessor returns an object of an earlier network that keeps the nodes of a new one from starting; nil: there is none.
+func (s *clusterState) predecessor() client.Object {
+	objects := slices.Clone(s.leftovers)
+	for _, claim := range s.Claims {
+		if isDeletedClaim(claim) {
+			objects = append(objects, claim)
+		}
+	}
+
+	objects = slices.DeleteFunc(objects, func(o client.Object) bool {
+		switch o.(type) {
+		case *corev1.Secret, *corev1.ConfigMap, *corev1.PersistentVolumeClaim, *appsv1.StatefulSet:
+			return !hasExpectedName(s.network.Name, o)
+		}
+		return true
+	})
+	if len(objects) == 0 {
+		return nil
+	}
+	return slices.MinFunc(objects, compareNames)
+}
+
+func compareNames(a, b client.Object) int { return strings.Compare(a.GetName(), b.GetName()) }
 
 // live returns the existing object with the type and name of a desired one; nil: there is none.
 func (s *clusterState) live(desired client.Object) client.Object {
@@ -102,11 +142,11 @@ func (s *clusterState) live(desired client.Object) client.Object {
 // find returns an object by its type and name; nil: there is none.
 func find[T client.Object](s *clusterState, name string) T {
 	var none T
-	o, _ := s.objects[objectRef{fmt.Sprintf("%T", none), name}].(T)
+	o, _ := s.objects[objectRef{kindOf(none), name}].(T)
 	return o
 }
 
-// except returns the objects that are not among the given ones. Pods are not included.
+// except returns the objects that are not among the given ones. Pods and copies are not included.
 func (s *clusterState) except(objects []resources.Object) []client.Object {
 	excluded := map[objectRef]bool{}
 	for _, o := range objects {
@@ -114,7 +154,7 @@ func (s *clusterState) except(objects []resources.Object) []client.Object {
 	}
 	var out []client.Object
 	for ref, o := range s.objects {
-		if !excluded[ref] {
+		if !excluded[ref] && hasExpectedName(s.network.Name, o) {
 			out = append(out, o)
 		}
 	}

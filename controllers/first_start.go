@@ -15,43 +15,70 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/faultfile"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
+// unusedKeys are the signing keys, by validator, for which this process has generated the key or the genesis, and has not
+// written a StatefulSet since. So they cannot have signed, even if their volume claim is missing. The zero value is empty.
+type unusedKeys map[string]types.PublicKey
+
+func (u *unusedKeys) add(validator string, key types.PublicKey) {
+	if *u == nil {
+		*u = unusedKeys{}
+	}
+	(*u)[validator] = key
+}
+
 // applyFirstStart updates the list of keys that have never signed, which is in the ConfigMap of the peers. A node
 // cannot know this: its volume is also empty after the loss of a disk. An empty list stays, so that no node assumes
-// a first start.
+// a first start. It reports whether the list is as desired.
 //
-// The operator adds a key only when it has generated the key or the genesis. A missing key is always safe: its
-// node waits for its peers. The list is patched with a lock instead of being applied, so that an outdated cache
-// neither restores a key nor removes one that a user has added.
-func (r *Reconciler) applyFirstStart(ctx context.Context, s *observedState, d *desiredState) error {
-	key := client.ObjectKey{Namespace: s.network.Namespace, Name: resources.PeersName(s.network.Name)}
-	cached := find[*corev1.ConfigMap](s.cluster, key.Name)
-	if len(s.keys.Unused) == 0 && (cached == nil || cached.Data[config.FirstStartFile] == string(config.FirstStart{}.Encode())) {
-		return nil
+// The operator adds only unused keys. A missing key is always safe: its node waits for its peers. The list is patched
+// with a lock instead of being applied, so that an outdated cache neither restores a key nor removes one that a user
+// has added.
+func (r *Reconciler) applyFirstStart(ctx context.Context, s *observedState, d *desiredState) bool {
+	unused := r.historyOf(s.network).unusedKeys
+	isUnused := func(n topology.Node) bool {
+		return unused[n.Name] == n.Keys.Sign && s.cluster.StatefulSets[n.Name] == nil
+	}
+	hasUnused := slices.ContainsFunc(d.topology.Nodes, isUnused)
+
+	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: resources.PeersName(s.network.Name)}}
+	cached := find[*corev1.ConfigMap](s.cluster, live.Name)
+	if !hasUnused && (cached == nil || cached.Data[config.FirstStartFile] == string(config.FirstStart{}.Encode())) {
+		return true
 	}
 
-	live := &corev1.ConfigMap{}
-	if err := r.apiReader.Get(ctx, key, live); err != nil || !metav1.IsControlledBy(live, s.network) {
-		return client.IgnoreNotFound(err)
+	if exists, err := s.cluster.get(ctx, r.apiReader, live); !exists || !metav1.IsControlledBy(live, s.network) {
+		return s.recordError(err) && !hasUnused // the attempt to apply the ConfigMap has recorded why it is missing
 	}
-	var listed config.FirstStart
-	if text := live.Data[config.FirstStartFile]; text != "" {
-		if err := jsonfile.Decode([]byte(text), &listed); err != nil {
-			return *newIssue(conditions.ReasonObjectRejected, "ConfigMap %s: %s: %s: correct or remove this entry",
-				key.Name, config.FirstStartFile, statustext.Normalize(err.Error()))
-		}
+	listed, err := readFirstStart(live)
+	if !s.recordError(err) {
+		return false
 	}
 
 	var next config.FirstStart
 	for _, n := range d.topology.Nodes {
-		isListed := slices.Contains(listed.Keys, n.Keys.Sign) || slices.Contains(s.keys.Unused, n.Keys.Sign)
-		if isListed && !r.mayHaveSigned(ctx, s, n) {
+		if isUnused(n) || slices.Contains(listed.Keys, n.Keys.Sign) && !s.mayHaveSigned(n) {
 			next.Keys = append(next.Keys, n.Keys.Sign)
 		}
 	}
-	return r.writeFirstStart(ctx, live, next)
+	return s.recordError(r.writeFirstStart(ctx, live, next))
+}
+
+// readFirstStart returns the list in the ConfigMap of the peers. The error is a conditions.Issue.
+func readFirstStart(peers *corev1.ConfigMap) (list config.FirstStart, err error) {
+	text := peers.Data[config.FirstStartFile]
+	if text == "" {
+		return list, nil
+	}
+
+	if err := jsonfile.Decode([]byte(text), &list); err != nil {
+		return list, *newIssue(conditions.ReasonObjectRejected, "ConfigMap %s: %s: %s: correct or remove this entry",
+			peers.Name, config.FirstStartFile, statustext.Normalize(err.Error()))
+	}
+	return list, nil
 }
 
 // clearRestoredFirstStart empties the list of a restored ConfigMap, whose keys may have signed since the backup.
@@ -90,19 +117,13 @@ func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap
 }
 
 // mayHaveSigned reports whether a node votes, or loses a volume with which it may have voted unobserved.
-func (r *Reconciler) mayHaveSigned(ctx context.Context, s *observedState, n topology.Node) bool {
+func (s *observedState) mayHaveSigned(n topology.Node) bool {
 	if status := s.nodeOf(n).Status; status != nil && status.Voting || s.test.Wipes(n.Name) {
 		return true
 	}
-	if claim := s.cluster.Claims[n.Name]; claim != nil {
-		return !claim.DeletionTimestamp.IsZero()
-	}
-	if slices.Contains(s.keys.Unused, n.Keys.Sign) {
-		return false
-	}
 
-	key := client.ObjectKey{Namespace: s.network.Namespace, Name: resources.ClaimName(s.network.Name, n.Name)}
-	return r.apiReader.Get(ctx, key, &corev1.PersistentVolumeClaim{}) != nil // the cache may lack a new claim
+	claim := s.cluster.Claims[n.Name]
+	return claim == nil || !claim.DeletionTimestamp.IsZero()
 }
 
 // votingIssues reports validators that wait for their peers, because they have lost their double-sign state.

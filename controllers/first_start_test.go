@@ -1,6 +1,7 @@
 package controllers_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -8,6 +9,8 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apitypes "k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
@@ -67,6 +70,85 @@ func TestFirstStartList(t *testing.T) {
 		s.Validators = append(s.Validators, v1alpha1.Validator{Name: "carol", Stake: 1})
 	})
 	r.awaitFirstStart("alpha", "carol")
+}
+
+// A new network has no genesis while a volume of its predecessor exists. Then all its keys are first starts.
+func TestFirstStartAfterDeleteAndApply(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	const spec = twoValidators + idleBuilder + "  storage: {whenDeleted: Delete}\n"
+	r.applyWithoutImage("alpha", spec)
+	r.awaitFirstStart("alpha", "alice", "bob")
+
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta("data-alpha-bob-0")}
+	setFinalizers := func(list string) {
+		patch := client.RawPatch(apitypes.MergePatchType, []byte(`{"metadata":{"finalizers":`+list+`}}`))
+		if err := r.client.Patch(t.Context(), claim, patch); err != nil {
+			t.Fatal(err)
+		}
+	}
+	setFinalizers(`["posnet.example/slow-driver"]`)
+
+	r.delete(r.get("alpha"))
+	r.awaitObjects("alpha", []string{"PersistentVolumeClaim " + claim.Name})
+	r.apply("alpha", spec)
+	r.await("alpha", "the network waits", func(n *v1alpha1.PosNetwork) bool {
+		return strings.Contains(messagesOf(n), "waiting for the deletion of PersistentVolumeClaim "+claim.Name)
+	})
+	if objects := r.listObjects("alpha"); len(objects) > 1 {
+		t.Errorf("the objects are %v", objects)
+	}
+
+	setFinalizers("null")
+	r.awaitFirstStart("alpha", "alice", "bob")
+}
+
+// New keys are first starts, also if the list or their claims could not be written at first.
+func TestFirstStartAfterRejectedWrites(t *testing.T) {
+	t.Parallel()
+	for _, rejected := range []string{"/configmaps/alpha-peers", "/configmaps", "/persistentvolumeclaims", "/statefulsets"} {
+		t.Run(strings.TrimPrefix(rejected, "/"), func(t *testing.T) {
+			t.Parallel()
+			r := newEnvWithoutPods(t)
+			r.requests.setFailure(func(q *http.Request) int {
+				if q.Method != http.MethodGet && strings.Contains(q.URL.Path, rejected) {
+					return http.StatusForbidden
+				}
+				return 0
+			})
+
+			r.apply("alpha", twoValidators)
+			r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ObjectRejected")
+			r.reconcile("alpha")
+
+			r.requests.setFailure(nil)
+			r.awaitFirstStart("alpha", "alice", "bob")
+		})
+	}
+}
+
+// Once a validator has had a StatefulSet, a missing claim is a lost disk, even if the StatefulSet is gone too.
+func TestNoFirstStartAfterLossOfAllObjects(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.applyWithoutImage("alpha", twoValidators+idleBuilder)
+	r.awaitFirstStart("alpha", "alice", "bob")
+
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Paused = true })
+	r.await("alpha", "the operator has seen the edit", isObserved)
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta("data-alpha-bob-0")}
+	r.delete(r.statefulSet("alpha", "bob"))
+	r.delete(claim)
+	r.awaitDeleted(claim)
+
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Paused = false })
+	await.NoError(t, "bob has a new claim and a pod", func() error {
+		if !r.exists(claim) || r.pods("alpha")["bob"] == nil {
+			return errors.New("not yet")
+		}
+		return nil
+	})
+	r.awaitFirstStart("alpha", "alice")
 }
 
 // A validator that is a quorum by itself starts no second chain after the loss of its volume.

@@ -95,6 +95,9 @@ func (s *observedState) cannotRestart(validator string) string {
 		return ""
 	}
 
+	if message := s.cluster.missingLabels("Secret", resources.KeysName(s.network.Name, validator)); message != "" {
+		return message
+	}
 	return fmt.Sprintf("Secret %s is missing or has other keys. Restore it from a backup, or remove the validator "+
 		"from the manifest while the chain runs", resources.KeysName(s.network.Name, validator))
 }

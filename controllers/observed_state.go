@@ -113,7 +113,7 @@ func (s *observedState) recordError(err error) bool {
 	case errors.As(err, &owner) && owner.IsTerminating:
 		s.progress = append(s.progress, err.Error())
 	case errors.As(err, &owner):
-		s.addBlocker(conditions.ReasonNameConflict, err)
+		s.addBlocker(conditions.ReasonNameConflict, s.cluster.withLabelRemedy(owner))
 	case apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota"):
 		s.addBlocker(conditions.ReasonQuotaExceeded, err)
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsBadRequest(err):

@@ -58,6 +58,7 @@ type networkHistory struct {
 	postponingTest    apitypes.UID // the last test for which an Event has reported that an upgrade waits
 	isChainEmpty      bool         // the chain is known to have no block, so that its data may be deleted
 	started           startedValidators
+	unusedKeys        unusedKeys
 	loop              converge.Memory
 	budget            rollout.Budget // of the last step of the loop
 

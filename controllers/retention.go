@@ -33,7 +33,7 @@ func isCreatedFor(secret client.Object, n *v1alpha1.PosNetwork) bool {
 // data returns the objects to which spec.storage.whenDeleted applies: volume claims, keys and genesis.
 func (s *clusterState) data(network string) []client.Object {
 	objects := s.except(nil)
-	slices.SortFunc(objects, func(a, b client.Object) int { return strings.Compare(a.GetName(), b.GetName()) })
+	slices.SortFunc(objects, compareNames)
 
 	return slices.DeleteFunc(objects, func(o client.Object) bool {
 		switch o.(type) {
@@ -137,10 +137,16 @@ func (r *Reconciler) finishDeletion(ctx context.Context, name client.ObjectKey, 
 		return false, nil
 	}
 
+	data = slices.DeleteFunc(data, isDeletedClaim) // a new network waits for them, and reports that
 	for _, o := range data {
 		err = errors.Join(err, r.applier.Delete(ctx, o))
 	}
 	return len(data) == 0, err
+}
+
+func isDeletedClaim(o client.Object) bool {
+	_, isClaim := o.(*corev1.PersistentVolumeClaim)
+	return isClaim && o.GetDeletionTimestamp() != nil
 }
 
 // hasBlocks reports whether a node had a block at a poll, which may be nil.

@@ -108,7 +108,7 @@ func withoutChainProgress(s v1alpha1.PosNetworkStatus) v1alpha1.PosNetworkStatus
 // needsRequeue reports whether something can change without an event that triggers a reconcile.
 func (s *observedState) needsRequeue(d *desiredState) bool {
 	isWorking := slices.ContainsFunc(s.nodes.Nodes, func(n nodemonitor.Node) bool { return !n.WorkingSince.IsZero() })
-	return isWorking || len(s.podIssues)+len(s.blockers)+len(s.progress) > 0 ||
+	return isWorking || len(s.podIssues)+len(s.keys.Issues)+len(s.blockers)+len(s.progress) > 0 ||
 		d.actions.Recheck || len(d.actions.Blockers)+len(d.actions.Progress) > 0 ||
 		s.network.Spec.API.ForwardTo != "" || !s.network.Spec.Hibernate && len(s.offlineValidators(d)) > 0
 }

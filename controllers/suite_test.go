@@ -381,7 +381,9 @@ func (r *testEnv) pods(network string) map[string]*corev1.Pod {
 	}
 	out := map[string]*corev1.Pod{}
 	for i := range list.Items {
-		out[list.Items[i].Labels[resources.LabelValidator]] = &list.Items[i]
+		if validator := list.Items[i].Labels[resources.LabelValidator]; out[validator] == nil { // a copy has a longer name
+			out[validator] = &list.Items[i]
+		}
 	}
 	return out
 }

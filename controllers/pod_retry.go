@@ -1,0 +1,31 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apitypes "k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// annotationRetry of a StatefulSet is the time of the last retry to create its pod. It is not part of the template.
+const annotationRetry = "posnet.dev/retry"
+
+// retryMissingPods makes the StatefulSet controller try again to create pods, once per requeueInterval. After a rejection,
+// it backs off for up to 1000 s and does not notice that a quota or policy has changed. But it handles each change of a
+// StatefulSet at once.
+func (r *Reconciler) retryMissingPods(ctx context.Context, s *observedState) {
+	now := s.now.Truncate(requeueInterval).UTC().Format(time.RFC3339)
+
+	for validator, since := range r.historyOf(s.network).diagnosis.missingSince {
+		set := s.cluster.StatefulSets[validator]
+		if set == nil || !metav1.IsControlledBy(set, s.network) || s.now.Sub(since) < gracePeriod || set.Annotations[annotationRetry] == now {
+			continue
+		}
+
+		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, annotationRetry, now)
+		s.recordError(client.IgnoreNotFound(r.applier.Patch(ctx, set, client.RawPatch(apitypes.MergePatchType, patch))))
+	}
+}
