@@ -62,6 +62,7 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 	if pod != nil {
 		isAlive := pod.DeletionTimestamp.IsZero()
 		v.Instance = string(pod.UID)
+		v.IsPodHeld = live != nil && !hasNewestRevision(pod, live)
 		v.Unknown = polled.Unknown || polled.Name == ""
 		v.PodRunning = isAlive && pod.Status.Phase == corev1.PodRunning
 		v.PodReady = isAlive && isPodReady(pod)

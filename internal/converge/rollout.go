@@ -31,6 +31,7 @@ type RolloutStep struct {
 	BlockedReason string // why the rollout does not continue, and what to do
 
 	restart     Validator // the one in Release whose turn it is; zero: none
+	rewrite     string    // the validator that gets the template without its release; empty: none
 	awaitsNodes bool      // Waiting is about validators that are offline
 }
 
@@ -75,7 +76,11 @@ func (r Rollout) Next() RolloutStep {
 		step.BlockedReason = failureMessage(updating)
 	case len(step.Release) > 0, slices.ContainsFunc(pending, func(v Validator) bool { return v.Pod == PodUnknown }):
 	default:
-		r.tryRestart(r.nextCandidate(pending), &step)
+		next := r.nextCandidate(pending)
+		r.tryRestart(next, &step)
+		if next.IsPodHeld { // after a revert it may run the desired template already, which only Kubernetes can tell
+			step.rewrite = next.Name
+		}
 	}
 
 	return step

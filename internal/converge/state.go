@@ -85,6 +85,7 @@ type Validator struct {
 	Applied    bool
 	IsReleased bool // its StatefulSet replaces the pod after any change of the template
 	Pod        PodState
+	IsPodHeld  bool   // the pod has an earlier template than its StatefulSet
 	Instance   string // identifies the pod
 	PodRunning bool   // its containers were created, and it is not being deleted
 	// PodReady follows the node's state with a delay. Services and disruption budgets depend on it.

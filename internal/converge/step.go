@@ -58,12 +58,13 @@ type Actions struct {
 	Recheck      bool // the next step can differ although nothing else changes
 
 	restarting []string // validators that are about to be offline, whatever the poll shows
+	rewrite    string   // see RolloutStep
 	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
 }
 
 // Holds reports whether the StatefulSet of a validator must keep its template.
 func (a *Actions) Holds(v Validator) bool {
-	return !v.IsNew && !a.updatesAll && !slices.Contains(a.Release, v.Name)
+	return !v.IsNew && !a.updatesAll && v.Name != a.rewrite && !slices.Contains(a.Release, v.Name)
 }
 
 // Hibernates reports whether the nodes are stopped or stopping on purpose. A hibernation can be blocked, and a network
@@ -202,6 +203,7 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stake
 	a.Release = step.Release
 	a.ChainPausedBy = step.ChainPausedBy
 	a.Delete = step.Delete
+	a.rewrite = step.rewrite
 	a.IsRollingOut = step.Progress != ""
 	a.block(conditions.ReasonRolloutBlocked, step.BlockedReason)
 	if step.BlockedReason == "" {

@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 )
 
-// A validator is on trial from its release until its pod has shown that the template works. Only meanwhile may its
+// A validator is on trial from its release or failure until its pod has shown that the template works. Only meanwhile may its
 // StatefulSet replace the pod, so that the edits of other programs take their turn in a rollout too. The partition of
 // the StatefulSet stores the trial, which therefore outlasts the pod and the operator.
 
@@ -41,7 +41,8 @@ func isTemplateInDoubt(validators []Validator, minReady time.Duration) bool {
 // continueTrials sets Actions.Trial during a rollout.
 func continueTrials(s *State, a *Actions) {
 	for _, v := range s.Validators {
-		continues := v.isOnTrial() && !v.hasPassed(s.minReady()) && !v.isIrreplaceable()
+		hasFailed := v.Applied && v.isStuck() && !v.FailureMayEnd
+		continues := (v.isOnTrial() && !v.hasPassed(s.minReady()) || hasFailed) && !v.isIrreplaceable()
 		if continues || v.IsNew || slices.Contains(a.Release, v.Name) {
 			a.Trial = append(a.Trial, v.Name)
 		}

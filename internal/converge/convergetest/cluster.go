@@ -172,10 +172,10 @@ func (w *world) loseVolume(i int) {
 	w.nodes[i] = node{isWiped: true}
 }
 
-// hasLastCopy reports whether no other volume has the newest block.
+// hasLastCopy reports whether no other member has the newest block.
 func (w *world) hasLastCopy(i int) bool {
 	for k, n := range w.nodes {
-		if k != i && n.height == w.chain.height() {
+		if k != i && w.cluster.members[k].hasSet() && n.height == w.chain.height() {
 			return false
 		}
 	}

@@ -78,7 +78,7 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 		HasRun: polled.Status != nil, Height: nodestatus.Height(polled.Status),
 		Applied: isApplied(m, desired), IsReleased: m.hasSet() && !m.set.isHeld,
 		Pod: podState(m, desired), Instance: strconv.Itoa(m.pod.uid),
-		PodRunning: m.pod.isAlive(), PodReady: m.pod.isReady,
+		IsPodHeld: m.pod.exists() && m.pod.revision != m.set.update, PodRunning: m.pod.isAlive(), PodReady: m.pod.isReady,
 	}
 	if m.pod.isReady {
 		one.ReadyFor = o.world.now.time().Sub(m.pod.readySince.time())

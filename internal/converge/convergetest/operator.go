@@ -295,6 +295,7 @@ func (o *operator) applyValidator(v *view, i int, desired statefulSet, keepsTemp
 func (o *operator) mayWriteSet(i int) bool {
 	if o.world.cluster.rejected == setWrites {
 		o.reject("a policy rejects the StatefulSet of " + nodeNames[i])
+		o.lastDisruption = o.world.now
 		return false
 	}
 
@@ -319,7 +320,9 @@ func (o *operator) applySet(i int, cached, desired statefulSet) bool {
 	desired.template.restartedAt = live.set.template.restartedAt
 	desired.current = cmp.Or(live.set.current, desired.template)
 	desired.update = live.set.update
-	desired.lastImage = live.set.lastImage
+	if live.set.isHeld || live.set.template == desired.template { // one on trial has no template to keep
+		desired.lastImage = live.set.lastImage
+	}
 	live.set = desired
 	o.world.templates.noteWrite(i, desired.decision)
 
@@ -333,12 +336,13 @@ func (o *operator) remove(i int, d decision) {
 		return
 	}
 
-	w.safety.checkRemoval(i)
+	deletesData := !m.hasSecret || d.manifest.Spec.Storage.WhenDeleted == v1alpha1.DeleteVolumes
+	w.safety.checkRemoval(i, deletesData)
 	w.stop(i, removed, d)
 	m.set = statefulSet{}
 	m.isStopped = false
 
-	if !m.hasSecret || d.manifest.Spec.Storage.WhenDeleted == v1alpha1.DeleteVolumes {
+	if deletesData {
 		*m = member{pod: m.pod}
 		w.nodes[i] = node{}
 	}

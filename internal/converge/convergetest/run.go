@@ -160,10 +160,10 @@ func (w *world) isOutdated(i int, n *v1alpha1.PosNetwork) bool {
 
 func (w *world) tick() {
 	w.now++
+	w.templates.tick()
 	w.runKubernetes()
 	w.runNodes()
 	w.chain.tick()
-	w.templates.tick()
 	w.audit.tick()
 	w.operator.tick()
 }
@@ -176,6 +176,9 @@ func (w *world) settle() bool {
 
 	for w.continues() && w.now-steadySince < steadyTime {
 		w.tick()
+		if w.now > deadline-settleTimeout/2 && w.cluster.mayCrash() && w.isTrue(v1alpha1.ConditionStalled) {
+			return true // the status changes with each crash
+		}
 
 		isFinal := w.isTrue(v1alpha1.ConditionReady) && !w.cluster.mayCrash() || w.isTrue(v1alpha1.ConditionStalled)
 		if now := w.cluster.withoutCrashes(); !isFinal || w.status.ObservedGeneration != w.manifest.Generation || now != before {

@@ -30,6 +30,7 @@ type safety struct {
 	lastSurprise      second
 	lastEviction      second // a surprise for all decisions but other evictions, which Kubernetes counts at once
 	lastForeignRecord second // when a record of an earlier operator was executed
+	lastNewSet        second
 	lastDelegation    uint64 // height
 	lostSecret        [maxNodes]second
 	stopped           [maxNodes]decision // of the last voluntary stop, unless it was free to pause the chain
@@ -109,6 +110,9 @@ func (s *safety) checkStop(i int, why cause, d decision) {
 	case evicted:
 		s.checkQuorum(i, why, d)
 		s.lastEviction = w.now
+		if w.isUp(i) && !m.pod.isReady { // no budget protects a node before its probe has passed
+			s.surprise()
+		}
 	case replaced:
 		s.checkQuorum(i, why, d)
 		s.surprise()
@@ -135,15 +139,15 @@ func (s *safety) checkQuorum(i int, why cause, d decision) {
 
 	if allowsPause(d) && s.isInevitable(i, d) {
 		w.log("permitted pause", nodeNames[i])
-	} else if s.knew(d, why) && !(why == replaced && s.wasStoppedSince(d.viewed)) {
+	} else if s.knew(d, why) && !(why == replaced && s.hasChangedSince(d)) {
 		w.violate(1, "the %s of %s has lost the quorum or the last proposer of %v", why, nodeNames[i], describeSet(w.chain.voters()))
 	}
 }
 
-// wasStoppedSince reports whether the status that a replacement has used lacks a restart.
-func (s *safety) wasStoppedSince(t second) bool {
-	return slices.ContainsFunc(s.world.cluster.members[:], func(m member) bool {
-		return m.pod.endAt >= t || m.pod.startAt >= t
+// hasChangedSince reports whether the status that a replacement has used lacks a restart or a new set.
+func (s *safety) hasChangedSince(d decision) bool {
+	return s.lastNewSet >= d.polled || slices.ContainsFunc(s.world.cluster.members[:], func(m member) bool {
+		return m.pod.endAt >= d.viewed || m.pod.startAt >= d.viewed
 	})
 }
 
@@ -220,6 +224,7 @@ func (s *safety) checkMaintenance(i int, d decision) {
 func (s *safety) checkNewSet() {
 	w := s.world
 	set := w.chain.voters()
+	s.lastNewSet = w.now
 	if w.canCommit(w.isUp) {
 		return
 	}
@@ -257,9 +262,9 @@ func (s *safety) checkRecord(r pooledRecord) {
 }
 
 // checkRemoval checks that the chain does not need a validator whose objects are deleted.
-func (s *safety) checkRemoval(i int) {
+func (s *safety) checkRemoval(i int, deletesData bool) {
 	w := s.world
-	if w.hasLastCopy(i) && s.lastSurprise < w.operator.contactTime {
+	if deletesData && w.hasLastCopy(i) && s.lastSurprise < w.operator.contactTime {
 		w.violate(6, "%s is removed with the last copy of block %d", nodeNames[i], w.chain.height())
 	}
 

@@ -76,10 +76,11 @@ func (a *statusAudit) checkEvent(e converge.Event, known second) {
 	}
 }
 
-// checkHeight checks that the loss of blocks is reported once all nodes are back, and that nothing else lowers the height.
+// checkHeight checks that the loss of blocks is reported once all nodes are back.
 func (a *statusAudit) checkHeight(before int64) {
 	w := a.world
-	if w.status.Height+1 < before && !a.isLossReported {
+	hasBlocks := func(v v1alpha1.ValidatorStatus) bool { return v.Online && v.Height >= before }
+	if w.status.Height+1 < before && !slices.ContainsFunc(w.status.ValidatorStatuses, hasBlocks) && !a.isLossReported {
 		w.violate(6, "the height has fallen from %d to %d without an Event", before, w.status.Height)
 	}
 

@@ -59,7 +59,7 @@ func (a *templateAudit) hasFailed(p pod) bool {
 func (a *templateAudit) checkPod(i int) {
 	w := a.world
 	m := w.cluster.members[i]
-	if m.set.lastImage == "" || isBad(m.set.lastImage) {
+	if m.set.lastImage == "" || isBad(m.set.lastImage) || m.hasLostKeys() {
 		return
 	}
 
