@@ -158,7 +158,7 @@ func unsupportedProtocol(err error) error {
 }
 
 // compareGenesis compares the genesis of the nodes with that of the Secret, and uses it if the
-// latter is lost. The error is a conditions.Issue.
+// latter is lost. An edited genesis counts as lost, so that no node starts with it. The error is a conditions.Issue.
 func (l *keyLoader) compareGenesis(configMap *corev1.ConfigMap) error {
 	g, err := resources.ReadGenesis(configMap)
 	switch {
@@ -166,12 +166,27 @@ func (l *keyLoader) compareGenesis(configMap *corev1.ConfigMap) error {
 		return unsupportedProtocol(err)
 	case err != nil:
 		l.addIssue(conditions.ReasonGenesisInvalid, "%v: delete it, and the operator restores it", err)
+		l.Genesis = nil
+	case l.Genesis == nil && l.hasOtherNetworkID(g):
+		l.addIssue(conditions.ReasonGenesisInvalid, "ConfigMap %s has another genesis than the network: restore it from a backup", configMap.Name)
 	case l.Genesis == nil:
 		l.Genesis = g
 	case l.Genesis.Network() != g.Network():
 		l.addIssue(conditions.ReasonGenesisInvalid, "ConfigMap %s has another genesis than the network: delete it, and the operator restores it", configMap.Name)
+		l.Genesis = nil
 	}
 	return nil
+}
+
+// hasOtherNetworkID reports whether a StatefulSet of the network was made for another genesis.
+func (l *keyLoader) hasOtherNetworkID(g *genesis.Genesis) bool {
+	want := g.Network().String()
+	for _, set := range l.state.StatefulSets {
+		if id := set.Annotations[resources.AnnotationNetworkID]; id != "" && id != want {
+			return true
+		}
+	}
+	return false
 }
 
 // checkRetainedChain reports a chain of an earlier network that cannot continue, because the keys

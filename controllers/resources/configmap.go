@@ -22,10 +22,11 @@ const (
 )
 
 // genesisConfigMap returns the genesis for the nodes. Its hash is the network's ID.
+//
+// It is not immutable, because the next network reuses its name. The kubelet stops watching an immutable ConfigMap,
+// and gives its old copy to new pods for as long as any pod on its node mounts that name.
 func genesisConfigMap(n *v1alpha1.PosNetwork, g *genesis.Genesis) *corev1.ConfigMap {
-	c := configMap(retainedMeta(n, GenesisName(n.Name), NetworkLabels(n.Name)), GenesisFile, g.Encode())
-	c.Immutable = ptr.To(true)
-	return c
+	return configMap(retainedMeta(n, GenesisName(n.Name), NetworkLabels(n.Name)), GenesisFile, g.Encode())
 }
 
 // nodeConfigMap returns the configuration of a node. It is immutable, and its name is part of the

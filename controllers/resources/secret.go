@@ -42,6 +42,8 @@ func AuthoritySecret(n *v1alpha1.PosNetwork, key types.PrivateKey, g *genesis.Ge
 	return s
 }
 
+// secret is immutable, because nothing can replace a key that was overwritten. If the kubelet has kept the Secret of an
+// earlier network, the node rejects its keys before it writes anything.
 func secret(n *v1alpha1.PosNetwork, name string, labels map[string]string, file string, data []byte, key types.PublicKey) *corev1.Secret {
 	m := retainedMeta(n, name, labels)
 	m.Annotations[AnnotationKey] = key.String()

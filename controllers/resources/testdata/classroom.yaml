@@ -88,7 +88,6 @@ data:
         }
       ]
     }
-immutable: true
 kind: ConfigMap
 metadata:
   annotations:

@@ -60,7 +60,6 @@ data:
         }
       ]
     }
-immutable: true
 kind: ConfigMap
 metadata:
   annotations:

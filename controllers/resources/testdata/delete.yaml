@@ -55,7 +55,6 @@ data:
         }
       ]
     }
-immutable: true
 kind: ConfigMap
 metadata:
   annotations:

@@ -48,7 +48,6 @@ data:
         }
       ]
     }
-immutable: true
 kind: ConfigMap
 metadata:
   annotations:
