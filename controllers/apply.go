@@ -46,6 +46,7 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 		}
 	}
 	r.prune(ctx, s, d)
+	r.inheritMetadata(ctx, s, d)
 }
 
 // applyShared writes the objects of the whole network, and reports whether nodes may start.

@@ -93,6 +93,7 @@ func (r *Reconciler) build(s *observedState, budget rollout.Budget, removed []st
 		return d
 	}
 	objects.Shared = slices.DeleteFunc(objects.Shared, r.isDisabled)
+	r.restrictClients(s.network, objects.Shared)
 	s.keepReadable(objects, budget.FullNodes)
 	d.objects = objects
 

@@ -80,6 +80,9 @@ func TestPodIssues(t *testing.T) {
 			r.apply(name, "  validators: [{name: a, stake: 1}]\n"+idleBuilder)
 			reason, message, _ := strings.Cut(tt.want, ": ")
 			r.awaitTimeout(name, "the issue is reported", func(n *v1alpha1.PosNetwork) bool {
+				if tt.faults.VolumesPending {
+					r.clock.Step(time.Minute) // a volume may take a quarter of an hour
+				}
 				return hasCondition(n, v1alpha1.ConditionDegraded, "True "+reason+": "+message) && hasCondition(n, v1alpha1.ConditionStalled, "True "+reason) &&
 					hasCondition(n, v1alpha1.ConditionProgressing, "False "+reason+": "+message) && hasCondition(n, v1alpha1.ConditionReady, "False "+reason+": "+message)
 			})

@@ -64,6 +64,8 @@ const (
 type Options struct {
 	Image           string   // of nodes, if the manifest has none
 	WatchNamespaces []string // empty: all namespaces
+	// Namespace of the operator's pod, which the NetworkPolicies of networks admit; empty: it has no pod.
+	Namespace string
 	// ForbiddenPodLabels are keys of labels that networks must not set on their pods. A trailing
 	// "*" matches any characters.
 	ForbiddenPodLabels []string
@@ -209,6 +211,7 @@ func addReconciler(m manager.Manager, o Options) error {
 		statusInterval:  cmp.Or(o.StatusInterval, 10*time.Second),
 		histories:       map[apitypes.NamespacedName]*networkHistory{},
 
+		namespace:         o.Namespace,
 		assignedUser:      assignedUser,
 		noNetworkPolicies: o.NoNetworkPolicies,
 		pullSecrets:       o.ImagePullSecrets,

@@ -16,7 +16,7 @@ func newTestRunner(r *Reconciler) *nettest.Runner {
 	return &nettest.Runner{
 		Clock: r.clock, Client: r.client, APIReader: r.apiReader, Applier: r.applier,
 		Events: r.events, Verdicts: testVerdicts, ForbiddenLabels: r.forbiddenLabels,
-		LoadObjects: r.loadObjects, PodAddress: r.podAddress, PodIssue: statusIssue,
+		LoadObjects: r.loadObjects, PodAddress: r.podAddress, PodIssue: statusIssue, JobFailure: r.eventLookup.jobFailure,
 	}
 }
 
@@ -34,6 +34,8 @@ func (r *Reconciler) loadObjects(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest) []
 			resources.UseAssignedUser(&job.Spec.Template.Spec)
 		}
 	}
+	r.restrictClients(n, objects)
+	inheritLoadMetadata(n, objects)
 
 	return objects
 }

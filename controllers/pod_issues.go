@@ -11,6 +11,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/statustext"
@@ -24,10 +25,10 @@ const (
 	// pods start within seconds. Failures within this period are ignored, because the kubelet and
 	// provisioners retry: the first attempt to mount a volume often fails.
 	gracePeriod = 10 * time.Second
-	// provisioningTimeout is how long a new volume may take if no event reports a failure.
-	provisioningTimeout = 30 * time.Second
-	// schedulingTimeout is how long a pod may wait for the scheduler before its network counts as stalled. The
-	// cluster autoscaler waits as long for a new node.
+	// provisioningTime is how long a new volume may take before the status mentions it.
+	provisioningTime = 30 * time.Second
+	// schedulingTimeout is how long a pod may wait for the scheduler, or for a volume, before its network counts as
+	// stalled. The cluster autoscaler waits as long for a new node.
 	schedulingTimeout = 15 * time.Minute
 	// minRestarts and stableTime distinguish a pod that keeps crashing from one that crashed once.
 	// Between two crashes its container can run, and even be ready, for a while.
@@ -85,8 +86,11 @@ func (d *podDiagnosis) podIssue(ctx context.Context, p *corev1.Pod, claim *corev
 	}
 	if claim != nil && claim.Status.Phase != corev1.ClaimBound && now.Sub(claim.CreationTimestamp.Time) > gracePeriod {
 		event, err := d.events.newest(ctx, claim.CreationTimestamp.Add(gracePeriod), claim.Namespace, claim.UID, "ProvisioningFailed", "FailedBinding")
-		if event != "" || err != nil || claim.Status.Phase == corev1.ClaimLost || isVolumeOverdue(p, now) {
+		switch waited := volumeWait(p, now); {
+		case event != "" || err != nil || claim.Status.Phase == corev1.ClaimLost || waited >= schedulingTimeout:
 			return volumeIssue(claim, event), err
+		case waited >= provisioningTime:
+			return newIssue(conditions.ReasonUnschedulable, "pod %s waits for the volume of claim %s", p.Name, claim.Name), nil
 		}
 	}
 	if issue := statusIssue(p, now); issue != nil {
@@ -102,12 +106,14 @@ func (d *podDiagnosis) podIssue(ctx context.Context, p *corev1.Pod, claim *corev
 	return nil, nil
 }
 
-// isVolumeOverdue reports whether a pod has waited too long for its volume. If the scheduler names another
+// volumeWait returns how long a pod has waited for its volume. If the scheduler names another
 // cause, the volume waits for the pod instead (WaitForFirstConsumer).
-func isVolumeOverdue(p *corev1.Pod, now time.Time) bool {
+func volumeWait(p *corev1.Pod, now time.Time) time.Duration {
 	c := conditions.PodCondition(p, corev1.PodScheduled)
-	isCause := c.Status == "" || c.Reason == corev1.PodReasonSchedulerError || strings.Contains(c.Message, unboundClaims)
-	return isCause && now.Sub(p.CreationTimestamp.Time) >= provisioningTimeout
+	if c.Status == "" || c.Reason == corev1.PodReasonSchedulerError || strings.Contains(c.Message, unboundClaims) {
+		return now.Sub(p.CreationTimestamp.Time)
+	}
+	return 0
 }
 
 // awaitsScheduler reports whether the issue of a validator's pod is likely to end without intervention.
@@ -135,13 +141,27 @@ func (d *podDiagnosis) missingPodIssue(ctx context.Context, validator string, se
 	return newIssue(reason, "the pod of StatefulSet %s cannot be created: %s", set.Name, event), nil
 }
 
+// jobFailure returns why the pod of a Job cannot be created, if an event since a time says so. It finds the Job by its
+// name, because the operator cannot read Jobs.
+func (l *eventLookup) jobFailure(ctx context.Context, job client.ObjectKey, since time.Time) (string, error) {
+	events, err := l.list(ctx, job.Namespace, "FailedCreate")
+
+	message := ""
+	for _, e := range events {
+		if at := e.LastTimestamp.Time; e.InvolvedObject.Kind == "Job" && e.InvolvedObject.Name == job.Name && !at.Before(since) {
+			message, since = statustext.Normalize(e.Message), at
+		}
+	}
+	return message, err
+}
+
 // statusIssue returns what the status of a pod reports.
 func statusIssue(p *corev1.Pod, now time.Time) *conditions.Issue {
 	if p.Status.Phase == corev1.PodFailed {
 		return newIssue(conditions.ReasonCrashing, "pod %s failed: %s", p.Name, statustext.Normalize(cmp.Or(p.Status.Message, p.Status.Reason)))
 	}
 	if c := conditions.PodCondition(p, corev1.PodScheduled); c.Status == corev1.ConditionFalse {
-		isProvisioning := strings.Contains(c.Message, unboundClaims) && now.Sub(p.CreationTimestamp.Time) < provisioningTimeout
+		isProvisioning := strings.Contains(c.Message, unboundClaims) && now.Sub(p.CreationTimestamp.Time) < provisioningTime
 		if !isProvisioning {
 			return newIssue(conditions.ReasonUnschedulable, "pod %s cannot be scheduled: %s", p.Name, statustext.Normalize(c.Message))
 		}
@@ -251,7 +271,9 @@ func volumeIssue(c *corev1.PersistentVolumeClaim, event string) *conditions.Issu
 	if c.Status.Phase == corev1.ClaimLost {
 		return newIssue(conditions.ReasonVolumeUnavailable, "volume claim %s has lost its volume: restore the volume, or delete the claim, so that the validator starts with an empty one", c.Name)
 	}
-	return newIssue(conditions.ReasonVolumeUnavailable, "%s", strings.TrimSuffix(fmt.Sprintf("volume claim %s has no volume yet: %s", c.Name, event), ": "))
+
+	cause := strings.TrimRight(fmt.Sprintf("volume claim %s has no volume yet: %s", c.Name, event), ":. ")
+	return newIssue(conditions.ReasonVolumeUnavailable, "%s. Check its provisioner, or set spec.storage.storageClassName", cause)
 }
 
 func newIssue(reason, format string, args ...any) *conditions.Issue {

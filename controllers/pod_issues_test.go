@@ -179,7 +179,8 @@ func TestUnschedulablePods(t *testing.T) {
 	}{
 		{"1 Insufficient cpu", corev1.ClaimPending, 5 * time.Minute, "Unschedulable", true},
 		{"1 Insufficient cpu", corev1.ClaimPending, time.Hour, "Unschedulable", false},
-		{"pod has " + unboundClaims, corev1.ClaimPending, 5 * time.Minute, "VolumeUnavailable", false},
+		{"pod has " + unboundClaims, corev1.ClaimPending, 5 * time.Minute, "Unschedulable", true},
+		{"pod has " + unboundClaims, corev1.ClaimPending, time.Hour, "VolumeUnavailable", false},
 		{elsewhere, corev1.ClaimBound, 5 * time.Minute, "Unschedulable", true},
 		{elsewhere, corev1.ClaimBound, time.Hour, "NodeLost", false},
 		{"1 node(s) were unschedulable, " + elsewhere, corev1.ClaimBound, time.Hour, "Unschedulable", false},
@@ -201,6 +202,39 @@ func TestUnschedulablePods(t *testing.T) {
 		s := &observedState{now: time.Now(), cluster: cluster, podIssues: issues}
 		if err != nil || issues["a"].Reason != tt.reason || s.awaitsScheduler("a") != tt.isWaiting {
 			t.Errorf("%+v: got %#v, waiting %v, error %v", tt, issues, s.awaitsScheduler("a"), err)
+		}
+	}
+}
+
+// With WaitForFirstConsumer, the scheduler reports nothing while it waits for a volume.
+func TestSlowVolume(t *testing.T) {
+	failure := corev1.Event{Reason: "ProvisioningFailed", LastTimestamp: timeAt(0), Message: "no such class"}
+	for _, tt := range []struct {
+		seconds   int
+		events    []corev1.Event
+		want      string
+		isWaiting bool
+	}{
+		{20, nil, ": ", false},
+		{14 * 60, nil, "Unschedulable: pod alpha-a-0 waits for the volume of claim data", true},
+		{15 * 60, nil, "VolumeUnavailable: volume claim data has no volume yet. Check", false},
+		{20, []corev1.Event{failure}, "VolumeUnavailable: volume claim data has no volume yet: no such class. Check", false},
+	} {
+		pod := newPod(func(p *corev1.Pod) { p.Status = corev1.PodStatus{Phase: corev1.PodPending} })
+		pod.CreationTimestamp = timeAt(-tt.seconds)
+		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data", CreationTimestamp: pod.CreationTimestamp}}
+		cluster := &clusterState{
+			StatefulSets: map[string]*appsv1.StatefulSet{"a": {}},
+			Pods:         map[string]*corev1.Pod{"a": pod},
+			Claims:       map[string]*corev1.PersistentVolumeClaim{"a": claim},
+		}
+
+		lookup := newEventLookup(&fakeEventReader{items: tt.events}, clock.RealClock{})
+		issues, err := newPodDiagnosis(lookup).issues(t.Context(), cluster, now)
+		s := &observedState{now: now, cluster: cluster, podIssues: issues}
+		got := issues["a"].Reason + ": " + issues["a"].Message
+		if err != nil || !strings.HasPrefix(got, tt.want) || s.awaitsScheduler("a") != tt.isWaiting {
+			t.Errorf("after %d s: got %q, waiting %v, error %v, want %q", tt.seconds, got, s.awaitsScheduler("a"), err, tt.want)
 		}
 	}
 }

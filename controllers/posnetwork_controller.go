@@ -37,8 +37,9 @@ type Reconciler struct {
 	forbiddenLabels []string      // see Options.ForbiddenPodLabels
 	statusInterval  time.Duration // see Options.StatusInterval
 
-	assignedUser      bool // see Options.AssignedUser
-	noNetworkPolicies bool // see Options.NoNetworkPolicies
+	namespace         string // see Options.Namespace
+	assignedUser      bool   // see Options.AssignedUser
+	noNetworkPolicies bool   // see Options.NoNetworkPolicies
 
 	pullSecrets []string // see Options.ImagePullSecrets
 

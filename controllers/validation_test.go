@@ -58,6 +58,7 @@ func TestInvalidManifests(t *testing.T) {
 		"a class without a type": {"alpha", singleValidator + "  api: {service: {loadBalancerClass: a}}\n", "only a load balancer has a class"},
 		"another policy":         {"alpha", singleValidator + "  storage: {whenDeleted: Perhaps}\n", "supported values: \"Retain\", \"Delete\""},
 		"no image":               {"alpha", singleValidator + "  image: \"\"\n", "should be at least 1 chars long"},
+		"no peers":               {"alpha", singleValidator + "  api: {networkPolicyPeers: []}\n", "an empty list is ambiguous"},
 		"text for a switch":      {"alpha", singleValidator + "  hibernate: maybe\n", "hibernate"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -73,11 +74,8 @@ func TestImmutableFields(t *testing.T) {
 	t.Parallel()
 	r := newNamespaceEnv(t, testkube.Shared())
 	const immutable = "immutable; create a new network to change it"
-	spec := singleValidator + "  storage: {storageClassName: slow}\n"
-	r.apply("alpha", spec)
+	r.apply("alpha", singleValidator)
 	for name, edit := range map[string]func(*v1alpha1.PosNetworkSpec){
-		"storage class": func(s *v1alpha1.PosNetworkSpec) { *s.Storage.StorageClassName = "fast" },
-		"no class":      func(s *v1alpha1.PosNetworkSpec) { s.Storage.StorageClassName = nil },
 		"open accounts": func(s *v1alpha1.PosNetworkSpec) { s.Ledger.OpenAccounts = true },
 		"reward":        func(s *v1alpha1.PosNetworkSpec) { s.Ledger.BlockReward = ptr.To[int64](2) },
 		"accounts": func(s *v1alpha1.PosNetworkSpec) {

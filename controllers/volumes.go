@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
@@ -56,7 +57,7 @@ func (v *volumeClaims) apply(
 	}
 
 	size := *desired.Spec.Resources.Requests.Storage()
-	if v.needsReplacement(n, live, size) {
+	if v.needsReplacement(n, desired, live) {
 		v.replace(ctx, a, s, live)
 		return false
 	}
@@ -77,11 +78,9 @@ func (v *volumeClaims) apply(
 	return true
 }
 
-// needsReplacement reports whether a claim has another size and never had a volume. Kubernetes resizes only bound
-// claims. A claim is replaced once, because an admission policy may change the size of each new one.
-func (v *volumeClaims) needsReplacement(
-	n *v1alpha1.PosNetwork, claim *corev1.PersistentVolumeClaim, size resource.Quantity,
-) bool {
+// needsReplacement reports whether a claim has another size or class and never had a volume. Kubernetes resizes only
+// bound claims. A claim is replaced once, because an admission policy may change each new one.
+func (v *volumeClaims) needsReplacement(n *v1alpha1.PosNetwork, desired, claim *corev1.PersistentVolumeClaim) bool {
 	if uid, isReplaced := v.replaced[claim.Name]; isReplaced && uid != claim.UID {
 		return false
 	}
@@ -92,7 +91,11 @@ func (v *volumeClaims) needsReplacement(
 	awaitsData := claim.CreationTimestamp.Before(&n.CreationTimestamp) ||
 		spec.DataSource != nil || spec.DataSourceRef != nil || spec.Selector != nil
 
-	return isUnbound && !awaitsData && !spec.Resources.Requests.Storage().Equal(size)
+	hasOtherSize := !spec.Resources.Requests.Storage().Equal(*desired.Spec.Resources.Requests.Storage())
+	// Without a class in the spec, that of the claim may be the default of the cluster.
+	hasOtherClass := desired.Spec.StorageClassName != nil && !ptr.Equal(spec.StorageClassName, desired.Spec.StorageClassName)
+
+	return isUnbound && !awaitsData && (hasOtherSize || hasOtherClass)
 }
 
 // replace deletes a claim, unless it has been bound meanwhile. A later reconcile creates the new one. The pod does
@@ -112,6 +115,10 @@ func (v *volumeClaims) replace(
 
 // setRequest changes the size of the desired claim to one that the live claim can get.
 func setRequest(desired, live *corev1.PersistentVolumeClaim) {
+	if live.Status.Phase != corev1.ClaimBound {
+		desired.Spec.Resources.Requests = live.Spec.Resources.Requests // it is immutable until then
+		return
+	}
 	if needsExpansion(live, *desired.Spec.Resources.Requests.Storage()) {
 		return // this may lower the request
 	}

@@ -2,6 +2,7 @@ package v1alpha1
 
 import (
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -161,6 +162,24 @@ type PosNetworkSpec struct {
 	// +optional
 	// +kubebuilder:default={}
 	Template NodeTemplate `json:"template,omitzero"`
+
+	// inheritedMetadata is added to all objects of the network, including its pods. A change restarts
+	// no pod. It has no effect on a laptop.
+	// +optional
+	InheritedMetadata InheritedMetadata `json:"inheritedMetadata,omitzero"`
+}
+
+// InheritedMetadata has at most 16 KiB of keys and values. Keys that begin with posnet.dev/ are reserved.
+type InheritedMetadata struct {
+	// labels of all objects. Those of the operator and of a template take precedence.
+	// +optional
+	// +kubebuilder:validation:MaxProperties=64
+	Labels map[string]string `json:"labels,omitempty"`
+
+	// annotations of all objects. Those of the operator, of a template and of api.service take precedence.
+	// +optional
+	// +kubebuilder:validation:MaxProperties=64
+	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
 // Validator is a validator, or several with the same stake. Without a stake it is a full node.
@@ -318,6 +337,15 @@ type API struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=24
 	ForwardTo string `json:"forwardTo,omitempty"`
+
+	// networkPolicyPeers are the only clients that the NetworkPolicy admits to the API, the console and
+	// the metrics, in addition to the operator and the load of tests. The items are those of "from" in a
+	// NetworkPolicy. By default, it admits all clients. It has no effect on a laptop.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="an empty list is ambiguous; list at least one peer, or remove networkPolicyPeers to admit all clients"
+	NetworkPolicyPeers []networkingv1.NetworkPolicyPeer `json:"networkPolicyPeers,omitempty"`
 
 	// service configures the Service NAME-api, which has the ports of the API and the console. It has no
 	// effect on a laptop.

@@ -5,8 +5,6 @@ import (
 )
 
 // Storage configures the volume of each validator.
-//
-// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",fieldPath=".storageClassName",message="storageClassName is immutable; create a new network to change it"
 type Storage struct {
 	// size of the volume, at least 64Mi. An increase expands existing volumes, if their storage
 	// class allows it. Volumes never shrink: a decrease applies to new volumes, and to expansions that
@@ -16,7 +14,8 @@ type Storage struct {
 	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="size must be a quantity of at least 64Mi, such as 1Gi"
 	Size resource.Quantity `json:"size,omitzero"`
 
-	// storageClassName of the volume. The default is that of the cluster. It is immutable.
+	// storageClassName of new volumes. The default is that of the cluster. Existing volumes keep their
+	// class: "kubectl posnet replace" gives a validator a new one.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	StorageClassName *string `json:"storageClassName,omitempty"`

@@ -131,6 +131,7 @@ func (f flags) validate() (controllers.Options, error) {
 	if f.watchNamespace != "" {
 		o.WatchNamespaces = append(o.WatchNamespaces, f.watchNamespace)
 	}
+	o.Namespace = os.Getenv("POD_NAMESPACE")
 	o.NoNetworkPolicies = !f.networkPolicies
 	switch f.podUser {
 	case "auto":

@@ -22,7 +22,6 @@ import (
 // API server.
 func TestImmutableFields(t *testing.T) {
 	const genesis = "part of the genesis and immutable; create a new network to change it"
-	const class = "spec.storage.storageClassName: storageClassName is immutable; create a new network to change it"
 	const key = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
 	structural := structuralSchema(t, crd.PosNetworks)
 	rules := cel.NewValidator(structural, true, celconfig.PerCallLimit)
@@ -37,10 +36,10 @@ func TestImmutableFields(t *testing.T) {
 		"an equivalent size": {"storage: {size: 1Gi}", "storage: {size: 1024Mi}", ""},
 		"a larger size":      {"storage: {size: 1Gi}", "storage: {size: 2Gi}", ""}, // volumes grow
 		"a smaller size":     {"storage: {size: 2Gi}", "", ""},                     // for new volumes
-		"another class":      {"storage: {storageClassName: fast}", "storage: {storageClassName: slow}", class},
-		"class removed":      {"storage: {storageClassName: fast}", "", class},
-		"class added":        {"", "storage: {storageClassName: fast}", class},
-		"an empty class":     {"", "storage: {storageClassName: ''}", class},
+		"another class":      {"storage: {storageClassName: fast}", "storage: {storageClassName: slow}", ""},
+		"class removed":      {"storage: {storageClassName: fast}", "", ""},
+		"class added":        {"", "storage: {storageClassName: fast}", ""},
+		"an empty class":     {"", "storage: {storageClassName: ''}", ""},
 		"open accounts":      {"", "ledger: {openAccounts: true}", "spec.ledger: ledger is " + genesis},
 		"an account":         {"", "ledger: {accounts: [{account: " + key + ", balance: 1}]}", "spec.ledger: ledger is " + genesis},
 		"a balance": {"ledger: {accounts: [{account: " + key + ", balance: 1}]}", "ledger: {accounts: [{account: " + key + ", balance: 2}]}",

@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/inherit"
 	"github.com/posnet/posnet/controllers/resources"
 	nodetypes "github.com/posnet/posnet/node/types"
 )
@@ -71,6 +72,7 @@ func (a *Applier) Apply(ctx context.Context, n *v1alpha1.PosNetwork, desired, li
 	if err != nil {
 		return err
 	}
+	desired = withInherited(n, desired, live)
 	text, err := json.Marshal(desired)
 	if err != nil {
 		return err
@@ -83,7 +85,7 @@ func (a *Applier) Apply(ctx context.Context, n *v1alpha1.PosNetwork, desired, li
 			return nil
 		}
 	}
-	if err := a.removeExcludedFields(ctx, desired, live); err != nil {
+	if err := a.prepare(ctx, desired, live); err != nil {
 		return err
 	}
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(desired)
@@ -103,23 +105,37 @@ func (a *Applier) Apply(ctx context.Context, n *v1alpha1.PosNetwork, desired, li
 	return nil
 }
 
-// CreateOnce creates an object of n if it does not exist. Later calls change only its labels and
-// owner, and add missing annotations. It returns the object in the cluster. Errors are those of Apply.
+// prepare resolves the differences between the desired and the live object that server-side apply cannot.
+func (a *Applier) prepare(ctx context.Context, desired, live client.Object) error {
+	if err := a.removeDisinherited(ctx, desired, live); err != nil {
+		return err
+	}
+	if err := a.removeExcludedFields(ctx, desired, live); err != nil {
+		return err
+	}
+	return a.keepImmutableFields(ctx, desired, live)
+}
+
+// CreateOnce creates an object of n if it does not exist. Later calls change only its labels, owner and inherited
+// annotations, and add missing annotations. It returns the object in the cluster. Errors are those of Apply.
 func (a *Applier) CreateOnce(ctx context.Context, n *v1alpha1.PosNetwork, desired, live client.Object) (client.Object, error) {
 	live, err := a.current(ctx, n, desired, live)
 	if err != nil {
 		return nil, err
 	}
 	if live == nil {
-		err := a.client.Create(ctx, desired, client.FieldOwner(resources.ManagedBy))
+		created := withInherited(n, desired, nil)
+		err := a.client.Create(ctx, created, client.FieldOwner(resources.ManagedBy))
 		if apierrors.IsAlreadyExists(err) { // it was created meanwhile
 			return a.CreateOnce(ctx, n, desired, nil)
 		}
-		return desired, a.recordWrite(ctx, "create", desired, err)
+		return created, a.recordWrite(ctx, "create", desired, err)
 	}
 	updated := live.DeepCopyObject().(client.Object)
-	updated.SetLabels(labels.Merge(live.GetLabels(), desired.GetLabels()))
-	updated.SetAnnotations(labels.Merge(desired.GetAnnotations(), live.GetAnnotations())) // existing ones describe the data
+	inherit.Remove(updated)
+	updated.SetLabels(labels.Merge(updated.GetLabels(), desired.GetLabels()))
+	updated.SetAnnotations(labels.Merge(desired.GetAnnotations(), updated.GetAnnotations())) // existing ones describe the data
+	inherit.Add(updated, inheritedMetadata(n, live), desired)
 	isNetwork := func(owner metav1.OwnerReference) bool { return owner.Kind == v1alpha1.Kind }
 	updated.SetOwnerReferences(append(slices.DeleteFunc(updated.GetOwnerReferences(), isNetwork), desired.GetOwnerReferences()...))
 	if hasSameMetadata(updated, live) {

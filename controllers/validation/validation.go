@@ -5,7 +5,6 @@ package validation
 import (
 	"errors"
 	"maps"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/inherit"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
@@ -23,7 +23,8 @@ import (
 var minVolumeSize = resource.MustParse("64Mi")
 
 // Spec returns the errors of a spec: builder rules that do not compile, volumes that are too small,
-// pod labels that are forbidden in this cluster, invalid fields of the Service, and invalid accounts.
+// pod labels that are forbidden in this cluster, invalid fields of the Service and the NetworkPolicy,
+// invalid inherited metadata, and invalid accounts.
 // A forbidden label is a key, or a prefix followed by "*".
 func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorList {
 	root := field.NewPath("spec")
@@ -36,11 +37,16 @@ func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorLi
 			errs = append(errs, field.Invalid(root.Child("validators").Index(i).Child("storage", "size"), v.Storage.Size.String(), "size must be at least 64Mi"))
 		}
 		if v.Template != nil {
-			errs = append(errs, checkTemplate(root.Child("validators").Index(i).Child("template"), v.Template, forbiddenLabels)...)
+			errs = append(errs, checkLabels(root.Child("validators").Index(i).Child("template"), v.Template.Labels, forbiddenLabels)...)
 		}
 	}
-	errs = append(errs, checkTemplate(root.Child("template"), &spec.Template, forbiddenLabels)...)
+	errs = append(errs, checkLabels(root.Child("template"), spec.Template.Labels, forbiddenLabels)...)
+	errs = append(errs, checkLabels(root.Child("inheritedMetadata"), spec.InheritedMetadata.Labels, forbiddenLabels)...)
+	errs = append(errs, inherit.Check(root.Child("inheritedMetadata"), spec.InheritedMetadata)...)
 	errs = append(errs, checkService(root.Child("api", "service"), &spec.API.Service)...)
+	for i, peer := range spec.API.NetworkPolicyPeers {
+		errs = append(errs, checkPeer(root.Child("api", "networkPolicyPeers").Index(i), peer)...)
+	}
 	var invalid *field.Error
 	if _, err := topology.Accounts("", spec, nil); errors.As(err, &invalid) {
 		errs = append(errs, invalid)
@@ -48,9 +54,9 @@ func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorLi
 	return errs
 }
 
-func checkTemplate(path *field.Path, t *v1alpha1.NodeTemplate, forbiddenLabels []string) field.ErrorList {
+func checkLabels(path *field.Path, labels map[string]string, forbiddenLabels []string) field.ErrorList {
 	var errs field.ErrorList
-	for _, key := range slices.Sorted(maps.Keys(t.Labels)) {
+	for _, key := range slices.Sorted(maps.Keys(labels)) {
 		if slices.ContainsFunc(forbiddenLabels, func(pattern string) bool { return matchesPattern(pattern, key) }) {
 			errs = append(errs, field.Forbidden(path.Child("labels").Key(key),
 				"the operator of this cluster does not allow this label, because a Service may select it"))
@@ -64,10 +70,8 @@ func checkTemplate(path *field.Path, t *v1alpha1.NodeTemplate, forbiddenLabels [
 func checkService(path *field.Path, service *v1alpha1.APIService) field.ErrorList {
 	var errs field.ErrorList
 	for i, text := range service.LoadBalancerSourceRanges {
-		prefix, err := netip.ParsePrefix(text)
-		if err != nil || prefix != prefix.Masked() || prefix.Addr().Is4In6() {
-			errs = append(errs, field.Invalid(path.Child("loadBalancerSourceRanges").Index(i), text,
-				"must be a CIDR without host bits, such as 192.0.2.0/24 or 192.0.2.7/32"))
+		if _, isValid := parseCIDR(text); !isValid {
+			errs = append(errs, field.Invalid(path.Child("loadBalancerSourceRanges").Index(i), text, cidrAdvice))
 		}
 	}
 

@@ -38,6 +38,16 @@ func TestSpec(t *testing.T) {
 			Builder:    v1alpha1.Builder{When: "true"},
 			Validators: []v1alpha1.Validator{{Name: "a", Template: &v1alpha1.NodeTemplate{Labels: map[string]string{"app": "shop"}}}},
 		}, []string{"spec.validators[0].template.labels[app]: Forbidden"}},
+		{"inherited metadata", v1alpha1.PosNetworkSpec{
+			Builder: v1alpha1.Builder{When: "true"},
+			InheritedMetadata: v1alpha1.InheritedMetadata{
+				Labels:      map[string]string{"app": "shop", "app.kubernetes.io/instance": "x", "owner": "a@b"},
+				Annotations: map[string]string{"a b": "", "note": strings.Repeat("x", 16<<10), "posnet.dev/key": ""},
+			},
+		}, []string{
+			"labels[app]: Forbidden", "labels[app.kubernetes.io/instance]: Forbidden", "labels[owner]: Invalid",
+			"annotations[a b]: Invalid", "annotations[posnet.dev/key]: Forbidden", "spec.inheritedMetadata: Too long",
+		}},
 		{"a small volume", v1alpha1.PosNetworkSpec{
 			Builder:    v1alpha1.Builder{When: "true"},
 			Validators: []v1alpha1.Validator{{Name: "a", Storage: &v1alpha1.StorageOverride{Size: ptr.To(resource.MustParse("63Mi"))}}},

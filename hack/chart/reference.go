@@ -125,8 +125,9 @@ func (l layout) writeFields(b *strings.Builder, prefix string, s schema) {
 		cells = append(cells, description(name, field)+summary)
 		fmt.Fprintf(b, "| %s |\n", strings.Join(cells, " | "))
 
-		// Kubernetes documents the fields of pods and conditions, and a validator's template is that of the network.
-		if summary == "" && prefix != "template." && name != "conditions" && path != "validators[].template" {
+		// Kubernetes documents the fields of pods, peers and conditions, and a validator's template is that of the network.
+		isOfKubernetes := prefix == "template." || name == "networkPolicyPeers" || name == "conditions"
+		if summary == "" && !isOfKubernetes && path != "validators[].template" {
 			l.writeFields(b, path+".", object)
 		}
 	}

@@ -42,7 +42,7 @@ func TestReferenceHasAllSpecFields(t *testing.T) {
 	}
 }
 
-// fieldPaths returns the paths of all fields below an object, except those within the template of pods.
+// fieldPaths returns the paths of all fields below an object, except those within types of Kubernetes.
 func fieldPaths(prefix string, object apiextensionsv1.JSONSchemaProps) []string {
 	var paths []string
 	for name, field := range object.Properties {
@@ -52,7 +52,7 @@ func fieldPaths(prefix string, object apiextensionsv1.JSONSchemaProps) []string 
 		}
 
 		paths = append(paths, path)
-		if name != "template" {
+		if name != "template" && name != "networkPolicyPeers" {
 			paths = append(paths, fieldPaths(path+".", field)...)
 		}
 	}

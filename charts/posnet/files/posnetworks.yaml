@@ -91,6 +91,147 @@ spec:
                     maxLength: 24
                     minLength: 1
                     type: string
+                  networkPolicyPeers:
+                    description: networkPolicyPeers are the only clients that the
+                      NetworkPolicy admits to the API, the console and the metrics,
+                      in addition to the operator and the load of tests. The items
+                      are those of "from" in a NetworkPolicy. By default, it admits
+                      all clients. It has no effect on a laptop.
+                    items:
+                      description: NetworkPolicyPeer describes a peer to allow traffic
+                        to/from. Only certain combinations of fields are allowed
+                      properties:
+                        ipBlock:
+                          description: ipBlock defines policy on a particular IPBlock.
+                            If this field is set then neither of the other fields
+                            can be.
+                          properties:
+                            cidr:
+                              description: cidr is a string representing the IPBlock
+                                Valid examples are "192.168.1.0/24" or "2001:db8::/64"
+                              type: string
+                            except:
+                              description: except is a slice of CIDRs that should
+                                not be included within an IPBlock Valid examples are
+                                "192.168.1.0/24" or "2001:db8::/64" Except values
+                                will be rejected if they are outside the cidr range
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: |-
+                            namespaceSelector selects namespaces using cluster-scoped labels. This field follows standard label selector semantics; if present but empty, it selects all namespaces.
+
+                            If podSelector is also set, then the NetworkPolicyPeer as a whole selects the pods matching podSelector in the namespaces selected by namespaceSelector. Otherwise it selects all pods in the namespaces selected by namespaceSelector.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: A label selector requirement is a selector
+                                  that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: operator represents a key's relationship
+                                      to a set of values. Valid operators are In,
+                                      NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: values is an array of string values.
+                                      If the operator is In or NotIn, the values array
+                                      must be non-empty. If the operator is Exists
+                                      or DoesNotExist, the values array must be empty.
+                                      This array is replaced during a strategic merge
+                                      patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: matchLabels is a map of {key,value} pairs.
+                                A single {key,value} in the matchLabels map is equivalent
+                                to an element of matchExpressions, whose key field
+                                is "key", the operator is "In", and the values array
+                                contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: |-
+                            podSelector is a label selector which selects pods. This field follows standard label selector semantics; if present but empty, it selects all pods.
+
+                            If namespaceSelector is also set, then the NetworkPolicyPeer as a whole selects the pods matching podSelector in the Namespaces selected by NamespaceSelector. Otherwise it selects the pods matching podSelector in the policy's own namespace.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: A label selector requirement is a selector
+                                  that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: operator represents a key's relationship
+                                      to a set of values. Valid operators are In,
+                                      NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: values is an array of string values.
+                                      If the operator is In or NotIn, the values array
+                                      must be non-empty. If the operator is Exists
+                                      or DoesNotExist, the values array must be empty.
+                                      This array is replaced during a strategic merge
+                                      patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: matchLabels is a map of {key,value} pairs.
+                                A single {key,value} in the matchLabels map is equivalent
+                                to an element of matchExpressions, whose key field
+                                is "key", the operator is "In", and the values array
+                                contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    x-kubernetes-validations:
+                    - message: an empty list is ambiguous; list at least one peer,
+                        or remove networkPolicyPeers to admit all clients
+                      rule: size(self) > 0
                   service:
                     description: service configures the Service NAME-api, which has
                       the ports of the API and the console. It has no effect on a
@@ -335,6 +476,26 @@ spec:
                 maxLength: 512
                 minLength: 1
                 type: string
+              inheritedMetadata:
+                description: inheritedMetadata is added to all objects of the network,
+                  including its pods. A change restarts no pod. It has no effect on
+                  a laptop.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations of all objects. Those of the operator,
+                      of a template and of api.service take precedence.
+                    maxProperties: 64
+                    type: object
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: labels of all objects. Those of the operator and
+                      of a template take precedence.
+                    maxProperties: 64
+                    type: object
+                type: object
               ledger:
                 default: {}
                 description: ledger sets the accounts and rewards. It is part of the
@@ -617,8 +778,9 @@ spec:
                       rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi'))
                         >= 0
                   storageClassName:
-                    description: storageClassName of the volume. The default is that
-                      of the cluster. It is immutable.
+                    description: 'storageClassName of new volumes. The default is
+                      that of the cluster. Existing volumes keep their class: "kubectl
+                      posnet replace" gives a validator a new one.'
                     maxLength: 253
                     type: string
                   whenDeleted:
@@ -631,12 +793,6 @@ spec:
                     - Delete
                     type: string
                 type: object
-                x-kubernetes-validations:
-                - fieldPath: .storageClassName
-                  message: storageClassName is immutable; create a new network to
-                    change it
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                    && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
               template:
                 default: {}
                 description: template sets fields of the validators' pods. It has

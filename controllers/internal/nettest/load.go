@@ -76,7 +76,13 @@ func (r *Runner) createLoad(ctx context.Context, n *Network) error {
 			return err
 		}
 	}
-	return nil
+
+	job := client.ObjectKey{Namespace: t.Namespace, Name: resources.LoadName(t.Name)}
+	cause, err := r.JobFailure(ctx, job, t.CreationTimestamp.Time)
+	if cause != "" {
+		return fmt.Errorf("the pod of Job %s cannot be created: %s", job.Name, cause)
+	}
+	return err
 }
 
 // findLoadFailure returns why the load generator has ended for good; empty: it has not. After the first step

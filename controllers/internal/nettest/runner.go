@@ -57,6 +57,8 @@ type Runner struct {
 	PodAddress func(*corev1.Pod) string
 	// PodIssue returns why a pod does not run; nil: no reason is known.
 	PodIssue func(*corev1.Pod, time.Time) *conditions.Issue
+	// JobFailure returns why the pod of a Job was rejected since a time; empty: no reason is known.
+	JobFailure func(context.Context, client.ObjectKey, time.Time) (string, error)
 }
 
 // History is what the operator remembers of a network's tests. A test can continue without it.

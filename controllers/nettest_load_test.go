@@ -1,0 +1,23 @@
+package controllers_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+func TestRejectedLoadPodIsExplained(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", singleValidator+activeBuilder)
+	r.awaitReady("alpha")
+
+	r.kubelet.InjectFaults(faults{QuotaExceeded: true})
+	r.createTest("load", "  network: alpha\n  load: {rate: 1}\n  steps: [{name: one, for: 1h}]\n")
+	r.awaitTest("load", "the quota is named", func(s *v1alpha1.PosTestStatus) bool {
+		r.clock.Step(100 * time.Millisecond)
+		return strings.Contains(unexpectedStatus{s}.Error(), "quota")
+	})
+}
