@@ -1,21 +1,26 @@
-// Package webhook rejects invalid objects at admission: networks that validation.Spec rejects, and
-// tests whose expressions do not compile. Without the webhook, the operator reports the same errors.
+// Package webhook rejects invalid objects at admission: networks that validation.Spec rejects, or whose objects the API
+// server would reject, and tests whose expressions do not compile. Without the webhook, the operator reports these errors.
 package webhook
 
 import (
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validate/content"
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/podcheck"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/validation"
@@ -28,27 +33,15 @@ import (
 
 // register adds the validators to the webhook server of a manager, which starts it.
 func register(m manager.Manager, forbiddenPodLabels []string) error {
-	networks := validator[v1alpha1.PosNetwork](func(n *v1alpha1.PosNetwork) field.ErrorList { return validation.Spec(&n.Spec, forbiddenPodLabels) })
-	tests := validator[v1alpha1.PosTest](func(t *v1alpha1.PosTest) field.ErrorList { _, errs := testrun.New(t); return errs })
+	networks := networkValidator{forbiddenPodLabels}
 	return errors.Join(
 		builder.WebhookManagedBy(m, stored.Kind(v1alpha1.Kind)).WithValidator(networks).Complete(),
-		builder.WebhookManagedBy(m, stored.Kind(v1alpha1.TestKind)).WithValidator(tests).Complete(),
+		builder.WebhookManagedBy(m, stored.Kind(v1alpha1.TestKind)).WithValidator(testValidator{}).Complete(),
 	)
 }
 
 // object is not typed, so that a user can correct a stored object that does not fit the Go types.
 type object = *unstructured.Unstructured
-
-// validator is an admission.Validator that returns the errors of a spec.
-type validator[T any] func(*T) field.ErrorList
-
-func (v validator[T]) check(o object) field.ErrorList {
-	decoded, errs := stored.Decode[T](o)
-	if len(errs) > 0 {
-		return errs
-	}
-	return v(decoded)
-}
 
 func rejection(o object, errs field.ErrorList) error {
 	if len(errs) == 0 {
@@ -57,23 +50,109 @@ func rejection(o object, errs field.ErrorList) error {
 	return apierrors.NewInvalid(o.GroupVersionKind().GroupKind(), o.GetName(), errs)
 }
 
-// ValidateCreate rejects an object with an invalid spec.
-func (v validator[T]) ValidateCreate(_ context.Context, o object) (admission.Warnings, error) {
-	return nil, rejection(o, v.check(o))
+// networkValidator is the admission.Validator of networks.
+type networkValidator struct{ forbiddenPodLabels []string }
+
+// ValidateCreate rejects a network with an invalid spec.
+func (v networkValidator) ValidateCreate(_ context.Context, o object) (admission.Warnings, error) {
+	n, errs := stored.Decode[v1alpha1.PosNetwork](o)
+	if len(errs) == 0 {
+		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), objectErrors(&n.Spec))
+	}
+
+	return nil, rejection(o, errs)
 }
 
-// ValidateUpdate accepts every update that does not change the spec, such as the removal of a
-// finalizer. It ignores the accounts, which are immutable: an earlier release may have accepted them.
-func (v validator[T]) ValidateUpdate(_ context.Context, old, updated object) (admission.Warnings, error) {
+// ValidateUpdate accepts every update that does not change the spec, such as the removal of a finalizer. It ignores
+// what an earlier release may have accepted: the accounts, which are immutable, and the objectErrors of the old spec.
+func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object) (admission.Warnings, error) {
 	if old.GetGeneration() == updated.GetGeneration() {
 		return nil, nil
 	}
 
+	was, _ := stored.Decode[v1alpha1.PosNetwork](old) // the update may correct its errors
+	n, errs := stored.Decode[v1alpha1.PosNetwork](updated)
+	if len(errs) == 0 {
+		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), newErrors(objectErrors(&was.Spec), objectErrors(&n.Spec)))
+	}
+
 	isAccount := func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") }
-	return nil, rejection(updated, slices.DeleteFunc(v.check(updated), isAccount))
+	return classWarnings(was, n), rejection(updated, slices.DeleteFunc(errs, isAccount))
 }
 
 // ValidateDelete accepts every deletion.
-func (validator[T]) ValidateDelete(context.Context, object) (admission.Warnings, error) {
+func (networkValidator) ValidateDelete(context.Context, object) (admission.Warnings, error) {
+	return nil, nil
+}
+
+// objectErrors returns the values for which the API server would reject a pod, the Service or a volume claim.
+func objectErrors(spec *v1alpha1.PosNetworkSpec) field.ErrorList {
+	root := field.NewPath("spec")
+	errs := podcheck.Spec(spec)
+	errs = append(errs, apivalidation.ValidateAnnotations(spec.API.Service.Annotations, root.Child("api", "service", "annotations"))...)
+
+	if class := ptr.Deref(spec.Storage.StorageClassName, ""); class != "" {
+		for _, problem := range content.IsDNS1123Subdomain(class) {
+			errs = append(errs, field.Invalid(root.Child("storage", "storageClassName"), class, problem))
+		}
+	}
+
+	return errs
+}
+
+// listIndex matches the position of an item, which changes when an earlier one is removed.
+var listIndex = regexp.MustCompile(`\[\d+\]`)
+
+// newErrors returns the errors that an update adds.
+func newErrors(old, updated field.ErrorList) (added field.ErrorList) {
+	identity := func(e *field.Error) string { return listIndex.ReplaceAllString(e.Field, "[]") + e.ErrorBody() }
+
+	known := map[string]int{}
+	for _, e := range old {
+		known[identity(e)]++
+	}
+
+	for _, e := range updated {
+		known[identity(e)]--
+		if known[identity(e)] < 0 {
+			added = append(added, e)
+		}
+	}
+
+	return added
+}
+
+func classWarnings(old, updated *v1alpha1.PosNetwork) admission.Warnings {
+	if ptr.Equal(old.Spec.Storage.StorageClassName, updated.Spec.Storage.StorageClassName) {
+		return nil
+	}
+
+	return admission.Warnings{"existing volumes keep their storage class: move one validator at a time with kubectl posnet replace"}
+}
+
+// testValidator is the admission.Validator of tests.
+type testValidator struct{}
+
+// ValidateCreate rejects a test with an invalid spec.
+func (testValidator) ValidateCreate(_ context.Context, o object) (admission.Warnings, error) {
+	t, errs := stored.Decode[v1alpha1.PosTest](o)
+	if len(errs) == 0 {
+		_, errs = testrun.New(t)
+	}
+
+	return nil, rejection(o, errs)
+}
+
+// ValidateUpdate accepts every update that does not change the spec.
+func (v testValidator) ValidateUpdate(ctx context.Context, old, updated object) (admission.Warnings, error) {
+	if old.GetGeneration() == updated.GetGeneration() {
+		return nil, nil
+	}
+
+	return v.ValidateCreate(ctx, updated)
+}
+
+// ValidateDelete accepts every deletion.
+func (testValidator) ValidateDelete(context.Context, object) (admission.Warnings, error) {
 	return nil, nil
 }

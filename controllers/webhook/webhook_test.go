@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -274,16 +275,22 @@ func TestCertificateRecreated(t *testing.T) {
 	})
 }
 
+// checkOnlyUpdates lets a test store a network that the webhook rejects.
+func (r *testServer) checkOnlyUpdates() {
+	r.t.Helper()
+	config := &admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: r.options.Configuration}}
+	const updatesOnly = `[{"op":"replace","path":"/webhooks/0/rules/0/operations","value":["UPDATE"]}]`
+	if err := r.client.Patch(r.t.Context(), config, client.RawPatch(apitypes.JSONPatchType, []byte(updatesOnly))); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
 // A stored network can be edited although its immutable accounts are invalid, and its status cannot be decoded.
 func TestUpdateOfInvalidNetwork(t *testing.T) {
 	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()
-	config := &admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: r.options.Configuration}}
-	const updatesOnly = `[{"op":"replace","path":"/webhooks/0/rules/0/operations","value":["UPDATE"]}]`
-	if err := r.client.Patch(t.Context(), config, client.RawPatch(apitypes.JSONPatchType, []byte(updatesOnly))); err != nil {
-		t.Fatal(err)
-	}
+	r.checkOnlyUpdates()
 
 	n := r.newNetwork("old", "  validators: [{name: c, stake: 1}]\n")
 	n.Spec.Ledger.Accounts = []v1alpha1.AccountBalance{{Account: strings.Repeat("0", 64), Balance: 1}}
@@ -299,5 +306,62 @@ func TestUpdateOfInvalidNetwork(t *testing.T) {
 	}
 	if err := r.client.Patch(t.Context(), u, merge(`{"spec":{"hibernate":true}}`)); err != nil {
 		t.Errorf("a valid edit: %v", err)
+	}
+}
+
+// A network that an earlier release has stored keeps its invalid values, but gets no further ones.
+func TestStoredTemplateErrorsDoNotBlockEdits(t *testing.T) {
+	t.Parallel()
+	r := startTestServer(t)
+	r.awaitReady()
+	r.checkOnlyUpdates()
+
+	n := r.newNetwork("old", `  validators: [{name: a, stake: 1}, {name: b, stake: 1, template: {labels: {owner: ann@example.com}}}]
+  template: {resources: {requests: {cpu: 2}, limits: {cpu: 1}}}
+`)
+	await.NoError(t, "the network is stored", func() error { return r.client.Create(t.Context(), n) })
+
+	const b = `{"name":"b","stake":1,"template":{"labels":{"owner":"ann@example.com"}}}`
+	for _, tt := range []struct{ spec, want string }{
+		{`{"hibernate":true}`, ""},
+		{`{"validators":[` + b + `]}`, ""},
+		{`{"validators":[` + b + `,` + strings.Replace(b, `"b"`, `"c"`, 1) + `]}`, "template.labels[owner]: Invalid value"},
+		{`{"template":{"nodeSelector":{"a b":"c"}}}`, `is invalid: spec.template.nodeSelector[a b]`},
+		{`{"api":{"service":{"annotations":{"a b":"c"}}}}`, `is invalid: spec.api.service.annotations`},
+		{`{"storage":{"storageClassName":"Fast"}}`, `is invalid: spec.storage.storageClassName`},
+		{`{"template":{"resources":null}}`, ""},
+		{`{"template":{"resources":{"requests":{"cpu":2},"limits":{"cpu":1}}}}`, "must not be more than the limit of 1"},
+	} {
+		err := r.client.Patch(t.Context(), n, client.RawPatch(apitypes.MergePatchType, []byte(`{"spec":`+tt.spec+`}`)))
+		if (err == nil) != (tt.want == "") || !strings.Contains(fmt.Sprint(err), tt.want) {
+			t.Errorf("%s: got %v, want %q", tt.spec, err, tt.want)
+		}
+	}
+
+	if err := r.client.Delete(t.Context(), n); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestNewStorageClassWarns(t *testing.T) {
+	t.Parallel()
+	r := startTestServer(t)
+	r.awaitReady()
+	n := r.newNetwork("alpha", "  validators: [{name: c, stake: 1}]\n")
+	if err := r.client.Create(t.Context(), n); err != nil {
+		t.Fatal(err)
+	}
+
+	var warnings strings.Builder
+	config := rest.CopyConfig(testkube.Shared().Config)
+	config.WarningHandler = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{})
+	c, err := client.New(config, client.Options{Scheme: r.client.Scheme()})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	n.Spec.Storage.StorageClassName = new("fast")
+	if err := c.Update(t.Context(), n); err != nil || !strings.Contains(warnings.String(), "kubectl posnet replace") {
+		t.Errorf("got the warnings %q and the error %v", warnings.String(), err)
 	}
 }
