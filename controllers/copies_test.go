@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -150,6 +151,30 @@ func TestObjectsWithoutLabels(t *testing.T) {
 		r.awaitReady("alpha")
 	}
 	r.assertPodsUnchanged("alpha", pods)
+}
+
+// The authority of another network does not replace the genesis that the nodes run.
+func TestAuthorityOfAnotherNetwork(t *testing.T) {
+	t.Parallel()
+	r := newEnvWithoutPods(t)
+	for _, name := range []string{"alpha", "beta"} {
+		r.apply(name, fourValidators)
+		r.awaitObjects(name, allObjects(name, "alice", "bob", "carol", "dave"))
+	}
+	id := r.genesisOf("alpha").Network()
+
+	own, other := &corev1.Secret{ObjectMeta: r.objectMeta("alpha-authority")}, &corev1.Secret{ObjectMeta: r.objectMeta("beta-authority")}
+	r.exists(own)
+	r.exists(other)
+	r.delete(own)
+	r.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: own.Name, Labels: own.Labels}, Data: other.Data})
+
+	r.await("alpha", "the Secret is reported", func(n *v1alpha1.PosNetwork) bool {
+		return strings.Contains(messagesOf(n), "Secret alpha-authority has the genesis "+r.genesisOf("beta").Network().String())
+	})
+	if got := r.statefulSet("alpha", "bob").Annotations[resources.AnnotationNetworkID]; got != id.String() {
+		t.Errorf("the StatefulSet has the network id %s, want %s", got, id)
+	}
 }
 
 func (r *testEnv) setLabels(saved *object, labels map[string]string) {

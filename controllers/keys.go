@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -117,6 +118,10 @@ func (l *keyLoader) loadGenesis() error {
 			return unsupportedProtocol(err)
 		case err != nil:
 			l.addIssue(conditions.ReasonAuthorityLost, "%v: restore it from a backup. Until then, no stake can change", err)
+		case l.runsOtherNetwork():
+			l.addIssue(conditions.ReasonAuthorityLost, "Secret %s has the genesis %s, which the nodes do not run: "+
+				"restore it from a backup of this network. Until then, no stake can change", secretName, l.Genesis.Network())
+			l.Authority, l.Genesis = types.PrivateKey{}, nil
 		}
 	case configMap != nil:
 		l.HasBlocks = true // possibly: nothing may be deleted
@@ -129,6 +134,18 @@ func (l *keyLoader) loadGenesis() error {
 		return l.compareGenesis(configMap)
 	}
 	return nil
+}
+
+// runsOtherNetwork reports whether all StatefulSets were made for another genesis, as after a restore from the backup of
+// an earlier network.
+func (l *keyLoader) runsOtherNetwork() bool {
+	id := l.Genesis.Network().String()
+	for _, set := range l.state.StatefulSets {
+		if made := set.Annotations[resources.AnnotationNetworkID]; made == "" || made == id || !metav1.IsControlledBy(set, l.network) {
+			return false
+		}
+	}
+	return len(l.state.StatefulSets) > 0
 }
 
 // handleMissingGenesis decides whether the genesis is lost, or the network is new. A new one waits for the deletion of
