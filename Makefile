@@ -124,7 +124,7 @@ SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
 # The seed of all random tests: fixed, but new in each run of the second tier and of the long tests.
 unit test-jitter race cover: SEED ?= 1
-test-full crash random-user linear: SEED ?= $(NEW_SEED)
+test-full crash random-user careless-user linear: SEED ?= $(NEW_SEED)
 NEW_SEED := $(shell date +%s)
 
 # The steps of a test print in order, and the summary is last.
@@ -213,6 +213,11 @@ crash: ## Crash nodes under load (ROUNDS=300 SEED=…).
 random-user: SEEDS = 200
 random-user: ## Use the real program at random, and check all that it says (SEEDS=200 SEED=…).
 	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestRandomUser -seeds $(SEEDS) -seed $(SEED) -users 6
+
+.PHONY: careless-user
+careless-user: SEEDS = 100
+careless-user: ## Damage the objects of networks at random, and check the operator (SEEDS=100 SEED=…).
+	POSNET_TEST_FULL=1 $(GO) test ./controllers -count=1 -timeout 24h -v -run TestCarelessUser -seeds $(SEEDS) -seed $(SEED)
 
 .PHONY: linear
 linear: ## Check linearizability during crashes and partitions (ROUNDS=300 SEED=…).

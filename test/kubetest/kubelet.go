@@ -58,6 +58,7 @@ type Faults struct {
 	OlderImage     string          // an image that does not implement the protocol of the network
 	Unschedulable  bool            // new pods remain unschedulable
 	VolumesPending bool            // new claims remain unbound
+	SlowShutdown   bool            // deleted pods remain after their process has ended
 	QuotaExceeded  bool            // new pods are rejected because of a quota
 	NotReady       map[string]bool // names of pods that run but do not become ready
 	NotStarted     map[string]bool // names of pods whose container is not started
@@ -181,6 +182,8 @@ func (k *FakeKubelet) syncPod(ctx context.Context, p *corev1.Pod) error {
 	}
 	before := p.Status.DeepCopy()
 	switch {
+	case !p.DeletionTimestamp.IsZero() && faults.SlowShutdown:
+		return nil
 	case !p.DeletionTimestamp.IsZero():
 		return k.client.Delete(ctx, p, client.GracePeriodSeconds(0), client.Preconditions{UID: &p.UID})
 	case p.Spec.NodeName == "" && p.Spec.SchedulerName != corev1.DefaultSchedulerName:
