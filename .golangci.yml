@@ -359,7 +359,11 @@ linters:
         apply:
           list-mode: lax
           files: ["${base-path}/controllers/apply/**", "!$test"]
-          allow: [github.com/posnet/posnet/api, github.com/posnet/posnet/controllers/resources, github.com/posnet/posnet/node/types]
+          allow:
+            - github.com/posnet/posnet/api
+            - github.com/posnet/posnet/controllers/resources
+            - github.com/posnet/posnet/node/types
+            - github.com/posnet/posnet/controllers/internal/inherit
           deny:
             - {pkg: github.com/posnet/posnet, desc: "this package writes objects, and does not decide which"}
         stakesync:

@@ -124,7 +124,8 @@ func TestNames(t *testing.T) {
 	for _, c := range v1.Spec.Versions[0].AdditionalPrinterColumns {
 		columns = append(columns, c.Name)
 	}
-	if got, want := strings.Join(columns, ", "), "Phase, Ready, Validators, Height, Last block, Winner, Online stake, Age, Reason"; got != want {
+	const want = "Phase, Ready, Validators, Height, Last block, Winner, Online stake, Age, Reason"
+	if got := strings.Join(columns, ", "); got != want {
 		t.Errorf("columns %s, want %s", got, want)
 	}
 }
