@@ -27,7 +27,8 @@ func (u *user) restartSets() {
 		}
 
 		// The operator answers for this restart if it has had time to hold the pod.
-		if since := w.nodes[i].upSince; since != 0 && max(since, w.operator.lastDisruption) < w.now-3*reactionTime-w.minReady() {
+		longAgo := w.now - 3*reactionTime - w.minReady()
+		if w.wasUpBefore(i, longAgo) && max(w.operator.lastDisruption, w.operator.lastInaction) < longAgo {
 			set.decision = decision{manifest: w.manifest, process: w.operator.starts, viewed: w.now, polled: w.now}
 		} else {
 			set.decision = decision{}

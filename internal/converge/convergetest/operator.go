@@ -52,6 +52,7 @@ type operator struct {
 	lateUntil      second // no poll has its turn
 	isolatedUntil  second // all requests to nodes time out
 	lastDisruption second
+	lastInaction   second // when it has left the StatefulSets as they were
 
 	operatorProcess
 }
@@ -89,6 +90,7 @@ func newOperator(w *world) *operator {
 func (o *operator) restart(downtime second) {
 	o.starts++
 	o.downUntil = o.world.now + downtime
+	o.lastDisruption = o.world.now
 	o.operatorProcess = operatorProcess{
 		viewTime: o.downUntil, startedAt: o.downUntil,
 		submitter: authority.NewSubmitter(authorityKey, o.world.chain.id),
@@ -252,6 +254,7 @@ func (o *operator) apply(v *view, s converge.State, a *converge.Actions, d decis
 		a.WithholdStakeChanges()
 	}
 	if a.Hold {
+		o.lastInaction = w.now
 		return
 	}
 
@@ -295,7 +298,7 @@ func (o *operator) applyValidator(v *view, i int, desired statefulSet, keepsTemp
 func (o *operator) mayWriteSet(i int) bool {
 	if o.world.cluster.rejected == setWrites {
 		o.reject("a policy rejects the StatefulSet of " + nodeNames[i])
-		o.lastDisruption = o.world.now
+		o.lastInaction = o.world.now
 		return false
 	}
 

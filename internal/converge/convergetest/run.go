@@ -110,6 +110,8 @@ type world struct {
 	templates *templateAudit
 
 	hasLostBlocks bool // no volume has the newest block; the model cannot continue such a chain
+	// isBeyondRepair means that a record of an earlier operator has given stake to a deleted key.
+	isBeyondRepair bool
 
 	trace     []string
 	violation *Violation
@@ -147,7 +149,7 @@ func Run(o Options) *Violation {
 	return w.violation
 }
 
-func (w *world) continues() bool { return w.violation == nil && !w.hasLostBlocks }
+func (w *world) continues() bool { return w.violation == nil && !w.hasLostBlocks && !w.isBeyondRepair }
 
 func (w *world) minReady() second { return second(w.manifest.Spec.Disruption.MinReadySeconds) }
 
@@ -176,8 +178,8 @@ func (w *world) settle() bool {
 
 	for w.continues() && w.now-steadySince < steadyTime {
 		w.tick()
-		if w.now > deadline-settleTimeout/2 && w.cluster.mayCrash() && w.isTrue(v1alpha1.ConditionStalled) {
-			return true // the status changes with each crash
+		if w.now > deadline-settleTimeout/2 && w.isTrue(v1alpha1.ConditionStalled) {
+			return true // a rejected template shows only while a restart is due
 		}
 
 		isFinal := w.isTrue(v1alpha1.ConditionReady) && !w.cluster.mayCrash() || w.isTrue(v1alpha1.ConditionStalled)
@@ -234,7 +236,7 @@ func (w *world) log(kind string, details ...any) {
 }
 
 func (w *world) violate(invariant int, format string, args ...any) {
-	if w.violation == nil && (!w.hasLostBlocks || invariant == 6) {
+	if w.continues() || w.violation == nil && invariant == 6 {
 		message := fmt.Sprintf("at %d s, ", w.now) + fmt.Sprintf(format, args...)
 		w.violation = &Violation{Invariant: invariant, Message: message, Trace: w.trace}
 	}

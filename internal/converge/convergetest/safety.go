@@ -137,7 +137,7 @@ func (s *safety) checkQuorum(i int, why cause, d decision) {
 		return
 	}
 
-	if allowsPause(d) && s.isInevitable(i, d) {
+	if allowsPause(d) && (s.lastSurprise >= d.polled || s.isInevitable(i, d)) {
 		w.log("permitted pause", nodeNames[i])
 	} else if s.knew(d, why) && !(why == replaced && s.hasChangedSince(d)) {
 		w.violate(1, "the %s of %s has lost the quorum or the last proposer of %v", why, nodeNames[i], describeSet(w.chain.voters()))
@@ -253,6 +253,7 @@ func (s *safety) checkRecord(r pooledRecord) {
 	if r.decision.process != w.operator.starts {
 		s.lastForeignRecord = w.now
 		s.surprise() // no node tells which records its pool has
+		w.isBeyondRepair = r.Stake > 0 && w.cluster.members[indexOf(r.Name)].keys.sign != r.Validator
 	}
 
 	if at := s.wantedAt[wantedStake{r.Name, r.Stake}]; w.chain.height() > at+revertBlocks {

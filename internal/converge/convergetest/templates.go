@@ -55,11 +55,12 @@ func (a *templateAudit) hasFailed(p pod) bool {
 	return p.endAt == 0 && (isMissing(image) && p.hasLastingFailure() || isCrashing(image) && a.world.minReady() > crashTime)
 }
 
-// checkPod checks a new pod. It has no other template to keep if its StatefulSet has had no working one.
+// checkPod checks a new pod. It has no other template to keep if its StatefulSet has had no working one, or
+// returns to its first.
 func (a *templateAudit) checkPod(i int) {
 	w := a.world
 	m := w.cluster.members[i]
-	if m.set.lastImage == "" || isBad(m.set.lastImage) || m.hasLostKeys() {
+	if m.set.lastImage == "" || isBad(m.set.lastImage) || m.pod.revision != m.set.template {
 		return
 	}
 
