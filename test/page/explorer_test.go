@@ -41,6 +41,7 @@ func serveChain(t *testing.T, c *testchain.Chain, oldest uint64) string {
 
 	config := planned.Nodes[0].Config
 	config.DataDir = t.TempDir()
+	config.FirstStart = true // without double-sign state, the node would wait for the chains of its peers
 	if err := c.WriteDataDir(config.DataDir); err != nil {
 		t.Fatal(err)
 	}
