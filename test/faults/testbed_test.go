@@ -63,6 +63,7 @@ func startTestbed(t *testing.T, random *rand.Rand) *testbed {
 	}
 	d.Spec.Validators[0].Stake = 100
 	d.Spec.Consensus.MinBlockInterval.Duration = minBlockInterval
+	d.Spec.Storage.KeepBlocks = new(int64) // verify reads all blocks, which a full disk would otherwise prune
 	d.Spec.Validators = append(d.Spec.Validators, v1alpha1.Validator{Name: observerName, Stake: 1})
 	keys := make([]types.PrivateKey, senders)
 	for i := range keys {
