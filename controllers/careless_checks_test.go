@@ -24,13 +24,16 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 )
 
-// allPods returns the pods of the namespace, except for copies.
+// allPods returns the pods of the namespace, except for copies and one that the user has kept of a removed validator.
 func (u *carelessUser) allPods() []corev1.Pod {
 	var pods corev1.PodList
 	if err := u.client.List(u.t.Context(), &pods, client.InNamespace(u.namespace)); err != nil {
 		u.t.Fatal(err)
 	}
-	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return strings.Contains(p.Name, copySuffix) })
+
+	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool {
+		return strings.Contains(p.Name, copySuffix) || p.Name == "net-eve-0" && !u.manifest.hasEve && len(p.OwnerReferences) == 0
+	})
 }
 
 // runningPods returns the pods with a node that the operator can know by their labels.
@@ -63,8 +66,10 @@ func (u *carelessUser) stillRuns(p *corev1.Pod) bool {
 	return u.exists(now) && now.UID == p.UID && now.DeletionTimestamp == nil
 }
 
-// calledMissing finds the objects that a message calls missing.
-var calledMissing = regexp.MustCompile(`(Secret|ConfigMap) (\S+) (?:is missing|are missing|and ConfigMap)`)
+var (
+	calledMissing = regexp.MustCompile(`(Secret|ConfigMap) (\S+) (?:is missing|are missing|and ConfigMap)`)
+	omitsIssues   = regexp.MustCompile(`; and \d+ more`)
+)
 
 // checkStatus waits until the status is true. It may be outdated at first.
 func (u *carelessUser) checkStatus() {
@@ -91,17 +96,15 @@ func (u *carelessUser) checkPods(n *v1alpha1.PosNetwork) error {
 		if n.Status.Phase == v1alpha1.PhaseHibernated {
 			return fmt.Errorf("pod %s runs in the phase Hibernated", pod.Name)
 		}
-		if u.hasDeletedClaim(&pod) && u.isAtRest(&pod) && !isIrreplaceable(n, &pod) {
+		if u.hasDeletedClaim(&pod) && u.isAtRest(&pod) && !reportsDeletedClaim(n, &pod) && !omitsIssues.MatchString(messagesOf(n)) {
 			return fmt.Errorf("the claim of pod %s is deleted, but the status does not report that", pod.Name)
 		}
 	}
 	return nil
 }
 
-func isIrreplaceable(n *v1alpha1.PosNetwork, p *corev1.Pod) bool {
-	return slices.ContainsFunc(n.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
-		return v.Name == p.Labels[resources.LabelValidator] && v.CannotRestart != ""
-	})
+func reportsDeletedClaim(n *v1alpha1.PosNetwork, p *corev1.Pod) bool {
+	return strings.Contains(messagesOf(n), "volume claim data-"+p.Name+" is deleted")
 }
 
 // checkHeight requires a warning if the height has fallen after the loss of all volumes. While one is left, the status
@@ -136,7 +139,7 @@ func (u *carelessUser) expectNoLossOfData() func() {
 	u.checkStatus() // then the operator knows of these claims
 	n := u.get(carelessNetwork)
 	last := slices.DeleteFunc(u.runningPods(), func(p corev1.Pod) bool {
-		return p.Name == "net-eve-0" || !u.hasDeletedClaim(&p) || !isIrreplaceable(n, &p) || !u.isAtRest(&p)
+		return p.Name == "net-eve-0" || !u.hasDeletedClaim(&p) || !reportsDeletedClaim(n, &p) || !u.isAtRest(&p)
 	})
 
 	return func() {

@@ -24,7 +24,7 @@ var remedies = []struct {
 	{regexp.MustCompile(`Secret (net-authority) (?:is missing|and ConfigMap \S+ are missing|has the genesis)`), restoreSecret},
 	{regexp.MustCompile(`(\w+) (\S+) exists and [^:]+: delete`), deleteNamed},
 	{regexp.MustCompile(`(ConfigMap) (\S+) has another genesis than the network: delete it`), deleteNamed},
-	{regexp.MustCompile(`VolumeDeleted`), deletePodsOfDeletedClaims},
+	{regexp.MustCompile(`volume claim \S+ is deleted`), deletePodsOfDeletedClaims},
 	{regexp.MustCompile(`pod (\S+) keeps crashing: .*belongs to network`), replaceVolume},
 	{regexp.MustCompile(`set spec.disruption.allowQuorumLoss to true`), allowQuorumLoss},
 }
