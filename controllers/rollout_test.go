@@ -59,7 +59,7 @@ func (r *testEnv) watchPods(network string) *podRecorder {
 	go func() {
 		defer close(b.done)
 		for e := range w.ResultChan() {
-			if p, ok := e.Object.(*corev1.Pod); ok {
+			if p, ok := e.Object.(*corev1.Pod); ok && p.Name == resources.PodName(network, p.Labels[resources.LabelValidator]) {
 				b.onEvent(p, e.Type)
 			}
 		}

@@ -174,7 +174,7 @@ func (k *FakeKubelet) Reconcile(ctx context.Context, request ctrl.Request) (ctrl
 
 func (k *FakeKubelet) syncPod(ctx context.Context, p *corev1.Pod) error {
 	r, faults := k.process(p.Name)
-	if r != nil && (r.pod != p.UID || !p.DeletionTimestamp.IsZero() || r.restarts < faults.Crashes[p.UID]) {
+	if r != nil && (r.pod != p.UID || !p.DeletionTimestamp.IsZero() || r.restarts < faults.Crashes[p.UID] || r.isRetryDue()) {
 		if err := k.stop(p.Name); err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -25,6 +26,9 @@ import (
 	"github.com/posnet/posnet/test/inprocess"
 )
 
+// startBackoff is the delay before a node that could not start is started again. Another pod may have locked its volume.
+const startBackoff = 2 * time.Second
+
 // process is the container of a pod: a node, or the load generator of a test.
 type process struct {
 	pod         types.UID
@@ -37,7 +41,10 @@ type process struct {
 	annotations map[string]string // of the pod when the peers file was read
 	err         error             // why it does not run
 	restarts    int32
+	retryAt     time.Time // of a node that could not start; zero: it could
 }
+
+func (r *process) isRetryDue() bool { return !r.retryAt.IsZero() && time.Now().After(r.retryAt) }
 
 // start runs the command of a pod. If it fails, the process has the error. The returned error is that of a
 // volume that does not exist yet.
@@ -47,6 +54,9 @@ func (k *FakeKubelet) start(ctx context.Context, p *corev1.Pod, f Faults) error 
 		r.err = k.startLoad(ctx, p, r)
 	} else {
 		r.err = k.startNode(ctx, p, r, p.Spec.Containers[0].Image == f.OlderImage)
+		if r.err != nil {
+			r.retryAt = time.Now().Add(startBackoff)
+		}
 	}
 	if apierrors.IsNotFound(r.err) {
 		return r.err
