@@ -55,6 +55,7 @@ func (u *user) deleteSet() {
 	if m := &w.cluster.members[i]; m.hasSet() && m.hasSecret && findSpec(&w.manifest.Spec, nodeNames[i]) != nil {
 		w.log("deleted StatefulSet", nodeNames[i])
 		w.stop(i, crashed, decision{})
+		w.safety.surprise() // also if the pod is already ending
 		m.set = statefulSet{}
 	}
 }
