@@ -10,7 +10,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/node/config"
 )
 
 // remedies are all that the user does about a message, in the order of preference. Each gets the groups of its
@@ -27,6 +29,7 @@ var remedies = []struct {
 	{regexp.MustCompile(`volume claim \S+ is deleted`), deletePodsOfDeletedClaims},
 	{regexp.MustCompile(`pod (\S+) keeps crashing: .*belongs to network`), replaceVolume},
 	{regexp.MustCompile(`set spec.disruption.allowQuorumLoss to true`), allowQuorumLoss},
+	{regexp.MustCompile(`waits for the chain of eve:.*?([0-9a-f]{64})`), listAsFirstStart},
 }
 
 // repair ends the policies and the hibernation, and follows the messages until the network is ready.
@@ -175,6 +178,27 @@ func allowQuorumLoss(u *carelessUser, _ []string) bool {
 	u.apply(carelessNetwork, u.manifest.String())
 
 	return !wasAllowed
+}
+
+// listAsFirstStart gives up a witness that is lost for good: all volumes are new, and eve is only in the genesis.
+func listAsFirstStart(u *carelessUser, groups []string) bool {
+	peers := &corev1.ConfigMap{ObjectMeta: u.objectMeta(resources.PeersName(carelessNetwork))}
+	if u.manifest.hasEve || u.find("StatefulSet", "net-eve") != nil || !u.exists(peers) {
+		return false
+	}
+
+	keys := regexp.MustCompile(`[0-9a-f]{64}`).FindAllString(peers.Data[config.FirstStartFile], -1)
+	if slices.Contains(keys, groups[1]) {
+		return false
+	}
+
+	list := `{"keys":["` + strings.Join(append(keys, groups[1]), `","`) + `"]}`
+	u.damage(func() error { return u.patch(peers, `{"data":{%q:%q}}`, config.FirstStartFile, list) })
+
+	for _, pod := range u.allPods() { // after a change of its pod, the kubelet updates a mounted file at once
+		u.damage(func() error { return u.patch(&pod, `{"metadata":{"annotations":{"posnet.example/listed":%q}}}`, groups[1]) })
+	}
+	return true
 }
 
 func (u *carelessUser) describeObjects() (text string) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -132,6 +133,9 @@ func (s *observedState) votingIssues() []conditions.Issue {
 	for _, n := range s.nodes.Nodes {
 		if n.Stake > 0 && n.Status != nil && !n.IsIsolated && !n.Status.Voting && n.Status.Warning != "" {
 			warning := statustext.Normalize(n.Status.Warning)
+			if key := n.Key.String(); strings.Contains(n.Status.Warning, key) && !strings.Contains(warning, key) { // it was cut off
+				warning += " Its key is " + key
+			}
 			out = append(out, *newIssue(conditions.ReasonValidatorsBehind, "%s does not vote: %s", n.Name, warning))
 		}
 	}
