@@ -196,7 +196,9 @@ func listAsFirstStart(u *carelessUser, groups []string) bool {
 	u.damage(func() error { return u.patch(peers, `{"data":{%q:%q}}`, config.FirstStartFile, list) })
 
 	for _, pod := range u.allPods() { // after a change of its pod, the kubelet updates a mounted file at once
-		u.damage(func() error { return u.patch(&pod, `{"metadata":{"annotations":{"posnet.example/listed":%q}}}`, groups[1]) })
+		u.damage(func() error {
+			return u.patch(&pod, `{"metadata":{"annotations":{"posnet.example/listed":%q}}}`, groups[1])
+		})
 	}
 	return true
 }
