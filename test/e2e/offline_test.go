@@ -48,9 +48,32 @@ func (w *suite) createOfflineCluster(t *testing.T) {
 	for _, args := range [][]string{
 		{"--namespace=kube-system", "delete", "configmap", "coredns"},
 		{"--namespace=kube-system", "create", "configmap", "coredns", "--from-literal=Corefile=" + offlineCorefile},
+		{"--namespace=kube-system", "rollout", "status", "daemonset/kube-proxy", "--timeout=3m"},
 		{"taint", "node", nodeName, dnsTaint + "-"},
 	} {
 		must(t, w.cluster.Kubectl(t.Context(), nil, args...))
+	}
+
+	w.awaitServices(t)
+}
+
+// awaitServices waits until CoreDNS has reached the API server through its Service. After the restart in reserveCPU,
+// kube-proxy can be ready without the rule for that Service. Another restart adds it.
+func (w *suite) awaitServices(t *testing.T) {
+	const attempts = 4
+
+	kubectl := func(command string) error {
+		return w.cluster.Kubectl(t.Context(), nil, strings.Fields("--namespace=kube-system "+command)...)
+	}
+
+	for attempt := 1; ; attempt++ {
+		err := kubectl("wait --for=jsonpath={.status.readyReplicas}=1 deployment/coredns --timeout=1m")
+		if err == nil || attempt == attempts {
+			must(t, err)
+			return
+		}
+
+		must(t, kubectl("delete pods --selector=k8s-app=kube-proxy"))
 	}
 }
 
