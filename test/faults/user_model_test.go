@@ -105,7 +105,7 @@ func (m *model) core(v view) []message.Validator {
 
 	for subset := 1<<len(members) - 1; subset > 0; subset-- {
 		group := filter(members, func(member message.Validator) bool { return subset>>slices.Index(members, member)&1 == 1 })
-		if v.isQuorum(group) && m.areConnected(group) && m.includeRecords(v, group) {
+		if v.isQuorum(group) && m.areConnected(group) && m.knowWeights(v, group) && m.includeRecords(v, group) {
 			return group
 		}
 	}
@@ -121,6 +121,24 @@ func (m *model) areConnected(group []message.Validator) bool {
 		}
 	}
 	return true
+}
+
+// knowWeights reports whether a group can get the blocks that make it a quorum. An earlier quorum may have committed a
+// change of stake on the other side of a fault.
+func (m *model) knowWeights(v view, group []message.Validator) bool {
+	if !m.isEdited && !m.hasStaking {
+		return true
+	}
+
+	for name, node := range v.nodes {
+		hears := func(member message.Validator) bool {
+			return !slices.ContainsFunc(m.faults, func(f *orderedFault) bool { return f.drops(name, member.Name) })
+		}
+		if node.Height == v.height && slices.ContainsFunc(group, hears) {
+			return true
+		}
+	}
+	return false
 }
 
 // includeRecords reports whether the members of a group that do not censor win often enough to wait for them. Until
