@@ -133,6 +133,8 @@ func podState(desired, live *appsv1.StatefulSet, pod *corev1.Pod) converge.PodSt
 		return converge.PodNone
 	case desired == nil, live == nil, live.Status.ObservedGeneration < live.Generation && !resources.IsHeld(live):
 		return converge.PodUnknown
+	case live.Status.ObservedGeneration == 0: // a restored StatefulSet is held, and gets its pod before its first status
+		return converge.PodUnknown
 	case !resources.HasTemplate(live, desired), !pod.DeletionTimestamp.IsZero(), !hasNewestRevision(pod, live):
 		return converge.PodOld
 	}

@@ -97,6 +97,10 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Errorf("the network was edited, or does not own its StatefulSet: %s", formatStatus(n))
 	}
 
+	if events := strings.Join(r.events("alpha"), "\n"); strings.Contains(events, "ChainPaused") {
+		t.Errorf("the restore has begun a rollout:\n%s", events)
+	}
+
 	c, err := r.dial("alpha", "alice")
 	if err != nil {
 		t.Fatal(err)
