@@ -155,8 +155,28 @@ type deferredManager struct {
 }
 
 func (d *deferredManager) Add(r manager.Runnable) error {
+	if certRotator, ok := r.(*rotator.CertRotator); ok {
+		r = awaitingSecret(certRotator)
+	}
+
 	d.held = append(d.held, r)
 	return nil
+}
+
+// awaitingSecret starts a rotator again if its Secret is deleted during its start, or is not in its cache yet.
+func awaitingSecret(r *rotator.CertRotator) nonLeaderRunnable {
+	return func(ctx context.Context) error {
+		err := wait.PollUntilContextCancel(ctx, certificateInterval, true, func(ctx context.Context) (bool, error) {
+			if err := r.Start(ctx); !apierrors.IsNotFound(err) {
+				return true, err
+			}
+			return false, nil
+		})
+		if ctx.Err() != nil {
+			return nil
+		}
+		return err
+	}
 }
 
 // release passes the held runnables on to the manager, once.
