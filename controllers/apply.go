@@ -109,7 +109,9 @@ func (r *Reconciler) applyObject(ctx context.Context, s *observedState, o client
 
 // applyValidator writes the objects of a validator, and reports whether it has got the desired template. The
 // StatefulSet is last, because its pod must not mount objects that do not belong to the network.
-func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, v resources.Validator, peersRevision string) bool {
+func (r *Reconciler) applyValidator(
+	ctx context.Context, s *observedState, d *desiredState, v resources.Validator, peersRevision string,
+) bool {
 	volumes := &r.historyOf(s.network).volumes
 	hasObjects := (v.Keys == nil || r.createOnce(ctx, s, v.Keys)) && r.applyObject(ctx, s, v.Config) &&
 		(s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || volumes.apply(ctx, r.applier, s, v.Claim, s.cluster.Claims[v.Name]))

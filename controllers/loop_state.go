@@ -126,7 +126,7 @@ func hasNewestRevision(pod *corev1.Pod, set *appsv1.StatefulSet) bool {
 	return pod.Labels[appsv1.ControllerRevisionHashLabelKey] == set.Status.UpdateRevision
 }
 
-// podState need not wait for the controller of a StatefulSet that is held, because that replaces no pod.
+// podState waits only for the first status of a StatefulSet that is held, because that replaces no pod.
 func podState(desired, live *appsv1.StatefulSet, pod *corev1.Pod) converge.PodState {
 	switch {
 	case pod == nil:

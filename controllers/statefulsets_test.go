@@ -114,8 +114,9 @@ func TestForeignRestartTakesTurns(t *testing.T) {
 	before, recorder := r.pods("alpha"), r.watchPods("alpha")
 
 	const restart = `{"spec":{"template":{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":"2030-01-01T00:00:00Z"}}}}}`
+	patch := client.RawPatch(apitypes.MergePatchType, []byte(restart))
 	for name := range before {
-		if err := r.client.Patch(t.Context(), r.statefulSet("alpha", name), client.RawPatch(apitypes.MergePatchType, []byte(restart))); err != nil {
+		if err := r.client.Patch(t.Context(), r.statefulSet("alpha", name), patch); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -109,7 +109,8 @@ func (e *evaluation) findStall() string {
 	if 3*stake <= e.stakes.total {
 		return ""
 	}
-	return fmt.Sprintf("no block was committed for more than %s; height %d is in round %d", e.StallTimeout, e.head.Status.Height+1, e.head.Status.Round)
+	return fmt.Sprintf("no block was committed for more than %s; height %d is in round %d",
+		e.StallTimeout, e.head.Status.Height+1, e.head.Status.Round)
 }
 
 // findForks compares the block hashes of all nodes. It returns a fork up to the acknowledged

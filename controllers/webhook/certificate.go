@@ -148,7 +148,7 @@ func (f nonLeaderRunnable) Start(ctx context.Context) error { return f(ctx) }
 
 func (nonLeaderRunnable) NeedLeaderElection() bool { return false }
 
-// deferredManager holds back the runnables that are added to it.
+// deferredManager holds back the runnables that are added to it, and makes a rotator wait for its Secret.
 type deferredManager struct {
 	manager.Manager
 	held []manager.Runnable
