@@ -3,14 +3,10 @@ package shrink
 
 import (
 	"context"
-	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/devnet/testdriver"
-	"github.com/posnet/posnet/internal/cli/testreport"
 )
 
 // Shrink takes a simulation that has failed. It returns a test that fails in the same way with the same seed, and
@@ -43,34 +39,4 @@ func Shrink(ctx context.Context, o simulation.Options, onAttempt func(*v1alpha1.
 		rejected = 0
 	}
 	return best, nil
-}
-
-// failure is equal for tests that fail in the same way.
-type failure struct{ check, description, cause string }
-
-func failureOf(s *v1alpha1.PosTestStatus) failure {
-	c := testreport.FirstViolation(s)
-	if c == nil {
-		return failure{}
-	}
-	return failure{c.Name, c.Description, causePattern(s)}
-}
-
-// causePattern returns the main clause of the cause without what varies with the size of a test: numbers, plurals
-// and the names of nodes.
-func causePattern(s *v1alpha1.PosTestStatus) string {
-	clause := s.Cause
-	if end := strings.IndexAny(clause, ";("); end >= 0 {
-		clause = clause[:end]
-	}
-
-	var words []string
-	for word := range strings.FieldsSeq(clause) {
-		word = strings.TrimFunc(word, unicode.IsPunct)
-		isNode := slices.ContainsFunc(s.Nodes, func(n v1alpha1.TestedNode) bool { return n.Name == word })
-		if !isNode && !strings.ContainsFunc(word, unicode.IsDigit) {
-			words = append(words, strings.TrimSuffix(word, "s"))
-		}
-	}
-	return strings.Join(words, " ")
 }

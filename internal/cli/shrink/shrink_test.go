@@ -89,6 +89,30 @@ func TestShrink(t *testing.T) {
 	}
 }
 
+func TestFailuresOfOneExpression(t *testing.T) {
+	const idle = `{name: edit, apply: {builder: {when: "pool.size > 0"}}, until: "true"}, `
+	seen := map[failure]string{}
+	for name, steps := range map[string]string{
+		"slow chain":   `{`,
+		"lagging node": `{disconnect: [carol], `,
+		"no quorum":    `{stop: [bob], `,
+		"no votes":     `{withhold: [bob], `,
+		"no proposals": idle + `{`,
+	} {
+		status := &fail(t, "["+steps+`name: a, until: "blocks >= 1000 && lag == 0", for: 9s}]`).Test.Status
+		got := failureOf(status)
+		if other, isSeen := seen[got]; isSeen {
+			t.Errorf("%s and %s are the same failure: %+v", name, other, got)
+		}
+		seen[got] = name
+
+		status.Cause = "other words"
+		if failureOf(status) != got {
+			t.Errorf("%s: the failure depends on the text of the cause", name)
+		}
+	}
+}
+
 func TestUnusedTimeLimitShrinks(t *testing.T) {
 	o := fail(t, `[{name: a, until: height >= 5, for: 2h}, {name: b, always: height < 5, for: 1s}]`)
 
