@@ -69,3 +69,14 @@ type TestedChain struct {
 	// +optional
 	Burned int64 `json:"burned,omitempty"`
 }
+
+// TestedRecords is the number of records in consecutive blocks.
+type TestedRecords struct {
+	// height of the last block.
+	// +optional
+	Height int64 `json:"height"`
+
+	// records in all of them.
+	// +optional
+	Records int64 `json:"records"`
+}

@@ -136,6 +136,10 @@ type TestStepStatus struct {
 	// +optional
 	Duration metav1.Duration `json:"duration,omitzero"`
 
+	// extension is how long wiped nodes took to start. It is added to the field for of the step.
+	// +optional
+	Extension metav1.Duration `json:"extension,omitzero"`
+
 	// fromHeight is the height at startTime.
 	// +optional
 	FromHeight int64 `json:"fromHeight"`
@@ -239,6 +243,20 @@ type TestedNetwork struct {
 	// chain is the state of the validators. It is removed at the end.
 	// +optional
 	Chain *TestedChain `json:"chain,omitempty"`
+
+	// returning are the nodes that the previous step took away, and that the current one waits for.
+	// +optional
+	// +listType=atomic
+	Returning []string `json:"returning,omitempty"`
+
+	// spared are the nodes that get the faults of the current step only after that wait.
+	// +optional
+	// +listType=atomic
+	Spared []string `json:"spared,omitempty"`
+
+	// counted describes the blocks that were built under the faults of the current step.
+	// +optional
+	Counted *TestedRecords `json:"counted,omitempty"`
 
 	// overall has the counters of spec.always.
 	// +optional

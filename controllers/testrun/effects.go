@@ -33,6 +33,10 @@ func (w faultWatch) confirm() outcome {
 	prefix := "the step had no effect: "
 
 	w.progress = cmp.Or(w.findUnapplied(), starting, w.findUnconfirmed())
+	if w.progress == "" {
+		w.progress = outageGuard(w).await()
+	}
+
 	switch {
 	case w.test.load != nil && w.Load == nil:
 		w.progress = "the load generator does not respond: " + w.LoadError
@@ -40,7 +44,8 @@ func (w faultWatch) confirm() outcome {
 	case w.progress == "":
 		s.ConfirmTime = *w.now()
 		return outcome{}
-	case s.StartTime == nil && (len(current.Wipe) > 0 || starting != "" || pendingEdit(w.status) != nil):
+	case s.StartTime == nil && (len(current.Wipe) > 0 || starting != "" || pendingEdit(w.status) != nil),
+		w.awaitsWipe():
 		timeout = w.restartTimeout()
 	}
 
@@ -79,32 +84,46 @@ func (w faultWatch) findUnapplied() string {
 			return "the edit of the network was not applied"
 		}
 	}
-	if s.StartTime != nil {
+
+	if left := without(current.Wipe, slices.Concat(s.Wiped, spared(w.status))); len(left) > 0 {
+		return "the data of " + left[0] + " was not deleted"
+	}
+	return w.findWipedDown()
+}
+
+// findWipedDown returns which wiped node has yet to respond, in a step that has started.
+func (w faultWatch) findWipedDown() string {
+	if !w.awaitsWipe() {
 		return ""
 	}
 
-	for _, name := range current.Wipe {
-		if !slices.Contains(s.Wiped, name) {
-			return "the data of " + name + " was not deleted"
-		}
-		if _, responds := w.Nodes[name]; !responds {
+	_, s := w.step()
+	for _, name := range s.Wiped {
+		if w.row(name).Step == stateStopped {
 			return name + " has not started after its data was deleted"
 		}
 	}
 	return ""
 }
 
+// awaitsWipe reports whether the step has started, and the nodes that it has wiped are not restored.
+func (w faultWatch) awaitsWipe() bool {
+	_, s := w.step()
+	return s.StartTime != nil && len(s.Wiped) > 0 && w.check(s.Name, testfault.Wipe).Result != v1alpha1.CheckHeld
+}
+
 // findUnconfirmed returns why the faults of the current step have no effect yet. Both ends of a
 // disconnected connection must report it, and that it is silent.
 func (w faultWatch) findUnconfirmed() string {
-	current, s := w.step()
+	_, s := w.step()
+	stopped := w.test.stopped(w.status)
 	validators := topology.ValidatorNames(&w.Network.Spec)
-	network := testfault.NewNetwork(&current.TestStep, validators)
+	network := w.test.faultyNetwork(w.status, validators)
 
 	var messages int64
 	for _, name := range validators {
 		node, responds := w.Nodes[name]
-		if current.stops(name) {
+		if slices.Contains(stopped, name) {
 			if responds {
 				return name + " was not stopped"
 			}

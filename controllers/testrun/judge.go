@@ -63,7 +63,10 @@ func (j *judge) replay(changes []change) outcome {
 
 // begin evaluates always at the start of the step.
 func (j *judge) begin() outcome {
-	_, o := j.evaluateAlways(j.span.Name, j.current.always, j.vars.of(j.span, true))
+	values := j.vars.of(j.span, true)
+	j.trace(values)
+
+	_, o := j.evaluateAlways(j.span.Name, j.current.always, values)
 	return o
 }
 
@@ -93,8 +96,8 @@ func (j *judge) watchesPause() bool {
 // reach advances to a time, and decides the step if its time is up before that.
 func (j *judge) reach(t time.Time) outcome {
 	if j.lasts() && j.span.StartTime != nil {
-		deadline := j.span.StartTime.Add(j.current.For.Duration)
-		if j.span.Duration.Duration < j.current.For.Duration && deadline.Before(t) {
+		deadline := j.span.StartTime.Add(j.limit())
+		if j.span.Duration.Duration < j.limit() && deadline.Before(t) {
 			j.advance(deadline)
 			if o := j.decide(); o.verdict != "" {
 				return o
@@ -109,7 +112,10 @@ func (j *judge) reach(t time.Time) outcome {
 // lasts reports whether the current step is one of the spec, and has not passed.
 func (j *judge) lasts() bool { return !j.current.isFinal && j.passed.verdict == "" }
 
-func (j *judge) isOver() bool { return j.span.Duration.Duration >= j.current.For.Duration }
+func (j *judge) isOver() bool { return j.span.Duration.Duration >= j.limit() }
+
+// limit returns the duration of the step, or the time limit of its until.
+func (j *judge) limit() time.Duration { return j.current.For.Duration + j.span.Extension.Duration }
 
 // visit evaluates the expressions between two observations, as far as the history decides them.
 func (j *judge) visit() outcome {
@@ -163,7 +169,7 @@ func (j *judge) decide() outcome {
 
 	switch open := j.findOpenCheck(); {
 	case open != nil && j.isOver():
-		return faultWatch{j.view}.awaitEffect(open, j.span.Duration.Duration-j.current.For.Duration)
+		return faultWatch{j.view}.awaitEffect(open, j.span.Duration.Duration-j.limit())
 	case open != nil, !always.isTrue, j.current.until == nil && !j.isOver():
 		return outcome{}
 	}
@@ -330,7 +336,7 @@ func (j *judge) trace(values values) {
 func isUntilDue(v *view) bool {
 	_, s := v.step()
 	isConfirmed := s.StartTime != nil && s.ConfirmTime.Equal(&v.status.Network.Time)
-	return isConfirmed && hasMadeChanges(v) && !awaitsMisbehavior(v, false)
+	return isConfirmed && hasMadeChanges(v) && !awaitsMisbehavior(v, false) && faultWatch{v}.findWipedDown() == ""
 }
 
 // hasMadeChanges reports whether the edit of the step is rolled out, and its delegations are committed.

@@ -56,6 +56,9 @@ func (t nodeTable) update() {
 			n.Staking = v1alpha1.ValidatorStaking{}
 		case t.isKilled(n.Name):
 			n.Step = stateStopped
+			if _, s := t.step(); slices.Contains(s.Wiped, n.Name) {
+				n.Height = 0
+			}
 		case n.Step == stateStopped || n.Step == stateStarting:
 			n.Step = stateStarting
 		default:
@@ -71,7 +74,7 @@ func (t nodeTable) isKilled(name string) bool {
 	}
 
 	current, _ := t.step()
-	return slices.Contains(testfault.Killed(&current.TestStep), name)
+	return slices.Contains(without(testfault.Killed(&current.TestStep), spared(t.status)), name)
 }
 
 // measureLag finds how many blocks the slowest node lacks. Nodes are not polled at the same instant, so they are
@@ -105,18 +108,4 @@ func (t nodeTable) measureLag() {
 			t.slowest = name
 		}
 	}
-}
-
-// votingSteps are the steps of consensus in which a node has voted for the next block.
-var votingSteps = []string{"prevote", "precommit", "decided"}
-
-// lastHeightWithVotes returns the greatest height for which a node may have sent votes.
-func (t nodeTable) lastHeightWithVotes() (height int64) {
-	for _, n := range t.status.Nodes {
-		height = max(height, n.Height)
-		if n.Responds && (n.Round > 0 || slices.Contains(votingSteps, n.Step)) {
-			height = max(height, n.Height+1)
-		}
-	}
-	return height
 }

@@ -22,7 +22,7 @@ func (t *Test) Orders(status *v1alpha1.PosTestStatus, network *v1alpha1.PosNetwo
 	last := len(status.Steps) - 1
 	current, s := &t.steps[last], &status.Steps[last]
 	o := Orders{Load: t.load != nil, Ledger: t.ledgerOrders(current, status.Network)}
-	o.StopLoad, o.Stop, o.Faults = current.isFinal, current.Stop, map[string]message.Faults{}
+	o.StopLoad, o.Stop, o.Faults = current.isFinal, t.stopped(status), map[string]message.Faults{}
 	if o.LoadInterval = len(status.Steps); s.StartTime == nil {
 		o.LoadInterval--
 	}
@@ -30,15 +30,10 @@ func (t *Test) Orders(status *v1alpha1.PosTestStatus, network *v1alpha1.PosNetwo
 		o.Edit = current.Apply.Raw
 	}
 
-	for _, name := range current.Wipe {
-		if !slices.Contains(s.Wiped, name) {
-			o.Wipe = append(o.Wipe, name)
-		}
-	}
-	o.Stop = slices.Concat(o.Stop, o.Wipe)
+	o.Wipe = without(current.Wipe, slices.Concat(s.Wiped, spared(status)))
 
 	validators := topology.ValidatorNames(&network.Spec)
-	faulty := testfault.NewNetwork(&current.TestStep, validators)
+	faulty := t.faultyNetwork(status, validators)
 	for _, name := range validators {
 		if f, hasFaults := faulty.Order(t.name, name); hasFaults {
 			o.Faults[name] = f

@@ -17,8 +17,6 @@ import (
 const (
 	// maxAbsence is the longest time between two observations. After it, faults may have ended.
 	maxAbsence = message.MaxFaultDuration - 5*time.Second
-	// maxInFlight is a block that the head lacks, and the next one. A faulty node can report any height.
-	maxInFlight = 2
 	// maxMessageBytes of a condition. The API server accepts 32 KiB.
 	maxMessageBytes = 4096
 )
@@ -128,6 +126,7 @@ func (r *run) beginStep() {
 		Name: next.Name, RequestTime: *r.now(), ConfirmTime: *r.now(), FromHeight: seen.Height, Height: seen.Height,
 	})
 	r.status.SkippedSteps = r.test.stepNames(len(r.status.Steps))
+	outageGuard{r.view}.begin()
 
 	if seen.Load != nil {
 		seen.Load.LatencyBeforeStep = seen.Load.Latency
@@ -147,6 +146,10 @@ func (r *run) updateStep() {
 
 	current, s := r.step()
 	wasDue := isUntilDue(r.view)
+	if (faultWatch{r.view}).findWipedDown() != "" {
+		s.Extension.Duration = r.Time.Sub(s.StartTime.Time)
+	}
+
 	processes, exits := processWatch{r.view}.observe() // needs the table of the previous observation
 	nodeTable{r.view}.update()
 	nodeTable{r.view}.measureLag()
@@ -161,6 +164,7 @@ func (r *run) updateStep() {
 	j := &judge{recorder: newRecorder(r.view, changes), current: current, span: s, wasDue: wasDue}
 	j.vars = r.prepareVariables(changes)
 	loadMeter{r.view}.measure(&j.sample)
+	inFlight{r.view}.countRecords()
 
 	broken := cmp.Or(invariants{r.view}.observe(), exits)
 	o := cmp.Or(broken, r.observeOrders(), j.findGap(changes))
@@ -172,6 +176,7 @@ func (r *run) updateStep() {
 	j.finish()
 
 	if o.verdict == "" {
+		outageGuard{r.view}.release()
 		o = r.continueStep(j)
 	}
 	if o.verdict != "" {
@@ -226,11 +231,9 @@ func (r *run) continueStep(j *judge) outcome {
 
 // startStep sets the values that a step is compared with.
 func (r *run) startStep() {
-	current, s := r.step()
+	_, s := r.step()
 	s.StartTime, s.FromHeight = r.now(), s.Height
-	if len(current.faults) > 0 {
-		s.InFlight = min(max(0, nodeTable{r.view}.lastHeightWithVotes()-s.FromHeight), maxInFlight)
-	}
+	inFlight{r.view}.begin()
 
 	s.Won = map[string]int64{}
 	r.status.Network.Won = map[string]int64{}
@@ -286,6 +289,7 @@ func (r *run) finish(verdict v1alpha1.Verdict, message string) {
 		seen.Counters = nil
 		seen.Chain = nil
 		seen.Load = nil
+		seen.Counted = nil
 		seen.Record = nil
 		seen.Nonces = nil
 	}

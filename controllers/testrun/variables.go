@@ -59,6 +59,9 @@ func (v variables) of(s *v1alpha1.TestStepStatus, isPolled bool) values {
 		v.addChain(known)
 	}
 	if s.StartTime == nil {
+		if v.hasExit && s.Generation > 0 && v.followsStops() { // an edit that the faults need restarts a node
+			known["onlineStake"] = v.onlineStake()
+		}
 		return values{known: known, span: s}
 	}
 
@@ -69,7 +72,7 @@ func (v variables) of(s *v1alpha1.TestStepStatus, isPolled bool) values {
 	known["missed"] = v.entries(s.Missed)
 
 	if isPolled || v.hasExit {
-		known["onlineStake"] = float64(v.connectedStake(nil)) / float64(max(v.chain().totalWeight(), 1))
+		known["onlineStake"] = v.onlineStake()
 	}
 	if !isPolled {
 		return values{known: known, span: s}
@@ -77,12 +80,26 @@ func (v variables) of(s *v1alpha1.TestStepStatus, isPolled bool) values {
 
 	v.addPolled(known)
 	v.addAccounts(known)
-	if s.Load != nil {
-		known["load.sent"] = s.Load.Sent
-		known["load.committed"] = s.Load.Committed
-		known["load.rejected"] = s.Load.Rejected
+	load := inFlight{v.view}.load(s)
+	if load != nil {
+		known["load.sent"] = load.Sent
+		known["load.committed"] = load.Committed
+		known["load.rejected"] = load.Rejected
 	}
-	return values{known: known, span: s, load: s.Load, baseLatency: v.baseLatency()}
+	return values{known: known, span: s, load: load, baseLatency: v.baseLatency()}
+}
+
+func (v variables) onlineStake() float64 {
+	return float64(v.connectedStake(nil)) / float64(max(v.chain().totalWeight(), 1))
+}
+
+// followsStops reports whether the nodes that the step kills are down, and those of the previous step are up again.
+func (v variables) followsStops() bool {
+	stopped := v.test.stopped(v.status)
+	previous := v.test.steps[max(0, len(v.status.Steps)-2)].Stop
+	differs := func(name string) bool { return v.isUp(v.row(name)) == slices.Contains(stopped, name) }
+
+	return len(spared(v.status)) == 0 && !slices.ContainsFunc(slices.Concat(stopped, previous), differs)
 }
 
 // entries returns a copy of a map with exactly the nodes of the table.

@@ -8,7 +8,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/testfault"
 )
 
 // view is what all parts of one Test.Update share: the observation, and the status that they change.
@@ -52,13 +51,11 @@ func (v *view) chain() chainState { return chainState{v.status.Network.Chain, v.
 
 // groups numbers the nodes of the table that the current step leaves connected.
 func (v *view) groups() map[string]int {
-	current, _ := v.step()
-
 	var names []string
 	for _, n := range v.status.Nodes {
 		names = append(names, n.Name)
 	}
-	return testfault.NewNetwork(&current.TestStep, names).Groups()
+	return v.test.faultyNetwork(v.status, names).Groups()
 }
 
 func (v *view) isUp(n *v1alpha1.TestedNode) bool {

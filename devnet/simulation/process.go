@@ -39,6 +39,7 @@ func (n *network) startNode(i int) {
 	n.After(between(n.startDelays, minStartDelay, maxStartDelay), func() {
 		if p.isStarted && p.starts == start {
 			p.isStarting = false
+			n.applyLinks(i, n.names)
 			n.Start(i)
 			_ = n.SetMisbehavior(i, n.orders.Faults[n.names[i]]) // like the fault file; the next poll reports an error
 		}

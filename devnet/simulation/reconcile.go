@@ -54,24 +54,35 @@ func (n *network) obey(status *v1alpha1.PosTestStatus) error {
 // applyFaults orders the faults of all nodes. A node forgets its misbehavior when it restarts.
 func (n *network) applyFaults() error {
 	for i, name := range n.names {
-		f := n.orders.Faults[name]
-		for j, other := range n.names[:i] {
-			back := n.orders.Faults[other]
-			delay := max(f.Delay[other], back.Delay[name]) // a direction that is cut has none
-			n.SetLink(i, j, slices.Contains(f.Disconnect, other), delay)
-			n.SetCut(i, j, slices.Contains(f.Cut, other))
-			n.SetCut(j, i, slices.Contains(back.Cut, name))
-		}
+		n.applyLinks(i, n.names[:i])
 
 		if n.Backend(i) == nil {
 			continue
 		}
-		if err := n.SetMisbehavior(i, f); err != nil {
+		if err := n.SetMisbehavior(i, n.orders.Faults[name]); err != nil {
 			return fmt.Errorf("%s rejected its faults: %w", name, err)
 		}
 	}
 
 	return nil
+}
+
+// applyLinks orders the faults between a node and the first nodes of the network.
+func (n *network) applyLinks(i int, first []string) {
+	name := n.names[i]
+	f := n.orders.Faults[name]
+
+	for j, other := range first {
+		if j == i {
+			continue
+		}
+
+		back := n.orders.Faults[other]
+		delay := max(f.Delay[other], back.Delay[name]) // a direction that is cut has none
+		n.SetLink(i, j, slices.Contains(f.Disconnect, other), delay)
+		n.SetCut(i, j, slices.Contains(f.Cut, other))
+		n.SetCut(j, i, slices.Contains(back.Cut, name))
+	}
 }
 
 func (n *network) edit(edit []byte) error {

@@ -24,6 +24,7 @@ type truth struct {
 	blocks    []trueBlock     // by height
 	processes []trueProcesses // after each start and exit
 	rounds    []trueRound
+	outages   [][]string // the nodes that took no part, at each observation and exit
 }
 
 // trueBlock is a block with the state after it.
@@ -33,6 +34,8 @@ type trueBlock struct {
 	round  int64
 	winner string
 	missed []string
+
+	records int64
 
 	stake, slashed map[string]int64
 	jailed, banned map[string]bool
@@ -47,8 +50,9 @@ type trueProcesses struct {
 
 // trueRound is the round that a node was in at an observation.
 type trueRound struct {
-	time  time.Time
-	round int64
+	time   time.Time
+	height int64
+	round  int64
 }
 
 // watchTruth follows a network whose nodes have just started.
@@ -89,6 +93,7 @@ func (tr *truth) addBlock(block *types.Block) {
 	}
 
 	b := trueBlock{time: tr.network.now(), round: int64(block.Header.Round), winner: name(block.Header.Winner)}
+	b.records = int64(len(block.Records))
 	for round := range block.Header.Round {
 		if drawn := name(next.Draw.Winner(round)); drawn != b.winner && !slices.Contains(b.missed, drawn) {
 			b.missed = append(b.missed, drawn)
@@ -141,10 +146,38 @@ func (tr *truth) addTransition(name string, isStart bool) {
 	}
 
 	tr.processes = append(tr.processes, p)
+	if !isStart {
+		tr.addOutage()
+	}
+}
+
+// addOutage notes the nodes that are down, have no peer, send to none, or withhold their votes.
+func (tr *truth) addOutage() {
+	var absent []string
+	for i, name := range tr.network.names {
+		b := tr.network.backend(name)
+		if b == nil || !tr.processes[len(tr.processes)-1].isUp[name] {
+			absent = append(absent, name)
+			continue
+		}
+
+		status, _ := b.Status(tr.t.Context())
+		order := tr.network.orders.Faults[name]
+		isMute := len(order.Cut)+len(order.Disconnect) == len(tr.network.names)-1
+		if status.Peers == 0 || isMute || tr.network.Misbehavior(i).Withhold != nil {
+			absent = append(absent, name)
+		}
+	}
+
+	tr.outages = append(tr.outages, absent)
 }
 
 // observe notes what no block tells: the rounds in progress, and the blocks that few nodes have.
 func (tr *truth) observe(o testrun.Observation) {
+	if o.Network.Status.Height > 0 {
+		tr.addOutage()
+	}
+
 	for h := int(o.Network.Status.Height) + 1; h < len(tr.blocks); h++ {
 		tr.blocks[h].spread = o.Time.Sub(tr.blocks[h].time)
 	}
@@ -152,7 +185,7 @@ func (tr *truth) observe(o testrun.Observation) {
 	for _, name := range tr.network.names {
 		if b := tr.network.backend(name); b != nil {
 			status, _ := b.Status(tr.t.Context())
-			tr.rounds = append(tr.rounds, trueRound{o.Time, int64(status.Round)})
+			tr.rounds = append(tr.rounds, trueRound{o.Time, int64(status.Height) + 1, int64(status.Round)})
 		}
 	}
 }
@@ -174,6 +207,9 @@ func (tr *truth) processesAt(t time.Time) (list []trueProcesses) {
 // onlineStake returns the share of the largest group of nodes that run, and that a step leaves connected.
 func (p trueProcesses) onlineStake(step *v1alpha1.TestStep, stake map[string]int64) float64 {
 	groups := append([][]string{step.Disconnect}, step.Partition...)
+	for _, c := range step.Cut { // these tests cut one node off from all others
+		groups = append(groups, c.From)
+	}
 
 	var total, largest int64
 	sums := map[int]int64{}
@@ -202,13 +238,25 @@ func (tr *truth) maxBlockTime(s *v1alpha1.TestStepStatus, m testrun.Moment) (lon
 	return max(longest, m.Time.Sub(previous)), tolerance + 2*precision
 }
 
-// maxRound returns the highest round of the blocks up to a moment, and the highest that a node was seen in.
+// maxRound returns the highest round of the blocks that count up to a moment, and the highest that began in the step.
 func (tr *truth) maxRound(s *v1alpha1.TestStepStatus, height int64, observed time.Time) (ofBlocks, ofNodes int64) {
-	for _, b := range tr.blocks[s.FromHeight+1 : height+1] {
-		ofBlocks = max(ofBlocks, b.round)
+	rounds := slices.Clone(tr.rounds)
+	for h := s.FromHeight + 1; h <= height; h++ {
+		rounds = append(rounds, trueRound{observed, h, tr.blocks[h].round})
+		if h > s.FromHeight+s.InFlight {
+			ofBlocks = max(ofBlocks, tr.blocks[h].round)
+		}
 	}
-	for _, r := range tr.rounds {
-		if r.time.After(s.StartTime.Time) && !r.time.After(observed) {
+
+	var inherited int64 // by a block in flight
+	for _, r := range rounds {
+		isInFlight := s.InFlight > 0 && r.height == s.FromHeight+1
+		switch {
+		case r.time.Before(s.StartTime.Add(precision)):
+			if isInFlight {
+				inherited = max(inherited, r.round)
+			}
+		case !r.time.After(observed) && (!isInFlight || r.round > inherited):
 			ofNodes = max(ofNodes, r.round)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testfault"
 )
 
 // moment is one at which a test has evaluated its expressions, with the time of the observation that brought it.
@@ -24,9 +25,7 @@ type moment struct {
 	observed time.Time
 }
 
-// In random tests, each variable has the true value whenever expressions are evaluated, and no block is left out.
-func TestVariablesAreTrue(t *testing.T) {
-	const common = `apiVersion: posnet.dev/v1alpha1
+const fourValidators = `apiVersion: posnet.dev/v1alpha1
 kind: PosNetwork
 metadata: {name: net}
 spec:
@@ -35,14 +34,17 @@ spec:
   faucet: {enabled: false}
   consensus: {minBlockInterval: 700ms, proposeTimeout: 1s}
 `
+
+// In random tests, each variable has the true value whenever expressions are evaluated, and no block is left out.
+func TestVariablesAreTrue(t *testing.T) {
 	const penalties = "  staking: {epochBlocks: 5, downtime: {windowBlocks: 4, slashPercent: 1, jailBlocks: 1}}"
 
 	for name, tt := range map[string]struct {
 		spec   string
 		wanted []string // must not stay zero in all seeds
 	}{
-		"plain":   {common, []string{"exits", "missed", "maxRound", "restarts"}},
-		"staking": {common + penalties, []string{"exits", "jailed", "burned"}},
+		"plain":   {fourValidators, []string{"exits", "missed", "maxRound", "restarts"}},
+		"staking": {fourValidators + penalties, []string{"exits", "jailed", "burned"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -56,7 +58,7 @@ spec:
 			for seed := range suitetest.ByTier[uint64](t, 1, 30) {
 				interval := []time.Duration{3 * time.Second, 0}[seed%2]
 				o := Options{Network: n, Test: randomTestWithRollout(n, seed), Seed: seed, PollInterval: interval}
-				if err := compareWithTruth(t, o, seen); err != nil {
+				if _, err := compareWithTruth(t, o, seen); err != nil {
 					t.Errorf("seed %d: %v", seed, err)
 				}
 			}
@@ -84,7 +86,7 @@ func randomTestWithRollout(n *v1alpha1.PosNetwork, seed uint64) *v1alpha1.PosTes
 }
 
 // compareWithTruth runs a test, and returns the first difference. It adds the variables that were not zero to seen.
-func compareWithTruth(t *testing.T, o Options, seen map[string]bool) error {
+func compareWithTruth(t *testing.T, o Options, seen map[string]bool) (*truth, error) {
 	test, errs := testrun.New(o.Test)
 	n, err := newNetwork(o)
 	if err != nil || len(errs) > 0 {
@@ -105,17 +107,17 @@ func compareWithTruth(t *testing.T, o Options, seen map[string]bool) error {
 
 	status := &o.Test.Status
 	if err != nil || status.Verdict != v1alpha1.VerdictPassed {
-		return fmt.Errorf("%v, %+v", err, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionFinished))
+		return tr, fmt.Errorf("%v, %+v", err, meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionFinished))
 	}
 
 	for i := range o.Test.Spec.Steps {
 		step := &o.Test.Spec.Steps[i]
 		if err := tr.checkStep(step, &status.Steps[i], moments[step.Name]); err != nil {
-			return fmt.Errorf("step %q: %w", step.Name, err)
+			return tr, fmt.Errorf("step %q: %w", step.Name, err)
 		}
 	}
 
-	return nil
+	return tr, nil
 }
 
 func noteValues(m testrun.Moment, seen map[string]bool) {
@@ -130,7 +132,7 @@ func noteValues(m testrun.Moment, seen map[string]bool) {
 func (tr *truth) checkStep(step *v1alpha1.TestStep, s *v1alpha1.TestStepStatus, moments []moment) error {
 	// A block that was committed before the faults took effect must not count, and only the next can have votes.
 	committed := int64(slices.IndexFunc(tr.blocks, func(b trueBlock) bool { return b.time.After(s.StartTime.Time) })) - 1
-	hasFaults := step.Apply == nil && step.Name != "recovery" && !strings.HasSuffix(step.Name, "no faults")
+	hasFaults := len(testfault.Of(step)) > 0
 	if base := s.FromHeight + s.InFlight; committed >= 0 && (base > committed+1 || hasFaults && base < committed) {
 		return fmt.Errorf("it counts the blocks after %d, and started at height %d", base, committed)
 	}
@@ -154,6 +156,50 @@ func (tr *truth) checkStep(step *v1alpha1.TestStep, s *v1alpha1.TestStepStatus, 
 		}
 		if err != nil {
 			return fmt.Errorf("at height %d, after %v: %w", m.Height, m.Time.Sub(s.StartTime.Time), err)
+		}
+	}
+
+	return errors.Join(tr.checkKills(step, moments), tr.checkLoad(step, s, moments))
+}
+
+// checkKills requires that the expressions of a step have seen each node down that it kills.
+func (tr *truth) checkKills(step *v1alpha1.TestStep, moments []moment) error {
+	for _, name := range slices.Concat(step.Stop, step.Wipe) {
+		showsOutage := func(m moment) bool {
+			heights, isPolled := m.Values["heights"].(map[string]int64)
+			isDown := !tr.processesAt(m.Time)[0].isUp[name]
+
+			return isPolled && isDown && (heights[name] == 0 || slices.Contains(step.Stop, name))
+		}
+		if !slices.ContainsFunc(moments, showsOutage) {
+			return fmt.Errorf("no moment shows the outage of %s", name)
+		}
+	}
+
+	return nil
+}
+
+// checkLoad requires that a step with faults counts the transfers of the blocks that were built under them.
+func (tr *truth) checkLoad(step *v1alpha1.TestStep, s *v1alpha1.TestStepStatus, moments []moment) error {
+	for _, m := range moments {
+		got, isKnown := m.Values["load.committed"].(int64)
+		if !isKnown || len(testfault.Of(step)) == 0 {
+			continue
+		}
+
+		var low, high int64
+		for _, b := range tr.blocks[s.FromHeight+s.InFlight+1:] {
+			if b.time.After(m.observed) || slices.Contains(step.Censor, b.winner) {
+				continue
+			}
+
+			high += b.records
+			if b.time.Add(b.spread).Before(m.observed) {
+				low += b.records
+			}
+		}
+		if got < low || got > high {
+			return fmt.Errorf("at height %d, load.committed is %d, want %d to %d", m.Height, got, low, high)
 		}
 	}
 

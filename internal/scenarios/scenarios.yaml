@@ -235,6 +235,47 @@ scenarios:
     steps:
       - {name: a, delay: {by: 200ms}, until: "blocks >= 2"}
       - {name: b, delay: {by: 200ms}, withhold: [alice, bob], until: "blocks >= 1", for: 5s}
+  - name: transfers-in-flight
+    verdict: Failed
+    reason: ^step "b".*load.committed = 0
+    network: {builder: {when: "true"}, consensus: {minBlockInterval: 20ms, proposeTimeout: 2s}}
+    rate: 10
+    steps:
+      - {name: a, delay: {by: 200ms}, until: "blocks >= 2"}
+      - {name: b, delay: {by: 200ms}, censor: [alice, bob, carol, dave], until: "load.committed >= 1", for: 5s}
+  - name: wipe-is-an-outage
+    verdict: Failed
+    reason: heights.dave = 0, onlineStake = 0.8
+    network: {} # dave is not restored at the verdict
+    steps:
+      - {name: a, until: "heights.dave >= 1"}
+      - {name: b, wipe: [dave], until: "true", always: "heights.dave >= 1 || onlineStake == 1.0"}
+  - name: outages-take-turns
+    verdict: Passed
+    always: "onlineStake > 0.67"
+    steps:
+      - {name: a, stop: [dave], until: "blocks >= 1"}
+      - {name: b, stop: [carol], until: "blocks >= 1", always: "onlineStake == 0.77"}
+      - {name: c, disconnect: [bob], until: "blocks >= 1", always: "onlineStake == 0.73"}
+      - {name: d, wipe: [dave], until: "blocks >= 1", always: "onlineStake >= 0.8"}
+  - name: stopped-twice-stays-down
+    verdict: Passed
+    always: "onlineStake >= 0.53"
+    steps:
+      - {name: a, stop: [carol, dave], for: 1s}
+      - {name: b, stop: [bob, dave], for: 1s, after: "restarts.dave == 0 && restarts.carol == 1"}
+  - name: restart-into-a-fault
+    verdict: Passed
+    network: {builder: {when: "true"}}
+    steps:
+      - {name: a, stop: [dave], until: "blocks >= 6"}
+      - {name: b, disconnect: [dave], for: 1s, always: "heights.dave + 6 <= height"}
+  - name: edit-restarts-before-the-faults
+    verdict: Failed
+    reason: always "onlineStake > 0.67" is false
+    network: {validators: [{name: alice, stake: 1}]}
+    rate: 5
+    steps: [{name: a, censor: [alice], apply: {builder: {maxRecords: 500}}, until: "true", always: "onlineStake > 0.67", for: 3m}]
   - name: block-time-below-limit
     verdict: Passed
     network: &steady
@@ -387,6 +428,10 @@ scenarios:
         delegate: [{account: dev1, validator: eve, amount: 7}]
         until: "balance.dev0 == 4950 && stake.eve == 2007"
         for: 2m
+  - name: stake-follows-a-ban
+    verdict: Passed
+    network: *staking
+    steps: [{name: a, equivocate: [dave], until: "banned.dave"}, {name: b, until: "blocks >= 3", after: "stake.dave == 0"}]
   - name: banned-is-not-raised
     verdict: Failed
     reason: did not match its new spec

@@ -1,6 +1,7 @@
 package testfault
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/posnet/posnet/internal/faultfile"
@@ -14,10 +15,27 @@ type Link = faultfile.Link
 type Network struct {
 	rules   faultfile.File
 	running []string
+
+	spared  []string // see Between
+	earlier faultfile.File
 }
 
 // NewNetwork applies the faults of a step to nodes.
 func NewNetwork(s *step, nodes []string) Network { return Apply(Of(s), nodes) }
+
+// Between returns the network on the way from one step to the next. The spared nodes run, begin no misbehavior, and
+// keep the links between them as they were. All other nodes and links have the faults of the next step.
+func Between(previous, next *step, nodes, spared []string) Network {
+	n := NewNetwork(next, nodes)
+	n.spared = spared
+	n.earlier = NewNetwork(previous, nodes).rules
+	n.running = slices.DeleteFunc(slices.Clone(nodes), func(name string) bool {
+		return slices.Contains(next.Stop, name) && !n.spares(name)
+	})
+	return n
+}
+
+func (n Network) spares(node string) bool { return slices.Contains(n.spared, node) }
 
 // Apply applies faults to nodes. Several can be of the same kind.
 func Apply(faults []Fault, nodes []string) Network {
@@ -40,16 +58,43 @@ func (f Fault) Rule() faultfile.Fault {
 }
 
 // Link returns the fault of the messages from one node to another.
-func (n Network) Link(from, to string) Link { return n.rules.Link(from, to) }
+func (n Network) Link(from, to string) Link {
+	if n.spares(from) && n.spares(to) {
+		return n.earlier.Link(from, to)
+	}
+	return n.rules.Link(from, to)
+}
 
 // Order returns what a node must do for a test; false: nothing.
 func (n Network) Order(test, node string) (order message.Faults, hasFaults bool) {
-	if len(n.rules.Faults) > 0 && slices.Contains(n.running, node) {
+	switch {
+	case n.spares(node):
+		order = n.sparedOrder(node)
+	case len(n.rules.Faults) > 0 && slices.Contains(n.running, node):
 		order = n.rules.Order(node, n.running)
 	}
 	order.Test = test
 
 	return order, !order.IsEmpty()
+}
+
+func (n Network) sparedOrder(node string) message.Faults {
+	order := n.rules.Order(node, slices.DeleteFunc(slices.Clone(n.running), n.spares))
+	kept := n.earlier.Order(node, slices.DeleteFunc(slices.Clone(n.running), func(peer string) bool { return !n.spares(peer) }))
+
+	order.Disconnect = append(order.Disconnect, kept.Disconnect...)
+	order.Cut = append(order.Cut, kept.Cut...)
+	if kept.Delay != nil {
+		maps.Copy(kept.Delay, order.Delay)
+		order.Delay = kept.Delay
+	}
+
+	for _, k := range Kinds {
+		if m := k.Misbehavior; m != nil && !m.IsOrdered(kept) {
+			*m.flag(&order) = false
+		}
+	}
+	return order
 }
 
 // CountLinks returns how many pairs of running nodes have a kind of fault, in any direction.

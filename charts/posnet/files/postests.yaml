@@ -660,6 +660,19 @@ spec:
                           block, by name.
                         type: object
                     type: object
+                  counted:
+                    description: counted describes the blocks that were built under
+                      the faults of the current step.
+                    properties:
+                      height:
+                        description: height of the last block.
+                        format: int64
+                        type: integer
+                      records:
+                        description: records in all of them.
+                        format: int64
+                        type: integer
+                    type: object
                   counters:
                     additionalProperties:
                       description: TestNodeCounters are the last observed counters
@@ -786,6 +799,10 @@ spec:
                       endTime:
                         description: endTime is when the step got its verdict.
                         format: date-time
+                        type: string
+                      extension:
+                        description: extension is how long wiped nodes took to start.
+                          It is added to the field for of the step.
                         type: string
                       fromHeight:
                         description: fromHeight is the height at startTime.
@@ -919,10 +936,24 @@ spec:
                       that is signed and not committed yet.
                     format: byte
                     type: string
+                  returning:
+                    description: returning are the nodes that the previous step took
+                      away, and that the current one waits for.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   round:
                     description: round of consensus for the next block.
                     format: int64
                     type: integer
+                  spared:
+                    description: spared are the nodes that get the faults of the current
+                      step only after that wait.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   stakeHeight:
                     description: stakeHeight is the height after which the stakes
                       of the last edit count, with staking.
@@ -1089,6 +1120,10 @@ spec:
                     endTime:
                       description: endTime is when the step got its verdict.
                       format: date-time
+                      type: string
+                    extension:
+                      description: extension is how long wiped nodes took to start.
+                        It is added to the field for of the step.
                       type: string
                     fromHeight:
                       description: fromHeight is the height at startTime.
