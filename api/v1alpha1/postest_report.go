@@ -65,6 +65,10 @@ type TestedNode struct {
 	// +optional
 	Height int64 `json:"height"`
 
+	// voteHeight is the newest height at which peers were seen to have its prevote and precommit for a block.
+	// +optional
+	VoteHeight int64 `json:"voteHeight,omitempty"`
+
 	// round of consensus for the next block.
 	// +optional
 	Round int64 `json:"round"`

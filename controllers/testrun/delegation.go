@@ -31,6 +31,10 @@ type Ledger struct {
 	// Blocks are consecutive, and end with the newest one that a node had after Observation.Time. They can begin
 	// before the ordered height, or after it if the older ones are pruned or too many.
 	Blocks []Block
+
+	// Votes has the newest height at which some peers have received both votes of a node, by its name. A node has no
+	// entry if none of its peers reports votes.
+	Votes map[string]uint64
 }
 
 // Block is what a test needs to know of a block.

@@ -103,6 +103,7 @@ func (f finalCheck) observeRecovery() {
 	issue = cmp.Or(issue, f.findJailIssue())
 
 	evidence := fmt.Sprintf("%d of %d nodes are online and have caught up", len(names), len(names))
+	evidence += "; " + voteWatch(f).summarize()
 	if penalties := f.describePenalties(); penalties != "" {
 		evidence += "; " + penalties
 	}

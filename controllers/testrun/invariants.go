@@ -9,7 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // invariants are what must hold in every test. The nodes remember each violation, so that no observation misses it.
@@ -17,6 +19,7 @@ type invariants struct{ *view }
 
 func (v invariants) observe() outcome {
 	equivocation := cmp.Or(v.observeEvidence(), v.findUnorderedBan())
+	rejection := v.findInvalidProposal()
 	diverged := meta.FindStatusCondition(v.Network.Status.Conditions, v1alpha1.ConditionDiverged)
 
 	switch {
@@ -26,6 +29,8 @@ func (v invariants) observe() outcome {
 		return v.violate(v.check("", checkAgreement), "two different blocks at one height: "+diverged.Message)
 	case equivocation != "":
 		return v.violate(v.check("", checkSignatures), equivocation)
+	case rejection != "":
+		return v.violate(v.check("", checkAgreement), rejection)
 	case v.Load != nil && v.Load.Error != "":
 		return v.violate(v.check("", checkTransfers), "not every transfer was committed exactly once: "+v.Load.Error)
 	}
@@ -123,4 +128,32 @@ func (v invariants) findUnorderedBan() string {
 		return ""
 	}
 	return "validators were banned for double signing without an order: " + testfault.ListNames(names)
+}
+
+// findInvalidProposal describes a proposal that nodes have rejected. Either they or its proposer break a rule.
+func (v invariants) findInvalidProposal() string {
+	var first message.InvalidProposal
+	var witnesses []string
+	for _, n := range v.status.Nodes {
+		status := v.Nodes[n.Name].Status
+		if status == nil {
+			continue
+		}
+
+		for _, p := range status.InvalidProposals {
+			isOld := !v.Disposable && toInt64(p.Height) <= v.status.Steps[0].FromHeight
+			if isOld || slices.Contains(v.orderedEquivocators(), p.Name) {
+				continue
+			}
+			if first = cmp.Or(first, p); p.Name == first.Name {
+				witnesses = append(witnesses, n.Name)
+			}
+		}
+	}
+
+	if len(witnesses) == 0 {
+		return ""
+	}
+	return printable.Line(fmt.Sprintf("%s has proposed a block that is invalid for %s: %s",
+		first.Name, testfault.ListNames(witnesses), first.Reason), maxEvidenceBytes)
 }

@@ -153,6 +153,7 @@ func (r *run) updateStep() {
 	processes, exits := processWatch{r.view}.observe() // needs the table of the previous observation
 	nodeTable{r.view}.update()
 	nodeTable{r.view}.measureLag()
+	voteWatch{r.view}.observe()
 
 	changes := history{r.view}.changes(processes)
 	for _, c := range changes {

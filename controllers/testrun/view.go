@@ -107,7 +107,7 @@ func (v *view) findNodeIssue(name string) string {
 	case name == v.slowest:
 		return fmt.Sprintf("%s is %s behind", name, count(v.lag, "block"))
 	}
-	return ""
+	return voteWatch{v}.findIssue(name)
 }
 
 // nodesIn returns the names of the validators that were in a state at this observation.

@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/internal/plan"
-	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
@@ -73,14 +72,6 @@ func isPortTaken(err error) bool {
 
 func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	programs := newProgramCheck(o.Network.Programs)
-	warn := o.Network.Warn
-	o.Network.Warn = func(w logs.Warning) {
-		programs.observeWarning(w)
-		if warn != nil {
-			warn(w)
-		}
-	}
-
 	network, err := devnet.Start(o.Network)
 	if err != nil {
 		return err

@@ -40,6 +40,7 @@ func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders
 				l.Blocks = blocks
 			}
 		})
+		l.Votes = p.readVotes(ctx, t)
 	}
 
 	return l

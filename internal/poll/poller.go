@@ -53,6 +53,7 @@ type Poller struct {
 	nodes   []*Node
 
 	polledAt time.Time // of the last poll
+	turn     int       // counts the polls
 
 	head            *Node  // with the confirmed height at the last poll; nil: no node responded
 	confirmedHeight uint64 // of the last head
@@ -86,6 +87,7 @@ func (p *Poller) Begin(network Network) []*Node {
 // fail, the next poll repeats them. now is the time after the last Ask.
 func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result {
 	p.polledAt = now
+	p.turn++
 	for _, n := range p.nodes {
 		n.history.Record(&n.Node, now)
 	}

@@ -42,6 +42,7 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 
 	s.Evidence += len(b.engine.evidence.Proposals.List())
 	s.Equivocators = b.equivocators()
+	s.InvalidProposals = b.invalidProposals()
 	s.StartedAt = message.Timestamp(types.TimeOf(b.engine.health.StartedAt()))
 	s.RuleError = b.engine.builder.Rule.Failure()
 	s.RuleHolds = new(b.engine.builder.Rule.Holds())
@@ -66,6 +67,18 @@ func (b Backend) Winners(ctx context.Context, height uint64, limit int) ([]messa
 	}
 
 	return winners, err
+}
+
+// Validators implements rpc.Backend. It adds the heights of votes. The receiver is a value, as that of Status.
+func (b Backend) Validators(ctx context.Context, height uint64) (message.Validators, error) {
+	list, err := b.Reader.Validators(ctx, height)
+	for i, v := range list.Validators {
+		if v.Key != b.engine.self {
+			list.Validators[i].VoteHeight = b.engine.evidence.VoteHeight(v.Key)
+		}
+	}
+
+	return list, err
 }
 
 // Events returns a page of what the blocks up to Head did to validators and delegations. It fails if the query names

@@ -40,3 +40,12 @@ func (b *Backend) equivocators() []message.Equivocator {
 
 	return out
 }
+
+func (b *Backend) invalidProposals() (out []message.InvalidProposal) {
+	for _, r := range b.engine.proposals.Rejections.List() {
+		name := cmp.Or(b.Name(r.Proposer), r.Proposer.Short())
+		out = append(out, message.InvalidProposal{Name: name, Height: r.Height, Reason: r.Reason})
+	}
+
+	return out
+}

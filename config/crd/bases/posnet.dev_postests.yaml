@@ -1078,6 +1078,11 @@ spec:
                       description: step of consensus, such as prevote. Without a response,
                         it is stopped or unreachable.
                       type: string
+                    voteHeight:
+                      description: voteHeight is the newest height at which peers
+                        were seen to have its prevote and precommit for a block.
+                      format: int64
+                      type: integer
                   required:
                   - name
                   type: object

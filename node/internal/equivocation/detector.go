@@ -45,6 +45,8 @@ type entry struct {
 	signedFields
 	signature types.Signature
 	reported  bool
+
+	isChecked, isValid bool // the result of a verification by VoteHeight
 }
 
 type signedFields struct {
@@ -118,7 +120,8 @@ func (d *Detector) observe(height uint64, validator types.PublicKey, next entry)
 	}
 
 	stored := &log.entries[i]
-	isKnown := *stored == next || stored.reported && stored.round == next.round
+	isSame := stored.signedFields == next.signedFields && stored.signature == next.signature
+	isKnown := isSame || stored.reported && stored.round == next.round
 	if isKnown || !d.verify(height, validator, next) {
 		return entry{}, false
 	}
@@ -129,6 +132,46 @@ func (d *Detector) observe(height uint64, validator types.PublicKey, next entry)
 
 	stored.reported = true
 	return *stored, true
+}
+
+// VoteHeight returns the newest watched height with a prevote and a precommit of a validator for a block; 0: there is
+// none. It verifies each vote at most once, however often clients ask.
+func (d *Detector) VoteHeight(validator types.PublicKey) uint64 {
+	d.mu.RLock()
+	heights := slices.Sorted(maps.Keys(d.heights))
+	d.mu.RUnlock()
+
+	for _, height := range slices.Backward(heights) {
+		if d.hasVote(height, validator, types.Precommit) && d.hasVote(height, validator, types.Prevote) {
+			return height
+		}
+	}
+	return 0
+}
+
+func (d *Detector) hasVote(height uint64, validator types.PublicKey, kind types.VoteKind) bool {
+	log := d.find(height, validator)
+	if log == nil {
+		return false
+	}
+	log.mu.Lock()
+	defer log.mu.Unlock()
+
+	for i := range log.entries {
+		e := &log.entries[i]
+		if e.kind != kind || e.block.IsZero() {
+			continue
+		}
+
+		if !e.isChecked {
+			e.isChecked = true
+			e.isValid = d.verify(height, validator, *e)
+		}
+		if e.isValid {
+			return true
+		}
+	}
+	return false
 }
 
 // find returns nil unless the key is that of a validator at a watched height.

@@ -69,6 +69,11 @@ func (c *Collector) Observe(m types.SignedMessage) {
 	}
 }
 
+// VoteHeight returns the newest height with both votes of a validator for a block; 0: there are no recent ones.
+func (c *Collector) VoteHeight(validator types.PublicKey) uint64 {
+	return c.detector.VoteHeight(validator)
+}
+
 // AddVotes stores two conflicting votes and sends both to the peers, which may have
 // received only one of them.
 func (c *Collector) AddVotes(evidence types.Evidence) {

@@ -50,6 +50,8 @@ type Blocks struct {
 	Client *recordfetch.Client // fetches the records that this node lacks
 	Server recordfetch.Server  // serves those that peers lack
 
+	Rejections Rejections
+
 	cache              proposedBlocks
 	pendingCertificate *types.Certificate // of a decided block that is still missing
 }
@@ -156,6 +158,7 @@ func (b *Blocks) try(p *types.Proposal) []consensus.Event {
 	}
 	x, err := b.Chain.Next().Execute(p.Header, records)
 	if err != nil {
+		b.Rejections.add(p, err) // the other reasons, such as the time, can also apply to a correct proposer
 		return b.reject(p, err)
 	}
 	b.Client.Cancel(p.Block())

@@ -75,6 +75,15 @@ type Status struct {
 	DecidingSince Timestamp `json:"decidingSince,omitzero"`
 	// PeerError is why this node cannot connect to one of the validators. It is absent while a quorum is connected.
 	PeerError string `json:"peerError,omitempty"`
+	// InvalidProposals are the newest ones since the node started, at most one of each validator.
+	InvalidProposals []InvalidProposal `json:"invalidProposals,omitempty"`
+}
+
+// InvalidProposal is a proposal whose block breaks a rule of the chain.
+type InvalidProposal struct {
+	Name   string `json:"name"` // of the proposer
+	Height uint64 `json:"height"`
+	Reason string `json:"reason"`
 }
 
 // Halt is why a node expects no next block.
@@ -141,6 +150,10 @@ type Validator struct {
 	Won            uint64          `json:"won"`            // number of committed blocks that it won itself
 	Missed         uint64          `json:"missed"`         // number of heights at which it was drawn for an earlier round than the committed one
 	Guests         int             `json:"guests"`         // number of its guests in the draw
+
+	// VoteHeight is the newest height at which this node has received its prevote and its precommit for a block. It is
+	// absent for the node itself, and without such votes for the 14 newest blocks.
+	VoteHeight uint64 `json:"voteHeight,omitempty"`
 }
 
 // Peers is the response of op peers.

@@ -220,6 +220,7 @@ export interface Status {
   halt?: { reason: string; message: string };
   decidingSince?: string;
   peerError?: string;
+  invalidProposals?: { name: string; height: number; reason: string }[];
   equivocators?: { name: string; height: number }[];
   index?: IndexStatus;
   protocolVersion?: number;
@@ -233,6 +234,7 @@ export interface ValidatorStatus extends Validator {
   won: number;
   missed: number;
   guests: number;
+  voteHeight?: number;
 }
 
 export interface Peer {
