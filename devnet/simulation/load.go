@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -25,6 +26,13 @@ func (n *network) startLoad(rate int) {
 func (n *network) sendLoad() {
 	now := n.now()
 	for r := n.load.Next(now); r != nil; r = n.load.Next(now) {
+		n.processes[r.Node].connect(r)
+		if !r.Lookup.IsZero() {
+			n.lookUp(r)
+			n.load.Finish(r, transfers.Accepted, nil, now)
+			continue
+		}
+
 		for _, record := range r.Records {
 			if record.Time == 0 { // a mint, which the client API would complete
 				record.Time = types.TimeOf(now)
@@ -34,6 +42,22 @@ func (n *network) sendLoad() {
 
 		err := n.Merge(r.Node, r.Records...)
 		n.load.Finish(r, mergeResult(err), err, now)
+	}
+}
+
+// lookUp completes a request for a record.
+func (n *network) lookUp(r *transfers.Request) {
+	ctx := context.Background()
+	node := n.Backend(r.Node)
+	if node == nil {
+		return
+	}
+
+	if _, err := node.Record(ctx, r.Lookup); errdefs.KindOf(err) != errdefs.NotFound {
+		return
+	}
+	if status, err := node.Status(ctx); err == nil {
+		r.MissingAt = &status
 	}
 }
 

@@ -1,11 +1,13 @@
 package simulation
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/internal/transfers"
 )
 
 // minStartDelay and maxStartDelay limit the time until a node that has run before is up again.
@@ -18,6 +20,12 @@ type process struct {
 	starts      int
 	exits       int // before the last start
 	transitions []testrun.Transition
+	connections []*transfers.Request // the last one of each sender of the load
+}
+
+func (p *process) connect(r *transfers.Request) {
+	p.connections = slices.DeleteFunc(p.connections, func(old *transfers.Request) bool { return old.Sender == r.Sender })
+	p.connections = append(p.connections, r)
 }
 
 func (n *network) startNode(i int) {
@@ -54,6 +62,11 @@ func (n *network) stopNode(i int) {
 func (n *network) recordTransition(i int, isStart bool) {
 	p := &n.processes[i]
 	p.transitions = plan.AddTransition(p.transitions, testrun.Transition{Time: n.now(), IsStart: isStart})
+
+	for _, r := range p.connections {
+		n.load.Disconnect(r, n.now())
+	}
+	p.connections = nil
 }
 
 func (n *network) observeProcess(i int) testrun.Process {

@@ -60,6 +60,7 @@ type Generator struct {
 	pacers   []pacer          // by index of the sender
 	turn     int              // index of the sender of the next new transfers
 
+	height       uint64    // of the newest block
 	lastProgress time.Time // when new records were sent, or an account was funded
 	lastFailure  error     // of the last request; nil: it was accepted
 	stats        *stats    // nil: the accounts are being funded
@@ -71,6 +72,8 @@ type pacer struct {
 	turn    int // index of the sender's account that pays next
 	backoff time.Duration
 	invalid int // see maxInvalid
+
+	lastLookup time.Time
 }
 
 // New returns a generator whose accounts have no tokens yet.
@@ -99,6 +102,9 @@ func (g *Generator) Next(now time.Time) *Request {
 		}
 		if batch := g.takeRetries(s, maxRetryBatch, now); len(batch) > 0 {
 			return g.request(s, batch, now)
+		}
+		if r := g.nextLookup(s, now); r != nil {
+			return r
 		}
 	}
 
@@ -209,9 +215,16 @@ func (g *Generator) newTransfers(s *sender, count int, now time.Time) (batch []*
 func (g *Generator) Finish(r *Request, result Result, err error, now time.Time) {
 	p := &g.pacers[r.Sender]
 	p.isBusy = false
+	if !r.Lookup.IsZero() {
+		g.finishLookup(r)
+		return
+	}
 	g.lastFailure = err
 
 	if result == Accepted || len(r.transfers) == 0 { // mints are repeated anyway
+		for _, t := range r.transfers {
+			t.accepted = acceptance{time: now, session: r.Session}
+		}
 		p.backoff = 0
 		p.invalid = 0
 		return
@@ -234,6 +247,7 @@ func (g *Generator) Finish(r *Request, result Result, err error, now time.Time) 
 
 // OnBlock accounts for the records of a block. It must be called once for each block, in their order.
 func (g *Generator) OnBlock(height uint64, records []*types.Record, now time.Time) {
+	g.height = height
 	g.commit(height, records, func(t *transfer) { g.stats.addCommitted(now.Sub(t.due)) })
 
 	for _, r := range records {

@@ -12,10 +12,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-// Request asks a node to add records to its pool. It has either Records or Encoded.
+// Request asks a node to add records to its pool, or whether it knows one. It has Records, Encoded or Lookup.
 type Request struct {
 	Sender  int // index of the sender
 	Node    int // index of the node
@@ -23,6 +24,10 @@ type Request struct {
 
 	Records []*types.Record // mints have no time: the node sets it
 	Encoded []json.RawMessage
+
+	// Lookup is the id of a record. If the node does not know it, the driver sets MissingAt to the node's status.
+	Lookup    types.Hash
+	MissingAt *message.Status
 
 	transfers []*transfer
 }
@@ -70,6 +75,7 @@ type transfer struct {
 	number                   int64 // in the order of sending
 	due, firstSent, lastSent time.Time
 	isCommitted              bool
+	accepted                 acceptance // of a Generator
 }
 
 // sender sends the transfers of some accounts to one node at a time.

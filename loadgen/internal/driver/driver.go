@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/failover"
 	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -144,6 +145,11 @@ func (d *Driver) send(ctx context.Context, r *transfers.Request) {
 		d.finish(r, err)
 	}
 
+	if !r.Lookup.IsZero() {
+		finish(lookUp(ctx, c, r))
+		return
+	}
+
 	encoded, err := encode(r)
 	if err == nil {
 		err = c.SendMerge(ctx, encoded, finish)
@@ -151,6 +157,21 @@ func (d *Driver) send(ctx context.Context, r *transfers.Request) {
 	if err != nil {
 		finish(err)
 	}
+}
+
+// lookUp completes a request for a record.
+func lookUp(ctx context.Context, c *client.Client, r *transfers.Request) error {
+	_, err := c.Record(ctx, r.Lookup)
+	if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Status != message.StatusNotFound {
+		return err
+	}
+
+	status, err := c.Status(ctx)
+	if err == nil {
+		r.MissingAt = &status
+	}
+
+	return err
 }
 
 func (d *Driver) finish(r *transfers.Request, err error) {
