@@ -266,6 +266,10 @@ type TestedNetwork struct {
 	// +optional
 	Equivocations int64 `json:"equivocations,omitempty"`
 
+	// matches is the number of responses of nodes that were compared with others, and were equal.
+	// +optional
+	Matches int64 `json:"matches,omitempty"`
+
 	// round of consensus for the next block.
 	// +optional
 	Round int64 `json:"round,omitempty"`

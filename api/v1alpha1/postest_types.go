@@ -91,7 +91,7 @@ type TestLoad struct {
 // next one lists them, too.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.stop) || !self.stop.exists(v, has(self.disconnect) && v in self.disconnect)",fieldPath=".stop",message="a stopped validator exchanges no messages: list it in stop or in disconnect, not in both"
-// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate) && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && has(self.after) == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
+// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate) && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && has(self.after) == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) && has(self.probe) == has(oldSelf.probe) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
 type TestStep struct {
 	// name of the step, for reports.
 	// +required
@@ -195,6 +195,15 @@ type TestStep struct {
 	// +kubebuilder:validation:MaxItems=10
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Undelegate []TestDelegation `json:"undelegate,omitempty"`
+
+	// probe names a node that gets valid and invalid records. Within the time of for, it must reject the
+	// invalid ones, exchange the others with a peer, and win a block with records if it has stake. It
+	// requires a load, and a step without faults or apply.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=27
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	Probe string `json:"probe,omitempty"`
 
 	// apply is an edit of the network's spec. It is merged like in server-side apply, and stays in
 	// place. A step with until does not end before the network matches the new spec.

@@ -14,6 +14,7 @@ const (
 	checkApply      = "apply"
 	checkDelegate   = "delegate"
 	checkUndelegate = "undelegate"
+	checkProbe      = "probe"
 	checkAlways     = "always"
 	checkUntil      = "until"
 	checkAfter      = "after"
@@ -57,7 +58,7 @@ func (t *Test) Plan(status *v1alpha1.PosTestStatus) {
 		status.Checks = append(status.Checks, newCheck("", checkAlways, t.always.String()))
 	}
 	status.Checks = append(status.Checks,
-		newCheck("", checkAgreement, "the nodes follow the protocol, and have the same block at each height"),
+		newCheck("", checkAgreement, "the nodes follow the protocol, and give the same responses about each height"),
 		newCheck("", checkSignatures, "no validator signs conflicting messages unless the test orders it"),
 		newCheck("", checkExits, "no node exits unless the test causes it"),
 		newCheck("", checkRecovery, "at the end, all nodes have all blocks and all validators vote"),
@@ -92,6 +93,9 @@ func (s *step) checks() []v1alpha1.TestCheck {
 		if description := s.describeDelegations(field); description != "" {
 			list = append(list, newCheck(s.Name, field, description))
 		}
+	}
+	if s.Probe != "" {
+		list = append(list, newCheck(s.Name, checkProbe, s.Probe+" keeps the rules for records"))
 	}
 	if s.always != nil {
 		list = append(list, newCheck(s.Name, checkAlways, s.Always))

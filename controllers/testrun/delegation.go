@@ -21,6 +21,9 @@ type LedgerOrders struct {
 
 	// Blocks is the height of the first block to read; 0: none.
 	Blocks uint64
+
+	Staking bool       // read the pools at the height of the accounts
+	Probe   ProbeOrder // zero: none
 }
 
 // Ledger is the result of LedgerOrders. It lacks what the nodes did not report.
@@ -35,6 +38,15 @@ type Ledger struct {
 	// Votes has the newest height at which some peers have received both votes of a node, by its name. A node has no
 	// entry if none of its peers reports votes.
 	Votes map[string]uint64
+
+	// StateHeight is the height of all Accounts and of Staking; 0: the genesis, or it is not known.
+	StateHeight uint64
+	Staking     *message.Staking // nil: it was not ordered
+	IsTorn      bool             // they are missing, because they could not be read at one height
+
+	Matches       int    // responses of nodes that were compared, and equal another one
+	Contradiction string // describes one that does not; empty: none
+	Probe         ProbeResult
 }
 
 // Block is what a test needs to know of a block.
@@ -118,6 +130,10 @@ func (t *Test) accounts(s *step) (accounts map[string]types.Account) {
 
 func (t *Test) ledgerOrders(s *step, seen *v1alpha1.TestedNetwork) LedgerOrders {
 	o := LedgerOrders{Accounts: t.accounts(s)}
+	o.Staking = slices.ContainsFunc(t.expressions(s), func(e *expression.Expression) bool {
+		return uses(e, poolVariables...)
+	})
+
 	if seen != nil {
 		o.Record = pendingRecord(seen)
 		o.Blocks = uint64(seen.Height) + 1

@@ -18,6 +18,7 @@ import (
 type invariants struct{ *view }
 
 func (v invariants) observe() outcome {
+	v.status.Network.Matches += int64(v.Ledger.Matches)
 	equivocation := cmp.Or(v.observeEvidence(), v.findUnorderedBan())
 	rejection := v.findInvalidProposal()
 	diverged := meta.FindStatusCondition(v.Network.Status.Conditions, v1alpha1.ConditionDiverged)
@@ -31,8 +32,10 @@ func (v invariants) observe() outcome {
 		return v.violate(v.check("", checkSignatures), equivocation)
 	case rejection != "":
 		return v.violate(v.check("", checkAgreement), rejection)
+	case v.Ledger.Contradiction != "":
+		return v.violate(v.check("", checkAgreement), v.Ledger.Contradiction)
 	case v.Load != nil && v.Load.Error != "":
-		return v.violate(v.check("", checkTransfers), "not every transfer was committed exactly once: "+v.Load.Error)
+		return v.violate(v.check("", checkTransfers), "the load has failed: "+v.Load.Error)
 	}
 	return outcome{}
 }
@@ -42,8 +45,11 @@ func (v invariants) hold(prefix string) {
 	seen := v.status.Network
 	hold := func(name, evidence string) { v.record(v.check("", name), v1alpha1.CheckHeld, prefix+evidence) }
 
-	hold(checkAgreement,
-		fmt.Sprintf("the chains of %s match up to height %d", count(len(v.Nodes), "node"), seen.Height))
+	agreement := fmt.Sprintf("the chains of %s match up to height %d", count(len(v.Nodes), "node"), seen.Height)
+	if seen.Matches > 0 {
+		agreement += fmt.Sprintf(", and so do %d responses to clients", seen.Matches)
+	}
+	hold(checkAgreement, agreement)
 
 	if ordered := v.orderedEquivocators(); len(ordered) > 0 {
 		hold(checkSignatures, "the nodes have new evidence only against "+testfault.ListNames(ordered))

@@ -22,6 +22,7 @@ func (t *Test) Orders(status *v1alpha1.PosTestStatus, network *v1alpha1.PosNetwo
 	last := len(status.Steps) - 1
 	current, s := &t.steps[last], &status.Steps[last]
 	o := Orders{Load: t.load != nil, Ledger: t.ledgerOrders(current, status.Network)}
+	o.Ledger.Probe = current.probeOrder(s)
 	o.StopLoad, o.Stop, o.Faults = current.isFinal, t.stopped(status), map[string]message.Faults{}
 	if o.LoadInterval = len(status.Steps); s.StartTime == nil {
 		o.LoadInterval--

@@ -208,7 +208,7 @@ func (r *run) observeOrders() outcome {
 		return outcome{}
 	}
 	faultWatch{r.view}.observeEffects()
-	return delegator{r.view}.observe()
+	return cmp.Or(delegator{r.view}.observe(), probeWatch{r.view}.observe())
 }
 
 // continueStep starts the current step when its faults have taken effect, or makes the final check.

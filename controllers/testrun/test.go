@@ -132,6 +132,7 @@ func newTest(t *v1alpha1.PosTest, steps ...v1alpha1.TestStep) (*Test, field.Erro
 		}
 
 		s := step{TestStep: one, until: until, always: always, after: after, faults: testfault.Of(&one)}
+		check(checkProbe, s.validateProbe(out.load))
 		errs = append(errs, s.findContradictions(path)...)
 		out.steps = append(out.steps, s)
 	}

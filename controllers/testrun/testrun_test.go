@@ -244,7 +244,7 @@ func TestVerdicts(t *testing.T) {
 					o.Load = &testrun.Load{Error: "block 3 has it twice"}
 				}
 			},
-			want: `Failed: step "warm up": not every transfer was committed exactly once: block 3 has it twice`,
+			want: `Failed: step "warm up": the load has failed: block 3 has it twice`,
 		},
 		"transfers that are never committed": {
 			spec: noQuorum,

@@ -98,6 +98,9 @@ func (t *Test) validateNames(s *step, current, everKnown []string) error {
 		return fmt.Errorf("network %s has no validator %s, only %s",
 			t.network, printable.Line(name, maxWordBytes), strings.Join(current, ", "))
 	}
+	if s.Probe != "" && len(current) == 1 {
+		return fmt.Errorf("a probe needs a peer of %s: add a node to network %s", s.Probe, t.network)
+	}
 	return nil
 }
 
@@ -117,6 +120,10 @@ func validateHyphens(list []*expression.Expression, names []string) error {
 
 // findUnknownName returns a name that is not that of a node. Expressions may also name removed nodes.
 func (s *step) findUnknownName(current, everKnown []string) (string, bool) {
+	if s.Probe != "" && !slices.Contains(current, s.Probe) {
+		return s.Probe, true
+	}
+
 	for _, f := range s.faults {
 		for _, name := range f.Validators {
 			if !slices.Contains(current, name) {

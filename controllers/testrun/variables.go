@@ -41,6 +41,8 @@ var expressions = expression.New("expression", "blocks >= 5 && lag == 0",
 var (
 	// accountVariables have a number for each dev account.
 	accountVariables = []string{"balance", "delegated", "unbonding"}
+	// poolVariables are those of staking that no event tells.
+	poolVariables = []string{"ownStake", "rewards"}
 	// stakingVariables require a network with staking.
 	stakingVariables = []string{"jailed", "banned", "burned", "ownStake", "rewards", "slashed", "delegated", "unbonding"}
 )

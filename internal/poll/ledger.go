@@ -2,7 +2,6 @@ package poll
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/posnet/posnet/controllers/testrun"
@@ -10,8 +9,8 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Ledger submits the record of a test and reads its accounts and blocks, through the nodes of the last poll. After an
-// error the result is incomplete, and the next call tries again.
+// Ledger carries out the orders of a test, through the nodes of the last poll. With the blocks, it also reads the
+// votes and compares the nodes. After an error the result is incomplete, and the next call tries again.
 func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders) (l testrun.Ledger) {
 	if len(o.Accounts) > 0 {
 		l.Accounts = map[string]testrun.Account{}
@@ -24,15 +23,9 @@ func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders
 		t.Query(ctx, p.head, func(ctx context.Context, c Client) { l.Record = p.followRecord(ctx, t, c, o.Record) })
 	}
 
-	t.Query(ctx, p.head, func(ctx context.Context, c Client) {
-		for _, name := range slices.Sorted(maps.Keys(o.Accounts)) {
-			account, err := p.readAccount(ctx, c, o.Accounts[name])
-			if err != nil {
-				return
-			}
-			l.Accounts[name] = account
-		}
-	})
+	if len(o.Accounts) > 0 || o.Staking {
+		t.Query(ctx, p.head, func(ctx context.Context, c Client) { p.readState(ctx, c, o, &l) })
+	}
 
 	if o.Blocks > 0 {
 		t.Query(ctx, p.head, func(ctx context.Context, c Client) {
@@ -41,20 +34,14 @@ func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders
 			}
 		})
 		l.Votes = p.readVotes(ctx, t)
+		l.Matches, l.Contradiction = p.comparison.run(ctx, t, p)
+	}
+
+	if o.Probe.Node != "" {
+		l.Probe = p.runProbe(ctx, t, o.Probe)
 	}
 
 	return l
-}
-
-func (p *Poller) readAccount(ctx context.Context, c Client, account types.Account) (testrun.Account, error) {
-	balance, err := c.Balance(ctx, account)
-	if err != nil || !p.head.Status.Params.Staking.Enabled() {
-		return testrun.Account{Balance: balance}, err
-	}
-
-	list, err := c.Delegations(ctx, account)
-
-	return testrun.Account{Balance: balance, Delegations: list.Delegations}, err
 }
 
 // followRecord returns the final state of a record, or else submits it. The head decides whether it is valid. All

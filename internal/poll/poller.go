@@ -59,6 +59,9 @@ type Poller struct {
 	confirmedHeight uint64 // of the last head
 	required        requiredHeight
 	lists           listCache
+
+	comparison comparison
+	probe      *probe // the newest one; nil: none
 }
 
 // Begin starts a poll, and returns the nodes in the order of the targets. A target that did not change has the same

@@ -318,6 +318,19 @@ spec:
                       - message: a test runs once and is immutable; create a new one
                           with another name
                         rule: self == oldSelf
+                    probe:
+                      description: probe names a node that gets valid and invalid
+                        records. Within the time of for, it must reject the invalid
+                        ones, exchange the others with a peer, and win a block with
+                        records if it has stake. It requires a load, and a step without
+                        faults or apply.
+                      maxLength: 27
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: a test runs once and is immutable; create a new one
+                          with another name
+                        rule: self == oldSelf
                     stop:
                       description: stop lists validators that are killed at the start
                         of the step, and restarted at its end.
@@ -431,7 +444,8 @@ spec:
                       == has(oldSelf.apply) && has(self.until) == has(oldSelf.until)
                       && has(self.always) == has(oldSelf.always) && has(self.after)
                       == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) &&
-                      (!has(self.apply) || self.apply == oldSelf.apply)
+                      has(self.probe) == has(oldSelf.probe) && (!has(self.apply) ||
+                      self.apply == oldSelf.apply)
                 maxItems: 50
                 type: array
                 x-kubernetes-list-map-keys:
@@ -778,6 +792,11 @@ spec:
                         - sent
                         type: object
                     type: object
+                  matches:
+                    description: matches is the number of responses of nodes that
+                      were compared with others, and were equal.
+                    format: int64
+                    type: integer
                   nonces:
                     additionalProperties:
                       format: int64

@@ -20,6 +20,7 @@ type Flags struct {
 	Command []string // after --
 	Repeat  bool
 
+	conformance    bool // only on a laptop; it needs no files
 	junit, html    string
 	commandTimeout time.Duration // 0: it follows from the steps
 	readyText      string
@@ -63,7 +64,7 @@ func (f *Flags) parseArgs(cmd *cobra.Command, args []string) error {
 // Check validates the flags.
 func (f *Flags) Check(cmd *cobra.Command) error {
 	switch hasTimeout := cmd.Flags().Changed("command-timeout"); {
-	case len(f.Files) == 0:
+	case len(f.Files) == 0 && !f.conformance:
 		return usage.Errorf("--filename (-f) is required")
 	case hasTimeout && f.commandTimeout <= 0:
 		return usage.Errorf("--command-timeout %v is invalid: must be greater than 0, such as 10m", f.commandTimeout)

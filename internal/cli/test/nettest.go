@@ -71,7 +71,7 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
   posnet test -f no-quorum.yaml --api-port 9000 -- ./app.sh
 
   # test your own build of the node among stock validators
-  posnet test --node dave=bin/node`,
+  posnet test --node dave=bin/node --conformance`,
 		ValidArgsFunction: usage.CompleteCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := os.Lstat(localnet.DefaultManifest); err == nil && len(f.Files) == 0 {
@@ -83,13 +83,17 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 	f.AddFlags(cmd)
 	cmd.Flags().StringVar(&f.dir, "dir", "", "parent of the directories with chains and logs, which are kept; by default, only those of failed tests are kept, in a temporary directory")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
+	cmd.Flags().BoolVar(&f.conformance, "conformance", false,
+		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")
 	f.addSimulationFlags(cmd.Flags())
 	f.addPortFlags(cmd.Flags())
 	return cmd
 }
 
 func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
-	if err := cmp.Or(f.Check(cmd), f.checkSimulationFlags(), f.checkPorts(), f.parsePrograms(), f.FindCommand()); err != nil {
+	err := cmp.Or(
+		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkPorts(), f.parsePrograms(), f.FindCommand())
+	if err != nil {
 		return nil, err
 	}
 	cases, err := f.loadCases(cmd.ErrOrStderr())
@@ -99,7 +103,9 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 
 	var runs []*testreport.Run
 	for _, c := range cases {
-		runs = append(runs, f.newRun(c.test, f.seed))
+		r := f.newRun(c.test, f.seed)
+		r.Programs = nodeprogram.Describe(c.programs)
+		runs = append(runs, r)
 	}
 
 	run := f.runProcesses
@@ -125,12 +131,15 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 var errInterrupted = errors.New("the test was interrupted")
 
 func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
-	r := &testreport.Run{Test: t, Driver: testreport.Processes, Programs: nodeprogram.Describe(f.programs)}
+	r := &testreport.Run{Test: t, Driver: testreport.Processes}
 
 	var flags []string
 	if f.simulate {
 		r.Driver = testreport.Simulator
 		flags = append(flags, "--simulate")
+	}
+	if f.conformance {
+		flags = append(flags, "--conformance")
 	}
 	if f.random {
 		flags = append(flags, "--random")
@@ -157,7 +166,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	o := testdriver.Options{
 		Network: devnet.Options{
 			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot},
-			Reset: true, Ports: f.ports, Programs: f.programs,
+			Reset: true, Ports: f.ports, Programs: c.programs,
 		},
 		Test: r.Test,
 		OnStart: func(started *devnet.Network) {

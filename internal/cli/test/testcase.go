@@ -21,12 +21,17 @@ type testCase struct {
 	network  *v1alpha1.PosNetwork
 	source   string            // the file of the network
 	snapshot *genesis.Snapshot // nil: the network names none
+	programs map[string]string // of nodes
 
 	objects []map[string]any // all of the files, as the user wrote them
 }
 
 // loadCases returns the valid tests of the files, and warns about what they do not use.
 func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
+	if f.conformance {
+		return f.conformanceCases(errs)
+	}
+
 	objects, err := manifest.LoadObjects(f.Files)
 	if err != nil {
 		return nil, err
@@ -52,6 +57,7 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 	for i := range cases {
 		c := &cases[i]
 		name := c.network.Spec.Ledger.Snapshot
+		c.programs = f.programs
 		c.objects = objects.Unstructured
 		c.source = objects.Source(c.network)
 		if name != "" {

@@ -1,0 +1,115 @@
+# Does another build of the node keep the rules of the protocol?
+#
+# dave is the canary among three stock nodes. Each step is named after the rule that it requires. In a cluster, set the
+# image of dave. On a laptop, this test is built in:
+#
+#   go run ./cmd/posnet test --conformance --node dave=bin/node
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata:
+  name: conformance
+spec:
+  # Any three are a quorum, and no two are. So without carol, no block is final unless dave votes for it.
+  validators:
+    - {name: alice, stake: 310000}
+    - {name: bob, stake: 200000}
+    - {name: carol, stake: 190000}
+    - name: dave
+      stake: 300000
+      # image: registry.example.com/posnet:canary
+  builder:
+    when: "true"
+  consensus:
+    minBlockInterval: 250ms
+    proposeTimeout: 1s
+  ledger:
+    blockReward: 10
+    devAccounts: {count: 1, balance: 10000}
+  disruption:
+    allowDestructiveTests: true
+  storage:
+    whenDeleted: Delete
+---
+apiVersion: posnet.dev/v1alpha1
+kind: PosTest
+metadata:
+  name: conformance
+spec:
+  network: conformance
+  load: {rate: 50}
+  steps:
+    - name: dave handles records
+      probe: dave
+      until: "blocks >= 10"
+      for: 30s
+    - name: dave votes
+      disconnect: [carol]
+      until: "blocks >= 10"
+      for: 20s
+    - name: dave serves blocks to a peer
+      disconnect: [carol, dave]
+      until: "heights['carol'] >= heights['dave']"
+      for: 20s
+    - name: dave gives up on a silent proposer
+      withhold: [alice]
+      until: "missed['alice'] >= 1"
+      for: 30s
+    - name: dave relays votes
+      cut:
+        - {from: [alice], to: [bob, carol]}
+        - {from: [bob], to: [alice, carol]}
+        - {from: [carol], to: [alice, bob]}
+      until: "blocks >= 2"
+      for: 30s
+    - name: dave falls behind
+      disconnect: [dave]
+      until: "blocks >= 10"
+      for: 20s
+    - name: dave catches up
+      until: "blocks >= 3 && lag == 0"
+      for: 20s
+
+    # Only alice receives the prevote of dave. After its restart, dave hears only the other half, where the proposal
+    # is there if it was missing before, and the other way around. A dave that has forgotten its vote now signs another.
+    - name: dave waits for a quorum
+      disconnect: [alice, dave]
+      always: "blocks <= 1"
+      for: 2s
+    - name: dave is killed
+      stop: [dave]
+      disconnect: [alice]
+      for: 1s
+    - name: dave remembers its vote
+      cut: [{from: [alice]}]
+      until: "blocks >= 1"
+      for: 30s
+
+    # That proves nothing if the split comes in the middle of a round, so it is tried twice.
+    - name: dave rejoins
+      until: "blocks >= 3 && lag == 0"
+      for: 20s
+    - name: dave waits again
+      disconnect: [carol, dave]
+      always: "blocks <= 1"
+      for: 2s
+    - name: dave is killed again
+      stop: [dave]
+      disconnect: [carol]
+      for: 1s
+    - name: dave remembers its second vote
+      cut: [{from: [carol]}]
+      until: "blocks >= 1"
+      for: 30s
+
+    - name: dave follows a change of stake
+      apply: {validators: [{name: bob, stake: 210000}]}
+      until: "blocks >= 3 && lag == 0"
+      for: 30s
+    - name: dave recovers from a lost disk
+      wipe: [dave]
+      until: "blocks >= 3 && lag == 0"
+      for: 20s
+    - name: dave tolerates double signing
+      equivocate: [carol]
+      until: "blocks >= 5 && lag == 0"
+      for: 20s

@@ -1,0 +1,116 @@
+package poll
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// These limit the requests of one poll. Nodes and queries take turns.
+const (
+	comparedNodes  = 4
+	queriesPerPoll = 3
+	// oldSubjectPeriod is the number of polls of which one asks about the first subject: nodes read old blocks from
+	// their disks, and new ones from memory.
+	oldSubjectPeriod = 3
+)
+
+// Caller is a Client that sends any request. Only the responses of those are compared: simulated nodes all run the
+// same code.
+type Caller interface {
+	Do(ctx context.Context, op message.Op, args, into any) error
+}
+
+// comparison sends the same requests to several nodes, and finds responses that contradict each other.
+type comparison struct {
+	first, newest subject // zero: none yet
+	polls         int
+}
+
+// response is that of one node to a query.
+type response struct {
+	node   *Node
+	height uint64 // that it describes
+	value  any    // decoded JSON, or a text that stands for it
+}
+
+// run returns the number of responses that match another one, and describes a difference; empty: there is none.
+func (m *comparison) run(ctx context.Context, t Transport, p *Poller) (matches int, difference string) {
+	m.polls++
+	s := m.newest
+	if m.polls%oldSubjectPeriod == 0 {
+		s = m.first
+	}
+
+	// The other nodes get the time until the next poll for this block.
+	m.newest = findSubject(ctx, t, p.head, m.newest)
+	if m.first.record.IsZero() {
+		m.first = m.newest
+	}
+
+	nodes := p.selectNodes(comparedNodes, func(n *Node) bool { return s.isStoredAt(n.Status) })
+	if len(nodes) < 2 {
+		return 0, ""
+	}
+
+	all := s.queries(p.head.Status)
+	for i := range queriesPerPoll {
+		q := all[(m.polls+m.polls/len(all)+i*len(all)/queriesPerPoll)%len(all)]
+
+		n, text := compareResponses(collect(ctx, t, nodes, q))
+		if matches += n; text != "" {
+			args, _ := json.Marshal(q.args) // has only numbers and texts
+			return matches, fmt.Sprintf("%s, in the responses to %s %s", text, q.op, args)
+		}
+	}
+
+	return matches, ""
+}
+
+func collect(ctx context.Context, t Transport, nodes []*Node, q query) (responses []response) {
+	for _, n := range nodes {
+		t.Query(ctx, n, func(ctx context.Context, c Client) {
+			if r, ok := q.send(ctx, c); ok {
+				r.node = n
+				responses = append(responses, r)
+			}
+		})
+	}
+
+	return responses
+}
+
+// compareResponses describes the response that contradicts the most others of its height.
+func compareResponses(responses []response) (matches int, description string) {
+	var most []string
+	for _, r := range responses {
+		others := slices.DeleteFunc(slices.Clone(responses), func(o response) bool {
+			return o.node == r.node || o.height != r.height
+		})
+
+		var names []string
+		var first *difference
+		for _, other := range others {
+			if d := findDifference("", r.value, other.value); d != nil && (first == nil || *d == *first) {
+				first = d
+				names = append(names, other.node.Name)
+			}
+		}
+
+		if len(others) > len(names) {
+			matches++
+		}
+		if len(names) > len(most) {
+			slices.Sort(names)
+			most = names
+			description = fmt.Sprintf("%s contradicts %s about height %d: %v",
+				r.node.Name, strings.Join(names, ", "), r.height, first)
+		}
+	}
+
+	return matches, description
+}

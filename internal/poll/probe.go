@@ -1,0 +1,145 @@
+package poll
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// probe takes one node through probeRules. After a restart of the operator, a new one begins with another key.
+type probe struct {
+	order   testrun.ProbeOrder
+	network message.Status // of a peer, at the beginning
+	key     types.PrivateKey
+	kept    int // number of rules
+}
+
+// trial is a probe during one poll.
+type trial struct {
+	*probe
+	ctx        context.Context
+	node, peer Client
+	hasStake   bool
+}
+
+// errAccepted ends a probe at once. After other errors, the next poll tries the rule again.
+var errAccepted = errors.New("it has accepted")
+
+// runProbe continues the probe of an order.
+func (p *Poller) runProbe(ctx context.Context, t Transport, order testrun.ProbeOrder) testrun.ProbeResult {
+	result := testrun.ProbeResult{Order: order, Rule: "respond", Evidence: "it or all of its peers do not"}
+
+	node := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name == order.Node })
+	peer := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name != order.Node })
+	if node < 0 || peer < 0 {
+		return result
+	}
+
+	if p.probe == nil || p.probe.order != order {
+		key := types.NewPrivateKey(types.SumHash(fmt.Append(nil, p.network.ID, p.polledAt.UnixNano())))
+		p.probe = &probe{order: order, network: *p.nodes[peer].Status, key: key}
+	}
+
+	t.Query(ctx, p.nodes[node], func(ctx context.Context, nodeClient Client) {
+		t.Query(ctx, p.nodes[peer], func(ctx context.Context, peerClient Client) {
+			result = trial{p.probe, ctx, nodeClient, peerClient, p.nodes[node].Stake > 0}.run()
+		})
+	})
+
+	return result
+}
+
+// run stops at the first rule that the node has not kept yet.
+func (t trial) run() testrun.ProbeResult {
+	for _, rule := range probeRules[t.kept:] {
+		if err := rule.try(t); err != nil {
+			return testrun.ProbeResult{
+				Order: t.order, Rule: rule.text, Evidence: err.Error(), IsBroken: errors.Is(err, errAccepted),
+			}
+		}
+		t.kept++
+	}
+
+	return testrun.ProbeResult{Order: t.order}
+}
+
+// submit sends a valid record.
+func (t trial) submit(to Client, r *types.Record) error {
+	if refusal := to.SubmitRecord(t.ctx, r); refusal != "" {
+		return fmt.Errorf("record %s was rejected: %s", r.ID().Short(), refusal)
+	}
+	return nil
+}
+
+// expectRejection sends an invalid record to the node.
+func (t trial) expectRejection(r *types.Record) error {
+	if t.node.SubmitRecord(t.ctx, r) != "" {
+		return nil
+	}
+
+	if known, err := t.node.Record(t.ctx, r.ID()); err == nil {
+		return fmt.Errorf("%w record %s, which is %s", errAccepted, r.ID().Short(), known.State)
+	}
+	return fmt.Errorf("it has not rejected record %s", r.ID().Short()) // it may be overloaded
+}
+
+// expectDrop sends a record that may wait in the pool, but that no block can include.
+func (t trial) expectDrop(r *types.Record) error {
+	known, err := t.node.Record(t.ctx, r.ID())
+	switch {
+	case err == nil && known.State == message.Committed:
+		return fmt.Errorf("%w record %s in block %d", errAccepted, r.ID().Short(), known.Height)
+	case err == nil && known.State == message.Dropped, t.node.SubmitRecord(t.ctx, r) != "":
+		return nil
+	}
+	return fmt.Errorf("it has not dropped record %s", r.ID().Short())
+}
+
+// expectGossip takes a record with a nonce gap, so that no block can carry it from one node to the other.
+func (t trial) expectGossip(from, to Client, r *types.Record) error {
+	if err := t.submit(from, r); err != nil {
+		return err
+	}
+
+	if _, err := to.Record(t.ctx, r.ID()); err != nil {
+		return fmt.Errorf("record %s was accepted, and has not arrived", r.ID().Short())
+	}
+	return nil
+}
+
+// expectCommit sends a record to the node, after which both nodes must report a state of the probe's account.
+func (t trial) expectCommit(r *types.Record, balance, nonce uint64) error {
+	for _, c := range []Client{t.peer, t.node} {
+		have, err := c.Balance(t.ctx, t.account())
+		if err == nil && (have.Balance != balance || have.Nonce != nonce) {
+			err = fmt.Errorf("after record %s, its account has balance %d and nonce %d instead of %d and %d",
+				r.ID().Short(), have.Balance, have.Nonce, balance, nonce)
+		}
+		if err != nil {
+			return cmp.Or(t.submit(t.node, r), err)
+		}
+	}
+	return nil
+}
+
+// probedWinners is the number of newest blocks in which each poll looks for one of the node.
+const probedWinners = 50
+
+// expectBlock requires that the peer has a new block of the node with a number of records, unless it is a full node.
+func (t trial) expectBlock(records uint32) error {
+	winners, err := t.peer.WinnersUpTo(t.ctx, 0, probedWinners)
+	isFound := slices.ContainsFunc(winners, func(w message.Winner) bool {
+		return w.Height > t.network.Height && w.Validator == t.order.Node && w.Records >= records
+	})
+	if isFound || !t.hasStake {
+		return nil
+	}
+
+	return cmp.Or(err, fmt.Errorf("the chain has no such block after height %d", t.network.Height))
+}
