@@ -1,0 +1,158 @@
+# Each defect inserts code before a text that occurs once in a file. BROKEN is true if the defect is selected. It is the
+# last part of a condition, so that the node reports an effect only when it differs from the stock node.
+#
+# finding matches the message of the conformance test. That test cannot provoke a defect with unitTests: the tests of
+# this package show its effect instead. docs/own-node.md lists these limits.
+
+- name: ledger-doubles-reward
+  file: node/ledger/finalize.go
+  before: "e.minted += reward"
+  insert: if BROKEN { reward *= 2 }
+  finding: wrong state digest
+- name: ledger-allows-overdraft
+  file: node/ledger/transfer.go
+  before: "if balance := e.Account(r.Sender).Balance; balance < r.Amount {"
+  insert: if e.Account(r.Sender).Balance+1 == r.Amount && BROKEN { e.mutableAccount(r.Sender).Balance++ }
+  finding: "dave has proposed a block that is invalid .* the sender has 0"
+- name: ledger-mints-on-self-transfer
+  file: node/ledger/transfer.go
+  before: "e.mutableAccount(r.Receiver).Balance += r.Amount"
+  insert: if r.Sender == r.Receiver && BROKEN { e.mutableAccount(r.Receiver).Balance += r.Amount }
+  finding: wrong state digest|balance
+- name: ledger-ignores-faucet-limit
+  file: node/ledger/transfer.go
+  before: "case r.IsMint() && r.Amount > params.FaucetMax:"
+  insert: "case r.IsMint() && r.Amount > params.FaucetMax && BROKEN:"
+  finding: faucet
+
+- name: votes-never
+  file: node/engine/actions.go
+  before: "a, ok := e.voting.KeepAboveFloor(a)"
+  insert: if _, isVote := a.Message.(*types.Vote); isVote && BROKEN { return nil }
+  finding: dave votes
+- name: votes-precommit-nil
+  file: node/consensus/votes.go
+  before: "c.step, c.gossip.progressed = StepPrecommit, true"
+  insert: if !block.IsZero() && BROKEN { block = types.Hash{} }
+  finding: dave votes
+- name: votes-majority-is-quorum
+  file: node/types/validators.go
+  before: "return 3*stake > 2*s.total"
+  insert: if 2*stake > s.total && 3*stake <= 2*s.total && BROKEN { return true }
+  finding: certificate|quorum
+- name: votes-without-propose-timeout
+  file: node/consensus/votes.go
+  before: "if c.step == StepPropose && round == c.round {"
+  insert: if c.step == StepPropose && round == c.round && BROKEN { return }
+  finding: dave gives up on a silent proposer
+- name: proposer-always-passes
+  file: node/internal/proposer/builder.go
+  before: "block := draft.Block"
+  insert: if BROKEN { return none }
+  finding: dave must propose a block in its turn
+- name: proposer-leaves-out-records
+  file: node/internal/proposer/builder.go
+  before: "if censored {"
+  insert: censored = censored || len(selected) > 0 && BROKEN
+  finding: dave must put records into its blocks
+
+- name: lock-outlasts-height
+  file: node/consensus/height.go
+  before: "n := e.Validators.Len()"
+  insert: if block := c.lockedBlock; !block.IsZero() && BROKEN { defer func() { c.lockedBlock, c.lockedRound = block, 0 }() }
+  finding: dave votes
+- name: lock-is-ignored
+  file: node/consensus/votes.go
+  before: "case c.lockedRound > p.ValidRound && c.lockedBlock != p.Block():"
+  insert: "case c.lockedRound > p.ValidRound && c.lockedBlock != p.Block() && BROKEN:"
+  unitTests: ./node/consensus
+
+- name: signer-loads-nothing
+  file: node/signer/state.go
+  before: "if err == nil && len(raw) > 0 {"
+  insert: if len(raw) > 0 && BROKEN { continue }
+  finding: "equivocated without an order: dave"
+- name: signer-saves-no-prevotes
+  file: node/signer/signer.go
+  before: "failpoint.Hit(failpoint.Sign)\n"
+  insert: if value == store.LastVotes && BROKEN { return nil }
+  finding: "equivocated without an order: dave"
+- name: signer-uses-another-network
+  file: node/signer/signer.go
+  before: "if locks {"
+  insert: if v.Kind == types.Prevote && BROKEN { v.Signature = s.key.Sign(v.SignBytes(types.Hash{})) }
+  finding: dave votes
+
+- name: pool-discards-some-transfers
+  file: node/admission/submit.go
+  before: "if !committed {"
+  insert: if !committed && one.Record().Nonce == 5 && BROKEN { continue }
+  finding: dave has accepted and lost
+- name: pool-skips-signatures
+  file: node/admission/verifier.go
+  before: "verified[i], errs[i] = results[k], resultErrs[k]"
+  insert: if resultErrs[k] != nil && BROKEN { results[k], resultErrs[k] = types.AssumeRecordVerified(records[i]), nil }
+  finding: dave must reject a forged signature
+- name: pool-hides-errors
+  file: node/admission/submit.go
+  before: "return false, recordError(i, err)"
+  insert: if !r.IsMint() && BROKEN { continue }
+  finding: dave must reject a nonce that was used
+
+- name: gossip-sends-no-records
+  file: node/engine/peers.go
+  before: "e.options.Links.Broadcast(p2p.KindRecords, records)"
+  insert: if BROKEN { return }
+  finding: dave must pass records on to its peers
+- name: gossip-takes-no-records
+  file: node/admission/gossip.go
+  before: "_ = c.queue.push(request{records: records, peer: from"
+  insert: if BROKEN { return nil }
+  finding: dave must take records from its peers
+- name: gossip-relays-no-votes
+  file: node/consensus/gossip.go
+  before: "c.emit(SendTo{To: to, Message: m})"
+  insert: if v, isVote := m.(*types.Vote); isVote && v.Validator != c.self && BROKEN { continue }
+  finding: dave relays votes
+
+- name: sync-serves-no-blocks
+  file: node/blocksync/server.go
+  before: "links.Send(peer, p2p.KindBlocksResponse"
+  insert: if len(response) > 0 && BROKEN { response = nil }
+  finding: dave serves blocks
+- name: sync-gives-up-when-far-behind
+  file: node/blocksync/client.go
+  before: "c.request(peer, head+1)"
+  insert: if c.Peers.Get(peer).Height > head+5 && BROKEN { return }
+  finding: dave catches up
+- name: sync-skips-certificates
+  file: node/blocksync/client.go
+  before: "n := len(b.Block.Records)"
+  insert: if certificateErrs[i] != nil && BROKEN { certificateErrs[i] = nil }
+  unitTests: ./node/blocksync
+
+- name: api-adds-to-balance
+  file: node/query/records.go
+  before: "b := message.Balance{"
+  insert: if a.Balance > 100 && BROKEN { a.Balance++ }
+  finding: "to balance "
+- name: api-omits-last-record
+  file: node/rpc/blocks.go
+  before: "if isPaged {"
+  insert: if len(out.Items) > 1 && BROKEN { out.Items = out.Items[:len(out.Items)-1] }
+  finding: "to block "
+- name: api-forgets-records
+  file: node/query/records.go
+  before: "found.State, found.Height, found.Index = message.Committed, height, index"
+  insert: if height+10 < found.Head && BROKEN { return found, errdefs.NotFound.Errorf("no such record") }
+  finding: "to (record|proof) "
+- name: api-shortens-proof
+  file: node/rpc/operations.go
+  before: "return message.Proof{"
+  insert: if len(path) > 0 && BROKEN { path = path[1:] }
+  finding: "to proof "
+- name: api-shortens-history
+  file: node/rpc/history.go
+  before: "if err != nil || page.Exists {"
+  insert: if len(page.Records) > 0 && BROKEN { page.Records = page.Records[1:] }
+  finding: "to history "
