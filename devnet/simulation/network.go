@@ -89,6 +89,9 @@ func newNetwork(o Options) (*network, error) {
 	if n.Network, err = sim.NewNetwork(o.Seed, n.genesis, nodes, o.Trace); err != nil {
 		return nil, err
 	}
+	if o.Timing != nil {
+		n.SetTiming(*o.Timing)
+	}
 	n.OnProcess(n.recordTransition)
 	if load := o.Test.Spec.Load; load != nil {
 		n.startLoad(int(load.Rate))

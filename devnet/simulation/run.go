@@ -25,6 +25,8 @@ type Options struct {
 	Network *v1alpha1.PosNetwork // with defaults
 	Test    *v1alpha1.PosTest    // with defaults; its status is the result
 	Seed    uint64
+	// Timing replaces the one that the seed chooses; nil: it stays.
+	Timing *sim.Timing
 	// PollInterval is the virtual time between two observations; 0: it is random, and below half a second.
 	PollInterval time.Duration
 	// Snapshot is the one that spec.ledger.snapshot names; nil: it names none.

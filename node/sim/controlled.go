@@ -30,18 +30,10 @@ type Node struct {
 type Network struct{ w *Simulation }
 
 // NewNetwork returns a network whose nodes have not started. The seed determines when messages arrive,
-// and how long nodes need. Nodes that are not in the genesis can join later. trace receives all messages
+// within its Timing. Nodes that are not in the genesis can join later. trace receives all messages
 // and the logs of the nodes; nil: they are not needed.
 func NewNetwork(seed uint64, g *genesis.Genesis, nodes []Node, trace io.Writer) (*Network, error) {
-	rng := seeded(seed, 6)
-	s := &Scenario{
-		Seed: seed, Engines: &Engines{},
-		Delay:      Range{time.Millisecond, Range{2 * time.Millisecond, 50 * time.Millisecond}.pick(rng)},
-		DownNotice: []Range{promptNotice, lateNotice}[rng.IntN(2)],
-	}
-	if rng.IntN(8) == 0 {
-		s.Delay.To = 300 * time.Millisecond // a network between continents
-	}
+	s := &Scenario{Seed: seed, Engines: &Engines{}}
 	for _, n := range nodes {
 		s.Keys, s.Adversaries = append(s.Keys, n.Keys.Sign.Public()), append(s.Adversaries, n.Adversary)
 	}
@@ -49,7 +41,10 @@ func NewNetwork(seed uint64, g *genesis.Genesis, nodes []Node, trace io.Writer) 
 	if err := w.setGenesis(g); err != nil {
 		return nil, fmt.Errorf("invalid genesis: %w", err)
 	}
-	return &Network{w}, nil
+
+	n := &Network{w}
+	n.SetTiming(TimingOf(seed))
+	return n, nil
 }
 
 // Advance lets time pass. It returns the first violated invariant. After it, nothing happens any more.
