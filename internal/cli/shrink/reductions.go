@@ -84,64 +84,10 @@ func reduceRequirements(s *v1alpha1.TestStep, variant func() *v1alpha1.TestStep)
 	}
 }
 
-// fewerEffects returns the copies of a step that do less to the network by one change.
-func fewerEffects(s *v1alpha1.TestStep) []*v1alpha1.TestStep {
-	var all []*v1alpha1.TestStep
-	variant := func() *v1alpha1.TestStep {
-		all = append(all, s.DeepCopy())
-		return all[len(all)-1]
-	}
-
-	for _, f := range testfault.Of(s) {
-		f.Remove(variant())
-
-		// No list becomes empty: in cut and delay, that stands for more validators.
-		for i, names := range f.Lists(s) {
-			for _, fewer := range allButOne(*names) {
-				*f.Lists(variant())[i] = fewer
-			}
-		}
-	}
-
-	for _, fewer := range allButOne(s.Partition) {
-		variant().Partition = fewer
-	}
-	for _, fewer := range allButOne(s.Cut) {
-		variant().Cut = fewer
-	}
-	if s.Delay != nil {
-		for _, d := range smaller(s.Delay.By.Duration, time.Millisecond) {
-			variant().Delay.By.Duration = d
-		}
-	}
-
-	if s.Apply != nil {
-		variant().Apply = nil
-	}
-	for i := range s.Delegate {
-		variant().Delegate = without(s.Delegate, i)
-	}
-	for i := range s.Undelegate {
-		variant().Undelegate = without(s.Undelegate, i)
-	}
-	return all
-}
-
 // smaller returns multiples of unit below a value: the unit, half of the value, and three quarters.
 func smaller[T ~int32 | ~int64](value, unit T) []T {
 	values := slices.Compact([]T{unit, value / 2 / unit * unit, value * 3 / 4 / unit * unit})
 	return slices.DeleteFunc(values, func(v T) bool { return v < unit || v >= value })
-}
-
-// allButOne returns the lists that lack one element, unless they would be empty.
-func allButOne[T any](list []T) [][]T {
-	var all [][]T
-	if len(list) > 1 {
-		for i := range list {
-			all = append(all, without(list, i))
-		}
-	}
-	return all
 }
 
 func without[T any](list []T, i int) []T { return slices.Concat(list[:i], list[i+1:]) }

@@ -1,4 +1,5 @@
-// Package shrink reduces a failed network test to a smaller one that fails in the same way.
+// Package shrink reduces a failed network test to a smaller one that fails in the same way. It also finds the
+// cause of the failure: the reductions with which the test passes.
 package shrink
 
 import (
@@ -22,10 +23,8 @@ func Shrink(ctx context.Context, o simulation.Options, onAttempt func(*v1alpha1.
 		onAttempt(best)
 		next %= len(candidates)
 		o.Test = &v1alpha1.PosTest{ObjectMeta: best.ObjectMeta, Spec: *candidates[next]}
-		if testdriver.Check(o.Test, o.Network) == nil {
-			if err := simulation.Run(ctx, o); err != nil {
-				return best, err
-			}
+		if err := simulate(ctx, o); err != nil {
+			return best, err
 		}
 
 		if o.Test.Status.Verdict != v1alpha1.VerdictFailed || failureOf(&o.Test.Status) != want {
@@ -39,4 +38,12 @@ func Shrink(ctx context.Context, o simulation.Options, onAttempt func(*v1alpha1.
 		rejected = 0
 	}
 	return best, nil
+}
+
+// simulate runs a changed test. If the change has made it invalid, its status stays empty.
+func simulate(ctx context.Context, o simulation.Options) error {
+	if testdriver.Check(o.Test, o.Network) == nil {
+		return simulation.Run(ctx, o)
+	}
+	return ctx.Err()
 }

@@ -25,7 +25,7 @@ func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run
 	ctx, cancel := context.WithTimeoutCause(ctx, shrinkTimeout, fmt.Errorf("its time limit is %v", shrinkTimeout))
 	defer cancel()
 
-	o := simulation.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed}
+	o := c.failedSimulation(r, seed)
 	smallest, err := shrink.Shrink(ctx, o, func(t *v1alpha1.PosTest) { p.Update("  shrinking (%s)", shrink.Size(t)) })
 	r.Note = fmt.Sprintf("shrunk from (%s) to (%s)", shrink.Size(r.Test), shrink.Size(smallest))
 	if err != nil {
@@ -55,6 +55,10 @@ func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run
 	r.Shrunk = path
 	r.ShrunkReplay = replay
 	return nil
+}
+
+func (c testCase) failedSimulation(r *testreport.Run, seed uint64) simulation.Options {
+	return simulation.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed}
 }
 
 // dependencies returns the objects that the test needs to run from a file of its own.

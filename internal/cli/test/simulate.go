@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/sim"
 )
 
 type simulationFlags struct {
@@ -98,10 +99,28 @@ func (f *testFlags) runSimulator(ctx context.Context, c testCase, r *testreport.
 	}
 
 	r.Test = s.first
+	r.Timing = describeTiming(sim.TimingOf(f.seed))
 	r.Note = fmt.Sprintf("all %d seeds passed, and this report shows the first", s.passed)
 	p.Print("%s: all %d schedules, %v of virtual time in %v",
 		r.Test.Status.Verdict, s.passed, s.virtualTime.Round(time.Second), time.Since(start).Round(time.Second))
+
+	if s.slow > 0 {
+		slow := fmt.Sprintf("%d of the seeds had a slow network", s.slow)
+		r.Note += "; " + slow
+		p.Print("note: %s", slow)
+	}
 	return nil
+}
+
+func describeTiming(t sim.Timing) string {
+	text := fmt.Sprintf("messages take up to %v", t.Latency.Round(time.Millisecond))
+	if t.IsSlow() {
+		text = "a slow network: " + text
+	}
+	if t.LateNotice > 0 {
+		text += fmt.Sprintf(", and nodes notice a lost connection up to %v late", t.LateNotice)
+	}
+	return text
 }
 
 // simulation returns the options for one seed, with a test of their own.
@@ -116,6 +135,7 @@ func (f *testFlags) simulation(c testCase, seed uint64) simulation.Options {
 // seedSearch is the result of many seeds.
 type seedSearch struct {
 	passed      int
+	slow        int               // of those, with a slow network
 	virtualTime time.Duration     // of those that passed
 	first       *v1alpha1.PosTest // with the first seed
 	failed      *v1alpha1.PosTest // with the smallest seed that did not pass
@@ -147,6 +167,9 @@ func (f *testFlags) searchSeeds(ctx context.Context, c testCase, p *testreport.P
 
 			if status := &o.Test.Status; status.Verdict == v1alpha1.VerdictPassed {
 				s.passed++
+				if sim.TimingOf(o.Seed).IsSlow() {
+					s.slow++
+				}
 				s.virtualTime += status.CompletionTime.Sub(status.StartTime.Time)
 				p.Update("  %d of %d schedules passed", s.passed, f.seeds)
 			} else if s.failed == nil || o.Seed < s.failedSeed {
@@ -160,13 +183,14 @@ func (f *testFlags) searchSeeds(ctx context.Context, c testCase, p *testreport.P
 	return s, group.Wait()
 }
 
-// traceSeed runs one seed with a trace, and shrinks a random test that fails. If the search has found the verdict
-// already, it stands even if this replay is interrupted.
+// traceSeed runs one seed with a trace. It explains a test that fails, and shrinks a random one. If the search has
+// found the verdict already, it stands even if this replay is interrupted.
 func (f *testFlags) traceSeed(
 	ctx context.Context, c testCase, seed uint64, r *testreport.Run, p *testreport.Progress,
 ) error {
 	o := f.simulation(c, seed)
 	o.OnUpdate = p.Show
+	r.Timing = describeTiming(sim.TimingOf(seed))
 	if r.Test.Status.Verdict == "" {
 		r.Test = o.Test
 	}
@@ -188,7 +212,12 @@ func (f *testFlags) traceSeed(
 			return err
 		}
 
-		if f.random && r.Test.Status.Verdict == v1alpha1.VerdictFailed {
+		if r.Test.Status.Verdict != v1alpha1.VerdictFailed {
+			return nil
+		}
+
+		explain(ctx, c.failedSimulation(r, seed), r, p)
+		if f.random {
 			return writeShrunk(ctx, c, seed, r, p)
 		}
 		return nil

@@ -33,9 +33,13 @@ type Run struct {
 	Programs string // which validators run a build of the user
 
 	Seed   string
+	Timing string // how the seed slows the simulated network
 	Replay string // a shell command
 	Logs   string // a path, or for a cluster a shell command
 	Note   string // qualifies the verdict
+
+	Experiments string // how the search for the cause went
+	finding     string // their result, with which the cause ends
 
 	Shrunk       string // the file of the smallest test that fails in the same way
 	ShrunkReplay string // the shell command that runs it
@@ -78,10 +82,16 @@ func (r *Run) Abort(reason string) {
 // Message explains the verdict.
 func (r *Run) Message() string { return finishedMessage(&r.Test.Status) }
 
-// Cause returns the cause, unless the message contains it.
+// AddFinding appends the result of experiments to the facts in the cause.
+func (r *Run) AddFinding(finding string) {
+	r.finding = finding
+	r.Test.Status.Cause = strings.TrimPrefix(r.Test.Status.Cause+"; "+finding, "; ")
+}
+
+// Cause returns the cause, without its facts if the message contains them.
 func (r *Run) Cause() string {
-	if strings.Contains(r.Message(), r.Test.Status.Cause) {
-		return ""
+	if facts := strings.TrimSuffix(r.Test.Status.Cause, "; "+r.finding); strings.Contains(r.Message(), facts) {
+		return r.finding
 	}
 	return r.Test.Status.Cause
 }
@@ -109,10 +119,12 @@ type Fact struct{ Key, Label, Value string }
 func (r *Run) Facts() []Fact {
 	logs := map[Driver]string{Processes: "logs and chains", Simulator: "messages and logs", Cluster: "logs"}
 	facts := []Fact{
+		{"experiments", "experiments", r.Experiments},
 		{"note", "note", r.Note},
 		{"driver", "driver", string(r.Driver)},
 		{"programs", "programs", r.Programs},
 		{"seed", "seed", r.Seed},
+		{"timing", "timing of this seed", r.Timing},
 		{"replay", "replay", r.Replay},
 		{"logs", logs[r.Driver], r.Logs},
 		{"shrunk", "smallest failing test", r.Shrunk},

@@ -141,7 +141,7 @@ func summary(r *Run, withDetails bool) []string {
 	}
 
 	for _, f := range r.Facts() {
-		if withDetails || f.Key == "note" || f.Key == "logs" && r.Driver != Cluster {
+		if withDetails || f.Key == "note" || f.Key == "timing" || f.Key == "logs" && r.Driver != Cluster {
 			lines = append(lines, f.Label+": "+f.Value)
 		}
 	}
