@@ -193,7 +193,7 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 	}
 	n.mu.Lock()
 	for i, v := range validators {
-		v.setPlan(setup.topology.Nodes[i], n.lanIP)
+		v.setPlan(setup.topology.Nodes[i], n.lanIP, n.relays)
 	}
 	n.setup, n.validators = setup, validators
 	if n.progress = ""; !isFirstStart {

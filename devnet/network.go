@@ -54,6 +54,10 @@ type Options struct {
 	// Programs are the paths of other builds of cmd/node, by the name of the validator that runs them. That
 	// validator may join later. Each start runs the file as it is then.
 	Programs map[string]string
+
+	// OnConnect is called for each connection to the API, Console or Metrics of a watch.Node, and its result when
+	// that ends. Connections to its Address do not count. It is called concurrently; nil: not needed.
+	OnConnect func(node string) (onClose func())
 }
 
 // Network is a running network. Its methods are safe for concurrent use.
@@ -65,6 +69,7 @@ type Network struct {
 	logFile     *logs.File
 	log         *slog.Logger // of changes by the user, and of exits
 	faultFiles  faultFiles
+	relays      *relays
 
 	// change serializes the methods that change the network. While one of them runs, the
 	// reconciler is stopped.
@@ -112,6 +117,7 @@ func Start(o Options) (*Network, error) {
 	}
 	n := &Network{options: o, dir: dir, startErrors: make(chan error, 1), stopReconciler: func() {}}
 	n.reserved = portReservations{}
+	n.relays = newRelays(o.OnConnect)
 	if ip := net.ParseIP(strings.Trim(o.Ports.Host, "[]")); ip.IsUnspecified() {
 		n.lanIP = findLANIP()
 	}
@@ -208,6 +214,7 @@ func (n *Network) Close() error {
 	n.stopReconciler()
 	n.closeError = errors.Join(n.closeAll(n.validators), n.logFile.Close(), n.dir.Close())
 	n.reserved.releaseExcept(nil)
+	n.relays.reserved.releaseExcept(nil)
 	return n.closeError
 }
 

@@ -57,16 +57,17 @@ func (n *Network) newValidator(planned topology.Node) (*validatorProcess, error)
 		return nil, err
 	}
 	v := &validatorProcess{log: log, node: watch.Node{Program: n.options.Programs[planned.Name]}}
-	v.setPlan(planned, n.lanIP)
+	v.setPlan(planned, n.lanIP, n.relays)
 	return v, nil
 }
 
-func (v *validatorProcess) setPlan(planned topology.Node, lanIP string) {
+func (v *validatorProcess) setPlan(planned topology.Node, lanIP string, r *relays) {
 	listen := planned.Config.Listen
 	v.planned = planned
 	v.node = watch.Node{
-		Target: nodemonitor.Target{Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Address: replaceWildcard(listen.API, loopback)},
-		API:    replaceWildcard(listen.API, lanIP), Console: replaceWildcard(listen.Console, lanIP), Metrics: listen.Metrics,
+		Target:  nodemonitor.Target{Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Address: replaceWildcard(listen.API, loopback)},
+		API:     replaceWildcard(r.public(listen.API), lanIP),
+		Console: replaceWildcard(r.public(listen.Console), lanIP), Metrics: r.public(listen.Metrics),
 		Program: v.node.Program, PID: v.node.PID, Stopped: v.node.Stopped, Pprof: planned.Config.Pprof,
 	}
 }
@@ -176,6 +177,12 @@ func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name stri
 	if err := errors.Join(n.faultFiles.add(n.dir.NodeDir(name)), ensureFirstStartList(n.firstStartPath(name))); err != nil {
 		return err
 	}
+
+	stopRelays, err := n.relays.start(name, v.config.Listen)
+	if err != nil {
+		return err
+	}
+	defer stopRelays()
 
 	stderr := logs.NewStderrWriter(v.log, name, n.options.Warn)
 	onStart := func(pid int) { n.setPID(v, pid) }

@@ -67,8 +67,10 @@ func (n *Network) planNetwork(
 	if in.Keys, err = s.loadKeys(dir, names, members); err != nil {
 		return nil, err
 	}
+	if in.HostConfigs, err = n.relays.privateHosts(s.hosts); err != nil {
+		return nil, err
+	}
 
-	in.HostConfigs = s.hosts
 	in.Authority = s.authority.Public()
 	in.Leaving = s.leaving
 	if s.topology, err = topology.New(in); err != nil {

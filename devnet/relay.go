@@ -1,0 +1,148 @@
+package devnet
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/node/config"
+)
+
+// relayRetryDelay is the time between two attempts to accept a client, or to connect it to a node that is starting.
+const relayRetryDelay = 20 * time.Millisecond
+
+// relays listen on the ports for clients in place of the nodes, which get private ports. That separates the user's
+// connections from those of posnet itself, with any build of the node. Without onConnect, they do nothing.
+type relays struct {
+	onConnect func(node string) (onClose func())
+	reserved  portReservations // of the private ports; guarded by Network.change
+
+	mu      sync.Mutex
+	private map[string]string // by public address
+}
+
+func newRelays(onConnect func(string) func()) *relays {
+	return &relays{onConnect: onConnect, reserved: portReservations{}, private: map[string]string{}}
+}
+
+// privateHosts returns the hosts with the addresses on which the nodes themselves listen.
+func (r *relays) privateHosts(hosts map[string]topology.HostConfig) (map[string]topology.HostConfig, error) {
+	if r.onConnect == nil {
+		return hosts, nil
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	a := &portAllocator{taken: map[int]bool{}, reserved: r.reserved}
+	defer a.release()
+	for _, h := range hosts {
+		a.take(h.Listen)
+	}
+
+	hosts = maps.Clone(hosts)
+	for name, h := range hosts {
+		for _, address := range []*string{&h.Listen.API, &h.Listen.Console, &h.Listen.Metrics} {
+			if *address != "" && r.private[*address] == "" {
+				port, err := a.listenFree(loopback)
+				if err != nil {
+					return nil, fmt.Errorf("cannot find a free port for %s: %w", name, err)
+				}
+				r.private[*address] = joinHostPort(loopback, port)
+			}
+			*address = r.private[*address]
+		}
+		hosts[name] = h
+	}
+	return hosts, nil
+}
+
+// public returns the address at which clients reach a listener of a node.
+func (r *relays) public(address string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	for public, private := range r.private {
+		if private == address {
+			return public
+		}
+	}
+	return address
+}
+
+// start opens the public ports of a node for the life of one process. So a stopped node refuses connections.
+func (r *relays) start(node string, listen config.Listen) (stop func(), err error) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var wg sync.WaitGroup
+	stop = func() {
+		cancel()
+		wg.Wait()
+	}
+
+	for _, private := range []string{listen.API, listen.Console, listen.Metrics} {
+		public := r.public(private)
+		if public == private {
+			continue
+		}
+
+		listener, err := net.Listen("tcp", public)
+		if err != nil {
+			stop()
+			return nil, err
+		}
+		wg.Go(func() { r.serve(ctx, listener, node, private) })
+		wg.Go(func() {
+			<-ctx.Done()
+			_ = listener.Close() // it has nothing to flush
+		})
+	}
+	return stop, nil
+}
+
+func (r *relays) serve(ctx context.Context, listener net.Listener, node, address string) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+
+	for {
+		if client, err := listener.Accept(); err == nil {
+			wg.Go(func() { r.forward(ctx, client, node, address) })
+		} else if !pause.For(ctx, relayRetryDelay) {
+			return
+		}
+	}
+}
+
+// forward connects a client to a node, until the node closes the connection or ctx ends.
+func (r *relays) forward(ctx context.Context, client net.Conn, node, address string) {
+	defer client.Close()
+
+	server, err := net.Dial("tcp", address)
+	for err != nil {
+		if !pause.For(ctx, relayRetryDelay) {
+			return
+		}
+		server, err = net.Dial("tcp", address)
+	}
+	defer server.Close()
+
+	onClose := r.onConnect(node)
+	defer onClose()
+	stop := context.AfterFunc(ctx, func() {
+		client.Close()
+		server.Close()
+	})
+	defer stop()
+
+	// Both ends notice an error. A client such as nc still reads after the end of its input.
+	go func() {
+		_, _ = io.Copy(server, client)
+		_ = server.(*net.TCPConn).CloseWrite()
+	}()
+	_, _ = io.Copy(client, server)
+}
