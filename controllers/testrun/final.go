@@ -39,7 +39,7 @@ func (f finalCheck) evaluate(s *v1alpha1.TestStepStatus) outcome {
 
 	since, height := f.lastChange(s)
 	f.observeRecovery()
-	f.observeLiveness(next, height)
+	f.observeLiveness(next, max(height, commandWatch(f).observe()))
 	order := []string{checkRecovery, checkLiveness}
 	if f.test.load != nil {
 		loadMeter(f).observeTransfers()
@@ -49,6 +49,11 @@ func (f finalCheck) evaluate(s *v1alpha1.TestStepStatus) outcome {
 		if c := f.check("", name); c.Result != v1alpha1.CheckHeld {
 			return f.awaitRecovery(c, next, f.waitedSince(since))
 		}
+	}
+
+	if o := commandWatch(f).await(recoveryTimeout + slowBlocks(next)); f.progress != "" {
+		f.status.Network.TermTime = f.now() // a check that no longer holds gets its whole time limit
+		return o
 	}
 
 	invariants(f).hold("")
@@ -74,12 +79,17 @@ func (f finalCheck) lastChange(s *v1alpha1.TestStepStatus) (time.Time, int64) {
 	return s.StartTime.Time, s.FromHeight
 }
 
+// slowBlocks returns what a slow builder rule adds to a time limit.
+func slowBlocks(next forecast) time.Duration {
+	if next.isDue && next.delay > promptBlockTime {
+		return 2 * next.delay // a transfer can just miss a block
+	}
+	return 0
+}
+
 // awaitRecovery ends the test if a final check has been unknown for too long.
 func (f finalCheck) awaitRecovery(c *v1alpha1.TestCheck, next forecast, elapsed time.Duration) outcome {
-	limit := recoveryTimeout
-	if next.isDue && next.delay > promptBlockTime {
-		limit += 2 * next.delay // a transfer can just miss a block
-	}
+	limit := recoveryTimeout + slowBlocks(next)
 
 	switch {
 	case c.Name == checkLiveness && c.Evidence == printable.Line(next.explainNever(), maxEvidenceBytes):
@@ -186,7 +196,7 @@ func (f finalCheck) awaitTerm(s *v1alpha1.TestStepStatus) outcome {
 	return outcome{}
 }
 
-// waitedSince returns how long the final check has waited, without the time that awaitTerm has added.
+// waitedSince returns how long the final check has waited, except for a term or a command.
 func (f finalCheck) waitedSince(start time.Time) time.Duration {
 	if t := f.status.Network.TermTime; t != nil && t.After(start) {
 		start = t.Time

@@ -46,6 +46,9 @@ type Observation struct {
 	// ReadsBlocks says that the driver follows LedgerOrders.Blocks. Otherwise they are estimated from the heights.
 	ReadsBlocks bool
 
+	// Command is the state of the user's command before any node was polled for this observation.
+	Command CommandState
+
 	// Trace is called whenever the expressions of a step are evaluated; nil: not needed.
 	Trace func(Moment)
 }

@@ -35,6 +35,9 @@ type Options struct {
 	// Repeat is called after each verdict. If it returns true, the test runs again on the same network, with an
 	// empty status. Both can be nil.
 	Repeat func() bool
+
+	// Command is called before each observation, and returns the state of the user's command; nil: there is none.
+	Command func() testrun.CommandState
 }
 
 // Check returns the errors of a test that can be found before it runs.
@@ -85,6 +88,7 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	if d.load != nil {
 		d.load.Close()
 	}
+	d.closePrevious()
 
 	if err == nil && o.OnFinish != nil {
 		err = d.endFaults(ctx)
@@ -103,6 +107,9 @@ type driver struct {
 	load     *testload.Load // nil: it does not run
 	orders   testrun.Orders
 	programs *programCheck
+
+	undecided *v1alpha1.PosTestStatus // with Options.Repeat: the status before the last observation
+	previous  *previousRound          // nil: there is none, or the current round has begun
 }
 
 func (d *driver) run(ctx context.Context) error {
@@ -118,7 +125,7 @@ func (d *driver) run(ctx context.Context) error {
 			return err
 		case <-tick.C:
 			if o := d.observe(ctx); o != nil {
-				d.orders = d.compiled.Update(status, *o)
+				d.update(status, *o)
 				if err := d.obey(status); err != nil && status.Verdict == "" {
 					testrun.Abort(status, time.Now(), err.Error())
 				}
@@ -146,6 +153,11 @@ func (d *driver) endFaults(ctx context.Context) error {
 
 // observe returns nil if ctx has ended.
 func (d *driver) observe(ctx context.Context) *testrun.Observation {
+	command := testrun.CommandNone
+	if d.options.Command != nil {
+		command = d.options.Command()
+	}
+
 	targets := d.network.Targets()
 	targets.Faults = d.orders.Faults
 	s := d.watcher.Poll(ctx, targets)
@@ -160,15 +172,24 @@ func (d *driver) observe(ctx context.Context) *testrun.Observation {
 		Ledger: d.watcher.PollLedger(ctx, d.orders.Ledger), ReadsBlocks: true,
 	}
 	o.Network.Status = s.Status
+	o.Command = command
 	d.programs.observeNodes(s)
 
-	if d.load != nil {
-		var err error
-		if o.Load, err = d.load.Observe(d.orders.LoadInterval, d.orders.StopLoad); err != nil {
-			o.LoadError = err.Error()
-		}
-	}
+	o.Load, o.LoadError = observeLoad(d.load, d.orders)
 	return o
+}
+
+// observeLoad returns the state of a load, which can be nil, or why it has not started.
+func observeLoad(l *testload.Load, orders testrun.Orders) (*testrun.Load, string) {
+	if l == nil {
+		return nil, ""
+	}
+
+	state, err := l.Observe(orders.LoadInterval, orders.StopLoad)
+	if err != nil {
+		return nil, err.Error()
+	}
+	return state, ""
 }
 
 // obey changes the network as ordered. The faults are ordered with the next poll.

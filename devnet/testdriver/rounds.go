@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/loadgen/testload"
 )
 
 // readyTimeout limits the wait for OnReady. A test waits as long for its network.
@@ -25,16 +26,74 @@ func (d *driver) runRounds(ctx context.Context) error {
 
 	for {
 		err := d.run(ctx)
+		hasPassed := d.options.Test.Status.Verdict == v1alpha1.VerdictPassed
 		if err != nil || d.options.Repeat == nil || !d.options.Repeat() {
 			return err
 		}
 
-		if d.load != nil {
-			d.load.Close()
-			d.load = nil
-		}
+		d.closePrevious()
+		d.previous = &previousRound{status: d.undecided, load: d.load}
+		d.load = nil
 		d.orders = testrun.Orders{}
+
+		if hasPassed {
+			d.previous.orders = d.compiled.Orders(d.undecided, d.network.Manifest())
+			d.orders.Ledger = d.previous.orders.Ledger
+		} else {
+			d.closePrevious()
+		}
 		d.options.Test.Status = v1alpha1.PosTestStatus{}
+	}
+}
+
+// previousRound continues the final check of a round while the next one waits for its load, so that no block falls
+// between the two.
+type previousRound struct {
+	status *v1alpha1.PosTestStatus
+	load   *testload.Load // nil: the test has none
+	orders testrun.Orders
+}
+
+// update advances the current round, and the previous one. If that fails after all, its status is the result.
+func (d *driver) update(status *v1alpha1.PosTestStatus, o testrun.Observation) {
+	if d.options.Repeat != nil {
+		d.undecided = status.DeepCopy()
+	}
+	d.orders = d.compiled.Update(status, o)
+
+	p := d.previous
+	if p == nil {
+		return
+	}
+
+	o.Command = testrun.CommandRunning
+	o.Load, o.LoadError = observeLoad(p.load, p.orders)
+	p.orders = d.compiled.Update(p.status, o)
+
+	switch {
+	case p.status.Verdict != "":
+		*status = *p.status
+		d.orders = testrun.Orders{}
+	case len(status.Steps) == 0:
+		d.orders.Ledger = p.orders.Ledger
+	default:
+		d.closePrevious()
+	}
+}
+
+func (d *driver) closePrevious() {
+	if d.previous != nil && d.previous.load != nil {
+		d.previous.load.Close()
+	}
+	d.previous = nil
+}
+
+// preferCrash withdraws a verdict of OnReady if a node has crashed meanwhile. The first observation reports that.
+func (d *driver) preferCrash() {
+	for _, p := range d.network.Processes() {
+		if p.Crashes > 0 {
+			d.options.Test.Status = v1alpha1.PosTestStatus{}
+		}
 	}
 }
 
@@ -55,6 +114,7 @@ func (d *driver) awaitReady(ctx context.Context) error {
 		o := d.observe(ctx)
 		if o != nil && meta.IsStatusConditionTrue(o.Network.Status.Conditions, v1alpha1.ConditionReady) {
 			d.options.OnReady()
+			d.preferCrash()
 			return nil
 		}
 	}

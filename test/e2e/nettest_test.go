@@ -59,8 +59,9 @@ func testByzantine(t *testing.T, w *suite) {
 
 	report := filepath.Join(t.TempDir(), "report.html")
 	out := p.run(t, "test", "-f", file, "--report", report, "--ready-line", "^ready$", "--", "sh", "-c",
-		`test -n "$POSNET_URL" && test -n "$POSNET_URLS" && posnet call '{"op":"status"}' && echo ready && sleep 30`)
-	if !strings.Contains(out, "Passed: all steps passed") {
+		`test -n "$POSNET_URL" && test -n "$POSNET_URLS" && posnet call '{"op":"status"}' && echo ready && `+
+			`{ posnet watch >/dev/null 2>&1 & sleep 30; }`)
+	if !strings.Contains(out, "Passed: all steps passed") || !strings.Contains(out, "the command has exited") {
 		t.Errorf("the output is\n%s", out)
 	}
 	if n.claimUID(t, "dave") == claim {

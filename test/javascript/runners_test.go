@@ -77,6 +77,25 @@ func TestManual(t *testing.T) {
 	}
 }
 
+// TestManualUnderFaults runs the second example as the manual does.
+func TestManualUnderFaults(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+	check(t, installProgram())
+
+	program, _, _ := strings.Cut(strings.Split(read(t, "../../docs/test-your-app.md"), "```js\n")[2], "```")
+	write(t, dir, "pay.test.js", program)
+
+	// The fault is shorter, so it waits for the first payment: Node can take long to start.
+	shorter := strings.NewReplacer("for: 20s", "for: 2s", "height >= 5", "balance.dev1 > 1000000")
+	write(t, dir, "test.yaml", shorter.Replace(read(t, "../../config/samples/tests/no-quorum.yaml")))
+
+	output := mustRun(t, dir, nil, "posnet", "test", "-f", "test.yaml", "--", "node", "--test", "pay.test.js")
+	if !strings.Contains(output, `met the faults of "no quorum"`) {
+		t.Errorf("the output is\n%s", output)
+	}
+}
+
 // BenchmarkStartNetwork measures the time until a network of four validators is ready and has responded.
 func BenchmarkStartNetwork(b *testing.B) {
 	if message := missingTool(); message != "" {

@@ -48,6 +48,7 @@ func (r *Runner) observe(n *Network, h *History) testrun.Observation {
 		ReadsBlocks: true,
 	}
 	o.Load, o.LoadError = r.observeLoad(n)
+	o.Command = h.command.observe(n.Test.PosTest, n.Now, n.Polled.Time)
 
 	for name, pod := range n.Pods {
 		o.Processes[name] = observeProcess(pod)

@@ -65,6 +65,7 @@ type Runner struct {
 type History struct {
 	equivocatedAt time.Time // when a node last reported an order to equivocate
 	changeError   error     // of the last attempt to edit or wipe
+	command       commandLease
 }
 
 func hasBegun(t *v1alpha1.PosTest) bool { return len(t.Status.Steps) > 0 }

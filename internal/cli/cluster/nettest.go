@@ -43,7 +43,8 @@ func newClusterTest(c *cluster) *cobra.Command {
 of the same network run one after another. A test runs once: to repeat it, change its name or
 delete it first.
 
-` + test.CommandHelp + ` It runs on this host, with forwarded ports.
+` + test.CommandHelp + `
+It runs on this host, with forwarded ports.
 --repeat deletes the test and creates it again for each round.
 
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not run.`,
@@ -57,7 +58,7 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 	f.AddFlags(cmd)
 	test.RejectPortFlags(cmd)
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 0,
-		"time to wait for all verdicts (default the steps' durations, plus 5m per step and 20m per test)")
+		"time to wait for all verdicts (default the steps' durations, plus 5m per step, 20m per test and --command-timeout)")
 	return cmd
 }
 

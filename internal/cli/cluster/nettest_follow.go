@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/testreport"
@@ -103,7 +104,7 @@ func (w *follower) startEarly(ctx context.Context, p *testreport.Progress) error
 }
 
 func (w *follower) startCommand(ctx context.Context, nodes []v1alpha1.TestedNode) error {
-	w.tunnels = newTunnels(w.cluster(), w.errs)
+	w.tunnels = newTunnels(w.cluster(), w.errs, w.command.OnConnect)
 	local, err := w.tunnels.open(nodes)
 	if err == nil {
 		w.command.Start(ctx, local)
@@ -127,16 +128,24 @@ func (w *follower) runRound(ctx context.Context) error {
 		w.command.Reject(errors.New(r.Note))
 	}
 
-	waiting, cancel := withVerdictTimeout(ctx, w.limit)
+	waiting, cancel := withVerdictTimeout(ctx, w.limit+w.command.Timeout())
 	defer cancel()
+
+	lease := &commandLease{cluster: w.cluster(), test: r.Test.Name, errs: w.errs}
 	err := w.cluster().awaitVerdict(waiting, r.Test, func() error {
 		w.command.Observe()
-		if isEarlier || !w.command.IsDue() {
+		if isEarlier {
+			return nil
+		}
+
+		lease.renew(waiting, w.command.State())
+		if !w.command.IsDue() {
 			return nil
 		}
 		return w.startCommand(ctx, r.Test.Status.Nodes)
 	})
 
+	delete(r.Test.Annotations, testrun.CommandAnnotation) // the output can be applied again
 	w.command.Observe()
 	return err
 }

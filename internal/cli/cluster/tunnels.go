@@ -17,17 +17,18 @@ import (
 // tunnels give each node a local port that stays the same when its pod is replaced. kubectl starts only when a
 // client connects, because a process for each of 100 nodes would take gigabytes.
 type tunnels struct {
-	cluster *cluster
-	errs    io.Writer
+	cluster   *cluster
+	errs      io.Writer
+	onConnect func(node string) (onClose func())
 
 	ctx    context.Context // outlasts an interrupt, after which the user's command can need the nodes to clean up
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 }
 
-func newTunnels(c *cluster, errs io.Writer) *tunnels {
+func newTunnels(c *cluster, errs io.Writer, onConnect func(string) func()) *tunnels {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &tunnels{cluster: c, errs: output.Escaping(errs), ctx: ctx, cancel: cancel}
+	return &tunnels{cluster: c, errs: output.Escaping(errs), onConnect: onConnect, ctx: ctx, cancel: cancel}
 }
 
 func (t *tunnels) close() {
@@ -49,7 +50,7 @@ func (t *tunnels) open(nodes []v1alpha1.TestedNode) ([]test.Node, error) {
 		}
 		context.AfterFunc(t.ctx, func() { listener.Close() })
 
-		t.wg.Go(func() { t.serve(listener, "pod/"+t.cluster.network+"-"+n.Name+"-0") })
+		t.wg.Go(func() { t.serve(listener, n.Name) })
 		url := "ws://" + listener.Addr().String() + "/ws"
 		local = append(local, test.Node{Name: n.Name, URL: url, Stake: uint64(n.Stake)})
 	}
@@ -63,7 +64,10 @@ type forwarder struct {
 	address string        // set before it has settled; empty: it has failed
 }
 
-func (t *tunnels) serve(listener net.Listener, pod string) {
+func (t *tunnels) serve(listener net.Listener, node string) {
+	pod := "pod/" + t.cluster.network + "-" + node + "-0"
+	onConnect := func() func() { return t.onConnect(node) }
+
 	// Errors are expected while a test stops the pod. The first one also reveals a missing permission.
 	var once sync.Once
 	warn := func(err error) { once.Do(func() { fmt.Fprintf(t.errs, "Warning: %s: %v\n", pod, err) }) }
@@ -79,7 +83,7 @@ func (t *tunnels) serve(listener net.Listener, pod string) {
 		}
 
 		f := current
-		t.wg.Go(func() { f.relay(t.ctx, client) })
+		t.wg.Go(func() { f.relay(t.ctx, client, onConnect) })
 	}
 }
 
@@ -118,7 +122,7 @@ func (f *forwarder) hasExpired() bool {
 }
 
 // relay connects a client to the node. If the node is down, the client sees its connection closed.
-func (f *forwarder) relay(ctx context.Context, client net.Conn) {
+func (f *forwarder) relay(ctx context.Context, client net.Conn, onConnect func() (onClose func())) {
 	defer client.Close()
 	stop := context.AfterFunc(ctx, func() { client.Close() })
 	defer stop()
@@ -132,6 +136,9 @@ func (f *forwarder) relay(ctx context.Context, client net.Conn) {
 		return
 	}
 	defer node.Close()
+
+	onClose := onConnect()
+	defer onClose()
 
 	// An error in either direction ends the connection, which the client notices.
 	go func() {

@@ -29,7 +29,7 @@ const (
 	commandGrace = 5 * time.Second
 	// maxCommandBytes limits the command line in headings. It can be a whole script.
 	maxCommandBytes = 200
-	// maxRounds limits --repeat, because the steps of all rounds stay in memory. The command then continues alone.
+	// maxRounds limits --repeat, because the steps of all rounds stay in memory. The last round waits for the command.
 	maxRounds = 1000
 )
 
@@ -46,13 +46,17 @@ type CommandCheck struct {
 	round        int                       // from 1
 	earlierSteps []v1alpha1.TestStepStatus // of the rounds before it
 	rejection    error                     // why the result of the command does not count
+	isExtraRound bool                      // it began after the exit of the command
+	contacts     *contactLog
+	announceWait func() // prints one line, once
 
 	stop  context.CancelCauseFunc
 	ready chan struct{} // closed at the first line that matches --ready-line
 	done  chan struct{} // nil: not started. Until it is closed, the fields below belong to execute.
 
-	record testreport.Command
-	check  v1alpha1.TestCheck
+	record   testreport.Command
+	check    v1alpha1.TestCheck
+	exitCode int // 0 also if it was stopped
 }
 
 // FindCommand returns an error if the user's command cannot run, before a network is started for it.
@@ -72,11 +76,13 @@ func (f *Flags) NewCommandCheck(r *testreport.Run, p *testreport.Progress) *Comm
 	for _, s := range r.Test.Spec.Steps {
 		limit += s.For.Duration
 	}
+	limit = cmp.Or(f.commandTimeout, limit)
 
 	line := printable.Truncate(output.ShellWords(f.Command...), maxCommandBytes)
 	return &CommandCheck{
-		flags: f, timeout: cmp.Or(f.commandTimeout, limit), run: r, progress: p, round: 1,
-		record: testreport.Command{Line: line},
+		flags: f, timeout: limit, run: r, progress: p, round: 1, contacts: newContactLog(),
+		announceWait: sync.OnceFunc(func() { p.Print("  waiting for the command, whose time limit is %v", limit) }),
+		record:       testreport.Command{Line: line},
 		check: v1alpha1.TestCheck{
 			Name: testreport.CommandCheck, Description: line + " exits with code 0",
 			Result: v1alpha1.CheckUnknown, Evidence: "not started: this run did not see the first step begin",
@@ -90,6 +96,37 @@ func (c *CommandCheck) Observe() {
 		c.clock.observe(seen.Time.Time, time.Now())
 	}
 	c.show()
+
+	if c.State() == testrun.CommandRunning && testrun.HasRecovered(&c.run.Test.Status) {
+		c.announceWait()
+	}
+}
+
+// State returns whether the current round must wait for the command.
+func (c *CommandCheck) State() testrun.CommandState {
+	switch {
+	case len(c.flags.Command) == 0:
+		return testrun.CommandNone
+	case isClosed(c.done), c.done == nil && c.haveStepsEnded():
+		return testrun.CommandExited
+	case c.flags.Repeat && c.round < maxRounds:
+		return testrun.CommandNone
+	}
+	return testrun.CommandRunning
+}
+
+// Timeout returns the time limit of the command; 0: there is no command.
+func (c *CommandCheck) Timeout() time.Duration {
+	if len(c.flags.Command) == 0 {
+		return 0
+	}
+	return c.timeout
+}
+
+// OnConnect records a connection of the command to a node. It may be called concurrently.
+func (c *CommandCheck) OnConnect(node string) (onClose func()) {
+	c.contacts.add(node, 1)
+	return func() { c.contacts.add(node, -1) }
 }
 
 // show passes the steps of all rounds, because a Progress prints only those that follow the ones it has printed.
@@ -103,8 +140,12 @@ func (c *CommandCheck) show() {
 func (c *CommandCheck) IsDue() bool {
 	t := c.run.Test
 	hasBegun := len(t.Status.Steps) > 0 && t.Status.Steps[0].StartTime != nil
-	hasEnded := t.Status.Verdict != "" || len(t.Status.Steps) > max(1, len(t.Spec.Steps))
-	return len(c.flags.Command) > 0 && c.done == nil && hasBegun && !hasEnded
+	return len(c.flags.Command) > 0 && c.done == nil && hasBegun && !c.haveStepsEnded()
+}
+
+func (c *CommandCheck) haveStepsEnded() bool {
+	t := c.run.Test
+	return t.Status.Verdict != "" || len(t.Status.Steps) > max(1, len(t.Spec.Steps))
 }
 
 // Start starts the command, unless it has been started. There must be at least one node.
@@ -157,6 +198,7 @@ func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd) {
 	case err != nil:
 		c.check.Evidence = err.Error()
 	default:
+		c.exitCode = code
 		c.check.Result = v1alpha1.CheckHeld
 		if code != 0 {
 			c.check.Result = v1alpha1.CheckViolated
@@ -191,18 +233,25 @@ func (c *CommandCheck) Reject(reason error) {
 }
 
 // NextRound reports whether the test, which has a verdict, must run again. If so, it clears the status.
+// A command that exits at the very end of a round gets one more, which sees its last records.
 func (c *CommandCheck) NextRound() bool {
 	status := &c.run.Test.Status
-	isRunning := c.done != nil && !isClosed(c.done) && c.rejection == nil
-	if !c.flags.Repeat || !isRunning || status.Verdict != v1alpha1.VerdictPassed || c.round == maxRounds {
+	isNeeded := c.done != nil && c.rejection == nil && !c.isOutlasted()
+	if !c.flags.Repeat || !isNeeded || status.Verdict != v1alpha1.VerdictPassed || c.round == maxRounds {
 		return false
 	}
 
 	c.round++
+	c.isExtraRound = isClosed(c.done)
 	c.earlierSteps = append(c.earlierSteps, status.Steps...)
 	*status = v1alpha1.PosTestStatus{}
 	c.progress.Print("  round %d", c.round)
 	return true
+}
+
+// isOutlasted reports whether the checks of the finished round have continued beyond the exit of the command.
+func (c *CommandCheck) isOutlasted() bool {
+	return c.isExtraRound || isClosed(c.done) && testrun.HasAwaitedCommand(&c.run.Test.Status)
 }
 
 // Wait waits for the command after the test has ended. The network should still be reachable.
@@ -217,7 +266,7 @@ func (c *CommandCheck) Wait() {
 	}
 
 	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed {
-		c.progress.Print("  waiting for the command, whose time limit is %v", c.timeout)
+		c.announceWait()
 	} else {
 		timer := time.AfterFunc(commandGrace, func() { c.stop(errors.New("the test had ended without passing")) })
 		defer timer.Stop()
@@ -254,14 +303,38 @@ func (c *CommandCheck) judge() {
 
 	t := c.run.Test
 	steps := slices.Concat(c.earlierSteps, t.Status.Steps)
-	measureExposure(t.Spec.Steps, steps, c.record.Start, c.record.End).qualify(&c.check)
+	seen := activity{period{c.record.Start, c.record.End}, c.contacts.read(&c.clock)}
+	seen.qualify(&c.check, t.Spec.Steps, steps)
+
+	if c.exitCode != 0 && t.Status.Verdict != v1alpha1.VerdictPassed {
+		testrun.AddCommandFailure(&t.Status, c.record.End, c.exitCode)
+	}
+	c.run.Note = strings.Join(c.notes(), "; ")
+}
+
+// notes returns what the report does not cover.
+func (c *CommandCheck) notes() (notes []string) {
+	steps := c.run.Test.Status.Steps
+	isEarlier := func(s v1alpha1.TestStepStatus) bool { return s.RequestTime.Equal(&steps[0].RequestTime) }
 
 	switch {
+	case len(steps) > 0 && slices.ContainsFunc(c.earlierSteps, isEarlier):
+		notes = append(notes, fmt.Sprintf("the test ran %d rounds, and the last had no step yet: "+
+			"this report shows the round before", c.round))
 	case c.round > 1:
-		c.run.Note = fmt.Sprintf("the test ran %d rounds, and this report shows the last", c.round)
+		notes = append(notes, fmt.Sprintf("the test ran %d rounds, and this report shows the last", c.round))
 	case c.flags.Repeat:
-		c.run.Note = "the test ran 1 round"
+		notes = append(notes, "the test ran 1 round")
 	}
+
+	if c.round > 1 && c.run.Driver == testreport.Cluster {
+		notes = append(notes, "nothing was checked between the rounds")
+	}
+	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed && !c.isOutlasted() {
+		notes = append(notes, "the checks of the network did not wait for the command, and can have missed its last "+
+			"records: upgrade the operator, and check that you may patch postests")
+	}
+	return notes
 }
 
 func isClosed(c <-chan struct{}) bool {

@@ -33,7 +33,8 @@ func TestExposureIsTrueWithAnyClock(t *testing.T) {
 			Duration: metav1.Duration{Duration: stepLength},
 		}}
 		check := v1alpha1.TestCheck{Result: v1alpha1.CheckHeld}
-		measureExposure(steps, ran, clock.convert(local(start)), clock.convert(local(start+length))).qualify(&check)
+		lifetime := period{clock.convert(local(start)), clock.convert(local(start + length))}
+		activity{lifetime, map[string][]period{"b": {lifetime}}}.qualify(&check, steps, ran)
 
 		overlap := min(start+length, stepStart+stepLength) - max(start, stepStart)
 		needed := min(time.Second, stepLength/2)

@@ -29,8 +29,8 @@ type Flags struct {
 
 // CommandHelp is the part of the help that describes the command after --.
 const CommandHelp = `COMMAND starts with the first step of each test, or before it with --ready-line. It must exit with
-code 0, and run under a fault if the test has any. It finds a node in POSNET_URL, and all nodes in
-POSNET_URLS, separated by commas.`
+code 0, and use the network under a fault if the test has any. All checks continue until it exits.
+It finds a node in POSNET_URL, and all nodes in POSNET_URLS, separated by commas.`
 
 // AddFlags adds the flags and arguments that laptop and cluster have in common.
 func (f *Flags) AddFlags(cmd *cobra.Command) {

@@ -183,8 +183,14 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 				command.Start(ctx, nodesOf(network))
 			}
 		},
-		Repeat:   command.NextRound,
+		Command:  command.State,
 		OnFinish: command.Wait,
+	}
+	if len(f.Command) > 0 {
+		o.Network.OnConnect = command.OnConnect
+	}
+	if f.Repeat {
+		o.Repeat = command.NextRound
 	}
 	if f.HasReadyLine() {
 		o.OnReady = func() {

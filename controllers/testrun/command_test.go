@@ -1,0 +1,123 @@
+package testrun_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// commandExit is long after all time limits of the final check.
+const commandExit = 5 * time.Minute
+
+type disturbance func(*network, *testrun.Observation)
+
+// between applies a disturbance during a period of the test.
+func between(from, to time.Duration, disturb disturbance) disturbance {
+	return func(n *network, o *testrun.Observation) {
+		if at := n.now.Sub(start); at >= from && at < to {
+			disturb(n, o)
+		}
+	}
+}
+
+// recordInPool gives alice a record with a time of arrival.
+func recordInPool(arrival message.Timestamp) disturbance {
+	return func(_ *network, o *testrun.Observation) {
+		alice := o.Nodes["alice"]
+		alice.Status = &message.Status{Voting: true, PoolSize: 1, PoolOldest: arrival}
+		o.Nodes["alice"] = alice
+	}
+}
+
+func TestFinalCheckOutlastsCommand(t *testing.T) {
+	const end = time.Hour
+	var (
+		beforeExit = recordInPool(message.Timestamp(types.TimeOf(start.Add(commandExit - time.Second))))
+		afterExit  = recordInPool(message.Timestamp(types.TimeOf(start.Add(commandExit + time.Second))))
+
+		loseDave = func(_ *network, o *testrun.Observation) { delete(o.Nodes, "dave") }
+		halt     = func(n *network, _ *testrun.Observation) { n.interval = 0 }
+		fork     = func(_ *network, o *testrun.Observation) { o.Violation = "a fork" }
+		expire   = func(_ *network, o *testrun.Observation) { o.Command = testrun.CommandNone }
+	)
+
+	for name, tt := range map[string]struct {
+		always  string
+		disturb disturbance
+		verdict v1alpha1.Verdict
+		minutes int // until the verdict
+	}{
+		"always":              {"height < 90", between(0, 0, nil), "Failed", 3},
+		"agreement":           {"true", between(3*time.Minute, end, fork), "Failed", 3},
+		"a short absence":     {"true", between(3*time.Minute, 210*time.Second, loseDave), "Passed", 5},
+		"a long absence":      {"true", between(3*time.Minute, end, loseDave), "Failed", 4},
+		"a halt":              {"true", between(3*time.Minute, end, halt), "Failed", 6},
+		"an expired lease":    {"true", between(2*time.Minute, end, expire), "Passed", 2},
+		"a stuck record":      {"true", beforeExit, "Passed", 6},
+		"a stuck payment":     {"true || balance.dev0 > 0", beforeExit, "Error", 6},
+		"records of the load": {"true", afterExit, "Passed", 5},
+		"an old node's pool":  {"true", recordInPool(0), "Passed", 5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNetwork(t, `always: "`+tt.always+`"`+"\nsteps: [{name: a, for: 1s}]")
+			n.Spec.Builder.When = "true"
+			n.Spec.Ledger.DevAccounts = &v1alpha1.DevAccounts{Count: 1}
+			n.restart = true
+			n.observe = func(n *network, o *testrun.Observation) {
+				o.Processes = map[string]testrun.Process{}
+				o.Command = testrun.CommandRunning
+				if n.now.Sub(start) >= commandExit {
+					o.Command = testrun.CommandExited
+				}
+				tt.disturb(n, o)
+			}
+
+			result := n.run(t)
+			minutes := int(n.now.Sub(start).Round(time.Minute).Minutes())
+			if n.test.Status.Verdict != tt.verdict || minutes != tt.minutes {
+				t.Errorf("after %d minutes: %s\nwant %s after %d", minutes, result, tt.verdict, tt.minutes)
+			}
+
+			want := tt.verdict == "Passed" && n.now.Sub(start) > commandExit
+			if got := testrun.HasAwaitedCommand(&n.test.Status); got != want {
+				t.Errorf("HasAwaitedCommand is %v, want %v", got, want)
+			}
+		})
+	}
+}
+
+func TestCommandFailureInCause(t *testing.T) {
+	crash := between(5*time.Second, time.Hour, func(_ *network, o *testrun.Observation) {
+		o.Processes = map[string]testrun.Process{"dave": {Instance: "1", Crashes: 1}}
+	})
+	edit := between(5*time.Second, time.Hour, func(_ *network, o *testrun.Observation) { o.Network.Generation++ })
+
+	for name, tt := range map[string]struct {
+		disturb disturbance
+		exit    time.Duration // after the verdict
+		isFirst bool
+	}{
+		"before the violation":      {nil, -time.Second, true},
+		"after the violation":       {nil, time.Second, false},
+		"before a crash is noticed": {crash, -100 * time.Millisecond, false},
+		"before an edit is noticed": {edit, -100 * time.Millisecond, false},
+	} {
+		n := newNetwork(t, `steps: [{name: a, until: "false", for: 10s}]`)
+		n.observe = tt.disturb
+		n.run(t)
+
+		status := &n.test.Status
+		old := status.Cause
+		testrun.AddCommandFailure(status, n.now.Add(tt.exit), 7)
+
+		isFirst := strings.HasPrefix(status.Cause, "the command failed with exit code 7")
+		if isFirst != tt.isFirst || !strings.HasSuffix(status.Cause, old) {
+			t.Errorf("%s: the cause is %q", name, status.Cause)
+		}
+	}
+}
