@@ -29,7 +29,7 @@ type change struct {
 // led to, and the chain stores its own. So a test continues after a restart of the operator, with a small status.
 type history struct{ *view }
 
-// awaitsBlocks reports whether the observation lacks blocks that a later one is likely to have.
+// awaitsBlocks reports whether the observation lacks blocks or accounts that a later one is likely to have.
 func (h history) awaitsBlocks() bool {
 	seen := h.status.Network
 	if !h.ReadsBlocks || len(h.status.Steps) == 0 || h.Network == nil || h.Violation != "" {
@@ -40,7 +40,9 @@ func (h history) awaitsBlocks() bool {
 	if read := h.Ledger.Blocks; len(read) > 0 {
 		newest = max(newest, toInt64(read[len(read)-1].Height))
 	}
-	return newest < h.Network.Status.Height && h.Time.Sub(seen.Time.Time) < maxBlockWait
+	isIncomplete := newest < max(h.Network.Status.Height, toInt64(h.Ledger.StateHeight)) || ledgerState(h).isMissing()
+
+	return isIncomplete && h.Time.Sub(seen.Time.Time) < maxBlockWait
 }
 
 // changes returns the new blocks and the given changes of processes, in the order of time.
@@ -100,6 +102,9 @@ func (h history) blocks() []Block {
 
 	older := h.estimate(toInt64(read[0].Height)-1, clamp(read[0].Time, h.status.Network.Time.Time, h.Time))
 	isLater := func(b Block) bool { return toInt64(b.Height) > reported && b.Time.After(h.Time) }
+	if state := h.Ledger.StateHeight; state > 0 && toInt64(state) >= reported {
+		isLater = func(b Block) bool { return b.Height > state }
+	}
 	if i := slices.IndexFunc(read, isLater); i >= 0 {
 		read = read[:i]
 	}

@@ -18,13 +18,15 @@ type judge struct {
 	span    *v1alpha1.TestStepStatus // of the current step
 	vars    variables
 
-	wasDue  bool    // until counted at the previous observation, and therefore at all moments since
-	passed  outcome // the step has passed at an earlier moment
-	overall result  // the newest value of spec.always with all variables
+	isReplaying bool    // changes of this observation remain
+	wasDue      bool    // until counted at the previous observation, and therefore at all moments since
+	passed      outcome // the step has passed at an earlier moment
+	overall     result  // the newest value of spec.always with all variables
 }
 
 // replay returns the first outcome of the current step; zero: it continues. The history ends at a failure.
 func (j *judge) replay(changes []change) outcome {
+	j.isReplaying = true
 	if j.span.StartTime != nil && j.span.Duration.Duration == 0 { // until can be true from the start
 		j.advance(j.span.StartTime.Time)
 		if o := j.visit(); o.verdict != "" {
@@ -49,6 +51,7 @@ func (j *judge) replay(changes []change) outcome {
 		}
 	}
 
+	j.isReplaying = false
 	if o := j.reach(j.Time); o.verdict != "" {
 		return o
 	}
@@ -163,6 +166,9 @@ func (j *judge) decide() outcome {
 	if j.progress != "" { // the faults must be confirmed at the end
 		return outcome{}
 	}
+	if j.isReplaying && (ledgerState{j.view}).isAwaitedBy(j.current) {
+		return outcome{}
+	}
 	if o := j.evaluateUntil(values); o.verdict != "" {
 		return o
 	}
@@ -240,7 +246,7 @@ func (j *judge) evaluateAlways(step string, e *expression.Expression, values val
 	switch {
 	case r.isTrue || r.missing != "" || r.err != nil:
 		return r, outcome{}
-	case j.at.Before(j.Time) && j.mixesMoments(r):
+	case (j.isReplaying || j.at.Before(j.Time)) && j.mixesMoments(r):
 		r.isTrue = true
 		return r, outcome{}
 	}

@@ -81,7 +81,11 @@ func (v variables) of(s *v1alpha1.TestStepStatus, isPolled bool) values {
 	}
 
 	v.addPolled(known)
-	v.addAccounts(known)
+	if !(ledgerState{v.view}).isMissing() {
+		v.addPools(known)
+		v.addAccounts(known)
+	}
+
 	load := inFlight{v.view}.load(s)
 	if load != nil {
 		known["load.sent"] = load.Sent
@@ -139,10 +143,6 @@ func (v variables) addPolled(known map[string]any) {
 	known["restarts"] = byNode(v.status, func(n v1alpha1.TestedNode) int64 { return n.Restarts })
 	known["heights"] = byNode(v.status, func(n v1alpha1.TestedNode) int64 { return n.Height })
 
-	if v.Staking != nil {
-		known["ownStake"] = byNode(v.status, func(n v1alpha1.TestedNode) int64 { return n.Staking.OwnStake })
-		known["rewards"] = v.entries(v.chain().Rewards)
-	}
 	if f := v.Network.Status.Fairness; f != nil && f.Draws > 0 {
 		known["fair"] = f.Fair
 	}
@@ -155,6 +155,13 @@ func (v variables) addPolled(known map[string]any) {
 	}
 	if len(pools) > 0 {
 		known["pool"] = slices.Max(pools)
+	}
+}
+
+func (v variables) addPools(known map[string]any) {
+	if v.Staking != nil {
+		known["ownStake"] = byNode(v.status, func(n v1alpha1.TestedNode) int64 { return ledgerState{v.view}.ownStake(n.Name) })
+		known["rewards"] = v.entries(v.chain().Rewards)
 	}
 }
 

@@ -1,6 +1,7 @@
 package testrun
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -26,6 +27,7 @@ type view struct {
 }
 
 func newView(t *Test, status *v1alpha1.PosTestStatus, o Observation) *view {
+	o.Staking = cmp.Or(o.Ledger.Staking, o.Staking)
 	return &view{Observation: o, checklist: checklist{status: status, at: o.Time}, test: t}
 }
 
