@@ -110,10 +110,22 @@ func spared(status *v1alpha1.PosTestStatus) []string {
 // faultyNetwork returns nodes under the faults that are ordered now.
 func (t *Test) faultyNetwork(status *v1alpha1.PosTestStatus, nodes []string) testfault.Network {
 	last := len(status.Steps) - 1
+	current := &t.steps[last].TestStep
+
+	network := testfault.NewNetwork(current, nodes)
 	if names := spared(status); len(names) > 0 {
-		return testfault.Between(&t.steps[last-1].TestStep, &t.steps[last].TestStep, nodes, names)
+		network = testfault.Between(&t.steps[last-1].TestStep, current, nodes, names)
 	}
-	return testfault.NewNetwork(&t.steps[last].TestStep, nodes)
+
+	neighbors := t.steps[max(0, last-1):min(last+2, len(t.steps))]
+	if slices.ContainsFunc(neighbors, changesLinks) {
+		return network.Fence(current.Stop)
+	}
+	return network
+}
+
+func changesLinks(s step) bool {
+	return slices.ContainsFunc(s.faults, func(f testfault.Fault) bool { return f.Links != nil })
 }
 
 // stopped returns the nodes that must not run now. A wiped node stays down until its step has started, so that the

@@ -379,12 +379,13 @@ func TestConditions(t *testing.T) {
 	check(v1alpha1.VerdictError, "Finished=True/Error Ready=False/Error Stalled=True/Error")
 }
 
-// Disconnected validators exchange messages with each other only.
+// Disconnected validators exchange messages with each other only. A stopped one cannot return before the next orders.
 func TestFaults(t *testing.T) {
 	n := newNetwork(t, `steps: [{name: one, disconnect: [carol, dave], stop: [bob]}]`)
 	n.advance(t)
 	text, err := json.Marshal(n.orders.Faults)
-	const want = `{"alice":{"test":"test","disconnect":["carol","dave"]},"carol":{"test":"test","disconnect":["alice"]},"dave":{"test":"test","disconnect":["alice"]}}`
+	const want = `{"alice":{"test":"test","disconnect":["carol","dave","bob"]},` +
+		`"carol":{"test":"test","disconnect":["alice","bob"]},"dave":{"test":"test","disconnect":["alice","bob"]}}`
 	if err != nil || string(text) != want {
 		t.Errorf("the faults are\n  %s\nwant\n  %s", text, want)
 	}

@@ -79,7 +79,7 @@ func (n *network) applyLinks(i int, first []string) {
 
 		back := n.orders.Faults[other]
 		delay := max(f.Delay[other], back.Delay[name]) // a direction that is cut has none
-		n.SetLink(i, j, slices.Contains(f.Disconnect, other), delay)
+		n.SetLink(i, j, slices.Contains(f.Disconnect, other) || slices.Contains(back.Disconnect, name), delay)
 		n.SetCut(i, j, slices.Contains(f.Cut, other))
 		n.SetCut(j, i, slices.Contains(back.Cut, name))
 	}

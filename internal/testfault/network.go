@@ -15,6 +15,7 @@ type Link = faultfile.Link
 type Network struct {
 	rules   faultfile.File
 	running []string
+	fenced  []string // see Fence
 
 	spared  []string // see Between
 	earlier faultfile.File
@@ -36,6 +37,13 @@ func Between(previous, next *step, nodes, spared []string) Network {
 }
 
 func (n Network) spares(node string) bool { return slices.Contains(n.spared, node) }
+
+// Fence returns the network with orders that disconnect the running nodes from stopped ones. A process neither ends
+// nor starts at the moment at which its peers get new orders. Without a fence, it would have working links in between.
+func (n Network) Fence(stopped []string) Network {
+	n.fenced = slices.DeleteFunc(slices.Clone(stopped), n.spares)
+	return n
+}
 
 // Apply applies faults to nodes. Several can be of the same kind.
 func Apply(faults []Fault, nodes []string) Network {
@@ -72,6 +80,9 @@ func (n Network) Order(test, node string) (order message.Faults, hasFaults bool)
 		order = n.sparedOrder(node)
 	case len(n.rules.Faults) > 0 && slices.Contains(n.running, node):
 		order = n.rules.Order(node, n.running)
+	}
+	if slices.Contains(n.running, node) {
+		order.Disconnect = append(order.Disconnect, n.fenced...)
 	}
 	order.Test = test
 

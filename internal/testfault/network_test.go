@@ -26,7 +26,7 @@ func parse(t *testing.T, text string) *v1alpha1.TestStep {
 
 // A new field of a step is a row of the table, or is known not to be a fault.
 func TestTableHasEveryFault(t *testing.T) {
-	others := strings.Fields("name delegate undelegate apply until always after for")
+	others := strings.Fields("name delegate undelegate probe apply until always after for")
 
 	for field := range reflect.TypeFor[v1alpha1.TestStep]().Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")

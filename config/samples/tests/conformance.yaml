@@ -69,10 +69,10 @@ spec:
       until: "blocks >= 3 && lag == 0"
       for: 20s
 
-    # Only alice receives the prevote of dave. After its restart, dave hears only the other half, where the proposal
-    # is there if it was missing before, and the other way around. A dave that has forgotten its vote now signs another.
+    # dave prevotes a block that cannot become final, because two validators hear nothing. After its restart, dave
+    # hears nothing either. If it has forgotten its vote, it now prevotes nil, and alice has both votes.
     - name: dave waits for a quorum
-      disconnect: [alice, dave]
+      cut: [{to: [bob, carol]}]
       always: "blocks <= 1"
       for: 2s
     - name: dave is killed
@@ -80,25 +80,26 @@ spec:
       disconnect: [alice]
       for: 1s
     - name: dave remembers its vote
-      cut: [{from: [alice]}]
-      until: "blocks >= 1"
+      cut: [{from: [alice]}, {to: [dave]}]
+      for: 3s
+    - name: dave keeps to its vote
+      until: "blocks >= 3 && lag == 0"
       for: 30s
 
-    # That proves nothing if the split comes in the middle of a round, so it is tried twice.
-    - name: dave rejoins
-      until: "blocks >= 3 && lag == 0"
-      for: 20s
+    # Rarely, dave gets no proposal and prevotes nil both times. So the same is tried again.
     - name: dave waits again
-      disconnect: [carol, dave]
+      cut: [{to: [bob, carol]}]
       always: "blocks <= 1"
       for: 2s
     - name: dave is killed again
       stop: [dave]
-      disconnect: [carol]
+      disconnect: [alice]
       for: 1s
     - name: dave remembers its second vote
-      cut: [{from: [carol]}]
-      until: "blocks >= 1"
+      cut: [{from: [alice]}, {to: [dave]}]
+      for: 3s
+    - name: dave keeps to its second vote
+      until: "blocks >= 3 && lag == 0"
       for: 30s
 
     - name: dave follows a change of stake

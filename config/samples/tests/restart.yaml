@@ -1,4 +1,4 @@
-# Do validators remember their votes when they are killed while they agree on a block?
+# Does dave remember its vote when it is killed while the validators agree on a block?
 #
 #   go run ./cmd/posnet test -f config/samples/tests/restart.yaml
 apiVersion: posnet.dev/v1alpha1
@@ -14,6 +14,8 @@ spec:
   builder:
     when: "pool.size >= 1 || idle >= duration('1s')"
     interval: 250ms
+  consensus:
+    minBlockInterval: 1s
   storage:
     whenDeleted: Delete
 ---
@@ -27,19 +29,20 @@ spec:
   steps:
     - name: warm up
       until: "height >= 5"
-    # Without a quorum, both vote in every round of the same height.
+    # carol and dave prevote a block. It cannot become final, because the others do not hear them.
     - name: undecided
-      disconnect: [carol, dave]
+      cut: [{to: [alice, bob]}]
       for: 5s
       always: "blocks <= 1"
     - name: killed
-      stop: [carol, dave]
+      stop: [dave]
+      disconnect: [carol]
       for: 5s
       always: "blocks <= 1"
-    # Both continue without the others, who could tell them what they have signed.
+    # No peer can return the vote. If dave has forgotten it, it now prevotes nil, and carol has both votes.
     - name: alone
-      disconnect: [carol, dave]
-      for: 20s
+      cut: [{from: [carol]}, {to: [dave]}]
+      for: 10s
       always: "blocks <= 1"
     - name: recovery
       until: "blocks >= 5 && lag == 0"
