@@ -219,6 +219,13 @@ careless-user: SEEDS = 100
 careless-user: ## Damage the objects of networks at random, and check the operator (SEEDS=100 SEED=…).
 	POSNET_TEST_FULL=1 $(GO) test ./controllers -count=1 -timeout 24h -v -run TestCarelessUser -seeds $(SEEDS) -seed $(SEED)
 
+.PHONY: defects
+defects: RUNS ?= 5
+defects: STOCK_RUNS ?= 20
+defects: ## Measure which broken nodes and applications posnet test finds (RUNS=5 STOCK_RUNS=20).
+	$(GO) test ./test/brokennode -count=1 -timeout 24h -v -parallel 4 -all -runs $(RUNS) -stock-runs $(STOCK_RUNS)
+	$(GO) test ./test/brokenapp -count=1 -v
+
 .PHONY: linear
 linear: ## Check linearizability during crashes and partitions (ROUNDS=300 SEED=…).
 	$(GO) test ./test/linearizability -count=1 -timeout 24h -v -run TestLinearizable -rounds $(ROUNDS) -seed $(SEED)

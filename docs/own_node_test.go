@@ -60,7 +60,7 @@ func TestOwnNode(t *testing.T) {
 	}
 }
 
-// A node with invalid proposals follows the chain, so that only the check of its program fails.
+// A node with invalid proposals follows the chain, so that only its peers can report it.
 func TestOwnNodeWithInvalidProposals(t *testing.T) {
 	t.Parallel()
 
@@ -87,13 +87,7 @@ spec: {network: fast, steps: [{name: turns, until: "missed.dave >= 5"}]}
 	}
 
 	s.expectVerdict("test --node dave=node",
-		"Failed: program: dave (program …/node) has proposed a block that alice rejects: … wrong state digest…")
-
-	muted := strings.Replace(files, "  builder:", "  logLevel: error\n  builder:", 1)
-	if err := os.WriteFile(filepath.Join(s.dir, "posnet.yaml"), []byte(muted), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	s.expectVerdict("test --node dave=node", "Error: program: no stock node would report an invalid proposal of dave…")
+		`Failed: step "turns": dave has proposed a block that is invalid for alice: … wrong state digest…`)
 }
 
 // writeOverlay returns the path of an overlay that replaces a line of a file of the repository.

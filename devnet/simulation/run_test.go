@@ -99,15 +99,11 @@ func TestDefects(t *testing.T) {
 		want    string
 	}{
 		"double vote":    {"one-third-away", simulation.Options{Adversaries: equivocator}, "validators equivocated"},
-		"lost record":    {"no-quorum", simulation.Options{Defect: sim.LostRecords}, "transfers are not committed"},
+		"lost record":    {"no-quorum", simulation.Options{Defect: sim.LostRecords}, "has accepted and lost"},
 		"exit":           {"slow-network", simulation.Options{Defect: sim.FailingDisk}, "a node exited"},
 		"forgotten lock": {"restart", simulation.Options{Defect: sim.ForgottenVotes}, "after another message of the same step"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name == "lost record" { // the test waits for them until its limit
-				suitetest.FullOnly(t, "large and long simulations")
-			}
-
 			t.Parallel()
 			const maxSeeds = 10
 			for seed := range uint64(maxSeeds) {

@@ -80,3 +80,34 @@ func TestDetectorIsBounded(t *testing.T) {
 		t.Errorf("%d rounds and %d heights", len(first.logs[0].entries), len(d.heights))
 	}
 }
+
+func TestVoteHeight(t *testing.T) {
+	precommit := func(signer string, block byte) *types.Vote {
+		v := vote(signer, 0, block)
+		v.Kind = types.Precommit
+		v.Signature = testchain.Key(signer).Sign(v.SignBytes(network))
+		return v
+	}
+
+	for name, c := range map[string]struct {
+		votes []*types.Vote
+		want  uint64
+	}{
+		"both":            {[]*types.Vote{vote("v", 0, 'a'), precommit("v", 'a')}, 1},
+		"no prevote":      {[]*types.Vote{precommit("v", 'a')}, 0},
+		"for nil":         {[]*types.Vote{vote("v", 0, 'a'), precommit("v", 0)}, 0},
+		"forged":          {[]*types.Vote{vote("v", 0, 'a'), precommit("x", 'a')}, 0},
+		"after a forgery": {[]*types.Vote{vote("v", 0, 'a'), precommit("x", 'a'), precommit("v", 'a')}, 1},
+	} {
+		d := newDetector(t, "v")
+
+		var got uint64
+		for _, v := range c.votes {
+			d.ObserveVote(v)
+			got = d.VoteHeight(v.Validator)
+		}
+		if got != c.want {
+			t.Errorf("%s: height %d, want %d", name, got, c.want)
+		}
+	}
+}
