@@ -80,3 +80,46 @@ type TestedRecords struct {
 	// +optional
 	Records int64 `json:"records"`
 }
+
+// TestedInput is the last change of a value that an expression reads.
+type TestedInput struct {
+	// name as in the expression, such as stake.dave.
+	Name string `json:"name"`
+
+	// scope is step or test for a value that counts from the start of one.
+	// +optional
+	Scope string `json:"scope,omitempty"`
+
+	// value as text.
+	Value string `json:"value"`
+
+	// time at which this value was first read.
+	Time metav1.MicroTime `json:"time"`
+
+	// height of the newest block at that time.
+	// +optional
+	Height int64 `json:"height"`
+
+	// readTime is when it was last read.
+	ReadTime metav1.MicroTime `json:"readTime"`
+
+	// changes is how often the value has changed.
+	// +optional
+	Changes int64 `json:"changes,omitempty"`
+
+	// first is the value before the first change.
+	// +optional
+	First string `json:"first,omitempty"`
+
+	// firstChangeTime is the time of that change.
+	// +optional
+	FirstChangeTime *metav1.MicroTime `json:"firstChangeTime,omitempty"`
+
+	// previous is the value before the last change.
+	// +optional
+	Previous string `json:"previous,omitempty"`
+
+	// previousTime is when that was last read.
+	// +optional
+	PreviousTime *metav1.MicroTime `json:"previousTime,omitempty"`
+}

@@ -43,7 +43,7 @@ type PosTestStatus struct {
 	// +optional
 	Verdict Verdict `json:"verdict,omitempty"`
 
-	// cause says in one sentence which state of the network explains that the test did not pass.
+	// cause states in one line what was observed when the test did not pass.
 	// +optional
 	Cause string `json:"cause,omitempty"`
 
@@ -257,6 +257,11 @@ type TestedNetwork struct {
 	// counted describes the blocks that were built under the faults of the current step.
 	// +optional
 	Counted *TestedRecords `json:"counted,omitempty"`
+
+	// inputs are up to 64 values that expressions read, with their last change. They are removed at the end.
+	// +optional
+	// +listType=atomic
+	Inputs []TestedInput `json:"inputs,omitempty"`
 
 	// overall has the counters of spec.always.
 	// +optional

@@ -8,31 +8,66 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/internal/testfault"
 )
 
-// explainer finds the state of the network that keeps it from working. Its methods return "" if theirs does not.
+// maxCauseBytes has room for about ten facts.
+const maxCauseBytes = 1024
+
+// explainer states what was observed when a test did not pass. Its methods return "" if they have nothing to state.
 type explainer struct{ *view }
 
-// explain returns the cause of an outcome other than Passed, in one sentence.
+// explain returns the facts about an outcome other than Passed, each once.
 func (e explainer) explain(o outcome) string {
+	text := e.lostNodes()
+	for _, fact := range e.facts(o) {
+		if !strings.Contains(text, fact) {
+			text += "; " + fact
+		}
+	}
+	return printable.Line(strings.TrimPrefix(text, "; "), maxCauseBytes)
+}
+
+func (e explainer) facts(o outcome) []string {
 	switch {
 	case o.check == nil:
-		return ""
+		return nil
 	case o.failed != nil:
-		return expressionCause{explainer: e, result: *o.failed, isAlways: o.check.Name == checkAlways}.explain()
+		return e.expressionFacts(*o.failed, o.check.Name == checkAlways)
 	case o.verdict == v1alpha1.VerdictError:
-		return e.halt()
+		return []string{e.halt()}
 	}
 
-	switch c := o.check; c.Name {
+	var facts []string
+	switch o.check.Name {
 	case checkRecovery, testfault.Wipe:
-		return cmp.Or(e.quorum(), e.slowestNode(), c.Evidence)
+		facts = append(facts, cmp.Or(e.quorum(), e.slowestNode()), e.warning())
+		for _, name := range e.nodesIn(v1alpha1.ValidatorJailed) {
+			facts = append(facts, e.subjectFacts(name)...)
+		}
 	case checkLiveness, checkTransfers, checkApply:
-		return cmp.Or(e.halt(), c.Evidence)
-	default:
+		facts = e.waitFacts()
+	}
+
+	if cmp.Or(facts...) == "" {
+		return []string{o.check.Evidence}
+	}
+	return facts
+}
+
+// lostNodes describes those that have crashed, or are away for no reason of the test.
+func (e explainer) lostNodes() string {
+	if c := e.check("", checkExits); c.Result == v1alpha1.CheckViolated {
 		return c.Evidence
 	}
+
+	for _, n := range e.status.Nodes {
+		if n.Step == stateUnreachable && pendingEdit(e.status) == nil {
+			return n.Name + " does not respond"
+		}
+	}
+	return ""
 }
 
 // halt explains why the chain commits no block.
@@ -83,7 +118,7 @@ func (e explainer) idleValidators(pause time.Duration) string {
 	for _, row := range slices.Backward(e.status.Nodes) {
 		switch status := e.Nodes[row.Name].Status; {
 		case status == nil || row.Stake == 0:
-		case row.Step != stateIdle:
+		case row.Step != stateIdle, status.RuleHolds != nil && *status.RuleHolds:
 			return ""
 		case status.RuleError != "":
 			cause = fmt.Sprintf("no validator proposes a block: at %s, %s", row.Name, status.RuleError)
@@ -106,8 +141,7 @@ func (e explainer) slowestNode() string {
 		return n.Name + " does not respond"
 	}
 
-	return fmt.Sprintf("%s is %s behind, with %s%s",
-		n.Name, count(e.lag, "block"), count(n.Peers, "peer"), e.describeFaults())
+	return fmt.Sprintf("%s is %s behind, with %s", n.Name, count(e.lag, "block"), count(n.Peers, "peer"))
 }
 
 // backlog explains a latency that the previous step has caused.
@@ -125,19 +159,33 @@ func (e explainer) backlog() string {
 		previous.Name, count(previous.Load.Waiting, "transfer"), formatValue(previous.MaxBlockTime.Duration))
 }
 
-// describeFaults returns the end of a sentence, such as " (stop: dave)".
-func (e explainer) describeFaults() string {
-	current, _ := e.step()
+// describeOrders returns the faults and the edit of the step at a time, such as " (stop: dave)".
+func (e explainer) describeOrders(at time.Time) string {
+	// A step acts at the time of the observation that has ended the previous one.
+	i := len(e.status.Steps) - 1
+	for i > 0 && at.Before(e.at) && !at.After(e.status.Steps[i].RequestTime.Time) {
+		i--
+	}
+	s := &e.test.steps[i]
 
 	var parts []string
-	for _, f := range current.faults {
+	if i < len(e.status.Steps)-1 {
+		parts = append(parts, fmt.Sprintf("in step %q", s.Name))
+	}
+	for _, f := range s.faults {
 		parts = append(parts, f.String())
+	}
+
+	if s.Apply != nil && e.status.Steps[i].Generation > 0 {
+		parts = append(parts, "apply: "+printable.Line(string(s.Apply.Raw), maxQuoteBytes))
+	} else if edit := pendingEdit(e.status); edit != nil && at.Equal(e.at) {
+		parts = append(parts, fmt.Sprintf("during the rollout of step %q", edit.Step))
 	}
 
 	if len(parts) == 0 {
 		return ""
 	}
-	return " (" + strings.Join(parts, "; ") + ")"
+	return " (" + strings.Join(parts, ", ") + ")"
 }
 
 // count returns a number with its noun, such as "1 block" or "2 blocks".

@@ -1,6 +1,7 @@
 package testrun_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -8,49 +9,92 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 )
 
-// The cause starts from the variable that was wrong. The chain is that of newScript, after the return of dave.
-func TestEveryVariableHasACause(t *testing.T) {
+// The chain is that of newScript, after the return of dave. The runner restarts at each observation.
+func TestCauseStatesWhatTheInputsDid(t *testing.T) {
+	const (
+		penalty = "a slash for downtime burned 2 tokens of dave at height 20, then jailed for downtime: dave at height 20"
+		burned  = `burned changed from 0 to 2 at height 20 (in step "a"), and then stayed for 4s and 34 blocks; ` + penalty
+	)
+
 	for condition, want := range map[string]string{
-		"height < 0":                    "with the builder rule",
-		"blocks < 0":                    "committed 10 blocks in 1s",
-		"maxRound < 0":                  "the chain committed",
-		"maxBlockTime < duration('0s')": "the chain committed",
-		"won.bob > 0":                   "bob has 27 of 98 stake, won 0 of 10 blocks",
-		"missed.bob > 0":                "and missed 0",
-		"stake.dave == 20":              "then dave returned from jail",
-		"onlineStake < 0.5":             "no fault takes stake away",
-		"jailed.dave":                   "dave returned from jail at height 21",
-		"jailed.bob":                    "bob has signed",
-		"banned.dave":                   "no block has evidence against dave",
-		"slashed.bob > 0":               "no slash has burned tokens of bob",
-		"burned == 0":                   "burned 2 tokens of dave",
-		"ownStake.bob > 0":              "bob has 27",
-		"rewards.bob > 0":               "won 0 of 10 blocks",
-		"balance.dev0 > 0":              "ledger.devAccounts.count is 0",
-		"delegated.dev0 > 0":            "no delegation of dev0",
-		"unbonding.dev0 > 0":            "no delegation of dev0",
-		"equivocations > 0":             "no step has ordered",
-		"!fair":                         "the audit of 9 draws",
-		"heights.bob == height":         "bob is 1 block behind",
-		"lag > 5":                       "no cause is known; the last events: jailed",
-		"restarts.bob > 0":              "no cause is known",
-		"pool > 0":                      "no cause is known",
+		"blocks < 0":                "blocks changed 10 times since it was 0, last from 9 to 10 at height 54",
+		"maxRound > 0":              "maxRound stayed 0 for 1s and 10 blocks",
+		"won.bob > 0":               "won.bob stayed 0 for 1s and 10 blocks; bob has 27 of 98 stake",
+		"balance.dev0 > 0":          "balance.dev0 stayed 0 for 1s and 10 blocks",
+		"!fair":                     "fair stayed true for 1s and 10 blocks",
+		"burned == 0":               burned,
+		"burned == 0 && blocks > 0": burned,
+		"burned == pool":            burned + "; pool stayed 0 for 1s and 10 blocks",
+		"false":                     "no cause is known",
 	} {
 		n := newNetwork(t, `steps: [{name: a, until: "height == 35"}, {name: b, for: 1s, after: "`+condition+`"}]`)
 		n.Spec.Staking = &v1alpha1.Staking{}
 		n.interval = 0
+		n.restart = true
 
 		chain := newScript()
 		n.observe = func(n *network, o *testrun.Observation) {
 			chain.observe(n, o)
 			o.Network.Status.Fairness = &v1alpha1.Fairness{Draws: 9, Fair: true}
-			o.Network.Status.ValidatorStatuses[1].Height--
 			o.Ledger.Accounts = map[string]testrun.Account{"dev0": {}}
 		}
 
 		got := n.run(t)
-		if cause := n.test.Status.Cause; !strings.HasPrefix(got, "Failed") || !strings.Contains(cause, want) {
+		if cause := n.test.Status.Cause; !strings.HasPrefix(got, "Failed") || cause != want {
 			t.Errorf("%s: got %q with the cause %q, want %q", condition, got, cause, want)
 		}
+	}
+}
+
+func TestCauseQuotesTheNodes(t *testing.T) {
+	for want, observe := range map[string]hook{
+		"a node exited although the test did not stop it: dave (panic); a fork": func(n *network, o *testrun.Observation) {
+			process(testrun.Process{Instance: "first", Crashes: 1, Exit: "panic"})(n, o)
+			o.Violation = "a fork"
+		},
+		"dave does not respond; blocks stayed 0 for 5s and 0 blocks": func(_ *network, o *testrun.Observation) {
+			delete(o.Nodes, "dave")
+		},
+		"blocks stayed 0 for 5s and 0 blocks; bob reports: the disk is full": func(_ *network, o *testrun.Observation) {
+			o.Nodes["bob"].Status.Warning = "the disk is full"
+		},
+	} {
+		n := newNetwork(t, `steps: [{name: a, until: "blocks > 0", for: 5s}]`)
+		n.interval = 0
+		n.observe = func(n *network, o *testrun.Observation) {
+			report(n, o)
+			o.Nodes["alice"].Status.RuleHolds = new(true) // so the idle chain is not due to the rule
+			later(observe)(n, o)
+		}
+
+		n.run(t)
+		if got := n.test.Status.Cause; got != want {
+			t.Errorf("got the cause %q, want %q", got, want)
+		}
+	}
+}
+
+func TestInputsAreLimited(t *testing.T) {
+	accounts := map[string]testrun.Account{}
+	var steps []string
+	for i := range 40 {
+		accounts[fmt.Sprint("dev", i)] = testrun.Account{}
+		steps = append(steps, fmt.Sprintf(`{name: s%d, until: "balance.dev%[1]d == delegated.dev%[1]d"}`, i))
+	}
+
+	n := newNetwork(t, "steps: ["+strings.Join(steps, ", ")+`, {name: last, always: "pool > 0"}]`)
+	n.Spec.Staking = &v1alpha1.Staking{}
+
+	most := 0
+	n.observe = func(n *network, o *testrun.Observation) {
+		report(n, o)
+		o.Ledger.Accounts = accounts
+		if seen := n.test.Status.Network; seen != nil {
+			most = max(most, len(seen.Inputs))
+		}
+	}
+
+	if got := n.run(t); most != 64 || !strings.HasPrefix(n.test.Status.Cause, "pool was 0") {
+		t.Errorf("the status had %d inputs, and ended with %s; %s", most, got, n.test.Status.Cause)
 	}
 }

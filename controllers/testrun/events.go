@@ -69,19 +69,20 @@ func isPenalty(e v1alpha1.TestEvent) bool {
 	return isKind(e, message.EventSlash, message.EventJail, message.EventReturn, message.EventBan)
 }
 
+func isProcess(e v1alpha1.TestEvent) bool {
+	return e.Kind == v1alpha1.TestEventStopped || e.Kind == v1alpha1.TestEventStarted
+}
+
 func isKind(e v1alpha1.TestEvent, kinds ...message.EventKind) bool {
 	return slices.Contains(kinds, message.EventKind(e.Kind))
 }
 
-// describeEvents describes the newest events that match, the oldest first; empty: there are none.
-func describeEvents(events []v1alpha1.TestEvent, limit int, matches func(v1alpha1.TestEvent) bool) string {
+func describeEvents(events []v1alpha1.TestEvent) string {
 	var parts []string
 	for _, e := range events {
-		if matches(e) {
-			parts = append(parts, fmt.Sprintf("%s at height %d", describeEvent(e), e.Height))
-		}
+		parts = append(parts, fmt.Sprintf("%s at height %d", describeEvent(e), e.Height))
 	}
-	return strings.Join(parts[max(0, len(parts)-limit):], ", then ")
+	return strings.Join(parts, ", then ")
 }
 
 func describeEvent(e v1alpha1.TestEvent) string {

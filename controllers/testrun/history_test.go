@@ -90,16 +90,16 @@ func TestResultFollowsFromTheHistory(t *testing.T) {
 		`always: "stake.dave > 0"`:                            "Failed.*false at height 21.*jailed for downtime: dave at height 20",
 		`always: "slashed.dave == 2 || height < 20", for: 6s`: "Passed.*slashed.dave = 2",
 		`always: "lag == 0 && !jailed.dave"`: "Failed.*false at height 20: jailed.dave = true.*" +
-			"\njailed for downtime: dave at height 20\n",
+			"\njailed.dave changed from false to true at height 20; .*jailed for downtime: dave at height 20\n",
 		`always: "burned == 0 || lag > 0"`:                     "Failed.*a slash for downtime burned 2 tokens of dave at height 20",
-		`until: "banned.dave", for: 3s`:                        "Failed.*\nno block has evidence against dave\n",
+		`until: "banned.dave", for: 3s`:                        "Failed.*\nbanned.dave stayed false",
 		`until: "height == 0"`:                                 "Passed.*true after 0s",
 		`always: "heights.alice <= height", for: 1050ms`:       "Passed",
 		`always: "maxBlockTime <= duration('700ms')", for: 5s`: "Passed.*maxBlockTime = 700ms",
 		`always: "1 + 1 == 3"`:                                 "Failed.*no cause is known",
 		`always: "burned == 0"`:                                "Failed.*agreement: until the test ended",
 
-		`apply: {image: new}, always: "onlineStake > 0.9"`: "Failed.*onlineStake = 0.7.*70 of 100 stake.*alice",
+		`apply: {image: new}, always: "onlineStake > 0.9"`: "Failed.*onlineStake = 0.7.*from 1 to 0.7.*alice stopped",
 
 		`until: "height == 5"}]` + "\n" + `always: "won.bob == 0" #`:  "Passed.*always: never false",
 		`until: "height == 19"}]` + "\n" + `always: "!jailed.dave" #`: "Failed.*spec.always.*is false at height 20",

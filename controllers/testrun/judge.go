@@ -232,7 +232,10 @@ func (j *judge) evaluateOverall(isPolled bool) (result, outcome) {
 	if whole == nil {
 		return result{isTrue: true}, outcome{}
 	}
-	return j.evaluateAlways("", j.test.always, j.vars.of(whole, isPolled))
+
+	values := j.vars.of(whole, isPolled)
+	inputLog{j.view}.observe(values)
+	return j.evaluateAlways("", j.test.always, values)
 }
 
 // evaluateAlways returns the value of always, which is true if there is none. Only decide ends a test at an error:
@@ -332,7 +335,9 @@ func fieldOf(c *v1alpha1.TestCheck) string {
 	return c.Name
 }
 
+// trace records the values of the current step.
 func (j *judge) trace(values values) {
+	inputLog{j.view}.observe(values)
 	if j.Trace != nil {
 		j.Trace(Moment{Time: j.at, Height: j.status.Network.Height, Step: j.span.Name, Values: values.known})
 	}

@@ -127,6 +127,7 @@ func (r *run) beginStep() {
 	})
 	r.status.SkippedSteps = r.test.stepNames(len(r.status.Steps))
 	outageGuard{r.view}.begin()
+	inputLog{r.view}.beginStep()
 
 	if seen.Load != nil {
 		seen.Load.LatencyBeforeStep = seen.Load.Latency
@@ -249,7 +250,7 @@ func (r *run) startStep() {
 // conclude finishes the current step with an outcome. If the invariants hold, a failed test reports that.
 func (r *run) conclude(o outcome, holdsInvariants bool) {
 	if o.verdict != v1alpha1.VerdictPassed {
-		r.status.Cause = printable.Line(explainer{r.view}.explain(o), maxEvidenceBytes)
+		r.status.Cause = explainer{r.view}.explain(o)
 		if holdsInvariants {
 			invariants{r.view}.hold("until the test ended, ")
 		}
@@ -291,6 +292,7 @@ func (r *run) finish(verdict v1alpha1.Verdict, message string) {
 		seen.Chain = nil
 		seen.Load = nil
 		seen.Counted = nil
+		seen.Inputs = nil
 		seen.Record = nil
 		seen.Nonces = nil
 	}

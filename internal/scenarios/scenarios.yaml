@@ -212,7 +212,7 @@ scenarios:
       - {name: b, disconnect: [alice], apply: {validators: [{name: bob, stake: 20}]}, until: "blocks >= 1"}
   - name: new-stake-counts
     verdict: Failed
-    reason: ^step "b".*10 of 510 stake
+    reason: ^step "b".*onlineStake = 0.0196.*bob stopped
     network: {validators: [{name: alice, stake: 10}, {name: bob, stake: 1}]}
     steps:
       - {name: a, apply: {validators: [{name: bob, stake: 500}]}, until: "true", for: 3m}
@@ -306,6 +306,12 @@ scenarios:
     mistake: true
     reason: dave is cut off
     steps: [{name: a, equivocate: [dave], disconnect: [dave], for: 4s}]
+  - name: cause-is-the-block-size
+    verdict: Failed
+    reason: pool changed.*builder.maxRecords of 5
+    network: {validators: [{name: alice, stake: 1}], builder: {when: "true", maxRecords: 5}}
+    rate: 30
+    steps: [{name: a, until: "blocks >= 2"}, {name: b, always: "pool < 100"}]
   - name: rule-starves-the-load
     verdict: Error
     reason: rule
@@ -459,7 +465,7 @@ scenarios:
     steps: *jail
   - name: jailed-never-returns
     verdict: Failed
-    reason: dave has not returned from jail
+    reason: dave has not returned from jail.*the pool of dave is empty
     network: {validators: *bonds, staking: {downtime: {windowBlocks: 10, jailBlocks: 1, slashPercent: 100}}}
     steps: *jail
   - name: rollout-jails-no-one
@@ -528,6 +534,18 @@ scenarios:
       - {name: a, equivocate: [dave], until: "banned.dave && stake.dave == 0"}
       - {name: b, until: "blocks >= 2"}
       - {name: c, until: "won.dave >= 1", for: 4s}
+  - name: cause-is-the-changed-input
+    verdict: Failed
+    reason: "stake.dave = 0; stake.dave changed from 2000 to 0 [^;]*; [^;]*banned for double signing: dave[^;]*$"
+    network: *staking
+    steps: [{name: a, equivocate: [dave], always: "3 * stake.alice < stake.alice + stake.bob + stake.carol + stake.dave"}]
+  - name: cause-is-the-awaited-signer
+    verdict: Failed
+    reason: stake.alice stayed 3000.*changes of stake wait for alice to sign
+    network: {validators: *bonds, ledger: *funds, staking: {epochBlocks: 5, downtime: {minSignedPercent: 0}}}
+    steps:
+      - {name: a, stop: [alice], delegate: [{account: dev0, validator: alice, amount: 2000}], until: "true"}
+      - {name: b, stop: [alice], until: "blocks >= 12", after: "stake.alice == 5000"}
   - name: jailed-without-staking
     verdict: Error
     mistake: true

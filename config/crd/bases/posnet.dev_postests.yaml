@@ -468,8 +468,8 @@ spec:
               writes it, observedGeneration is -1.
             properties:
               cause:
-                description: cause says in one sentence which state of the network
-                  explains that the test did not pass.
+                description: cause states in one line what was observed when the test
+                  did not pass.
                 type: string
               checks:
                 description: checks are everything that the test requires. It has
@@ -735,6 +735,61 @@ spec:
                     description: height of the newest committed block.
                     format: int64
                     type: integer
+                  inputs:
+                    description: inputs are up to 64 values that expressions read,
+                      with their last change. They are removed at the end.
+                    items:
+                      description: TestedInput is the last change of a value that
+                        an expression reads.
+                      properties:
+                        changes:
+                          description: changes is how often the value has changed.
+                          format: int64
+                          type: integer
+                        first:
+                          description: first is the value before the first change.
+                          type: string
+                        firstChangeTime:
+                          description: firstChangeTime is the time of that change.
+                          format: date-time
+                          type: string
+                        height:
+                          description: height of the newest block at that time.
+                          format: int64
+                          type: integer
+                        name:
+                          description: name as in the expression, such as stake.dave.
+                          type: string
+                        previous:
+                          description: previous is the value before the last change.
+                          type: string
+                        previousTime:
+                          description: previousTime is when that was last read.
+                          format: date-time
+                          type: string
+                        readTime:
+                          description: readTime is when it was last read.
+                          format: date-time
+                          type: string
+                        scope:
+                          description: scope is step or test for a value that counts
+                            from the start of one.
+                          type: string
+                        time:
+                          description: time at which this value was first read.
+                          format: date-time
+                          type: string
+                        value:
+                          description: value as text.
+                          type: string
+                      required:
+                      - name
+                      - readTime
+                      - time
+                      - value
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   load:
                     description: load has the same for the load generator.
                     properties:
