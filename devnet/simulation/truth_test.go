@@ -25,6 +25,9 @@ type truth struct {
 	processes []trueProcesses // after each start and exit
 	rounds    []trueRound
 	outages   [][]string // the nodes that took no part, at each observation and exit
+
+	counted int  // the height at the last observation
+	hasExit bool // since then
 }
 
 // trueBlock is a block with the state after it.
@@ -147,6 +150,7 @@ func (tr *truth) addTransition(name string, isStart bool) {
 
 	tr.processes = append(tr.processes, p)
 	if !isStart {
+		tr.hasExit = true
 		tr.addOutage()
 	}
 }
@@ -178,9 +182,17 @@ func (tr *truth) observe(o testrun.Observation) {
 		tr.addOutage()
 	}
 
-	for h := int(o.Network.Status.Height) + 1; h < len(tr.blocks); h++ {
-		tr.blocks[h].spread = o.Time.Sub(tr.blocks[h].time)
+	// A node that exits forgets when it has committed a block, and it may have been the only one with it.
+	counted := int(o.Network.Status.Height)
+	if tr.hasExit {
+		counted = min(counted, tr.counted)
 	}
+	for h := counted + 1; h < len(tr.blocks); h++ {
+		if b := &tr.blocks[h]; h > int(o.Network.Status.Height) || b.spread > 0 {
+			b.spread = o.Time.Sub(b.time)
+		}
+	}
+	tr.counted, tr.hasExit = int(o.Network.Status.Height), false
 
 	for _, name := range tr.network.names {
 		if b := tr.network.backend(name); b != nil {
