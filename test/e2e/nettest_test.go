@@ -22,7 +22,7 @@ func testNetworkTests(t *testing.T, w *suite) {
 		t.Skip("kubectl is not installed")
 	}
 	p := newPlugin(t, w)
-	for _, sample := range []string{"no-quorum", "join-under-load"} {
+	for _, sample := range []string{"no-quorum", "join-under-load", "conformance"} {
 		file := w.host.SourcePath("config", "samples", "tests", sample+".yaml")
 		if out := p.run(t, "test", "-f", file); !strings.Contains(out, "Passed: all steps passed") {
 			t.Errorf("%s:\n%s", sample, out)

@@ -61,6 +61,9 @@ func (a activity) exposureTo(step *v1alpha1.TestStep, s *v1alpha1.TestStepStatus
 		return exposureMissed
 	}
 
+	// A shorter step could fall between two requests of a command that polls all the time.
+	faults.end = faults.start.Add(max(s.Duration.Duration, minExposure))
+
 	result := exposureUnconnected
 	for node, contacts := range a.contacts {
 		window := faults
