@@ -300,7 +300,7 @@ type TestedNetwork struct {
 	StakeHeight int64 `json:"stakeHeight,omitempty"`
 
 	// termTime is the time of the last block at which the final check waited for stakeHeight, or for
-	// the end of a jail term.
+	// the end of a jail term. It is also the last time at which it waited only for a command.
 	// +optional
 	TermTime *metav1.MicroTime `json:"termTime,omitempty"`
 }

@@ -6,7 +6,10 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/node/types"
 )
 
 const (
@@ -35,7 +38,7 @@ func (e explainer) expressionFacts(r result, isAlways bool) (facts []string) {
 	var hasEvent, isMoving, spansSteps bool
 	for _, h := range inputs {
 		events := e.eventsOf(h)
-		facts = append(facts, e.describeInput(h), cmp.Or(describeEvents(events), e.describeSubject(h)))
+		facts = append(facts, e.describeInput(h), e.lastTransfer(h), cmp.Or(describeEvents(events), e.describeSubject(h)))
 		facts = append(facts, e.subjectFacts(h.subject)...)
 
 		hasEvent = hasEvent || slices.ContainsFunc(events, h.follows)
@@ -155,20 +158,37 @@ func (h inputHistory) follows(e v1alpha1.TestEvent) bool {
 	return !e.Time.Before(h.PreviousTime) || e.Height+weightDelay >= h.Height
 }
 
-// describeSubject is for a node or an account without events.
+// describeSubject is for a node without events.
 func (e explainer) describeSubject(h inputHistory) string {
 	if chain := e.chain(); chain.key(h.subject) != "" {
 		return fmt.Sprintf("%s has %d of %d stake", h.subject, chain.Weights[h.subject], chain.totalWeight())
 	}
+	return ""
+}
 
-	var last v1alpha1.Winner
-	for _, w := range e.Network.Status.Winners {
-		if w.Records > 0 && w.Height <= h.Height && w.Height > last.Height {
-			last = w
-		}
-	}
-	if h.subject == "" || h.Changes == 0 || last.Height == 0 {
+// lastTransfer describes the newest record of an account whose value has changed, if that is a transfer in this test.
+func (e explainer) lastTransfer(h inputHistory) string {
+	last := e.Ledger.Accounts[h.subject].LastRecord
+	if h.Changes == 0 || last == nil || last.Record.Record == nil || last.Record.Type != types.Transfer ||
+		toInt64(last.Height) <= e.status.Steps[0].FromHeight {
 		return ""
 	}
-	return fmt.Sprintf("block %d has %s", last.Height, count(last.Records, "record"))
+
+	return fmt.Sprintf("the last record of %s is %s in block %d, a transfer of %s from %s to %s",
+		h.subject, last.ID.Short(), last.Height, count(last.Record.Amount, "token"),
+		nameAccount(last.Record.Sender), nameAccount(last.Record.Receiver))
+}
+
+func nameAccount(a types.Account) string {
+	if a == types.Genesis {
+		return "the faucet"
+	}
+
+	for i := range topology.MaxDevAccounts {
+		name := fmt.Sprint("dev", i)
+		if key, _ := topology.DevKeyByName(name); types.KeyedAccount(key.Public()) == a {
+			return name
+		}
+	}
+	return printable.Truncate(a.String(), 12)
 }

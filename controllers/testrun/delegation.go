@@ -65,6 +65,7 @@ type Block struct {
 type Account struct {
 	Balance     message.Balance
 	Delegations []message.Delegation
+	LastRecord  *message.CommittedRecord // nil: it has none, or the node has no index
 }
 
 // delegation is an entry of the field delegate or undelegate.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 // maxStatePasses limits the attempts to read all values at one height. The next poll tries again.
@@ -90,6 +91,23 @@ func (p *Poller) readState(ctx context.Context, c Client, o testrun.LedgerOrders
 	l.StateHeight = height
 	l.Staking = pools
 	for name, account := range accounts {
+		account.LastRecord = readLastRecord(ctx, c, o.Accounts[name], height)
 		l.Accounts[name] = *account
 	}
+}
+
+// readLastRecord returns the newest record of an account, unless that is above a height; nil: it is not known.
+func readLastRecord(ctx context.Context, c Client, account types.Account, height uint64) *message.CommittedRecord {
+	caller, ok := c.(Caller)
+	if !ok {
+		return nil
+	}
+
+	var history message.History
+	err := caller.Do(ctx, message.OpHistory, arguments{"account": account, "limit": 1}, &history)
+	if err != nil || len(history.Records) == 0 || history.Records[0].Height > height {
+		return nil
+	}
+
+	return &history.Records[0]
 }

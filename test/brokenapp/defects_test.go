@@ -31,7 +31,7 @@ func crashOfAlice(disconnected, limit string) string {
 // TestVerdicts runs each form of the application under posnet test.
 func TestVerdicts(t *testing.T) {
 	const (
-		paidTwice = `^Failed: .*spec.always .* is false .*balance.dev1 = 5100\ncause: .*dev1`
+		paidTwice = `^Failed: .*spec.always .* is false .*balance.dev1 = 5100\ncause: .* of 50 tokens from dev0 to dev1`
 		untested  = `^Error: command: exit code 0 .*never reached the network`
 		passed    = `command +exit code 0 .*; met the faults`
 	)
@@ -54,7 +54,7 @@ func TestVerdicts(t *testing.T) {
 		"own network":                     {"own-network", outage, "", 3, untested},
 		"trusts acceptance": {
 			"trusts-acceptance", crashOfAlice("alice", "4s"), "", 1,
-			`^Failed: step "paid": .*balance.dev1 = 5000\ncause: .*(dev1|pool)`,
+			`^Failed: step "paid": .*balance.dev1 = 5000\ncause: balance.dev1 stayed 5000 `,
 		},
 		"crashes": {
 			"crashes", `steps: [{name: paid, until: "balance.dev1 == 5050", for: 4s}]`, "--ready-line ^ready", 1,

@@ -1036,7 +1036,8 @@ spec:
                   termTime:
                     description: termTime is the time of the last block at which the
                       final check waited for stakeHeight, or for the end of a jail
-                      term.
+                      term. It is also the last time at which it waited only for a
+                      command.
                     format: date-time
                     type: string
                   time:
