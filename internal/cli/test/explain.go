@@ -19,7 +19,7 @@ func explain(ctx context.Context, o simulation.Options, r *testreport.Run, p *te
 	ctx, cancel := context.WithTimeoutCause(ctx, explainTimeout, fmt.Errorf("their time limit is %v", explainTimeout))
 	defer cancel()
 
-	p.Print("  searching for the cause by experiment; Ctrl-C skips this")
+	p.Print("  searching for the cause by experiment; Ctrl-C keeps the verdict")
 	e, err := shrink.Explain(ctx, o, func(change string) { p.Update("  trying %.66s", change) })
 
 	if finding := e.Finding(); finding != "" {
