@@ -50,6 +50,14 @@ func (i Info) URLs() (urls []string) {
 	return urls
 }
 
+// Names returns those of all nodes, in the order of URLs.
+func (i Info) Names() (names []string) {
+	for _, n := range i.Nodes {
+		names = append(names, n.Name)
+	}
+	return names
+}
+
 // Node is a validator or a full node.
 type Node struct {
 	Name    string `json:"name"`

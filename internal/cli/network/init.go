@@ -42,11 +42,14 @@ Samples (default dev):` + list.String(),
   posnet init no-quorum
   posnet test -f no-quorum.yaml
 
+  posnet init dev --spec 'staking: {}' -f staking.yaml
+
   posnet init quickstart -f - | kubectl apply -f -`,
 		Args:              usage.Args("[SAMPLE]"),
 		ValidArgsFunction: completeArg(func(*cobra.Command) []string { return completions }),
 	}
 	file := cmd.Flags().StringP("filename", "f", "", "file to write; - for standard output")
+	spec := cmd.Flags().String("spec", "", "settings to merge into the spec of the network, in YAML or JSON")
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name := devName
@@ -60,6 +63,11 @@ Samples (default dev):` + list.String(),
 		}
 		if s.name == devName && hasDevChainWithoutData() {
 			s.text = strings.Replace(s.text, "maxDataBytes:", "# maxDataBytes:", 1)
+		}
+		if cmd.Flags().Changed("spec") {
+			if s.text, err = s.withSpec(*spec); err != nil {
+				return usage.Errorf("--spec is invalid: %s", strings.TrimPrefix(err.Error(), ": "))
+			}
 		}
 
 		return s.write(cmd, *file)

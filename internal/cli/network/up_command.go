@@ -63,7 +63,8 @@ func runWithCommand(ctx context.Context, o devnet.RunOptions, args []string) err
 		}
 
 		command := exec.Command(args[0], args[1:]...)
-		command.Env = append(os.Environ(), "POSNET_URL="+url, "POSNET_URLS="+strings.Join(n.URLs(), ","), dirEnv+"="+dir)
+		command.Env = append(os.Environ(), dirEnv+"="+dir,
+			"POSNET_URL="+url, "POSNET_URLS="+strings.Join(n.URLs(), ","), "POSNET_VALIDATORS="+strings.Join(n.Names(), ","))
 		command.Stdin = os.Stdin
 		command.Stdout = os.Stdout
 		command.Stderr = os.Stderr

@@ -154,14 +154,16 @@ func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
 		return
 	}
 
-	var urls []string
+	var urls, names []string
 	for _, n := range nodes {
 		urls = append(urls, n.URL)
+		names = append(names, n.Name)
 	}
 
 	command := exec.Command(c.flags.Command[0], c.flags.Command[1:]...)
 	command.Env = append(os.Environ(),
-		"POSNET_URL="+steadiestNode(nodes, c.run.Test.Spec.Steps).URL, "POSNET_URLS="+strings.Join(urls, ","))
+		"POSNET_URL="+steadiestNode(nodes, c.run.Test.Spec.Steps).URL, "POSNET_URLS="+strings.Join(urls, ","),
+		"POSNET_VALIDATORS="+strings.Join(names, ","))
 
 	ctx, c.stop = context.WithCancelCause(ctx)
 	c.ready = make(chan struct{})
