@@ -62,10 +62,12 @@ func TestExplain(t *testing.T) {
 
 // One draw decides this test. A change of the pace selects another draw, and so helps half of the time.
 func TestLuckIsNoCause(t *testing.T) {
+	suitetest.FullOnly(t, "experiments with many schedules")
+
 	o := load(t, `[{name: a, delay: {by: 500ms}, for: 4s}, {name: b, until: blocks >= 1, always: won.alice == 0}]`)
 
 	lucky := 0
-	for i := range suitetest.ByTier[uint64](t, 3, 12) {
+	for i := range uint64(12) {
 		o.Seed = 100 * i
 		if o = rerun(t, o); o.Test.Status.Verdict != v1alpha1.VerdictFailed {
 			continue

@@ -25,13 +25,17 @@ import (
 	"github.com/posnet/posnet/node/sim"
 )
 
-var seeds = flag.Uint64("seeds", 0, "number of random tests that one change breaks; 0: by tier")
+var seeds = flag.Uint64("seeds", 0, "number of random tests that one change breaks; 0: a few, in the second tier")
 
 // One change makes a passing random test fail. The explanation must name it. It may name something else only if the
 // failure takes that, too: this test then reads the text as a user would, makes that change, and uses other seeds.
 func TestExplanationNamesTheChange(t *testing.T) {
-	// The seeds are fixed in both tiers, because luck can be made rare, but not impossible.
-	for seed := range cmp.Or(*seeds, suitetest.ByTier[uint64](t, 1, 4)) {
+	if *seeds == 0 {
+		suitetest.FullOnly(t, "experiments with random tests")
+	}
+
+	// The seeds are fixed, because luck can be made rare, but not impossible.
+	for seed := range cmp.Or(*seeds, 4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Logf("replay: go test ./internal/cli/shrink -run '%s$' -seeds %d", t.Name(), seed+1)
 			passing, broken, want := breakRandomTest(t, seed)
