@@ -52,7 +52,9 @@ func startControls(ctx context.Context, n *Network, o RunOptions, down func()) (
 	c.ctx, c.cancel = context.WithCancel(ctx)
 
 	var err error
-	handlers := localnet.Handlers{Stop: c.Stop, Start: c.Start, Reset: c.Reset, Info: c.info, Down: down, Faults: c.faults}
+	handlers := localnet.Handlers{
+		Stop: c.Stop, Start: c.Start, Reset: c.Reset, Info: c.info, Down: down, Faults: c.faults, Mine: n.newMiner(c.ctx),
+	}
 	if c.stopServer, err = localnet.Serve(ctx, n.dir, handlers); err != nil {
 		c.cancel()
 		return nil, err

@@ -118,6 +118,10 @@ func protocolVectors(t *testing.T) map[string]string {
 		Notices: []message.FaultNotice{{Fault: "stop dave", Until: 1_700_000_000_000_000_000}},
 	}, order.Challenge, key)
 
+	mining := message.NewMiningOrder(message.Mining{
+		Height: 200, Duration: 5 * time.Second, Absent: []types.PublicKey{key.Public()},
+	}, order.Challenge, key)
+
 	payment := *transfer
 	payment.Data = []byte("inv-1")
 	payment.Sign(network, key)
@@ -130,6 +134,8 @@ func protocolVectors(t *testing.T) map[string]string {
 			"signed bytes", cut.SignBytes(), "signature", cut.Signature),
 		"notices": lines("notices", "stop dave, until 2023-11-14T22:13:20Z", "duration", "20 s", "test", notices.Test,
 			"signed bytes", notices.SignBytes(), "signature", notices.Signature),
+		"mining": lines("duration", "5 s", "height", "200", "absent", key.Public(),
+			"signed bytes", mining.SignBytes(), "signature", mining.Signature),
 		"faults": lines("challenge", order.Challenge.Challenge, "disconnect", "carol, dave", "delay", "dave 200 ms", "duration", "20 s", "test", order.Test,
 			"signed bytes", order.SignBytes(), "signature", order.Signature),
 		"transfer": lines("private key", seed[:], "network id", network, "JSON", text(transfer),

@@ -102,9 +102,51 @@ type PosNetworkStatus struct {
 	// +kubebuilder:validation:MaxItems=10
 	Faults []FaultStatus `json:"faults,omitempty"`
 
+	// mining is the state of "kubectl posnet mine" while that command runs.
+	// +optional
+	Mining *MiningStatus `json:"mining,omitempty"`
+
 	// endpoints are the addresses of the network.
 	// +optional
 	Endpoints Endpoints `json:"endpoints,omitzero"`
+}
+
+// MiningState is how far a request to mine has got.
+// +kubebuilder:validation:Enum=Running;Succeeded;Failed
+type MiningState string
+
+// The states of a request to mine.
+const (
+	MiningRunning   MiningState = "Running"
+	MiningSucceeded MiningState = "Succeeded"
+	MiningFailed    MiningState = "Failed"
+)
+
+// MiningStatus is the state of the request in the annotation posnet.dev/mine.
+type MiningStatus struct {
+	// id is that of the request.
+	// +optional
+	// +kubebuilder:validation:MaxLength=64
+	ID string `json:"id,omitempty"`
+
+	// state is Running until all online nodes have the blocks, and then Succeeded. After an error, it is Failed.
+	// +required
+	State MiningState `json:"state"`
+
+	// targetHeight is the height of the last requested block.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	TargetHeight int64 `json:"targetHeight,omitempty"`
+
+	// height is that of the chain, at most targetHeight.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	Height int64 `json:"height,omitempty"`
+
+	// message is why the request has failed.
+	// +optional
+	// +kubebuilder:validation:MaxLength=1024
+	Message string `json:"message,omitempty"`
 }
 
 // FaultState is how far a fault has got.

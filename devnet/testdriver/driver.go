@@ -79,6 +79,10 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	if err != nil {
 		return err
 	}
+	stopMining, err := network.ServeMining(ctx)
+	if err != nil {
+		return errors.Join(err, network.Close())
+	}
 	if o.OnStart != nil {
 		o.OnStart(network)
 	}
@@ -96,7 +100,7 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	}
 	d.watcher.Close()
 
-	return errors.Join(err, network.Close())
+	return errors.Join(err, stopMining(), network.Close())
 }
 
 type driver struct {

@@ -112,6 +112,11 @@ func httpOperations(c *components) []operation {
 			flag("equivocate", ""), flag("withhold", ""), flag("censor", ""),
 			optional("cut", c.of([]string{}), "Names of validators to which the node sends nothing."),
 			optional("notices", c.of([]message.FaultNotice{}), "The faults of the whole network, for the status.")),
+		op(message.OpMine, message.MiningStatus{}, "Build blocks at full speed, on an order signed by the authority.",
+			required("network", ref("Hash"), ""), required("challenge", ref("Hash"), ""),
+			required("signature", ref("Signature"), ""), required("height", integer(0, maxInteger), "Of the last block."),
+			optional("duration", integer(0, int64(message.MaxMiningDuration)), "Nanoseconds."),
+			optional("absent", c.of(message.Mining{}.Absent), "The validators whose missing votes count as downtime.")),
 	}
 }
 

@@ -100,6 +100,7 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 		network.NewStop(),
 		network.NewStart(),
 		network.NewFault(),
+		network.NewMine(),
 		network.NewReset(),
 		network.NewSnapshot(&endpoint.Flags{}),
 		network.NewFork(),

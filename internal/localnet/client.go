@@ -206,15 +206,9 @@ func (n *Network) request(ctx context.Context, method, path string, timeout time
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	r, err := http.NewRequestWithContext(ctx, method, "http://"+n.endpoint.Address+path, nil)
+	response, err := n.send(ctx, method, path)
 	if err != nil {
 		return 0, nil, err
-	}
-	r.Header.Set("Authorization", "Bearer "+n.endpoint.Token)
-
-	response, err := direct.Do(r)
-	if err != nil {
-		return 0, nil, fmt.Errorf("network %s does not respond: %w", n.Name, errors.Unwrap(err)) // without the URL
 	}
 	defer response.Body.Close()
 
@@ -224,6 +218,21 @@ func (n *Network) request(ctx context.Context, method, path string, timeout time
 	}
 
 	return response.StatusCode, body, nil
+}
+
+func (n *Network) send(ctx context.Context, method, path string) (*http.Response, error) {
+	r, err := http.NewRequestWithContext(ctx, method, "http://"+n.endpoint.Address+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	r.Header.Set("Authorization", "Bearer "+n.endpoint.Token)
+
+	response, err := direct.Do(r)
+	if err != nil {
+		return nil, fmt.Errorf("network %s does not respond: %w", n.Name, errors.Unwrap(err)) // without the URL
+	}
+
+	return response, nil
 }
 
 // direct ignores redirects and the proxy settings of the environment.

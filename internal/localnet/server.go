@@ -20,6 +20,7 @@ import (
 
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/mining"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -74,6 +75,7 @@ type Handlers struct {
 	Down  func()                          // begins the shutdown; nil: not supported
 
 	Faults livefault.Target // nil: not supported
+	Mine   mining.Func      // nil: not supported
 }
 
 const (
@@ -155,6 +157,9 @@ func (h Handlers) routes() http.Handler {
 	}
 	if h.Faults != nil {
 		addFaultRoutes(mux, h.Faults)
+	}
+	if h.Mine != nil {
+		mux.Handle("POST /mine", serveMining(h.Mine))
 	}
 	if h.Info != nil {
 		mux.HandleFunc("GET /info", func(w http.ResponseWriter, _ *http.Request) {

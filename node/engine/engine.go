@@ -89,6 +89,7 @@ type Engine struct {
 	voting          *voting.Guard
 	evidence        *evidence.Collector
 	duties          duties.Duties
+	requests        duties.Requests
 
 	chain     *chain.Chain // the main loop is its writer
 	pool      *pool.Pool
@@ -235,6 +236,7 @@ func (e *Engine) newHeightEvent() consensus.NewHeight {
 	e.evidence.StartHeight()
 	e.admission.StartHeight()
 	e.admission.SetMinTimestamp(e.chain.Head().Time)
+	e.requests.StartHeight(e.chain.Next().Height, e.clock.Now())
 	e.duties.StartHeight()
 	e.voting.StartHeight()
 	if err := e.proposals.RestoreLock(e.signer.Lock()); err != nil {
@@ -244,7 +246,7 @@ func (e *Engine) newHeightEvent() consensus.NewHeight {
 		Height: e.chain.Head().Height + 1, Validators: e.chain.Next().Validators, Schedule: proposerSchedule{e.chain.Next()}, Restored: e.signer.Restored(),
 		FollowThird: true, // validators that rejoin may skip rounds
 	}
-	if event.Height > 1 { // the first block does not wait
+	if event.Height > 1 && !e.requests.IsMined() { // the first block does not wait
 		event.StartDelay = max(0, time.Duration(e.options.Config.Consensus.MinBlockInterval)-e.idle())
 	}
 	return event

@@ -1,10 +1,6 @@
 package engine
 
-import (
-	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/internal/duties"
-)
+import "github.com/posnet/posnet/node/consensus"
 
 // RequestBlock makes this validator start the next height and propose a block, even an empty one. It is for faults
 // that would have no effect on an idle chain. A node that does not vote at that height ignores it.
@@ -12,30 +8,11 @@ func (e *Engine) RequestBlock() {
 	e.enqueueCall(func() {
 		height := e.chain.Next().Height
 		if _, votes := e.chain.State().Validators(height).Find(e.self); votes && !e.voting.Suspended() {
-			e.builder.Demand = withRequest(e.builder.Demand, e.chain, height)
+			e.requests.RequestBlock()
 			e.reevaluate()
 		}
 	})
 }
-
-// blockRequest adds one height to the other reasons for blocks.
-type blockRequest struct {
-	duties.Demand
-	chain  *chain.Chain
-	height uint64
-}
-
-// withRequest replaces an earlier request.
-func withRequest(d duties.Demand, c *chain.Chain, height uint64) duties.Demand {
-	if earlier, ok := d.(blockRequest); ok {
-		d = earlier.Demand
-	}
-	return blockRequest{Demand: d, chain: c, height: height}
-}
-
-func (r blockRequest) isOpen() bool     { return r.chain.Next().Height == r.height }
-func (r blockRequest) NeedsBlock() bool { return r.isOpen() || r.Demand.NeedsBlock() }
-func (r blockRequest) IsBlockDue() bool { return r.isOpen() || r.Demand.IsBlockDue() }
 
 // holdPrecommit postpones the precommit for a block if this validator withholds its votes and is a quorum by itself.
 // Otherwise it would commit the block alone, and its peers would fetch it. For the core, the signer is merely slow.

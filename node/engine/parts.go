@@ -151,7 +151,7 @@ func (e *Engine) dutiesConfig() duties.Config {
 		ProposeTimeout: time.Duration(o.Config.Consensus.ProposeTimeout),
 
 		Chain: e.chain, Pool: e.pool, Admission: e.admission, Signer: e.signer, Evidence: e.evidence,
-		Peers: e.peers, Links: o.Links, Clock: e.clock, Logger: e.log, Registry: o.Registry,
+		Peers: e.peers, Links: o.Links, Clock: e.clock, Logger: e.log, Registry: o.Registry, Requests: &e.requests,
 
 		Suspended: e.voting.Suspended, CheckReady: e.health.CheckReady, OnlineStake: e.peering.OnlineStake,
 		Idle: e.idle, Reevaluate: e.reevaluate, Enqueue: e.enqueueCall,
@@ -177,7 +177,7 @@ func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
 		Self: e.self, VRFKey: o.Keys.VRF, Params: o.Genesis.Params,
 		Limits: blockbuilder.Limits{Records: o.Config.Builder.MaxRecords, Bytes: min(o.Config.Builder.MaxBytes, e.pruner.Space.MaxBlockBytes())},
 		Rule:   &proposer.Rule{When: rule, Chain: e.chain, Pool: e.pool, Clock: e.clock, Logger: e.log, Idle: e.idle},
-		Demand: e.duties, System: e.duties,
+		Demand: e.requests.AddTo(e.duties), System: e.duties,
 
 		Chain: e.chain, Pool: e.pool, Admission: e.admission, Guests: e.guests, Clock: e.clock, Logger: e.log,
 		Censor: o.Censor, Keep: e.proposals.Add, Step: e.step, Fail: e.fail,

@@ -4,6 +4,8 @@
 // Only the network's authority can sign an order. An order is valid for one node, once, and for a short
 // time: it contains a challenge that the node has issued. Faults end by themselves. A node also reads its faults
 // from a file, so that they hold while no order can reach it: see package faultfile.
+//
+// Orders to mine are no faults, but this package verifies them in the same way.
 package faults
 
 import (
@@ -95,7 +97,7 @@ func (i *Injector) Challenge() message.Challenge {
 func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if err := i.verify(o); err != nil {
+	if err := i.verify(faultOrder, o.Challenge, o.IsSignedBy); err != nil {
 		return message.FaultStatus{}, err
 	}
 	if err := checkNotices(o.Notices); err != nil {
@@ -103,7 +105,7 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 	}
 
 	if f := i.readFile(); supersedes(f, o.Faults) {
-		i.challenges.use(o.Challenge.Challenge)
+		i.challenges.use(faultOrder, o.Challenge.Challenge)
 		i.end = time.Now().Add(message.MaxFaultDuration)
 		i.follow(f)
 		return i.status(), nil
@@ -117,7 +119,7 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 		return message.FaultStatus{}, invalid("The order is invalid: %v", err)
 	}
 
-	i.challenges.use(o.Challenge.Challenge)
+	i.challenges.use(faultOrder, o.Challenge.Challenge)
 	if o.IsEmpty() {
 		i.clear("ordered")
 		return i.status(), nil
@@ -141,14 +143,14 @@ func (i *Injector) set(f message.Faults, links linkFaults) {
 	i.mesh.SetFaults(links)
 }
 
-func (i *Injector) verify(o *message.FaultOrder) error {
-	if o.Network != i.network {
-		return message.Errorf(message.StatusForbidden, "The order is for the network %s, and this node belongs to %s", o.Network.Short(), i.network.Short())
+func (i *Injector) verify(kind orderKind, c message.Challenge, isSignedBy func(types.PublicKey) bool) error {
+	if c.Network != i.network {
+		return message.Errorf(message.StatusForbidden, "The order is for the network %s, and this node belongs to %s", c.Network.Short(), i.network.Short())
 	}
-	if err := i.challenges.check(o.Challenge.Challenge); err != nil {
+	if err := i.challenges.check(kind, c.Challenge); err != nil {
 		return err
 	}
-	if !o.IsSignedBy(i.authority) {
+	if !isSignedBy(i.authority) {
 		return message.Errorf(message.StatusForbidden, "The order is not signed by the network's authority, %s", i.authority.Short())
 	}
 	return nil
@@ -279,13 +281,23 @@ func (i *Injector) Close() error {
 	return nil
 }
 
+// orderKind separates orders that have different senders, so that they do not invalidate each other's challenges.
+type orderKind int
+
+const (
+	faultOrder orderKind = iota
+	miningOrder
+	numOrderKinds
+)
+
 // challenges issues and checks challenges. A challenge is the time of its issue with a keyed hash. The
 // node does not store it, so clients can neither fill the memory nor displace the challenges of others.
 type challenges struct {
 	secret [32]byte
 	start  time.Time // times are relative to it, in nanoseconds
 	issued uint64    // time of the last challenge
-	used   uint64    // time of the newest challenge in a valid order; earlier ones are invalid, too
+
+	used [numOrderKinds]uint64 // time of the newest challenge in a valid order; earlier ones are invalid, too
 }
 
 func newChallenges() challenges {
@@ -307,14 +319,14 @@ func (c *challenges) challenge(at uint64) (h types.Hash) {
 	return h
 }
 
-func (c *challenges) check(h types.Hash) error {
+func (c *challenges) check(kind orderKind, h types.Hash) error {
 	at := binary.BigEndian.Uint64(h[:])
 	want := c.challenge(at)
 	age := time.Since(c.start) - time.Duration(at)
 	switch {
 	case !hmac.Equal(h[:], want[:]):
 		return message.Errorf(message.StatusForbidden, "The challenge %s is not of this node, or it has restarted: request a new one", h.Short())
-	case at <= c.used:
+	case at <= c.used[kind]:
 		return message.Errorf(message.StatusForbidden, "The challenge %s was used, or is older than that of the last order: request a new one", h.Short())
 	case age > message.ChallengeLifetime:
 		return message.Errorf(message.StatusForbidden, "The challenge %s has expired: it was issued %v ago, and is valid for %v", h.Short(), age.Round(time.Second), message.ChallengeLifetime)
@@ -323,4 +335,4 @@ func (c *challenges) check(h types.Hash) error {
 }
 
 // use makes a challenge invalid, and all that were issued before it.
-func (c *challenges) use(h types.Hash) { c.used = binary.BigEndian.Uint64(h[:]) }
+func (c *challenges) use(kind orderKind, h types.Hash) { c.used[kind] = binary.BigEndian.Uint64(h[:]) }

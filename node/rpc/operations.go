@@ -67,6 +67,10 @@ var operations = []*operation{
 		name: message.OpEvents, run: runEvents,
 		optional: []string{"account", "validator", "kinds", "from", "to", "newest", "limit", "cursor", minHeight},
 	},
+	{
+		name: message.OpMine, required: []string{"network", "challenge", "signature", "height"},
+		optional: []string{"duration", "absent"}, run: runMine,
+	},
 }
 
 var operationNames string

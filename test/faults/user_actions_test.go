@@ -2,6 +2,7 @@ package faults_test
 
 import (
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"time"
 )
@@ -55,6 +56,7 @@ var actions = []action{
 
 	{"pay", []string{"send", "status", "fault list"}, 2, always, (*user).check},
 	{"mint", []string{"mint"}, 2, always, func(u *user) { u.payments.mint() }},
+	{"mine", []string{"mine"}, 4, always, mine},
 	{"resolve", []string{"resolve"}, 3, always, func(u *user) { u.payments.resolve() }},
 	{"delegate", []string{"delegate"}, 6, hasStaking, delegate},
 	{"undelegate", []string{"undelegate"}, 3, hasStaking, undelegate},
@@ -137,6 +139,24 @@ func join(u *user) {
 			v.nodes[pick(u.random, v.names()...)].address, pick(u.random, 10, 1000), u.random.IntN(2) == 0)
 	}
 }
+
+// mine must succeed on a calm network. On another one, it may fail with a reason, or take so long that it is interrupted.
+func mine(u *user) {
+	isCalm := u.model.disturbances() == 0 && !u.model.isEdited && u.model.oldNode == ""
+	if isCalm {
+		u.awaitRest()
+	}
+
+	out := u.shell.tryFor(commandTimeout(!isCalm), "posnet mine %d -o json", pick(u.random, 1, 5, 60))
+	switch {
+	case isCalm && out.exitCode == 0:
+		u.checkCaughtUp(out, decode[struct{ Height uint64 }](u.t, out).Height, u.model.names()...)
+	case isCalm, out.exitCode > 0 && !miningFailure.MatchString(out.stderr):
+		u.t.Fatal(out)
+	}
+}
+
+var miningFailure = regexp.MustCompile("the chain is halted|no node responds|too old to mine")
 
 // sendLoad relies on the command, which fails unless each transfer is committed once.
 func sendLoad(u *user) {

@@ -87,6 +87,7 @@ func requestsOfAllOperations(t testing.TB, v *inprocess.Node) map[string]string 
 		"unsubscribe": `"topics":["winners"]`,
 		"join":        `"balance":1,"bpm":60`,
 		"faults":      fmt.Sprintf(`"network":%q,"challenge":%[1]q,"signature":"%[1]s%[1]s"`, mint.ID()),
+		"mine":        fmt.Sprintf(`"network":%q,"challenge":%[1]q,"signature":"%[1]s%[1]s","height":1`, mint.ID()),
 	}
 
 	list := rawsocket.Dial(t, v.Addresses().API).RoundTrip(`{"op":"?"}`)

@@ -3984,6 +3984,40 @@ spec:
                 description: height of the newest committed block. 0 is the genesis.
                 format: int64
                 type: integer
+              mining:
+                description: mining is the state of "kubectl posnet mine" while that
+                  command runs.
+                properties:
+                  height:
+                    description: height is that of the chain, at most targetHeight.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  id:
+                    description: id is that of the request.
+                    maxLength: 64
+                    type: string
+                  message:
+                    description: message is why the request has failed.
+                    maxLength: 1024
+                    type: string
+                  state:
+                    description: state is Running until all online nodes have the
+                      blocks, and then Succeeded. After an error, it is Failed.
+                    enum:
+                    - Running
+                    - Succeeded
+                    - Failed
+                    type: string
+                  targetHeight:
+                    description: targetHeight is the height of the last requested
+                      block.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                required:
+                - state
+                type: object
               networkId:
                 description: networkId is the hash of the genesis.
                 type: string

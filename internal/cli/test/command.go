@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usercommand"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/printable"
 )
 
@@ -41,6 +42,8 @@ type CommandCheck struct {
 	timeout  time.Duration
 	run      *testreport.Run
 	progress *testreport.Progress
+
+	networkDir string // the parent of the directory of a local network; empty: it is in a cluster
 
 	clock        runnerClock
 	round        int                       // from 1
@@ -164,6 +167,7 @@ func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
 	command.Env = append(os.Environ(),
 		"POSNET_URL="+steadiestNode(nodes, c.run.Test.Spec.Steps).URL, "POSNET_URLS="+strings.Join(urls, ","),
 		"POSNET_VALIDATORS="+strings.Join(names, ","))
+	command.Env = append(command.Env, localnet.TestDirEnv+"="+c.networkDir)
 
 	ctx, c.stop = context.WithCancelCause(ctx)
 	c.ready = make(chan struct{})

@@ -171,6 +171,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 		Test: r.Test,
 		OnStart: func(started *devnet.Network) {
 			network = started
+			command.networkDir = filepath.Dir(started.Dir())
 			all := started.Validators()
 			p.Print("test %s: network %s with %d validators, http://%s", r.Test.Name, n.Name, len(all), all[0].API)
 			if r.Programs != "" {

@@ -101,6 +101,7 @@ type Config struct {
 	Admission *admission.Controller
 	Signer    *signer.Signer
 	Evidence  *evidence.Collector
+	Requests  *Requests
 	Peers     *peers.Tracker
 	Links     Links
 	Clock     clock.Clock

@@ -28,7 +28,7 @@ func testConfig(n *parttest.Node) Config {
 	return Config{
 		Self: n.Self, Key: testchain.Key("alice"), Network: n.Chain.State().Network(), ProposeTimeout: time.Second,
 		Chain: n.Chain, Pool: n.Pool, Admission: n.Admission, Signer: n.Signer, Evidence: collector,
-		Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Enqueue: n.Enqueue,
+		Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Enqueue: n.Enqueue, Requests: &Requests{},
 
 		Suspended:      func() bool { return false },
 		CheckReady:     func() error { return nil },

@@ -28,7 +28,8 @@ func (p *excusingPolicy) complete(r *types.Record) {
 
 	for _, v := range p.attendance.Validators() {
 		isOnline := p.isConnected(v.Key) && p.attendance.IsOnTime(v.Key, now)
-		if !attendance.Lists(r.Certificate, v.Key) && (isOnline || p.attendance.IsInGrace(v.Key, now)) {
+		isInGrace := p.Requests.isInGrace(v.Key, p.attendance.IsInGrace(v.Key, now))
+		if !attendance.Lists(r.Certificate, v.Key) && (isOnline || isInGrace) {
 			r.Excused = append(r.Excused, v.Key)
 		}
 	}

@@ -20,7 +20,13 @@ type waitingPolicy struct {
 }
 
 func (p *waitingPolicy) complete(r *types.Record) {
-	isInGrace := func(v types.Validator) bool { return p.attendance.IsInGrace(v.Key, p.Clock.Now()) }
+	isInGrace := func(v types.Validator) bool {
+		if p.Requests.IsMined() && attendance.Lists(r.Certificate, v.Key) {
+			return false
+		}
+		return p.Requests.isInGrace(v.Key, p.attendance.IsInGrace(v.Key, p.Clock.Now()))
+	}
+
 	if slices.ContainsFunc(p.attendance.Validators(), isInGrace) {
 		r.Certificate = nil
 	}

@@ -39,6 +39,7 @@ const (
 	OpStakes              Op = "stakes"
 	OpLeave               Op = "leave"
 	OpEvents              Op = "events"
+	OpMine                Op = "mine"
 )
 
 // Topic is a stream of events to which a connection can subscribe.

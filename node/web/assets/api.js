@@ -35,6 +35,7 @@ const operations = {
   leave: "token!",
   challenge: "",
   faults: "network! challenge! signature! test disconnect delay duration equivocate withhold censor cut notices",
+  mine: "network! challenge! signature! height! duration absent",
 };
 const flags = [
   "details", "ids", "times", "items", "certified", "empty", "newest", "lease", "equivocate", "withhold", "censor",
@@ -97,7 +98,7 @@ function Operation({ op }) {
 
   return html`
     <details class="operation" onToggle=${(e) => setOpen(e.currentTarget.open)}>
-      <summary><code>${op}</code> <span>${t(`op.${op}`)}</span></summary>
+      <summary><code>${op}</code> <span>${op === "mine" ? "posnet mine" : t(`op.${op}`)}</span></summary>
       ${open && html`<${Example} op=${op} />`}
     </details>`;
 }

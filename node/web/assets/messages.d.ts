@@ -343,6 +343,16 @@ export interface FaultOrder {
   notices?: { fault: string; until: string }[];
 }
 
+export interface MiningOrder {
+  network: string;
+  challenge: string;
+  signature: string;
+  height: number;
+  /** In nanoseconds. */
+  duration?: number;
+  absent?: string[];
+}
+
 export interface FaultEffect {
   proposals: number;
   votes: number;
@@ -399,6 +409,7 @@ export interface Requests {
   evidence: Record<string, never>;
   fairness: Record<string, never>;
   faults: FaultOrder;
+  mine: MiningOrder;
   genesis: Record<string, never>;
   handovers: { from?: number; limit?: number };
   history: { account: string; limit?: number; cursor?: string; minHeight?: number };
@@ -430,6 +441,7 @@ export interface Responses {
   evidence: { evidence: Evidence<Vote>[]; proposals?: Evidence<SignedMessage>[] };
   fairness: Fairness;
   faults: FaultStatus;
+  mine: { head: number };
   genesis: { networkId: string; genesis: Genesis };
   handovers: { handovers: Handover[] };
   history: History;

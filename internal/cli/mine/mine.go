@@ -1,0 +1,93 @@
+// Package mine has the command mine of posnet and of kubectl posnet.
+package mine
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/mining"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// Selector selects a network by flags.
+type Selector interface {
+	AddFlags(*cobra.Command)
+	Miner(*cobra.Command) (mining.Func, error)
+}
+
+// result is the output of the command.
+type result struct {
+	Blocks uint64 `json:"blocks"`
+	Height uint64 `json:"height"` // of the last of them
+}
+
+// New returns the command for a program, such as "posnet".
+func New(program string, s Selector) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "mine BLOCKS",
+		Short: "Make a number of blocks at full speed",
+		Long: fmt.Sprintf(`Make up to %d blocks without waiting for the builder rule or for any interval. The
+command returns when all online nodes have them. Ctrl-C stops the mining.
+
+The blocks are drawn and voted as always, and include the records that wait. They count
+for epochs, jail terms and unbondings. A stopped validator can be jailed, but not one that
+is only slow. With the builder rule "false", you decide when each block is made.`, message.MaxMiningBlocks),
+		Example:           fmt.Sprintf("  %s mine 200", program),
+		Args:              usage.Args("BLOCKS"),
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	s.AddFlags(cmd)
+	var format output.Format
+	format.AddFlag(cmd)
+
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		blocks, err := strconv.ParseUint(args[0], 10, 64)
+		if err != nil || mining.CheckBlocks(blocks) != nil {
+			return usage.Errorf("BLOCKS %.80q is invalid: must be an integer from 1 to %d", args[0], message.MaxMiningBlocks)
+		}
+
+		miner, err := s.Miner(cmd)
+		if err != nil {
+			return err
+		}
+		height, err := run(cmd, miner, blocks)
+		if err != nil {
+			return err
+		}
+
+		text := fmt.Sprintf("mined %d blocks, up to height %d", blocks, height)
+		if blocks == 1 {
+			text = fmt.Sprintf("mined block %d", height)
+		}
+		return format.Print(cmd, result{Blocks: blocks, Height: height}, text)
+	}
+
+	return cmd
+}
+
+// run shows the progress, and returns the height of the last block.
+func run(cmd *cobra.Command, miner mining.Func, blocks uint64) (uint64, error) {
+	line := output.NewStatusLine(cmd.ErrOrStderr())
+	defer line.Clear()
+
+	var last mining.Progress
+	err := miner(cmd.Context(), blocks, func(p mining.Progress) {
+		last = p
+		if output.IsTerminal(cmd.ErrOrStderr()) {
+			line.Update("mining: %d of %d blocks, height %d", p.Mined(), blocks, p.Height)
+		}
+	})
+
+	if err != nil && cmd.Context().Err() != nil {
+		err = errors.New("interrupted")
+	}
+	if err != nil && last.Mined() > 0 {
+		err = fmt.Errorf("after %d of %d blocks: %w", last.Mined(), blocks, err)
+	}
+	return last.Target, err
+}

@@ -1,0 +1,85 @@
+package network
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/cli/mine"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/mining"
+	"github.com/posnet/posnet/node/types"
+)
+
+// identifyTimeout limits the request for the network of a URL. A node on this host needs milliseconds.
+const identifyTimeout = 3 * time.Second
+
+// NewMine returns the command mine.
+func NewMine() *cobra.Command { return mine.New("posnet", &mineFlags{}) }
+
+// mineFlags select a network as for a fault. Without them, POSNET_URL does, so that a script mines on the chain that
+// its other commands use.
+type mineFlags struct{ faultFlags }
+
+func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
+	var n *localnet.Network
+	var err error
+
+	if url := os.Getenv("POSNET_URL"); url != "" && f.network == "" && !cmd.Flags().Changed("dir") {
+		n, err = findByURL(cmd.Context(), url, f.dir)
+	} else {
+		n, err = localnet.Find(cmd.Context(), f.dir, f.network)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	return n.Mine, nil
+}
+
+// findByURL returns the network of a node, among those in dir and that of a surrounding test.
+func findByURL(ctx context.Context, url, dir string) (*localnet.Network, error) {
+	running, err := localnet.Running(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	if testDir := os.Getenv(localnet.TestDirEnv); testDir != "" {
+		tested, err := localnet.Running(ctx, testDir)
+		if err != nil {
+			return nil, err
+		}
+		running = append(running, tested...)
+	}
+
+	i := slices.IndexFunc(running, func(n *localnet.Network) bool { return slices.Contains(n.URLs(), url) })
+	if i < 0 && len(running) > 0 { // an address has many spellings
+		id := identify(ctx, url)
+		i = slices.IndexFunc(running, func(n *localnet.Network) bool { return !id.IsZero() && n.ID == id })
+	}
+	if i < 0 {
+		return nil, fmt.Errorf("POSNET_URL is not a node of a network that runs in %s: "+
+			"set --dir, or use kubectl posnet mine for a network in a cluster", dir)
+	}
+
+	return running[i], nil
+}
+
+// identify returns the id of a node's network; zero: it does not respond.
+func identify(ctx context.Context, url string) types.Hash {
+	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
+	defer cancel()
+
+	c, err := client.Dial(ctx, url, client.Options{})
+	if err != nil {
+		return types.Hash{}
+	}
+	defer c.Close()
+
+	status, _ := c.Status(ctx)
+	return status.NetworkID
+}

@@ -1,0 +1,85 @@
+package mining
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// observation is the result of one poll of all nodes.
+type observation []observedNode
+
+type observedNode struct {
+	Node
+	status *message.Status // nil: it does not respond
+}
+
+func (o observation) responding() observation {
+	return slices.DeleteFunc(slices.Clone(o), func(n observedNode) bool { return n.status == nil })
+}
+
+func (o observation) height() (height uint64) {
+	for _, n := range o.responding() {
+		height = max(height, n.status.Height)
+	}
+	return height
+}
+
+// halt returns why the chain cannot grow; nil: a node with the newest block expects another one.
+func (o observation) halt() error {
+	err := errors.New("no node responds")
+	height := o.height()
+
+	for _, n := range o.responding() {
+		switch {
+		case n.status.Height < height:
+		case n.status.Halt == nil:
+			return nil
+		default:
+			err = fmt.Errorf("the chain is halted: %s", n.status.Halt.Message)
+		}
+	}
+	return err
+}
+
+// absent returns the validators that the user keeps from voting. They would be jailed without mining, too.
+func (o observation) absent() (keys []types.PublicKey) {
+	for _, n := range o {
+		if n.IsStopped || n.isCutOff() || n.isSilenced(len(o)-1) {
+			keys = append(keys, n.Key)
+		}
+	}
+	return keys[:min(len(keys), types.MaxValidators)]
+}
+
+// isCutOff reports whether a fault keeps the blocks from a node.
+func (n observedNode) isCutOff() bool {
+	if n.status == nil || n.status.Halt == nil {
+		return false
+	}
+	return n.status.Halt.Reason == message.HaltCutOff || n.droppedLinks() > 0
+}
+
+// isSilenced reports whether a fault keeps the votes of a node from all its peers.
+func (n observedNode) isSilenced(peers int) bool {
+	if n.status == nil || n.status.Faults == nil {
+		return false
+	}
+	return n.status.Faults.Withhold != nil || n.droppedLinks() >= max(peers, 1)
+}
+
+func (n observedNode) droppedLinks() (count int) {
+	if n.status.Faults == nil {
+		return 0
+	}
+
+	for _, l := range n.status.Faults.Links {
+		if l.Disconnected || l.Cut {
+			count++
+		}
+	}
+	return count
+}
