@@ -116,7 +116,7 @@ func newSuite(r *Run, name string) junitSuite {
 	}
 	for _, step := range s.Steps {
 		c := junitCase{Name: step.Name, Time: junitTime(step.Duration.Duration)}
-		c.Output = stepLine(&step) + "\n" + step.Message
+		c.Output = stepLine(&step, minNameWidth) + "\n" + step.Message
 		suite.add(c, step.Verdict, step.Message)
 	}
 	for _, name := range s.SkippedSteps {

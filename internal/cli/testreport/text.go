@@ -9,6 +9,7 @@ import (
 	"sync"
 	"text/tabwriter"
 	"time"
+	"unicode/utf8"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/output"
@@ -50,7 +51,7 @@ func (p *Progress) Update(format string, args ...any) {
 func (p *Progress) Show(s *v1alpha1.PosTestStatus) {
 	for ; p.printed < settledSteps(s); p.printed++ {
 		step := &s.Steps[p.printed]
-		p.Print("  %s", stepLine(step))
+		p.Print("  %s", stepLine(step, nameWidth(s)))
 		if step.Verdict == v1alpha1.VerdictPassed && step.Message != "" {
 			p.Print("          %s", step.Message)
 		}
@@ -59,7 +60,7 @@ func (p *Progress) Show(s *v1alpha1.PosTestStatus) {
 	switch {
 	case s.Verdict != "":
 	case p.printed < len(s.Steps):
-		p.Update("  %s", stepLine(&s.Steps[len(s.Steps)-1]))
+		p.Update("  %s", stepLine(&s.Steps[len(s.Steps)-1], nameWidth(s)))
 	default:
 		p.Update("  waiting: %s", cmp.Or(finishedMessage(s), "the test has no status yet"))
 	}
@@ -91,9 +92,20 @@ func (p *Progress) Finish(r *Run) {
 	}
 }
 
-func stepLine(s *v1alpha1.TestStepStatus) string {
-	line := fmt.Sprintf("%-7s %-20s %6s  %s",
-		cmp.Or(s.Verdict, "running"), s.Name, s.Duration.Round(100*time.Millisecond), describeHeights(s))
+// minNameWidth is that of the column with the names of steps.
+const minNameWidth = 20
+
+func nameWidth(s *v1alpha1.PosTestStatus) int {
+	width := minNameWidth
+	for _, c := range s.Checks { // which also name the steps that have not begun
+		width = max(width, utf8.RuneCountInString(c.Step))
+	}
+	return width
+}
+
+func stepLine(s *v1alpha1.TestStepStatus, nameWidth int) string {
+	line := fmt.Sprintf("%-7s %-*s %6s  %s",
+		cmp.Or(s.Verdict, "running"), nameWidth, s.Name, s.Duration.Round(100*time.Millisecond), describeHeights(s))
 	if s.Load != nil {
 		line += ", " + describeLoad(s.Load)
 	}

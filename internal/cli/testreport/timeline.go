@@ -165,7 +165,7 @@ func vertical(x, top, bottom float64) string {
 func (t *timeline) drawSteps() {
 	t.write("name", "Steps", 0, t.y+16, plotLeft)
 	for _, s := range t.test.Status.Steps {
-		t.drawBar(s.Verdict, s.Name, stepLine(&s), s.RequestTime.Time, stepEnd(&s))
+		t.drawBar(s.Verdict, s.Name, stepLine(&s, minNameWidth), s.RequestTime.Time, stepEnd(&s))
 	}
 	t.y += rowHeight + 6
 }
