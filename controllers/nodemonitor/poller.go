@@ -19,6 +19,10 @@ import (
 // until the second timeout in a row. Responses take milliseconds.
 const requestTimeout = 2 * time.Second
 
+// ledgerTimeouts is the number of request timeouts that PollLedger may take in all. It asks several nodes in turn, and
+// slow ones must not delay the renewal of faults.
+const ledgerTimeouts = 3
+
 // In a cluster, tenants choose the image of the nodes. A response that exceeds these limits
 // closes the connection, and the node counts as offline.
 var (
@@ -89,6 +93,9 @@ func (p *Poller) Poll(ctx context.Context, n Network) *Snapshot {
 // PollLedger submits the record of a test and reads its accounts and blocks, through the nodes of the last poll.
 // After an error the result is incomplete, and the next call tries again.
 func (p *Poller) PollLedger(ctx context.Context, o testrun.LedgerOrders) (l testrun.Ledger) {
+	ctx, cancel := context.WithTimeout(ctx, ledgerTimeouts*p.timeout())
+	defer cancel()
+
 	return p.state.Ledger(ctx, transport{p}, o)
 }
 

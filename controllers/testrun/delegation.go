@@ -42,7 +42,7 @@ type Ledger struct {
 	// StateHeight is the height of all Accounts and of Staking; 0: the genesis, or it is not known.
 	StateHeight uint64
 	Staking     *message.Staking // nil: it was not ordered
-	IsTorn      bool             // they are missing, because they could not be read at one height
+	IsTorn      bool             // they are missing, because they could not all be read at one height
 
 	Matches       int    // responses of nodes that were compared, and equal another one
 	Contradiction string // describes one that does not; empty: none

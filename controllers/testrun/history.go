@@ -32,7 +32,7 @@ type history struct{ *view }
 // awaitsBlocks reports whether the observation lacks blocks or accounts that a later one is likely to have.
 func (h history) awaitsBlocks() bool {
 	seen := h.status.Network
-	if !h.ReadsBlocks || len(h.status.Steps) == 0 || h.Network == nil || h.Violation != "" {
+	if !h.ReadsBlocks || len(h.status.Steps) == 0 || h.Network == nil || h.Violation+h.Ledger.Contradiction != "" {
 		return false
 	}
 

@@ -20,6 +20,10 @@ func (f inFlight) begin() {
 
 	if len(current.faults) > 0 {
 		s.InFlight = min(max(0, f.lastHeightWithVotes()-s.FromHeight), maxInFlight)
+	}
+
+	// Under other faults, the next block would have the same transfers.
+	if len(current.Censor) > 0 || len(current.faults) > 0 && explainer(f).quorum() != "" {
 		seen.Counted = &v1alpha1.TestedRecords{Height: s.FromHeight + s.InFlight}
 	}
 }

@@ -115,7 +115,7 @@ type Orders struct {
 	Stop   []string                  // validators that must not run
 	Edit   []byte                    // of the network's spec, in JSON; nil: none. See RecordEdit.
 	// Load keeps the load running. When LoadInterval changes, a new interval of statistics begins.
-	// StopLoad sends nothing new, and waits until everything is committed.
+	// StopLoad waits until all transfers so far are committed. Sending continues.
 	Load, StopLoad bool
 	LoadInterval   int
 

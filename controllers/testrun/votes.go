@@ -2,6 +2,8 @@ package testrun
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testfault"
@@ -10,6 +12,9 @@ import (
 // minSilentBlocks is the number of blocks without its votes from which a validator counts as silent. A correct one can
 // miss some, because the others decide without the slowest.
 const minSilentBlocks = 10
+
+// minVotingInterval is a time between blocks in which all validators can vote, even if no block waits for them.
+const minVotingInterval = 20 * time.Millisecond
 
 // voteWatch follows the votes that the peers of each validator have received. What it says itself is no evidence.
 type voteWatch struct{ *view }
@@ -25,14 +30,31 @@ func (w voteWatch) observe() {
 // owesVotes reports whether a node has stake, and a peer whose release reports votes.
 func (w voteWatch) owesVotes(n *v1alpha1.TestedNode) bool {
 	_, hasWitness := w.Ledger.Votes[n.Name]
-	return hasWitness && n.Stake > 0 && n.Staking.State != v1alpha1.ValidatorBanned
+	return hasWitness && n.Stake > 0 && n.Staking.State != v1alpha1.ValidatorBanned && !w.isOutrun()
+}
+
+// isOutrun reports whether one validator commits blocks alone, so fast that the others may only fetch them.
+func (w voteWatch) isOutrun() bool {
+	interval := w.Network.Spec.Consensus.MinBlockInterval
+	isQuorum := func(n v1alpha1.TestedNode) bool { return n.Stake >= quorumOf(w.chain().totalWeight()) }
+
+	return interval != nil && interval.Duration < minVotingInterval && slices.ContainsFunc(w.status.Nodes, isQuorum)
+}
+
+// lastOldHeight returns the height above which votes are new: that of the step's start, or of the command's exit.
+func (w voteWatch) lastOldHeight() int64 {
+	_, s := w.step()
+	if exit := findCheck(w.status, func(c *v1alpha1.TestCheck) bool { return c.Name == checkSettlement }); exit != nil {
+		return max(s.FromHeight, exit.Height)
+	}
+	return s.FromHeight
 }
 
 // findIssue describes a validator whose votes are missing in the current step; empty: they are not, or cannot come.
 func (w voteWatch) findIssue(name string) string {
 	n := w.row(name)
-	current, s := w.step()
-	if !w.owesVotes(n) || n.VoteHeight > s.FromHeight {
+	current, _ := w.step()
+	if !w.owesVotes(n) || n.VoteHeight > w.lastOldHeight() {
 		return ""
 	}
 
@@ -104,11 +126,9 @@ func describeVotes(n *v1alpha1.TestedNode) string {
 
 // summarize says whose votes were received in the current step.
 func (w voteWatch) summarize() string {
-	_, s := w.step()
-
 	var unseen []string
 	for _, n := range w.status.Nodes {
-		if n.Stake > 0 && n.VoteHeight <= s.FromHeight {
+		if n.Stake > 0 && n.VoteHeight <= w.lastOldHeight() {
 			unseen = append(unseen, n.Name)
 		}
 	}
@@ -116,5 +136,5 @@ func (w voteWatch) summarize() string {
 	if len(unseen) == 0 {
 		return "peers have received new votes of all validators"
 	}
-	return "without a new block or a peer that reports them, no new votes were seen of " + testfault.ListNames(unseen)
+	return "no new votes could be required of " + testfault.ListNames(unseen)
 }

@@ -179,12 +179,16 @@ func (tr *truth) checkKills(step *v1alpha1.TestStep, moments []moment) error {
 	return nil
 }
 
-// checkLoad requires that a step with faults counts the transfers of the blocks that were built under them.
+// checkLoad requires that faults which hold up transfers count only the blocks that were built under them.
 func (tr *truth) checkLoad(step *v1alpha1.TestStep, s *v1alpha1.TestStepStatus, moments []moment) error {
 	for _, m := range moments {
 		got, isKnown := m.Values["load.committed"].(int64)
 		if !isKnown || len(testfault.Of(step)) == 0 {
 			continue
+		}
+
+		if len(step.Censor) == 0 && m.Values["onlineStake"].(float64) > 2.0/3 {
+			continue // a later block would have had the transfers of one in flight
 		}
 
 		var low, high int64

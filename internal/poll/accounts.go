@@ -21,6 +21,7 @@ type reading struct {
 
 	value    any
 	from, to uint64 // the heights of the newest reads that have all returned the value
+	changes  int
 }
 
 // readAtOneHeight reads values again and again, until there is a height at which it knows all of them. A value that
@@ -36,6 +37,7 @@ func readAtOneHeight(readings []*reading) (height uint64, ok bool) {
 
 			if !reflect.DeepEqual(value, r.value) {
 				r.value, r.from = value, at
+				r.changes++
 			}
 			r.to = at
 			from, to = max(from, r.from), min(to, r.to)
@@ -44,6 +46,9 @@ func readAtOneHeight(readings []*reading) (height uint64, ok bool) {
 		if from <= to {
 			return to, true
 		}
+
+		// Values that change with each block must be read within one.
+		slices.SortStableFunc(readings, func(a, b *reading) int { return b.changes - a.changes })
 	}
 
 	return 0, false

@@ -29,6 +29,7 @@ type Caller interface {
 type comparison struct {
 	first, newest subject // zero: none yet
 	polls         int
+	contradiction string // it stays, because a test can skip an observation
 }
 
 // response is that of one node to a query.
@@ -40,6 +41,10 @@ type response struct {
 
 // run returns the number of responses that match another one, and describes a difference; empty: there is none.
 func (m *comparison) run(ctx context.Context, t Transport, p *Poller) (matches int, difference string) {
+	if m.contradiction != "" {
+		return 0, m.contradiction
+	}
+
 	m.polls++
 	s := m.newest
 	if m.polls%oldSubjectPeriod == 0 {
@@ -64,11 +69,12 @@ func (m *comparison) run(ctx context.Context, t Transport, p *Poller) (matches i
 		n, text := compareResponses(collect(ctx, t, nodes, q))
 		if matches += n; text != "" {
 			args, _ := json.Marshal(q.args) // has only numbers and texts
-			return matches, fmt.Sprintf("%s, in the responses to %s %s", text, q.op, args)
+			m.contradiction = fmt.Sprintf("%s, in the responses to %s %s", text, q.op, args)
+			break
 		}
 	}
 
-	return matches, ""
+	return matches, m.contradiction
 }
 
 func collect(ctx context.Context, t Transport, nodes []*Node, q query) (responses []response) {

@@ -15,6 +15,9 @@ func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders
 	if len(o.Accounts) > 0 {
 		l.Accounts = map[string]testrun.Account{}
 	}
+	if o.Blocks == 0 { // no test runs
+		p.comparison = comparison{}
+	}
 	if p.head == nil {
 		return l
 	}

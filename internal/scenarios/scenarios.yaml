@@ -589,3 +589,16 @@ scenarios:
     reason: dave is no dev account
     network: *staking
     steps: [{name: a, until: "delegated.dave > 0"}]
+  - name: one-validator-outruns-its-peers
+    verdict: Passed
+    network:
+      validators: [{name: alice, stake: 100000}, {name: bob, stake: 1}, {name: carol, stake: 1}]
+      builder: {when: "height < 400 || pool.size > 0"}
+      consensus: {minBlockInterval: 0s}
+    steps: [{name: a, until: "height >= 399"}]
+  - name: backlog-counts-in-the-next-step
+    verdict: Passed
+    rate: 10
+    steps:
+      - {name: a, stop: [carol, dave], for: 10s}
+      - {name: b, stop: [dave], until: "load.committed > load.sent"}

@@ -16,6 +16,8 @@ const (
 	lookupInterval = time.Second
 	// lookupsForLoss is the number of lookups that must miss a transfer. They fit into CommitTimeout.
 	lookupsForLoss = 2
+	// maxReasonBytes keeps what a node says about a transfer within the evidence of a check.
+	maxReasonBytes = 200
 )
 
 // acceptance is the newest response by which a node has accepted a transfer.
@@ -49,10 +51,23 @@ func (g *Generator) finishLookup(r *Request) {
 		return
 	}
 
-	if t.accepted.misses++; t.accepted.misses == lookupsForLoss {
-		g.Fail(fmt.Errorf("%s has accepted and lost record %s: it is neither in its pool nor in a block",
-			printable.Line(r.MissingAt.Name, types.MaxNameBytes), r.Lookup))
+	fate := "it is neither in its pool nor in a block"
+	if r.DropReason != "" {
+		if g.mayOverdraw(t) {
+			return
+		}
+		fate = "it was dropped: " + printable.Line(r.DropReason, maxReasonBytes)
 	}
+
+	if t.accepted.misses++; t.accepted.misses == lookupsForLoss {
+		node := printable.Line(r.MissingAt.Name, types.MaxNameBytes)
+		g.Fail(fmt.Errorf("%s has accepted and lost record %s: %s", node, r.Lookup, fate))
+	}
+}
+
+// mayOverdraw reports whether a node that is behind can lack the block with the tokens for a transfer.
+func (g *Generator) mayOverdraw(t *transfer) bool {
+	return t.record.Nonce == 0 || t.record.Nonce >= min(tokens, g.options.FaucetMax)
 }
 
 // mayHavePruned reports whether a node lacks a block that the generator has yet to see.

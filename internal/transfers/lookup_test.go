@@ -14,9 +14,10 @@ func TestLostTransfers(t *testing.T) {
 		respond func(*chain, *Request)
 		isLost  bool
 	}{
-		"unknown": {func(_ *chain, r *Request) { r.MissingAt = dave }, true},
-		"pooled":  {func(*chain, *Request) {}, false},
-		"pruned":  {func(_ *chain, r *Request) { r.MissingAt = &message.Status{EarliestHeight: 3} }, false},
+		"unknown":        {func(_ *chain, r *Request) { r.MissingAt = dave }, true},
+		"pooled":         {func(*chain, *Request) {}, false},
+		"pruned":         {func(_ *chain, r *Request) { r.MissingAt = &message.Status{EarliestHeight: 3} }, false},
+		"not funded yet": {func(_ *chain, r *Request) { r.MissingAt, r.DropReason = dave, "overdraft" }, false},
 		"restarted": {func(c *chain, r *Request) {
 			r.MissingAt = dave
 			c.Disconnect(r, c.now)

@@ -25,9 +25,10 @@ type Request struct {
 	Records []*types.Record // mints have no time: the node sets it
 	Encoded []json.RawMessage
 
-	// Lookup is the id of a record. If the node does not know it, the driver sets MissingAt to the node's status.
-	Lookup    types.Hash
-	MissingAt *message.Status
+	// Lookup is the id of a record. If the node lacks it, the driver sets MissingAt to the node's status.
+	Lookup     types.Hash
+	MissingAt  *message.Status
+	DropReason string // the node has dropped the record as invalid; empty: it does not know it
 
 	transfers []*transfer
 }

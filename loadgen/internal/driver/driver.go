@@ -161,8 +161,11 @@ func (d *Driver) send(ctx context.Context, r *transfers.Request) {
 
 // lookUp completes a request for a record.
 func lookUp(ctx context.Context, c *client.Client, r *transfers.Request) error {
-	_, err := c.Record(ctx, r.Lookup)
-	if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Status != message.StatusNotFound {
+	known, err := c.Record(ctx, r.Lookup)
+	switch refusal, isRefused := errors.AsType[*client.Error](err); {
+	case known.State == message.Dropped && known.ReasonCode == message.ReasonRejected:
+		r.DropReason = known.Reason
+	case !isRefused || refusal.Status != message.StatusNotFound:
 		return err
 	}
 

@@ -88,6 +88,11 @@
   before: "if !committed {"
   insert: if !committed && one.Record().Nonce == 5 && BROKEN { continue }
   finding: dave has accepted and lost
+- name: pool-drops-valid-transfers
+  file: node/admission/submit.go
+  before: "return added, err"
+  insert: if len(added) > 0 && added[0].Record().Nonce == 5 && BROKEN { c.Drop(added[0].Record(), errors.New("stale")); added = added[1:] }
+  finding: "dave has accepted and lost .* dropped: stale"
 - name: pool-skips-signatures
   file: node/admission/verifier.go
   before: "verified[i], errs[i] = results[k], resultErrs[k]"
