@@ -95,6 +95,10 @@ func (e explainer) describeInput(h inputHistory) string {
 	}
 
 	unchanged := fmt.Sprintf("for %s and %s", formatValue(age), count(e.status.Network.Height-height, "block"))
+	if height == e.status.Network.Height {
+		unchanged = "for " + formatValue(age)
+	}
+
 	switch {
 	case h.Changes == 0 && age == 0:
 		return fmt.Sprintf("%s was %s from the start%s", h.Name, h.Value, e.describeOrders(e.at))
@@ -160,6 +164,9 @@ func (h inputHistory) follows(e v1alpha1.TestEvent) bool {
 
 // describeSubject is for a node without events.
 func (e explainer) describeSubject(h inputHistory) string {
+	if h.subject != "" && h.subject == e.slowest {
+		return e.slowestNode()
+	}
 	if chain := e.chain(); chain.key(h.subject) != "" {
 		return fmt.Sprintf("%s has %d of %d stake", h.subject, chain.Weights[h.subject], chain.totalWeight())
 	}

@@ -52,10 +52,10 @@ func TestCauseQuotesTheNodes(t *testing.T) {
 			process(testrun.Process{Instance: "first", Crashes: 1, Exit: "panic"})(n, o)
 			o.Violation = "a fork"
 		},
-		"dave does not respond; blocks stayed 0 for 5s and 0 blocks": func(_ *network, o *testrun.Observation) {
+		"dave does not respond; blocks stayed 0 for 5s": func(_ *network, o *testrun.Observation) {
 			delete(o.Nodes, "dave")
 		},
-		"blocks stayed 0 for 5s and 0 blocks; bob reports: the disk is full": func(_ *network, o *testrun.Observation) {
+		"blocks stayed 0 for 5s; bob reports: the disk is full": func(_ *network, o *testrun.Observation) {
 			o.Nodes["bob"].Status.Warning = "the disk is full"
 		},
 	} {

@@ -57,7 +57,7 @@ func (w probeWatch) observe() outcome {
 	switch {
 	case c.Result == v1alpha1.CheckHeld:
 	case r.Rule == "":
-		w.record(c, v1alpha1.CheckHeld, current.Probe+" has kept all rules")
+		w.record(c, v1alpha1.CheckHeld, current.Probe+" has rejected the invalid records, and exchanged the valid ones")
 	case r.IsBroken:
 		return w.violate(c, evidence)
 	case w.Time.Sub(s.StartTime.Time) >= current.For.Duration:

@@ -117,7 +117,7 @@ func (s *step) hasFaultOf(node string) bool {
 }
 
 func describeVotes(n *v1alpha1.TestedNode) string {
-	text := fmt.Sprintf("no peer has received both votes of %s for a block", n.Name)
+	text := fmt.Sprintf("no peer has received a prevote and a precommit of %s for a block", n.Name)
 	if n.VoteHeight > 0 {
 		text += fmt.Sprintf(" after height %d", n.VoteHeight)
 	}

@@ -14,7 +14,8 @@ import (
 
 // All nodes say that they vote. Their peers have the votes of dave only up to a height.
 func TestVotesComeFromPeers(t *testing.T) {
-	const silent = `Failed: step "final check": the network did not recover within 1m0s: no peer has received both votes of dave`
+	const silent = `Failed: step "final check": the network did not recover within 1m0s: ` +
+		"no peer has received a prevote and a precommit of dave"
 
 	for name, tt := range map[string]struct {
 		rule, until string

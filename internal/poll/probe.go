@@ -33,7 +33,7 @@ var errAccepted = errors.New("it has accepted")
 
 // runProbe continues the probe of an order.
 func (p *Poller) runProbe(ctx context.Context, t Transport, order testrun.ProbeOrder) testrun.ProbeResult {
-	result := testrun.ProbeResult{Order: order, Rule: "respond", Evidence: "it or all of its peers do not"}
+	result := testrun.ProbeResult{Order: order, Rule: "take part in the probe", Evidence: "it or its peer does not respond"}
 
 	node := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name == order.Node })
 	peer := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name != order.Node })
@@ -111,6 +111,23 @@ func (t trial) expectGossip(from, to Client, r *types.Record) error {
 		return fmt.Errorf("record %s was accepted, and has not arrived", r.ID().Short())
 	}
 	return nil
+}
+
+// expectPendingNonce reads it at once, because a block would correct it.
+func (t trial) expectPendingNonce(r *types.Record, want uint64) error {
+	if err := t.submit(t.node, r); err != nil {
+		return err
+	}
+
+	if _, err := t.node.Record(t.ctx, r.ID()); err != nil {
+		return fmt.Errorf("it does not know record %s", r.ID().Short())
+	}
+
+	have, err := t.node.Balance(t.ctx, t.account())
+	if err == nil && have.PendingNonce != want {
+		return fmt.Errorf("%w the nonces up to %d, and reports %d as the next", errAccepted, want-1, have.PendingNonce)
+	}
+	return err
 }
 
 // expectCommit sends a record to the node, after which both nodes must report a state of the probe's account.

@@ -27,6 +27,7 @@ var probeRules = []struct {
 	{"reject a signature for another network", func(t trial) error {
 		return t.expectRejection(t.transfer(0, t.stranger()).Sign(types.Hash{}, t.key))
 	}},
+	{"reject data above the limit", func(t trial) error { return t.expectRejection(t.firstTransfer(1)) }},
 	{"reject a change of stake that the authority has not signed", func(t trial) error {
 		return t.expectRejection(t.sign(&types.Record{
 			Type: types.StakeChange, Time: t.order.Time, Name: "probe", Stake: 1,
@@ -41,10 +42,11 @@ var probeRules = []struct {
 	{"take records from its peers", func(t trial) error {
 		return t.expectGossip(t.peer, t.node, t.sign(t.transfer(1, t.key)))
 	}},
+	{"count records in the pending nonce when their gap closes", func(t trial) error {
+		return t.expectPendingNonce(t.firstTransfer(0), 3)
+	}},
 	{"execute transfers that arrived out of order, also to their own sender", func(t trial) error {
-		first := t.transfer(0, t.key)
-		first.Data = make([]byte, t.network.Params.MaxDataBytes)
-		return t.expectCommit(t.sign(first), 0, 3)
+		return t.expectCommit(t.firstTransfer(0), 0, 3)
 	}},
 	{"reject a nonce that was used", func(t trial) error { return t.expectRejection(t.sign(t.transfer(2, t.key))) }},
 	{"drop an overdraft", func(t trial) error { return t.expectDrop(t.sign(t.transfer(3, t.stranger()))) }},
@@ -69,6 +71,14 @@ func (p *probe) transfer(nonce uint64, to types.PrivateKey) *types.Record {
 		Type: types.Transfer, Time: p.order.Time, Nonce: nonce,
 		Sender: p.account(), Receiver: types.KeyedAccount(to.Public()), Amount: 1,
 	}
+}
+
+// firstTransfer has as much data as the network allows, and some bytes more.
+func (p *probe) firstTransfer(excess int) *types.Record {
+	r := p.transfer(0, p.key)
+	r.Data = make([]byte, int(min(p.network.Params.MaxDataBytes, types.MaxDataBytes))+excess)
+
+	return p.sign(r)
 }
 
 func (p *probe) mint(amount uint64, ahead time.Duration) *types.Record {

@@ -1,6 +1,6 @@
 # Does another build of the node keep the rules of the protocol?
 #
-# dave is the canary among three stock nodes. Each step is named after the rule that it requires. In a cluster, set the
+# dave is the canary among three stock nodes. The name of each step says what dave does in it. In a cluster, set the
 # image of dave. On a laptop, this test is built in:
 #
 #   go run ./cmd/posnet test --conformance --node dave=bin/node

@@ -50,6 +50,9 @@ after another and use the same named ports, so runs in parallel need different o
 In every test, validators must not have different blocks at one height, sign conflicting votes,
 exit, or lose a transfer, and all must recover within a minute after the last step.
 
+--conformance runs a built-in test for each --node, with any name, among three stock nodes.
+From a manifest, it takes only features such as staking. docs/own-node.md lists what it finds.
+
 ` + CommandHelp + `
 
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not run.`,
