@@ -38,6 +38,7 @@ type observedState struct {
 	podIssues     map[string]conditions.Issue // by validator
 	test          *nettest.Test               // that runs now; nil: none does
 	faults        nettest.Faults
+	mining        *v1alpha1.MiningStatus
 
 	serviceIssues []conditions.Issue
 	blockers      []conditions.Issue

@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/miner"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
@@ -65,6 +66,7 @@ type networkHistory struct {
 
 	tests   nettest.History
 	volumes volumeClaims
+	miner   miner.Miner
 }
 
 // Reconcile implements reconcile.Reconciler. It waits only for the API server: nodes are polled in
@@ -117,6 +119,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	tested := s.testedNetwork(d)
 	s.retryError = errors.Join(s.retryError, r.tests.Apply(ctx, tested))
 	r.monitorNodes(s, d)
+	s.mining = h.miner.Sync(ctx, n, r.miningNetwork(s, d))
 	s.retryError = errors.Join(s.retryError, r.tests.Update(ctx, tested, &h.tests))
 	return r.updateStatus(ctx, s, d, h)
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/miner"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
@@ -43,6 +44,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desir
 	now, old := r.clock.Now(), s.network.Status
 	status := conditions.Status(s.observation(d, now), old)
 	status.Faults = s.faults.Status()
+	status.Mining = s.mining
 	if s.isRetentionPending { // users wait for the generation before they delete the network
 		status.ObservedGeneration = old.ObservedGeneration
 	}
@@ -50,6 +52,9 @@ func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desir
 	var result ctrl.Result
 	if s.needsRequeue(d) || s.test != nil || len(status.Faults) > 0 { // tests and faults have time limits
 		result.RequeueAfter = requeueInterval
+	}
+	if s.mining != nil && s.mining.State == v1alpha1.MiningRunning {
+		result.RequeueAfter = miner.SyncInterval
 	}
 	isPolled := len(d.topology.Nodes) == 0 || !s.nodes.Time.IsZero() // the first snapshot triggers another reconcile
 	if stored.HasStatus(s.storedNetwork, status) || !isPolled {

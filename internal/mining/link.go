@@ -58,6 +58,9 @@ func (l *link) poll(ctx context.Context) {
 		if status.NetworkID != l.network || status.Key != l.Key {
 			return errors.New("another node has the address")
 		}
+		if err := types.CheckHeight(status.Height); err != nil {
+			return err
+		}
 
 		l.status = &status
 		l.height = status.Height

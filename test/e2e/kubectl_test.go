@@ -41,6 +41,9 @@ func testKubectl(t *testing.T, w *suite) {
 	if out := p.run(t, "balance", "dev1"); out != "1000050\n" {
 		t.Errorf("dev1 has %s tokens", out)
 	}
+	if out := p.run(t, "mine", "50"); !strings.HasPrefix(out, "mined 50 blocks, up to height ") {
+		t.Errorf("mine printed %q", out)
+	}
 
 	blocks := p.command(t.Context(), "watch", "-o", "json")
 	var errs bytes.Buffer

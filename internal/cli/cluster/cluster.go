@@ -117,6 +117,29 @@ func (c *cluster) patch(ctx context.Context, network, fields string) error {
 	return err
 }
 
+// annotate sets an annotation of a network, unless that has changed since it was read. nil deletes the annotation.
+func (c *cluster) annotate(ctx context.Context, n *v1alpha1.PosNetwork, key string, value *string) error {
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
+		"resourceVersion": n.ResourceVersion,
+		"annotations":     map[string]*string{key: value},
+	}})
+	if err != nil {
+		return err
+	}
+	return c.patch(ctx, n.Name, string(patch))
+}
+
+func isConflict(err error) bool { return err != nil && strings.Contains(err.Error(), "(Conflict)") }
+
+// getNetwork returns the selected network.
+func (c *cluster) getNetwork(ctx context.Context) (*v1alpha1.PosNetwork, error) {
+	networks, err := c.networks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &networks[0], nil
+}
+
 // pods returns the pods of the network by validator.
 func (c *cluster) pods(ctx context.Context) (map[string]*corev1.Pod, error) {
 	var list corev1.PodList

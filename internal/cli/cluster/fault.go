@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -37,18 +36,10 @@ type clusterFaults struct {
 	progress func(string)
 }
 
-func (f clusterFaults) get(ctx context.Context) (*v1alpha1.PosNetwork, error) {
-	networks, err := f.cluster.networks(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return &networks[0], nil
-}
-
 // update stores the requests that edit returns for the current network, unless that has changed meanwhile.
 func (f clusterFaults) update(ctx context.Context, edit func(*v1alpha1.PosNetwork) ([]livefault.Request, error)) error {
 	for attempt := 1; ; attempt++ {
-		n, err := f.get(ctx)
+		n, err := f.cluster.getNetwork(ctx)
 		if err != nil {
 			return err
 		}
@@ -58,15 +49,14 @@ func (f clusterFaults) update(ctx context.Context, edit func(*v1alpha1.PosNetwor
 		}
 
 		err = f.store(ctx, n, requests)
-		isConflict := err != nil && strings.Contains(err.Error(), "(Conflict)")
-		if !isConflict || attempt == maxStoreAttempts || !pause.For(ctx, faultPollInterval) {
+		if !isConflict(err) || attempt == maxStoreAttempts || !pause.For(ctx, faultPollInterval) {
 			return err
 		}
 	}
 }
 
 func (f clusterFaults) store(ctx context.Context, n *v1alpha1.PosNetwork, requests []livefault.Request) error {
-	var value *string // null deletes the annotation
+	var value *string
 	if len(requests) > 0 {
 		list, err := json.Marshal(requests)
 		if err != nil {
@@ -75,14 +65,7 @@ func (f clusterFaults) store(ctx context.Context, n *v1alpha1.PosNetwork, reques
 		value = new(string(list))
 	}
 
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
-		"resourceVersion": n.ResourceVersion,
-		"annotations":     map[string]*string{livefault.Annotation: value},
-	}})
-	if err != nil {
-		return err
-	}
-	return f.cluster.patch(ctx, n.Name, string(patch))
+	return f.cluster.annotate(ctx, n, livefault.Annotation, value)
 }
 
 func (f clusterFaults) admit(
@@ -122,7 +105,7 @@ func (f clusterFaults) findTest(ctx context.Context) (string, error) {
 }
 
 func (f clusterFaults) Check(ctx context.Context, fault string) (string, error) {
-	n, err := f.get(ctx)
+	n, err := f.cluster.getNetwork(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -177,7 +160,7 @@ func (f clusterFaults) wipe(ctx context.Context, a livefault.Admission) error {
 	}
 
 	return poll(ctx, f.progress, func() (string, error) {
-		n, err := f.get(ctx)
+		n, err := f.cluster.getNetwork(ctx)
 		if err != nil {
 			return "", err
 		}
@@ -193,7 +176,7 @@ func (f clusterFaults) List(ctx context.Context) ([]v1alpha1.FaultStatus, error)
 
 // reported returns the faults as the operator has written them, without regard to the user's clock.
 func (f clusterFaults) reported(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
-	n, err := f.get(ctx)
+	n, err := f.cluster.getNetwork(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -227,7 +210,7 @@ func (f clusterFaults) awaitOnline(ctx context.Context, names []string) error {
 	defer cancel()
 
 	return poll(ctx, f.progress, func() (string, error) {
-		n, err := f.get(ctx)
+		n, err := f.cluster.getNetwork(ctx)
 		if err != nil {
 			return "", err
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/fault"
+	"github.com/posnet/posnet/internal/cli/mine"
 	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -39,7 +40,7 @@ the result is unknown, such as without access to the cluster.`
 	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), wallet.NewHistory(c),
 		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), wallet.NewResolve(c),
 		chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
-		newClusterTest(c), fault.New("kubectl posnet", c),
+		newClusterTest(c), fault.New("kubectl posnet", c), mine.New("kubectl posnet", c),
 		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReplace(c), newReport(c))
 	c.addCompletions(root)
 	return root
