@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gorilla/websocket"
+
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/web"
@@ -39,7 +41,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if origin := r.Header.Get("Origin"); origin != "" {
 		w.Header().Set("Access-Control-Allow-Origin", origin)
 	}
+
 	name := lastElement(r)
+	if name == "" && r.Method == http.MethodGet && websocket.IsWebSocketUpgrade(r) {
+		name = "ws"
+	}
+
 	isOperation := operationsByName[message.Op(name)] != nil
 	endpoint := map[string]http.HandlerFunc{
 		"ws":            s.handleWebsocket,

@@ -1,9 +1,11 @@
 package rpc_test
 
 import (
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/gorilla/websocket"
 
@@ -47,12 +49,14 @@ func TestOrigin(t *testing.T) {
 		if !test.allowed {
 			want = http.StatusForbidden
 		}
-		ws, response, err := websocket.DefaultDialer.Dial("ws://"+test.address+"/ws", header)
-		if err == nil {
-			ws.Close()
-		}
-		if response == nil || response.StatusCode != want {
-			t.Errorf("websocket to %s from %q: %v, %v, want status %d", test.host, test.origin, response, err, want)
+		for _, path := range []string{"/ws", "", "/ingress/"} {
+			ws, response, err := websocket.DefaultDialer.Dial("ws://"+test.address+path, header)
+			if err == nil {
+				ws.Close()
+			}
+			if response == nil || response.StatusCode != want {
+				t.Errorf("websocket to %s from %q: %v, %v, want status %d", test.host+path, test.origin, response, err, want)
+			}
 		}
 		checkPage(t, test.address, test.host, test.origin, test.allowed)
 	}
@@ -82,5 +86,28 @@ func checkPage(t *testing.T, address, host, origin string, allowed bool) {
 	response.Body.Close()
 	if response.StatusCode != want || response.Header.Get("Access-Control-Allow-Origin") != readable || !strings.Contains(response.Header.Get("Vary"), "Origin") {
 		t.Errorf("GET /version at %s from %q: %s, %v", host, origin, response.Status, response.Header)
+	}
+}
+
+func TestWebsocketAtRootSharesTheLimit(t *testing.T) {
+	address := serve(t, newFakeBackend(), rpc.Options{MaxConnections: 1, ReplaceAfter: time.Hour})
+
+	ws, _, err := websocket.DefaultDialer.Dial("ws://"+address, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ws.Close()
+
+	var reply struct{ Status int }
+	err = errors.Join(ws.WriteJSON(map[string]string{"op": "pool"}), ws.ReadJSON(&reply))
+	if err != nil || reply.Status != http.StatusOK {
+		t.Errorf("op pool: status %d, %v", reply.Status, err)
+	}
+
+	for _, path := range []string{"/", "/ws"} {
+		_, response, err := websocket.DefaultDialer.Dial("ws://"+address+path, nil)
+		if response == nil || response.StatusCode != http.StatusServiceUnavailable {
+			t.Errorf("second websocket, to %s: %v, %v", path, response, err)
+		}
 	}
 }
