@@ -112,6 +112,10 @@ func readRecord(value []byte, index int) (*types.Record, error) {
 		return r, nil
 	}
 	if field := new(types.FieldError); errors.As(err, &field) {
+		if name, kinds := findUntypedField(value); name != "" {
+			return nil, badRequest(`pool[%d].type is missing: a record with %q is no transfer, so set "type" to %s`,
+				index, name, kinds)
+		}
 		return nil, badRequest("%v", &types.RecordError{Index: index, Err: err})
 	}
 	if _, name, ok := strings.Cut(err.Error(), "unknown field "); ok {
@@ -122,3 +126,36 @@ func readRecord(value []byte, index int) (*types.Record, error) {
 	}
 	return nil, badRequest("pool[%d] %v", index, err)
 }
+
+// typesByField has, for each record other than a transfer, a field that suggests its type. The first match counts.
+var typesByField = []struct{ field, kinds string }{
+	{"session", `"entry" or "leave"`},
+	{"bpm", `"reading"`},
+	{"stake", `"stake"`},
+	{"validator", `"delegate", "undelegate" or "unjail"`},
+}
+
+// findUntypedField returns an entry of typesByField if a record has that field, but neither a type nor a receiver.
+func findUntypedField(record []byte) (field, kinds string) {
+	has := map[string]bool{}
+	err := jsonscan.Object(record, func(name, value []byte) error {
+		if len(has) == maxRecordFields {
+			return jsonscan.ErrSyntax
+		}
+		has[string(name)] = string(value) != "null"
+		return nil
+	})
+	if _, hasType := has["type"]; err != nil || hasType || has["receiver"] {
+		return "", ""
+	}
+
+	for _, entry := range typesByField {
+		if has[entry.field] {
+			return entry.field, entry.kinds
+		}
+	}
+	return "", ""
+}
+
+// maxRecordFields exceeds the fields of any record. It limits the memory for the diagnosis of an invalid one.
+const maxRecordFields = 32
