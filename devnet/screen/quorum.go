@@ -11,7 +11,9 @@ import (
 
 const (
 	quorumBarWidth = 30
-	maxProblemRows = 2
+	// A problem gets this part of the rows, so that its advice fits into 80 by 24 characters.
+	problemRowsDivisor = 6
+	minProblemRows     = 2
 	// shareTolerance is the difference between two shares from which they look inconsistent.
 	shareTolerance = 0.005
 )
@@ -47,7 +49,8 @@ func (m Model) problem() []string {
 	}
 	text = stakesOfQuorum.ReplaceAllStringFunc(text, groupNumbers)
 
-	lines := strings.SplitN(ansi.Wrap(text, max(m.width-2, 1), " "), "\n", maxProblemRows)
+	rows := max(minProblemRows, m.height/problemRowsDivisor)
+	lines := strings.SplitN(ansi.Wrap(text, max(m.width-2, 1), " "), "\n", rows)
 	for i, line := range lines {
 		lines[i] = " " + phaseStyle(m.snap.Status.Phase).Render(strings.ReplaceAll(line, "\n", " "))
 	}

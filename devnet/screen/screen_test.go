@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -266,6 +267,19 @@ func TestQuitKeys(t *testing.T) {
 		}
 		if _, quits := cmd().(tea.QuitMsg); !quits {
 			t.Errorf("%s does not stop the program", k)
+		}
+	}
+}
+
+func TestAdviceIsNotCutOff(t *testing.T) {
+	advice := "banned forever for double signing: dave; " + nodestatus.PenaltyRemedy
+	s := punished()
+	s.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionValidatorBanned, Status: "True", Message: advice}}
+
+	text := ansi.Strip(sendMessages(newModel(nil), tea.WindowSizeMsg{Width: 80, Height: 24}, s).render())
+	for _, want := range []string{advice, "dave banned", "LATEST BLOCKS"} {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+			t.Errorf("the screen lacks %q:\n%s", want, text)
 		}
 	}
 }

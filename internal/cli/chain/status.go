@@ -182,8 +182,8 @@ func (r *report) print(out io.Writer, now time.Time) error {
 			v.Name, v.EffectiveStake, v.Online, nodeHeight(v.Online, v.Height), v.Drawn, v.Won, v.Missed, r.version(v.Key))
 	}
 	for _, n := range r.fullNodes() {
-		fmt.Fprintf(w, "%s\t%s\t%v\t%s\t-\t-\t-\t%s\n",
-			n.Name, r.role(n), n.Online, nodeHeight(n.Online, n.Height), r.version(n.Key))
+		fmt.Fprintf(w, "%s\t%s\t%v\t%s\t%s\t%s\n",
+			n.Name, r.role(n), n.Online, nodeHeight(n.Online, n.Height), r.pastDraws(n.Key), r.version(n.Key))
 	}
 	if r.Staking != nil {
 		printStaking(w, r.Staking)
@@ -196,6 +196,17 @@ func (r *report) print(out io.Writer, now time.Time) error {
 			b.Round, b.Records, b.Hash.Short(), output.Age(b.Time, now))
 	}
 	return w.Flush()
+}
+
+// pastDraws returns the cells DRAWN, WON and MISSED of a node outside the validator set.
+func (r *report) pastDraws(key types.PublicKey) string {
+	for _, p := range r.Fairness.Participants {
+		if p.Key != nil && *p.Key == key {
+			return fmt.Sprintf("%d\t%d\t%d", p.Observed, p.Won, p.Missed)
+		}
+	}
+
+	return "-\t-\t-"
 }
 
 // nodeHeight returns "-" for a node that is offline, whose height is unknown.
