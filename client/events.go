@@ -15,6 +15,7 @@ var ErrNoEvents = errors.New("the node is too old to report events: upgrade it")
 // Events returns what blocks did to validators and delegations. A page can be shorter than its limit, and even
 // empty: continue until Next is empty. The Index of the response has the heights whose events the node has.
 // If the query names a height below them, the error has status 404, or 503 while the node derives them.
+// A height above Index.Head is no error: the result then ends with that block. An unknown validator has no events.
 func (c *Client) Events(ctx context.Context, q message.EventQuery) (out message.EventPage, err error) {
 	err = c.Do(ctx, message.OpEvents, struct {
 		message.EventQuery

@@ -105,7 +105,9 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 		return message.Record{}, errdefs.NotFound.Errorf(
 			"record %s is neither in the pool nor in block %d or a newer one, and this node has pruned older blocks: use a node that keeps all blocks", id, earliest)
 	}
-	return message.Record{}, errdefs.NotFound.Errorf("record %s is neither in the pool nor in a block, and this node does not remember dropping it", id)
+	return message.Record{}, errdefs.NotFound.Errorf(
+		"record %s is neither in the pool nor in a block, and this node does not remember dropping it: "+
+			"its newest block is %d", id, found.Head)
 }
 
 func dropReasonCode(err error) message.ErrorReason {

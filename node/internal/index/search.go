@@ -101,7 +101,7 @@ func (x *Index) BlockHeight(hash types.Hash) (uint64, error) {
 	case len(found) > 0:
 		return found[0].height(), nil
 	case status.Complete:
-		return 0, errdefs.NotFound.Errorf("there is no block with hash %s", hash)
+		return 0, errdefs.NotFound.Errorf("there is no block with hash %s: the newest has height %d", hash, status.Head)
 	}
 
 	older := "has pruned older ones: use a node that keeps all blocks"
