@@ -28,7 +28,7 @@ func (n *Network) trust() string {
 	if n.Pinned {
 		return "from " + n.Genesis + " (set by --network or --genesis)"
 	}
-	return "from " + n.Genesis + ": compare the id with one that you trust, or set --network or --genesis"
+	return "from " + n.Genesis + ": compare the id with one that you trust, or set --network ID or --genesis"
 }
 
 func (c *Chain) text(w io.Writer) {

@@ -120,10 +120,15 @@ func checkHistoryCommand(t *testing.T, examples []example) {
 		row := historyRow(t, e, accounts[0])
 		parties := slices.DeleteFunc([]string{row[fromColumn], row[toColumn]}, func(cell string) bool { return cell == "-" })
 
+		kinds := []string{e.Type.String()}
+		if e.Type == types.StakeChange {
+			kinds = append(kinds, "join", "removal", "commission", "maintenance")
+		}
+
 		switch {
 		case row == nil:
 			t.Errorf("posnet history %s lacks %v", accounts[0], e)
-		case row[typeColumn] != e.Type.String() || len(slices.Compact(parties)) != len(accounts):
+		case !slices.Contains(kinds, row[typeColumn]) || len(slices.Compact(parties)) != len(accounts):
 			t.Errorf("%v has the accounts %v, but posnet history prints %v: edit parties in internal/cli/wallet",
 				e, accounts, row)
 		case len(e.changed) > 0 && row[amountColumn] == "-":

@@ -64,7 +64,7 @@ func NewProof() *cobra.Command {
 file, and --check verifies such a file offline.
 
 A proof relies on the id of the network only: compare the printed id with one that you
-trust, or set --network. The data of the record is printed too, so a proof shows that the
+trust, or set --network ID. The data of the record is printed too, so a proof shows that the
 data existed at the time of its block.
 
 With staking, a proof grows with each epoch. --trust starts it at a block that you know
@@ -115,9 +115,10 @@ func (f *proofFlags) fetch(cmd *cobra.Command, record string) error {
 	defer c.Close()
 	proof, verified, err := f.download(cmd, c, id)
 	if err != nil {
+		c.NoteLag(cmd.ErrOrStderr())
 		return err
 	}
-	if err := usage.CheckNetwork(f.node.Network, verified.Network); err != nil {
+	if err := f.node.CheckNetwork(verified.Genesis.Name, verified.Network); err != nil {
 		return err
 	}
 
@@ -193,7 +194,7 @@ func (f *proofFlags) checkFile(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	if err := usage.CheckNetwork(f.node.Network, verified.Network); err != nil {
+	if err := f.node.CheckNetwork(verified.Genesis.Name, verified.Network); err != nil {
 		return err
 	}
 
@@ -205,7 +206,7 @@ func (f *proofFlags) print(cmd *cobra.Command, p *light.InclusionProof, v *light
 	r := proofResult{
 		ID: p.Proof.ID, Height: v.Header.Height, Time: v.Header.Time.Std(), Record: p.Record.Record,
 		SignedStake: v.SignedStake, TotalStake: v.TotalStake, SkippedSets: v.SkippedSets,
-		Network: v.Genesis.Name, NetworkID: v.Network, Pinned: f.node.Network != "", Block: v.Header.Hash(),
+		Network: v.Genesis.Name, NetworkID: v.Network, Pinned: f.node.HasNetworkID(), Block: v.Header.Hash(),
 	}
 	for _, validator := range v.Signers {
 		r.Signers = append(r.Signers, validator.Name)
@@ -213,7 +214,7 @@ func (f *proofFlags) print(cmd *cobra.Command, p *light.InclusionProof, v *light
 
 	trust := "matches --network"
 	if !r.Pinned {
-		trust = "from " + from + ": compare it with an id that you trust, or set --network"
+		trust = "from " + from + ": compare it with an id that you trust, or set --network ID"
 	}
 
 	since := "genesis"

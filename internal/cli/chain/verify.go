@@ -37,7 +37,7 @@ the data directory of a node, or the directory of a network, whose nodes are all
 Nodes must not run while their directories are verified. Directories are not modified.
 
 The genesis comes from the source: compare the printed network id with one that you trust,
-or set --network or --genesis.
+or set --network ID or --genesis.
 
 If a source does not have all blocks, the available ones are verified, and the output
 reports what is UNVERIFIED. --trust HEIGHT:HASH requires a block that you know.
@@ -56,7 +56,7 @@ The exit code is 1 if the chain is invalid. The output reports the first invalid
 	f.node.AddFlags(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.genesis, "genesis", "", "genesis file of the network, instead of the genesis of the source")
-	flags.StringVar(&f.trust, "trust", "", "required block, as HEIGHT:HASH")
+	flags.StringVar(&f.trust, "trust", "", "block that the chain must have, as HEIGHT:HASH")
 	flags.StringVarP(&f.output, "output", "o", "text", "text, json or yaml")
 	flags.StringVar(&f.plot, "plot", "", "write charts of the fairness tests to this SVG file")
 	return cmd
@@ -75,7 +75,7 @@ func (f *verifyFlags) verify(ctx context.Context, args []string, out, errs io.Wr
 	if err != nil {
 		return err
 	}
-	sources, err := f.openSources(ctx, args)
+	sources, err := f.openSources(ctx, args, errs)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (f *verifyFlags) verify(ctx context.Context, args []string, out, errs io.Wr
 	if err != nil {
 		return err
 	}
-	r.Network.Genesis, r.Network.Pinned = genesisSource, f.genesis != "" || f.node.Network != ""
+	r.Network.Genesis, r.Network.Pinned = genesisSource, f.genesis != "" || f.node.HasNetworkID()
 	if err := f.print(out, r); err != nil {
 		return err
 	}
@@ -139,13 +139,13 @@ func (f *verifyFlags) print(out io.Writer, r *verify.Report) error {
 }
 
 // openSources opens the argument, or else the node of the flags.
-func (f *verifyFlags) openSources(ctx context.Context, args []string) ([]source.Source, error) {
+func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Writer) ([]source.Source, error) {
 	if len(args) == 0 && !f.node.HasURL() {
 		url, err := f.node.Address(ctx)
 		if err != nil {
 			return nil, err
 		}
-		return openNode(ctx, url)
+		return openNode(ctx, url, errs)
 	}
 
 	from := f.node.URL
@@ -156,7 +156,7 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string) ([]source.
 		if len(args) == 1 && !strings.Contains(from, ":") {
 			return nil, fmt.Errorf("%s is neither a directory nor HOST:PORT", from)
 		}
-		return openNode(ctx, from)
+		return openNode(ctx, from, errs)
 	}
 
 	dirs, err := source.FindDataDirs(from)
@@ -175,10 +175,15 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string) ([]source.
 	return sources, nil
 }
 
-func openNode(ctx context.Context, url string) ([]source.Source, error) {
+func openNode(ctx context.Context, url string, errs io.Writer) ([]source.Source, error) {
 	n, err := source.OpenNode(ctx, url)
 	if err != nil {
 		return nil, endpoint.WithHint(err)
+	}
+
+	if c, err := endpoint.Connect(ctx, &endpoint.Flags{URL: url}); err == nil {
+		c.NoteLag(errs)
+		c.Close()
 	}
 
 	return []source.Source{n}, nil
@@ -199,7 +204,7 @@ func (f *verifyFlags) loadGenesis(ctx context.Context, s source.Source) (g *gene
 		g, from, err = s.Genesis(ctx)
 	}
 	if err == nil {
-		err = usage.CheckNetwork(f.node.Network, g.Network())
+		err = f.node.CheckNetwork(g.Name, g.Network())
 	}
 	return g, from, err
 }

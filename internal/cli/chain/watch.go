@@ -46,7 +46,7 @@ func NewWatch(node endpoint.Endpoint) *cobra.Command {
 		Short: "Print each new block with its winner",
 		Long: `Print each new block with its winner until Ctrl-C. If the connection breaks, the command
 connects again and continues with the next block. After posnet reset it follows the new
-chain, or fails if --network is set. Standard error says if the node is silent, lags, or
+chain, or fails if --network is an id. Standard error says if the node is silent, lags, or
 cannot commit blocks.`,
 		Example: `  posnet watch
   posnet watch --count 1 -o json`,

@@ -41,7 +41,8 @@ const (
 type cluster struct {
 	kubeconfig, context, namespace string
 
-	network string // empty: the only one in the namespace
+	network  string        // empty: the only one in the namespace
+	required usage.Network // has the id, if the user has selected the network by it
 
 	pluginVersion string
 }
@@ -204,7 +205,7 @@ func (s *storedNetwork) decode() v1alpha1.PosNetwork {
 // selectNetwork sets the name of the network if the namespace has only one.
 func (c *cluster) selectNetwork(ctx context.Context) error {
 	if c.network != "" {
-		return usage.CheckNetworkName(c.network) // a completion has not checked it yet
+		return c.resolveNetwork(ctx) // a completion has not checked it yet
 	}
 	networks, err := c.networks(ctx)
 	if err != nil {
@@ -223,7 +224,7 @@ func (c *cluster) selectNetwork(ctx context.Context) error {
 
 // AddFlags implements Endpoint.
 func (c *cluster) AddFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&c.network, "network", "", "name of the network, if the namespace has several")
+	cmd.Flags().StringVar(&c.network, "network", "", "name or id of the network, if the namespace has several")
 	usage.CompleteFlag(cmd, "network", c.completeNetworks())
 }
 
@@ -240,7 +241,7 @@ func (c *cluster) NetworkID(ctx context.Context) (types.Hash, error) {
 	if err != nil {
 		return types.Hash{}, fmt.Errorf("cannot read the id of network %s: %w", c.network, err)
 	}
-	return g.Network(), nil
+	return g.Network(), c.required.Check(g.Name, g.Network())
 }
 
 // Open implements Endpoint.

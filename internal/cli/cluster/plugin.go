@@ -31,7 +31,7 @@ the result is unknown, such as without access to the cluster.`
 		if len(args) > 0 && takesNetwork(cmd) {
 			c.network = args[0]
 		}
-		return usage.CheckNetworkName(c.network)
+		return c.resolveNetwork(cmd.Context())
 	}
 	flags := root.PersistentFlags()
 	flags.StringVarP(&c.namespace, "namespace", "n", "", "namespace of the network")

@@ -64,7 +64,7 @@ type Connection struct {
 	dialer        *failover.Dialer[*client.Client, client.Options] // for Network, or the id at KeepNetwork
 }
 
-// Connect connects to a node, and checks that it reports the required network id.
+// Connect connects to a node, and checks that it reports the required network.
 func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
 	network, err := e.NetworkID(ctx)
 	if err != nil {
@@ -98,13 +98,18 @@ func (c *Connection) Reconnect(ctx context.Context) error {
 		if c.Err() == nil {
 			return nil
 		}
-		if err = c.dialNetwork(ctx); err == nil || errors.As(err, new(*failover.OtherNetworkError)) {
+
+		err = c.dialNetwork(ctx)
+		if err == nil || errors.As(err, new(*failover.OtherNetworkError)) || errors.As(err, new(otherNameError)) {
 			return err
 		}
 	}
 
 	return cmp.Or(err, ctx.Err())
 }
+
+// otherNameError means that the network of a node does not have the name of --network.
+type otherNameError struct{ error }
 
 // dialNetwork connects to the best node.
 func (c *Connection) dialNetwork(ctx context.Context) (err error) {
@@ -115,6 +120,13 @@ func (c *Connection) dialNetwork(ctx context.Context) (err error) {
 	best, err := c.dialer.DialBest(ctx, c.URLs, client.Options{}, failover.Preference{})
 	if err != nil {
 		return err
+	}
+
+	if flags, ok := c.endpoint.(*Flags); ok {
+		if err := flags.CheckNetwork(best.Status.Network, best.Status.NetworkID); err != nil {
+			best.Client.Close()
+			return otherNameError{err}
+		}
 	}
 
 	if c.Client != nil {

@@ -29,6 +29,9 @@ type Flags struct {
 	local *localnet.Network // selected by Open; nil: a single address
 }
 
+// NetworkHelp describes --network.
+const NetworkHelp = "name or id of the network; a node of another one is an error"
+
 // AddFlags implements Endpoint.
 func (e *Flags) AddFlags(cmd *cobra.Command) {
 	e.cmd = cmd
@@ -37,19 +40,21 @@ func (e *Flags) AddFlags(cmd *cobra.Command) {
 	flags.StringVar(&e.URL, "url", client.DefaultURL,
 		"node as HOST:PORT or a URL; $POSNET_URL and a local network replace the default")
 	flags.StringVar(&e.dir, "dir", "", "parent of a local network's directory, as for posnet up")
-	flags.StringVar(&e.Network, "network", "", "required id of the network, 64 hex digits")
+	flags.StringVar(&e.Network, "network", "", NetworkHelp)
 
-	usage.CompleteFlag(cmd, "url", e.completeRunning(func(n *localnet.Network) string { return n.URL }))
-	usage.CompleteFlag(cmd, "network", e.completeRunning(func(n *localnet.Network) string { return n.ID.String() }))
+	usage.CompleteFlag(cmd, "url", e.completeRunning(func(n *localnet.Network) []string { return []string{n.URL} }))
+	usage.CompleteFlag(cmd, "network", e.completeRunning(func(n *localnet.Network) []string {
+		return []string{n.Name, n.ID.String()}
+	}))
 }
 
-// completeRunning offers a property of each local network that runs.
-func (e *Flags) completeRunning(property func(*localnet.Network) string) cobra.CompletionFunc {
+// completeRunning offers properties of each local network that runs.
+func (e *Flags) completeRunning(properties func(*localnet.Network) []string) cobra.CompletionFunc {
 	return usage.Complete(func(cmd *cobra.Command, _ []string) (values []string) {
 		running, _ := localnet.Running(cmd.Context(), e.localDir())
 		for _, n := range running {
 			if n.PID != 0 { // an older release reports only the name
-				values = append(values, property(n))
+				values = append(values, properties(n)...)
 			}
 		}
 		return values
@@ -58,7 +63,25 @@ func (e *Flags) completeRunning(property func(*localnet.Network) string) cobra.C
 
 // NetworkID implements Endpoint.
 func (e *Flags) NetworkID(context.Context) (types.Hash, error) {
-	return usage.ParseNetworkID(e.Network)
+	wanted, err := usage.ParseNetwork(e.Network)
+	return wanted.ID, err
+}
+
+// HasNetworkID reports whether --network is an id.
+func (e *Flags) HasNetworkID() bool {
+	wanted, err := usage.ParseNetwork(e.Network)
+	return err == nil && !wanted.ID.IsZero()
+}
+
+// CheckNetwork returns an error if --network is set, and is neither this name nor this id.
+func (e *Flags) CheckNetwork(name string, id types.Hash) error {
+	wanted, err := usage.ParseNetwork(e.Network)
+	return cmp.Or(err, wanted.Check(name, id))
+}
+
+// selects reports whether --network names a local network.
+func (e *Flags) selects(n *localnet.Network) bool {
+	return e.Network != "" && e.CheckNetwork(n.Name, n.ID) == nil
 }
 
 // Open implements Endpoint.
@@ -137,8 +160,8 @@ func (e *Flags) resolve(ctx context.Context) (string, error) {
 
 // selectsOneOf reports whether one of the networks is chosen however many others run.
 func (e *Flags) selectsOneOf(running []*localnet.Network) bool {
-	if id, _ := usage.ParseNetworkID(e.Network); !id.IsZero() {
-		return slices.ContainsFunc(running, func(n *localnet.Network) bool { return n.ID == id })
+	if e.Network != "" {
+		return slices.ContainsFunc(running, e.selects)
 	}
 	return networkAt(running, client.DefaultURL) != nil
 }
@@ -162,14 +185,13 @@ func defaultNetworkName(ctx context.Context) string {
 
 // choose returns the only network, or that of --network, or the one at the default URL.
 func (e *Flags) choose(running []*localnet.Network) (*localnet.Network, error) {
-	id, err := usage.ParseNetworkID(e.Network)
-	if err != nil {
+	if _, err := usage.ParseNetwork(e.Network); err != nil {
 		return nil, err
 	}
 
 	var choices []string
 	for _, n := range running {
-		if len(running) == 1 || !id.IsZero() && n.ID == id {
+		if len(running) == 1 || e.selects(n) {
 			return n, nil
 		}
 		choices = append(choices, fmt.Sprintf("%s for %s", n.URL, n.Name))
@@ -178,6 +200,10 @@ func (e *Flags) choose(running []*localnet.Network) (*localnet.Network, error) {
 		return n, nil
 	}
 
+	if e.Network != "" {
+		return nil, usage.Errorf("network %s is not running in %s: use %s",
+			e.Network, e.localDir(), strings.Join(choices, ", or "))
+	}
 	return nil, usage.Errorf("several networks are running in %s: set --url or POSNET_URL to %s",
 		e.localDir(), strings.Join(choices, ", or "))
 }

@@ -55,7 +55,7 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 			return err
 		}
 
-		n, err := localnet.Find(cmd.Context(), *dir, network)
+		n, err := localnet.Find(cmd.Context(), *dir, networkName(*dir, network))
 		if err != nil {
 			return err
 		}

@@ -17,8 +17,11 @@ type faultFlags struct{ dir, network string }
 
 func (f *faultFlags) AddFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.dir, "dir", defaultDir(), dirHelp)
-	cmd.Flags().StringVar(&f.network, "network", "", "name of the network, if several run")
+	cmd.Flags().StringVar(&f.network, "network", "", "name or id of the network, if several run")
 	usage.CompleteFlag(cmd, "network", usage.Complete(f.networks))
+
+	// The check of --output occupies PreRunE.
+	cmd.PersistentPreRun = func(*cobra.Command, []string) { f.network = networkName(f.dir, f.network) }
 }
 
 func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
@@ -30,7 +33,7 @@ func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
 }
 
 func (f *faultFlags) Validators(cmd *cobra.Command, _ []string) (names []string) {
-	n, err := localnet.Find(cmd.Context(), f.dir, f.network)
+	n, err := localnet.Find(cmd.Context(), f.dir, networkName(f.dir, f.network))
 	if err != nil {
 		return nil
 	}

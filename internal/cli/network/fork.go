@@ -30,6 +30,7 @@ const forkSuffix = "-fork"
 type forkFlags struct {
 	upFlags
 	name, binary string
+	hasNetwork   bool // --network is set
 	features     ForkFeatures
 	spec         *v1alpha1.PosNetworkSpec // of the copy; nil: the settings that the node reports
 }
@@ -46,7 +47,8 @@ original network continues. The copy has its own id and keys, so that signatures
 network are invalid in the other.
 
 The accounts are verified against the id of the network. Without --network, the command
-prints the id that the node reports, and asks whether it is the right one.
+prints the id that the node reports, and asks whether it is the right one. With a name
+instead of an id, it relies on the node, and warns.
 
 The manifest of the copy is in DIR/NAME.yaml. It names the settings that a node does not report,
 such as the block interval. Edit it to change the copy, and run it again with posnet up.`,
@@ -57,10 +59,11 @@ such as the block interval. Edit it to change the copy, and run it again with po
 		Args: usage.Args("URL"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			node.URL = args[0]
+			f.hasNetwork = node.Network != ""
 			return f.fork(cmd, node)
 		},
 	}
-	cmd.Flags().StringVar(&node.Network, "network", "", "required id of the network, 64 hex digits")
+	cmd.Flags().StringVar(&node.Network, "network", "", endpoint.NetworkHelp)
 	f.addFlags(cmd)
 	cmd.ValidArgsFunction = cobra.NoFileCompletions
 	return cmd
@@ -68,6 +71,7 @@ such as the block interval. Edit it to change the copy, and run it again with po
 
 func (f *forkFlags) addFlags(cmd *cobra.Command) {
 	f.upFlags.addFlags(cmd.Flags())
+	cmd.Flags().Lookup("timeout").Usage = "time limit for --until (default none)"
 	usage.CompleteFlag(cmd, "log-level", completeLogLevels)
 	for _, name := range []string{"api-port", "p2p-port", "console-port", "metrics-port"} { // the original network may run on this host
 		cmd.Flags().Lookup(name).DefValue = "0"
@@ -110,7 +114,7 @@ func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
 }
 
 // copyNetwork returns the accounts of a network, and a manifest with its validators and rules. If no
-// network id is required, the user must confirm that of the node.
+// network is required, the user must confirm that of the node.
 func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*genesis.Snapshot, *v1alpha1.PosNetwork, error) {
 	ctx := cmd.Context()
 	c, err := endpoint.Connect(ctx, node)
@@ -135,7 +139,7 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	}
 
 	if c.Network.IsZero() {
-		if err := confirmNetwork(cmd, snapshot); err != nil {
+		if err := f.confirmNetwork(cmd, snapshot); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -154,7 +158,13 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	return snapshot, n, nil
 }
 
-func confirmNetwork(cmd *cobra.Command, s *genesis.Snapshot) error {
+func (f *forkFlags) confirmNetwork(cmd *cobra.Command, s *genesis.Snapshot) error {
+	if f.hasNetwork {
+		_, err := fmt.Fprintf(cmd.ErrOrStderr(),
+			"Warning: any node can report this name: compare the id %s with one that you trust\n", s.Network)
+		return err
+	}
+
 	in := cmd.InOrStdin()
 	if file, ok := in.(*os.File); ok && !output.IsTerminal(file) {
 		return usage.Errorf("--network is required without a terminal: the node reports network %s with id %s", s.Name, s.Network)

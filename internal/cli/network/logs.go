@@ -94,7 +94,7 @@ func (f *logsFlags) run(cmd *cobra.Command, args []string) error {
 
 func (f *logsFlags) newReader(args []string) (*localnet.LogReader, error) {
 	node := ""
-	if len(args) > 0 && !slices.Contains(localnet.Stored(*f.dir), args[0]) {
+	if len(args) > 0 && !slices.Contains(localnet.Stored(*f.dir), networkName(*f.dir, args[0])) {
 		network, validator, err := splitValidator(args[0])
 		if err != nil {
 			return nil, err

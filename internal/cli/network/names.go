@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -12,6 +13,8 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/node/genesis"
 )
 
 const (
@@ -38,6 +41,21 @@ func splitValidator(arg string) (network, validator string, err error) {
 	return parts[0], parts[1], nil
 }
 
+// networkName replaces the id of a network in dir with its name. It returns any other text unchanged.
+func networkName(dir, nameOrID string) string {
+	wanted, err := usage.ParseNetwork(nameOrID)
+	if err != nil || wanted.ID.IsZero() {
+		return nameOrID
+	}
+
+	for _, name := range localnet.Stored(dir) {
+		if g, err := genesis.Load(filepath.Join(dir, name, layout.Genesis)); err == nil && g.Network() == wanted.ID {
+			return name
+		}
+	}
+	return nameOrID
+}
+
 var errAllStopped = errors.New("several networks are stopped")
 
 // selectNetwork returns the network in dir that the argument names. Without an argument, that is the only
@@ -47,8 +65,8 @@ func selectNetwork(dir string, args []string) (string, error) {
 	switch {
 	case len(stored) == 0:
 		return "", fmt.Errorf("there is no network in %s: start one with posnet up, or set --dir", dir)
-	case len(args) > 0 && slices.Contains(stored, args[0]):
-		return args[0], nil
+	case len(args) > 0 && slices.Contains(stored, networkName(dir, args[0])):
+		return networkName(dir, args[0]), nil
 	case len(args) > 0:
 		return "", fmt.Errorf("there is no network %q in %s: name one of %s", args[0], dir, strings.Join(stored, ", "))
 	case len(stored) == 1:

@@ -93,6 +93,8 @@ func fetchSnapshot(cmd *cobra.Command, c *endpoint.Connection) (*genesis.Snapsho
 	ctx, cancel := context.WithTimeout(cmd.Context(), snapshotTimeout)
 	defer cancel()
 
+	c.NoteLag(cmd.ErrOrStderr())
+
 	v, err := light.FetchVerifiedSnapshot(ctx, c.URL, light.SnapshotOptions{Network: c.Network, MaxBytes: devnet.MaxStateBytes})
 	if err != nil {
 		return nil, nil, err

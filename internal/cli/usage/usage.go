@@ -2,15 +2,12 @@
 package usage
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-
-	"github.com/posnet/posnet/node/types"
 )
 
 // Args accepts the named arguments, such as "ACCOUNT AMOUNT", or one that is optional, such as
@@ -47,30 +44,6 @@ func CheckTimeout(timeout time.Duration) error {
 		return Errorf("--timeout %v is invalid: must be greater than 0, such as 30s", timeout)
 	}
 	return nil
-}
-
-// ParseNetworkID returns the value of --network; zero: the flag is not set.
-func ParseNetworkID(flag string) (id types.Hash, err error) {
-	if flag == "" {
-		return id, nil
-	}
-	if err := id.UnmarshalText([]byte(CleanHex(flag))); err != nil {
-		return id, Errorf("--network %q is invalid: %w", flag, err)
-	}
-	if id.IsZero() {
-		return id, Errorf("--network %q is invalid: no network has this id", flag)
-	}
-	return id, nil
-}
-
-// CheckNetwork returns an error if the value of --network is not the id of the network.
-// Without the flag, every network is accepted.
-func CheckNetwork(flag string, id types.Hash) error {
-	want, err := ParseNetworkID(flag)
-	if err == nil && !want.IsZero() && id != want {
-		err = fmt.Errorf("the network is %s, --network requires %s", id, want)
-	}
-	return err
 }
 
 // MaxNameBytes is the limit of the names of networks and validators in a manifest.

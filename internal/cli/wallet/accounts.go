@@ -82,6 +82,18 @@ func (a accountArgument) resolve(ctx context.Context, c *endpoint.Connection) (t
 	return validators[i].account, nil
 }
 
+// resolveForQuery also knows the names of former validators. A payment must not use them: their keys may be deleted.
+func (a accountArgument) resolveForQuery(ctx context.Context, c *endpoint.Connection) (types.Account, error) {
+	account, err := a.resolve(ctx, c)
+	if usage.ExitCode(err) == usage.ExitUsage {
+		if former, found := findFormerValidator(ctx, c, a.validator); found {
+			return former, nil
+		}
+	}
+
+	return account, err
+}
+
 type namedAccount struct {
 	name    string
 	account types.Account
@@ -139,6 +151,15 @@ func knownNames(ctx context.Context, c *endpoint.Connection) accountNames {
 	}
 
 	return names
+}
+
+// addFormerValidators takes missing names from stake records.
+func (n accountNames) addFormerValidators(records []message.CommittedRecord) {
+	for _, r := range records {
+		if account := types.KeyedAccount(r.Record.Validator); r.Record.Type == types.StakeChange && n[account] == "" {
+			n[account] = formatWord(r.Record.Name)
+		}
+	}
 }
 
 // shortAccountDigits is the length of an account without a name in a table.

@@ -33,6 +33,9 @@ func NewBalance(node endpoint.Endpoint) *cobra.Command {
 				if err != nil {
 					return err
 				}
+				if balance.Balance == 0 {
+					noteUnusedAccount(ctx, cmd, c, account)
+				}
 				return output.Format(format).Print(cmd, balance, fmt.Sprint(balance.Balance))
 			}
 			return queryAccount(cmd, node, args[0], query)

@@ -57,6 +57,9 @@ A second table has the newest events of the account, such as payouts and losses 
 		if err != nil {
 			return err
 		}
+		if len(list.Delegations) == 0 {
+			noteUnusedAccount(ctx, cmd, c, account)
+		}
 
 		q := message.EventQuery{EventFilter: message.EventFilter{Account: account}, To: list.Head, Limit: recentEvents}
 		events, err := fetchAccountEvents(ctx, c, q)

@@ -42,7 +42,7 @@ Standard error says if there are more events, or if the node lacks some.
 
 --follow prints the events so far, and then each new one until Ctrl-C. It reconnects without
 a gap, and says on standard error why it waits. It fails if --from is beyond the next block,
-unless --network is set. With -o json it prints one event per line.`,
+unless --network is an id. With -o json it prints one event per line.`,
 		Example: `  posnet events --kind slash,jail,ban
   posnet events --account dev0 --follow -o json`,
 		Args: usage.Args(""),
@@ -126,7 +126,9 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
 	defer cancel()
 
-	if e.query.Account, err = account.resolve(ctx, c); err != nil {
+	c.NoteLag(cmd.ErrOrStderr())
+
+	if e.query.Account, err = account.resolveForQuery(ctx, c); err != nil {
 		return err
 	}
 
@@ -136,6 +138,10 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 	}
 	if err != nil {
 		return err
+	}
+	if len(page.Events) == 0 {
+		noteUnknownValidator(ctx, cmd, c, e.query.Validator)
+		noteUnusedAccount(ctx, cmd, c, e.query.Account)
 	}
 
 	names := knownNames(ctx, c)
@@ -193,9 +199,9 @@ func (e *eventsCommand) printAndFollow(
 	defer stop(nil)
 
 	next.OnWait = func(reason error) {
-		// The client has the id of the first connection. Only --network tells that --from belongs to that chain.
+		// The client has the id of the first connection. Only --network ID tells that --from belongs to that chain.
 		if errors.Is(reason, client.ErrBeyondHead) && c.Network.IsZero() && e.query.From > page.Index.Head+1 {
-			stop(fmt.Errorf("--from %d: %w; after a reset, omit --from; to wait, set --network", next.From, reason))
+			stop(fmt.Errorf("--from %d: %w; after a reset, omit --from; to wait, set --network ID", next.From, reason))
 			return
 		}
 		printNote(cmd, "waiting: "+reason.Error())

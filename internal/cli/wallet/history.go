@@ -23,7 +23,8 @@ func NewHistory(node endpoint.Endpoint) *cobra.Command {
 		Short: "Print the records of an account, newest first",
 		Long: `Print the committed records of an account. With staking, the list also has its refunds,
 payouts and losses by slashes, which are events. Block rewards and the tokens of the genesis
-are not listed. The type cancel is a record that used up the nonce of a dropped one.
+are not listed. The type cancel is a record that used up the nonce of a dropped one. The types
+join, removal, commission and maintenance are stake records, named by what they did.
 
 ` + accountHelp + `
 
@@ -51,14 +52,22 @@ always as hex. Standard error says if there are older records, or if the node la
 		if err != nil {
 			return err
 		}
+		if !history.Exists {
+			noteUnusedAccount(ctx, cmd, c, account)
+		}
 
 		result := accountHistory{history, events}
 		if format != "" {
 			return format.Print(cmd, result, "")
 		}
 
+		names := knownNames(ctx, c)
+		names.addFormerValidators(history.Records)
+		stakes := fetchStakeEvents(ctx, c, history.Records)
+		table := names.formatHistory(result, stakes, c.Node.Params.Staking.Enabled(), time.Now())
+
 		// Each cell is safe for a terminal. format.Print would also escape the spaces and joiners of text.
-		_, err = fmt.Fprintln(cmd.OutOrStdout(), knownNames(ctx, c).formatHistory(result, time.Now()))
+		_, err = fmt.Fprintln(cmd.OutOrStdout(), table)
 		printNote(cmd, historyNote(history))
 		events.printNotes(cmd, account)
 		return err
@@ -147,7 +156,7 @@ func historyNote(h message.History) string {
 	return ""
 }
 
-func (n accountNames) formatHistory(h accountHistory, now time.Time) string {
+func (n accountNames) formatHistory(h accountHistory, stakes stakeEvents, hasStaking bool, now time.Time) string {
 	if len(h.Records)+len(h.Events) == 0 {
 		return "no records"
 	}
@@ -167,13 +176,16 @@ func (n accountNames) formatHistory(h accountHistory, now time.Time) string {
 		r := committed.Record.Record
 		from, to := parties(r)
 
-		kind, data := r.Type.String(), formatData(r.Data)
-		if isCancellation(r) && !isGuest {
+		kind, amount, data := r.Type.String(), formatAmount(r), formatData(r.Data)
+		switch {
+		case r.Type == types.StakeChange:
+			kind, amount, data = stakes.describe(r, hasStaking)
+		case isCancellation(r) && !isGuest:
 			kind, data = "cancel", fmt.Sprintf("(in place of a dropped record with nonce %d)", r.Nonce)
 		}
 
 		rows = append(rows, fmt.Sprintf("%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s", committed.Height,
-			output.Age(committed.Time, now), kind, n.of(from), n.of(to), formatAmount(r), r.ID(), data))
+			output.Age(committed.Time, now), kind, n.of(from), n.of(to), amount, r.ID(), data))
 	}
 	for _, e := range events {
 		rows = append(rows, n.formatHistoryEvent(h.Account, e, now))
@@ -208,8 +220,6 @@ func formatAmount(r *types.Record) string {
 	switch {
 	case r.All:
 		return "all"
-	case r.Type == types.StakeChange:
-		return fmt.Sprint(r.Stake)
 	case r.Type == types.Transfer || r.Type == types.Delegate || r.Type == types.Undelegate:
 		return fmt.Sprint(r.Amount)
 	}

@@ -31,7 +31,9 @@ func queryAccount(
 	}
 	defer c.Close()
 
-	account, err := parsed.resolve(ctx, c)
+	c.NoteLag(cmd.ErrOrStderr())
+
+	account, err := parsed.resolveForQuery(ctx, c)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,36 @@
+package endpoint
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// maxNoteBytes limits a line with the text of a node, which may be untrusted.
+const maxNoteBytes = 900
+
+// NoteLag writes a line if other nodes may have blocks that this one lacks. The result of a query can then be outdated.
+func (c *Connection) NoteLag(w io.Writer) {
+	if reason := lagReason(c.Node); reason != "" {
+		note := fmt.Sprintf("node %s has block %d, and may lack newer ones: %s", c.Node.Name, c.Node.Height, reason)
+		fmt.Fprintln(w, printable.Line(note, maxNoteBytes))
+	}
+}
+
+func lagReason(s message.Status) string {
+	switch {
+	case !s.Ready:
+		return s.NotReadyReason
+	case s.Halt != nil && s.Halt.Reason == message.HaltCutOff:
+		return s.Halt.Message
+	case 3*s.OnlineStake <= 2*s.TotalStake: // a node cannot tell stopped validators from a partition
+		return fmt.Sprintf("it reaches only %d of %d stake", s.OnlineStake, s.TotalStake)
+	case nodestatus.HasDelay(s.Faults):
+		return "a fault delays its messages"
+	}
+
+	return ""
+}
