@@ -1,4 +1,5 @@
-# Building requires only Go. The checks and tests of JavaScript also need Node and npm.
+# Building requires only Go. The checks and tests of JavaScript also need Node and npm, and those of Python
+# the tools of hack/python.sh.
 # hack/tool.sh fetches or compiles tools such as controller-gen and golangci-lint on first use, which can take some
 # minutes. No target installs a system package or starts a daemon.
 
@@ -35,6 +36,10 @@ NODE_MODULES = hack/page/node_modules/.package-lock.json
 
 # Without npm, JavaScript is skipped with a message. In CI, that is an error.
 WITH_JS := $(or $(filter true,$(CI)),$(shell command -v npm))
+
+# The same holds for Python. Its tools can take a download, so only "make lint" looks for them.
+PYTHON_ENV = bash hack/python.sh
+WITH_PYTHON = $(or $(filter true,$(CI)),$(shell $(PYTHON_ENV) echo true))
 
 .DEFAULT_GOAL := help
 
@@ -76,6 +81,13 @@ page: $(NODE_MODULES) ## Bundle the libraries of the web page into node/web (nee
 npm: $(NODE_MODULES) ## Pack the JavaScript client as dist/extra/posnet-client-VERSION.tgz (needs npm).
 	node hack/page/pack.mjs $(VERSION) dist/extra
 
+.PHONY: wheel
+wheel: WHEEL_DIR ?= dist/extra
+wheel: ## Build the Python client as dist/extra/posnet_client-VERSION-py3-none-any.whl (needs Python's tools).
+	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && cp -R LICENSE client/python/README.md client/python/src "$$source" && \
+	sed 's/^version = .*/version = "$(VERSION)"/' client/python/pyproject.toml >"$$source/pyproject.toml" && \
+	$(PYTHON_ENV) python3 -m flit_core.wheel --outdir '$(WHEEL_DIR)' "$$source"
+
 .PHONY: verify verify-without-helm
 verify: ## Check that the generated files are up to date.
 verify-without-helm: CHART_FLAGS = -helm=false
@@ -91,7 +103,7 @@ fmt: ## Format the code.
 	$(GO) fmt ./...
 
 .PHONY: lint
-lint: $(if $(WITH_JS),lint-js,no-js) lint-go ## Check the format and run the linters.
+lint: $(if $(WITH_JS),lint-js,no-js) try-lint-python lint-go ## Check the format and run the linters.
 
 .PHONY: lint-go
 lint-go: ## Check the format of Go, and run golangci-lint with go vet.
@@ -105,6 +117,16 @@ lint-go: ## Check the format of Go, and run golangci-lint with go vet.
 lint-js: $(NODE_MODULES) ## Check JavaScript and TypeScript with ESLint and strict types (FILES=…; needs npm).
 	hack/page/node_modules/.bin/eslint --config hack/page/eslint.config.mjs --max-warnings 0 --no-warn-ignored $(FILES)
 	node hack/page/typecheck.mjs $(FILES)
+
+.PHONY: lint-python
+lint-python: ## Check Python with ruff, and its source with strict mypy (needs Python's tools).
+	$(PYTHON_ENV) ruff check --no-cache
+	$(PYTHON_ENV) ruff format --no-cache --diff
+	$(PYTHON_ENV) python3 -m mypy --strict --cache-dir bin/mypy-cache client/python/src/posnet examples/python
+
+.PHONY: try-lint-python
+try-lint-python:
+	@$(if $(WITH_PYTHON),$(MAKE) --no-print-directory lint-python,echo 'the checks of Python are skipped')
 
 .PHONY: lint-workflows
 lint-workflows: ## Check the GitHub workflows.
@@ -309,7 +331,7 @@ release: export SOURCE_DATE_EPOCH = $(shell git log -1 --format=%ct)
 release: ## Build the files of a release into dist/release (VERSION=… GORELEASER=/path/to/goreleaser).
 	rm -rf dist/extra
 	mkdir -p dist/extra
-	$(MAKE) npm VERSION=$(VERSION)
+	$(MAKE) npm wheel VERSION=$(VERSION)
 	$(call tool,helm) package charts/posnet --version $(VERSION) --app-version $(VERSION) --destination dist/extra
 	$(call installer,$(call tool,kustomize) build) >dist/extra/install.yaml
 	$(GO) build -C hack/artifacts -o $(CURDIR)/bin/artifacts .

@@ -28,7 +28,7 @@ func findPython(t *testing.T) string {
 
 func TestSend(t *testing.T) {
 	python := findPython(t)
-	suitetest.DependOnSources(t, "examples/python")
+	suitetest.DependOnSources(t, "examples/python", "client/python")
 
 	design, err := topologytest.Sample("dev")
 	if err != nil {
@@ -40,7 +40,7 @@ func TestSend(t *testing.T) {
 
 	send := func(url, args string) (output string, exitCode int) {
 		cmd := exec.CommandContext(t.Context(), python, strings.Fields("send.py "+args)...)
-		cmd.Env = append(os.Environ(), "POSNET_URL="+url, "no_proxy=*")
+		cmd.Env = append(os.Environ(), "POSNET_URL="+url, "PYTHONDONTWRITEBYTECODE=1")
 		out, _ := cmd.CombinedOutput()
 
 		return string(out), cmd.ProcessState.ExitCode()

@@ -21,12 +21,13 @@ const (
 )
 
 // mentions match the version in the names of the image and of the files of a release, and in labels.
-var mentions = regexp.MustCompile(`(?:posnet(?:/posnet:|-client[-@]|[-_])|app\.kubernetes\.io/version: "?)` + number)
+var mentions = regexp.MustCompile(`(?:posnet(?:/posnet:|[-_]client[-@]|[-_])|app\.kubernetes\.io/version: "?)` + number)
 
 // declarations match the version in the files that must state it.
 var declarations = map[string][]string{
 	"charts/posnet/Chart.yaml":       {`(?m)^version: (\S+)`, `(?m)^appVersion: (\S+)`},
 	"config/manager/deployment.yaml": {`image: posnet/posnet:(\S+)`},
+	"client/python/pyproject.toml":   {`(?m)^version = "(.+)"`},
 	"CHANGELOG.md":                   {`(?m)^## (\S+)`},
 }
 

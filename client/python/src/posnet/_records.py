@@ -1,0 +1,85 @@
+"""Encodes and signs the records that an account can send, as docs/protocol.md specifies."""
+
+import secrets
+import struct
+import threading
+import time
+from hashlib import sha256
+
+from ._accounts import Key
+from ._results import JSON
+
+# The protocol's limit for amounts and heights, so that every JSON library reads them exactly.
+MAX_INTEGER = 2**53 - 1
+
+# Nanoseconds. A random offset separates the records of programs on a host whose clock is coarse.
+_MAX_CLOCK_OFFSET = 10_000_000
+
+
+class _Clock:
+    """Never returns a time twice. Equal payments need different ids, or one record would count as both."""
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._last = 0
+
+    def now(self) -> str:
+        with self._lock:
+            self._last = max(self._last + 1, time.time_ns() - secrets.randbelow(_MAX_CLOCK_OFFSET))
+            return f"{self._last // 10**9}.{self._last % 10**9:09}"  # a float would lose signed digits
+
+
+unique_time = _Clock().now
+
+
+def sign(record: JSON, key: Key, network_id: str) -> JSON:
+    signature = key.sign(b"posnet/record/v1" + bytes.fromhex(network_id) + _encode_body(record))
+    return {**record, "signature": signature.hex()}
+
+
+def record_id(record: JSON) -> str:
+    return sha256(encode(record)).hexdigest()
+
+
+def encode(record: JSON) -> bytes:
+    return _encode_body(record) + bytes.fromhex(record.get("signature", ""))
+
+
+def _encode_body(record: JSON) -> bytes:
+    number, fields = _encode_fields(record)
+    nonce = struct.pack(">Q", record["nonce"]) if "nonce" in record else b""
+
+    return bytes([number]) + encode_time(record["t"]) + fields + nonce
+
+
+def _encode_fields(record: JSON) -> tuple[int, bytes]:
+    """Returns the number of the record's type, and the fields between time and nonce."""
+    kind = record.get("type", "transfer")
+    amount = struct.pack(">Q", record.get("amount", 0))
+
+    if kind == "transfer":
+        fields = encode_account(record["sender"]) + encode_account(record["receiver"]) + amount
+        data = bytes.fromhex(record.get("data", ""))
+        return (6, fields + struct.pack(">I", len(data)) + data) if data else (1, fields)
+
+    if kind == "reading":
+        return 2, encode_account(record["author"]) + struct.pack(">Q", record["bpm"])
+
+    if kind in ("delegate", "undelegate"):
+        fields = encode_account(record["sender"]) + bytes.fromhex(record["validator"]) + amount
+        return (8, fields) if kind == "delegate" else (9, fields + struct.pack("?", record.get("all", False)))
+
+    raise ValueError(f"cannot encode a record of the type {kind!r}")
+
+
+def encode_account(account: str) -> bytes:
+    kind = b"\x02" if "-" in account else b"\x01"
+    return kind + bytes.fromhex(account.replace("-", ""))
+
+
+def encode_time(text: str) -> bytes:
+    if not isinstance(text, str):
+        raise TypeError(f"t is {text!r}: it must be a string, because a float loses signed digits")
+
+    seconds, _, fraction = text.partition(".")
+    return struct.pack(">Q", int(seconds + fraction.ljust(9, "0")))

@@ -1,0 +1,182 @@
+"""Sends a record so that it takes effect at most once."""
+
+from __future__ import annotations
+
+import copy
+import time
+from collections.abc import Callable
+
+from ._accounts import Key
+from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
+from ._node import Node, describe_progress, retry
+from ._pages import read_history
+from ._records import record_id, sign, unique_time
+from ._results import JSON, Record, parse_record
+
+# Seconds that a record waits for a lower nonce, which may be on its way from another node.
+_GAP_TIMEOUT = 1
+
+OnPending = Callable[[JSON], object]
+
+
+class Submission:
+    """One call that sends or resolves a record.
+
+    Invariant: of all versions of the record that it has signed, only the pending one can be in a block. It signs
+    another only if the node has refused the first attempt, or a block has another record with the same nonce.
+    """
+
+    def __init__(self, node: Node, key: Key | None, on_pending: OnPending | None = None) -> None:
+        self._node = node
+        self._key = key
+        self._on_pending = on_pending
+
+        self._template: JSON = {}  # empty in resolve, which never signs the record again
+        self._pending: JSON = {}  # empty while no node can have the record
+        self._drop: DroppedError | None = None  # why the node has dropped it; it is being canceled
+        self._gap_since: float | None = None
+
+    def send(self, template: JSON, timeout: float) -> Record:
+        self._template = template
+        return self._run(timeout)
+
+    def resolve(self, pending: JSON, timeout: float) -> Record:
+        self._pending = pending
+        if self._key and self._key.account != self._record["sender"]:
+            raise ValueError(f"the key of {self._key.account} has not signed this record: use that of its sender")
+        if pending["networkId"] != self._node.network_id:
+            message = f"it belongs to the network {pending['networkId']}, not {self._node.network_id}"
+            raise UnknownOutcomeError("Reset", message, record_id(self._record), pending)
+
+        return self._run(timeout)
+
+    @property
+    def _record(self) -> JSON:
+        record: JSON = self._pending["record"]
+        return record
+
+    def _run(self, timeout: float) -> Record:
+        try:
+            return retry(self._step, timeout)
+        except PosnetError as error:
+            if not self._pending:
+                raise
+            raise UnknownOutcomeError(error.reason, str(error), record_id(self._record), self._pending) from error
+
+    def _step(self) -> Record:
+        status = self._node.status()
+        if not self._pending:
+            self._submit()
+
+        found = self._look_up()
+        if found["state"] == "committed":
+            return parse_record(found)
+
+        if found["state"] == "pooled":
+            self._drop = None
+            if found.get("reasonCode") == "NonceGap":
+                self._close_gap()
+        elif "nonce" in self._record:
+            self._recover_signed(found)
+        else:
+            self._resend(found)
+
+        raise NotYetError("NotYet", found.get("reason") or f"it waits for a block: {describe_progress(status)}")
+
+    def _submit(self) -> None:
+        height = self._node.height  # before the nonce is read, so no block up to it has used that nonce
+        record = self._create_record()
+        pending = {"networkId": self._node.network_id, "height": height, "record": record}
+        if self._on_pending:
+            self._on_pending(copy.deepcopy(pending))
+
+        # Only a refusal shows that no node has the record. A node that stops can forward it and then report an error.
+        self._pending = pending
+        try:
+            self._node.request("merge", pool=[record])
+        except PosnetError as error:
+            if isinstance(error, RejectedError) or error.reason == "TooManyRequests":
+                self._pending = {}
+            if error.reason == "NonceConflict":
+                raise NotYetError(error.reason, str(error)) from None
+            raise
+
+    def _create_record(self) -> JSON:
+        record = {**self._template, "t": unique_time()}
+        if not self._key:
+            return record
+
+        account = self._node.request("balance", account=self._key.account)
+        if record.get("type") != "undelegate" and record["amount"] > account["balance"]:
+            message = f"amount is {record['amount']}: account {self._key.account} has {account['balance']}"
+            raise RejectedError("InsufficientFunds", message)
+
+        return sign({**record, "nonce": account["pendingNonce"]}, self._key, self._node.network_id)
+
+    def _look_up(self) -> JSON:
+        try:
+            return self._node.request("record", id=record_id(self._record), times=True)
+        except NotFoundError:
+            return {"state": "missing"}
+
+    def _resend(self, found: JSON) -> None:
+        """Sends the same bytes again, which count once. It raises DroppedError if this node does not want them."""
+        if found["state"] == "dropped":
+            raise DroppedError(found.get("reasonCode", "Rejected"), found["reason"])
+
+        try:
+            self._node.request("merge", pool=[self._record])
+        except RejectedError as error:
+            if error.reason != "NonceConflict":
+                raise DroppedError(error.reason, str(error)) from None
+
+    def _recover_signed(self, found: JSON) -> None:
+        """Handles a record that this node lacks. Others can have it, so only a block with its nonce settles it."""
+        account = self._node.request("balance", account=self._record["sender"])
+        if account["nonce"] > self._record["nonce"]:
+            self._settle()
+        elif account["pendingNonce"] <= self._record["nonce"]:
+            try:
+                self._resend(found)
+            except DroppedError as error:
+                if not self._key:
+                    raise DroppedError(error.reason, f"{error}; resolve needs the key to cancel it") from None
+                self._drop = error
+                self._use_nonce(self._key, account["pendingNonce"])
+
+    def _settle(self) -> None:
+        """Gives the record up if another has its nonce. Its mere absence proves nothing: nodes lag and prune."""
+        sender, nonce = self._record["sender"], self._record["nonce"]
+        history = read_history(self._node.request, sender, self._pending["height"] + 1)
+        owner = next((r for r in history if r.sender == sender and r.raw.get("nonce") == nonce), None)
+        if not owner or owner.id == record_id(self._record):
+            return
+
+        self._pending = {}
+        self._gap_since = None
+        if self._drop:
+            raise self._drop
+
+        message = f"another record has used the nonce {nonce}, in block {owner.height}"
+        if self._template:
+            raise NotYetError("NonceConflict", message)  # the next step signs it again
+        raise DroppedError("NonceConflict", message)
+
+    def _close_gap(self) -> None:
+        """Replaces a lost record with a lower nonce. To sign this one again with that nonce would pay twice."""
+        self._gap_since = self._gap_since or time.monotonic()
+        if not self._key or time.monotonic() - self._gap_since < _GAP_TIMEOUT:
+            return
+
+        missing = self._node.request("balance", account=self._key.account)["pendingNonce"]
+        if missing < self._record["nonce"]:
+            self._use_nonce(self._key, missing)
+
+    def _use_nonce(self, key: Key, nonce: int) -> None:
+        """Sends a record without an effect. A reading is valid on every network, and needs no tokens."""
+        reading = {"type": "reading", "author": key.account, "bpm": 0, "nonce": nonce, "t": unique_time()}
+        try:
+            self._node.request("merge", pool=[sign(reading, key, self._node.network_id)])
+        except RejectedError as error:
+            if error.reason != "NonceConflict":  # another record serves the purpose
+                raise

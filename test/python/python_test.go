@@ -1,0 +1,146 @@
+// Package python_test tests the wheel of client/python, installed outside the checkout, against the real program.
+package python_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/release"
+	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/posnettest"
+	"github.com/posnet/posnet/test/processes"
+)
+
+var (
+	pythonBlock = regexp.MustCompile("(?s)```python\n(.*?)```")
+	// printedLine matches a call of print with its output in a comment.
+	printedLine = regexp.MustCompile(`print\(.*\)  # (.*\n)`)
+)
+
+func TestPackage(t *testing.T) {
+	suitetest.DependOnSources(t)
+	in := install(t)
+
+	t.Run("files", func(t *testing.T) {
+		for _, file := range []string{"posnet/py.typed", "posnet_client-" + release.Version + ".dist-info/licenses/LICENSE"} {
+			_, err := os.Stat(filepath.Join(in.packages, file))
+			check(t, err)
+		}
+	})
+
+	t.Run("suite", func(t *testing.T) {
+		t.Parallel()
+
+		seed := fmt.Sprintf("%s=%d", suitetest.SeedVariable, suitetest.Seed(t))
+		tests := filepath.Join(in.root, "client/python/tests")
+		t.Log(in.python(t, []string{seed}, "-m", "pytest", "-p", "no:cacheprovider", "--basetemp", t.TempDir(), tests))
+	})
+
+	t.Run("pruning", in.testPruning)
+
+	t.Run("examples", func(t *testing.T) {
+		t.Parallel()
+
+		pages := in.read(t, "client/python/README.md") + in.read(t, "docs/test-your-app.md")
+		blocks := pythonBlock.FindAllStringSubmatch(pages, -1)
+		if len(blocks) == 0 {
+			t.Fatal("the pages have no example in Python")
+		}
+
+		network := posnettest.Start(t, posnettest.Program(in.program))
+		for _, block := range blocks {
+			in.runExample(t, block[1], network.URLs[0])
+		}
+	})
+}
+
+// installation has the paths of the checkout, of the installed wheel, and of the posnet program.
+type installation struct{ root, packages, program string }
+
+func install(t *testing.T) installation {
+	root, err := suitetest.Root()
+	check(t, err)
+
+	if out, err := exec.Command("bash", filepath.Join(root, "hack/python.sh"), "true").CombinedOutput(); err != nil {
+		suitetest.SkipMissing(t, strings.TrimSpace(string(out)))
+	}
+	if _, err := exec.LookPath("pgrep"); err != nil {
+		suitetest.SkipMissing(t, "pgrep is missing: on Debian, install procps")
+	}
+
+	dir := t.TempDir()
+	in := installation{root: root, packages: t.TempDir(), program: filepath.Join(dir, "posnet")}
+
+	built, err := processes.Build(t.Context(), "posnet", dir)
+	check(t, err)
+	check(t, os.Rename(built, in.program))
+
+	run(t, exec.CommandContext(t.Context(), "make", "-C", root, "wheel", "WHEEL_DIR="+dir, "VERSION="+release.Version))
+	wheel := filepath.Join(dir, "posnet_client-"+release.Version+"-py3-none-any.whl")
+	in.python(t, nil, "-m", "pip", "install", "--no-index", "--no-deps", "--target", in.packages, wheel)
+
+	return in
+}
+
+// runExample runs a test with pytest, or compares the output of a program with its comments.
+func (in installation) runExample(t *testing.T, source, url string) {
+	file := filepath.Join(t.TempDir(), "example.py")
+	check(t, os.WriteFile(file, []byte(source), 0o600))
+
+	if strings.Contains(source, "def test_") {
+		in.python(t, nil, "-m", "pytest", file)
+		return
+	}
+
+	var want strings.Builder
+	for _, match := range printedLine.FindAllStringSubmatch(source, -1) {
+		want.WriteString(match[1])
+	}
+	if got := in.python(t, []string{"POSNET_URL=" + url}, file); got != want.String() {
+		t.Errorf("this program printed %q:\n%s", got, source)
+	}
+}
+
+// python runs the interpreter in an empty directory, and returns its output.
+func (in installation) python(t *testing.T, env []string, args ...string) string {
+	t.Helper()
+
+	cmd := exec.CommandContext(t.Context(), "bash", filepath.Join(in.root, "hack/python.sh"), "python3")
+	cmd.Args = append(cmd.Args, args...)
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(cmd.Environ(), "PYTHONPATH="+in.packages, "PYTHONDONTWRITEBYTECODE=1",
+		"PATH="+filepath.Dir(in.program)+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(cmd.Env, env...)
+
+	return run(t, cmd)
+}
+
+func (in installation) read(t *testing.T, path string) string {
+	text, err := os.ReadFile(filepath.Join(in.root, path))
+	check(t, err)
+
+	return string(text)
+}
+
+func run(t *testing.T, cmd *exec.Cmd) string {
+	t.Helper()
+
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, out)
+	}
+	return string(out)
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+
+	if err != nil {
+		t.Fatal(err)
+	}
+}
