@@ -171,6 +171,11 @@ func TestSearch(t *testing.T) {
 
 	p.check("search")
 
+	p.visit("jail/alice/40")
+	p.awaitText("Nothing found")
+	p.visit("jail/alice/41")
+	p.awaitText("cannot tell.*does not have block 41 yet")
+
 	p.visit("block/-1")
 	p.awaitText("Nothing found")
 }
@@ -184,6 +189,12 @@ func TestSearchSaysWhenItCannotKnow(t *testing.T) {
 	x := newProxy(t, api)
 	p.open(x.url + "#/account/" + testchain.Account("cat").String())
 	p.awaitText(`5 tokens.*History.*pruned the blocks below height 10`)
+	p.assertNoText("No records")
+
+	x.set(api, replacing(`"ready":true`, `"ready":false`))
+	p.awaitText(`History.*not up to date`)
+	x.set(api, replacing(`"ready":false`, `"ready":true`))
+	p.awaitText(`History.*pruned`)
 
 	hash := c.Blocks[0].Header.Hash().String()
 	for _, text := range []string{"9", hash, c.Blocks[0].Records[0].ID().String()} {

@@ -156,3 +156,17 @@ func TestSlashingIsVerified(t *testing.T) {
 	p.awaitText("Why was dave slashed.*The key of dave")
 	p.checkProblems()
 }
+
+func TestStakeRecordsShowAllSettings(t *testing.T) {
+	t.Parallel()
+
+	c := testchain.New(testchain.StakingGenesis())
+	terms := c.Stake("bob", 500)
+	terms.CommissionPercent, terms.Maintenance = 77, true
+	terms.Sign(c.Genesis.Network(), testchain.Key("authority"))
+	c.Add(terms, c.Stake("carol", 600), c.Stake("dave", 0))
+
+	p := newTab(t)
+	p.open("http://" + serveChain(t, c, 1) + "/#/block/1")
+	p.awaitText(`bob: stake 500, commission 77%, in maintenance.*carol: stake 600, commission 0%.*dave is removed`)
+}

@@ -4,7 +4,7 @@ import { isLabel } from "./accounts.js";
 import { isKeyed } from "./client.js";
 import { HoldingFigures, useHoldings } from "./holdings.js";
 import { CursorPager, Facts, Heading, KeyFigures, blockLink, pageSize, tokens } from "./layout.js";
-import { fairness, second } from "./live.js";
+import { fairness, second, status } from "./live.js";
 import { guestName } from "./names.js";
 import { Awaited } from "./notice.js";
 import { RecordTable } from "./records.js";
@@ -91,10 +91,14 @@ export function History({ account }) {
   const args = { account, cursor, limit: pageSize };
   const { data, error } = useNode((client) => client.call("history", args), cursor ?? second.value);
 
+  const doubt = status.value?.ready === false ? t("searchBehind") : data && !data.next && indexGap(data.index);
+  const hasResult = data && (data.records.length > 0 || !doubt); // with a doubt, "no records" could be wrong
+
   return html`
     <${Card} title=${t("history")} lead=${t("historyLead")}>
-      ${data ? html`<${RecordTable} list=${data.records} account=${account} />` : html`<${Pending} error=${error} />`}
-      ${data && !data.next && html`<p>${indexGap(data.index)}</p>`}
+      ${!data && html`<${Pending} error=${error} />`}
+      ${hasResult && html`<${RecordTable} list=${data.records} account=${account} />`}
+      ${doubt && html`<p>${doubt}</p>`}
       <${CursorPager} cursors=${cursors} next=${data?.next} onChange=${setCursors} />
     <//>`;
 }

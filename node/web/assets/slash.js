@@ -110,6 +110,10 @@ export function Jail({ id, page }) {
   const { data, error } = useNode((client) => client.call("events", { validator: id, from: height, to: height }), page);
   if (!data) return html`<${Heading} title=${t("events")} /><${Pending} error=${error} />`;
 
+  if (data.index.head < height) {
+    return html`<${Heading} title=${t("searchUnsure")} lead=${t("blockNotYet", { height: number(height) })} />`;
+  }
+
   const jail = data.events.find((e) => e.kind === "jail");
   if (!jail) return html`<${Heading} title=${t("searchNothing")} />`;
 

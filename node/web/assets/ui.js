@@ -268,9 +268,14 @@ export function Summary({ record: r }) {
     guest: () => html`<a href="#/guest/${r.session}">${guestName(r.session)}</a>`,
     balance: () => number(r.balance),
     n: () => number(r.bpm ?? r.stake ?? r.doubleSign?.height ?? r.height),
+    percent: () => number(r.commissionPercent ?? 0),
   };
 
-  return compose(`type.${kindOf(r)}.summary`, (name) => parts[name]());
+  // A stake record repeats all settings of its validator, and does not say which one has changed.
+  const hasTerms = r.stake && status.value?.params.staking;
+  const form = r.stake === 0 ? "removal" : hasTerms ? (r.maintenance ? "maintenance" : "terms") : "summary";
+
+  return compose(`type.${kindOf(r)}.${form}`, (name) => parts[name]());
 }
 
 /** The state of a record: in the pool, then in a block. */
