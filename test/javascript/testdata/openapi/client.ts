@@ -94,7 +94,10 @@ export async function main(baseUrl: string) {
   await read(api);
 
   const { network, challenge } = (await ok(api.POST("/challenge"))).response;
-  const { error } = await api.POST("/faults", { body: { network, challenge, signature: "00".repeat(64) } });
+  const order = { network, challenge, signature: "00".repeat(64) };
+  const { error } = await api.POST("/faults", { body: order });
+  const mining = await api.POST("/mine", { body: { ...order, height: 5 } });
+  if (!mining.error) throw new Error("the node mines on an unsigned order");
 
   console.log(JSON.stringify({ summary: `${minted}; an unsigned order gets ${error?.status}`, responses }));
 }
