@@ -1,17 +1,34 @@
-import type { Key, Network } from "posnet-client";
+import type { ChainEvent, EventFilter, Key, Network } from "posnet-client";
 
 /** The argument of a test function, in node:test or in Vitest. */
 export type TestContext =
-  | { after(cleanup: () => Promise<void>): void; passed?: boolean }
+  | { after(cleanup: () => Promise<void>): void; passed?: boolean; signal?: AbortSignal }
   | { onTestFinished(cleanup: () => Promise<void>): void; task: { result?: { state: string } } };
 
 export interface StartOptions {
+  /** Settings on top of the default network, such as `{ staking: {} }`, or the same in YAML. Excludes a manifest. */
+  spec?: object | string;
   /** A PosNetwork in YAML. Default: the network of a plain `posnet up`, with alice, bob, carol and dave. */
   manifest?: string;
   /** Files with the manifest, or with a snapshot that it names. */
   files?: string[];
   /** The path of the posnet program. Default: the one in the PATH. */
   program?: string;
+  /**
+   * Uses the network of `posnet test -- COMMAND` or `posnet up -- COMMAND`, if POSNET_URLS is set. Then spec, manifest
+   * and files do not apply, the network outlives the test, and fault, stop, start, reset and logs throw.
+   */
+  attach?: boolean;
+}
+
+export interface WaitLimit {
+  /** In milliseconds, or Infinity. Default: 60,000. */
+  timeout?: number;
+}
+
+export interface AwaitedEvent extends EventFilter, WaitLimit {
+  /** The first height. Default: 1. */
+  from?: number;
 }
 
 export interface TestNetwork {
@@ -24,6 +41,12 @@ export interface TestNetwork {
 
   /** Returns the key of a dev account that has tokens: 0 is dev0. */
   account(index: number): Key;
+  /** Makes blocks now, one by default. Returns the height when all online nodes have it. */
+  mine(blocks?: number): Promise<number>;
+  /** Waits until the chain has this block, without mining. Later reads of `client` see it. */
+  waitHeight(height: number, options?: WaitLimit): Promise<void>;
+  /** Returns the first matching event, also a past one, without mining. Later reads of `client` see its block. */
+  waitEvent(query?: AwaitedEvent, options?: WaitLimit): Promise<ChainEvent>;
   /** Runs `posnet fault`, as with "partition alice,bob --for 30s" or "clear". The result says what to expect. */
   fault(args: string): Promise<string>;
   /** Kills a validator. It is offline until `start`. */
@@ -40,6 +63,9 @@ export interface TestNetwork {
 
 /**
  * Returns a network that is ready. At the end of the test it is stopped and deleted, and if the test has failed, its
- * logs are printed. Without a test, call `close`.
+ * logs are printed. Without a test, call `close` or `closeNetworks`.
  */
 export function startNetwork(test?: TestContext | null, options?: StartOptions): Promise<TestNetwork>;
+
+/** Closes all networks that were started without a test, even if they are not ready yet. For the hooks of Jest. */
+export function closeNetworks(): Promise<void>;

@@ -1,106 +1,91 @@
 // Starts a network for a test. It runs the posnet program, and needs Node.
 /** @import * as api from "./testing.js" */
-/** @import { ChildProcessWithoutNullStreams } from "node:child_process" */
-import { execFile, spawn } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import path from "node:path";
-import { createInterface } from "node:readline";
-import { promisify } from "node:util";
-import { Network, devKey } from "posnet-client";
+/** @import { Info } from "./program.js" */
+import { Network, devKey, isKeyed } from "posnet-client";
+import { AttachedNodes, OwnNodes } from "./program.js";
+import { Wait, reachHeight } from "./waits.js";
 
 /** Limits what a failed test prints of the logs. */
 const maxLogLines = "200";
 
-const installHint =
-  'put it into the PATH, for example with "go install github.com/posnet/posnet/cmd/posnet@latest", or set program';
+/** @type {Set<Fixture>} The open fixtures without a test. */
+const unowned = new Set();
 
-/** @typedef {{ nodes: { name: string, url: string }[], devAccounts?: number }} Info what posnet up --tethered prints */
+/**
+ * @param {object} options
+ * @param {string[]} names
+ */
+function checkOptions(options, names) {
+  if (Object.prototype.toString.call(options) !== "[object Object]") {
+    throw new TypeError(`the options must be an object with any of ${names.join(", ")}`);
+  }
 
-/** A posnet up that ends with its standard input, and so also if this process is killed. */
-class Posnet {
-  #program;
-  #options;
-  /** @type {ChildProcessWithoutNullStreams | undefined} */
-  #up;
-  /** @type {Promise<Error | undefined>} Why the process has ended; undefined: on request. */
-  #exit = Promise.resolve(undefined);
+  const unknown = Object.keys(options).find((name) => !names.includes(name));
+  if (unknown !== undefined) throw new TypeError(`unknown option "${unknown}": use ${names.join(", ")}`);
+}
 
-  /**
-   * Commands run in the directory of the network, so that no posnet.yaml or POSNET_DIR of the user has an effect.
-   * @param {string} program
-   * @param {string} directory
-   */
-  constructor(program, directory) {
-    this.#program = path.basename(program) === program ? program : path.resolve(program);
-    this.#options = { cwd: directory, env: { ...process.env, POSNET_DIR: "", POSNET_URL: "" } };
+/**
+ * @param {string} name
+ * @param {number} value
+ * @param {number} min
+ */
+function checkInteger(name, value, min) {
+  if (!Number.isSafeInteger(value) || value < min) {
+    throw new TypeError(`${name} is the ${typeof value} ${value}: it must be an integer from ${min}`);
+  }
+}
+
+/** What must be closed at the end of a test. It exists before the network is ready, because the test can end first. */
+class Fixture {
+  /** @type {Set<{ close(): void }>} Clients and waits. */
+  #connections = new Set();
+  /** @type {Promise<void> | undefined} */
+  #closing;
+
+  /** @param {OwnNodes | AttachedNodes} nodes */
+  constructor(nodes) {
+    this.nodes = nodes;
   }
 
   /**
-   * @param {string[]} files
-   * @returns {Promise<Info>} when the network is ready
+   * @template {{ close(): void }} T
+   * @param {T} connection
    */
-  async start(files) {
-    const ports = ["api", "p2p", "console", "metrics"].map((name) => `--${name}-port=0`);
-    const args = ["up", "--tethered", ...ports, ...files.map((file) => `--filename=${path.resolve(file)}`)];
-    const up = spawn(this.#program, args, this.#options);
-    this.#up = up;
-    up.stdin.on("error", () => {}); // the exit has the reason
+  add(connection) {
+    if (this.#closing) throw new Error("the network is closed");
 
-    let messages = "";
-    up.stderr.on("data", (text) => (messages += text));
-    this.#exit = new Promise((resolve) => {
-      up.on("error", ({ message }) => resolve(new Error(`cannot run the posnet program: ${message}: ${installHint}`)));
-      up.on("close", (code) => resolve(code === 0 ? undefined : this.#explain(messages.trim())));
-    });
-
-    const line = new Promise((resolve) => createInterface(up.stdout).once("line", resolve));
-    const result = await Promise.race([line, this.#exit]);
-    if (typeof result !== "string") throw result ?? new Error("posnet up has ended before the network was ready");
-
-    return JSON.parse(result);
+    this.#connections.add(connection);
+    return connection;
   }
 
-  /** @param {string} messages */
-  #explain(messages) {
-    const isTooOld = messages.includes("unknown flag: --tethered");
-    return new Error(isTooOld ? `${this.#program} is too old: ${installHint}` : `posnet up failed: ${messages}`);
+  disconnect() {
+    for (const connection of this.#connections) connection.close();
+    this.#connections.clear();
   }
 
-  /** Returns an error if the network had failed. */
-  stop() {
-    this.#up?.stdin.end();
-    return this.#exit;
-  }
-
-  /** @param {string[]} args */
-  async run(...args) {
-    const { stdout } = await promisify(execFile)(this.#program, args, this.#options);
-    return stdout.trim();
+  close() {
+    this.disconnect();
+    this.#closing ??= this.nodes.close().finally(() => unowned.delete(this));
+    return this.#closing;
   }
 }
 
 /** @implements {api.TestNetwork} */
 class TestNetwork {
-  #posnet;
-  #directory;
+  #fixture;
   #devAccounts;
-  /** @type {Promise<void> | undefined} */
-  #closing;
 
   /**
-   * @param {Posnet} posnet
-   * @param {string} directory
+   * @param {Fixture} fixture
    * @param {Info} info
    */
-  constructor(posnet, directory, info) {
-    this.#posnet = posnet;
-    this.#directory = directory;
+  constructor(fixture, info) {
+    this.#fixture = fixture;
     this.#devAccounts = info.devAccounts ?? 0;
 
     this.urls = info.nodes.map((node) => node.url);
-    this.validators = info.nodes.map((node) => node.name);
-    this.client = new Network(this.urls);
+    this.validators = info.nodes.map((node) => node.name).filter(Boolean); // an older posnet test passes no names
+    this.client = fixture.add(new Network(this.urls));
   }
 
   /** @param {number} index */
@@ -112,84 +97,163 @@ class TestNetwork {
     return devKey(`dev${index}`);
   }
 
+  async mine(blocks = 1) {
+    checkInteger("blocks", blocks, 1);
+
+    /** @type {{ height: number }} */
+    const { height } = JSON.parse(await this.#fixture.nodes.program.run("mine", String(blocks), "--output=json"));
+    await reachHeight(this.client, height);
+    return height;
+  }
+
+  /** @type {api.TestNetwork["waitHeight"]} */
+  async waitHeight(height, options = {}) {
+    checkInteger("height", height, 0);
+    checkOptions(options, ["timeout"]);
+
+    await this.#wait(options.timeout, (wait) => wait.forHeight(height));
+  }
+
+  /** @type {api.TestNetwork["waitEvent"]} */
+  async waitEvent(query = {}, options = {}) {
+    checkOptions(query, ["kinds", "validator", "account", "from", "timeout"]);
+    checkOptions(options, ["timeout"]);
+
+    const { from = 1, timeout = options.timeout, ...filter } = query;
+    checkInteger("from", from, 0);
+
+    // An unknown name is no error at first, because a validator can join later.
+    const { validator } = filter;
+    const isUnknown = validator && !isKeyed(validator) && !this.validators.includes(validator);
+    const note = isUnknown ? ` (${validator} is not among the validators ${this.validators.join(", ")})` : "";
+
+    return this.#wait(timeout, (wait) => wait.forEvent(filter, from || 1, note));
+  }
+
+  /**
+   * @template {{ height: number }} T
+   * @param {number | undefined} timeout
+   * @param {(wait: Wait) => Promise<T>} run
+   */
+  async #wait(timeout, run) {
+    const wait = this.#fixture.add(new Wait(this.urls, timeout));
+    const result = await run(wait).finally(() => wait.close());
+
+    await reachHeight(this.client, result.height);
+    return result;
+  }
+
   /** @param {string} args */
   async fault(args) {
     if (!args.trim()) throw new TypeError('the fault is empty: use one such as "partition alice,bob"');
-    return this.#posnet.run("fault", ...args.trim().split(/\s+/));
+    return this.#control("fault", ...args.trim().split(/\s+/));
   }
 
   /** @param {string} validator */
   async stop(validator) {
-    await this.#posnet.run("stop", validator);
+    await this.#control("stop", validator);
   }
 
   /** @param {string} validator */
   async start(validator) {
-    await this.#posnet.run("start", validator);
+    await this.#control("start", validator);
   }
 
   async reset() {
-    this.client.close();
-    await this.#posnet.run("reset");
-    this.client = new Network(this.urls);
+    this.#checkOwn("reset");
+    this.#fixture.disconnect();
+
+    await this.#control("reset");
+    this.client = this.#fixture.add(new Network(this.urls));
   }
 
   logs() {
-    return this.#posnet.run("logs", "--tail", maxLogLines);
+    return this.#control("logs", "--tail", maxLogLines);
   }
 
   close() {
-    this.#closing ??= this.#stopAndDelete();
-    return this.#closing;
+    return this.#fixture.close();
   }
 
-  async #stopAndDelete() {
-    this.client.close();
-    const failure = await this.#posnet.stop();
-    await rm(this.#directory, { recursive: true, force: true });
+  /** @param {string[]} args */
+  async #control(...args) {
+    this.#checkOwn(args[0]);
+    return this.#fixture.nodes.program.run(...args);
+  }
 
-    if (failure) throw failure;
+  /** @param {string} method */
+  #checkOwn(method) {
+    if (this.#fixture.nodes instanceof AttachedNodes) {
+      throw new Error(`${method} needs the test's own network, but this one is from POSNET_URLS: omit attach`);
+    }
   }
 }
 
 /**
- * Closes a network at the end of a test, and first prints its logs if the test has failed.
+ * Calls a function once at the end of a test.
  * @param {api.TestContext} test
- * @param {TestNetwork} network
+ * @param {(hasFailed: boolean) => Promise<void>} finish
  */
-function closeAfter(test, network) {
-  /** @param {boolean} hasFailed */
-  async function finish(hasFailed) {
-    if (hasFailed) console.error(`the last lines of the network's logs:\n${await network.logs().catch(String)}`);
-    await network.close();
+function atEnd(test, finish) {
+  if ("onTestFinished" in test) return test.onTestFinished(() => finish(test.task.result?.state === "fail"));
+
+  /** @type {Promise<void> | undefined} */
+  let finishing;
+  const finishOnce = () => (finishing ??= finish(test.passed === false));
+  test.after(finishOnce);
+
+  // node:test skips the hook if an earlier one throws, or if the test has ended already.
+  if (test.signal?.aborted) throw new Error("the test has already ended");
+  test.signal?.addEventListener("abort", () => finishOnce().catch(() => {})); // if the hook runs, it reports errors
+}
+
+/** @param {api.StartOptions} options */
+function newNodes(options) {
+  checkOptions(options, ["spec", "manifest", "files", "program", "attach"]);
+
+  const { spec, manifest, files = [], program = "posnet", attach } = options;
+  if (typeof program !== "string") throw new TypeError(`program is ${program}: it must be a path in a string`);
+  if (typeof files === "string") throw new TypeError(`files is the string ${files}: it must be an array of paths`);
+  if (spec && (manifest || files.length > 0)) {
+    throw new TypeError("spec cannot be combined with manifest or files: put the settings into the manifest");
   }
 
-  if ("onTestFinished" in test) {
-    test.onTestFinished(() => finish(test.task.result?.state === "fail"));
-  } else {
-    test.after(() => finish(test.passed === false));
-  }
+  return attach && process.env.POSNET_URLS ? new AttachedNodes(program) : new OwnNodes(program);
 }
 
 /** @type {typeof api.startNetwork} */
-export async function startNetwork(test, { manifest, files = [], program = "posnet" } = {}) {
-  if (test && !("onTestFinished" in test) && !("after" in test)) {
-    throw new TypeError("the first argument must be the context of a test, or null: the options come second");
+export async function startNetwork(test, options = {}) {
+  if (test && !("onTestFinished" in Object(test)) && !("after" in Object(test))) {
+    throw new TypeError("the first argument must be a test's context, or null as in Jest: the options come second");
   }
 
-  const directory = await mkdtemp(path.join(tmpdir(), "posnet-"));
-  const posnet = new Posnet(program, directory);
+  const fixture = new Fixture(newNodes(options));
+  /** @type {TestNetwork | undefined} */
+  let network;
+
+  /** @param {boolean} hasFailed */
+  async function finish(hasFailed) {
+    if (hasFailed && network && fixture.nodes instanceof OwnNodes) {
+      console.error(`the last lines of the network's logs:\n${await network.logs().catch(String)}`);
+    }
+    await fixture.close();
+  }
 
   try {
-    const written = manifest ? [path.join(directory, "manifest.yaml")] : [];
-    if (manifest) await writeFile(written[0], manifest);
+    if (test) atEnd(test, finish);
+    else unowned.add(fixture);
 
-    const network = new TestNetwork(posnet, directory, await posnet.start([...files, ...written]));
-    if (test) closeAfter(test, network);
+    network = new TestNetwork(fixture, await fixture.nodes.start(options));
     return network;
   } catch (error) {
-    await posnet.stop();
-    await rm(directory, { recursive: true, force: true });
+    await fixture.close();
     throw error;
   }
+}
+
+/** @type {typeof api.closeNetworks} */
+export async function closeNetworks() {
+  const closing = [...unowned].map((fixture) => fixture.close());
+  await Promise.allSettled(closing); // a failure of one must not end the wait for the others
+  await Promise.all(closing);
 }

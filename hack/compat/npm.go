@@ -26,6 +26,9 @@ var (
 	quotedText  = regexp.MustCompile(`"([^"]+)"`)
 )
 
+// originalName maps the name of a CommonJS file to that of the ES module from which npmScript makes it.
+var originalName = strings.NewReplacer(".cjs", ".js", ".d.cts", ".d.ts")
+
 // npmPackage contains the sources of the files of the npm package.
 type npmPackage struct {
 	tree    fs.FS
@@ -56,7 +59,7 @@ func (f features) addNPMPackage(tree fs.FS) error {
 
 	f["npm package"] = attributes{"name": manifest.Name, "modules": manifest.Type}
 	for subpath, target := range manifest.Exports {
-		if err := f.addEntryPoint(p, subpath, subpath, target); err != nil {
+		if err := f.addEntryPoint(p, subpath, target); err != nil {
 			return fmt.Errorf("cannot derive the exports of %q in %s: %w", subpath, npmManifest, err)
 		}
 	}
@@ -100,17 +103,17 @@ func (p *npmPackage) source(name string) (string, error) {
 }
 
 // addEntryPoint adds a target of "exports", which is a file or an object of conditions.
-func (f features) addEntryPoint(p *npmPackage, subpath, name string, target any) error {
+func (f features) addEntryPoint(p *npmPackage, name string, target any) error {
 	if conditions, ok := target.(map[string]any); ok {
 		for condition, inner := range conditions {
-			if err := f.addEntryPoint(p, subpath, name+" "+condition, inner); err != nil {
+			if err := f.addEntryPoint(p, name+" "+condition, inner); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
 
-	file := fmt.Sprint(target)
+	file := originalName.Replace(fmt.Sprint(target))
 	source, err := p.source(file)
 	if err != nil {
 		return err
@@ -119,7 +122,7 @@ func (f features) addEntryPoint(p *npmPackage, subpath, name string, target any)
 
 	switch {
 	case strings.HasSuffix(file, ".d.ts"):
-		return f.addDeclarations(p, "npm type "+subpath+" ", file)
+		return f.addDeclarations(p, "npm type "+strings.TrimSuffix(name, " types")+" ", file)
 	case strings.HasSuffix(file, "js"):
 		return f.addScript(p.tree, "npm value "+name+" ", source)
 	}

@@ -40,6 +40,7 @@ func TestNPMEntryPoints(t *testing.T) {
 		"name":            {`"posnet-client"`, `"posnet"`, "npm package: name changed"},
 		"entry point":     {`"./package.json":`, `"./manifest":`, "npm entry ./package.json: removed"},
 		"condition":       {`"node": "./node.js",`, "", "npm entry . node: removed"},
+		"other CommonJS":  {"./node.cjs", "./testing.cjs", "npm value . require node default connect: removed"},
 		"other types":     {`"./client.d.ts"`, `"./protocol.d.ts"`, "npm type . Network: removed"},
 	})
 	checkNPMChanges(t, npmScript, map[string]change{

@@ -1,9 +1,10 @@
 // Packs the client of node/web/assets for npm. The libraries are bundled, so the archive installs without a registry.
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { build } from "esbuild";
+import { build, transform } from "esbuild";
 
 const here = import.meta.dirname;
 const root = path.join(here, "../..");
@@ -11,8 +12,10 @@ const root = path.join(here, "../..");
 const copied = [
   "LICENSE",
   "client/js/README.md",
+  "client/js/program.js",
   "client/js/testing.d.ts",
   "client/js/testing.js",
+  "client/js/waits.js",
   "node/web/assets/client.d.ts",
   "node/web/assets/events.d.ts",
   "node/web/assets/messages.d.ts",
@@ -34,8 +37,24 @@ const cryptographyOnly = {
   },
 };
 
+/**
+ * Turns each require of a module of Node into an import, which the bundler of a user understands. ws is CommonJS.
+ * @type {import("esbuild").Plugin}
+ */
+const importBuiltins = {
+  name: "import-builtins",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\w+$/ }, ({ path }) => (isBuiltin(path) ? { path, namespace: "builtin" } : null));
+    bundler.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
+      contents: `import builtin from "node:${path}"; module.exports = builtin;`,
+    }));
+  },
+};
+
 /** @param {string} directory */
 async function writeBundles(directory) {
+  const globals = path.join(here, "globals.mjs");
+
   /** @type {import("esbuild").BuildOptions} */
   const common = {
     absWorkingDir: root,
@@ -43,9 +62,15 @@ async function writeBundles(directory) {
     bundle: true,
     format: "esm",
     target: "es2022",
-    plugins: [cryptographyOnly],
-    // The default address is that of the module, but no node serves this one.
-    define: { "import.meta.url": '"http://localhost:9000/client.js"' },
+    plugins: [cryptographyOnly, importBuiltins],
+    inject: [globals],
+    define: {
+      // The default address is that of the module, but no node serves this one.
+      "import.meta.url": '"http://localhost:9000/client.js"',
+      // Otherwise ws requires optional packages.
+      "process.env.WS_NO_BUFFER_UTIL": "true",
+      "process.env.WS_NO_UTF_8_VALIDATE": "true",
+    },
   };
 
   await build({ ...common, outfile: path.join(directory, "client.js") });
@@ -53,10 +78,23 @@ async function writeBundles(directory) {
     ...common,
     outfile: path.join(directory, "node.js"),
     platform: "node",
-    inject: [path.join(here, "websocket.mjs")],
-    // ws is CommonJS.
-    banner: { js: 'import { createRequire } from "node:module";\nconst require = createRequire(import.meta.url);' },
+    inject: [globals, path.join(here, "websocket.mjs")],
   });
+}
+
+/**
+ * Adds NAME.cjs for each NAME.js, and NAME.d.cts for each NAME.d.ts. hack/compat relies on this rule.
+ * @param {string} directory
+ */
+async function writeCommonJS(directory) {
+  for (const name of readdirSync(directory).filter((name) => /\.[jt]s$/.test(name))) {
+    const text = readFileSync(path.join(directory, name), "utf8").replace(/(from "\.\/\w+)\.js"/g, '$1.cjs"');
+    const { code } = name.endsWith(".ts")
+      ? { code: text }
+      : await transform(text, { format: "cjs", banner: '"use strict";' });
+
+    writeFileSync(path.join(directory, name.replace(/[jt]s$/, "c$&")), code);
+  }
 }
 
 /** @param {string} library */
@@ -81,6 +119,7 @@ try {
   writeFileSync(path.join(content, "package.json"), JSON.stringify(manifest, null, 2));
   writeFileSync(path.join(content, "THIRD-PARTY-LICENSES"), libraries.map(licenseOf).join("\n"));
   for (const file of copied) copyFileSync(path.join(root, file), path.join(content, path.basename(file)));
+  await writeCommonJS(content);
 
   mkdirSync(destination, { recursive: true });
   execFileSync("npm", ["pack", "--offline", "--loglevel=error", content], { cwd: destination, stdio: "inherit" });

@@ -1,10 +1,13 @@
 // The WebSocket of the npm package in Node, whose version 20 has no global one.
 import Socket from "ws";
+import { setTimeout } from "./globals.mjs"; // esbuild injects nothing into an injected file
 
 export class WebSocket extends Socket {
   /** Does not wait for the node to confirm: one that hangs would keep the program running for 30 s. */
   close() {
     super.close();
-    setTimeout(() => this.terminate(), 500).unref();
+
+    const timer = /** @type {{ unref(): void }} */ (setTimeout(() => this.terminate(), 500));
+    timer.unref();
   }
 }

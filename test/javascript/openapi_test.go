@@ -21,8 +21,6 @@ import (
 // offlineRedocly keeps the linter from using the network.
 var offlineRedocly = []string{"REDOCLY_TELEMETRY=off", "REDOCLY_SUPPRESS_UPDATE_NOTICE=true"}
 
-func tool(name string) string { return filepath.Join(tools, "node_modules/.bin", name) }
-
 func TestOpenAPIPassesALinter(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)
@@ -54,7 +52,7 @@ func TestGeneratedClient(t *testing.T) {
 	document := download(t, url+"/openapi.json")
 	write(t, dir, "openapi.json", document)
 	mustRun(t, dir, offlineRedocly, tool("openapi-typescript"), "openapi.json", "--output", "schema.ts")
-	mustRun(t, dir, nil, tsc(), "--strict", "--module", "nodenext", "--skipLibCheck", "client.ts")
+	mustRun(t, dir, nil, tool("tsc"), "--strict", "--module", "nodenext", "--skipLibCheck", "client.ts")
 
 	var got struct {
 		Summary   string

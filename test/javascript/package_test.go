@@ -2,10 +2,10 @@ package javascript_test
 
 import (
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 )
 
@@ -18,7 +18,7 @@ func TestTypes(t *testing.T) {
 	write(t, dir, "asyncapi.json", read(t, "../../node/rpc/schemas/asyncapi.json"))
 	write(t, dir, "complete.ts", mustRun(t, dir, nil, "node", "completeness.js"))
 
-	output, _ := run(dir, nil, tsc(), "--strict", "--module", "nodenext", "--skipDefaultLibCheck",
+	output, _ := run(dir, nil, tool("tsc"), "--strict", "--module", "nodenext", "--skipDefaultLibCheck",
 		"program.ts", "complete.ts", "mistakes.ts")
 
 	for line := range strings.Lines(output) {
@@ -38,6 +38,31 @@ func TestTypes(t *testing.T) {
 	if got, want := mustRun(t, dir, nil, "node", "--eval", program), "dev0 paid 5 for tea; balance 5\n"; got != want {
 		t.Errorf("the program printed %q, want %q", got, want)
 	}
+}
+
+// Unlike nodenext, node16 does not let a CommonJS file import the types of an ES module.
+func TestTypesOfBothModuleKinds(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with many tools and networks")
+	t.Parallel()
+	dir := newDirectory(t)
+
+	write(t, dir, "kinds.cts", read(t, dir, "kinds.ts"))
+	for _, settings := range []string{
+		"--module node16",
+		"--module preserve",
+		"--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0", // ignores the field exports
+	} {
+		command := []string{tool("tsc"), "--strict", "--noEmit", "--skipDefaultLibCheck", "kinds.ts", "kinds.cts"}
+		mustRun(t, dir, nil, append(command, strings.Fields(settings)...)...)
+	}
+}
+
+// With two copies of the package, instanceof would miss its errors.
+func TestRequireAndImportShareClasses(t *testing.T) {
+	t.Parallel()
+
+	mustRun(t, newDirectory(t), nil, "node", "--eval",
+		`import("posnet-client").then((m) => assert.equal(m.RejectedError, require("posnet-client").RejectedError))`)
 }
 
 func TestReadme(t *testing.T) {
@@ -62,7 +87,7 @@ func TestBrowserBundle(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)
 
-	bundle := mustRun(t, dir, nil, filepath.Join(tools, "node_modules/.bin/esbuild"), "--bundle", "program.ts")
+	bundle := mustRun(t, dir, nil, tool("esbuild"), "--bundle", "program.ts")
 	for text, want := range map[string]bool{"posnet/record/v1": true, "preact": false, "Sec-WebSocket": false} {
 		if strings.Contains(bundle, text) != want {
 			t.Errorf("the bundle contains %q: %v, want %v", text, !want, want)

@@ -2,6 +2,7 @@
 package javascript_test
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -52,13 +53,13 @@ func run(dir string, env []string, args ...string) (string, error) {
 
 	command := exec.CommandContext(ctx, args[0], args[1:]...)
 	command.Dir = dir
-	command.Env = append(command.Environ(), "npm_config_offline=true", "npm_config_update_notifier=false")
+	command.Env = append(command.Environ(), "npm_config_offline=true", "npm_config_update_notifier=false", "NO_COLOR=1")
 	command.Env = append(command.Env, env...)
 	command.WaitDelay = 5 * time.Second
 
 	output, err := command.CombinedOutput()
 	if err != nil {
-		err = fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), err, output)
+		err = fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), cmp.Or(ctx.Err(), err), output)
 	}
 
 	return string(output), err
@@ -124,7 +125,7 @@ func newDirectory(t *testing.T) string {
 	return dir
 }
 
-func tsc() string { return filepath.Join(tools, "node_modules/.bin/tsc") }
+func tool(name string) string { return filepath.Join(tools, "node_modules/.bin", name) }
 
 // newDesign returns the sample dev with data and with its first validators.
 func newDesign(t *testing.T, validators int) *topologytest.Design {

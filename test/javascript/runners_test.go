@@ -22,27 +22,78 @@ var linkVitest = sync.OnceValue(func() error {
 	return os.Symlink(filepath.Join(tools, "node_modules/vitest"), filepath.Join(project, "node_modules/vitest"))
 })
 
+// runner is a test runner for JavaScript.
+type runner struct {
+	command           func(args ...string) []string
+	imports, requires string // the first line of a test file that uses import, or require
+	requireExtension  string
+	fakeTimers        string // a statement
+	passed            string // a pattern for the summary, with %d for the number of tests
+}
+
+var (
+	nodeTest = runner{
+		command: func(args ...string) []string {
+			return append([]string{"node", "--test", "--test-reporter=tap"}, args...)
+		},
+		imports:          `import { mock, test } from "node:test";`,
+		requires:         `const { mock, test } = require("node:test");`,
+		requireExtension: "cjs",
+		fakeTimers:       "mock.timers.enable();",
+		passed:           `# pass %d\n`,
+	}
+	vitest = runner{
+		command: func(args ...string) []string {
+			return append([]string{tool("vitest"), "run", "--testTimeout=120000", "--hookTimeout=120000"}, args...)
+		},
+		imports:          `import { test, vi } from "vitest";`,
+		requires:         `import { test, vi } from "vitest";`,
+		requireExtension: "js",
+		fakeTimers:       `vi.useFakeTimers({ now: new Date("2100-01-01") });`,
+		passed:           `Tests .*\b%d passed`,
+	}
+	jest = runner{
+		command: func(args ...string) []string {
+			return append([]string{tool("jest"), "--runInBand", "--testTimeout=120000", "--cacheDirectory=.cache"}, args...)
+		},
+		imports:          `import { jest } from "@jest/globals";`,
+		requireExtension: "cjs",
+		fakeTimers:       "jest.useFakeTimers();",
+		passed:           `Tests: .*\b%d passed`,
+	}
+)
+
+func (r runner) expectPassed(t *testing.T, output string, count int) {
+	t.Helper()
+
+	if !regexp.MustCompile(fmt.Sprintf(r.passed, count)).MatchString(output) {
+		t.Fatalf("want %d tests to pass:\n%s", count, output)
+	}
+}
+
+// newRunnerDirectory is like newDirectory, for tests that need a runner and the posnet program.
+func newRunnerDirectory(t *testing.T) string {
+	t.Helper()
+
+	dir := newDirectory(t)
+	check(t, installProgram())
+	check(t, linkVitest())
+	write(t, dir, "package.json", `{"type":"module"}`) // otherwise Jest finds the files of other tests
+
+	return dir
+}
+
 func TestRunners(t *testing.T) {
 	t.Parallel()
 
-	vitest := filepath.Join(tools, "node_modules/.bin/vitest")
-	for runner, test := range map[string]struct {
-		command []string
-		summary string
-	}{
-		"node:test": {[]string{"node", "--test", "--test-reporter=tap"}, `# pass 2\n# fail 1\n`},
-		"vitest":    {[]string{vitest, "run", "--testTimeout=120000", "--hookTimeout=120000"}, `Tests +1 failed \| 2 passed`},
-	} {
-		t.Run(runner, func(t *testing.T) {
+	for name, r := range map[string]runner{"node:test": nodeTest, "vitest": vitest} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			dir := newDirectory(t)
-			check(t, installProgram())
-			check(t, linkVitest())
+			dir, temp := newRunnerDirectory(t), t.TempDir()
 
-			temp := t.TempDir()
-			env := []string{"RUNNER=" + runner, "NO_COLOR=1", "TMPDIR=" + temp}
-			output, _ := run(dir, env, append(test.command, "runner.test.js")...)
-			for _, want := range []string{test.summary, "set spec.ledger.devAccounts", "lonely: node started"} {
+			output, _ := run(dir, []string{"RUNNER=" + name, "TMPDIR=" + temp}, r.command("runner.test.js")...)
+			r.expectPassed(t, output, 2)
+			for _, want := range []string{"set spec.ledger.devAccounts", "lonely: node started"} {
 				if !regexp.MustCompile(want).MatchString(output) {
 					t.Fatalf("the output lacks %q:\n%s", want, output)
 				}

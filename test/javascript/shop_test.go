@@ -25,7 +25,7 @@ func TestShop(t *testing.T) {
 	check(t, os.CopyFS(filepath.Join(dir, "src"), os.DirFS(filepath.Join(shopSource, "src"))))
 	write(t, dir, "tsconfig.json", read(t, shopSource, "tsconfig.json"))
 
-	mustRun(t, dir, nil, tsc(), "--typeRoots", filepath.Join(tools, "node_modules/@types"))
+	mustRun(t, dir, nil, tool("tsc"), "--typeRoots", filepath.Join(tools, "node_modules/@types"))
 
 	t.Run("one round", func(t *testing.T) {
 		check(t, installProgram())

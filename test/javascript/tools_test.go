@@ -31,7 +31,7 @@ func findMissingTool() string {
 		return fmt.Sprintf("node has the version %q: %s", output, advice)
 	}
 
-	if _, err := os.Stat(tsc()); err != nil {
+	if _, err := os.Stat(tool("jest")); err != nil {
 		return `the npm packages of hack/page are missing: run "npm ci --prefix hack/page"`
 	}
 

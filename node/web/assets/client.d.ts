@@ -16,7 +16,7 @@ export type Address = string | URL;
 export type Signer = Key | `dev${number}`;
 
 export type Op = keyof Requests;
-export type ReadOp = Exclude<Op, "merge" | "subscribe" | "unsubscribe" | "join" | "leave" | "faults">;
+export type ReadOp = Exclude<Op, "merge" | "subscribe" | "unsubscribe" | "join" | "leave" | "faults" | "mine">;
 
 /** The parameters after an operation. Its arguments are optional if it requires none. */
 export type Arguments<O extends Op, Last = false> = Record<string, never> extends Requests[O]
@@ -47,7 +47,7 @@ export interface SendOptions extends WaitOptions {
 
 export interface TransferData {
   /** A string is sent as UTF-8. The limit is ledger.maxDataBytes of the network. */
-  data?: string | Uint8Array;
+  data?: string | Uint8Array | ArrayBuffer;
 }
 
 /** A record whose outcome is open. It contains no secret, and can be stored as JSON. */

@@ -208,13 +208,13 @@ export class Client {
    * @param {string} id
    */
   async committed(id, { timeout = Infinity } = {}) {
-    const deadline = Date.now() + timeout;
+    const deadline = performance.now() + timeout;
 
     for (;;) {
       const record = await this.call("record", { id });
       if (record.state === "committed") return record;
       if (record.state === "dropped") throw new RejectedError(409, record.reason, record.reasonCode);
-      if (Date.now() >= deadline) {
+      if (performance.now() >= deadline) {
         throw new Error(`record ${id} is still pooled after ${timeout} ms: ${record.reason ?? "it waits for a block"}`);
       }
 

@@ -36,7 +36,10 @@ export interface EventFilter {
 
 export interface EventQuery extends EventFilter {
   from?: number;
+  /** May be above the newest block of the node. The page then ends at index.head. */
   to?: number;
+  /** Waits for a node that has this block. */
+  minHeight?: number;
   newest?: boolean;
   limit?: number;
   cursor?: string;

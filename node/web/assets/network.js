@@ -10,7 +10,7 @@ import { Submission } from "./submission.js";
 import { checkAmount, newTransfer } from "./transfers.js";
 
 /** Operations that must not be repeated, or that belong to one connection. */
-const writes = ["merge", "subscribe", "unsubscribe", "join", "leave", "faults"];
+const writes = ["merge", "subscribe", "unsubscribe", "join", "leave", "faults", "mine"];
 const readsWithMinHeight = [
   "balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking", "winners",
 ];

@@ -125,13 +125,13 @@ export interface Place<P> {
 export const GENESIS: string;
 export const DOUBLE_SIGN_KINDS: readonly DoubleSign["kind"][];
 
-export function hex(bytes: ArrayLike<number>): string;
+export function hex(bytes: ArrayLike<number> | ArrayBuffer): string;
 /** Throws if the text is not hexadecimal, or has another length in bytes. */
 export function unhex(text: string, length?: number): Uint8Array;
 /** Strings count as UTF-8. */
-export function concat(...parts: (string | ArrayLike<number>)[]): Uint8Array;
+export function concat(...parts: (string | ArrayLike<number> | ArrayBuffer)[]): Uint8Array;
 /** Returns the SHA-256 of the joined parts. */
-export function hash(...parts: (string | ArrayLike<number>)[]): Uint8Array;
+export function hash(...parts: (string | ArrayLike<number> | ArrayBuffer)[]): Uint8Array;
 export function u8(value: number | bigint): Uint8Array;
 export function u32(value: number | bigint): Uint8Array;
 export function u64(value: number | bigint): Uint8Array;

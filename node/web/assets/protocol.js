@@ -11,7 +11,10 @@ export class VerificationError extends Error {
   name = "VerificationError";
 }
 
-export const hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
+// instanceof would miss the values of another realm, such as an iframe or the sandbox of Jest.
+const viewOf = (bytes) => (bytes[Symbol.toStringTag] === "ArrayBuffer" ? new Uint8Array(bytes) : bytes);
+
+export const hex = (bytes) => Array.from(viewOf(bytes), (b) => b.toString(16).padStart(2, "0")).join("");
 
 /** Reads hexadecimal text. It throws if the text has another length than expected, in bytes. */
 export function unhex(text, length = text.length / 2) {
@@ -21,7 +24,7 @@ export function unhex(text, length = text.length / 2) {
 
 /** Joins byte arrays; strings count as UTF-8. */
 export function concat(...parts) {
-  const list = parts.map((p) => (typeof p === "string" ? new TextEncoder().encode(p) : p));
+  const list = parts.map((p) => (typeof p === "string" ? new TextEncoder().encode(p) : viewOf(p)));
   const all = new Uint8Array(list.reduce((n, p) => n + p.length, 0));
   let at = 0;
   for (const p of list) {

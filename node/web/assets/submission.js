@@ -15,7 +15,7 @@ let lastTime = 0;
 /** Returns the time in seconds. Two equal payments with the same time would be one record. */
 function uniqueTime() {
   lastTime = Math.max(lastTime + 1e-6, (Date.now() + Math.random()) / 1000);
-  return lastTime;
+  return Number(lastTime.toFixed(9)); // with a fake clock near 1970, it has more decimals than a node accepts
 }
 
 /**
@@ -185,7 +185,7 @@ export class Submission {
 
     const pending = { id: recordId(record), networkId, height: head, record, ...(key && { signer: key.account }) };
     signal.throwIfAborted();
-    await onpending?.(structuredClone(pending));
+    await onpending?.(JSON.parse(JSON.stringify(pending)));
 
     this.#pending = pending;
     return this.#merge(client, pending);

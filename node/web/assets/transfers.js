@@ -13,16 +13,16 @@ export function checkAmount(amount) {
  * @param {string} sender
  * @param {string} receiver
  * @param {number} amount
- * @param {string | Uint8Array} [data]
+ * @param {api.TransferData["data"]} [data]
  * @returns {api.Transfer}
  */
 export function newTransfer(sender, receiver, amount, data = "") {
-  if (typeof data !== "string" && !(data instanceof Uint8Array)) {
-    throw new TypeError(`data is ${data}: it must be a string or a Uint8Array`);
+  if (typeof data !== "string" && !["Uint8Array", "ArrayBuffer"].includes(data?.[Symbol.toStringTag])) {
+    throw new TypeError(`data is ${data}: it must be a string, a Uint8Array or an ArrayBuffer`);
   }
 
-  const transfer = { sender, receiver, amount };
-  return data.length > 0 ? { ...transfer, data: hex(concat(data)) } : transfer;
+  const digits = hex(concat(data));
+  return { sender, receiver, amount, ...(digits && { data: digits }) };
 }
 
 /**

@@ -1,0 +1,174 @@
+// Runs the posnet program for testing.js.
+/** @import { StartOptions } from "./testing.js" */
+/** @import { ChildProcess, ChildProcessWithoutNullStreams, StdioOptions } from "node:child_process" */
+import { spawn } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { createInterface } from "node:readline";
+
+const installHint =
+  'put it into the PATH, for example with "go install github.com/posnet/posnet/cmd/posnet@latest", or set program';
+
+/** Deletes a directory at the end of its input. */
+const cleanupScript =
+  'process.stdin.resume().on("close", () => fs.rmSync(process.argv[1], { recursive: true, force: true }))';
+
+/** @typedef {{ nodes: { name: string, url: string }[], devAccounts?: number }} Info what posnet up --tethered prints */
+
+/** The commands of one network. */
+export class Program {
+  #file;
+  #options;
+  /** @type {Map<ChildProcess, Promise<string>>} */
+  #running = new Map();
+  #isClosed = false;
+
+  /**
+   * @param {string} file
+   * @param {{ cwd?: string, env: NodeJS.ProcessEnv }} options
+   */
+  constructor(file, options) {
+    this.#file = path.basename(file) === file ? file : path.resolve(file);
+    this.#options = options;
+  }
+
+  /**
+   * Returns the process, and a promise for its output.
+   * @param {string[]} args
+   * @param {StdioOptions} [stdio]
+   */
+  spawn(args, stdio) {
+    if (this.#isClosed) throw new Error("the network is closed");
+
+    const child = /** @type {ChildProcessWithoutNullStreams} */ (spawn(this.#file, args, { ...this.#options, stdio }));
+    let [stdout, stderr] = ["", ""];
+    child.stdout.setEncoding("utf8").on("data", (text) => (stdout += text));
+    child.stderr.setEncoding("utf8").on("data", (text) => (stderr += text));
+    child.stdin.on("error", () => {}); // the exit has the reason
+
+    /** @type {Promise<string>} */
+    const output = new Promise((resolve, reject) => {
+      child.on("error", ({ message }) => {
+        reject(new Error(`cannot run the posnet program: ${message}: ${installHint}`));
+      });
+      child.on("close", (code, signal) => {
+        if (code === 0) return resolve(stdout.trim());
+
+        const error = this.#explain(args[0], stderr.trim() || `it has ended with ${signal ?? code}`);
+        reject(Object.assign(error, { code, signal, stdout, stderr }));
+      });
+    });
+    return { child, output };
+  }
+
+  /**
+   * @param {string} command
+   * @param {string} messages
+   */
+  #explain(command, messages) {
+    const isTooOld = /unknown flag: --(tethered|spec)|unknown command "mine"/.test(messages);
+    return new Error(isTooOld ? `${this.#file} is too old: ${installHint}` : `posnet ${command} failed: ${messages}`);
+  }
+
+  /** @param {string[]} args */
+  async run(...args) {
+    const { child, output } = this.spawn(args);
+    this.#running.set(child, output);
+    return output.finally(() => this.#running.delete(child));
+  }
+
+  /** Ends the commands of run, and rejects further ones. */
+  async close() {
+    this.#isClosed = true;
+    for (const child of this.#running.keys()) child.kill("SIGKILL");
+    await Promise.allSettled(this.#running.values());
+  }
+}
+
+/** A posnet up in a temporary directory. Both go away with this process, even if it is killed. */
+export class OwnNodes {
+  #directory = mkdtempSync(path.resolve(tmpdir(), "posnet-"));
+  #cleaner;
+  /** @type {ReturnType<Program["spawn"]> | undefined} */
+  #up;
+  #isReady = false;
+
+  /** @param {string} file the posnet program */
+  constructor(file) {
+    // Commands run in the directory of the network, so that no posnet.yaml or POSNET_DIR of the user has an effect.
+    const env = { ...process.env, POSNET_DIR: "", POSNET_URL: "", POSNET_URLS: "" };
+    this.program = new Program(file, { cwd: this.#directory, env });
+
+    // This process and posnet up both hold the input of the cleaner, so it ends after the last write of a node.
+    this.#cleaner = spawn(process.execPath, ["--eval", cleanupScript, this.#directory], {
+      env: { ...env, NODE_OPTIONS: "" },
+      stdio: ["pipe", "ignore", "ignore"],
+      detached: true, // to survive Ctrl+C
+      windowsHide: true,
+    });
+    this.#cleaner.on("error", () => {}); // close works without it
+  }
+
+  /**
+   * @param {StartOptions} options
+   * @returns {Promise<Info>} when the network is ready
+   */
+  async start({ spec, manifest, files = [] }) {
+    const written = path.join(this.#directory, "manifest.yaml");
+    if (manifest) writeFileSync(written, manifest);
+    if (spec) {
+      const text = typeof spec === "string" ? spec : JSON.stringify(spec);
+      await this.program.run("init", "dev", `--spec=${text}`, "-f", written);
+    }
+
+    const ports = ["api", "p2p", "console", "metrics"].map((name) => `--${name}-port=0`);
+    const names = [...files, ...(spec || manifest ? [written] : [])].map((file) => `--filename=${path.resolve(file)}`);
+    this.#up = this.program.spawn(
+      ["up", "--tethered", ...ports, ...names],
+      ["pipe", "pipe", "pipe", this.#cleaner.stdin],
+    );
+
+    const { child, output } = this.#up;
+    const line = await Promise.race([new Promise((done) => createInterface(child.stdout).once("line", done)), output]);
+    if (!line) throw new Error("posnet up has ended before the network was ready");
+
+    this.#isReady = true;
+    return JSON.parse(line);
+  }
+
+  /** Throws if the network has failed after its start. */
+  async close() {
+    const wasReady = this.#isReady;
+    await this.program.close();
+
+    try {
+      this.#up?.child.stdin.end();
+      await this.#up?.output;
+    } catch (error) {
+      if (wasReady) throw error; // otherwise start reports it
+    } finally {
+      this.#cleaner.kill();
+      rmSync(this.#directory, { recursive: true, force: true });
+    }
+  }
+}
+
+/** The network of the posnet command that runs this process. */
+export class AttachedNodes {
+  /** @param {string} file the posnet program */
+  constructor(file) {
+    this.program = new Program(file, { env: process.env });
+  }
+
+  /** @returns {Promise<Info>} */
+  async start() {
+    const [urls, names] = [process.env.POSNET_URLS, process.env.POSNET_VALIDATORS].map((v) => v?.split(",") ?? []);
+    const nodes = urls.map((url, i) => ({ url, name: names[i] }));
+    return { nodes, devAccounts: Infinity }; // the manifest is unknown
+  }
+
+  close() {
+    return this.program.close();
+  }
+}

@@ -1,0 +1,101 @@
+// The waits of testing.js. They need no timers, which a test may have faked: a node holds a request with minHeight.
+/** @import { EventFilter } from "posnet-client" */
+import { ConnectionError, Network } from "posnet-client";
+
+/** Milliseconds after a timeout in which a node can report its height for the error. */
+const statusTimeout = 10_000;
+
+/** Fake timers replace Date and performance, but not this. */
+const now = () => 1000 * process.uptime();
+
+/**
+ * Waits until the client's node has a block. The client remembers the height of a balance for its later reads.
+ * @param {Network} client
+ * @param {number} minHeight
+ * @param {number} [timeout]
+ */
+export async function reachHeight(client, minHeight, timeout) {
+  await client.call("balance", { account: "dev0", minHeight }, { timeout });
+}
+
+/** One wait. It has its own connection, because a request that a node holds delays the next ones. */
+export class Wait {
+  #urls;
+  #client;
+  #timeout;
+  #start = now();
+  #isClosed = false;
+
+  /**
+   * @param {string[]} urls
+   * @param {number} [timeout] in milliseconds
+   */
+  constructor(urls, timeout = 60_000) {
+    if (typeof timeout !== "number" || !(timeout > 0)) {
+      throw new TypeError(`timeout is ${timeout}: it must be a positive number of milliseconds`);
+    }
+
+    this.#urls = urls;
+    this.#client = new Network(urls);
+    this.#timeout = timeout;
+  }
+
+  close() {
+    this.#isClosed = true;
+    this.#client.close();
+  }
+
+  /** @param {number} height */
+  async forHeight(height) {
+    await reachHeight(this.#client, height, this.#timeout).catch((error) => this.#fail(`block ${height}`, error));
+    return { height };
+  }
+
+  /**
+   * @param {EventFilter} filter
+   * @param {number} from
+   * @param {string} note for the error
+   */
+  async forEvent(filter, from, note) {
+    try {
+      await this.#events(filter); // rejects a wrong filter even if no block comes
+
+      for (let next = from, cursor; ;) {
+        const page = await this.#events({ ...filter, from: next, minHeight: next, cursor });
+        if (page.events.length > 0) return page.events[0];
+
+        cursor = page.next;
+        if (!cursor) next = Math.max(next, page.index.head + 1);
+      }
+    } catch (error) {
+      return this.#fail(`event ${JSON.stringify({ ...filter, from })}${note}`, error);
+    }
+  }
+
+  /** @param {import("posnet-client").Requests["events"]} query */
+  #events(query) {
+    const timeout = this.#start + this.#timeout - now();
+    if (timeout <= 0) throw new ConnectionError("timeout");
+
+    return this.#client.call("events", { ...query, limit: 1 }, { timeout });
+  }
+
+  /**
+   * @param {string} subject
+   * @param {unknown} cause
+   * @returns {Promise<never>}
+   */
+  async #fail(subject, cause) {
+    if (this.#isClosed) throw new Error(`no ${subject}: the network was closed or reset`);
+    if (!(cause instanceof ConnectionError)) throw cause;
+
+    this.#client.close(); // its node may still hold the request
+    this.#client = new Network(this.#urls, { timeout: statusTimeout });
+    const state = await this.#client.call("status").then(
+      ({ height }) => `the chain is at height ${height}; an idle chain makes no blocks, so call mine`,
+      () => "no node responds",
+    );
+
+    throw new Error(`no ${subject} after ${this.#timeout} ms: ${state}`, { cause });
+  }
+}

@@ -1,0 +1,64 @@
+// Replaces global names in the bundles of the npm package. Test runners fake the clock, which the nodes do not follow,
+// and Jest hides some classes. With jsdom, Jest also selects the bundle for browsers, so both bundles contain this.
+
+/** Is undefined in a browser and before Node 20.16. Bundlers do not try to resolve its argument. */
+const builtin = globalThis.process?.getBuiltinModule;
+
+export const TextEncoder = globalThis.TextEncoder ?? builtin?.("node:util").TextEncoder;
+export const TextDecoder = globalThis.TextDecoder ?? builtin?.("node:util").TextDecoder;
+export const ReadableStream = globalThis.ReadableStream ?? builtin?.("node:stream/web").ReadableStream;
+
+/**
+ * A timer that works even if fake timers were installed before the import. Those also replace the functions of
+ * node:timers, but not the idle timeout of a socket. This socket never connects, and has no file descriptor.
+ */
+class RealTimer {
+  #socket = new (builtin("node:net").Socket)();
+  /** Keeps the program running, which an idle timeout does not. */
+  #port = new (builtin("node:worker_threads").MessageChannel)().port1;
+
+  /**
+   * @param {() => void} callback
+   * @param {number} delay in milliseconds
+   * @param {boolean} repeats
+   */
+  constructor(callback, delay, repeats) {
+    const start = () => this.#socket.setTimeout(delay > 1 ? Number(delay) : 1); // 0 would mean never
+
+    this.#port.ref();
+    start().on("timeout", () => {
+      if (repeats) start();
+      else this.clear();
+      callback();
+    });
+  }
+
+  unref() {
+    this.#port.unref();
+  }
+
+  clear() {
+    this.#socket.setTimeout(0);
+    this.#port.close();
+  }
+}
+
+const realClock = {
+  /** @type {(callback: () => void, delay: number) => RealTimer} */
+  setTimeout: (callback, delay) => new RealTimer(callback, delay, false),
+  /** @type {(callback: () => void, delay: number) => RealTimer} */
+  setInterval: (callback, delay) => new RealTimer(callback, delay, true),
+  /** @param {RealTimer} [timer] */
+  clearTimeout: (timer) => timer?.clear(),
+  /** @param {RealTimer} [timer] */
+  clearInterval: (timer) => timer?.clear(),
+  performance: { now: () => 1000 * globalThis.process.uptime() },
+};
+
+// Outside Node, the package keeps the clock that it finds at its import.
+export const { setTimeout, setInterval, clearTimeout, clearInterval, performance } =
+  builtin === undefined ? globalThis : realClock;
+
+/** @type {(callback: (...args: unknown[]) => void, ...args: unknown[]) => void} Jest fakes it, and ws uses it. */
+const nextTick = (callback, ...args) => void Promise.resolve().then(() => callback(...args));
+export { nextTick as "process.nextTick" };

@@ -1,0 +1,45 @@
+package javascript_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/suitetest"
+)
+
+func TestMiningAndWaits(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with many tools and networks")
+	t.Parallel()
+
+	output := mustRun(t, newRunnerDirectory(t), []string{"POSNET_URLS="}, nodeTest.command("mining.test.js")...)
+	nodeTest.expectPassed(t, output, 2)
+}
+
+func TestReadmeWithJest(t *testing.T) {
+	t.Parallel()
+	dir := newRunnerDirectory(t)
+
+	program, _, _ := strings.Cut(strings.Split(read(t, "../../client/js/README.md"), "```js\n")[2], "```")
+	write(t, dir, "payout.test.cjs", program)
+
+	jest.expectPassed(t, mustRun(t, dir, nil, jest.command("payout.test.cjs")...), 1)
+}
+
+func TestAttach(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with many tools and networks")
+	t.Parallel()
+	dir := newRunnerDirectory(t)
+
+	write(t, dir, "test.yaml", read(t, "../../config/samples/dev.yaml")+`---
+apiVersion: posnet.dev/v1alpha1
+kind: PosTest
+metadata: {name: attach}
+spec:
+  network: dev
+  steps:
+    - {name: outage, stop: [alice], until: balance.dev1 > 1000000}
+`)
+
+	command := append([]string{"posnet", "test", "-f", "test.yaml", "--"}, nodeTest.command("attach.test.js")...)
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 2)
+}
