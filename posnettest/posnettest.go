@@ -17,9 +17,9 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/types"
@@ -27,25 +27,6 @@ import (
 
 // maxLogLines limits what a failed test prints of the logs.
 const maxLogLines = "200"
-
-// Option configures a network.
-type Option func(*options)
-
-type options struct {
-	program  string
-	manifest string
-	files    []string
-}
-
-// Manifest starts the network of a PosNetwork in YAML. The default is the network of a plain "posnet up": alice, bob,
-// carol and dave, ten dev accounts, a faucet, and a block as soon as a record waits.
-func Manifest(yaml string) Option { return func(o *options) { o.manifest = yaml } }
-
-// File reads the manifest, or a snapshot that it names, from a file. It can be repeated.
-func File(path string) Option { return func(o *options) { o.files = append(o.files, path) } }
-
-// Program sets the path of the posnet program.
-func Program(path string) Option { return func(o *options) { o.program = path } }
 
 // Network is a running network. If a method fails, it ends the test that was passed to Start, so call methods from
 // the goroutine of that test.
@@ -57,9 +38,10 @@ type Network struct {
 	// Validators are the names of the nodes, in the same order.
 	Validators []string
 
-	t           testing.TB
-	process     *process
-	devAccounts int
+	t       testing.TB
+	posnet  commandLine
+	process *process // nil: the test has attached to the network
+	timeout time.Duration
 }
 
 // Account is an account with its key.
@@ -73,20 +55,19 @@ type Account struct {
 func Start(t testing.TB, with ...Option) *Network {
 	t.Helper()
 
-	var o options
+	o := options{timeout: time.Minute}
 	for _, option := range with {
 		option(&o)
 	}
-
-	p, err := o.start(t.TempDir())
-	if err != nil {
+	if err := o.check(); err != nil {
 		t.Fatalf("posnettest: %v", err)
 	}
 
-	n := &Network{t: t, process: p, devAccounts: p.info.DevAccounts}
-	for _, node := range p.info.Nodes {
-		n.URLs = append(n.URLs, node.URL)
-		n.Validators = append(n.Validators, node.Name)
+	n := &Network{t: t, posnet: commandLine{program: o.program}, timeout: o.timeout}
+	if o.attach && os.Getenv("POSNET_URLS") != "" {
+		n.URLs, n.Validators = readList("POSNET_URLS"), readList("POSNET_VALIDATORS")
+	} else if err := n.start(o); err != nil {
+		t.Fatalf("posnettest: %v", err)
 	}
 	t.Cleanup(n.close)
 	n.connect()
@@ -94,34 +75,30 @@ func Start(t testing.TB, with ...Option) *Network {
 	return n
 }
 
-func (o options) start(dir string) (*process, error) {
+func readList(variable string) []string {
+	return strings.FieldsFunc(os.Getenv(variable), func(r rune) bool { return r == ',' })
+}
+
+func (n *Network) start(o options) error {
 	program, err := findProgram(o.program)
 	if err != nil {
-		return nil, err
+		return err
+	}
+	n.posnet = commandLine{program: program, dir: n.t.TempDir()}
+
+	files, err := o.manifestFiles(n.posnet)
+	if err != nil {
+		return err
+	}
+	if n.process, err = startProcess(n.posnet, files); err != nil {
+		return err
 	}
 
-	var files []string
-	for _, file := range o.files {
-		path, err := filepath.Abs(file)
-		if err != nil {
-			return nil, err
-		}
-		// The test cache sees only the files that this process uses.
-		if _, err := os.Stat(path); err != nil {
-			return nil, err
-		}
-		files = append(files, path)
+	for _, node := range n.process.info.Nodes {
+		n.URLs = append(n.URLs, node.URL)
+		n.Validators = append(n.Validators, node.Name)
 	}
-
-	if o.manifest != "" {
-		path := filepath.Join(dir, "manifest.yaml")
-		if err := os.WriteFile(path, []byte(o.manifest), 0o600); err != nil {
-			return nil, err
-		}
-		files = append(files, path)
-	}
-
-	return startProcess(program, dir, files)
+	return nil
 }
 
 func (n *Network) connect() {
@@ -138,6 +115,10 @@ func (n *Network) close() {
 	if n.Client != nil {
 		n.Client.Close()
 	}
+	if n.process == nil {
+		return
+	}
+
 	if err := n.process.stop(); err != nil {
 		n.t.Errorf("posnettest: %v", err)
 	}
@@ -145,7 +126,7 @@ func (n *Network) close() {
 		return
 	}
 
-	logs, err := n.process.run("logs", "--tail", maxLogLines)
+	logs, err := n.posnet.run("logs", "--tail", maxLogLines)
 	if err != nil {
 		logs = err.Error()
 	}
@@ -155,11 +136,22 @@ func (n *Network) close() {
 func (n *Network) run(args ...string) string {
 	n.t.Helper()
 
-	out, err := n.process.run(args...)
+	out, err := n.posnet.run(args...)
 	if err != nil {
 		n.t.Fatalf("posnettest: %v", err)
 	}
 	return out
+}
+
+// change runs a command that only the owner of a network may use.
+func (n *Network) change(args ...string) string {
+	n.t.Helper()
+
+	if n.process == nil {
+		n.t.Fatalf("posnettest: cannot run posnet %s, because the test has attached to the network of POSNET_URLS: "+
+			"put faults into the PosTest, or remove the option Attach", args[0])
+	}
+	return n.run(args...)
 }
 
 // Account returns a dev account that has tokens: 0 is dev0.
@@ -167,9 +159,12 @@ func (n *Network) Account(i int) Account {
 	n.t.Helper()
 
 	key, err := client.DevKey(fmt.Sprintf("dev%d", i))
-	if err != nil || i >= n.devAccounts {
+	if p := n.process; p != nil && i >= p.info.DevAccounts {
 		n.t.Fatalf("posnettest: there is no account %d, because the network has %d dev accounts: "+
-			"set spec.ledger.devAccounts in its manifest", i, n.devAccounts)
+			"set spec.ledger.devAccounts in its manifest", i, p.info.DevAccounts)
+	}
+	if err != nil {
+		n.t.Fatalf("posnettest: there is no account %d: %v", i, err)
 	}
 	return Account{Key: key, Address: types.KeyedAccount(key.Public())}
 }
@@ -183,19 +178,19 @@ func (n *Network) Fault(arguments string) string {
 	if len(words) == 0 {
 		n.t.Fatal(`posnettest: the fault is empty: use one such as "partition alice,bob"`)
 	}
-	return n.run(append([]string{"fault"}, words...)...)
+	return n.change(append([]string{"fault"}, words...)...)
 }
 
 // Stop kills a validator. It is offline until Start.
 func (n *Network) Stop(validator string) {
 	n.t.Helper()
-	n.run("stop", validator)
+	n.change("stop", validator)
 }
 
 // Start starts a stopped validator, and waits until it has caught up.
 func (n *Network) Start(validator string) {
 	n.t.Helper()
-	n.run("start", validator)
+	n.change("start", validator)
 }
 
 // Reset starts a new chain at the same URLs, without faults and with all validators. It has another network id, so
@@ -204,6 +199,6 @@ func (n *Network) Reset() {
 	n.t.Helper()
 
 	n.Client.Close()
-	n.run("reset")
+	n.change("reset")
 	n.connect()
 }

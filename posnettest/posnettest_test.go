@@ -112,6 +112,10 @@ func TestFailures(t *testing.T) {
 	suitetest.DependOnSources(t)
 
 	start := func(t testing.TB) *posnettest.Network { return posnettest.Start(t, posnettest.Manifest(solo)) }
+	impatient := func(t testing.TB) *posnettest.Network {
+		return posnettest.Start(t, posnettest.Manifest(solo), posnettest.Timeout(time.Second))
+	}
+
 	for want, test := range map[string]func(testing.TB){
 		"go get -tool":                func(t testing.TB) { posnettest.Start(t, posnettest.Program("no-such-posnet")) },
 		"missing.yaml":                func(t testing.TB) { posnettest.Start(t, posnettest.File("missing.yaml")) },
@@ -119,6 +123,12 @@ func TestFailures(t *testing.T) {
 		"set spec.ledger.devAccounts": func(t testing.TB) { start(t).Account(0) },
 		"has no validator bob":        func(t testing.TB) { start(t).Fault("censor bob") },
 		"alice: node started":         func(t testing.TB) { start(t); t.Errorf("the test fails") },
+
+		"stakng: unknown field":    func(t testing.TB) { posnettest.Start(t, posnettest.Spec("stakng: {}")) },
+		"with Manifest or File":    func(t testing.TB) { posnettest.Start(t, posnettest.Spec("{}"), posnettest.Manifest(solo)) },
+		"payot":                    func(t testing.TB) { start(t).WaitEvent(posnettest.Event{Kind: "payot"}) },
+		"block 1 did not come":     func(t testing.TB) { impatient(t).WaitHeight(1) },
+		"an idle chain needs Mine": func(t testing.TB) { impatient(t).WaitEvent(posnettest.Event{Kind: "jail"}) },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

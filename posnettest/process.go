@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -52,6 +53,47 @@ var defaultProgram = sync.OnceValues(func() (string, error) {
 	return exec.LookPath("posnet")
 })
 
+// commandLine runs the posnet commands of one network.
+type commandLine struct {
+	program string // for findProgram
+	dir     string // of the test's own network; empty: the environment selects the network
+}
+
+// command runs in the directory of the network, so that no posnet.yaml or POSNET_DIR of the user has an effect.
+func (c commandLine) command(args ...string) (*exec.Cmd, error) {
+	program, err := findProgram(c.program)
+	if err != nil {
+		return nil, err
+	}
+
+	cmd := exec.Command(program, args...)
+	if c.dir != "" {
+		cmd.Dir = c.dir
+		cmd.Env = append(cmd.Environ(), "POSNET_DIR=", "POSNET_URL=")
+	}
+	return cmd, nil
+}
+
+// run returns the output of a command. That includes its warnings, unless it is JSON.
+func (c commandLine) run(args ...string) (string, error) {
+	cmd, err := c.command(args...)
+	if err != nil {
+		return "", err
+	}
+
+	var stdout, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &stdout, &stdout
+	if slices.Contains(args, "--output=json") {
+		cmd.Stderr = &stderr
+	}
+
+	if err := cmd.Run(); err != nil {
+		text := strings.TrimSpace(stdout.String() + stderr.String())
+		return "", fmt.Errorf("posnet %s: %w: %s", strings.Join(args, " "), err, text)
+	}
+	return strings.TrimSpace(stdout.String()), nil
+}
+
 // networkInfo is what posnet up --tethered prints.
 type networkInfo struct {
 	Nodes []struct {
@@ -63,23 +105,25 @@ type networkInfo struct {
 
 // process is a posnet up that ends with its standard input.
 type process struct {
-	program, dir string
-	info         networkInfo
+	info networkInfo
 
 	up     *exec.Cmd
 	tether io.Closer
 	stderr bytes.Buffer // may be read after Wait
 }
 
-// startProcess returns when the network is ready. It keeps its files in dir.
-func startProcess(program, dir string, files []string) (*process, error) {
+// startProcess returns when the network is ready.
+func startProcess(posnet commandLine, files []string) (*process, error) {
 	args := []string{"up", "--tethered", "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0"}
 	for _, file := range files {
 		args = append(args, "--filename="+file)
 	}
 
-	p := &process{program: program, dir: dir}
-	p.up = p.command(args...)
+	up, err := posnet.command(args...)
+	if err != nil {
+		return nil, err
+	}
+	p := &process{up: up}
 	p.up.Stderr = &p.stderr
 
 	stdout, err := p.up.StdoutPipe()
@@ -103,25 +147,6 @@ func startProcess(program, dir string, files []string) (*process, error) {
 	return p, nil
 }
 
-// command runs in the directory of the network, so that no posnet.yaml or POSNET_DIR of the user has an effect.
-func (p *process) command(args ...string) *exec.Cmd {
-	cmd := exec.Command(p.program, args...)
-	cmd.Dir = p.dir
-	cmd.Env = append(cmd.Environ(), "POSNET_DIR=", "POSNET_URL=")
-
-	return cmd
-}
-
-// run returns the output of a posnet command.
-func (p *process) run(args ...string) (string, error) {
-	out, err := p.command(args...).CombinedOutput()
-	text := strings.TrimSpace(string(out))
-	if err != nil {
-		return "", fmt.Errorf("posnet %s: %w: %s", strings.Join(args, " "), err, text)
-	}
-	return text, nil
-}
-
 // stop returns when all validators have exited.
 func (p *process) stop() error {
 	_ = p.tether.Close() // Wait reports why the process has ended
@@ -133,7 +158,7 @@ func (p *process) stop() error {
 	case err == nil:
 		return nil
 	case strings.Contains(text, "unknown flag: --tethered"):
-		return fmt.Errorf("%s is too old: %s", p.program, installHint)
+		return fmt.Errorf("%s is too old: %s", p.up.Path, installHint)
 	}
 	return fmt.Errorf("posnet up: %w: %s", err, text)
 }
