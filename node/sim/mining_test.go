@@ -192,7 +192,7 @@ func TestMiningEndsWithoutRenewal(t *testing.T) {
 		m.order(target, Range{time.Millisecond, 100 * time.Millisecond}.pick(rng))
 
 		// The orders may expire in the middle of a height, or without a quorum.
-		down := rng.Perm(4)[:rng.IntN(4)]
+		down := rng.Perm(4)[:rng.IntN(5)]
 		for _, i := range down {
 			m.Stop(i)
 		}
