@@ -19,6 +19,7 @@ const copied = [
   "node/web/assets/client.d.ts",
   "node/web/assets/events.d.ts",
   "node/web/assets/messages.d.ts",
+  "node/web/assets/orders.d.ts",
   "node/web/assets/protocol.d.ts",
 ];
 const libraries = ["@noble/ed25519", "@noble/hashes", "ws"];

@@ -1,6 +1,9 @@
 // The messages of the client API, which docs/api.md explains. Times in strings are RFC 3339; amounts are tokens.
 import type { BlockEvents, EventKind, EventPage, EventQuery } from "./events.js";
+import type { FaultOrder, FaultStatus, MiningOrder } from "./orders.js";
 import type { Certificate, ChainRecord, Header, MerklePath, SignedMessage, Validator } from "./protocol.js";
+
+export type * from "./orders.js";
 
 export type Item = ChainRecord & { t: number; prev_hash: string | null; id?: string };
 
@@ -326,49 +329,6 @@ export interface StakeSample {
   height: number;
   totalStake: number;
   stakes: Record<string, number>;
-}
-
-export interface FaultOrder {
-  network: string;
-  challenge: string;
-  signature: string;
-  test?: string;
-  disconnect?: string[];
-  delay?: Record<string, number>;
-  duration?: number;
-  equivocate?: boolean;
-  withhold?: boolean;
-  censor?: boolean;
-  cut?: string[];
-  notices?: { fault: string; until: string }[];
-}
-
-export interface MiningOrder {
-  network: string;
-  challenge: string;
-  signature: string;
-  height: number;
-  /** In nanoseconds. */
-  duration?: number;
-  absent?: string[];
-}
-
-export interface FaultEffect {
-  proposals: number;
-  votes: number;
-  firstHeight: number;
-  lastHeight: number;
-}
-
-export interface FaultStatus {
-  test: string;
-  secondsLeft: number;
-  links: { validator: string; disconnected?: boolean; cut?: boolean; delay?: number; sent: number; received: number }[];
-  equivocate?: FaultEffect;
-  withhold?: FaultEffect;
-  censor?: FaultEffect;
-  /** The faults of the whole network that were ordered with `posnet fault`. */
-  active?: { fault: string; secondsLeft: number }[];
 }
 
 export type NodeEvent =
