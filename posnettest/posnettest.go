@@ -17,6 +17,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -51,7 +52,7 @@ type Account struct {
 }
 
 // Start returns a network that is ready. At the end of the test it is stopped and deleted, and if the test has
-// failed, its logs are printed. It also stops if the test program is killed.
+// failed, its logs are printed. It also goes away if the test program is killed.
 func Start(t testing.TB, with ...Option) *Network {
 	t.Helper()
 
@@ -84,7 +85,21 @@ func (n *Network) start(o options) error {
 	if err != nil {
 		return err
 	}
-	n.posnet = commandLine{program: program, dir: n.t.TempDir()}
+
+	// The directory of TempDir has a parent, which would stay if the test is killed.
+	dir, err := os.MkdirTemp("", "posnet-")
+	if err != nil {
+		return err
+	}
+	if dir, err = filepath.Abs(dir); err != nil {
+		return err
+	}
+	n.t.Cleanup(func() {
+		if err := os.RemoveAll(dir); err != nil {
+			n.t.Errorf("posnettest: %v", err)
+		}
+	})
+	n.posnet = commandLine{program: program, dir: dir}
 
 	files, err := o.manifestFiles(n.posnet)
 	if err != nil {

@@ -108,7 +108,7 @@ type process struct {
 	info networkInfo
 
 	up     *exec.Cmd
-	tether io.Closer
+	tether io.WriteCloser
 	stderr bytes.Buffer // may be read after Wait
 }
 
@@ -125,6 +125,7 @@ func startProcess(posnet commandLine, files []string) (*process, error) {
 	}
 	p := &process{up: up}
 	p.up.Stderr = &p.stderr
+	p.up.Env = append(p.up.Env, "POSNET_DISPOSABLE_DIR="+posnet.dir)
 
 	stdout, err := p.up.StdoutPipe()
 	if err != nil {
@@ -149,7 +150,9 @@ func startProcess(posnet commandLine, files []string) (*process, error) {
 
 // stop returns when all validators have exited.
 func (p *process) stop() error {
-	_ = p.tether.Close() // Wait reports why the process has ended
+	// The line keeps the directory, with the logs. Wait reports why the process has ended.
+	_, _ = fmt.Fprintln(p.tether)
+	_ = p.tether.Close()
 
 	err := p.up.Wait()
 	text := strings.TrimSpace(p.stderr.String())

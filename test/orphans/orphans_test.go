@@ -20,6 +20,7 @@ import (
 
 	"github.com/posnet/posnet/internal/programtest"
 	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/posnettest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -149,6 +150,46 @@ func TestNoProcessIsLeft(t *testing.T) {
 				r.awaitNoProcess()
 			})
 		}
+	}
+}
+
+func TestKilledGoTest(t *testing.T) {
+	if dir := os.Getenv("ORPHANS"); dir != "" {
+		t.Setenv("TMPDIR", filepath.Join(dir, "tmp"))
+		posnettest.Start(t, posnettest.Manifest(manifest))
+
+		fmt.Println("ready")
+		check(t, syscall.Kill(os.Getpid(), syscall.SIGKILL))
+	}
+
+	t.Parallel()
+	r := newRun(t)
+	check(t, os.Mkdir(filepath.Join(r.dir, "tmp"), 0o700))
+
+	test := exec.Command(os.Args[0], "-test.run=^TestKilledGoTest$")
+	test.Env = r.command("").Env
+	if out, _ := test.CombinedOutput(); string(out) != "ready\n" {
+		t.Fatalf("the test printed %q", out)
+	}
+
+	r.awaitNoProcess()
+	if left, err := os.ReadDir(filepath.Join(r.dir, "tmp")); err != nil || len(left) > 0 {
+		t.Errorf("these files stay: %v, %v", left, err)
+	}
+}
+
+func TestTetheredKeepsOtherDirectories(t *testing.T) {
+	t.Parallel()
+	r := newRun(t)
+	other := t.TempDir()
+
+	cmd := r.command(up + "--tethered")
+	cmd.Env = append(cmd.Env, "POSNET_DISPOSABLE_DIR="+other)
+	cmd.Run() // its input has ended
+
+	for _, path := range []string{other, filepath.Join(r.dir, "posnet.yaml")} {
+		_, err := os.Stat(path)
+		check(t, err)
 	}
 }
 

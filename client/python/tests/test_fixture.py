@@ -149,3 +149,4 @@ def test_nothing_stays_behind(pytester, tmp_path, monkeypatch):
     while processes():
         assert time.monotonic() < deadline
         time.sleep(0.05)
+    assert os.listdir(temporary) == []

@@ -3,9 +3,12 @@ package network
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/posnet/posnet/devnet"
@@ -18,8 +21,11 @@ func runTethered(ctx context.Context, o devnet.RunOptions, out io.Writer) error 
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
+	var isAbandoned atomic.Bool
 	go func() {
-		_, _ = io.Copy(io.Discard, os.Stdin) // an error ends the input, too
+		size, _ := io.Copy(io.Discard, os.Stdin) // an error ends the input, too
+		isAbandoned.Store(size == 0)
 		cancel()
 	}()
 
@@ -37,5 +43,21 @@ func runTethered(ctx context.Context, o devnet.RunOptions, out io.Writer) error 
 	}
 	_, err := devnet.Up(ctx, o)
 
+	if isAbandoned.Load() {
+		return errors.Join(err, removeDisposableDir())
+	}
 	return err
+}
+
+// removeDisposableDir cleans up for an owner that was killed. It is asked for by a variable, which older programs
+// ignore. A variable can also be inherited by mistake, so it must name the working directory.
+func removeDisposableDir() error {
+	dir := os.Getenv("POSNET_DISPOSABLE_DIR")
+	named, _ := os.Stat(dir) // nil is the same as no other file
+	working, _ := os.Stat(".")
+	if !filepath.IsAbs(dir) || !os.SameFile(named, working) {
+		return nil
+	}
+
+	return os.RemoveAll(dir)
 }

@@ -31,7 +31,9 @@ class Program:
         found = shutil.which(name)
         self._path = os.path.abspath(found) if found else name
         self._directory = directory or Path.cwd()
-        self._env = {**os.environ, "POSNET_DIR": "", "POSNET_URL": ""} if directory else dict(os.environ)
+        self._env = dict(os.environ)
+        if directory:
+            self._env.update(POSNET_DIR="", POSNET_URL="", POSNET_DISPOSABLE_DIR=str(directory))
 
     def run(self, *args: str) -> str:
         with self._spawn(list(args), stdin=DEVNULL, stderr=PIPE) as process:
@@ -100,7 +102,9 @@ def _read_line(process: subprocess.Popen[str], timeout: float) -> str:
 
 def _stop(process: subprocess.Popen[str]) -> None:
     assert process.stdin
-    process.stdin.close()
+    with suppress(OSError), process.stdin:
+        process.stdin.write("\n")  # keeps the directory, with the log
+
     if os.name == "posix":
         process.terminate()  # a forked child of the test keeps the input open
 
