@@ -270,7 +270,7 @@ linters:
         posnettest:
           list-mode: lax
           files: ["${base-path}/posnettest/**", "!$test"]
-          allow: [github.com/posnet/posnet/client, github.com/posnet/posnet/node/types]
+          allow: [github.com/posnet/posnet/client, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/rpc/message]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "the tests of users compile only the client"}
         desired-state:

@@ -148,7 +148,7 @@ func BenchmarkStories(b *testing.B) {
 				story(b, posnettest.Start(r, posnettest.Spec("staking: {}")))
 
 				b.StopTimer()
-				r.cleanups[0]()
+				r.end()
 				b.StartTimer()
 			}
 		})

@@ -101,10 +101,14 @@ func record(t *testing.T, test func(testing.TB)) *recorder {
 	}()
 	<-done
 
+	r.end()
+	return r
+}
+
+func (r *recorder) end() {
 	for _, cleanup := range slices.Backward(r.cleanups) {
 		cleanup()
 	}
-	return r
 }
 
 func TestFailures(t *testing.T) {
@@ -180,7 +184,7 @@ func BenchmarkStart(b *testing.B) {
 		posnettest.Start(r)
 
 		b.StopTimer()
-		r.cleanups[0]()
+		r.end()
 		b.StartTimer()
 	}
 }

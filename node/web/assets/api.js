@@ -98,7 +98,7 @@ function Operation({ op }) {
 
   return html`
     <details class="operation" onToggle=${(e) => setOpen(e.currentTarget.open)}>
-      <summary><code>${op}</code> <span>${op === "mine" ? "posnet mine" : t(`op.${op}`)}</span></summary>
+      <summary><code>${op}</code> <span>${t(`op.${op}`)}</span></summary>
       ${open && html`<${Example} op=${op} />`}
     </details>`;
 }

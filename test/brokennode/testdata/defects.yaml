@@ -102,7 +102,7 @@
   file: node/admission/submit.go
   before: "return false, recordError(i, err)"
   insert: if !r.IsMint() && BROKEN { continue }
-  finding: dave must reject a nonce that was used
+  finding: dave must reject data above the limit
 
 - name: gossip-sends-no-records
   file: node/engine/peers.go
