@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -42,9 +43,44 @@ func Explain(ctx context.Context, o simulation.Options, onAttempt func(change st
 
 	o.Timing = ptr.To(ptr.Deref(o.Timing, sim.TimingOf(o.Seed)))
 	s := &search{Explanation: Explanation{step: violated.Step}, failed: o, violated: violated, onAttempt: onAttempt}
-	err := s.tryAll(ctx, changesOf(o, violated))
+
+	ctx, cancel := context.WithCancel(ctx)
+	experiments := s.plan(ctx, changesOf(o, violated))
+
+	var workers errgroup.Group
+	workers.SetLimit(runtime.GOMAXPROCS(0) + 1) // and the one that starts the others
+	workers.Go(func() error { return runAhead(ctx, &workers, experiments) })
+
+	err := s.tryAll(ctx, experiments)
+	cancel()
+	_ = workers.Wait() // tryAll has got the errors that matter
 
 	return s.Explanation, err
+}
+
+// experiment is a change, with its trial on the schedule that has failed.
+type experiment struct {
+	change     change
+	firstTrial func() (trial, error) // runs once
+	parts      []experiment
+}
+
+// runAhead keeps all cores busy with the trials that the search will ask for. They count only when it does, so its
+// result does not depend on the host.
+func runAhead(ctx context.Context, workers *errgroup.Group, experiments []experiment) error {
+	for _, e := range experiments {
+		if err := runAhead(ctx, workers, e.parts); err != nil {
+			return err
+		}
+
+		if len(e.parts) == 0 {
+			workers.Go(func() error {
+				_, err := e.firstTrial()
+				return err
+			})
+		}
+	}
+	return ctx.Err()
 }
 
 // search runs the experiments for one failure.
@@ -56,13 +92,25 @@ type search struct {
 	cost      time.Duration
 }
 
-// tryAll tries a change as a whole only if none of its parts helps.
-func (s *search) tryAll(ctx context.Context, changes []change) error {
+func (s *search) plan(ctx context.Context, changes []change) []experiment {
+	var experiments []experiment
 	for _, c := range changes {
+		experiments = append(experiments, experiment{
+			change:     c,
+			firstTrial: sync.OnceValues(func() (trial, error) { return s.runSchedule(ctx, c.apply, 0) }),
+			parts:      s.plan(ctx, c.parts),
+		})
+	}
+	return experiments
+}
+
+// tryAll tries a change as a whole only if none of its parts helps.
+func (s *search) tryAll(ctx context.Context, experiments []experiment) error {
+	for _, e := range experiments {
 		before := len(s.findings)
-		err := s.tryAll(ctx, c.parts)
+		err := s.tryAll(ctx, e.parts)
 		if err == nil && len(s.findings) == before && !s.dependsOnSchedule() {
-			err = s.try(ctx, c)
+			err = s.try(ctx, e)
 		}
 
 		if err != nil {
@@ -72,22 +120,24 @@ func (s *search) tryAll(ctx context.Context, changes []change) error {
 	return nil
 }
 
-func (s *search) try(ctx context.Context, c change) error {
+func (s *search) try(ctx context.Context, e experiment) error {
 	if s.cost > budget {
 		return errBudget
 	}
-	s.onAttempt(c.text)
+	s.onAttempt(e.change.text)
 
-	trials, err := s.run(ctx, c.apply, 0, 1)
-	if err != nil || !trials[0].isValid {
+	first, err := e.firstTrial()
+	if err != nil || !first.isValid {
 		return err
 	}
+	s.cost += first.cost
 
-	if trials[0].passes {
+	trials := []trial{first}
+	if first.passes {
 		if err := s.reproduce(ctx); err != nil || s.dependsOnSchedule() {
 			return err
 		}
-		if trials, err = s.run(ctx, c.apply, 1, s.schedules); err != nil {
+		if trials, err = s.run(ctx, e.change.apply, 1, s.schedules); err != nil {
 			return err
 		}
 	}
@@ -95,7 +145,7 @@ func (s *search) try(ctx context.Context, c change) error {
 	s.tried++
 	switch i := slices.IndexFunc(trials, func(t trial) bool { return !t.passes }); {
 	case i < 0:
-		s.findings = append(s.findings, c.text)
+		s.findings = append(s.findings, e.change.text)
 	case trials[i].cost > maxTrialCost:
 		s.undecided++
 	}
@@ -128,20 +178,15 @@ func (s *search) reproduce(ctx context.Context) error {
 	return nil
 }
 
-// run simulates a change with some schedules, on all cores. Schedule 0 is the one that has failed. The others have
-// its timing, with the keys, draws and order of messages of the following seeds.
+// run simulates a change with some schedules, on all cores.
 func (s *search) run(ctx context.Context, apply func(*simulation.Options), first, count int) ([]trial, error) {
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 
 	trials := make([]trial, count)
 	for i := range trials {
-		o := clone(s.failed)
-		o.Seed += uint64(first + i)
-		apply(&o)
-
 		group.Go(func() (err error) {
-			trials[i], err = runTrial(ctx, o, s.violated)
+			trials[i], err = s.runSchedule(ctx, apply, first+i)
 			return err
 		})
 	}
@@ -151,4 +196,14 @@ func (s *search) run(ctx context.Context, apply func(*simulation.Options), first
 		s.cost += t.cost
 	}
 	return trials, err
+}
+
+// runSchedule simulates a change. Schedule 0 is the one that has failed. The others have its timing, with the keys,
+// draws and order of messages of the following seeds.
+func (s *search) runSchedule(ctx context.Context, apply func(*simulation.Options), schedule int) (trial, error) {
+	o := clone(s.failed)
+	o.Seed += uint64(schedule)
+	apply(&o)
+
+	return runTrial(ctx, o, s.violated)
 }
