@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -127,7 +128,7 @@ func (s *search) try(ctx context.Context, e experiment) error {
 	s.onAttempt(e.change.text)
 
 	first, err := e.firstTrial()
-	if err != nil || !first.isValid {
+	if err = cmp.Or(err, ctx.Err()); err != nil || !first.isValid {
 		return err
 	}
 	s.cost += first.cost
