@@ -41,6 +41,7 @@ func TestCluster(t *testing.T) {
 		samples.run(t, "byzantine", testByzantine)
 	})
 	groups.Wait()
+	samples.run(t, "conformance", testConformance) // alone, because its steps have short deadlines
 
 	// These tests cordon the node or stop the operator.
 	w.run(t, "eviction", testEviction)

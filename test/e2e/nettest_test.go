@@ -16,13 +16,17 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 )
 
-// testNetworkTests runs samples with kubectl posnet test.
-func testNetworkTests(t *testing.T, w *suite) {
+func testNetworkTests(t *testing.T, w *suite) { runSamples(t, w, "no-quorum", "join-under-load") }
+
+func testConformance(t *testing.T, w *suite) { runSamples(t, w, "conformance") }
+
+// runSamples runs samples with kubectl posnet test.
+func runSamples(t *testing.T, w *suite, samples ...string) {
 	if _, err := exec.LookPath("kubectl"); err != nil {
 		t.Skip("kubectl is not installed")
 	}
 	p := newPlugin(t, w)
-	for _, sample := range []string{"no-quorum", "join-under-load", "conformance"} {
+	for _, sample := range samples {
 		file := w.host.SourcePath("config", "samples", "tests", sample+".yaml")
 		if out := p.run(t, "test", "-f", file); !strings.Contains(out, "Passed: all steps passed") {
 			t.Errorf("%s:\n%s", sample, out)
