@@ -30,7 +30,7 @@ func (o observation) height() (height uint64) {
 
 // halt returns why the chain cannot grow; nil: a node with the newest block expects another one.
 func (o observation) halt() error {
-	err := errors.New("no node responds")
+	err := errors.New("no node responds: start the validators")
 	height := o.height()
 
 	for _, n := range o.responding() {

@@ -45,6 +45,12 @@ def test_waits_do_not_mine(solo):
             wait()
 
 
+def test_zero_is_an_invalid_argument(solo):
+    for call in [lambda: solo.mine(0), lambda: solo.client.transfer("dev0", "dev1", 0)]:
+        with pytest.raises(ValueError, match="is 0: it must be from 1"):
+            call()
+
+
 def test_the_client_leaves_a_failed_node(start_network):
     network = start_network(spec={"staking": {}})
     client = network.client

@@ -19,7 +19,6 @@ def test_transfer(client, payer, shop, data, want):
 def test_rejections(client, payer, shop):
     for args, reason in [
         ((shop, 1001), "InsufficientFunds"),
-        ((shop, 0), "BadRequest"),
         (("cafe".ljust(64, "0"), 1), "BadRequest"),
     ]:
         with pytest.raises(RejectedError) as caught:

@@ -87,7 +87,7 @@ func run(cmd *cobra.Command, miner mining.Func, blocks uint64) (uint64, error) {
 		err = errors.New("interrupted")
 	}
 	if err != nil && last.Mined() > 0 {
-		err = fmt.Errorf("after %d of %d blocks: %w", last.Mined(), blocks, err)
+		err = fmt.Errorf("after at least %d of %d blocks: %w", last.Mined(), blocks, err)
 	}
 	return last.Target, err
 }

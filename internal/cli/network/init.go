@@ -49,7 +49,7 @@ Samples (default dev):` + list.String(),
 		ValidArgsFunction: completeArg(func(*cobra.Command) []string { return completions }),
 	}
 	file := cmd.Flags().StringP("filename", "f", "", "file to write; - for standard output")
-	spec := cmd.Flags().String("spec", "", "settings to merge into the spec of the network, in YAML or JSON")
+	specs := cmd.Flags().StringArray("spec", nil, "settings to merge into the spec of the network, in YAML or JSON; can be repeated")
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name := devName
@@ -64,8 +64,8 @@ Samples (default dev):` + list.String(),
 		if s.name == devName && hasDevChainWithoutData() {
 			s.text = strings.Replace(s.text, "maxDataBytes:", "# maxDataBytes:", 1)
 		}
-		if cmd.Flags().Changed("spec") {
-			if s.text, err = s.withSpec(*spec); err != nil {
+		for _, spec := range *specs {
+			if s.text, err = s.withSpec(spec); err != nil {
 				return usage.Errorf("--spec is invalid: %s", strings.TrimPrefix(err.Error(), ": "))
 			}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/node/blockbuilder"
 )
 
 // withSpec returns the text of a sample whose network has further settings. That network loses its comments, which
@@ -28,6 +29,9 @@ func (s sample) withSpec(settings string) (string, error) {
 	}
 	if err != nil {
 		return "", err
+	}
+	if _, err := blockbuilder.Compile(network.Spec.Builder.When); err != nil {
+		return "", fmt.Errorf("spec.builder.when: %w", err)
 	}
 
 	merged, err := yaml.Marshal(map[string]any{
@@ -48,7 +52,7 @@ func parseSpec(text string) ([]byte, error) {
 
 	objects, err := document.Parse([]byte(text))
 	switch {
-	case err != nil && strings.Contains(text, ":"):
+	case err != nil && strings.Contains(text, ": "):
 		return nil, fmt.Errorf("%w: %s", err, hint)
 	case len(objects) != 1:
 		return nil, errors.New(hint)

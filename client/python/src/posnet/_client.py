@@ -52,7 +52,8 @@ class Client:
         if not isinstance(data, (str, bytes, bytearray)):
             raise TypeError(f"data is {data!r}: it must be a string or bytes")
 
-        record: JSON = {"receiver": parse_account(receiver), "amount": _check_integer("amount", amount, 0)}
+        minimum = 0 if data else 1
+        record: JSON = {"receiver": parse_account(receiver), "amount": check_integer("amount", amount, minimum)}
         if data:
             record["data"] = (data.encode() if isinstance(data, str) else data).hex()
 
@@ -60,12 +61,12 @@ class Client:
 
     def mint(self, receiver: Key | str, amount: int, *, on_pending: OnPending | None = None) -> Record:
         """Requests tokens from the faucet, and waits as transfer does."""
-        record = {"receiver": parse_account(receiver), "amount": _check_integer("amount", amount)}
+        record = {"receiver": parse_account(receiver), "amount": check_integer("amount", amount)}
         return self._send(None, record, on_pending)
 
     def delegate(self, key: Key | str, validator: str, amount: int, *, on_pending: OnPending | None = None) -> Record:
         """Bonds tokens to the validator with this name or key at the end of the epoch. It waits as transfer does."""
-        record = {"type": "delegate", "amount": _check_integer("amount", amount)}
+        record = {"type": "delegate", "amount": check_integer("amount", amount)}
         record["validator"] = self.validator(validator)["key"]
 
         return self._send(parse_key(key), record, on_pending)
@@ -74,7 +75,7 @@ class Client:
         self, key: Key | str, validator: str, amount: int | Literal["all"], *, on_pending: OnPending | None = None
     ) -> Record:
         """Starts to unbond tokens. It waits for the record as transfer does, but not for the payout."""
-        share = {"all": True} if amount == "all" else {"amount": _check_integer("amount", amount)}
+        share = {"all": True} if amount == "all" else {"amount": check_integer("amount", amount)}
         record = {"type": "undelegate", "validator": self.validator(validator)["key"], **share}
 
         return self._send(parse_key(key), record, on_pending)
@@ -121,7 +122,7 @@ class Client:
 
     def block(self, height: int) -> Block:
         """Returns a block, or raises NotYetError. The first has height 1."""
-        self._require_height(_check_integer("height", height), self.status())
+        self._require_height(check_integer("height", height), self.status())
         return parse_block(self.call("block", height=height, ids=True, times=True))
 
     def record(self, record_id: str) -> Record:
@@ -142,7 +143,7 @@ class Client:
 
     def history(self, account: Key | str, *, start: int = 1, limit: int | None = None) -> list[Record]:
         """Returns the records of an account since the height `start`, the newest first."""
-        self._require_height(_check_integer("start", start) - 1, self.status())
+        self._require_height(check_integer("start", start) - 1, self.status())
         return list(islice(read_history(self.call, parse_account(account), start), limit))
 
     def validator(self, name_or_key: str) -> JSON:
@@ -172,8 +173,8 @@ class Client:
         end: int | None = None,
     ) -> list[Event]:
         """Returns the matching events from the height `start` up to and including `end`, the oldest first."""
-        query = {**self._event_query(kinds, validator, account), "from": _check_integer("start", start), "to": end}
-        self._require_height(start - 1 if end is None else _check_integer("end", end, start), self.status())
+        query = {**self._event_query(kinds, validator, account), "from": check_integer("start", start), "to": end}
+        self._require_height(start - 1 if end is None else check_integer("end", end, start), self.status())
 
         return list(read_events(self.call, query))
 
@@ -201,7 +202,7 @@ class Client:
 
     def wait_height(self, height: int, *, timeout: float = DEFAULT_TIMEOUT) -> None:
         """Waits until the chain has this block."""
-        _check_integer("height", height, 0)
+        check_integer("height", height, 0)
         retry(lambda: self._require_height(height, self._node.status()), timeout)
 
     def follow_blocks(self, *, start: int = 1, timeout: float | None = None) -> Iterator[Block]:
@@ -245,7 +246,7 @@ class Client:
         if timeout is not None and timeout <= 0:
             raise ValueError(f"timeout is {timeout}: it must be above 0, or None")
 
-        position = (_check_integer("start", start), 0)
+        position = (check_integer("start", start), 0)
         if after is not None:
             height, index = after
             self._require_height(height, self.status())  # a position from before a reset would skip items
@@ -254,7 +255,7 @@ class Client:
         return Stream(self._node, topic, query, position, timeout).items()
 
 
-def _check_integer(name: str, value: object, minimum: int = 1) -> int:
+def check_integer(name: str, value: object, minimum: int = 1) -> int:
     if not isinstance(value, int) or isinstance(value, bool):
         raise TypeError(f"{name} is {value!r}: it must be an integer")
     if not minimum <= value <= MAX_INTEGER:

@@ -11,7 +11,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from ._accounts import Key
-from ._client import DEFAULT_TIMEOUT, Client
+from ._client import DEFAULT_TIMEOUT, Client, check_integer
 from ._errors import TEMPORARY, PosnetError
 from ._node import Node, encode_request, http_url, retry
 from ._program import Program
@@ -109,6 +109,8 @@ class Network:
 
     def mine(self, blocks: int) -> int:
         """Makes blocks at once, and returns the height when all online nodes have them."""
+        check_integer("blocks", blocks)
+
         height: int = json.loads(self._run("mine", "-o", "json", "--", str(blocks)))["height"]
         self._node.observe(height)
 
