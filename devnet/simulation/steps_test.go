@@ -81,3 +81,12 @@ func TestBlocksInFlightDoNotCount(t *testing.T) {
 		runWithTruth(t, network, strings.ReplaceAll(spec, "\t", " "), seed)
 	}
 }
+
+// This needs quick polls. With slow ones, the backlog is committed before the second step begins.
+func TestBacklogCountsAfterHalt(t *testing.T) {
+	t.Parallel()
+
+	network := strings.ReplaceAll(fourValidators, "enabled: false", "enabled: true")
+	runWithTruth(t, network, `{load: {rate: 10}, steps: [{name: halt, stop: [c, d], for: 10s}, `+
+		`{name: resume, stop: [d], until: "load.committed > load.sent + 50", for: 1m}]}`, 1)
+}

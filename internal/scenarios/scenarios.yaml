@@ -596,9 +596,3 @@ scenarios:
       builder: {when: "height < 400 || pool.size > 0"}
       consensus: {minBlockInterval: 0s}
     steps: [{name: a, until: "height >= 399"}]
-  - name: backlog-counts-in-the-next-step
-    verdict: Passed
-    rate: 10
-    steps:
-      - {name: a, stop: [carol, dave], for: 10s}
-      - {name: b, stop: [dave], until: "load.committed > load.sent"}
