@@ -154,7 +154,7 @@ func TestPagesOfHistoryHaveEachEventOnce(t *testing.T) {
 	out, notes, err := run(t, wallet.NewHistory, anna.String(), "--url", address)
 	rows := fmt.Sprintf(`(?s) payout +dave +\S+ +%d .* transfer .* slash +\S+ +- +%d .*dave.* undelegate `,
 		payout.Amount, slash.Loss)
-	if err != nil || notes != "" || !regexp.MustCompile(rows).MatchString(out) {
+	if err != nil || !onlyLag.MatchString(notes) || !regexp.MustCompile(rows).MatchString(out) {
 		t.Errorf("the history lacks %s: %s%s%v", rows, out, notes, err)
 	}
 
@@ -163,6 +163,9 @@ func TestPagesOfHistoryHaveEachEventOnce(t *testing.T) {
 		t.Errorf("the delegations lack %q: %s%v", row, out, err)
 	}
 }
+
+// onlyLag matches the notes of a command about the node of serve, which has no peers.
+var onlyLag = regexp.MustCompile(`\Anode alice has block 40, and may lack newer ones: .*\n\z`)
 
 func TestMissingEventsAreReported(t *testing.T) {
 	address := serve(t, smallChain(), 5)
@@ -199,12 +202,12 @@ func TestOlderNode(t *testing.T) {
 	}
 
 	history, notes, err := run(t, wallet.NewHistory, anna.String(), "--url", address, "-o", "json")
-	if err != nil || notes != "" || !strings.Contains(history, `"undelegate"`) || strings.Contains(history, `"event`) {
+	if err != nil || !onlyLag.MatchString(notes) || !strings.Contains(history, `"undelegate"`) || strings.Contains(history, `"event`) {
 		t.Errorf("posnet history: %s%s%v", history, notes, err)
 	}
 
 	delegations, notes, err := run(t, wallet.NewDelegations, anna.String(), "--url", address)
-	if err != nil || notes != "" || !strings.Contains(delegations, "BONDED") || strings.Contains(delegations, "KIND") {
+	if err != nil || !onlyLag.MatchString(notes) || !strings.Contains(delegations, "BONDED") || strings.Contains(delegations, "KIND") {
 		t.Errorf("posnet delegations: %s%s%v", delegations, notes, err)
 	}
 }
