@@ -28,6 +28,7 @@ var sampleRequests = []string{
 	`{"op":"record","args":{"id":"00000000000000000000000000000000000000000000000000000000000000ff"}}`, `{"op":"winners","args":{"height":1,"limit":5}}`,
 	`{"op":"draw","args":{"height":1,"limit":1}}`, `{"op":"proof","args":{"id":"00000000000000000000000000000000000000000000000000000000000000ff"}}`,
 	`{"op":"challenge"}`, `{"op":"faults","args":{"network":"","challenge":"","signature":"","test":"","disconnect":[""],"delay":{"":1},"duration":1,"equivocate":true,"withhold":false,"censor":true,"cut":[""]}}`,
+	`{"op":"mine","args":{"network":"","challenge":"","signature":"","height":1,"duration":1,"absent":[""]}}`,
 	`{"op":"handovers","args":{"from":1,"limit":1}}`, `{"op":"subscribe","args":{"topics":["blocks","winners","pool"]}}`, `{"op":"unsubscribe","args":{"topics":["blocks"]}}`,
 	`{"op":"subscribe","args":{"topics":["blocks","blocks",7]}}`, `{"op":"block","args":{"height":9223372036854775808}}`, `{"op":"blocks","args":{"limit":1e3}}`, `{"op":"merge"}`,
 	`{"op":"merge","args":{"pool":[{"sender":{"a":[` + "\n\t" + `1]},"receiver":1}]}}`, `{"op":"status","args":null,"id":{"b":1e400}}`, `"op"`, `{`, ``, "\xff\xfe", `{"op":"\u0000"}`,

@@ -120,7 +120,7 @@ func TestAllOperationsWithManyAccounts(t *testing.T) {
 
 		want := `{"status":20`
 		switch op {
-		case "faults", "staking", "delegations": // the order is not signed, and the network has no staking
+		case "faults", "mine", "staking", "delegations": // the orders are not signed, and the network has no staking
 			want = `{"status":403`
 		case "leave": // there is no such lease
 			want = `{"status":404`

@@ -61,11 +61,11 @@ func TestPrefilledRequestsWork(t *testing.T) {
 		faucet  bool
 		missing []string
 	}{
-		{"quickstart", true, []string{"delegations", "faults", "join", "leave", "staking"}},
-		{"classroom", true, []string{"delegations", "faults", "leave", "staking"}},
-		{"dev", true, []string{"delegations", "faults", "join", "leave", "staking"}},
-		{"dev", false, []string{"delegations", "faults", "join", "leave", "staking"}},
-		{"staking", true, []string{"faults", "join", "leave"}},
+		{"quickstart", true, []string{"delegations", "faults", "join", "leave", "mine", "staking"}},
+		{"classroom", true, []string{"delegations", "faults", "leave", "mine", "staking"}},
+		{"dev", true, []string{"delegations", "faults", "join", "leave", "mine", "staking"}},
+		{"dev", false, []string{"delegations", "faults", "join", "leave", "mine", "staking"}},
+		{"staking", true, []string{"faults", "join", "leave", "mine"}},
 	} {
 		t.Run(fmt.Sprintf("%s, faucet %v", test.sample, test.faucet), func(t *testing.T) {
 			p := newTab(t)

@@ -51,6 +51,7 @@ const sources = {
   join: ({ params }) => (params.guests ? { balance: 1, bpm: 72 } : "joinOff"),
   leave: () => "needsLease",
   faults: () => "needsAuthority",
+  mine: () => "needsAuthority",
 };
 
 /**
