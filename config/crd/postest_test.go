@@ -47,7 +47,7 @@ func TestImmutableTest(t *testing.T) {
 	// Each field has its own rule, so a new field needs one, too.
 	formats := map[string]string{
 		"for": "%ds", "delay": "{by: %ds}", "apply": "{image: v%d}", "partition": "[[v%d]]", "until": "v%d", "always": "v%d",
-		"after": "v%d", "cut": "[{from: [v%d]}]",
+		"after": "v%d", "probe": "v%d", "cut": "[{from: [v%d]}]",
 		"delegate": "[{account: dev0, validator: a, amount: %d}]", "undelegate": "[{account: dev%d, validator: a}]",
 	}
 	for name := range structural.Properties["spec"].Properties["steps"].Items.Properties {
