@@ -84,7 +84,7 @@ linters:
         types:
           list-mode: lax
           files: ["${base-path}/node/types/**", "${base-path}/node/lottery/**", "${base-path}/node/failpoint/**", "${base-path}/node/clock/**", "${base-path}/node/errdefs/**", "!$test"]
-          allow: [github.com/posnet/posnet/internal/, github.com/posnet/posnet/node/internal/signaturecache, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/lottery]
+          allow: [github.com/posnet/posnet/internal/, github.com/posnet/posnet/node/internal/signaturecache, github.com/posnet/posnet/node/internal/workcount, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/lottery]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "base packages import no other packages of this module"}
         base:

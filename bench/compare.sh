@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Benchmarks several node programs in turn, and prints medians and differences.
 #
-#   bench/compare.sh old=/tmp/node-old new=bin/node
+#   bench/compare.sh old=/tmp/old/node new=bin/node
 #   BENCH=Latency ROUNDS=3 bench/compare.sh posnet=bin/node cometbft=bin/cometbft
 #
 # On a machine that also runs other programs, absolute figures say little. Programs that
 # take turns see the same disturbances. The results are kept in dist/bench.
+# Benchmarks of posnet up use the program posnet in the directory of each node program.
 set -euo pipefail
 
 if [ $# = 0 ]; then
@@ -29,7 +30,8 @@ for round in $(seq "${ROUNDS:-5}"); do
   for i in "${!names[@]}"; do
     echo "== round $round: ${names[i]}"
     "$results/bench.test" -test.run '^$' -test.bench "${BENCH:-Latency|Throughput|ManySenders|Overload|Restart|CatchUp}" -test.timeout 0 \
-      -node "${programs[i]}" -duration "${DURATION:-10s}" | tee -a "$results/${names[i]}.txt" || status=1
+      -node "${programs[i]}" -posnet "$(dirname "${programs[i]}")/posnet" \
+      -duration "${DURATION:-10s}" | tee -a "$results/${names[i]}.txt" || status=1
   done
 done
 go tool benchstat "${files[@]}"

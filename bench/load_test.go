@@ -29,6 +29,14 @@ func BenchmarkThroughput(b *testing.B) {
 	startNetwork(b, nil).measure(saturation())
 }
 
+// BenchmarkOneValidator is BenchmarkThroughput with a single node, which has the cores for itself and the load.
+func BenchmarkOneValidator(b *testing.B) {
+	o := saturation()
+	o.BatchSize = 50 // the load then needs little processor time
+
+	startNetwork(b, func(s *v1alpha1.PosNetworkSpec) { s.Validators[0].Replicas = new(int32(1)) }).measure(o)
+}
+
 // BenchmarkManySenders is BenchmarkThroughput with 100,000 accounts that take turns. No cache holds their keys.
 func BenchmarkManySenders(b *testing.B) {
 	const senders = 100_000

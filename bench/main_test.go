@@ -16,6 +16,14 @@
 //	peak-MiB        the most memory that a node ever held
 //	other-cores     processor cores used by neither nodes nor load generator; above 0.15
 //	                the machine was too busy for the run to count
+//
+// These counts are per record and per block, for all nodes together:
+//
+//	signatures, batches≤N         verified signatures, and their batches by size
+//	vote-messages, bulk-messages  sent to peers, by link
+//	reads, writes, syncs          system calls
+//	switches                      context switches of the whole machine
+//	allocs, alloc-B               allocations on the heap
 package bench
 
 import (

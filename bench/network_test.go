@@ -3,8 +3,6 @@ package bench
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -12,7 +10,6 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/loadgen"
-	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/processes"
@@ -56,14 +53,6 @@ func newAccounts(s *v1alpha1.PosNetworkSpec, count int) []types.PrivateKey {
 func startNetworkOf(b *testing.B, program string, change func(*v1alpha1.PosNetworkSpec)) *network {
 	b.Helper()
 
-	n := writeNetwork(b, program, change)
-	n.start()
-	return n
-}
-
-// writeNetwork is like startNetworkOf, without the start.
-func writeNetwork(b *testing.B, program string, change func(*v1alpha1.PosNetworkSpec)) *network {
-	b.Helper()
 	b.ReportMetric(0, "ns/op") // meaningless; a zero is not printed
 	n := &network{b: b, ctx: b.Context()}
 	m, err := manifest.Load("../config/samples/bench.yaml")
@@ -81,6 +70,8 @@ func writeNetwork(b *testing.B, program string, change func(*v1alpha1.PosNetwork
 			b.Error(err)
 		}
 	})
+
+	n.start()
 	return n
 }
 
@@ -92,21 +83,26 @@ func (n *network) start() {
 	n.check(n.Start(ctx))
 }
 
-// declareFirstStart does what posnet up and the operator do for new validators. Otherwise those that connect slowly
-// wait for ten propose timeouts before they vote.
-func (n *network) declareFirstStart() {
-	n.b.Helper()
-
+// running returns the nodes that have a process.
+func (n *network) running() (nodes []measuredNode) {
 	for _, p := range n.Nodes {
-		list := config.FirstStart{Keys: []types.PublicKey{p.Config.Key}}
-		n.check(os.WriteFile(filepath.Join(p.Dir, config.FirstStartFile), list.Encode(), 0o600))
+		if p.IsRunning() {
+			nodes = append(nodes, measuredNode{p.Pid(), p.Config})
+		}
 	}
+
+	return nodes
 }
 
 func (n *network) check(err error) {
 	n.b.Helper()
+	check(n.b, err)
+}
+
+func check(b *testing.B, err error) {
+	b.Helper()
 	if err != nil {
-		n.b.Fatal(err)
+		b.Fatal(err)
 	}
 }
 
@@ -162,15 +158,20 @@ func (n *network) stopLoad(g *loadgen.Generator) loadgen.Stats {
 func (n *network) measure(o loadgen.Options) loadgen.Stats {
 	n.b.Helper()
 	g := n.startLoad(o)
-	before := n.readUsage()
+	nodes := n.running()
+	counted := scrapeAll(n.b, nodes)
+
+	g.Reset()
+	before := readUsage(n.b, nodes)
 	time.Sleep(*duration)
-	after := n.readUsage()
+	after := readUsage(n.b, nodes)
 	s := n.stopLoad(g)
 	if s.Throughput() == 0 {
 		n.b.Fatalf("the network made %d blocks in %v: use a longer -duration", s.Blocks, *duration)
 	}
 	reportLatency(n.b, s.Latency)
 	n.b.ReportMetric(s.Throughput(), "records/s")
-	after.report(n.b, before, s)
+	after.report(n.b, before, s.Blocks, s.Committed)
+	reportCounts(n.b, scrapeAll(n.b, nodes).since(counted), len(nodes))
 	return s
 }

@@ -38,19 +38,22 @@ func BenchmarkUp(b *testing.B) {
 	}
 }
 
+// upCommand returns posnet up for a new network. It ends with the benchmark.
+func upCommand(b *testing.B, manifest string, flags ...string) *exec.Cmd {
+	dir := b.ArtifactDir()
+	file := filepath.Join(dir, "network.yaml")
+	check(b, os.WriteFile(file, []byte(manifest), 0o600))
+
+	args := []string{"up", "-f", file, "--dir", dir, "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0"}
+	return exec.CommandContext(b.Context(), *posnetProgram, append(args, flags...)...)
+}
+
 func measureUp(b *testing.B, validators int) {
 	const blocks = 20
 
-	dir := b.ArtifactDir()
-	file := filepath.Join(dir, "network.yaml")
-	if err := os.WriteFile(file, fmt.Appendf(nil, upManifest, validators), 0o600); err != nil {
-		b.Fatal(err)
-	}
-
 	var warnings bytes.Buffer
-	up := exec.CommandContext(b.Context(), *posnetProgram, "up", "-f", file, "--dir", dir, "-o", "json",
-		"--until", fmt.Sprint("height=", blocks), "--timeout", upTimeout.String(),
-		"--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0")
+	up := upCommand(b, fmt.Sprintf(upManifest, validators),
+		"-o", "json", "--until", fmt.Sprint("height=", blocks), "--timeout", upTimeout.String())
 	up.Stderr = &warnings
 
 	began := time.Now()

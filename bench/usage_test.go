@@ -7,63 +7,85 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/prometheus/procfs"
 
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/node/config"
 )
 
 const mebibyte = 1 << 20
+
+// measuredNode is a node that runs.
+type measuredNode struct {
+	pid    int
+	config *config.Config
+}
 
 // usage is what the processes of this machine have used so far.
 type usage struct {
 	at                  time.Time
 	nodes, own, machine float64 // seconds of processor time
 	peakMemory          uint64  // bytes, of the largest node
+	reads, writes       uint64  // system calls of the nodes
+	switches            uint64  // context switches of the machine
 }
 
-func (n *network) readUsage() usage {
-	n.b.Helper()
+func readUsage(b *testing.B, nodes []measuredNode) usage {
+	b.Helper()
+
 	u := usage{at: time.Now()}
-	for _, p := range n.Nodes {
-		if !p.IsRunning() {
-			continue
-		}
-		process, err := procfs.NewProc(p.Pid())
-		n.check(err)
-		stat, err := process.Stat()
-		n.check(err)
-		status, err := process.NewStatus()
-		n.check(err)
-		u.nodes += stat.CPUTime()
-		u.peakMemory = max(u.peakMemory, status.VmHWM)
+	for _, node := range nodes {
+		u.addNode(b, node.pid)
 	}
+
 	self, err := procfs.Self()
-	n.check(err)
+	check(b, err)
 	stat, err := self.Stat()
-	n.check(err)
+	check(b, err)
 	u.own = stat.CPUTime()
+
 	fs, err := procfs.NewDefaultFS()
-	n.check(err)
+	check(b, err)
 	all, err := fs.Stat()
-	n.check(err)
+	check(b, err)
 	cpu := all.CPUTotal
 	u.machine = cpu.User + cpu.Nice + cpu.System + cpu.IRQ + cpu.SoftIRQ
+	u.switches = all.ContextSwitches
+
 	return u
 }
 
-// report reports what a load has used since before.
-func (u usage) report(b *testing.B, before usage, s loadgen.Stats) {
-	b.ReportMetric(1e6*(u.nodes-before.nodes)/float64(max(1, s.Committed)), "cpu-µs/record")
-	u.reportBlocks(b, before, s.Blocks)
+func (u *usage) addNode(b *testing.B, pid int) {
+	process, err := procfs.NewProc(pid)
+	check(b, err)
+
+	stat, err := process.Stat()
+	check(b, err)
+	u.nodes += stat.CPUTime()
+
+	status, err := process.NewStatus()
+	check(b, err)
+	u.peakMemory = max(u.peakMemory, status.VmHWM)
+
+	calls, err := process.IO()
+	check(b, err)
+	u.reads += calls.SyscR
+	u.writes += calls.SyscW
 }
 
-// reportBlocks reports what a number of blocks has used since before, and how busy the rest of the machine was.
-func (u usage) reportBlocks(b *testing.B, before usage, blocks int) {
+// report reports what blocks and their records have used since before, and how busy the rest of the machine was.
+func (u usage) report(b *testing.B, before usage, blocks, records int) {
 	nodes, own := u.nodes-before.nodes, u.own-before.own
 	seconds := u.at.Sub(before.at).Seconds()
 
+	if records > 0 {
+		b.ReportMetric(1e6*nodes/float64(records), "cpu-µs/record")
+	}
 	b.ReportMetric(1e3*nodes/float64(blocks), "cpu-ms/block")
 	b.ReportMetric(1e3*seconds/float64(blocks), "ms/block")
 	b.ReportMetric(float64(u.peakMemory)/mebibyte, "peak-MiB")
 	b.ReportMetric(max(0, u.machine-before.machine-nodes-own)/seconds, "other-cores")
+
+	reportCount(b, "reads", float64(u.reads-before.reads), float64(blocks), float64(records))
+	reportCount(b, "writes", float64(u.writes-before.writes), float64(blocks), float64(records))
+	reportCount(b, "switches", float64(u.switches-before.switches), float64(blocks), float64(records))
 }
 
 func reportLatency(b *testing.B, h *hdrhistogram.Histogram) {

@@ -1,17 +1,13 @@
 package bench
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/loadgen"
-	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
 
 // BenchmarkValidators measures what agreement costs with the number of validators, at 200
@@ -75,55 +71,4 @@ func (n *network) servesMetrics() bool {
 
 	n.check(c.Close())
 	return true
-}
-
-// BenchmarkEmptyBlocks measures 20 empty blocks of a large network, after all validators are connected and have
-// committed some. It reports cpu-ms/block, ms/block, peak-MiB and other-cores.
-func BenchmarkEmptyBlocks(b *testing.B) {
-	const warmUpBlocks, blocks = 3, 20
-
-	for _, validators := range []int32{31, 100} {
-		b.Run(fmt.Sprintf("validators=%d", validators), func(b *testing.B) {
-			n := writeNetwork(b, *nodeProgram, func(s *v1alpha1.PosNetworkSpec) {
-				s.Validators[0].Replicas = &validators
-				s.Builder.When = "pool.size > 0 || height > 1" // the first record starts the chain
-				s.Builder.Interval.Duration = time.Second
-				s.Consensus.ProposeTimeout.Duration = 10 * time.Second // many processes share the cores
-			})
-			n.declareFirstStart()
-			n.start()
-
-			n.check(n.dial(n.Nodes[0]).Merge(n.ctx, client.Mint(types.KeyedAccount(n.keys[0].Public()), 1)))
-			n.awaitBlocks(warmUpBlocks)
-
-			before := n.readUsage()
-			n.awaitBlocks(blocks)
-			after := n.readUsage()
-			after.reportBlocks(b, before, blocks)
-		})
-	}
-}
-
-// awaitBlocks waits for further blocks. Polling would add to the processor time of the node.
-func (n *network) awaitBlocks(count int) {
-	n.b.Helper()
-
-	ctx, cancel := context.WithTimeout(n.ctx, stepTimeout)
-	defer cancel()
-
-	c := n.dial(n.Nodes[0])
-	defer c.Close()
-
-	blocks, err := c.Subscribe(ctx, message.TopicBlocks)
-	n.check(err)
-	for range count {
-		select {
-		case _, open := <-blocks.Events:
-			if !open {
-				n.b.Fatalf("node %s has closed the connection", n.Nodes[0].Name)
-			}
-		case <-ctx.Done():
-			n.b.Fatalf("the network has not committed %d blocks in %v", count, stepTimeout)
-		}
-	}
 }

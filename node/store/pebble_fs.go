@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/internal/atomicfile"
 	"github.com/posnet/posnet/internal/diskspace"
+	"github.com/posnet/posnet/node/internal/workcount"
 )
 
 // pebbleFS is the file system of a database. A failed write halts the database before Pebble sees the
@@ -131,11 +132,13 @@ func (f pebbleFile) Write(data []byte) (int, error) {
 }
 
 func (f pebbleFile) Sync() error {
+	workcount.AddSync()
 	f.disk.haltOn(f.File.Sync())
 	return nil
 }
 
 func (f pebbleFile) SyncData() error {
+	workcount.AddSync()
 	f.disk.haltOn(f.File.SyncData())
 	return nil
 }

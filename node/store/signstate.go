@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/internal/atomicfile"
 	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/node/internal/workcount"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -226,6 +227,7 @@ func (s *fileSignState) write(value SignValue, data []byte) error {
 		return err
 	}
 	failpoint.Hit(failpoint.SignWritten)
+	workcount.AddSync()
 	if err := file.SyncData(); err != nil {
 		return err
 	}

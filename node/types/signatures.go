@@ -10,6 +10,7 @@ import (
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/cache"
 
 	"github.com/posnet/posnet/node/internal/signaturecache"
+	"github.com/posnet/posnet/node/internal/workcount"
 )
 
 // keyCacheSize is the number of cached expanded public keys, of 1.3 kB each. A busy
@@ -37,8 +38,12 @@ var (
 
 // VerifySignature reports whether key is valid and sig is its signature of message.
 func VerifySignature(key PublicKey, message []byte, sig Signature) bool {
-	return signaturecache.Contains(key, message, sig[:]) ||
-		keyVerifier.VerifyWithOptions(key[:], message, sig[:], signatureRules)
+	if signaturecache.Contains(key, message, sig[:]) {
+		return true
+	}
+
+	workcount.AddBatch(1)
+	return keyVerifier.VerifyWithOptions(key[:], message, sig[:], signatureRules)
 }
 
 // SignatureBatch verifies many signatures at once, at less than half the cost of single
@@ -99,7 +104,11 @@ func (b *SignatureBatch) verifyAll() []bool {
 		add(&b.pending[i], verifier)
 	}
 
+	workcount.AddBatch(len(b.pending))
 	if all, each := verifier.Verify(rand.Reader); !all {
+		for range each { // the library has verified each again
+			workcount.AddBatch(1)
+		}
 		return each
 	}
 	return slices.Repeat([]bool{true}, len(b.pending))
