@@ -53,7 +53,8 @@ func startControls(ctx context.Context, n *Network, o RunOptions, down func()) (
 
 	var err error
 	handlers := localnet.Handlers{
-		Stop: c.Stop, Start: c.Start, Reset: c.Reset, Info: c.info, Down: down, Faults: c.faults, Mine: n.newMiner(c.ctx),
+		Stop: c.Stop, Start: c.Start, Reset: c.Reset, Info: c.info, Down: down, Faults: c.faults,
+		Mine: newMiner(c.ctx, n).mine,
 	}
 	if c.stopServer, err = localnet.Serve(ctx, n.dir, handlers); err != nil {
 		c.cancel()

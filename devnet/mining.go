@@ -9,9 +9,9 @@ import (
 	"github.com/posnet/posnet/internal/mining"
 )
 
-// ServeMining lets posnet mine reach the network through its directory, until stop is called. It is for the driver of
+// ServeMining lets posnet mine reach a network through its directory, until stop is called. It is for the driver of
 // a test, so it rejects all other changes. Up needs no such call.
-func (n *Network) ServeMining(ctx context.Context) (stop func() error, err error) {
+func ServeMining(ctx context.Context, n *Network) (stop func() error, err error) {
 	reject := func(string) error {
 		return fmt.Errorf("network %s belongs to a test: only its steps change it", n.Name())
 	}
@@ -24,35 +24,41 @@ func (n *Network) ServeMining(ctx context.Context) (stop func() error, err error
 	}
 
 	return localnet.Serve(ctx, n.dir, localnet.Handlers{
-		Stop: reject, Start: reject, Reset: reject, Info: info, Mine: n.newMiner(ctx),
+		Stop: reject, Start: reject, Reset: reject, Info: info, Mine: newMiner(ctx, n).mine,
 	})
 }
 
-// newMiner returns a function that mines until lifetime ends. Concurrent calls take turns, so that each gets its own
-// blocks.
-func (n *Network) newMiner(lifetime context.Context) mining.Func {
-	turn := make(chan struct{}, 1)
-
-	return func(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
-		ctx, cancel := context.WithCancelCause(ctx)
-		defer cancel(nil)
-		stop := context.AfterFunc(lifetime, func() { cancel(errors.New("the network was stopped")) })
-		defer stop()
-
-		select {
-		case turn <- struct{}{}:
-			defer func() { <-turn }()
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-
-		o := mining.Options{Network: n.miningNetwork, Interval: startPollInterval(len(n.Validators())), Report: report}
-		return mining.Run(ctx, mining.Progress{Blocks: blocks}, o)
-	}
+// miner mines on a network until its lifetime ends.
+type miner struct {
+	network  *Network
+	lifetime context.Context
+	turn     chan struct{} // concurrent calls take turns, so that each gets its own blocks
 }
 
-func (n *Network) miningNetwork() mining.Network {
-	targets := n.Targets()
+func newMiner(lifetime context.Context, n *Network) *miner {
+	return &miner{network: n, lifetime: lifetime, turn: make(chan struct{}, 1)}
+}
+
+// mine is a mining.Func.
+func (m *miner) mine(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stop := context.AfterFunc(m.lifetime, func() { cancel(errors.New("the network was stopped")) })
+	defer stop()
+
+	select {
+	case m.turn <- struct{}{}:
+		defer func() { <-m.turn }()
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+
+	o := mining.Options{Network: m.targets, Interval: startPollInterval(len(m.network.Validators())), Report: report}
+	return mining.Run(ctx, mining.Progress{Blocks: blocks}, o)
+}
+
+func (m *miner) targets() mining.Network {
+	targets := m.network.Targets()
 
 	network := mining.Network{ID: targets.ID, Authority: targets.Authority}
 	for _, v := range targets.Nodes {

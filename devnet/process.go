@@ -65,7 +65,10 @@ func (v *validatorProcess) setPlan(planned topology.Node, lanIP string, r *relay
 	listen := planned.Config.Listen
 	v.planned = planned
 	v.node = watch.Node{
-		Target:  nodemonitor.Target{Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Address: replaceWildcard(listen.API, loopback)},
+		Target: nodemonitor.Target{
+			Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake,
+			Address: replaceWildcard(listen.API, loopback),
+		},
 		API:     replaceWildcard(r.public(listen.API), lanIP),
 		Console: replaceWildcard(r.public(listen.Console), lanIP), Metrics: r.public(listen.Metrics),
 		Program: v.node.Program, PID: v.node.PID, Stopped: v.node.Stopped, Pprof: planned.Config.Pprof,

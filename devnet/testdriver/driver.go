@@ -79,7 +79,7 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	if err != nil {
 		return err
 	}
-	stopMining, err := network.ServeMining(ctx)
+	stopMining, err := devnet.ServeMining(ctx, network)
 	if err != nil {
 		return errors.Join(err, network.Close())
 	}

@@ -145,7 +145,8 @@ func (i *Injector) set(f message.Faults, links linkFaults) {
 
 func (i *Injector) verify(kind orderKind, c message.Challenge, isSignedBy func(types.PublicKey) bool) error {
 	if c.Network != i.network {
-		return message.Errorf(message.StatusForbidden, "The order is for the network %s, and this node belongs to %s", c.Network.Short(), i.network.Short())
+		return message.Errorf(message.StatusForbidden, "The order is for the network %s, and this node belongs to %s",
+			c.Network.Short(), i.network.Short())
 	}
 	if err := i.challenges.check(kind, c.Challenge); err != nil {
 		return err
