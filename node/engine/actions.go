@@ -72,6 +72,9 @@ func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 
 	e.sendMessage(a.To, message)
 	e.duties.OnSigned(message)
+	if vote, ok := message.(*types.Vote); ok {
+		e.voteBatcher.addOwn(vote, e.chain.Next().Validators)
+	}
 
 	failpoint.Hit(failpoint.Sent)
 	return []consensus.Event{consensus.MessageReceived{Message: types.AssumeVerified(message)}}

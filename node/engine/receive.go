@@ -127,8 +127,8 @@ func (e *Engine) receiveRoundStatus(from types.PublicKey, payload []byte) error 
 
 	e.voting.ObserveRound(from, s)
 
-	// The response must contain all votes: a validator that has lost its disk looks for its own in it.
-	e.voteBatcher.flush()
+	// A validator that has lost its disk looks for its own votes in the response.
+	e.voteBatcher.flushVotesOf(from, &s)
 	e.postEvent(consensus.RoundStatusReceived{From: from, Status: s})
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/internal/pacing"
 	"github.com/posnet/posnet/node/types"
 )
@@ -15,6 +16,9 @@ const (
 	// core's delay before the first round status of a height, so that the core does not request votes that
 	// have arrived. Large networks multiply both by pacing.Factor.
 	maxVoteDelay = 100 * time.Millisecond
+	// surplusDelays multiplies that delay for votes whose block already has a quorum. The core does not need them,
+	// although it may request them again meanwhile. It can relay them if the height stalls.
+	surplusDelays = 5
 	// batchedRounds is the number of rounds of a height whose votes may wait. It limits the memory for
 	// unverified votes to about 1 MB. Few heights have more rounds.
 	batchedRounds = 8
@@ -24,7 +28,7 @@ const (
 // rarely acts on fewer. A batch costs less than half as much per signature, and the votes beyond a
 // quorum are not verified at all if the height is committed first.
 //
-// To the core this is a network that delays some votes by up to maxVoteDelay, which cannot affect
+// To the core this is a network that delays some votes for a limited time, which cannot affect
 // safety. Forged votes can only end the wait early. A voteBatcher is safe for concurrent use.
 type voteBatcher struct {
 	self    types.PublicKey
@@ -46,10 +50,12 @@ type voteGroup struct {
 	kind       types.VoteKind
 	validators *types.ValidatorSet
 
-	votes         []*receivedVote       // by validator
-	waiting       []*receivedVote       // not verified yet
-	claimedStake  uint64                // of all votes, including unverified and invalid ones
-	verifiedStake map[types.Hash]uint64 // by block
+	votes          []*receivedVote       // by validator
+	waiting        []*receivedVote       // not verified yet
+	claimedStake   uint64                // of all votes, including unverified and invalid ones
+	verifiedStake  map[types.Hash]uint64 // by block
+	hasOwn         bool                  // verifiedStake includes the vote of this node
+	skippedFlushes int                   // timers that found only surplus votes
 }
 
 // receivedVote is a vote and the peer that sent it, which need not be its signer.
@@ -101,25 +107,81 @@ func (b *voteBatcher) addToGroup(g *voteGroup, index int, r *receivedVote) (chec
 	if g.isUrgent(r, b.self) {
 		return g.verify(b.network), true
 	}
-	if b.timer == nil {
-		factor := pacing.Factor(g.validators.Len() - 1)
-		b.timer = b.clock.AfterFunc(time.Duration(factor)*maxVoteDelay, b.flush)
-	}
+	b.startTimer(g)
 
 	return nil, true
 }
 
-// flush verifies and delivers all waiting votes, except for those of committed heights.
-func (b *voteBatcher) flush() {
+// addOwn counts a vote that this node has signed, so that one vote fewer needs verification.
+func (b *voteBatcher) addOwn(v *types.Vote, validators *types.ValidatorSet) {
+	if v.Round >= batchedRounds {
+		return
+	}
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	b.prune(v.Height - 1)
+	if g := b.group(v, validators); !g.hasOwn {
+		own, _ := validators.ByKey(b.self)
+		g.verifiedStake[v.Block] += own.Stake
+		g.hasOwn = true
+	}
+}
+
+func (b *voteBatcher) startTimer(g *voteGroup) {
+	if b.timer == nil {
+		factor := pacing.Factor(g.validators.Len() - 1)
+		b.timer = b.clock.AfterFunc(time.Duration(factor)*maxVoteDelay, b.onTimer)
+	}
+}
+
+// onTimer verifies and delivers the votes that have waited long enough.
+func (b *voteBatcher) onTimer() {
+	b.mu.Lock()
+	b.stopTimer()
+	b.mu.Unlock()
+
+	b.flush(func(g *voteGroup) bool {
+		if g.skippedFlushes+1 >= surplusDelays || slices.ContainsFunc(g.waiting, g.lacksQuorum) {
+			return true
+		}
+
+		g.skippedFlushes++
+		b.startTimer(g)
+		return false
+	})
+}
+
+// flushVotesOf verifies and delivers a validator's waiting votes, unless its round status shows that it has them.
+func (b *voteBatcher) flushVotesOf(validator types.PublicKey, s *consensus.RoundStatus) {
+	b.flush(func(g *voteGroup) bool {
+		index, ok := g.validators.Find(validator)
+		if !ok || !slices.Contains(g.waiting, g.votes[index]) {
+			return false
+		}
+
+		known := &s.Prevotes
+		if g.kind == types.Precommit {
+			known = &s.Precommits
+		}
+		return g.height != s.Height || g.round != s.Round || !known.Has(index)
+	})
+}
+
+// flush verifies and delivers the waiting votes of the groups that are due, except for those of committed heights.
+// It holds the lock while it calls isDue.
+func (b *voteBatcher) flush(isDue func(*voteGroup) bool) {
 	head := b.head()
 
 	b.mu.Lock()
-	b.stopTimer()
 	b.prune(head)
 
 	var checked []*receivedVote
 	for _, g := range b.groups {
-		checked = append(checked, g.verify(b.network)...)
+		if len(g.waiting) > 0 && isDue(g) {
+			checked = append(checked, g.verify(b.network)...)
+		}
 	}
 	b.mu.Unlock()
 
@@ -181,12 +243,14 @@ func (g *voteGroup) isUrgent(r *receivedVote, self types.PublicKey) bool {
 		return true
 	}
 
-	// This node may or may not have voted. Each condition assumes the case that delays less.
+	// This node may be about to vote.
 	own, _ := g.validators.ByKey(self)
-	mayCompleteQuorum := g.validators.IsQuorum(g.claimedStake + own.Stake)
-	hasQuorum := g.validators.IsQuorum(g.verifiedStake[r.vote.Block])
+	return g.validators.IsQuorum(g.claimedStake+own.Stake) && g.lacksQuorum(r)
+}
 
-	return mayCompleteQuorum && !hasQuorum
+// lacksQuorum reports whether the verified votes for the block of a vote are no quorum.
+func (g *voteGroup) lacksQuorum(r *receivedVote) bool {
+	return !g.validators.IsQuorum(g.verifiedStake[r.vote.Block])
 }
 
 // verify checks the signatures of the waiting votes and returns these votes.

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -75,10 +76,12 @@ func (m *manualTimers) Stop() bool {
 	return wasPending
 }
 
-// expire ends maxVoteDelay.
+// expire ends the longest delay of a vote.
 func (f *batcherFixture) expire() {
-	if f.timers.pending != nil {
-		f.timers.pending()
+	for range surplusDelays {
+		if f.timers.pending != nil {
+			f.timers.pending()
+		}
 	}
 }
 
@@ -140,6 +143,36 @@ func TestVoteBatchSizes(t *testing.T) {
 	}
 }
 
+func TestSurplusVotesAreVerifiedOnlyOnDemand(t *testing.T) {
+	f := newBatcherFixture(t, 1, 1, 1, 1)
+	expectDelivered := func(after string, want int) {
+		t.Helper()
+		if len(f.delivered) != want {
+			t.Fatalf("%d votes are delivered after %s, want %d", len(f.delivered), after, want)
+		}
+	}
+
+	f.addOwn(new(f.vote(0, 1)), f.set)
+	for i := 1; i < 4; i++ {
+		f.receive(f.keys[i].Public(), f.vote(i, 1))
+	}
+	f.timers.pending()
+	expectDelivered("the timer", 2)
+
+	f.flushVotesOf(f.keys[1].Public(), &consensus.RoundStatus{Height: 1})
+	expectDelivered("the status of another validator", 2)
+
+	last := f.keys[3].Public()
+	index, _ := f.set.Find(last)
+	status := consensus.RoundStatus{Height: 1}
+	status.Prevotes.Set(index)
+	f.flushVotesOf(last, &status)
+	expectDelivered("a status with the vote", 2)
+
+	f.flushVotesOf(last, &consensus.RoundStatus{Height: 1})
+	expectDelivered("the status of a wiped validator", 3)
+}
+
 // With forged, repeated and conflicting votes in any order, no quorum is delayed, exactly the valid
 // votes are delivered, and only the forger is blamed.
 func TestVoteBatcherProperties(t *testing.T) {
@@ -154,7 +187,14 @@ func checkVoteBatcher(t *rapid.T) {
 
 	var valid []types.Vote
 	forged := false
+	ownVote := f.vote(0, rapid.SampledFrom([]byte{1, 2, 0}).Draw(t, "own block"))
+	hasVoted := false
 	for range rapid.IntRange(1, 25).Draw(t, "votes") {
+		if rapid.IntRange(0, 9).Draw(t, "votes itself") == 9 {
+			f.addOwn(&ownVote, f.set)
+			hasVoted = true
+		}
+
 		validator := rapid.IntRange(1, len(stakes)-1).Draw(t, "validator")
 		v := f.vote(validator, rapid.SampledFrom([]byte{1, 1, 1, 2, 0}).Draw(t, "block"))
 		if rapid.IntRange(0, 4).Draw(t, "forged") == 4 {
@@ -166,7 +206,11 @@ func checkVoteBatcher(t *rapid.T) {
 
 		valid = append(valid, v)
 		f.receive(honest, v)
-		for _, own := range []uint64{0, stakes[0]} {
+		ownStakes := []uint64{0, stakes[0]}
+		if hasVoted && v.Block == ownVote.Block {
+			ownStakes = ownStakes[1:]
+		}
+		for _, own := range ownStakes {
 			if f.hasQuorum(valid, v.Block, own) != f.hasQuorum(f.delivered, v.Block, own) {
 				t.Fatalf("a quorum with an own stake of %d is delayed", own)
 			}
