@@ -37,6 +37,8 @@ func newTLSConfig(key types.PrivateKey) (*tls.Config, error) {
 			_, err := peerKey(state)
 			return err
 		},
+		// Each TLS record takes a write, and a link would begin with records of 1 kB.
+		DynamicRecordSizingDisabled: true,
 		// A resumed session would not prove the key again.
 		SessionTicketsDisabled: true,
 		// The messages become public anyway, so a post-quantum key exchange would only double the

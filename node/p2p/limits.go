@@ -47,8 +47,8 @@ const (
 	// batchBytes is the size of a write buffer and of a batch of small messages, so that a batch
 	// takes one write.
 	batchBytes = 64 << 10
-	// readBufferBytes is enough for about a hundred votes.
-	readBufferBytes = 16 << 10
+	// readBufferBytes is enough for some votes. TLS buffers whole records anyway.
+	readBufferBytes = 2 << 10
 	// chunkBytes of a large message share one write deadline, which requires about 50 kB/s.
 	chunkBytes = 256 << 10
 	// entryHeaderBytes is the size of the kind and length before each payload.

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"sort"
 	"sync"
 	"time"
 
@@ -67,7 +68,7 @@ type Tracker struct {
 func NewTracker(c clock.Clock) *Tracker { return &Tracker{clock: c} }
 
 func (t *Tracker) find(key types.PublicKey) (int, bool) {
-	return slices.BinarySearchFunc(t.peers, key, func(p Peer, key types.PublicKey) int { return bytes.Compare(p.Key[:], key[:]) })
+	return sort.Find(len(t.peers), func(i int) int { return bytes.Compare(key[:], t.peers[i].Key[:]) })
 }
 
 // Get returns what is known about a peer.
@@ -216,10 +217,19 @@ type Heights struct {
 // Heights returns how far the connected peers are, given the height of this node's chain
 // and the validators of the next height.
 func (t *Tracker) Heights(head uint64, validators *types.ValidatorSet) Heights {
-	list := t.Connected()
-	slices.SortFunc(list, func(a, b Peer) int { return cmp.Compare(b.Height, a.Height) })
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+
+	var ahead []*Peer
+	for i := range t.peers {
+		if p := &t.peers[i]; p.Connected && p.Height > head {
+			ahead = append(ahead, p)
+		}
+	}
+	slices.SortFunc(ahead, func(a, b *Peer) int { return cmp.Compare(b.Height, a.Height) })
+
 	h, stake := Heights{Announced: head, Confirmed: head}, uint64(0)
-	for _, p := range list {
+	for _, p := range ahead {
 		if p.BlocksFailedAt.IsZero() {
 			h.Announced = max(h.Announced, p.Height)
 		}

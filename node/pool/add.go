@@ -28,7 +28,7 @@ func (p *Pool) Add(rec types.VerifiedRecord, arrival types.Time) error {
 func (p *Pool) AddAll(records []types.VerifiedRecord, arrival types.Time) ([]types.VerifiedRecord, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	b := batch{pool: p, added: make([]types.VerifiedRecord, 0, len(records))}
+	b := batch{pool: p, items: make([]*item, 0, len(records))}
 	for i, rec := range records {
 		if err := b.add(rec); err != nil && !errors.Is(err, ErrDuplicate) {
 			for _, it := range b.items {
@@ -38,14 +38,18 @@ func (p *Pool) AddAll(records []types.VerifiedRecord, arrival types.Time) ([]typ
 		}
 	}
 	b.enqueue(arrival)
-	return b.added, nil
+
+	added := make([]types.VerifiedRecord, len(b.items))
+	for i, it := range b.items {
+		added[i] = it.record
+	}
+	return added, nil
 }
 
 // batch contains the records of one call. They are known to the pool at once. They enter a list only when
 // all of them are accepted: a refused batch changes no order.
 type batch struct {
 	pool     *Pool
-	added    []types.VerifiedRecord
 	items    []*item
 	bytes    int // of items
 	unsigned int // items without a signature
@@ -82,7 +86,7 @@ func (b *batch) add(rec types.VerifiedRecord) error {
 	}
 	p.byID[r.ID()] = it
 	p.dataBytes += len(r.Data)
-	b.items, b.added = append(b.items, it), append(b.added, rec)
+	b.items = append(b.items, it)
 	b.bytes += len(r.Raw())
 	return nil
 }
@@ -136,7 +140,7 @@ func (b *batch) enqueue(arrival types.Time) {
 		p.promote(it.signerNonce.key, s, arrival)
 	}
 	p.evictQueued()
-	if len(b.added) > 0 {
+	if len(b.items) > 0 {
 		p.notify()
 	}
 }

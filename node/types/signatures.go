@@ -3,6 +3,7 @@ package types
 import (
 	"crypto/rand"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
@@ -35,6 +36,9 @@ var (
 	expandedKeys   = cache.NewLRUCache(keyCacheSize)
 	keyVerifier    = cache.NewVerifier(expandedKeys)
 )
+
+// batchVerifiers keeps the memory of batches, 0.4 kB per signature, for the next one.
+var batchVerifiers = sync.Pool{New: func() any { return voi.NewBatchVerifier() }}
 
 // VerifySignature reports whether key is valid and sig is its signature of message.
 func VerifySignature(key PublicKey, message []byte, sig Signature) bool {
@@ -94,7 +98,10 @@ func (b *SignatureBatch) verifyAll() []bool {
 		return []bool{VerifySignature(s.key, s.message, s.sig)}
 	}
 
-	verifier := voi.NewBatchVerifierWithCapacity(len(b.pending))
+	verifier, _ := batchVerifiers.Get().(*voi.BatchVerifier)
+	defer batchVerifiers.Put(verifier)
+	verifier.Reset()
+
 	add := (*pendingSignature).addWithCachedKey
 	if len(b.pending) >= largeBatch {
 		verifier.ForceNoPublicKeyExpansion()
