@@ -171,7 +171,7 @@ func (n *Node) openPorts(
 	n.addCloser(injector.Close)
 	api := rpc.New(backend, rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
-		Guests: guests, Faults: injector, Index: index,
+		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter,
 	})
 	for _, port := range []struct {
 		name, field string

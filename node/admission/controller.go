@@ -3,12 +3,13 @@
 // Records come from clients and from peers. Each is compared with the state first, which
 // costs little. Then the signatures of all waiting records are verified in batches: batches
 // grow with the load, and without load no record waits. New records of clients are sent to
-// the peers.
+// the peers, under load in fewer messages while no block is due.
 package admission
 
 import (
 	"context"
 	"log/slog"
+	"runtime"
 	"sync"
 	"time"
 
@@ -46,6 +47,7 @@ type Controller struct {
 	Config
 	LoadLimiter
 	queue      queue
+	outbox     *outbox
 	lastExpiry time.Time // when Expire searched the pool; only the writer of the chain uses it
 	sweep      sweep     // see Regossip; only the writer of the chain uses it
 
@@ -59,17 +61,23 @@ type Controller struct {
 // New returns a controller. Records are accepted into its queue at once, and leave it when Run
 // or VerifyNext is called.
 func New(config Config) *Controller {
-	return &Controller{
+	c := &Controller{
 		Config: config, queue: newQueue(), LoadLimiter: LoadLimiter{clock: config.Clock, limit: pool.MaxRecords},
 		unsignedPerSecond: config.Chain.State().Params().MaxUnsignedPerSecond, newSenders: newSenderLimiter(),
 	}
+	c.outbox = newOutbox(config.Clock, func(records []byte) { c.Gossip(records) })
+
+	return c
 }
 
-// Run verifies records until the context ends. Those that still wait are refused then.
+// Run verifies records, up to one batch per core at a time, until the context ends. Those that still wait are
+// refused then.
 func (c *Controller) Run(ctx context.Context) {
 	defer c.queue.close()
+	defer c.outbox.flush()
+
 	for {
-		for ctx.Err() == nil && c.VerifyNext() {
+		for ctx.Err() == nil && c.verify(runtime.GOMAXPROCS(0)*maxVerifyBatch) {
 		}
 		select {
 		case <-ctx.Done():
@@ -81,8 +89,10 @@ func (c *Controller) Run(ctx context.Context) {
 
 // VerifyNext verifies the records that wait, up to the size of a batch, and adds them to the
 // pool. It reports false if there are none. Only one goroutine may call it.
-func (c *Controller) VerifyNext() bool {
-	requests := c.queue.popBatch()
+func (c *Controller) VerifyNext() bool { return c.verify(maxVerifyBatch) }
+
+func (c *Controller) verify(limit int) bool {
+	requests := c.queue.popBatch(limit)
 	if len(requests) == 0 {
 		return false
 	}
@@ -92,25 +102,27 @@ func (c *Controller) VerifyNext() bool {
 	popped := recordsOf(requests)
 	c.filterGossip(requests)
 
-	verified, errs := c.Verifier.Verify(recordsOf(requests))
 	var added []*types.Record
-	rest, restErrs := verified, errs
-	for _, r := range requests {
-		n := len(r.records)
+	for i, verified := range verifyByReputation(c.Verifier, requests) {
+		r := requests[i]
 		if r.result == nil {
-			c.addGossip(r, rest[:n], restErrs[:n])
-		} else {
-			news, err := c.addSubmission(r, rest[:n], restErrs[:n])
-			for _, one := range news {
-				added = append(added, one.Record())
-			}
-			r.result <- err
+			c.addGossip(r, verified.records, verified.errs)
+			continue
 		}
-		rest, restErrs = rest[n:], restErrs[n:]
+
+		news, err := c.addSubmission(r, verified.records, verified.errs)
+		for _, one := range news {
+			added = append(added, one.Record())
+		}
+		if r.client != nil {
+			r.client.observe(verified.errs, news)
+		}
+		r.result <- err
 	}
+
+	c.outbox.add(added)
 	c.queue.release(popped) // after they are in the pool, so that they are not requested from peers in between
 	c.OnVerified()
-	gossip(added, c.Gossip)
 	return true
 }
 

@@ -87,7 +87,7 @@ func TestQueueIsBoundedInBytes(t *testing.T) {
 		}
 
 		for range 2 {
-			f.queue.release(f.queue.popBatch()[0].records)
+			f.queue.release(f.queue.popBatch(maxVerifyBatch)[0].records)
 		}
 		if err := f.queue.push(full); err != nil {
 			t.Errorf("after the verification: %v", err)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/posnet/posnet/node/types"
 )
@@ -83,7 +84,7 @@ func (c *Controller) filterGossip(requests []request) {
 // addGossip adds the records of a peer to the pool one by one. Errors do not matter: if a proposal
 // contains a record that is not in the pool, this node requests it.
 func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs []error) {
-	if slices.ContainsFunc(errs, func(err error) bool { return err != nil }) {
+	if hasError(errs) {
 		c.Peers.IgnoreGossip(r.peer)
 		c.OnInvalidGossip()
 		c.Logger.Warn("peer sent a record with an invalid signature, ignoring its gossip", "peer", r.peer.Short())
@@ -103,6 +104,10 @@ func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs 
 		}
 	}
 }
+
+// CombineGossip states for how long no proposer needs new records. Under load, those of clients then wait briefly for
+// others before they go to the peers. Each call replaces the last one.
+func (c *Controller) CombineGossip(slack time.Duration) { c.outbox.setSlack(slack) }
 
 // Announce sends the oldest records of the pool to a new peer.
 func (c *Controller) Announce(send func(records []byte)) {

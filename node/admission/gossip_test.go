@@ -152,7 +152,7 @@ func TestGossipThatIsCommittedMeanwhile(t *testing.T) {
 			}
 			commitAt("in the queue")
 
-			requests := f.queue.popBatch()
+			requests := f.queue.popBatch(maxVerifyBatch)
 			f.filterGossip(requests)
 			verified, errs := f.Verifier.Verify(recordsOf(requests))
 			if len(verified) > 0 && moment != "during its verification" {

@@ -33,6 +33,7 @@ var errQueueFull = errdefs.ResourceExhausted.Errorf("more records are waiting th
 type request struct {
 	records      []*types.Record
 	result       chan<- error    // of a client: receives the error, or nil
+	client       *clientHistory  // nil for peers and HTTP clients
 	stakeChanges bool            // of a client: all are stake changes, which have reserved room
 	peer         types.PublicKey // sender of the records; zero if there is a result
 	messageBytes int             // of a peer: the size of the message, whose memory the records may share
@@ -100,12 +101,12 @@ func dataBytes(records []*types.Record) int {
 	return size
 }
 
-// popBatch removes the oldest requests, up to the size of a batch.
-func (q *queue) popBatch() []request {
+// popBatch removes the oldest requests, until they have limit records.
+func (q *queue) popBatch(limit int) []request {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	n := 0
-	for records := 0; n < len(q.requests) && records < maxVerifyBatch; n++ {
+	for records := 0; n < len(q.requests) && records < limit; n++ {
 		records += len(q.requests[n].records)
 	}
 	batch := slices.Clone(q.requests[:n])

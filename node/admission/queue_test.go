@@ -38,7 +38,7 @@ func TestQueueLimit(t *testing.T) {
 		if !f.IsVerifying(record.ID()) || f.IsVerifying(types.Hash{1}) {
 			t.Error("the records in the queue are not known")
 		}
-		f.queue.release(f.queue.popBatch()[0].records)
+		f.queue.release(f.queue.popBatch(maxVerifyBatch)[0].records)
 		if err := f.queue.push(copies(record, 10)); err != nil {
 			t.Errorf("after a batch: %v", err)
 		}

@@ -14,6 +14,17 @@ import (
 // error is a *types.RecordError for the first invalid record, or says that the node cannot
 // accept records now.
 func (c *Controller) Submit(records []*types.Record) (<-chan error, error) {
+	return c.submit(nil, records)
+}
+
+// NewSubmitter returns Submit for one connection. After an invalid signature, its records share no batch with those of
+// honest clients.
+func (c *Controller) NewSubmitter() func([]*types.Record) (<-chan error, error) {
+	client := &clientHistory{}
+	return func(records []*types.Record) (<-chan error, error) { return c.submit(client, records) }
+}
+
+func (c *Controller) submit(client *clientHistory, records []*types.Record) (<-chan error, error) {
 	for _, r := range records {
 		if r.ID().IsZero() {
 			r.Time = c.NextTimestamp()
@@ -29,7 +40,7 @@ func (c *Controller) Submit(records []*types.Record) (<-chan error, error) {
 	}
 	result := make(chan error, 1)
 	return result, c.queue.push(request{
-		records: records, result: result,
+		records: records, result: result, client: client,
 		stakeChanges: !slices.ContainsFunc(records, func(r *types.Record) bool { return r.Type != types.StakeChange }),
 	})
 }

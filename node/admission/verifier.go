@@ -9,6 +9,10 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
+// minParallelBatch is the fewest signatures that get a core of their own. Smaller batches cost more per signature,
+// which is a loss if other nodes share the cores.
+const minParallelBatch = maxVerifyBatch / 2
+
 // Verifier verifies the signatures of records, except for those that are in the pool: they
 // were verified when they arrived.
 type Verifier struct {
@@ -16,8 +20,35 @@ type Verifier struct {
 	Verifier types.RecordVerifier
 }
 
-// Verify verifies records in one batch. For each of them it returns the verified record or an error.
+// Verify returns the verified record or an error for each record. It spreads thousands of them over the cores.
 func (v *Verifier) Verify(records []*types.Record) ([]types.VerifiedRecord, []error) {
+	if len(records) < 2*minParallelBatch {
+		return v.verifyBatch(records)
+	}
+
+	cores := runtime.GOMAXPROCS(0)
+	batches := max(min(cores, len(records)/minParallelBatch), len(records)/maxVerifyBatch)
+	verified := make([]types.VerifiedRecord, len(records))
+	errs := make([]error, len(records))
+
+	var workers errgroup.Group // without errors
+	workers.SetLimit(cores)
+	for i := range batches {
+		workers.Go(func() error {
+			start, end := i*len(records)/batches, (i+1)*len(records)/batches
+			batch, batchErrs := v.verifyBatch(records[start:end])
+
+			copy(verified[start:], batch)
+			copy(errs[start:], batchErrs)
+			return nil
+		})
+	}
+	_ = workers.Wait()
+
+	return verified, errs
+}
+
+func (v *Verifier) verifyBatch(records []*types.Record) ([]types.VerifiedRecord, []error) {
 	ids := make([]types.Hash, len(records))
 	for i, r := range records {
 		ids[i] = r.ID()
@@ -40,21 +71,9 @@ func (v *Verifier) Verify(records []*types.Record) ([]types.VerifiedRecord, []er
 	return verified, errs
 }
 
-// VerifyMany is like Verify, for thousands of records. It uses all cores.
+// VerifyMany is the same as Verify.
 //
-// Deprecated: Use Verify. The node no longer calls it, because block sync relies on certificates.
+// Deprecated: Use Verify.
 func (v *Verifier) VerifyMany(records []*types.Record) ([]types.VerifiedRecord, []error) {
-	verified, errs := make([]types.VerifiedRecord, len(records)), make([]error, len(records))
-	var workers errgroup.Group // without errors
-	workers.SetLimit(runtime.GOMAXPROCS(0))
-	for start := 0; start < len(records); start += maxVerifyBatch {
-		workers.Go(func() error {
-			batch, batchErrs := v.Verify(records[start:min(start+maxVerifyBatch, len(records))])
-			copy(verified[start:], batch)
-			copy(errs[start:], batchErrs)
-			return nil
-		})
-	}
-	_ = workers.Wait()
-	return verified, errs
+	return v.Verify(records)
 }

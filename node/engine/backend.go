@@ -101,6 +101,11 @@ func (b *Backend) Submit(records []*types.Record) (<-chan error, error) {
 	return b.engine.admission.Submit(records)
 }
 
+// NewSubmitter implements rpc.Options.NewSubmitter.
+func (b *Backend) NewSubmitter() func([]*types.Record) (<-chan error, error) {
+	return b.engine.admission.NewSubmitter()
+}
+
 // Params implements console.Backend.
 func (b *Backend) Params() genesis.Params { return b.engine.options.Genesis.Params }
 

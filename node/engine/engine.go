@@ -1,7 +1,7 @@
 // Package engine drives the consensus core of one validator: it passes events to the core, and signs,
 // proposes and commits blocks when the core requests it.
 //
-// One goroutine, the main loop, owns the core and writes the chain. It only ever waits for the disk.
+// One goroutine, the main loop, owns the core and writes the chain. It never waits for the network.
 // Messages are decoded and verified by the goroutines that read the connections, records in the
 // background. They pass calls to the main loop, and wait while too many are queued. All others read the
 // chain through a chain.View.
@@ -214,6 +214,7 @@ func (e *Engine) step(event consensus.Event) {
 		actions := e.core.Step(events[0])
 		step := e.core.CurrentStep()
 		e.admission.SetDeciding(step >= consensus.StepPropose && step <= consensus.StepPrecommit)
+		e.admission.CombineGossip(e.gossipSlack(step))
 		events = events[1:]
 		for _, action := range actions {
 			if e.Err() != nil {

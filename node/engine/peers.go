@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"time"
+
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/p2p"
@@ -77,6 +79,28 @@ func (e *Engine) SetFirstStart(firstStart bool) {
 
 // gossip sends encoded records to all peers.
 func (e *Engine) gossip(records []byte) { e.options.Links.Broadcast(p2p.KindRecords, records) }
+
+// gossipLead is how long before a proposal the gossip must leave to be in it, within one data center.
+const gossipLead = 25 * time.Millisecond
+
+// gossipSlack returns for how long new records can wait for others without missing a block.
+func (e *Engine) gossipSlack(step consensus.Step) time.Duration {
+	// An order to mine starts blocks at any time. A test that mines often has a rule that gives no candidate.
+	if e.requests.IsMined() || !e.builder.HasCandidate() {
+		return 0
+	}
+
+	switch timing := e.options.Config.Consensus; step {
+	case consensus.StepBlockInterval:
+		return time.Duration(timing.MinBlockInterval) - e.idle() - gossipLead
+	case consensus.StepPrevote: // the records leave with the precommit, which the next proposer usually awaits
+		return time.Duration(timing.ProposeTimeout)
+	case consensus.StepPrecommit, consensus.StepDecided:
+		return time.Duration(timing.MinBlockInterval) - gossipLead
+	default:
+		return 0
+	}
+}
 
 // sendRecords sends encoded records to one peer.
 func (e *Engine) sendRecords(to types.PublicKey, records []byte) {

@@ -43,7 +43,8 @@ type conn struct {
 	streams map[message.Topic]context.CancelFunc // guarded by hub.mu
 
 	// The following fields belong to the reader.
-	buffer bytes.Buffer  // of small frames
+	buffer bytes.Buffer // of small frames
+	submit submitFunc
 	guest  *guestSession // nil if the client is not a guest
 }
 
@@ -72,6 +73,11 @@ func newConn(ctx context.Context, cancel context.CancelCauseFunc, s *Server, ws 
 		window: semaphore.NewWeighted(size), windowSize: size, queryWeight: max(1, size/maxUnreadResponses),
 		limiter: rate.NewLimiter(rate.Limit(s.options.QueriesPerSecond), 2*s.options.QueriesPerSecond),
 	}
+	c.submit = s.backend.Submit
+	if s.options.NewSubmitter != nil {
+		c.submit = s.options.NewSubmitter()
+	}
+
 	c.conn = c
 	c.streams = map[message.Topic]context.CancelFunc{}
 	c.evict = func(reason string) { c.closeWithReason(websocket.ClosePolicyViolation, reason) }
@@ -224,7 +230,7 @@ func (c *conn) handleMerge(f frame, r request, m *merge, start time.Time) error 
 		f.release()
 		return err
 	}
-	m.submit(c.server.backend)
+	m.submit(c.submit)
 	finish := func() response {
 		defer f.release()
 		out, err := c.mergeResponse(m, r.id)

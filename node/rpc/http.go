@@ -195,7 +195,7 @@ func (c *caller) process(r request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	m.submit(c.server.backend)
+	m.submit(c.server.backend.Submit)
 	return c.mergeResponse(m, r.id)
 }
 

@@ -43,10 +43,13 @@ func (s *Server) readMerge(r request) (*merge, error) {
 	return m, r.args.err
 }
 
+// submitFunc is like Backend.Submit.
+type submitFunc func([]*types.Record) (<-chan error, error)
+
 // submit begins to add the records to the pool.
-func (m *merge) submit(backend Backend) {
+func (m *merge) submit(submit submitFunc) {
 	if len(m.records) > 0 {
-		m.result, m.err = backend.Submit(m.records)
+		m.result, m.err = submit(m.records)
 	}
 }
 

@@ -89,3 +89,24 @@ func TestMergesAfterRejections(t *testing.T) {
 		}
 	}
 }
+
+func TestEachWebsocketHasItsOwnSubmitter(t *testing.T) {
+	server := serve(t, newFakeBackend(), rpc.Options{NewSubmitter: func() func([]*types.Record) (<-chan error, error) {
+		calls := 0
+		return func([]*types.Record) (<-chan error, error) {
+			calls++
+			return nil, message.Errorf(message.StatusBadRequest, "Call %d", calls)
+		}
+	}})
+	const request = `{"op":"merge","args":{"pool":[{"sender":"00000000-0000-0000-0000-000000000000",` +
+		`"receiver":"bc70b89d-4521-454c-bebc-6c2456074bf2","amount":1}]}}`
+
+	for range 2 {
+		s := connect(t, server)
+		for _, want := range []string{"Call 1", "Call 2"} {
+			if got := s.request(request); !strings.Contains(got, want) {
+				t.Errorf("got %s, want %s", got, want)
+			}
+		}
+	}
+}

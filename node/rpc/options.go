@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 // Options configures a server. The zero value is valid.
@@ -33,6 +34,9 @@ type Options struct {
 	Faults FaultInjector
 	// Index serves op history and searches for blocks. If it is nil, they are rejected.
 	Index Index
+	// NewSubmitter returns what one websocket calls instead of Backend.Submit, so that the node can
+	// tell its clients apart. It may be nil.
+	NewSubmitter func() func([]*types.Record) (<-chan error, error)
 	// GuestIdleTimeout is how long a guest may enter no reading. The default is 30 minutes, as on
 	// the line console.
 	GuestIdleTimeout time.Duration
