@@ -31,7 +31,11 @@ func (p Program) Run(ctx context.Context, dir string, stderr *logs.StderrWriter,
 	files := state.NodeFiles(dir)
 	cmd := newCommand(stderr, p.Path, "--genesis", files.Genesis, "--config", files.Config, "--keys", files.Keys)
 
-	group, err := processgroup.Start(cmd)
+	var group *processgroup.Group
+	err := shareOf(dir).start(cmd, func() (err error) {
+		group, err = processgroup.Start(cmd)
+		return err
+	})
 	if err != nil {
 		return StartError{fmt.Errorf("program %s cannot run: %w: build cmd/node for this system",
 			p.Path, cmp.Or(errors.Unwrap(err), err))} // the outer error repeats the path

@@ -40,7 +40,7 @@ func Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart fun
 	if err != nil {
 		return StartError{err}
 	}
-	if err := cmd.Start(); err != nil {
+	if err := shareOf(dir).start(cmd, cmd.Start); err != nil {
 		return StartError{err}
 	}
 	onStart(cmd.Process.Pid)
