@@ -30,8 +30,7 @@ for round in $(seq "${ROUNDS:-5}"); do
   for i in "${!names[@]}"; do
     echo "== round $round: ${names[i]}"
     "$results/bench.test" -test.run '^$' -test.bench "${BENCH:-Latency|Throughput|ManySenders|Overload|Restart|CatchUp}" -test.timeout 0 \
-      -node "${programs[i]}" -posnet "$(dirname "${programs[i]}")/posnet" \
-      -duration "${DURATION:-10s}" | tee -a "$results/${names[i]}.txt" || status=1
+      -node "${programs[i]}" -duration "${DURATION:-10s}" | tee -a "$results/${names[i]}.txt" || status=1
   done
 done
 go tool benchstat "${files[@]}"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -28,8 +29,8 @@ spec:
   faucet: {enabled: true}
 `
 
-// BenchmarkEmptyBlocks measures the validators of posnet up while they commit empty blocks, after all are connected.
-// It reports the common metrics per block.
+// BenchmarkEmptyBlocks measures posnet up and its validators while they commit empty blocks, after all are connected.
+// It reports the common metrics per block. Only one validator serves counters, which stand for those of all.
 func BenchmarkEmptyBlocks(b *testing.B) {
 	for _, validators := range []int{31, 100} {
 		b.Run(fmt.Sprintf("validators=%d", validators), func(b *testing.B) { measureEmptyBlocks(b, validators) })
@@ -51,26 +52,43 @@ func measureEmptyBlocks(b *testing.B, validators int) {
 	defer c.Close()
 
 	check(b, c.Merge(ctx, client.Mint(types.KeyedAccount(types.GenerateKey().Public()), 1)))
-	counted := scrapeAll(b, nodes)
 	blocks, err := c.Subscribe(ctx, message.TopicBlocks)
 	check(b, err)
 	awaitBlocks(ctx, b, blocks, *warmUp)
 
+	sampled := slices.DeleteFunc(slices.Clone(nodes), func(n measuredNode) bool { return n.config.Listen.Metrics == "" })
+	counted := scrapeAll(b, sampled)
+	awaitBlocks(ctx, b, blocks, *warmUp)
+
+	nodes = append(nodes, measuredNode{pid: up.Process.Pid})
 	before := readUsage(b, nodes)
 	count := awaitBlocks(ctx, b, blocks, *duration)
 	readUsage(b, nodes).report(b, before, count, 0)
 
-	grown := scrapeAll(b, nodes).since(counted)
-	delete(grown, "posnet_records_committed_total")
+	grown := scrapeAll(b, sampled).since(counted)
+	for series := range grown {
+		grown[series] *= float64(validators)
+	}
 	reportCounts(b, grown, validators)
 	b.ReportMetric(0, "ns/op")
 }
 
 // awaitValidators returns the child processes of posnet up, once each is connected to all others.
 func awaitValidators(ctx context.Context, b *testing.B, parent, count int) []measuredNode {
+	isConnecting := func(node measuredNode) bool {
+		c, err := client.Dial(ctx, node.config.Listen.API, client.Options{})
+		if err != nil {
+			return true
+		}
+		defer c.Close()
+
+		status, err := c.Status(ctx)
+		return err != nil || status.Peers < count-1
+	}
+
 	for ; ctx.Err() == nil; time.Sleep(time.Second) {
 		nodes := findValidators(b, parent)
-		if len(nodes) == count && int(scrapeAll(b, nodes)["posnet_p2p_peers"]) == count*(count-1) {
+		if len(nodes) == count && !slices.ContainsFunc(nodes, isConnecting) {
 			return nodes
 		}
 	}

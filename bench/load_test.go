@@ -3,6 +3,7 @@ package bench
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/loadgen"
@@ -16,6 +17,13 @@ func BenchmarkLatency(b *testing.B) {
 			startNetwork(b, nil).measure(loadgen.Options{Rate: rate, InFlight: 20})
 		})
 	}
+}
+
+// BenchmarkDefaultInterval is BenchmarkLatency with a block per second. Without that pause, a network uses the
+// processor time that its records leave for more blocks.
+func BenchmarkDefaultInterval(b *testing.B) {
+	n := startNetwork(b, func(s *v1alpha1.PosNetworkSpec) { s.Consensus.MinBlockInterval.Duration = time.Second })
+	n.measure(loadgen.Options{Rate: 2000, InFlight: 20})
 }
 
 // saturation is a closed loop with as many records in flight as the nodes accept.
@@ -32,7 +40,8 @@ func BenchmarkThroughput(b *testing.B) {
 // BenchmarkOneValidator is BenchmarkThroughput with a single node, which has the cores for itself and the load.
 func BenchmarkOneValidator(b *testing.B) {
 	o := saturation()
-	o.BatchSize = 50 // the load then needs little processor time
+	o.Presigned *= 2
+	o.BatchSize = 25 // the load needs little processor time, and its requests are small enough to be pipelined
 
 	startNetwork(b, func(s *v1alpha1.PosNetworkSpec) { s.Validators[0].Replicas = new(int32(1)) }).measure(o)
 }

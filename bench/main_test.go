@@ -30,6 +30,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 )
@@ -37,11 +38,16 @@ import (
 var (
 	nodeProgram = flag.String("node", "../bin/node", "the node program to measure; a relative path starts at this directory")
 	duration    = flag.Duration("duration", 10*time.Second, "how long each load is measured")
+	profileDir  = flag.String("profiles", "", "a directory for a CPU profile of the first node during each load")
 	warmUp      = flag.Duration("warmup", 2*time.Second, "how long each load runs before that")
 )
 
 func TestMain(m *testing.M) {
 	flag.Parse()
+	if *posnetProgram == "" {
+		*posnetProgram = filepath.Join(filepath.Dir(*nodeProgram), "posnet")
+	}
+
 	if _, err := os.Stat(*nodeProgram); err != nil && flag.Lookup("test.bench").Value.String() != "" {
 		fmt.Fprintf(os.Stderr, "-node: %v: build the node program with make build\n", err)
 		os.Exit(1)

@@ -59,6 +59,7 @@ func startNetworkOf(b *testing.B, program string, change func(*v1alpha1.PosNetwo
 	n.check(err)
 	d := topologytest.New(m)
 	d.LogLevel = "warn"
+	d.Spec.Pprof = *profileDir != ""
 	n.keys = newAccounts(&d.Spec, accountCount)
 	if change != nil {
 		change(&d.Spec)
@@ -163,7 +164,11 @@ func (n *network) measure(o loadgen.Options) loadgen.Stats {
 
 	g.Reset()
 	before := readUsage(n.b, nodes)
-	time.Sleep(*duration)
+	if *profileDir == "" {
+		time.Sleep(*duration)
+	} else {
+		recordProfile(n.b, nodes[0])
+	}
 	after := readUsage(n.b, nodes)
 	s := n.stopLoad(g)
 	if s.Throughput() == 0 {

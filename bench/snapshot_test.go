@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-var posnetProgram = flag.String("posnet", "../bin/posnet", "the posnet program to measure")
+var posnetProgram = flag.String("posnet", "", "the posnet program to measure; by default the one in the directory of -node")
 
 const snapshotManifest = `apiVersion: posnet.dev/v1alpha1
 kind: PosNetwork
