@@ -36,8 +36,11 @@ var raceJob = job{
 	buildFlags: []string{"-race"},
 	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1)},
 	packages: []string{
-		"./client/...", "./devnet/...", "./internal/staking", "./node", "./node/console", "./node/engine",
-		"./node/internal/...", "./node/p2p", "./node/pool", "./node/rpc/...", "./node/store", "./test/linearizability",
+		"./client/...", "./internal/staking", "./test/linearizability",
+		"./devnet", "./devnet/control", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
+		"./devnet/testdriver", "./devnet/watch",
+		"./node", "./node/admission", "./node/console", "./node/engine", "./node/internal/...", "./node/p2p",
+		"./node/pool", "./node/rpc/...", "./node/store",
 	},
 	env: []string{"CGO_ENABLED=1", fullVariable + "="},
 }
