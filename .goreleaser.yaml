@@ -15,7 +15,7 @@ builds:
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     env: [CGO_ENABLED=0]
-    flags: [-trimpath, -buildvcs=false]
+    flags: [-trimpath, -buildvcs=false, -pgo=cmd/node/profile.pgo]
     ldflags: ["-s -w -X main.version={{ .Version }}"]
   # Only the image contains these.
   - {<<: *program, id: node, main: ./cmd/node, binary: node, goos: [linux]}

@@ -28,6 +28,11 @@ IMG ?= posnet/posnet:$(VERSION)
 IMAGE ?= $(IMG)
 IMAGE_DIR = dist/image
 
+# The profile that optimizes the node of the image, or "off". It is not named default.pgo, because every build would
+# then compile the node's packages a second time.
+PGO ?= cmd/node/profile.pgo
+image_build = GOOS=linux $(GO) build -ldflags "-s -w -X main.version=$(VERSION)" -o $(IMAGE_DIR)/
+
 # $(call installer,KUSTOMIZE) prints the CRDs and the operator, with IMAGE for the operator and the nodes.
 installer = objects=$$($(1) config/default) && printf '%s\n' "$$objects" | sed 's|: posnet/posnet:.*|: $(IMAGE)|'
 
@@ -260,7 +265,7 @@ GO_BENCH = $(GO) test -C bench -run '^$$' -timeout 0
 
 # Benchmarks measure the programs as users run them, without the GOGC of this file.
 ifeq ($(origin GOGC),file)
-bench bench-peers scale soak bench-operator run: GOGC =
+bench bench-peers pgo scale soak bench-operator run: GOGC =
 endif
 
 .PHONY: bench
@@ -271,6 +276,13 @@ bench: build ## Benchmark a network of four nodes (BENCH=Latency COUNT=5 NODE=/p
 bench-peers: build ## Compare the benchmarks with CometBFT (BENCH=Latency ROUNDS=3).
 	$(GO) build -C bench -o $(CURDIR)/bin/cometbft ./cometbft
 	BENCH='$(BENCH)' bench/compare.sh cometbft=bin/cometbft posnet=$(NODE)
+
+# The name of the program replaces its path on this host in the profile.
+.PHONY: pgo
+pgo: build ## Record cmd/node/profile.pgo, which optimizes image and release.
+	profiles=$$(mktemp -d) && trap 'rm -rf "$$profiles"' EXIT && \
+	$(GO_BENCH) -bench 'Throughput|DefaultInterval|Validators/validators=15' . -duration 15s -profiles "$$profiles" && \
+	cd bin && $(GO) tool pprof -proto -symbolize=none -output ../cmd/node/profile.pgo node "$$profiles"/*
 
 .PHONY: scale
 scale: build ## Benchmark networks with many validators, accounts and blocks.
@@ -286,11 +298,12 @@ bench-operator: build control-plane ## Benchmark the operator with 200 networks.
 	$(GO_BENCH) -bench Operator ./operator -operator $(CURDIR)/bin/operator
 
 .PHONY: image
-image: ## Build the container image (VERSION=… IMAGE=…; needs Docker, or CONTAINER_TOOL=podman).
+image: ## Build the container image (VERSION=… IMAGE=… PGO=off; needs Docker, or CONTAINER_TOOL=podman).
 	@$(CONTAINER_TOOL) info >/dev/null || \
 	{ echo 'cannot use $(CONTAINER_TOOL): start it, or set CONTAINER_TOOL to docker or podman' >&2; exit 1; }
 	rm -rf $(IMAGE_DIR)
-	GOOS=linux $(GO) build -ldflags "-s -w -X main.version=$(VERSION)" -o $(IMAGE_DIR)/ ./cmd/...
+	$(image_build) ./cmd/operator ./cmd/posnet
+	$(image_build) -pgo=$(PGO) ./cmd/node
 	$(CONTAINER_TOOL) build --quiet --build-arg VERSION=$(VERSION) --tag $(IMAGE) --file Dockerfile $(IMAGE_DIR)
 
 .PHONY: docker-build
