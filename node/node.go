@@ -111,7 +111,7 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	n.addCloser(data.Close)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	registry.MustRegister(prometheus.CollectorFunc(collectWork))
+	registerWorkMetrics(registry)
 
 	isFirstStart := firstStartReader(o)
 	initial := *o.Config
