@@ -23,11 +23,11 @@ var metricNames = []string{
 	"posnet_api_requests_total", "posnet_api_slow_client_disconnects_total", "posnet_block_commit_duration_seconds",
 	"posnet_block_interval_seconds", "posnet_blocks_committed_total", "posnet_chain_earliest_height",
 	"posnet_chain_height", "posnet_consensus_evidence_count", "posnet_consensus_failed_rounds_total",
-	"posnet_consensus_round", "posnet_p2p_bytes_total", "posnet_p2p_connections", "posnet_p2p_invalid_messages_total",
+	"posnet_consensus_round", "posnet_disk_syncs_total", "posnet_p2p_bytes_total", "posnet_p2p_connections", "posnet_p2p_invalid_messages_total",
 	"posnet_p2p_messages_total", "posnet_p2p_peers", "posnet_p2p_rejected_connections_total",
 	"posnet_p2p_send_queue_overflows_total", "posnet_pool_admission_limit_records", "posnet_pool_bytes",
 	"posnet_pool_queued_records", "posnet_pool_records", "posnet_ready", "posnet_records_committed_total",
-	"posnet_records_dropped_total", "posnet_statesync_installs_total",
+	"posnet_records_dropped_total", "posnet_signature_batch_size", "posnet_statesync_installs_total",
 }
 
 // fetchPage requests a page over a new connection.
@@ -140,7 +140,7 @@ func TestMetrics(t *testing.T) {
 		}
 		for _, name := range []string{
 			`posnet_p2p_messages_total{direction="sent",link="vote"}`, `posnet_p2p_bytes_total{direction="received",link="bulk"}`,
-			"go_goroutines", "process_resident_memory_bytes", "process_cpu_seconds_total",
+			"posnet_signature_batch_size_sum", "go_goroutines", "process_resident_memory_bytes", "process_cpu_seconds_total",
 		} {
 			if m.values[name] <= 0 {
 				t.Errorf("%s: %s is %v, want more", v.Name, name, m.values[name])
