@@ -26,12 +26,12 @@ func must[T any](value T, err error) func(testing.TB) T {
 var stories = map[string]func(testing.TB, *posnettest.Network){
 	"payout": func(t testing.TB, network *posnettest.Network) {
 		user := network.Account(0)
-		must(network.Client.Delegate(t.Context(), user.Key, "alice", 100))(t)
+		must(network.Client.Delegate(t.Context(), user.Key, "alice", 25))(t)
 		network.Mine(80)
 		must(network.Client.UndelegateAll(t.Context(), user.Key, "alice"))(t)
 
 		payout := mineEvent(t, network, 240, posnettest.Event{Kind: "payout", Account: user.Address})
-		if got := must(network.Client.Balance(t.Context(), user.Address))(t); payout <= 100 || got.Balance != 999_900+payout {
+		if got := must(network.Client.Balance(t.Context(), user.Address))(t); payout <= 25 || got.Balance != 999_975+payout {
 			t.Errorf("the balance is %d after a payout of %d", got.Balance, payout)
 		}
 	},
