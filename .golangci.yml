@@ -83,7 +83,7 @@ linters:
         # Layers within the node.
         types:
           list-mode: lax
-          files: ["${base-path}/node/types/**", "${base-path}/node/lottery/**", "${base-path}/node/failpoint/**", "${base-path}/node/clock/**", "${base-path}/node/errdefs/**", "!$test"]
+          files: ["${base-path}/node/types/**", "${base-path}/node/lottery/**", "${base-path}/node/failpoint/**", "${base-path}/node/clock/**", "${base-path}/node/errdefs/**", "${base-path}/node/internal/workcount/**", "!$test"]
           allow: [github.com/posnet/posnet/internal/, github.com/posnet/posnet/node/internal/signaturecache, github.com/posnet/posnet/node/internal/workcount, github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/lottery]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "base packages import no other packages of this module"}
@@ -97,6 +97,7 @@ linters:
             - github.com/posnet/posnet/node/store
             - github.com/posnet/posnet/node/quota
             - github.com/posnet/posnet/node/internal/pacing
+            - github.com/posnet/posnet/node/internal/workcount
           deny:
             - {pkg: github.com/posnet/posnet, desc: "within this module, this package imports only base packages"}
         blockmeta:
