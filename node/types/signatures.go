@@ -3,7 +3,6 @@ package types
 import (
 	"crypto/rand"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
@@ -36,9 +35,6 @@ var (
 	expandedKeys   = cache.NewLRUCache(keyCacheSize)
 	keyVerifier    = cache.NewVerifier(expandedKeys)
 )
-
-// batchVerifiers keeps the memory of batches, 0.4 kB per signature, for the next one.
-var batchVerifiers = sync.Pool{New: func() any { return voi.NewBatchVerifier() }}
 
 // VerifySignature reports whether key is valid and sig is its signature of message.
 func VerifySignature(key PublicKey, message []byte, sig Signature) bool {
@@ -98,10 +94,7 @@ func (b *SignatureBatch) verifyAll() []bool {
 		return []bool{VerifySignature(s.key, s.message, s.sig)}
 	}
 
-	verifier, _ := batchVerifiers.Get().(*voi.BatchVerifier)
-	defer batchVerifiers.Put(verifier)
-	verifier.Reset()
-
+	verifier := voi.NewBatchVerifierWithCapacity(len(b.pending))
 	add := (*pendingSignature).addWithCachedKey
 	if len(b.pending) >= largeBatch {
 		verifier.ForceNoPublicKeyExpansion()
