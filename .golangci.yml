@@ -29,11 +29,11 @@ linters:
           list-mode: lax
           files:
             - "!$test"
-            - "${base-path}/internal/converge/*.go"
-            - "${base-path}/internal/liveness/**"
-            - "${base-path}/internal/stakeplan/**"
-            - "${base-path}/internal/staking/**"
-            - "${base-path}/internal/testfault/**"
+            - "${base-path}/internal/control/converge/*.go"
+            - "${base-path}/internal/protocol/liveness/**"
+            - "${base-path}/internal/manifests/stakeplan/**"
+            - "${base-path}/internal/protocol/staking/**"
+            - "${base-path}/internal/networktests/testfault/**"
             - "${base-path}/node/lottery/**"
             - "${base-path}/node/consensus/**"
             - "${base-path}/node/ledger/**"
@@ -108,16 +108,16 @@ linters:
             - {pkg: github.com/posnet/posnet, desc: "programs other than the node use this package to read a data directory"}
         staking:
           list-mode: lax
-          files: ["${base-path}/internal/staking/**", "!$test"]
+          files: ["${base-path}/internal/protocol/staking/**", "!$test"]
           allow: [github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "the rules of staking depend only on records and the genesis"}
         ledger:
           list-mode: lax
           files: ["${base-path}/node/ledger/**", "!$test"]
-          allow: [github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis, github.com/posnet/posnet/node/lottery, github.com/posnet/posnet/internal/staking]
+          allow: [github.com/posnet/posnet/node/types, github.com/posnet/posnet/node/genesis, github.com/posnet/posnet/node/lottery, github.com/posnet/posnet/internal/protocol/staking]
           deny:
-            - {pkg: github.com/posnet/posnet, desc: "within this module, the ledger imports only node/types, node/genesis, node/lottery and internal/staking"}
+            - {pkg: github.com/posnet/posnet, desc: "within this module, the ledger imports only node/types, node/genesis, node/lottery and internal/protocol/staking"}
         validation:
           list-mode: lax
           files: ["${base-path}/node/validation/**", "!$test"]
@@ -179,7 +179,7 @@ linters:
             - github.com/posnet/posnet/node/errdefs
             - github.com/posnet/posnet/node/failpoint
             - github.com/posnet/posnet/node/genesis
-            - github.com/posnet/posnet/internal/staking
+            - github.com/posnet/posnet/internal/protocol/staking
             - github.com/posnet/posnet/node/internal/blockstats
             - github.com/posnet/posnet/node/internal/equivocation
             - github.com/posnet/posnet/node/internal/eventlog
@@ -194,7 +194,7 @@ linters:
           list-mode: lax
           files: ["${base-path}/node/internal/eventlog/**", "!$test"]
           allow:
-            - github.com/posnet/posnet/internal/staking
+            - github.com/posnet/posnet/internal/protocol/staking
             - github.com/posnet/posnet/node/blockmeta
             - github.com/posnet/posnet/node/errdefs
             - github.com/posnet/posnet/node/genesis
@@ -298,12 +298,12 @@ linters:
             - github.com/posnet/posnet/api
             - github.com/posnet/posnet/client
             - github.com/posnet/posnet/controllers/conditions
-            - github.com/posnet/posnet/controllers/internal/timing
+            - github.com/posnet/posnet/internal/control/timing
             - github.com/posnet/posnet/controllers/topology
             - github.com/posnet/posnet/controllers/stakesync
             - github.com/posnet/posnet/controllers/testrun
-            - github.com/posnet/posnet/internal/poll
-            - github.com/posnet/posnet/internal/stakeplan
+            - github.com/posnet/posnet/internal/control/poll
+            - github.com/posnet/posnet/internal/manifests/stakeplan
             - github.com/posnet/posnet/loadgen/testload
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
@@ -313,13 +313,13 @@ linters:
             - {pkg: sigs.k8s.io/controller-runtime, desc: "the monitor also runs without a cluster"}
         poll:
           list-mode: lax
-          files: ["${base-path}/internal/poll/**", "!$test"]
+          files: ["${base-path}/internal/control/poll/**", "!$test"]
           allow:
             - github.com/posnet/posnet/api
             - github.com/posnet/posnet/controllers/conditions
             - github.com/posnet/posnet/controllers/testrun
             - github.com/posnet/posnet/controllers/topology
-            - github.com/posnet/posnet/internal/printable
+            - github.com/posnet/posnet/internal/basics/printable
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
           deny:
@@ -329,8 +329,8 @@ linters:
             - {pkg: sync$, desc: "the driver of a poll owns the goroutines"}
         failover:
           list-mode: lax
-          files: ["${base-path}/internal/failover/**", "!$test"]
-          allow: [github.com/posnet/posnet/internal/nodestatus, github.com/posnet/posnet/internal/nodeurl, github.com/posnet/posnet/node/rpc/message, github.com/posnet/posnet/node/types]
+          files: ["${base-path}/internal/nodeaccess/failover/**", "!$test"]
+          allow: [github.com/posnet/posnet/internal/protocol/nodestatus, github.com/posnet/posnet/internal/nodeaccess/nodeurl, github.com/posnet/posnet/node/rpc/message, github.com/posnet/posnet/node/types]
           deny:
             - {pkg: github.com/posnet/posnet, desc: "the client imports this package, and passes its function to dial"}
         loadgen:
@@ -364,17 +364,17 @@ linters:
             - github.com/posnet/posnet/api
             - github.com/posnet/posnet/controllers/resources
             - github.com/posnet/posnet/node/types
-            - github.com/posnet/posnet/controllers/internal/inherit
+            - github.com/posnet/posnet/internal/manifests/inherit
           deny:
             - {pkg: github.com/posnet/posnet, desc: "this package writes objects, and does not decide which"}
         stakesync:
           list-mode: lax
-          files: ["${base-path}/controllers/stakesync/**", "${base-path}/internal/authority/**", "!$test"]
+          files: ["${base-path}/controllers/stakesync/**", "${base-path}/internal/control/authority/**", "!$test"]
           allow:
             - github.com/posnet/posnet/client
             - github.com/posnet/posnet/controllers/topology
-            - github.com/posnet/posnet/internal/authority
-            - github.com/posnet/posnet/internal/stakeplan
+            - github.com/posnet/posnet/internal/control/authority
+            - github.com/posnet/posnet/internal/manifests/stakeplan
             - github.com/posnet/posnet/node/rpc/message
             - github.com/posnet/posnet/node/types
           deny:

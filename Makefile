@@ -225,7 +225,7 @@ sim: ## Run random networks in the simulator (SEEDS=10000).
 
 .PHONY: sim-operator
 sim-operator: ## Run the control loop against random operations (SEEDS=10000).
-	$(GO) test ./internal/converge -count=1 -timeout 0 -run TestRandomOperations -seed 0 -seeds $(SEEDS)
+	$(GO) test ./internal/control/converge -count=1 -timeout 0 -run TestRandomOperations -seed 0 -seeds $(SEEDS)
 
 .PHONY: sim-twins
 sim-twins: ## Run all Twins scenarios of up to four rounds (takes an hour).
@@ -377,7 +377,7 @@ scenarios: scenarios-local scenarios-kind ## Check that simulator, processes and
 
 .PHONY: scenarios-local
 scenarios-local: ## Run the tests with known verdicts in the simulator and with processes (RUN=wipe).
-	$(GO) test ./internal/scenarios -count=1 -timeout 30m -parallel 4 -v -run '/$(RUN)' -processes -seeds 20
+	$(GO) test ./internal/testkits/scenarios -count=1 -timeout 30m -parallel 4 -v -run '/$(RUN)' -processes -seeds 20
 
 .PHONY: scenarios-kind
 scenarios-kind: ## Run the tests with known verdicts on a kind cluster (needs Docker).

@@ -14,8 +14,8 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/nodeurl"
-	"github.com/posnet/posnet/internal/release"
+	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/internal/failover"
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
 // ErrBeyondHead means that no responding node has the blocks before the position of a follower.

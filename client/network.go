@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/internal/failover"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/internal/failover"
-	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -13,7 +13,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 )
 
 var httpClient = http.Client{

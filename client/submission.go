@@ -8,7 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

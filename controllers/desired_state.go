@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // desiredState is the state that a network should have now.

@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // Reasons of Events. Conditions that become true are reported with their own reason.

@@ -1,6 +1,6 @@
 package controllers
 
-import "github.com/posnet/posnet/controllers/internal/timing"
+import "github.com/posnet/posnet/internal/control/timing"
 
 func (o *Options) SetTiming(t timing.Overrides) { o.timing = t }
 

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/faultfile"
-	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"

@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/faultfile"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/test/await"
 )

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/inherit"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/manifests/inherit"
 )
 
 // inheritMetadata updates spec.inheritedMetadata on the objects that the applier does not write: pods, and those that

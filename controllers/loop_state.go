@@ -11,10 +11,10 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/converge"
-	"github.com/posnet/posnet/internal/livefault"
-	"github.com/posnet/posnet/internal/nodestatus"
-	"github.com/posnet/posnet/internal/stakeplan"
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
 // loopState returns the input of the control loop.

@@ -40,11 +40,11 @@ import (
 	"github.com/posnet/posnet/controllers/internal/cacheindex"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/snapshots"
 	"github.com/posnet/posnet/controllers/webhook"
+	"github.com/posnet/posnet/internal/control/timing"
 )
 
 const (

@@ -3,7 +3,7 @@ package controllers
 import (
 	"slices"
 
-	"github.com/posnet/posnet/internal/mining"
+	"github.com/posnet/posnet/internal/control/mining"
 )
 
 // miningNetwork returns the nodes that get orders to mine. It is empty if the operator cannot sign them.

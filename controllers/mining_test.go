@@ -14,8 +14,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	plugin "github.com/posnet/posnet/internal/cli/cluster"
-	"github.com/posnet/posnet/internal/mining"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/control/mining"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )

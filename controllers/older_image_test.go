@@ -3,7 +3,7 @@ package controllers_test
 import (
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func TestOlderImageGetsVersion2(t *testing.T) {

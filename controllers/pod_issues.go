@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/release"
+	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/node/genesis"
 )
 

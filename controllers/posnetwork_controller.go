@@ -20,7 +20,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/rollout"
-	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // Reconciler reconciles PosNetworks.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/release"
+	"github.com/posnet/posnet/internal/basics/release"
 )
 
 // withVersionOfImages returns the spec for a new genesis. A manifest with staking that pins an image of release

@@ -6,8 +6,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/nodestatus"
-	"github.com/posnet/posnet/internal/stakeplan"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

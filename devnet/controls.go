@@ -17,8 +17,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/atomicfile"
-	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 )

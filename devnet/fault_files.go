@@ -10,8 +10,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/atomicfile"
-	"github.com/posnet/posnet/internal/faultfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/livefault"
-	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/control/livefault"
 )
 
 // confirmInterval is the time between two polls while a command waits for the nodes.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/mining"
 )
 
 // ServeMining lets posnet mine reach a network through its directory, until stop is called. It is for the driver of

@@ -36,7 +36,7 @@ import (
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/nodeprogram"
+	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
 
 // Options configure a network.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/oserror"
+	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/node/config"
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/nodeprogram"
+	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
 
 // slowStartTime is when the user is warned of a program that does not respond. It keeps running, because it may

@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/liveness"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

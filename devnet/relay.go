@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/node/config"
 )
 

@@ -3,7 +3,7 @@ package devnet
 import (
 	"net"
 
-	"github.com/posnet/posnet/internal/oserror"
+	"github.com/posnet/posnet/internal/basics/oserror"
 )
 
 // portReservations keep other networks on this host from choosing a free port of this one while its validator

@@ -20,7 +20,7 @@ import (
 	"github.com/posnet/posnet/devnet/screen"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/nodeprogram"
+	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
 
 // RunOptions configure a run.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/config/samples"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var (

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // TestGoTestExample runs the Go test of test-your-app.md in a module of its own, with the program in the PATH.

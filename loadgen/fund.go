@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/node/types"
 )
 

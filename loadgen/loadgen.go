@@ -19,8 +19,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/failover"
-	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/internal/networktests/transfers"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/loadgen/internal/driver"
 	"github.com/posnet/posnet/node/types"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/internal/networktests/transfers"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/internal/index"
 	"github.com/posnet/posnet/node/rpc/message"

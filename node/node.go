@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"github.com/posnet/posnet/internal/oserror"
+	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/console"

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/programtest"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
 

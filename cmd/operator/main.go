@@ -15,8 +15,8 @@ import (
 
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/webhook"
-	"github.com/posnet/posnet/internal/nodeurl"
-	"github.com/posnet/posnet/internal/release"
+	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 )
 
 // version is a variable so that the linker can set it: see VERSION in the Makefile.

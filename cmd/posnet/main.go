@@ -5,8 +5,8 @@ import (
 	"os"
 
 	"github.com/posnet/posnet/devnet/validator"
+	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/cli"
-	"github.com/posnet/posnet/internal/release"
 )
 
 // version is a variable so that the linker can set it: see VERSION in the Makefile.

@@ -23,8 +23,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/inherit"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/manifests/inherit"
 	nodetypes "github.com/posnet/posnet/node/types"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/inherit"
+	"github.com/posnet/posnet/internal/manifests/inherit"
 )
 
 // inheritedMetadata returns what an object of n inherits. live can be nil. While the spec is invalid, budgets and keys

@@ -3,7 +3,7 @@ package conditions
 import (
 	"slices"
 
-	"github.com/posnet/posnet/internal/liveness"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -3,7 +3,7 @@ package conditions
 import (
 	"strings"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // maxPeerErrorBytes limits what a node can write into a message. A failed lookup of a pod's name fits.

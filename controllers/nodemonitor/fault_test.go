@@ -12,8 +12,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/node/engine"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"

@@ -11,10 +11,10 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/stakesync"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/stakeplan"
+	"github.com/posnet/posnet/internal/control/timing"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/loadgen/testload"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

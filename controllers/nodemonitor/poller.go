@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/poll"
+	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/control/timing"
 )
 
 // requestTimeout of all requests to one node during a poll, including a new connection. A

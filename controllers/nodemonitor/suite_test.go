@@ -11,10 +11,10 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/internal/timing"
-	"github.com/posnet/posnet/controllers/internal/timing/timingtest"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/control/timing"
+	"github.com/posnet/posnet/internal/testkits/timingtest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"

@@ -1,6 +1,6 @@
 package rollout
 
-import "github.com/posnet/posnet/internal/converge"
+import "github.com/posnet/posnet/internal/control/converge"
 
 // Budget limits evictions.
 type Budget struct {

@@ -6,7 +6,7 @@
 // Its functions offer single rules of posnet's control loop, each for one set of stakes.
 package rollout
 
-import "github.com/posnet/posnet/internal/converge"
+import "github.com/posnet/posnet/internal/control/converge"
 
 // StakeRange is the minimum and maximum stake that a validator has while stakes change, in tokens.
 // A decision based on ranges is valid for every combination of stakes within them.

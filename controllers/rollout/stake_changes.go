@@ -2,7 +2,7 @@ package rollout
 
 import (
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

@@ -3,7 +3,7 @@ package rollout
 import (
 	"cmp"
 
-	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // PodState is the revision of a validator's pod.

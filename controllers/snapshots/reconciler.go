@@ -26,9 +26,9 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/internal/timing"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/node/genesis"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/authority"
-	"github.com/posnet/posnet/internal/stakeplan"
+	"github.com/posnet/posnet/internal/control/authority"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -9,9 +9,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/nodestatus"
-	"github.com/posnet/posnet/internal/printable"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
 // maxQuoteBytes limits a sentence of a node, or an edit, in a cause.

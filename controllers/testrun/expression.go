@@ -11,8 +11,8 @@ import (
 	"cel.dev/cel-go/cel"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/expression"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/expression"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // values are those of the variables at one moment.

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/basics/expression"
 )
 
 // maxInputs keeps the status small, which the operator writes after each observation. Further inputs have no history.

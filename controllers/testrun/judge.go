@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/expression"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/basics/expression"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
 // judge goes through the changes of one observation, and evaluates the expressions of the test after each. So a step

@@ -3,7 +3,7 @@ package testrun
 import (
 	"slices"
 
-	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/basics/expression"
 )
 
 // blockVariables are prefixes of the variables that follow from the blocks of the history.

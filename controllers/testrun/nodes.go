@@ -5,8 +5,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/printable"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
 // Values of TestedNode.Step. All but the first are for nodes that do not respond.

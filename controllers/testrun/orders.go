@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

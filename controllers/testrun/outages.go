@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
 // outageGuard keeps the outages of two consecutive steps apart. A fault ends at once, but its node needs time to

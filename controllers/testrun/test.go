@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/expression"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/basics/expression"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
 // Test is a valid test. It is immutable.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/expression"
-	"github.com/posnet/posnet/internal/printable"
-	"github.com/posnet/posnet/internal/stakeplan"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/basics/expression"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

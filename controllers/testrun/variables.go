@@ -8,7 +8,7 @@ import (
 	"cel.dev/cel-go/cel"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/basics/expression"
 )
 
 // loadPrefix is that of the variables that require a load.

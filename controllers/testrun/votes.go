@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
 // minSilentBlocks is the number of blocks without its votes from which a validator counts as silent. A correct one can

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/validation"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/testdriver"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 const root = "../.."

@@ -7,7 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/releasetest"
+	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/node/genesis"
 )
 

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/inherit"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/inherit"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
 

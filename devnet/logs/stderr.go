@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // Warning is a log record of level warn or above, which is shown to the user.

@@ -28,7 +28,7 @@ import (
 	sigsyaml "sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/config/crd"
-	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // apiServer validates objects with the code of a Kubernetes API server.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // Error has all problems of a manifest.

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // Input is what files contain for running one network.

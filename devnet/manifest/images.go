@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // unusedImages returns a notice for each image that is meant to differ from the others. Without it, a test of a canary

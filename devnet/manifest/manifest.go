@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/document"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // Objects are the objects of manifests, with defaults.

@@ -8,7 +8,7 @@ import (
 	sigsjson "sigs.k8s.io/json"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // Merge returns a network with an edit of its spec, in JSON. It is merged like in server-side apply:

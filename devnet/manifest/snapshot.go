@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/internal/manifests/document"
 	"github.com/posnet/posnet/node/genesis"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/internal/document"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // YAML reads some values differently than people do: 010 is 8, and "! fair" is "fair". Such a value is rejected.

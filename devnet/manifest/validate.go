@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/internal/document"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // validate sets the defaults of an object and validates it, as an API server does when it

@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/devnet/logs"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // maxSentenceBytes limits the text of an event. It is more than maxMessageRows of a wide terminal.

@@ -10,9 +10,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/posnet/posnet/devnet/logs"
-	"github.com/posnet/posnet/internal/livefault"
-	"github.com/posnet/posnet/internal/printable"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
 // maxPromptBytes limits what the user can type or paste.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // addresses lists the endpoints of the network. The table has the client API of each validator.

@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

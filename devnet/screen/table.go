@@ -9,8 +9,8 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/converge"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // The columns of the table.

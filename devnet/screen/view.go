@@ -12,8 +12,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/nodestatus"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
 // View implements tea.Model.

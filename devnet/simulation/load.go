@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/internal/networktests/transfers"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/types"
 )

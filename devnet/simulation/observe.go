@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/poll"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/poll"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/internal/plan"
-	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/internal/networktests/transfers"
 )
 
 // minStartDelay and maxStartDelay limit the time until a node that has run before is up again.

@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/simulation"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var randomSeeds = flag.Uint64("seeds", 0, "number of random tests of each network; 0: by tier")

@@ -12,11 +12,11 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/authority"
-	"github.com/posnet/posnet/internal/converge"
-	"github.com/posnet/posnet/internal/nodestatus"
-	"github.com/posnet/posnet/internal/poll"
-	"github.com/posnet/posnet/internal/stakeplan"
+	"github.com/posnet/posnet/internal/control/authority"
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/config"
 )
 

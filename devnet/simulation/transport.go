@@ -3,8 +3,8 @@ package simulation
 import (
 	"context"
 
-	"github.com/posnet/posnet/internal/poll"
-	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/networktests/transfers"
 	"github.com/posnet/posnet/node/engine"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"

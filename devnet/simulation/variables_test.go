@@ -15,8 +15,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/suitetest"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // moment is one at which a test has evaluated its expressions, with the time of the observation that brought it.

@@ -26,7 +26,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/store"
@@ -49,7 +49,7 @@ const (
 )
 
 // ControlFile has the address for posnet stop, start and reset, see package control.
-const ControlFile = "control.json"
+const ControlFile = layout.Control
 
 // maxFileBytes limits the size of authority.json and members.json.
 const maxFileBytes = 64 << 10

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"

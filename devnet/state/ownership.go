@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/internal/clutter"
+	"github.com/posnet/posnet/internal/basics/clutter"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/posnet/posnet/internal/atomicfile"
-	"github.com/posnet/posnet/internal/faultfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/config"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/processgroup"
-	"github.com/posnet/posnet/internal/release"
+	"github.com/posnet/posnet/internal/basics/processgroup"
+	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/node/genesis"
 )
 

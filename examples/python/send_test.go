@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )

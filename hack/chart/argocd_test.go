@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/converge/convergetest"
+	"github.com/posnet/posnet/internal/testkits/convergetest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

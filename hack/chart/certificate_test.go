@@ -18,7 +18,7 @@ import (
 
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/webhook"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/freeport"
 	testkube "github.com/posnet/posnet/test/kubetest"

@@ -16,7 +16,7 @@ const modulePrefix = "github.com/posnet/posnet/"
 func (m *module) publicPackages() (map[string]*types.Package, error) {
 	public := map[string]*types.Package{}
 	for path, listed := range m.listed {
-		if listed.DepOnly || listed.Name == "main" || len(listed.GoFiles) == 0 || strings.Contains(path+"/", "/internal/") {
+		if listed.DepOnly || listed.Name == "main" || len(listed.GoFiles) == 0 || isInternal(path) {
 			continue
 		}
 
@@ -43,14 +43,21 @@ func packageBreaks(release, tree map[string]*types.Package) []string {
 
 	exposed := newReachable()
 	for path, old := range release {
+		if tree[path] != nil {
+			exposed.walkPackage(pair[*types.Package]{old, tree[path]})
+		}
+	}
+	for both := range exposed.types {
+		followMove(both)
+	}
+
+	for path, old := range release {
 		if tree[path] == nil {
 			report(old, "removed")
 			continue
 		}
 
-		both := pair[*types.Package]{old, tree[path]}
-		report(old, incompatibleChanges(both)...)
-		exposed.walkPackage(both)
+		report(old, incompatibleChanges(pair[*types.Package]{old, tree[path]})...)
 	}
 
 	for both, byPlace := range exposed.types {
@@ -64,6 +71,16 @@ func packageBreaks(release, tree map[string]*types.Package) []string {
 		}
 	}
 	return breaks
+}
+
+func isInternal(path string) bool { return strings.Contains(path+"/", "/internal/") }
+
+// followMove gives an internal package of a release its current path. No program can depend on that path, but apidiff
+// compares it.
+func followMove(p pair[*types.Package]) {
+	if isInternal(p.old.Path()) && p.old.Name() == p.current.Name() && p.old.Path() != p.current.Path() {
+		*p.old = *types.NewPackage(p.current.Path(), p.current.Name())
+	}
 }
 
 func incompatibleChanges(p pair[*types.Package]) []string {

@@ -16,7 +16,7 @@ import (
 )
 
 // writeJitterOverlay writes an overlay for the go command to dir, and returns its path. In it, the packages of the
-// module at moduleDir call internal/jitter wherever goroutines meet.
+// module at moduleDir call internal/testkits/jitter wherever goroutines meet.
 func writeJitterOverlay(moduleDir, dir string) (string, error) {
 	paths, err := goFiles(moduleDir)
 	if err != nil {
@@ -113,7 +113,7 @@ func addJitter(path string, source []byte) ([]byte, error) {
 		return nil, nil
 	}
 
-	edits.add(file.Name.End(), `; import jitter_ "`+module+`internal/jitter"`)
+	edits.add(file.Name.End(), `; import jitter_ "`+module+`internal/testkits/jitter"`)
 	return edits.apply(source), nil
 }
 

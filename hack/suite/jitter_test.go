@@ -56,7 +56,7 @@ func TestJitterDelaysGoroutines(t *testing.T) {
 	}
 	write("go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.26\n")
 	write("lucky_test.go", luckyTest)
-	if err := os.CopyFS(filepath.Join(j.dir, "internal/jitter"), os.DirFS(root+"/internal/jitter")); err != nil {
+	if err := os.CopyFS(filepath.Join(j.dir, "internal/testkits/jitter"), os.DirFS(root+"/internal/testkits/jitter")); err != nil {
 		t.Fatal(err)
 	}
 

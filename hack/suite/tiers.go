@@ -16,8 +16,8 @@ import (
 var secondTierPackages = []string{
 	"./test/page", "./test/...", // crashes, the browser, whole networks, the programs of earlier releases
 	"./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", // networks of processes
-	"./docs", "./examples/...", "./internal/release", // the manual
-	"./hack/...", "./internal/suitetest", // tools
+	"./docs", "./examples/...", "./internal/basics/release", // the manual
+	"./hack/...", "./internal/testkits/suitetest", // tools
 	"./config/crd", // the CRDs in the API server's own code
 }
 
@@ -36,7 +36,7 @@ var raceJob = job{
 	buildFlags: []string{"-race"},
 	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1)},
 	packages: []string{
-		"./client/...", "./internal/staking", "./test/linearizability",
+		"./client/...", "./internal/protocol/staking", "./test/linearizability",
 		"./devnet", "./devnet/control", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
 		"./devnet/testdriver", "./devnet/watch",
 		"./node", "./node/admission", "./node/console", "./node/engine", "./node/internal/...", "./node/p2p",

@@ -64,7 +64,7 @@ func TestSecondTierRunsWhatTheFirstHasLeft(t *testing.T) {
 		check(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
 	}
 	goOutput(t, dir, "mod", "edit", "-module", example)
-	check(t, os.CopyFS(filepath.Join(dir, "suitetest"), os.DirFS(root+"/internal/suitetest")))
+	check(t, os.CopyFS(filepath.Join(dir, "suitetest"), os.DirFS(root+"/internal/testkits/suitetest")))
 	check(t, os.WriteFile(filepath.Join(dir, "a_test.go"), []byte(tieredTests), 0o600))
 	t.Chdir(dir)
 

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
@@ -82,7 +82,7 @@ func SilentError(name string) error {
 
 // readEndpoint reports whether the directory has a valid endpoint.
 func (n *Network) readEndpoint() bool {
-	path := filepath.Join(n.Dir, state.ControlFile)
+	path := filepath.Join(n.Dir, layout.Control)
 	if !isRegular(path) {
 		return false // to open a pipe can block forever
 	}
@@ -141,7 +141,7 @@ func Find(ctx context.Context, dir, name string) (*Network, error) {
 // isSilent reports whether a network that does not respond has a process. Without an endpoint it is not tested,
 // because the test takes the lock for a moment, which would fail a start.
 func isSilent(dir, name string) bool {
-	if !isRegular(filepath.Join(dir, name, state.ControlFile)) {
+	if !isRegular(filepath.Join(dir, name, layout.Control)) {
 		return false
 	}
 	locked, err := IsLocked(dir, name)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/control/livefault"
 )
 
 // addFaultRoutes serves the methods of a target. A result is JSON, and an error is text.

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/posnet/posnet/internal/mining"
+	"github.com/posnet/posnet/internal/control/mining"
 )
 
 // TestDirEnv is the variable in which posnet test passes the parent of its network's directory to the user's command.

@@ -18,9 +18,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/livefault"
-	"github.com/posnet/posnet/internal/mining"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/control/mining"
+	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -85,15 +85,23 @@ const (
 	shutdownTimeout = time.Second
 )
 
+// Directory is the directory of a network, which this process has locked.
+type Directory interface {
+	Path() string
+	WriteSecret(name string, value any) error
+	// IsLost reports whether the directory was deleted or replaced.
+	IsLost() bool
+}
+
 // Serve serves requests in the background until stop is called. The address is in the network's directory.
-func Serve(ctx context.Context, dir *state.NetworkDir, h Handlers) (stop func() error, err error) {
+func Serve(ctx context.Context, dir Directory, h Handlers) (stop func() error, err error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for posnet stop, start and reset: %w", err)
 	}
 
 	e := endpoint{Address: l.Addr().String(), Token: rand.Text()}
-	if err := dir.WriteSecret(state.ControlFile, e); err != nil {
+	if err := dir.WriteSecret(layout.Control, e); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
 
@@ -106,7 +114,7 @@ func Serve(ctx context.Context, dir *state.NetworkDir, h Handlers) (stop func() 
 
 		// Windows refuses this while a client reads the file. Clients ignore a file that is left over.
 		if !dir.IsLost() { // otherwise it is that of another process
-			_ = os.Remove(filepath.Join(dir.Path(), state.ControlFile))
+			_ = os.Remove(filepath.Join(dir.Path(), layout.Control))
 		}
 
 		ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)

@@ -12,9 +12,9 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/failover"
-	"github.com/posnet/posnet/internal/pause"
-	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/networktests/transfers"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/loadgen/internal/driver"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/basics/expression"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )
 

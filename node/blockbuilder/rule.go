@@ -8,7 +8,7 @@ import (
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
 
-	"github.com/posnet/posnet/internal/expression"
+	"github.com/posnet/posnet/internal/basics/expression"
 )
 
 var rules = expression.New("builder rule", "pool.size >= 3",

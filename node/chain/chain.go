@@ -7,7 +7,7 @@ package chain
 import (
 	"sync"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/ledger"

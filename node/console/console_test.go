@@ -15,7 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"

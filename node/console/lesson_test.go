@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/types"
 )

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/text/width"
 	"golang.org/x/time/rate"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/types"

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"

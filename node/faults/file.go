@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/internal/faultfile"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types/jsonfile"

@@ -22,7 +22,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

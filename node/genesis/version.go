@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/types"
 )
 

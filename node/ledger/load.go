@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )

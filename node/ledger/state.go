@@ -8,7 +8,7 @@ import (
 
 	"github.com/RaduBerinde/btreemap"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"

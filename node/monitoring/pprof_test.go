@@ -14,7 +14,7 @@ import (
 	"github.com/google/pprof/profile"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/monitoring"
 	"github.com/posnet/posnet/test/await"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 )
 
 // The profiler of the runtime stops the virtual clock, so a text stands in for its result.

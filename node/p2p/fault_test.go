@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 )
 
 // faultDialer dials for a node and records the connections, so that a test can cut or freeze them.

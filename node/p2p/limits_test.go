@@ -16,7 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )

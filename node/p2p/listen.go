@@ -14,7 +14,7 @@ import (
 	"github.com/gorilla/websocket"
 	"golang.org/x/time/rate"
 
-	"github.com/posnet/posnet/internal/oserror"
+	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/node/quota"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/types"
 )
 

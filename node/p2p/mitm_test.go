@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 )
 
 // mitmDialer is an attacker on the network that forwards connections between two nodes and has no

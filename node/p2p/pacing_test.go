@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 )
 
 // newNodeWithPeers returns a node that was created with a number of peers, but dials none of them.

@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/internal/suitetest"
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 )
 
 // dialBarrier synchronizes the dials of several nodes: each waits briefly for the others.

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/posnet/posnet/internal/recordreason"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/recordreason"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/rpc/message"

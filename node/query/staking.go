@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/internal/staking"
-	"github.com/posnet/posnet/internal/stakingview"
+	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/protocol/stakingview"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

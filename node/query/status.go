@@ -6,7 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/liveness"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

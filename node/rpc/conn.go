@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/corkconn"
 	"github.com/posnet/posnet/node/rpc/message"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/types"
 )

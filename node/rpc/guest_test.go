@@ -10,7 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"

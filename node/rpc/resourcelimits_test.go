@@ -11,7 +11,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/virtualtest"
+	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/internal/fairqueue"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/message"

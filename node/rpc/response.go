@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/posnet/posnet/internal/recordreason"
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/recordreason"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/net/netutil"
 	"golang.org/x/sync/semaphore"
 
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/internal/fairqueue"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/corkconn"

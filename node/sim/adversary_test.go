@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // blocksDuring returns how many blocks each running node commits in a time, after those in flight.

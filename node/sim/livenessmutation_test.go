@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var isMutated = flag.Bool("mutated", false, "set by TestLivenessMutations for a program with an edited source")

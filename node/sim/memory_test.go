@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // TestMemoryUnderLastingFaults checks that no map or slice in a member of the core grows with the chain.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/staking"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

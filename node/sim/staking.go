@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/internal/equivocation"
 	"github.com/posnet/posnet/node/types"
 )

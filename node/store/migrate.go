@@ -10,7 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 )
 
 const (

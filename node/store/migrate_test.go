@@ -12,9 +12,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"github.com/posnet/posnet/internal/atomicfile"
-	"github.com/posnet/posnet/internal/releasetest"
-	"github.com/posnet/posnet/internal/windowsfstest"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/testkits/releasetest"
+	"github.com/posnet/posnet/internal/testkits/windowsfstest"
 	"github.com/posnet/posnet/node/types"
 )
 

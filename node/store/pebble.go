@@ -17,8 +17,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/diskspace"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // Pebble gets little memory, because a node needs only 100 MiB in total.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/atomicfile"
-	"github.com/posnet/posnet/internal/diskspace"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/basics/diskspace"
 )
 
 // recoveryBytes is the space that suffices to flush the logs when a database is opened.

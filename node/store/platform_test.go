@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/windowsfstest"
+	"github.com/posnet/posnet/internal/testkits/windowsfstest"
 )
 
 func TestWindowsRules(t *testing.T) {

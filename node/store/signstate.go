@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/internal/workcount"
 	"github.com/posnet/posnet/node/types"

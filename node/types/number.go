@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // MaxAmount is the largest amount, stake or balance, and the limit of all minted tokens.

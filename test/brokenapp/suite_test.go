@@ -13,8 +13,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/internal/programtest"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 const networkFile = "testdata/network.yaml"

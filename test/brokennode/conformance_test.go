@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/programtest"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 const lastRelease = "2f694022"

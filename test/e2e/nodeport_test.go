@@ -13,7 +13,7 @@ import (
 
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 )

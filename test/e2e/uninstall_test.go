@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/hack/cluster"
-	"github.com/posnet/posnet/internal/release"
+	"github.com/posnet/posnet/internal/basics/release"
 )
 
 // testUninstall uninstalls the chart. The custom resource definition and the networks are retained,

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/dialecttest"
+	"github.com/posnet/posnet/internal/testkits/dialecttest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"

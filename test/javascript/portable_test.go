@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // portableTest runs portable.cjs. LOAD is require or import, and fake timers start at BEFORE or AFTER.

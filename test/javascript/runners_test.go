@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/internal/programtest"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 // installProgram puts posnet into the PATH, for posnet-client/testing.

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/posnet/posnet/internal/faultfile"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/loadgen/testload"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"

@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/programtest"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 	"github.com/posnet/posnet/test/await"
 )

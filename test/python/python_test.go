@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/release"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 	"github.com/posnet/posnet/test/processes"
 )

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

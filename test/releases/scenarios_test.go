@@ -7,8 +7,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/internal/programtest"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"

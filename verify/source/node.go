@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/nodeurl"
-	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/statustext"
-	"github.com/posnet/posnet/internal/mining"
+	"github.com/posnet/posnet/internal/control/mining"
 )
 
 const (

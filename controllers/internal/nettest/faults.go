@@ -6,8 +6,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/nodemonitor"
-	"github.com/posnet/posnet/internal/faultfile"
-	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
 )
 
 // Faults are those that kubectl posnet fault has stored in the annotation of a network. The zero value has none.

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

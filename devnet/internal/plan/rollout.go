@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/config"
 )
 

@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/nodeurl"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
 	"github.com/posnet/posnet/node/validation"

@@ -15,11 +15,11 @@ import (
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/devnet/screen"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/nodestatus"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/wallet"
-	"github.com/posnet/posnet/internal/dialecttest"
+	"github.com/posnet/posnet/internal/testkits/dialecttest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/livefault"
-	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/control/livefault"
 )
 
 const (

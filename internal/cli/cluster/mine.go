@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/mining"
-	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/internal/control/mining"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/test"
-	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // applyTimeout limits one kubectl apply, which has no limit of its own. It leaves time for an interactive login.

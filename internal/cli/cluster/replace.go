@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/converge"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 func newReplace(c *cluster) *cobra.Command {

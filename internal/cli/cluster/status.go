@@ -15,8 +15,8 @@ import (
 	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/livefault"
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

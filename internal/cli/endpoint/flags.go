@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/posnet/posnet/internal/nodestatus"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/livefault"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
 // Selector finds the network of a command.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/mining"
+	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/livefault"
+	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/localnet"
 )
 

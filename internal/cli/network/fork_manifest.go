@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/atomicfile"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/genesis"

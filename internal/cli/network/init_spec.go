@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/internal/manifests/document"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/mine"
+	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/mining"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -21,7 +21,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/nodeprogram"
+	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
 
 type upFlags struct {

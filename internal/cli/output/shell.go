@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // plainWord matches the words that need no quotes. zsh expands a leading equals sign.

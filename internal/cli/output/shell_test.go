@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/printable"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func TestShellWords(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // TerminalWriter returns a writer for text from nodes. If out is a terminal, characters

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func TestExplain(t *testing.T) {

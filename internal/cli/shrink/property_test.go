@@ -20,8 +20,8 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/suitetest"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/devnet/testdriver"
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func TestReductions(t *testing.T) {

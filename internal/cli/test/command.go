@@ -16,11 +16,11 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usercommand"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/printable"
 )
 
 const (

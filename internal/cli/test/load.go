@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/loadgen"
 	"github.com/posnet/posnet/node/types"
 )

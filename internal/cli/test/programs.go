@@ -7,7 +7,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/nodeprogram"
+	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
 
 func (f *testFlags) parsePrograms() (err error) {

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/shrink"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/document"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 // shrinkTimeout limits how long shrinking delays the report. One attempt on a large network can take minutes.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/suitetest"
-	"github.com/posnet/posnet/internal/testfault"
+	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func at(second int) *metav1.MicroTime { return &metav1.MicroTime{Time: time.Unix(int64(second), 0)} }

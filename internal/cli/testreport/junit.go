@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // The elements of a JUnit report. The xUnit plugin of Jenkins rejects a report with an attribute that its schema

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/sim"
 )
 

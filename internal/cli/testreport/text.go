@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/output"
-	"github.com/posnet/posnet/internal/printable"
 )
 
 // Progress prints a run while it lasts, and its result. It is safe for concurrent use, but only one goroutine may

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/posnet/posnet/internal/processgroup"
+	"github.com/posnet/posnet/internal/basics/processgroup"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/output"
-	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

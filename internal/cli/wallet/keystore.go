@@ -10,8 +10,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/atomicfile"
-	"github.com/posnet/posnet/internal/clutter"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/basics/clutter"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
 )

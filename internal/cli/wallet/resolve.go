@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/nodeurl"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 )
 
 // NewResolve returns the command resolve.

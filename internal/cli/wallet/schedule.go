@@ -3,7 +3,7 @@ package wallet
 import (
 	"fmt"
 
-	"github.com/posnet/posnet/internal/nodestatus"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

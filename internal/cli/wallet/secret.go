@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/printable"
 	"github.com/posnet/posnet/node/types"
 )
 

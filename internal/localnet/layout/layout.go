@@ -5,6 +5,7 @@ package layout
 const (
 	Marker     = "posnet.txt"
 	Lock       = "network.lock"
+	Control    = "control.json"
 	Genesis    = "genesis.json"
 	Manifest   = "manifest.json"
 	Stakes     = "stakes.json"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/failover"
-	"github.com/posnet/posnet/internal/pause"
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/failover"
-	"github.com/posnet/posnet/internal/transfers"
+	"github.com/posnet/posnet/internal/networktests/transfers"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/admission"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/chain"

@@ -3,7 +3,7 @@ package duties
 import (
 	"log/slog"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/types"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"

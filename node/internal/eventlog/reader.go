@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )

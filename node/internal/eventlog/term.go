@@ -1,7 +1,7 @@
 package eventlog
 
 import (
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/posnet/posnet/internal/staking"
+	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"

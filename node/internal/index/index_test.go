@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"

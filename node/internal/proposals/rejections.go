@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/internal/suitetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"

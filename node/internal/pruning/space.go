@@ -6,7 +6,7 @@ import (
 	"math"
 	"sync/atomic"
 
-	"github.com/posnet/posnet/internal/diskspace"
+	"github.com/posnet/posnet/internal/basics/diskspace"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/store"

@@ -15,7 +15,7 @@ import (
 
 	"sigs.k8s.io/json"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // Read returns the content of the file at path. A file of more than limit bytes is

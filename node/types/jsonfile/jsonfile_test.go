@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/printable"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/test/fuzzcheck"
 )
 

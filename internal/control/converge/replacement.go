@@ -1,0 +1,129 @@
+package converge
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
+)
+
+// Replacement is the plan to give a validator an empty volume. It is made outside the operator, from the status.
+type Replacement struct {
+	network   *v1alpha1.PosNetwork
+	validator v1alpha1.ValidatorStatus
+}
+
+// NewReplacement returns the plan for a validator, and whether the network has it.
+func NewReplacement(n *v1alpha1.PosNetwork, validator string) (Replacement, bool) {
+	v, ok := findStatus(n, validator)
+
+	return Replacement{network: n, validator: v}, ok
+}
+
+func findStatus(n *v1alpha1.PosNetwork, validator string) (v1alpha1.ValidatorStatus, bool) {
+	for _, v := range n.Status.ValidatorStatuses {
+		if v.Name == validator {
+			return v, true
+		}
+	}
+
+	return v1alpha1.ValidatorStatus{}, false
+}
+
+// frozenReasons are the reasons of Stalled with which the operator creates no volume claim.
+var frozenReasons = []string{
+	conditions.ReasonInvalidSpec, conditions.ReasonUnsupportedProtocol, conditions.ReasonGenesisLost,
+}
+
+// Check returns an error if the validator would not start again, or a new volume would not help it.
+func (r Replacement) Check() error {
+	n, v := r.network, r.validator
+	stalled := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionStalled)
+
+	switch {
+	case n.Spec.Paused || n.Spec.Hibernate:
+		return fmt.Errorf("network %s is paused or suspended, so that the validator would not start again: "+
+			"set spec.paused and spec.hibernate to false", n.Name)
+	case n.Status.ObservedGeneration != n.Generation:
+		return errors.New("the operator has not reported on the newest manifest: check that it runs, and try again")
+	case stalled != nil && stalled.Status == metav1.ConditionTrue && slices.Contains(frozenReasons, stalled.Reason):
+		return fmt.Errorf("%s could not start again: %s", v.Name, stalled.Message)
+	case v.CannotRestart != "":
+		return fmt.Errorf("%s could not start again: %s", v.Name, v.CannotRestart)
+	case isOutForGood(v.Staking):
+		return fmt.Errorf("%s is banned or slashed to zero, which a new volume does not change: %s",
+			v.Name, nodestatus.PenaltyRemedy)
+	}
+
+	return nil
+}
+
+func isOutForGood(pool v1alpha1.ValidatorStaking) bool {
+	return pool.State == v1alpha1.ValidatorBanned ||
+		pool.State == v1alpha1.ValidatorJailed && pool.OwnStake+pool.DelegatedStake == 0
+}
+
+// Risk returns why the validator could sign votes that conflict with earlier ones; empty: it could not.
+//
+// A validator that has lost its double-sign state waits until the chain is above the heights at which it may have
+// voted. If the chain needs its vote to get there, it votes again at these heights: see package doublesign.
+func (r Replacement) Risk() string {
+	others, total := r.countVotes(func(v1alpha1.ValidatorStatus) bool { return true })
+	if total == 0 {
+		return "no node has reported the stakes, so the chain may need the votes of " + r.validator.Name
+	}
+
+	isLeft := func(v v1alpha1.ValidatorStatus) bool { return v.Name != r.validator.Name && r.votes(v) }
+	if r.validator.EffectiveStake > 0 && Liveness(&r.network.Status, isLeft).LacksProposer() {
+		return fmt.Sprintf("the chain cannot continue without %s, which would vote again at heights that it may have "+
+			"signed: the others that vote are new, and cannot propose yet", r.validator.Name)
+	}
+
+	if topology.IsQuorum(others, total) {
+		others, total = r.countVotes(func(v v1alpha1.ValidatorStatus) bool { return v.Stake > 0 }) // the rest is leaving
+	}
+	if r.validator.EffectiveStake == 0 || total == 0 || topology.IsQuorum(others, total) {
+		return ""
+	}
+
+	return fmt.Sprintf("the chain cannot continue without %s, which would vote again at heights that it may have "+
+		"signed: the others that vote have %d of %d stake, and more than two thirds are required",
+		r.validator.Name, others, total)
+}
+
+// countVotes returns the stake of some validators, and the part that votes without the one that is replaced.
+func (r Replacement) countVotes(counts func(v1alpha1.ValidatorStatus) bool) (others, total uint64) {
+	for _, v := range r.network.Status.ValidatorStatuses {
+		if !counts(v) {
+			continue
+		}
+
+		total += uint64(v.EffectiveStake)
+		if v.Name != r.validator.Name && r.votes(v) {
+			others += uint64(v.EffectiveStake)
+		}
+	}
+
+	return others, total
+}
+
+// IsDone reports whether the validator votes, by a later status of the network.
+func (r Replacement) IsDone(later *v1alpha1.PosNetwork) bool {
+	v, _ := findStatus(later, r.validator.Name)
+
+	return r.votes(v)
+}
+
+// votes falls back to Online for operators that do not report Voting.
+func (r Replacement) votes(v v1alpha1.ValidatorStatus) bool {
+	isVoting := func(v v1alpha1.ValidatorStatus) bool { return v.Voting }
+
+	return v.Voting || v.Online && !slices.ContainsFunc(r.network.Status.ValidatorStatuses, isVoting)
+}

@@ -1,0 +1,229 @@
+package converge_test
+
+import (
+	"cmp"
+	"flag"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/testkits/convergetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 0, "first seed of TestRandomOperations")
+	seedCount = flag.Uint64("seeds", 0, "number of seeds of TestRandomOperations; 0: that of the tier")
+)
+
+func TestRandomOperations(t *testing.T) {
+	t.Parallel()
+
+	first := *firstSeed
+	seeds := cmp.Or(*seedCount, suitetest.ByTier[uint64](t, 100, 500))
+	counts := map[string]int{}
+	for seed := first; seed < first+seeds; seed++ {
+		if v := convergetest.Run(convergetest.Options{Seed: seed, Counts: counts}); v != nil {
+			t.Fatalf("%v\nreplay: go test ./internal/control/converge -run TestRandomOperations -seed %d -seeds 1", v, seed)
+		}
+	}
+
+	for _, event := range []string{
+		"restart", "eviction", "refused eviction", "permitted pause", "replacement", "refused replacement", "removal",
+		"scale down", "stake record", "rejected record", "settings record", "jail", "return", "ban",
+		"repair of RolloutBlocked", "rollout restart", "lost volume", "disconnection", "crashed container", "Event Hibernated",
+	} {
+		if counts[event] == 0 && seeds >= 100 {
+			t.Errorf("no run has the event %q", event)
+		}
+	}
+}
+
+func TestSeedReplaysARun(t *testing.T) {
+	t.Parallel()
+
+	neverReady := convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) { s.Conditions = s.Conditions[1:] }}
+	first := convergetest.Run(convergetest.Options{Seed: 3, Mutation: neverReady})
+	second := convergetest.Run(convergetest.Options{Seed: 3, Mutation: neverReady})
+	if first == nil || !reflect.DeepEqual(first, second) {
+		t.Errorf("the first run ends with %v\nand the second with %v", first, second)
+	}
+}
+
+// budgetOfRanges calls a validator critical by the worst case of all weights that each one can have.
+func budgetOfRanges(s converge.State, a *converge.Actions) {
+	if a.Budget == nil || a.Budget.IsClosed || s.Chain == nil || s.Chain.Staking == nil {
+		return
+	}
+
+	var set []converge.StakeRange
+	for _, v := range s.Validators {
+		pool := s.Chain.Find(v.Key)
+		set = append(set, converge.NewStakeRange(v.Name,
+			pool.EffectiveStake, pool.NextStake, pool.OwnStake+pool.DelegatedStake, s.Chain.Weight(v.Key, v.Stake)))
+	}
+	if b := converge.NewForecast(set).Budget(); len(b.Critical) > len(a.Budget.Critical) {
+		a.Budget = &b
+	}
+}
+
+func withoutDrawFrom(s *converge.State) {
+	if s.Chain == nil {
+		return
+	}
+
+	s.Chain = new(*s.Chain)
+	s.Chain.Set.Validators = slices.Clone(s.Chain.Set.Validators)
+	for i := range s.Chain.Set.Validators {
+		s.Chain.Set.Validators[i].DrawFrom = 0
+	}
+}
+
+func changeValidators(change func(*converge.Validator)) func(*converge.State) {
+	return func(s *converge.State) {
+		for i := range s.Validators {
+			change(&s.Validators[i])
+		}
+	}
+}
+
+func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
+	return func(s *v1alpha1.PosNetworkStatus) {
+		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled); c.Reason == reason {
+			c.Status = metav1.ConditionFalse
+		}
+	}
+}
+
+// Each mutation is a defect that an operator has had. No seed is chosen for it.
+func TestMutations(t *testing.T) {
+	t.Parallel()
+	const maxSeeds = 2000
+	rare := []string{
+		"new validators count as proposers", "nodes are offline until the first poll", "records follow one that the chain rejects",
+	}
+
+	for name, tt := range map[string]struct {
+		mutation convergetest.Mutation
+		want     []string // parts of the violation
+	}{
+		"new validators count as proposers": {
+			convergetest.Mutation{State: withoutDrawFrom}, []string{"invariant 1"},
+		},
+		"a lost key does not prevent a restart": {
+			convergetest.Mutation{
+				State: func(s *converge.State) {
+					for i := range s.Validators {
+						if v := &s.Validators[i]; v.Pod == converge.PodOld && !s.Spec.Hibernate {
+							v.CannotRestart = ""
+						}
+					}
+				},
+			},
+			[]string{"invariant 2", "the restart of", "the last process with its key"},
+		},
+		"a lost key does not prevent an eviction": {
+			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) {
+				if a.Budget != nil {
+					a.Budget.IsClosed = false
+				}
+			}},
+			[]string{"invariant 2", "the eviction of", "the last process with its key"},
+		},
+		"uncertain stakes open the budgets": {
+			convergetest.Mutation{Actions: budgetOfRanges},
+			[]string{"invariant 1", "the eviction of"},
+		},
+		"nodes are offline until the first poll": {
+			convergetest.Mutation{State: func(s *converge.State) {
+				if s.PollTime.IsZero() && !s.Jails {
+					s.PollTime = s.Time
+					for i := range s.Validators {
+						s.Validators[i].Unknown, s.Validators[i].PodReady = false, false
+					}
+				}
+			}},
+			[]string{"invariant 1", "the restart of"},
+		},
+		"records follow one that the chain rejects": {
+			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
+				if len(a.Records) > 0 && !s.Spec.Hibernate {
+					raises := slices.DeleteFunc(s.Chain.Changes(s.Desired), func(c topology.StakeChange) bool {
+						return c.Key == a.Records[len(a.Records)-1].Key || c.OldStake == 0 || c.Stake <= c.OldStake
+					})
+					a.Records = append(a.Records, raises...)
+				}
+			}},
+			[]string{"invariant 3", "which was reverted"},
+		},
+		"a stuck pod gets a template that fails": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.IsReleased = v.IsReleased || v.FailureMayEnd })},
+			[]string{"invariant 5", "missing-"},
+		},
+		"there is no pause between restarts": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.ReadyFor = time.Hour })},
+			[]string{"invariant 5", "crashing-"},
+		},
+		"a deleted claim goes unnoticed": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.VolumeLoss = "" })},
+			[]string{"invariant 6", "the restart of"},
+		},
+		"StatefulSets follow the edits of others at once": {
+			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
+				for _, v := range s.Validators {
+					a.Trial = append(a.Trial, v.Name)
+				}
+			}},
+			[]string{"invariant 1", "the restart of"},
+		},
+		"the phase follows the spec": {
+			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
+				if strings.Contains(s.Conditions[0].Message, "stopping: ") {
+					s.Phase = v1alpha1.PhaseHibernated
+				}
+			}},
+			[]string{"invariant 4", "the phase is Hibernated"},
+		},
+		"a ban is progress": {
+			convergetest.Mutation{Status: withoutStalled(v1alpha1.ConditionValidatorBanned)},
+			[]string{"invariant 3", "neither ready nor stalled: ValidatorBanned"},
+		},
+		"a lost authority does not prevent a restart": {
+			convergetest.Mutation{State: func(s *converge.State) { s.Jails = s.Jails && s.HasAuthority }},
+			[]string{"invariant 2", "counts as an absence"},
+		},
+		"waiting for a node is a blocker": {
+			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
+				if strings.Contains(s.Conditions[0].Message, "; waiting for ") {
+					meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled).Status = metav1.ConditionTrue
+				}
+			}},
+			[]string{"invariant 4", "waiting helps"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if slices.Contains(rare, name) {
+				suitetest.FullOnly(t, "it needs hundreds of seeds")
+			}
+			t.Parallel()
+
+			for seed := range uint64(maxSeeds) {
+				v := convergetest.Run(convergetest.Options{Seed: seed, Mutation: tt.mutation})
+				lacks := func(part string) bool { return !strings.Contains(strings.SplitN(v.Error(), "\n", 2)[0], part) }
+				if v != nil && !slices.ContainsFunc(tt.want, lacks) {
+					t.Logf("seed %d: %s", seed, v.Message)
+					return
+				}
+			}
+			t.Errorf("none of %d seeds finds the defect", maxSeeds)
+		})
+	}
+}

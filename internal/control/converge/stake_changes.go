@@ -1,0 +1,130 @@
+package converge
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// Stakes are the current and the desired stakes of a network.
+type Stakes struct {
+	Chain   message.Validators       // as reported by a node that has caught up
+	Desired []genesis.Validator      // of the spec
+	Online  map[types.PublicKey]bool // keys of the nodes that are online
+	Staking *message.Staking         // from the same node; nil: the network has no staking
+}
+
+func (s Stakes) chain() stakeplan.Chain { return stakeplan.Chain{Set: s.Chain, Staking: s.Staking} }
+
+// Changes are the stake changes that a network needs.
+type Changes struct {
+	// Send are the changes that can be submitted now, in this order. The chain accepts each, and
+	// keeps a quorum online or gets closer to one.
+	Send []topology.StakeChange
+	// Waiting describes changes that follow without intervention; empty: none.
+	Waiting string
+	// BlockedReason describes changes that would leave no quorum online, and what to do; empty:
+	// none.
+	BlockedReason string
+}
+
+// NewChanges returns the stake changes of a network. Validators join when their nodes have caught
+// up, and before others leave. Nothing is submitted without an online quorum, because no block
+// would include it.
+func NewChanges(s Stakes) Changes { return s.order(s.chain().Changes(s.Desired)) }
+
+// order is NewChanges for given changes.
+func (s Stakes) order(all []topology.StakeChange) Changes {
+	if len(all) == 0 {
+		return Changes{}
+	}
+	if t := effectiveTotals(s); !t.isQuorum() {
+		return Changes{BlockedReason: topology.FormatChanges(all) + ": blocked until a quorum is online, which has to commit these changes"}
+	}
+	now, later := splitByReadiness(all, s.Online)
+	simulation := newStakeSimulation(s)
+	send, left := simulation.selectSendable(now)
+	out := Changes{Send: send}
+
+	when := "after the end of the epoch"
+	if slices.ContainsFunc(left, simulation.removesLastProposer) {
+		when = "once the new validators can propose"
+	}
+
+	simulation.beforeEpoch = nil
+	simulation.areAllDrawn = true
+	simulation.online = maps.Clone(s.Online) // once the joining validators are online too
+	for _, c := range later {
+		simulation.online[c.Key] = true
+	}
+	waiting, blocked := simulation.selectSendable(slices.Concat(later, left))
+	out.Waiting = waitingMessage(waiting, s.Online, when)
+	if len(blocked) > 0 {
+		out.BlockedReason = simulation.explainBlocked(blocked)
+	}
+	return out
+}
+
+// effectiveTotals sums up the stakes that count at the current height.
+func effectiveTotals(s Stakes) stakeTotals {
+	var t stakeTotals
+	for _, v := range s.Chain.Validators {
+		t.total += v.EffectiveStake
+		if s.Online[v.Key] {
+			t.online += v.EffectiveStake
+		}
+	}
+	return t
+}
+
+func isWaitingForNode(c topology.StakeChange, online map[types.PublicKey]bool) bool {
+	return c.OldStake == 0 && !online[c.Key]
+}
+
+// splitByReadiness separates changes that have to wait: validators join after their nodes have
+// caught up, and online validators leave after that. But a validator that joins with the name of
+// another one and a new key can only do so after the other one has left.
+func splitByReadiness(all []topology.StakeChange, online map[types.PublicKey]bool) (now, later []topology.StakeChange) {
+	joining := map[string]bool{}
+	for _, c := range all {
+		if isWaitingForNode(c, online) {
+			joining[c.Name] = true
+		}
+	}
+	for _, c := range all {
+		isLeaving := c.Stake == 0 && online[c.Key] && !joining[c.Name] && len(joining) > 0
+		if isLeaving || isWaitingForNode(c, online) {
+			later = append(later, c)
+		} else {
+			now = append(now, c)
+		}
+	}
+	return now, later
+}
+
+// waitingMessage describes changes that wait. when is the time of those that wait for no node.
+func waitingMessage(waiting []topology.StakeChange, online map[types.PublicKey]bool, when string) string {
+	var first, then []topology.StakeChange
+	for _, c := range waiting {
+		if isWaitingForNode(c, online) {
+			first = append(first, c)
+		} else {
+			then = append(then, c)
+		}
+	}
+	switch {
+	case len(waiting) == 0:
+		return ""
+	case len(first) == 0:
+		return topology.FormatChanges(then) + " " + when
+	case len(then) == 0:
+		return topology.FormatChanges(first) + " once caught up"
+	}
+	return fmt.Sprintf("%s once caught up; then %s", topology.FormatChanges(first), topology.FormatChanges(then))
+}

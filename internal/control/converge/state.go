@@ -1,0 +1,174 @@
+package converge
+
+import (
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// Policy has the intended differences between the places where a network runs.
+type Policy struct {
+	// QuickRestarts says that a restart takes a moment, and that a node is offline because the user has stopped it.
+	// A restart then waits neither for such nodes, nor for stakes to settle if the chain may pause.
+	QuickRestarts bool
+	// RestartTimeout is how long the next restart waits for the previous node to be online, with QuickRestarts.
+	RestartTimeout time.Duration
+	// Revision is what messages call the settings of a node.
+	Revision string
+}
+
+// The policies.
+var (
+	// Cluster is that of the operator. A pod can need minutes for its host and its image.
+	Cluster = Policy{Revision: "template"}
+	// Local is that of laptop and simulator. A restart takes longer than its timeout only if the network has other
+	// problems, such as a lost quorum.
+	Local = Policy{QuickRestarts: true, RestartTimeout: 15 * time.Second, Revision: "configuration"}
+)
+
+// State is what a driver has observed.
+type State struct {
+	Time    time.Time
+	Spec    *v1alpha1.PosNetworkSpec // with defaults
+	Desired []genesis.Validator      // the validators of the spec that have keys
+	// Validators are all nodes, including full nodes: in the order of the spec, and those that leave last.
+	Validators []Validator
+
+	IsFrozen     bool // the spec cannot be applied, for example because it is invalid
+	IsStarting   bool // there was no quorum since the network was created or resumed
+	Jails        bool // the genesis punishes absences
+	HasAuthority bool // the key that signs stake records is available
+
+	PollTime    time.Time        // when the last poll ended; zero: there was none
+	Chain       *stakeplan.Chain // nil: no node has reported it
+	Submissions stakeplan.Submissions
+	SubmitError string // why records cannot be submitted; empty: they can
+
+	// Postpone returns what else a restart that is due has to wait for; empty or nil: nothing.
+	Postpone func() string
+}
+
+// PodState is the revision of a validator's pod. On a laptop, the pod is the process.
+type PodState int
+
+// The states of a pod.
+const (
+	PodNone    PodState = iota // there is no pod
+	PodUnknown                 // the StatefulSet controller has not processed the newest template yet
+	PodOld                     // it runs an earlier template, or is being deleted
+	PodCurrent                 // it runs the desired template
+)
+
+// Validator is the state of one node.
+type Validator struct {
+	Name       string
+	Key        types.PublicKey
+	Stake      uint64 // of the spec; 0: a full node, or a validator that is leaving
+	LastWeight uint64 // effective stake in the stored status, which counts while the chain is unknown
+	IsNew      bool   // it has no StatefulSet yet
+	IsLeaving  bool   // it is not in the spec
+	IsStopped  bool   // a test or the user wants it to be down
+
+	// By the last poll of the current pod, see package poll. If neither is true, the node is offline.
+	Online  bool
+	Unknown bool
+	HasRun  bool   // it has responded to any poll
+	Height  uint64 // of its newest block; 0 if it has not responded
+
+	// Applied is true if the StatefulSet has the desired template and does not hold its pod at an earlier revision.
+	Applied    bool
+	IsReleased bool // its StatefulSet replaces the pod after any change of the template
+	Pod        PodState
+	IsPodHeld  bool   // the pod has an earlier template than its StatefulSet
+	Instance   string // identifies the pod
+	PodRunning bool   // its containers were created, and it is not being deleted
+	// PodReady follows the node's state with a delay. Services and disruption budgets depend on it.
+	PodReady bool
+	ReadyFor time.Duration // since the pod has last become ready; 0 if it is not
+
+	Failure       conditions.Issue // why the pod does not start; zero: it may still start
+	FailureMayEnd bool             // Failure is likely to end without intervention
+	CannotRestart string           // why a new pod would not start, such as a lost key; empty: it would
+
+	VolumeLoss      string    // why the data would end with the pod; empty: it would not
+	VolumeDeletedAt time.Time // with VolumeLoss
+}
+
+// mayVote reports whether stopping the node can take votes from the chain. A ready pod counts although it does not
+// respond, because only the way from the poller may be broken.
+func (v Validator) mayVote() bool { return v.Online || v.PodReady }
+
+// isStuck reports whether the pod does not start, so that replacing it costs nothing.
+func (v Validator) isStuck() bool { return v.Failure.Message != "" && !v.mayVote() }
+
+// isFailureOutdated reports whether the pod that fails is about to be replaced, as after the revert of a bad edit.
+func (v Validator) isFailureOutdated() bool {
+	return (v.Pod == PodOld || v.Pod == PodUnknown) && v.Failure.Reason != conditions.ReasonNodeLost
+}
+
+// isIrreplaceable reports whether the pod has something that a new one would lack.
+func (v Validator) isIrreplaceable() bool {
+	return v.CannotRestart != "" && v.PodRunning || v.VolumeLoss != ""
+}
+
+func (s *State) allowsQuorumLoss() bool {
+	allow := s.Spec.Disruption.AllowQuorumLoss
+
+	return allow != nil && *allow
+}
+
+// chain returns the validators of the chain. It has none until a node has reported them.
+func (s *State) chain() stakeplan.Chain {
+	if s.Chain == nil {
+		return stakeplan.Chain{}
+	}
+
+	return *s.Chain
+}
+
+// stakes returns the input for stake changes, in which some nodes count as online. The chain must be known.
+func (s *State) stakes(isOnline func(Validator) bool) Stakes {
+	online := map[types.PublicKey]bool{}
+	for _, v := range s.Validators {
+		if isOnline(v) {
+			online[v.Key] = true
+		}
+	}
+
+	return Stakes{Chain: s.Chain.Set, Staking: s.Chain.Staking, Desired: s.Desired, Online: online}
+}
+
+// hasQuorum reports whether the chain is known, and can make blocks with the nodes that are online.
+func (s *State) hasQuorum() bool { return s.isQuorum(isOnline) }
+
+// isQuorum is like hasQuorum, with other nodes.
+func (s *State) isQuorum(counts func(Validator) bool) bool {
+	if s.Chain == nil {
+		return false
+	}
+	online := s.stakes(counts).Online
+	state := func(v message.Validator) liveness.State { return liveness.VotingIf(online[v.Key]) }
+
+	return liveness.FromValidators(s.Chain.Set, state).Halt() == nil
+}
+
+func (s *State) areAllOnline() bool { return len(names(s.Validators, isOnline)) == len(s.Validators) }
+
+func isOnline(v Validator) bool { return v.Online }
+
+// names returns the names of the validators for which a condition holds.
+func names(validators []Validator, holds func(Validator) bool) (out []string) {
+	for _, v := range validators {
+		if holds(v) {
+			out = append(out, v.Name)
+		}
+	}
+
+	return out
+}

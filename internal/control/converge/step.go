@@ -1,0 +1,262 @@
+package converge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+)
+
+// maxPollAge is the age above which a poll says nothing about the nodes. The operator polls every five seconds, and
+// a node that hangs delays a poll by two.
+const maxPollAge = 15 * time.Second
+
+// Memory is what the loop remembers of a network between steps. The zero value is ready for use. Losing it, as in a
+// restart of the operator, is safe.
+type Memory struct {
+	restart     lastRestart
+	endingPods  endingPods
+	quorumTimer quorumTimer
+	maintenance maintenanceMemory
+	records     recordMemory
+	idle        idleTimer
+}
+
+// Actions are what a driver does after a step. Each step repeats those that are still needed.
+type Actions struct {
+	// Hold leaves all pods and their objects as they are.
+	Hold bool
+	// Budget limits evictions; nil: it stays as it is. It must be in force before Records are submitted.
+	Budget *Budget
+	// Release are the validators whose pods may now run the desired template. At most one of them may vote and has to
+	// restart. See Holds for the others.
+	Release []string
+	// Trial are the validators whose StatefulSets may replace their pods: see trial.go.
+	Trial []string
+	// ChainPausedBy is the validator in Release that the quorum needs; empty: none.
+	ChainPausedBy string
+	// Delete are the validators whose pods must be deleted: they are offline with an earlier template. With the
+	// feature gate MaxUnavailableStatefulSet, a StatefulSet replaces available pods only.
+	Delete []string
+	// Stop are the validators that must have no pod.
+	Stop []string
+	// Remove are the validators that have left spec and chain. Their nodes are not needed any more.
+	Remove []string
+	// Records are the stake records to submit, in this order.
+	Records []topology.StakeChange
+
+	Blockers []conditions.Issue  // why the network does not reach its spec, most severe first
+	Progress []string            // changes that need no intervention, a clause each
+	Warnings []stakeplan.Warning // each is returned once
+
+	IsRollingOut bool // a pod lacks the desired template
+	Recheck      bool // the next step can differ although nothing else changes
+
+	restarting []string // validators that are about to be offline, whatever the poll shows
+	rewrite    string   // see RolloutStep
+	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
+}
+
+// Holds reports whether the StatefulSet of a validator must keep its template.
+func (a *Actions) Holds(v Validator) bool {
+	return !v.IsNew && !a.updatesAll && v.Name != a.rewrite && !slices.Contains(a.Release, v.Name)
+}
+
+// Hibernates reports whether the nodes are stopped or stopping on purpose. A hibernation can be blocked, and a network
+// that resumes has no nodes until its first pod.
+func (a *Actions) Hibernates(spec *v1alpha1.PosNetworkSpec, before v1alpha1.Phase, hasPods bool) bool {
+	if hasPods {
+		return spec.Hibernate && !spec.Paused && len(a.Stop) > 0
+	}
+
+	return spec.Hibernate || before == v1alpha1.PhaseHibernated
+}
+
+// WithholdStakeChanges is for a driver that could not put the budget in force. It leaves the records of settings.
+func (a *Actions) WithholdStakeChanges() {
+	a.Records = slices.DeleteFunc(slices.Clone(a.Records), movesStake)
+}
+
+func (a *Actions) block(reason, message string) {
+	if message != "" {
+		a.Blockers = append(a.Blockers, conditions.Issue{Reason: reason, Message: message})
+	}
+}
+
+// hasBlocker reports whether a blocker names a cause.
+func (a *Actions) hasBlocker(cause string) bool {
+	return slices.ContainsFunc(a.Blockers, func(b conditions.Issue) bool { return strings.Contains(b.Message, cause) })
+}
+
+func (a *Actions) report(clause string) {
+	if clause != "" {
+		a.Progress = append(a.Progress, clause)
+	}
+}
+
+func (a *Actions) reportNames(what string, validators []string) {
+	if len(validators) > 0 {
+		a.report(what + ": " + strings.Join(validators, ", "))
+	}
+}
+
+// Step returns the next actions for a network. If its spec is paused, there are no records, and a driver must not
+// carry out the rest: it only says what is pending.
+func Step(s State, m *Memory, p Policy) Actions {
+	var a Actions
+	if s.PollTime.IsZero() && slices.ContainsFunc(s.Validators, func(v Validator) bool { return !v.IsNew }) {
+		a.Hold = true // the first poll triggers another step
+		return a
+	}
+
+	if s.IsFrozen { // these get no pod
+		s.Validators = slices.DeleteFunc(slices.Clone(s.Validators), func(v Validator) bool { return v.IsNew })
+	}
+
+	m.records.update(&s)
+	isIdle, isTiming := m.idle.update(&s, m.records.isInFlight())
+	a.Recheck = isTiming || m.records.isInFlight()
+
+	forecast := newForecast(&s, &m.records, isIdle)
+	if len(s.Validators) > 0 {
+		a.Budget = newBudget(&s, forecast) // with the pods that are removed, which Kubernetes counts until they end
+	}
+
+	a.Remove = m.records.departed(&s)
+	a.Recheck = a.Recheck || len(m.records.goneAt) > len(a.Remove) && s.hasQuorum()
+	s.Validators = slices.DeleteFunc(slices.Clone(s.Validators), func(v Validator) bool {
+		return slices.Contains(a.Remove, v.Name)
+	})
+	if len(a.Remove) > 0 {
+		forecast = newForecast(&s, &m.records, isIdle)
+	}
+
+	reportStartAndStop(&s, &a)
+	if s.Time.Sub(s.PollTime) > maxPollAge { // after the budget, which must not change just because polls are late
+		forgetPoll(&s)
+	}
+
+	switch {
+	case s.IsFrozen:
+		a.Hold = true
+	case s.Spec.Hibernate:
+		excused := m.maintenance.hibernate(&s, &a)
+		suspendTrials(&s, &a)
+		m.records.submit(&s, excused, &a)
+	default:
+		excused := rollOut(&s, m, p, forecast, &a)
+		continueTrials(&s, &a)
+		m.records.submit(&s, excused, &a)
+		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() })
+	}
+
+	if s.Spec.Paused { // nothing is attempted, so nothing is blocked
+		a.Blockers = nil
+	}
+	reportFailures(&s, &a)
+	reportVolumeLosses(&s, &a)
+
+	return a
+}
+
+func forgetPoll(s *State) {
+	for i := range s.Validators {
+		v := &s.Validators[i]
+		v.Online = false
+		v.Unknown = v.Pod != PodNone
+	}
+}
+
+// rollOut plans the next restart, and returns whose absences must not count.
+func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stakeplan.Maintenance {
+	step := Rollout{
+		Validators: s.Validators, Forecast: forecast, AllowQuorumLoss: s.allowsQuorumLoss(), MinReady: s.minReady(), Policy: p,
+		previous: m.restart.pending(s), ending: m.endingPods,
+	}.Next()
+
+	if s.Chain == nil && step.restart.mayVote() && !p.QuickRestarts { // the forecast is a guess
+		step.wait("waiting for a node to report the stakes")
+		step.awaitsNodes = true
+	}
+	m.quorumTimer.limit(&step, s.Time)
+	s.requireAuthority(&step)
+	if step.restart.mayVote() && s.Postpone != nil {
+		if reason := s.Postpone(); reason != "" {
+			step.wait(reason)
+		}
+	}
+	excused := m.maintenance.excuse(s, &step, a)
+
+	if step.restart.mayVote() && !s.Spec.Paused {
+		m.restart.record(step.restart, s.Time, p)
+	}
+	m.endingPods.update(s, slices.Concat(step.Release, step.Delete))
+
+	a.restarting = names(s.Validators, func(v Validator) bool {
+		return v.Applied && v.Pod != PodCurrent || m.endingPods.has(v)
+	})
+	a.Release = step.Release
+	a.ChainPausedBy = step.ChainPausedBy
+	a.Delete = step.Delete
+	a.rewrite = step.rewrite
+	a.IsRollingOut = step.Progress != ""
+	a.block(conditions.ReasonRolloutBlocked, step.BlockedReason)
+	if step.BlockedReason == "" {
+		a.report(step.Progress)
+		a.report(step.Waiting)
+	}
+
+	return excused
+}
+
+func reportStartAndStop(s *State, a *Actions) {
+	if i := slices.IndexFunc(s.Validators, func(v Validator) bool { return v.FailureMayEnd }); i >= 0 {
+		a.report(s.Validators[i].Failure.Message) // the condition Degraded lists the others
+	}
+
+	if s.Spec.Hibernate {
+		a.reportNames("stopping", names(s.Validators, func(v Validator) bool { return v.Pod != PodNone }))
+	} else if s.IsStarting {
+		a.reportNames("starting", names(s.Validators, func(v Validator) bool { return !v.Online }))
+	}
+}
+
+// reportFailures adds the pods that do not start, unless a blocker has named the cause.
+func reportFailures(s *State, a *Actions) {
+	for _, v := range s.Validators {
+		isReplaced := v.isFailureOutdated() && !a.Hold && !s.Spec.Paused
+		if v.Failure.Message != "" && !v.FailureMayEnd && !isReplaced && !a.hasBlocker(v.Failure.Message) {
+			a.Blockers = append(a.Blockers, v.Failure)
+		}
+	}
+}
+
+// podDeletionDelay is how long a claim may be deleted without its pod before that is reported. kubectl posnet replace
+// deletes one after the other.
+const podDeletionDelay = 5 * time.Second
+
+func reportVolumeLosses(s *State, a *Actions) {
+	for _, v := range s.Validators {
+		switch {
+		case v.VolumeLoss == "", a.hasBlocker(v.VolumeLoss):
+		case s.Time.Sub(v.VolumeDeletedAt) < podDeletionDelay:
+			a.Recheck = true
+		default:
+			a.block(conditions.ReasonVolumeDeleted, v.VolumeLoss)
+		}
+	}
+}
+
+// refuseStop explains why an irreplaceable pod keeps running.
+func refuseStop(v Validator, verb string) string {
+	if v.VolumeLoss != "" {
+		return fmt.Sprintf("%s is not %s, because it would lose its volume: %s", v.Name, verb, v.VolumeLoss)
+	}
+
+	return fmt.Sprintf("%s is not %s, because it could not start again: %s", v.Name, verb, v.CannotRestart)
+}

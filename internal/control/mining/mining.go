@@ -1,0 +1,257 @@
+// Package mining makes a network build a number of blocks at full speed. It runs in the process that has the
+// authority's key: posnet up, posnet test or the operator.
+package mining
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+const (
+	// orderDuration is how long nodes continue if this process is killed. It outlasts a poll with a timeout.
+	orderDuration = 5 * time.Second
+	// haltTimeout is how long the nodes may report that they expect no block. They do so briefly after a restart.
+	haltTimeout = 3 * time.Second
+	// stallTimeout is how long no node may get a block for any other reason. The three steps of a height take half
+	// of it under the longest delay that a fault can cause.
+	stallTimeout = 6 * message.MaxFaultDelay
+)
+
+// Network is the current state of a network.
+type Network struct {
+	ID        types.Hash
+	Authority types.PrivateKey
+	Nodes     []Node
+}
+
+// Node is a validator or a full node.
+type Node struct {
+	Name      string
+	Key       types.PublicKey
+	Address   string // of the client API; empty: it has none now
+	IsStopped bool   // on purpose, and not by a crash or for a restart
+}
+
+// Progress is the state of a run.
+type Progress struct {
+	Blocks uint64 `json:"blocks"` // that were requested
+	Target uint64 `json:"target"` // the height of the last of them; 0: not known yet
+	Height uint64 `json:"height"` // of the chain, at most Target
+}
+
+// Mined returns the number of requested blocks that are final.
+func (p Progress) Mined() uint64 {
+	if p.Target == 0 {
+		return 0
+	}
+	return p.Blocks - min(p.Blocks, p.Target-p.Height)
+}
+
+// Func mines blocks, and returns when all online nodes have them. It reports its progress at least once if it succeeds.
+type Func func(ctx context.Context, blocks uint64, report func(Progress)) error
+
+// CheckBlocks returns an error unless one run can mine so many blocks.
+func CheckBlocks(blocks uint64) error {
+	if blocks < 1 || blocks > message.MaxMiningBlocks {
+		return fmt.Errorf("cannot mine %d blocks: the number must be from 1 to %d", blocks, message.MaxMiningBlocks)
+	}
+	return nil
+}
+
+// Options configure a run.
+type Options struct {
+	Network  func() Network // called for each poll
+	Interval time.Duration  // between two polls
+	Report   func(Progress) // called after each change
+}
+
+// Run mines p.Blocks blocks, or resumes a run if p has a target. It returns when all online nodes have the blocks.
+// Each order replaces the previous one, so the runs of a network must not overlap.
+func Run(ctx context.Context, p Progress, o Options) error {
+	if err := CheckBlocks(p.Blocks); err != nil {
+		return err
+	}
+
+	r := &run{Options: o, progress: p, network: o.Network(), links: map[Node]*link{}, advancedAt: time.Now()}
+	defer r.close(context.WithoutCancel(ctx))
+
+	for ctx.Err() == nil {
+		if isDone, err := r.step(ctx); (isDone || err != nil) && ctx.Err() == nil {
+			return err
+		}
+		pause.For(ctx, o.Interval)
+	}
+	return context.Cause(ctx)
+}
+
+// run is the state of Run.
+type run struct {
+	Options
+	progress Progress
+	network  Network
+	links    map[Node]*link
+
+	heights    uint64    // the sum of the last known heights of the nodes, each up to the target
+	advancedAt time.Time // when that has last changed
+	haltedAt   time.Time // since when the chain is halted; zero: it is not
+	hasStarted bool      // nodes were ordered to start heights
+}
+
+// step polls the nodes, and renews their orders.
+func (r *run) step(ctx context.Context) (isDone bool, err error) {
+	if err := r.updateLinks(); err != nil {
+		return false, err
+	}
+	r.forEach(func(l *link) { l.poll(ctx) })
+	seen := r.observe()
+
+	halt := seen.halt()
+	if r.progress.Target == 0 && halt == nil {
+		r.progress.Target = seen.height() + r.progress.Blocks
+		r.progress.Height = seen.height()
+		r.Report(r.progress)
+	}
+	r.advance(seen)
+
+	if target := r.progress.Target; target > 0 && seen.height() >= target {
+		return r.checkLagging(seen)
+	}
+	if err := r.checkHalt(halt); err != nil || halt != nil && !r.hasStarted {
+		return false, err
+	}
+	return false, r.order(ctx, seen.absent())
+}
+
+// updateLinks follows nodes that join, leave, stop or move.
+func (r *run) updateLinks() error {
+	network := r.Network()
+	if network.ID != r.network.ID {
+		return errors.New("the network was reset")
+	}
+	r.network = network
+
+	old := r.links
+	r.links = map[Node]*link{}
+	for _, n := range network.Nodes {
+		if r.links[n] = old[n]; old[n] == nil {
+			r.links[n] = &link{Node: n, network: network.ID}
+		}
+		delete(old, n)
+	}
+
+	for _, l := range old {
+		l.close()
+	}
+	return nil
+}
+
+func (r *run) forEach(f func(*link)) {
+	var wg sync.WaitGroup
+	for _, l := range r.links {
+		wg.Go(func() { f(l) })
+	}
+	wg.Wait()
+}
+
+func (r *run) observe() (seen observation) {
+	for _, n := range r.network.Nodes {
+		seen = append(seen, observedNode{Node: n, status: r.links[n].status})
+	}
+	return seen
+}
+
+// advance records and reports new blocks.
+func (r *run) advance(seen observation) {
+	var heights uint64
+	for _, l := range r.links {
+		heights += min(l.height, r.progress.Target)
+	}
+	if heights != r.heights {
+		r.heights = heights
+		r.advancedAt = time.Now()
+	}
+
+	if height := min(seen.height(), r.progress.Target); height > r.progress.Height {
+		r.progress.Height = height
+		r.haltedAt = time.Time{}
+		r.Report(r.progress)
+	}
+}
+
+// checkHalt returns an error if the chain has stood still for too long.
+func (r *run) checkHalt(halt error) error {
+	switch {
+	case halt == nil:
+		r.haltedAt = time.Time{}
+	case r.haltedAt.IsZero():
+		r.haltedAt = time.Now()
+	case time.Since(r.haltedAt) >= haltTimeout:
+		return halt
+	}
+
+	if time.Since(r.advancedAt) >= stallTimeout {
+		return fmt.Errorf("no block for %v at height %d: see the status and the logs", stallTimeout, r.progress.Height)
+	}
+	return nil
+}
+
+// checkLagging reports whether all online nodes have the target. A node that stays without a quorum is not online.
+func (r *run) checkLagging(seen observation) (isDone bool, err error) {
+	waited := time.Since(r.advancedAt)
+
+	for _, n := range seen.responding() {
+		switch {
+		case n.status.Height >= r.progress.Target, n.isCutOff(), n.status.Halt != nil && waited >= haltTimeout:
+		case waited >= stallTimeout:
+			return false, fmt.Errorf("%s has been at height %d for %v: see its logs", n.Name, n.status.Height, stallTimeout)
+		default:
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// order sends or renews the orders. The first ones have no duration, so that no height starts before all nodes have
+// accepted theirs. A proposer without an order would pass on its turn.
+func (r *run) order(ctx context.Context, absent []types.PublicKey) error {
+	order := message.Mining{Height: r.progress.Target, Absent: absent}
+	if !r.hasStarted {
+		if err := r.send(ctx, order); err != nil {
+			return err
+		}
+		r.hasStarted = true
+	}
+
+	order.Duration = orderDuration
+	return r.send(ctx, order)
+}
+
+// send returns an error if a node will never follow the order.
+func (r *run) send(ctx context.Context, order message.Mining) error {
+	r.forEach(func(l *link) { l.send(ctx, order, r.network.Authority) })
+
+	for _, n := range r.network.Nodes {
+		if err := r.links[n].refusal; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// close ends the orders of an incomplete run. Those that it cannot reach expire.
+func (r *run) close(ctx context.Context) {
+	r.forEach(func(l *link) {
+		if r.hasStarted && r.progress.Height < r.progress.Target {
+			l.poll(ctx) // an interrupt may have closed the connection
+			l.send(ctx, message.Mining{Height: r.progress.Target, Absent: l.order.Absent}, r.network.Authority)
+		}
+		l.close()
+	})
+}

@@ -1,0 +1,151 @@
+package poll_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/node/types"
+)
+
+// events change how a healthy node responds to one poll.
+var events = map[string]func(*scriptedNode, *poll.Target){
+	"responds":      func(*scriptedNode, *poll.Target) {},
+	"timeout":       func(n *scriptedNode, _ *poll.Target) { n.err = fmt.Errorf("dial: %w", context.DeadlineExceeded) },
+	"late winners":  func(n *scriptedNode, _ *poll.Target) { n.winnersErr = os.ErrDeadlineExceeded },
+	"closed":        func(n *scriptedNode, _ *poll.Target) { n.err = io.EOF },
+	"not ready":     func(n *scriptedNode, _ *poll.Target) { n.status.Ready = false },
+	"not voting":    func(n *scriptedNode, _ *poll.Target) { n.status.Voting = false },
+	"other key":     func(n *scriptedNode, _ *poll.Target) { n.status.Key = types.PublicKey{99} },
+	"other network": func(n *scriptedNode, _ *poll.Target) { n.status.NetworkID = types.Hash{99} },
+	"no address":    func(_ *scriptedNode, t *poll.Target) { t.Address = "" },
+	"new stake":     func(n *scriptedNode, t *poll.Target) { t.Stake, n.err = 2, context.DeadlineExceeded },
+	"new instance":  func(n *scriptedNode, t *poll.Target) { t.Instance, n.err = "2", context.DeadlineExceeded },
+}
+
+func TestStateAfterEvents(t *testing.T) {
+	for _, tt := range []struct {
+		events    string
+		want      poll.State
+		hasStatus bool
+	}{
+		{"responds", poll.Online, true},
+		{"responds, not ready", poll.Offline, true},
+		{"responds, not voting", poll.Offline, true},
+		{"responds, closed", poll.Offline, false},
+		{"responds, other key", poll.Offline, false},
+		{"responds, other network", poll.Offline, false},
+		{"responds, no address", poll.Offline, false},
+		{"other key, responds", poll.Online, true},
+
+		{"timeout", poll.Unknown, false},
+		{"closed, timeout", poll.Unknown, false},
+		{"responds, timeout", poll.Unknown, true},
+		{"responds, late winners", poll.Unknown, true},
+		{"responds, timeout, timeout", poll.Offline, false},
+		{"responds, timeout, timeout, timeout", poll.Offline, false},
+		{"responds, timeout, closed", poll.Offline, false},
+		{"responds, timeout, timeout, responds", poll.Online, true},
+		{"responds, timeout, responds, timeout", poll.Unknown, true},
+
+		// Both events also time out.
+		{"responds, timeout, new stake", poll.Offline, false},
+		{"responds, timeout, new instance", poll.Unknown, false},
+	} {
+		t.Run(tt.events, func(t *testing.T) {
+			s := newScript(0)
+			var r poll.Result
+			for height, event := range strings.Split(tt.events, ", ") {
+				for i := range scriptSize {
+					s.heal(i, uint64(height))
+				}
+				events[event](s.nodes["v0"], &s.targets[0])
+				r = s.pollAfter(time.Second)
+			}
+
+			n := r.Nodes[0]
+			if n.State != tt.want || (n.Status != nil) != tt.hasStatus {
+				t.Errorf("the node is %+v, want the state %q", n, tt.want)
+			}
+			if hasReason := n.Err != nil || n.Mismatch != ""; hasReason != (n.Status == nil && n.Address != "") {
+				t.Errorf("the error is %v and the mismatch %q, with the status %+v", n.Err, n.Mismatch, n.Status)
+			}
+			for _, other := range r.Nodes[1:] {
+				if other.State != poll.Online {
+					t.Errorf("%s is %q", other.Name, other.State)
+				}
+			}
+		})
+	}
+}
+
+func TestLagInFirstPoll(t *testing.T) {
+	for _, tt := range []struct {
+		height, others uint64
+		want           poll.State
+	}{
+		{0, 0, poll.Online},
+		{0, 1, poll.Offline},
+		{1, 10, poll.Online},
+		{90, 100, poll.Online},
+		{89, 100, poll.Offline},
+	} {
+		s := newScript(tt.others)
+		s.heal(0, tt.height)
+
+		if got := s.pollAfter(0).Nodes[0].State; got != tt.want {
+			t.Errorf("at height %d of %d, the node is %q, want %q", tt.height, tt.others, got, tt.want)
+		}
+	}
+}
+
+// An isolated node reports that it is ready. Whatever the rates of polls and blocks, it is online while it has the
+// blocks of 2.5 seconds ago, and offline when it lacks much older ones. A false height of another node has no effect.
+func TestLaggingNode(t *testing.T) {
+	const catchUpTime = 2500 * time.Millisecond
+
+	rapid.Check(t, func(t *rapid.T) {
+		maxInterval := rapid.IntRange(50, 5000).Draw(t, "longest interval in ms")
+		limit := 2 * (catchUpTime + time.Duration(maxInterval)*time.Millisecond)
+
+		s := newScript(1)
+		s.heal(1, 1_000_000)
+		s.pollAfter(0)
+		confirmedAt := map[uint64]time.Time{1: s.now}
+		var confirmed, own uint64 = 1, 1
+
+		for range 40 {
+			previous := confirmed
+			confirmed += rapid.Uint64Range(0, 3).Draw(t, "new blocks")
+			if rapid.IntRange(0, 9).Draw(t, "sync") == 9 {
+				own = rapid.Uint64Range(own, confirmed).Draw(t, "own height")
+			}
+			s.heal(0, own)
+			s.heal(2, confirmed)
+			s.heal(3, confirmed)
+
+			r := s.pollAfter(time.Duration(rapid.IntRange(1, maxInterval).Draw(t, "interval in ms")) * time.Millisecond)
+			for height := previous + 1; height <= confirmed; height++ {
+				confirmedAt[height] = s.now
+			}
+
+			var lag time.Duration
+			if own < confirmed {
+				lag = s.now.Sub(confirmedAt[own+1])
+			}
+			if got := r.Nodes[0].State; lag < catchUpTime && got != poll.Online || lag > limit && got != poll.Offline {
+				t.Fatalf("the node lacks a block for %v, and is %q", lag, got)
+			}
+			if r.Head.Status.Height != confirmed || r.Nodes[2].State != poll.Online {
+				t.Fatalf("the head is %+v, and a healthy node is %q", r.Head.Status, r.Nodes[2].State)
+			}
+		}
+	})
+}

@@ -1,0 +1,47 @@
+package nodestatus
+
+import (
+	"context"
+	"sync"
+
+	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// Source is a node, or a connection to one.
+type Source interface {
+	Validators(ctx context.Context, height uint64) (message.Validators, error)
+	Peers(ctx context.Context) ([]message.Peer, error)
+}
+
+// Halts diagnoses one node again and again. The zero value is ready, and safe for concurrent use.
+type Halts struct {
+	mu    sync.Mutex
+	cache liveness.Cache
+}
+
+// Query is liveness.Diagnose with the lists of a node. If it cannot get them, it returns what the status has.
+func (h *Halts) Query(ctx context.Context, node Source, s message.Status) *message.Halt {
+	list, err := node.Validators(ctx, 0)
+	if err != nil || len(list.Validators) == 0 {
+		return s.Halt
+	}
+
+	peers, err := node.Peers(ctx)
+	if err != nil {
+		return s.Halt
+	}
+
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	return h.cache.Diagnose(s, list, peers)
+}
+
+// Complete returns a status with the field Halt, which releases up to 0.2.0 lack. They also lack RuleHolds.
+func Complete(ctx context.Context, node Source, s message.Status) message.Status {
+	if s.RuleHolds == nil {
+		s.Halt = new(Halts).Query(ctx, node, s)
+	}
+	return s
+}

@@ -1,0 +1,420 @@
+package convergetest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/node/types"
+)
+
+// maxValidators of a spec leaves names for replacements.
+const maxValidators = 8
+
+// user edits the manifest and causes faults.
+type user struct {
+	world     *world
+	faults    []func(*user) // those of this run
+	interval  int           // mean time between two
+	specs     []*v1alpha1.PosNetworkSpec
+	drainEnd  second
+	stopEnd   second
+	lastEdit  second
+	usedNames int
+}
+
+// allFaults has edits more than once, so that most runs have them.
+var allFaults = []func(*user){
+	(*user).changeImage, (*user).changeImage, (*user).changeImage, (*user).breakImage, (*user).changeRule,
+	(*user).changeOwnImage, (*user).changeOwnImage,
+	(*user).changeStake, (*user).changeStake, (*user).scaleStakes, (*user).changeCommission,
+	(*user).addValidator, (*user).addValidator, (*user).removeValidator, (*user).removeValidator,
+	(*user).outgrow, (*user).revert, (*user).revert, (*user).toggleQuorumLoss, (*user).toggleHibernation,
+	(*user).drain, (*user).drain, (*user).drain, (*user).replaceVolume, (*user).stopForTest,
+	(*user).loseSecret, (*user).loseAuthority, (*user).restoreSecrets, (*user).hang, (*user).hang, (*user).crash,
+	(*user).delegate, (*user).undelegate, (*user).signTwice, (*user).refuseRecords, (*user).refuseRecords,
+	(*user).restartOperator, (*user).restartOperator, (*user).delayPolls, (*user).isolateOperator, (*user).delayCache,
+	(*user).breakImage, (*user).invalidateTemplate, (*user).useCrashingImage, (*user).disconnect, (*user).disconnect,
+	(*user).restartSets, (*user).scaleDown, (*user).deleteSet, (*user).deleteClaim,
+	(*user).enforcePolicy, (*user).liftPolicy, (*user).liftPolicy, (*user).liftPolicy,
+}
+
+var defaultManifest = sync.OnceValue(func() *v1alpha1.PosNetwork {
+	return must(manifest.Read("model", strings.NewReader(`
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: model}
+spec:
+  image: first
+  validators: [{name: alice, stake: 1000}]
+  builder: {when: "true"}
+  staking: {}
+`)))
+})
+
+// newUser writes the first manifest. Each run has about half of the kinds of faults, so that they meet often.
+func newUser(w *world) *user {
+	u := &user{world: w, interval: pick(w, 5, 12, 25)}
+	for _, fault := range allFaults {
+		if w.oneIn(2) {
+			u.faults = append(u.faults, fault)
+		}
+	}
+
+	w.manifest = defaultManifest().DeepCopy()
+	u.edit("create", func(spec *v1alpha1.PosNetworkSpec) {
+		spec.Validators = nil
+		u.usedNames = pick(w, 1, 2, 3, 4, 4, 4, 4, 5, 7, 7)
+		isEqual := w.oneIn(2)
+		for i := range u.usedNames {
+			v := v1alpha1.Validator{Name: nodeNames[i], Stake: 1000}
+			if !isEqual {
+				v.Stake = u.randomStake()
+			}
+			spec.Validators = append(spec.Validators, v)
+		}
+
+		spec.Disruption.AllowQuorumLoss = ptr.To(!w.oneIn(3))
+		spec.Disruption.MinReadySeconds = pick[int32](w, 0, 0, 0, 10, 60)
+		if w.oneIn(2) {
+			spec.Storage.WhenDeleted = v1alpha1.DeleteVolumes
+		}
+		u.chooseStaking(spec)
+	})
+
+	return u
+}
+
+func (u *user) chooseStaking(spec *v1alpha1.PosNetworkSpec) {
+	w := u.world
+	if w.oneIn(3) {
+		spec.Staking = nil
+		return
+	}
+
+	spec.ProtocolVersion = pick[int32](w, 2, 3, 3)
+	s := spec.Staking
+	s.EpochBlocks = pick[int64](w, 5, 20, 60)
+	s.UnbondingBlocks = 60
+	s.Downtime.WindowBlocks = 10
+	s.Downtime.JailBlocks = pick[int64](w, 10, 40)
+	s.Downtime.SlashPercent = pick[int32](w, 0, 1, 1, 1, 30, 100)
+	w.log("staking", "version", spec.ProtocolVersion, "epoch", s.EpochBlocks)
+}
+
+func (u *user) randomStake() int64 {
+	return pick[int64](u.world, 100, 500, 900, 1000, 1200, 2000, 5000)
+}
+
+func (u *user) act() {
+	w := u.world
+	if len(u.faults) > 0 && w.oneIn(u.interval) {
+		pick(w, u.faults...)(u)
+	}
+
+	if w.now < u.drainEnd {
+		w.evict(u.randomNode())
+	}
+	if w.now == u.stopEnd {
+		u.endStops()
+	}
+}
+
+// endFaults leaves the damage that does not end by itself. A chain without blocks is such damage, but no status can
+// call it so.
+func (u *user) endFaults() {
+	w := u.world
+	w.log("end of faults")
+
+	for i := range w.nodes {
+		w.nodes[i].hangsUntil = min(w.nodes[i].hangsUntil, w.now)
+		w.nodes[i].isolatedUntil = 0
+	}
+	u.endStops()
+	if w.manifest.Spec.Builder.When != eagerRule {
+		u.setRule(eagerRule)
+	}
+}
+
+func (u *user) endStops() {
+	for i := range u.world.cluster.members {
+		u.world.cluster.members[i].isStopped = false
+	}
+}
+
+// edit changes the manifest, unless no validator would be left.
+func (u *user) edit(kind string, change func(*v1alpha1.PosNetworkSpec)) {
+	w := u.world
+	next := w.manifest.DeepCopy()
+	change(&next.Spec)
+	if !slices.ContainsFunc(next.Spec.Validators, func(v v1alpha1.Validator) bool { return v.Stake > 0 }) {
+		return
+	}
+
+	next.Generation++
+	w.manifest = next
+	u.specs = append(u.specs, &next.Spec)
+	u.lastEdit = w.now
+
+	var stakes []string
+	for _, v := range next.Spec.Validators {
+		stakes = append(stakes, strings.TrimSuffix(fmt.Sprint(v.Name, ":", v.Stake, ":", v.Image), ":"))
+	}
+	w.log(kind, stakes, next.Spec.Image, next.Spec.Builder.When,
+		"allowQuorumLoss", *next.Spec.Disruption.AllowQuorumLoss, "hibernate", next.Spec.Hibernate)
+}
+
+func (u *user) randomNode() int { return u.world.rng.IntN(u.usedNames) }
+
+func (u *user) randomEntry(spec *v1alpha1.PosNetworkSpec) *v1alpha1.Validator {
+	return &spec.Validators[u.world.rng.IntN(len(spec.Validators))]
+}
+
+func (u *user) changeImage() {
+	u.edit("new image", func(s *v1alpha1.PosNetworkSpec) { s.Image = fmt.Sprint("image-", u.world.now) })
+}
+
+func (u *user) breakImage() {
+	u.edit("bad image", func(s *v1alpha1.PosNetworkSpec) { s.Image = fmt.Sprint(missingImage, u.world.now) })
+}
+
+// changeOwnImage begins or ends a canary.
+func (u *user) changeOwnImage() {
+	w := u.world
+	u.edit("own image", func(s *v1alpha1.PosNetworkSpec) {
+		u.randomEntry(s).Image = pick(w, "", s.Image, fmt.Sprint("canary-", w.now), fmt.Sprint(missingImage, w.now))
+	})
+}
+
+func (u *user) changeRule() { u.setRule(pick(u.world, eagerRule, lazyRule, stuckRule)) }
+
+func (u *user) setRule(rule string) {
+	u.edit("new rule", func(s *v1alpha1.PosNetworkSpec) { s.Builder.When = rule })
+}
+
+func (u *user) changeStake() {
+	u.edit("new stake", func(s *v1alpha1.PosNetworkSpec) {
+		u.randomEntry(s).Stake = pick(u.world, 0, u.randomStake(), 1000)
+	})
+}
+
+// outgrow adds enough validators to be a quorum without the few that a network may have had.
+func (u *user) outgrow() {
+	for range 4 {
+		u.addValidator()
+	}
+}
+
+func (u *user) scaleStakes() {
+	u.edit("double stakes", func(s *v1alpha1.PosNetworkSpec) {
+		for i := range s.Validators {
+			s.Validators[i].Stake *= 2
+		}
+	})
+}
+
+func (u *user) changeCommission() {
+	if u.world.chain.staking != nil {
+		u.edit("new commission", func(s *v1alpha1.PosNetworkSpec) { u.randomEntry(s).CommissionPercent++ })
+	}
+}
+
+// addValidator adds a new name, or one that was removed.
+func (u *user) addValidator() {
+	i := min(u.world.rng.IntN(2*u.usedNames), u.usedNames)
+	if i >= maxValidators || findSpec(&u.world.manifest.Spec, nodeNames[i]) != nil {
+		return
+	}
+
+	u.usedNames = max(u.usedNames, i+1)
+	u.edit("add", func(s *v1alpha1.PosNetworkSpec) {
+		s.Validators = append(s.Validators, v1alpha1.Validator{Name: nodeNames[i], Stake: u.randomStake()})
+	})
+}
+
+func (u *user) removeValidator() {
+	u.edit("remove", func(s *v1alpha1.PosNetworkSpec) {
+		i := u.world.rng.IntN(len(s.Validators))
+		s.Validators = slices.Delete(s.Validators, i, i+1)
+	})
+}
+
+func (u *user) revert() {
+	earlier := u.specs[max(0, len(u.specs)-pick(u.world, 2, 2, 3, 5))]
+	u.edit("revert", func(s *v1alpha1.PosNetworkSpec) { *s = *earlier.DeepCopy() })
+}
+
+func (u *user) toggleQuorumLoss() {
+	u.edit("toggle allowQuorumLoss", func(s *v1alpha1.PosNetworkSpec) {
+		s.Disruption.AllowQuorumLoss = ptr.To(!*s.Disruption.AllowQuorumLoss)
+	})
+}
+
+func (u *user) toggleHibernation() {
+	u.edit("toggle hibernate", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = !s.Hibernate })
+}
+
+func (u *user) drain() { u.drainEnd = u.world.now + u.world.between(3, 40) }
+
+// replaceVolume is kubectl posnet replace without --accept-risk.
+func (u *user) replaceVolume() {
+	w := u.world
+	i := u.randomNode()
+	r, exists := converge.NewReplacement(w.network(), nodeNames[i])
+	if !exists || !w.cluster.members[i].hasSet() || u.hasOnlyCopy(i) {
+		return
+	}
+	if r.Check() != nil || r.Risk() != "" {
+		w.log("refused replacement", nodeNames[i])
+		return
+	}
+
+	w.safety.checkReplacement(i, w.audit.lastWrite)
+	w.stop(i, replaced, w.audit.lastWrite)
+	w.loseVolume(i)
+}
+
+// hasOnlyCopy reports whether the newest block could be lost with a volume. No operator can repair that.
+func (u *user) hasOnlyCopy(i int) bool {
+	w := u.world
+	hasBlock := func(k int) bool { return k != i && w.nodes[k].height == w.chain.height() }
+
+	return w.stakeOf(w.chain.voters(), hasBlock) == 0
+}
+
+func (u *user) stopForTest() {
+	w := u.world
+	i := u.randomNode()
+	w.log("test stops", nodeNames[i])
+	w.cluster.members[i].isStopped = true
+	u.stopEnd = w.now + w.between(10, 90)
+}
+
+func (u *user) loseSecret() {
+	w := u.world
+	i := u.randomNode()
+	if m := &w.cluster.members[i]; m.hasSecret && m.hasSet() {
+		w.log("lost Secret", nodeNames[i])
+		m.hasSecret = false
+		w.safety.lostSecret[i] = w.now
+	}
+}
+
+func (u *user) loseAuthority() {
+	w := u.world
+	w.log("lost authority")
+	w.cluster.isAuthorityLost = true
+	w.safety.surprise()
+}
+
+func (u *user) restoreSecrets() {
+	w := u.world
+	w.log("restored Secrets")
+	u.lastEdit = w.now
+	if w.cluster.isAuthorityLost {
+		w.safety.surprise()
+	}
+
+	w.cluster.isAuthorityLost = false
+	for i, m := range w.cluster.members {
+		w.cluster.members[i].hasSecret = m.keys != keyPair{}
+	}
+}
+
+func (u *user) hang() {
+	w := u.world
+	i := u.randomNode()
+	if n := &w.nodes[i]; w.responds(i) {
+		n.hangsFrom = w.now
+		n.hangsUntil = w.now + pick(w, w.between(2, 8), w.between(20, 150))
+		w.log("hang", nodeNames[i], "until", n.hangsUntil)
+		w.safety.surprise()
+	}
+}
+
+func (u *user) crash() { u.world.stop(u.randomNode(), crashed, decision{}) }
+
+// order adds a record of a stranger to the next block.
+func (u *user) order(kind string, apply func(*staking.Block, types.PublicKey) error) {
+	w := u.world
+	if w.chain.staking == nil {
+		return
+	}
+
+	i := u.randomNode()
+	w.chain.orders = append(w.chain.orders, func(b *staking.Block) {
+		if apply(b, w.cluster.members[i].keys.sign) == nil {
+			w.log(kind, nodeNames[i])
+			w.safety.noteDelegation()
+		}
+	})
+}
+
+func (u *user) delegate() {
+	amount := uint64(u.randomStake())
+	u.order("delegation", func(b *staking.Block, validator types.PublicKey) error {
+		return b.Delegate(authorityKey.Public(), validator, amount)
+	})
+}
+
+func (u *user) undelegate() {
+	u.order("undelegation", func(b *staking.Block, validator types.PublicKey) error {
+		return b.Undelegate(authorityKey.Public(), validator, 0, true)
+	})
+}
+
+func (u *user) signTwice() {
+	if u.world.oneIn(2) {
+		u.order("evidence", func(b *staking.Block, validator types.PublicKey) error {
+			return b.Ban(validator, b.Height(), types.Hash{1})
+		})
+	}
+}
+
+// refuseRecords stands for the rules by which a chain with staking rejects tokens, and which the loop does not know.
+func (u *user) refuseRecords() {
+	w := u.world
+	i := u.randomNode()
+	w.chain.refusedUntil[i] = min(w.now+w.between(30, 150), faultDuration)
+	w.log("refused records", nodeNames[i], "until", w.chain.refusedUntil[i])
+}
+
+// restartOperator sometimes comes with a node that hangs, as after the failure of a host, and with a new image, as
+// after an upgrade.
+func (u *user) restartOperator() {
+	w := u.world
+	w.operator.restart(pick(w, 1, w.between(2, 40)))
+	w.log("operator restart", "until", w.operator.downUntil)
+
+	if w.oneIn(3) {
+		u.hang()
+	}
+	if w.oneIn(2) {
+		u.changeImage()
+	}
+}
+
+func (u *user) delayPolls() {
+	w := u.world
+	w.operator.lateUntil = w.now + w.between(5, 60)
+	w.log("late polls", "until", w.operator.lateUntil)
+}
+
+func (u *user) isolateOperator() {
+	w := u.world
+	w.operator.isolatedUntil = w.now + w.between(2, 60)
+	w.log("isolated operator", "until", w.operator.isolatedUntil)
+}
+
+func (u *user) delayCache() {
+	w := u.world
+	w.operator.lag = w.between(0, 4)
+	w.log("cache lag", w.operator.lag)
+}

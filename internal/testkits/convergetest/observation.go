@@ -1,0 +1,156 @@
+package convergetest
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/genesis"
+)
+
+func (o *operator) chain() *stakeplan.Chain {
+	if o.polled.Validators == nil {
+		return nil
+	}
+
+	return &stakeplan.Chain{Set: *o.polled.Validators, Staking: o.polled.Staking}
+}
+
+func (o *operator) observe(v *view) converge.State {
+	w := o.world
+	spec := &v.manifest.Spec
+	s := converge.State{
+		Time: w.now.time(), Spec: spec, Chain: o.chain(), Submissions: o.submissions, SubmitError: o.submitError,
+		Jails: w.chain.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: !v.cluster.isAuthorityLost,
+		IsStarting: slices.Contains([]v1alpha1.Phase{"", v1alpha1.PhasePending, v1alpha1.PhaseHibernated}, w.status.Phase),
+	}
+	if o.pollTime != 0 {
+		s.PollTime = o.pollTime.time()
+	}
+
+	s.Desired = desiredValidators(spec, &v.cluster)
+	for _, desired := range spec.Validators {
+		if i := indexOf(desired.Name); v.cluster.members[i].keys != (keyPair{}) {
+			one := o.observeValidator(v, i)
+			one.Stake = uint64(desired.Stake)
+			s.Validators = append(s.Validators, one)
+		}
+	}
+
+	for i, m := range v.cluster.members {
+		name := nodeNames[i]
+		if findSpec(spec, name) == nil && (m.hasSet() || m.hasSecret && s.Chain != nil && s.Chain.HasName(name)) {
+			one := o.observeValidator(v, i)
+			one.IsLeaving = true
+			s.Validators = append(s.Validators, one)
+		}
+	}
+
+	return s
+}
+
+func desiredValidators(spec *v1alpha1.PosNetworkSpec, c *cluster) (desired []genesis.Validator) {
+	for _, v := range spec.Validators {
+		if keys := c.members[indexOf(v.Name)].keys; v.Stake > 0 && keys != (keyPair{}) {
+			desired = append(desired, genesis.Validator{
+				Name: v.Name, Key: keys.sign, VRFKey: keys.vrf,
+				Stake: uint64(v.Stake), CommissionPercent: uint64(v.CommissionPercent),
+			})
+		}
+	}
+
+	return desired
+}
+
+func (o *operator) observeValidator(v *view, i int) converge.Validator {
+	m, name := v.cluster.members[i], nodeNames[i]
+	desired := v.cluster.revisionOf(&v.manifest.Spec, i)
+	polled := o.findPolled(name, m.pod)
+
+	one := converge.Validator{
+		Name: name, Key: m.keys.sign, IsNew: !m.hasSet(), IsStopped: m.isStopped,
+		Online: polled.State == poll.Online && !polled.IsIsolated && m.pod.endAt == 0, Unknown: polled.State == poll.Unknown && m.pod.exists(),
+		HasRun: polled.Status != nil, Height: nodestatus.Height(polled.Status),
+		Applied: isApplied(m, desired), IsReleased: m.hasSet() && !m.set.isHeld,
+		Pod: podState(m, desired), Instance: strconv.Itoa(m.pod.uid),
+		IsPodHeld: m.pod.exists() && m.pod.revision != m.set.update, PodRunning: m.pod.isAlive(), PodReady: m.pod.isReady,
+	}
+	if m.pod.isReady {
+		one.ReadyFor = o.world.now.time().Sub(m.pod.readySince.time())
+	}
+	if m.claimDeletedAt != 0 && m.protectsClaim() && m.pod.endAt == 0 {
+		one.VolumeLoss = name + " will lose its volume"
+		one.VolumeDeletedAt = m.claimDeletedAt.time()
+	}
+	if m.pod.endAt == 0 {
+		one.Failure = m.pod.failure
+		one.FailureMayEnd = m.pod.failureMayEnd
+	}
+	if m.lacksPod() && v.cluster.rejected == podCreations {
+		one.Failure = conditions.Issue{Reason: conditions.ReasonQuotaExceeded, Message: "a policy rejects the pod of " + name}
+	}
+	if m.hasLostKeys() {
+		one.CannotRestart = name + " lacks its Secret"
+	}
+
+	for _, status := range o.world.status.ValidatorStatuses {
+		if status.Name == name {
+			one.LastWeight = uint64(status.EffectiveStake)
+			one.HasRun = one.HasRun || status.Online || status.Height > 0
+		}
+	}
+
+	return one
+}
+
+func isApplied(m member, desired revision) bool {
+	switch {
+	case m.set.template.own() != desired:
+		return false
+	case !m.set.isHeld:
+		return true
+	case m.pod.exists() && m.pod.endAt == 0:
+		return m.pod.revision == m.set.update
+	}
+
+	return m.set.current == m.set.update
+}
+
+func podState(m member, desired revision) converge.PodState {
+	switch {
+	case !m.pod.exists():
+		return converge.PodNone
+	case !m.set.isObserved && !m.set.isHeld:
+		return converge.PodUnknown
+	case m.set.template.own() != desired || m.pod.endAt != 0 || m.pod.revision != m.set.update:
+		return converge.PodOld
+	}
+
+	return converge.PodCurrent
+}
+
+// findPolled returns the result of the last poll, if that was for the pod.
+func (o *operator) findPolled(name string, p pod) poll.Node {
+	for _, n := range o.polled.Nodes {
+		if n.Name == name && n.Instance == strconv.Itoa(p.uid) {
+			return n
+		}
+	}
+
+	return poll.Node{}
+}
+
+func findSpec(spec *v1alpha1.PosNetworkSpec, name string) *v1alpha1.Validator {
+	for i := range spec.Validators {
+		if spec.Validators[i].Name == name {
+			return &spec.Validators[i]
+		}
+	}
+
+	return nil
+}

@@ -1,0 +1,243 @@
+// Package convergetest runs the control loop with the operator's policy against random operations, in virtual time.
+//
+// The loop, the poller, the submitter of stake records, the conditions, the ledger and the rules of staking are the
+// real ones. The rest is a model:
+//
+//	chain.go       a block is committed each second in which a quorum runs
+//	node.go        the process of a validator, and its client API
+//	cluster.go     pods, Secrets and volumes
+//	kubernetes.go  StatefulSets and evictions, which a test compares with the real controllers
+//	operator.go    a driver with an outdated view of the cluster, which can crash and lose its polls
+//	faults.go      what users and machines do
+//	careless.go    what users and other controllers do to the objects
+//	repair.go      a user who follows the messages of the status
+//	safety.go      the invariants about stops and stake changes
+//	templates.go   the invariant about failing templates
+//	status.go      the invariants about the status
+//
+// A run has two phases. First come faults. Then the network must settle as Ready, or as Stalled with a message whose
+// remedy leads there. These invariants hold throughout:
+//
+//   - No restart, eviction or stake change loses the quorum, unless allowQuorumLoss is set and waiting would not help.
+//   - Nothing is stopped on purpose that cannot start again, and no validator is deleted that the chain needs.
+//   - No reverted change is executed later.
+//   - A template that fails reaches no further validator.
+//   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
+//   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
+//
+// A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
+// seconds old. The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
+//
+// The model has no invalid or paused specs, names, labels or predecessors. Its budgets change at once, and its user has
+// a backup of each Secret. The tests in controllers cover these with the real reconciler.
+package convergetest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/converge"
+)
+
+// second is a time of a run, or a duration.
+type second int
+
+const (
+	faultDuration second = 300
+	// settleTimeout leaves time for a rollout of all validators, several epochs and a jail term.
+	settleTimeout second = 2000
+	// steadyTime is how long the status must stay the same to count as settled.
+	steadyTime second = 30
+	// lossTimeout lets the nodes start again after the loss of blocks.
+	lossTimeout second = 120
+	// maxRepairs is more than there are validators and kinds of damage.
+	maxRepairs = 25
+)
+
+var startTime = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+
+func (s second) time() time.Time { return startTime.Add(time.Duration(s) * time.Second) }
+
+// Mutation plants a defect between the loop and its driver. Each function may be nil.
+type Mutation struct {
+	State   func(*converge.State)
+	Actions func(converge.State, *converge.Actions)
+	Status  func(*v1alpha1.PosNetworkStatus)
+}
+
+// Options describe a run.
+type Options struct {
+	Seed     uint64
+	Mutation Mutation
+	// Health returns what Argo CD shows for a network; nil: it is not checked.
+	Health func(*v1alpha1.PosNetwork) string
+	// Counts receives how often each kind of event has happened; nil: not needed.
+	Counts map[string]int
+}
+
+// Violation is a broken invariant.
+type Violation struct {
+	Invariant int // its number in package converge
+	Message   string
+	Trace     []string // of the whole run
+}
+
+// Error implements error.
+func (v *Violation) Error() string {
+	return fmt.Sprintf("invariant %d: %s\n%s", v.Invariant, v.Message, strings.Join(v.Trace, "\n"))
+}
+
+// world is the true state of a run.
+type world struct {
+	Options
+	rng *rand.Rand
+	now second
+
+	manifest  *v1alpha1.PosNetwork // replaced by each edit, so that views can share it; without its status
+	status    v1alpha1.PosNetworkStatus
+	cluster   cluster
+	nodes     [maxNodes]node
+	chain     *chain
+	operator  *operator
+	user      *user
+	safety    *safety
+	audit     *statusAudit
+	templates *templateAudit
+
+	hasLostBlocks bool // no volume has the newest block; the model cannot continue such a chain
+	// isBeyondRepair means that a record of an earlier operator has given stake to a deleted key.
+	isBeyondRepair bool
+
+	trace     []string
+	violation *Violation
+}
+
+// Run returns the first violation of a run; nil: there is none. The same options have the same result.
+func Run(o Options) *Violation {
+	w := &world{Options: o, rng: rand.New(rand.NewPCG(o.Seed, 0))}
+	w.safety = &safety{world: w}
+	w.audit = &statusAudit{world: w}
+	w.templates = &templateAudit{world: w}
+	w.user = newUser(w)
+	w.chain = newChain(w)
+	w.operator = newOperator(w)
+
+	for w.now < faultDuration && w.continues() {
+		w.user.act()
+		w.tick()
+	}
+
+	w.user.endFaults()
+	for repairs := 0; w.settle(); repairs++ {
+		if repairs == maxRepairs {
+			w.violate(3, "the network is still stalled after %d repairs", repairs)
+		}
+		w.user.repair()
+	}
+
+	if w.hasLostBlocks {
+		for end := w.now + lossTimeout; w.now < end && w.violation == nil; {
+			w.tick()
+		}
+	}
+
+	return w.violation
+}
+
+func (w *world) continues() bool { return w.violation == nil && !w.hasLostBlocks && !w.isBeyondRepair }
+
+func (w *world) minReady() second { return second(w.manifest.Spec.Disruption.MinReadySeconds) }
+
+// isOutdated reports whether the pod of a member has another template than it should.
+func (w *world) isOutdated(i int, n *v1alpha1.PosNetwork) bool {
+	m := w.cluster.members[i]
+
+	return m.pod.revision.own() != w.cluster.revisionOf(&n.Spec, i) || m.pod.revision.restartedAt != m.set.template.restartedAt
+}
+
+func (w *world) tick() {
+	w.now++
+	w.templates.tick()
+	w.runKubernetes()
+	w.runNodes()
+	w.chain.tick()
+	w.audit.tick()
+	w.operator.tick()
+}
+
+// settle waits until the status is steady, and reports whether the network needs a repair.
+func (w *world) settle() bool {
+	deadline := w.now + settleTimeout
+	steadySince := w.now
+	before := w.cluster.withoutCrashes()
+
+	for w.continues() && w.now-steadySince < steadyTime {
+		w.tick()
+		if w.now > deadline-settleTimeout/2 && w.isTrue(v1alpha1.ConditionStalled) {
+			return true // a rejected template shows only while a restart is due
+		}
+
+		isFinal := w.isTrue(v1alpha1.ConditionReady) && !w.cluster.mayCrash() || w.isTrue(v1alpha1.ConditionStalled)
+		if now := w.cluster.withoutCrashes(); !isFinal || w.status.ObservedGeneration != w.manifest.Generation || now != before {
+			steadySince = w.now
+			before = now
+		}
+		if w.now == deadline {
+			w.violate(3, "the network is neither ready nor stalled: %s", w.message(v1alpha1.ConditionReady))
+		}
+	}
+
+	w.audit.checkSettled()
+
+	return w.continues() && w.isTrue(v1alpha1.ConditionStalled)
+}
+
+func (w *world) isTrue(condition string) bool {
+	return meta.IsStatusConditionTrue(w.status.Conditions, condition)
+}
+
+// message returns the reason and the message of a condition.
+func (w *world) message(condition string) string {
+	c := meta.FindStatusCondition(w.status.Conditions, condition)
+	if c == nil {
+		return ""
+	}
+
+	return c.Reason + ": " + c.Message
+}
+
+// network returns the object as the API server has it.
+func (w *world) network() *v1alpha1.PosNetwork {
+	n := *w.manifest
+	n.Status = w.status
+
+	return &n
+}
+
+// between returns a random duration, including both limits.
+func (w *world) between(low, high second) second { return low + second(w.rng.IntN(int(high-low+1))) }
+
+func (w *world) oneIn(n int) bool { return w.rng.IntN(n) == 0 }
+
+func pick[T any](w *world, options ...T) T { return options[w.rng.IntN(len(options))] }
+
+// log adds an event to the trace, and counts its kind.
+func (w *world) log(kind string, details ...any) {
+	if w.Counts != nil {
+		w.Counts[kind]++
+	}
+
+	w.trace = append(w.trace, strings.TrimSpace(fmt.Sprintf("%4d s  %s  %s", w.now, kind, fmt.Sprintln(details...))))
+}
+
+func (w *world) violate(invariant int, format string, args ...any) {
+	if w.continues() || w.violation == nil && invariant == 6 {
+		message := fmt.Sprintf("at %d s, ", w.now) + fmt.Sprintf(format, args...)
+		w.violation = &Violation{Invariant: invariant, Message: message, Trace: w.trace}
+	}
+}

@@ -1,0 +1,294 @@
+package convergetest
+
+import (
+	"slices"
+
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+const (
+	// reactionTime is how long the operator may act on an earlier state of the nodes.
+	reactionTime second = 20
+	// idleTime is how long a chain with a quorum must lack blocks before waiting for one counts as useless.
+	idleTime second = 25
+	// revertBlocks is the number of blocks after which a reverted change must not be executed any more.
+	revertBlocks = 15
+	// settleBlocks are enough for a jail term and two epochs.
+	settleBlocks = 170
+)
+
+// safety checks the invariants 1 and 2, and that reverted changes are not executed.
+//
+// No driver can react to what it has not seen yet. Each involuntary event is therefore a surprise, which excuses the
+// decisions that were made on an earlier view.
+type safety struct {
+	world             *world
+	lastSurprise      second
+	lastEviction      second // a surprise for all decisions but other evictions, which Kubernetes counts at once
+	lastForeignRecord second // when a record of an earlier operator was executed
+	lastNewSet        second
+	lastDelegation    uint64 // height
+	lostSecret        [maxNodes]second
+	stopped           [maxNodes]decision // of the last voluntary stop, unless it was free to pause the chain
+	records           []executedRecord
+	wantedAt          map[wantedStake]uint64 // the last height at which a spec had it
+}
+
+type executedRecord struct {
+	decision
+	height uint64
+}
+
+type wantedStake struct {
+	name  string
+	stake uint64
+}
+
+func (s *safety) surprise() { s.lastSurprise = s.world.now }
+
+func (s *safety) noteDelegation() {
+	s.surprise()
+	s.lastDelegation = s.world.chain.height() + 1
+}
+
+// noteSpec is called each second.
+func (s *safety) noteSpec() {
+	w := s.world
+	if s.wantedAt == nil {
+		s.wantedAt = map[wantedStake]uint64{}
+	}
+
+	for _, name := range nodeNames[:w.user.usedNames] {
+		wanted := wantedStake{name: name}
+		if v := findSpec(&w.manifest.Spec, name); v != nil {
+			wanted.stake = uint64(v.Stake)
+		}
+		s.wantedAt[wanted] = w.chain.height()
+	}
+}
+
+// knew reports whether a decision was made after all surprises were visible.
+func (s *safety) knew(d decision, why cause) bool {
+	known := min(d.viewed, d.polled)
+	if why == evicted {
+		return s.lastSurprise < known
+	}
+	if why == restarted {
+		known = max(known, s.world.now-reactionTime)
+	}
+
+	return max(s.lastSurprise, s.lastEviction) < known
+}
+
+func (s *safety) checkStop(i int, why cause, d decision) {
+	w := s.world
+	m, name := w.cluster.members[i], nodeNames[i]
+	if d.manifest == nil { // a user has caused it
+		why = crashed
+	}
+
+	isVoluntary := why == restarted || why == scaledDown || why == evicted && m.pod.isRunning
+	if isVoluntary && m.claimDeletedAt != 0 && max(m.claimDeletedAt, m.pod.startAt) < d.viewed && m.protectsClaim() {
+		w.violate(6, "the %s of %s has ended the pod that kept its deleted volume", why, name)
+	}
+	if why != crashed && why != removed && m.pod.isRunning && m.hasLostKeys() &&
+		max(s.lostSecret[i], w.nodes[i].readyAt) < d.viewed {
+		w.violate(2, "the %s of %s has ended the last process with its key", why, name)
+	}
+
+	s.stopped[i] = decision{}
+	switch why {
+	case crashed, scaledDown: // tests and hibernation may stop the chain
+		s.surprise()
+	case restarted:
+		s.checkMaintenance(i, d)
+		s.checkQuorum(i, why, d)
+	case evicted:
+		s.checkQuorum(i, why, d)
+		s.lastEviction = w.now
+		if w.isUp(i) && !m.pod.isReady { // no budget protects a node before its probe has passed
+			s.surprise()
+		}
+	case replaced:
+		s.checkQuorum(i, why, d)
+		s.surprise()
+	case removed:
+	}
+}
+
+func (s *safety) checkQuorum(i int, why cause, d decision) {
+	w := s.world
+	isIdle := w.chain.isIdle()
+	if !w.wasUpBefore(i, min(d.viewed, d.polled)-readyDelay) || isIdle && allowsPause(d) {
+		return
+	}
+
+	isLeft := func(k int) bool { return k != i && w.isUp(k) }
+	if !w.canCommit(w.isUp) || w.canCommit(isLeft) {
+		if why != replaced && s.knew(d, why) {
+			s.stopped[i] = d
+		} else if why == restarted {
+			s.surprise() // it has crossed an eviction or a fault
+		}
+		return
+	}
+
+	if allowsPause(d) && (s.lastSurprise >= d.polled || s.isInevitable(i, d)) {
+		w.log("permitted pause", nodeNames[i])
+	} else if s.knew(d, why) && !(why == replaced && s.hasChangedSince(d)) {
+		w.violate(1, "the %s of %s has lost the quorum or the last proposer of %v", why, nodeNames[i], describeSet(w.chain.voters()))
+	}
+}
+
+// hasChangedSince reports whether the status that a replacement has used lacks a restart or a new set.
+func (s *safety) hasChangedSince(d decision) bool {
+	return s.lastNewSet >= d.polled || slices.ContainsFunc(s.world.cluster.members[:], func(m member) bool {
+		return m.pod.endAt >= d.viewed || m.pod.startAt >= d.viewed
+	})
+}
+
+func allowsPause(d decision) bool { return *d.manifest.Spec.Disruption.AllowQuorumLoss }
+
+// isInevitable reports whether the quorum needs a validator now or with the next block, and still would after any wait.
+func (s *safety) isInevitable(i int, d decision) bool {
+	w := s.world
+	isOther := func(k int) bool { return k != i }
+
+	isNeeded := !w.isQuorum(w.chain.voters(), isOther) || !w.isQuorum(w.chain.sets[w.chain.height()+2], isOther)
+
+	// The operator cannot know whether the chain will keep rejecting a change.
+	return isNeeded && (!w.isQuorum(s.settledSet(d, false), isOther) || !w.isQuorum(s.settledSet(d, true), isOther))
+}
+
+// settledSet returns the validators after a long wait in which all nodes run.
+func (s *safety) settledSet(d decision, isRefusalFinal bool) *types.ValidatorSet {
+	w := s.world
+	var changes []topology.StakeChange
+	if !w.cluster.isAuthorityLost {
+		changes = w.chain.report().Changes(desiredValidators(&d.manifest.Spec, &w.cluster))
+	}
+	changes = slices.DeleteFunc(changes, func(c topology.StakeChange) bool {
+		return isRefusalFinal && w.chain.rejected[wantedStake{c.Name, c.Stake}]
+	})
+
+	if w.chain.staking == nil {
+		voters := w.chain.sets[w.chain.height()+2].List()
+		for _, c := range changes {
+			voters = slices.DeleteFunc(voters, func(v types.Validator) bool { return v.Key == c.Key })
+			if c.Stake > 0 {
+				voters = append(voters, types.Validator{Name: c.Name, Key: c.Key, VRFKey: c.VRFKey, Stake: c.Stake})
+			}
+		}
+		if len(voters) == 0 { // no validator of the spec has keys yet
+			return w.chain.voters()
+		}
+		return must(types.NewValidatorSet(voters))
+	}
+
+	state := w.chain.state()
+	for range settleBlocks {
+		b := state.Begin(func(types.PublicKey, uint64) {})
+		b.Confirm(func(types.PublicKey) bool { return true })
+		changes = slices.DeleteFunc(changes, func(c topology.StakeChange) bool { return configure(b, c.Record(), 0) == nil })
+		for _, v := range b.Validators() {
+			if v.Status == staking.Jailed {
+				_ = b.Unjail(v.Key) // or with a later block
+			}
+		}
+		state = b.Finish()
+	}
+
+	return must(types.NewValidatorSet(state.Voters()))
+}
+
+// checkMaintenance checks that a restart cannot jail. It may stop waiting for the record if chain or operator fail.
+func (s *safety) checkMaintenance(i int, d decision) {
+	w := s.world
+	if !w.wasUpBefore(i, d.viewed-reactionTime) || w.cluster.members[i].isStopped ||
+		!w.chain.report().CountsAbsences(w.cluster.members[i].keys.sign) {
+		return
+	}
+
+	const longestWait second = 75
+	isDisturbed := w.now-max(w.chain.lastHalt, w.operator.lastDisruption, s.lastSurprise) < longestWait
+	if wasLost := w.operator.history[d.viewed].cluster.isAuthorityLost; !isDisturbed || wasLost && s.knew(d, restarted) {
+		w.violate(2, "the restart of %s counts as an absence", nodeNames[i])
+	}
+}
+
+// checkNewSet checks that the quorum has survived a change of the validators, unless a stranger has caused it.
+func (s *safety) checkNewSet() {
+	w := s.world
+	set := w.chain.voters()
+	s.lastNewSet = w.now
+	if w.canCommit(w.isUp) {
+		return
+	}
+
+	isBlamed := func(i int) bool {
+		d := s.stopped[i]
+		return d.manifest != nil && s.lastSurprise < min(d.viewed, d.polled) && w.nodes[i].upSince == 0
+	}
+	if w.canCommit(func(i int) bool { return w.isUp(i) || isBlamed(i) }) {
+		w.violate(1, "validators were stopped although the stakes were about to become %v", describeSet(set))
+	}
+
+	isRecent := func(height uint64) bool {
+		return height > 0 && w.chain.height() <= height+w.chain.genesis.Params.Staking.EpochBlocks+3
+	}
+	causes := slices.DeleteFunc(slices.Clone(s.records), func(r executedRecord) bool { return !isRecent(r.height) })
+	isExcused := func(r executedRecord) bool { return !s.knew(r.decision, "") }
+	if len(causes) > 0 && !slices.ContainsFunc(causes, isExcused) && !isRecent(s.lastDelegation) {
+		w.violate(1, "a stake record has led to %v, in which no quorum runs", describeSet(set))
+	}
+}
+
+func (s *safety) checkRecord(r pooledRecord) {
+	w := s.world
+	s.records = append(s.records, executedRecord{r.decision, w.chain.height() + 1})
+	if r.decision.process != w.operator.starts {
+		s.lastForeignRecord = w.now
+		s.surprise() // no node tells which records its pool has
+		w.isBeyondRepair = r.Stake > 0 && w.cluster.members[indexOf(r.Name)].keys.sign != r.Validator
+	}
+
+	if at := s.wantedAt[wantedStake{r.Name, r.Stake}]; w.chain.height() > at+revertBlocks {
+		w.violate(3, "the stake of %s has become %d, which was reverted %d blocks ago",
+			r.Name, r.Stake, w.chain.height()-at)
+	}
+}
+
+// checkRemoval checks that the chain does not need a validator whose objects are deleted.
+func (s *safety) checkRemoval(i int, deletesData bool) {
+	w := s.world
+	if deletesData && w.hasLastCopy(i) && s.lastSurprise < w.operator.contactTime {
+		w.violate(6, "%s is removed with the last copy of block %d", nodeNames[i], w.chain.height())
+	}
+
+	isNeeded := w.chain.report().HasName(nodeNames[i])
+	for _, r := range w.chain.pool.waiting {
+		if r.Name == nodeNames[i] && r.Stake > 0 && r.Nonce < w.chain.pool.pendingNonce() {
+			isNeeded = isNeeded || r.decision.process == w.operator.starts
+		}
+	}
+
+	if isNeeded && s.lastForeignRecord < w.operator.pollTime {
+		w.violate(2, "%s is removed although it has stake, or is about to get it", nodeNames[i])
+	}
+}
+
+func (s *safety) checkReplacement(i int, d decision) {
+	w := s.world
+	v := w.chain.report().Find(w.cluster.members[i].keys.sign)
+	if isOutForGood(v) && s.knew(d, replaced) {
+		w.violate(2, "the volume of %s is deleted, which does not end its penalty", v.Name)
+	}
+}
+
+func isOutForGood(v message.StakingValidator) bool {
+	return v.State == message.ValidatorBanned || v.State == message.ValidatorJailed && stakeplan.ReturnWeight(v) == 0
+}

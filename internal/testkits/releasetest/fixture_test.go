@@ -1,0 +1,286 @@
+package releasetest
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/node"
+	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/freeport"
+)
+
+const networkDir = ".posnet/stored"
+
+// The kinds of fixtures, as the names of the archives end.
+const (
+	basicKind   = ""
+	dataKind    = "data"
+	stakingKind = "staking"
+	waitingKind = "waiting"
+)
+
+// fixture is an unpacked fixture, and the working directory of commands.
+type fixture struct {
+	*testing.T
+	name    string // such as "5d71f238-data"
+	release string
+	dir     string
+	genesis *genesis.Genesis
+
+	// As the release reported them. Only a basic fixture has blocks and balances.
+	status   message.Status
+	blocks   message.Blocks
+	balances []message.Balance
+}
+
+// forEachRelease runs a test with the basic fixture of each release.
+func forEachRelease(t *testing.T, test func(f *fixture)) {
+	forEachFixture(t, []string{basicKind}, test)
+}
+
+// forEachFixture runs a test with each fixture of these kinds, in parallel with all other tests.
+func forEachFixture(t *testing.T, kinds []string, test func(f *fixture)) {
+	t.Parallel()
+
+	entries, err := archives.ReadDir("testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	found := map[string]bool{}
+	for _, entry := range entries {
+		name := strings.TrimSuffix(entry.Name(), ".tar.gz")
+		release, kind, _ := strings.Cut(name, "-")
+		if !slices.Contains(kinds, kind) {
+			continue
+		}
+		found[kind] = true
+
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			f := &fixture{T: t, name: name, release: release, dir: Unpack(t, name)}
+			f.load(kind)
+			test(f)
+		})
+	}
+
+	if len(found) != len(kinds) {
+		t.Errorf("there are fixtures of the kinds %v, want %q", found, kinds)
+	}
+}
+
+// fullOnlyExcept leaves an expensive test to the second tier, except for some fixtures. Cheaper tests open the data of
+// every fixture in the first tier.
+func (f *fixture) fullOnlyExcept(names ...string) {
+	f.Helper()
+
+	if !slices.Contains(names, f.name) {
+		suitetest.FullOnly(f, "the data of further releases")
+	}
+}
+
+func (f *fixture) load(kind string) {
+	f.decode("reported/status.json", &f.status)
+	if kind == basicKind {
+		f.decode("reported/blocks.json", &f.blocks)
+		f.decode("reported/balances.json", &f.balances)
+	}
+
+	var err error
+	f.genesis, err = genesis.Load(f.path(networkDir, "genesis.json"))
+	f.must(err)
+}
+
+func (f *fixture) must(err error) {
+	f.Helper()
+
+	if err != nil {
+		f.Fatal(err)
+	}
+}
+
+func (f *fixture) path(names ...string) string { return filepath.Join(f.dir, filepath.Join(names...)) }
+
+func (f *fixture) read(name string) []byte {
+	f.Helper()
+
+	data, err := os.ReadFile(f.path(name))
+	f.must(err)
+
+	return data
+}
+
+func (f *fixture) decode(name string, into any) {
+	f.Helper()
+
+	f.must(json.Unmarshal(f.read(name), into))
+}
+
+// replace replaces the first occurrence of a text in a file.
+func (f *fixture) replace(name, text, replacement string) {
+	f.Helper()
+
+	before, after, found := strings.Cut(string(f.read(name)), text)
+	if !found {
+		f.Fatalf("%s does not contain %q", name, text)
+	}
+
+	f.must(os.WriteFile(f.path(name), []byte(before+replacement+after), 0o600))
+}
+
+func (f *fixture) keys(validator string) config.Keys {
+	keys, err := config.LoadKeys(f.path(networkDir, validator, "keys.json"))
+	f.must(err)
+
+	return keys
+}
+
+// hashFiles returns the hash of each file of the network.
+func (f *fixture) hashFiles() map[string]types.Hash {
+	hashes := map[string]types.Hash{}
+
+	f.must(fs.WalkDir(os.DirFS(f.dir), networkDir, func(name string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			hashes[name] = types.SumHash(f.read(name))
+		}
+		return err
+	}))
+
+	return hashes
+}
+
+func (f *fixture) command(args ...string) *exec.Cmd {
+	program, err := buildPosnet()
+	f.must(err)
+
+	cmd := exec.Command(program, args...)
+	cmd.Dir = f.dir
+	cmd.Env = append(os.Environ(), "XDG_CONFIG_HOME="+f.path("config"), "HOME="+f.dir)
+
+	return cmd
+}
+
+// posnet runs a command that must succeed, and returns its standard output.
+func (f *fixture) posnet(args ...string) []byte {
+	f.Helper()
+
+	var stderr bytes.Buffer
+	cmd := f.command(args...)
+	cmd.Stderr = &stderr
+
+	out, err := cmd.Output()
+	if err != nil {
+		f.Fatalf("posnet %v: %v\n%s%s", args, err, out, &stderr)
+	}
+
+	return out
+}
+
+// checkFails runs a command that must exit with code 1, and whose error must contain a text.
+func (f *fixture) checkFails(want string, args ...string) {
+	f.Helper()
+
+	cmd := f.command(args...)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), want) {
+		f.Errorf("posnet %v: %v, want exit code 1 and %q:\n%s", args, err, want, out)
+	}
+}
+
+func (f *fixture) ports(n int) *freeport.Block {
+	ports, err := freeport.Allocate(n)
+	f.must(err)
+	f.Cleanup(ports.Release)
+
+	return ports
+}
+
+// up runs a network of up to four validators, and returns their API ports.
+func (f *fixture) up(args ...string) (api *freeport.Block, stop func()) {
+	api = f.ports(4)
+	_, port, err := net.SplitHostPort(api.Address(0))
+	f.must(err)
+
+	var out bytes.Buffer
+	cmd := f.command("up", "--api-port", port, "--p2p-port", "0", "--console-port", "0", "--metrics-port", "0")
+	cmd.Args = append(cmd.Args, args...)
+	cmd.Stdout = &out
+	cmd.Stderr = &out
+	f.must(cmd.Start())
+
+	stop = sync.OnceFunc(func() {
+		cmd.Process.Signal(os.Interrupt)
+		if err := cmd.Wait(); err != nil || f.Failed() {
+			f.Errorf("posnet up: %v\n%s", err, &out)
+		}
+	})
+	f.Cleanup(stop)
+
+	return api, stop
+}
+
+// startAlone runs alice's node without peers, with a builder rule, and returns the address of its API.
+func (f *fixture) startAlone(rule string) string {
+	return f.startNode("alice", func(c *config.Config) { c.Builder.When = rule })
+}
+
+// startNode runs a validator in this process, and returns the address of its API. It has no peers unless configure
+// adds them.
+func (f *fixture) startNode(validator string, configure func(*config.Config)) string {
+	file, err := config.Open(f.path(networkDir, validator, "config.json"))
+	f.must(err)
+
+	c := file.Config()
+	c.DataDir = f.path(networkDir, validator, c.DataDir)
+	c.Listen = config.Listen{P2P: "127.0.0.1:0", API: "127.0.0.1:0"}
+	c.Peers = nil
+	configure(c)
+
+	n, err := node.Start(f.Context(), node.Options{Genesis: f.genesis, Config: c, Keys: f.keys(validator)})
+	f.must(err)
+	f.Cleanup(func() { f.must(n.Close()) })
+
+	return n.Addresses().API
+}
+
+// dial connects to a node once it is ready and has indexed a height.
+func (f *fixture) dial(address string, height uint64) *client.Client {
+	f.Helper()
+
+	var c *client.Client
+	await.NoError(f, "the node listens", func() (err error) {
+		c, err = client.Dial(f.Context(), address, client.Options{})
+		return err
+	})
+	f.Cleanup(c.Close)
+
+	await.NoError(f, "the node has caught up", func() error {
+		s, err := c.Status(f.Context())
+		if err == nil && (!s.Ready || s.Height < height) {
+			return fmt.Errorf("height %d of %d, %s", s.Height, height, s.NotReadyReason)
+		}
+		if err == nil && (s.Index == nil || s.Index.Head < height) {
+			return fmt.Errorf("the index is %+v", s.Index)
+		}
+		return err
+	})
+
+	return c
+}

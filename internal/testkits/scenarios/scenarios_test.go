@@ -1,0 +1,115 @@
+package scenarios_test
+
+import (
+	"flag"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet"
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/devnet/testdriver"
+	"github.com/posnet/posnet/devnet/validator"
+	"github.com/posnet/posnet/internal/testkits/scenarios"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+)
+
+var (
+	processes = flag.Bool("processes", false, "also run the scenarios with processes")
+	seeds     = flag.Uint64("seeds", 2, "number of message schedules in the simulator")
+)
+
+func TestMain(m *testing.M) {
+	validator.Main("test")
+	os.Exit(m.Run())
+}
+
+// forEach calls run in a parallel subtest for each scenario that posnet test would start.
+func forEach(t *testing.T, run func(*testing.T, scenarios.Scenario, *v1alpha1.PosNetwork, *v1alpha1.PosTest)) {
+	for _, s := range scenarios.All() {
+		t.Run(s.Name, func(t *testing.T) {
+			t.Parallel()
+
+			dir := t.TempDir()
+			for name, data := range map[string][]byte{"net.json": s.NetworkJSON("net"), "test.json": s.TestJSON("net")} {
+				if err := os.WriteFile(filepath.Join(dir, name), data, 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			objects, refusal := manifest.LoadObjects([]string{dir})
+			if refusal == nil {
+				refusal = testdriver.Check(objects.Tests[0], objects.Networks[0])
+			}
+
+			if refusal == nil {
+				run(t, s, objects.Networks[0], objects.Tests[0])
+			} else if err := s.CheckRefusal(refusal); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+// pollIntervals must all lead to the same verdict. 0 stands for the random one of posnet test.
+var pollIntervals = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millisecond, 3 * time.Second}
+
+// The first tier has one interval for each seed: a random one for the first, and fixed ones for the others.
+func TestSimulator(t *testing.T) {
+	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
+		fixed := 1 + int(crc32.ChecksumIEEE([]byte(s.Name))%3)
+
+		for seed := range *seeds {
+			one := []time.Duration{pollIntervals[min(int(seed), 1)*fixed]}
+
+			for _, interval := range suitetest.ByTier(t, one, pollIntervals) {
+				o := simulation.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval}
+				if err := simulation.Run(t.Context(), o); err != nil {
+					t.Fatal(err)
+				}
+				if err := s.Check(&o.Test.Status); err != nil {
+					t.Errorf("seed %d, poll interval %v: %v", seed, interval, err)
+				}
+			}
+		}
+	})
+}
+
+func TestProcesses(t *testing.T) {
+	if !*processes {
+		t.Skip("make scenarios runs this test")
+	}
+
+	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
+		network := devnet.Options{Manifest: n, Dir: t.TempDir(), Ports: devnet.Ports{Host: "127.0.0.1"}}
+		if err := testdriver.Run(t.Context(), testdriver.Options{Network: network, Test: test}); err != nil {
+			t.Fatal(err)
+		}
+		if err := s.Check(&test.Status); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestTableIsBalanced(t *testing.T) {
+	all := scenarios.All()
+
+	notPassed := 0
+	for _, s := range all {
+		if s.Verdict == v1alpha1.VerdictPassed {
+			continue
+		}
+		notPassed++
+		if s.Reason == "" {
+			t.Errorf("%s has no reason", s.Name)
+		}
+	}
+
+	if len(all) < 40 || 2*notPassed < len(all) {
+		t.Errorf("%d of %d scenarios do not pass, want half of at least 40", notPassed, len(all))
+	}
+}

@@ -1,0 +1,203 @@
+package suitetest_test
+
+import (
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+)
+
+// newProject writes a module with this package and one test. It returns the directory, and a function that runs the
+// test with the real go command and checks its output. The directory is a symbolic link, as that of a clone can be.
+func newProject(t *testing.T, body string) (dir string, expect func(pattern string)) {
+	t.Helper()
+	suitetest.DependOnSources(t, "internal/testkits/suitetest")
+
+	const header = `package a
+
+import ("os/exec"; "testing"; "github.com/posnet/posnet/suitetest")
+
+func Test(t *testing.T) {`
+	files := fstest.MapFS{
+		"go.mod":               {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
+		"a/a_test.go":          {Data: []byte(header + body + "}")},
+		"docs/page.md":         {},
+		"program/program.go":   {Data: []byte("package program\nimport _ \"github.com/posnet/posnet/program/lib\"\n")},
+		"program/lib/lib.go":   {Data: []byte("package lib\nimport _ \"embed\"\n//go:embed web/page\nvar page string\n")},
+		"program/lib/web/page": {},
+	}
+	for _, name := range []string{"sources.go", "tier.go"} {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files["suitetest/"+name] = &fstest.MapFile{Data: data}
+	}
+
+	target := t.TempDir()
+	dir = filepath.Join(t.TempDir(), "link")
+	if err := errors.Join(os.CopyFS(target, files), os.Symlink(target, dir)); err != nil {
+		t.Fatal(err)
+	}
+
+	return dir, func(pattern string) {
+		t.Helper()
+
+		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "./a")
+		cmd.Dir = dir
+		cmd.Env = append(cmd.Environ(), "CI=", "GOFLAGS="+countFlag.ReplaceAllString(os.Getenv("GOFLAGS"), ""))
+		if out, _ := cmd.CombinedOutput(); !regexp.MustCompile(pattern).Match(out) {
+			t.Fatalf("want %s in:\n%s", pattern, out)
+		}
+	}
+}
+
+// countFlag turns the test cache off. The other flags of the caller stay, so that nothing is compiled again.
+var countFlag = regexp.MustCompile(`-count=\d+`)
+
+const passedWithoutCache = `ok\s+\S+\s+[0-9.]+s`
+
+func TestChangedSourceEndsTheCachedResult(t *testing.T) {
+	const cached = `\(cached\)`
+
+	for name, c := range map[string]struct{ call, afterOtherEdit string }{
+		"repository": {`suitetest.DependOnSources(t)`, passedWithoutCache},
+		"directory":  {`suitetest.DependOnSources(t, "program")`, cached},
+		"program":    {`if err := suitetest.DependOnProgram("../program"); err != nil { t.Fatal(err) }`, cached},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir, expect := newProject(t, c.call+`
+				if exec.Command("go", "build", "../program").Run() != nil { t.Error("the program is broken") }`)
+			write := func(name, text string) {
+				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			expect(passedWithoutCache)
+			expect(cached)
+
+			write("docs/page.md", "text")
+			expect(c.afterOtherEdit)
+
+			write("program/lib/web/page", "text")
+			expect(passedWithoutCache)
+
+			write("program/lib/new.go", "package lib\n")
+			expect(passedWithoutCache)
+
+			write("program/lib/new.go", "package lib\nfunc {")
+			expect("the program is broken")
+		})
+	}
+}
+
+func TestDependencyOnAMissingDirectoryFails(t *testing.T) {
+	_, expect := newProject(t, `suitetest.DependOnSources(t, "renamed"); _ = exec.ErrNotFound`)
+	expect(`(?s)FAIL: Test.*renamed`)
+}
+
+func TestSkipForAMissingProgramIsNotCached(t *testing.T) {
+	_, expect := newProject(t, `suitetest.SkipMissing(t, exec.ErrNotFound.Error())`)
+	expect(passedWithoutCache)
+	expect(passedWithoutCache)
+}
+
+// Any program that a test starts may read sources, unless it is the test binary itself.
+func TestPackagesThatStartProgramsDependOnSources(t *testing.T) {
+	root, err := suitetest.Root()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(root)
+
+	starts := map[string]string{} // by directory: a file that starts a program
+	depends := map[string]bool{}
+	for _, path := range testedFiles(t) {
+		dir := filepath.Dir(path)
+		forEachCall(t, path, func(caller, callee string, args []ast.Expr) {
+			switch callee {
+			case "exec.Command", "exec.CommandContext":
+				if !slices.ContainsFunc(args, func(e ast.Expr) bool { return types.ExprString(e) == "os.Args[0]" }) {
+					starts[dir] = path
+				}
+			case "suitetest.DependOnSources", "suitetest.DependOnProgram", "processes.Build":
+				depends[dir] = depends[dir] || caller != "TestMain"
+			}
+		})
+	}
+
+	if starts["docs"] == "" {
+		t.Error("the scan missed the tests of docs, which start programs")
+	}
+	for _, dir := range slices.Sorted(maps.Keys(starts)) {
+		if !depends[dir] {
+			t.Errorf("%s starts a program: call suitetest.DependOnSources in its tests, outside of TestMain", starts[dir])
+		}
+	}
+}
+
+// testedFiles returns the test files of the module whose results can be cached. In hack, where the tested code
+// starts the tools, it also returns the other files of their packages.
+func testedFiles(t *testing.T) []string {
+	t.Helper()
+
+	var files []string
+	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() || path == "." {
+			return err
+		}
+
+		_, notModule := os.Stat(filepath.Join(path, "go.mod"))
+		isUncached := notModule == nil || filepath.ToSlash(path) == "test/e2e" // both run with -count=1
+		if isUncached || slices.Contains([]string{".git", "node_modules", "testdata"}, entry.Name()) {
+			return filepath.SkipDir
+		}
+
+		found, err := filepath.Glob(filepath.Join(path, "*_test.go"))
+		if len(found) > 0 && strings.HasPrefix(filepath.ToSlash(path), "hack/") {
+			found, err = filepath.Glob(filepath.Join(path, "*.go"))
+		}
+		files = append(files, found...)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
+// forEachCall calls visit for each call in a file. The caller is empty outside of a function declaration.
+func forEachCall(t *testing.T, path string, visit func(caller, callee string, args []ast.Expr)) {
+	t.Helper()
+
+	file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, declaration := range file.Decls {
+		caller := ""
+		if function, ok := declaration.(*ast.FuncDecl); ok {
+			caller = function.Name.Name
+		}
+
+		for node := range ast.Preorder(declaration) {
+			if call, ok := node.(*ast.CallExpr); ok {
+				visit(caller, types.ExprString(call.Fun), call.Args)
+			}
+		}
+	}
+}
