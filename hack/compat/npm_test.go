@@ -8,7 +8,7 @@ import (
 	"testing/fstest"
 )
 
-const assets = "node/web/assets/"
+const assets = "node/web/client/"
 
 // editedTree is the source tree with other texts for some files.
 type editedTree struct{ edited fstest.MapFS }
@@ -44,7 +44,7 @@ func TestNPMEntryPoints(t *testing.T) {
 		"other types":     {`"./client.d.ts"`, `"./protocol.d.ts"`, "npm type . Network: removed"},
 	})
 	checkNPMChanges(t, npmScript, map[string]change{
-		"other code": {"assets/client.js", "assets/protocol.js", "npm value . default connect: removed"},
+		"other code": {"client/client.js", "client/protocol.js", "npm value . default connect: removed"},
 	})
 }
 
@@ -102,8 +102,8 @@ func TestNPMTypes(t *testing.T) {
 func TestNPMUnreadable(t *testing.T) {
 	for name, c := range map[string]struct{ path, old, new, message string }{
 		"unknown file":     {npmManifest, "./node.js", "./server.js", "neither copies nor bundles ./server.js"},
-		"types not packed": {npmScript, `"node/web/assets/messages.d.ts",`, "", "neither copies nor bundles messages.d.ts"},
-		"computed entry":   {npmScript, `["node/web/assets/client.js"]`, "entries", "requires exactly one"},
+		"types not packed": {npmScript, `"node/web/client/messages.d.ts",`, "", "neither copies nor bundles messages.d.ts"},
+		"computed entry":   {npmScript, `["node/web/client/client.js"]`, "entries", "requires exactly one"},
 		"default export":   {assets + "client.js", "export { Client,", "export default 1; export { Client,", "default export"},
 		"missing export":   {assets + "network.js", "export class Network", "class Network", "does not export Network"},
 		"enum":             {assets + "client.d.ts", "export type Op ", "export enum E { A }\nexport type Op ", "enum E"},

@@ -1,4 +1,4 @@
-// Writes node/web/assets/vendor.js with the licenses of its libraries, and the accessibility checker
+// Writes node/web/client/vendor.js with the licenses of its libraries, and the accessibility checker
 // of the tests.
 import { readFileSync, writeFileSync } from "node:fs";
 import { build } from "esbuild";
@@ -36,5 +36,5 @@ const { outputFiles } = await build({
   bundle: true, format: "esm", target: "es2022", legalComments: "none", write: false,
 });
 const { code } = await minify(outputFiles[0].text, { module: true, ecma: 2020, compress: { passes: 3 } });
-write("assets/vendor.js", header + code);
+write("client/vendor.js", header + code);
 write("testdata/axe.min.js", read("node_modules/axe-core/axe.min.js"));

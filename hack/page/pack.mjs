@@ -1,4 +1,4 @@
-// Packs the client of node/web/assets for npm. The libraries are bundled, so the archive installs without a registry.
+// Packs the client of node/web/client for npm. The libraries are bundled, so the archive installs without a registry.
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -16,11 +16,11 @@ const copied = [
   "client/js/testing.d.ts",
   "client/js/testing.js",
   "client/js/waits.js",
-  "node/web/assets/client.d.ts",
-  "node/web/assets/events.d.ts",
-  "node/web/assets/messages.d.ts",
-  "node/web/assets/orders.d.ts",
-  "node/web/assets/protocol.d.ts",
+  "node/web/client/client.d.ts",
+  "node/web/client/events.d.ts",
+  "node/web/client/messages.d.ts",
+  "node/web/client/orders.d.ts",
+  "node/web/client/protocol.d.ts",
 ];
 const libraries = ["@noble/ed25519", "@noble/hashes", "ws"];
 
@@ -31,7 +31,7 @@ const libraries = ["@noble/ed25519", "@noble/hashes", "ws"];
 const cryptographyOnly = {
   name: "cryptography-only",
   setup(bundler) {
-    bundler.onLoad({ filter: /assets.vendor\.js$/ }, () => ({
+    bundler.onLoad({ filter: /client.vendor\.js$/ }, () => ({
       contents: 'export * from "@noble/ed25519"; export * from "@noble/hashes/sha2.js";',
       resolveDir: here,
     }));
@@ -59,7 +59,7 @@ async function writeBundles(directory) {
   /** @type {import("esbuild").BuildOptions} */
   const common = {
     absWorkingDir: root,
-    entryPoints: ["node/web/assets/client.js"],
+    entryPoints: ["node/web/client/client.js"],
     bundle: true,
     format: "esm",
     target: "es2022",

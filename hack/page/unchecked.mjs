@@ -2,18 +2,18 @@
 export const unchecked = [
   // Bundled libraries.
   "hack/site/assets/js/flexsearch.bundle.min.js",
-  "node/web/assets/vendor.js",
+  "node/web/client/vendor.js",
   "node/web/testdata/axe.min.js",
 
   // Written without types and with longer lines.
   "hack/page/build.mjs",
   "hack/page/vendor.mjs",
-  "node/web/assets/api.js",
-  "node/web/assets/app.js",
-  "node/web/assets/home.js",
-  "node/web/assets/live.js",
-  "node/web/assets/protocol.js",
-  "node/web/assets/text.js",
-  "node/web/assets/ui.js",
+  "node/web/page/api.js",
+  "node/web/page/app.js",
+  "node/web/page/home.js",
+  "node/web/page/live.js",
+  "node/web/client/protocol.js",
+  "node/web/page/text.js",
+  "node/web/page/ui.js",
   "test/page/testdata/vectors.js",
 ];

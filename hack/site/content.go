@@ -17,7 +17,7 @@ const (
 	repository = "https://github.com/posnet/posnet/blob/main/"
 
 	home           = "README.md"
-	icon           = "node/web/assets/icon.svg"
+	icon           = "node/web/page/icon.svg"
 	chineseSuffix  = ".zh-CN.md"
 	chineseContent = "zh-cn"
 )

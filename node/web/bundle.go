@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,7 +35,7 @@ type bundle struct {
 	code     strings.Builder
 }
 
-// bundled returns the files of a directory, with the modules of the page joined into one.
+// bundled returns the files of readSources, with the modules of the page joined into one.
 func bundled(dir fs.FS) (map[string][]byte, error) {
 	sources, err := readSources(dir)
 	if err != nil {
@@ -60,16 +61,21 @@ func bundled(dir fs.FS) (map[string][]byte, error) {
 	return b.sources, nil
 }
 
-// readSources returns the files of a directory by name.
+// readSources returns the files of the subdirectories of dir by name.
 func readSources(dir fs.FS) (map[string][]byte, error) {
-	entries, err := fs.ReadDir(dir, ".")
+	paths, err := fs.Glob(dir, "*/*")
 	if err != nil {
 		return nil, err
 	}
 
 	sources := map[string][]byte{}
-	for _, entry := range entries {
-		if sources[entry.Name()], err = fs.ReadFile(dir, entry.Name()); err != nil {
+	for _, source := range paths {
+		name := path.Base(source)
+		if _, exists := sources[name]; exists {
+			return nil, fmt.Errorf("two files would be served as /%s: rename %s", name, source)
+		}
+
+		if sources[name], err = fs.ReadFile(dir, source); err != nil {
 			return nil, err
 		}
 	}

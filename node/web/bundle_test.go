@@ -11,10 +11,10 @@ import (
 // bundleWith bundles and minifies a page that imports a module.
 func bundleWith(module string) (map[string][]byte, error) {
 	sources, err := bundled(fstest.MapFS{
-		"app.js":    {Data: []byte("import { a } from \"./a.js\";\nexport const shown = a;\n")},
-		"a.js":      {Data: []byte(module)},
-		"client.js": {Data: []byte("export { b } from \"./b.js\";\n")},
-		"b.js":      {Data: []byte("export const b = 1;\n")},
+		"page/app.js":      {Data: []byte("import { a } from \"./a.js\";\nexport const shown = a;\n")},
+		"page/a.js":        {Data: []byte(module)},
+		"client/client.js": {Data: []byte("export { b } from \"./b.js\";\n")},
+		"client/b.js":      {Data: []byte("export const b = 1;\n")},
 	})
 	if err != nil {
 		return nil, err
@@ -51,5 +51,12 @@ func TestBundleRejectsWhatItWouldBreak(t *testing.T) {
 		if _, err := bundleWith(module); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", module, err, want)
 		}
+	}
+}
+
+func TestNamesOfClientAndPageAreUnique(t *testing.T) {
+	_, err := readSources(fstest.MapFS{"client/a.js": {}, "page/a.js": {}})
+	if err == nil || !strings.Contains(err.Error(), "rename page/a.js") {
+		t.Errorf("got %v", err)
 	}
 }

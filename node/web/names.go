@@ -11,7 +11,7 @@ import (
 var animals = sync.OnceValue(func() []string {
 	var texts map[string]string
 
-	source, err := assets.ReadFile("assets/en.json")
+	source, err := assets.ReadFile("page/en.json")
 	if err == nil {
 		err = json.Unmarshal(source, &texts)
 	}

@@ -16,7 +16,9 @@ import (
 	"time"
 )
 
-//go:embed assets
+// assets has the client library and the page. Their files are served without the directory, so names must be unique.
+//
+//go:embed client page
 var assets embed.FS
 
 // contentSecurityPolicy allows the page's own files and its node only. Styles are set by
@@ -39,8 +41,7 @@ var contentTypes = map[string]string{
 // files are the files of the page and the client by name, prepared when the first is requested. The empty name is
 // the page itself.
 var files = sync.OnceValue(func() map[string]file {
-	dir, _ := fs.Sub(assets, "assets") // the path is valid
-	sources, err := bundled(dir)
+	sources, err := bundled(assets)
 	if err != nil {
 		panic("web: cannot bundle the embedded files: " + err.Error())
 	}
@@ -54,8 +55,7 @@ var files = sync.OnceValue(func() map[string]file {
 // singleModules are the modules that the page loads as a part of pageModule. Releases serve them one by one, so
 // their URLs stay.
 var singleModules = sync.OnceValue(func() map[string]file {
-	dir, _ := fs.Sub(assets, "assets") // the path is valid
-	sources, err := readSources(dir)
+	sources, err := readSources(assets)
 	if err != nil {
 		panic("web: cannot read the embedded files: " + err.Error())
 	}
@@ -92,8 +92,10 @@ func prepare(sources map[string][]byte) map[string]file {
 
 // Has reports whether the page has a file of a name; the empty name is the page itself.
 func Has(name string) bool {
-	_, err := fs.Stat(assets, "assets/"+name) // cheaper than files, because most nodes never serve the page
-	return err == nil || name == "" || name == invitationName
+	// This is cheaper than files, because most nodes never serve the page.
+	_, clientErr := fs.Stat(assets, "client/"+name)
+	_, pageErr := fs.Stat(assets, "page/"+name)
+	return clientErr == nil || pageErr == nil || name == "" || name == invitationName
 }
 
 // Serve sends a file of the page.

@@ -49,12 +49,12 @@ func readTexts(t *testing.T, language string) (texts map[string]string) {
 func readScripts(t *testing.T) (code []byte) {
 	t.Helper()
 
-	names, err := fs.Glob(assets, "assets/*.js")
+	names, err := fs.Glob(assets, "*/*.js")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == "assets/vendor.js" }) {
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == "client/vendor.js" }) {
 		source, err := assets.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

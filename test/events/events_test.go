@@ -60,7 +60,7 @@ func TestAllKindsAreEverywhere(t *testing.T) {
 		for path, list := range map[string]string{
 			"node/rpc/schemas/openapi.json":  `"enum": \[\s+"deposit"[^]]*`,
 			"node/rpc/schemas/asyncapi.json": `"enum": \[\s+"deposit"[^]]*`,
-			"node/web/assets/events.d.ts":    `type EventKind =[^;]*`,
+			"node/web/client/events.d.ts":    `type EventKind =[^;]*`,
 		} {
 			if !strings.Contains(regexp.MustCompile(list).FindString(readFile(t, path)), `"`+kind+`"`) {
 				t.Errorf("%s lacks the kind %s", path, kind)

@@ -26,7 +26,7 @@ func TestHasTooFewDraws(t *testing.T) {
 }
 
 func TestPageNeedsAsManyDraws(t *testing.T) {
-	source, err := os.ReadFile("../../../node/web/assets/winners.js")
+	source, err := os.ReadFile("../../../node/web/page/winners.js")
 	if err != nil {
 		t.Fatal(err)
 	}
