@@ -1,0 +1,91 @@
+// Command layers checks the module in the current directory against layers.yaml. It reads all files, whatever their
+// build tags.
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path"
+	"strings"
+)
+
+func main() {
+	findings, err := checkTree(os.DirFS("."))
+	if err != nil {
+		findings = append(findings, err.Error())
+	}
+
+	if len(findings) > 0 {
+		fmt.Fprintln(os.Stderr, strings.Join(findings, "\n"))
+		os.Exit(1)
+	}
+}
+
+func checkTree(tree fs.FS) (findings []string, err error) {
+	p, err := readPolicy(tree)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", policyFile, err)
+	}
+
+	err = fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == ".":
+			return err
+		case entry.IsDir() && isOutsideModule(tree, name):
+			return fs.SkipDir
+		case path.Ext(name) != ".go":
+			return nil
+		}
+
+		uses, err := readUses(tree, name)
+		for _, used := range uses {
+			if reason := p.objection(name, used); reason != "" {
+				findings = append(findings, fmt.Sprintf("%s must not use %s: %s (%s)", name, used, reason, policyFile))
+			}
+		}
+		return err
+	})
+	return findings, err
+}
+
+func isOutsideModule(tree fs.FS, dir string) bool {
+	_, err := fs.Stat(tree, dir+"/go.mod")
+	name := path.Base(dir)
+	return err == nil || name == "testdata" || name == "node_modules" || strings.HasPrefix(name, ".")
+}
+
+// readUses returns the imports of a file, and the names that it uses of packages such as time: "time.Now".
+func readUses(tree fs.FS, name string) ([]string, error) {
+	source, err := fs.ReadFile(tree, name)
+	if err != nil {
+		return nil, err
+	}
+	file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.SkipObjectResolution)
+	if err != nil {
+		return nil, err
+	}
+
+	var uses []string
+	imports := map[string]string{} // by their names in the file
+	for n := range ast.Preorder(file) {
+		switch n := n.(type) {
+		case *ast.ImportSpec:
+			imported := strings.Trim(n.Path.Value, "\"`")
+			uses = append(uses, imported)
+			if n.Name == nil {
+				imports[imported] = imported
+			} else if !strings.Contains(imported, "/") {
+				imports[n.Name.Name] = imported
+			}
+		case *ast.SelectorExpr:
+			if x, ok := n.X.(*ast.Ident); ok && imports[x.Name] != "" {
+				uses = append(uses, imports[x.Name]+"."+n.Sel.Name)
+			}
+		}
+	}
+	return uses, nil
+}
