@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,9 +14,36 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 )
 
-// apply writes the desired objects. If one of them cannot be written, only objects that depend on
+// apply carries out a plan: first for the objects of the network, then for those of its test, then for the nodes.
+func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredState, h *networkHistory) {
+	if d.isReset {
+		r.resetNetwork(ctx, s)
+		r.applyTest(ctx, s, d)
+		return
+	}
+
+	r.reportPostponedUpgrade(ctx, s, h)
+	for _, w := range d.actions.Warnings {
+		r.recordEvent(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
+	}
+
+	if !s.network.Spec.Paused {
+		r.applyObjects(ctx, s, d)
+	}
+	r.applyTest(ctx, s, d)
+
+	r.monitorNodes(s, d)
+	s.mining = h.miner.Sync(ctx, s.network, r.miningNetwork(s, d))
+}
+
+func (r *Reconciler) applyTest(ctx context.Context, s *observedState, d *desiredState) {
+	s.tested = s.testedNetwork(d)
+	s.retryError = errors.Join(s.retryError, r.tests.Apply(ctx, s.tested))
+}
+
+// applyObjects writes the desired objects. If one of them cannot be written, only objects that depend on
 // it are skipped.
-func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredState) {
+func (r *Reconciler) applyObjects(ctx context.Context, s *observedState, d *desiredState) {
 	r.retryMissingPods(ctx, s)
 	if d.budgets != nil {
 		r.replaceBudgets(ctx, s, d)

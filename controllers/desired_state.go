@@ -22,12 +22,19 @@ type desiredState struct {
 	budgets  []resources.Object // to apply if there are no objects
 	actions  converge.Actions
 	held     []string // validators whose StatefulSets keep their templates
+	isReset  bool     // the network starts again with a new genesis; all other fields are empty
 }
 
 func newDesiredState() *desiredState { return &desiredState{topology: &topology.Topology{}} }
 
 // plan runs the control loop, and turns its actions into objects.
 func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
+	if h.isChainEmpty && s.needsReset() {
+		d := newDesiredState()
+		d.isReset = true
+		return d
+	}
+
 	// The loop compares pods with their desired templates, and decides what the other objects depend on. That rarely
 	// differs from the last time.
 	d := r.build(s, h.budget, nil)

@@ -37,6 +37,7 @@ type observedState struct {
 	nodes         *nodemonitor.Snapshot
 	podIssues     map[string]conditions.Issue // by validator
 	test          *nettest.Test               // that runs now; nil: none does
+	tested        *nettest.Network            // what that test knows of the network; set by apply
 	faults        nettest.Faults
 	mining        *v1alpha1.MiningStatus
 
@@ -48,8 +49,23 @@ type observedState struct {
 	isRetentionPending bool // the policy is Retain, but data may still be deleted with the network
 }
 
-// observe reads the state of a network. An error means that nothing is known about it.
+// observe reads the state of a network, and adds it to the history. An error means that nothing is known about it.
 func (r *Reconciler) observe(ctx context.Context, s *observedState, h *networkHistory) error {
+	setMetrics(s.network)
+	if err := r.readState(ctx, s, h); err != nil {
+		h.isChainEmpty = false
+		h.started = startedValidators{} // pods may run unobserved
+		return err
+	}
+
+	h.started.record(s.keys.Genesis, s.cluster)
+	h.isChainEmpty = s.isChainEmpty(&h.started)
+	r.recordCreationEvents(ctx, s)
+
+	return nil
+}
+
+func (r *Reconciler) readState(ctx context.Context, s *observedState, h *networkHistory) error {
 	n := s.network
 	s.specErrors = append(s.specErrors, validation.Spec(&n.Spec, r.forbiddenLabels)...)
 	s.nodes = r.monitor.Snapshot(client.ObjectKeyFromObject(n))

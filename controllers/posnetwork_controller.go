@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
@@ -69,8 +68,8 @@ type networkHistory struct {
 	miner   miner.Miner
 }
 
-// Reconcile implements reconcile.Reconciler. It waits only for the API server: nodes are polled in
-// the background.
+// Reconcile implements reconcile.Reconciler. It observes, plans, applies, and updates the status. It waits only for the
+// API server: nodes are polled in the background.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	u := stored.Kind(v1alpha1.Kind)
 	err := r.client.Get(ctx, request.NamespacedName, u)
@@ -90,37 +89,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 
 	h := r.historyOf(n)
-	setMetrics(n)
 	s := &observedState{network: n, storedNetwork: u, specErrors: decodeErrors, keys: &networkKeys{}}
+
 	if err := r.observe(ctx, s, h); err != nil {
-		h.isChainEmpty = false
-		h.started = startedValidators{} // pods may run unobserved
 		return ctrl.Result{}, err
 	}
-	h.started.record(s.keys.Genesis, s.cluster)
-	h.isChainEmpty = s.isChainEmpty(&h.started)
-	r.recordCreationEvents(ctx, s)
-
-	if h.isChainEmpty && s.needsReset() {
-		r.resetNetwork(ctx, s)
-		d := newDesiredState()
-		tested := s.testedNetwork(d)
-		s.retryError = errors.Join(s.retryError, r.tests.Apply(ctx, tested), r.tests.Update(ctx, tested, &h.tests))
-		return r.updateStatus(ctx, s, d, h)
-	}
-	r.reportPostponedUpgrade(ctx, s, h)
 	d := r.plan(s, h)
-	for _, w := range d.actions.Warnings {
-		r.recordEvent(ctx, n, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
-	}
-	if !n.Spec.Paused {
-		r.apply(ctx, s, d)
-	}
-	tested := s.testedNetwork(d)
-	s.retryError = errors.Join(s.retryError, r.tests.Apply(ctx, tested))
-	r.monitorNodes(s, d)
-	s.mining = h.miner.Sync(ctx, n, r.miningNetwork(s, d))
-	s.retryError = errors.Join(s.retryError, r.tests.Update(ctx, tested, &h.tests))
+	r.apply(ctx, s, d, h)
 	return r.updateStatus(ctx, s, d, h)
 }
 

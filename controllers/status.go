@@ -30,9 +30,11 @@ import (
 // progress that no watch reports.
 const requeueInterval = 5 * time.Second
 
-// updateStatus writes the status if it has changed, and records events. Errors of the API server
-// are returned for a retry with backoff.
+// updateStatus writes the status of the network and of its test if they have changed, and records events. Errors of
+// the API server are returned for a retry with backoff.
 func (r *Reconciler) updateStatus(ctx context.Context, s *observedState, d *desiredState, h *networkHistory) (ctrl.Result, error) {
+	s.retryError = errors.Join(s.retryError, r.tests.Update(ctx, s.tested, &h.tests))
+
 	result, err := r.writeStatus(ctx, s, d, h)
 	if err = errors.Join(s.retryError, err); err != nil {
 		return ctrl.Result{}, err
