@@ -7,16 +7,13 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/protocol/protocolversion"
 	"github.com/posnet/posnet/node/types"
 )
 
 // ProtocolVersion is the version of the rules for new networks without data and staking. See
 // Params.DefaultVersion.
 const ProtocolVersion = 1
-
-// newestVersion is the newest version of the rules that this program implements. It implements all
-// earlier ones too. Rules get a new version if nodes with the old ones could disagree about a block.
-const newestVersion = 3
 
 // ErrProtocolVersion is the error of a genesis with rules that this program does not implement.
 var ErrProtocolVersion = errors.New("unsupported protocol version")
@@ -33,15 +30,17 @@ func (g *Genesis) Version() uint32 {
 
 // IsEarlier reports whether the network has an earlier protocol version than new networks. This
 // program executes its blocks by the rules of that version.
+//
+// Deprecated: Compare Version with ProtocolVersion.
 func (g *Genesis) IsEarlier() bool { return g.Version() < ProtocolVersion }
 
 func (g *Genesis) checkProtocolVersion() error {
-	if g.Version() <= newestVersion {
+	if g.Version() <= protocolversion.Newest {
 		return nil
 	}
 
 	return fmt.Errorf("genesis: %w: the network has protocol version %d, but this program implements versions up to %d: "+
-		"use another version of posnet, or fork the network", ErrProtocolVersion, g.Version(), newestVersion)
+		"use another version of posnet, or fork the network", ErrProtocolVersion, g.Version(), protocolversion.Newest)
 }
 
 // DefaultVersion returns the version that a new genesis names. Version 3 changes only the rules of staking.

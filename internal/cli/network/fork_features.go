@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/protocol/protocolversion"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -30,22 +31,20 @@ func (f *ForkFeatures) AddFlags(cmd *cobra.Command) {
 		"set spec.protocolVersion, such as 2 for an older image; without the field, staking gets version 3")
 
 	var versions []string
-	for version := range newestVersion {
+	for version := range protocolversion.Newest {
 		versions = append(versions, strconv.Itoa(version+1))
 	}
 	usage.CompleteFlag(cmd, "protocol-version", usage.Complete(usage.Words(versions...)))
 }
-
-// newestVersion is the maximum of spec.protocolVersion.
-const newestVersion = 3
 
 // Check validates the flags.
 func (f *ForkFeatures) Check() error {
 	if f.MaxDataBytes < 0 || f.MaxDataBytes > types.MaxDataBytes {
 		return usage.Errorf("--max-data-bytes %d is invalid: must be 0 to %d", f.MaxDataBytes, types.MaxDataBytes)
 	}
-	if f.ProtocolVersion < 0 || f.ProtocolVersion > newestVersion {
-		return usage.Errorf("--protocol-version %d is invalid: must be 1 to %d", f.ProtocolVersion, newestVersion)
+	if f.ProtocolVersion < 0 || f.ProtocolVersion > protocolversion.Newest {
+		return usage.Errorf("--protocol-version %d is invalid: must be 1 to %d",
+			f.ProtocolVersion, protocolversion.Newest)
 	}
 
 	return nil
