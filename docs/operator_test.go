@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 )
@@ -49,12 +50,12 @@ func objects(t *testing.T) []string {
 	authority := types.GenerateKey()
 	in := topology.Input{Name: n.Name, Spec: &n.Spec, Keys: map[string]topology.Keys{}, Authority: authority.Public()}
 	keys := map[string]config.Keys{}
-	var shares []rollout.StakeRange
+	var shares []converge.StakeRange
 	for _, v := range topology.Validators(&n.Spec) {
 		k := config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
 		keys[v.Name] = k
 		in.Keys[v.Name] = topology.Keys{Sign: k.Sign.Public(), VRF: k.VRF.Public()}
-		shares = append(shares, rollout.NewStakeRange(v.Name, v.Stake))
+		shares = append(shares, converge.NewStakeRange(v.Name, v.Stake))
 	}
 	in.HostConfigs = resources.HostConfigs(n, in.Keys)
 	topo, err := topology.New(in)
@@ -62,7 +63,8 @@ func objects(t *testing.T) []string {
 		t.Fatal(err)
 	}
 	made, err := resources.New(resources.Input{
-		Network: n, Topology: topo, Genesis: topo.Genesis, Keys: keys, Authority: authority, Image: "node", Budget: rollout.NewBudget(shares),
+		Network: n, Topology: topo, Genesis: topo.Genesis, Keys: keys, Authority: authority, Image: "node",
+		Budget: rollout.Budget(converge.NewForecast(shares).Budget()),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -81,7 +81,7 @@ func (r *testApplier) objects() []client.Object {
 	}
 	o, err := resources.New(resources.Input{
 		Network: r.network, Topology: topo, Genesis: topo.Genesis, Keys: private, Authority: key("authority"),
-		Image: "posnet.example/node:v1", Budget: rollout.NewBudget([]rollout.StakeRange{{Name: "alice", Low: 1, High: 1}, {Name: "bob", Low: 1, High: 1}}),
+		Image: "posnet.example/node:v1", Budget: rollout.Budget{Critical: []string{"alice", "bob"}},
 	})
 	if err != nil {
 		r.t.Fatal(err)

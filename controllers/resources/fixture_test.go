@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 )
@@ -58,13 +59,14 @@ func inputWithOverrides(
 	if err != nil {
 		t.Fatal(err)
 	}
-	var stakes []rollout.StakeRange
+	var stakes []converge.StakeRange
 	for _, node := range topo.Nodes {
-		stakes = append(stakes, rollout.NewStakeRange(node.Name, node.Stake))
+		stakes = append(stakes, converge.NewStakeRange(node.Name, node.Stake))
 	}
 	return resources.Input{
 		Network: n, Topology: topo, Genesis: topo.Genesis, Keys: private, Authority: key("authority"),
-		Image: "posnet.example/node:v1", Budget: rollout.NewBudget(stakes),
+		Image:  "posnet.example/node:v1",
+		Budget: rollout.Budget(converge.NewForecast(stakes).Budget()),
 	}
 }
 

@@ -20,6 +20,8 @@ type Budget struct {
 }
 
 // NewBudget returns the budget for validators with these stakes.
+//
+// Deprecated: It ignores jail terms and new proposers. Read the network's PodDisruptionBudgets, or fill in a Budget.
 func NewBudget(stakes []StakeRange) Budget {
 	set := make([]converge.StakeRange, len(stakes))
 	for i, s := range stakes {

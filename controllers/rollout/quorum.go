@@ -3,7 +3,8 @@
 // validator has a third of the stake and the manifest allows a pause of the chain. The package is
 // pure.
 //
-// Its functions offer single rules of posnet's control loop, each for one set of stakes.
+// The operator uses Budget and UpgradeLimiter. The deprecated functions offer single rules of posnet's control loop,
+// each for one set of stakes.
 package rollout
 
 import "github.com/posnet/posnet/internal/control/converge"
@@ -18,6 +19,8 @@ type StakeRange struct {
 
 // NewStakeRange returns the range of a validator's stakes: the effective one, that of the newest
 // block, and that of the spec. A validator that is joining or leaving has 0 among them.
+//
+// Deprecated: Only deprecated functions take a StakeRange. Set Low and High directly.
 func NewStakeRange(name string, stakes ...uint64) StakeRange {
 	return StakeRange(converge.NewStakeRange(name, stakes...))
 }

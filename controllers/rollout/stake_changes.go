@@ -31,4 +31,6 @@ type Changes struct {
 // NewChanges returns the stake changes of a network. Validators join when their nodes have caught
 // up, and before others leave. Nothing is submitted without an online quorum, because no block
 // would include it.
+//
+// Deprecated: Change the stakes in the manifest. The operator and package devnet submit them in a safe order.
 func NewChanges(s Stakes) Changes { return Changes(converge.NewChanges(converge.Stakes(s))) }

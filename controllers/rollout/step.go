@@ -59,6 +59,8 @@ type Step struct {
 // template already, are updated at once. The others follow one at a time, each after the previous
 // one is online: first those that are offline, then by ascending stake. The result is the same
 // until the state changes.
+//
+// Deprecated: It covers only a part of the rules for restarts. Read the conditions of the PosNetwork instead.
 func NextStep(n Network) Step {
 	r := converge.Rollout{AllowQuorumLoss: n.AllowQuorumLoss, Policy: converge.Cluster}
 	var stakes []converge.StakeRange

@@ -68,6 +68,8 @@ func (s *Syncer) StepWithStaking(
 // FilterCurrent returns a function for Step that selects the changes whose old stakes are those of
 // the chain. Others have been applied already, or were computed for an earlier state. It is for
 // networks without staking.
+//
+// Deprecated: It ignores staking. Give Step a function that computes the changes from its argument.
 func FilterCurrent(changes []topology.StakeChange) func(message.Validators) []topology.StakeChange {
 	return func(set message.Validators) []topology.StakeChange { return stakeplan.Chain{Set: set}.Current(changes) }
 }

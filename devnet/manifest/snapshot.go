@@ -21,6 +21,8 @@ type Snapshots map[string]*genesis.Snapshot
 
 // LoadSnapshots reads the snapshots among several files, in the format of EncodeSnapshot or of kubectl
 // get configmap. others are the files without a snapshot.
+//
+// Deprecated: Use LoadObjects, and the field Snapshots of its result.
 func LoadSnapshots(paths []string) (snapshots Snapshots, others []string, err error) {
 	snapshots = Snapshots{}
 	for _, path := range paths {

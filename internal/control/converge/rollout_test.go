@@ -1,19 +1,20 @@
-package rollout_test
+package converge_test
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/controllers/rollout"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // parseNetwork returns a network of validators a, b, c and so on. Each is described by its stake,
 // by o(nline), d(own) or p(od not ready, node online), by the applied template and that of the pod, n(ew) or o(ld) (-: no pod, ?:
 // unknown), and by why the pod does not start.
-func parseNetwork(t *testing.T, allowQuorumLoss bool, words ...string) rollout.Network {
+func parseNetwork(t *testing.T, allowQuorumLoss bool, words ...string) converge.Rollout {
 	t.Helper()
-	n := rollout.Network{AllowQuorumLoss: allowQuorumLoss}
+	n := converge.Rollout{AllowQuorumLoss: allowQuorumLoss, Policy: converge.Cluster}
+	var stakes []converge.StakeRange
 	for i, word := range words {
 		var stake uint64
 		var rest string
@@ -21,19 +22,23 @@ func parseNetwork(t *testing.T, allowQuorumLoss bool, words ...string) rollout.N
 		if _, err := fmt.Sscanf(word, "%d%s", &stake, &rest); err != nil || len(rest) != 3 {
 			t.Fatalf("%q: %v", word, err)
 		}
-		v := rollout.Validator{
-			StakeRange: rollout.NewStakeRange(string(rune('a'+i)), stake), Online: rest[0] != 'd', PodNotReady: rest[0] == 'p', Applied: rest[1] == 'n', Failure: failure,
+		v := converge.Validator{
+			Name: string(rune('a' + i)), Online: rest[0] != 'd', PodReady: rest[0] == 'o', Applied: rest[1] == 'n',
 		}
+		v.Failure.Message = failure
 		switch rest[2] {
 		case 'n':
-			v.Pod = rollout.PodCurrent
+			v.Pod = converge.PodCurrent
 		case 'o':
-			v.Pod = rollout.PodOld
+			v.Pod = converge.PodOld
 		case '?':
-			v.Pod = rollout.PodUnknown
+			v.Pod = converge.PodUnknown
 		}
 		n.Validators = append(n.Validators, v)
+		stakes = append(stakes, converge.NewStakeRange(v.Name, stake))
 	}
+
+	n.Forecast = converge.NewForecast(stakes)
 	return n
 }
 
@@ -79,21 +84,24 @@ func TestNextStep(t *testing.T) {
 		"full nodes one after the other":        {words: []string{"1ooo", "0dnn", "0ooo"}, message: "waiting for b"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := rollout.NextStep(parseNetwork(t, tt.allow, tt.words...))
+			s := parseNetwork(t, tt.allow, tt.words...).Next()
 			if got := formatStep(s); got != tt.want {
 				t.Errorf("the step is %q, want %q", got, tt.want)
 			}
 			if text := s.Progress + "\n" + s.BlockedReason; !strings.Contains(text, tt.message) || tt.message == "" && s.BlockedReason != "" {
 				t.Errorf("the message is %q, want %q", text, tt.message)
 			}
+			if s.Waiting != "" {
+				t.Errorf("the step waits: %s", s.Waiting)
+			}
 		})
 	}
 }
 
-func formatStep(s rollout.Step) string {
+func formatStep(s converge.RolloutStep) string {
 	var parts []string
-	if len(s.Apply) > 0 {
-		parts = append(parts, "apply "+strings.Join(s.Apply, " "))
+	if len(s.Release) > 0 {
+		parts = append(parts, "apply "+strings.Join(s.Release, " "))
 	}
 	if s.ChainPausedBy != "" {
 		parts = append(parts, "pauses "+s.ChainPausedBy)
@@ -104,28 +112,38 @@ func formatStep(s rollout.Step) string {
 	return strings.Join(parts, ", ")
 }
 
+// risingStakes returns the ranges of four validators whose stakes start at 30, 27, 23 and 20.
+func risingStakes(a, b, c, d uint64) []converge.StakeRange {
+	return []converge.StakeRange{
+		{Name: "a", Low: 30, High: a},
+		{Name: "b", Low: 27, High: b},
+		{Name: "c", Low: 23, High: c},
+		{Name: "d", Low: 20, High: d},
+	}
+}
+
 // The stake of a lost key counts as offline.
 func TestNextStepOrphanedStake(t *testing.T) {
 	n := parseNetwork(t, true, "30ooo", "27ooo", "23ooo", "20ooo")
-	n.OrphanedStake = 20
+	n.Forecast = converge.NewForecast(append(risingStakes(30, 27, 23, 20), converge.NewStakeRange("", 20)))
 	want := "restarting d would leave 80 of a total stake of 120 online; more than two thirds are required. Waiting for more validators to be online"
-	if s := rollout.NextStep(n); formatStep(s) != "" || s.BlockedReason != want {
-		t.Errorf("the step is %q: %q", formatStep(s), s.BlockedReason)
+	if s := n.Next(); formatStep(s) != "" || s.Waiting != want || s.BlockedReason != "" {
+		t.Errorf("the step is %+v", s)
 	}
-	n.OrphanedStake = 10
-	if s := rollout.NextStep(n); formatStep(s) != "apply d" {
-		t.Errorf("the step is %q: %q", formatStep(s), s.BlockedReason)
+	n.Forecast = converge.NewForecast(append(risingStakes(30, 27, 23, 20), converge.NewStakeRange("", 10)))
+	if s := n.Next(); formatStep(s) != "apply d" {
+		t.Errorf("the step is %+v", s)
 	}
 }
 
 func TestNextStepStakeRange(t *testing.T) {
 	n := parseNetwork(t, false, "30ooo", "27ooo", "23ooo", "20ooo")
-	n.Validators[3].High = 30 // c has the smallest weight now
-	if s := rollout.NextStep(n); formatStep(s) != "apply c" {
-		t.Errorf("the step is %q: %q", formatStep(s), s.BlockedReason)
+	n.Forecast = converge.NewForecast(risingStakes(30, 27, 23, 30)) // c has the smallest weight now
+	if s := n.Next(); formatStep(s) != "apply c" {
+		t.Errorf("the step is %+v", s)
 	}
-	n.Validators[0].High, n.Validators[1].High, n.Validators[2].High, n.Validators[3].High = 60, 60, 60, 50
-	if s := rollout.NextStep(n); formatStep(s) != "" || !strings.Contains(s.BlockedReason, "d has a third of the stake or more") {
-		t.Errorf("the step is %q: %q", formatStep(s), s.BlockedReason)
+	n.Forecast = converge.NewForecast(risingStakes(60, 60, 60, 50))
+	if s := n.Next(); formatStep(s) != "" || !strings.Contains(s.BlockedReason, "d has a third of the stake or more") {
+		t.Errorf("the step is %+v", s)
 	}
 }

@@ -1,4 +1,4 @@
-package rollout_test
+package converge_test
 
 import (
 	"fmt"
@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/controllers/rollout"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // fakeCluster runs pods, which can fail.
@@ -20,7 +20,7 @@ type fakeCluster struct {
 }
 
 type fakePod struct {
-	stakes           rollout.StakeRange
+	stakes           converge.StakeRange
 	setTemplate      int // template of the StatefulSet
 	podTemplate      int // template of the pod; -1: there is none
 	stepsUntilOnline int
@@ -34,18 +34,23 @@ func (w *fakeCluster) isFailed(p *fakePod) bool {
 	return p.podTemplate >= 0 && (p.failed || p.podTemplate == w.brokenTemplate)
 }
 
-func (w *fakeCluster) observe() rollout.Network {
-	n := rollout.Network{AllowQuorumLoss: w.allowQuorumLoss}
+func (w *fakeCluster) observe() converge.Rollout {
+	n := converge.Rollout{
+		Forecast:        converge.NewForecast(w.ranges()),
+		AllowQuorumLoss: w.allowQuorumLoss,
+		Policy:          converge.Cluster,
+	}
 	for _, p := range w.pods {
-		v := rollout.Validator{StakeRange: p.stakes, Online: w.online(p), Applied: p.setTemplate == w.desiredTemplate}
+		v := converge.Validator{Name: p.stakes.Name, Online: w.online(p), Applied: p.setTemplate == w.desiredTemplate}
+		v.PodReady = v.Online
 		switch {
 		case p.podTemplate == w.desiredTemplate:
-			v.Pod = rollout.PodCurrent
+			v.Pod = converge.PodCurrent
 		case p.podTemplate >= 0:
-			v.Pod = rollout.PodOld
+			v.Pod = converge.PodOld
 		}
 		if w.isFailed(p) {
-			v.Failure = "the image is missing"
+			v.Failure.Message = "the image is missing"
 		}
 		n.Validators = append(n.Validators, v)
 	}
@@ -57,14 +62,14 @@ func (w *fakeCluster) pod(name string) *fakePod {
 }
 
 // step applies the next step, after checking it.
-func (w *fakeCluster) step() rollout.Step {
+func (w *fakeCluster) step() converge.RolloutStep {
 	n := w.observe()
-	s := rollout.NextStep(n)
+	s := n.Next()
 	var restarting []*fakePod
-	busy := slices.ContainsFunc(n.Validators, func(v rollout.Validator) bool {
-		return v.Applied && !(v.Online && v.Pod == rollout.PodCurrent)
+	busy := slices.ContainsFunc(n.Validators, func(v converge.Validator) bool {
+		return v.Applied && !(v.Online && v.Pod == converge.PodCurrent)
 	})
-	for _, name := range s.Apply {
+	for _, name := range s.Release {
 		if p := w.pod(name); w.online(p) {
 			restarting = append(restarting, p)
 		}
@@ -75,7 +80,7 @@ func (w *fakeCluster) step() rollout.Step {
 	for _, p := range restarting {
 		w.checkRestart(p, s)
 	}
-	for _, name := range s.Apply {
+	for _, name := range s.Release {
 		w.pod(name).setTemplate = w.desiredTemplate
 	}
 	for _, name := range s.Delete {
@@ -90,7 +95,7 @@ func (w *fakeCluster) step() rollout.Step {
 
 // checkRestart checks the restart of an online pod: no pod that is offline or has less stake is
 // pending, and the others are a quorum, unless p is critical and the chain may pause.
-func (w *fakeCluster) checkRestart(p *fakePod, s rollout.Step) {
+func (w *fakeCluster) checkRestart(p *fakePod, s converge.RolloutStep) {
 	offline, critical := 0, 0
 	for i, other := range w.pods {
 		if other == p {
@@ -109,8 +114,8 @@ func (w *fakeCluster) checkRestart(p *fakePod, s rollout.Step) {
 	}
 }
 
-func (w *fakeCluster) ranges() []rollout.StakeRange {
-	out := make([]rollout.StakeRange, len(w.pods))
+func (w *fakeCluster) ranges() []converge.StakeRange {
+	out := make([]converge.StakeRange, len(w.pods))
 	for i, p := range w.pods {
 		out[i] = p.stakes
 	}
@@ -146,11 +151,12 @@ func (w *fakeCluster) advance(withFailures bool) {
 }
 
 // run applies steps until the rollout is complete or blocked.
-func (w *fakeCluster) run(failures int) (done bool, last rollout.Step) {
+func (w *fakeCluster) run(failures int) (done bool, last converge.RolloutStep) {
 	for i := range failures + 40*len(w.pods) {
 		s := w.step()
 		w.advance(i < failures)
-		if s.BlockedReason == "" && s.Progress == "" && !slices.ContainsFunc(w.pods, func(p *fakePod) bool { return !w.online(p) || p.podTemplate != w.desiredTemplate }) {
+		isIdle := s.BlockedReason == "" && s.Waiting == "" && s.Progress == ""
+		if isIdle && !slices.ContainsFunc(w.pods, func(p *fakePod) bool { return !w.online(p) || p.podTemplate != w.desiredTemplate }) {
 			return true, s
 		}
 		last = s
@@ -162,7 +168,7 @@ func newFakeCluster(rt *rapid.T) *fakeCluster {
 	w := &fakeCluster{rt: rt, allowQuorumLoss: rapid.Bool().Draw(rt, "allowQuorumLoss"), brokenTemplate: -2}
 	for i := range rapid.IntRange(1, 7).Draw(rt, "validators") {
 		stakes := rapid.SliceOfN(rapid.Uint64Range(0, 9), 1, 2).Draw(rt, "stakes")
-		w.pods = append(w.pods, &fakePod{stakes: rollout.NewStakeRange(fmt.Sprint("v", i), stakes...)})
+		w.pods = append(w.pods, &fakePod{stakes: converge.NewStakeRange(fmt.Sprint("v", i), stakes...)})
 	}
 	return w
 }

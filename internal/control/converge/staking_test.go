@@ -1,11 +1,11 @@
-package rollout_test
+package converge_test
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -49,7 +49,7 @@ func TestChangesWithStaking(t *testing.T) {
 			want: "the stake of c changes from 100 to 300|b leaves with its stake of 100 after the end of the epoch|",
 		},
 	} {
-		s := rollout.Stakes{Staking: &message.Staking{}, Online: map[types.PublicKey]bool{}}
+		s := converge.Stakes{Staking: &message.Staking{}, Online: map[types.PublicKey]bool{}}
 		for i, stake := range tt.desired {
 			v := pool{State: active, OwnStake: 100, NextStake: 100}
 			desired := genesis.Validator{Name: string(rune('a' + i)), Key: types.PublicKey{byte(i + 1)}, Stake: stake}
@@ -70,7 +70,7 @@ func TestChangesWithStaking(t *testing.T) {
 			}
 		}
 
-		c := rollout.NewChanges(s)
+		c := converge.NewChanges(s)
 		blocked, _, _ := strings.Cut(c.BlockedReason, ":")
 		if got := topology.FormatChanges(c.Send) + "|" + c.Waiting + "|" + blocked; got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)

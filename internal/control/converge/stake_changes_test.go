@@ -1,4 +1,4 @@
-package rollout_test
+package converge_test
 
 import (
 	"fmt"
@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -26,9 +26,9 @@ func key(name string) types.PublicKey {
 
 // parseStakes parses stakes such as "alice 30, bob 27". The name bob' stands for bob with another
 // key.
-func parseStakes(t *testing.T, online, chain, desired string) rollout.Stakes {
+func parseStakes(t *testing.T, online, chain, desired string) converge.Stakes {
 	t.Helper()
-	s := rollout.Stakes{Online: map[types.PublicKey]bool{}}
+	s := converge.Stakes{Online: map[types.PublicKey]bool{}}
 	for _, name := range strings.Fields(online) {
 		s.Online[key(name)] = true
 	}
@@ -102,7 +102,7 @@ func TestChanges(t *testing.T) {
 			send: "the stake of alice changes from 9007199254740980 to 11, the stake of bob changes from 11 to 9007199254740980"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := rollout.NewChanges(parseStakes(t, tt.online, tt.chain, tt.desired))
+			c := converge.NewChanges(parseStakes(t, tt.online, tt.chain, tt.desired))
 			if got := topology.FormatChanges(c.Send); got != tt.send {
 				t.Errorf("submitted:\n got %s\nwant %s", got, tt.send)
 			}
@@ -118,7 +118,7 @@ func TestChanges(t *testing.T) {
 
 // In a network with the maximum number of validators, one has to leave before another one joins.
 func TestChangesAtMaxValidators(t *testing.T) {
-	s := rollout.Stakes{Online: map[types.PublicKey]bool{key("new"): true}}
+	s := converge.Stakes{Online: map[types.PublicKey]bool{key("new"): true}}
 	for i := range types.MaxValidators {
 		name := fmt.Sprint("v", i)
 		s.Online[key(name)] = true
@@ -126,7 +126,7 @@ func TestChangesAtMaxValidators(t *testing.T) {
 		s.Desired = append(s.Desired, genesis.Validator{Name: name, Key: key(name), Stake: 1})
 	}
 	s.Desired[7] = genesis.Validator{Name: "new", Key: key("new"), Stake: 1}
-	if c := rollout.NewChanges(s); topology.FormatChanges(c.Send) != "v7 leaves with its stake of 1, new joins with a stake of 1" {
+	if c := converge.NewChanges(s); topology.FormatChanges(c.Send) != "v7 leaves with its stake of 1, new joins with a stake of 1" {
 		t.Errorf("submitted: %s; %+v", topology.FormatChanges(c.Send), c)
 	}
 }
@@ -135,7 +135,7 @@ func TestChangesAtMaxValidators(t *testing.T) {
 func TestChangesRestoreQuorum(t *testing.T) {
 	s := parseStakes(t, "alice bob", "alice 30, bob 27, carol 90", "alice 90, bob 90, carol 90")
 	s.Chain.Validators[2].EffectiveStake = 1
-	c := rollout.NewChanges(s)
+	c := converge.NewChanges(s)
 	if got, want := topology.FormatChanges(c.Send), "the stake of alice changes from 30 to 90, the stake of bob changes from 27 to 90"; got != want {
 		t.Errorf("submitted:\n got %s\nwant %s", got, want)
 	}
@@ -158,8 +158,8 @@ func (c *fakeChain) isQuorum(stakes map[string]uint64) bool {
 	return 3*online > 2*total
 }
 
-func (c *fakeChain) stakes(desired map[string]uint64) rollout.Stakes {
-	s := rollout.Stakes{Online: map[types.PublicKey]bool{}}
+func (c *fakeChain) stakes(desired map[string]uint64) converge.Stakes {
+	s := converge.Stakes{Online: map[types.PublicKey]bool{}}
 	for _, name := range testNames {
 		s.Online[key(name)] = c.online[name]
 		if c.newest[name]+c.previous[name] > 0 {
@@ -213,8 +213,8 @@ func TestChangesKeepQuorum(t *testing.T) {
 }
 
 // applyChanges applies the changes that can be submitted now.
-func (c *fakeChain) applyChanges(rt *rapid.T, desired map[string]uint64) rollout.Changes {
-	changes := rollout.NewChanges(c.stakes(desired))
+func (c *fakeChain) applyChanges(rt *rapid.T, desired map[string]uint64) converge.Changes {
+	changes := converge.NewChanges(c.stakes(desired))
 	if len(changes.Send) > 0 && !c.isQuorum(c.previous) {
 		rt.Fatalf("%s: submitted while the quorum is lost", topology.FormatChanges(changes.Send))
 	}
