@@ -25,8 +25,16 @@ type Engines struct {
 	rule     string        // of all builders; empty: buildOnDemand
 	farDelay time.Duration // of all messages from and to node 0, in addition to Scenario.Delay
 	liveness bool          // see livenessMode
-	hasUser  bool          // see user
+
+	// drive changes the network and advances its time, before the run continues to its end; nil: none.
+	drive func(*Simulation)
 }
+
+// The builder rules of scenarios.
+const (
+	alwaysBuild   = "true"
+	buildOnDemand = "pool.size >= 1"
+)
 
 const (
 	builderInterval = 100 * time.Millisecond

@@ -134,8 +134,8 @@ func Run(s *Scenario, trace io.Writer) Result {
 			w.liveness.begin()
 		}
 	})
-	if w.failure == nil && s.Engines != nil && s.Engines.hasUser {
-		newUser(w).run()
+	if w.failure == nil && s.Engines != nil && s.Engines.drive != nil {
+		s.Engines.drive(w)
 	}
 	for w.failure == nil && !w.done() {
 		if !w.runNext(math.MaxInt64) {

@@ -5,13 +5,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/types"
-)
-
-// The builder rules of scenarios.
-const (
-	alwaysBuild   = "true"
-	buildOnDemand = "pool.size >= 1"
 )
 
 // livenessScenario returns a network for livenessMode. Scenario.Heights counts from the recovery of the core.
@@ -119,23 +112,4 @@ func (s *Scenario) addPrefix(rng *rand.Rand, validators int) {
 	case 1, 2:
 		s.Faults = append(s.Faults, recoverableDiskLoss(untilHealed, rng.IntN(validators)))
 	}
-}
-
-// nextHostileRecord returns a record that moves weight: it takes tokens from the faucet, and delegates and
-// undelegates in large and tiny amounts. It returns nil when the nodes have committed enough blocks.
-func (c *client) nextHostileRecord(p *engineProcess) *types.Record {
-	w := c.w
-	if w.pools() == nil || w.reachedHeights() || w.rng.IntN(4) == 0 {
-		return c.nextTransfer(p)
-	}
-
-	balance := w.reference.chain.State().Account(c.account).Balance
-	if balance < initialBalance/2 {
-		mint := &types.Record{
-			Type: types.Transfer, Time: p.now(), Sender: types.Genesis, Receiver: c.account, Amount: initialBalance,
-		}
-		return mint.Finalize()
-	}
-
-	return c.delegation(p, []uint64{1, balance, 1 + w.rng.Uint64N(balance)}[w.rng.IntN(3)])
 }
