@@ -27,14 +27,16 @@ console.log(readFileSync(0, "utf8").trim().split("\n").map(guestName).join("\n")
 func namesOnPage(t *testing.T, keys []types.PublicKey) []string {
 	t.Helper()
 
-	suitetest.DependOnSources(t, "node/web/assets")
+	suitetest.DependOnSources(t, "node/web")
 	if _, err := exec.LookPath("node"); err != nil {
 		suitetest.SkipMissing(t, "node is not installed: install Node 20.19 or later")
 	}
 
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../node/web/assets")); err != nil {
-		t.Fatal(err)
+	for _, part := range []string{"client", "page"} {
+		if err := os.CopyFS(dir, os.DirFS("../../node/web/"+part)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	if err := os.WriteFile(filepath.Join(dir, "package.json"), []byte(`{"type": "module"}`), 0o600); err != nil {
 		t.Fatal(err)

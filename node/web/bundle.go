@@ -10,29 +10,24 @@ import (
 	"strings"
 )
 
-const (
-	// pageModule is served together with the modules that only the page uses. One file compresses much better than
-	// many, and a phone needs fewer requests.
-	pageModule = "app.js"
-	// clientModule is public, so it and its imports are served one by one.
-	clientModule = "client.js"
-)
+// pageModule is served together with the modules of the page that it imports. One file compresses much better than
+// many, and a phone needs fewer requests.
+const pageModule = "app.js"
 
 var (
 	importLine  = regexp.MustCompile(`(?m)^import \{([\w\s,]*)\} from "\./([\w.]+)";$`)
 	exportLine  = regexp.MustCompile(`(?m)^export ((?:const|function|async function) (\w+))`)
-	dependency  = regexp.MustCompile(`(?m)^(?:import|export|\}) .*?"\./([\w.]+)";$`)
 	unsupported = regexp.MustCompile(`(?m)^(import|export)\b.*`)
 )
 
 // bundle joins the modules of the page. Each keeps its own scope, but their exports share one. So exported names
 // must be unique and constant, and imports must not rename them or form a cycle.
 type bundle struct {
-	sources  map[string][]byte
-	separate map[string]bool     // the modules of the client
-	imports  map[string][]string // names, by separate module
-	joined   map[string]bool     // false while the imports of the module are being added
-	code     strings.Builder
+	dir     fs.FS
+	sources map[string][]byte
+	imports map[string][]string // names, by module of the client
+	joined  map[string]bool     // false while the imports of the module are being added
+	code    strings.Builder
 }
 
 // bundled returns the files of readSources, with the modules of the page joined into one.
@@ -43,13 +38,12 @@ func bundled(dir fs.FS) (map[string][]byte, error) {
 	}
 
 	b := bundle{
-		sources:  sources,
-		separate: map[string]bool{},
-		imports:  map[string][]string{},
-		joined:   map[string]bool{},
+		dir:     dir,
+		sources: sources,
+		imports: map[string][]string{},
+		joined:  map[string]bool{},
 	}
 
-	b.keepSeparate(clientModule)
 	if err := b.add(pageModule); err != nil {
 		return nil, err
 	}
@@ -83,15 +77,10 @@ func readSources(dir fs.FS) (map[string][]byte, error) {
 	return sources, nil
 }
 
-func (b *bundle) keepSeparate(name string) {
-	if b.separate[name] {
-		return
-	}
-
-	b.separate[name] = true
-	for _, match := range dependency.FindAllSubmatch(b.sources[name], -1) {
-		b.keepSeparate(string(match[1]))
-	}
+// isClientFile reports whether a file belongs to the client. Its modules are public, so they are served one by one.
+func isClientFile(dir fs.FS, name string) bool {
+	_, err := fs.Stat(dir, "client/"+name)
+	return err == nil
 }
 
 // add appends a module after those that it imports, which is the order in which a browser would run them.
@@ -114,7 +103,7 @@ func (b *bundle) add(name string) error {
 			return fmt.Errorf("%s renames an import from %s: use the exported name", name, module)
 		}
 
-		if b.separate[module] {
+		if isClientFile(b.dir, module) {
 			b.imports[module] = append(b.imports[module], names...)
 		} else if err := b.add(module); err != nil {
 			return err

@@ -47,6 +47,21 @@ func TestNoImportCycle(t *testing.T) {
 	}
 }
 
+// The flat URLs would let such an import work in a browser, but the npm package has only the client.
+func TestClientImportsNothingOfThePage(t *testing.T) {
+	for name, f := range files() {
+		if path.Ext(name) != ".js" || !isClientFile(assets, name) {
+			continue
+		}
+
+		for _, imported := range readImports(t, name, f.plain) {
+			if !isClientFile(assets, imported) {
+				t.Errorf("client/%s imports %s, which is not a part of the client", name, imported)
+			}
+		}
+	}
+}
+
 // readImports returns the files after "from" in the imports and exports of a module. Imports of types are comments.
 func readImports(t *testing.T, name string, source []byte) (imported []string) {
 	t.Helper()

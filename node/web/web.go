@@ -93,9 +93,8 @@ func prepare(sources map[string][]byte) map[string]file {
 // Has reports whether the page has a file of a name; the empty name is the page itself.
 func Has(name string) bool {
 	// This is cheaper than files, because most nodes never serve the page.
-	_, clientErr := fs.Stat(assets, "client/"+name)
-	_, pageErr := fs.Stat(assets, "page/"+name)
-	return clientErr == nil || pageErr == nil || name == "" || name == invitationName
+	_, err := fs.Stat(assets, "page/"+name)
+	return err == nil || isClientFile(assets, name) || name == "" || name == invitationName
 }
 
 // Serve sends a file of the page.

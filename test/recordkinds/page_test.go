@@ -13,14 +13,21 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-const assetsDir = "../../node/web/assets"
+const (
+	clientDir = "../../node/web/client"
+	pageDir   = "../../node/web/page"
+)
 
 // fieldsWithoutRow are the fields that the details of a record omit. The heading or another row shows them, or the
 // JSON below.
 var fieldsWithoutRow = []string{"type", "id", "time", "prev_hash"}
 
+// readAsset returns a file of the page or the client.
 func readAsset(t *testing.T, name string) string {
-	text, err := os.ReadFile(filepath.Join(assetsDir, name))
+	text, err := os.ReadFile(filepath.Join(pageDir, name))
+	if os.IsNotExist(err) {
+		text, err = os.ReadFile(filepath.Join(clientDir, name))
+	}
 	must(t, err)
 
 	return string(text)
@@ -49,7 +56,7 @@ func objectKeys(t *testing.T, script, constant string) (keys []string) {
 }
 
 func languages(t *testing.T) (names []string) {
-	files, err := filepath.Glob(filepath.Join(assetsDir, "??.json"))
+	files, err := filepath.Glob(filepath.Join(pageDir, "??.json"))
 	if len(files) == 0 {
 		t.Fatalf("the page has no languages: %v", err)
 	}
@@ -107,10 +114,11 @@ func checkPageInNode(t *testing.T, examples []example) {
 		suitetest.SkipMissing(t, "node is not installed: install Node 20.19 or later")
 	}
 
-	suitetest.DependOnSources(t, "node/web/assets")
+	suitetest.DependOnSources(t, "node/web")
 
 	dir := t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS(assetsDir)))
+	must(t, os.CopyFS(dir, os.DirFS(clientDir)))
+	must(t, os.CopyFS(dir, os.DirFS(pageDir)))
 	must(t, os.CopyFS(dir, os.DirFS("testdata")))
 
 	var records []json.RawMessage
