@@ -1,6 +1,6 @@
 // What the page knows of the network. Events are shown once per frame.
 import { batch, computed, signal } from "./vendor.js";
-import { connect } from "./client.js";
+import { Network, ResetError } from "./client.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
 
@@ -9,10 +9,9 @@ import { clean } from "./text.js";
 const keptBlocks = 500;
 const keptPenalties = 100;
 const refreshInterval = 1000; // milliseconds between requests for what has no events
-const retryDelays = [250, 500, 1000, 2000, 4000];
-// A connection can die without closing, as when a phone leaves the Wi-Fi. These count refreshes without a response.
+const fetchTimeout = 15_000; // milliseconds; the client detects only a silent websocket
+// A connection can die without closing, as when a phone leaves the Wi-Fi. This counts refreshes without a response.
 const staleAfter = 5;
-const reconnectAfter = 15;
 
 /** The connection, or null while there is none. */
 export const node = signal(/** @type {Client | null} */ (null));
@@ -105,10 +104,6 @@ function addBlocks(list) {
 /** Loads what has no events, and returns a function that shows it. */
 async function load(client) {
   const [s, v, f] = await Promise.all([client.call("status"), client.call("validators"), client.call("fairness")]);
-  if (status.value && status.value.networkId !== s.networkId) {
-    location.reload();
-    throw new Error("the network was reset");
-  }
 
   const query = { kinds: ["slash", "jail", "return", "ban"], newest: true, limit: keptPenalties };
   const [bonds, page] = s.params.staking ? await Promise.all([client.call("staking"), client.call("events", query)]) : [];
@@ -133,12 +128,21 @@ async function load(client) {
   };
 }
 
+/**
+ * @param {string} path
+ * @param {RequestInit} options
+ */
+function fetchFromNode(path, options) {
+  const signal = AbortSignal.timeout?.(fetchTimeout); // Safari 15 lacks it
+  return fetch(new URL(path, import.meta.url), { ...options, signal });
+}
+
 /** Loads what was missed, and what came before the page was opened. */
 async function catchUp(client) {
   await client.call("subscribe", { topics: ["winners", "pool"] });
 
   const [update, { winners }, { headers }] = await Promise.all([
-    load(client), client.call("winners", { limit: keptBlocks }), fetch(new URL("version", import.meta.url), { method: "HEAD" }),
+    load(client), client.call("winners", { limit: keptBlocks }), fetchFromNode("version", { method: "HEAD" }),
   ]);
   const difference = Date.now() - Date.parse(headers.get("date"));
   clockDifference = Math.abs(difference) > 2000 ? difference : 0; // the header has whole seconds
@@ -155,15 +159,15 @@ async function catchUp(client) {
 }
 
 let refreshing = null; // the connection with a refresh in progress
-let abandon = () => {}; // gives up the current connection
 
 async function refresh() {
   now.value = Date.now();
   if (document.hidden) return;
-  if (++missedRefreshes.value >= reconnectAfter) abandon();
+  missedRefreshes.value++;
 
   const client = node.value;
-  if (!client || refreshing === client) return;
+  if (!client) return updateProblem();
+  if (refreshing === client) return;
 
   refreshing = client;
   try {
@@ -176,37 +180,55 @@ async function refresh() {
 }
 
 /** Keeps a connection for as long as the page is open. */
-export async function start() {
+export function start() {
   setInterval(refresh, refreshInterval);
   document.addEventListener("visibilitychange", () => {
     if (Date.now() - updatedAt.value > staleAfter * refreshInterval) missedRefreshes.value = staleAfter;
     refresh();
   });
 
-  for (let attempt = 0; ; attempt++) {
+  follow(new Network());
+}
+
+/**
+ * Subscribes on each connection of the network. Network retries, closes silent connections and detects a reset.
+ * With a single address, it stays with a node that is halted or behind.
+ * @param {Network} network
+ */
+async function follow(network) {
+  for (;;) {
     let client;
     try {
-      client = await connect();
+      client = await network.client({ timeout: Infinity });
       client.onevent = onevent;
-      missedRefreshes.value = 0;
+      await catchUp(client);
+      await client.closed;
+    } catch (error) {
+      if (error instanceof ResetError) return location.reload();
 
-      const abandoned = new Promise((resolve) => (abandon = resolve));
-      await Promise.race([catchUp(client), abandoned]);
-      attempt = 0;
-      await Promise.race([client.closed, abandoned]);
-    } catch {
-      problem.value = await rejection();
+      client?.close();
+      await new Promise((resolve) => setTimeout(resolve, refreshInterval)); // the node may be busy
     }
-    client?.close();
     node.value = null;
-    await new Promise((resolve) => setTimeout(resolve, retryDelays[Math.min(attempt, retryDelays.length - 1)]));
   }
+}
+
+let isUpdatingProblem = false;
+
+async function updateProblem() {
+  if (isUpdatingProblem) return;
+
+  isUpdatingProblem = true;
+  const reason = await rejection();
+  isUpdatingProblem = false;
+
+  if (!node.value) problem.value = reason;
 }
 
 /** Asks by HTTP why a websocket was rejected, which browsers hide. */
 async function rejection() {
   try {
-    const response = await fetch(new URL("./", import.meta.url), { method: "POST", body: '{"op":"status"}' });
+    const response = await fetchFromNode("./", { method: "POST", body: '{"op":"status"}' });
     return response.ok ? "" : (await response.json()).error;
   } catch {
     return "";
