@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
@@ -41,13 +42,13 @@ var (
 	quotedWord  = regexp.MustCompile(`"(\w+)"`)
 )
 
-// addNetwork runs a network in dir, and adds the operations and routes of its node. It also completes the outputs.
-func (f features) addNetwork(ctx context.Context, bin *programs, dir string, all outputs) error {
+// addNetwork runs a network with the program in dir, and adds the operations and routes of its node.
+func (f features) addNetwork(ctx context.Context, dir string) error {
 	ctx, stop := context.WithTimeout(ctx, networkTimeout)
 	defer stop()
 
 	var stderr bytes.Buffer
-	up := exec.CommandContext(ctx, bin.path("posnet"), "up", "-f", "-",
+	up := exec.CommandContext(ctx, filepath.Join(dir, "posnet"), "up", "-f", "-",
 		"--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0")
 	up.Dir = dir
 	up.Stdin = strings.NewReader(manifest)
@@ -66,7 +67,6 @@ func (f features) addNetwork(ctx context.Context, bin *programs, dir string, all
 	api, monitoring, err := readAddresses(stdout)
 	if err == nil {
 		err = f.addNode(ctx, api, monitoring)
-		all.sampleCommands(ctx, bin, dir, api)
 	}
 
 	stop()

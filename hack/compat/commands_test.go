@@ -1,14 +1,12 @@
 package main
 
 import (
-	"os"
 	"testing"
 
 	"github.com/spf13/cobra"
-)
 
-// changeEnv makes the test binary a Cobra program, with the change of commandChanges that it names.
-const changeEnv = "COMPAT_TEST_CHANGE"
+	"github.com/posnet/posnet/hack/compat/describe"
+)
 
 var commandChanges = map[string]struct {
 	apply   func(up *cobra.Command)
@@ -41,53 +39,41 @@ var commandChanges = map[string]struct {
 		c.ResetFlags()
 		c.Flags().String("plain", "", "usage")
 	}, "--plain: value changed"},
+	"optional value": {func(c *cobra.Command) { c.Flag("filename").NoOptDefVal = "-" }, "--filename: value changed"},
 	"type of hidden flag": {func(c *cobra.Command) {
 		c.ResetFlags()
 		c.Flags().IntP("filename", "f", 0, "usage")
 		_ = c.Flags().MarkHidden("filename")
-	}, "--filename: removed"},
+	}, "--filename: value changed"},
 }
 
-func TestMain(m *testing.M) {
-	change, isProgram := commandChanges[os.Getenv(changeEnv)]
-	if !isProgram {
-		os.Exit(m.Run())
+func readCommands(t *testing.T, program *cobra.Command) *surface {
+	described, err := describe.Programs(program)
+	must(t, err)
+
+	f := features{}
+	for name, attributes := range described {
+		f[name] = attributes
 	}
-
-	fail := func(*cobra.Command, []string) { panic("the check must not run a command") }
-	up := &cobra.Command{Use: "up", Short: "Run a network", Run: fail}
-	up.Flags().StringP("filename", "f", "", "usage")
-	up.Flags().Bool("plain", false, "usage")
-
-	program := &cobra.Command{Use: "posnet", Args: cobra.NoArgs, Run: fail}
-	program.CompletionOptions.DisableDefaultCmd = true
-	program.AddCommand(up)
-
-	change.apply(up)
-	if program.Execute() != nil {
-		os.Exit(2)
-	}
+	return &surface{features: f}
 }
 
 func TestCommands(t *testing.T) {
-	self, err := os.Executable()
-	must(t, err)
-	dir := t.TempDir()
-	must(t, os.Symlink(self, newPrograms(dir).path("posnet")))
+	read := func(t *testing.T, change string) *surface {
+		fail := func(*cobra.Command, []string) { t.Error("the check must not run a command") }
+		up := &cobra.Command{Use: "up", Short: "Run a network", Run: fail}
+		up.Flags().StringP("filename", "f", "", "usage")
+		up.Flags().Bool("plain", false, "usage")
 
-	read := func(t *testing.T, change string, release features) *surface {
-		t.Setenv(changeEnv, change)
-		bin := newPrograms(dir)
+		program := &cobra.Command{Use: "posnet", Run: fail}
+		program.AddCommand(up)
 
-		f := features{}
-		must(t, f.addCommand(t.Context(), bin, "posnet"))
-		f.addHidden(t.Context(), bin, release)
-		return &surface{features: f}
+		commandChanges[change].apply(up)
+		return readCommands(t, program)
 	}
 
-	release := read(t, "none", nil)
-	releases := record(t, release)
+	releases := record(t, read(t, "none"))
 	for name, change := range commandChanges {
-		t.Run(name, func(t *testing.T) { checkVerdict(t, releases, read(t, name, release.features), change.message) })
+		t.Run(name, func(t *testing.T) { checkVerdict(t, releases, read(t, name), change.message) })
 	}
 }

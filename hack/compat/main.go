@@ -50,14 +50,7 @@ func run() error {
 	}
 	defer os.RemoveAll(work)
 
-	var releases []*surface
-	if *record == "" {
-		if releases, err = readBaselines(releasesDir); err != nil {
-			return err
-		}
-	}
-
-	tree, err := readTree(ctx, *source, work, releases)
+	tree, err := readTree(ctx, *source, work)
 	if err != nil {
 		return err
 	}
@@ -65,40 +58,23 @@ func run() error {
 	if *record != "" {
 		return tree.write(filepath.Join(releasesDir, *record), filter)
 	}
+
+	releases, err := readBaselines(releasesDir)
+	if err != nil {
+		return err
+	}
 	return check(os.Stdout, releases, tree)
 }
 
-// readTree returns the interfaces of a source tree, with the commands and flags of the releases that it hides. It
-// builds the programs into the directory work.
-func readTree(ctx context.Context, source, work string, releases []*surface) (*surface, error) {
-	m, err := loadModule(ctx, source)
+// readTree returns the interfaces of a source tree. It builds the programs into the directory work.
+func readTree(ctx context.Context, source, work string) (*surface, error) {
+	packages, err := publicPackages(ctx, source)
 	if err != nil {
-		return nil, err
-	}
-	packages, err := m.publicPackages()
-	if err != nil {
-		return nil, err
-	}
-
-	bin := newPrograms(work)
-	if err := bin.build(ctx, source); err != nil {
 		return nil, err
 	}
 
 	f := features{}
-	if err := f.addPrograms(ctx, bin); err != nil {
-		return nil, err
-	}
-	for _, release := range releases {
-		f.addHidden(ctx, bin, release.features)
-	}
-
-	helps, err := f.helpsWithOutput(ctx, bin)
-	if err != nil {
-		return nil, err
-	}
-	all, err := deriveOutputs(m, helps)
-	if err != nil {
+	if err := f.addPrograms(ctx, source, work); err != nil {
 		return nil, err
 	}
 
@@ -107,9 +83,7 @@ func readTree(ctx context.Context, source, work string, releases []*surface) (*s
 		f.addChartValues(source),
 		f.addMetrics(source),
 		f.addNPMPackage(os.DirFS(source)),
-		all.sampleMarshalers(ctx, source, work),
-		f.addNetwork(ctx, bin, work, all),
-		f.addOutputs(all),
+		f.addNetwork(ctx, work),
 	)
 	return &surface{packages: packages, features: f}, err
 }

@@ -1,9 +1,13 @@
 package main
 
 import (
+	"context"
 	"fmt"
+	"go/importer"
 	"go/token"
 	"go/types"
+	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -12,15 +16,30 @@ import (
 
 const modulePrefix = "github.com/posnet/posnet/"
 
-// publicPackages returns the packages that export something to other modules.
-func (m *module) publicPackages() (map[string]*types.Package, error) {
+// publicPackages returns the packages that export something to other modules. Their types come from the export data
+// in the build cache.
+func publicPackages(ctx context.Context, source string) (map[string]*types.Package, error) {
+	const libraries = `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}} {{.Export}}{{end}}`
+	text, err := output(ctx, "go", "list", "-C", source, "-buildvcs=false", "-export", "-f", libraries, "./...")
+	if err != nil {
+		return nil, err
+	}
+
+	exportFiles := map[string]string{}
+	for line := range strings.Lines(text) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		exportFiles[path] = file
+	}
+	open := func(path string) (io.ReadCloser, error) { return os.Open(exportFiles[path]) }
+	loader := importer.ForCompiler(token.NewFileSet(), "gc", open)
+
 	public := map[string]*types.Package{}
-	for path, listed := range m.listed {
-		if listed.DepOnly || listed.Name == "main" || len(listed.GoFiles) == 0 || isInternal(path) {
+	for path := range exportFiles {
+		if isInternal(path) {
 			continue
 		}
 
-		p, err := m.importer.Import(path)
+		p, err := loader.Import(path)
 		if err != nil {
 			return nil, fmt.Errorf("load %s: %w", path, err)
 		}

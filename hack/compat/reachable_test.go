@@ -19,10 +19,14 @@ func (i sourceImporter) Import(name string) (*types.Package, error) { return i[n
 // readPackages type-checks the packages of a text, which import earlier ones by name. The package "dependency" is in
 // another module, and "pool" and "deep" are internal.
 func readPackages(t *testing.T, text string) *surface {
+	return readPackagesAt(t, text, "node/internal/deep")
+}
+
+func readPackagesAt(t *testing.T, text, deepPath string) *surface {
 	hiddenPaths := map[string]string{
 		"dependency": "example.com/dependency",
 		"pool":       modulePrefix + "internal/pool",
-		"deep":       modulePrefix + "node/internal/deep",
+		"deep":       modulePrefix + deepPath,
 	}
 
 	all := sourceImporter{}
@@ -183,6 +187,24 @@ func TestTypeOutsideOfAPartialBaseline(t *testing.T) {
 
 	checkVerdict(t, releases, readPackages(t, strings.ReplaceAll(text, "Round", "Step")), "")
 	checkVerdict(t, releases, readPackages(t, strings.ReplaceAll(text, "Height", "Head")), "Status.Height: removed")
+}
+
+func TestMovedInternalPackage(t *testing.T) {
+	const text = hiddenPackages + "func Find(deep.Entry) *pool.State {}"
+	releases := record(t, readPackages(t, text))
+
+	for name, c := range map[string]change{
+		"only moved": {},
+		"new field":  {"Amount int", "Due int; Amount int", ""},
+		"field":      {"Amount", "Tokens", "Entry.Amount: removed"},
+		"signature":  {"height int", "height, round int", "(*Entry).Check: changed"},
+		"JSON name":  {"amount", "tokens", "Entry.Amount: JSON name changed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			moved := readPackagesAt(t, strings.ReplaceAll(text, c.old, c.new), "internal/protocol/deep")
+			checkVerdict(t, releases, moved, c.message)
+		})
+	}
 }
 
 // An exception for the move of a type must not hide changes of its members.

@@ -55,7 +55,7 @@ func addVersion(root *cobra.Command, version string) {
 	build, _ := debug.ReadBuildInfo()
 	info := newVersionInfo(version, build)
 
-	var format output.Format
+	var format output.Format[versionInfo]
 	cmd := &cobra.Command{
 		Use:     "version",
 		Short:   "Print the version",

@@ -31,7 +31,7 @@ const maxIndentedChanges = 100
 
 type proofFlags struct {
 	node         endpoint.Flags
-	format       output.Format
+	format       output.Format[proofResult]
 	write, check string
 	trust        string
 	trusted      *light.TrustedBlock // parsed from trust

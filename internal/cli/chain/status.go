@@ -36,7 +36,7 @@ type report struct {
 // NewStatus returns the command status.
 func NewStatus() *cobra.Command {
 	var node endpoint.Flags
-	var format string
+	var format output.Format[*report]
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Print the status of a running network",
@@ -56,7 +56,7 @@ not ready or cut off, or if the chain is halted: no quorum can vote, or none of 
 
 			now := time.Now()
 			if format != "" {
-				err = output.PrintObject(cmd.OutOrStdout(), format, r)
+				err = format.PrintObject(cmd.OutOrStdout(), r)
 			} else {
 				err = r.print(output.Escaping(cmd.OutOrStdout()), now)
 			}
@@ -64,7 +64,7 @@ not ready or cut off, or if the chain is halted: no quorum can vote, or none of 
 		},
 	}
 	node.AddFlags(cmd)
-	cmd.Flags().StringVarP(&format, "output", "o", "", "print all data of the node: json or yaml")
+	cmd.Flags().VarP(&format, "output", "o", "print all data of the node: json or yaml")
 	return cmd
 }
 

@@ -20,13 +20,14 @@ import (
 )
 
 type verifyFlags struct {
-	node                         endpoint.Flags
-	genesis, trust, output, plot string
+	node                 endpoint.Flags
+	genesis, trust, plot string
+	output               output.Format[*verify.Report]
 }
 
 // NewVerify returns the command verify.
 func NewVerify() *cobra.Command {
-	var f verifyFlags
+	f := verifyFlags{output: "text"}
 	cmd := &cobra.Command{
 		Use:   "verify [SOURCE]",
 		Short: "Verify a whole chain from its genesis",
@@ -57,7 +58,7 @@ The exit code is 1 if the chain is invalid. The output reports the first invalid
 	flags := cmd.Flags()
 	flags.StringVar(&f.genesis, "genesis", "", "genesis file of the network, instead of the genesis of the source")
 	flags.StringVar(&f.trust, "trust", "", "block that the chain must have, as HEIGHT:HASH")
-	flags.StringVarP(&f.output, "output", "o", "text", "text, json or yaml")
+	flags.VarP(&f.output, "output", "o", "text, json or yaml")
 	flags.StringVar(&f.plot, "plot", "", "write charts of the fairness tests to this SVG file")
 	return cmd
 }
@@ -135,7 +136,7 @@ func (f *verifyFlags) print(out io.Writer, r *verify.Report) error {
 	if f.output == "text" {
 		return r.Text(output.Escaping(out))
 	}
-	return output.PrintObject(out, f.output, r)
+	return f.output.PrintObject(out, r)
 }
 
 // openSources opens the argument, or else the node of the flags.

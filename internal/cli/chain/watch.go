@@ -3,7 +3,6 @@ package chain
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -26,7 +25,7 @@ import (
 
 type watcher struct {
 	node   endpoint.Endpoint
-	output string
+	output output.Format[message.Winner]
 	count  int
 
 	out, errs io.Writer
@@ -64,7 +63,7 @@ cannot commit blocks.`,
 		},
 	}
 	node.AddFlags(cmd)
-	cmd.Flags().StringVarP(&w.output, "output", "o", "", "format of each line: json")
+	cmd.Flags().VarP(&w.output, "output", "o", "format of each line: json")
 	cmd.Flags().IntVar(&w.count, "count", 0, "stop after this number of blocks; 0 for no limit")
 	return cmd
 }
@@ -231,19 +230,18 @@ func (w *watcher) print(b message.Winner) error {
 		return nil
 	}
 
-	line := screen.FormatBlock(b, w.lastTime)
+	var err error
 	if w.output == "json" {
-		encoded, err := json.Marshal(b)
-		if err != nil {
-			return err
-		}
-		line = string(encoded)
+		err = w.output.PrintLine(w.out, b)
+	} else {
+		_, err = fmt.Fprintln(w.out, screen.FormatBlock(b, w.lastTime))
 	}
-	w.height, w.lastTime = b.Height, types.Time(b.Time)
-	w.isWaitExplained = false
-	if _, err := fmt.Fprintln(w.out, line); err != nil {
+	if err != nil {
 		return printError{err}
 	}
+
+	w.height, w.lastTime = b.Height, types.Time(b.Time)
+	w.isWaitExplained = false
 	if w.printed++; w.printed == w.count {
 		return errWatched
 	}

@@ -28,7 +28,21 @@ type clusterForkFlags struct {
 	here        bool
 	binary      string
 	features    network.ForkFeatures
-	format      output.Format
+	format      output.Format[forkResult]
+}
+
+type forkResult struct {
+	output.OneOf
+	InCluster *forkSummary
+	Here      *network.UpResult // printed by network.ForkFrom
+}
+
+type forkSummary struct {
+	Accounts int64  `json:"accounts"`
+	Height   int64  `json:"height"`
+	Network  string `json:"network"`
+	Original string `json:"original"`
+	Snapshot string `json:"snapshot"`
 }
 
 func newClusterFork(c *cluster) *cobra.Command {
@@ -139,10 +153,10 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 			f.network, f.name)
 	}
 
-	result := map[string]any{
-		"network": f.name, "original": f.network, "snapshot": s.Name,
-		"height": s.Status.Height, "accounts": s.Status.Accounts,
-	}
+	result := forkResult{InCluster: &forkSummary{
+		Network: f.name, Original: f.network, Snapshot: s.Name,
+		Height: s.Status.Height, Accounts: s.Status.Accounts,
+	}}
 	return f.format.Print(cmd, result, fmt.Sprintf("%s runs with the %d accounts of %s after block %d\n%s",
 		f.name, s.Status.Accounts, f.network, s.Status.Height, next))
 }

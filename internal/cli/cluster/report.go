@@ -18,9 +18,14 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 )
 
+type reportResult struct {
+	File    string   `json:"file"`
+	Missing []string `json:"missing"`
+}
+
 func newReport(c *cluster) *cobra.Command {
 	var file string
-	var format output.Format
+	var format output.Format[reportResult]
 	cmd := &cobra.Command{
 		Use:   "report [NETWORK]",
 		Short: "Write a zip file for a bug report",
@@ -46,7 +51,7 @@ never contains a Secret.`,
 				return err
 			}
 
-			result := map[string]any{"file": file, "missing": append([]string{}, missing...)}
+			result := reportResult{File: file, Missing: append([]string{}, missing...)}
 			return format.Print(cmd, result, "wrote "+file+": read it before you publish it")
 		},
 	}

@@ -22,7 +22,7 @@ import (
 )
 
 func newClusterStatus(c *cluster) *cobra.Command {
-	var format string
+	var format output.Format[v1alpha1.PosNetworkList]
 	cmd := &cobra.Command{
 		Use:   "status [NETWORK]",
 		Short: "Print the status of the networks and whether they are ready",
@@ -41,14 +41,14 @@ are ready, 1 if not, and 3 if that is unknown.`,
 			if format != "" {
 				list := v1alpha1.PosNetworkList{Items: networks}
 				list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind + "List"))
-				err = output.PrintObject(cmd.OutOrStdout(), format, list)
+				err = format.PrintObject(cmd.OutOrStdout(), list)
 			} else {
 				err = printNetworks(output.Escaping(cmd.OutOrStdout()), networks, time.Now())
 			}
 			return errors.Join(err, readinessError(networks))
 		},
 	}
-	cmd.Flags().StringVarP(&format, "output", "o", "", "print all data: json or yaml")
+	cmd.Flags().VarP(&format, "output", "o", "print all data: json or yaml")
 	return cmd
 }
 

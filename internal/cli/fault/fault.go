@@ -60,7 +60,7 @@ Faults affect the messages between validators. Clients still reach all nodes tha
 type addFlags struct {
 	duration time.Duration
 	yes      bool
-	format   output.Format
+	format   output.Format[v1alpha1.FaultStatus]
 }
 
 func newAdd(program string, kind *testfault.Kind, network Selector) *cobra.Command {
@@ -146,7 +146,7 @@ type faultList struct {
 
 func newList(network Selector) *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List the faults that have not ended", Args: usage.Args("")}
-	var format output.Format
+	var format output.Format[faultList]
 	format.AddFlag(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -160,7 +160,7 @@ func newList(network Selector) *cobra.Command {
 }
 
 // printList prints the faults of a network. The heading precedes a table.
-func printList(cmd *cobra.Command, format output.Format, target livefault.Target, heading string) error {
+func printList(cmd *cobra.Command, format output.Format[faultList], target livefault.Target, heading string) error {
 	faults, err := target.List(cmd.Context())
 	if err != nil {
 		return err
@@ -199,7 +199,7 @@ faults of that kind. Without arguments, all faults end.`,
 
 		ValidArgsFunction: usage.Complete(nextWords(network)),
 	}
-	var format output.Format
+	var format output.Format[faultList]
 	format.AddFlag(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

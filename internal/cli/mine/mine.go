@@ -42,7 +42,7 @@ is only slow. With the builder rule "false", you decide when each block is made.
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
 	s.AddFlags(cmd)
-	var format output.Format
+	var format output.Format[result]
 	format.AddFlag(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -46,7 +46,7 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 	dir := addDirFlag(cmd)
 	cmd.Args = usage.Args("VALIDATOR")
 	cmd.ValidArgsFunction = completeValidators(dir, !toRunning)
-	var format output.Format
+	var format output.Format[localnet.Info]
 	format.AddFlag(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -121,6 +121,11 @@ func warnOfHalt(cmd *cobra.Command, info localnet.Info) {
 	}
 }
 
+type downResult struct {
+	output.OneOf
+	Network *localnet.Info // nil if all were stopped
+}
+
 // NewDown returns the command down.
 func NewDown() *cobra.Command {
 	cmd := &cobra.Command{
@@ -133,13 +138,13 @@ posnet up continues the chain. It is no error if the network is stopped already.
 	}
 	dir := addDirFlag(cmd)
 	cmd.ValidArgsFunction = completeNetworks(dir)
-	var format output.Format
+	var format output.Format[downResult]
 	format.AddFlag(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name, err := selectNetwork(*dir, args)
 		if errors.Is(err, errAllStopped) {
-			return format.Print(cmd, struct{}{}, "no network is running in "+*dir)
+			return format.Print(cmd, downResult{}, "no network is running in "+*dir)
 		}
 		if err != nil {
 			return err
@@ -154,7 +159,7 @@ posnet up continues the chain. It is no error if the network is stopped already.
 			return err
 		}
 
-		return format.Print(cmd, localnet.Info{Name: name, Dir: path},
+		return format.Print(cmd, downResult{Network: &localnet.Info{Name: name, Dir: path}},
 			fmt.Sprintf("network %s is stopped: the next posnet up continues its chain", name))
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
 )
@@ -22,8 +23,14 @@ type logsFlags struct {
 	dir    *string
 	follow bool
 	tail   int
-	output string
+	output output.Format[logRecord]
 }
+
+// logRecord is a line of a log in JSON.
+type logRecord struct{ line localnet.LogLine }
+
+// MarshalJSON implements json.Marshaler.
+func (r logRecord) MarshalJSON() ([]byte, error) { return []byte(r.line.JSON()), nil }
 
 // NewLogs returns the command logs.
 func NewLogs() *cobra.Command {
@@ -43,7 +50,7 @@ such as an applied manifest or the exit of a validator.`,
 	f.dir = addDirFlag(cmd)
 	cmd.Flags().BoolVarP(&f.follow, "follow", "f", false, "print new lines until Ctrl-C")
 	cmd.Flags().IntVar(&f.tail, "tail", -1, "number of existing lines to print; -1 for all")
-	cmd.Flags().StringVarP(&f.output, "output", "o", "", "json for one object per line")
+	cmd.Flags().VarP(&f.output, "output", "o", "json for one object per line")
 
 	return cmd
 }
@@ -118,14 +125,13 @@ func (f *logsFlags) newReader(args []string) (*localnet.LogReader, error) {
 }
 
 func (f *logsFlags) print(out io.Writer, lines []localnet.LogLine) error {
-	format := localnet.LogLine.String
-	if f.output == "json" {
-		format = localnet.LogLine.JSON
-	}
-
 	buffer := bufio.NewWriter(out)
 	for _, line := range lines {
-		fmt.Fprintln(buffer, printable.Escape(format(line)))
+		if f.output == "" {
+			fmt.Fprintln(buffer, printable.Escape(line.String()))
+		} else if err := f.output.PrintLine(output.Escaping(buffer), logRecord{line}); err != nil {
+			return err
+		}
 	}
 
 	return buffer.Flush()

@@ -19,7 +19,7 @@ import (
 type resetFlags struct {
 	dir      *string
 	snapshot string
-	format   output.Format
+	format   output.Format[localnet.Info]
 }
 
 // NewReset returns the command reset.

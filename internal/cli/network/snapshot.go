@@ -1,7 +1,9 @@
 package network
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"time"
@@ -24,7 +26,7 @@ const snapshotTimeout = 10 * time.Minute
 
 // NewSnapshot returns the command snapshot.
 func NewSnapshot(node endpoint.Endpoint) *cobra.Command {
-	var format output.Format
+	var format output.Format[snapshotList]
 	group := usage.NewGroup("snapshot", "Save the accounts of a network")
 	save := &cobra.Command{
 		Use:   "save [NAME]",
@@ -52,7 +54,7 @@ ledger: {snapshot: NAME} starts with these accounts.`,
 			if len(args) > 0 && args[0] != "" {
 				name = args[0]
 			}
-			if err := printSnapshot(cmd, format, manifest.EncodeSnapshot(name, s)); err != nil {
+			if err := printSnapshot(cmd, format, snapshotList{name, s}); err != nil {
 				return fmt.Errorf("cannot write the snapshot: %w", err)
 			}
 			if !validSnapshotName.MatchString(name) {
@@ -72,21 +74,37 @@ ledger: {snapshot: NAME} starts with these accounts.`,
 var validSnapshotName = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$`)
 
 // printSnapshot prints the YAML of a snapshot, or its objects as a list in JSON.
-func printSnapshot(cmd *cobra.Command, format output.Format, text []byte) error {
-	if format != "json" {
-		_, err := cmd.OutOrStdout().Write(text)
-		return err
+func printSnapshot(cmd *cobra.Command, format output.Format[snapshotList], list snapshotList) error {
+	if format == "json" {
+		return format.PrintObject(cmd.OutOrStdout(), list)
 	}
 
-	objects, err := document.Parse(text)
+	_, err := cmd.OutOrStdout().Write(manifest.EncodeSnapshot(list.Name, list.Snapshot))
+	return err
+}
+
+// snapshotList is a snapshot as a Kubernetes List.
+type snapshotList struct {
+	Name     string
+	Snapshot *genesis.Snapshot
+}
+
+// MarshalJSON implements json.Marshaler.
+func (l snapshotList) MarshalJSON() ([]byte, error) {
+	objects, err := document.Parse(manifest.EncodeSnapshot(l.Name, l.Snapshot))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var items []any
 	for _, object := range objects {
 		items = append(items, object.Fields)
 	}
-	return format.Print(cmd, map[string]any{"apiVersion": "v1", "kind": "List", "items": items}, "")
+
+	var text bytes.Buffer
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	err = encoder.Encode(map[string]any{"apiVersion": "v1", "kind": "List", "items": items})
+	return text.Bytes(), err
 }
 
 func fetchSnapshot(cmd *cobra.Command, c *endpoint.Connection) (*genesis.Snapshot, *genesis.Genesis, error) {

@@ -25,14 +25,22 @@ import (
 )
 
 type upFlags struct {
-	files                        []string
-	dir, until, output, logLevel string
-	reset, plain, pprof          bool
-	timeout                      time.Duration
-	ports                        devnet.Ports
-	allowedHosts, nodes          []string
-	detach, tethered             bool
-	command                      []string // after --
+	files                []string
+	dir, until, logLevel string
+	output               output.Format[UpResult]
+	reset, plain, pprof  bool
+	timeout              time.Duration
+	ports                devnet.Ports
+	allowedHosts, nodes  []string
+	detach, tethered     bool
+	command              []string // after --
+}
+
+// UpResult is the output of a command that runs a network on this host.
+type UpResult struct {
+	output.OneOf
+	Stopped *v1alpha1.PosNetwork
+	Running *localnet.Info // with --detach or --tethered
 }
 
 // NewUp returns the command up.
@@ -135,7 +143,7 @@ func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.until, "until", "", "stop when all running nodes have a block: height=N")
 	flags.DurationVar(&f.timeout, "timeout", 0,
 		"time limit for --until (default none), or for the start with --detach or a command (default 3m)")
-	flags.StringVarP(&f.output, "output", "o", "", "print only the network with its final status: json or yaml")
+	flags.VarP(&f.output, "output", "o", "print only the network with its final status: json or yaml")
 	flags.BoolVar(&f.plain, "plain", false, "print lines instead of the live screen")
 	flags.StringVar(&f.ports.Host, "host", f.ports.Host,
 		"address of the client API and the console; 0.0.0.0 for access from other hosts")
@@ -162,7 +170,7 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 		return runDetached(cmd.Context(), o)
 	}
 	if f.tethered {
-		return runTethered(cmd.Context(), o, cmd.OutOrStdout())
+		return f.runTethered(cmd.Context(), o, cmd.OutOrStdout())
 	}
 	if len(f.command) > 0 {
 		return runWithCommand(cmd.Context(), o, f.command)
@@ -177,7 +185,7 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 	}
 
 	if f.output != "" {
-		if printErr := output.PrintObject(cmd.OutOrStdout(), f.output, network); err == nil {
+		if printErr := f.output.PrintObject(cmd.OutOrStdout(), UpResult{Stopped: network}); err == nil {
 			err = printErr
 		}
 	} else if err == nil {

@@ -95,7 +95,7 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 
 	text := fmt.Sprintf("network %s is ready at %s: stop it with %s", n.Name, n.URL, down)
 
-	return output.Format(f.output).Print(cmd, n.Info, text)
+	return f.output.Print(cmd, UpResult{Running: &n.Info}, text)
 }
 
 // findByPID returns the network that a process runs, and the number of running networks in dir.

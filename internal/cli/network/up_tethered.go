@@ -2,7 +2,6 @@ package network
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"os"
@@ -15,7 +14,7 @@ import (
 )
 
 // runTethered runs the network of another program, until that closes the standard input or ends.
-func runTethered(ctx context.Context, o devnet.RunOptions, out io.Writer) error {
+func (f *upFlags) runTethered(ctx context.Context, o devnet.RunOptions, out io.Writer) error {
 	// A warning to an owner that is gone must not end this process before it has stopped the network.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 
@@ -34,7 +33,7 @@ func runTethered(ctx context.Context, o devnet.RunOptions, out io.Writer) error 
 		if err != nil {
 			return err
 		}
-		if err := json.NewEncoder(out).Encode(n.Info); err != nil {
+		if err := f.output.PrintLine(out, UpResult{Running: &n.Info}); err != nil {
 			return err
 		}
 		<-ctx.Done()

@@ -13,8 +13,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// PrintObject prints an object in the format of kubectl, json or yaml.
-func PrintObject(out io.Writer, format string, object any) error {
+func printObject(out io.Writer, format string, object any) error {
 	var buffer bytes.Buffer
 	e := json.NewEncoder(&buffer)
 	e.SetEscapeHTML(false)

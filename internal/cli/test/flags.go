@@ -10,13 +10,14 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 // Flags are the flags and arguments that laptop and cluster have in common.
 type Flags struct {
 	Files   []string
-	Output  string
+	Output  output.Format[testreport.Objects]
 	Command []string // after --
 	Repeat  bool
 
@@ -39,7 +40,7 @@ func (f *Flags) AddFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVarP(&f.Files, "filename", "f", nil,
 		"files or directories with tests, networks and snapshots, YAML or JSON; - for standard input")
-	flags.StringVarP(&f.Output, "output", "o", "", "print only the tests with their status: json or yaml")
+	flags.VarP(&f.Output, "output", "o", "print only the tests with their status: json or yaml")
 	flags.StringVar(&f.junit, "junit", "", "write a JUnit report to this file")
 	flags.StringVar(&f.html, "report", "", "write an HTML report with a timeline to this file")
 	flags.DurationVar(&f.commandTimeout, "command-timeout", 0,

@@ -39,7 +39,7 @@ type loadFlags struct {
 	rate     int
 	duration time.Duration
 	from     string
-	output   string
+	output   output.Format[loadReport]
 }
 
 // NewLoad returns the command load.
@@ -76,7 +76,7 @@ for a while, the load continues when the network does.`,
 	flags.IntVar(&f.rate, "rate", 100, "transfers per second")
 	flags.DurationVar(&f.duration, "for", 30*time.Second, "duration of the load")
 	flags.StringVar(&f.from, "from", "", "name of the key that pays the accounts, such as dev0, instead of the faucet")
-	flags.StringVarP(&f.output, "output", "o", "", "format of the result: json or yaml")
+	flags.VarP(&f.output, "output", "o", "format of the result: json or yaml")
 	usage.CompleteFlag(cmd, "from", wallet.CompleteKeys)
 	return cmd
 }
@@ -111,7 +111,7 @@ func (f *loadFlags) run(ctx context.Context, out, errs io.Writer) error {
 	}
 	r := newLoadReport(stats, f.rate, err)
 	if f.output != "" {
-		return errors.Join(err, output.PrintObject(out, f.output, r))
+		return errors.Join(err, f.output.PrintObject(out, r))
 	}
 	return errors.Join(err, r.print(out))
 }

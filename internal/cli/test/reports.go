@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
@@ -43,7 +42,7 @@ func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testre
 	}
 
 	if f.Output != "" {
-		err = errors.Join(err, output.PrintObject(cmd.OutOrStdout(), f.Output, testreport.Object(runs)))
+		err = errors.Join(err, f.Output.PrintObject(cmd.OutOrStdout(), testreport.Object(runs)))
 	}
 	if err != nil {
 		return usage.Unknown(err)

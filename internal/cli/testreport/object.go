@@ -7,15 +7,23 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/output"
 )
 
 // annotationPrefix precedes the key of a fact. As annotations, facts leave the object valid for -f.
 const annotationPrefix = "report.posnet.dev/"
 
+// Objects is the output of the command test.
+type Objects struct {
+	output.OneOf
+	Test *v1alpha1.PosTest
+	List *v1alpha1.PosTestList
+}
+
 // Object returns one run as a PosTest, and several as a PosTestList.
-func Object(runs []*Run) any {
+func Object(runs []*Run) Objects {
 	if len(runs) == 1 {
-		return runs[0].object()
+		return Objects{Test: runs[0].object()}
 	}
 
 	list := &v1alpha1.PosTestList{}
@@ -23,7 +31,7 @@ func Object(runs []*Run) any {
 	for _, r := range runs {
 		list.Items = append(list.Items, *r.object())
 	}
-	return list
+	return Objects{List: list}
 }
 
 func (r *Run) object() *v1alpha1.PosTest {

@@ -30,8 +30,8 @@ func Args(names string) cobra.PositionalArgs {
 }
 
 // CheckOutput returns an error unless the value of --output is one of the formats.
-func CheckOutput(value string, formats ...string) error {
-	if slices.Contains(formats, value) {
+func CheckOutput[S ~string](value S, formats ...string) error {
+	if slices.Contains(formats, string(value)) {
 		return nil
 	}
 	formats = slices.DeleteFunc(formats, func(f string) bool { return f == "" })

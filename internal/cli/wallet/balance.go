@@ -9,12 +9,13 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
 // NewBalance returns the command balance.
 func NewBalance(node endpoint.Endpoint) *cobra.Command {
-	var format string
+	var format output.Format[message.Balance]
 	cmd := &cobra.Command{
 		Use:   "balance ACCOUNT",
 		Short: "Print the tokens of an account",
@@ -36,12 +37,12 @@ func NewBalance(node endpoint.Endpoint) *cobra.Command {
 				if balance.Balance == 0 {
 					noteUnusedAccount(ctx, cmd, c, account)
 				}
-				return output.Format(format).Print(cmd, balance, fmt.Sprint(balance.Balance))
+				return format.Print(cmd, balance, fmt.Sprint(balance.Balance))
 			}
 			return queryAccount(cmd, node, args[0], query)
 		},
 	}
 	node.AddFlags(cmd)
-	cmd.Flags().StringVarP(&format, "output", "o", "", "print the account with its next nonce: json or yaml")
+	cmd.Flags().VarP(&format, "output", "o", "print the account with its next nonce: json or yaml")
 	return cmd
 }

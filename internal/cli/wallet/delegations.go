@@ -44,7 +44,7 @@ A second table has the newest events of the account, such as payouts and losses 
 		ValidArgsFunction: usage.CompleteArgs(CompleteKeys),
 	}
 
-	var format output.Format
+	var format output.Format[accountDelegations]
 	node.AddFlags(cmd)
 	format.AddFlag(cmd)
 
@@ -75,7 +75,7 @@ A second table has the newest events of the account, such as payouts and losses 
 			text += "\n\n" + knownNames(ctx, c).formatEvents(events.Events, time.Now())
 		}
 
-		err = format.Print(cmd, nil, text)
+		err = format.Print(cmd, accountDelegations{}, text)
 		events.printNotes(cmd, account)
 		return err
 	}

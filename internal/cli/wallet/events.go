@@ -2,7 +2,6 @@ package wallet
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -21,11 +20,17 @@ import (
 // eventsCommand has the flags of the command events.
 type eventsCommand struct {
 	node    endpoint.Endpoint
-	format  output.Format
+	format  output.Format[eventsResult]
 	query   message.EventQuery
 	account string
 	kinds   []string
 	follow  bool
+}
+
+type eventsResult struct {
+	output.OneOf
+	Page  *message.EventPage
+	Event *message.ChainEvent // with --follow
 }
 
 // NewEvents returns the command events.
@@ -149,7 +154,7 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 		return e.printAndFollow(cmd, c, names, page)
 	}
 
-	err = e.format.Print(cmd, page, names.formatEvents(page.Events, time.Now()))
+	err = e.format.Print(cmd, eventsResult{Page: &page}, names.formatEvents(page.Events, time.Now()))
 	if page.Next != "" {
 		printNote(cmd, "for more events, add --cursor="+output.ShellWords(page.Next))
 	}
@@ -221,10 +226,10 @@ func (e *eventsCommand) printAndFollow(
 
 func (e *eventsCommand) printLine(cmd *cobra.Command, names accountNames, event message.ChainEvent) error {
 	if e.format == "" {
-		return e.format.Print(cmd, nil, names.formatEventLine(event))
+		return e.format.Print(cmd, eventsResult{}, names.formatEventLine(event))
 	}
 
-	return json.NewEncoder(output.TerminalWriter(cmd.OutOrStdout())).Encode(event)
+	return e.format.PrintLine(output.TerminalWriter(cmd.OutOrStdout()), eventsResult{Event: &event})
 }
 
 // fetchEvents joins short pages until it has q.Limit events, or all of them.

@@ -36,7 +36,7 @@ always as hex. Standard error says if there are older records, or if the node la
 		ValidArgsFunction: usage.CompleteArgs(CompleteKeys),
 	}
 
-	var format output.Format
+	var format output.Format[accountHistory]
 	var page client.HistoryArgs
 	node.AddFlags(cmd)
 	format.AddFlag(cmd)

@@ -58,7 +58,7 @@ and libsodium write it.`,
 
 // newKeyAdder completes a command that stores the key of create.
 func newKeyAdder(cmd *cobra.Command, create func() (types.PrivateKey, error)) *cobra.Command {
-	var format output.Format
+	var format output.Format[keyInfo]
 	format.AddFlag(cmd)
 
 	cmd.Args = usage.Args("NAME")
@@ -93,7 +93,7 @@ func newKeyAdder(cmd *cobra.Command, create func() (types.PrivateKey, error)) *c
 }
 
 func newKeyExport() *cobra.Command {
-	var format output.Format
+	var format output.Format[keyInfo]
 	cmd := &cobra.Command{
 		Use:               "export NAME",
 		Short:             "Print the secret of a key",
@@ -120,7 +120,7 @@ func newKeyExport() *cobra.Command {
 }
 
 func newKeyList() *cobra.Command {
-	var format output.Format
+	var format output.Format[[]keyInfo]
 	cmd := &cobra.Command{
 		Use:     "list",
 		Short:   "List the keys with their accounts",

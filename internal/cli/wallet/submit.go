@@ -24,7 +24,7 @@ type submitFlags struct {
 	node    endpoint.Endpoint
 	from    string
 	timeout time.Duration
-	format  output.Format
+	format  output.Format[receipt]
 }
 
 func (f *submitFlags) add(cmd *cobra.Command) {

@@ -1,12 +1,8 @@
-// Command sampler prints the JSON of random values: one line for each type, with an array of samples. The check
-// compiles it within a source tree, together with a file that sets the types.
-package main
+package describe
 
 import (
 	"encoding/json"
-	"fmt"
 	"math/rand/v2"
-	"os"
 	"reflect"
 )
 
@@ -21,24 +17,52 @@ const (
 	maxDepth = 12
 )
 
-var sampled []reflect.Type
+// sampledShapes is a cache: many commands print the same types.
+var sampledShapes = map[reflect.Type]shape{}
 
-func main() {
-	for _, t := range sampled {
-		random := rand.New(rand.NewPCG(1, 1))
+// sample returns what a type with its own MarshalJSON makes of random values.
+func sample(t reflect.Type) shape {
+	if s, exists := sampledShapes[t]; exists {
+		return s
+	}
 
-		var samples []json.RawMessage
-		for range sampleCount {
-			value := reflect.New(t)
-			fill(value.Elem(), random, maxDepth)
-			if text := encode(value.Interface()); text != nil {
-				samples = append(samples, text)
-			}
+	s := shape{}
+	random := rand.New(rand.NewPCG(1, 1))
+	for range sampleCount {
+		value := reflect.New(t)
+		fill(value.Elem(), random, maxDepth)
+
+		var decoded any
+		if json.Unmarshal(encode(value.Interface()), &decoded) == nil {
+			s.addSample("", decoded)
 		}
+	}
+	if len(s) == 0 {
+		s.add("", unknown)
+	}
 
-		if err := json.NewEncoder(os.Stdout).Encode(samples); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
+	sampledShapes[t] = s
+	return s
+}
+
+// addSample adds a decoded JSON value. A null has no type.
+func (s shape) addSample(path string, value any) {
+	switch value := value.(type) {
+	case bool:
+		s.add(path, "boolean")
+	case float64:
+		s.add(path, "number")
+	case string:
+		s.add(path, "string")
+	case []any:
+		s.add(path, "array")
+		for _, element := range value {
+			s.addSample(path+"[]", element)
+		}
+	case map[string]any:
+		s.add(path, "object")
+		for key, element := range value {
+			s.addSample(path+"."+key, element)
 		}
 	}
 }
