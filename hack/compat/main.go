@@ -34,6 +34,7 @@ func run() error {
 	source := flag.String("source", "../..", "root of the source tree")
 	record := flag.String("record", "", "write the baseline of a release with this name instead of checking")
 	only := flag.String("only", "", "record only the packages and features that match this regular expression")
+	withNPM := flag.Bool("npm", true, "include the npm package, which needs Node and the tools of hack/page")
 	flag.Parse()
 
 	filter, err := regexp.Compile(*only)
@@ -55,6 +56,12 @@ func run() error {
 		return err
 	}
 
+	if *withNPM {
+		if err := tree.features.addNPMPackage(ctx, *source); err != nil {
+			return err
+		}
+	}
+
 	if *record != "" {
 		return tree.write(filepath.Join(releasesDir, *record), filter)
 	}
@@ -62,6 +69,9 @@ func run() error {
 	releases, err := readBaselines(releasesDir)
 	if err != nil {
 		return err
+	}
+	if !*withNPM {
+		omitNPMPackage(releases)
 	}
 	return check(os.Stdout, releases, tree)
 }
@@ -82,7 +92,6 @@ func readTree(ctx context.Context, source, work string) (*surface, error) {
 		f.addCRDs(source),
 		f.addChartValues(source),
 		f.addMetrics(source),
-		f.addNPMPackage(os.DirFS(source)),
 		f.addNetwork(ctx, work),
 	)
 	return &surface{packages: packages, features: f}, err

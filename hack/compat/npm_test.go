@@ -1,41 +1,78 @@
 package main
 
 import (
-	"io/fs"
+	"encoding/json"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
-	"testing/fstest"
 )
 
-const assets = "node/web/client/"
+const (
+	assets      = "node/web/client/"
+	npmManifest = "client/js/package.json"
+	npmContents = "hack/page/pack.json"
+)
 
-// editedTree is the source tree with other texts for some files.
-type editedTree struct{ edited fstest.MapFS }
+// npmReader is a process that describes the npm package with another text for one file.
+type npmReader struct {
+	edits   *json.Encoder
+	results *json.Decoder
+}
 
-func (e editedTree) Open(name string) (fs.File, error) {
-	if e.edited[name] != nil {
-		return e.edited.Open(name)
+func startNPMReader(t *testing.T) npmReader {
+	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("CI") != "true" {
+		t.Skip("npm is not installed")
 	}
-	return os.DirFS(root).Open(name)
+	_, err := output(t.Context(), "make", "-C", root, "hack/page/node_modules/.package-lock.json")
+	must(t, err)
+
+	cmd := exec.CommandContext(t.Context(), "node", "testdata/edited-package.mjs")
+	cmd.Stderr = os.Stderr
+	in, err := cmd.StdinPipe()
+	must(t, err)
+	out, err := cmd.StdoutPipe()
+	must(t, err)
+
+	must(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait() }) // the context has killed it
+	return npmReader{json.NewEncoder(in), json.NewDecoder(out)}
 }
 
-func readNPM(path, text string) (features, error) {
-	f := features{}
-	return f, f.addNPMPackage(editedTree{fstest.MapFS{path: {Data: []byte(text)}}})
+func (r npmReader) read(t *testing.T, path, text string) (f features, failure string) {
+	var result struct {
+		Features features
+		Error    string
+	}
+	must(t, r.edits.Encode(map[string]string{"path": path, "text": text}))
+	must(t, r.results.Decode(&result))
+	return result.Features, result.Error
 }
 
-func checkNPMChanges(t *testing.T, path string, changes map[string]change) {
+func (r npmReader) checkChanges(t *testing.T, path string, changes map[string]change) {
 	read := func(t *testing.T, text string) *surface {
-		f, err := readNPM(path, text)
-		must(t, err)
+		f, failure := r.read(t, path, text)
+		if failure != "" {
+			t.Fatal(failure)
+		}
 		return &surface{features: f}
 	}
 	checkChanges(t, readFile(t, path), read, changes)
 }
 
+func TestWithoutNPM(t *testing.T) {
+	release := &surface{features: features{"npm package": nil, "command posnet": nil}}
+	omitNPMPackage([]*surface{release})
+
+	if got := release.features.String(); got != "command posnet\n" {
+		t.Errorf("the release requires %q, want only the command", got)
+	}
+}
+
 func TestNPMEntryPoints(t *testing.T) {
-	checkNPMChanges(t, npmManifest, map[string]change{
+	npm := startNPMReader(t)
+
+	npm.checkChanges(t, npmManifest, map[string]change{
 		"new entry point": {`"exports": {`, `"exports": {"./browser": "./client.js",`, ""},
 		"name":            {`"posnet-client"`, `"posnet"`, "npm package: name changed"},
 		"entry point":     {`"./package.json":`, `"./manifest":`, "npm entry ./package.json: removed"},
@@ -43,42 +80,51 @@ func TestNPMEntryPoints(t *testing.T) {
 		"other CommonJS":  {"./node.cjs", "./testing.cjs", "npm value . require node default connect: removed"},
 		"other types":     {`"./client.d.ts"`, `"./protocol.d.ts"`, "npm type . Network: removed"},
 	})
-	checkNPMChanges(t, npmScript, map[string]change{
+	npm.checkChanges(t, npmContents, map[string]change{
 		"other code": {"client/client.js", "client/protocol.js", "npm value . default connect: removed"},
 	})
 }
 
 func TestNPMCode(t *testing.T) {
-	checkNPMChanges(t, assets+"client.js", map[string]change{
+	npm := startNPMReader(t)
+
+	npm.checkChanges(t, assets+"client.js", map[string]change{
 		"new export":      {"export { Client,", "export const limit = 1; export { Client,", ""},
+		"default export":  {"export { Client,", "export default 1; export { Client,", ""},
 		"imported export": {`export { Network } from`, `export { Network }; import { Network } from`, ""},
 		"function":        {"{ Client, connect }", "{ Client }", "node connect: removed"},
 		"renamed export":  {"{ dataText }", "{ dataText as text }", "node dataText: removed"},
 		"exported module": {`export * from "./protocol.js";`, "", "node signRecord: removed"},
 	})
-	checkNPMChanges(t, assets+"connection.js", map[string]change{
+	npm.checkChanges(t, assets+"connection.js", map[string]change{
 		"separate export": {"export class Client", "export { Client }; class Client", ""},
 		"private member":  {"#lastId", "#previousId", ""},
 		"method":          {"verifyDraw(", "checkDraw(", "node Client.verifyDraw: removed"},
 		"static method":   {"async verifyDraw(", "static async verifyDraw(", "node Client.verifyDraw: removed"},
 	})
-	checkNPMChanges(t, assets+"failover.js", map[string]change{
+	npm.checkChanges(t, assets+"failover.js", map[string]change{
 		"property": {"this.status =", "this.code =", "node RejectedError.status: removed"},
 	})
-	checkNPMChanges(t, assets+"network.js", map[string]change{
+	npm.checkChanges(t, assets+"network.js", map[string]change{
 		"new method": {"  close() {", "  open() {}\n  close() {", ""},
 		"method":     {"  balance(", "  #balance(", "default Network.balance: removed"},
 	})
 }
 
 func TestNPMTypes(t *testing.T) {
-	checkNPMChanges(t, assets+"client.d.ts", map[string]change{
+	npm := startNPMReader(t)
+
+	npm.checkChanges(t, assets+"client.d.ts", map[string]change{
 		"new type":          {"export type Op ", "export interface Extra { a: 1 }\nexport type Op ", ""},
 		"new member":        {"signer?: string;", "signer?: string; memo?: string;", ""},
 		"new parameter":     {"devKey(name: string", "devKey(name: string, strict?: boolean", ""},
 		"new overload":      {"  close(): void;", "  close(): void; close(reason: string): void;", ""},
 		"new alternative":   {`"pooled" | "unknown"`, `"pooled" | "queued" | "unknown"`, ""},
 		"name of parameter": {"devKey(name:", "devKey(label:", ""},
+		"no semicolon":      {"  id: string;", "  id: string", ""},
+		"quotes and order":  {`"pooled" | "unknown"`, `| 'unknown' | ('pooled')`, ""},
+		"generic array":     {"set: Validator[]", "set: Array<Validator>", ""},
+		"private alias":     {"type Address = string", "type Address = Location; type Location = string", ""},
 		"member in new base": {
 			"interface Progress {\n  id: string;", "interface A { id: string }\nexport interface Progress extends A {", "",
 		},
@@ -100,20 +146,20 @@ func TestNPMTypes(t *testing.T) {
 }
 
 func TestNPMUnreadable(t *testing.T) {
+	npm := startNPMReader(t)
+
 	for name, c := range map[string]struct{ path, old, new, message string }{
-		"unknown file":     {npmManifest, "./node.js", "./server.js", "neither copies nor bundles ./server.js"},
-		"types not packed": {npmScript, `"node/web/client/messages.d.ts",`, "", "neither copies nor bundles messages.d.ts"},
-		"computed entry":   {npmScript, `["node/web/client/client.js"]`, "entries", "requires exactly one"},
-		"default export":   {assets + "client.js", "export { Client,", "export default 1; export { Client,", "default export"},
+		"unknown file":     {npmManifest, "./node.js", "./server.js", "neither copies nor bundles server.js"},
+		"types not packed": {npmContents, `"node/web/client/messages.d.ts",`, "", "neither copies nor bundles messages.d.ts"},
+		"missing entry":    {npmContents, "client/client.js", "client/absent.js", "absent.js is not a module"},
 		"missing export":   {assets + "network.js", "export class Network", "class Network", "does not export Network"},
 		"enum":             {assets + "client.d.ts", "export type Op ", "export enum E { A }\nexport type Op ", "enum E"},
-		"no semicolon":     {assets + "client.d.ts", "  id: string;", "  id: string", "cannot read the TypeScript"},
-		"open bracket":     {assets + "client.d.ts", "Promise<Balance>", "Promise<Balance", "unexpected }"},
+		"open bracket":     {assets + "client.d.ts", "Promise<Balance>", "Promise<Balance", "'>' expected"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := readNPM(c.path, strings.ReplaceAll(readFile(t, c.path), c.old, c.new))
-			if err == nil || !strings.Contains(err.Error(), c.message) {
-				t.Errorf("got the error %v, want %q", err, c.message)
+			_, failure := npm.read(t, c.path, strings.ReplaceAll(readFile(t, c.path), c.old, c.new))
+			if !strings.Contains(failure, c.message) {
+				t.Errorf("got the error %q, want %q", failure, c.message)
 			}
 		})
 	}

@@ -9,19 +9,8 @@ import { build, transform } from "esbuild";
 const here = import.meta.dirname;
 const root = path.join(here, "../..");
 
-const copied = [
-  "LICENSE",
-  "client/js/README.md",
-  "client/js/program.js",
-  "client/js/testing.d.ts",
-  "client/js/testing.js",
-  "client/js/waits.js",
-  "node/web/client/client.d.ts",
-  "node/web/client/events.d.ts",
-  "node/web/client/messages.d.ts",
-  "node/web/client/orders.d.ts",
-  "node/web/client/protocol.d.ts",
-];
+// "make compat" reads this file too, to find the source of each file of the package.
+const { entry, bundles, copied } = JSON.parse(readFileSync(path.join(here, "pack.json"), "utf8"));
 const libraries = ["@noble/ed25519", "@noble/hashes", "ws"];
 
 /**
@@ -59,7 +48,7 @@ async function writeBundles(directory) {
   /** @type {import("esbuild").BuildOptions} */
   const common = {
     absWorkingDir: root,
-    entryPoints: ["node/web/client/client.js"],
+    entryPoints: [entry],
     bundle: true,
     format: "esm",
     target: "es2022",
@@ -74,17 +63,17 @@ async function writeBundles(directory) {
     },
   };
 
-  await build({ ...common, outfile: path.join(directory, "client.js") });
+  await build({ ...common, outfile: path.join(directory, bundles.browser) });
   await build({
     ...common,
-    outfile: path.join(directory, "node.js"),
+    outfile: path.join(directory, bundles.node),
     platform: "node",
     inject: [globals, path.join(here, "websocket.mjs")],
   });
 }
 
 /**
- * Adds NAME.cjs for each NAME.js, and NAME.d.cts for each NAME.d.ts. hack/compat relies on this rule.
+ * Adds NAME.cjs for each NAME.js, and NAME.d.cts for each NAME.d.ts. compat/package.mjs relies on this rule.
  * @param {string} directory
  */
 async function writeCommonJS(directory) {
