@@ -17,6 +17,7 @@ builds:
     env: [CGO_ENABLED=0]
     flags: [-trimpath, -buildvcs=false, -pgo=cmd/node/profile.pgo]
     ldflags: ["-s -w -X main.version={{ .Version }}"]
+    mod_timestamp: "{{ .Env.SOURCE_DATE_EPOCH }}"
   # Only the image contains these.
   - {<<: *program, id: node, main: ./cmd/node, binary: node, goos: [linux]}
   - {<<: *program, id: operator, main: ./cmd/operator, binary: operator, goos: [linux]}
@@ -27,7 +28,7 @@ archives:
     wrap_in_directory: true
     format_overrides:
       - {goos: windows, formats: [zip]}
-    builds_info: {owner: root, group: root, mode: 0755, mtime: "{{ .Env.RELEASE_DATE }}"}
+    builds_info: {owner: root, group: root, mode: 0755}
     files:
       - src: LICENSE
         info: &text {owner: root, group: root, mode: 0644, mtime: "{{ .Env.RELEASE_DATE }}"}

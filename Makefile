@@ -114,6 +114,7 @@ lint: $(if $(WITH_JS),lint-js,no-js) try-lint-python lint-go ## Check the format
 lint-go: ## Check the format of Go, and run golangci-lint with go vet.
 	@unformatted=$$(find . -name node_modules -prune -o -name '*.go' -exec gofmt -l {} +) && test -z "$$unformatted" || \
 	{ echo "not formatted, run make fmt:" "$$unformatted" >&2; exit 1; }
+	$(GO) run ./hack/layers
 	$(call tool,golangci-lint) run ./...
 	cd hack/suite && $(call tool,golangci-lint) run ./...
 	$(GO) vet -C bench ./...
@@ -138,11 +139,11 @@ lint-workflows: ## Check the GitHub workflows.
 	$(call tool,actionlint)
 
 .PHONY: compat
-compat: ## Check that the interfaces of the releases still exist.
-	$(GO) run -C hack/compat .
+compat: $(if $(WITH_JS),$(NODE_MODULES),no-js) ## Check that the interfaces of the releases still exist.
+	$(GO) run -C hack/compat . $(if $(WITH_JS),,-npm=false)
 
 .PHONY: baseline
-baseline: ## Record the interfaces of a release for "make compat" (RELEASE=commit or tag).
+baseline: $(NODE_MODULES) ## Record the interfaces of a release for "make compat" (RELEASE=commit or tag; needs npm).
 	@test -n '$(RELEASE)' || { echo 'RELEASE is required: set it to the commit or tag of a release' >&2; exit 1; }
 	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive '$(RELEASE)' | tar -x -C "$$source" && \
 	$(GO) run -C hack/compat . -source "$$source" -record '$(RELEASE)' -only '$(ONLY)'
@@ -333,9 +334,8 @@ undeploy: ## Delete the operator and its namespace. The CRDs and the networks of
 run: ## Run the operator on this host, without its webhook (IMG=… for the nodes, ARGS=…).
 	$(GO) run ./cmd/operator --image $(IMAGE) --webhook=false --leader-elect=false $(ARGS)
 
-# GoReleaser has its own module, because its first build takes many minutes and only this target needs it.
 # --snapshot takes the version from VERSION instead of a tag, and publishes nothing.
-GORELEASER ?= $(GO) tool -modfile=hack/goreleaser/go.mod goreleaser
+GORELEASER ?= $(call tool,goreleaser)
 
 .PHONY: release
 release: export RELEASE_VERSION = $(VERSION)
@@ -355,10 +355,15 @@ release: ## Build the files of a release into dist/release (VERSION=… GORELEAS
 	cp dist/extra/posnet* dist/extra/install.yaml dist/goreleaser/checksums.txt dist/release
 	find dist/goreleaser \( -name '*.tar.gz' -o -name '*.zip' \) -exec cp {} dist/release \;
 
+SITE_THEME = github.com/imfing/hextra@v0.13.0
+
 .PHONY: docs
-docs: ## Build the documentation site into dist/site (the first build takes some minutes).
-	$(GO) build -C hack/site -o $(CURDIR)/bin/site .
-	bin/site -url $(or $(URL),/)
+docs: ## Build the documentation site into dist/site (URL=…).
+	rm -rf dist/site
+	$(GO) mod download $(SITE_THEME)
+	$(call tool,hugo) --config hack/site/hugo.toml --baseURL $(or $(URL),/) --noBuildLock --panicOnWarning \
+	--themesDir "$$($(GO) env GOMODCACHE)/$(dir $(SITE_THEME))" --theme $(notdir $(SITE_THEME))
+	$(GO) run ./hack/site
 
 .PHONY: kind-up
 kind-up: ## Create a kind cluster with the operator and a network (needs Docker).

@@ -30,15 +30,23 @@ golangci-lint)
   package=golangci-lint=2.12.2
   build=("$modfile" github.com/golangci/golangci-lint/v2/cmd/golangci-lint)
   ;;
+goreleaser)
+  package=goreleaser=2.11.2
+  build=(github.com/goreleaser/goreleaser/v2@v2.11.2)
+  ;;
 helm)
   package=kubernetes-helm=4.2.0
   build=("$modfile" helm.sh/helm/v4/cmd/helm)
+  ;;
+hugo)
+  package=hugo=0.162.1
+  build=(github.com/gohugoio/hugo@v0.162.1)
   ;;
 kustomize) # that of conda-forge gives a namespace to a ValidatingAdmissionPolicyBinding
   build=("$modfile" sigs.k8s.io/kustomize/kustomize/v5)
   ;;
 *)
-  echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, helm or kustomize" >&2
+  echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, goreleaser, helm, hugo or kustomize" >&2
   exit 2
   ;;
 esac

@@ -134,7 +134,7 @@ rm -rf "$root"/var/cache/apt/archives/*.deb "$root"/var/lib/apt/lists/* "$root"/
 wait $compiler
 
 # --- kind's own entrypoint, units and containerd configuration -------------
-files=$(cd "$here/modules/kind" && go mod download -json sigs.k8s.io/kind@$kind | jq -r .Dir)/images/base/files
+files=$(cd "$here" && go mod download -json sigs.k8s.io/kind@$kind | jq -r .Dir)/images/base/files
 cp -r --no-preserve=mode,ownership "$files/." "$root/"
 chmod 755 "$root"/usr/local/bin/* "$root"/kind/bin/*
 install -m 755 "$kube_bin"/{kubelet,kubeadm,kubectl} "$root/usr/bin/"

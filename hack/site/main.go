@@ -1,74 +1,74 @@
-// Command site builds the documentation site from README.md and docs with Hugo. A link to a missing file
-// is an error. It runs in the root of the repository.
+// Command site checks that the sidebars of the built site have the headings and pages of the READMEs in their order.
+// "make docs" runs it after Hugo, in the root of the repository.
 package main
 
 import (
-	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
+	"html"
 	"os"
-	"os/exec"
-	"path/filepath"
-
-	"github.com/gohugoio/hugo/commands"
+	"path"
+	"regexp"
+	"strings"
 )
 
-// theme is https://github.com/imfing/hextra. It is a Go module without packages, so that go.mod
-// cannot name it.
-const theme = "github.com/imfing/hextra@v0.13.0"
+const siteDir = "dist/site"
+
+var (
+	sidebarElement = regexp.MustCompile(`(?s)<aside.*?</ul>`)
+
+	// entryLine matches a heading of the third level, or a list item that begins with a link into docs.
+	entryLine = regexp.MustCompile(`(?m)^(?:### (.+)|- \[.+?\]\((docs/[^)]+)\.md\))`)
+)
 
 func main() {
-	dir := flag.String("dir", "dist/site", "output directory; existing files are deleted")
-	url := flag.String("url", "/", "address at which the site will be served")
-	flag.Parse()
-	if err := build(*dir, *url); err != nil {
+	if err := errors.Join(checkSidebar("README.md", "/"), checkSidebar("README.zh-CN.md", "/zh-cn/")); err != nil {
 		fmt.Fprintln(os.Stderr, "site:", err)
 		os.Exit(1)
 	}
-	fmt.Println("the site is in", *dir)
+	fmt.Println("the site is in", siteDir)
 }
 
-func build(dir, url string) error {
-	themeDir, err := downloadTheme()
+func checkSidebar(readme, url string) error {
+	text, err := os.ReadFile(readme)
 	if err != nil {
 		return err
 	}
-	content, err := os.MkdirTemp("", "posnet-site-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(content)
-	if err := writeContent(content); err != nil {
-		return err
-	}
-	if err := os.RemoveAll(dir); err != nil {
-		return err
-	}
-	destination, err := filepath.Abs(dir)
-	if err != nil {
-		return err
-	}
-	err = commands.Execute([]string{
-		"--source", "hack/site", "--contentDir", content, "--destination", destination, "--baseURL", url,
-		"--themesDir", filepath.Dir(themeDir), "--theme", filepath.Base(themeDir), "--noBuildLock", "--quiet", "--panicOnWarning",
-	})
-	if err != nil {
-		return err
+	entries := entryLine.FindAllStringSubmatch(string(text), -1)
+	if len(entries) == 0 {
+		return fmt.Errorf("%s lists no pages: add them as list items below headings of the third level", readme)
 	}
 
-	return errors.Join(checkSidebar(dir, home), checkSidebar(dir, "README"+chineseSuffix))
+	built, err := os.ReadFile(siteDir + url + "index.html")
+	if err != nil {
+		return err
+	}
+	sidebar := string(sidebarElement.Find(built))
+
+	for _, entry := range entries {
+		line, heading, page := entry[0], entry[1], entry[2]
+
+		want := ">" + html.EscapeString(heading) + "</span>"
+		if page != "" {
+			want = pageURL(page) + `"`
+			if _, err := os.Stat(siteDir + pageURL(page) + "index.html"); err != nil {
+				return err
+			}
+		}
+
+		var found bool
+		if _, sidebar, found = strings.Cut(sidebar, want); !found {
+			return fmt.Errorf("the sidebar for %s lacks %q at its position: check hack/site/content", readme, line)
+		}
+	}
+	return nil
 }
 
-// downloadTheme returns the directory of the theme.
-func downloadTheme() (string, error) {
-	out, err := exec.Command("go", "mod", "download", "-json", theme).Output()
-	var module struct{ Dir, Error string }
-	if decodeErr := json.Unmarshal(out, &module); decodeErr != nil {
-		return "", errors.Join(err, decodeErr)
+// pageURL returns the address of a page such as docs/teach.zh-CN.
+func pageURL(page string) string {
+	name, isChinese := strings.CutSuffix(path.Base(page), ".zh-CN")
+	if isChinese {
+		return "/zh-cn/" + name + "/"
 	}
-	if module.Error != "" {
-		return "", fmt.Errorf("download %s: %s", theme, module.Error)
-	}
-	return module.Dir, nil
+	return "/" + name + "/"
 }
