@@ -3,6 +3,7 @@ package main
 import (
 	"maps"
 
+	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -23,8 +24,8 @@ func openAPI(c *components) object {
 		"/version": object{"get": endpoint("version", "The version of the node.", object{"200": version})},
 		"/state":   object{"get": endpoint("state", "All accounts, in binary.", object{"200": state})},
 	}
-	for _, o := range httpOperations(c) {
-		paths["/"+string(o.name)] = object{"post": route(c, o)}
+	for _, o := range httpOperations() {
+		paths["/"+string(o.Name)] = object{"post": route(c, o)}
 	}
 
 	failure := jsonBody("An error.", c.errorResponse())
@@ -54,7 +55,7 @@ func endpoint(id, summary string, responses object) object {
 
 // success returns the response of an operation by its status.
 func success(c *components, o operation) object {
-	if o.name == message.OpMerge {
+	if o.Name == message.OpMerge {
 		return object{"202": jsonBody("The records of a merge are in the pool.", c.response(o))}
 	}
 
@@ -63,17 +64,17 @@ func success(c *components, o operation) object {
 
 // route describes POST /OP.
 func route(c *components, o operation) object {
-	post := endpoint(string(o.name), o.summary, success(c, o))
-	if len(o.args) == 0 {
+	post := endpoint(string(o.Name), o.Summary, success(c, o))
+	if len(o.Args) == 0 {
 		return post
 	}
 
 	// In a schema among the components, openapi-typescript would require each argument that has a default.
-	args := closedObjectOf(o.args...)
-	args.Title = title(o.name) + "Args"
+	args := c.arguments(o)
+	args.Title = title(o.Name) + "Args"
 
 	body := jsonBody("The arguments.", args)
-	body["required"] = o.requiresArgs()
+	body["required"] = len(args.Required) > 0
 	post["requestBody"] = body
 
 	return post
@@ -83,9 +84,9 @@ func route(c *components, o operation) object {
 func anyOperation(c *components) object {
 	var requests, results []*schema
 	responses := object{}
-	for _, o := range httpOperations(c) {
+	for _, o := range httpOperations() {
 		requests = append(requests, c.request(o))
-		if o.name == message.OpMerge {
+		if o.Name == message.OpMerge {
 			maps.Copy(responses, success(c, o))
 		} else {
 			results = append(results, c.response(o))
@@ -118,16 +119,16 @@ func asyncAPI(c *components) object {
 	}
 	failure := add("error", c.errorResponse())
 
-	operations := object{"event": object{
+	actions := object{"event": object{
 		"summary":  "An event of a subscribed topic.",
 		"action":   "send",
 		"channel":  channel,
 		"messages": []object{add("event", c.of(message.Event{}))},
 	}}
-	for _, o := range websocketOperations(c) {
-		name := string(o.name)
-		operations[name] = object{
-			"summary":  o.summary,
+	for _, o := range operations.All {
+		name := string(o.Name)
+		actions[name] = object{
+			"summary":  o.Summary,
 			"action":   "receive",
 			"channel":  channel,
 			"messages": []object{add(name+"Request", c.request(o))},
@@ -143,7 +144,7 @@ func asyncAPI(c *components) object {
 		"defaultContentType": "application/json",
 		"servers":            object{"node": server},
 		"channels":           object{"ws": object{"address": "/ws", "messages": messages}},
-		"operations":         operations,
+		"operations":         actions,
 		"components":         object{"schemas": c.schemas},
 	}
 }

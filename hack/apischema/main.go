@@ -1,5 +1,6 @@
-// Command apischema writes the OpenAPI and AsyncAPI documents that nodes serve. It derives the schemas from
-// the Go types of the API and their comments. Run it in the root of the repository: "make manifests".
+// Command apischema writes the OpenAPI and AsyncAPI documents that nodes serve, and the TypeScript declarations of
+// the messages. It derives them from operations.All, the Go types of the API and their comments. Run it in the root
+// of the repository: "make manifests".
 package main
 
 import (
@@ -15,7 +16,7 @@ var documents = map[string]func(*components) object{"openapi.json": openAPI, "as
 
 func main() {
 	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: apischema OUTPUT_DIRECTORY")
+		fmt.Fprintln(os.Stderr, "usage: apischema ROOT/node/rpc/schemas")
 		os.Exit(2)
 	}
 
@@ -26,10 +27,6 @@ func main() {
 }
 
 func run(dir string) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-
 	for name, build := range documents {
 		c, err := newComponents()
 		if err != nil {
@@ -42,10 +39,18 @@ func run(dir string) error {
 		}
 
 		data = bytes.ReplaceAll(data, []byte(definitionsPrefix), []byte("#/components/schemas/"))
-		if err := os.WriteFile(filepath.Join(dir, name), append(data, '\n'), 0o644); err != nil {
+		if err := writeFile(filepath.Join(dir, name), append(data, '\n')); err != nil {
 			return err
 		}
 	}
 
-	return nil
+	return writeDeclarations(filepath.Join(dir, "../../web/client/messages.d.ts"))
+}
+
+func writeFile(path string, data []byte) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+
+	return os.WriteFile(path, data, 0o644)
 }

@@ -3,14 +3,15 @@ package main
 import (
 	"slices"
 
+	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/types"
 )
 
 // addRecords adds Item, which is a record of any type. types.Record has the fields of all types and its own JSON
 // encoding, so reflection cannot describe it.
 func (c *components) addRecords() {
-	count := integer(0, maxInteger)
-	positive := integer(1, maxInteger)
+	count := operations.Count
+	positive := operations.Positive
 
 	sender := required("sender", ref("Account"), "")
 	validator := required("validator", ref("PublicKey"), "")
@@ -45,18 +46,18 @@ func (c *components) addRecords() {
 	}})
 }
 
-func (c *components) record(t types.RecordType, body ...property) *schema {
+func (c *components) record(t types.RecordType, body ...operations.Field) *schema {
 	kind := required("type", enum(t.String()), "")
-	kind.required = t != types.Transfer
+	kind.Required = t != types.Transfer
 
-	common := []property{
+	common := []operations.Field{
 		optional("t", &schema{AnyOf: []*schema{ref("Time"), ref("ExactTime")}}, "Required in signed records."),
-		optional("nonce", integer(0, maxInteger), "Required in signed records."),
+		optional("nonce", operations.Count, "Required in signed records."),
 		optional("signature", ref("Signature"), "Required in signed records."),
 		optional("prev_hash", orNull(ref("Hash")), "In responses: the id of the previous record of the block."),
 		optional("id", ref("Hash"), "In responses, with the argument ids."),
 		optional("time", ref("ExactTime"), "In responses, with the argument times: t as a string."),
 	}
 
-	return c.add(title(t.String())+"Item", closedObjectOf(slices.Concat([]property{kind}, body, common)...))
+	return c.add(title(t.String())+"Item", c.closedObjectOf(slices.Concat([]operations.Field{kind}, body, common)...))
 }

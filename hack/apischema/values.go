@@ -9,10 +9,15 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/internal/protocol/operations"
 )
 
-const maxInteger = int64(types.MaxAmount)
+// Fields describe the objects that have no Go struct. Here, their type can also be a schema.
+var (
+	required = operations.Required
+	optional = operations.Optional
+	flag     = operations.Flag
+)
 
 // scalars returns the schemas of the types that encode themselves as a string or a number.
 func scalars() jsonschema.Definitions {
@@ -65,37 +70,33 @@ func enum(values ...any) *schema { return &schema{Type: "string", Enum: values} 
 
 func orNull(s *schema) *schema { return &schema{AnyOf: []*schema{s, {Type: "null"}}} }
 
-// property is a field of an object that no Go struct describes.
-type property struct {
-	name     string
-	schema   schema
-	required bool
+// typeOf returns a new schema for the type of a field.
+func (c *components) typeOf(field operations.Field) *schema {
+	switch t := field.Type.(type) {
+	case *schema:
+		return new(*t)
+	case operations.List:
+		return &schema{Type: "array", Items: c.of(t.Of), MinItems: t.Min, MaxItems: t.Max}
+	case operations.Integer:
+		s := integer(t.Min, t.Max)
+		if t.Default != 0 {
+			s.Default = t.Default
+		}
+		return s
+	default:
+		return c.of(t)
+	}
 }
 
-func optional(name string, s *schema, description string) property {
-	p := property{name: name, schema: *s}
-	p.schema.Description = description
-
-	return p
-}
-
-func required(name string, s *schema, description string) property {
-	p := optional(name, s, description)
-	p.required = true
-
-	return p
-}
-
-func flag(name, description string) property {
-	return optional(name, &schema{Type: "boolean"}, description)
-}
-
-func objectOf(properties ...property) *schema {
+func (c *components) objectOf(fields ...operations.Field) *schema {
 	s := &schema{Type: "object", Properties: jsonschema.NewProperties()}
-	for _, p := range properties {
-		s.Properties.Set(p.name, &p.schema)
-		if p.required {
-			s.Required = append(s.Required, p.name)
+	for _, field := range fields {
+		property := c.typeOf(field)
+		property.Description = field.Description
+		s.Properties.Set(field.Name, property)
+
+		if field.Required {
+			s.Required = append(s.Required, field.Name)
 		}
 	}
 
@@ -103,8 +104,8 @@ func objectOf(properties ...property) *schema {
 }
 
 // closedObjectOf is for requests, in which nodes reject unknown fields.
-func closedObjectOf(properties ...property) *schema {
-	s := objectOf(properties...)
+func (c *components) closedObjectOf(fields ...operations.Field) *schema {
+	s := c.objectOf(fields...)
 	s.AdditionalProperties = jsonschema.FalseSchema
 
 	return s

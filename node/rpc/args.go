@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonscan"
@@ -15,7 +16,7 @@ import (
 
 // arguments reads the arguments of a request and keeps the first error.
 type arguments struct {
-	op     message.Op
+	op     *operation
 	values map[string][]byte
 	err    error
 }
@@ -23,17 +24,18 @@ type arguments struct {
 // readArguments parses args and rejects unknown, duplicate and missing arguments. null means that
 // the argument is absent. args is nil if the request has none.
 func readArguments(o *operation, args []byte) (*arguments, error) {
-	a := &arguments{op: o.name, values: map[string][]byte{}}
+	a := &arguments{op: o, values: map[string][]byte{}}
 	var err error
 	if args != nil {
 		err = jsonscan.Object(args, func(key, value []byte) error {
 			name := string(key)
 			switch {
-			case !slices.Contains(o.required, name) && !slices.Contains(o.optional, name):
-				return badRequest(`Operation %q has no argument %s: it takes %s`, o.name, quote(name), cmp.Or(quoteAll(slices.Concat(o.required, o.optional)), "none"))
+			case o.Arg(name) == nil:
+				return badRequest(`Operation %q has no argument %s: it takes %s`,
+					o.Name, quote(name), cmp.Or(quoteAll(o.ArgNames()), "none"))
 			case a.values[name] != nil:
-				return badRequest(`Operation %q has the argument %s twice`, o.name, quote(name))
-			case o.name != message.OpMerge && !json.Valid(value): // readRecords validates the JSON of a merge
+				return badRequest(`Operation %q has the argument %s twice`, o.Name, quote(name))
+			case o.Name != message.OpMerge && !json.Valid(value): // readRecords validates the JSON of a merge
 				return jsonscan.ErrSyntax
 			case string(value) != "null":
 				a.values[name] = value
@@ -41,9 +43,15 @@ func readArguments(o *operation, args []byte) (*arguments, error) {
 			return nil
 		})
 	}
-	missing := slices.DeleteFunc(slices.Clone(o.required), func(name string) bool { return a.values[name] != nil })
-	if err == nil && len(missing) > 0 && a.values[o.alternative] == nil {
-		err = missingArgumentsError(o.name, missing)
+
+	var missing []string
+	for _, arg := range o.Args {
+		if arg.Required && a.values[arg.Name] == nil {
+			missing = append(missing, arg.Name)
+		}
+	}
+	if err == nil && len(missing) > 0 && a.values[o.Alternative] == nil {
+		err = missingArgumentsError(o.Name, missing)
 	}
 	return a, err
 }
@@ -68,12 +76,25 @@ func quoteAll[T ~string](names []T) string {
 
 func (a *arguments) fail(name, format string, args ...any) {
 	if a.err == nil {
-		a.err = badRequest("Operation %q: %q %s", a.op, name, fmt.Sprintf(format, args...))
+		a.err = badRequest("Operation %q: %q %s", a.op.Name, name, fmt.Sprintf(format, args...))
 	}
 }
 
-// integer reads an integer from low to high. An absent argument has the default value.
-func (a *arguments) integer(name string, defaultValue, low, high int64) int64 {
+// integer reads an integer with the range and default of operations.All. It returns 0 if the operation has no such
+// argument.
+func (a *arguments) integer(name string) int64 {
+	arg := a.op.Arg(name)
+	if arg == nil {
+		return 0
+	}
+
+	limits, _ := arg.Type.(operations.Integer)
+	return a.integerIn(name, limits.Default, limits.Min, limits.Max)
+}
+
+// integerIn reads an integer whose range is not the published one, for example because it depends on the network.
+// An absent argument has the default value.
+func (a *arguments) integerIn(name string, defaultValue, low, high int64) int64 {
 	value := a.values[name]
 	if value == nil {
 		return defaultValue

@@ -14,8 +14,8 @@ const (
 )
 
 func runBlocks(q *query) (any, error) {
-	start := q.integer("start", 0, -int64(types.MaxAmount), int64(types.MaxAmount))
-	limit := q.integer("limit", message.DefaultBlocks, 1, message.MaxBlocks)
+	start := q.integer("start")
+	limit := q.integer("limit")
 	options := q.blockOptions()
 	if q.err != nil {
 		return nil, q.err
@@ -53,8 +53,8 @@ func runBlocks(q *query) (any, error) {
 
 func runBlock(q *query) (any, error) {
 	options := q.blockOptions()
-	offset := int(q.integer("offset", 0, -types.MaxBlockRecords, types.MaxBlockRecords))
-	limit := int(q.integer("limit", types.MaxBlockRecords, 1, types.MaxBlockRecords))
+	offset := int(q.integerIn("offset", 0, -types.MaxBlockRecords, types.MaxBlockRecords))
+	limit := int(q.integerIn("limit", types.MaxBlockRecords, 1, types.MaxBlockRecords))
 
 	isPaged := q.values["offset"] != nil || q.values["limit"] != nil
 	if isPaged && options.NoItems {
@@ -94,7 +94,7 @@ func (q *query) blockHeight() (uint64, error) {
 		return q.heightOfHash()
 	}
 
-	height := q.integer("height", 0, -int64(types.MaxAmount), int64(types.MaxAmount))
+	height := q.integer("height")
 	if q.err != nil {
 		return 0, q.err
 	}

@@ -25,10 +25,10 @@ func (s *Server) events(ctx context.Context, q message.EventQuery) (message.Even
 
 func runEvents(q *query) (any, error) {
 	query := message.EventQuery{EventFilter: q.eventFilter(), Newest: q.boolean("newest", false)}
-	from := q.integer("from", 0, 1, int64(types.MaxAmount))
+	from := q.integer("from")
 	query.From = uint64(from)
-	query.To = uint64(q.integer("to", 0, max(1, from), int64(types.MaxAmount)))
-	query.Limit = int(q.integer("limit", message.DefaultEvents, 1, message.MaxEvents))
+	query.To = uint64(q.integerIn("to", 0, max(1, from), int64(types.MaxAmount)))
+	query.Limit = int(q.integer("limit"))
 	q.text("cursor", func(text []byte) error {
 		query.Cursor = string(text)
 		return nil

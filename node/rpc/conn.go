@@ -176,7 +176,7 @@ func (c *conn) handle(f frame) error {
 	start := time.Now()
 	c.share.Use()
 	r, err := parseRequest(f.data)
-	if err == nil && r.operation.name == message.OpMerge {
+	if err == nil && r.operation.Name == message.OpMerge {
 		var m *merge
 		if m, err = c.server.readMerge(r); err == nil {
 			return c.handleMerge(f, r, m, start)

@@ -10,7 +10,6 @@ import (
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
 
 // guestSession is a guest that takes part in the draw while its websocket is open, as on the line
@@ -31,8 +30,8 @@ func runJoin(q *query) (any, error) {
 		return nil, errNoGuests
 	}
 
-	balance := uint64(q.integer("balance", 0, 1, int64(guests.Params().MaxGuestBalance)))
-	bpm := uint64(q.integer("bpm", 0, 0, int64(types.MaxAmount)))
+	balance := uint64(q.integerIn("balance", 0, 1, int64(guests.Params().MaxGuestBalance)))
+	bpm := uint64(q.integer("bpm"))
 	wantsLease := q.boolean("lease", false)
 	token := leaseToken(q)
 

@@ -43,7 +43,7 @@ func (q *query) currentIndex() (Index, error) {
 
 func runHistory(q *query) (any, error) {
 	account := q.account("account")
-	limit := int(q.integer("limit", message.DefaultHistory, 1, message.MaxHistory))
+	limit := int(q.integer("limit"))
 
 	var cursor string
 	q.text("cursor", func(text []byte) error {

@@ -188,7 +188,7 @@ func (c *caller) readBody(body io.Reader, control *http.ResponseController) (fra
 
 // process returns the response to a request over HTTP.
 func (c *caller) process(r request) (response, error) {
-	if r.operation.name != message.OpMerge {
+	if r.operation.Name != message.OpMerge {
 		return c.runOperation(r)
 	}
 	m, err := c.server.readMerge(r)

@@ -3,74 +3,51 @@ package rpc
 import (
 	"time"
 
+	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
+// operation is a row of operations.All with its handler.
 type operation struct {
-	name               message.Op
-	required, optional []string // names of the arguments
-	alternative        string   // an optional argument that replaces the required ones
-	run                func(*query) (any, error)
-	needsConnection    bool // the operation changes the state of a websocket
+	operations.Operation
+	run handler
 }
+
+type handler func(*query) (any, error)
 
 // minHeight is the argument of read operations that names the height the node must have reached. It
 // provides read-your-writes consistency across nodes.
 const minHeight = "minHeight"
 
-// operations is the API. Two have no function here: merges run concurrently, and the genesis is cached.
-var operations = []*operation{
-	{name: message.OpPool, optional: []string{"limit", "ids", "times", "offset"}, run: runPool},
-	{name: message.OpMerge, required: []string{"pool"}, optional: []string{"details"}},
-	{name: message.OpBlocks, optional: []string{"start", "limit", "items", "ids", "times", "certified", minHeight}, run: runBlocks},
-	{name: message.OpPeers, run: runPeers},
-	{name: message.OpStatus, run: runStatus},
-	{name: message.OpValidators, optional: []string{"height"}, run: runValidators},
-	{name: message.OpBalance, required: []string{"account"}, optional: []string{minHeight}, run: runBalance},
-	{
-		name: message.OpBlock, required: []string{"height"}, alternative: "hash", run: runBlock,
-		optional: []string{"items", "ids", "times", "certified", minHeight, "hash", "offset", "limit"},
-	},
-	{name: message.OpRecord, required: []string{"id"}, optional: []string{"times", minHeight}, run: runRecord},
-	{name: message.OpWinners, optional: []string{"height", "limit", minHeight, "empty"}, run: runWinners},
-	{name: message.OpDraw, optional: []string{"height", "limit"}, run: runDraw},
-	{name: message.OpFairness, run: runFairness},
-	{name: message.OpProof, required: []string{"id"}, optional: []string{minHeight}, run: runProof},
-	{name: message.OpEvidence, run: runEvidence},
-	{name: message.OpGenesis},
-	{name: message.OpValidatorSetChanges, optional: []string{"from", "limit"}, run: runValidatorSetChanges},
-	{
-		name: message.OpSubscribe, required: []string{"topics"}, run: runSubscribe, needsConnection: true,
-		optional: []string{"from", "account", "validator", "kinds"},
-	},
-	{name: message.OpUnsubscribe, required: []string{"topics"}, run: runUnsubscribe, needsConnection: true},
-	{
-		name: message.OpJoin, required: []string{"balance", "bpm"}, optional: []string{"lease", "token"},
-		run: runJoin, needsConnection: true,
-	},
-	{name: message.OpLeave, required: []string{"token"}, run: runLeave, needsConnection: true},
-	{name: message.OpChallenge, run: runChallenge},
-	{
-		name: message.OpFaults, required: []string{"network", "challenge", "signature"},
-		optional: []string{"test", "disconnect", "delay", "duration", "equivocate", "withhold", "censor", "cut", "notices"},
-		run:      runFaults,
-	},
-	{
-		name: message.OpHistory, required: []string{"account"}, optional: []string{"limit", "cursor", minHeight},
-		run: runHistory,
-	},
-	{name: message.OpStaking, optional: []string{minHeight}, run: runStaking},
-	{name: message.OpDelegations, required: []string{"account"}, optional: []string{minHeight}, run: runDelegations},
-	{name: message.OpStakes, optional: []string{"from", "to", "limit"}, run: runStakes},
-	{
-		name: message.OpEvents, run: runEvents,
-		optional: []string{"account", "validator", "kinds", "from", "to", "newest", "limit", "cursor", minHeight},
-	},
-	{
-		name: message.OpMine, required: []string{"network", "challenge", "signature", "height"},
-		optional: []string{"duration", "absent"}, run: runMine,
-	},
+// handlers lacks two operations: merges run concurrently, and the genesis is cached.
+var handlers = map[message.Op]handler{
+	message.OpPool:                runPool,
+	message.OpBlocks:              runBlocks,
+	message.OpPeers:               runPeers,
+	message.OpStatus:              runStatus,
+	message.OpValidators:          runValidators,
+	message.OpBalance:             runBalance,
+	message.OpBlock:               runBlock,
+	message.OpRecord:              runRecord,
+	message.OpWinners:             runWinners,
+	message.OpDraw:                runDraw,
+	message.OpFairness:            runFairness,
+	message.OpProof:               runProof,
+	message.OpEvidence:            runEvidence,
+	message.OpValidatorSetChanges: runValidatorSetChanges,
+	message.OpSubscribe:           runSubscribe,
+	message.OpUnsubscribe:         runUnsubscribe,
+	message.OpJoin:                runJoin,
+	message.OpLeave:               runLeave,
+	message.OpChallenge:           runChallenge,
+	message.OpFaults:              runFaults,
+	message.OpHistory:             runHistory,
+	message.OpStaking:             runStaking,
+	message.OpDelegations:         runDelegations,
+	message.OpStakes:              runStakes,
+	message.OpEvents:              runEvents,
+	message.OpMine:                runMine,
 }
 
 var operationNames string
@@ -79,9 +56,9 @@ var operationsByName = map[message.Op]*operation{}
 
 func init() {
 	var names []message.Op
-	for _, o := range operations {
-		names = append(names, o.name)
-		operationsByName[o.name] = o
+	for _, o := range operations.All {
+		names = append(names, o.Name)
+		operationsByName[o.Name] = &operation{Operation: o, run: handlers[o.Name]}
 	}
 	operationNames = quoteAll(names)
 }
@@ -93,8 +70,8 @@ const maxPoolPageBytes = message.MaxPool * types.MaxRecordBytes
 const maxPoolOffset = 1_000_000
 
 func runPool(q *query) (any, error) {
-	limit := int(q.integer("limit", message.DefaultPool, 1, message.MaxPool))
-	offset := int(q.integer("offset", 0, 0, maxPoolOffset))
+	limit := int(q.integer("limit"))
+	offset := int(q.integerIn("offset", 0, 0, maxPoolOffset))
 	ids := q.boolean("ids", false)
 	times := q.boolean("times", false)
 	if q.err != nil {
@@ -173,9 +150,9 @@ func runRecord(q *query) (any, error) {
 }
 
 func runWinners(q *query) (any, error) {
-	height := uint64(q.integer("height", 0, 0, int64(types.MaxAmount)))
+	height := uint64(q.integer("height"))
 	withEmpty := q.boolean("empty", true)
-	limit, err := q.listLimit(message.DefaultWinners, message.MaxWinners)
+	limit, err := q.listLimit()
 	if err != nil {
 		return nil, err
 	}
@@ -194,7 +171,7 @@ func runWinners(q *query) (any, error) {
 
 func runDraw(q *query) (any, error) {
 	height := q.lotteryHeight()
-	limit, err := q.listLimit(message.DefaultOrder, message.MaxOrder)
+	limit, err := q.listLimit()
 	if err != nil {
 		return nil, err
 	}
@@ -215,8 +192,8 @@ func runEvidence(q *query) (any, error) {
 }
 
 func runValidatorSetChanges(q *query) (any, error) {
-	from := q.integer("from", 1, 1, int64(types.MaxAmount))
-	limit, err := q.listLimit(message.DefaultValidatorSetChanges, message.MaxValidatorSetChanges)
+	from := max(1, q.integer("from"))
+	limit, err := q.listLimit()
 	if err != nil {
 		return nil, err
 	}
@@ -226,8 +203,8 @@ func runValidatorSetChanges(q *query) (any, error) {
 
 // listLimit reads the argument limit, and waits for a list slot if it is large. The error can be that of
 // an argument that was read before.
-func (q *query) listLimit(defaultValue, most int64) (int, error) {
-	limit := int(q.integer("limit", defaultValue, 1, most))
+func (q *query) listLimit() (int, error) {
+	limit := int(q.integer("limit"))
 	if q.err != nil {
 		return 0, q.err
 	}
@@ -236,7 +213,7 @@ func (q *query) listLimit(defaultValue, most int64) (int, error) {
 
 // lotteryHeight reads a height whose draw is known: up to Head+1, which 0 stands for.
 func (q *query) lotteryHeight() uint64 {
-	height := uint64(q.integer("height", 0, 0, int64(types.MaxAmount)))
+	height := uint64(q.integer("height"))
 	if head := q.server.backend.Head(); q.err == nil && height > head+1 {
 		q.err = message.Errorf(message.StatusNotFound, "Height %d is not known yet: the current height is %d", height, head+1)
 	}
@@ -274,7 +251,7 @@ func runFaults(q *query) (any, error) {
 	q.decode("cut", `an array of names, such as ["dave"]`, &o.Cut)
 	q.decode("notices", `an array of objects with "fault" and "until"`, &o.Notices)
 	q.decode("delay", `nanoseconds by name, such as {"dave": 200000000}`, &o.Delay)
-	o.Duration = time.Duration(q.integer("duration", 0, 0, int64(types.MaxAmount)))
+	o.Duration = time.Duration(q.integer("duration"))
 	o.Equivocate = q.boolean("equivocate", false)
 	o.Withhold = q.boolean("withhold", false)
 	o.Censor = q.boolean("censor", false)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/posnet/posnet/node/internal/fairqueue"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
 
 // caller is the client of a request, connected by websocket or HTTP.
@@ -31,14 +30,15 @@ type query struct {
 
 // runOperation processes an operation other than merge and returns its response.
 func (c *caller) runOperation(r request) (response, error) {
-	if r.operation.name == message.OpGenesis {
+	if r.operation.Name == message.OpGenesis {
 		return c.server.genesis.response(c.ctx, c.server.backend, r.id)
 	}
 
 	q := &query{caller: c, arguments: r.args}
-	if r.operation.needsConnection {
+	if r.operation.NeedsConnection {
 		if c.conn == nil {
-			return response{}, badRequest("Operation %q belongs to a connection: send it over the websocket at /ws", r.operation.name)
+			return response{}, badRequest("Operation %q belongs to a connection: send it over the websocket at /ws",
+				r.operation.Name)
 		}
 	} else {
 		if err := q.waitMinHeight(); err != nil {
@@ -109,7 +109,7 @@ func (q *query) largeResponse(status int, text []byte) (response, error) {
 // waitMinHeight waits until the node has the block of the request's minHeight. It blocks later
 // requests of the same connection only.
 func (q *query) waitMinHeight() error {
-	height := uint64(q.integer(minHeight, 0, 0, int64(types.MaxAmount)))
+	height := uint64(q.integer(minHeight))
 	backend, timeout := q.server.backend, q.server.options.QueueTimeout
 	if q.err != nil || height == 0 || height <= backend.Head() {
 		return q.err

@@ -56,9 +56,11 @@ func (r request) withArguments(args []byte, size int) (request, error) {
 	switch {
 	case errors.Is(err, jsonscan.ErrSyntax):
 		err = jsonSyntaxError(r.frame, r.example)
-	case err == nil && size > maxSmallFrameBytes && r.operation.name != message.OpMerge:
+	case err == nil && size > maxSmallFrameBytes && r.operation.Name != message.OpMerge:
 		// A query can take seconds: it must not use the memory of large merges meanwhile.
-		err = message.Errorf(message.StatusRequestEntityTooLarge, "The frame has %d bytes: at most %d are allowed for %q, only merges may be larger", size, maxSmallFrameBytes, r.operation.name)
+		err = message.Errorf(message.StatusRequestEntityTooLarge,
+			"The frame has %d bytes: at most %d are allowed for %q, only merges may be larger",
+			size, maxSmallFrameBytes, r.operation.Name)
 	}
 	return r, err
 }

@@ -16,7 +16,7 @@ import (
 // parseFrame parses a request and the records of a merge.
 func parseFrame(frame []byte) (request, []*types.Record, *message.Error) {
 	r, err := parseRequest(frame)
-	if err != nil || r.operation.name != message.OpMerge {
+	if err != nil || r.operation.Name != message.OpMerge {
 		return r, nil, rejectionOf(err)
 	}
 	records, err := readRecords(r.args.values["pool"])
@@ -62,8 +62,8 @@ func FuzzRequest(f *testing.F) {
 		if err := json.Unmarshal(frame, &known); err != nil {
 			t.Fatalf("%q was accepted, but is not a request: %v", frame, err)
 		}
-		if known.Op != r.operation.name || !bytes.Equal(known.ID, r.id) {
-			t.Fatalf("%q was parsed as op %q and id %s, want %q and %s", frame, r.operation.name, r.id, known.Op, known.ID)
+		if known.Op != r.operation.Name || !bytes.Equal(known.ID, r.id) {
+			t.Fatalf("%q was parsed as op %q and id %s, want %q and %s", frame, r.operation.Name, r.id, known.Op, known.ID)
 		}
 		var merge struct {
 			Pool []*types.Record `json:"pool"`

@@ -73,30 +73,15 @@ func (d schemaDocument) wantValid(t *testing.T, name, text string) {
 }
 
 func schemaName(o *operation, suffix string) string {
-	return strings.ToUpper(string(o.name[:1])) + string(o.name[1:]) + suffix
+	return strings.ToUpper(string(o.Name[:1])) + string(o.Name[1:]) + suffix
 }
 
-func TestSchemasHaveAllOperationsAndArguments(t *testing.T) {
-	forEachSchemaDocument(t, func(t *testing.T, d schemaDocument, websocket bool) {
-		for _, o := range operations {
-			request := d.schemas[schemaName(o, "Request")]
-			if want := websocket || !o.needsConnection; want != (request != nil) {
-				t.Errorf("%s is documented: %v, want %v: edit hack/apischema", o.name, !want, want)
-			}
-			if request == nil {
-				continue
-			}
-
-			args := request.Properties["args"]
-			if args.AnyOf != nil {
-				args = args.AnyOf[0]
-			}
-			got := slices.Sorted(maps.Keys(args.Properties))
-			if want := slices.Sorted(slices.Values(slices.Concat(o.required, o.optional))); !slices.Equal(got, want) {
-				t.Errorf("%s has the arguments %v, want %v: edit hack/apischema", o.name, got, want)
-			}
+func TestEachOperationHasAHandler(t *testing.T) {
+	for name, o := range operationsByName {
+		if o.run == nil && name != "merge" && name != "genesis" {
+			t.Errorf("%s has no function in handlers", name)
 		}
-	})
+	}
 }
 
 // transcriptFrame matches a frame of the golden transcripts, or of the exchanges with a real node in api.md.
@@ -207,15 +192,15 @@ func TestEachOperationHasARouteWithItsOwnResult(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, o := range operations {
+	for _, o := range operationsByName {
 		var want []string
-		if !o.needsConnection {
+		if !o.NeedsConnection {
 			want = []string{schemaName(o, "Response")}
 		}
 
-		post := document.Paths["/"+string(o.name)].Post
+		post := document.Paths["/"+string(o.Name)].Post
 		if got := regexp.MustCompile(`\w+Response\b`).FindAllString(string(post), -1); !slices.Equal(got, want) {
-			t.Errorf("POST /%s has the results %v, want %v", o.name, got, want)
+			t.Errorf("POST /%s has the results %v, want %v", o.Name, got, want)
 		}
 	}
 }

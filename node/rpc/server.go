@@ -196,7 +196,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 func (m *metrics) observeRequest(o *operation, status int, start time.Time) {
 	op := "unknown"
 	if o != nil {
-		op = string(o.name)
+		op = string(o.Name)
 	}
 	m.requests.WithLabelValues(op, strconv.Itoa(status)).Inc()
 	m.durations.WithLabelValues(op).Observe(time.Since(start).Seconds())

@@ -49,9 +49,9 @@ func runDelegations(q *query) (any, error) {
 }
 
 func runStakes(q *query) (any, error) {
-	from := q.integer("from", 1, 1, int64(types.MaxAmount))
-	to := q.integer("to", int64(types.MaxAmount), from, int64(types.MaxAmount))
-	limit, err := q.listLimit(message.DefaultStakeSamples, message.MaxStakeSamples)
+	from := max(1, q.integer("from"))
+	to := q.integerIn("to", int64(types.MaxAmount), from, int64(types.MaxAmount))
+	limit, err := q.listLimit()
 	if err != nil {
 		return nil, err
 	}

@@ -22,7 +22,7 @@ func (s subscription) needsStream(t message.Topic) bool {
 func readSubscription(q *query) (subscription, error) {
 	s := subscription{
 		topics: q.topics("topics"),
-		from:   uint64(q.integer("from", 0, 1, int64(types.MaxAmount))),
+		from:   uint64(q.integer("from")),
 		filter: q.eventFilter(),
 	}
 	hasEvents := slices.Contains(s.topics, message.TopicEvents)

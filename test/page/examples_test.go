@@ -78,7 +78,7 @@ func TestPrefilledRequestsWork(t *testing.T) {
 
 			n := inprocess.Start(t, design, 0)
 			p.open("http://" + n.Nodes[0].Addresses().API + "/#/api")
-			p.awaitText("Try an operation")
+			p.awaitText("Try an operation.*unsubscribe")
 
 			// The chain is empty at first. The example of merge provides the records that others need.
 			await.NoError(t, "each operation that the network supports has an example", func() error {

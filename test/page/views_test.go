@@ -168,7 +168,7 @@ func (p *tab) clickHeart() {
 func (p *tab) visitAPI() {
 	p.t.Helper()
 	p.click("API")
-	p.awaitText("Try an operation")
+	p.awaitText("Try an operation.*unsubscribe")
 	p.must(`[...document.querySelectorAll("summary")].find((s) => s.textContent.startsWith("balance")).click()`, nil)
 	p.click("Send")
 	p.awaitText(`"balance": \d+`)

@@ -6,56 +6,39 @@ import { node } from "./live.js";
 import { t } from "./text.js";
 import { Card, Copy, Pending, html, useNode } from "./ui.js";
 
-// The arguments of each operation, "!" after those that are required.
-const operations = {
-  status: "",
-  merge: "pool! details",
-  pool: "offset limit ids times",
-  record: "id! times minHeight",
-  blocks: "start limit items ids times certified minHeight",
-  block: "height offset limit items ids times certified minHeight hash",
-  proof: "id! minHeight",
-  balance: "account! minHeight",
-  history: "account! cursor limit minHeight",
-  events: "account validator kinds from to newest limit cursor minHeight",
-  winners: "height limit empty minHeight",
-  draw: "height limit",
-  fairness: "",
-  validators: "height",
-  stakes: "from to limit",
-  staking: "minHeight",
-  delegations: "account! minHeight",
-  peers: "",
-  evidence: "",
-  genesis: "",
-  handovers: "from limit",
-  subscribe: "topics! from account validator kinds",
-  unsubscribe: "topics!",
-  join: "balance! bpm! lease token",
-  leave: "token!",
-  challenge: "",
-  faults: "network! challenge! signature! test disconnect delay duration equivocate withhold censor cut notices",
-  mine: "network! challenge! signature! height! duration absent",
-};
-const flags = [
-  "details", "ids", "times", "items", "certified", "empty", "newest", "lease", "equivocate", "withhold", "censor",
-];
+async function fetchSchema(name) {
+  const response = await fetch(new URL(name, import.meta.url));
+  if (!response.ok) throw new Error(`cannot load ${name}: status ${response.status}; reload the page`);
 
-// All others are JSON: numbers and lists.
-const texts = ["id", "account", "validator", "hash", "cursor", "token", "network", "challenge", "signature", "test"];
+  return response.json();
+}
 
-const argumentsOf = (op) =>
-  operations[op].split(" ").filter(Boolean).map((text) => ({ name: text.replace("!", ""), required: text.endsWith("!") }));
+/** Reads the operations from the node's schemas: those of HTTP in their order, then those of the websocket alone. */
+async function loadOperations() {
+  const [http, websocket] = await Promise.all(["openapi.json", "asyncapi.json"].map(fetchSchema));
+  const { schemas } = websocket.components;
+  const resolve = (schema) => (schema.$ref ? schemas[schema.$ref.split("/").at(-1)] : schema);
 
-/** These change the state of a websocket, so they do not use that of the page. */
-const ofConnection = ["subscribe", "unsubscribe", "join", "leave"];
+  const overHTTP = http.paths["/"].post.requestBody.content["application/json"].schema.oneOf.map(resolve);
+  const all = Object.values(schemas).filter((schema) => schema.properties?.op);
 
-function readArguments(op, form) {
+  return [...new Set([...overHTTP, ...all])].map((request) => {
+    const { op, args } = request.properties;
+    const { properties = {}, required = [] } = args.anyOf?.[0] ?? args; // the second choice is null
+    const fields = Object.entries(properties).map(([name, schema]) => (
+      { name, type: resolve(schema).type, required: required.includes(name) }
+    ));
+
+    return { op: op.enum[0], fields, needsConnection: !overHTTP.includes(request) };
+  });
+}
+
+function readArguments(fields, form) {
   const args = {};
-  for (const { name } of argumentsOf(op)) {
+  for (const { name, type } of fields) {
     const text = form.elements[name].value.trim();
     try {
-      if (text) args[name] = texts.includes(name) ? text : JSON.parse(text);
+      if (text) args[name] = type === "string" ? text : JSON.parse(text);
     } catch (error) {
       throw new Error(`${name}: ${error.message}`);
     }
@@ -90,31 +73,38 @@ export const Api = () => html`
       <a class="button" href="asyncapi.json">asyncapi.json</a>
     </p>
   </div>
-  <${Card}>${Object.keys(operations).map((op) => html`<${Operation} key=${op} op=${op} />`)}<//>`;
+  <${Operations} />`;
+
+function Operations() {
+  const { data, error } = useNode(loadOperations);
+  if (!data) return html`<${Pending} error=${error} />`;
+
+  return html`<${Card}>${data.map((operation) => html`<${Operation} key=${operation.op} ...${operation} />`)}<//>`;
+}
 
 /** Each opening loads a new example. */
-function Operation({ op }) {
+function Operation({ op, ...form }) {
   const [open, setOpen] = useState(false);
 
   return html`
     <details class="operation" onToggle=${(e) => setOpen(e.currentTarget.open)}>
       <summary><code>${op}</code> <span>${t(`op.${op}`)}</span></summary>
-      ${open && html`<${Example} op=${op} />`}
+      ${open && html`<${Example} op=${op} ...${form} />`}
     </details>`;
 }
 
-function Example({ op }) {
+function Example({ op, ...form }) {
   const { data, error } = useNode((client) => exampleOf(client, op));
   if (!data) return html`<${Pending} error=${error} />`;
 
   const missing = typeof data === "string";
   return html`
     ${missing && html`<p class="no-example">${t(data)}</p>`}
-    <${Request} op=${op} example=${missing ? {} : data} />`;
+    <${Request} op=${op} ...${form} example=${missing ? {} : data} />`;
 }
 
-function Control({ name, required, value }) {
-  if (flags.includes(name)) {
+function Control({ name, type, required, value }) {
+  if (type === "boolean") {
     const options = ["", "true", "false"];
     return html`
       <select name=${name}>${options.map((text) => html`<option selected=${text === `${value}`}>${text}<//>`)}<//>`;
@@ -122,15 +112,14 @@ function Control({ name, required, value }) {
 
   const common = { name, required, autocomplete: "off", spellcheck: false };
   if (name === "pool") return html`<textarea ...${common} rows="8" defaultValue=${JSON.stringify(value, null, 2)} />`;
-  return html`<input ...${common} defaultValue=${texts.includes(name) ? value : JSON.stringify(value)} />`;
+  return html`<input ...${common} defaultValue=${type === "string" ? value : JSON.stringify(value)} />`;
 }
 
 const longest = 20_000; // characters of a response that are shown
 
-function Request({ op, example }) {
+function Request({ op, fields, needsConnection, example }) {
   const [args, setArgs] = useState(example);
   const [response, setResponse] = useState(null);
-  const own = ofConnection.includes(op);
 
   const connection = useRef(null); // a promise, so that one that is still opening can be closed
   const disconnect = () => connection.current?.then((client) => client.close(), () => {});
@@ -150,8 +139,8 @@ function Request({ op, example }) {
   const submit = async (event) => {
     event.preventDefault();
     try {
-      const next = readArguments(op, event.currentTarget);
-      const client = own ? await reconnect() : node.value;
+      const next = readArguments(fields, event.currentTarget);
+      const client = needsConnection ? await reconnect() : node.value; // the page's websocket must keep its state
       show(await client.call(op, next));
     } catch (error) {
       show({ status: error.status, error: error.message }, true);
@@ -160,24 +149,24 @@ function Request({ op, example }) {
 
   const change = (event) => {
     try {
-      setArgs(readArguments(op, event.currentTarget));
+      setArgs(readArguments(fields, event.currentTarget));
     } catch {
       // a value is half typed
     }
   };
 
   return html`
-    ${own && html`<p>${t("needsConnection")}</p>`}
+    ${needsConnection && html`<p>${t("needsConnection")}</p>`}
     <form class="fields" onSubmit=${submit} onInput=${change}>
-      ${argumentsOf(op).map((a) => html`
-        <label key=${a.name} class=${texts.includes(a.name) || a.name === "pool" ? "long" : ""}>
+      ${fields.map((a) => html`
+        <label key=${a.name} class=${a.type === "string" || a.name === "pool" ? "long" : ""}>
           <code>${a.name}</code><${Control} ...${a} value=${example[a.name]} />
         </label>`)}
       <button class="button primary" disabled=${!node.value}>${t("send")}</button>
     </form>
     <p class="copies">
       ${t("copyAs")}
-      ${Object.entries(programs).map(([name, write]) => (name !== "curl" || !own) && html`
+      ${Object.entries(programs).map(([name, write]) => (name !== "curl" || !needsConnection) && html`
         <${Copy} key=${name} text=${write(op, args)} label="${t("copyAs")} ${name}">${name}<//>`)}
     </p>
     ${response && html`<pre tabindex="0" class=${response.failed && "bad"} aria-live="polite">${response.text}</pre>`}`;

@@ -19,7 +19,7 @@ function visit(schema, type, path) {
   }
 
   const primitive = primitives[schema.type];
-  if (primitive) lines.add(`true satisfies Has<${type}, ${primitive}, "messages.d.ts needs ${path}: ${primitive}">;`);
+  if (primitive) lines.add(`true satisfies Has<${type}, ${primitive}, "typescript.yaml needs ${path}: ${primitive}">;`);
 }
 
 // Requests and responses share one schema for records, which is checked in responses. There, t is never a string.
