@@ -3,10 +3,11 @@
 package topologytest
 
 import (
-	"path/filepath"
+	"bytes"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/node/config"
@@ -39,12 +40,14 @@ func New(m *v1alpha1.PosNetwork) *Design {
 // NewKeys returns the keys of a validator.
 func NewKeys() config.Keys { return config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()} }
 
-// samplesDir is the path of the manifests, relative to the directory of a test package.
-const samplesDir = "../../config/samples"
-
 // Sample returns the design of a manifest in config/samples, such as "classroom".
 func Sample(name string) (*Design, error) {
-	m, err := manifest.Load(filepath.Join(samplesDir, name+".yaml"))
+	text, err := samples.Files.ReadFile(name + ".yaml")
+	if err != nil {
+		return nil, err
+	}
+
+	m, err := manifest.Read(name, bytes.NewReader(text))
 	if err != nil {
 		return nil, err
 	}
