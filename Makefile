@@ -100,6 +100,7 @@ verify verify-without-helm:
 	@fresh=$$(mktemp -d) && trap 'rm -rf "$$fresh"' EXIT && cp -r config charts "$$fresh" && $(call generate,"$$fresh") && \
 	{ diff -u api/v1alpha1/zz_generated.deepcopy.go "$$fresh/api/v1alpha1/zz_generated.deepcopy.go" && \
 	diff -ur node/rpc/schemas "$$fresh/node/rpc/schemas" && \
+	diff -u node/web/client/messages.d.ts "$$fresh/node/web/client/messages.d.ts" && \
 	diff -ur docs/reference "$$fresh/docs/reference" && diff -ur config "$$fresh/config" && diff -ur charts "$$fresh/charts"; } || \
 	{ echo 'generated files are out of date: run "make manifests" and commit the result' >&2; exit 1; }
 

@@ -18,7 +18,7 @@ only:
   node/types node/lottery node/failpoint node/clock node/errdefs node/internal/workcount:
     internal/basics node/internal/signaturecache node/internal/workcount node/lottery
   node/genesis node/config node/consensus node/store node/p2p:
-    internal/basics node/failpoint node/quota node/internal/pacing node/internal/workcount
+    internal/basics internal/protocol/protocolversion node/failpoint node/quota node/internal/pacing node/internal/workcount
   internal/protocol/staking: node/genesis
   node/ledger: node/genesis node/lottery internal/protocol/staking
   node/validation node/replay: node/genesis node/lottery node/ledger node/validation
@@ -107,5 +107,7 @@ rules:
     in: [. !cmd !internal/cli]
     deny: internal/cli
   - why: helpers for tests belong in a test kit
-    in: [. !internal/testkits !node/internal/parttest !test !hack !posnettest, internal/testkits/jitter]
+    in:
+      - . !internal/testkits !node/internal/parttest !test !hack !posnettest
+      - internal/testkits/jitter internal/testkits/scenarios
     deny: testing$ posnettest pgregory.net/rapid github.com/rogpeppe/go-internal go.uber.org/goleak
