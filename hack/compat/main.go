@@ -1,9 +1,3 @@
-// Command compat checks that a source tree keeps the interfaces of the releases: Go API, npm package, commands with
-// their flags and JSON output, CRD fields, chart values, metrics, operations and routes. Additions pass. It runs in
-// its own directory:
-//
-//	go run -C hack/compat .                            # the same as "make compat"
-//	go run -C hack/compat . -source DIR -record NAME   # writes releases/NAME
 package main
 
 import (

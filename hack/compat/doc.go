@@ -1,0 +1,40 @@
+// Command compat checks that a source tree keeps the interfaces of the releases: Go API, npm package, commands with
+// their flags and JSON output, CRD fields, chart values, metrics, operations and routes. Additions pass. It runs in
+// its own directory:
+//
+//	go run -C hack/compat .                            # the same as "make compat"
+//	go run -C hack/compat . -source DIR -record NAME   # writes releases/NAME
+//
+// # What fails
+//
+// Any removal fails, and so do these changes:
+//
+//   - Exported Go names, with the internal types that they expose: what apidiff calls incompatible, or another JSON name.
+//   - The npm package: a type that loses an alternative, a member that is no longer optional, or a new required parameter.
+//   - Flags, also hidden and deprecated ones: another type or shorthand.
+//   - Fields of "-o json", at any depth: another JSON type, or a field that can now be absent or null.
+//   - CRDs and chart values: a narrower type, enum or limit, another pattern or CRD default, or a new required field.
+//   - Metrics: another type, or a removed label.
+//   - Operations and routes: a newly required argument.
+//
+// The file exceptions.txt of a baseline lists accepted messages, each with its reason.
+//
+// # Sources
+//
+// TypeScript's compiler reads the npm package from client/js/package.json, hack/page/pack.json and the files that they
+// name.
+//
+// A command declares its JSON output with the type of its flag --output: an output.Format[receipt] prints only a
+// receipt. A result with several forms embeds output.OneOf. The check reads the fields from these types and their tags.
+// For a type with its own MarshalJSON, it encodes a thousand random values, without regard to null and absent fields.
+// It fails for a result that contains any or raw JSON: print a struct with concrete types.
+//
+// # What it misses
+//
+// The check does not see behavior, positional arguments, CEL rules, or the defaults of flags and chart values. It cannot
+// tell whether a pattern has become wider. It does not guard the keys of maps, such as annotations, the attributes of
+// log lines, and the content of a test's "apply".
+//
+// A TypeScript type may get a new alternative or become optional. The check accepts that in results, too, where it can
+// break a caller.
+package main
