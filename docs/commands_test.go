@@ -21,8 +21,8 @@ var (
 	shellWord  = regexp.MustCompile(`'[^']*'|\S+`)
 )
 
-// shownOutput matches a text block that is the next block of its section.
-var shownOutput = regexp.MustCompile("\\A[^#]*?\n```(\\w+)\n([^`]*)")
+// blockOrHeading matches a code block with its language and its content, or the start of a heading.
+var blockOrHeading = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)```|^#")
 
 // documentedCommand is a posnet command of a page.
 type documentedCommand struct {
@@ -30,24 +30,38 @@ type documentedCommand struct {
 	shown string // its output, if the page has it
 }
 
-// readCommands returns the commands of a page. A text block after a block of commands is the output of the last one.
+// readCommands returns the commands of a page. In a console block, the output follows each "$ posnet". After an sh
+// block, the next block of the section is the output of the last command, if it is a text block.
 func readCommands(t *testing.T, page string) (commands []documentedCommand) {
 	t.Helper()
 
-	raw, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := string(raw)
+	followsCommand := false
+	for _, block := range blockOrHeading.FindAllStringSubmatch(readText(t, page), -1) {
+		language, content := block[1], block[2]
 
-	for _, block := range shellBlock.FindAllStringIndex(text, -1) {
-		lines := posnetLine.FindAllStringSubmatch(text[block[0]:block[1]], -1)
-		for _, line := range lines {
-			commands = append(commands, documentedCommand{line: line[1]})
+		switch {
+		case language == "console":
+			commands = append(commands, parseTranscript(content)...)
+		case language == "sh":
+			for _, line := range words(posnetLine, content) {
+				commands = append(commands, documentedCommand{line: line})
+			}
+		case language == "text" && followsCommand:
+			commands[len(commands)-1].shown = content
 		}
 
-		if next := shownOutput.FindStringSubmatch(text[block[1]:]); len(lines) > 0 && next != nil && next[1] == "text" {
-			commands[len(commands)-1].shown = next[2]
+		followsCommand = language == "sh" && posnetLine.MatchString(content)
+	}
+
+	return commands
+}
+
+// parseTranscript returns the posnet commands of a console block.
+func parseTranscript(content string) (commands []documentedCommand) {
+	for _, entry := range strings.Split("\n"+content, "\n$ ")[1:] {
+		typed, shown, _ := strings.Cut(entry, "\n")
+		if line := posnetLine.FindStringSubmatch(typed); line != nil {
+			commands = append(commands, documentedCommand{line: line[1], shown: shown})
 		}
 	}
 

@@ -2,7 +2,6 @@ package docs_test
 
 import (
 	"regexp"
-	"strings"
 	"testing"
 )
 
@@ -73,7 +72,7 @@ func checkOutput(t *testing.T, c documentedCommand, output string) {
 	t.Helper()
 
 	if c.shown != "" {
-		if maskNumbers(output) != maskNumbers(c.shown) {
+		if !matchesShown(c.shown, output) {
 			t.Errorf("posnet %s prints\n%s\nbut the page shows\n%s", c.line, output, c.shown)
 		}
 		return
@@ -93,12 +92,4 @@ func checkOutput(t *testing.T, c documentedCommand, output string) {
 	}
 
 	t.Errorf("posnet %s: show its output in a text block after it, or add it to outputRules. It prints\n%s", c.line, output)
-}
-
-// measurement matches a number or a duration.
-var measurement = regexp.MustCompile(`(\d[\d.]*([nµm]?s|m)?)+`)
-
-// maskNumbers hides what differs between runs.
-func maskNumbers(text string) string {
-	return strings.Join(strings.Fields(measurement.ReplaceAllString(text, "N")), " ")
 }
