@@ -40,7 +40,7 @@ func readCommands(t *testing.T, page string) (commands []documentedCommand) {
 		language, content := block[1], block[2]
 
 		switch {
-		case language == "console":
+		case language == "console" && strings.HasPrefix(content, "$ posnet "): // others may need a second program
 			commands = append(commands, parseTranscript(content)...)
 		case language == "sh":
 			for _, line := range words(posnetLine, content) {
