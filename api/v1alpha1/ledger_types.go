@@ -11,7 +11,7 @@ type Ledger struct {
 	// +kubebuilder:default=false
 	OpenAccounts bool `json:"openAccounts,omitempty"`
 
-	// blockReward is minted for the winner of each block.
+	// blockReward is the number of tokens minted for the winner of each block.
 	// +optional
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:Minimum=0
@@ -34,7 +34,7 @@ type Ledger struct {
 	// +kubebuilder:validation:Maximum=4096
 	MaxDataBytes *int32 `json:"maxDataBytes,omitempty"`
 
-	// accounts with initial balances. Their sum is at most 9007199254740991 (2^53 - 1).
+	// accounts lists the initial balances. Their sum is at most 9007199254740991 (2^53 - 1).
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=250
@@ -42,9 +42,8 @@ type Ledger struct {
 	// +kubebuilder:validation:XValidation:rule="[self.map(a, a.account.lowerAscii())].all(ids, ids.all(id, ids.indexOf(id) == ids.lastIndexOf(id)))",messageExpression="'the account ' + [self.map(a, a.account.lowerAscii())].map(ids, ids.filter(id, ids.indexOf(id) != ids.lastIndexOf(id)))[0][0] + ' is listed more than once, ignoring case'",message="an account is listed more than once, ignoring case"
 	Accounts []AccountBalance `json:"accounts,omitempty"`
 
-	// snapshot is the name of a PosSnapshot in the same namespace, whose accounts the network starts
-	// with. The network copies them: the snapshot can be deleted when the network runs. Other
-	// accounts can be added.
+	// snapshot is the name of a PosSnapshot in the same namespace. The network starts with a copy of its accounts,
+	// so you can delete the snapshot once the network runs. You can also add other accounts.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=50
@@ -83,7 +82,7 @@ type AccountBalance struct {
 	// +kubebuilder:validation:XValidation:rule="self != '00000000-0000-0000-0000-000000000000'",message="the account 00000000-0000-0000-0000-000000000000 is GENESIS, which has no balance; use another account"
 	Account string `json:"account"`
 
-	// balance in tokens.
+	// balance is the number of tokens.
 	// +required
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9007199254740991
@@ -97,7 +96,7 @@ type Faucet struct {
 	// +kubebuilder:default=true
 	Enabled *bool `json:"enabled,omitempty"`
 
-	// maxAmount of one transfer from GENESIS.
+	// maxAmount limits the amount of one transfer from GENESIS.
 	// +optional
 	// +kubebuilder:default=1000000
 	// +kubebuilder:validation:Minimum=1

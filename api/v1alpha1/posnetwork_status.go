@@ -11,8 +11,8 @@ type PosNetworkStatus struct {
 	// +optional
 	Phase Phase `json:"phase,omitempty"`
 
-	// conditions are Ready, Progressing, Stalled, Degraded, QuorumLost, Diverged, StorageLow,
-	// StakeConcentrated and LotteryFair; with staking also ValidatorJailed and ValidatorBanned.
+	// conditions lists Ready, Progressing, Stalled, Degraded, QuorumLost, Diverged, StorageLow, StakeConcentrated
+	// and LotteryFair. Staking adds ValidatorJailed and ValidatorBanned.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -72,7 +72,7 @@ type PosNetworkStatus struct {
 	// +optional
 	ReadyFullNodes int32 `json:"readyFullNodes,omitempty"`
 
-	// winners are those of the newest ten blocks, newest first.
+	// winners lists who won the last ten blocks, newest first.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=10
@@ -92,11 +92,11 @@ type PosNetworkStatus struct {
 	// +optional
 	Fairness *Fairness `json:"fairness,omitempty"`
 
-	// staking has the sums of a network with staking.
+	// staking sums up the tokens of all validators on a network with staking.
 	// +optional
 	Staking *StakingStatus `json:"staking,omitempty"`
 
-	// faults are those of "kubectl posnet fault" that have not ended.
+	// faults lists the faults from "kubectl posnet fault" that have not ended.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=10
@@ -124,7 +124,7 @@ const (
 
 // MiningStatus is the state of the request in the annotation posnet.dev/mine.
 type MiningStatus struct {
-	// id is that of the request.
+	// id identifies the request.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	ID string `json:"id,omitempty"`
@@ -138,12 +138,12 @@ type MiningStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	TargetHeight int64 `json:"targetHeight,omitempty"`
 
-	// height is that of the chain, at most targetHeight.
+	// height is the current height of the chain, at most targetHeight.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	Height int64 `json:"height,omitempty"`
 
-	// message is why the request has failed.
+	// message says why the request has failed.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message,omitempty"`
@@ -170,14 +170,14 @@ type FaultStatus struct {
 	// +optional
 	Until metav1.Time `json:"until,omitzero"`
 
-	// state is Pending, Active, Rejected or Ending.
+	// state is the progress of the fault. It is Active once all running nodes have confirmed it.
 	State FaultState `json:"state"`
 
 	// message says what to expect of an active fault, or why it is not active.
 	// +optional
 	Message string `json:"message,omitempty"`
 
-	// gap says why the fault did not hold all the time since its confirmation. The message repeats it.
+	// gap explains why the fault was interrupted after the nodes had confirmed it. The message repeats this text.
 	// +optional
 	Gap string `json:"gap,omitempty"`
 
@@ -220,7 +220,7 @@ type ValidatorStatus struct {
 	// +optional
 	FullNode bool `json:"fullNode,omitempty"`
 
-	// stake of the spec.
+	// stake is the stake that the spec asks for.
 	// +optional
 	Stake int64 `json:"stake"`
 
@@ -248,8 +248,8 @@ type ValidatorStatus struct {
 	// +optional
 	Voting bool `json:"voting,omitempty"`
 
-	// cannotRestart says why a new pod of the node would not start, such as a lost key. The operator then keeps the
-	// running pod from rollouts, evictions and hibernation.
+	// cannotRestart says why a new pod of the node would not start, such as a lost key. The operator then protects
+	// the running pod from rollouts, evictions and hibernation.
 	// +optional
 	CannotRestart string `json:"cannotRestart,omitempty"`
 
@@ -273,7 +273,7 @@ type ValidatorStatus struct {
 	// +optional
 	Evidence int64 `json:"evidence"`
 
-	// staking is its pool on a network with staking.
+	// staking describes its pool on a network with staking.
 	// +optional
 	Staking ValidatorStaking `json:"staking,omitzero"`
 }
@@ -284,8 +284,8 @@ type Fairness struct {
 	// +optional
 	Draws int64 `json:"draws"`
 
-	// pValue of the goodness-of-fit test, a decimal number from 0 to 1 such as "0.53". It is
-	// empty if there are too few draws.
+	// pValue is the p-value of the goodness-of-fit test, a decimal number from 0 to 1 such as "0.53". It is empty
+	// if there are too few draws.
 	// +optional
 	PValue string `json:"pValue,omitempty"`
 

@@ -60,9 +60,8 @@ type PosNetworkList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.ledger.maxDataBytes) || self.validators.all(v, !has(v.builder) || !has(v.builder.maxBytes) || v.builder.maxBytes >= 256 + self.ledger.maxDataBytes)",fieldPath=".validators",message="a record with data would fit in no block of a validator; raise its builder.maxBytes to at least 256 + ledger.maxDataBytes"
 // +kubebuilder:validation:XValidation:rule="!has(self.protocolVersion) || self.protocolVersion >= 2 || !has(self.staking) && (!has(self.ledger.maxDataBytes) || self.ledger.maxDataBytes == 0)",fieldPath=".protocolVersion",message="version 1 has neither staking nor ledger.maxDataBytes; remove protocolVersion, or raise it to at least 2"
 type PosNetworkSpec struct {
-	// validators and full nodes of the network, 1 to 100 including replicas. Their names are
-	// unique. At least one of them has a stake. The sum of all stakes is at most 9007199254740991
-	// (2^53 - 1).
+	// validators are the validators and full nodes of the network, 1 to 100 including replicas. Their names must
+	// be unique, and at least one needs a stake. The sum of all stakes is at most 9007199254740991 (2^53 - 1).
 	// +required
 	// +listType=map
 	// +listMapKey=name
@@ -74,7 +73,8 @@ type PosNetworkSpec struct {
 	// +kubebuilder:validation:XValidation:rule="size(self) == 0 || self.exists(v, v.stake != 0)",message="all nodes are full nodes, which commit no blocks; give at least one of them a stake"
 	Validators []Validator `json:"validators"`
 
-	// builder determines when validators build a candidate block from their pool.
+	// builder determines when validators build a candidate block from their pool of waiting records
+	// (transactions).
 	// +optional
 	// +kubebuilder:default={}
 	Builder Builder `json:"builder,omitzero"`
@@ -90,7 +90,7 @@ type PosNetworkSpec struct {
 	// +kubebuilder:default={}
 	Ledger Ledger `json:"ledger,omitzero"`
 
-	// staking makes stakes bonded tokens, with delegation, rewards, slashing and jail. {} gives the
+	// staking turns stakes into bonded tokens, with delegation, rewards, slashing and jail. Write {} to use the
 	// defaults. It is part of the genesis and immutable, and requires protocol version 2 or later.
 	// +optional
 	Staking *Staking `json:"staking,omitempty"`
@@ -133,9 +133,9 @@ type PosNetworkSpec struct {
 	// +optional
 	Pprof bool `json:"pprof,omitempty"`
 
-	// protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3
-	// with staking, 2 with ledger.maxDataBytes, and else 1. In a cluster, staking gets 2 if an image
-	// is posnet:0.1.0. An existing network keeps its version, and accepts only the value of
+	// protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3 with
+	// staking, 2 with ledger.maxDataBytes, and otherwise 1. In a cluster, a network with staking defaults to 2 if
+	// one of its images is posnet:0.1.0. An existing network keeps its version, and accepts only the value of
 	// status.protocolVersion.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -163,8 +163,8 @@ type PosNetworkSpec struct {
 	// +kubebuilder:default={}
 	Template NodeTemplate `json:"template,omitzero"`
 
-	// inheritedMetadata is added to all objects of the network, including its pods. A change restarts
-	// no pod. It has no effect on a laptop.
+	// inheritedMetadata adds labels and annotations to all objects of the network, including its pods. A change
+	// restarts no pod. It has no effect on a laptop.
 	// +optional
 	InheritedMetadata InheritedMetadata `json:"inheritedMetadata,omitzero"`
 }
@@ -191,9 +191,9 @@ type Validator struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="a validator's name is a DNS label of at most 24 characters: lower-case letters, digits and '-', beginning and ending with a letter or digit"
 	Name string `json:"name"`
 
-	// stake of the validator, and of each replica, in tokens. It is the weight in the lottery and
-	// in the quorum. 0 makes it a full node, which follows the chain and serves clients, but does
-	// not vote. A change does not restart the node. With staking it is the validator's own bond.
+	// stake is the weight of the validator, and of each replica, in the lottery and in votes. With staking, it is
+	// the validator's own bond in tokens. A stake of 0 makes a full node, which follows the chain and serves
+	// clients, but does not vote. A change does not restart the node.
 	// +required
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=9007199254740991
@@ -232,8 +232,8 @@ type Validator struct {
 	// +kubebuilder:validation:Enum=debug;info;warn;error
 	LogLevel string `json:"logLevel,omitempty"`
 
-	// template has the fields of spec.template, and overrides them for this validator. Its labels, annotations and
-	// env are added by name. Each other field that is set replaces the whole field.
+	// template overrides fields of spec.template for this validator. Labels, annotations and env are merged by
+	// name. Any other field that you set replaces that field as a whole.
 	// +optional
 	Template *NodeTemplate `json:"template,omitempty"`
 }
@@ -248,7 +248,8 @@ type Builder struct {
 	// +kubebuilder:validation:MaxLength=1024
 	When string `json:"when,omitempty"`
 
-	// interval at which the rule is evaluated, in addition to each change of the pool; 10ms to 1h.
+	// interval is how often the rule is evaluated, from 10ms to 1h. Each change of the pool also triggers an
+	// evaluation.
 	// +optional
 	// +kubebuilder:default="3s"
 	// +kubebuilder:validation:Type=string
@@ -256,14 +257,14 @@ type Builder struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(us|µs|ms|s|m|h))+$') && duration(self) >= duration('10ms') && duration(self) <= duration('1h')",message="interval must be a duration from 10ms to 1h, such as 500ms or 3s"
 	Interval metav1.Duration `json:"interval,omitzero"`
 
-	// maxRecords of a candidate block.
+	// maxRecords limits the number of records in a candidate block.
 	// +optional
 	// +kubebuilder:default=20000
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=50000
 	MaxRecords int64 `json:"maxRecords,omitempty"`
 
-	// maxBytes of the encoded records of a candidate block.
+	// maxBytes limits the encoded size of all records in a candidate block.
 	// +optional
 	// +kubebuilder:default=4194304
 	// +kubebuilder:validation:Minimum=256
@@ -321,9 +322,9 @@ type Consensus struct {
 
 // API is the client API of the nodes.
 type API struct {
-	// allowedHosts are the host names under which web pages can use the API, such as that of an
-	// Ingress, and the hosts of such pages. IP addresses and localhost are always allowed. "null"
-	// allows local files.
+	// allowedHosts are the host names that web pages may use with the API. List both the API's own name, such as
+	// that of an Ingress, and the hosts that serve the pages. IP addresses and localhost are always allowed.
+	// "null" allows local files.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=100
@@ -338,17 +339,17 @@ type API struct {
 	// +kubebuilder:validation:MaxLength=24
 	ForwardTo string `json:"forwardTo,omitempty"`
 
-	// networkPolicyPeers are the only clients that the NetworkPolicy admits to the API, the console and
-	// the metrics, in addition to the operator and the load of tests. The items are those of "from" in a
-	// NetworkPolicy. By default, it admits all clients. It has no effect on a laptop.
+	// networkPolicyPeers restricts which clients can reach the API, the console and the metrics. Write the items
+	// like "from" in a NetworkPolicy. The operator and the load generators of tests are always admitted. By
+	// default, all clients are. It has no effect on a laptop.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="an empty list is ambiguous; list at least one peer, or remove networkPolicyPeers to admit all clients"
 	NetworkPolicyPeers []networkingv1.NetworkPolicyPeer `json:"networkPolicyPeers,omitempty"`
 
-	// service configures the Service NAME-api, which has the ports of the API and the console. It has no
-	// effect on a laptop.
+	// service configures the Service NAME-api, which exposes the API and the console. It has no effect on a
+	// laptop.
 	// +optional
 	Service APIService `json:"service,omitzero"`
 }
@@ -385,8 +386,9 @@ type APIService struct {
 	// +kubebuilder:validation:MaxLength=317
 	LoadBalancerClass string `json:"loadBalancerClass,omitempty"`
 
-	// appProtocol of the port of the API, which serves HTTP and websockets. Some gateways forward
-	// websockets only with kubernetes.io/ws. There is no default, because others reject that value.
+	// appProtocol is the application protocol of the API port, which serves HTTP and websockets. Some gateways
+	// forward websockets only with kubernetes.io/ws. There is no default, because other gateways reject that
+	// value.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=317
@@ -409,7 +411,7 @@ type Console struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="guests is part of the genesis and immutable; create a new network to change it"
 	Guests bool `json:"guests,omitempty"`
 
-	// maxGuests that take part at the same time.
+	// maxGuests limits how many guests take part at the same time.
 	// +optional
 	// +kubebuilder:default=100
 	// +kubebuilder:validation:Minimum=1
@@ -428,15 +430,15 @@ type Console struct {
 
 // Disruption limits the effect of rollouts, stake changes and evictions.
 type Disruption struct {
-	// allowQuorumLoss allows rollouts, stake changes and evictions to pause the chain if that is
-	// inevitable, because one validator has a third of the stake or more.
+	// allowQuorumLoss allows rollouts, stake changes and evictions to pause the chain if that is inevitable. For
+	// example, the chain must pause to restart a validator that holds a third of the stake or more.
 	// +optional
 	// +kubebuilder:default=true
 	AllowQuorumLoss *bool `json:"allowQuorumLoss,omitempty"`
 
-	// allowDestructiveTests allows a PosTest in a cluster to use equivocate and wipe, which leave
-	// evidence against validators and delete their data. With staking, equivocate slashes and bans. If
-	// downtime is slashed, all faults need this consent.
+	// allowDestructiveTests allows two harmful faults in a cluster: wipe deletes a validator's data, and
+	// equivocate leaves evidence against it. With staking, equivocate also gets it slashed and banned. If the
+	// network slashes downtime, all faults require this setting.
 	// +optional
 	AllowDestructiveTests bool `json:"allowDestructiveTests,omitempty"`
 

@@ -65,8 +65,8 @@ type PosSnapshotSpec struct {
 
 // PosSnapshotStatus describes the saved state.
 type PosSnapshotStatus struct {
-	// conditions are Ready and Stalled, as kstatus expects. Ready is true when the snapshot can be
-	// used, Stalled when it cannot be taken.
+	// conditions lists Ready and Stalled, as kstatus expects. Ready is true when the snapshot can be used. Stalled
+	// is true when it cannot be taken.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -21,14 +21,14 @@ const (
 
 // TestCheck is one requirement of a test.
 type TestCheck struct {
-	// name is a field of the step, such as until or stop, or a built-in check, such as agreement.
+	// name is a field of the step, such as "until" or "stop", or a built-in check, such as "agreement".
 	Name string `json:"name"`
 
 	// step is the name of the step. It is empty for a check of the whole test.
 	// +optional
 	Step string `json:"step,omitempty"`
 
-	// description says what is required. For until and always, it is the expression.
+	// description says what is required. For "until" and "always", it is the expression.
 	// +optional
 	Description string `json:"description,omitempty"`
 
@@ -85,7 +85,7 @@ type TestedNode struct {
 	// +optional
 	Restarts int64 `json:"restarts"`
 
-	// staking is its pool on a network with staking.
+	// staking describes its pool on a network with staking.
 	// +optional
 	Staking ValidatorStaking `json:"staking,omitzero"`
 }

@@ -28,7 +28,7 @@ const (
 
 // PosTestStatus is the progress of a test, from which it continues after a restart of the operator.
 type PosTestStatus struct {
-	// conditions are Finished, Ready and Stalled.
+	// conditions lists Finished, Ready and Stalled.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -51,7 +51,7 @@ type PosTestStatus struct {
 	// +optional
 	Step string `json:"step,omitempty"`
 
-	// startTime is when the test was the next one of its network, and began to wait until that is ready.
+	// startTime is when the test's turn came, and it began to wait for the network to be ready.
 	// +optional
 	StartTime *metav1.MicroTime `json:"startTime,omitempty"`
 
@@ -59,17 +59,17 @@ type PosTestStatus struct {
 	// +optional
 	CompletionTime *metav1.MicroTime `json:"completionTime,omitempty"`
 
-	// steps that have begun.
+	// steps lists the steps that have begun.
 	// +optional
 	// +listType=atomic
 	Steps []TestStepStatus `json:"steps,omitempty"`
 
-	// skippedSteps are the names of the steps that have not begun. With a verdict, they never will.
+	// skippedSteps names the steps that have not begun. Once the test has finished, they never will.
 	// +optional
 	// +listType=atomic
 	SkippedSteps []string `json:"skippedSteps,omitempty"`
 
-	// checks are everything that the test requires. It has passed if all of them held.
+	// checks lists everything that the test requires. The test passes if all checks hold.
 	// +optional
 	// +listType=atomic
 	Checks []TestCheck `json:"checks,omitempty"`
@@ -85,8 +85,8 @@ type PosTestStatus struct {
 	// +listType=atomic
 	Timeline []TestSample `json:"timeline,omitempty"`
 
-	// events are up to 100 changes of processes and stakes during the test, the oldest first. Penalties
-	// are the last to give way to newer events.
+	// events are up to 100 changes of processes and stakes during the test, oldest first. If there are more,
+	// penalties are dropped last.
 	// +optional
 	// +listType=atomic
 	Events []TestEvent `json:"events,omitempty"`
@@ -112,7 +112,7 @@ type TestStepStatus struct {
 	// requestTime is when the faults of the step were requested.
 	RequestTime metav1.MicroTime `json:"requestTime"`
 
-	// startTime is when they had taken effect.
+	// startTime is when the faults of the step had taken effect.
 	// +optional
 	StartTime *metav1.MicroTime `json:"startTime,omitempty"`
 
@@ -132,11 +132,11 @@ type TestStepStatus struct {
 	// +optional
 	Messages int64 `json:"messages,omitempty"`
 
-	// duration since startTime.
+	// duration is the time since startTime.
 	// +optional
 	Duration metav1.Duration `json:"duration,omitzero"`
 
-	// extension is how long wiped nodes took to start. It is added to the field for of the step.
+	// extension is how long wiped nodes took to start. This time is added to the step's "for".
 	// +optional
 	Extension metav1.Duration `json:"extension,omitzero"`
 
@@ -149,7 +149,7 @@ type TestStepStatus struct {
 	// +optional
 	InFlight int64 `json:"inFlight,omitempty"`
 
-	// height at the end, or now.
+	// height is the height at the end of the step, or the current height while it runs.
 	// +optional
 	Height int64 `json:"height"`
 

@@ -51,14 +51,14 @@ type PosTestList struct {
 
 // PosTestSpec is a test of a network.
 type PosTestSpec struct {
-	// network is the name of a PosNetwork in the same namespace. On a laptop, it is in one of the
-	// files of the command.
+	// network is the name of a PosNetwork in the same namespace. On a laptop, one of the files that you pass to
+	// the command must define it.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=24
 	Network string `json:"network"`
 
-	// load is sent from the first step until the last one has ended.
+	// load sends transfers from the first step until the last one has ended.
 	// +optional
 	Load *TestLoad `json:"load,omitempty"`
 
@@ -70,7 +70,7 @@ type PosTestSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Always string `json:"always,omitempty"`
 
-	// steps run one after another. Without steps, the test waits for some blocks.
+	// steps lists the steps, which run one after another. Without steps, the test waits for some blocks.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -188,7 +188,7 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(d, has(d.amount))",message="each delegation needs an amount"
 	Delegate []TestDelegation `json:"delegate,omitempty"`
 
-	// undelegate lists delegations to withdraw. They are sent after those of delegate are committed.
+	// undelegate lists delegations to withdraw. They are sent once the step's new delegations are committed.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -196,22 +196,22 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Undelegate []TestDelegation `json:"undelegate,omitempty"`
 
-	// probe names a node that gets valid and invalid records. Within the time of for, it must reject the
-	// invalid ones, exchange the others with a peer, and win a block with records if it has stake. It
-	// requires a load, and a step without faults or apply.
+	// probe names a node to which the test sends valid and invalid records. Within the step's time limit, the node
+	// must reject the invalid ones and exchange the valid ones with a peer. If it holds stake, it must also win a
+	// block with records. A probe requires a load, and a step without faults or "apply".
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=27
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Probe string `json:"probe,omitempty"`
 
-	// apply is an edit of the network's spec. It is merged like in server-side apply, and stays in
-	// place. A step with until does not end before the network matches the new spec.
+	// apply is an edit of the network's spec. It is merged as in server-side apply, and outlasts the step. A step
+	// with "until" also waits for the network to match the new spec.
 	// +optional
 	// +kubebuilder:pruning:PreserveUnknownFields
 	Apply *runtime.RawExtension `json:"apply,omitempty"`
 
-	// until is a CEL expression that ends the step. It must become true within the time of for.
+	// until is a CEL expression that ends the step. It must become true within the time limit that "for" sets.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
@@ -232,7 +232,7 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	After string `json:"after,omitempty"`
 
-	// for is the duration of the step, or its time limit if it has until; 1s to 24h.
+	// for is the duration of the step, from 1s to 24h. In a step with "until", it is the time limit.
 	// +optional
 	// +kubebuilder:default="1m"
 	// +kubebuilder:validation:Type=string
@@ -256,7 +256,7 @@ type TestDelegation struct {
 	// +kubebuilder:validation:MaxLength=27
 	Validator string `json:"validator"`
 
-	// amount in tokens. Without it, undelegate withdraws everything.
+	// amount is the number of tokens. Without it, "undelegate" withdraws everything.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9007199254740991
@@ -267,7 +267,7 @@ type TestDelegation struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.from) || has(self.to)",message="a cut needs from, to or both"
 type TestCut struct {
-	// from lists the senders. Without it, they are all validators that are not in to.
+	// from lists the senders. The default is all validators that are not receivers.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -275,7 +275,7 @@ type TestCut struct {
 	// +kubebuilder:validation:items:MaxLength=27
 	From []string `json:"from,omitempty"`
 
-	// to lists the receivers. Without it, they are all validators that are not in from.
+	// to lists the receivers. The default is all validators that are not senders.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MinItems=1
@@ -296,7 +296,8 @@ type TestDelay struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(oldSelf)",message="a test runs once and is immutable; create a new one with another name"
 	By metav1.Duration `json:"by"`
 
-	// validators whose messages, sent and received, are delayed. Without it, all messages are.
+	// validators limits the delay to the messages that these validators send or receive. By default, all messages
+	// are delayed.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1

@@ -12,16 +12,16 @@ type Staking struct {
 	// +kubebuilder:validation:Maximum=10000000
 	EpochBlocks int64 `json:"epochBlocks,omitempty"`
 
-	// unbondingBlocks is the time from the last vote of a stake to its payout, in which it can still be
-	// slashed. It is at least epochBlocks.
+	// unbondingBlocks is how long withdrawn tokens wait for their payout after they stop voting. They can still be
+	// slashed during that time. It must be at least epochBlocks.
 	// +optional
 	// +kubebuilder:default=200
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000000
 	UnbondingBlocks int64 `json:"unbondingBlocks,omitempty"`
 
-	// maxDelegationPercent limits the delegations to a validator, in percent of its own bond, so that
-	// tokens of the faucet cannot buy the chain. 0 allows none.
+	// maxDelegationPercent limits the delegations to a validator, so that tokens from the faucet cannot buy the
+	// chain. With 50, a validator whose own bond is 1000 tokens accepts 500 more. 0 allows no delegations.
 	// +optional
 	// +kubebuilder:default=100
 	// +kubebuilder:validation:Minimum=0
@@ -41,7 +41,7 @@ type Staking struct {
 
 // DoubleSignPenalty is the penalty for equivocation.
 type DoubleSignPenalty struct {
-	// slashPercent of the validator's own and delegated tokens is burned.
+	// slashPercent is the share of the validator's own and delegated tokens that is burned.
 	// +optional
 	// +kubebuilder:default=5
 	// +kubebuilder:validation:Minimum=0
@@ -58,15 +58,15 @@ type DowntimePenalty struct {
 	// +kubebuilder:validation:Maximum=10000
 	WindowBlocks int64 `json:"windowBlocks,omitempty"`
 
-	// minSignedPercent of the window must have the signature of a validator, or it is jailed. 0 jails
-	// no validator.
+	// minSignedPercent is the share of the last windowBlocks blocks that a validator must sign to stay out of
+	// jail. With 0, no validator is jailed.
 	// +optional
 	// +kubebuilder:default=50
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=100
 	MinSignedPercent *int32 `json:"minSignedPercent,omitempty"`
 
-	// slashPercent of the validator's own and delegated tokens is burned when it is jailed.
+	// slashPercent is the share of the validator's own and delegated tokens that is burned when it is jailed.
 	// +optional
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
@@ -83,19 +83,19 @@ type DowntimePenalty struct {
 
 // StakingStatus has the sums over all validators, in tokens.
 type StakingStatus struct {
-	// bonded tokens are in the pools of validators.
+	// bonded counts the tokens in the pools of validators.
 	// +optional
 	Bonded int64 `json:"bonded"`
 
-	// pending deposits wait for the end of the epoch.
+	// pending counts the deposited tokens that wait for the end of the epoch.
 	// +optional
 	Pending int64 `json:"pending"`
 
-	// unbonding tokens have left the pools, and wait for their payout.
+	// unbonding counts the tokens that have left the pools, and wait for their payout.
 	// +optional
 	Unbonding int64 `json:"unbonding"`
 
-	// burned by slashing since the genesis.
+	// burned counts the tokens that were slashed since the genesis.
 	// +optional
 	Burned int64 `json:"burned"`
 }
@@ -164,8 +164,8 @@ type ValidatorStaking struct {
 	// +optional
 	Maintenance bool `json:"maintenance,omitempty"`
 
-	// awaited is true while changes of stake wait for the validator to sign: those that sign would have no
-	// quorum under the new weights.
+	// awaited is true while changes of stake wait for this validator to sign. Without its signature, the new
+	// weights would halt the chain.
 	// +optional
 	Awaited bool `json:"awaited,omitempty"`
 }

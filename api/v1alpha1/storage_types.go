@@ -14,8 +14,8 @@ type Storage struct {
 	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="size must be a quantity of at least 64Mi, such as 1Gi"
 	Size resource.Quantity `json:"size,omitzero"`
 
-	// storageClassName of new volumes. The default is that of the cluster. Existing volumes keep their
-	// class: "kubectl posnet replace" gives a validator a new one.
+	// storageClassName is the class of new volumes. The default is that of the cluster. Existing volumes keep
+	// their class, so use "kubectl posnet replace" to give a validator a new volume.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	StorageClassName *string `json:"storageClassName,omitempty"`

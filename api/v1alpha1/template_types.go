@@ -18,7 +18,7 @@ type NodeTemplate struct {
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
-	// env are environment variables of the node's container, such as GOMAXPROCS.
+	// env lists environment variables of the node's container, such as GOMAXPROCS.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -62,7 +62,7 @@ type NodeTemplate struct {
 	// +kubebuilder:validation:Enum=Always;IfNotPresent;Never
 	ImagePullPolicy corev1.PullPolicy `json:"imagePullPolicy,omitempty"`
 
-	// imagePullSecrets for the image.
+	// imagePullSecrets of the pods.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16

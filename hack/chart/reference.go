@@ -13,30 +13,22 @@ import (
 
 const referenceDir = "docs/reference"
 
-// layout says how the reference shows the fields of a spec or a status. Its entries are paths below that.
+// layout says how the reference shows the fields of a spec or a status. It names fields by their paths below that.
 type layout struct {
-	// hasDefaults adds the column of defaults.
-	hasDefaults bool
-	// sameFields maps an object to another one with the same fields. Only the latter has rows for them.
+	// sameFields maps an object to another one with the same fields. Only the latter has entries for them.
 	sameFields map[string]string
-	// namesOnly are objects whose row lists the names of their fields.
+	// namesOnly are objects whose entry lists the names of their fields.
 	namesOnly []string
 	// runnerFields are those in which the runner of a test keeps its progress, so that another operator can continue.
-	// They have no rows.
+	// They have no entries.
 	runnerFields []string
 }
 
 // layouts has the layout of each kind and section.
 var layouts = map[string]layout{
-	"PosNetwork.spec": {
-		hasDefaults: true,
-		sameFields:  map[string]string{"validators[].builder": "builder"},
-	},
+	"PosNetwork.spec":   {sameFields: map[string]string{"validators[].builder": "builder"}},
 	"PosNetwork.status": {namesOnly: []string{"validatorStatuses[].staking", "winners[]"}},
-	"PosTest.spec": {
-		hasDefaults: true,
-		sameFields:  map[string]string{"steps[].undelegate[]": "steps[].delegate[]"},
-	},
+	"PosTest.spec":      {sameFields: map[string]string{"steps[].undelegate[]": "steps[].delegate[]"}},
 	"PosTest.status": {
 		namesOnly: []string{"events[]", "nodes[]", "steps[].load", "timeline[]"},
 		runnerFields: []string{
@@ -80,32 +72,58 @@ func reference(kind, crd string) (string, error) {
 
 	for _, name := range []string{"spec", "status"} {
 		fmt.Fprintf(&b, "\n## %s\n\n", name)
-		layouts[kind+"."+name].writeSection(&b, kind, root.Properties[name])
+		layouts[kind+"."+name].writeSection(&b, kind, name, root.Properties[name])
 	}
 
 	return b.String(), nil
 }
 
-// writeSection writes the table of a spec or a status, and says where to find what it leaves out.
-func (l layout) writeSection(b *strings.Builder, kind string, section schema) {
-	if l.hasDefaults {
-		b.WriteString("| field | type | default | description |\n| --- | --- | --- | --- |\n")
-	} else {
-		b.WriteString("| field | type | description |\n| --- | --- | --- |\n")
-	}
-	l.writeFields(b, "", section)
-
-	if len(l.runnerFields) > 0 {
-		fmt.Fprintf(b, "\nThe runner keeps its progress in %s.\n", codeList(l.runnerFields))
-	}
+// writeSection writes a spec or a status: first its simple fields, and then each object under a heading of its own.
+func (l layout) writeSection(b *strings.Builder, kind, title string, section schema) {
 	if len(l.runnerFields)+len(l.namesOnly) > 0 {
-		fmt.Fprintf(b, "\n`kubectl explain %s.status` and [api/v1alpha1](../../api/v1alpha1) describe all fields.\n",
-			strings.ToLower(kind))
+		fmt.Fprintf(b, "Some fields are only named here. `kubectl explain %s.%s` and "+
+			"[api/v1alpha1](../../api/v1alpha1) describe all of them.\n\n", strings.ToLower(kind), title)
+	}
+	if len(l.runnerFields) > 0 {
+		fmt.Fprintf(b, "The test runner keeps its progress in %s.\n\n", codeList(l.runnerFields))
+	}
+
+	var objects []entry
+	for _, e := range l.entries("", section) {
+		if len(e.fields) > 0 {
+			objects = append(objects, e)
+		} else {
+			e.write(b)
+		}
+	}
+
+	for _, e := range objects {
+		fmt.Fprintf(b, "\n### %s.%s\n\n%s\n\n", title, e.path, e.text)
+		for _, field := range e.fields {
+			field.write(b)
+		}
 	}
 }
 
-// writeFields writes a table row for each field of an object. It does not descend into types of Kubernetes.
-func (l layout) writeFields(b *strings.Builder, prefix string, s schema) {
+// entry is the documentation of one field.
+type entry struct {
+	path   string
+	values string // type, limits and default
+	text   string
+	fields []entry
+}
+
+// write writes a list item for the entry, and one for each field below it.
+func (e entry) write(b *strings.Builder) {
+	fmt.Fprintf(b, "- `%s` (%s): %s\n", e.path, e.values, e.text)
+	for _, field := range e.fields {
+		field.write(b)
+	}
+}
+
+// entries returns the fields of an object, sorted by name. It does not descend into types of Kubernetes.
+func (l layout) entries(prefix string, s schema) []entry {
+	var list []entry
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		field := s.Properties[name]
 		path, object := prefix+name, field
@@ -116,24 +134,24 @@ func (l layout) writeFields(b *strings.Builder, prefix string, s schema) {
 			continue
 		}
 
-		cells := []string{"`" + path + "`", fieldType(object)}
-		if l.hasDefaults {
-			cells = append(cells, defaultValue(field))
-		}
-
 		summary := l.summary(path, object)
-		cells = append(cells, description(name, field)+summary)
-		fmt.Fprintf(b, "| %s |\n", strings.Join(cells, " | "))
+		e := entry{path: path, values: fieldType(object), text: description(name, field) + summary}
+		if value := defaultValue(field); value != "" {
+			e.values += ", default " + value
+		}
 
 		// Kubernetes documents the fields of pods, peers and conditions, and a validator's template is that of the network.
 		isOfKubernetes := prefix == "template." || name == "networkPolicyPeers" || name == "conditions"
 		if summary == "" && !isOfKubernetes && path != "validators[].template" {
-			l.writeFields(b, path+".", object)
+			e.fields = l.entries(path+".", object)
 		}
+		list = append(list, e)
 	}
+
+	return list
 }
 
-// summary returns the sentence that replaces the rows of an object's fields, or "" if they have rows.
+// summary returns the sentence that replaces the entries of an object's fields, or "" if they have entries.
 func (l layout) summary(path string, object schema) string {
 	names := codeList(slices.Sorted(maps.Keys(object.Properties)))
 
@@ -150,23 +168,28 @@ func (l layout) summary(path string, object schema) string {
 // definitionVerb matches what follows the name of a field in a comment such as "won is the number of blocks".
 var definitionVerb = regexp.MustCompile(`^ (?:is|are) ((?:the|an?|true|false|how|when|up to) )`)
 
-// description returns the comment of a field on one line. A comment begins with the name of its field, which the row
-// already shows: a definition loses it, and any other sentence has it as code.
+// actionVerb matches what follows the name of a field in a comment such as "hibernate stops all nodes".
+var actionVerb = regexp.MustCompile(`^ [a-z]{3,}s `)
+
+// description returns the comment of a field on one line. A comment begins with the name of its field, which the entry
+// already shows. So the name is left out where the rest reads well without it.
 func description(name string, field schema) string {
 	text := strings.Join(strings.Fields(field.Description), " ")
-	if field.Default != nil { // it has a column
+	if field.Default != nil { // the entry shows it next to the type
 		text, _, _ = strings.Cut(text, defaultPrefix)
 	}
 
 	rest, hasName := strings.CutPrefix(text, name)
-	if !hasName {
+	switch {
+	case !hasName:
 		return text
+	case definitionVerb.MatchString(rest):
+		rest = definitionVerb.ReplaceAllString(rest, "$1")
+	case actionVerb.MatchString(rest):
+		rest = strings.TrimSpace(rest)
+	default:
+		return "The " + text
 	}
-	if !definitionVerb.MatchString(rest) {
-		return "`" + name + "`" + rest
-	}
-
-	rest = definitionVerb.ReplaceAllString(rest, "$1")
 
 	return strings.ToUpper(rest[:1]) + rest[1:]
 }
@@ -178,7 +201,7 @@ func codeList(names []string) string {
 func fieldType(s schema) string {
 	switch {
 	case len(s.Enum) > 0:
-		return strings.Trim(fmt.Sprint(s.Enum), "[]")
+		return "one of " + codeList(strings.Fields(strings.Trim(fmt.Sprint(s.Enum), "[]")))
 	case s.Minimum != nil && s.Maximum != nil:
 		return fmt.Sprintf("%s, %d to %d", s.Type, *s.Minimum, *s.Maximum)
 	case s.Type == "":
@@ -194,6 +217,6 @@ func defaultValue(s schema) string {
 	case float64:
 		return "`" + strconv.FormatFloat(v, 'f', -1, 64) + "`"
 	default:
-		return "`" + strings.ReplaceAll(fmt.Sprint(v), "|", `\|`) + "`"
+		return "`" + fmt.Sprint(v) + "`"
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Each field of a spec has a row, or its object names another one that has a row for this field.
+// Each field of a spec has an entry or a heading, or its object names another one that describes this field.
 func TestReferenceHasAllSpecFields(t *testing.T) {
 	for _, kind := range []string{"PosNetwork", "PosSnapshot", "PosTest"} {
 		text, err := os.ReadFile(filepath.Join("../..", crdDir, "posnet.dev_"+strings.ToLower(kind)+"s.yaml"))
@@ -27,15 +27,15 @@ func TestReferenceHasAllSpecFields(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		table, _, _ := strings.Cut(page, "## status")
+		spec, _, _ := strings.Cut(page, "## status")
 
 		for _, path := range fieldPaths("", crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"]) {
-			row := path
+			described := path
 			for object, other := range layouts[kind+".spec"].sameFields {
-				row = strings.Replace(row, object+".", other+".", 1)
+				described = strings.Replace(described, object+".", other+".", 1)
 			}
 
-			if !strings.Contains(table, "\n| `"+row+"` |") {
+			if !strings.Contains(spec, "\n- `"+described+"` (") && !strings.Contains(spec, "\n### spec."+described+"\n") {
 				t.Errorf("the reference of %s does not describe spec.%s", kind, path)
 			}
 		}
@@ -58,4 +58,18 @@ func fieldPaths(prefix string, object apiextensionsv1.JSONSchemaProps) []string 
 	}
 
 	return paths
+}
+
+func TestReferenceDescriptions(t *testing.T) {
+	for comment, want := range map[string]string{
+		"won is the number of blocks.": "The number of blocks.",
+		"hibernate stops all nodes.":   "Stops all nodes.",
+		"image of the nodes.":          "The image of the nodes.",
+		"state is Running at first.":   "The state is Running at first.",
+	} {
+		name, _, _ := strings.Cut(comment, " ")
+		if got := description(name, schema{Description: comment}); got != want {
+			t.Errorf("%q became %q, want %q", comment, got, want)
+		}
+	}
 }

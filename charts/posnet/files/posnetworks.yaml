@@ -73,10 +73,10 @@ spec:
                 description: api is the client API of the nodes (TCP port 9000).
                 properties:
                   allowedHosts:
-                    description: allowedHosts are the host names under which web pages
-                      can use the API, such as that of an Ingress, and the hosts of
-                      such pages. IP addresses and localhost are always allowed. "null"
-                      allows local files.
+                    description: allowedHosts are the host names that web pages may
+                      use with the API. List both the API's own name, such as that
+                      of an Ingress, and the hosts that serve the pages. IP addresses
+                      and localhost are always allowed. "null" allows local files.
                     items:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -92,11 +92,11 @@ spec:
                     minLength: 1
                     type: string
                   networkPolicyPeers:
-                    description: networkPolicyPeers are the only clients that the
-                      NetworkPolicy admits to the API, the console and the metrics,
-                      in addition to the operator and the load of tests. The items
-                      are those of "from" in a NetworkPolicy. By default, it admits
-                      all clients. It has no effect on a laptop.
+                    description: networkPolicyPeers restricts which clients can reach
+                      the API, the console and the metrics. Write the items like "from"
+                      in a NetworkPolicy. The operator and the load generators of
+                      tests are always admitted. By default, all clients are. It has
+                      no effect on a laptop.
                     items:
                       description: NetworkPolicyPeer describes a peer to allow traffic
                         to/from. Only certain combinations of fields are allowed
@@ -233,9 +233,8 @@ spec:
                         or remove networkPolicyPeers to admit all clients
                       rule: size(self) > 0
                   service:
-                    description: service configures the Service NAME-api, which has
-                      the ports of the API and the console. It has no effect on a
-                      laptop.
+                    description: service configures the Service NAME-api, which exposes
+                      the API and the console. It has no effect on a laptop.
                     properties:
                       annotations:
                         additionalProperties:
@@ -245,10 +244,10 @@ spec:
                         maxProperties: 64
                         type: object
                       appProtocol:
-                        description: appProtocol of the port of the API, which serves
-                          HTTP and websockets. Some gateways forward websockets only
-                          with kubernetes.io/ws. There is no default, because others
-                          reject that value.
+                        description: appProtocol is the application protocol of the
+                          API port, which serves HTTP and websockets. Some gateways
+                          forward websockets only with kubernetes.io/ws. There is
+                          no default, because other gateways reject that value.
                         maxLength: 317
                         minLength: 1
                         type: string
@@ -297,12 +296,13 @@ spec:
               builder:
                 default: {}
                 description: builder determines when validators build a candidate
-                  block from their pool.
+                  block from their pool of waiting records (transactions).
                 properties:
                   interval:
                     default: 3s
-                    description: interval at which the rule is evaluated, in addition
-                      to each change of the pool; 10ms to 1h. The default is 3s.
+                    description: interval is how often the rule is evaluated, from
+                      10ms to 1h. Each change of the pool also triggers an evaluation.
+                      The default is 3s.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -313,15 +313,16 @@ spec:
                         duration('1h')
                   maxBytes:
                     default: 4194304
-                    description: maxBytes of the encoded records of a candidate block.
-                      The default is 4194304.
+                    description: maxBytes limits the encoded size of all records in
+                      a candidate block. The default is 4194304.
                     format: int64
                     maximum: 8388608
                     minimum: 256
                     type: integer
                   maxRecords:
                     default: 20000
-                    description: maxRecords of a candidate block. The default is 20000.
+                    description: maxRecords limits the number of records in a candidate
+                      block. The default is 20000.
                     format: int64
                     maximum: 50000
                     minimum: 1
@@ -398,8 +399,8 @@ spec:
                       rule: self == oldSelf
                   maxGuests:
                     default: 100
-                    description: maxGuests that take part at the same time. The default
-                      is 100.
+                    description: maxGuests limits how many guests take part at the
+                      same time. The default is 100.
                     format: int32
                     maximum: 1000
                     minimum: 1
@@ -420,17 +421,18 @@ spec:
                   the chain.
                 properties:
                   allowDestructiveTests:
-                    description: allowDestructiveTests allows a PosTest in a cluster
-                      to use equivocate and wipe, which leave evidence against validators
-                      and delete their data. With staking, equivocate slashes and
-                      bans. If downtime is slashed, all faults need this consent.
+                    description: 'allowDestructiveTests allows two harmful faults
+                      in a cluster: wipe deletes a validator''s data, and equivocate
+                      leaves evidence against it. With staking, equivocate also gets
+                      it slashed and banned. If the network slashes downtime, all
+                      faults require this setting.'
                     type: boolean
                   allowQuorumLoss:
                     default: true
                     description: allowQuorumLoss allows rollouts, stake changes and
-                      evictions to pause the chain if that is inevitable, because
-                      one validator has a third of the stake or more. The default
-                      is true.
+                      evictions to pause the chain if that is inevitable. For example,
+                      the chain must pause to restart a validator that holds a third
+                      of the stake or more. The default is true.
                     type: boolean
                   minReadySeconds:
                     description: minReadySeconds is how long a restarted node must
@@ -454,8 +456,8 @@ spec:
                     type: boolean
                   maxAmount:
                     default: 1000000
-                    description: maxAmount of one transfer from GENESIS. The default
-                      is 1000000.
+                    description: maxAmount limits the amount of one transfer from
+                      GENESIS. The default is 1000000.
                     format: int64
                     maximum: 9007199254740991
                     minimum: 1
@@ -477,9 +479,9 @@ spec:
                 minLength: 1
                 type: string
               inheritedMetadata:
-                description: inheritedMetadata is added to all objects of the network,
-                  including its pods. A change restarts no pod. It has no effect on
-                  a laptop.
+                description: inheritedMetadata adds labels and annotations to all
+                  objects of the network, including its pods. A change restarts no
+                  pod. It has no effect on a laptop.
                 properties:
                   annotations:
                     additionalProperties:
@@ -502,8 +504,8 @@ spec:
                   genesis and immutable.
                 properties:
                   accounts:
-                    description: accounts with initial balances. Their sum is at most
-                      9007199254740991 (2^53 - 1).
+                    description: accounts lists the initial balances. Their sum is
+                      at most 9007199254740991 (2^53 - 1).
                     items:
                       description: AccountBalance is the initial balance of an account.
                       properties:
@@ -520,7 +522,7 @@ spec:
                               is GENESIS, which has no balance; use another account
                             rule: self != '00000000-0000-0000-0000-000000000000'
                         balance:
-                          description: balance in tokens.
+                          description: balance is the number of tokens.
                           format: int64
                           maximum: 9007199254740991
                           minimum: 1
@@ -544,8 +546,8 @@ spec:
                         ids.indexOf(id) == ids.lastIndexOf(id)))'
                   blockReward:
                     default: 1
-                    description: blockReward is minted for the winner of each block.
-                      The default is 1.
+                    description: blockReward is the number of tokens minted for the
+                      winner of each block. The default is 1.
                     format: int64
                     maximum: 9007199254740991
                     minimum: 0
@@ -597,10 +599,10 @@ spec:
                       false.
                     type: boolean
                   snapshot:
-                    description: 'snapshot is the name of a PosSnapshot in the same
-                      namespace, whose accounts the network starts with. The network
-                      copies them: the snapshot can be deleted when the network runs.
-                      Other accounts can be added.'
+                    description: snapshot is the name of a PosSnapshot in the same
+                      namespace. The network starts with a copy of its accounts, so
+                      you can delete the snapshot once the network runs. You can also
+                      add other accounts.
                     maxLength: 50
                     minLength: 1
                     type: string
@@ -643,17 +645,18 @@ spec:
               protocolVersion:
                 description: protocolVersion selects the rules of a new network, such
                   as 2 for an older image. The default is 3 with staking, 2 with ledger.maxDataBytes,
-                  and else 1. In a cluster, staking gets 2 if an image is posnet:0.1.0.
-                  An existing network keeps its version, and accepts only the value
-                  of status.protocolVersion.
+                  and otherwise 1. In a cluster, a network with staking defaults to
+                  2 if one of its images is posnet:0.1.0. An existing network keeps
+                  its version, and accepts only the value of status.protocolVersion.
                 format: int32
                 maximum: 3
                 minimum: 1
                 type: integer
               staking:
-                description: staking makes stakes bonded tokens, with delegation,
-                  rewards, slashing and jail. {} gives the defaults. It is part of
-                  the genesis and immutable, and requires protocol version 2 or later.
+                description: staking turns stakes into bonded tokens, with delegation,
+                  rewards, slashing and jail. Write {} to use the defaults. It is
+                  part of the genesis and immutable, and requires protocol version
+                  2 or later.
                 properties:
                   doubleSign:
                     default: {}
@@ -662,8 +665,9 @@ spec:
                     properties:
                       slashPercent:
                         default: 5
-                        description: slashPercent of the validator's own and delegated
-                          tokens is burned. The default is 5.
+                        description: slashPercent is the share of the validator's
+                          own and delegated tokens that is burned. The default is
+                          5.
                         format: int32
                         maximum: 100
                         minimum: 0
@@ -684,17 +688,18 @@ spec:
                         type: integer
                       minSignedPercent:
                         default: 50
-                        description: minSignedPercent of the window must have the
-                          signature of a validator, or it is jailed. 0 jails no validator.
-                          The default is 50.
+                        description: minSignedPercent is the share of the last windowBlocks
+                          blocks that a validator must sign to stay out of jail. With
+                          0, no validator is jailed. The default is 50.
                         format: int32
                         maximum: 100
                         minimum: 0
                         type: integer
                       slashPercent:
                         default: 0
-                        description: slashPercent of the validator's own and delegated
-                          tokens is burned when it is jailed. The default is 0.
+                        description: slashPercent is the share of the validator's
+                          own and delegated tokens that is burned when it is jailed.
+                          The default is 0.
                         format: int32
                         maximum: 100
                         minimum: 0
@@ -720,17 +725,19 @@ spec:
                   maxDelegationPercent:
                     default: 100
                     description: maxDelegationPercent limits the delegations to a
-                      validator, in percent of its own bond, so that tokens of the
-                      faucet cannot buy the chain. 0 allows none. The default is 100.
+                      validator, so that tokens from the faucet cannot buy the chain.
+                      With 50, a validator whose own bond is 1000 tokens accepts 500
+                      more. 0 allows no delegations. The default is 100.
                     format: int32
                     maximum: 1000000
                     minimum: 0
                     type: integer
                   unbondingBlocks:
                     default: 200
-                    description: unbondingBlocks is the time from the last vote of
-                      a stake to its payout, in which it can still be slashed. It
-                      is at least epochBlocks. The default is 200.
+                    description: unbondingBlocks is how long withdrawn tokens wait
+                      for their payout after they stop voting. They can still be slashed
+                      during that time. It must be at least epochBlocks. The default
+                      is 200.
                     format: int64
                     maximum: 10000000
                     minimum: 1
@@ -778,9 +785,10 @@ spec:
                       rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi'))
                         >= 0
                   storageClassName:
-                    description: 'storageClassName of new volumes. The default is
-                      that of the cluster. Existing volumes keep their class: "kubectl
-                      posnet replace" gives a validator a new one.'
+                    description: storageClassName is the class of new volumes. The
+                      default is that of the cluster. Existing volumes keep their
+                      class, so use "kubectl posnet replace" to give a validator a
+                      new volume.
                     maxLength: 253
                     type: string
                   whenDeleted:
@@ -1865,7 +1873,7 @@ spec:
                     maxProperties: 64
                     type: object
                   env:
-                    description: env are environment variables of the node's container,
+                    description: env lists environment variables of the node's container,
                       such as GOMAXPROCS.
                     items:
                       description: EnvVar is an environment variable. It has no valueFrom,
@@ -1897,7 +1905,7 @@ spec:
                     - Never
                     type: string
                   imagePullSecrets:
-                    description: imagePullSecrets for the image.
+                    description: imagePullSecrets of the pods.
                     items:
                       description: LocalObjectReference contains enough information
                         to let you locate the referenced object inside the same namespace.
@@ -2171,9 +2179,10 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               validators:
-                description: validators and full nodes of the network, 1 to 100 including
-                  replicas. Their names are unique. At least one of them has a stake.
-                  The sum of all stakes is at most 9007199254740991 (2^53 - 1).
+                description: validators are the validators and full nodes of the network,
+                  1 to 100 including replicas. Their names must be unique, and at
+                  least one needs a stake. The sum of all stakes is at most 9007199254740991
+                  (2^53 - 1).
                 items:
                   description: Validator is a validator, or several with the same
                     stake. Without a stake it is a full node.
@@ -2253,11 +2262,11 @@ spec:
                       minimum: 1
                       type: integer
                     stake:
-                      description: stake of the validator, and of each replica, in
-                        tokens. It is the weight in the lottery and in the quorum.
-                        0 makes it a full node, which follows the chain and serves
-                        clients, but does not vote. A change does not restart the
-                        node. With staking it is the validator's own bond.
+                      description: stake is the weight of the validator, and of each
+                        replica, in the lottery and in votes. With staking, it is
+                        the validator's own bond in tokens. A stake of 0 makes a full
+                        node, which follows the chain and serves clients, but does
+                        not vote. A change does not restart the node.
                       format: int64
                       maximum: 9007199254740991
                       minimum: 0
@@ -2280,10 +2289,10 @@ spec:
                           x-kubernetes-int-or-string: true
                       type: object
                     template:
-                      description: template has the fields of spec.template, and overrides
-                        them for this validator. Its labels, annotations and env are
-                        added by name. Each other field that is set replaces the whole
-                        field.
+                      description: template overrides fields of spec.template for
+                        this validator. Labels, annotations and env are merged by
+                        name. Any other field that you set replaces that field as
+                        a whole.
                       properties:
                         affinity:
                           description: affinity of the pods.
@@ -3428,7 +3437,7 @@ spec:
                           maxProperties: 64
                           type: object
                         env:
-                          description: env are environment variables of the node's
+                          description: env lists environment variables of the node's
                             container, such as GOMAXPROCS.
                           items:
                             description: EnvVar is an environment variable. It has
@@ -3460,7 +3469,7 @@ spec:
                           - Never
                           type: string
                         imagePullSecrets:
-                          description: imagePullSecrets for the image.
+                          description: imagePullSecrets of the pods.
                           items:
                             description: LocalObjectReference contains enough information
                               to let you locate the referenced object inside the same
@@ -3826,9 +3835,9 @@ spec:
               operator writes it, observedGeneration is -1.
             properties:
               conditions:
-                description: conditions are Ready, Progressing, Stalled, Degraded,
-                  QuorumLost, Diverged, StorageLow, StakeConcentrated and LotteryFair;
-                  with staking also ValidatorJailed and ValidatorBanned.
+                description: conditions lists Ready, Progressing, Stalled, Degraded,
+                  QuorumLost, Diverged, StorageLow, StakeConcentrated and LotteryFair.
+                  Staking adds ValidatorJailed and ValidatorBanned.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3916,9 +3925,9 @@ spec:
                       the stakes.
                     type: boolean
                   pValue:
-                    description: pValue of the goodness-of-fit test, a decimal number
-                      from 0 to 1 such as "0.53". It is empty if there are too few
-                      draws.
+                    description: pValue is the p-value of the goodness-of-fit test,
+                      a decimal number from 0 to 1 such as "0.53". It is empty if
+                      there are too few draws.
                     type: string
                 type: object
               faultMargin:
@@ -3927,8 +3936,8 @@ spec:
                 format: int64
                 type: integer
               faults:
-                description: faults are those of "kubectl posnet fault" that have
-                  not ended.
+                description: faults lists the faults from "kubectl posnet fault" that
+                  have not ended.
                 items:
                   description: FaultStatus is the state of a fault of a running network.
                   properties:
@@ -3937,8 +3946,8 @@ spec:
                         "delay 200ms dave".
                       type: string
                     gap:
-                      description: gap says why the fault did not hold all the time
-                        since its confirmation. The message repeats it.
+                      description: gap explains why the fault was interrupted after
+                        the nodes had confirmed it. The message repeats this text.
                       type: string
                     message:
                       description: message says what to expect of an active fault,
@@ -3950,7 +3959,8 @@ spec:
                       format: date-time
                       type: string
                     state:
-                      description: state is Pending, Active, Rejected or Ending.
+                      description: state is the progress of the fault. It is Active
+                        once all running nodes have confirmed it.
                       enum:
                       - Pending
                       - Active
@@ -3989,16 +3999,17 @@ spec:
                   command runs.
                 properties:
                   height:
-                    description: height is that of the chain, at most targetHeight.
+                    description: height is the current height of the chain, at most
+                      targetHeight.
                     format: int64
                     minimum: 0
                     type: integer
                   id:
-                    description: id is that of the request.
+                    description: id identifies the request.
                     maxLength: 64
                     type: string
                   message:
-                    description: message is why the request has failed.
+                    description: message says why the request has failed.
                     maxLength: 1024
                     type: string
                   state:
@@ -4049,23 +4060,26 @@ spec:
                 format: int32
                 type: integer
               staking:
-                description: staking has the sums of a network with staking.
+                description: staking sums up the tokens of all validators on a network
+                  with staking.
                 properties:
                   bonded:
-                    description: bonded tokens are in the pools of validators.
+                    description: bonded counts the tokens in the pools of validators.
                     format: int64
                     type: integer
                   burned:
-                    description: burned by slashing since the genesis.
+                    description: burned counts the tokens that were slashed since
+                      the genesis.
                     format: int64
                     type: integer
                   pending:
-                    description: pending deposits wait for the end of the epoch.
+                    description: pending counts the deposited tokens that wait for
+                      the end of the epoch.
                     format: int64
                     type: integer
                   unbonding:
-                    description: unbonding tokens have left the pools, and wait for
-                      their payout.
+                    description: unbonding counts the tokens that have left the pools,
+                      and wait for their payout.
                     format: int64
                     type: integer
                 type: object
@@ -4085,8 +4099,8 @@ spec:
                       type: string
                     cannotRestart:
                       description: cannotRestart says why a new pod of the node would
-                        not start, such as a lost key. The operator then keeps the
-                        running pod from rollouts, evictions and hibernation.
+                        not start, such as a lost key. The operator then protects
+                        the running pod from rollouts, evictions and hibernation.
                       type: string
                     drawFrom:
                       description: drawFrom is the height from which a new validator
@@ -4131,16 +4145,16 @@ spec:
                       description: online is true if the node responds.
                       type: boolean
                     stake:
-                      description: stake of the spec.
+                      description: stake is the stake that the spec asks for.
                       format: int64
                       type: integer
                     staking:
-                      description: staking is its pool on a network with staking.
+                      description: staking describes its pool on a network with staking.
                       properties:
                         awaited:
-                          description: 'awaited is true while changes of stake wait
-                            for the validator to sign: those that sign would have
-                            no quorum under the new weights.'
+                          description: awaited is true while changes of stake wait
+                            for this validator to sign. Without its signature, the
+                            new weights would halt the chain.
                           type: boolean
                         commissionPercent:
                           description: commissionPercent on the chain.
@@ -4216,7 +4230,7 @@ spec:
                 format: int32
                 type: integer
               winners:
-                description: winners are those of the newest ten blocks, newest first.
+                description: winners lists who won the last ten blocks, newest first.
                 items:
                   description: Winner is the winner of a block.
                   properties:

@@ -84,9 +84,9 @@ spec:
                   ConfigMap must have the same accounts.
                 type: string
               conditions:
-                description: conditions are Ready and Stalled, as kstatus expects.
-                  Ready is true when the snapshot can be used, Stalled when it cannot
-                  be taken.
+                description: conditions lists Ready and Stalled, as kstatus expects.
+                  Ready is true when the snapshot can be used. Stalled is true when
+                  it cannot be taken.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

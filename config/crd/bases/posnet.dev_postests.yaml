@@ -66,8 +66,8 @@ spec:
                     another name
                   rule: self == oldSelf
               load:
-                description: load is sent from the first step until the last one has
-                  ended.
+                description: load sends transfers from the first step until the last
+                  one has ended.
                 properties:
                   rate:
                     description: rate is the number of transfers per second.
@@ -80,13 +80,14 @@ spec:
                 type: object
               network:
                 description: network is the name of a PosNetwork in the same namespace.
-                  On a laptop, it is in one of the files of the command.
+                  On a laptop, one of the files that you pass to the command must
+                  define it.
                 maxLength: 24
                 minLength: 1
                 type: string
               steps:
-                description: steps run one after another. Without steps, the test
-                  waits for some blocks.
+                description: steps lists the steps, which run one after another. Without
+                  steps, the test waits for some blocks.
                 items:
                   description: TestStep is a state of the network, and what must hold
                     in it. Faults end with the step, unless the next one lists them,
@@ -114,8 +115,8 @@ spec:
                         rule: self == oldSelf
                     apply:
                       description: apply is an edit of the network's spec. It is merged
-                        like in server-side apply, and stays in place. A step with
-                        until does not end before the network matches the new spec.
+                        as in server-side apply, and outlasts the step. A step with
+                        "until" also waits for the network to match the new spec.
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     censor:
@@ -139,8 +140,8 @@ spec:
                           to others.
                         properties:
                           from:
-                            description: from lists the senders. Without it, they
-                              are all validators that are not in to.
+                            description: from lists the senders. The default is all
+                              validators that are not receivers.
                             items:
                               maxLength: 27
                               type: string
@@ -149,8 +150,8 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           to:
-                            description: to lists the receivers. Without it, they
-                              are all validators that are not in from.
+                            description: to lists the receivers. The default is all
+                              validators that are not senders.
                             items:
                               maxLength: 27
                               type: string
@@ -188,8 +189,9 @@ spec:
                               one with another name
                             rule: duration(self) == duration(oldSelf)
                         validators:
-                          description: validators whose messages, sent and received,
-                            are delayed. Without it, all messages are.
+                          description: validators limits the delay to the messages
+                            that these validators send or receive. By default, all
+                            messages are delayed.
                           items:
                             maxLength: 27
                             type: string
@@ -225,8 +227,8 @@ spec:
                             - message: an account of a test is one of dev0 to dev99
                               rule: self.matches('^dev[1-9]?[0-9]$')
                           amount:
-                            description: amount in tokens. Without it, undelegate
-                              withdraws everything.
+                            description: amount is the number of tokens. Without it,
+                              "undelegate" withdraws everything.
                             format: int64
                             maximum: 9007199254740991
                             minimum: 1
@@ -282,8 +284,9 @@ spec:
                         rule: self == oldSelf
                     for:
                       default: 1m
-                      description: for is the duration of the step, or its time limit
-                        if it has until; 1s to 24h. The default is 1m.
+                      description: for is the duration of the step, from 1s to 24h.
+                        In a step with "until", it is the time limit. The default
+                        is 1m.
                       maxLength: 20
                       type: string
                       x-kubernetes-validations:
@@ -319,11 +322,11 @@ spec:
                           with another name
                         rule: self == oldSelf
                     probe:
-                      description: probe names a node that gets valid and invalid
-                        records. Within the time of for, it must reject the invalid
-                        ones, exchange the others with a peer, and win a block with
-                        records if it has stake. It requires a load, and a step without
-                        faults or apply.
+                      description: probe names a node to which the test sends valid
+                        and invalid records. Within the step's time limit, the node
+                        must reject the invalid ones and exchange the valid ones with
+                        a peer. If it holds stake, it must also win a block with records.
+                        A probe requires a load, and a step without faults or "apply".
                       maxLength: 27
                       minLength: 1
                       type: string
@@ -347,7 +350,7 @@ spec:
                         rule: self == oldSelf
                     undelegate:
                       description: undelegate lists delegations to withdraw. They
-                        are sent after those of delegate are committed.
+                        are sent once the step's new delegations are committed.
                       items:
                         description: TestDelegation moves tokens between a dev account
                           and the pool of a validator.
@@ -361,8 +364,8 @@ spec:
                             - message: an account of a test is one of dev0 to dev99
                               rule: self.matches('^dev[1-9]?[0-9]$')
                           amount:
-                            description: amount in tokens. Without it, undelegate
-                              withdraws everything.
+                            description: amount is the number of tokens. Without it,
+                              "undelegate" withdraws everything.
                             format: int64
                             maximum: 9007199254740991
                             minimum: 1
@@ -386,7 +389,7 @@ spec:
                         rule: self == oldSelf
                     until:
                       description: until is a CEL expression that ends the step. It
-                        must become true within the time of for.
+                        must become true within the time limit that "for" sets.
                       maxLength: 1024
                       minLength: 1
                       type: string
@@ -472,14 +475,14 @@ spec:
                   did not pass.
                 type: string
               checks:
-                description: checks are everything that the test requires. It has
-                  passed if all of them held.
+                description: checks lists everything that the test requires. The test
+                  passes if all checks hold.
                 items:
                   description: TestCheck is one requirement of a test.
                   properties:
                     description:
-                      description: description says what is required. For until and
-                        always, it is the expression.
+                      description: description says what is required. For "until"
+                        and "always", it is the expression.
                       type: string
                     evidence:
                       description: evidence is the observation that decided the check,
@@ -490,8 +493,8 @@ spec:
                       format: int64
                       type: integer
                     name:
-                      description: name is a field of the step, such as until or stop,
-                        or a built-in check, such as agreement.
+                      description: name is a field of the step, such as "until" or
+                        "stop", or a built-in check, such as "agreement".
                       type: string
                     result:
                       description: result of the check.
@@ -519,7 +522,7 @@ spec:
                 format: date-time
                 type: string
               conditions:
-                description: conditions are Finished, Ready and Stalled.
+                description: conditions lists Finished, Ready and Stalled.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -582,8 +585,8 @@ spec:
                 x-kubernetes-list-type: map
               events:
                 description: events are up to 100 changes of processes and stakes
-                  during the test, the oldest first. Penalties are the last to give
-                  way to newer events.
+                  during the test, oldest first. If there are more, penalties are
+                  dropped last.
                 items:
                   description: TestEvent is something that happened during a test.
                   properties:
@@ -868,7 +871,7 @@ spec:
                         format: date-time
                         type: string
                       duration:
-                        description: duration since startTime.
+                        description: duration is the time since startTime.
                         type: string
                       endTime:
                         description: endTime is when the step got its verdict.
@@ -876,7 +879,7 @@ spec:
                         type: string
                       extension:
                         description: extension is how long wiped nodes took to start.
-                          It is added to the field for of the step.
+                          This time is added to the step's "for".
                         type: string
                       fromHeight:
                         description: fromHeight is the height at startTime.
@@ -888,7 +891,8 @@ spec:
                         format: int64
                         type: integer
                       height:
-                        description: height at the end, or now.
+                        description: height is the height at the end of the step,
+                          or the current height while it runs.
                         format: int64
                         type: integer
                       inFlight:
@@ -975,7 +979,8 @@ spec:
                         format: date-time
                         type: string
                       startTime:
-                        description: startTime is when they had taken effect.
+                        description: startTime is when the faults of the step had
+                          taken effect.
                         format: date-time
                         type: string
                       verdict:
@@ -1093,12 +1098,12 @@ spec:
                       format: int64
                       type: integer
                     staking:
-                      description: staking is its pool on a network with staking.
+                      description: staking describes its pool on a network with staking.
                       properties:
                         awaited:
-                          description: 'awaited is true while changes of stake wait
-                            for the validator to sign: those that sign would have
-                            no quorum under the new weights.'
+                          description: awaited is true while changes of stake wait
+                            for this validator to sign. Without its signature, the
+                            new weights would halt the chain.
                           type: boolean
                         commissionPercent:
                           description: commissionPercent on the chain.
@@ -1169,22 +1174,22 @@ spec:
                 format: int64
                 type: integer
               skippedSteps:
-                description: skippedSteps are the names of the steps that have not
-                  begun. With a verdict, they never will.
+                description: skippedSteps names the steps that have not begun. Once
+                  the test has finished, they never will.
                 items:
                   type: string
                 type: array
                 x-kubernetes-list-type: atomic
               startTime:
-                description: startTime is when the test was the next one of its network,
-                  and began to wait until that is ready.
+                description: startTime is when the test's turn came, and it began
+                  to wait for the network to be ready.
                 format: date-time
                 type: string
               step:
                 description: step is the name of the current or last step.
                 type: string
               steps:
-                description: steps that have begun.
+                description: steps lists the steps that have begun.
                 items:
                   description: TestStepStatus is the result of a step. All numbers
                     count from when its faults had taken effect.
@@ -1195,7 +1200,7 @@ spec:
                       format: date-time
                       type: string
                     duration:
-                      description: duration since startTime.
+                      description: duration is the time since startTime.
                       type: string
                     endTime:
                       description: endTime is when the step got its verdict.
@@ -1203,7 +1208,7 @@ spec:
                       type: string
                     extension:
                       description: extension is how long wiped nodes took to start.
-                        It is added to the field for of the step.
+                        This time is added to the step's "for".
                       type: string
                     fromHeight:
                       description: fromHeight is the height at startTime.
@@ -1215,7 +1220,8 @@ spec:
                       format: int64
                       type: integer
                     height:
-                      description: height at the end, or now.
+                      description: height is the height at the end of the step, or
+                        the current height while it runs.
                       format: int64
                       type: integer
                     inFlight:
@@ -1302,7 +1308,8 @@ spec:
                       format: date-time
                       type: string
                     startTime:
-                      description: startTime is when they had taken effect.
+                      description: startTime is when the faults of the step had taken
+                        effect.
                       format: date-time
                       type: string
                     verdict:
