@@ -40,6 +40,16 @@ const (
 
 // TestRandomUser does what the manual offers, in random order. A seed determines the manifest and the choices, but
 // neither the keys nor the timing.
+//
+// A quarter of the networks include a node of the last release. The checker knows only the client API, the output of
+// commands, and its own actions. It requires:
+//
+//   - All nodes report the same hash for a height, and no honest validator is accused.
+//   - A confirmed payment is in exactly one block.
+//   - A connected quorum makes a transfer final. No node stores a block that the listed faults rule out.
+//   - The output of up, start, status, send and fault is true. After a change, nodes get time to notice it.
+//
+// -posnet PATH tests another build, -wait 20s gives up sooner, and -artifacts keeps the logs.
 func TestRandomUser(t *testing.T) {
 	installOldNode(t, installProgram(t))
 	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
