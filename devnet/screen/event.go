@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"charm.land/lipgloss/v2"
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/devnet/logs"
@@ -126,6 +127,16 @@ func (e event) isRecent(now time.Time) bool {
 	return now.Sub(e.shownAt) < duration
 }
 
+func (e event) style() lipgloss.Style {
+	switch {
+	case e.Error:
+		return errorStyle
+	case e.Info:
+		return okStyle
+	}
+	return warningStyle
+}
+
 // maxShownOffenses is enough for double signing, its slash and its ban.
 const maxShownOffenses = 3
 
@@ -155,16 +166,8 @@ func (m Model) withWarning(w logs.Warning) Model {
 // eventLines returns the lines of the events that are shown above the key hints.
 func (m Model) eventLines() (lines []string) {
 	for _, e := range ptr.Deref(m.shown, nil) {
-		style := warningStyle
-		switch {
-		case e.Error:
-			style = errorStyle
-		case e.Info:
-			style = okStyle
-		}
-
 		if e.isRecent(m.now) {
-			lines = append(lines, m.wrapMessage(style, e.sentence)...)
+			lines = append(lines, shorten(m.wrapMessage(e.style(), e.sentence), maxMessageRows)...)
 		}
 	}
 

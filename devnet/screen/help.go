@@ -65,15 +65,15 @@ func nodeEndpoints(n watch.Node) []string {
 	return list
 }
 
-// helpPage explains the screen. The list of nodes, which can be long, comes last.
-func (m Model) helpPage() []string {
+// helpLines explains the screen. Four nodes fit into 80 by 24 characters without scrolling.
+func (m Model) helpLines() []string {
 	text := append(m.firstCommands(), "",
-		"Chain, keys and logs are in "+m.dir+". The log of a validator is NAME/node.log.", "",
 		"The bars show who was drawn first; "+markerStyle.Render("┃")+" marks the share expected by stake.",
 		"CAN FAIL: whether the chain continues if this validator fails, too.",
 		"↑ ↓ select a validator. s kills its process, or starts it again.",
 		"f applies a fault, such as partition alice,bob --for 30s.",
-		"w saves the accounts to a file. R starts a new chain with the accounts that were saved last.",
+		"w saves the accounts to a file. R starts a new chain with the saved accounts.",
+		"m shows the latest messages in full.",
 		"Saving the manifest changes the running network.", "")
 	if m.snap != nil {
 		width := 0
@@ -88,9 +88,11 @@ func (m Model) helpPage() []string {
 			text = append(text, boldStyle.Render(padRight(n.Name, width))+"  "+strings.Join(parts, "  "))
 		}
 	}
-	lines := []string{m.title("help", ""), ""}
+	text = append(text, "", "Chain, keys and logs are in "+m.dir+". posnet logs prints the logs.")
+
+	var lines []string
 	for _, line := range text {
-		for _, part := range strings.Split(ansi.Wrap(line, max(m.width-2, 1), " "), "\n") {
+		for _, part := range m.wrap(line) {
 			lines = append(lines, " "+part)
 		}
 	}
@@ -116,7 +118,7 @@ func (m Model) firstCommands() []string {
 		}
 	}
 	if accounts != "" {
-		lines = append(lines, "", "The "+accounts+".")
+		lines = append(lines, "The "+accounts+".")
 	}
 	return lines
 }

@@ -37,7 +37,7 @@ type Model struct {
 	snap     *watch.Snapshot // nil until the first poll
 	shown    *[]event        // above the key hints, oldest first; a pointer keeps Model comparable
 	history  *history        // nil: empty
-	help     bool
+	pager    pager
 	asking   bool         // whether to delete the chain
 	prompt   *faultPrompt // nil: closed
 	selected string       // validator; empty: none
@@ -107,17 +107,20 @@ func (m Model) handleKey(key string) (tea.Model, tea.Cmd) {
 	case "ctrl+c", "q":
 		return m, tea.Quit
 	case "?", "h":
-		m.help = !m.help
+		m.pager = m.pager.toggle(helpTitle)
+	case "m":
+		m.pager = m.pager.toggle(messagesTitle)
 	case "esc":
-		m.help, m.selected = false, ""
+		m.pager = pager{}
+		m.selected = ""
 	case "up", "k":
-		return m.moveSelection(-1), nil
+		return m.move(-1), nil
 	case "down", "j":
-		return m.moveSelection(1), nil
+		return m.move(1), nil
 	case "pgup":
-		return m.moveSelection(-m.layout().validators), nil
+		return m.move(-m.scrollRows()), nil
 	case "pgdown":
-		return m.moveSelection(m.layout().validators), nil
+		return m.move(m.scrollRows()), nil
 	case "s":
 		return m, m.toggleSelected()
 	case "f":
@@ -130,6 +133,24 @@ func (m Model) handleKey(key string) (tea.Model, tea.Cmd) {
 		m.asking = true
 	}
 	return m, nil
+}
+
+// move scrolls the pager if it is open, and otherwise moves the selection.
+func (m Model) move(rows int) Model {
+	if !m.pager.isOpen() {
+		return m.moveSelection(rows)
+	}
+
+	m.pager = m.pager.scrolled(rows, m.pagerRows(), len(m.pagerText()))
+	return m
+}
+
+// scrollRows returns the number of visible rows of the part that scrolls.
+func (m Model) scrollRows() int {
+	if m.pager.isOpen() {
+		return m.pagerRows()
+	}
+	return m.layout().validators
 }
 
 func (m Model) clampScroll(to int) int {

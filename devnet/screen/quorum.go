@@ -4,15 +4,12 @@ import (
 	"fmt"
 	"math"
 	"regexp"
-	"strings"
-
-	"github.com/charmbracelet/x/ansi"
 )
 
 const (
 	quorumBarWidth = 30
 	// A problem gets this part of the rows, so that its advice fits into 80 by 24 characters.
-	problemRowsDivisor = 6
+	problemRowsDivisor = 4
 	minProblemRows     = 2
 	// shareTolerance is the difference between two shares from which they look inconsistent.
 	shareTolerance = 0.005
@@ -41,21 +38,11 @@ func (m Model) quorum() string {
 	return text + spaces(columnGap) + renderBar(share, float64(s.TotalStake), width)
 }
 
-// problem returns the lines of the most severe problem, if there is one.
-func (m Model) problem() []string {
+// problemLines returns the lines of the most severe problem, if there is one.
+func (m Model) problemLines() []string {
 	text, _ := worstCondition(m.snap)
-	if text == "" {
-		return nil
-	}
-	text = stakesOfQuorum.ReplaceAllStringFunc(text, groupNumbers)
 
-	rows := max(minProblemRows, m.height/problemRowsDivisor)
-	lines := strings.SplitN(ansi.Wrap(text, max(m.width-2, 1), " "), "\n", rows)
-	for i, line := range lines {
-		lines[i] = " " + phaseStyle(m.snap.Status.Phase).Render(strings.ReplaceAll(line, "\n", " "))
-	}
-
-	return lines
+	return m.wrapMessage(phaseStyle(m.snap.Status.Phase), stakesOfQuorum.ReplaceAllStringFunc(text, groupNumbers))
 }
 
 // averageNote explains the column EXPECTED if it does not match the column STAKE.

@@ -116,7 +116,7 @@ func punished() *watch.Snapshot {
 	list := s.Status.ValidatorStatuses
 	list[0].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorActive, DelegatedStake: 12}
 	list[1].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorActive}
-	list[2].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorJailed, DelegatedStake: 3}
+	list[2].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorJailed, DelegatedStake: 3, JailedUntil: 170}
 	list[3].Staking = v1alpha1.ValidatorStaking{State: v1alpha1.ValidatorBanned}
 	list[2].EffectiveStake = 0
 	list[3].EffectiveStake = 0
@@ -239,7 +239,7 @@ func TestScreenFits(t *testing.T) {
 		width, height := rapid.IntRange(1, 200).Draw(rt, "width"), rapid.IntRange(1, 60).Draw(rt, "height")
 		snap := manyValidators(rapid.IntRange(1, 100).Draw(rt, "validators"))
 		snap.Head.Guests = rapid.IntRange(0, 1).Draw(rt, "guests")
-		keys := rapid.SliceOfN(rapid.SampledFrom([]string{"j", "k", "?", "R"}), 0, 20).Draw(rt, "keys")
+		keys := rapid.SliceOfN(rapid.SampledFrom([]string{"j", "k", "?", "m", "R"}), 0, 20).Draw(rt, "keys")
 		m := sendMessages(newModel(nil), snap, tea.WindowSizeMsg{Width: width, Height: height})
 		for _, k := range keys {
 			m = sendMessages(m, keyPress(k))

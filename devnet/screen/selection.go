@@ -22,7 +22,7 @@ func (m Model) selectedIndex() int {
 // moveSelection selects the validator that is a number of rows below the selected one, and scrolls
 // to it. Without a selection, it selects the first visible one.
 func (m Model) moveSelection(rows int) Model {
-	if m.help || m.snap == nil || len(m.snap.Status.ValidatorStatuses) == 0 {
+	if m.snap == nil || len(m.snap.Status.ValidatorStatuses) == 0 {
 		return m
 	}
 	last := len(m.snap.Status.ValidatorStatuses) - 1
@@ -51,7 +51,7 @@ func (m Model) node(name string) watch.Node {
 
 // toggleSelected returns a command that stops the selected validator, or starts it if it is stopped.
 func (m Model) toggleSelected() tea.Cmd {
-	if m.help || m.selectedIndex() < 0 {
+	if m.pager.isOpen() || m.selectedIndex() < 0 {
 		return nil
 	}
 	name, change := m.selected, m.control.Stop

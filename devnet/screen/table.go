@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -43,11 +44,14 @@ const (
 	maxBarWidth  = 60
 	minNameWidth = 11 // to which long names are truncated
 	columnGap    = 2
+
+	// minPenaltyBarWidth leaves room for "jailed" after a short name, so that the word hides no column.
+	minPenaltyBarWidth = 11
 )
 
 // columnWidths returns the widths of the columns; 0: the column is hidden. The bar gets the rest of the
 // width, and columns are hidden until it is wide enough.
-func columnWidths(rows []row, width int) (widths [columnCount]int) {
+func columnWidths(rows []row, width, minBar int) (widths [columnCount]int) {
 	rest := width + columnGap - 1 // the last column has no gap but a margin
 	for i := range widths {
 		for _, r := range rows {
@@ -64,13 +68,13 @@ func columnWidths(rows []row, width int) (widths [columnCount]int) {
 		columnExpected, columnDelegated, columnStake, columnCanFail,
 	}
 	for _, i := range optional {
-		if rest < minBarWidth && widths[i] > 0 {
+		if rest < minBar && widths[i] > 0 {
 			rest += widths[i] + columnGap
 			widths[i] = 0
 		}
 	}
-	if rest < minBarWidth {
-		name := max(widths[columnName]+rest-minBarWidth, minNameWidth)
+	if rest < minBar {
+		name := max(widths[columnName]+rest-minBar, minNameWidth)
 		rest += widths[columnName] - name
 		widths[columnName] = name
 	}
@@ -94,7 +98,13 @@ func (m Model) table(count int) []string {
 	if m.hasOtherParticipants() {
 		rows = append(rows, m.otherParticipants())
 	}
-	widths, scale := columnWidths(rows, m.width), 0.0
+
+	minBar := minBarWidth
+	if slices.ContainsFunc(m.snap.Status.ValidatorStatuses, isPunished) {
+		minBar = minPenaltyBarWidth
+	}
+
+	widths, scale := columnWidths(rows, m.width, minBar), 0.0
 	for _, r := range rows {
 		scale = max(scale, r.bar.value, r.bar.mark)
 	}
@@ -138,17 +148,23 @@ func (m Model) isLastProposer(v v1alpha1.ValidatorStatus) bool {
 func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 	mark, canFail := okStyle.Render("●"), "yes"
 	switch {
-	case isPunished(v):
-		mark = errorStyle.Render("✕")
-		canFail = errorStyle.Render(strings.ToLower(string(v.Staking.State)))
 	case m.node(v.Name).Stopped:
 		mark, canFail = errorStyle.Render("○"), "stopped"
 	case !v.Online:
 		mark, canFail = errorStyle.Render("○"), "offline"
+	case isPunished(v) && v.EffectiveStake == 0: // it does not vote
+		canFail = "-"
 	case v.EffectiveStake > m.snap.Status.FaultMargin, m.isLastProposer(v): // the chain would stop
 		canFail = "no"
 	}
-	name, height := " "+mark+" "+v.Name, fmt.Sprint(v.Height)
+
+	penalty := ""
+	if isPunished(v) {
+		mark = errorStyle.Render("✕")
+		penalty = " " + errorStyle.Render(strings.ToLower(string(v.Staking.State)))
+	}
+
+	name, height := " "+mark+" "+v.Name+penalty, fmt.Sprint(v.Height)
 	if program := m.node(v.Name).Program; program != "" {
 		name += faintStyle.Render(" (" + printable.Escape(filepath.Base(program)) + ")")
 	}

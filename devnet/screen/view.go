@@ -2,17 +2,16 @@ package screen
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
-	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
@@ -28,8 +27,8 @@ func (m Model) View() tea.View {
 func (m Model) render() string {
 	var lines []string
 	switch {
-	case m.help:
-		lines = m.helpPage()
+	case m.pager.isOpen():
+		lines = m.pagerPage()
 	case m.snap == nil:
 		lines = []string{m.title("Starting", ""), "", " No validator has started yet."}
 	case m.snap.Starting:
@@ -70,7 +69,7 @@ func (m Model) page() []string {
 		}
 		lines = append(lines, rows...)
 	}
-	part(append(m.table(l.validators), m.averageNote()...))
+	part(append(m.table(l.validators), m.tableNotes()...))
 	if l.blocks > 0 {
 		part(m.blocks(l.blocks))
 	}
@@ -89,7 +88,10 @@ func (m Model) page() []string {
 
 // title returns the first line, with the headline on the right.
 func (m Model) title(phase, headline string) string {
-	left := " " + boldStyle.Render("posnet "+m.network) + "  " + phaseStyle(v1alpha1.Phase(phase)).Render(phase)
+	nameWidth := m.width - ansi.StringWidth(" posnet   "+phase+" "+headline+" ")
+	name := truncate(m.network, max(nameWidth, minNameWidth))
+
+	left := " " + boldStyle.Render("posnet "+name) + "  " + phaseStyle(v1alpha1.Phase(phase)).Render(phase)
 	gap := m.width - ansi.StringWidth(left) - ansi.StringWidth(headline) - 1
 	if gap < 1 {
 		return left + " " + headline
@@ -113,14 +115,23 @@ func (m Model) summary() []string {
 	if s.OnlineStake < s.TotalStake {
 		stake = m.quorum()
 	}
-	if faults := m.snap.Head.Faults; faults != nil {
-		stake = warningStyle.Render(printable.Line(faults.String(), maxPromptBytes))
-	}
 	second := []string{stake, m.lottery()}
 	if f := m.snap.Fairness; f != nil && !f.Fair {
 		second[0], second[1] = second[1], second[0] // the second part may not fit
 	}
-	return append([]string{m.joinFitting(first), m.joinFitting(second)}, m.problem()...)
+
+	return slices.Concat([]string{m.joinFitting(first), m.joinFitting(second)}, m.alerts())
+}
+
+// alerts returns the lines about faults and problems that follow the summary.
+func (m Model) alerts() []string {
+	problemRows := max(minProblemRows, m.height/problemRowsDivisor)
+
+	return append(shorten(m.faultLines(), maxNoteRows), shorten(m.problemLines(), problemRows)...)
+}
+
+func (m Model) tableNotes() []string {
+	return append(m.averageNote(), shorten(m.jailLines(), maxNoteRows)...)
 }
 
 // Consensus steps without a proposed block.
@@ -188,8 +199,8 @@ func (m Model) joinFitting(parts []string) string {
 func (m Model) footer() string {
 	quit := "q stop the network"
 	switch i := m.selectedIndex(); {
-	case m.help:
-		return faintStyle.Render(" esc back   " + quit)
+	case m.pager.isOpen():
+		return faintStyle.Render(" ↑↓ scroll   esc back   " + quit)
 	case m.snap == nil || m.snap.Starting:
 		return faintStyle.Render(" ? help   " + quit)
 	case i < 0:
@@ -199,11 +210,12 @@ func (m Model) footer() string {
 	if m.node(m.selected).Stopped {
 		action = "start "
 	}
-	return boldStyle.Render(" s "+action+m.selected) + faintStyle.Render("   ↑↓ select   f fault   ? help   "+quit)
-}
 
-// maxMessageRows limits the part of the screen that a long message covers.
-const maxMessageRows = 8
+	others := "   ↑↓ select   f fault   ? help   " + quit
+	name := truncate(m.selected, max(m.width-ansi.StringWidth(" s "+action+others), minNameWidth))
+
+	return boldStyle.Render(" s "+action+name) + faintStyle.Render(others)
+}
 
 // question returns the lines of the open question, if there is one.
 func (m Model) question() []string {
@@ -215,15 +227,6 @@ func (m Model) question() []string {
 	}
 
 	return nil
-}
-
-func (m Model) wrapMessage(style lipgloss.Style, text string) []string {
-	lines := strings.Split(ansi.Wrap(text, max(m.width-2, 1), " "), "\n")
-	lines = lines[:min(len(lines), maxMessageRows, max(m.height, 1))]
-	for i := range lines {
-		lines[i] = " " + style.Render(lines[i])
-	}
-	return lines
 }
 
 // layout has the number of rows of each part of the screen.
@@ -253,7 +256,7 @@ func (m Model) layout() layout {
 	}
 	addressRows := minAddressRows
 	if m.snap != nil {
-		rest -= len(m.problem()) + len(m.averageNote())
+		rest -= len(m.alerts()) + len(m.tableNotes())
 		addressRows = max(addressRows, len(m.addresses()))
 	}
 	participants := m.participants()
@@ -286,6 +289,10 @@ func (m Model) blocks(rows int) []string {
 		height = max(height, len(fmt.Sprint(b.Height)))
 		name = max(name, len(FormatWinner(b.Validator)))
 	}
+
+	const otherCells = len("       20000 records  76be8b52  59m ago  round 10")
+	name = min(name, max(m.width-height-otherCells, minNameWidth))
+
 	for _, b := range list[:min(rows, len(list))] {
 		line := fmt.Sprintf("   %s  %s  %s  %s  %s",
 			padLeft(fmt.Sprint(b.Height), height), boldStyle.Render(padRight(FormatWinner(b.Validator), name)),
