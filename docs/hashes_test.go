@@ -10,6 +10,9 @@ import (
 	"testing"
 )
 
+// shortestHash is the number of digits that all abbreviations of a commit share.
+const shortestHash = 7
+
 var (
 	// commitHash matches a whole hash, or an abbreviation of the usual lengths.
 	commitHash = regexp.MustCompile(`\b(?:[0-9a-f]{7,12}|[0-9a-f]{40})\b`)
@@ -60,6 +63,20 @@ func TestCommitHashes(t *testing.T) {
 			t.Errorf("found no commit in %s, which names the releases", page)
 		case page != "upgrading.md" && len(hashes) > 0:
 			t.Errorf("%s names the commits %v: link to upgrading.md#releases instead", page, hashes)
+		}
+	}
+}
+
+// TestEachCommitOnce checks that the page about upgrades calls releases by their names, and gives each commit once.
+func TestEachCommitOnce(t *testing.T) {
+	counts := map[string]int{}
+	for _, hash := range commitHashes(readText(t, "upgrading.md")) {
+		counts[hash[:shortestHash]]++
+	}
+
+	for hash, count := range counts {
+		if count > 1 {
+			t.Errorf("upgrading.md names the commit %s %d times: use the name of its release instead", hash, count)
 		}
 	}
 }
