@@ -29,20 +29,27 @@ func command() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "node --genesis FILE --config FILE --keys FILE",
 		Short: "Run one validator of a posnet network",
-		Long: `Run one validator from three files: the genesis, which is the same for all nodes, and the
-config and the keys of this node. A relative data directory is relative to the config file.
-The node reloads the peers of the config when the file changes; other changes require a
-restart. If first-start.json, next to the file with the peers, lists the key of a new
-validator, it votes without waiting for absent peers. Logs go to standard error as JSON lines.`,
+		Long: `Run one validator from three files: the genesis, its config and its keys. Logs
+go to standard error as JSON lines.
+
+If the config gives a relative path for the data directory, the path starts at
+the directory of the config file. The node picks up changes to its list of peers
+while it runs. All other changes require a restart.
+
+A validator with an empty data directory may have lost earlier votes, so it
+waits for its peers before it votes. If the validator is new, list its key in
+first-start.json, next to the file with the peers. It then does not wait for
+peers that are absent.`,
+		Example:       "  node --genesis genesis.json --config alice/config.json --keys alice/keys.json",
 		Args:          cobra.NoArgs,
 		Version:       version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return run(cmd.Context(), f) },
 	}
-	c.Flags().StringVar(&f.Genesis, "genesis", "", "genesis file (required)")
-	c.Flags().StringVar(&f.Config, "config", "", "config file (required)")
-	c.Flags().StringVar(&f.Keys, "keys", "", "key file (required)")
+	c.Flags().StringVar(&f.Genesis, "genesis", "", "genesis file, the same for all nodes (required)")
+	c.Flags().StringVar(&f.Config, "config", "", "file with the settings of this node (required)")
+	c.Flags().StringVar(&f.Keys, "keys", "", "file with the secret keys of this node (required)")
 	for _, name := range []string{"genesis", "config", "keys"} {
 		if err := c.MarkFlagRequired(name); err != nil {
 			panic(err) // the flag is defined above

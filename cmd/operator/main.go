@@ -46,6 +46,7 @@ func command() *cobra.Command {
 		Short: "Run the networks of the PosNetwork objects in a cluster",
 		Long: `Run the networks of the PosNetwork objects in a Kubernetes cluster, and report their status.
 Outside of a cluster, the operator uses KUBECONFIG. Logs go to standard error as JSON lines.`,
+		Example:       "  operator --image registry.example/posnet:v1 --watch-namespaces team-a,team-b",
 		Args:          cobra.NoArgs,
 		Version:       version,
 		SilenceErrors: true,
@@ -60,17 +61,21 @@ func (f *flags) addFlags(c *cobra.Command) {
 	set, o, w := c.Flags(), &f.manager, &f.webhook
 	set.StringVar(&o.Image, "image", os.Getenv("POSNET_IMAGE"), "image of the nodes, unless the manifest sets one (default: environment variable POSNET_IMAGE)")
 	set.StringSliceVar(&o.WatchNamespaces, "watch-namespaces", nil, "comma-separated namespaces to manage (default: all)")
-	set.StringSliceVar(&o.ForbiddenPodLabels, "forbidden-pod-labels", nil, "comma-separated label keys that manifests cannot set on pods; a trailing * matches any characters")
+	set.StringSliceVar(&o.ForbiddenPodLabels, "forbidden-pod-labels", nil,
+		"comma-separated label keys that manifests may not set on pods; example.com/* forbids all keys with "+
+			"that prefix")
 	set.StringVar(&o.MetricsAddress, "metrics-address", ":8080", "address of the Prometheus metrics; 0 disables them")
 	set.StringVar(&o.ProbeAddress, "probe-address", ":8081", "address of /healthz and /readyz; 0 disables them")
 	set.BoolVar(&o.LeaderElection, "leader-elect", true, "elect a leader, so that several replicas can run")
 	set.StringVar(&o.LeaseNamespace, "leader-election-namespace", "", "namespace of the leader election lease (default: the operator's namespace)")
 	set.BoolVar(&f.webhookEnabled, "webhook", true, "run the admission webhook, which rejects manifests with invalid builder rules")
 	set.StringVar(&w.Namespace, "webhook-namespace", os.Getenv("POD_NAMESPACE"), "namespace of the webhook's Service and Secret (default: environment variable POD_NAMESPACE)")
-	set.StringVar(&w.Configuration, "webhook-configuration", "posnet-webhook", "ValidatingWebhookConfiguration of the webhook")
-	set.StringVar(&f.logLevel, "log-level", "info", "debug, info, warn or error")
+	set.StringVar(&w.Configuration, "webhook-configuration", "posnet-webhook",
+		"name of the ValidatingWebhookConfiguration that registers the webhook")
+	set.StringVar(&f.logLevel, "log-level", "info", "log level of the operator: debug, info, warn or error")
 	set.StringVar(&f.podUser, "pod-user", "auto",
-		"user of the networks' pods: fixed (65532), assigned (by the cluster), or auto (assigned on OpenShift)")
+		"user ID of the networks' pods: fixed uses 65532, assigned lets the cluster choose, and auto means "+
+			"assigned on OpenShift and fixed elsewhere")
 	set.BoolVar(&f.networkPolicies, "network-policies", true, "create a NetworkPolicy for each network")
 	set.StringSliceVar(&o.ImagePullSecrets, "image-pull-secrets", nil,
 		"comma-separated pull secrets of all nodes and load Jobs; they must exist in the namespace of each network")

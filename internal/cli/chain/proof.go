@@ -60,15 +60,17 @@ func NewProof() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "proof [ID]",
 		Short: "Prove that a record is in the chain",
-		Long: `Fetch and verify a proof that the record ID is in a block. --write stores the proof in a
-file, and --check verifies such a file offline.
+		Long: `Fetch and verify a proof that the record ID is in a block. Save the proof with
+--write. Anyone can then verify that file with --check, without a node. If the
+record carries data, the proof shows that this data existed at the time of the
+block.
 
-A proof relies on the id of the network only: compare the printed id with one that you
-trust, or set --network ID. The data of the record is printed too, so a proof shows that the
-data existed at the time of its block.
+You need not trust the node, but you must know the id of the network. Compare
+the printed id with the one that you know, or pass it with --network.
 
-With staking, a proof grows with each epoch. --trust starts it at a block that you know
-instead of the genesis. --check then needs the same --trust.`,
+A proof starts at the genesis, so in a network with staking it grows with each
+epoch. For a shorter proof, use --trust to start at a later block whose hash you
+know. Pass the same --trust when you check the proof.`,
 		Example: `  posnet proof 1e2f72e0ccc29cb02d7642145e97a3235f78698d30ece7567a2f4f144ecd79d1 --write proof.json
   posnet proof --check proof.json --network 2f782beca6c497e09ee1b67bd6a1202048f19e97f7e1364a58d415ce7b3ecd9e`,
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -40,8 +40,11 @@ func NewStatus() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Print the status of a running network",
-		Long: `Print the status of a network as one of its nodes reports it. The exit code is 1 if the node is
-not ready or cut off, or if the chain is halted: no quorum can vote, or none of it can propose.`,
+		Long: `Print the status of a network, as one of its nodes reports it.
+
+The exit code is 1 if that node is not ready, if it is cut off from the others,
+or if the chain is halted. A chain halts when a third of the stake or more
+cannot vote, or when no online validator can propose a block.`,
 		Example: `  posnet status
   posnet status --url 127.0.0.1:9001 -o json`,
 		Args: usage.Args(""),

@@ -31,19 +31,26 @@ func NewVerify() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify [SOURCE]",
 		Short: "Verify a whole chain from its genesis",
-		Long: `Re-execute a chain from its genesis and verify all hashes, links, times, signatures,
-certificates, beacon proofs, draws, stakes, balances and state digests. Then test the
-fairness of the lottery. SOURCE is the client API of a node (HOST:PORT or a URL),
-the data directory of a node, or the directory of a network, whose nodes are all verified.
-Nodes must not run while their directories are verified. Directories are not modified.
+		Long: `Re-execute a chain from its genesis, and verify all hashes, links, times,
+signatures, certificates, beacon proofs, draws, stakes, balances and state
+digests. Then test whether the lottery was fair.
 
-The genesis comes from the source: compare the printed network id with one that you trust,
-or set --network ID or --genesis.
+SOURCE can be:
+  - the address of a running node, as HOST:PORT or a URL
+  - the data directory of a stopped node
+  - the directory of a stopped network, to verify all of its nodes
+The command does not modify any directory.
 
-If a source does not have all blocks, the available ones are verified, and the output
-reports what is UNVERIFIED. --trust HEIGHT:HASH requires a block that you know.
+The genesis comes from the source, which could show you another chain. So
+compare the printed network id with one that you trust, or pass --network ID or
+--genesis.
 
-The exit code is 1 if the chain is invalid. The output reports the first invalid height.`,
+If the source lacks some blocks, the command verifies the others, and reports
+what remains UNVERIFIED. If you know the hash of a block, pass it with --trust.
+The command then checks that the chain contains this block.
+
+If the chain is invalid, the command prints the first invalid height and exits
+with code 1.`,
 		Example: `  posnet verify                                  # the local network
   posnet verify .posnet/quickstart               # all nodes of a stopped network
   posnet verify 127.0.0.1:9001 --plot draws.svg -o json

@@ -43,10 +43,12 @@ func NewWatch(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "watch",
 		Short: "Print each new block with its winner",
-		Long: `Print each new block with its winner until Ctrl-C. If the connection breaks, the command
-connects again and continues with the next block. After posnet reset it follows the new
-chain, or fails if --network is an id. Standard error says if the node is silent, lags, or
-cannot commit blocks.`,
+		Long: `Print each new block with its winner until Ctrl-C. If the connection breaks, the
+command reconnects and continues with the next block. It warns on standard error
+if the node is silent, lags behind, or cannot commit blocks.
+
+If the network is reset, the command follows the new chain. To make it fail
+instead, pass the id of the network with --network.`,
 		Example: `  posnet watch
   posnet watch --count 1 -o json`,
 		Args: usage.Args(""),

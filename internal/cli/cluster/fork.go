@@ -50,12 +50,13 @@ func newClusterFork(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fork NETWORK NEW",
 		Short: "Start a new network with the accounts of another one",
-		Long: `Save the accounts of a network, and start a new one with them and with the same spec. The
-original continues. The new network has its own id and keys, so that signatures of one network
-are invalid in the other.
+		Long: `Save the accounts of a network, and start a new one with them and with the same
+spec. The original continues. The new network has its own id and keys, so that
+signatures of one network are invalid in the other.
 
-With --take-service, the Service NETWORK-api forwards clients to the new network once it is
-ready. Transfers that the original commits after the snapshot are not part of the new network.
+With --take-service, the Service NETWORK-api forwards clients to the new network
+once it is ready. Transfers that the original commits after the snapshot are not
+part of the new network.
 
 With --here, the new network runs on this host instead, and NEW can be omitted.`,
 		Example: `  # move to an image with other rules

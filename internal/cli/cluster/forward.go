@@ -28,8 +28,9 @@ func newOpen(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open [NETWORK]",
 		Short: "Open the web page of a network",
-		Long: `Forward a port to a node and open its web page in the browser, until Ctrl-C. The web page
-stores keys for its address: use the same --port to find them again.`,
+		Long: `Forward a port to a node until Ctrl-C, and open the node's web page. The browser
+stores the keys of your wallet separately for each port. To find them again, use
+the same --port next time.`,
 		Example: "  kubectl posnet open quickstart",
 		Args:    usage.Args("[NETWORK]"),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -50,7 +50,7 @@ func newLogs(c *cluster) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.BoolVarP(&follow, "follow", "f", false, "continue with new lines until Ctrl-C")
-	flags.DurationVar(&since, "since", 0, "only lines of this period, such as 5m")
+	flags.DurationVar(&since, "since", 0, "print only lines that are newer than this, such as 5m")
 	flags.IntVar(&tail, "tail", -1, "number of lines of each validator; -1 for all")
 	return cmd
 }

@@ -39,15 +39,17 @@ func newClusterTest(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "test -f FILE... [-- COMMAND [ARG...]]",
 		Short: "Run network tests in the cluster, and wait for the verdict",
-		Long: `Apply the files, which contain at least one PosTest, and wait until all tests have finished. Tests
-of the same network run one after another. A test runs once: to repeat it, change its name or
-delete it first.
+		Long: `Apply the files, which must contain at least one PosTest, and wait until all
+tests have finished. Tests of the same network run one after another. A test
+runs only once. To repeat it, change its name or delete it first.
 
 ` + test.CommandHelp + `
-It runs on this host, with forwarded ports.
---repeat deletes the test and creates it again for each round.
 
-The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not run.`,
+COMMAND runs on this host, and reaches the nodes through forwarded ports. With
+--repeat, the test is deleted and created again for each round.
+
+The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
+run.`,
 		Example: `  posnet init no-quorum
   kubectl posnet test -f no-quorum.yaml --report report.html`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.Run(cmd, f.runTests) },

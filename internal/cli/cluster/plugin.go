@@ -20,13 +20,17 @@ func NewRoot(name, version string) *cobra.Command {
 	c := &cluster{pluginVersion: version}
 	root := usage.NewGroup(name, "Use the proof-of-stake networks of a cluster")
 	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl posnet"}
-	root.Long = `kubectl posnet uses the networks of a cluster with the configuration of kubectl. Commands
-that need a node forward a port to it, and restore the connection when it breaks.
+	root.Long = `kubectl posnet works with the networks in a Kubernetes cluster. It uses the same
+configuration as kubectl. Commands that need a node forward a port to it, and
+reconnect if the connection breaks.
 
-NETWORK can be omitted if the namespace has only one.
+You can omit NETWORK if the namespace has only one network.
 
-The exit code is 0 for yes or success, 1 for no or failure, 2 for invalid arguments, and 3 if
-the result is unknown, such as without access to the cluster.`
+Exit codes:
+  0  The command succeeded.
+  1  The command failed, or the network is not ready.
+  2  The arguments are invalid.
+  3  The result is unknown, for example because the cluster is unreachable.`
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) > 0 && takesNetwork(cmd) {
 			c.network = args[0]

@@ -20,16 +20,17 @@ func newReplace(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replace NETWORK VALIDATOR",
 		Short: "Replace the lost or damaged volume of a validator",
-		Long: `Delete the volume claim and the pod of a validator, and wait until it votes again. The
-validator keeps its key and gets the chain from the others. The command refuses if the validator
-could not start again, or is banned.
+		Long: `Delete the volume claim and the pod of a validator, and wait until it votes
+again. The validator keeps its key, and gets the chain from the others. The
+command refuses if the validator is banned or could not start again.
 
-The new pod starts only after the old process has ended. If its host is unreachable, the
-command refuses unless --accept-risk confirms that the host is shut down.
+In two cases, the validator could sign a vote that conflicts with an earlier
+one. The command then refuses, unless you pass --accept-risk:
 
-The validator votes again above the heights at which it may have voted before. If the chain
-cannot reach them without this validator, the command refuses unless --accept-risk is set:
-the validator could then sign a vote that conflicts with an earlier one.`,
+  - Its host is unreachable, so the old process may still be running. Make sure
+    that the host is shut down.
+  - The chain cannot continue without it. Normally, the validator waits until
+    the chain has passed all heights at which it may have voted before.`,
 		Example: "  kubectl posnet replace quickstart dave",
 		Args:    usage.Args("NETWORK VALIDATOR"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -29,8 +29,8 @@ func newReport(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "report [NETWORK]",
 		Short: "Write a zip file for a bug report",
-		Long: `Write the objects, events, logs and versions of a network to a zip file for a bug report. It
-never contains a Secret.`,
+		Long: `Write the objects, events, logs and versions of a network to a zip file for a
+bug report. It never contains a Secret.`,
 		Example: "  kubectl posnet report quickstart",
 		Args:    usage.Args("[NETWORK]"),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -26,8 +26,8 @@ func newClusterStatus(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [NETWORK]",
 		Short: "Print the status of the networks and whether they are ready",
-		Long: `Print the status of a network, or of all networks of the namespace. The exit code is 0 if they
-are ready, 1 if not, and 3 if that is unknown.`,
+		Long: `Print the status of a network, or of all networks of the namespace. The exit
+code is 0 if they are ready, 1 if not, and 3 if that is unknown.`,
 		Example: "  kubectl posnet status quickstart",
 		Args:    usage.Args("[NETWORK]"),
 		RunE: func(cmd *cobra.Command, _ []string) error {

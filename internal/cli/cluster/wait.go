@@ -25,8 +25,8 @@ func newRestart(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restart [NETWORK]",
 		Short: "Restart all validators, one after another",
-		Long: `Restart all validators of a network and wait until they are ready. The operator restarts one
-after another, so that a quorum remains online.`,
+		Long: `Restart all validators of a network and wait until they are ready. The operator
+restarts one after another, so that a quorum remains online.`,
 		Example: "  kubectl posnet restart quickstart",
 		Args:    usage.Args("[NETWORK]"),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -30,7 +30,7 @@ type Flags struct {
 }
 
 // NetworkHelp describes --network.
-const NetworkHelp = "name or id of the network; a node of another one is an error"
+const NetworkHelp = "name or id of the network; the command fails if the node belongs to another network"
 
 // AddFlags implements Endpoint.
 func (e *Flags) AddFlags(cmd *cobra.Command) {
@@ -38,8 +38,9 @@ func (e *Flags) AddFlags(cmd *cobra.Command) {
 
 	flags := cmd.Flags()
 	flags.StringVar(&e.URL, "url", client.DefaultURL,
-		"node as HOST:PORT or a URL; $POSNET_URL and a local network replace the default")
-	flags.StringVar(&e.dir, "dir", "", "parent of a local network's directory, as for posnet up")
+		"address of a node, as HOST:PORT or a URL; without this flag, posnet uses $POSNET_URL, or else a "+
+			"running local network, or else the default")
+	flags.StringVar(&e.dir, "dir", "", "use a local network that is stored in this directory")
 	flags.StringVar(&e.Network, "network", "", NetworkHelp)
 
 	usage.CompleteFlag(cmd, "url", e.completeRunning(func(n *localnet.Network) []string { return []string{n.URL} }))

@@ -33,12 +33,15 @@ type Selector interface {
 // New returns the command fault. program is what the user types before it.
 func New(program string, network Selector) *cobra.Command {
 	cmd := usage.NewGroup("fault", "Break a running network for some time")
-	cmd.Long = `Apply a fault of a test to a running network. The command returns when the nodes have confirmed
-the fault, and says what to expect. Each fault holds until the time of --for is over, also if nodes
-restart. To prolong a fault, repeat its command. Faults apply together; where delays overlap, only
-the longest counts.
+	cmd.Long = `Break a running network on purpose. The command waits until the nodes have
+confirmed the fault, and then prints what to expect.
 
-Faults affect the messages between validators. Clients still reach all nodes that run.`
+A fault lasts for one minute, or as long as you set with --for. Restarting a
+node does not end it. To prolong a fault, repeat its command. Several faults can
+be active at the same time.
+
+Faults affect the messages between validators. Clients can still reach every
+node that is running.`
 	cmd.Example = strings.ReplaceAll(`  posnet fault partition alice,bob --for 30s
   posnet fault delay 200ms dave
   posnet fault equivocate dave
@@ -49,7 +52,7 @@ Faults affect the messages between validators. Clients still reach all nodes tha
 	for _, kind := range testfault.Kinds {
 		cmd.AddCommand(newAdd(program, kind, network))
 	}
-	cmd.AddCommand(newList(network), newClear(program, network))
+	cmd.AddCommand(newList(program, network), newClear(program, network))
 
 	for _, sub := range cmd.Commands() {
 		network.AddFlags(sub)
@@ -64,10 +67,13 @@ type addFlags struct {
 }
 
 func newAdd(program string, kind *testfault.Kind, network Selector) *cobra.Command {
+	summary, _, _ := strings.Cut(kind.Command.Short, ";") // kindHelp explains the details
+
 	f := addFlags{duration: livefault.DefaultDuration}
 	cmd := &cobra.Command{
 		Use:     kind.Field + " " + kind.Command.Arguments,
-		Short:   kind.Command.Short,
+		Short:   summary,
+		Long:    kindHelp[kind.Field],
 		Example: fmt.Sprintf("  %s fault %s %s", program, kind.Field, kind.Command.Example),
 		Args:    cobra.ArbitraryArgs,
 
@@ -75,7 +81,8 @@ func newAdd(program string, kind *testfault.Kind, network Selector) *cobra.Comma
 	}
 
 	f.format.AddFlag(cmd)
-	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask before lasting harm")
+	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false,
+		"do not ask for confirmation, even if the fault does lasting harm such as a ban")
 	if kind.Field != testfault.Wipe {
 		cmd.Flags().DurationVar(&f.duration, "for", f.duration, "time after which the fault ends, from 1s to 24h")
 	}
@@ -144,8 +151,13 @@ type faultList struct {
 	Faults []v1alpha1.FaultStatus `json:"faults"`
 }
 
-func newList(network Selector) *cobra.Command {
-	cmd := &cobra.Command{Use: "list", Short: "List the faults that have not ended", Args: usage.Args("")}
+func newList(program string, network Selector) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "list",
+		Short:   "List the faults that have not ended",
+		Example: fmt.Sprintf("  %s fault list", program),
+		Args:    usage.Args(""),
+	}
 	var format output.Format[faultList]
 	format.AddFlag(cmd)
 
@@ -191,9 +203,10 @@ func PrintTable(w io.Writer, faults []v1alpha1.FaultStatus, now time.Time) {
 func newClear(program string, network Selector) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "clear [FAULT...]",
-		Short: "End all faults, those of a kind, or a single one",
-		Long: `End a fault, written as the list shows it, and list the faults that remain. A kind alone ends all
-faults of that kind. Without arguments, all faults end.`,
+		Short: "End faults early",
+		Long: `End faults early, and list those that remain. To end one fault, give its kind
+and arguments, such as "delay 200ms dave". To end all faults of a kind, give
+only the kind, such as "delay". Without arguments, all faults end.`,
 		Example: fmt.Sprintf("  %[1]s fault clear delay 200ms dave\n  %[1]s fault clear delay\n  %[1]s fault clear", program),
 		Args:    cobra.ArbitraryArgs,
 

@@ -31,12 +31,17 @@ func New(program string, s Selector) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mine BLOCKS",
 		Short: "Make a number of blocks at full speed",
-		Long: fmt.Sprintf(`Make up to %d blocks without waiting for the builder rule or for any interval. The
-command returns when all online nodes have them. Ctrl-C stops the mining.
+		Long: fmt.Sprintf(`Make blocks as fast as possible, for example to skip to the end of an epoch, a
+jail term or an unbonding period. BLOCKS can be at most %d. The command returns
+when all online nodes have the blocks. Ctrl-C stops it early.
 
-The blocks are drawn and voted as always, and include the records that wait. They count
-for epochs, jail terms and unbondings. A stopped validator can be jailed, but not one that
-is only slow. With the builder rule "false", you decide when each block is made.`, message.MaxMiningBlocks),
+These are ordinary blocks: a winner is drawn, the validators vote, and waiting
+records are included. A validator that you have stopped can be jailed for
+missing them. A validator that is merely slow is not jailed.
+
+Mining ignores the block interval and the builder rule, which normally decide
+when a block is made. To get blocks only when you mine, set builder.when to
+"false" in the manifest.`, message.MaxMiningBlocks),
 		Example:           fmt.Sprintf("  %s mine 200", program),
 		Args:              usage.Args("BLOCKS"),
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -23,9 +23,12 @@ func NewStop() *cobra.Command {
 	return newControl(&cobra.Command{
 		Use:   "stop [NETWORK/]VALIDATOR",
 		Short: "Kill a validator of a network that posnet up runs",
-		Long: `Kill the process of a validator with SIGKILL. The validator is offline until posnet start.
-The chain continues while validators with more than two thirds of the stake are online,
-and one of them can propose. Otherwise the command warns.`,
+		Long: `Kill the process of a validator with SIGKILL. The validator stays offline until
+you run "posnet start".
+
+The chain continues as long as validators with more than two thirds of the stake
+are online, and one of them can propose blocks. The command warns you if it has
+halted the chain.`,
 		Example: `  posnet stop bob`,
 	}, (*localnet.Network).Stop, false, "%s is stopped")
 }
@@ -131,8 +134,9 @@ func NewDown() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "down [NETWORK]",
 		Short: "Stop a network, and keep its chain",
-		Long: `Stop a network that posnet up runs, and wait until its validators have exited. The next
-posnet up continues the chain. It is no error if the network is stopped already.`,
+		Long: `Stop a local network, and wait until its validators have exited. The next
+"posnet up" continues the chain. The command also succeeds if the network is
+already stopped.`,
 		Example: `  posnet down`,
 		Args:    usage.Args("[NETWORK]"),
 	}

@@ -17,7 +17,8 @@ type faultFlags struct{ dir, network string }
 
 func (f *faultFlags) AddFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.dir, "dir", defaultDir(), dirHelp)
-	cmd.Flags().StringVar(&f.network, "network", "", "name or id of the network, if several run")
+	cmd.Flags().StringVar(&f.network, "network", "",
+		"name or id of the network; needed only if several networks are running")
 	usage.CompleteFlag(cmd, "network", usage.Complete(f.networks))
 
 	// The check of --output occupies PreRunE.

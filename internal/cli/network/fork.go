@@ -42,16 +42,18 @@ func NewFork() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fork URL",
 		Short: "Run a copy of a network on this host",
-		Long: `Run a network on this host with the accounts, validators and rules of a running one. The
-original network continues. The copy has its own id and keys, so that signatures of one
-network are invalid in the other.
+		Long: `Copy the accounts, validators and rules of a running network, and run the copy
+on this host. The original continues. The copy gets its own id and keys, so a
+signature for one network is invalid in the other.
 
-The accounts are verified against the id of the network. Without --network, the command
-prints the id that the node reports, and asks whether it is the right one. With a name
-instead of an id, it relies on the node, and warns.
+The command verifies the accounts against the id of the original. Pass that id
+with --network. If you omit the flag, the command shows the id that the node
+reports, and asks you to confirm it. If you pass a name, it accepts the node's
+id with a warning.
 
-The manifest of the copy is in DIR/NAME.yaml. It names the settings that a node does not report,
-such as the block interval. Edit it to change the copy, and run it again with posnet up.`,
+The manifest of the copy is written to .posnet/NAME.yaml. Some settings, such as
+the block interval, cannot be copied from a node. A comment in the file lists
+them. You can edit the file, and run it again with "posnet up -f FILE".`,
 		Example: `  posnet fork ws://node.example:9000/ws
 
   # rehearse an upgrade: run the copy with another version of posnet
@@ -71,13 +73,13 @@ such as the block interval. Edit it to change the copy, and run it again with po
 
 func (f *forkFlags) addFlags(cmd *cobra.Command) {
 	f.upFlags.addFlags(cmd.Flags())
-	cmd.Flags().Lookup("timeout").Usage = "time limit for --until (default none)"
+	cmd.Flags().Lookup("timeout").Usage = "how long to wait for --until (default: no limit)"
 	usage.CompleteFlag(cmd, "log-level", completeLogLevels)
 	for _, name := range []string{"api-port", "p2p-port", "console-port", "metrics-port"} { // the original network may run on this host
 		cmd.Flags().Lookup(name).DefValue = "0"
 		_ = cmd.Flags().Set(name, "0")
 	}
-	cmd.Flags().StringVar(&f.name, "name", "", "name of the copy; the default is that of the network with the suffix -fork")
+	cmd.Flags().StringVar(&f.name, "name", "", "name of the copy; by default, a copy of dev is called dev-fork")
 	cmd.Flags().StringVar(&f.binary, "binary", "", "posnet program that runs the copy; the default is this one")
 	f.features.AddFlags(cmd)
 }

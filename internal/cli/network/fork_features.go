@@ -26,9 +26,11 @@ type ForkFeatures struct {
 func (f *ForkFeatures) AddFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&f.Staking, "staking", false, "turn on staking with its defaults, and turn off guests")
-	flags.Int32Var(&f.MaxDataBytes, "max-data-bytes", 0, "allow this much data in a transfer; 0 keeps the limit")
+	flags.Int32Var(&f.MaxDataBytes, "max-data-bytes", 0,
+		"bytes of data that a transfer may carry; 0 keeps the limit of the original")
 	flags.Int32Var(&f.ProtocolVersion, "protocol-version", 0,
-		"set spec.protocolVersion, such as 2 for an older image; without the field, staking gets version 3")
+		"protocol version of the copy (spec.protocolVersion), such as 2 for an older image; if none is set, a "+
+			"network with staking uses version 3")
 
 	var versions []string
 	for version := range protocolversion.Newest {

@@ -32,8 +32,11 @@ func NewInit() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [SAMPLE]",
 		Short: "Write a commented manifest to start from",
-		Long: `Write a sample network to posnet.yaml, which posnet up runs. The samples that ask a question
-contain a test, and are written to SAMPLE.yaml. No file is overwritten.
+		Long: `Write a sample manifest to posnet.yaml, which "posnet up" then runs. An existing
+file is never overwritten.
+
+The samples that are described by a question below are tests. They are written
+to SAMPLE.yaml, such as no-quorum.yaml, and you run them with "posnet test".
 
 Samples (default dev):` + list.String(),
 		Example: `  posnet init classroom

@@ -38,8 +38,8 @@ func NewLogs() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "logs [NETWORK | [NETWORK/]VALIDATOR]",
 		Short: "Print the logs of a network or of one validator",
-		Long: `Print the logs of a running or stopped network, sorted by time. They include its own events,
-such as an applied manifest or the exit of a validator.`,
+		Long: `Print the logs of a running or stopped network, sorted by time. The logs also
+show when a changed manifest was applied, and when a validator exited.`,
 		Example: `  posnet logs
   posnet logs bob --tail 20 --follow`,
 		Args:              usage.Args("[NAME]"),

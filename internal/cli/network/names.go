@@ -19,7 +19,7 @@ import (
 
 const (
 	dirEnv  = "POSNET_DIR"
-	dirHelp = "parent of the network's directory, as for posnet up"
+	dirHelp = "directory in which local networks are stored"
 )
 
 func defaultDir() string { return cmp.Or(os.Getenv(dirEnv), localnet.DefaultDir) }

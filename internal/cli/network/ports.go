@@ -11,13 +11,14 @@ func PortFlags(ports *devnet.Ports) *pflag.FlagSet {
 	flags := pflag.NewFlagSet("ports", pflag.ContinueOnError)
 
 	flags.IntVar(&ports.API, "api-port", ports.API,
-		"client API of the first validator; the others have the next ports; 0 for any free ports")
+		"port of the first validator's client API; the other validators count up from it; 0 picks free ports")
 	flags.IntVar(&ports.P2P, "p2p-port", ports.P2P,
-		"p2p connections of the first validator; the others have the next ports; 0 for any free ports")
+		"port on which the first validator accepts its peers; the other validators count up from it; 0 picks "+
+			"free ports")
 	flags.IntVar(&ports.Console, "console-port", ports.Console,
-		"line console of the first validator, if the manifest enables it; 0 for any free port")
+		"port of the first validator's text console, if the manifest enables it; 0 picks a free port")
 	flags.IntVar(&ports.Metrics, "metrics-port", ports.Metrics,
-		"Prometheus metrics of the first validator; 0 for any free port")
+		"port of the first validator's Prometheus metrics; 0 picks a free port")
 
 	return flags
 }

@@ -30,11 +30,12 @@ func NewReset() *cobra.Command {
 		Short: "Delete the chain of a network, and start a new one",
 		Long: `Delete the chain, the keys and the logs of a network.
 
-A running network starts again with the current content of its files, and is ready when
-the command returns. The addresses stay the same. All fields of the manifest can change.
-If a file is invalid, nothing is deleted.
+If the network is running, it reads its manifest again and starts a new chain at
+the same addresses. The command returns when that chain is ready. You can change
+any field of the manifest this way. If the manifest is invalid, nothing is
+deleted.
 
-A stopped network gets its new chain with the next posnet up.`,
+If the network is stopped, the next "posnet up" starts the new chain.`,
 		Example: `  posnet reset
 
   # return to saved accounts

@@ -31,11 +31,12 @@ func NewSnapshot(node endpoint.Endpoint) *cobra.Command {
 	save := &cobra.Command{
 		Use:   "save [NAME]",
 		Short: "Print the accounts of a network",
-		Long: `Print the accounts of a network: balances and nonces, without keys, votes and blocks. The
-node need not be trusted, because the accounts are verified.
+		Long: `Print a snapshot: the balances and nonces of all accounts. It contains no keys,
+votes or blocks. The command verifies the accounts, so you need not trust the
+node.
 
-The output is YAML for posnet up and kubectl apply. A network whose manifest has
-ledger: {snapshot: NAME} starts with these accounts.`,
+The output is YAML for "posnet up" and "kubectl apply". To start a network with
+these accounts, put "ledger: {snapshot: NAME}" into its manifest.`,
 		Example: `  posnet snapshot save monday > monday.yaml
   posnet reset --snapshot monday.yaml`,
 		Args:              usage.Args("[NAME]"),

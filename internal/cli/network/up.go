@@ -47,47 +47,11 @@ type UpResult struct {
 func NewUp() *cobra.Command {
 	var f upFlags
 	cmd := &cobra.Command{
-		Use:   "up [-f FILE] [flags] [-- COMMAND...]",
-		Short: "Run a network on this host",
-		Long: `Run all validators of a PosNetwork manifest on this host. Each validator is a process with
-its own data directory and ports, and restarts when it exits. The chain and the keys are
-stored in DIR/NAME: when the network is started again, it continues from its last block.
-
-Without -f, the manifest is ./posnet.yaml, which posnet init writes. Without that file, the
-network is dev: four validators, the accounts dev0 to dev9, a faucet, and a block as soon
-as a record waits.
-
-On a terminal, a live screen shows the network. Elsewhere, or with --plain, the command
-prints a line for each block. Ctrl-C stops the network.
-
-Saving the manifest changes the running network, like kubectl apply in a cluster: stakes,
-validators, builder rules and timeouts. The settings of ledger, faucet, staking and guests
-are part of the genesis and immutable: use posnet reset to start a new chain with them.
-
-From another terminal, posnet stop and posnet start kill and start a validator, and
-posnet fault breaks the network in other ways.
-
-COMMAND runs when the network is ready, with a node in POSNET_URL and all nodes in
-POSNET_URLS. Then the network stops, and posnet exits with the exit code of the command.`,
-		Example: `  # run a network
-  posnet up
-
-  # run tests against a new chain
-  posnet up --reset -- go test -count=1 ./...
-
-  # run in the background until posnet down
-  posnet up --detach
-
-  # run until block 10 is final, and print the status as JSON
-  posnet init quickstart
-  posnet up --until height=10 --timeout 1m -o json
-
-  # run dave with your own build of the node
-  posnet up --node dave=bin/node
-
-  # run a second network at the same time, on any free ports
-  posnet up --dir other --api-port 0 --p2p-port 0 --console-port 0 --metrics-port 0`,
-		Args: f.parseArgs,
+		Use:     "up [-f FILE] [flags] [-- COMMAND...]",
+		Short:   "Run a network on this host",
+		Long:    upHelp,
+		Example: upExamples,
+		Args:    f.parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.detach && os.Getenv(detachedEnv) == "" {
 				return f.startDetached(cmd)
@@ -102,10 +66,12 @@ POSNET_URLS. Then the network stops, and posnet exits with the exit code of the 
 	}
 
 	cmd.Flags().StringArrayVarP(&f.files, "filename", "f", nil,
-		"file or directory with the manifest, or with the snapshot of ledger.snapshot; - for standard input")
+		"file or directory with the manifest, or - for standard input; repeat the flag to add the snapshot that"+
+			" ledger.snapshot names")
 	cmd.Flags().BoolVarP(&f.detach, "detach", "d", false, "return when the network is ready, and leave it running")
 	cmd.Flags().BoolVar(&f.tethered, "tethered", false,
-		"for test helpers: print the network as a line of JSON when it is ready, and stop it when standard input ends")
+		"run under the control of a test program: print one line of JSON when the network is ready, and stop "+
+			"when standard input is closed")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	f.addFlags(cmd.Flags())
 	usage.CompleteFlag(cmd, "log-level", completeLogLevels)
@@ -138,20 +104,23 @@ func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	f.ports = devnet.DefaultPorts()
 
-	flags.StringVar(&f.dir, "dir", defaultDir(), "parent of the network's directory")
+	flags.StringVar(&f.dir, "dir", defaultDir(), "directory in which local networks are stored")
 	flags.BoolVar(&f.reset, "reset", false, "delete the chain and the keys of the network first")
-	flags.StringVar(&f.until, "until", "", "stop when all running nodes have a block: height=N")
+	flags.StringVar(&f.until, "until", "", "stop once all running nodes have reached a height, such as height=10")
 	flags.DurationVar(&f.timeout, "timeout", 0,
-		"time limit for --until (default none), or for the start with --detach or a command (default 3m)")
-	flags.VarP(&f.output, "output", "o", "print only the network with its final status: json or yaml")
+		"how long to wait for --until (default: no limit); with --detach or a COMMAND, how long the start may "+
+			"take (default 3m)")
+	flags.VarP(&f.output, "output", "o", "print no progress, only the manifest with its final status: json or yaml")
 	flags.BoolVar(&f.plain, "plain", false, "print lines instead of the live screen")
 	flags.StringVar(&f.ports.Host, "host", f.ports.Host,
 		"address of the client API and the console; 0.0.0.0 for access from other hosts")
 	flags.AddFlagSet(PortFlags(&f.ports))
 	flags.BoolVar(&f.pprof, "pprof", false, "serve Go profiles of the first validator on its metrics port, for this run")
-	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil, "host names of the client API, and hosts of web pages that may use it, in addition to the manifest; null for local files")
+	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil,
+		"allow these host names for the client API, and let web pages from these hosts use it; null allows "+
+			"local HTML files; adds to api.allowedHosts in the manifest")
 	flags.StringVar(&f.logLevel, "log-level", "info",
-		"log level of the nodes for which the manifest sets none: debug, info, warn or error")
+		"log level of the nodes, unless the manifest sets one: debug, info, warn or error")
 }
 
 func (f *upFlags) run(cmd *cobra.Command) error {

@@ -29,9 +29,14 @@ type Flags struct {
 }
 
 // CommandHelp is the part of the help that describes the command after --.
-const CommandHelp = `COMMAND starts with the first step of each test, or before it with --ready-line. It must exit with
-code 0, and use the network under a fault if the test has any. All checks continue until it exits.
-It finds a node in POSNET_URL, and all nodes in POSNET_URLS, separated by commas.`
+const CommandHelp = `To test your own program under faults, give it as COMMAND. The variable
+POSNET_URL holds the address of one node, and POSNET_URLS those of all nodes,
+separated by commas. COMMAND starts with the first step of each test. If it
+needs time to start up, use --ready-line.
+
+A test passes only if COMMAND exits with code 0. If the test has faults, COMMAND
+must also use the network while one of them is active. posnet keeps checking the
+network until COMMAND exits.`
 
 // AddFlags adds the flags and arguments that laptop and cluster have in common.
 func (f *Flags) AddFlags(cmd *cobra.Command) {
@@ -44,9 +49,9 @@ func (f *Flags) AddFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.junit, "junit", "", "write a JUnit report to this file")
 	flags.StringVar(&f.html, "report", "", "write an HTML report with a timeline to this file")
 	flags.DurationVar(&f.commandTimeout, "command-timeout", 0,
-		"time limit of COMMAND (default 5m more than the steps may take)")
+		"how long COMMAND may run (default: the time allowed for all steps, plus 5m)")
 	flags.StringVar(&f.readyText, "ready-line", "",
-		"start COMMAND first, and the steps when it prints a line that matches this regular expression")
+		"delay the first step until COMMAND prints a line that matches this regular expression")
 	flags.BoolVar(&f.Repeat, "repeat", false, "run the test again on the same network until COMMAND exits")
 }
 

@@ -47,14 +47,17 @@ func NewLoad(node endpoint.Endpoint) *cobra.Command {
 	f := loadFlags{node: node}
 	cmd := &cobra.Command{
 		Use:   "load",
-		Short: "Send transfers at a constant rate and account for each of them",
-		Long: `Send signed transfers at a constant rate, and verify that the chain includes each of them
-exactly once. Otherwise the command fails. The transfers are between new accounts, which the
-faucet pays, or the account of --from.
+		Short: "Send transfers at a constant rate, and check that none is lost",
+		Long: `Send signed transfers at a constant rate. The command fails unless the chain
+includes each of them exactly once.
 
-The latency of a transfer is the time from when it was due until its block was received.
-Transfers that the network rejects because of overload are sent again. If the network stops
-for a while, the load continues when the network does.`,
+The transfers go between new accounts. These get their tokens from the faucet,
+or from the key that you name with --from. If the network is overloaded and
+rejects a transfer, the command sends it again. If the chain halts for a while,
+the load continues afterwards.
+
+Latency is measured from the moment at which a transfer was scheduled to be
+sent, until its block arrives. So it includes the time spent on retries.`,
 		Example: `  posnet load --rate 500 --for 1m
   posnet load --rate 50 --for 10s -o json`,
 		Args: usage.Args(""),

@@ -38,43 +38,10 @@ type testFlags struct {
 func NewTest() *cobra.Command {
 	var f testFlags
 	cmd := &cobra.Command{
-		Use:   "test [-f FILE...] [-- COMMAND [ARG...]]",
-		Short: "Test networks on this host: faults, load and a verdict",
-		Long: `Run each PosTest of the files on this host, on a new network. The files also contain the
-networks (PosNetwork) and their snapshots. Without -f, the file is ./posnet.yaml. A network
-without a test gets a short one: it must commit blocks, and a load if it has a faucet.
-
-The networks get free ports, unless flags such as --api-port name others. The tests run one
-after another and use the same named ports, so runs in parallel need different ones.
-
-In every test, validators must not have different blocks at one height, sign conflicting votes,
-exit, or lose a transfer, and all must recover within a minute after the last step.
-
---conformance runs a built-in test for each --node, with any name, among three stock nodes.
-From a manifest, it takes only features such as staking. docs/own-node.md lists what it finds.
-
-` + CommandHelp + `
-
-The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not run.`,
-		Example: `  # write a manifest, and test its network
-  posnet init quickstart
-  posnet test --report report.html --junit report.xml
-
-  # write a test with faults, and run it with 100 message schedules
-  posnet init no-quorum
-  posnet test -f no-quorum.yaml --simulate --seeds 100
-
-  # run your own tests under these faults
-  posnet test -f no-quorum.yaml -- npm test
-
-  # begin the faults when your program is ready, and repeat them until it exits
-  posnet test -f no-quorum.yaml --ready-line '^listening' --repeat -- ./soak.sh
-
-  # run a program that expects a node at the default port
-  posnet test -f no-quorum.yaml --api-port 9000 -- ./app.sh
-
-  # test your own build of the node among stock validators
-  posnet test --node dave=bin/node --conformance`,
+		Use:               "test [-f FILE...] [-- COMMAND [ARG...]]",
+		Short:             "Test networks on this host: faults, load and a verdict",
+		Long:              testHelp,
+		Example:           testExamples,
 		ValidArgsFunction: usage.CompleteCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := os.Lstat(localnet.DefaultManifest); err == nil && len(f.Files) == 0 {
@@ -84,7 +51,9 @@ The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not 
 		},
 	}
 	f.AddFlags(cmd)
-	cmd.Flags().StringVar(&f.dir, "dir", "", "parent of the directories with chains and logs, which are kept; by default, only those of failed tests are kept, in a temporary directory")
+	cmd.Flags().StringVar(&f.dir, "dir", "",
+		"keep the chains and logs of all tests in this directory; without it, only failed tests are kept, in a "+
+			"temporary directory")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	cmd.Flags().BoolVar(&f.conformance, "conformance", false,
 		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")

@@ -36,10 +36,12 @@ const defaultSeed = 1
 const simulationGCPercent = 400
 
 func (f *simulationFlags) addSimulationFlags(flags *pflag.FlagSet) {
-	flags.BoolVar(&f.simulate, "simulate", false, "run the tests in the simulator: in virtual time, with the message schedules of --seeds")
-	flags.IntVar(&f.seeds, "seeds", 1, "number of message schedules, each with the next seed")
-	flags.Uint64Var(&f.seed, "seed", defaultSeed, "first seed")
-	flags.BoolVar(&f.random, "random", false, "run a random test of each network instead of the tests in the files; it follows from the seed")
+	flags.BoolVar(&f.simulate, "simulate", false,
+		"run the tests in a simulator with a virtual clock, where a seed decides the order of the messages")
+	flags.IntVar(&f.seeds, "seeds", 1, "number of runs; the seed increases by one with each run")
+	flags.Uint64Var(&f.seed, "seed", defaultSeed, "seed of the first run")
+	flags.BoolVar(&f.random, "random", false,
+		"generate a random test for each network, and run only that; the same seed gives the same test")
 }
 
 func (f *testFlags) checkSimulationFlags() error {

@@ -19,8 +19,13 @@ import (
 )
 
 // accountHelp is a paragraph of the help of each command that takes an account.
-const accountHelp = `ACCOUNT is dev0 to dev99, a name of posnet key list, the name of a validator, label:TEXT,
-an ed25519 public key (64 hex digits) or, in a network with open accounts, a UUID.`
+const accountHelp = `ACCOUNT can be:
+  - a development account, from dev0 to dev99
+  - the name of one of your keys, as "posnet key list" shows it
+  - the name of a validator, such as alice
+  - a label, such as label:shop, which can receive tokens but never spend them
+  - an ed25519 public key, as 64 hex digits
+  - a UUID, if the network has open accounts, which need no signatures`
 
 // accountArgument is an account, or a name that only the network can resolve. The zero value is no account.
 type accountArgument struct {

@@ -27,13 +27,16 @@ func NewDelegate(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delegate --from NAME --to VALIDATOR AMOUNT",
 		Short: "Bond tokens to a validator, for a share of its rewards",
-		Long: `Bond tokens of the key NAME to a validator, and wait until the record is in a block. The
-network must have spec.staking.
+		Long: `Delegate tokens of the key NAME to a validator, and wait until the record is in
+a block. The network must have spec.staking.
 
-The tokens leave the balance at once, and enter the validator's pool at the end of the epoch.
-There they share its rewards, less the commission, and its penalties.
+The tokens leave your balance at once, and become part of the validator's stake
+at the end of the epoch. From then on, you earn a share of its rewards, minus
+its commission. If the validator is slashed, you lose tokens, too.
 
-The exit code is 3 if the record may still be included after --timeout.`,
+If --timeout passes while the result is still unknown, the exit code is 3. The
+record may still be included later. The error shows a command with which you can
+continue to wait.`,
 		Example:           "  posnet delegate --from dev0 --to dave 1000",
 		Args:              usage.Args("AMOUNT"),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -61,14 +64,18 @@ func NewUndelegate(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "undelegate --from NAME --validator VALIDATOR AMOUNT|all",
 		Short: "Start to unbond delegated tokens",
-		Long: `Unbond tokens that the key NAME has delegated, and wait until the record is in a block.
-"all" includes the rewards, and the result has the number of tokens.
+		Long: `Take back tokens that the key NAME has delegated, and wait until the record is
+in a block. The amount "all" takes back everything, including your rewards, and
+prints how many tokens that is.
 
-The tokens leave the validator's pool at the end of the epoch, and return to the balance after
-staking.unbondingBlocks. They can be slashed until then. Tokens that have not entered the pool
-yet are taken first, and return at once.
+The tokens leave the validator's stake at the end of the epoch. They return to
+your balance after the unbonding period (staking.unbondingBlocks), and can be
+slashed until then. Tokens whose delegation is still pending are taken first,
+and return at once.
 
-The exit code is 3 if the record may still be included after --timeout.`,
+If --timeout passes while the result is still unknown, the exit code is 3. The
+record may still be included later. The error shows a command with which you can
+continue to wait.`,
 		Example: `  posnet undelegate --from dev0 --validator dave 400
   posnet undelegate --from dev0 --validator dave all`,
 		Args: usage.Args("AMOUNT"),

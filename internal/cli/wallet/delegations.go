@@ -31,12 +31,15 @@ func NewDelegations(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delegations ACCOUNT",
 		Short: "Print the bonded and unbonding tokens of an account",
-		Long: `Print the tokens that an account has with each validator.
+		Long: `Print the tokens that an account has delegated to each validator:
 
-BONDED is the value of its shares, with rewards and slashing. At the end of the epoch, PENDING
-enters the pool, and EXITING, a part of BONDED, leaves it. UNBONDING waits for its payout.
+  BONDED      what the delegation is worth now, after rewards and slashing
+  PENDING     tokens that will be bonded at the end of the epoch
+  EXITING     the part of BONDED that starts to unbond at the end of the epoch
+  UNBONDING   tokens that return to the balance after the unbonding period
 
-A second table has the newest events of the account, such as payouts and losses by slashes.
+A second table lists the newest events of the account, such as payouts and
+tokens lost to slashing.
 
 ` + accountHelp,
 		Example:           "  posnet delegations dev0",

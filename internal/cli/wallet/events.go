@@ -39,15 +39,20 @@ func NewEvents(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "events",
 		Short: "Print what blocks did to validators and delegations",
-		Long: `Print the events of the chain, oldest first: deposits, payouts, changes of the validators and
-their weights, and penalties. Block rewards have no events.
+		Long: `Print the events of the chain, oldest first: deposits, payouts, penalties, and
+changes to the validators and their weights. Block rewards are not events.
 
-With --account, a slash is listed if it has cost the account tokens, and shows that loss.
-Standard error says if there are more events, or if the node lacks some.
+With --account, you see only the slashes that cost this account tokens, each
+with the amount that it lost. If the list is incomplete, a note on standard
+error says so.
 
---follow prints the events so far, and then each new one until Ctrl-C. It reconnects without
-a gap, and says on standard error why it waits. It fails if --from is beyond the next block,
-unless --network is an id. With -o json it prints one event per line.`,
+With --follow, the command prints the events so far, and then each new one until
+Ctrl-C. If the connection breaks, it reconnects and misses no event. Add -o json
+to get one JSON object per line.
+
+To follow from a future height, such as --from 500 at height 100, also pass the
+id of the network with --network. Otherwise the command fails, because the
+height could belong to a chain that has since been reset.`,
 		Example: `  posnet events --kind slash,jail,ban
   posnet events --account dev0 --follow -o json`,
 		Args: usage.Args(""),
@@ -61,11 +66,13 @@ unless --network is an id. With -o json it prints one event per line.`,
 	flags.StringVar(&e.account, "account", "", "only the events of this account, such as dev0, alice or label:TEXT")
 	flags.StringVar(&e.query.Validator, "validator", "", "only the events of the validator with this name or key")
 	flags.StringSliceVar(&e.kinds, "kind", nil, "only the events of these kinds: "+strings.Join(kindNames(), ", "))
-	flags.Uint64Var(&e.query.From, "from", 0, "first height; by default, where the events of the node begin")
+	flags.Uint64Var(&e.query.From, "from", 0,
+		"first height; by default, the oldest one for which the node stores events")
 	flags.Uint64Var(&e.query.To, "to", 0, "last height; by default, the newest block")
 	flags.BoolVar(&e.query.Newest, "newest", false, "print the newest event first")
 	flags.IntVar(&e.query.Limit, "limit", message.MaxEvents, "maximum number of events")
-	flags.StringVar(&e.query.Cursor, "cursor", "", "continue after an earlier result, which names this value")
+	flags.StringVar(&e.query.Cursor, "cursor", "",
+		"print the next page of a long list; the previous page ends with the value to use")
 	flags.BoolVarP(&e.follow, "follow", "f", false, "wait for new events")
 
 	usage.CompleteFlag(cmd, "account", CompleteKeys)

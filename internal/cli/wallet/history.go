@@ -21,15 +21,21 @@ func NewHistory(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "history ACCOUNT",
 		Short: "Print the records of an account, newest first",
-		Long: `Print the committed records of an account. With staking, the list also has its refunds,
-payouts and losses by slashes, which are events. Block rewards and the tokens of the genesis
-are not listed. The type cancel is a record that used up the nonce of a dropped one. The types
-join, removal, commission and maintenance are stake records, named by what they did.
+		Long: `Print the committed records of an account, newest first. In a network with
+staking, the list also shows refunds, payouts and tokens lost to slashing. It
+does not show block rewards or the initial balance.
+
+A record of the type "cancel" replaced one that a node had dropped, so that the
+dropped one can never be included. The types "join", "removal", "commission" and
+"maintenance" are changes to a validator.
 
 ` + accountHelp + `
 
-Data is shown in quotes if it is text, and otherwise as hex. -o json has all of it,
-always as hex. Standard error says if there are older records, or if the node lacks some.`,
+The table shows the data of a transfer in quotes if it is text, and otherwise as
+hex. Use -o json to get the complete data, always as hex.
+
+If the list is incomplete, a note on standard error says so. This happens when
+it reaches --limit, or when the node does not store all records.`,
 		Example: `  posnet history dev0
   posnet history label:shop --limit 100 -o json`,
 		Args:              usage.Args("ACCOUNT"),
@@ -41,7 +47,8 @@ always as hex. Standard error says if there are older records, or if the node la
 	node.AddFlags(cmd)
 	format.AddFlag(cmd)
 	cmd.Flags().IntVar(&page.Limit, "limit", message.DefaultHistory, "maximum number of records")
-	cmd.Flags().StringVar(&page.Cursor, "cursor", "", "continue after an earlier result, which names this value")
+	cmd.Flags().StringVar(&page.Cursor, "cursor", "",
+		"print the next page of a long list; the previous page ends with the value to use")
 
 	query := func(ctx context.Context, c *endpoint.Connection, account types.Account) error {
 		history, err := fetchHistory(ctx, c, account, page)

@@ -27,10 +27,11 @@ type keyInfo struct {
 // NewKey returns the command key.
 func NewKey() *cobra.Command {
 	cmd := usage.NewGroup("key", "Create, list, import and export the keys of your accounts")
-	cmd.Long = `A key signs the transfers of an account. Keys are files in your configuration directory
-(on Linux ~/.config/posnet/keys), which only you can read. A key is never overwritten.
+	cmd.Long = `A key signs the transfers of an account. Keys are files in your configuration
+directory (on Linux ~/.config/posnet/keys), which only you can read. A key is
+never overwritten.
 
-The names dev0 to dev99 are taken by the accounts of spec.ledger.devAccounts.`
+The names dev0 to dev99 are reserved for the development accounts.`
 	cmd.AddCommand(newKeyNew(), newKeyList(), newKeyImport(), newKeyExport())
 
 	return cmd
@@ -45,9 +46,10 @@ func newKeyImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import NAME",
 		Short: "Store a secret from standard input",
-		Long: `Store a secret from standard input: 64 hex digits, as from the web page or posnet key export,
-or an ed25519 private key in PEM. 128 hex digits are a secret followed by its public key, as Go
-and libsodium write it.`,
+		Long: `Read a secret key from standard input, and store it as NAME. The input can be:
+  - 64 hex digits, as the web page and "posnet key export" print them
+  - 128 hex digits (the secret, then the public key), as in Go and libsodium
+  - an ed25519 private key in PEM format`,
 		Example: "  posnet key import phone < secret.txt",
 	}
 
@@ -122,9 +124,10 @@ func newKeyExport() *cobra.Command {
 func newKeyList() *cobra.Command {
 	var format output.Format[[]keyInfo]
 	cmd := &cobra.Command{
-		Use:     "list",
-		Short:   "List the keys with their accounts",
-		Long:    "List the stored keys with their accounts. On a terminal, the first dev accounts follow.",
+		Use:   "list",
+		Short: "List the keys with their accounts",
+		Long: `List your keys with their accounts. On a terminal, the list also shows the first
+few development accounts, such as dev0.`,
 		Example: "  posnet key list\n  posnet key list --dev -o json",
 		Args:    usage.Args(""),
 	}

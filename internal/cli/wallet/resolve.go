@@ -19,14 +19,18 @@ func NewResolve(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "resolve PENDING",
 		Short: "Continue to wait for a record whose result is unknown",
-		Long: `Wait until a record is final, after send, mint, delegate or undelegate has ended without a
-result. Their error has the whole command, and their JSON has PENDING as "pending".
+		Long: `Find out what happened to a record after send, mint, delegate or undelegate gave
+up waiting for it. Copy the complete resolve command from their error message.
+In a script, take PENDING from the field "pending" of their JSON output.
 
-PENDING contains the record, and no secret. The record is sent again if the node lacks it.
-It takes effect at most once, so the command is safe to repeat.
+PENDING contains the record, but no secret. If the node does not know the
+record, the command sends it again. A record takes effect at most once, so it is
+safe to repeat the command.
 
-The exit code is 0 if the record is in a block, 1 if no block can include it, and 3 if the
-result is still unknown, such as without a node.`,
+Exit codes:
+  0  The record is in a block.
+  1  The record can never be included. It is safe to send a new one.
+  3  The result is still unknown, for example because no node responds.`,
 		Example:           `  posnet resolve --from dev0 "$(jq -r .pending receipt.json)"`,
 		Args:              usage.Args("PENDING"),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -34,7 +38,9 @@ result is still unknown, such as without a node.`,
 	}
 
 	f.add(cmd)
-	cmd.Flags().StringVar(&f.from, "from", "", "name of the sender's key, to cancel a record that a node has dropped")
+	cmd.Flags().StringVar(&f.from, "from", "",
+		"name of the sender's key; if a node has dropped the record, the command uses the key to cancel it for "+
+			"good")
 	usage.CompleteFlag(cmd, "from", CompleteKeys)
 
 	return cmd

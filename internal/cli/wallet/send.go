@@ -23,23 +23,26 @@ func NewSend(node endpoint.Endpoint) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "send --from NAME --to ACCOUNT AMOUNT",
 		Short: "Transfer tokens and wait until the transfer is final",
-		Long: `Sign a transfer with the key NAME, and wait until it is in a block. If it is not included,
-the error says why. Several commands can send from one account at the same time.
+		Long: `Sign a transfer, and wait until it is in a block. If it is rejected, the error
+says why. Several commands can send from one account at the same time.
 
-NAME is dev0, dev1 and so on, if the network has spec.ledger.devAccounts, or a key of posnet
-key list. In a network with open accounts, it can also be a UUID.
+NAME is the key that pays. Use one of your own keys, or a development account
+such as dev0 if the network has spec.ledger.devAccounts. In a network with open
+accounts, NAME can also be a UUID.
 
 ` + accountHelp + `
-No one can spend from the account of a label.
 
---data and --data-file store bytes in the transfer, up to the network's ledger.maxDataBytes.
-Everyone can read them. With data, AMOUNT may be 0 or omitted; --to is then optional, too.
+A transfer can carry data, which everyone can read. Add it with --data or
+--data-file. The setting ledger.maxDataBytes limits its size. To store data
+without paying anyone, omit AMOUNT and --to.
 
-The command relies on what the node reports. With --network, the transfer is valid in that
-network only, and the node must prove that a block of it includes the transfer.
+By default, the command relies on what the node reports. If you do not trust the
+node, pass the id of the network with --network. The transfer is then valid only
+in that network, and the node must prove that it is in a block.
 
-The exit code is 3 if the transfer may still be included after --timeout. The error then
-names the command that continues to wait.`,
+If --timeout passes while the result is still unknown, the exit code is 3. The
+transfer may still be included later. The error shows a command with which you
+can continue to wait.`,
 		Example: `  posnet send --from dev0 --to dev1 50
   posnet send --from dev0 --to dev1 50 --data order-17
   sha256sum contract.pdf | posnet send --from dev0 --data-file -`,
@@ -103,8 +106,9 @@ func NewMint() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mint ACCOUNT AMOUNT",
 		Short: "Transfer tokens from the faucet to an account",
-		Long: `Send a transfer from the account GENESIS, which mints tokens, to a running node, and wait
-until it is in a block. The faucet of the network must be enabled.
+		Long: `Create new tokens for an account, and wait until they are in a block. They
+appear as a transfer from the faucet, whose account is called GENESIS. The
+faucet of the network must be enabled.
 
 ` + accountHelp,
 		Example:           "  posnet mint mine 100",

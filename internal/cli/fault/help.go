@@ -1,0 +1,25 @@
+package fault
+
+import "github.com/posnet/posnet/internal/networktests/testfault"
+
+// kindHelp explains the kinds of faults that need more than one line.
+var kindHelp = map[string]string{
+	testfault.Partition: `Split the network into groups that cannot reach each other. A GROUP is a list of
+validators, separated by commas. All validators that you do not list form one
+more group. For example, "alice,bob" separates these two from all others.`,
+
+	testfault.Cut: `Drop the messages that FROM sends to TO. The opposite direction still works. If
+you leave out one side, it means all other validators:
+
+  alice:bob   bob receives nothing from alice
+  dave:       no validator receives anything from dave
+  :dave       dave receives nothing`,
+
+	testfault.Delay: `Delay the messages of the validators that you name. If you name none, all
+messages are delayed. Delays do not add up: a message to which both 200ms and 1s
+apply is delayed by 1s.`,
+
+	testfault.Equivocate: `Make validators sign conflicting proposals and votes, which is also called
+double signing. The other validators keep the evidence. In a network with
+staking, the offender is banned forever, and its delegators lose tokens.`,
+}

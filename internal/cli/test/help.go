@@ -1,0 +1,47 @@
+package test
+
+const testHelp = `Run network tests on this host, each on a new network. The tests (PosTest),
+their networks (PosNetwork) and any snapshots come from ./posnet.yaml, or from
+the files that you name with -f.
+
+If a network has no test, posnet checks that it commits blocks. If it has a
+faucet, posnet also sends transfers and checks that they are committed.
+
+In addition to its own expectations, every test fails if:
+  - two validators have different blocks at the same height
+  - a validator signs conflicting votes or exits, unless the test causes that
+  - a transfer is lost
+  - a validator has not recovered one minute after the last step
+
+The tests run one after another, on free ports. If you choose ports with flags
+such as --api-port, two runs at the same time need different ones.
+
+To test your own build of the node, use --node with --conformance. A built-in
+test then runs your build next to three standard nodes. That test brings its own
+validators, so any NAME works. Your manifest only selects features, such as
+staking. docs/own-node.md lists the checks.
+
+` + CommandHelp + `
+
+The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
+run.`
+
+const testExamples = `  # write a manifest, and test its network
+  posnet init quickstart
+  posnet test --report report.html --junit report.xml
+
+  # write a test with faults, and simulate it with 100 orders of messages
+  posnet init no-quorum
+  posnet test -f no-quorum.yaml --simulate --seeds 100
+
+  # run your own tests under these faults
+  posnet test -f no-quorum.yaml -- npm test
+
+  # begin the faults when your program is ready, and repeat them until it exits
+  posnet test -f no-quorum.yaml --ready-line '^listening' --repeat -- ./soak.sh
+
+  # run a program that expects a node at the default port
+  posnet test -f no-quorum.yaml --api-port 9000 -- ./app.sh
+
+  # test your own build of the node among stock validators
+  posnet test --node dave=bin/node --conformance`

@@ -1,0 +1,25 @@
+package usage
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// WrapFlagHelp wraps the descriptions of all flags below root at 80 columns, like the rest of a help.
+func WrapFlagHelp(root *cobra.Command) {
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 80 "))
+}
+
+// PrefixExamples puts a word such as "kubectl" before each command in its own examples, unless it is there already.
+// The plugin shares commands with posnet, whose examples would use a network on this host.
+func PrefixExamples(root *cobra.Command, prefix string) {
+	for _, cmd := range root.Commands() {
+		PrefixExamples(cmd, prefix)
+
+		bare := strings.TrimPrefix(cmd.CommandPath(), prefix+" ")
+		if !strings.Contains(cmd.Example, cmd.CommandPath()) {
+			cmd.Example = strings.ReplaceAll(cmd.Example, bare, cmd.CommandPath())
+		}
+	}
+}
