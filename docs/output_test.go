@@ -2,6 +2,7 @@ package docs_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -72,7 +73,7 @@ func checkOutput(t *testing.T, c documentedCommand, output string) {
 	t.Helper()
 
 	if c.shown != "" {
-		if !matchesShown(c.shown, output) {
+		if !matchesShown(c.shown, output) || !hasShownAmount(c, output) {
 			t.Errorf("posnet %s prints\n%s\nbut the page shows\n%s", c.line, output, c.shown)
 		}
 		return
@@ -92,4 +93,13 @@ func checkOutput(t *testing.T, c documentedCommand, output string) {
 	}
 
 	t.Errorf("posnet %s: show its output in a text block after it, or add it to outputRules. It prints\n%s", c.line, output)
+}
+
+// paidAmount matches the amount of a payment, or a balance. Unlike other numbers, they are the same in each run.
+var paidAmount = regexp.MustCompile(`(?m)^(?:sent|minted|delegated) \d+ |\A\d+\z`)
+
+func hasShownAmount(c documentedCommand, output string) bool {
+	want := paidAmount.FindString(strings.TrimSpace(c.shown))
+
+	return want == "" || want == paidAmount.FindString(strings.TrimSpace(output))
 }

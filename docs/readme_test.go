@@ -1,6 +1,8 @@
 package docs_test
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -54,6 +56,33 @@ func TestLineLength(t *testing.T) {
 		if len(line) > 120 {
 			t.Errorf("line %d of the README has %d characters, want at most 120", i+1, len(line))
 		}
+	}
+}
+
+// TestReadmeCommands runs the commands of the README in their order. It then repeats them with the README's manifest
+// in place of the built-in network, because a reader tries the first commands on that network, too.
+func TestReadmeCommands(t *testing.T) {
+	t.Parallel()
+
+	example := yamlBlock.FindStringSubmatch(readText(t, readme))
+	if example == nil {
+		t.Fatal("the README lacks the manifest")
+	}
+
+	for name, files := range map[string][]string{
+		"as written":   {"alpha.yaml"},
+		"own manifest": {"alpha.yaml", "posnet.yaml"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			for _, file := range files {
+				if err := os.WriteFile(filepath.Join(dir, file), []byte(example[1]), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			runPage(t, readme, dir, 3)
+		})
 	}
 }
 
