@@ -22,13 +22,13 @@ var (
 	omission = regexp.MustCompile(`[0-9a-f]*…`)
 )
 
-// TestLineConsole plays the dialogue of getting-started.md on the sample classroom.
+// TestLineConsole plays the dialogue of cli.md on the sample classroom.
 func TestLineConsole(t *testing.T) {
 	t.Parallel()
 
-	dialogue := consoleDialogue.FindStringSubmatch(readText(t, "getting-started.md"))
+	dialogue := consoleDialogue.FindStringSubmatch(readText(t, "cli.md"))
 	if dialogue == nil {
-		t.Fatal("getting-started.md has no dialogue with nc")
+		t.Fatal("cli.md has no dialogue with nc")
 	}
 
 	classroom, err := manifest.Load("../config/samples/classroom.yaml")
