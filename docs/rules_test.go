@@ -63,8 +63,8 @@ func TestRuleIsRefused(t *testing.T) {
 	if err == nil {
 		t.Fatalf("posnet accepts an invalid rule:\n%s", out)
 	}
-	if got, want := strings.Join(strings.Fields(string(out)), " "), strings.Join(strings.Fields(shown[1]), " "); got != want {
-		t.Errorf("the error in rules.md is\n%s\nwant\n%s", want, got)
+	if !matchesShown(shown[1], string(out)) {
+		t.Errorf("the error in rules.md is\n%s\nwant\n%s", shown[1], out)
 	}
 }
 
