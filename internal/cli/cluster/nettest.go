@@ -49,7 +49,11 @@ COMMAND runs on this host, and reaches the nodes through forwarded ports. With
 --repeat, the test is deleted and created again for each round.
 
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
-run.`,
+run.
+
+If a test has already passed, COMMAND cannot take part in it, so the verdict is
+Error. The verdict is also Error if the operator writes no status for the test
+within two minutes.`,
 		Example: `  posnet init no-quorum
   kubectl posnet test -f no-quorum.yaml --report report.html`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.Run(cmd, f.runTests) },

@@ -19,7 +19,14 @@ you leave out one side, it means all other validators:
 messages are delayed. Delays do not add up: a message to which both 200ms and 1s
 apply is delayed by 1s.`,
 
+	testfault.Wipe: `Restart validators without their blocks and votes, as if they had lost their
+disks. They keep their keys. The command returns when they have caught up to
+their earlier height and vote again. A full node only needs to catch up.`,
+
 	testfault.Equivocate: `Make validators sign conflicting proposals and votes, which is also called
 double signing. The other validators keep the evidence. In a network with
-staking, the offender is banned forever, and its delegators lose tokens.`,
+staking, the offender is banned forever, and its delegators lose tokens.
+
+On an idle chain, the fault starts a block, so that there is something to sign
+twice.`,
 }

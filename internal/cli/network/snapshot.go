@@ -38,6 +38,8 @@ node.
 The output is YAML for "posnet up" and "kubectl apply". To start a network with
 these accounts, put "ledger: {snapshot: NAME}" into its manifest.`,
 		Example: `  posnet snapshot save monday > monday.yaml
+
+  # restart the network on this host with these accounts
   posnet reset --snapshot monday.yaml`,
 		Args:              usage.Args("[NAME]"),
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -21,7 +21,11 @@ To break the network, run "posnet stop" or "posnet fault" in another terminal.
 
 If you give a COMMAND, posnet runs it once the network is ready. The variable
 POSNET_URL holds the address of one node, and POSNET_URLS those of all nodes.
-When COMMAND ends, posnet stops the network and exits with the same exit code.`
+When COMMAND ends, posnet stops the network and exits with the same exit code.
+
+With --tethered, posnet can clean up after a test program that was killed. Set
+POSNET_DISPOSABLE_DIR to the absolute path of the working directory. posnet then
+deletes that directory if standard input is closed before any data has arrived.`
 
 const upExamples = `  # run a network
   posnet up

@@ -24,7 +24,9 @@ staking. docs/own-node.md lists the checks.
 ` + CommandHelp + `
 
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
-run.`
+run.
+
+If posnet is interrupted or killed, the report files show the verdict Error.`
 
 const testExamples = `  # write a manifest, and test its network
   posnet init quickstart

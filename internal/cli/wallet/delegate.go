@@ -36,7 +36,10 @@ its commission. If the validator is slashed, you lose tokens, too.
 
 If --timeout passes while the result is still unknown, the exit code is 3. The
 record may still be included later. The error shows a command with which you can
-continue to wait.`,
+continue to wait.
+
+With -o json, epochEnd is the earliest height at which the epoch ends, and
+effectiveHeight the earliest at which the new stake counts.`,
 		Example:           "  posnet delegate --from dev0 --to dave 1000",
 		Args:              usage.Args("AMOUNT"),
 		ValidArgsFunction: cobra.NoFileCompletions,
@@ -75,7 +78,11 @@ and return at once.
 
 If --timeout passes while the result is still unknown, the exit code is 3. The
 record may still be included later. The error shows a command with which you can
-continue to wait.`,
+continue to wait.
+
+With -o json, epochEnd is the earliest height at which the epoch ends, and
+effectiveHeight the earliest at which the new stake counts. Your tokens return
+at payoutHeight or later.`,
 		Example: `  posnet undelegate --from dev0 --validator dave 400
   posnet undelegate --from dev0 --validator dave all`,
 		Args: usage.Args("AMOUNT"),

@@ -32,6 +32,9 @@ accounts, NAME can also be a UUID.
 
 ` + accountHelp + `
 
+AMOUNT may contain separators, as in 1_000 or 1,000,000. Hex values may begin
+with 0x.
+
 A transfer can carry data, which everyone can read. Add it with --data or
 --data-file. The setting ledger.maxDataBytes limits its size. To store data
 without paying anyone, omit AMOUNT and --to.
