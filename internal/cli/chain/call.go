@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -37,12 +39,15 @@ func NewCall() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "call REQUEST...",
 		Short: "Send requests to the client API and print the responses",
-		Long: `Send each REQUEST, a JSON object, to a running node and print each response on its own
-line, as the node sent it. On a terminal, characters that are not printable are escaped.
-docs/api.md lists all operations.
+		Long: `Send each REQUEST, a JSON object, to a running node and print each response on
+its own line, as the node sent it. On a terminal, characters that are not
+printable are escaped. docs/api.md lists all operations.
 
-A response with an error status is printed like any other. With --fail, the command then
-sends no further request and exits with code 1.`,
+With --url ws://HOST:PORT/ws, it also reaches a server that offers only a
+websocket, such as a solution of the lab in docs/lab.md.
+
+A response with an error status is printed like any other. With --fail, the
+command then sends no further request and exits with code 1.`,
 		Example:           `  posnet call '{"op":"pool"}'`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -74,15 +79,66 @@ func (c *caller) run(cmd *cobra.Command, requests []string) (err error) {
 	if c.follow {
 		err = c.stream(ctx, requests)
 	} else {
-		for i := 0; i < len(requests) && err == nil; i++ {
-			err = c.post(ctx, requests[i])
-		}
+		err = c.send(ctx, requests)
 	}
 
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%s does not respond: increase --timeout, which is %v", nodeurl.Redact(c.url), c.timeout)
 	}
 	return endpoint.WithHint(err)
+}
+
+// send sends the requests over HTTP, or over the websocket of a server that has nothing else.
+func (c *caller) send(ctx context.Context, requests []string) error {
+	err := c.probeHTTP(ctx)
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+		socket, dialErr := endpoint.DialSocket(ctx, c.url, c.timeout)
+		if dialErr == nil {
+			defer socket.Close()
+			return c.exchange(ctx, socket, requests)
+		}
+		if errors.Is(dialErr, context.DeadlineExceeded) {
+			return dialErr
+		}
+	}
+
+	for i := 0; i < len(requests) && err == nil; i++ {
+		err = c.post(ctx, requests[i])
+	}
+	return err
+}
+
+// probeHTTP returns an error if the user has named a websocket whose server takes no requests over HTTP. It sends a
+// request of its own: a merge that is repeated on the websocket could count twice.
+func (c *caller) probeHTTP(ctx context.Context) error {
+	isNamed := c.node.HasURL() || c.url == os.Getenv("POSNET_URL")
+	isWebsocket := strings.HasPrefix(c.url, "ws://") || strings.HasPrefix(c.url, "wss://")
+	if !isNamed || !isWebsocket {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	defer cancel()
+
+	body, err := client.Call(ctx, c.url, `{"op":"status"}`)
+	if err != nil {
+		return err
+	}
+	return body.Close()
+}
+
+// exchange sends the requests over a websocket and prints the responses.
+func (c *caller) exchange(ctx context.Context, socket *endpoint.Socket, requests []string) error {
+	for _, request := range requests {
+		response, err := socket.RoundTrip(ctx, request)
+		if err != nil {
+			return fmt.Errorf("no response from %s: %w", nodeurl.Redact(c.url), err)
+		}
+		if err := c.print(bytes.TrimSpace(response)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // post sends a request over HTTP and prints the response.

@@ -3,9 +3,6 @@ package test
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -17,15 +14,9 @@ import (
 // Run calls runTests, and writes the reports however that ends. runTests returns all tests that it knows, also with
 // an error. Run returns an error unless all tests have passed and all reports are written.
 func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testreport.Run, error)) error {
-	files, err := f.reportFiles()
+	files, err := testreport.PrepareFiles(f.junit, f.html, f.Files)
 	if err != nil {
 		return err
-	}
-	for _, file := range files {
-		err = errors.Join(err, file.prepare())
-	}
-	if err != nil {
-		return usage.Unknown(err)
 	}
 
 	runs, err := runTests(cmd)
@@ -34,9 +25,7 @@ func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testre
 		runs = recordError(runs, err)
 	}
 
-	for _, file := range files {
-		err = errors.Join(err, file.write(runs))
-	}
+	err = errors.Join(err, files.Write(runs))
 	if isUsageError {
 		return err
 	}
@@ -75,64 +64,6 @@ func verdictError(runs []*testreport.Run) error {
 	}
 	if unknown := len(runs) - count[v1alpha1.VerdictPassed]; unknown > 0 {
 		return usage.Unknown(fmt.Errorf("%d of %d tests could not run", unknown, len(runs)))
-	}
-	return nil
-}
-
-type reportFile struct {
-	flag, path string
-	render     func([]*testreport.Run) ([]byte, error)
-}
-
-// reportFiles returns the requested reports. None may replace a manifest or another report.
-func (f *Flags) reportFiles() ([]reportFile, error) {
-	files := []reportFile{{"--junit", f.junit, testreport.JUnit}, {"--report", f.html, testreport.HTML}}
-	files = slices.DeleteFunc(files, func(file reportFile) bool { return file.path == "" })
-
-	used := slices.Clone(f.Files)
-	for _, file := range files {
-		if slices.ContainsFunc(used, file.isAt) {
-			return nil, usage.Errorf("%s %s would replace another file of this run: choose another name",
-				file.flag, file.path)
-		}
-		used = append(used, file.path)
-	}
-
-	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(f.html)) {
-		return nil, usage.Errorf("--report %s is invalid: the report is a web page, such as report.html", f.html)
-	}
-	return files, nil
-}
-
-func (r reportFile) isAt(path string) bool {
-	a, errA := os.Stat(r.path)
-	b, errB := os.Stat(path)
-	if errA != nil || errB != nil {
-		return filepath.Clean(r.path) == filepath.Clean(path)
-	}
-	return a.Mode().IsRegular() && os.SameFile(a, b)
-}
-
-// prepare finds an unusable path before the tests run. It also replaces the report of an earlier run, which CI
-// would otherwise publish if this one is killed.
-func (r reportFile) prepare() error {
-	if info, err := os.Lstat(r.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
-		return nil // such as /dev/stdout, which must receive one report
-	}
-	return r.write([]*testreport.Run{testreport.Unstarted("the tests have not finished")})
-}
-
-func (r reportFile) write(runs []*testreport.Run) error {
-	text, err := r.render(runs)
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(r.path), 0o755)
-	}
-	if err == nil {
-		err = os.WriteFile(r.path, text, 0o644)
-	}
-
-	if err != nil {
-		return fmt.Errorf("cannot write the report %s: %w", r.path, err)
 	}
 	return nil
 }

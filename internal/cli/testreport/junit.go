@@ -111,7 +111,11 @@ func newSuite(r *Run, name string) junitSuite {
 		suite.Properties = append(suite.Properties, junitProperty{f.Key, f.Value})
 	}
 
-	if len(s.Steps) == 0 {
+	for _, requirement := range r.Requirements {
+		suite.addRequirement(requirement)
+	}
+
+	if len(s.Steps) == 0 && len(r.Requirements) == 0 {
 		suite.add(junitCase{Name: "start"}, s.Verdict, r.Message())
 	}
 	for _, step := range s.Steps {

@@ -45,6 +45,10 @@ type Run struct {
 	ShrunkReplay string // the shell command that runs it
 
 	Command *Command
+
+	// A check of a server has requirements instead of a network and steps.
+	Server       string
+	Requirements []Requirement
 }
 
 // Command is a run of the user's command.
@@ -122,6 +126,7 @@ func (r *Run) Facts() []Fact {
 		{"experiments", "experiments", r.Experiments},
 		{"note", "note", r.Note},
 		{"driver", "driver", string(r.Driver)},
+		{"server", "server", r.Server},
 		{"programs", "programs", r.Programs},
 		{"seed", "seed", r.Seed},
 		{"timing", "timing of this seed", r.Timing},

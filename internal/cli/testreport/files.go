@@ -1,0 +1,97 @@
+package testreport
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/posnet/posnet/internal/cli/usage"
+)
+
+// Files are the reports that --junit and --report request.
+type Files []reportFile
+
+// PrepareFiles makes sure that the reports can be written. An empty path requests no report. The error determines
+// the exit code.
+func PrepareFiles(junit, html string, inputs []string) (Files, error) {
+	files, err := reportFiles(junit, html, inputs)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, file := range files {
+		err = errors.Join(err, file.prepare())
+	}
+	if err != nil {
+		return nil, usage.Unknown(err)
+	}
+	return files, nil
+}
+
+// Write writes all reports, even if one of them fails.
+func (f Files) Write(runs []*Run) (err error) {
+	for _, file := range f {
+		err = errors.Join(err, file.write(runs))
+	}
+	return err
+}
+
+type reportFile struct {
+	flag, path string
+	render     func([]*Run) ([]byte, error)
+}
+
+// reportFiles returns the requested reports. None may replace an input or another report.
+func reportFiles(junit, html string, inputs []string) ([]reportFile, error) {
+	files := []reportFile{{"--junit", junit, JUnit}, {"--report", html, HTML}}
+	files = slices.DeleteFunc(files, func(file reportFile) bool { return file.path == "" })
+
+	used := slices.Clone(inputs)
+	for _, file := range files {
+		if slices.ContainsFunc(used, file.isAt) {
+			return nil, usage.Errorf("%s %s would replace another file of this run: choose another name",
+				file.flag, file.path)
+		}
+		used = append(used, file.path)
+	}
+
+	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(html)) {
+		return nil, usage.Errorf("--report %s is invalid: the report is a web page, such as report.html", html)
+	}
+	return files, nil
+}
+
+func (r reportFile) isAt(path string) bool {
+	a, errA := os.Stat(r.path)
+	b, errB := os.Stat(path)
+	if errA != nil || errB != nil {
+		return filepath.Clean(r.path) == filepath.Clean(path)
+	}
+	return a.Mode().IsRegular() && os.SameFile(a, b)
+}
+
+// prepare finds an unusable path before the tests run. It also replaces the report of an earlier run, which CI
+// would otherwise publish if this one is killed.
+func (r reportFile) prepare() error {
+	if info, err := os.Lstat(r.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
+		return nil // such as /dev/stdout, which must receive one report
+	}
+	return r.write([]*Run{Unstarted("the tests have not finished")})
+}
+
+func (r reportFile) write(runs []*Run) error {
+	text, err := r.render(runs)
+	if err == nil {
+		err = os.MkdirAll(filepath.Dir(r.path), 0o755)
+	}
+	if err == nil {
+		err = os.WriteFile(r.path, text, 0o644)
+	}
+
+	if err != nil {
+		return fmt.Errorf("cannot write the report %s: %w", r.path, err)
+	}
+	return nil
+}

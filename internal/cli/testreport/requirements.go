@@ -1,0 +1,107 @@
+package testreport
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/testrun"
+)
+
+// Result is what a check found out about a requirement.
+type Result string
+
+// The results.
+const (
+	Met        Result = "met"
+	NotMet     Result = "not met"
+	NotChecked Result = "not checked"
+)
+
+// Requirement is something that a server must do, with the result of its check. All texts are printable lines.
+type Requirement struct {
+	Name        string     `json:"name"`
+	Description string     `json:"description"`
+	Extra       bool       `json:"extra"` // it does not affect the verdict
+	Result      Result     `json:"result"`
+	Reason      string     `json:"reason,omitempty"` // why it is not met, or not checked
+	Hint        string     `json:"hint,omitempty"`
+	Exchanges   []Exchange `json:"exchanges,omitempty"`
+}
+
+// Exchange is a request with its response.
+type Exchange struct {
+	Request  string `json:"request"`
+	Response string `json:"response"` // empty: none arrived
+}
+
+// Verdict returns what the requirement contributes to the verdict of its run; empty: nothing.
+func (r Requirement) Verdict() v1alpha1.Verdict {
+	switch {
+	case r.Result == Met:
+		return v1alpha1.VerdictPassed
+	case r.Result == NotMet && !r.Extra:
+		return v1alpha1.VerdictFailed
+	}
+	return ""
+}
+
+// Transcript returns a line for each request and each response.
+func (r Requirement) Transcript() []string {
+	var lines []string
+	for _, e := range r.Exchanges {
+		lines = append(lines, "→ "+e.Request)
+		if e.Response != "" {
+			lines = append(lines, "← "+e.Response)
+		}
+	}
+	return lines
+}
+
+// FromRequirements returns a run that ends now. It has passed if all requirements except the extras are met.
+func FromRequirements(name string, start time.Time, requirements []Requirement) *Run {
+	count := map[Result]int{}
+	total := 0
+	for _, r := range requirements {
+		if !r.Extra {
+			count[r.Result]++
+			total++
+		}
+	}
+
+	message := fmt.Sprintf("%d of %d requirements met", count[Met], total)
+	for _, result := range []Result{NotMet, NotChecked} {
+		if count[result] > 0 {
+			message += fmt.Sprintf(", %d %s", count[result], result)
+		}
+	}
+
+	verdict := v1alpha1.VerdictPassed
+	switch {
+	case count[NotMet] > 0:
+		verdict = v1alpha1.VerdictFailed
+	case count[NotChecked] > 0:
+		verdict = v1alpha1.VerdictError
+	}
+
+	r := &Run{Test: &v1alpha1.PosTest{}, Requirements: requirements}
+	r.Test.Name = name
+	r.Test.Status.StartTime = &metav1.MicroTime{Time: start}
+	testrun.Restore(&r.Test.Status, time.Now(), verdict, message)
+
+	return r
+}
+
+// addRequirement adds a case. An extra that is not met counts as skipped, so that it does not fail a pipeline.
+func (s *junitSuite) addRequirement(r Requirement) {
+	message := fmt.Sprintf("%s: %s", r.Result, r.Reason)
+	if r.Hint != "" {
+		message += "\nhint: " + r.Hint
+	}
+
+	c := junitCase{Name: r.Name + ": " + r.Description, Output: strings.Join(r.Transcript(), "\n")}
+	s.add(c, r.Verdict(), message)
+}

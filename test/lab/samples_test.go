@@ -1,0 +1,41 @@
+package lab_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/posnettest"
+)
+
+func TestClassroomSample(t *testing.T) {
+	t.Parallel()
+
+	network := posnettest.Start(t, posnettest.Manifest(read(t, "../../config/samples/classroom.yaml")))
+	url := network.URLs[0]
+	network.Mine(110) // more than a page
+
+	for _, earlier := range suitetest.ByTier(t, []int{2}, []int{0, 1, 2}) {
+		t.Run(fmt.Sprint(earlier, " earlier records"), func(t *testing.T) {
+			addRecords(t, url, earlier)
+			expectUnmet(t, "", url, patient)
+		})
+	}
+
+	// Only a websocket can subscribe, so the error shows that a node still gets its requests over HTTP.
+	out, errs, _ := posnet(t, "call", "--url", url, `{"op":"subscribe","args":{"topics":["winners"]}}`)
+	if !strings.HasPrefix(url, "ws://") || !strings.HasPrefix(out, `{"status":4`) {
+		t.Errorf("call --url %s printed %s%s", url, out, errs)
+	}
+}
+
+func TestSpanSample(t *testing.T) {
+	suitetest.FullOnly(t, slowReason)
+	t.Parallel()
+
+	manifest := patch{"'3m'", "'3s'"}.apply(t, read(t, "../../config/samples/span.yaml"))
+	network := posnettest.Start(t, posnettest.Manifest(manifest))
+
+	expectUnmet(t, "", network.URLs[0], patient, "--span=3s")
+}
