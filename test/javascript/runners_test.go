@@ -128,6 +128,24 @@ func TestManual(t *testing.T) {
 	}
 }
 
+// TestManualEvents runs the program of the manual that follows events, and compares its output.
+func TestManualEvents(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+	check(t, installProgram())
+
+	_, example, _ := strings.Cut(read(t, "../../docs/build.md"), "```js\n")
+	program, rest, _ := strings.Cut(example, "```")
+	write(t, dir, "events.mjs", program)
+
+	_, want, _ := strings.Cut(rest, "$ node events.mjs\n")
+	want, _, _ = strings.Cut(want, "```")
+
+	if got := mustRun(t, dir, nil, "node", "events.mjs"); want == "" || got != want {
+		t.Errorf("the program prints %q, but the page shows %q", got, want)
+	}
+}
+
 // TestManualUnderFaults runs the second example as the manual does.
 func TestManualUnderFaults(t *testing.T) {
 	t.Parallel()

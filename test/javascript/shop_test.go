@@ -69,7 +69,13 @@ func testShopTranscript(t *testing.T, dir string) {
 		if i == 0 {
 			check(t, json.Unmarshal([]byte(got), &order))
 		}
-		if want == "" || got == fill(want) {
+		if start, isShortened := strings.CutSuffix(want, "…\n"); isShortened {
+			if !strings.HasPrefix(got, start) {
+				t.Fatalf("%s prints %q, but the page shows %q", command, got, want)
+			}
+			continue
+		}
+		if got == fill(want) {
 			continue
 		}
 
