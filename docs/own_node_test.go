@@ -16,8 +16,8 @@ import (
 var (
 	// sourceEdit matches a file, and the line that a page replaces in it.
 	sourceEdit = regexp.MustCompile("`(\\S+\\.go)`:\n\n```diff\n-(.*)\n\\+(.*)\n```")
-	// commandBlock matches a block of commands, and a line of the last one's output if the page shows one.
-	commandBlock = regexp.MustCompile("```sh\n([^`]*)\n```(?:\n\n```text\n(.*)\n```)?")
+	// commandBlock matches a block of commands, and their output.
+	commandBlock = regexp.MustCompile("```sh\n([^`]*)\n```\n\n```text\n([^`]*)\n```")
 )
 
 // TestOwnNode runs the commands of own-node.md. The edit is an overlay of the compiler, so that the sources stay
@@ -31,8 +31,8 @@ func TestOwnNode(t *testing.T) {
 	}
 	edit := sourceEdit.FindStringSubmatch(string(text))
 	blocks := commandBlock.FindAllStringSubmatch(string(text), -1)
-	if edit == nil || len(blocks) < 4 {
-		t.Fatal("own-node.md lacks the edit or commands")
+	if edit == nil || len(blocks) < 4 || len(blocks) != strings.Count(string(text), "```sh") {
+		t.Fatal("own-node.md lacks the edit, commands or their output")
 	}
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
@@ -43,6 +43,7 @@ func TestOwnNode(t *testing.T) {
 	overlay := writeOverlay(t, edit[1], edit[2], edit[3])
 
 	for _, block := range blocks {
+		var output string
 		for line := range strings.SplitSeq(block[1], "\n") {
 			switch command, isPosnet := strings.CutPrefix(line, "posnet "); {
 			case line == "git restore "+edit[1]:
@@ -51,11 +52,15 @@ func TestOwnNode(t *testing.T) {
 				buildNode(t, filepath.Join(s.dir, "bin")+"/", overlay)
 			case !isPosnet:
 				t.Fatalf("unknown command %q", line)
-			case block[2] != "":
+			case strings.HasPrefix(command, "test "):
 				s.expectVerdict(command, block[2])
 			default:
-				checkOutput(t, documentedCommand{line: command}, s.execute(command))
+				output += s.execute(command)
 			}
+		}
+
+		if !strings.Contains(block[1], "posnet test ") && !matchesShown(block[2], output) {
+			t.Errorf("%s prints\n%s\nbut the page shows\n%s", block[1], output, block[2])
 		}
 	}
 }
