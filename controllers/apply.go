@@ -101,7 +101,7 @@ func (r *Reconciler) recordRelease(ctx context.Context, s *observedState, d *des
 	log.FromContext(ctx).Info("rollout step", "validators", []string{name}, "progress", d.actions.Progress)
 	if name == d.actions.ChainPausedBy {
 		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventChainPaused,
-			"restarting %s, which the quorum needs: the chain is paused until it is online", name)
+			"restarting %s, which the quorum needs: the chain is halted until it is online", name)
 	}
 }
 

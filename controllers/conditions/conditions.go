@@ -211,7 +211,7 @@ func quorumLost(e *evaluation) metav1.Condition {
 	case e.isStarting:
 		return conditionFalse("Starting", "the network is starting: %s", e.onlineStakeMessage())
 	}
-	return conditionTrue("InsufficientStake", "%s; more than two thirds are required: the chain is paused", e.onlineStakeMessage())
+	return conditionTrue("InsufficientStake", "%s; more than two thirds are required: the chain is halted", e.onlineStakeMessage())
 }
 
 func diverged(e *evaluation) metav1.Condition {

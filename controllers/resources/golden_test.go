@@ -29,7 +29,13 @@ func goldenInputs() map[string]func(t *testing.T) resources.Input {
 	}
 	return map[string]func(t *testing.T) resources.Input{
 		"quickstart": func(t *testing.T) resources.Input { return input(t, sample(t, "quickstart")) },
-		"classroom":  func(t *testing.T) resources.Input { return input(t, sample(t, "classroom")) },
+		"classroom": func(t *testing.T) resources.Input {
+			n := sample(t, "classroom")
+
+			// These are the validators of released-templates.txt.
+			n.Spec.Validators = []v1alpha1.Validator{{Name: "class", Stake: 25, Replicas: new(int32(4))}}
+			return input(t, n)
+		},
 		"replicas": func(t *testing.T) resources.Input {
 			return input(t, network(t, manifestHeader+"  validators: [{name: small, stake: 1, replicas: 2}, {name: small-2, stake: 1}]\n"))
 		},
