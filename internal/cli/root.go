@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/lab"
 	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
@@ -127,6 +128,7 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 	addGroup(root, "test", "Test a network:",
 		test.NewTest(),
 		test.NewLoad(&endpoint.Flags{}),
+		lab.New(),
 	)
 	addVersion(root, version)
 	usage.CompleteCommonFlags(root)
