@@ -129,7 +129,7 @@ lint-js: $(NODE_MODULES) ## Check JavaScript and TypeScript with ESLint and stri
 lint-python: ## Check Python with ruff, and its source with strict mypy (needs Python's tools).
 	$(PYTHON_ENV) ruff check --no-cache
 	$(PYTHON_ENV) ruff format --no-cache --diff
-	$(PYTHON_ENV) python3 -m mypy --strict --cache-dir bin/mypy-cache client/python/src/posnet examples/python
+	$(PYTHON_ENV) python3 -m mypy --strict --cache-dir bin/mypy-cache client/python/src/posnet examples/python examples/lab
 
 .PHONY: try-lint-python
 try-lint-python:
