@@ -2,6 +2,7 @@ package cli
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,31 +11,87 @@ import (
 )
 
 var (
-	flagInHelp = regexp.MustCompile(`--([a-z][-a-z0-9]*)`)
-	// commandInHelp matches a command with its flags, which can be another one.
-	commandInHelp = regexp.MustCompile(`(posnet|kubectl)(\s[a-z]+){1,2}(\s--[-a-z]+)+`)
+	flagInHelp = regexp.MustCompile(`(?:^|[\s(\["])(--[a-z][-a-z0-9]*|-[a-z]\b)`)
+	// commandInHelp matches a quoted command, which can be another one than that of the help.
+	commandInHelp = regexp.MustCompile(`"((?:kubectl\s)?posnet\s[^"]+)"`)
+	// commandInExample matches a command up to a comment, a redirection or a substitution.
+	commandInExample = regexp.MustCompile(`(?m)(?:^ +|\| )((?:kubectl )?posnet [^#|<>$\n]+)`)
 )
 
-// A help names only flags of its command. It marks a required flag with "(required)", and no other with that word.
-func TestHelpDescribesOwnFlags(t *testing.T) {
+func forEachCommand(visit func(*cobra.Command)) {
 	for _, root := range []*cobra.Command{newRoot("v1"), newPluginRoot("v1")} {
-		walk(root, nil, func(cmd *cobra.Command, _ []string) {
-			if cmd.HasSubCommands() {
-				return
-			}
-
-			help := commandInHelp.ReplaceAllString(cmd.Long+"\n"+cmd.LocalFlags().FlagUsages(), "")
-			for _, match := range flagInHelp.FindAllStringSubmatch(help, -1) {
-				if cmd.Flag(match[1]) == nil {
-					t.Errorf("the help of %s names %s, which it rejects", cmd.CommandPath(), match[0])
-				}
-			}
-
-			cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
-				if strings.HasPrefix(flag.Usage, "required") {
-					t.Errorf("%s --%s seems to be required: %s", cmd.CommandPath(), flag.Name, flag.Usage)
-				}
-			})
-		})
+		walk(root, nil, func(cmd *cobra.Command, _ []string) { visit(cmd) })
 	}
+}
+
+// hasFlag reports whether a command or one of its subcommands accepts a flag, such as -o or --output.
+func hasFlag(cmd *cobra.Command, flag string) bool {
+	cmd.InitDefaultHelpFlag() // it also merges the inherited flags
+
+	name := strings.TrimLeft(flag, "-")
+	if cmd.Flag(name) != nil || len(name) == 1 && cmd.Flags().ShorthandLookup(name) != nil {
+		return true
+	}
+	return slices.ContainsFunc(cmd.Commands(), func(sub *cobra.Command) bool { return hasFlag(sub, flag) })
+}
+
+func checkFlagsExist(t *testing.T, helpOf, meant *cobra.Command, text string) {
+	t.Helper()
+
+	for _, match := range flagInHelp.FindAllStringSubmatch(text, -1) {
+		if !hasFlag(meant, match[1]) {
+			t.Errorf("the help of %s names %s, which %s rejects", helpOf.CommandPath(), match[1], meant.CommandPath())
+		}
+	}
+}
+
+// checkCommandLine checks that the command of a line and its flags exist.
+func checkCommandLine(t *testing.T, helpOf *cobra.Command, line string) {
+	t.Helper()
+
+	line, _, _ = strings.Cut(line, " -- ")
+	root, words := newRoot("v1"), strings.Fields(line)
+	if words[0] == "kubectl" {
+		root, words = newPluginRoot("v1"), words[1:]
+	}
+
+	meant, rest, err := root.Find(words[1:])
+	if err != nil || meant.HasSubCommands() && len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
+		t.Errorf("the help of %s names %q, which is no command", helpOf.CommandPath(), line)
+		return
+	}
+
+	checkFlagsExist(t, helpOf, meant, line)
+}
+
+func TestHelpNamesOnlyWhatExists(t *testing.T) {
+	forEachCommand(func(cmd *cobra.Command) {
+		help := strings.Join([]string{cmd.Use, cmd.Short, cmd.Long, cmd.LocalFlags().FlagUsages()}, "\n")
+		checkFlagsExist(t, cmd, cmd, commandInHelp.ReplaceAllString(help, ""))
+
+		quoted := commandInHelp.FindAllStringSubmatch(help, -1)
+		for _, match := range append(quoted, commandInExample.FindAllStringSubmatch(cmd.Example, -1)...) {
+			checkCommandLine(t, cmd, match[1])
+		}
+	})
+}
+
+// An example of the plugin without "kubectl" would use a network on this host.
+func TestEveryCommandHasAnExample(t *testing.T) {
+	forEachCommand(func(cmd *cobra.Command) {
+		if !cmd.HasSubCommands() && !strings.Contains(cmd.Example, cmd.CommandPath()) {
+			t.Errorf("no example of %s runs this command", cmd.CommandPath())
+		}
+	})
+}
+
+// A help marks a required flag with "(required)", and no other with that word.
+func TestOptionalFlagsDoNotSeemRequired(t *testing.T) {
+	forEachCommand(func(cmd *cobra.Command) {
+		cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+			if strings.HasPrefix(flag.Usage, "required") {
+				t.Errorf("%s --%s seems to be required: %s", cmd.CommandPath(), flag.Name, flag.Usage)
+			}
+		})
+	})
 }

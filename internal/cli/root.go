@@ -88,8 +88,12 @@ func execute(ctx context.Context, root *cobra.Command) error {
 
 func newRoot(version string) *cobra.Command {
 	root := usage.NewGroup("posnet", "Run proof-of-stake networks and query their nodes")
-	root.Long = `posnet runs a network of proof-of-stake validators on this host, from the same
-manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
+	root.Long = `posnet runs a network of proof-of-stake validators on this host. A YAML file,
+the manifest, describes the network. The same file works in a Kubernetes
+cluster.
+
+You can also send transfers, query nodes and verify a chain. posnet calls each
+transaction, such as a transfer or a delegation, a record.`
 	root.Example = `  posnet up                               # run a network
   posnet send --from dev0 --to dev1 50    # use it from another terminal`
 
@@ -132,6 +136,7 @@ manifest as a Kubernetes cluster. It also queries and verifies running nodes.`
 	)
 	addVersion(root, version)
 	usage.CompleteCommonFlags(root)
+	usage.WrapFlagHelp(root)
 
 	return root
 }
@@ -153,7 +158,9 @@ const (
 func newPluginRoot(version string) *cobra.Command {
 	root := cluster.NewRoot(pluginName, version)
 	addVersion(root, version)
+	usage.PrefixExamples(root, "kubectl")
 	usage.CompleteCommonFlags(root)
+	usage.WrapFlagHelp(root)
 
 	return root
 }
