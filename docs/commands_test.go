@@ -16,7 +16,6 @@ import (
 )
 
 var (
-	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 	posnetLine = regexp.MustCompile(`(?m)^(?:make posnet && bin/)?posnet (.+?)(?:\s+#.*)?$`)
 	shellWord  = regexp.MustCompile(`'[^']*'|\S+`)
 )
