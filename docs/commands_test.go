@@ -102,9 +102,18 @@ func runPage(t *testing.T, page, dir string, least int) {
 	defer s.stopNetwork()
 
 	for _, c := range commands {
-		checkOutput(t, c, s.execute(c.line))
+		if !laggingQuery.MatchString(c.line) {
+			checkOutput(t, c, s.execute(c.line))
+			continue
+		}
+
+		await.NoError(t, "the output in "+page, func() error { return compareOutput(c, s.execute(c.line)) })
 	}
 }
+
+// laggingQuery matches the commands that change nothing, and whose result can lag on a busy host: it depends on
+// reports of peers, on an index, or on evidence that has yet to reach a block.
+var laggingQuery = regexp.MustCompile(`^(status|history|delegations|events|logs|fault list)\b`)
 
 // shell runs documented commands.
 type shell struct {

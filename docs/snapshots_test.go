@@ -35,7 +35,7 @@ func TestSnapshotCommands(t *testing.T) {
 		}
 
 		checkOutput(t, c, s.execute(c.line))
-		balances = append(balances, strings.TrimSpace(s.execute("balance dev1")))
+		balances = append(balances, strings.TrimSpace(withoutTransientNotes(s.execute("balance dev1"))))
 	}
 
 	const saved, changed = "1000007", "1500007"
