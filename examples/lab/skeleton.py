@@ -40,7 +40,7 @@ class Ledger:
         return failure(501, "step 2: write Ledger.merge")
 
     def is_due(self) -> bool:
-        # Step 3: a block is due when the pool holds three records.
+        # Step 3: a block is due when the pool holds at least three records.
         # Homework: if self.span is set, it is due when the oldest and the newest record are that far apart.
         return False
 

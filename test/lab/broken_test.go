@@ -17,6 +17,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/test/await"
 )
 
 const (
@@ -134,6 +135,7 @@ func checkWithReports(t *testing.T, url, timeout string) reports {
 }
 
 func TestExtraFailsNoPipeline(t *testing.T) {
+	suitetest.FullOnly(t, slowReason)
 	t.Parallel()
 
 	r := checkWithReports(t, startPython(t, "solution.py", patch{canPay, "if can_pay(record, history):"}), patient)
@@ -171,6 +173,37 @@ func TestCallToSilentServer(t *testing.T) {
 	_, errs, code := posnet(t, "call", "--url", url, "--timeout=1s", `{"op":"pool"}`)
 	if code != 1 || !strings.Contains(errs, "does not respond: increase --timeout") {
 		t.Errorf("exit code %d with %s", code, errs)
+	}
+}
+
+// The server never confirms the close frame, and the commands must end anyway.
+func TestCloseFrame(t *testing.T) {
+	t.Parallel()
+
+	for _, command := range []string{"lab check", "call {} --url"} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+
+			codes := make(chan int, 1)
+			url := serve(t, onRequest(func(ws *websocket.Conn, _ []byte) {
+				ws.SetCloseHandler(func(code int, _ string) error {
+					codes <- code
+					<-t.Context().Done()
+					return nil
+				})
+				ws.WriteMessage(websocket.TextMessage, []byte("{}"))
+			}))
+			posnet(t, append(strings.Fields(command), url, patient)...)
+
+			select {
+			case code := <-codes:
+				if code != websocket.CloseNormalClosure {
+					t.Errorf("the close code is %d", code)
+				}
+			case <-time.After(await.Timeout):
+				t.Error("the server received no close frame")
+			}
+		})
 	}
 }
 

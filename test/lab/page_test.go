@@ -17,7 +17,7 @@ var (
 func TestPage(t *testing.T) {
 	t.Parallel()
 
-	page := strings.ReplaceAll(read(t, "../../docs/lab.md"), " 5s ", " 3s ")
+	page := strings.ReplaceAll(read(t, "../../docs/lab.md"), " 5s ", " "+spanSeconds+"s ")
 	examples := example.FindAllStringSubmatch(page, -1)
 	if len(examples) != 3 {
 		t.Fatalf("the page has %d examples, and this test runs 3", len(examples))
@@ -34,7 +34,7 @@ func TestPage(t *testing.T) {
 	t.Run("homework", func(t *testing.T) {
 		suitetest.FullOnly(t, slowReason)
 		t.Parallel()
-		runExample(t, examples[2], startPython(t, "solution.py", nil, "--span=3"), 0)
+		runExample(t, examples[2], startPython(t, "solution.py", nil, "--span="+spanSeconds), 0)
 	})
 }
 

@@ -10,13 +10,14 @@ import (
 )
 
 func TestClassroomSample(t *testing.T) {
+	suitetest.FullOnly(t, slowReason)
 	t.Parallel()
 
 	network := posnettest.Start(t, posnettest.Manifest(read(t, "../../config/samples/classroom.yaml")))
 	url := network.URLs[0]
 	network.Mine(110) // more than a page
 
-	for _, earlier := range suitetest.ByTier(t, []int{2}, []int{0, 1, 2}) {
+	for earlier := range 3 {
 		t.Run(fmt.Sprint(earlier, " earlier records"), func(t *testing.T) {
 			addRecords(t, url, earlier)
 			expectUnmet(t, "", url, patient)
@@ -34,8 +35,8 @@ func TestSpanSample(t *testing.T) {
 	suitetest.FullOnly(t, slowReason)
 	t.Parallel()
 
-	manifest := patch{"'3m'", "'3s'"}.apply(t, read(t, "../../config/samples/span.yaml"))
+	manifest := patch{"'3m'", "'" + spanSeconds + "s'"}.apply(t, read(t, "../../config/samples/span.yaml"))
 	network := posnettest.Start(t, posnettest.Manifest(manifest))
 
-	expectUnmet(t, "", network.URLs[0], patient, "--span=3s")
+	expectUnmet(t, "", network.URLs[0], patient, "--span="+spanSeconds+"s")
 }

@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
@@ -11,12 +12,13 @@ import (
 type variant struct {
 	name    string
 	unmet   string // the only requirement that is not met
+	advice  string // a part of the output
 	patch   patch
 	earlier int // records in the pool
 
-	isHomework bool
-	isSlow     bool
-	timesOut   bool // the check waits for an effect that never comes
+	isHomework  bool
+	isFirstTier bool
+	timesOut    bool // the check waits for an effect that never comes
 }
 
 // Lines of the solution that several variants change.
@@ -59,12 +61,16 @@ var correctVariants = []variant{
 	{name: "drops before it counts", patch: patch{
 		addToPool, `self.pool += [r for r in records if can_pay(r, [i for b in self.chain for i in b["items"]])]`,
 	}},
-	{name: "merges later", isSlow: true, patch: patch{
+	{name: "merges later", patch: patch{
 		build, "",
 		addToPool, "asyncio.get_running_loop().call_later(0.3, lambda: (" + addToPool + ", " + build + "))",
 	}},
+	{name: "builds within a merge", patch: patch{
+		build, "",
+		addToPool, "for r in records: self.pool.append(r); " + build,
+	}},
 	{name: "without the extra", unmet: "extra", patch: patch{canPay, "if can_pay(record, history):"}},
-	{name: "every three seconds", isSlow: true, earlier: 2, patch: everyThreeSeconds},
+	{name: "every three seconds", earlier: 2, patch: everyThreeSeconds},
 	{name: "homework in whole seconds", isHomework: true, earlier: 2, patch: patch{
 		"time.time()", "int(time.time())",
 		">= self.span", "> self.span",
@@ -93,7 +99,7 @@ var mistakes = []variant{
 		"history + items", "history + items; self.pool.remove(record)",
 	}},
 	{name: "first record only", unmet: "batch", timesOut: true, patch: patch{"extend(records)", "append(records[0])"}},
-	{name: "two records", unmet: "wait", patch: patch{">= 3", ">= 2"}},
+	{name: "two records", unmet: "wait", isFirstTier: true, patch: patch{">= 3", ">= 2"}},
 	{name: "splits the pool", unmet: "pack", patch: patch{addBlock, `self.chain += [{"items": [i]} for i in items]`}},
 	{name: "loses the time", unmet: "items", patch: patch{"{**record,", `{**record, "t": None,`}},
 	{name: "no hash", unmet: "hash", patch: patch{prevHash, "None"}},
@@ -111,6 +117,20 @@ var mistakes = []variant{
 	{name: "credits only mints", unmet: "balance", patch: patch{
 		`item["receiver"] == sender`, `item["receiver"] == sender and item["sender"] == ZEROS`,
 	}},
+	{name: "ledger per connection", unmet: "pooled", advice: "all connections", timesOut: true, patch: patch{
+		"async for message", "ledger = Ledger(0)\n            async for message",
+	}},
+	{name: "replaces the pool", unmet: "mint", advice: "Do not replace", timesOut: true,
+		patch: patch{addToPool, "self.pool = records"}},
+	{name: "exception in the builder", unmet: "build", advice: "exception", patch: patch{".encode()", ""}},
+	{name: "exits midway", unmet: "pack", advice: "no longer accepts", patch: patch{
+		clearPool, "self.pool = os._exit(1) if self.chain else []",
+	}},
+	{name: "constant hash", unmet: "hash", patch: patch{"digest(earlier[-1])", "digest({})"}},
+	{name: "newest block first", unmet: "start", patch: patch{"chain[start:]", "chain[::-1][start:]"}},
+	{name: "exactly three", unmet: "trigger", timesOut: true, patch: patch{">= 3", "== 3"}},
+	{name: "span of the last two", unmet: "trigger", isHomework: true, timesOut: true,
+		patch: patch{"min(times)", "min(times[-2:])"}},
 	{name: "span in minutes", unmet: "build", isHomework: true, timesOut: true,
 		patch: patch{spanRule, spanRule + " * 60"}},
 	{name: "both rules", unmet: "wait", isHomework: true, patch: patch{spanRule, spanRule + " or " + countRule}},
@@ -118,12 +138,13 @@ var mistakes = []variant{
 		patch: slices.Concat(everyThreeSeconds, patch{"sleep(3)", "sleep(0.1)", "max(times)", "time.time()"})},
 }
 
-func TestSolutionPassesTwice(t *testing.T) {
+func TestSolutionPasses(t *testing.T) {
 	t.Parallel()
 
 	url := startPython(t, "solution.py", nil)
-	expectUnmet(t, "", url, patient)
-	expectUnmet(t, "", url, patient)
+	for range suitetest.ByTier(t, 1, 2) { // a check can be repeated
+		expectUnmet(t, "", url, patient)
+	}
 }
 
 func TestCorrectVariants(t *testing.T) {
@@ -143,7 +164,7 @@ func TestMistakes(t *testing.T) {
 }
 
 func (v variant) check(t *testing.T) {
-	if v.isSlow || v.isHomework || v.timesOut {
+	if !v.isFirstTier {
 		suitetest.FullOnly(t, slowReason)
 	}
 	t.Parallel()
@@ -154,11 +175,13 @@ func (v variant) check(t *testing.T) {
 		flags = []string{"--timeout=20s"}
 	}
 	if v.isHomework {
-		serverFlags = []string{"--span=3"}
-		flags = append(flags, "--span=3s")
+		serverFlags = []string{"--span=" + spanSeconds}
+		flags = append(flags, "--span="+spanSeconds+"s")
 	}
 
 	url := startPython(t, "solution.py", v.patch, serverFlags...)
 	addRecords(t, url, v.earlier)
-	expectUnmet(t, v.unmet, url, flags...)
+	if out := expectUnmet(t, v.unmet, url, flags...); !strings.Contains(out, v.advice) {
+		t.Errorf("the output lacks %q", v.advice)
+	}
 }

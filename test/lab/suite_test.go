@@ -21,6 +21,8 @@ import (
 const (
 	// patient is for checks in which no timeout should expire, however busy the host is.
 	patient = "--timeout=1m"
+	// spanSeconds is the span of the homework. A busy host can delay a record by three seconds without any effect.
+	spanSeconds = "8"
 	// slowReason is why a test is in the second tier.
 	slowReason = "waits in real time"
 )
@@ -54,7 +56,9 @@ var sources sync.Once
 // posnet returns the standard output, the standard error and the exit code of a command.
 func posnet(t *testing.T, args ...string) (string, string, int) {
 	t.Helper()
-	sources.Do(func() { must(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet")) })
+	t.Cleanup(func() { // listing the sources is slow, so it runs while other checks wait
+		sources.Do(func() { must(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet")) })
+	})
 
 	ctx, cancel := context.WithTimeout(t.Context(), 2*await.Timeout)
 	defer cancel()
@@ -72,7 +76,8 @@ func posnet(t *testing.T, args ...string) (string, string, int) {
 }
 
 // expectUnmet runs a check, in which exactly one requirement is not met. With an empty name, all are met.
-func expectUnmet(t *testing.T, want, url string, flags ...string) {
+// It returns the output.
+func expectUnmet(t *testing.T, want, url string, flags ...string) string {
 	t.Helper()
 
 	out, errs, code := posnet(t, append([]string{"lab", "check", url, "-o", "json"}, flags...)...)
@@ -108,6 +113,7 @@ func expectUnmet(t *testing.T, want, url string, flags ...string) {
 	if strings.Join(unmet, " ") != want || code != wantCode {
 		t.Errorf("not met: %q with exit code %d, want %q with %d", unmet, code, want, wantCode)
 	}
+	return out
 }
 
 var findPython = sync.OnceValues(func() ([]byte, error) {

@@ -44,7 +44,8 @@ its own line, as the node sent it. On a terminal, characters that are not
 printable are escaped. docs/api.md lists all operations.
 
 With --url ws://HOST:PORT/ws, it also reaches a server that offers only a
-websocket, such as a solution of the lab in docs/lab.md.
+websocket, such as a solution of the lab in docs/lab.md. It tries HTTP first,
+which such a server may log as a failed handshake.
 
 A response with an error status is printed like any other. With --fail, the
 command then sends no further request and exits with code 1.`,

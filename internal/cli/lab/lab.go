@@ -55,12 +55,12 @@ func newCheck() *cobra.Command {
 each requirement as met, not met or not checked. A requirement that is not met
 comes with its requests, the responses and a hint.
 
-The check adds about 20 records to the ledger. They use new accounts, so you
+The check adds about 25 records to the ledger. They use new accounts, so you
 can repeat it without restarting the server. No other client should send
 records meanwhile.
 
-It waits for six blocks, so the homework takes about six times as long as its
---span. Set the same short span in the server and here.
+It waits for seven blocks, so the homework takes at least seven times as long as
+its --span. Set the same short span in the server and here.
 
 The exit code is 0 if all requirements are met, 1 if one is not met, and 3 if
 the check could not finish. The extra does not count.`,

@@ -32,6 +32,9 @@ var errTooLarge = ProtocolError{
 	Hint:    "Restart the server with an empty ledger, and look for a loop that keeps adding records or blocks.",
 }
 
+// ErrGone means that a request could not be sent, because reconnecting failed.
+var ErrGone = errors.New("the server no longer accepts connections")
+
 // Client sends one request at a time.
 type Client struct {
 	URL     string
@@ -104,7 +107,7 @@ func (c *Client) Merge(ctx context.Context, records ...Record) error {
 // Call sends a request, checks the status of the response, and returns its field "response".
 func (c *Client) Call(ctx context.Context, request string, wantStatus int) (any, error) {
 	if err := c.Connect(ctx); err != nil {
-		return nil, err
+		return nil, ErrGone
 	}
 
 	frame, err := c.socket.RoundTrip(ctx, request)

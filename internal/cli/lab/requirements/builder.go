@@ -22,12 +22,18 @@ type builderChecks struct {
 
 const errLate = inconclusiveError("the server responds too slowly for this span: use a longer one")
 
+var errReplaced = errors.New("a record disappeared from the pool when the next one arrived")
+
 func (c *builderChecks) checkBuild(ctx context.Context) error {
 	return c.causeBlock(ctx, time.Now(), func() bool { return c.ledger.isTaken(c.operations.mint) })
 }
 
 func (c *builderChecks) checkMint(ctx context.Context) error {
 	problem := errors.New("a record from the account of zeros has left the pool, but is in no block")
+	if c.ledger.isPooled(c.sent[len(c.sent)-1]) {
+		problem = errReplaced
+	}
+
 	return c.await(ctx, "a block", problem, func() bool { return c.ledger.isPacked(c.operations.mint) })
 }
 
@@ -127,6 +133,54 @@ func (c *builderChecks) checkPack(ctx context.Context) error {
 	return nil
 }
 
+// checkTrigger makes a block due in a way that an almost correct rule misses.
+func (c *builderChecks) checkTrigger(ctx context.Context) error {
+	if err := c.emptyPool(ctx); err != nil {
+		return err
+	}
+
+	if c.options.Span > 0 {
+		return c.spreadRecords(ctx)
+	}
+	return c.overfillPool(ctx)
+}
+
+// overfillPool detects a builder that requires exactly three records. A correct one may run before the fourth arrives.
+func (c *builderChecks) overfillPool(ctx context.Context) error {
+	mints := []dialogue.Record{newMint(), newMint(), newMint(), newMint()}
+	if err := c.merge(ctx, mints...); err != nil {
+		return err
+	}
+	if err := c.awaitArrival(ctx, mints...); err != nil {
+		return err
+	}
+
+	return c.await(ctx, "a block", errNoBlock, func() bool { return slices.ContainsFunc(mints, c.ledger.isPacked) })
+}
+
+// spreadRecords detects a builder that compares the newest record with the previous one.
+func (c *builderChecks) spreadRecords(ctx context.Context) error {
+	oldest := newMint()
+	if err := c.merge(ctx, oldest); err != nil {
+		return err
+	}
+	if err := c.awaitArrival(ctx, oldest); err != nil {
+		return err
+	}
+
+	since := time.Now()
+	halfway := since.Add((c.options.Span + clockTolerance) / 2)
+	isBuilt := func() bool { return c.ledger.isPacked(oldest) }
+	if done, err := c.watch(ctx, "letting half the span pass", halfway, isBuilt); err != nil || done {
+		return err
+	}
+	if err := c.merge(ctx, newMint()); err != nil {
+		return err
+	}
+
+	return c.causeBlock(ctx, since, isBuilt)
+}
+
 func (c *builderChecks) checkItems(ctx context.Context) error {
 	if err := c.ledger.refresh(ctx); err != nil {
 		return err
@@ -154,18 +208,29 @@ func (c *builderChecks) checkHash(ctx context.Context) error {
 		return inconclusiveError("needs a second block")
 	}
 
-	hashes := map[string]bool{}
+	// Two different values are not enough: one can be the placeholder of a first item.
+	firstBlock := c.ledger.packed[c.operations.mint.Receiver].block
+	earlier := map[string]bool{}
 	for _, p := range c.ledger.packed {
-		hashes[fmt.Sprint(p.item["prev_hash"])] = true
+		if p.block == firstBlock {
+			earlier[fmt.Sprint(p.item["prev_hash"])] = true
+		}
 	}
-	if len(hashes) == 1 {
-		return errors.New("all items of the new blocks have the same prev_hash")
+
+	for _, p := range c.ledger.packed {
+		if !earlier[fmt.Sprint(p.item["prev_hash"])] {
+			return nil
+		}
 	}
-	return nil
+	return errors.New("the new blocks repeat the same prev_hash")
 }
 
 // checkStart requests the chain from the newest block with a known record, and from the block after it.
 func (c *builderChecks) checkStart(ctx context.Context) error {
+	if err := c.ledger.refresh(ctx); err != nil {
+		return err
+	}
+
 	known := c.operations.mint
 	for _, r := range c.sent {
 		if c.ledger.isPacked(r) {
@@ -173,8 +238,11 @@ func (c *builderChecks) checkStart(ctx context.Context) error {
 		}
 	}
 	position := c.ledger.packed[known.Receiver].block
-	hasKnown := func(items []dialogue.Item) bool { return known.Find(items) != nil }
+	if position < c.ledger.packed[c.operations.mint.Receiver].block {
+		return errors.New("a newer block is listed before an older one")
+	}
 
+	hasKnown := func(items []dialogue.Item) bool { return known.Find(items) != nil }
 	page, err := c.client.Blocks(ctx, position)
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/printable"
@@ -22,9 +23,9 @@ const (
 	// MinSpan is the shortest span that such a server can tell from no span at all.
 	MinSpan = 2 * clockTolerance
 
-	// maxWaits limits a whole check to the longest wait for so many blocks. It needs six. Otherwise a
+	// maxWaits limits a whole check to the longest wait for so many blocks. It needs seven. Otherwise a
 	// server could use up the timeout with each response, or send pages forever.
-	maxWaits = 10
+	maxWaits = 11
 )
 
 // Options describe a check. All except Span are required.
@@ -98,15 +99,26 @@ func (r requirement) result(err error) testreport.Requirement {
 	}
 
 	result.Reason = printable.Escape(err.Error())
-	if errors.As(err, new(inconclusiveError)) {
+	if errors.As(err, new(inconclusiveError)) || errors.Is(err, dialogue.ErrGone) {
 		result.Result = testreport.NotChecked
 		return result
 	}
 
 	result.Result = testreport.NotMet
-	result.Hint = r.hint
-	if failed, ok := errors.AsType[dialogue.ProtocolError](err); ok {
-		result.Hint = failed.Hint
-	}
+	result.Hint = r.hintFor(err)
 	return result
+}
+
+// hintFor prefers the hint of an error that has another cause than the subject of the requirement.
+func (r requirement) hintFor(err error) string {
+	if failed, ok := errors.AsType[dialogue.ProtocolError](err); ok {
+		return failed.Hint
+	}
+	if status, ok := errors.AsType[dialogue.StatusError](err); ok && status.Got == http.StatusInternalServerError {
+		return `Status 500 often means an exception: read "error" and the server's output. ` + r.hint
+	}
+	if errors.Is(err, errReplaced) {
+		return "Do not replace the pool in merge: append the new records to it."
+	}
+	return r.hint
 }

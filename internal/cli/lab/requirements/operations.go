@@ -35,6 +35,8 @@ func (c *operationChecks) checkMerge(ctx context.Context) error {
 
 // checkPooled tries again if the mint is already in a block, which it may have completed with earlier records.
 func (c *operationChecks) checkPooled(ctx context.Context) error {
+	c.client.Close() // another connection must see the same pool
+
 	for attempt := 1; ; attempt++ {
 		if err := c.awaitArrival(ctx, c.mint); err != nil {
 			return err

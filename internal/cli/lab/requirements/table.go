@@ -34,7 +34,7 @@ func (c *operationChecks) table() []requirement {
 	}, {
 		name: "pooled", needs: []string{"merge", "blocks"}, check: c.checkPooled,
 		description: "A merged record waits in the pool.",
-		hint:        "Append the record to the pool, and leave it there until a block is due.",
+		hint:        "Keep the record in the pool until a block is due. Use one pool for all connections.",
 	}, {
 		name: "fields", needs: []string{"pooled"}, check: c.checkFields,
 		description: "A waiting record also shows t and prev_hash.",
@@ -49,10 +49,12 @@ func (c *operationChecks) table() []requirement {
 func (c *builderChecks) table() []requirement {
 	due := "Three records start the builder."
 	notDue := "Two records keep waiting."
-	ruleHint := "Build a block if, and only if, the pool holds at least three records."
+	alsoDue := "Four records at once start the builder, too."
+	ruleHint := "Build a block if, and only if, the pool holds at least three records. For the homework, add --span."
 	if span := c.options.Span; span > 0 {
 		due = fmt.Sprintf("Records %v apart start the builder.", span)
 		notDue = "Records closer together keep waiting."
+		alsoDue = "A record in between does not restart the span."
 		ruleHint = fmt.Sprintf("Build a block if t of the newest record minus t of the oldest is at least %v. "+
 			"The number of records and the current time do not matter.", span)
 	}
@@ -64,7 +66,7 @@ func (c *builderChecks) table() []requirement {
 	}, {
 		name: "mint", needs: []string{"build"}, check: c.checkMint,
 		description: "The account of zeros can always pay.",
-		hint:        "Do not check the balance of the account of zeros. Append the new block to the chain.",
+		hint:        "Skip the balance check for zeros. Append the block to the chain, with its own copy of the list.",
 	}, {
 		name: "clear", needs: []string{"mint"}, check: c.checkClear,
 		description: "The builder empties the pool.",
@@ -82,6 +84,10 @@ func (c *builderChecks) table() []requirement {
 		description: "One block takes the whole pool.",
 		hint:        "Put each record of the pool into the same block, once.",
 	}, {
+		name: "trigger", needs: []string{"batch"}, check: c.checkTrigger,
+		description: alsoDue,
+		hint:        ruleHint,
+	}, {
 		name: "items", needs: []string{"mint", "fields"}, check: c.checkItems,
 		description: "The items of a block keep all five fields.",
 		hint:        "Each item needs sender, receiver, amount, t and prev_hash. Keep all earlier blocks.",
@@ -98,9 +104,9 @@ func (c *builderChecks) table() []requirement {
 
 func (c *paymentChecks) table() []requirement {
 	return []requirement{{
-		name: "pay", needs: []string{"batch"}, check: c.checkPay,
+		name: "pay", needs: []string{"trigger"}, check: c.checkPay,
 		description: "A sender can pay up to its whole balance.",
-		hint:        "Keep a record if its amount is less than or equal to the balance of its sender.",
+		hint:        "Keep a record if its amount is less than or equal to its sender's balance over all blocks.",
 	}, {
 		name: "overdraft", needs: []string{"pay"}, check: c.checkOverdraft,
 		description: "A record that its sender cannot pay is dropped.",
