@@ -6,9 +6,11 @@ kind: PosNetwork
 metadata:
   name: classroom
 spec:
-  # Four validators: class, class-1, class-2 and class-3.
   validators:
-    - {name: class, stake: 25, replicas: 4}
+    - {name: alice, stake: 25}
+    - {name: bob, stake: 25}
+    - {name: carol, stake: 25}
+    - {name: dave, stake: 25}
 
   # A block for every three records. Without records there are no blocks.
   builder:

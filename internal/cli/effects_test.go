@@ -109,8 +109,8 @@ func TestHistoryOfReadings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	mustRun(t, n, "send --from dev0 --to class-1 5")
+	mustRun(t, n, "send --from dev0 --to bob 5")
 
-	assertMatch(t, mustRun(t, n, "history dev0"), ` transfer +dev0 +class-1 .*\n.* reading .*\n.* cancel `)
+	assertMatch(t, mustRun(t, n, "history dev0"), ` transfer +dev0 +bob .*\n.* reading .*\n.* cancel `)
 	assertMatch(t, mustRun(t, n, "status"), ` too few draws \(\d of 50\) `)
 }

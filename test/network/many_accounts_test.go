@@ -37,7 +37,6 @@ func startWithAccounts(t testing.TB, accounts int) *inprocess.Node {
 		t.Fatal(err)
 	}
 	d.Spec.Validators = d.Spec.Validators[:1]
-	d.Spec.Validators[0].Replicas = new(int32(1))
 	d.Spec.Builder.When = "pool.size >= 1"
 	d.Spec.Consensus.MinBlockInterval.Duration = 0
 

@@ -335,8 +335,15 @@ type screen struct {
 
 func (p *tab) resize(s screen) {
 	p.t.Helper()
-	p.call("Emulation.setDeviceMetricsOverride", map[string]any{"width": s.width, "height": 844, "deviceScaleFactor": 1, "mobile": s.width < 600}, nil)
+	p.setViewport(s.width, 844)
 	p.call("Emulation.setEmulatedMedia", map[string]any{"features": []map[string]string{{"name": "prefers-color-scheme", "value": s.scheme}}}, nil)
+}
+
+func (p *tab) setViewport(width, height int) {
+	p.t.Helper()
+
+	metrics := map[string]any{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600}
+	p.call("Emulation.setDeviceMetricsOverride", metrics, nil)
 }
 
 // checkProblems fails the test if the browser reported an exception, a missing file or a

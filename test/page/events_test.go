@@ -147,12 +147,13 @@ func TestEventsLinkToTheirReasons(t *testing.T) {
 
 	p.resize(screens[0])
 	p.open("http://" + serveChain(t, c, 1))
-	p.awaitText(`carol was jailed for absence\. The slash burned \d+ tokens.*Height.*Who wins\?.*bob\s+banned.*Events`)
-	p.awaitText("bob banned.*Who wins")
+	p.awaitText(`The chain halted.*\d more.*Height.*Who wins\?.*bob\s+banned.*Events.*carol was jailed for absence`)
+	p.awaitText(`bob banned.*bob\s+banned\s+\S+ → 0\.0%.*carol\s+jailed\s+\S+ → [1-9].*Who wins`)
+	p.checkProjectors("events")
 	p.check("events")
 
 	const (
-		carol = "Why was carol jailed.*✕ jailed"
+		carol = "Why was carol jailed.*‖ jailed"
 		ban   = "Why was bob slashed.*Verified"
 		jail  = "Why was bob jailed.*banned"
 	)
@@ -160,7 +161,7 @@ func TestEventsLinkToTheirReasons(t *testing.T) {
 		view, links string
 		reasons     []string
 	}{
-		{"", ".banner.jail a", []string{carol}},
+		{"", ".banner a", []string{"Who is connected", `carol was jailed for absence\. The slash burned \d+ tokens`}},
 		{"", ".flag:not(.halt) a", []string{carol, ban, jail}},
 		{"validators", ".feed li:not(.halt) > a", []string{carol, ban, "bob returns from jail", jail}},
 	} {
@@ -178,6 +179,19 @@ func TestEventsLinkToTheirReasons(t *testing.T) {
 		}
 	}
 	p.check("jail")
+
+	p.click("中文")
+	p.checkChinese("为什么 bob 被监禁")
+	p.checkChineseViews(map[string]string{
+		"validators":      "权益占比",
+		"validator/carol": "历史记录",
+		"account/bob":     "损失",
+		"slash/bob":       "已在浏览器中验证",
+		"slash/carol":     "罚没比例",
+	})
+	p.visit("")
+	p.checkChinese("权益占比")
+	p.checkProjectors("events-zh")
 }
 
 func TestHaltKeepsTheLastKnownHeights(t *testing.T) {

@@ -228,7 +228,7 @@ func TestListsArePaged(t *testing.T) {
 	p := newTab(t)
 	p.resize(screens[0])
 	p.open("http://" + serveChain(t, explorerChain(), 1))
-	p.awaitText(`Latest records.*1,200.*1,195`)
+	p.awaitText(`Latest records.*1,200.*1,199`)
 
 	p.visit("block/3")
 	p.awaitText(`Who signed it\?.*alice\s+100%\s+yes.*1–25 of 1,200.*\s25\s*$`)

@@ -46,8 +46,8 @@ func TestStakingViews(t *testing.T) {
 
 	p.resize(screens[0])
 	p.open("http://" + serveChain(t, c, 1) + "/#/validators")
-	p.awaitText(`carol\s+✕ jailed.*dave\s+✕ banned\s+0\.0%\s+1,900\s+950\s+10%\s+0\.0%\s+\S+\s+150`)
-	p.awaitText(`Shares of the stake.*dave\s+20.0% → 0.0%.*Why was dave slashed`)
+	p.awaitText(`carol\s+‖ jailed.*dave\s+✕ banned\s+0\.0%\s+1,900\s+950\s+10%\s+0\.0%\s+\S+\s+150`)
+	p.awaitText(`Shares of the stake.*dave\s+banned\s+20.0% → 0.0%.*Why was dave slashed`)
 	p.check("staking")
 
 	p.search("carol")
@@ -114,8 +114,14 @@ func TestSlashingIsVerified(t *testing.T) {
 	p.open(x.url + "#/slash/carol")
 	p.awaitText(`carol signed two proposals at height 3.*Proposal 1.*Proposal 2.*Verified in your browser`)
 	p.visit("slash/dave")
-	p.awaitText(`Why was dave slashed.*5%.*Vote 1.*010000.*Vote 2.*020000.*Verified in your browser.*block 4`)
+	p.awaitText(`Why was dave slashed.*Vote 1\s+Vote 2.*010000.*020000.*Verified in your browser.*block 4.*5%`)
 	p.check("slash")
+
+	var isInSight bool
+	p.must(`return document.querySelector(".verdict").getBoundingClientRect().bottom < innerHeight`, &isInSight)
+	if !isInSight {
+		t.Error("a phone must scroll to the verification")
+	}
 
 	encode := func(value any) string {
 		text, err := json.Marshal(value)

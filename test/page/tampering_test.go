@@ -120,8 +120,12 @@ func TestFastChain(t *testing.T) {
 	const first, last = 1001, 6000
 	for height := first; height <= last; height++ {
 		x.send(fmt.Sprintf(`{"topic":"winners","winner":{"height":%d,"round":0,"validator":"bob","key":"%064d","hash":"%064d","time":"2026-12-17T18:07:11.981233720Z","records":0}}`, height, 0, height))
+
+		// Responses wait behind the flood. If they wait too long, the page reconnects, and these blocks are lost.
+		if height%250 == 0 {
+			p.awaitText(fmt.Sprintf(`Height\s+%d,%03d`, height/1000, height%1000))
+		}
 	}
-	p.awaitText(`Height\s+6,000`)
 	var s liveState
 	p.must(readState, &s)
 	if len(s.Heights) != 500 || s.Heights[499] != last {

@@ -178,11 +178,11 @@ func (c *stakingClass) jail() {
 	})
 	c.open(c.projector, devices[0])
 
-	c.says("dave is jailed, and his band disappears. He loses no token, but he and his delegators earn nothing.")
+	c.says("dave is jailed, and his band is hatched. He loses no token, but he and his delegators earn nothing.")
 	c.next("stop")
 	jailed := c.awaitDave(message.ValidatorJailed)
 	share := c.shares()["dave"]
-	c.projector.awaitText(`dave was jailed.*dave\s+20\.0% → 0\.0%.*dave\s+jailed`)
+	c.projector.awaitText(`dave was jailed.*Hatched.*dave\s+jailed\s+20\.0% → [12]\d\.\d%`)
 
 	c.awaitHeight(c.height() + 10)
 	if dave := c.awaitDave(message.ValidatorJailed); dave.OwnStake != jailed.OwnStake || dave.Slashed > 0 {
@@ -209,6 +209,7 @@ func (c *stakingClass) slash() {
 		c.t.Errorf("dave has lost %f of his tokens: %+v", share, dave)
 	}
 	c.projector.awaitText(`dave signed twice and is banned.*Height`)
+	c.projector.checkProjectors("ban")
 
 	c.says("Their wallets say how much they have *Lost*")
 	wallet := c.delegator.awaitText(`([\d,]+) tokens.*Earned\s+\+?([\d,]+)\s+Lost\s+−(\d+)`)

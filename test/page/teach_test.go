@@ -30,6 +30,7 @@ type class struct {
 	lastGuest        types.PublicKey
 	stopRenewing     func()
 	rule             string
+	result           string // the text of "Wins by balance" when the class has left
 }
 
 // TestFirstLesson plays docs/teach.md, and checks each outcome that it predicts.
@@ -40,12 +41,16 @@ func TestFirstLesson(t *testing.T) {
 
 	c.prepare()
 	c.makeBlock()
+	c.changeBlock()
 	c.enterDraw()
 	c.findGuest()
 	c.compareGroups()
 	c.examineDraw()
-	c.leaveDraw()
+	c.outstayClass()
+	c.closeDraw()
 	c.tryRules()
+	c.checkResult()
+	c.saveResult()
 	c.stopValidators()
 }
 
@@ -54,9 +59,9 @@ func (c *class) prepare() {
 	c.edit("posnet.yaml", lessonPace, testPace)
 	c.next("up")
 
-	c.says("It has a QR code and the address for phones.")
+	c.says("It shows a QR code and the address for phones.")
 	c.open(c.projector, devices[0])
-	c.projector.awaitText(`There is no block yet.*Open this page on your phone\s+projector\.test:\d+`)
+	c.projector.awaitText(`There is no block yet.*Open this on your phone\s+projector\.test:\d+`)
 	c.projector.must(`await document.querySelector(".invitation img").decode()`, nil)
 
 	c.open(c.phone, devices[1])
@@ -89,6 +94,27 @@ func (c *class) makeBlock() {
 	// One draw supports no verdict.
 	c.projector.awaitText("Too few draws for a verdict: 1 of")
 	c.projector.assertNoText("looks fair")
+}
+
+func (c *class) changeBlock() {
+	c.says("taps **Change this block**")
+	c.phone.visit("block/1")
+	c.phone.click("Change this block")
+	c.phone.awaitChecks("✓✓✓--✓")
+
+	for range 3 {
+		c.getTokens()
+	}
+	c.phone.awaitChecks("✓✓✓✓-✓")
+
+	c.says("Five checks turn red")
+	c.phone.fill("changed", "9000")
+	c.phone.awaitChecks("✕✕✕✕-✕")
+
+	c.says("**Undo** turns them green again.")
+	c.phone.click("Undo")
+	c.phone.awaitChecks("✓✓✓✓-✓")
+	c.projector.awaitText(`Height\s+2\s.*Records\s+6\s.*0 of 3 records`) // nothing was sent
 }
 
 // joinArgs returns the request of a student without a browser, from 1 on.
@@ -167,6 +193,11 @@ func (c *class) findGuest() {
 }
 
 func (c *class) compareGroups() {
+	c.says("**Keep result**")
+	c.projector.click("Keep result")
+	c.projector.awaitText("Later draws do not count")
+	c.projector.click("Continue")
+
 	c.says("After five minutes, the ratio is near 10 : 1.")
 
 	api := c.dial()
@@ -200,7 +231,7 @@ func (c *class) compareGroups() {
 
 func (c *class) examineDraw() {
 	c.says("each contains the heart rate of its winner")
-	c.projector.clickHeart()
+	c.projector.clickGuestBlock()
 	match := c.projector.awaitText(`Why did ([A-Z][a-z]+ \d\d) win block ([\d,]+)\?`)
 	name, height := match[1], int(c.number(match[2]))
 
@@ -225,24 +256,6 @@ func (c *class) examineDraw() {
 	c.projector.visit("block/%d", height)
 	c.projector.awaitText(`(?i)heart rate of ` + name + `\D+(61|1[0-2]\d)`)
 	c.projector.click("Live")
-}
-
-func (c *class) leaveDraw() {
-	c.says("All guests choose **Leave the draw**")
-	c.phone.click("Join")
-	c.phone.click("Leave the draw")
-	c.phone.awaitText("You left the draw")
-
-	c.stopRenewing()
-	api := c.dial()
-	for _, token := range c.leases {
-		if err := api.Do(c.t.Context(), message.OpLeave, map[string]any{"token": token}, nil); err != nil {
-			c.t.Fatal(err)
-		}
-	}
-
-	c.awaitPause()
-	c.projector.check("lesson")
 }
 
 // setRule saves a rule of the lesson's table, and waits until all validators follow it.
@@ -309,13 +322,13 @@ func (c *class) tryRules() {
 	c.says("A second one after 20 seconds completes the block.")
 	c.getTokens()
 	c.awaitHeight(before + 1)
-	c.phone.awaitText("2,000 tokens")
+	c.phone.awaitText("1,000 tokens")
 
 	c.says("With `pool.age` the block comes after 20 seconds.")
 	c.setRule("pool.age")
 	tapped := time.Now()
 	c.phone.click("Get tokens")
-	c.phone.awaitText("3,000 tokens")
+	c.phone.awaitText("2,000 tokens")
 	if wait := time.Unix(0, int64(c.newestBlocks(1)[0].Time)).Sub(tapped); wait < ruleTime {
 		c.t.Errorf("the block came after %v", wait)
 	}
@@ -339,17 +352,20 @@ func (c *class) stopValidators() {
 	c.next("stop")
 	c.projector.awaitText("50 of 100 stake online, 67 needed. No block can be made")
 	c.awaitPause()
+	c.projector.checkProjectors("pause")
 	paused := c.height()
 
 	c.says("the last known height of the stopped ones")
 	c.projector.click("Validators")
-	c.projector.awaitText(`halted.*class-1\s+○ offline.*\s[1-9][\d,]* last known.*class-2.*No block can be made`)
+	c.projector.awaitText(`halted.*bob\s+○ offline.*\s[1-9][\d,]* last known.*carol.*No block can be made`)
 
-	c.says("`posnet start class-1` ends the pause.")
-	c.run("start class-1")
+	c.says("`posnet start bob` ends the pause.")
+	c.run("start bob")
 	c.awaitHeight(paused + 1)
 
 	c.says("`posnet reset` starts a new chain.")
 	c.run("reset")
 	c.projector.awaitText("The network was reset")
+	c.projector.visit("")
+	c.projector.assertNoText("Wins by balance")
 }

@@ -58,6 +58,7 @@ func TestViews(t *testing.T) {
 	n, url := startNetwork(t)
 	p.open(url)
 	p.awaitText(`Height\s+([3-9]|\d\d+)\s.*Who wins\?.*alice.*(The lottery looks fair|Too few draws)`)
+	p.checkProjectors("home")
 	p.check("home")
 	p.must(`location.hash = "#/draw/2"`, nil)
 	p.awaitText(`Why did (alice|bob|carol|dave) win block 2\?.*Recomputed in your browser: same winner`)
@@ -85,13 +86,15 @@ func TestViews(t *testing.T) {
 	if _, err := n.Nodes[0].Dial().SetFaults(t.Context(), n.Design.Authority, f); err != nil {
 		t.Fatal(err)
 	}
-	p.awaitText(`Disconnected by test one-away\. \d+ s left`)
+	p.awaitText(`Disconnected by test one-away\.\s+\d+ s left`)
 
 	f = message.Faults{Test: "one-way", Cut: []string{"dave"}, Duration: message.MaxFaultDuration}
 	if _, err := n.Nodes[0].Dial().SetFaults(t.Context(), n.Design.Authority, f); err != nil {
 		t.Fatal(err)
 	}
-	p.awaitText(`Outgoing messages dropped by test one-way\. \d+ s left`)
+	p.awaitText(`Outgoing messages dropped by test one-way\.\s+\d+ s left`)
+
+	p.visitInChinese(n)
 }
 
 // visitWallet gets tokens, sends some, and downloads the proof.
@@ -138,7 +141,7 @@ func (p *tab) visitJoin() {
 	p.click("Leave the draw")
 	p.awaitText("You left the draw")
 	p.click("Live")
-	p.clickHeart()
+	p.clickGuestBlock()
 	p.awaitText(`Why did [A-Z]\w+ \d\d win.*Not verified: the balances of guests.*What if\?.*[A-Z]\w+ \d\d\s+100`)
 	p.check("guest-draw")
 
@@ -155,11 +158,11 @@ func (p *tab) moveSliderToEnd(row int) {
 		slider.dispatchEvent(new Event("input"));`, row), nil)
 }
 
-// clickHeart opens the draw of the newest block that a guest has won.
-func (p *tab) clickHeart() {
+// clickGuestBlock opens the draw of the newest block that a guest has won.
+func (p *tab) clickGuestBlock() {
 	p.t.Helper()
-	await.NoError(p.t, "clicking a heart", func() error {
-		return p.run(`[...document.querySelectorAll(".strip a")].findLast((a) => a.text.includes("♥")).click()`, nil)
+	await.NoError(p.t, "clicking the block of a guest", func() error {
+		return p.run(`[...document.querySelectorAll(".strip a")].findLast((a) => a.children.length).click()`, nil)
 	})
 }
 
@@ -206,8 +209,7 @@ const axe = "../../node/web/testdata/axe.min.js"
 // maxHeader is the height in pixels above the content: an eighth of a phone.
 const maxHeader = 105
 
-// check checks the current view on all screens. If POSNET_PICTURES is set, it writes screenshots to that
-// directory.
+// check checks the current view on all screens.
 func (p *tab) check(view string) {
 	p.t.Helper()
 	library, err := os.ReadFile(axe)
@@ -244,11 +246,21 @@ func (p *tab) check(view string) {
 			p.t.Errorf("%s at %d pixels: the header is %d high, and these figures wrap: %q",
 				view, s.width, found.Header, found.Wrapped)
 		}
-		if dir := os.Getenv("POSNET_PICTURES"); dir != "" {
-			p.takePicture(filepath.Join(dir, fmt.Sprintf("%s-%d.png", strings.ToLower(view), s.width)))
-		}
+
+		name := fmt.Sprintf("%s-%d", strings.ToLower(view), s.width)
+		p.checkLabels(name)
+		p.keepPicture(name)
 	}
 	p.checkProblems()
+}
+
+// keepPicture writes a screenshot to the directory POSNET_PICTURES, if that is set.
+func (p *tab) keepPicture(name string) {
+	p.t.Helper()
+
+	if dir := os.Getenv("POSNET_PICTURES"); dir != "" {
+		p.takePicture(filepath.Join(dir, name+".png"))
+	}
 }
 
 func (p *tab) takePicture(file string) {

@@ -18,7 +18,7 @@ func startClassroom(t *testing.T) (*inprocess.Node, *proxy) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	design.Spec.Validators[0].Replicas = new(int32(1))
+	design.Spec.Validators = design.Spec.Validators[:1]
 
 	node := inprocess.Start(t, design, 0).Nodes[0]
 
@@ -47,7 +47,7 @@ func TestLostConnectionIsNotADrop(t *testing.T) {
 	p.awaitText("From the faucet.*1 of 3 records|1 of 3 records.*From the faucet")
 
 	x.setDown()
-	p.awaitText("The connection was lost.*This is what class reported.*Outcome not known yet")
+	p.awaitText("The connection was lost.*This is what alice reported.*Outcome not known yet")
 	p.assertNoText("Dropped|Final|1 of 3")
 
 	completeBlock(t, node)
@@ -82,7 +82,7 @@ func TestWalletAcceptsNames(t *testing.T) {
 	shop := client.AccountOf("Shop").String()
 	for _, test := range []struct{ receiver, shown string }{
 		{"zoe", "is not an account"},
-		{"Class", `→ class\s+7`},
+		{"Alice", `→ alice\s+7`},
 		{"label:Shop", "→ " + shop[:6]},
 	} {
 		p.fill("receiver", test.receiver)
@@ -106,8 +106,8 @@ func TestWalletAcceptsNames(t *testing.T) {
 	p.awaitText(`Cancellation\s+dev0 cancels a dropped record.*Details`)
 	p.assertNoText("Heart rate")
 
-	p.visit("account/class")
-	p.awaitText(`class\s+Balance.*→ class\s+\+7`)
+	p.visit("account/alice")
+	p.awaitText(`alice\s+Balance.*→ alice\s+\+7`)
 }
 
 func TestStaleDataLooksStale(t *testing.T) {

@@ -161,6 +161,8 @@ export function certifiedStake(
   network: string, set: readonly Validator[], header: Header, certificate: Certificate,
 ): SignedStake;
 export function isQuorum(stake: { signed: number; total: number }): boolean;
+/** Returns null if the path does not fit its index and count. */
+export function pathRoot(path: MerklePath): string | null;
 export function verifyPath(path: MerklePath, root: string): boolean;
 
 export function draw<P extends { key: string; weight: number }>(

@@ -179,8 +179,8 @@ export function certifiedStake(network, set, header, certificate) {
 
 export const isQuorum = ({ signed, total }) => 3n * BigInt(signed) > 2n * BigInt(total);
 
-/** Returns whether the path of a proof leads from the record's id to the root (RFC 9162, 2.1.3.2). */
-export function verifyPath({ id, index, count, path }, root) {
+/** Returns the root to which the path of a proof leads from the record's id (RFC 9162, 2.1.3.2), or null. */
+export function pathRoot({ id, index, count, path }) {
   let [f, s, sum] = [index, count - 1, hash(u8(0), unhex(id, 32))];
   const half = () => ([f, s] = [Math.floor(f / 2), Math.floor(s / 2)]);
   for (const step of path) {
@@ -192,7 +192,12 @@ export function verifyPath({ id, index, count, path }, root) {
     }
     half();
   }
-  return s === 0 && index < count && hex(sum) === root;
+  return s === 0 && index < count ? hex(sum) : null;
+}
+
+/** Returns whether the path of a proof leads to a root. */
+export function verifyPath(path, root) {
+  return root !== null && pathRoot(path) === root;
 }
 
 // The draw.

@@ -61,6 +61,8 @@ function GuestFigures({ account, balance }) {
     ]} />`;
 }
 
+const stateTones = { active: "good", jailed: "caution", banned: "bad", removed: "bad" };
+
 /** @param {{delegations: Delegation[], epochEnd: number}} data */
 function Positions(data) {
   /** @type {(amount: number, height: number) => unknown} */
@@ -69,7 +71,7 @@ function Positions(data) {
 
   const rows = data.delegations.map((d) => [
     html`<${Participant} id=${d.validator} name=${d.name} />`,
-    html`<span class=${d.state === "active" ? "good" : "bad"}>${t(`state.${d.state}`)}</span>`,
+    html`<span class=${stateTones[d.state]}>${t(`state.${d.state}`)}</span>`,
     number(d.tokens - d.exiting),
     due(d.pending, data.epochEnd),
     due(d.exiting, data.epochEnd),

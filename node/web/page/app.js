@@ -1,17 +1,17 @@
 // The page: navigation, and one view at a time by the URL's fragment.
 import { effect, render, signal } from "./vendor.js";
-import { blocks, node, start, status } from "./live.js";
+import { blocks, start, status } from "./live.js";
 import { language, languages, t } from "./text.js";
 import { html } from "./ui.js";
-import { Banners } from "./feed.js";
+import { Banners, EventsView } from "./feed.js";
 import { Home } from "./home.js";
-import { ConnectionNotice } from "./notice.js";
 import { Join } from "./join.js";
 import { GetTokens, Wallet } from "./wallet.js";
 import { AccountView } from "./account.js";
 import { Api } from "./api.js";
 import { Block } from "./block.js";
 import { Blocks } from "./blocks.js";
+import { ChangeBlock } from "./change.js";
 import { Draw } from "./draw.js";
 import { Pool } from "./pool.js";
 import { RecordView } from "./record.js";
@@ -27,21 +27,21 @@ export const knownBlocks = blocks;
 const views = {
   "": Home, blocks: Blocks, draw: Draw, block: Block, record: RecordView, account: AccountView, guest: AccountView,
   pool: Pool, validators: Validators, validator: ValidatorView, slash: Slash, jail: Jail, search: Search,
-  join: Join, wallet: Wallet, api: Api,
+  join: Join, wallet: Wallet, api: Api, change: ChangeBlock, events: EventsView,
 };
 const tabs = {
   "": "live", blocks: "blocks", pool: "pool", validators: "validators", join: "join", wallet: "wallet", api: "api",
 };
 const tabOf = {
-  draw: "blocks", block: "blocks", record: "blocks", account: "blocks", guest: "blocks",
-  validator: "validators", slash: "validators", jail: "validators",
+  draw: "blocks", block: "blocks", record: "blocks", account: "blocks", guest: "blocks", change: "blocks",
+  validator: "validators", slash: "validators", jail: "validators", events: "validators",
 };
 
 function readPath() {
   try {
     const parts = location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
     const [view, id] = parts;
-    if (["block", "draw"].includes(view) && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
+    if (["block", "draw", "change"].includes(view) && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
 
     return Object.hasOwn(views, view) ? parts : [""];
   } catch {
@@ -82,18 +82,10 @@ function Navigation({ view }) {
     </header>`;
 }
 
-/** A node without a quorum is not ready either, but the banner of the halt says more. */
-function NotReady() {
-  const text = node.value && !status.value.warning && status.value.notReady;
-  return html`<div role="status" class="notice bad" hidden=${!text}>${text}</div>`;
-}
-
 function Page() {
   const [view, id, page] = path.value;
   return html`
     <${Navigation} view=${view} />
-    <${ConnectionNotice} />
-    <${NotReady} />
     <${Banners} view=${view} />
     <main id="main" tabindex="-1">
       ${status.value && html`<${views[view]} key="${view}/${id}" view=${view} id=${id} page=${page} />`}

@@ -38,19 +38,24 @@ export function Block({ id, page }) {
 function Details({ header, hash, set }) {
   const { height, winner, proposer } = header;
   const name = set.find((v) => v.key === proposer)?.name;
-  const why = html`<a class="button" href="#/draw/${height}">${t("whyWinner")}</a>`;
+  const actions = html`
+    <div class="actions">
+      <a class="button" href="#/draw/${height}">${t("whyWinner")}</a>
+      <a class="button" href="#/change/${height}">${t("changeBlock")}</a>
+    </div>`;
 
   const { data } = useNode((client) => client.call("block", { height, ids: true, limit: 1 }));
   const first = data?.items?.[0];
   const signers = first?.type === "signers" && html` · <a href="#/record/${first.id}">${t("type.signers")}</a>`;
 
   return html`
-    <${Card} title=${t("details")} action=${why}>
+    <${Card} title=${t("details")} action=${actions}>
       <${Facts} list=${[
         winner !== proposer && [t("winner"), html`<${Participant} id=${winner} guest />`],
         [t("proposer"), html`<${Participant} id=${proposer} name=${name} />`],
         [t("time"), dateAndTime(header.time)],
         [t("parent"), height > 1 ? [blockLink(height - 1), signers] : t("genesis")],
+        [t("parentHash"), html`<${Hash} text=${header.prev} />`],
         [t("hash"), html`<${Hash} text=${hash} />`],
         [t("recordsRoot"), html`<${Hash} text=${header.recordsRoot} />`],
         [t("stateDigest"), html`<${Hash} text=${header.state} />`],

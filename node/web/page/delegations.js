@@ -1,7 +1,7 @@
 // The part of the wallet that stakes tokens.
 import { staking, stale, status } from "./live.js";
 import { Awaited, Message } from "./notice.js";
-import { ensureKey, pay, payments, signing } from "./payments.js";
+import { dropError, ensureKey, pay, payments, signing } from "./payments.js";
 import { clean, number, t } from "./text.js";
 import { Card, Participant, html } from "./ui.js";
 
@@ -19,7 +19,7 @@ export function StakeForm({ balance }) {
   const active = staking.value?.validators.filter((v) => v.state === "active") ?? [];
   const blocks = number(status.value?.params.staking?.unbondingBlocks ?? 0);
   const [last] = payments.value;
-  const rejection = last?.state === "dropped" && "validator" in last.pending.record && new Error(last.reason);
+  const rejection = last?.state === "dropped" && "validator" in last.pending.record && dropError(last.reason);
 
   /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
   const delegate = (event) => {

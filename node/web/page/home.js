@@ -1,3 +1,4 @@
+import { milliseconds } from "./faults.js";
 import { Feed } from "./feed.js";
 import { Invitation } from "./invitation.js";
 import { head, lastBlockAt, now, pool, rate, since, staking, stale, status } from "./live.js";
@@ -5,25 +6,38 @@ import { Quorum } from "./quorum.js";
 import { LatestRecords } from "./records.js";
 import { StakeShares } from "./shares.js";
 import { Strip } from "./strip.js";
+import { tally } from "./tally.js";
 import { duration, number, t } from "./text.js";
 import { Card, html } from "./ui.js";
 import { GuestWins, Winners } from "./winners.js";
 
-const shownEvents = 4;
+/** The names of more guests take the room of the latest records. */
+const fewGuests = 8;
 
+/** The three columns fill a projector. The lists get the rows that the other cards leave. */
 export function Home() {
+  const { params } = status.value;
+  const guests = tally.value.guests.length;
+  const hasChart = guests > 0 || Boolean(params.staking);
+  const rule = html`<div class="first"><${NextBlock} /></div>`;
+
   return html`
     <${Top} />
-    <div class="columns">
-      <div><${GuestWins} /><${StakeShares} /><${Winners} /><${LatestRecords} /></div>
+    <div class="board">
       <div>
-        <${Invitation} optional=${!status.value.params.guests} />
-        <div class="first"><${NextBlock} /></div>
-        <${Feed} limit=${shownEvents} />
-        <${Quorum} />
+        ${hasChart ? html`<${GuestWins} /><${StakeShares} />` : html`<${Winners} />`}
+        ${guests <= fewGuests && html`<${LatestRecords} count=${hasChart ? 2 : 6} />`}
+      </div>
+      <div class="middle">${hasChart ? html`<${Winners} />` : rule}<${Quorum} /></div>
+      <div>
+        <${Invitation} optional=${!params.guests} />
+        ${hasChart && hasRule() && rule}
+        <${Feed} limit=${hasChart && hasRule() ? 1 : 3} />
       </div>
     </div>`;
 }
+
+const hasRule = () => !stale.value && status.value.rule.trim() !== "true";
 
 const Figure = ({ label, children }) => html`<div><span>${label}</span><strong>${children}</strong></div>`;
 
@@ -49,11 +63,6 @@ function Top() {
 // A comparison in a builder rule. Other terms are shown as code.
 const term = /^\(*\s*(pool\.size|pool\.bytes|pool\.age|pool\.span|idle|height)\s*(>=|>)\s*(?:(\d+)|duration\(\s*['"]([\d.a-z]+)['"]\s*\))\s*\)*$/;
 
-const units = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-const milliseconds = (text) =>
-  [...text.matchAll(/([\d.]+)(ms|s|m|h)/g)].reduce((sum, [, n, unit]) => sum + n * units[unit], 0);
-
 /**
  * Splits a rule at "||". Each alternative has its code and, where it is a comparison with a
  * known value, {name, limit}: durations in milliseconds.
@@ -71,7 +80,7 @@ const guestPause = 5000;
 /** The builder rule with its current values, unless it always holds. */
 export function NextBlock() {
   const { poolOldest, poolNewest, guests, rule } = status.value;
-  if (stale.value || rule.trim() === "true") return null;
+  if (!hasRule()) return null;
 
   const waiting = pool.value.records;
   const conditions = alternatives(rule);
@@ -103,6 +112,6 @@ function Progress({ name, value, limit }) {
   const filled = (i) => (parts === 1 ? value / limit : value > i ? 1 : 0);
   const show = (n) => (isTime(name) ? number(n / 1000, limit < 10_000 && n % 1000 ? 1 : 0) : number(n));
   return html`
-    <div class="progress" aria-hidden="true">${Array.from({ length: Math.max(1, parts) }, (_, i) => html`<svg key=${i} height="8"><rect class="track" width="100%" height="8" rx="4" /><rect width=${`${100 * filled(i)}%`} height="8" rx="4" /></svg>`)}</div>
+    <div class="progress" aria-hidden="true">${Array.from({ length: Math.max(1, parts) }, (_, i) => html`<svg key=${i}><rect class="track" width="100%" height="100%" rx="4" /><rect width=${`${100 * filled(i)}%`} height="100%" rx="4" /></svg>`)}</div>
     <p>${t(`progress.${name}`, { value: show(value), limit: show(limit) })}</p>`;
 }

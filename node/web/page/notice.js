@@ -2,19 +2,20 @@
 import { effect } from "./vendor.js";
 import { node, now, problem, staking, stale, status, updatedAt, wasReset } from "./live.js";
 import { clean, duration, t } from "./text.js";
-import { html } from "./ui.js";
+import { explain, html } from "./ui.js";
 
 effect(() => {
   document.documentElement.classList.toggle("stale", stale.value);
 });
 
 export function ConnectionNotice() {
-  if (!status.value) return html`<div role="status" class="notice">${problem.value || t("connecting")}</div>`;
+  const refusal = problem.value && explain({ message: problem.value, reason: "Refused" });
+  if (!status.value) return html`<div role="status" class="notice">${refusal || t("connecting")}</div>`;
 
   if (stale.value) {
     return html`
       <aside class="notice bad connection">
-        <b role="status">${problem.value || t(node.value ? "noResponse" : "reconnecting")}</b>
+        <b role="status">${refusal || t(node.value ? "noResponse" : "reconnecting")}</b>
         <span>${t("staleData", { time: duration(now.value - updatedAt.value), name: status.value.name })}</span>
       </aside>`;
   }
@@ -39,10 +40,10 @@ export function Awaited() {
 }
 
 /**
- * Shows a text or an error. Errors are in English.
+ * Shows a text or an error.
  * @param {{ value: unknown }} props
  */
 export const Message = ({ value }) =>
   value instanceof Error
-    ? html`<p role="alert" lang="en">${value.message.slice(0, 300)}</p>`
+    ? html`<p role="alert">${explain(value)}</p>`
     : value && html`<p role="alert">${value}</p>`;

@@ -1,6 +1,6 @@
 // The key of the wallet, and the records that it has sent. Both survive a reload.
 import { signal } from "./vendor.js";
-import { Network, createKey, keyOf } from "./client.js";
+import { Network, RejectedError, createKey, keyOf } from "./client.js";
 import { status } from "./live.js";
 import { stored } from "./storage.js";
 import { t } from "./text.js";
@@ -40,6 +40,9 @@ export function ensureKey() {
   return key.value;
 }
 
+/** @param {string} [reason] why a record was dropped */
+export const dropError = (reason = "") => new RejectedError(409, reason, "Rejected");
+
 /** @param {Payment} payment */
 const isOpen = ({ state }) => state !== "committed" && state !== "dropped";
 
@@ -71,7 +74,7 @@ export async function pay(send, form) {
   try {
     const outcome = await send(network, { onpending, onprogress: update });
     update({ ...outcome, id });
-    if (!id && outcome.state === "dropped") message.value = new Error(outcome.reason);
+    if (!id && outcome.state === "dropped") message.value = dropError(outcome.reason);
   } catch (error) {
     message.value = error;
   } finally {

@@ -3,8 +3,8 @@ import { number, t } from "./text.js";
 import { incidents } from "./timeline.js";
 import { Chart, html } from "./ui.js";
 
-/** The part of the width that the label of a mark takes on a phone. */
-const flagWidth = 0.28;
+/** The label of a mark takes at most this part of the width. */
+const flagWidth = 0.36;
 const flagRows = 3;
 
 /**
@@ -20,18 +20,18 @@ export function roundUp(value) {
 const hasMark = ({ kind, beganEarlier }) => kind !== "return" && !beganEarlier;
 
 /**
- * Marks for the events from a height on. The newest come first, and those without room get only their line.
- * @param {{from: number, position: (height: number) => number}} props
+ * The labels of events, above the chart. The newest come first, and those without room get only their line.
+ * @param {{marked: import("./timeline.js").Incident[], position: (height: number) => number}} props
  */
-function Flags({ from, position }) {
-  /** @type {number[]} the position of the leftmost label in each row */
+function Flags({ marked, position }) {
+  /** @type {number[]} the left edge of the leftmost label in each row */
   const rows = [];
 
-  const flags = incidents.value.filter((e) => hasMark(e) && e.height >= from).map((e) => {
+  const flags = marked.map((e) => {
     const at = position(e.height);
-    const row = [...rows, Infinity].findIndex((left) => left - at > flagWidth);
+    const row = [...rows, Infinity].findIndex((left) => left > at + (1 - at) * flagWidth);
     const hasRoom = row < flagRows;
-    if (hasRoom) rows[row] = at;
+    if (hasRoom) rows[row] = at * (1 - flagWidth);
 
     const label = html`
       <a href="#/${e.route}" title=${e.text} style=${{ translate: `${-100 * at}%` }}>
@@ -43,7 +43,7 @@ function Flags({ from, position }) {
       </div>`;
   });
 
-  return html`<div class="flags" style=${{ "--row": rows.length }}>${flags}</div>`;
+  return html`<div class="flags" style=${{ "--row": rows.length, "--width": flagWidth }}>${flags}</div>`;
 }
 
 /**
@@ -52,23 +52,26 @@ function Flags({ from, position }) {
  */
 export function Plot({ from, to, values, tall, children, ...chart }) {
   const span = Math.max(1, to - from);
-  const maxTicks = to < 10_000 ? 5 : 3; // longer numbers would overlap on a phone
+  const maxTicks = to < 1000 ? 5 : to < 100_000 ? 3 : 2; // longer numbers would overlap on a phone
   const step = roundUp(Math.max(1, span / maxTicks));
 
   /** @param {number} height */
   const position = (height) => Math.min(1, (height - from) / span);
 
+  const marked = incidents.value.filter((e) => hasMark(e) && e.height >= from);
+
   // The title of the axis and the edge of the card need room.
   const ticks = [0, 1, 2, 3, 4, 5]
     .map((i) => step * (Math.ceil(from / step) + i))
-    .filter((height) => position(height) > 0.05 && position(height) < 0.97);
+    .filter((height) => position(height) > 0.1 && position(height) < 0.97);
 
   return html`
     <div class="plot ${tall ? "tall" : ""}">
-      <${Flags} from=${from} position=${position} />
+      <${Flags} marked=${marked} position=${position} />
       <${Chart} ...${chart}>
         <div class="area">
           ${children}
+          ${marked.map((e) => html`<i class="flagpole" style=${{ left: `${100 * position(e.height)}%` }}></i>`)}
           <div class="y-axis">${values.map((text) => html`<span>${text}</span>`)}</div>
         </div>
         <div class="x-axis">

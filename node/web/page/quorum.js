@@ -15,7 +15,7 @@ const isPunished = (v) => v.state === "jailed" || v.state === "banned";
  */
 export function PenaltyTag({ id }) {
   const v = staking.value?.validators.find((one) => one.key === id);
-  return v && isPunished(v) && html`<span class="tag">${t(`state.${v.state}`)}</span>`;
+  return v && isPunished(v) && html`<span class="tag ${v.state}">${t(`state.${v.state}`)}</span>`;
 }
 
 /** @param {{children?: unknown}} props The children replace the list of validators. */
@@ -52,5 +52,5 @@ const Voter = ({ v }) => html`
   <li>
     <a href="#/validator/${v.key}"><${Who} id=${v.key} name=${v.name} /></a>
     <span class="bad"><${PenaltyTag} id=${v.key} /> ${v.online === false && t("offline")}</span>
-    ${number(v.effectiveStake)}
+    <span class="numeric">${number(v.effectiveStake)}</span>
   </li>`;

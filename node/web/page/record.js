@@ -5,7 +5,8 @@ import { node, second } from "./live.js";
 import { clean, number, t } from "./text.js";
 import { multilineText } from "./transfers.js";
 import {
-  Card, Copy, Hash, Participant, Pending, Progress, Summary, Verdict, accountName, download, html, kindOf, useNode,
+  Card, Copy, Hash, Participant, Pending, Progress, Summary, Verdict, accountName, download, explain, html, kindOf,
+  useNode,
 } from "./ui.js";
 
 /** @import { FieldName, Fields } from "./records.js" */
@@ -114,7 +115,7 @@ export function RecordView({ id }) {
   if (!data) return html`<${Heading} title=${t("record")} /><${Pending} error=${error} />`;
 
   const { record, state } = data;
-  const reason = state !== "committed" && data.reason;
+  const reason = state !== "committed" && data.reason && explain({ message: data.reason, reason: data.reasonCode });
   const isSystem = record?.type === "signers" || record?.type === "evidence"; // they are never in a pool
 
   return html`
@@ -123,7 +124,7 @@ export function RecordView({ id }) {
     <${Card}>
       ${state === "dropped" && html`<${Verdict}>${t("dropped")} ${reason}<//>`}
       ${state !== "dropped" && !isSystem && html`<${Progress} state=${state} />`}
-      ${state === "pooled" && reason && html`<p lang="en">${reason}</p>`}
+      ${state === "pooled" && reason && html`<p>${reason}</p>`}
       ${state === "committed" && html`<${Proof} id=${id} height=${data.height} />`}
     <//>
     ${record && html`<${Details} record=${record} />`}`;

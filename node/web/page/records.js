@@ -62,8 +62,9 @@ export async function newestRecords(client, count) {
   return list;
 }
 
-export function LatestRecords() {
-  const { data } = useNode((client) => newestRecords(client, 6), rate.value > 1 ? second.value : head.value);
+/** @param {{count?: number}} props */
+export function LatestRecords({ count = 6 }) {
+  const { data } = useNode((client) => newestRecords(client, count), rate.value > 1 ? second.value : head.value);
 
   return !!data?.length && html`<${Card} title=${t("latestRecords")}><${RecordTable} list=${data} /><//>`;
 }

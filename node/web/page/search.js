@@ -6,7 +6,7 @@ import { Heading } from "./layout.js";
 import { blocks, node } from "./live.js";
 import { guestName } from "./names.js";
 import { clean, number, short, t } from "./text.js";
-import { Card, Pending, allValidators, html, useNode } from "./ui.js";
+import { Card, Pending, allValidators, explain, html, useNode } from "./ui.js";
 
 /** @import { Client, Status } from "./client.js" */
 /** @typedef {{view: string, id: string | number, name?: string}} Match */
@@ -139,7 +139,7 @@ export function Search({ id = "", page }) {
   }, [only]);
 
   if (!node.value || error) {
-    const lead = node.value ? error?.message : t("searchOffline");
+    const lead = node.value ? error && explain(error) : t("searchOffline");
     return html`<${Heading} facts=${facts} title=${t("searchUnsure")} lead=${lead} />`;
   }
   if (!data || only) return html`<${Pending} />`;

@@ -1,10 +1,10 @@
 // Why a validator was slashed or jailed. The browser verifies the evidence of double signing.
 import { SkippedSets } from "./block.js";
 import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
-import { Facts, Heading, KeyFigures, blockLink } from "./layout.js";
+import { Heading, KeyFigures, blockLink } from "./layout.js";
 import { status } from "./live.js";
 import { clean, number, percent, t } from "./text.js";
-import { Card, Copy, Participant, Pending, Verdict, html, useNode } from "./ui.js";
+import { Card, Copy, Participant, Pending, Table, Verdict, html, useNode } from "./ui.js";
 import { NoValidator, State, findValidators } from "./validator.js";
 
 /** @import { Client, DoubleSign } from "./client.js" */
@@ -65,32 +65,43 @@ function Equivocation({ v, id }) {
   return html`
     <${Heading} title=${t("whySlashed", { name })} lead="${offense} ${t("doubleSignLead")}"
       facts=${[blockLink(height), html`<a href="#/record/${id}">${t("type.evidence")}</a>`]} />
-    <${Penalty} v=${v} slashPercent=${status.value?.params.staking?.doubleSign.slashPercent} />
     <div class="halves">
-      ${[doubleSign.first, doubleSign.second].map((message, i) => html`
-        <${Message} n=${i + 1} name=${name} ...${doubleSign} ...${message} />`)}
+      <${Conflict} ...${doubleSign} />
+      <${Card} title=${t("verifiedHere")}>
+        <${Verdict} good>${t("verifiedSignatures", { name })}<//>
+        <${Verdict} good>${t("verifiedConflict")}<//>
+        <${Verdict} good>${t("verifiedInclusion", { height: number(height), share })}<//>
+        ${data.skippedSets && html`<${SkippedSets} />`}
+      <//>
     </div>
-    <${Card} title=${t("verifiedHere")}>
-      <${Verdict} good>${t("verifiedSignatures", { name })}<//>
-      <${Verdict} good>${t("verifiedConflict")}<//>
-      <${Verdict} good>${t("verifiedInclusion", { height: number(height), share })}<//>
-      ${data.skippedSets && html`<${SkippedSets} />`}
-    <//>`;
+    <${Penalty} v=${v} slashPercent=${status.value?.params.staking?.doubleSign.slashPercent} />`;
 }
 
-/** @param {DoubleSign & DoubleSign["first"] & {n: number, name: string}} props */
-const Message = ({ n, name, kind, validator, height, round, block, validRound, signature }) => html`
-  <${Card} title=${t(kind === "proposal" ? "nthProposal" : "nthVote", { n })}>
-    <${Facts} list=${[
-      [t("validator"), html`<${Participant} id=${validator} name=${name} />`],
-      [t("height"), number(height)],
-      [t("field.round"), number(round)],
-      kind !== "proposal" && [t("step"), t(`type.${kind}`)],
-      [t("forBlock"), html`<b class="bad">${/^0+$/.test(block) ? t("nilBlock") : html`<${Copy} text=${block} />`}</b>`],
-      kind === "proposal" && [t("validRound"), validRound < 0 ? "–" : number(validRound)],
-      [t("field.signature"), html`<${Copy} text=${signature} />`],
-    ]} />
-  <//>`;
+/**
+ * Shows the two messages side by side, beginning with what differs.
+ * @param {DoubleSign} props
+ */
+function Conflict({ kind, first, second }) {
+  const isProposal = kind === "proposal";
+  const titles = [1, 2].map((n) => t(isProposal ? "nthProposal" : "nthVote", { n }));
+
+  /** @type {(label: string, field: keyof typeof first, show: (message: typeof first) => unknown) => unknown[]} */
+  const row = (label, field, show) => {
+    const isConflict = field !== "signature" && first[field] !== second[field];
+    return [t(label), ...[first, second].map((m) => (isConflict ? html`<b class="bad">${show(m)}</b>` : show(m)))];
+  };
+
+  const rows = [
+    row("forBlock", "block", ({ block }) => (/^0+$/.test(block) ? t("nilBlock") : html`<${Copy} text=${block} />`)),
+    isProposal && row("validRound", "validRound", ({ validRound }) => (validRound < 0 ? "–" : number(validRound))),
+    row("field.signature", "signature", ({ signature }) => html`<${Copy} text=${signature} />`),
+  ];
+
+  return html`
+    <${Card} title=${t("difference")}>
+      <${Table} layout="conflict" head=${[t(`type.${kind}`), ...titles]} rows=${rows.filter(Boolean)} />
+    <//>`;
+}
 
 /** @param {{v: KnownValidator, slashPercent: number}} props */
 const Penalty = ({ v, slashPercent }) => html`

@@ -15,13 +15,14 @@ const releaseDelay = 300;
 /** @param {{block: Winner, isOwn: boolean}} props */
 function StripLink({ block: { height, key, guest, validator }, isOwn }) {
   const name = guest ? guestName(key) : validator;
-  const mark = isOwn ? "★" : guest ? "♥" : initials(name);
   const label = t("wonBy", { height: number(height), name });
   const [animal, digits] = name.split(" ");
+  const mark = isOwn ? "★" : guest ? digits : initials(name);
 
   return html`
-    <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} title=${label} aria-label="${mark}: ${label}">
-      ${mark}${guest && html`<small class="on-desktop">${animal}</small><small class="on-phone">${digits}</small>`}
+    <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} title=${label}
+      aria-label=${guest ? label : `${mark}: ${label}`}>
+      ${guest && html`<small>${animal} </small>`}${mark}
     </a>`;
 }
 

@@ -5,6 +5,8 @@ export const language = [requested, ...navigator.languages.map((l) => l.split("-
 
 const texts = await (await fetch(new URL(`${language}.json`, import.meta.url))).json();
 
+export const hasText = (key) => Object.hasOwn(texts, key);
+
 /** Returns the parts of a text, with what fill returns for each {name}: a link, for example. */
 export const compose = (key, fill) => texts[key].split(/\{(\w+)\}/).map((part, i) => (i % 2 ? fill(part) : part));
 

@@ -2,8 +2,9 @@
 // no trace there, so the page knows only those that it has seen.
 import { computed, signal } from "./vendor.js";
 import { isQuorum } from "./client.js";
+import { describeFault } from "./faults.js";
 import { node, penalties, since, staking, status } from "./live.js";
-import { clean, duration, number, t } from "./text.js";
+import { clean, duration, hasText, number, t } from "./text.js";
 
 /** @import { ChainEvent, FaultStatus, Status } from "./client.js" */
 
@@ -85,7 +86,12 @@ function disruptionsOf({ height, faults, halt, onlineStake, totalStake }) {
   const fault = (text, secondsLeft) =>
     ({ ...common, kind: "fault", text, detail: t("timeLeft", { time: duration(1000 * secondsLeft) }) });
 
-  const list = faults?.active?.map((f) => fault(t("event.fault", { fault: clean(f.fault) }), f.secondsLeft)) ?? [];
+  const list = (faults?.active ?? []).map((f) => {
+    const { kind, text } = describeFault(f.fault);
+
+    // A countdown would make the ban for it look temporary.
+    return { ...fault(text, f.secondsLeft), ...(kind === "equivocate" && { detail: "" }) };
+  });
   if (faults && !faults.active) {
     list.push(fault(t(testFault(faults.links), { test: clean(faults.test) }), faults.secondsLeft));
   }
@@ -94,7 +100,8 @@ function disruptionsOf({ height, faults, halt, onlineStake, totalStake }) {
   if (!isQuorum({ signed: onlineStake, total: totalStake })) {
     list.unshift({ ...common, kind: "halt", text: t("event.halt"), detail: quorumText(onlineStake, totalStake) });
   } else if (halt) {
-    list.unshift({ ...common, kind: "halt", text: t("quorumLost"), detail: clean(halt.message) });
+    const key = `halt.${halt.reason}`;
+    list.unshift({ ...common, kind: "halt", text: t("quorumLost"), detail: hasText(key) ? t(key) : "" });
   }
 
   return list;

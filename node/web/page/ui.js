@@ -4,7 +4,7 @@ import { findValidator } from "./accounts.js";
 import { blocks, node, staking, status, validators } from "./live.js";
 import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount } from "./client.js";
 import { guestColor, guestName } from "./names.js";
-import { clean, compose, number, short, t } from "./text.js";
+import { clean, compose, hasText, language, number, short, t } from "./text.js";
 
 /** @import { Client, StakingValidator, ValidatorStatus } from "./client.js" */
 
@@ -94,12 +94,30 @@ export const Who = ({ id, name, strong }) => html`
 export const Participant = ({ id, name, guest }) => html`
   <a href="#/${guest ? "guest" : "validator"}/${id}"><${Who} id=${id} name=${guest ? guestName(id) : name} /></a>`;
 
+/** Characters of an error that are shown. */
+const maxErrorLength = 300;
+
+/**
+ * Shows an English message of the node or the client. Other languages show the text for its code, and the message on
+ * request. The code is the reason that the node gave, or the class of the error.
+ * @param {{message: string, reason?: string, name?: string}} error
+ */
+export function explain({ message, reason, name }) {
+  const original = message.slice(0, maxErrorLength);
+  if (language === "en") return original;
+
+  const key = [reason, name, "Error"].map((code) => `reason.${code}`).find(hasText);
+  return html`
+    ${t(key)}
+    <details class="original"><summary>${t("details")}</summary><span lang="en">${original}</span></details>`;
+}
+
 /** What a view shows without data: why there is none. */
 export const Pending = ({ error }) =>
   !error ? html`<p class="empty">${t("checking")}</p>` : html`
     <${Card}>
       ${error instanceof VerificationError && html`<${Verdict} good=${false}>${t("false")}<//>`}
-      <p lang="en">${error.message.slice(0, 300)}</p>
+      <p>${explain(error)}</p>
     <//>`;
 
 /** Marks a result: color, sign and text say the same. */
@@ -107,14 +125,14 @@ export const Verdict = ({ good, children }) => html`
   <p class=${`verdict ${good ? "good" : "bad"}`} role="status"><span aria-hidden="true">${good ? "✓" : "✕"}</span> ${children}</p>`;
 
 /** A picture and its table. rows is called only while the table is open. */
-export function Chart({ label, head, rows, children }) {
+export function Chart({ label, head, rows, note, children }) {
   const [open, setOpen] = useState(false);
   return html`
     <figure>
       <div role="img" aria-label=${label}>${children}</div>
       <details class="data" onToggle=${(e) => setOpen(e.currentTarget.open)}>
         <summary aria-label=${`${t("table")}: ${label}`}>${t("table")}</summary>
-        ${open && html`<${Table} head=${head} rows=${rows()} />`}
+        ${open && html`<${Table} head=${head} rows=${rows()} />${note}`}
       </details>
     </figure>`;
 }
@@ -133,6 +151,9 @@ export const Table = ({ head, rows, label, layout, classes = [] }) => html`
 
 const share = (value, total) => `${total ? (100 * Number(value)) / Number(total) : 0}%`;
 
+/** The style of a height in pixels that grows with the type. */
+const scaled = (height) => ({ height: `${height / 16}rem` });
+
 /**
  * Stakes end to end. Each segment is {key, name, weight, off}; needle and mark are
  * {at, label}, counted in the same tokens as the weights.
@@ -140,15 +161,16 @@ const share = (value, total) => `${total ? (100 * Number(value)) / Number(total)
 export function StakeBar({ segments, needle, mark, height = 14 }) {
   const total = segments.reduce((n, s) => n + Number(s.weight), 0);
   const tall = height > 30;
+  const y = (pixels) => share(pixels, height + 28); // of a needle or a mark
   let at = 0;
   return html`
     <div class=${`stakes ${tall ? "tall" : ""}`}>
-      <svg class="segments" width="100%" height=${height} aria-hidden="true">
+      <svg class="segments" width="100%" style=${scaled(height)} aria-hidden="true">
         ${segments.map((s) => {
           const x = at;
           at += Number(s.weight);
           return html`
-            <svg key=${s.key} x=${share(x, total)} width=${share(s.weight, total)} height=${height} class=${`${s.own ? "own" : colorOf(s.key)} ${s.off ? "off" : ""}`}>
+            <svg key=${s.key} x=${share(x, total)} width=${share(s.weight, total)} height="100%" class=${`${s.own ? "own" : colorOf(s.key)} ${s.off ? "off" : ""}`}>
               <rect width="100%" height="100%" />
               ${x > 0 && html`<line x1="0" x2="0" y1="0" y2="100%" class="gap" />`}
               ${tall && labels(clean(s.name), Number(s.weight) / total).map(([text, kind]) => html`<text x="12" y="50%" dominant-baseline="central" class=${kind}>${text}</text>`)}
@@ -156,13 +178,13 @@ export function StakeBar({ segments, needle, mark, height = 14 }) {
         })}
       </svg>
       ${[needle && { ...needle, kind: "needle" }, mark && { ...mark, kind: "mark" }].filter(Boolean).map((m) => html`
-        <svg class=${m.kind} width="100%" height=${height + 28} aria-hidden="true">
-          <line x1=${share(m.at, total)} x2=${share(m.at, total)} y1=${m.kind === "needle" ? 20 : 8} y2=${m.kind === "needle" ? 48 : height + 20} />
-          <text x=${share(m.at, total)} y=${m.kind === "needle" ? 13 : height + 33} text-anchor=${anchor(Number(m.at) / total)}>${m.label}</text>
+        <svg class=${m.kind} width="100%" style=${scaled(height + 28)} aria-hidden="true">
+          <line x1=${share(m.at, total)} x2=${share(m.at, total)} y1=${y(m.kind === "needle" ? 20 : 4)} y2=${y(m.kind === "needle" ? 40 : height + 12)} />
+          <text x=${share(m.at, total)} y=${y(m.kind === "needle" ? 13 : height + 26)} text-anchor=${anchor(Number(m.at) / total)}>${m.label}</text>
         </svg>`)}
       ${tall && html`
-        <svg class="scale" width="100%" height="18" aria-hidden="true">
-          ${scale(segments, total).map((end) => html`<text x=${share(end, total)} y="13" text-anchor=${anchor(end / total)}>${number(end)}</text>`)}
+        <svg class="scale" width="100%" style=${scaled(18)} aria-hidden="true">
+          ${scale(segments, total).map((end) => html`<text x=${share(end, total)} y="75%" text-anchor=${anchor(end / total)}>${number(end)}</text>`)}
         </svg>`}
     </div>`;
 }
@@ -216,8 +238,8 @@ async function copyText(text) {
   area.remove();
 }
 
-export function download(name, text) {
-  const url = URL.createObjectURL(new Blob([text], { type: "application/json" }));
+export function download(name, text, type = "application/json") {
+  const url = URL.createObjectURL(new Blob([text], { type }));
   Object.assign(document.createElement("a"), { href: url, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(url), 1000);
 }

@@ -6,7 +6,7 @@ import { Feed } from "./feed.js";
 import { Facts, Heading, KeyFigures } from "./layout.js";
 import { blocks, fairness, lastSeen, second, status } from "./live.js";
 import { clean, number, percent, t } from "./text.js";
-import { Account, Card, Hash, Verdict, Who, allValidators, html, useNode } from "./ui.js";
+import { Account, Card, Hash, Who, allValidators, html, useNode } from "./ui.js";
 
 /** @import { Peer } from "./client.js" */
 /** @import { KnownValidator } from "./ui.js" */
@@ -15,6 +15,7 @@ const shownBlocks = 5;
 
 /** @param {{v: KnownValidator}} props */
 export function State({ v }) {
+  if (v.state === "jailed") return html`<span class="caution">‖ ${t("state.jailed")}</span>`;
   if (v.state && v.state !== "active") return html`<span class="bad">✕ ${t(`state.${v.state}`)}</span>`;
   if (v.maintenance) return t("field.maintenance");
   if (v.online === undefined) return t("state.waiting");
@@ -121,7 +122,7 @@ export function ValidatorView({ id }) {
     <${Heading} facts=${[t("validator"), html`<${Hash} text=${v.key} />`]} title=${html`<${Who} id=${v.key} />`}
       lead=${html`<${State} v=${v} /> ${v.evidence && html`· <${SlashLink} v=${v} />`}`} />
     ${v.state === "jailed" && html`
-      <${Card}><${Verdict}>${t("jailedFor", { height: known(v.jailedUntil) })}<//><//>`}
+      <${Card}><p class="verdict caution">${t("jailedFor", { height: known(v.jailedUntil) })}</p><//>`}
     ${v.kept && html`<${Card}><p>${t("keptVoting")}</p><//>`}
     <${KeyFigures} list=${pick(figures)} />
     ${v.state && html`<p class="note">${yieldNote()}</p>`}

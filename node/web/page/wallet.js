@@ -8,7 +8,7 @@ import { ensureKey, key, message, pay, payments, signing } from "./payments.js";
 import { Delegations, StakeForm } from "./delegations.js";
 import { clean, number, short, t } from "./text.js";
 import { multilineText } from "./transfers.js";
-import { Card, Copy, Progress, accountName, findAccount, html } from "./ui.js";
+import { Card, Copy, Progress, accountName, explain, findAccount, html, useNode } from "./ui.js";
 
 /** @import { Payment } from "./payments.js" */
 
@@ -127,9 +127,21 @@ function describe(record) {
   return t(record.type === "delegate" ? "sentDelegate" : "sentUndelegate", { name: clean(name) });
 }
 
-/** @param {Omit<Payment, "pending">} props */
-function State({ state, reason }) {
-  const why = reason && html`<span lang="en">${reason.slice(0, 300)}</span>`;
+/**
+ * The client reports only the text of a reason, so this asks the node for its code.
+ * @param {{id: string, message: string, fallback: string}} props
+ */
+function Reason({ id, message, fallback }) {
+  const { data } = useNode((client) => client.call("record", { id }), message);
+  const code = data?.state === "committed" ? undefined : data?.reasonCode;
+
+  return explain({ message, reason: code ?? fallback });
+}
+
+/** @param {Omit<Payment, "pending"> & {id: string}} props */
+function State({ id, state, reason }) {
+  const fallback = state === "dropped" ? "Rejected" : "Waiting";
+  const why = reason && html`<${Reason} id=${id} message=${reason} fallback=${fallback} />`;
 
   if (state === "dropped") return html`<p class="bad">✕ ${t("dropped")} ${why}</p>`;
   if (state === "committed") return html`<${Progress} state=${state} />`;
@@ -147,5 +159,5 @@ const Sent = ({ pending: { id, record }, state, reason }) => html`
       ${"data" in record && record.data && html`<bdi>${clean(multilineText(record.data) ?? record.data)}</bdi>`}
       <b>${"amount" in record ? number(record.amount) : t("everything")}</b>
     </p>
-    <${State} state=${state} reason=${reason} />
+    <${State} id=${id} state=${state} reason=${reason} />
   </div>`;
