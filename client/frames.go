@@ -38,8 +38,17 @@ func DialFrames(ctx context.Context, url string) (*Frames, error) {
 	return &Frames{ws}, nil
 }
 
+// closeFrameTimeout is how long a server that does not read can delay Frames.Close.
+const closeFrameTimeout = time.Second
+
 // Close closes the connection. Pending calls fail.
-func (f *Frames) Close() error { return f.ws.Close() }
+func (f *Frames) Close() error {
+	// Many servers log an error without this frame. A connection that cannot send it is broken anyway.
+	frame := websocket.FormatCloseMessage(websocket.CloseNormalClosure, "")
+	_ = f.ws.WriteControl(websocket.CloseMessage, frame, time.Now().Add(closeFrameTimeout))
+
+	return f.ws.Close()
+}
 
 // Send sends a frame. The error is ErrNoAnswer after the timeout.
 func (f *Frames) Send(frame []byte, timeout time.Duration) error {
