@@ -20,6 +20,7 @@ var (
 	// otherHex matches the hex digits in the manual that are known to be something else.
 	otherHex = regexp.MustCompile(strings.Join([]string{
 		`ed25519`,
+		"```console\n[^`]*```", // the output of commands, with hashes of blocks
 		`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]+`, // a UUID
 		`[0-9a-f]+…`, // a shortened key
 		`(?:[0-9a-f]+\n +)?[0-9a-f]{41,}(?:\n +[0-9a-f]+)*`, // a long value, possibly on several lines
