@@ -164,7 +164,13 @@ func (n *Node) openPorts(
 	ctx context.Context, o Options, index rpc.Index, registry *prometheus.Registry,
 ) (servers []func(context.Context), err error) {
 	backend, listen := n.engine.Backend(), o.Config.Listen
-	guests := console.NewGuests(backend, 0)
+
+	var guestBackend console.Backend = backend
+	if o.Config.GuestsClosed {
+		guestBackend = closedDraw{backend}
+	}
+	guests := console.NewGuests(guestBackend, 0)
+
 	injector := faults.New(n.network, o.Genesis.Authority, n.mesh, o.Logger)
 	n.validator.RequestBlock = n.engine.RequestBlock
 	injector.SetValidator(n.validator)

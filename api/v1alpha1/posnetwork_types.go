@@ -102,7 +102,7 @@ type PosNetworkSpec struct {
 	// +kubebuilder:default={}
 	Faucet Faucet `json:"faucet,omitzero"`
 
-	// console is the line console for nc (TCP port 9090). Its guest settings are part of the
+	// console is the line console for nc (TCP port 9090). Its fields guests, maxGuests and maxBalance are part of the
 	// genesis and immutable.
 	// +optional
 	// +kubebuilder:default={}
@@ -426,6 +426,11 @@ type Console struct {
 	// +kubebuilder:validation:Maximum=9007199254740991
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="maxBalance is part of the genesis and immutable; create a new network to change it"
 	MaxBalance int64 `json:"maxBalance,omitempty"`
+
+	// guestsClosed removes all guests from the lottery, and admits no new ones while it is true. A change restarts the
+	// nodes. It requires nodes of version 0.3.0 or later. The default is false.
+	// +optional
+	GuestsClosed bool `json:"guestsClosed,omitempty"`
 }
 
 // Disruption limits the effect of rollouts, stake changes and evictions.

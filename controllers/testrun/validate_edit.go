@@ -111,8 +111,9 @@ func findGenesisChange(before, after *v1alpha1.PosNetworkSpec) string {
 		return "spec.protocolVersion"
 	}
 
-	console := after.Console
-	console.Enabled = before.Console.Enabled // the only mutable field
+	console := after.Console // without the changes of its mutable fields
+	console.Enabled = before.Console.Enabled
+	console.GuestsClosed = before.Console.GuestsClosed
 
 	return cmp.Or(
 		findChangedField("spec.ledger.", before.Ledger, after.Ledger),

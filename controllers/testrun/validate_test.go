@@ -44,6 +44,7 @@ var mistakes = map[string]string{
 	`apply: {validators: [{name: bob, replicas: 100}]}`:          "more than 100 nodes",
 	`apply: {ledger: {blockReward: 7}}`:                          "spec.ledger.blockReward",
 	`apply: {faucet: {enabled: true}, console: {enabled: true}}`: "",
+	`apply: {console: {guestsClosed: true}}`:                     "",
 	`apply: {paused: true}`:                                      "paused",
 	`apply: {disruption: {allowDestructiveTests: true}}`:         "set it in the PosNetwork",
 

@@ -104,6 +104,7 @@ func New(in Input) (*Topology, error) {
 		own := overrides[v.Name]
 		c := newConfig(in, v, validators)
 		c.LogLevel = cmp.Or(ptr.Deref(own, v1alpha1.Validator{}).LogLevel, in.Spec.LogLevel, in.LogLevel)
+		c.GuestsClosed = in.Spec.Console.GuestsClosed
 		c.Pprof = (in.Spec.Pprof || in.Pprof) && c.Listen.Metrics != "" // on a laptop, only one node has that port
 		if err := c.Check(); err != nil {
 			return nil, fmt.Errorf("validator %s: %w", v.Name, err)

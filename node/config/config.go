@@ -106,6 +106,8 @@ type Config struct {
 	// Pprof serves profiles of the process at /debug/pprof/ on Listen.Metrics, which it requires. It is omitted
 	// when false, because older programs reject the field.
 	Pprof bool `json:"pprof,omitempty"`
+	// GuestsClosed rejects guests although the genesis allows them. It is omitted when false, like Pprof.
+	GuestsClosed bool `json:"guestsClosed,omitempty"`
 	// FirstStart states that the validator has never signed on this network. It is for nodes that
 	// start without files; the others read the FirstStartFile.
 	FirstStart bool `json:"-"`

@@ -108,6 +108,8 @@ func joinResponse(out message.Guest, err error) (any, error) {
 		return out, nil
 	case errdefs.KindOf(err) == errdefs.ResourceExhausted:
 		return nil, message.Errorf(message.StatusTooManyRequests, "You cannot take part: %v", err)
+	case errdefs.KindOf(err) == errdefs.PermissionDenied:
+		return nil, message.Errorf(message.StatusForbidden, "You cannot take part: %v", err)
 	}
 	return nil, message.Errorf(message.StatusServiceUnavailable, "The reading was rejected: %v", err)
 }

@@ -2,12 +2,14 @@ package page_test
 
 import (
 	"encoding/csv"
-	"fmt"
+	"errors"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/test/await"
 )
 
 func (c *class) keptResult() string {
@@ -51,29 +53,47 @@ func (c *class) outstayClass() {
 	c.checkResult()
 }
 
-// closeDraw restarts the network while a student is still in the draw.
+// closeDraw edits the manifest while a student is still in the draw. All nodes then restart.
 func (c *class) closeDraw() {
-	var storage string
-	c.projector.must(`return JSON.stringify(localStorage)`, &storage)
+	c.says("guestsClosed: true")
+	c.edit("posnet.yaml", "  console:\n", "  console:\n    guestsClosed: true\n")
 
-	c.says("The restart removes all guests from the draw")
-	c.run("down")
-	c.next("up")
+	c.says("All guests leave the draw, and cannot enter again.")
+	for _, node := range c.nodes() {
+		await.NoError(c.t, node.Name+" rejects guests", func() error { return c.checkClosed(node.URL) })
+	}
+	c.awaitStatus("all guests have left", func(s message.Status) bool { return s.Guests == 0 })
 
-	// Unlike the lesson, the test gets another port, for which the browser has another storage.
-	c.open(c.projector, devices[0])
-	c.projector.awaitText("Who wins")
-	c.projector.must(fmt.Sprintf(`Object.assign(localStorage, %s); dispatchEvent(
-		new StorageEvent("storage", { key: "posnet/tally/" }))`, storage), nil)
+	c.phone.reload()
+	c.phone.click("Enter the draw")
+	c.phone.awaitText("the draw is closed")
+	c.phone.visit("")
+
+	c.projector.reload()
 	c.projector.problems = nil // the lost connection
-
 	c.awaitPause()
 	c.checkResult()
 	c.projector.check("lesson")
 	c.projector.checkProjectors("lesson")
 	c.projector.assertNoText("♥")
+}
 
-	c.open(c.phone, devices[0]) // from now on, the teacher taps
+// checkClosed returns an error unless a node rejects a guest because the draw is closed.
+func (c *class) checkClosed(url string) error {
+	api, err := client.Dial(c.t.Context(), url, client.Options{})
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+
+	err = api.Do(c.t.Context(), message.OpJoin, joinArgs(1), nil)
+	if err == nil {
+		return errors.New("a guest has joined")
+	}
+	if rejection, ok := errors.AsType[*message.Error](err); ok && rejection.Status == message.StatusForbidden {
+		return nil
+	}
+	return err
 }
 
 func (c *class) saveResult() {

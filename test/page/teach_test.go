@@ -348,7 +348,7 @@ func (c *class) stopValidators() {
 	c.projector.awaitText("75 of 100 stake online, 67 needed")
 	c.awaitHeight(c.height() + 2)
 
-	c.says("With two it pauses")
+	c.says("With two it halts")
 	c.next("stop")
 	c.projector.awaitText("50 of 100 stake online, 67 needed. No block can be made")
 	c.awaitPause()
@@ -359,7 +359,7 @@ func (c *class) stopValidators() {
 	c.projector.click("Validators")
 	c.projector.awaitText(`halted.*bob\s+○ offline.*\s[1-9][\d,]* last known.*carol.*No block can be made`)
 
-	c.says("`posnet start bob` ends the pause.")
+	c.says("`posnet start bob` lets the book continue.")
 	c.run("start bob")
 	c.awaitHeight(paused + 1)
 

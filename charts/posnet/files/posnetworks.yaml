@@ -369,7 +369,8 @@ spec:
               console:
                 default: {}
                 description: console is the line console for nc (TCP port 9090). Its
-                  guest settings are part of the genesis and immutable.
+                  fields guests, maxGuests and maxBalance are part of the genesis
+                  and immutable.
                 properties:
                   enabled:
                     default: false
@@ -385,6 +386,12 @@ spec:
                     - message: guests is part of the genesis and immutable; create
                         a new network to change it
                       rule: self == oldSelf
+                  guestsClosed:
+                    description: guestsClosed removes all guests from the lottery,
+                      and admits no new ones while it is true. A change restarts the
+                      nodes. It requires nodes of version 0.3.0 or later. The default
+                      is false.
+                    type: boolean
                   maxBalance:
                     default: 1000000
                     description: maxBalance is the maximum weight of a guest in the
