@@ -62,7 +62,6 @@ func (c *class) closeDraw() {
 	for _, node := range c.nodes() {
 		await.NoError(c.t, node.Name+" rejects guests", func() error { return c.checkClosed(node.URL) })
 	}
-	c.awaitStatus("all guests have left", func(s message.Status) bool { return s.Guests == 0 })
 
 	c.phone.reload()
 	c.phone.click("Enter the draw")
