@@ -322,13 +322,13 @@ func (c *class) tryRules() {
 	c.says("A second one after 20 seconds completes the block.")
 	c.getTokens()
 	c.awaitHeight(before + 1)
-	c.phone.awaitText("1,000 tokens")
+	c.phone.awaitText("2,000 tokens")
 
 	c.says("With `pool.age` the block comes after 20 seconds.")
 	c.setRule("pool.age")
 	tapped := time.Now()
 	c.phone.click("Get tokens")
-	c.phone.awaitText("2,000 tokens")
+	c.phone.awaitText("3,000 tokens")
 	if wait := time.Unix(0, int64(c.newestBlocks(1)[0].Time)).Sub(tapped); wait < ruleTime {
 		c.t.Errorf("the block came after %v", wait)
 	}
