@@ -72,7 +72,15 @@ func (p *tab) visitInChinese(n *inprocess.Network) {
 	p.t.Helper()
 
 	p.click("中文")
-	p.checkChinese("丢弃发出的消息.*unsubscribe")
+	p.checkChinese("可先在此试用.*unsubscribe")
+
+	// On a busy host, an earlier fault can expire while the page loads.
+	order := message.Faults{Test: "test", Cut: []string{"dave"}, Duration: message.MaxFaultDuration}
+	if _, err := n.Nodes[0].Dial().SetFaults(p.t.Context(), n.Design.Authority, order); err != nil {
+		p.t.Fatal(err)
+	}
+	p.checkChinese("丢弃发出的消息")
+
 	p.checkChineseViews(map[string]string{
 		"":             "余额与获胜次数",
 		"blocks":       "为什么？",
@@ -93,7 +101,6 @@ func (p *tab) visitInChinese(n *inprocess.Network) {
 	p.click("来自水龙头")
 	p.checkChinese("下载证明")
 
-	order := message.Faults{Test: "test", Cut: []string{"dave"}, Duration: message.MaxFaultDuration}
 	until := message.Timestamp(time.Now().Add(time.Hour).UnixNano())
 	for _, fault := range []string{
 		"disconnect bob dave", "partition alice,bob carol", "cut dave:", "stop bob", "wipe bob", "equivocate dave",

@@ -65,7 +65,7 @@ func (c *class) closeDraw() {
 
 	c.phone.reload()
 	c.phone.click("Enter the draw")
-	c.phone.awaitText("the draw is closed")
+	c.phone.awaitText("The draw is closed")
 	c.phone.visit("")
 
 	c.projector.reload()
@@ -141,5 +141,57 @@ func TestTallyOutlastsTheNode(t *testing.T) {
 
 	if want := "200,a60,b60,c60"; got != want {
 		t.Errorf("the number of guests and the first wins are %s, want %s", got, want)
+	}
+}
+
+func TestShortVisitsDoNotStopTheTally(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	p.open(serveFiles(t) + "/vendor.js") // any page of the origin
+
+	var isKept struct{ AfterVisits, AfterClass bool }
+	p.must(`
+		const { addReport, tally } = await import("/tally.js");
+		const group = (names, heights) => [...names].map((session) => ({ session, heights, won: heights / 5 }));
+
+		let result = tally.value;
+		const report = (draws, ...groups) => {
+			result = addReport(result, { from: 1, draws, guests: groups.flat() });
+			return result.isKept;
+		};
+
+		report(100, group("abcd", 100));
+		report(110, group("abcd", 110), group("12345", 10));
+		return { afterVisits: report(120, group("abcd", 120)), afterClass: report(130, group("ab", 130)) };`, &isKept)
+
+	if isKept.AfterVisits || !isKept.AfterClass {
+		t.Errorf("the result is kept: %+v, want only after half of the class has left", isKept)
+	}
+}
+
+func TestManyBalancesFitTheProjector(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	node, x := startClassroom(t)
+	api := node.Dial()
+	for balance := 1; balance <= 12; balance++ {
+		args := map[string]any{"balance": balance, "bpm": 70, "lease": true}
+		if err := api.Do(t.Context(), message.OpJoin, args, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	projector := projectors[0]
+	p.setViewport(projector.width, projector.height)
+	p.open(x.url)
+	p.awaitText(`(Balance \d+.*){12}`)
+	p.keepPicture("balances")
+
+	var height int
+	p.must(`return document.documentElement.scrollHeight`, &height)
+	if height > projector.height {
+		t.Errorf("the page is %d pixels high, want at most %d", height, projector.height)
 	}
 }

@@ -177,12 +177,17 @@ func (c *stakingClass) jail() {
 		return nil
 	})
 	c.open(c.projector, devices[0])
+	c.delegate("dave") // the reset has ended the first delegation
 
-	c.says("dave is jailed, and his band is hatched. He loses no token, but he and his delegators earn nothing.")
+	c.says("dave is *jailed*: excluded from the lottery. His band on *Live* turns striped.")
+	c.says("He loses no token, but he and his delegators earn nothing.")
 	c.next("stop")
 	jailed := c.awaitDave(message.ValidatorJailed)
 	share := c.shares()["dave"]
 	c.projector.awaitText(`dave was jailed.*Hatched.*dave\s+jailed\s+20\.0% → [12]\d\.\d%`)
+	await.NoError(c.t, "the wallet marks jail differently from a ban", func() error {
+		return c.delegator.run(`if (!document.querySelector(".tag.jailed")) throw new Error("not found")`, nil)
+	})
 
 	c.awaitHeight(c.height() + 10)
 	if dave := c.awaitDave(message.ValidatorJailed); dave.OwnStake != jailed.OwnStake || dave.Slashed > 0 {
@@ -199,8 +204,6 @@ func (c *stakingClass) jail() {
 }
 
 func (c *stakingClass) slash() {
-	c.delegate("dave") // the reset for the jail has ended the first delegation
-
 	c.says("dave and his delegators lose 5 %, and he is banned")
 	c.next("fault")
 
@@ -243,7 +246,7 @@ func (c *stakingClass) compound() {
 	c.next("up")
 
 	// Ten runs without a majority happen in one of a million lessons.
-	c.says("one validator has more than half of the stake in three of four runs")
+	c.says("In three of four runs, one validator then holds more than half of the stake")
 	for run := 1; ; run++ {
 		_, largest := c.extremes()
 		if largest > 50 {

@@ -238,7 +238,7 @@ func (c *class) examineDraw() {
 	c.says("Not before the previous block")
 	c.projector.awaitText(`Nobody knew it before that block`)
 
-	c.says("Each phone repeats the draw, so it cannot name another winner.")
+	c.says("Each phone repeats the draw, so the computer cannot name another winner.")
 	c.says("But it could lie about the balances of guests")
 	c.phone.visit("draw/%d", height)
 	c.phone.awaitText("Why did " + name + " win.*Recomputed in your browser: same winner.*Not verified: the balances")
@@ -247,7 +247,7 @@ func (c *class) examineDraw() {
 	c.projector.click("Draw 10,000 times")
 	c.projector.awaitText(`with 100\s+100 each\s+8[3-7]\.\d%.*with 10\s+10 each\s+[7-9]\.\d%.*Drawn 10,000`)
 
-	c.says("Move the slider of the group with 10 to its end, and draw again. Now both groups win about 48 %.")
+	c.says("Move the poorer group's slider fully to the right, and draw again. Now both groups win about 48 %.")
 	c.projector.moveSliderToEnd(1)
 	c.projector.awaitText(`14 guests with 10\s+100 each\s+48\.3%.*With these`)
 	c.projector.click("Draw 10,000 times")
@@ -319,7 +319,7 @@ func (c *class) tryRules() {
 		c.t.Fatalf("one record made block %d", height)
 	}
 
-	c.says("A second one after 20 seconds completes the block.")
+	c.says("Click again after 20 seconds, and the block comes.")
 	c.getTokens()
 	c.awaitHeight(before + 1)
 	c.phone.awaitText("2,000 tokens")

@@ -73,7 +73,7 @@ function Position(d) {
   return html`
     <div class="position">
       <b><${Participant} id=${d.validator} name=${d.name} /></b>
-      ${d.state !== "active" && html` <span class="tag">${t(`state.${d.state}`)}</span>`}
+      ${d.state !== "active" && html` <span class="tag ${d.state}">${t(`state.${d.state}`)}</span>`}
       <dl>
         ${bonded > 0 && row(t("stake.bonded"), number(bonded))}
         ${d.pending > 0 && row(t("bondsAt", until(d.epochEnd)), number(d.pending))}

@@ -30,7 +30,8 @@ export async function enter(balance, bpm) {
     guest.value = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true }));
     confirmed.value = true;
   } catch (error) {
-    guestMessage.value = error;
+    const isClosed = error instanceof RejectedError && error.status === 403;
+    guestMessage.value = isClosed ? t("drawClosed") : error;
   } finally {
     client?.close();
     entering.value = false;

@@ -2,6 +2,7 @@
 import { computed } from "./vendor.js";
 import { fairness, status } from "./live.js";
 import { stored } from "./storage.js";
+import { sum } from "./ui.js";
 
 /** @import { Fairness, GuestStats } from "./client.js" */
 
@@ -18,6 +19,8 @@ import { stored } from "./storage.js";
 const maxGuests = 200;
 /** With fewer guests or wins, it is a trial, whose end does not stop the count. */
 const minClass = { guests: 4, wins: 50 };
+/** Half of a class exceeds this share even if it came late. One student's short visits under many names do not. */
+const minDepartedShare = 1 / 3;
 
 /** @type {Tally} */
 const empty = { network: "", height: 0, guests: [], peak: 0, isKept: false };
@@ -36,6 +39,14 @@ export function longestStaying(guests, limit) {
 }
 
 /**
+ * Returns the share of the guests that have left, each weighted by its time in the draw.
+ * @param {GuestStats[]} guests
+ */
+function departedShare(guests) {
+  return sum(guests, (g) => (g.left ? g.heights : 0)) / sum(guests, (g) => g.heights);
+}
+
+/**
  * Adds the report of a node. Counting stops when half of a class has left, because the rest would win all blocks.
  * @param {Tally} old
  * @param {Fairness} report
@@ -46,17 +57,20 @@ export function addReport(old, { from, draws, guests }) {
   if (old.isKept || !guests || height <= old.height) return old;
 
   const present = guests.filter((g) => !g.left).length;
-  const wins = old.guests.reduce((n, g) => n + g.won, 0);
+  const wins = sum(old.guests, (g) => g.won);
   const isClass = old.peak >= minClass.guests && wins >= minClass.wins;
-  if (isClass && 2 * present <= old.peak) return { ...old, isKept: true };
 
   const reports = [...old.guests.map((g) => ({ ...g, left: true })), ...guests];
   const newest = new Map(reports.map((g) => [`${g.session}/${g.balance}`, g]));
+  const all = [...newest.values()];
+
+  const hasClassLeft = 2 * present <= old.peak && departedShare(all) >= minDepartedShare;
+  if (isClass && hasClassLeft) return { ...old, isKept: true };
 
   return {
     ...old,
     height,
-    guests: longestStaying([...newest.values()], maxGuests),
+    guests: longestStaying(all, maxGuests),
     peak: isClass ? Math.max(old.peak, present) : present,
   };
 }
