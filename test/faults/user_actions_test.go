@@ -76,6 +76,7 @@ var exemptCommands = map[string]string{
 	"balance": onlyReads, "delegations": onlyReads, "events": onlyReads, "history": onlyReads, "watch": onlyReads,
 	"completion": noNetwork, "help": noNetwork, "init": noNetwork, "key": noNetwork, "version": noNetwork,
 	"fork": ownNetwork, "test": ownNetwork,
+	"lab check": "it needs the builder rule of the lab; test/lab runs it",
 }
 
 func always(*model) bool       { return true }
