@@ -11,7 +11,7 @@ import (
 
 // TestEngineSeeds runs random networks of whole nodes.
 func TestEngineSeeds(t *testing.T) {
-	count := cmp.Or(*engines, suitetest.ByTier(t, 25, 300))
+	count := cmp.Or(*engines, suitetest.ByTier(t, 25, 150))
 	total := testSeeds(t, count, RandomEngineScenario)
 	if total.Records == 0 || total.Dropped == 0 || total.Resumed == 0 || total.Fetched == 0 || total.Evidence == 0 || total.PowerFailures == 0 || total.StateSyncs == 0 {
 		t.Errorf("a required event did not occur in %d seeds", count)

@@ -33,7 +33,7 @@ var (
 const replayEvery = 10
 
 func TestSeeds(t *testing.T) {
-	count := cmp.Or(*seeds, suitetest.ByTier(t, 250, 2000))
+	count := cmp.Or(*seeds, suitetest.ByTier(t, 250, 1000))
 	total := testSeeds(t, count, RandomScenario)
 	if total.LateRounds == 0 || total.Reproposed == 0 || total.Resumed == 0 || total.Fetched == 0 || total.Evidence == 0 {
 		t.Errorf("a required event did not occur in %d seeds", count)

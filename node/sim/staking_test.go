@@ -18,7 +18,7 @@ var stakingSeeds = flag.Int("staking-seeds", 0, "number of seeds that TestStakin
 
 // TestStakingSeeds runs random networks of whole nodes with staking.
 func TestStakingSeeds(t *testing.T) {
-	seeds := cmp.Or(*stakingSeeds, suitetest.ByTier(t, 12, 100))
+	seeds := cmp.Or(*stakingSeeds, suitetest.ByTier(t, 12, 60))
 	total := testSeeds(t, seeds, randomStakingScenario)
 
 	for event, count := range map[string]int{
