@@ -395,44 +395,6 @@ type APIService struct {
 	AppProtocol string `json:"appProtocol,omitempty"`
 }
 
-// Console is the line console of the nodes.
-//
-// +kubebuilder:validation:XValidation:rule="!has(self.guests) || !self.guests || (has(self.enabled) && self.enabled)",fieldPath=".guests",message="guests use the console: console.guests requires console.enabled"
-type Console struct {
-	// enabled starts the console.
-	// +optional
-	// +kubebuilder:default=false
-	Enabled bool `json:"enabled,omitempty"`
-
-	// guests allows users of the web page, the client API and the console to take part in the lottery.
-	// It requires console.enabled.
-	// +optional
-	// +kubebuilder:default=false
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="guests is part of the genesis and immutable; create a new network to change it"
-	Guests bool `json:"guests,omitempty"`
-
-	// maxGuests limits how many guests take part at the same time.
-	// +optional
-	// +kubebuilder:default=100
-	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=1000
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="maxGuests is part of the genesis and immutable; create a new network to change it"
-	MaxGuests int32 `json:"maxGuests,omitempty"`
-
-	// maxBalance is the maximum weight of a guest in the lottery.
-	// +optional
-	// +kubebuilder:default=1000000
-	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=9007199254740991
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="maxBalance is part of the genesis and immutable; create a new network to change it"
-	MaxBalance int64 `json:"maxBalance,omitempty"`
-
-	// guestsClosed removes all guests from the lottery, and admits no new ones while it is true. A change restarts the
-	// nodes. It requires nodes of version 0.3.0 or later. The default is false.
-	// +optional
-	GuestsClosed bool `json:"guestsClosed,omitempty"`
-}
-
 // Disruption limits the effect of rollouts, stake changes and evictions.
 type Disruption struct {
 	// allowQuorumLoss allows rollouts, stake changes and evictions to pause the chain if that is inevitable. For
