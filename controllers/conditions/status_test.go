@@ -114,8 +114,9 @@ func TestConditions(t *testing.T) {
 			"Degraded": "True ValidatorsOffline: validators offline: c",
 		}},
 		{"the validator with the most stake is offline", func(o *conditions.Observation) { o.Nodes[0].Status = nil }, running, v1alpha1.PhaseHalted, map[string]string{
-			"Ready":      "False QuorumLost: validators with 60 of a total stake of 160",
-			"QuorumLost": "True InsufficientStake: validators with 60 of a total stake of 160 are online; more than two thirds are required: the chain is halted",
+			"Ready": "False QuorumLost: validators with 60 of a total stake of 160",
+			"QuorumLost": "True InsufficientStake: validators with 60 of a total stake of 160 are online; " +
+				"more than two thirds are required: the chain is halted",
 		}},
 		{"no node has responded yet", func(o *conditions.Observation) {
 			*o = conditions.Observation{Time: startTime, Nodes: []conditions.Node{{Name: "a", Stake: 5}, {Name: "b", Stake: 6}}}

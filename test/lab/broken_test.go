@@ -54,6 +54,7 @@ func always(kind int, response string) http.HandlerFunc {
 	return onRequest(func(ws *websocket.Conn, _ []byte) { ws.WriteMessage(kind, []byte(response)) })
 }
 
+// drip is a server that sends its response one byte at a time, so that it is never silent.
 func drip(ws *websocket.Conn, _ []byte) {
 	_, err := io.WriteString(ws.NetConn(), "\x81\x7e\xff\xff") // a text frame of 65,535 bytes
 	for err == nil {
@@ -152,7 +153,7 @@ func TestEndlessChain(t *testing.T) {
 	url := serve(t, onRequest(func(ws *websocket.Conn, text []byte) {
 		var request struct{ Args struct{ Start int } }
 		json.Unmarshal(text, &request)
-		time.Sleep(20 * time.Millisecond)
+		time.Sleep(20 * time.Millisecond) // the latency of this server; without it, the endless loop takes a core
 
 		const page = `{"status":200,"response":{"pool":[],"blocks":[{"items":[]}],"next":%d}}`
 		ws.WriteMessage(websocket.TextMessage, fmt.Appendf(nil, page, request.Args.Start+1))

@@ -75,7 +75,8 @@ func checkFirstBlock(t *testing.T, response string) {
 	t.Helper()
 	const hash = `"[0-9a-f]{64}"`
 	names := regexp.MustCompile(`^\{"status":200,"error":"OK","response":\{"blocks":\[\{"index":1,"timestamp":"[^"]+","prevHash":` + hash +
-		`,"hash":` + hash + `,"validator":` + hash + `,"round":[0-9]+,"bpm":0,"items":\[(.*)\],"name":"(?:alice|bob|carol|dave)","proposer":` + hash + `\}\],"next":1\}\}$`)
+		`,"hash":` + hash + `,"validator":` + hash + `,"round":[0-9]+,"bpm":0,"items":\[(.*)\]` +
+		`,"name":"(?:alice|bob|carol|dave)","proposer":` + hash + `\}\],"next":1\}\}$`)
 	found := names.FindStringSubmatch(response)
 	if found == nil {
 		t.Fatalf("the chain is %s", response)

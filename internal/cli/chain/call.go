@@ -91,22 +91,33 @@ func (c *caller) run(cmd *cobra.Command, requests []string) (err error) {
 
 // send sends the requests over HTTP, or over the websocket of a server that has nothing else.
 func (c *caller) send(ctx context.Context, requests []string) error {
-	err := c.probeHTTP(ctx)
-	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
-		socket, dialErr := endpoint.DialSocket(ctx, c.url, c.timeout)
-		if dialErr == nil {
-			defer socket.Close()
-			return c.exchange(ctx, socket, requests)
-		}
-		if errors.Is(dialErr, context.DeadlineExceeded) {
-			return dialErr
-		}
+	httpErr := c.probeHTTP(ctx)
+	switch {
+	case httpErr == nil:
+		return c.postAll(ctx, requests)
+	case errors.Is(httpErr, context.DeadlineExceeded):
+		return httpErr
 	}
 
-	for i := 0; i < len(requests) && err == nil; i++ {
-		err = c.post(ctx, requests[i])
+	socket, err := endpoint.DialSocket(ctx, c.url, c.timeout)
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return err
+	case err != nil:
+		return httpErr // it says more about what responds at this address
 	}
-	return err
+	defer socket.Close()
+
+	return c.exchange(ctx, socket, requests)
+}
+
+func (c *caller) postAll(ctx context.Context, requests []string) error {
+	for _, request := range requests {
+		if err := c.post(ctx, request); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // probeHTTP returns an error if the user has named a websocket whose server takes no requests over HTTP. It sends a
