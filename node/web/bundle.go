@@ -1,6 +1,7 @@
 package web
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -55,7 +56,8 @@ func bundled(dir fs.FS) (map[string][]byte, error) {
 	return b.sources, nil
 }
 
-// readSources returns the files of the subdirectories of dir by name.
+// readSources returns the files of the subdirectories of dir by name. All are text, and their lines end with LF,
+// also if they were saved on Windows.
 func readSources(dir fs.FS) (map[string][]byte, error) {
 	paths, err := fs.Glob(dir, "*/*")
 	if err != nil {
@@ -69,9 +71,11 @@ func readSources(dir fs.FS) (map[string][]byte, error) {
 			return nil, fmt.Errorf("two files would be served as /%s: rename %s", name, source)
 		}
 
-		if sources[name], err = fs.ReadFile(dir, source); err != nil {
+		text, err := fs.ReadFile(dir, source)
+		if err != nil {
 			return nil, err
 		}
+		sources[name] = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 	}
 
 	return sources, nil

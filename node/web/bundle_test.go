@@ -1,7 +1,10 @@
 package web
 
 import (
+	"bytes"
+	"io/fs"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -58,5 +61,24 @@ func TestNamesOfClientAndPageAreUnique(t *testing.T) {
 	_, err := readSources(fstest.MapFS{"client/a.js": {}, "page/a.js": {}})
 	if err == nil || !strings.Contains(err.Error(), "rename page/a.js") {
 		t.Errorf("got %v", err)
+	}
+}
+
+// An editor on Windows can save the sources with CRLF, whatever Git checks out.
+func TestLineEndsOfTheSourcesDoNotChangeThePage(t *testing.T) {
+	paths, err := fs.Glob(assets, "*/*")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	converted := fstest.MapFS{}
+	for _, path := range paths {
+		source, _ := assets.ReadFile(path)
+		converted[path] = &fstest.MapFile{Data: regexp.MustCompile(`\r?\n`).ReplaceAll(source, []byte("\r\n"))}
+	}
+
+	want, _ := bundled(assets)
+	if got, err := bundled(converted); err != nil || !maps.EqualFunc(got, want, bytes.Equal) {
+		t.Errorf("with CRLF, the files of the page differ (error: %v)", err)
 	}
 }
