@@ -58,7 +58,7 @@ func isOutsideModule(tree fs.FS, dir string) bool {
 	return err == nil || name == "testdata" || name == "node_modules" || strings.HasPrefix(name, ".")
 }
 
-// readUses returns the imports of a file, and the names that it uses of packages such as time: "time.Now".
+// readUses returns the imports of a file, and the names that it uses of the standard library, such as "time.Now".
 func readUses(tree fs.FS, name string) ([]string, error) {
 	source, err := fs.ReadFile(tree, name)
 	if err != nil {
@@ -76,9 +76,13 @@ func readUses(tree fs.FS, name string) ([]string, error) {
 		case *ast.ImportSpec:
 			imported := strings.Trim(n.Path.Value, "\"`")
 			uses = append(uses, imported)
+			if isStandard := !strings.Contains(imported, "."); !isStandard {
+				continue
+			}
+
 			if n.Name == nil {
-				imports[imported] = imported
-			} else if !strings.Contains(imported, "/") {
+				imports[path.Base(imported)] = imported
+			} else {
 				imports[n.Name.Name] = imported
 			}
 		case *ast.SelectorExpr:

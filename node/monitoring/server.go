@@ -14,7 +14,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	dto "github.com/prometheus/client_model/go"
 
+	"github.com/posnet/posnet/internal/basics/httplog"
 	"github.com/posnet/posnet/node/quota"
 )
 
@@ -59,7 +61,8 @@ type Server struct {
 
 // Serve serves l until ctx is canceled, and then returns nil.
 func (s Server) Serve(ctx context.Context, l net.Listener) error {
-	mux := newMux(s.Probes, s.Metrics)
+	log := httplog.New(s.Logger)
+	mux := newMux(s.Probes, metricsHandler(s.Metrics, log))
 	if s.Pprof {
 		handlePprof(mux)
 	}
@@ -67,8 +70,9 @@ func (s Server) Serve(ctx context.Context, l net.Listener) error {
 	server := &http.Server{
 		Handler: mux, ReadHeaderTimeout: requestTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
 		MaxHeaderBytes: maxHeaderBytes, ConnState: quota.New(maxConnections, 0).ConnState(),
-		ErrorLog: slog.NewLogLogger(s.Logger.Handler(), slog.LevelDebug),
 	}
+	log.Attach(server)
+
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("monitoring on %s: %w", l.Addr(), err)
@@ -76,9 +80,22 @@ func (s Server) Serve(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-func newMux(p Probes, metrics *prometheus.Registry) *http.ServeMux {
+// metricsHandler serves the metrics, and logs the errors of their collectors. The registry turns a panic into such an error.
+func metricsHandler(metrics *prometheus.Registry, log *httplog.Log) http.Handler {
+	gather := func() ([]*dto.MetricFamily, error) {
+		families, err := metrics.Gather()
+		if err != nil {
+			log.Defect("collecting metrics failed", "error", err)
+		}
+		return families, err
+	}
+
+	return promhttp.HandlerFor(prometheus.GathererFunc(gather), promhttp.HandlerOpts{Registry: metrics})
+}
+
+func newMux(p Probes, metrics http.Handler) *http.ServeMux {
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{Registry: metrics}))
+	mux.Handle("GET /metrics", metrics)
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		if err := p.Alive(); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)

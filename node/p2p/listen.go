@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"github.com/gorilla/websocket"
 	"golang.org/x/time/rate"
 
+	"github.com/posnet/posnet/internal/basics/httplog"
 	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/node/quota"
 )
@@ -45,12 +45,12 @@ func (m *Mesh) newServer() *http.Server {
 		ReadTimeout:       m.timeouts.handshakeTimeout,
 		WriteTimeout:      m.timeouts.handshakeTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,
-		ErrorLog:          slog.NewLogLogger(m.log.Handler(), slog.LevelDebug),
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
 			return context.WithValue(ctx, connContextKey{}, c.(*tls.Conn).NetConn())
 		},
 	}
 	s.SetKeepAlivesEnabled(false)
+	httplog.New(m.log).Attach(s)
 	return s
 }
 

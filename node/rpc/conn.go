@@ -109,12 +109,17 @@ func (c *conn) serve() {
 	stop := context.AfterFunc(c.ctx, func() { _ = c.corkConn.SetWriteDeadline(time.Now().Add(closeTimeout)) })
 	defer stop()
 
+	// Subscriptions and the guest must also end if an operation panics.
+	defer func() {
+		c.cancel(nil)
+		close(readerDone)
+		<-writerDone
+		c.merges.Wait()
+		c.server.hub.remove(c)
+		c.leaveDraw()
+	}()
+
 	c.read()
-	close(readerDone)
-	<-writerDone
-	c.merges.Wait()
-	c.server.hub.remove(c)
-	c.leaveDraw()
 }
 
 // closeWithReason closes the connection. Only the first reason is sent.

@@ -1,0 +1,70 @@
+// Package httplog logs the failures of an HTTP server: its own defects as errors, and the mistakes of its clients at
+// the debug level.
+package httplog
+
+import (
+	"fmt"
+	"log/slog"
+	"net/http"
+	"runtime/debug"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/posnet/posnet/internal/basics/printable"
+)
+
+const (
+	// A client can repeat a request that hits a defect, and each stack trace takes kilobytes. So that it cannot push
+	// everything else out of the log, errors beyond errorBurst are logged only once per errorInterval.
+	errorBurst    = 10
+	errorInterval = 10 * time.Second
+
+	// maxRequestBytes limits the logged method and path, which the client chooses.
+	maxRequestBytes = 200
+)
+
+// Log is the log of one server.
+type Log struct {
+	logger  *slog.Logger
+	limiter *rate.Limiter
+}
+
+// New returns a log that writes to a logger.
+func New(logger *slog.Logger) *Log {
+	return &Log{logger: logger, limiter: rate.NewLimiter(rate.Every(errorInterval), errorBurst)}
+}
+
+// Attach makes a server write to the log. The server must have its handler, and must not have started.
+func (l *Log) Attach(server *http.Server) {
+	server.ErrorLog = slog.NewLogLogger(l.logger.Handler(), slog.LevelDebug) // such as a failed TLS handshake
+
+	handler := server.Handler
+	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		defer l.logPanic(r)
+		handler.ServeHTTP(w, r)
+	})
+}
+
+// Defect logs an error of the server that a request has exposed. The arguments are those of slog.
+func (l *Log) Defect(message string, args ...any) {
+	if l.limiter.Allow() {
+		l.logger.Error(message, args...)
+	}
+}
+
+// logPanic must be deferred. After a panic, the server closes the connection, because the response may be half sent.
+func (l *Log) logPanic(r *http.Request) {
+	value := recover()
+	if value == nil {
+		return
+	}
+
+	isDeliberate := value == http.ErrAbortHandler //nolint:errorlint // net/http also compares the value itself
+	if !isDeliberate {
+		request := printable.Line(r.Method+" "+r.URL.Path, maxRequestBytes)
+		l.Defect("handler panicked", "error", fmt.Sprint(value), "request", request, "stack", string(debug.Stack()))
+	}
+
+	panic(http.ErrAbortHandler)
+}
