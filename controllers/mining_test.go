@@ -3,7 +3,6 @@ package controllers_test
 import (
 	"context"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
@@ -82,9 +81,7 @@ func TestMiningRequests(t *testing.T) {
 
 func TestMiningWithPlugin(t *testing.T) {
 	suitetest.FullOnly(t, "waits for timeouts in real time")
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not installed")
-	}
+	suitetest.NeedProgram(t, "kubectl")
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", fourValidators+idleBuilder)

@@ -176,7 +176,7 @@ func (s *shell) run(args ...string) string {
 	cmd.Stdout = stdout
 	cmd.Stderr = &out
 	cmd.Dir = s.dir
-	cmd.Env = append(os.Environ(), "POSNET_URL=", "POSNET_DIR=", "HOME="+s.dir, "XDG_CONFIG_HOME="+s.dir)
+	cmd.Env = append(os.Environ(), "HOME="+s.dir, "XDG_CONFIG_HOME="+s.dir)
 
 	if err := cmd.Run(); err != nil {
 		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out.String())

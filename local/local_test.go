@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/local"
 	"github.com/posnet/posnet/local/logs"
 	"github.com/posnet/posnet/local/manifest"

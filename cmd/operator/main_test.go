@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/controllers"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
 func TestFlagValidation(t *testing.T) {

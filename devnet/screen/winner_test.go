@@ -27,6 +27,7 @@ console.log(readFileSync(0, "utf8").trim().split("\n").map(guestName).join("\n")
 func namesOnPage(t *testing.T, keys []types.PublicKey) []string {
 	t.Helper()
 
+	suitetest.FullOnly(t, "JavaScript") // the first tier must not depend on the host's version of Node
 	suitetest.DependOnSources(t, "node/web")
 	if _, err := exec.LookPath("node"); err != nil {
 		suitetest.SkipMissing(t, "node is not installed: install Node 20.19 or later")

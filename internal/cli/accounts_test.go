@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/usage"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"

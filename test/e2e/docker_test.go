@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var (
@@ -72,7 +73,7 @@ func testCompose(t *testing.T, host *cluster.Host, image cluster.Image) {
 	compose := "docker compose"
 	if exec.Command("docker", "compose", "version").Run() != nil {
 		if compose = "docker-compose"; exec.Command(compose, "version").Run() != nil {
-			t.Skip("neither docker compose nor docker-compose is installed")
+			suitetest.SkipMissing(t, "neither docker compose nor docker-compose is installed: install one")
 		}
 	}
 	text, err := os.ReadFile(host.SourcePath("docs/compose.yaml"))

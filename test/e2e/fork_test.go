@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"fmt"
-	"os/exec"
 	"strings"
 	"testing"
 
@@ -14,15 +13,14 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
 // testFork forks a network with kubectl posnet. The fork has the balances and takes over the clients,
 // while the original continues.
 func testFork(t *testing.T, w *suite) {
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not installed")
-	}
+	suitetest.NeedProgram(t, "kubectl")
 	p := newPlugin(t, w)
 	source := w.create(t, "origin", fourValidators+"  ledger: {blockReward: 0, devAccounts: {count: 2, balance: 1000}}\n")
 	source.awaitRunning(t)

@@ -22,15 +22,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
 // testKubectl uses the network of the sample with kubectl posnet, while a restart breaks the
 // forwarded ports.
 func testKubectl(t *testing.T, w *suite) {
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not installed")
-	}
+	suitetest.NeedProgram(t, "kubectl")
 	n := w.quickstart(t)
 	p := newPlugin(t, w)
 	if out := p.run(t, "status", "quickstart"); !strings.Contains(out, "4/4") {

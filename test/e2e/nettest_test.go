@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func testNetworkTests(t *testing.T, w *suite) { runSamples(t, w, "no-quorum", "join-under-load") }
@@ -22,9 +23,7 @@ func testConformance(t *testing.T, w *suite) { runSamples(t, w, "conformance") }
 
 // runSamples runs samples with kubectl posnet test.
 func runSamples(t *testing.T, w *suite, samples ...string) {
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not installed")
-	}
+	suitetest.NeedProgram(t, "kubectl")
 	p := newPlugin(t, w)
 	for _, sample := range samples {
 		file := w.host.SourcePath("config", "samples", "tests", sample+".yaml")
@@ -47,9 +46,7 @@ spec:
 
 // testByzantine lets one validator equivocate and wipes another one, while a command uses the network.
 func testByzantine(t *testing.T, w *suite) {
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not installed")
-	}
+	suitetest.NeedProgram(t, "kubectl")
 
 	n := w.create(t, "byzantine", fourValidators+"  disruption: {allowDestructiveTests: true}\n")
 	p := newPlugin(t, w)

@@ -3,19 +3,17 @@
 package e2e
 
 import (
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // testPenalties runs the samples of slashing and jail.
 func testPenalties(t *testing.T, w *suite) {
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not installed")
-	}
+	suitetest.NeedProgram(t, "kubectl")
 
 	p := newPlugin(t, w)
 	for _, sample := range []string{"double-sign", "downtime"} {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/endpoint"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"

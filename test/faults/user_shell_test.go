@@ -93,7 +93,7 @@ func (s *shell) execute(timeout time.Duration, line string) output {
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "sh", "-c", "exec "+line)
 	cmd.Dir = s.dir
-	cmd.Env = append(cmd.Environ(), "HOME="+s.dir, "XDG_CONFIG_HOME=", "POSNET_DIR=", "POSNET_URL=")
+	cmd.Env = append(cmd.Environ(), "HOME="+s.dir, "XDG_CONFIG_HOME=")
 	cmd.Stdout = &stdout
 	cmd.Stderr = &stderr
 	cmd.WaitDelay = stepTimeout

@@ -76,7 +76,7 @@ func check(t *testing.T, err error) {
 func (r *run) command(args string) *exec.Cmd {
 	cmd := exec.Command("posnet", strings.Fields(args)...)
 	cmd.Dir = r.dir
-	cmd.Env = append(cmd.Environ(), "ORPHANS="+r.dir, "TMPDIR="+r.dir, "POSNET_DIR=", "POSNET_URL=")
+	cmd.Env = append(cmd.Environ(), "ORPHANS="+r.dir, "TMPDIR="+r.dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 
 	return cmd

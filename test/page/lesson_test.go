@@ -119,7 +119,7 @@ func (l *lesson) try(command string) (string, error) {
 
 	cmd := exec.CommandContext(ctx, l.program, strings.Fields(command)...)
 	cmd.Dir = l.dir
-	cmd.Env = append(os.Environ(), "POSNET_URL=", "POSNET_DIR=", "HOME="+l.dir, "XDG_CONFIG_HOME="+l.dir)
+	cmd.Env = append(os.Environ(), "HOME="+l.dir, "XDG_CONFIG_HOME="+l.dir)
 	out, err := cmd.CombinedOutput()
 
 	return string(out), err

@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"testing"
+
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
 func TestInterruptedForward(t *testing.T) {

@@ -20,7 +20,7 @@ func BenchmarkDev(b *testing.B) {
 	posnet := func(b *testing.B, args ...string) {
 		cmd := exec.Command(program, args...)
 		cmd.Dir = dir
-		cmd.Env = append(os.Environ(), "POSNET_URL=", "POSNET_DIR=", "XDG_CONFIG_HOME="+dir)
+		cmd.Env = append(os.Environ(), "XDG_CONFIG_HOME="+dir)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			b.Fatalf("posnet %q: %v\n%s", args, err, out)
 		}

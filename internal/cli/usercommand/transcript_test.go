@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
 func TestTranscriptIsPrintable(t *testing.T) {

@@ -1,12 +1,16 @@
 // Package suitetest tells a test how the suite runs it: in which tier, and with which seed. It also makes the
 // test cache see the files that other programs read for a test.
 //
+// Importing it isolates the tests from the host. They do not see the user's variables, such as POSNET_DIR, and the
+// processes that they start end with the test binary, even if it panics or is killed.
+//
 // Call its functions in a test, not in TestMain or in the initializer of a variable. The test cache notices only
 // the files and environment variables that are read while the tests run.
 package suitetest
 
 import (
 	"os"
+	"os/exec"
 	"testing"
 )
 
@@ -59,4 +63,13 @@ func SkipMissing(t testing.TB, message string) {
 		t.Logf("after the installation, run this test with -count=1: %v", err)
 	}
 	t.Skip(message)
+}
+
+// NeedProgram calls SkipMissing unless a program is in the PATH.
+func NeedProgram(t testing.TB, name string) {
+	t.Helper()
+
+	if _, err := exec.LookPath(name); err != nil {
+		SkipMissing(t, name+" is not in the PATH: install it")
+	}
 }
