@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -113,16 +114,19 @@ func TestAllObjectsInheritMetadata(t *testing.T) {
 func TestNewObjectsInheritMetadata(t *testing.T) {
 	t.Parallel()
 	r := newEnvWithoutPods(t)
-	secrets, err := r.client.Watch(t.Context(), &corev1.SecretList{}, client.InNamespace(r.namespace))
-	if err != nil {
-		t.Fatal(err)
-	}
+	secrets := r.watch(&corev1.SecretList{}, fields.Everything())
 	defer secrets.Stop()
 
 	r.apply("alpha", fourValidators+inheritedTeam)
 	r.awaitObjects("alpha", allObjects("alpha", "alice", "bob", "carol", "dave"))
 	r.awaitInherited(map[string]string{"example.com/team": "a"})
-	if first := (<-secrets.ResultChan()).Object.(*corev1.Secret); first.Labels["example.com/team"] != "a" {
+
+	event := <-secrets.ResultChan()
+	first, isSecret := event.Object.(*corev1.Secret)
+	if !isSecret {
+		t.Fatalf("the watch ended with %v", event)
+	}
+	if first.Labels["example.com/team"] != "a" {
 		t.Errorf("Secret %s was created with the labels %v", first.Name, first.Labels)
 	}
 

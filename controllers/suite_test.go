@@ -322,10 +322,17 @@ func (r *testEnv) awaitWithin(timeout time.Duration, name, what string, holds fu
 // watchObject reports when an object must be read again. To poll it would cost more than most tests do.
 func (r *testEnv) watchObject(kind client.ObjectList, name string) watch.Interface {
 	r.t.Helper()
+	return r.watch(kind, fields.OneTermEqualSelector("metadata.name", name))
+}
+
+// watch starts at any resource version. A watch without one ends with an error if the cache of the API server is
+// behind for some seconds.
+func (r *testEnv) watch(kind client.ObjectList, selector fields.Selector) watch.Interface {
+	r.t.Helper()
 	w, err := r.client.Watch(context.Background(), kind, &client.ListOptions{
 		Namespace:     r.namespace,
-		FieldSelector: fields.OneTermEqualSelector("metadata.name", name),
-		Raw:           &metav1.ListOptions{ResourceVersion: "0"}, // does not wait for the cache of the API server
+		FieldSelector: selector,
+		Raw:           &metav1.ListOptions{ResourceVersion: "0"},
 	})
 	if err != nil {
 		r.t.Fatal(err)

@@ -13,8 +13,9 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/posnet/posnet/internal/testkits/controlplane"
 )
 
 const (
@@ -23,9 +24,6 @@ const (
 
 	// downloadTimeout limits a whole request. On a slower link, compiling the programs takes less time.
 	downloadTimeout = 6 * time.Minute
-
-	// startTimeout is how long the API server may take to start or stop on a busy host.
-	startTimeout = 2 * time.Minute
 )
 
 func main() {
@@ -64,15 +62,11 @@ func install(version, index, dir string) error {
 	}
 	defer func() { _ = os.RemoveAll(temporary) }() // no program is looked for there
 
-	env := &envtest.Environment{
-		UseExistingCluster:           new(false),
-		DownloadBinaryAssets:         true,
-		DownloadBinaryAssetsVersion:  version,
-		DownloadBinaryAssetsIndexURL: index,
-		BinaryAssetsDirectory:        temporary,
-		ControlPlaneStartTimeout:     startTimeout,
-		ControlPlaneStopTimeout:      startTimeout,
-	}
+	env := controlplane.New()
+	env.DownloadBinaryAssets = true
+	env.DownloadBinaryAssetsVersion = version
+	env.DownloadBinaryAssetsIndexURL = index
+	env.BinaryAssetsDirectory = temporary
 	if _, err := env.Start(); err != nil {
 		return err
 	}

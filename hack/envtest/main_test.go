@@ -93,7 +93,7 @@ func newHost(t *testing.T, indexURL string) host {
 	}))
 
 	h := host{home: home, env: []string{"HOME=" + home, "PATH=" + home + "/bin:/usr/bin:/bin", "ENVTEST_INDEX_URL=" + indexURL}}
-	h.env = append(h.env, "GOPROXY=off")
+	h.env = append(h.env, "GOPROXY=off", suitetest.OwnerVariable+"="+os.Getenv(suitetest.OwnerVariable))
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOFLAGS", "CGO_ENABLED"} {
 		h.env = append(h.env, name+"="+output(t, "go", "env", name))
 	}

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -27,11 +26,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/crd"
+	"github.com/posnet/posnet/internal/testkits/controlplane"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
-
-// startTimeout is how long the API server may take to start on a busy machine.
-const startTimeout = 2 * time.Minute
 
 // Cluster is an API server with the CustomResourceDefinitions of posnet. Its controllers start with the
 // first FakeKubelet.
@@ -94,12 +91,11 @@ func Start() (*Cluster, error) {
 		}
 		definitions = append(definitions, d)
 	}
-	c := &Cluster{env: &envtest.Environment{
-		ControlPlane:             envtest.ControlPlane{APIServer: &envtest.APIServer{Path: programs[0]}, Etcd: &envtest.Etcd{Path: programs[1]}},
-		CRDs:                     definitions,
-		ControlPlaneStartTimeout: startTimeout,
-		ControlPlaneStopTimeout:  startTimeout,
-	}}
+
+	c := &Cluster{env: controlplane.New()}
+	c.env.ControlPlane.APIServer.Path = programs[0]
+	c.env.ControlPlane.Etcd.Path = programs[1]
+	c.env.CRDs = definitions
 	if c.Config, err = c.env.Start(); err != nil {
 		return nil, err
 	}
