@@ -4,7 +4,7 @@
 # minutes. No target installs a system package or starts a daemon.
 
 GO ?= go
-tool = PATH="$$($(GO) env GOROOT)/bin:$$PATH" "$$(GO='$(GO)' bash '$(CURDIR)/hack/tool.sh' $(1))"
+tool = GO='$(GO)' bash '$(CURDIR)/hack/tool.sh' --run $(1)
 KUBECTL ?= kubectl
 CONTAINER_TOOL ?= docker
 
@@ -17,10 +17,13 @@ export GOFLAGS := $(strip $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(G
 # With GOGC=400, the compiler and the tests use more memory and up to a quarter less processor time.
 export GOGC ?= 400
 
+# With CDPATH, cd prints its directory and can choose one outside the clone.
+unexport CDPATH
+
 # $(call generate,DIR) writes the generated files below DIR, which contains config and charts.
 generate = $(call tool,controller-gen) object crd rbac:roleName=posnet-operator paths=./api/... paths=./controllers/... \
 	output:object:dir=$(1)/api/v1alpha1 output:crd:dir=$(1)/config/crd/bases output:rbac:dir=$(1)/config/rbac && \
-	$(GO) run ./hack/chart $(CHART_FLAGS) $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas
+	$(GO) run ./hack/chart $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas
 
 # "make image" builds the image that the chart refers to, unless VERSION or IMAGE is set. IMG is Kubebuilder's name.
 VERSION ?= $(shell sed -n 's/^appVersion: *\([^ ]*\).*/\1/p' charts/posnet/Chart.yaml)
@@ -93,11 +96,9 @@ wheel: ## Build the Python client as dist/extra/posnet_client-VERSION-py3-none-a
 	sed 's/^version = .*/version = "$(VERSION)"/' client/python/pyproject.toml >"$$source/pyproject.toml" && \
 	$(PYTHON_ENV) python3 -m flit_core.wheel --outdir '$(WHEEL_DIR)' "$$source"
 
-.PHONY: verify verify-without-helm
+.PHONY: verify
 verify: ## Check that the generated files are up to date.
-verify-without-helm: CHART_FLAGS = -helm=false
-verify verify-without-helm:
-	@fresh=$$(mktemp -d) && trap 'rm -rf "$$fresh"' EXIT && cp -r config charts "$$fresh" && $(call generate,"$$fresh") && \
+	@fresh=$$(mktemp -d) && trap 'rm -rf "$$fresh"' EXIT && cp -r config charts "$$fresh" && $(call generate,"$$fresh") || exit; \
 	{ diff -u api/v1alpha1/zz_generated.deepcopy.go "$$fresh/api/v1alpha1/zz_generated.deepcopy.go" && \
 	diff -ur node/rpc/schemas "$$fresh/node/rpc/schemas" && \
 	diff -u node/web/client/messages.d.ts "$$fresh/node/web/client/messages.d.ts" && \
@@ -109,7 +110,7 @@ fmt: ## Format the code.
 	$(GO) fmt ./...
 
 .PHONY: lint
-lint: $(if $(WITH_JS),lint-js,no-js) try-lint-python lint-go ## Check the format and run the linters.
+lint: $(if $(WITH_JS),lint-js,no-js) try-lint-python verify compat lint-go ## Run the linters, and check generated files and compatibility.
 
 .PHONY: lint-go
 lint-go: ## Check the format of Go, and run golangci-lint with go vet.
@@ -161,21 +162,29 @@ NEW_SEED := $(shell date +%s)
 
 SECOND_TIER_PROGRAMS = control-plane chart-tools $(if $(WITH_JS),$(NODE_MODULES))
 
-# Any other tool would take minutes to compile on a host without micromamba.
+# A tool would take minutes to compile on a host without micromamba.
 .PHONY: test
-test: export ONLY_TOOL = controller-gen
-test: smoke verify-without-helm compat unit ## Check the program, generated files and compatibility, and run the first tier.
+test: export NO_TOOLS = true
+test: smoke unit ## Run the smoke test and the first tier.
 
 .PHONY: smoke
-smoke: posnet ## Commit a transfer with bin/posnet, and find it after a restart.
+smoke: posnet ## Load the page of bin/posnet, commit a transfer, and find it after a restart.
 	@bash .ci/smoke '$(CURDIR)/bin/posnet'
 
 .PHONY: unit
-unit: api-server ## Run the first tier of tests (SEED=…).
-	@$(SUITE) first -seed $(SEED)
+unit: ## Run the first tier of tests (SEED=… TEST_FLAGS=-shuffle=on).
+	@$(SUITE) first -seed $(SEED) -- $(TEST_FLAGS)
+
+.PHONY: test-elsewhere
+test-elsewhere: ## Run the README's commands in a clone of HEAD, offline and with unusual settings (needs Linux).
+	bash hack/elsewhere.sh
+
+.PHONY: test-busy
+test-busy: ## Run the first tier in five random orders next to busy processes, and each test of an API server alone (slow).
+	bash hack/busy.sh
 
 .PHONY: test-full
-test-full: $(SECOND_TIER_PROGRAMS) verify ## Run both tiers, with a new seed and the race detector (SEED=…; needs a C compiler).
+test-full: $(SECOND_TIER_PROGRAMS) ## Run both tiers, with a new seed and the race detector (SEED=…; needs a C compiler).
 	@$(SUITE) both -seed $(SEED)
 
 # Tests get the following programs themselves, but a build takes longer than a test may.
@@ -272,12 +281,12 @@ endif
 
 .PHONY: bench
 bench: build ## Benchmark a network of four nodes (BENCH=Latency COUNT=5 NODE=/path/to/node).
-	$(GO_BENCH) -bench '$(BENCH)' -count $(COUNT) . -node $(NODE)
+	$(GO_BENCH) -bench '$(BENCH)' -count $(COUNT) . -node '$(NODE)'
 
 .PHONY: bench-peers
 bench-peers: build ## Compare the benchmarks with CometBFT (BENCH=Latency ROUNDS=3).
-	$(GO) build -C bench -o $(CURDIR)/bin/cometbft ./cometbft
-	BENCH='$(BENCH)' bench/compare.sh cometbft=bin/cometbft posnet=$(NODE)
+	$(GO) build -C bench -o '$(CURDIR)/bin/cometbft' ./cometbft
+	BENCH='$(BENCH)' bench/compare.sh cometbft=bin/cometbft posnet='$(NODE)'
 
 # The name of the program replaces its path on this host in the profile.
 .PHONY: pgo
@@ -288,16 +297,16 @@ pgo: build ## Record cmd/node/profile.pgo, which optimizes image and release.
 
 .PHONY: scale
 scale: build ## Benchmark networks with many validators, accounts and blocks.
-	$(GO_BENCH) -bench 'Validators|EmptyBlocks|Accounts|Blocks|BenchmarkUp|SnapshotStart' . -node $(NODE)
+	$(GO_BENCH) -bench 'Validators|EmptyBlocks|Accounts|Blocks|BenchmarkUp|SnapshotStart' . -node '$(NODE)'
 
 .PHONY: soak
 soak: TIME ?= 1h
 soak: build ## Check that nodes do not leak memory, files or disk space (TIME=1h).
-	$(GO_BENCH) -bench Soak . -node $(NODE) -soak $(TIME)
+	$(GO_BENCH) -bench Soak . -node '$(NODE)' -soak $(TIME)
 
 .PHONY: bench-operator
 bench-operator: build control-plane ## Benchmark the operator with 200 networks.
-	$(GO_BENCH) -bench Operator ./operator -operator $(CURDIR)/bin/operator
+	$(GO_BENCH) -bench Operator ./operator -operator '$(CURDIR)/bin/operator'
 
 .PHONY: image
 image: ## Build the container image (VERSION=… IMAGE=… PGO=off; needs Docker, or CONTAINER_TOOL=podman).
@@ -348,7 +357,7 @@ release: ## Build the files of a release into dist/release (VERSION=… GORELEAS
 	$(MAKE) npm wheel VERSION=$(VERSION)
 	$(call tool,helm) package charts/posnet --version $(VERSION) --app-version $(VERSION) --destination dist/extra
 	$(call installer,$(call tool,kustomize) build) >dist/extra/install.yaml
-	$(GO) build -C hack/artifacts -o $(CURDIR)/bin/artifacts .
+	$(GO) build -C hack/artifacts -o '$(CURDIR)/bin/artifacts' .
 	bin/artifacts modules
 	$(GORELEASER) release --snapshot --clean --timeout 2h $(GORELEASER_FLAGS)
 	rm -rf dist/release

@@ -68,7 +68,10 @@ if is_incomplete; then
   fi
 
   log "compiling ${missing[*]} (about 6 minutes on 2 cores)"
-  bash "$here/kind-node/build.sh" programs "${missing[@]}" >&2
+  if ! bash "$here/kind-node/build.sh" programs "${missing[@]}" >&2; then
+    log "cannot download or build ${missing[*]}: see the errors above, or set KUBEBUILDER_ASSETS to a directory that has them"
+    exit 1
+  fi
 fi
 
 for name in "${programs[@]}"; do

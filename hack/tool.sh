@@ -1,17 +1,23 @@
 #!/usr/bin/env bash
-# Prints the path of a tool, which it fetches or compiles on first use:
+# Provides a tool, which it fetches or compiles on first use:
 #
-#   tool.sh NAME
+#   tool.sh NAME                     prints its path
+#   tool.sh --run NAME [ARGUMENT…]   runs it
 #
 # If micromamba is installed, the tools that conda-forge has come from there, some in older versions than those of
 # hack/tools/go.mod. The others are compiled with the caller's GOFLAGS, so that they share posnet's build cache.
 set -euo pipefail
 
+if [ "$1" = --run ]; then
+  program=$(bash "$0" "$2")
+  PATH="$("${GO:-go}" env GOROOT)/bin:$PATH" exec "$program" "${@:3}"
+fi
+
 cd "$(dirname "$0")/.." >/dev/null
 source hack/conda.sh
 
 name=$1
-if [ "${ONLY_TOOL:-$name}" != "$name" ]; then
+if [ -n "${NO_TOOLS:-}" ]; then
   echo "make test must not need $name: move its use to the second tier" >&2
   exit 1
 fi
@@ -60,6 +66,9 @@ fi
 # Another test may run the tool now, so the file is replaced and not written.
 program=$PWD/bin/tools/$name
 mkdir -p bin/tools
-"${GO:-go}" run -exec cp "${build[@]}" "$program.$$"
+if ! "${GO:-go}" run -exec cp "${build[@]}" "$program.$$"; then
+  echo "cannot build the tool $name: see the error of Go above; the first build needs a module proxy" >&2
+  exit 1
+fi
 mv "$program.$$" "$program"
 echo "$program"

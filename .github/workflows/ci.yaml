@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: hack/tools/go.mod # the tools need a newer Go than posnet
+          go-version-file: go.mod # the oldest Go that the README allows
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-node@v4
         with:

@@ -28,28 +28,24 @@ const (
 )
 
 func main() {
-	usesHelm := flag.Bool("helm", true, "render the chart; without it, those files of config stay as they are")
 	flag.Parse()
 
-	if err := generate(context.Background(), cmp.Or(flag.Arg(0), "."), *usesHelm); err != nil {
+	if err := generate(context.Background(), cmp.Or(flag.Arg(0), ".")); err != nil {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 		os.Exit(1)
 	}
 }
 
-func generate(ctx context.Context, out string, usesHelm bool) error {
+func generate(ctx context.Context, out string) error {
 	if err := copyToChart(out); err != nil {
 		return err
 	}
 
-	files := map[string]string{}
-	if usesHelm {
-		rendered, err := render(ctx, filepath.Join(out, chartDir), "--set", "serviceMonitor=true,alerts=true")
-		if err != nil {
-			return err
-		}
-		files = configFiles(rendered)
+	rendered, err := render(ctx, filepath.Join(out, chartDir), "--set", "serviceMonitor=true,alerts=true")
+	if err != nil {
+		return err
 	}
+	files := configFiles(rendered)
 
 	for _, kind := range []string{"PosNetwork", "PosSnapshot", "PosTest"} {
 		name := strings.ToLower(kind)

@@ -15,12 +15,14 @@ type job struct {
 	packages   []string
 	binaryArgs []string // for the test binaries
 	env        []string
+	setup      []string // a command that must succeed first
 }
 
 // suite is a sequence of stages. The jobs of a stage run concurrently. No result depends on this order.
 type suite struct {
 	stages  [][]job
 	omitted []string // what only the second tier runs, if this is the first
+	slowest int      // how many of the slowest tests the summary lists
 }
 
 // The test cache ignores files outside the module of a test, and the tests of nested modules read such files.
@@ -49,6 +51,11 @@ func (s suite) withEnv(variables ...string) suite {
 	return s.withJobs(func(j *job) { j.env = slices.Concat(variables, j.env) })
 }
 
+// withFlags adds flags of "go test" to all jobs.
+func (s suite) withFlags(flags ...string) suite {
+	return s.withJobs(func(j *job) { j.flags = slices.Concat(j.flags, flags) })
+}
+
 // defaultSeed is the seed of the first tier.
 const defaultSeed = "1"
 
@@ -60,7 +67,7 @@ func (s suite) withSeed(seed string) suite {
 	}
 
 	// The test cache does not see the seed of rapid.
-	return s.withJobs(func(j *job) { j.flags = slices.Concat(j.flags, []string{"-count=1"}) })
+	return s.withFlags("-count=1")
 }
 
 // jitterSuite runs a job with an overlay. It is in the environment, so that the programs which tests build have it too.

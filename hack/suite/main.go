@@ -1,6 +1,6 @@
 // Command suite runs the tiers of tests and prints a summary of each, with the packages of gotestsum:
 //
-//	go run -C hack/suite . first [-seed N]
+//	go run -C hack/suite . first [-seed N] [-- FLAGS]    # flags for "go test"
 //	go run -C hack/suite . both [-seed N] [-cover DIR]   # the seed is that of the second tier
 //	go run -C hack/suite . race [-seed N]
 //	go run -C hack/suite . jitter [-seed N] [ARGUMENTS]  # packages and flags for "go test"
@@ -54,7 +54,7 @@ func run(args []string) error {
 
 	switch args[0] {
 	case "first":
-		_, err = runSuite(ctx, os.Stdout, t.firstSuite().withSeed(*seed))
+		_, err = runSuite(ctx, os.Stdout, t.firstSuite().withSeed(*seed).withFlags(flags.Args()...))
 	case "both":
 		err = runBothTiers(ctx, t, *seed, *coverDir)
 	case "race":

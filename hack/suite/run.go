@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"sync"
 
@@ -36,6 +37,9 @@ func runSuite(ctx context.Context, out io.Writer, s suite) (deferredTests, error
 		return nil, fmt.Errorf("read the output of go test: %w", err)
 	}
 
+	if s.slowest > 0 {
+		printSlowest(out, execution, s.slowest)
+	}
 	printSkipped(out, execution, s.omitted)
 	testjson.PrintSummary(out, execution, testjson.SummarizeAll&^testjson.SummarizeSkipped)
 
@@ -72,6 +76,14 @@ func runStages(ctx context.Context, out *io.PipeWriter, stages [][]job) error {
 }
 
 func runJob(ctx context.Context, out io.Writer, j job) error {
+	if len(j.setup) > 0 {
+		setup := j.command(ctx, j.setup[0], j.setup[1:]...)
+		setup.Stderr = os.Stderr // its progress
+		if err := setup.Run(); err != nil {
+			return fmt.Errorf("the tests of %s did not run: %s: %w", strings.Join(j.packages, ", "), strings.Join(j.setup, " "), err)
+		}
+	}
+
 	cmd := j.goCommand(ctx, j.testArgs()...)
 
 	// The summary has one result for each name, so a package that runs twice needs a second name.

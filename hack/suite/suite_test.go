@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"gotest.tools/gotestsum/testjson"
 )
 
 // newModule returns a job for a module with one test file.
@@ -55,6 +58,33 @@ func TestJobThatCannotStartFailsTheSuite(t *testing.T) {
 	_, err := runSuite(t.Context(), &strings.Builder{}, suite{stages: [][]job{jobs}})
 	if err == nil || !strings.Contains(err.Error(), "absent") {
 		t.Errorf("got %v, want an error that names the directory", err)
+	}
+}
+
+func TestFailedSetupFailsTheSuiteAfterTheOtherTests(t *testing.T) {
+	blocked := newModule(t, passing)
+	blocked.setup = []string{"false"}
+
+	var out strings.Builder
+	_, err := runSuite(t.Context(), &out, suite{stages: [][]job{{newModule(t, passing)}, {blocked}}})
+	if err == nil || !strings.Contains(err.Error(), "did not run") || !strings.Contains(out.String(), "DONE 1 tests") {
+		t.Errorf("got %v and:\n%s", err, &out)
+	}
+}
+
+func TestSlowestIncludeParallelSubtests(t *testing.T) {
+	var events strings.Builder
+	for name, seconds := range map[string]int{"TestQuick": 1, "TestSlow": 5, "TestSlow/a": 4, "TestMany": 0, "TestMany/a": 3, "TestMany/b": 4} {
+		fmt.Fprintf(&events, `{"Action":"run","Package":"p","Test":%q}`+"\n", name)
+		fmt.Fprintf(&events, `{"Action":"pass","Package":"p","Test":%q,"Elapsed":%d}`+"\n", name, seconds)
+	}
+	execution, err := testjson.ScanTestOutput(testjson.ScanConfig{Stdout: strings.NewReader(events.String())})
+	check(t, err)
+
+	var out strings.Builder
+	printSlowest(&out, execution, 2)
+	if want := "\n=== Slowest\n   7s p TestMany\n   5s p TestSlow\n"; out.String() != want {
+		t.Errorf("got %q, want %q", &out, want)
 	}
 }
 

@@ -17,15 +17,20 @@ var secondTierPackages = []string{
 	"./test/page", "./test/...", // crashes, the browser, whole networks, the programs of earlier releases
 	"./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", // networks of processes
 	"./docs", "./examples/...", "./internal/basics/release", // the manual
-	"./hack/...", "./internal/testkits/suitetest", // tools
-	"./config/crd", // the CRDs in the API server's own code
+	"./hack/...", "./internal/testkits/controlplane", "./internal/testkits/suitetest", // tools
+	"./config/crd", "./internal/testkits/convergetest", // comparisons with Kubernetes' own code
 }
 
 // nestedModules belong to the second tier.
 var nestedModules = []string{"hack/artifacts", "hack/compat", "hack/suite", "test/prometheus"}
 
-// longestPackages start before the other packages of the first tier.
-var longestPackages = []string{"./controllers", "./node/sim", "./node/engine"}
+// startOrder is the order of the first tier. It begins with small packages that "make posnet" has compiled, for an
+// early result. The longest follow, and those that need further libraries of Kubernetes come late.
+var startOrder = []string{"./internal/basics/...", "./node/sim", "./node/engine", "./node/...", "./internal/...", "./..."}
+
+// apiServerPackages are the packages of the first tier that start an API server. They run last, because the first run
+// must download or build it.
+var apiServerPackages = []string{module + "controllers", module + "controllers/apply", module + "controllers/webhook"}
 
 // concurrency is the number of packages that run at a time. Many tests wait for blocks or processes.
 var concurrency = runtime.NumCPU() + 2
@@ -54,7 +59,7 @@ const fullVariable = "POSNET_TEST_FULL"
 type tiers struct{ first, second []string }
 
 func listTiers(ctx context.Context) (tiers, error) {
-	all, err := listTested(ctx, append(slices.Clone(longestPackages), "./..."))
+	all, err := listTested(ctx, startOrder)
 	if err != nil {
 		return tiers{}, err
 	}
@@ -82,8 +87,18 @@ func listTested(ctx context.Context, patterns []string) ([]string, error) {
 }
 
 func (t tiers) firstSuite() suite {
+	plain, withAPIServer := mainModule(), mainModule()
+	withAPIServer.setup = []string{"bash", "hack/control-plane.sh", "kube-apiserver", "etcd"}
+	for _, path := range t.first {
+		if slices.Contains(apiServerPackages, path) {
+			withAPIServer.packages = append(withAPIServer.packages, path)
+		} else {
+			plain.packages = append(plain.packages, path)
+		}
+	}
+
 	s := suite{
-		stages:  [][]job{{mainModule(t.first...)}},
+		stages:  [][]job{{plain}, {withAPIServer}},
 		omitted: []string{fmt.Sprintf("%d more packages", len(t.second)), "the nested modules", "the race detector"},
 	}
 	return s.withEnv(fullVariable + "=")
@@ -97,7 +112,11 @@ func (t tiers) secondSuite(deferred deferredTests) suite {
 		if tests := deferred[strings.TrimPrefix(path, module)]; len(tests) > 0 {
 			j := mainModule(path)
 			j.flags = append(j.flags, "-run=^("+strings.Join(slices.Sorted(maps.Keys(tests)), "|")+")$")
-			rest = append(rest, j)
+			if slices.Contains(apiServerPackages, path) {
+				rest = slices.Insert(rest, 0, j) // the operator's tests are the longest
+			} else {
+				rest = append(rest, j)
+			}
 		}
 	}
 
@@ -106,6 +125,6 @@ func (t tiers) secondSuite(deferred deferredTests) suite {
 		otherBuilds = append(otherBuilds, nestedModule(dir))
 	}
 
-	s := suite{stages: [][]job{rest, {mainModule(t.second...)}, otherBuilds}}
+	s := suite{stages: [][]job{rest, {mainModule(t.second...)}, otherBuilds}, slowest: 20}
 	return s.withEnv(fullVariable + "=1")
 }

@@ -69,7 +69,9 @@ func TestSecondTierRunsWhatTheFirstHasLeft(t *testing.T) {
 	t.Chdir(dir)
 
 	both := tiers{first: []string{example}}
-	deferred, err := runSuite(t.Context(), t.Output(), both.firstSuite().withSeed("2"))
+	first := both.firstSuite().withSeed("2")
+	first.stages = first.stages[:1] // the other one needs an API server
+	deferred, err := runSuite(t.Context(), t.Output(), first)
 	check(t, err)
 
 	second := both.secondSuite(deferred).withSeed("3")
@@ -107,6 +109,25 @@ func TestEveryPackageIsInOneTier(t *testing.T) {
 	slices.Sort(want)
 	if len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("the tiers have %q, but go test has %q", got, want)
+	}
+}
+
+func TestOnlyUsersOfTheAPIServerWaitForIt(t *testing.T) {
+	t.Chdir(root)
+	both, err := listTiers(t.Context())
+	check(t, err)
+
+	const format = `{{range .Deps}}{{if eq . "` + module + `test/kubetest"}}{{$.ImportPath}}{{end}}{{end}}`
+	users := strings.Fields(goOutput(t, ".", append([]string{"list", "-test", "-f", format}, both.first...)...))
+
+	waits := false
+	for _, j := range slices.Concat(both.firstSuite().stages...) {
+		waits = waits || len(j.setup) > 0
+		for _, path := range j.packages {
+			if isUser := slices.Contains(users, path+".test"); isUser != waits {
+				t.Errorf("%s: uses the API server: %v, waits for it: %v; update apiServerPackages", path, isUser, waits)
+			}
+		}
 	}
 }
 

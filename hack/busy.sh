@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# Finds tests that depend on an idle host, on their order, or on an API server that other tests have used:
+#
+#   busy.sh                     runs the first tier next to eight busy processes
+#   busy.sh BINARY [ARGUMENT…]  is what "go test" runs for each package, so that it links each binary only once
+set -euo pipefail
+
+if [ $# -eq 0 ]; then
+  trap 'kill $(jobs -p)' EXIT
+  for _ in $(seq 8); do
+    while kill -0 $$; do :; done 2>/dev/null &
+  done
+
+  make unit TEST_FLAGS="-timeout=3h -exec=\"bash '$(realpath "$0")'\""
+  exit
+fi
+
+# Each run prints its order as -test.shuffle SEED.
+status=0
+for _ in $(seq 5); do
+  "$@" -test.shuffle=on || status=$?
+done
+
+if grep -qF posnet/test/kubetest "$1"; then
+  for name in $("$1" -test.list '^Test'); do
+    "$@" -test.run "^$name\$" || status=$?
+  done
+fi
+exit $status
