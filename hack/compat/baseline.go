@@ -97,6 +97,13 @@ func readLines(path string) ([]string, error) {
 	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' }), err
 }
 
+// omitFeatures removes the features with a prefix from what the releases require.
+func omitFeatures(releases []*surface, prefix string) {
+	for _, release := range releases {
+		maps.DeleteFunc(release.features, func(name string, _ attributes) bool { return strings.HasPrefix(name, prefix) })
+	}
+}
+
 // breaks returns the incompatible changes from a release to a tree.
 func (s *surface) breaks(tree *surface) []string {
 	all := append(packageBreaks(s.packages, tree.packages), s.features.breaks(tree.features)...)

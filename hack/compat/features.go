@@ -67,7 +67,7 @@ func (f features) breaks(tree features) []string {
 // isCompatible reports whether an attribute may change from one value to another. An absent attribute is empty.
 func isCompatible(key, old, current string) bool {
 	switch key {
-	case "arguments", "labels", "names", "columns", "subresources", "forms":
+	case "arguments", "labels", "names", "columns", "subresources", "forms", "bases":
 		return isSubset(old, current)
 	case "required", "json":
 		return isSubset(current, old)

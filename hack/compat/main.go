@@ -29,6 +29,7 @@ func run() error {
 	record := flag.String("record", "", "write the baseline of a release with this name instead of checking")
 	only := flag.String("only", "", "record only the packages and features that match this regular expression")
 	withNPM := flag.Bool("npm", true, "include the npm package, which needs Node and the tools of hack/page")
+	withPython := flag.Bool("python", true, "include the Python package, which needs python3 in version 3.9 or later")
 	flag.Parse()
 
 	filter, err := regexp.Compile(*only)
@@ -55,6 +56,11 @@ func run() error {
 			return err
 		}
 	}
+	if *withPython {
+		if err := tree.features.addPythonPackage(ctx, *source); err != nil {
+			return err
+		}
+	}
 
 	if *record != "" {
 		return tree.write(filepath.Join(releasesDir, *record), filter)
@@ -65,7 +71,10 @@ func run() error {
 		return err
 	}
 	if !*withNPM {
-		omitNPMPackage(releases)
+		omitFeatures(releases, "npm ")
+	}
+	if !*withPython {
+		omitFeatures(releases, "python ")
 	}
 	return check(os.Stdout, releases, tree)
 }
@@ -86,6 +95,7 @@ func readTree(ctx context.Context, source, work string) (*surface, error) {
 		f.addCRDs(source),
 		f.addChartValues(source),
 		f.addMetrics(source),
+		f.addMetadataKeys(source),
 		f.addNetwork(ctx, work),
 	)
 	return &surface{packages: packages, features: f}, err

@@ -19,12 +19,20 @@ import (
 // addMetrics adds the metrics that a tree declares. It reads the source, because a scrape lacks a metric with labels
 // until the event that it counts has happened.
 func (f features) addMetrics(source string) error {
+	return walkProduct(source, func(_ string, file *ast.File) error { return f.addMetricsOfFile(file) })
+}
+
+// toolingDirs are the names of the directories without code that users run.
+var toolingDirs = []string{".git", "bench", "dist", "hack", "test", "testdata", "testkits"}
+
+// walkProduct parses each Go file of a tree, except for tests and tools.
+func walkProduct(source string, visit func(path string, file *ast.File) error) error {
 	return filepath.WalkDir(source, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
 
-		isTooling := slices.Contains([]string{".git", "bench", "dist", "hack", "test", "testdata"}, entry.Name())
+		isTooling := slices.Contains(toolingDirs, entry.Name())
 		if entry.IsDir() && isTooling && path != source {
 			return filepath.SkipDir
 		}
@@ -36,7 +44,7 @@ func (f features) addMetrics(source string) error {
 		if err != nil {
 			return err
 		}
-		if err := f.addMetricsOfFile(file); err != nil {
+		if err := visit(path, file); err != nil {
 			return fmt.Errorf("%s: %w", path, err)
 		}
 		return nil

@@ -62,7 +62,7 @@ func (r npmReader) checkChanges(t *testing.T, path string, changes map[string]ch
 
 func TestWithoutNPM(t *testing.T) {
 	release := &surface{features: features{"npm package": nil, "command posnet": nil}}
-	omitNPMPackage([]*surface{release})
+	omitFeatures([]*surface{release}, "npm ")
 
 	if got := release.features.String(); got != "command posnet\n" {
 		t.Errorf("the release requires %q, want only the command", got)
