@@ -2,7 +2,7 @@
 # ws://localhost:9000/ws, and services of this file to ws://posnet:9000/ws.
 services:
   posnet:
-    image: posnet/posnet:0.3.0
+    image: posnet/posnet:0.4.0
     entrypoint: [posnet]
     command: [up, -f, /manifests/quickstart.yaml, --dir, /data, --host, 0.0.0.0, --allowed-hosts, posnet]
     ports: ["9000-9003:9000-9003"]

@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/part-of: posnet
 spec:
   replicas: 1
@@ -34,7 +34,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: posnet/posnet:0.3.0
+          image: posnet/posnet:0.4.0
           imagePullPolicy: IfNotPresent
           command: [/usr/local/bin/operator]
           args:
@@ -43,7 +43,7 @@ spec:
             - --webhook=true
           env:
             - name: POSNET_IMAGE # of networks without an image
-              value: posnet/posnet:0.3.0
+              value: posnet/posnet:0.4.0
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}
             - name: GOMEMLIMIT
