@@ -18,7 +18,7 @@ import (
 // TestUpgrade follows docs/upgrading.md with the files of each release.
 func TestUpgrade(t *testing.T) {
 	forEachRelease(t, func(f *fixture) {
-		f.fullOnlyExcept("8bc7d42", "2f694022")
+		f.fullOnlyExcept(First, Latest().Commit)
 
 		id := f.status.NetworkID.String()
 
@@ -37,7 +37,7 @@ func TestUpgrade(t *testing.T) {
 
 		url := "--url=" + api.Address(0)
 		f.posnet("proof", url, f.blocks.Blocks[0].Items[0].ID().String(), "--network", id)
-		if f.release == "8bc7d42" { // it has neither snapshots nor a key store
+		if f.release == First { // it has neither snapshots nor a key store
 			f.must(os.WriteFile(f.path("snapshot.yaml"), f.posnet("snapshot", "save", "saved", url), 0o600))
 			f.importKey()
 		} else if runtime.GOOS == "darwin" {

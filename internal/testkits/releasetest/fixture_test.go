@@ -33,13 +33,38 @@ const (
 	dataKind    = "data"
 	stakingKind = "staking"
 	waitingKind = "waiting"
+	faultKind   = "fault"
 )
+
+// firstWithKind has the first release with each kind of fixture. All later releases must have that kind, too.
+var firstWithKind = map[string]string{
+	basicKind:   First,
+	dataKind:    Third,
+	stakingKind: Third,
+	waitingKind: V020,
+	faultKind:   "c921f190",
+}
+
+func releasesWithKind(kind string) []Release {
+	all := All()
+	first := slices.IndexFunc(all, func(r Release) bool { return r.Commit == firstWithKind[kind] })
+
+	return all[first:]
+}
+
+func fixtureName(commit, kind string) string {
+	if kind == basicKind {
+		return commit
+	}
+
+	return commit + "-" + kind
+}
 
 // fixture is an unpacked fixture, and the working directory of commands.
 type fixture struct {
 	*testing.T
-	name    string // such as "5d71f238-data"
-	release string
+	release string // its commit
+	kind    string
 	dir     string
 	genesis *genesis.Genesis
 
@@ -58,47 +83,37 @@ func forEachRelease(t *testing.T, test func(f *fixture)) {
 func forEachFixture(t *testing.T, kinds []string, test func(f *fixture)) {
 	t.Parallel()
 
-	entries, err := archives.ReadDir("testdata")
-	if err != nil {
-		t.Fatal(err)
-	}
+	for _, kind := range kinds {
+		for _, r := range releasesWithKind(kind) {
+			name := fixtureName(r.Commit, kind)
 
-	found := map[string]bool{}
-	for _, entry := range entries {
-		name := strings.TrimSuffix(entry.Name(), ".tar.gz")
-		release, kind, _ := strings.Cut(name, "-")
-		if !slices.Contains(kinds, kind) {
-			continue
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+
+				// The first tier does not grow with each release. It has the latest one, and those with older formats.
+				f := &fixture{T: t, release: r.Commit, kind: kind}
+				f.fullOnlyExcept(First, Second, Third, Latest().Commit)
+
+				f.dir = Unpack(t, name)
+				f.load()
+				test(f)
+			})
 		}
-		found[kind] = true
-
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-
-			f := &fixture{T: t, name: name, release: release, dir: Unpack(t, name)}
-			f.load(kind)
-			test(f)
-		})
-	}
-
-	if len(found) != len(kinds) {
-		t.Errorf("there are fixtures of the kinds %v, want %q", found, kinds)
 	}
 }
 
-// fullOnlyExcept leaves an expensive test to the second tier, except for some fixtures. Cheaper tests open the data of
-// every fixture in the first tier.
-func (f *fixture) fullOnlyExcept(names ...string) {
+// fullOnlyExcept leaves a test to the second tier, except for the fixtures of some releases.
+func (f *fixture) fullOnlyExcept(commits ...string) {
 	f.Helper()
 
-	if !slices.Contains(names, f.name) {
+	if !slices.Contains(commits, f.release) {
 		suitetest.FullOnly(f, "the data of further releases")
 	}
 }
 
-func (f *fixture) load(kind string) {
+func (f *fixture) load() {
 	f.decode("reported/status.json", &f.status)
-	if kind == basicKind {
+	if f.kind == basicKind {
 		f.decode("reported/blocks.json", &f.blocks)
 		f.decode("reported/balances.json", &f.balances)
 	}
@@ -253,7 +268,12 @@ func (f *fixture) startNode(validator string, configure func(*config.Config)) st
 	c.Peers = nil
 	configure(c)
 
-	n, err := node.Start(f.Context(), node.Options{Genesis: f.genesis, Config: c, Keys: f.keys(validator)})
+	options := node.Options{Genesis: f.genesis, Config: c, Keys: f.keys(validator)}
+	if f.kind == faultKind {
+		options.ConfigFile = file // it locates the fault file
+	}
+
+	n, err := node.Start(f.Context(), options)
 	f.must(err)
 	f.Cleanup(func() { f.must(n.Close()) })
 

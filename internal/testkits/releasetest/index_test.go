@@ -83,7 +83,7 @@ func (f *fixture) deletePostings() {
 
 func TestStoredIndexIsContinued(t *testing.T) {
 	forEachFixture(t, []string{dataKind}, func(f *fixture) {
-		f.fullOnlyExcept("2f694022-data")
+		f.fullOnlyExcept(Latest().Commit)
 
 		history := f.reportedHistory()
 

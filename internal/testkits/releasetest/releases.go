@@ -1,10 +1,12 @@
-// Package releasetest provides the files that the programs of each release have written, for tests of
-// upgrades. write-fixture.sh creates a fixture. That of a release never changes. Each one contains:
+// Package releasetest lists the releases, and provides their source and their fixtures for tests of upgrades.
+//
+// A fixture has the files that the programs of a release have written. write-fixture.sh creates it, and it never
+// changes. Each one contains:
 //
 //	network.yaml     the manifest
 //	.posnet/stored   the directory of the stopped network
 //	reported/        what the release reported about the chain
-//	proof.json       a proof of a record
+//	proof.json       a proof of a record, except in RELEASE-fault
 //
 // The basic fixture has the name of its release. In its network, alice is a quorum without bob. From f1d728b on,
 // it also contains:
@@ -23,78 +25,40 @@
 //
 // From 2f694022 on, staking has protocol version 3, and nodes store events. In RELEASE-waiting, dave is slashed, and a
 // deposit of dev1 waits until carol signs again. Its quorum needs alice and bob. It also contains the last two files.
+//
+// From c921f190 on, nodes have fault files. In RELEASE-fault, posnet up was killed during a partition of carol and a
+// delay of bob. Its quorum needs alice and bob, and carol lacks the last block.
 package releasetest
 
-import (
-	"archive/tar"
-	"bytes"
-	"compress/gzip"
-	"embed"
-	"errors"
-	"fmt"
-	"io"
-	"os"
-	"path/filepath"
-	"testing"
+// Release is a commit whose interfaces and stored data must keep working.
+type Release struct {
+	Commit          string
+	Version         string // as its programs report it
+	ProtocolVersion uint32 // the newest one that it implements
+}
+
+// The commits of the releases with a behavior that later ones lack. The names are those of docs/upgrading.md.
+const (
+	First  = "8bc7d42"  // has disk format 4, and neither snapshots nor a key store
+	Second = "f1d728b"  // the last one without staking
+	Third  = "5d71f238" // the only one whose staking has protocol version 2
+	V020   = "2f694022" // the last one whose nodes neither mine, report a halt, nor read a fault file
 )
 
-//go:embed testdata/*.tar.gz
-var archives embed.FS
-
-// Unpack writes a fixture, such as "f1d728b" or "5d71f238-data", to a temporary directory and returns its path.
-func Unpack(t testing.TB, release string) string {
-	t.Helper()
-
-	dir := t.TempDir()
-	if err := unpack(release, dir); err != nil {
-		t.Fatalf("fixture of %s: %v", release, err)
-	}
-
-	return dir
-}
-
-func unpack(release, dir string) error {
-	compressed, err := archives.ReadFile("testdata/" + release + ".tar.gz")
-	if err != nil {
-		return err
-	}
-
-	stream, err := gzip.NewReader(bytes.NewReader(compressed))
-	if err != nil {
-		return err
-	}
-
-	archive := tar.NewReader(stream)
-	for {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-
-		if err := extract(dir, header, archive); err != nil {
-			return err
-		}
+// All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
+func All() []Release {
+	return []Release{
+		{Commit: First, Version: "0.1.0", ProtocolVersion: 0},
+		{Commit: Second, Version: "0.1.0", ProtocolVersion: 1},
+		{Commit: Third, Version: "0.1.0", ProtocolVersion: 2},
+		{Commit: V020, Version: "0.2.0", ProtocolVersion: 3},
+		{Commit: "c921f190", Version: "0.3.0", ProtocolVersion: 3},
 	}
 }
 
-func extract(dir string, header *tar.Header, content io.Reader) error {
-	if !filepath.IsLocal(header.Name) {
-		return fmt.Errorf("%q is outside of the archive", header.Name)
-	}
+// Latest returns the release that precedes this source tree.
+func Latest() Release {
+	all := All()
 
-	path := filepath.Join(dir, header.Name)
-	mode := header.FileInfo().Mode()
-	if mode.IsDir() {
-		return os.MkdirAll(path, mode.Perm())
-	}
-
-	data, err := io.ReadAll(content)
-	if err != nil {
-		return err
-	}
-
-	return os.WriteFile(path, data, mode.Perm())
+	return all[len(all)-1]
 }

@@ -13,7 +13,9 @@ import (
 // TestReports compares the output of commands with that of the release, at the same block.
 func TestReports(t *testing.T) {
 	forEachFixture(t, []string{dataKind, stakingKind, waitingKind}, func(f *fixture) {
-		f.fullOnlyExcept("5d71f238-data", "5d71f238-staking", "2f694022-waiting")
+		if f.kind != waitingKind { // the third release lacks this kind
+			f.fullOnlyExcept(Third)
+		}
 
 		f.checkStoredChain()
 		f.checkReports("offline")

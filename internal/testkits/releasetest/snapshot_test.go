@@ -11,7 +11,7 @@ import (
 
 func TestSnapshotWithStakingIsRestored(t *testing.T) {
 	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
-		f.fullOnlyExcept("5d71f238-staking")
+		f.fullOnlyExcept(Third)
 
 		var liquid, restored message.Balance
 		f.decode("reported/node/balance-dev0.json", &liquid)

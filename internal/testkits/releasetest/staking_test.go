@@ -13,7 +13,7 @@ import (
 // TestStakingContinues commits blocks until everything that the release had begun is done.
 func TestStakingContinues(t *testing.T) {
 	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
-		f.fullOnlyExcept("5d71f238-staking") // TestWaitingDepositTakesEffect continues version 3
+		f.fullOnlyExcept(Third) // TestWaitingDepositTakesEffect continues version 3
 
 		before := f.reportedStaking()
 

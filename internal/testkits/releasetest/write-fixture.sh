@@ -52,6 +52,17 @@ stop() {
   pid=
 }
 
+# halt stops the chain, so that all reports are of the same block. The quorum must need bob.
+# It also restarts alice, whose reports would otherwise include votes that she has only in memory.
+halt() {
+  "$posnet" stop bob
+  await holds status .warning
+
+  "$posnet" stop alice
+  "$posnet" start alice
+  await holds status '.index.head == .height'
+}
+
 # report GROUP/NAME ARGS runs a command, and stores its arguments and its output. Tests run it again.
 report() {
   local file=reported/$1
@@ -74,8 +85,8 @@ report_proofs() {
   report offline/trusted-proof proof --check trusted-proof.json --trust "$trusted" -o json
 }
 
-mkdir -p "$work/source" "$work/fixture/reported"
-git -C "$package/../../.." archive "$release" | tar -x -C "$work/source"
+mkdir -p "$work/fixture/reported"
+go run -C "$package/../../.." ./hack/extract "$release" "$work/source"
 go build -C "$work/source" -trimpath -o "$posnet" ./cmd/posnet
 
 cd "$work/fixture"

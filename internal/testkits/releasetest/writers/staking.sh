@@ -59,9 +59,7 @@ record=$(run send --from dev1 --to dev2 50 --data order-17 -o json | jq -r .id)
 run delegate --from dev1 --to bob 40000
 run undelegate --from dev2 --validator dave 30000
 
-# The chain halts without bob, so that all reports are of the same block.
-"$posnet" stop bob
-await holds status .warning
+halt
 holds staking '.totals.pending > 0 and .totals.unbonding > 0 and any(.validators[]; .state == "jailed")'
 
 call status >reported/status.json

@@ -40,9 +40,7 @@ run delegate --from dev1 --to carol 1900000
 record=$(run send --from dev0 --to dev2 50 --data order-17 -o json | jq -r .id)
 await holds staking '.epochDelay >= 3'
 
-# The chain halts without bob, so that all reports are of the same block.
-"$posnet" stop bob
-await holds status .warning
+halt
 holds staking '.awaited == ["carol"] and .totals.pending == 1900000'
 
 call status >reported/status.json

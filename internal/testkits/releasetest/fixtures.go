@@ -1,0 +1,90 @@
+package releasetest
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"embed"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+//go:embed testdata/*.tar.gz
+var archives embed.FS
+
+// Unpack writes a fixture, such as "f1d728b" or "5d71f238-data", to a temporary directory and returns its path.
+func Unpack(t testing.TB, release string) string {
+	t.Helper()
+
+	dir := t.TempDir()
+	if err := unpack(release, dir); err != nil {
+		t.Fatalf("fixture of %s: %v", release, err)
+	}
+
+	return dir
+}
+
+func unpack(release, dir string) error {
+	compressed, err := archives.ReadFile("testdata/" + release + ".tar.gz")
+	if err != nil {
+		return err
+	}
+
+	stream, err := gzip.NewReader(bytes.NewReader(compressed))
+	if err != nil {
+		return err
+	}
+
+	return untar(stream, dir)
+}
+
+func untar(stream io.Reader, dir string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+
+	archive := tar.NewReader(stream)
+	for {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+
+		if err := writeEntry(dir, header, archive); err != nil {
+			return err
+		}
+	}
+}
+
+func writeEntry(dir string, header *tar.Header, content io.Reader) error {
+	if !filepath.IsLocal(header.Name) {
+		return fmt.Errorf("%q is outside of the archive", header.Name)
+	}
+
+	path := filepath.Join(dir, header.Name)
+	mode := header.FileInfo().Mode()
+
+	switch header.Typeflag {
+	case tar.TypeXGlobalHeader: // git stores the commit in it
+		return nil
+	case tar.TypeDir:
+		return os.MkdirAll(path, mode.Perm())
+	case tar.TypeSymlink: // in the chart of the second release
+		return os.Symlink(header.Linkname, path)
+	case tar.TypeReg:
+		data, err := io.ReadAll(content)
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(path, data, mode.Perm())
+	default:
+		return fmt.Errorf("%q has the unsupported type %q", header.Name, header.Typeflag)
+	}
+}

@@ -1,0 +1,65 @@
+package releasetest
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const root = "../../.."
+
+func TestEachReleaseHasABaseline(t *testing.T) {
+	var want []string
+	for _, r := range All() {
+		want = append(want, r.Commit+"/features.tsv")
+	}
+
+	checkFiles(t, os.DirFS(filepath.Join(root, "hack/compat/releases")), "*/features.tsv", want, "make baseline")
+}
+
+func TestEachReleaseHasItsFixtures(t *testing.T) {
+	var want []string
+	for kind := range firstWithKind {
+		for _, r := range releasesWithKind(kind) {
+			want = append(want, "testdata/"+fixtureName(r.Commit, kind)+".tar.gz")
+		}
+	}
+
+	checkFiles(t, archives, "testdata/*.tar.gz", want, "write-fixture.sh")
+}
+
+func checkFiles(t *testing.T, dir fs.FS, pattern string, want []string, command string) {
+	t.Helper()
+
+	got, err := fs.Glob(dir, pattern)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, name := range want {
+		if !slices.Contains(got, name) {
+			t.Errorf("%s is missing: run %s", name, command)
+		}
+	}
+	for _, name := range got {
+		if !slices.Contains(want, name) {
+			t.Errorf("%s is of an unknown release or kind: add it to All or firstWithKind", name)
+		}
+	}
+}
+
+func TestManualListsEachRelease(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(root, "docs/upgrading.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, r := range All() {
+		if !strings.Contains(string(text), "| `"+r.Commit+"` |") {
+			t.Errorf("the table of releases in docs/upgrading.md lacks %s", r.Commit)
+		}
+	}
+}
