@@ -1,8 +1,8 @@
 package topology_test
 
 import (
+	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"strings"
@@ -13,81 +13,79 @@ import (
 	"github.com/posnet/posnet/controllers/validation"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/testdriver"
+	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 const root = "../.."
-
-var releases = []struct {
-	commit         string
-	hasGolden      bool  // it has the files of TestSampleTopologies
-	stakingVersion int32 // of its networks with staking; 0: today's default
-	isGenesisKept  bool  // today's samples can be applied to the networks of its samples
-}{
-	{commit: "8bc7d42"},
-	{commit: "f1d728b", hasGolden: true},
-	{commit: "5d71f238", hasGolden: true, stakingVersion: 2},
-	{commit: "2f694022", hasGolden: true, isGenesisKept: true},
-}
 
 // Each sample and example of a release is still valid, gives the nodes the same files, and keeps its path.
 func TestManifestsOfReleases(t *testing.T) {
 	suitetest.FullOnly(t, "needs the git history")
 	suitetest.DependOnSources(t)
 
-	for _, r := range releases {
-		if exec.Command("git", "cat-file", "-e", r.commit).Run() != nil {
-			suitetest.SkipMissing(t, "git and the history of the releases are required: git fetch --unshallow")
-		}
+	for _, r := range releasetest.All() {
+		source := releasetest.Source(t, r.Commit)
 
-		list := git(t, "grep", "-l", "^kind: Pos", r.commit, "--", "config/samples/*.yaml", "examples/*.yaml")
-		for object := range strings.FieldsSeq(list) {
-			t.Run(object, func(t *testing.T) {
-				_, file, _ := strings.Cut(object, ":")
-				released := loadValid(t, git(t, "show", object))
-
-				current, err := manifest.LoadObjects([]string{filepath.Join(root, file)})
-				if err != nil {
-					t.Fatalf("scripts name this file: %v", err)
-				}
-
-				for i, n := range released.Networks {
-					if r.isGenesisKept && n.Spec.Ledger.Snapshot == "" {
-						checkSameGenesis(t, n, current.Networks[i])
-					}
-					if n.Spec.Staking != nil {
-						n.Spec.ProtocolVersion = r.stakingVersion
-					}
-					if r.hasGolden && path.Dir(file) == "config/samples" {
-						checkSameFiles(t, n, r.commit, strings.TrimSuffix(path.Base(file), ".yaml"))
-					}
-				}
-			})
+		for _, file := range findManifests(t, source) {
+			t.Run(r.Commit+":"+file, func(t *testing.T) { checkReleasedManifest(t, r, source, file) })
 		}
 	}
 }
 
-func git(t *testing.T, args ...string) string {
-	t.Helper()
+func checkReleasedManifest(t *testing.T, r releasetest.Release, source, file string) {
+	released := loadValid(t, filepath.Join(source, file))
 
-	command := exec.Command("git", args...)
-	command.Dir = root
-	out, err := command.Output()
+	current, err := manifest.LoadObjects([]string{filepath.Join(root, file)})
 	if err != nil {
-		t.Fatalf("%s: %v", command, err)
+		t.Fatalf("scripts name this file: %v", err)
 	}
 
-	return string(out)
+	// From 0.2.0 on, today's samples can be applied to the networks of a release's samples.
+	isGenesisKept := r.Version != "0.1.0"
+	hasGolden := r.Commit != releasetest.First && path.Dir(file) == "config/samples"
+
+	for i, n := range released.Networks {
+		if isGenesisKept && n.Spec.Ledger.Snapshot == "" {
+			checkSameGenesis(t, n, current.Networks[i])
+		}
+		if n.Spec.Staking != nil && r.Commit == releasetest.Third { // later releases have today's default
+			n.Spec.ProtocolVersion = int32(r.ProtocolVersion)
+		}
+		if hasGolden {
+			checkSameFiles(t, n, source, strings.TrimSuffix(path.Base(file), ".yaml"))
+		}
+	}
 }
 
-// loadValid returns the objects of a text, which a laptop and a cluster must accept without a warning.
-func loadValid(t *testing.T, text string) *manifest.Objects {
+// findManifests returns the samples and examples of a source tree that contain objects of posnet.
+func findManifests(t *testing.T, source string) (files []string) {
 	t.Helper()
 
-	file := filepath.Join(t.TempDir(), "released.yaml")
-	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
+	tree := os.DirFS(source)
+	err := fs.WalkDir(tree, ".", func(file string, _ fs.DirEntry, err error) error {
+		isForUsers := strings.HasPrefix(file, "config/samples/") || strings.HasPrefix(file, "examples/")
+		if err != nil || !isForUsers || path.Ext(file) != ".yaml" {
+			return err
+		}
+
+		text, err := fs.ReadFile(tree, file)
+		if strings.Contains("\n"+string(text), "\nkind: Pos") {
+			files = append(files, file)
+		}
+		return err
+	})
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %d manifests: %v", len(files), err)
 	}
+
+	return files
+}
+
+// loadValid returns the objects of a file, which a laptop and a cluster must accept without a warning.
+func loadValid(t *testing.T, file string) *manifest.Objects {
+	t.Helper()
+
 	objects, err := manifest.LoadObjects([]string{file})
 	if err != nil {
 		t.Fatal(err)
@@ -113,11 +111,15 @@ func namedInput(n *v1alpha1.PosNetwork) topology.Input {
 	return in
 }
 
-func checkSameFiles(t *testing.T, n *v1alpha1.PosNetwork, commit, sample string) {
+func checkSameFiles(t *testing.T, n *v1alpha1.PosNetwork, source, sample string) {
 	t.Helper()
 
-	want := git(t, "show", commit+":controllers/topology/testdata/"+sample+".txt")
-	if got := encode(t, namedInput(n)); got != want {
+	want, err := os.ReadFile(filepath.Join(source, "controllers/topology/testdata", sample+".txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if got := encode(t, namedInput(n)); got != string(want) {
 		t.Errorf("the topology is\n%s\nbut the release made\n%s", got, want)
 	}
 }

@@ -18,7 +18,7 @@ func TestReplicasKeepTheNamesOfTheirRelease(t *testing.T) {
 		{Name: "c", Replicas: new(int32(2))},
 	}}
 
-	for release, want := range map[string]string{"8bc7d42": "a b-0 c-0 c-1", "f1d728b": "a b c c-1"} {
+	for release, want := range map[string]string{releasetest.First: "a b-0 c-0 c-1", releasetest.Second: "a b c c-1"} {
 		g, err := genesis.Load(filepath.Join(releasetest.Unpack(t, release), ".posnet", "stored", "genesis.json"))
 		if err != nil {
 			t.Fatal(err)

@@ -28,7 +28,7 @@ type format4Dir struct {
 func newFormat4Dir(t testing.TB, validator string) format4Dir {
 	t.Helper()
 
-	path := filepath.Join(releasetest.Unpack(t, "8bc7d42"), ".posnet", "stored", validator, "data")
+	path := filepath.Join(releasetest.Unpack(t, releasetest.First), ".posnet", "stored", validator, "data")
 	s, err := readIdentity(vfs.Default, path)
 	if err != nil || s.Format != 4 {
 		t.Fatal(s, err)
@@ -202,10 +202,10 @@ func TestNewerFormatIsUntouched(t *testing.T) {
 }
 
 func TestPebbleFormatIsThatOfTheReleases(t *testing.T) {
-	for _, release := range []string{"8bc7d42", "f1d728b", "5d71f238", "2f694022"} {
-		marker := matches(t, releasetest.Unpack(t, release), ".posnet/stored/alice/data/chain/marker.format-version.*")[0]
+	for _, release := range releasetest.All() {
+		marker := matches(t, releasetest.Unpack(t, release.Commit), ".posnet/stored/alice/data/chain/marker.format-version.*")[0]
 		if filepath.Ext(marker) != "."+pebbleFormat.String() {
-			t.Errorf("%s wrote %s, but the format is %v", release, filepath.Base(marker), pebbleFormat)
+			t.Errorf("%s wrote %s, but the format is %v", release.Commit, filepath.Base(marker), pebbleFormat)
 		}
 	}
 }

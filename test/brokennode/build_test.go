@@ -99,15 +99,3 @@ func buildNode(t *testing.T, tree string, flags ...string) string {
 
 	return path
 }
-
-// checkOut returns a tree with the sources of a commit.
-func checkOut(t *testing.T, commit string) string {
-	dir := t.TempDir()
-
-	extract := exec.CommandContext(t.Context(), "sh", "-c", `git -C "$0" archive "$1" | tar -x -C "$2"`, root(t), commit, dir)
-	if extract.Run() != nil {
-		suitetest.SkipMissing(t, `the git history lacks a release: use a clone, and run "git fetch --unshallow"`)
-	}
-
-	return dir
-}

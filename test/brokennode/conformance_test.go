@@ -14,10 +14,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
-
-const lastRelease = "2f694022"
 
 var (
 	wholeTable = flag.Bool("all", false, "run all defects, and the stock nodes")
@@ -53,9 +52,11 @@ func TestStockNodes(t *testing.T) {
 	t.Parallel()
 	check(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet"))
 
-	trees := map[string]string{lastRelease: checkOut(t, lastRelease)}
-	if *wholeTable { // otherwise the test of the manual covers it
-		trees["current"] = root(t)
+	latest := releasetest.Latest().Commit
+	trees := map[string]string{latest: releasetest.Source(t, latest)}
+	if *wholeTable {
+		trees["current"] = root(t) // otherwise the test of the manual covers it
+		trees[releasetest.V020] = releasetest.Source(t, releasetest.V020)
 	}
 
 	for name, tree := range trees {

@@ -18,19 +18,16 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-const (
-	// previousRelease is the commit of the newest release, and the version of its programs.
-	previousRelease = "2f694022"
+// releaseWithoutStaking runs its quickstart sample instead of stakingSpec.
+const releaseWithoutStaking = releasetest.Second
 
-	// releaseWithoutStaking runs its quickstart sample instead of stakingSpec.
-	releaseWithoutStaking = "f1d728b"
-)
-
-var upgradeFrom = flag.String("upgrade-from", previousRelease, "release from which TestCluster/upgrade starts")
+// upgradeFrom is a commit, and the version of the programs that are built from it.
+var upgradeFrom = flag.String("upgrade-from", releasetest.Latest().Commit, "release from which TestCluster/upgrade starts")
 
 func previousImage() cluster.Image {
 	return cluster.Image{Repository: "posnet/posnet", Tag: *upgradeFrom}
@@ -232,17 +229,12 @@ func (w *suite) buildPreviousRelease(t *testing.T) string {
 
 	w.host.LogStep("building the image of release %s", *upgradeFrom)
 	source := t.TempDir()
-	archive := filepath.Join(t.TempDir(), "source.tar")
+	must(t, releasetest.Extract(t.Context(), w.host.SourcePath(), *upgradeFrom, source))
 
-	run := func(advice, program string, args ...string) {
-		if out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput(); err != nil {
-			t.Fatalf("%s %s: %v\n%s%s", program, strings.Join(args, " "), err, out, advice)
-		}
+	build := exec.CommandContext(t.Context(), "make", "-C", source, "image", "VERSION="+*upgradeFrom, "IMAGE="+previousImage().String())
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", build, err, out)
 	}
-	run("this test needs the history: run git fetch --unshallow",
-		"git", "-C", w.host.SourcePath(), "archive", "--output", archive, *upgradeFrom)
-	run("", "tar", "-x", "-f", archive, "-C", source)
-	run("", "make", "-C", source, "image", "VERSION="+*upgradeFrom, "IMAGE="+previousImage().String())
 
 	return source
 }

@@ -17,7 +17,7 @@ type model struct {
 	faults       []*orderedFault
 	equivocators map[string]bool // on order, at any time
 	empty        map[string]bool // new or wiped since the network was last seen at rest
-	oldNode      string          // runs the last release; empty: none
+	oldNode      string          // runs release 0.2.0; empty: none
 	isEdited     bool            // since the network was last seen at rest
 }
 
@@ -142,7 +142,7 @@ func (m *model) knowWeights(v view, group []message.Validator) bool {
 }
 
 // includeRecords reports whether the members of a group that do not censor win often enough to wait for them. Until
-// the network rests after an edit, new validators need not be in the draw. The last release makes no blocks for them.
+// the network rests after an edit, new validators need not be in the draw. Release 0.2.0 makes no blocks for them.
 func (m *model) includeRecords(v view, group []message.Validator) bool {
 	mayBeNew := m.isEdited || m.oldNode != ""
 	isDrawn := func(member message.Validator) bool { return !mayBeNew || member.DrawFrom <= v.validators.Height }

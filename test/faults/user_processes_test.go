@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -25,9 +26,14 @@ func up(u *user) {
 	_, p2pPort, _ := net.SplitHostPort(u.ports.Address(len(nodeNames)))
 	flags := fmt.Sprintf("--api-port %s --p2p-port %s --console-port 0 --metrics-port 0", apiPort, p2pPort)
 
-	if u.hasOldNode {
-		u.model.oldNode = pick(u.random, u.model.names()...)
-		flags += fmt.Sprintf(` --node %s="$(command -v %s)"`, u.model.oldNode, oldNodeProgram)
+	if u.release != "" {
+		name := pick(u.random, u.model.names()...)
+		flags += fmt.Sprintf(` --node %s="$(command -v %s)"`, name, nodeProgram(u.release))
+
+		// The node of a later release must keep all promises.
+		if u.release == releasetest.V020 {
+			u.model.oldNode = name
+		}
 	}
 
 	out := u.shell.run("posnet up --detach -o json %s", flags)

@@ -55,7 +55,7 @@ func (c *checker) statement(what string, isTrue func(view) error) {
 	}
 }
 
-// anyNode takes turns among the nodes of this release, as long as there is one.
+// anyNode takes turns among the nodes that are newer than 0.2.0, as long as there is one.
 func (c *checker) anyNode(v view, names []string) (nodeView, error) {
 	if len(names) > 1 {
 		names = without(names, []string{c.model.oldNode})

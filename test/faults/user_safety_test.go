@@ -150,7 +150,7 @@ func (m *monitor) listFaults() []v1alpha1.FaultStatus {
 			m.t.Fatalf("the list lacks the fault %q: %v", f.text, out)
 		}
 
-		// Only a node of the last release starts without its faults.
+		// Only a node of release 0.2.0 starts without its faults.
 		hasGap := m.model.oldNode != "" && listed[i].Gap != ""
 		f.isDoubtful = f.isDoubtful || hasGap || listed[i].State == v1alpha1.FaultRejected
 	}

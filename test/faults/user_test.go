@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -33,16 +34,13 @@ const (
 	actionsPerSeed = 24
 	// lastSeedStart leaves the last seeds a minute.
 	lastSeedStart = 2 * time.Minute
-	// lastRelease is the commit of the program oldNodeProgram.
-	lastRelease    = "2f694022"
-	oldNodeProgram = "node-" + lastRelease
 )
 
 // TestRandomUser does what the manual offers, in random order. A seed determines the manifest and the choices, but
 // neither the keys nor the timing.
 //
-// A quarter of the networks include a node of the last release. The checker knows only the client API, the output of
-// commands, and its own actions. It requires:
+// A quarter of the networks include a node of the latest release, and another quarter one of 0.2.0. The checker knows
+// only the client API, the output of commands, and its own actions. It requires:
 //
 //   - All nodes report the same hash for a height, and no honest validator is accused.
 //   - A confirmed payment is in exactly one block.
@@ -51,7 +49,14 @@ const (
 //
 // -posnet PATH tests another build, -wait 20s gives up sooner, and -artifacts keeps the logs.
 func TestRandomUser(t *testing.T) {
-	installOldNode(t, installProgram(t))
+	if _, err := exec.LookPath("pkill"); err != nil {
+		suitetest.SkipMissing(t, "pkill is missing: install procps")
+	}
+
+	programs := installProgram(t)
+	installNode(t, programs, releasetest.V020)
+	installNode(t, programs, releasetest.Latest().Commit)
+
 	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
 
 	start := time.Now()
@@ -102,9 +107,9 @@ func playSeed(t *testing.T, seed uint64) {
 // user has one network in a directory of its own.
 type user struct {
 	*checker
-	random     *rand.Rand
-	ports      *freeport.Block // those of the client API, and then those of p2p
-	hasOldNode bool
+	random  *rand.Rand
+	ports   *freeport.Block // those of the client API, and then those of p2p
+	release string          // the commit of the release that one node runs; empty: none
 }
 
 func newUser(t *testing.T, seed uint64) *user {
@@ -117,7 +122,11 @@ func newUser(t *testing.T, seed uint64) *user {
 	random := rand.New(rand.NewPCG(seed, 0))
 	sh := &shell{t: t, dir: t.ArtifactDir()}
 	m := &monitor{t: t, shell: sh, model: newModel(randomManifest(random)), reader: &reader{}}
-	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, hasOldNode: random.IntN(4) == 0}
+	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports}
+
+	// The releases take turns, so that even a run of few seeds has both.
+	releases := []string{"", releasetest.V020, releasetest.Latest().Commit, ""}
+	u.release = releases[seed%uint64(len(releases))]
 
 	t.Cleanup(func() {
 		os.WriteFile(filepath.Join(sh.dir, "actions.sh"), []byte(strings.Join(sh.script, "\n")), 0o600) // for -artifacts
@@ -189,19 +198,19 @@ func installProgram(t *testing.T) string {
 	return dir
 }
 
-func installOldNode(t *testing.T, dir string) {
-	if _, err := exec.LookPath("pkill"); err != nil {
-		suitetest.SkipMissing(t, "pkill is missing: install procps")
-	}
-	if exec.Command("git", "cat-file", "-e", lastRelease).Run() != nil {
-		suitetest.SkipMissing(t, `the git history lacks a release: use a clone, and run "git fetch --unshallow"`)
+func nodeProgram(commit string) string { return "node-" + commit }
+
+// installNode builds the node of a release into dir, and returns its path.
+func installNode(t *testing.T, dir, commit string) string {
+	path := filepath.Join(dir, nodeProgram(commit))
+
+	build := exec.CommandContext(t.Context(), "go", "run", "-trimpath", "-exec", "cp", "./cmd/node", path)
+	build.Dir = releasetest.Source(t, commit)
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("cannot build the node of %s: %v: %s", commit, err, out)
 	}
 
-	const script = `git -C ../.. archive "$0" | tar -x -C "$1" && go -C "$1" run -trimpath -exec cp ./cmd/node "$2"`
-	build := exec.CommandContext(t.Context(), "sh", "-c", script, lastRelease, t.TempDir(), filepath.Join(dir, oldNodeProgram))
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("cannot build the node of %s: %v: %s", lastRelease, err, out)
-	}
+	return path
 }
 
 // TestUserKnowsAllCommands fails for a new command or fault, until it is an action or exempt.

@@ -22,6 +22,7 @@ var exemptCommands = map[string]string{
 	"up":         "it runs the nodes of its own release",
 	"test":       "it runs the nodes of its own release",
 	"init":       "it only writes a manifest",
+	"lab":        "it checks the server of a student",
 	"version":    "it contacts no node",
 	"completion": "it contacts no node",
 }
@@ -147,6 +148,31 @@ func (u *user) resolve(t *testing.T, r result) {
 		t.Fatalf("want an unknown result, got %+v", r)
 	}
 	wantEqual(t, "resolved record", u.submit(t, "resolve %s", unknown.Pending).ID, unknown.ID)
+}
+
+func (u *user) testMining(t *testing.T) {
+	if !slices.Contains(u.commands(t), "mine") {
+		return
+	}
+
+	before := u.network.status(t).Height
+	mined := decode[struct{ Height uint64 }](t, u.posnet(t, "mine 3 -o json")).Height
+
+	if after := u.network.status(t).Height; mined < before+3 || after < mined {
+		t.Errorf("mining 3 blocks reports height %d, and the chain grew from %d to %d", mined, before, after)
+	}
+}
+
+func (u *user) testFault(t *testing.T) {
+	if !slices.Contains(u.commands(t), "fault") {
+		return
+	}
+
+	u.posnet(t, "fault delay 10ms alice --for 1h").want(t)
+	wantEqual(t, "alice has a fault", u.network.status(t).Faults != nil, true)
+
+	u.posnet(t, "fault clear").want(t)
+	wantEqual(t, "faults of alice", u.network.status(t).Faults, nil)
 }
 
 // testControl stops and starts nodes. It ends the network.

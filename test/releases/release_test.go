@@ -11,17 +11,27 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// lastReleases are the last two releases, the older one first.
-var lastReleases = []release{
-	{commit: "5d71f238", protocolVersion: 2},
-	{commit: "2f694022", protocolVersion: 3},
+// testedReleases returns the latest release, after the two that nodes treat as legacy clients. The third release
+// cannot decode the field "excused", while 0.2.0 needs it to verify a block.
+func testedReleases() (releases []release) {
+	commits := []string{releasetest.Third, releasetest.V020, releasetest.Latest().Commit}
+
+	for _, r := range releasetest.All() {
+		if slices.Contains(commits, r.Commit) {
+			releases = append(releases, release{commit: r.Commit, protocolVersion: r.ProtocolVersion})
+		}
+	}
+
+	return releases
 }
 
 // programTimeout ends a client that hangs. Followers run for a whole scenario.
@@ -42,12 +52,9 @@ func (r *release) build(t *testing.T) {
 	if _, err := os.Stat(tools); err != nil {
 		suitetest.SkipMissing(t, `the npm packages of hack/page are missing: run "npm ci --prefix hack/page"`)
 	}
-	if exec.Command("git", "-C", root, "cat-file", "-e", r.commit).Run() != nil {
-		suitetest.SkipMissing(t, `the git history lacks a release: use a clone, and run "git fetch --unshallow"`)
-	}
 
-	r.dir = t.TempDir()
-	build := exec.CommandContext(t.Context(), "sh", "testdata/build.sh", root, r.commit, r.dir)
+	r.dir = releasetest.Source(t, r.commit)
+	build := exec.CommandContext(t.Context(), "sh", "testdata/build.sh", root, r.dir)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("cannot build %s: %v: %s", r.commit, err, out)
 	}

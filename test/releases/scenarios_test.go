@@ -18,7 +18,7 @@ import (
 func TestClientsOfReleases(t *testing.T) {
 	suitetest.DependOnSources(t)
 
-	releases := slices.Clone(lastReleases)
+	releases := testedReleases()
 	for i := range releases {
 		releases[i].build(t)
 	}
@@ -47,6 +47,8 @@ func testDevSample(t *testing.T, r *release) {
 	u := &user{release: r, network: n, home: t.TempDir(), key: "dev1"}
 	u.testWallet(t)
 	u.testVerification(t, n.blocks(t)[0])
+	u.testMining(t)
+	u.testFault(t)
 	u.testControl(t)
 }
 
@@ -98,7 +100,11 @@ func testStakingSample(t *testing.T, releases []release) {
 		}
 		u.testVerification(t, trusted)
 	})
-	newest.posnet(t, "proof %s", excusing.Items[0].ID()).want(t, fmt.Sprintf("is in block %d ", excusing.Index))
+	for _, u := range all {
+		if u.protocolVersion >= 3 {
+			u.posnet(t, "proof %s", excusing.Items[0].ID()).want(t, fmt.Sprintf("is in block %d ", excusing.Index))
+		}
+	}
 
 	last := newest.submit(t, "mint %s 1", lastReceiver)
 	blocks := n.blocks(t)[:last.Height]

@@ -1,14 +1,13 @@
 #!/bin/sh
-# usage: build.sh REPOSITORY COMMIT DIRECTORY
+# usage: build.sh REPOSITORY SOURCE
 #
-# Builds the clients and examples of a release in an empty directory.
+# Builds the clients and examples of a release in the directory of its source.
 set -eu
 
 testdata=$1/test/releases/testdata
 tools=$1/hack/page/node_modules
 
-git -C "$1" archive "$2" | tar -x -C "$3"
-cd "$3"
+cd "$2"
 
 # With -trimpath, the build cache does not depend on the directory. Unlike go build, go run also caches the linked program.
 mkdir bin
