@@ -1,3 +1,7 @@
+//go:build apiserver
+
+// These tests belong to the second tier, because no other test of the first compiles the API server's libraries.
+
 package manifest
 
 import (
@@ -188,8 +192,7 @@ func genValue(t *rapid.T, s *schema) any {
 	}, s.Enum...)).Draw(t, "value")
 }
 
-// TestLargestManifest checks that an API server accepts the largest manifests: there is a limit
-// for the cost of CEL rules.
+// An API server must accept the largest manifests: there is a limit for the cost of CEL rules.
 func TestLargestManifest(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(manifestHeader + "  ledger:\n    accounts:\n")

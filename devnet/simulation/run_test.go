@@ -49,7 +49,7 @@ func TestSamples(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			n, test := load(t, path)
-			for seed := range suitetest.ByTier[uint64](t, 2, 5) {
+			for seed := range suitetest.ByTier[uint64](t, 1, 5) {
 				if verdict, message := simulate(t, n, test.DeepCopy(), seed); verdict != v1alpha1.VerdictPassed {
 					t.Errorf("seed %d: %s: %s", seed, verdict, message)
 				}

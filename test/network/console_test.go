@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"gonum.org/v1/gonum/stat/distuv"
+	"gonum.org/v1/gonum/mathext"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -246,7 +246,7 @@ func chiSquarePValue(expected, observed map[string]float64) float64 {
 	for who, e := range expected {
 		sum += (observed[who] - e) * (observed[who] - e) / e
 	}
-	return distuv.ChiSquared{K: float64(len(expected) - 1)}.Survival(sum)
+	return mathext.GammaIncRegComp(float64(len(expected)-1)/2, sum/2) // the survival function of chi-square
 }
 
 // checkWinnersShown checks that a console showed the winner of each block since the session

@@ -105,11 +105,9 @@ func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
 
 // Each mutation is a defect that an operator has had. No seed is chosen for it.
 func TestMutations(t *testing.T) {
+	suitetest.FullOnly(t, "it needs hundreds of seeds")
 	t.Parallel()
 	const maxSeeds = 2000
-	rare := []string{
-		"new validators count as proposers", "nodes are offline until the first poll", "records follow one that the chain rejects",
-	}
 
 	for name, tt := range map[string]struct {
 		mutation convergetest.Mutation
@@ -210,9 +208,6 @@ func TestMutations(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if slices.Contains(rare, name) {
-				suitetest.FullOnly(t, "it needs hundreds of seeds")
-			}
 			t.Parallel()
 
 			for seed := range uint64(maxSeeds) {

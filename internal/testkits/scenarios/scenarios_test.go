@@ -1,8 +1,8 @@
 package scenarios_test
 
 import (
+	"cmp"
 	"flag"
-	"hash/crc32"
 	"os"
 	"path/filepath"
 	"testing"
@@ -20,7 +20,7 @@ import (
 
 var (
 	processes = flag.Bool("processes", false, "also run the scenarios with processes")
-	seeds     = flag.Uint64("seeds", 2, "number of message schedules in the simulator")
+	seeds     = flag.Uint64("seeds", 0, "number of message schedules in the simulator; 0: by the tier")
 )
 
 func TestMain(m *testing.M) {
@@ -58,15 +58,11 @@ func forEach(t *testing.T, run func(*testing.T, scenarios.Scenario, *v1alpha1.Po
 // pollIntervals must all lead to the same verdict. 0 stands for the random one of posnet test.
 var pollIntervals = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millisecond, 3 * time.Second}
 
-// The first tier has one interval for each seed: a random one for the first, and fixed ones for the others.
+// The first tier has one seed, with the random interval.
 func TestSimulator(t *testing.T) {
 	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
-		fixed := 1 + int(crc32.ChecksumIEEE([]byte(s.Name))%3)
-
-		for seed := range *seeds {
-			one := []time.Duration{pollIntervals[min(int(seed), 1)*fixed]}
-
-			for _, interval := range suitetest.ByTier(t, one, pollIntervals) {
+		for seed := range cmp.Or(*seeds, suitetest.ByTier[uint64](t, 1, 2)) {
+			for _, interval := range suitetest.ByTier(t, pollIntervals[:1], pollIntervals) {
 				o := simulation.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval}
 				if err := simulation.Run(t.Context(), o); err != nil {
 					t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"gonum.org/v1/gonum/mathext"
-	"gonum.org/v1/gonum/stat/distuv"
+	"gonum.org/v1/gonum/stat/combin"
 	"pgregory.net/rapid"
 )
 
@@ -92,13 +92,12 @@ func TestClopperPearsonBounds(t *testing.T) {
 func TestClopperPearsonCovers(t *testing.T) {
 	const trials = 30
 	for share := 0.02; share < 1; share += 0.01 {
-		same := distuv.Binomial{N: trials, P: share}
 		differing := poissonBinomial(trials, share)
 		var covered, coveredDiffering float64
 		for k := range trials + 1 {
 			low, high := clopperPearson(uint64(k), trials, Confidence)
 			if low <= trials*share && trials*share <= high {
-				covered += same.Prob(float64(k))
+				covered += float64(combin.Binomial(trials, k)) * math.Pow(share, float64(k)) * math.Pow(1-share, float64(trials-k))
 				coveredDiffering += differing[k]
 			}
 		}
