@@ -49,6 +49,9 @@ WITH_JS := $(or $(filter true,$(CI)),$(shell command -v npm))
 PYTHON_ENV = bash hack/python.sh
 WITH_PYTHON = $(or $(filter true,$(CI)),$(shell $(PYTHON_ENV) echo true))
 
+# The check of compatibility needs only Python's standard library.
+WITH_PYTHON3 = $(or $(filter true,$(CI)),$(shell python3 -c 'import sys; sys.exit(sys.version_info < (3, 9))' 2>/dev/null && echo true))
+
 .DEFAULT_GOAL := help
 
 .PHONY: help
@@ -130,7 +133,7 @@ lint-js: $(NODE_MODULES) ## Check JavaScript and TypeScript with ESLint and stri
 lint-python: ## Check Python with ruff, and its source with strict mypy (needs Python's tools).
 	$(PYTHON_ENV) ruff check --no-cache
 	$(PYTHON_ENV) ruff format --no-cache --diff
-	$(PYTHON_ENV) python3 -m mypy --strict --cache-dir bin/mypy-cache client/python/src/posnet examples/python examples/lab
+	$(PYTHON_ENV) python3 -m mypy --strict --cache-dir bin/mypy-cache client/python/src/posnet examples/python examples/lab hack/compat
 
 .PHONY: try-lint-python
 try-lint-python:
@@ -142,12 +145,13 @@ lint-workflows: ## Check the GitHub workflows.
 
 .PHONY: compat
 compat: $(if $(WITH_JS),$(NODE_MODULES),no-js) ## Check that the interfaces of the releases still exist.
-	$(GO) run -C hack/compat . $(if $(WITH_JS),,-npm=false)
+	@$(if $(WITH_PYTHON3),,echo 'Python 3.9 or later is not installed: the Python package is not compared')
+	$(GO) run -C hack/compat . $(if $(WITH_JS),,-npm=false) $(if $(WITH_PYTHON3),,-python=false)
 
 .PHONY: baseline
-baseline: $(NODE_MODULES) ## Record the interfaces of a release for "make compat" (RELEASE=commit or tag; needs npm).
+baseline: $(NODE_MODULES) ## Record the interfaces of a release for "make compat" (RELEASE=commit or tag; needs npm and Python).
 	@test -n '$(RELEASE)' || { echo 'RELEASE is required: set it to the commit or tag of a release' >&2; exit 1; }
-	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive '$(RELEASE)' | tar -x -C "$$source" && \
+	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && $(GO) run ./hack/extract '$(RELEASE)' "$$source" && \
 	$(GO) run -C hack/compat . -source "$$source" -record '$(RELEASE)' -only '$(ONLY)'
 
 SUITE = GO='$(GO)' $(GO) run -C hack/suite .
@@ -184,8 +188,8 @@ test-busy: ## Run the first tier in five random orders next to busy processes, a
 	bash hack/busy.sh
 
 .PHONY: test-full
-test-full: $(SECOND_TIER_PROGRAMS) ## Run both tiers, with a new seed and the race detector (SEED=…; needs a C compiler).
-	@$(SUITE) both -seed $(SEED)
+test-full: $(SECOND_TIER_PROGRAMS) ## Run both tiers, with a new seed and the race detector (SEED=… PART=simulators or rest; needs a C compiler).
+	@$(SUITE) both -seed $(SEED) -part '$(PART)' -- $(TEST_FLAGS)
 
 # Tests get the following programs themselves, but a build takes longer than a test may.
 .PHONY: api-server
@@ -392,7 +396,7 @@ scenarios: scenarios-local scenarios-kind ## Check that simulator, processes and
 
 .PHONY: scenarios-local
 scenarios-local: ## Run the tests with known verdicts in the simulator and with processes (RUN=wipe).
-	$(GO) test ./internal/testkits/scenarios -count=1 -timeout 30m -parallel 4 -v -run '/$(RUN)' -processes -seeds 20
+	POSNET_TEST_FULL=1 $(GO) test ./internal/testkits/scenarios -count=1 -timeout 30m -parallel 4 -v -run '/$(RUN)' -processes -seeds 20
 
 .PHONY: scenarios-kind
 scenarios-kind: ## Run the tests with known verdicts on a kind cluster (needs Docker).

@@ -96,10 +96,6 @@ else
 fi
 tag=$(tag_of "$kube")
 
-# For hosts without a kubectl.
-mkdir -p "$cache/client"
-ln -sf "$kube_bin/kubectl" "$cache/client/"
-
 built_tag && exit 0
 
 root=$cache/root

@@ -1,9 +1,9 @@
 // Command suite runs the tiers of tests and prints a summary of each, with the packages of gotestsum:
 //
-//	go run -C hack/suite . first [-seed N] [-- FLAGS]    # flags for "go test"
-//	go run -C hack/suite . both [-seed N] [-cover DIR]   # the seed is that of the second tier
+//	go run -C hack/suite . first [-seed N] [-- FLAGS]                            # flags for "go test"
+//	go run -C hack/suite . both [-seed N] [-cover DIR] [-part NAME] [-- FLAGS]   # seed and flags of the second tier
 //	go run -C hack/suite . race [-seed N]
-//	go run -C hack/suite . jitter [-seed N] [ARGUMENTS]  # packages and flags for "go test"
+//	go run -C hack/suite . jitter [-seed N] [ARGUMENTS]                          # packages and flags for "go test"
 package main
 
 import (
@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 )
 
@@ -36,8 +37,14 @@ func run(args []string) error {
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
 	seed := flags.String("seed", defaultSeed, "seed of the random tests")
 	coverDir := flags.String("cover", "", "write coverage data, also of child processes, to this `directory`")
+	partName := flags.String("part", "", "run only the simulators, or only the rest")
 	if err := flags.Parse(args[1:]); err != nil {
 		return err
+	}
+
+	selected := part(*partName)
+	if !slices.Contains([]part{wholeTier, onlySimulators, noSimulators}, selected) {
+		return fmt.Errorf("unknown part %q: use %s or %s", selected, onlySimulators, noSimulators)
 	}
 
 	if err := os.Chdir(root); err != nil {
@@ -56,7 +63,7 @@ func run(args []string) error {
 	case "first":
 		_, err = runSuite(ctx, os.Stdout, t.firstSuite().withSeed(*seed).withFlags(flags.Args()...))
 	case "both":
-		err = runBothTiers(ctx, t, *seed, *coverDir)
+		err = runBothTiers(ctx, t.of(selected), *seed, *coverDir, flags.Args())
 	case "race":
 		_, err = runSuite(ctx, os.Stdout, suite{stages: [][]job{{raceJob}}}.withSeed(*seed))
 	case "jitter":
@@ -69,14 +76,14 @@ func run(args []string) error {
 
 // runBothTiers begins with the first tier, whose output names the tests that continue in the second. After
 // "make test", that output comes from the test cache.
-func runBothTiers(ctx context.Context, t tiers, seed, coverDir string) error {
+func runBothTiers(ctx context.Context, t tiers, seed, coverDir string, testFlags []string) error {
 	deferred, err := runSuite(ctx, os.Stdout, t.firstSuite().withSeed(defaultSeed).withCoverage(coverDir))
 	if err != nil {
 		return err
 	}
 
 	fmt.Printf("\nThe second tier has the seed %s. Replay with: make test-full SEED=%[1]s\n", seed)
-	_, err = runSuite(ctx, os.Stdout, t.secondSuite(deferred).withSeed(seed).withCoverage(coverDir))
+	_, err = runSuite(ctx, os.Stdout, t.secondSuite(deferred).withSeed(seed).withCoverage(coverDir).withFlags(testFlags...))
 	return err
 }
 

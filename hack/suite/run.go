@@ -76,6 +76,10 @@ func runStages(ctx context.Context, out *io.PipeWriter, stages [][]job) error {
 }
 
 func runJob(ctx context.Context, out io.Writer, j job) error {
+	if len(j.packages) == 0 {
+		return nil
+	}
+
 	if len(j.setup) > 0 {
 		setup := j.command(ctx, j.setup[0], j.setup[1:]...)
 		setup.Stderr = os.Stderr // its progress

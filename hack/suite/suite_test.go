@@ -115,10 +115,13 @@ func TestB(t *testing.T) { t.Skip("install a browser") }`)
 // A module that is in no tier would lose its tests unnoticed.
 func TestEveryModuleWithTestsIsInATier(t *testing.T) {
 	t.Chdir(root)
-	jobs := slices.Concat(tiers{}.secondSuite(nil).stages...)
+	both, err := listTiers(t.Context())
+	check(t, err)
+
+	jobs := slices.Concat(both.secondSuite(nil).stages...)
 	testFunction := regexp.MustCompile(`(?m)^func Test\w*\(\w+ \*testing\.T\)`)
 
-	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+	err = filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}

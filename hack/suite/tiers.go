@@ -32,14 +32,22 @@ var startOrder = []string{"./internal/basics/...", "./node/sim", "./node/engine"
 // must download or build it.
 var apiServerPackages = []string{module + "controllers", module + "controllers/apply", module + "controllers/webhook"}
 
+// simulatorPackages compute for a long time in the second tier, and have no deadline in real time. So CI can give them
+// only the processor time that other tests leave.
+var simulatorPackages = []string{
+	"node/sim", "devnet/simulation", "internal/testkits/scenarios", "internal/control/converge",
+	"node/ledger", "internal/protocol/staking",
+}
+
 // concurrency is the number of packages that run at a time. Many tests wait for blocks or processes.
 var concurrency = runtime.NumCPU() + 2
 
 // raceJob has the packages in which goroutines share data. It runs them in the sizes of the first tier.
+// The race detector needs cgo. Without the tag, Pebble would then compile a C library that no release contains.
 var raceJob = job{
 	dir:        ".",
 	buildFlags: []string{"-race"},
-	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1)},
+	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1), "-tags=pebblegozstd"},
 	packages: []string{
 		"./client/...", "./internal/protocol/staking", "./test/linearizability",
 		"./devnet", "./devnet/control", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
@@ -50,13 +58,20 @@ var raceJob = job{
 	env: []string{"CGO_ENABLED=1", fullVariable + "="},
 }
 
-var failpointJob = job{dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}}
+// taggedJobs run the tests that need a build tag.
+var taggedJobs = []job{
+	{dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}},
+	{dir: ".", buildFlags: []string{"-tags=apiserver"}, packages: []string{"./devnet/manifest"}},
+}
 
 // fullVariable selects the second tier in a test. Package suitetest reads it.
 const fullVariable = "POSNET_TEST_FULL"
 
-// tiers has the import paths of the packages with tests in the main module.
-type tiers struct{ first, second []string }
+// tiers has all tests.
+type tiers struct {
+	first, second []string // the import paths of the main module's packages
+	otherBuilds   []job    // of the second tier, with other flags or in other modules
+}
 
 func listTiers(ctx context.Context) (tiers, error) {
 	all, err := listTested(ctx, startOrder)
@@ -70,7 +85,12 @@ func listTiers(ctx context.Context) (tiers, error) {
 	}
 
 	first := slices.DeleteFunc(all, func(path string) bool { return slices.Contains(second, path) })
-	return tiers{first, second}, nil
+
+	otherBuilds := append([]job{raceJob}, taggedJobs...)
+	for _, dir := range nestedModules {
+		otherBuilds = append(otherBuilds, nestedModule(dir))
+	}
+	return tiers{first, second, otherBuilds}, nil
 }
 
 // listTested returns the packages that match the patterns and have tests, in the order of the patterns.
@@ -104,27 +124,52 @@ func (t tiers) firstSuite() suite {
 	return s.withEnv(fullVariable + "=")
 }
 
+// part selects tests of the second tier.
+type part string
+
+const (
+	wholeTier      part = ""
+	onlySimulators part = "simulators"
+	noSimulators   part = "rest"
+)
+
+// of returns the packages that belong to a part.
+func (t tiers) of(p part) tiers {
+	if p == wholeTier {
+		return t
+	}
+
+	isOutside := func(path string) bool {
+		isSimulator := slices.Contains(simulatorPackages, strings.TrimPrefix(path, module))
+		return isSimulator != (p == onlySimulators)
+	}
+	t.first = slices.DeleteFunc(slices.Clone(t.first), isOutside)
+	t.second = slices.DeleteFunc(slices.Clone(t.second), isOutside)
+	if p == onlySimulators {
+		t.otherBuilds = nil
+	}
+	return t
+}
+
 // secondSuite runs what the first tier has left. Its stages are separate because the many nodes of the lessons and
 // the crashes would starve the operator's API server, and minutes of compiling would starve these nodes.
 func (t tiers) secondSuite(deferred deferredTests) suite {
 	var rest []job
 	for _, path := range t.first {
-		if tests := deferred[strings.TrimPrefix(path, module)]; len(tests) > 0 {
-			j := mainModule(path)
-			j.flags = append(j.flags, "-run=^("+strings.Join(slices.Sorted(maps.Keys(tests)), "|")+")$")
-			if slices.Contains(apiServerPackages, path) {
-				rest = slices.Insert(rest, 0, j) // the operator's tests are the longest
-			} else {
-				rest = append(rest, j)
-			}
+		tests := deferred[strings.TrimPrefix(path, module)]
+		if len(tests) == 0 {
+			continue
+		}
+
+		j := mainModule(path)
+		j.flags = append(j.flags, "-run=^("+strings.Join(slices.Sorted(maps.Keys(tests)), "|")+")$")
+		if slices.Contains(apiServerPackages, path) {
+			rest = slices.Insert(rest, 0, j) // the operator's tests are the longest
+		} else {
+			rest = append(rest, j)
 		}
 	}
 
-	otherBuilds := []job{raceJob, failpointJob}
-	for _, dir := range nestedModules {
-		otherBuilds = append(otherBuilds, nestedModule(dir))
-	}
-
-	s := suite{stages: [][]job{rest, {mainModule(t.second...)}, otherBuilds}, slowest: 20}
+	s := suite{stages: [][]job{rest, {mainModule(t.second...)}, t.otherBuilds}, slowest: 20}
 	return s.withEnv(fullVariable + "=1")
 }

@@ -69,14 +69,10 @@ func TestSecondTierRunsWhatTheFirstHasLeft(t *testing.T) {
 	t.Chdir(dir)
 
 	both := tiers{first: []string{example}}
-	first := both.firstSuite().withSeed("2")
-	first.stages = first.stages[:1] // the other one needs an API server
-	deferred, err := runSuite(t.Context(), t.Output(), first)
+	deferred, err := runSuite(t.Context(), t.Output(), both.firstSuite().withSeed("2"))
 	check(t, err)
 
-	second := both.secondSuite(deferred).withSeed("3")
-	second.stages = second.stages[:1] // the others name packages of posnet
-	_, err = runSuite(t.Context(), t.Output(), second)
+	_, err = runSuite(t.Context(), t.Output(), both.secondSuite(deferred).withSeed("3"))
 	check(t, err)
 
 	runs, err := os.ReadFile("runs")
@@ -109,6 +105,30 @@ func TestEveryPackageIsInOneTier(t *testing.T) {
 	slices.Sort(want)
 	if len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("the tiers have %q, but go test has %q", got, want)
+	}
+}
+
+func TestPartsHaveEachTestOnce(t *testing.T) {
+	t.Chdir(root)
+	both, err := listTiers(t.Context())
+	check(t, err)
+
+	contents := func(parts ...part) (names []string) {
+		for _, p := range parts {
+			selected := both.of(p)
+			names = slices.Concat(names, selected.first, selected.second)
+			for _, j := range selected.otherBuilds {
+				names = append(names, j.label()+j.dir)
+			}
+		}
+		return slices.Sorted(slices.Values(names))
+	}
+
+	if got, want := contents(onlySimulators, noSimulators), contents(wholeTier); !slices.Equal(got, want) {
+		t.Errorf("the parts have %q, want %q", got, want)
+	}
+	if got := contents(onlySimulators); len(got) != len(simulatorPackages) {
+		t.Errorf("the simulators are %q, want %q", got, simulatorPackages)
 	}
 }
 

@@ -14,7 +14,6 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/cluster"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var (
@@ -73,7 +72,7 @@ func testCompose(t *testing.T, host *cluster.Host, image cluster.Image) {
 	compose := "docker compose"
 	if exec.Command("docker", "compose", "version").Run() != nil {
 		if compose = "docker-compose"; exec.Command(compose, "version").Run() != nil {
-			suitetest.SkipMissing(t, "neither docker compose nor docker-compose is installed: install one")
+			t.Skip("neither docker compose nor docker-compose is installed")
 		}
 	}
 	text, err := os.ReadFile(host.SourcePath("docs/compose.yaml"))

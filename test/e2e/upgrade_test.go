@@ -231,7 +231,9 @@ func (w *suite) buildPreviousRelease(t *testing.T) string {
 	source := t.TempDir()
 	must(t, releasetest.Extract(t.Context(), w.host.SourcePath(), *upgradeFrom, source))
 
-	build := exec.CommandContext(t.Context(), "make", "-C", source, "image", "VERSION="+*upgradeFrom, "IMAGE="+previousImage().String())
+	// Profile-guided optimization would compile the node and all its libraries again.
+	build := exec.CommandContext(t.Context(), "make", "-C", source, "image", "PGO=off",
+		"VERSION="+*upgradeFrom, "IMAGE="+previousImage().String())
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", build, err, out)
 	}
