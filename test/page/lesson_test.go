@@ -20,9 +20,10 @@ import (
 )
 
 // The samples of the lessons make two blocks a second. The tests make them faster, and count blocks instead of time.
+// They mine where the class waits for minutes: a chain that always ran at full speed would starve the browser.
 const (
 	lessonPace      = "minBlockInterval: 500ms"
-	testPace        = "minBlockInterval: 10ms"
+	testPace        = "minBlockInterval: 150ms"
 	blocksPerMinute = 120
 )
 
@@ -208,16 +209,18 @@ func (l *lesson) height() uint64 {
 	return l.awaitHeight(0)
 }
 
-// awaitHeight returns the height once it is at least a value. The timeout applies to each minute of the lesson.
-func (l *lesson) awaitHeight(least uint64) (height uint64) {
+// awaitHeight returns the height once it is at least a value.
+func (l *lesson) awaitHeight(least uint64) uint64 {
+	l.t.Helper()
+	return l.awaitStatus(fmt.Sprint("block ", least), func(s message.Status) bool { return s.Height >= least }).Height
+}
+
+// skipMinutes mines the blocks of some minutes of the lesson. Each minute has its own timeout.
+func (l *lesson) skipMinutes(minutes int) {
 	l.t.Helper()
 
-	for {
-		next := min(least, height+blocksPerMinute)
-		height = l.awaitStatus(fmt.Sprint("block ", next), func(s message.Status) bool { return s.Height >= next }).Height
-		if height >= least {
-			return height
-		}
+	for range minutes {
+		l.run(fmt.Sprint("mine ", blocksPerMinute))
 	}
 }
 

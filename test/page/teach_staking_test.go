@@ -107,7 +107,7 @@ func (c *stakingClass) earn() {
 	c.says("After three minutes, compare the phones")
 	c.says("have *Earned* about 30 tokens")
 	start, before := c.bonds()
-	c.awaitHeight(start + 3*blocksPerMinute)
+	c.skipMinutes(3)
 	end, after := c.bonds()
 
 	// The bounds are five standard deviations. The chain has run ahead by some blocks.
@@ -229,7 +229,8 @@ func (c *stakingClass) slash() {
 // extremes returns the smallest and the largest share after a minute.
 func (c *stakingClass) extremes() (smallest, largest float64) {
 	c.t.Helper()
-	c.awaitHeight(blocksPerMinute)
+	c.awaitHeight(1) // the nodes have started
+	c.skipMinutes(1)
 
 	var shares []float64
 	for _, share := range c.shares() {

@@ -202,10 +202,8 @@ func (c *class) compareGroups() {
 
 	api := c.dial()
 	start := c.height()
-	var end uint64
-	for minute := range uint64(5) {
-		end = c.awaitHeight(start + (minute+1)*blocksPerMinute)
-	}
+	c.skipMinutes(5)
+	end := c.height()
 
 	fairness, err := api.Fairness(c.t.Context())
 	if err != nil || len(fairness.Guests) != classSize {
