@@ -82,8 +82,8 @@ rules:
     in: [node]
     tests: true
     deny: k8s.io sigs.k8s.io !sigs.k8s.io/json api config controllers devnet
-  - why: an HTTP server would log its panics at the level of its clients' mistakes; use internal/basics/httplog
-    in: [. !internal/basics/httplog]
+  - why: an HTTP server would log its panics at the level of its clients' mistakes; use internal/basics/serverlog
+    in: [. !internal/basics/serverlog]
     deny: log/slog.NewLogLogger
   - why: the engine uses its parts, not the reverse
     in: [node !node$ !node/sim verify]

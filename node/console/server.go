@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/posnet/posnet/internal/basics/serverlog"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/types"
@@ -54,6 +55,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	head := s.backend.Head() // before the first session, which must not miss a winner
 	s.wg.Go(func() { s.watchChain(ctx, head) })
 
+	log := serverlog.New(s.options.Logger)
 	room := semaphore.NewWeighted(int64(s.options.MaxSessions) + maxPendingRejections)
 	for room.Acquire(ctx, 1) == nil {
 		conn, err := l.Accept()
@@ -61,6 +63,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		case err == nil:
 			s.wg.Go(func() {
 				defer room.Release(1)
+				defer log.Recover("console session", func() { conn.Close() })
 				s.serve(ctx, conn)
 			})
 		case ctx.Err() != nil:
@@ -95,11 +98,15 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 	s.mu.Lock()
 	s.sessions[p] = true
 	s.mu.Unlock()
+	defer s.remove(p)
 	s.options.Logger.Debug("console session", "address", conn.RemoteAddr(), "session", p.guest.Key().Short())
 	p.run()
+}
+
+func (s *Server) remove(p *session) {
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	delete(s.sessions, p)
-	s.mu.Unlock()
 }
 
 // Backend is the console's interface to the node. All methods must be safe for concurrent use.

@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/posnet/posnet/internal/basics/httplog"
+	"github.com/posnet/posnet/internal/basics/serverlog"
 	"github.com/posnet/posnet/node/quota"
 )
 
@@ -61,7 +61,7 @@ type Server struct {
 
 // Serve serves l until ctx is canceled, and then returns nil.
 func (s Server) Serve(ctx context.Context, l net.Listener) error {
-	log := httplog.New(s.Logger)
+	log := serverlog.New(s.Logger)
 	mux := newMux(s.Probes, metricsHandler(s.Metrics, log))
 	if s.Pprof {
 		handlePprof(mux)
@@ -81,7 +81,7 @@ func (s Server) Serve(ctx context.Context, l net.Listener) error {
 }
 
 // metricsHandler serves the metrics, and logs the errors of their collectors. The registry turns a panic into such an error.
-func metricsHandler(metrics *prometheus.Registry, log *httplog.Log) http.Handler {
+func metricsHandler(metrics *prometheus.Registry, log *serverlog.Log) http.Handler {
 	gather := func() ([]*dto.MetricFamily, error) {
 		families, err := metrics.Gather()
 		if err != nil {

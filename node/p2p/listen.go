@@ -13,8 +13,8 @@ import (
 	"github.com/gorilla/websocket"
 	"golang.org/x/time/rate"
 
-	"github.com/posnet/posnet/internal/basics/httplog"
 	"github.com/posnet/posnet/internal/basics/oserror"
+	"github.com/posnet/posnet/internal/basics/serverlog"
 	"github.com/posnet/posnet/node/quota"
 )
 
@@ -50,7 +50,7 @@ func (m *Mesh) newServer() *http.Server {
 		},
 	}
 	s.SetKeepAlivesEnabled(false)
-	httplog.New(m.log).Attach(s)
+	serverlog.New(m.log).Attach(s)
 	return s
 }
 

@@ -125,6 +125,10 @@ func (c *conn) serve() {
 // closeWithReason closes the connection. Only the first reason is sent.
 func (c *conn) closeWithReason(code int, reason string) { c.cancel(&closeError{code, reason}) }
 
+func (c *conn) closeAfterPanic() {
+	c.closeWithReason(websocket.CloseInternalServerErr, "internal error: see the log of the node")
+}
+
 // sendClose closes the connection. If the server initiated it, the client receives the reason
 // first.
 func (c *conn) sendClose(readerDone <-chan struct{}) {
@@ -247,7 +251,10 @@ func (c *conn) handleMerge(f frame, r request, m *merge, start time.Time) error 
 	if isLong || m.result == nil {
 		return c.awaitLargeResponse(finish())
 	}
-	c.merges.Go(func() { finish() })
+	c.merges.Go(func() {
+		defer c.server.log.Recover(string(message.OpMerge), c.closeAfterPanic)
+		finish()
+	})
 	return nil
 }
 

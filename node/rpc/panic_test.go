@@ -23,13 +23,35 @@ type panickingBackend struct{ *fakeBackend }
 
 func (panickingBackend) Genesis(context.Context) (message.Genesis, error) { panic("planted defect") }
 
+func (panickingBackend) RecordStatuses([]*types.Record) ([]message.RecordStatus, error) {
+	panic("planted defect")
+}
+
+func (panickingBackend) Head() uint64 { return 1 }
+
+func (panickingBackend) WaitBlock(ctx context.Context, height uint64) error {
+	if height == 1 { // only a stream waits for a block that exists
+		panic("planted defect")
+	}
+
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func overWebsocket(request string) func(*testing.T, string) {
+	return func(t *testing.T, address string) {
+		ws := connect(t, address)
+		ws.send(request)
+		ws.awaitClose()
+	}
+}
+
 func TestPanicIsLoggedAsAnError(t *testing.T) {
 	for name, provoke := range map[string]func(*testing.T, string){
-		"websocket": func(t *testing.T, address string) {
-			ws := connect(t, address)
-			ws.send(panickingRequest)
-			ws.awaitClose()
-		},
+		"query":  overWebsocket(panickingRequest),
+		"stream": overWebsocket(`{"op":"subscribe","args":{"topics":["blocks"],"from":1}}`),
+		"merge": overWebsocket(`{"op":"merge","args":{"details":true,"pool":[{"amount":1,` +
+			`"sender":"00000000-0000-0000-0000-000000000000","receiver":"bc70b89d-4521-454c-bebc-6c2456074bf2"}]}}`),
 		"POST": func(t *testing.T, address string) {
 			client := http.Client{Transport: &http.Transport{DialContext: virtualtest.Dial}}
 			if response, err := client.Post("http://"+address, "", strings.NewReader(panickingRequest)); err == nil {
@@ -47,7 +69,7 @@ func TestPanicIsLoggedAsAnError(t *testing.T) {
 				synctest.Wait()
 
 				records := log.Find("handler panicked")
-				if len(records) != 1 || !strings.Contains(fmt.Sprint(records[0]["stack"]), "panickingBackend.Genesis") {
+				if len(records) != 1 || !strings.Contains(fmt.Sprint(records[0]["stack"]), "panickingBackend.") {
 					t.Errorf("the log has %v, want one record with the place of the panic", records)
 				}
 				if got := connect(t, address).request(`{"op":"status"}`); !strings.HasPrefix(got, `{"status":200`) {

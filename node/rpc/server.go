@@ -18,7 +18,7 @@ import (
 	"golang.org/x/net/netutil"
 	"golang.org/x/sync/semaphore"
 
-	"github.com/posnet/posnet/internal/basics/httplog"
+	"github.com/posnet/posnet/internal/basics/serverlog"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/internal/fairqueue"
 	"github.com/posnet/posnet/node/quota"
@@ -30,6 +30,7 @@ import (
 type Server struct {
 	backend Backend
 	options Options
+	log     *serverlog.Log
 	metrics *metrics
 	hub     *hub
 	genesis genesisCache
@@ -65,6 +66,7 @@ func New(backend Backend, options Options) *Server {
 	}
 	s.stateDownloads = quota.New(maxStateDownloads, s.options.WriteTimeout)
 	s.connectionQuota = quota.New(int64(s.options.MaxConnections), s.options.ReplaceAfter)
+	s.log = serverlog.New(s.options.Logger)
 	s.metrics = newMetrics(s.options.Registerer)
 	s.hub = newHub(s)
 	return s
@@ -84,7 +86,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10, ConnState: quota.New(maxHTTPConnections, 0).ConnState(),
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, connKey{}, c) },
 	}
-	httplog.New(s.options.Logger).Attach(server)
+	s.log.Attach(server)
 
 	s.wg.Go(func() { s.hub.watchChain(ctx) })
 	s.wg.Go(func() { s.hub.watchPool(ctx) })

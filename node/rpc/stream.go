@@ -54,6 +54,8 @@ func (c *conn) startStream(topic message.Topic, filter message.EventFilter, heig
 	s := &stream{conn: c, topic: topic, account: filter.Account, sent: height, events: eventStream{filter: filter}}
 
 	c.server.wg.Go(func() {
+		defer c.server.log.Recover("stream of "+string(topic), c.closeAfterPanic)
+
 		switch err := s.run(ctx); {
 		case ctx.Err() != nil:
 		case errors.As(err, new(*closeError)):

@@ -1,6 +1,6 @@
-// Package httplog logs the failures of an HTTP server: its own defects as errors, and the mistakes of its clients at
+// Package serverlog logs the failures of a server: its own defects as errors, and the mistakes of its clients at
 // the debug level.
-package httplog
+package serverlog
 
 import (
 	"fmt"
@@ -35,13 +35,15 @@ func New(logger *slog.Logger) *Log {
 	return &Log{logger: logger, limiter: rate.NewLimiter(rate.Every(errorInterval), errorBurst)}
 }
 
-// Attach makes a server write to the log. The server must have its handler, and must not have started.
+// Attach makes an HTTP server write to the log. The server must have its handler, and must not have started.
 func (l *Log) Attach(server *http.Server) {
 	server.ErrorLog = slog.NewLogLogger(l.logger.Handler(), slog.LevelDebug) // such as a failed TLS handshake
 
 	handler := server.Handler
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		defer l.logPanic(r)
+		// The connection must end, because the response may be half sent.
+		defer l.Recover(r.Method+" "+r.URL.Path, func() { panic(http.ErrAbortHandler) })
+
 		handler.ServeHTTP(w, r)
 	})
 }
@@ -53,8 +55,8 @@ func (l *Log) Defect(message string, args ...any) {
 	}
 }
 
-// logPanic must be deferred. After a panic, the server closes the connection, because the response may be half sent.
-func (l *Log) logPanic(r *http.Request) {
+// Recover must be deferred in each goroutine that works for a client. It logs a panic, and then calls disconnect.
+func (l *Log) Recover(request string, disconnect func()) {
 	value := recover()
 	if value == nil {
 		return
@@ -62,9 +64,9 @@ func (l *Log) logPanic(r *http.Request) {
 
 	isDeliberate := value == http.ErrAbortHandler //nolint:errorlint // net/http also compares the value itself
 	if !isDeliberate {
-		request := printable.Line(r.Method+" "+r.URL.Path, maxRequestBytes)
+		request = printable.Line(request, maxRequestBytes)
 		l.Defect("handler panicked", "error", fmt.Sprint(value), "request", request, "stack", string(debug.Stack()))
 	}
 
-	panic(http.ErrAbortHandler)
+	disconnect()
 }
