@@ -215,7 +215,7 @@ test-jitter: api-server ## Run the first tier with random pauses in goroutines (
 
 .PHONY: test-race
 test-race: $(SECOND_TIER_PROGRAMS) ## Run all tests with the race detector (needs a C compiler; slow).
-	POSNET_TEST_FULL=1 CGO_ENABLED=1 $(GO) test -race -timeout 60m ./...
+	POSNET_TEST_FULL=1 CGO_ENABLED=1 $(GO) test -race -tags apiserver -timeout 60m ./...
 
 .PHONY: cover
 cover: $(SECOND_TIER_PROGRAMS) ## Run both tiers and print the coverage, including that of child processes.

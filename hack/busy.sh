@@ -11,7 +11,7 @@ if [ $# -eq 0 ]; then
     while kill -0 $$; do :; done 2>/dev/null &
   done
 
-  make unit TEST_FLAGS="-timeout=3h -exec=\"bash '$(realpath "$0")'\""
+  make unit TEST_FLAGS="-timeout=3h -exec=\"bash '$PWD/hack/busy.sh'\""
   exit
 fi
 
@@ -22,7 +22,8 @@ for _ in $(seq 5); do
 done
 
 if grep -qF posnet/test/kubetest "$1"; then
-  for name in $("$1" -test.list '^Test'); do
+  names=$("$1" -test.list '^Test')
+  for name in $names; do
     "$@" -test.run "^$name\$" || status=$?
   done
 fi

@@ -4,10 +4,11 @@
 #   - a fresh clone of HEAD with the settings of Git for Windows, in a path with a space
 #   - no network, and an npm, a Node and a Python that fail
 #   - another language, time zone and umask, and all variables that the manual names
+#   - stored keys with names that the tests also use
 #   - the network of the first command still runs on its default ports during the second
 #
 # Run "make test" first, which downloads what the tests need. The user and the version of Go are those of the caller.
-# It needs Linux with user namespaces, ip and curl.
+# It needs Linux with user namespaces, ip, curl and the locale tr_TR.UTF-8.
 set -euo pipefail
 
 # Only the first step keeps the capability to configure the network. With it, a user could also write to any own file.
@@ -42,7 +43,14 @@ locale -a | grep -qx tr_TR.utf8 || fail 'the locale tr_TR.UTF-8 is missing: run 
 export LC_ALL=tr_TR.UTF-8 TZ=Pacific/Chatham
 export PATH="$work/broken:$PATH" TMPDIR="$work/tmp" CDPATH=. NO_COLOR=1 TERM=dumb USE_EXISTING_CLUSTER=true
 
+GOENV=$(go env GOENV) # otherwise it would move with the key store
+export GOENV XDG_CONFIG_HOME="$work/config"
+
 make posnet
+for name in alice bob mine zoe; do
+  bin/posnet key new $name >/dev/null
+done
+
 bin/posnet up >"$work/up.log" 2>&1 &
 for _ in $(seq 120); do
   grep -q '^web page' "$work/up.log" && break

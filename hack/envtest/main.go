@@ -63,6 +63,7 @@ func install(version, index, dir string) error {
 	defer func() { _ = os.RemoveAll(temporary) }() // no program is looked for there
 
 	env := controlplane.New()
+	env.UseExistingCluster = new(false)
 	env.DownloadBinaryAssets = true
 	env.DownloadBinaryAssetsVersion = version
 	env.DownloadBinaryAssetsIndexURL = index

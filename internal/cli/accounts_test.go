@@ -11,7 +11,6 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/usage"
-	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
@@ -64,7 +63,7 @@ func accountCommands(cmd *cobra.Command) (lines []string) {
 }
 
 func TestNamesWorkWhereverAnAccountDoes(t *testing.T) {
-	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	useOwnKeyStore(t)
 
 	n := startStaking(t, "pool.size >= 1", 200)
 	mustRun(t, n, "delegate --from dev1 --to alice 5")

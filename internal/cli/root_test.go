@@ -14,9 +14,7 @@ type fullDisk struct{}
 func (fullDisk) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
 
 func TestFailedOutput(t *testing.T) {
-	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
-		t.Setenv(name, t.TempDir())
-	}
+	useOwnKeyStore(t)
 	n := startNetwork(t, "pool.size >= 1 || idle >= duration('100ms')")
 	t.Setenv("POSNET_URL", n.Nodes[0].Addresses().API)
 

@@ -103,10 +103,10 @@ func (m livenessMutation) search(t *testing.T) uint64 {
 	return 0
 }
 
-// searchEdited compiles this package with the edit, and lets that program search.
+// searchEdited compiles this package with the edit, and lets that program search. Only the timeout of this test applies.
 func (m livenessMutation) searchEdited(t *testing.T) uint64 {
 	out, err := exec.CommandContext(t.Context(), "go", "test", "-overlay", m.edit.overlay(t), "-vet=off", "-count=1",
-		"-v", "-run", t.Name(), ".", "-mutated").CombinedOutput()
+		"-timeout=0", "-v", "-run", t.Name(), ".", "-mutated").CombinedOutput()
 
 	found := regexp.MustCompile(`found in seed (\d+)`).FindSubmatch(out)
 	if err != nil || found == nil {

@@ -22,8 +22,5 @@ func New() *envtest.Environment {
 		ControlPlaneStartTimeout: timeout,
 		ControlPlaneStopTimeout:  timeout,
 		CRDInstallOptions:        envtest.CRDInstallOptions{MaxTime: timeout},
-
-		// Otherwise USE_EXISTING_CLUSTER, exported for another project, would aim the tests at the user's cluster.
-		UseExistingCluster: new(false),
 	}
 }

@@ -47,7 +47,7 @@ func TestStartsOfflineAndIgnoresTheUsersCluster(t *testing.T) {
 
 	test := offline(os.Args[0], "-test.run=^"+t.Name()+"$")
 	test.Env = append(test.Environ(), programsVariable+"="+strings.TrimSpace(string(programs)),
-		"USE_EXISTING_CLUSTER=true", "KUBECONFIG="+filepath.Join(t.TempDir(), "absent"))
+		suitetest.OwnerVariable+"=", "USE_EXISTING_CLUSTER=true", "KUBECONFIG="+filepath.Join(t.TempDir(), "absent"))
 	if out, err := test.CombinedOutput(); err != nil {
 		t.Errorf("%v:\n%s", err, out)
 	}

@@ -17,8 +17,12 @@ const OwnerVariable = "POSNET_TEST_OWNER"
 // suiteVariables are the variables with the prefix POSNET_ that are meant for the tests.
 var suiteVariables = []string{FullVariable, SeedVariable, "POSNET_TEST_LOG", "POSNET_PICTURES"}
 
-// hostVariables describe the user's terminal or pod, and change what posnet prints or serves.
-var hostVariables = []string{"NO_COLOR", "KUBERNETES_SERVICE_HOST", "POD_NAMESPACE"}
+// hostVariables are the user's other settings that would change a test.
+var hostVariables = []string{
+	"NO_COLOR",
+	"KUBERNETES_SERVICE_HOST", "POD_NAMESPACE", // posnet behaves differently in a pod
+	"USE_EXISTING_CLUSTER", // envtest would write to the user's cluster
+}
 
 // init isolates each test binary that links this package, so that no TestMain can forget it.
 func init() {
