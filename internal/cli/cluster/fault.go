@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/control/livefault"
 )
@@ -22,6 +24,8 @@ const (
 	podTimeout = 10 * time.Minute
 	// maxStoreAttempts limits the retries after conflicts. The operator writes the status every few seconds.
 	maxStoreAttempts = 10
+	// maxStatusLag covers several polls of the operator, and the write of the status.
+	maxStatusLag = 20 * time.Second
 )
 
 // FaultTarget implements fault.Selector.
@@ -104,22 +108,55 @@ func (f clusterFaults) findTest(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-func (f clusterFaults) Check(ctx context.Context, fault string) (string, error) {
-	n, err := f.cluster.getNetwork(ctx)
-	if err != nil {
-		return "", err
+// retryWhileStatusLags repeats an admission that fails because a validator is offline, if its pod is ready. After a
+// restart, the pod is ready some seconds before the status of the network shows it.
+func (f clusterFaults) retryWhileStatusLags(ctx context.Context, admit func() error) error {
+	deadline := time.Now().Add(maxStatusLag)
+
+	for awaited := ""; ; {
+		err := admit()
+		offline, isOffline := errors.AsType[*livefault.OfflineError](err)
+		if !isOffline || time.Now().After(deadline) || !f.hasReadyPod(ctx, offline.Validator) {
+			return err
+		}
+
+		if awaited != offline.Validator {
+			awaited = offline.Validator
+			f.progress("waiting until the operator reports " + awaited + " as online")
+		}
+		if !pause.For(ctx, pollInterval) {
+			return err
+		}
 	}
-	a, err := f.admit(ctx, n, fault, livefault.DefaultDuration)
+}
+
+// hasReadyPod is also false if the user may not list pods, which a fault does not require.
+func (f clusterFaults) hasReadyPod(ctx context.Context, validator string) bool {
+	pods, err := f.cluster.pods(ctx)
+	return err == nil && pods[validator] != nil && conditions.IsPodTrue(pods[validator], corev1.PodReady)
+}
+
+func (f clusterFaults) Check(ctx context.Context, fault string) (string, error) {
+	var a livefault.Admission
+	err := f.retryWhileStatusLags(ctx, func() error {
+		n, err := f.cluster.getNetwork(ctx)
+		if err == nil {
+			a, err = f.admit(ctx, n, fault, livefault.DefaultDuration)
+		}
+		return err
+	})
 
 	return a.Harm, err
 }
 
 func (f clusterFaults) Add(ctx context.Context, fault string, d time.Duration) (v1alpha1.FaultStatus, error) {
 	var a livefault.Admission
-	err := f.update(ctx, func(n *v1alpha1.PosNetwork) (_ []livefault.Request, err error) {
+	addRequest := func(n *v1alpha1.PosNetwork) (_ []livefault.Request, err error) {
 		a, err = f.admit(ctx, n, fault, d)
 		return a.Requests, err
-	})
+	}
+
+	err := f.retryWhileStatusLags(ctx, func() error { return f.update(ctx, addRequest) })
 	if err != nil {
 		return v1alpha1.FaultStatus{}, err
 	}

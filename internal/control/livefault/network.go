@@ -154,6 +154,16 @@ func (n Network) absences() []testfault.Fault {
 	return testfault.Of(&step)
 }
 
+// OfflineError rejects a fault that needs a validator which the status reports as offline.
+type OfflineError struct {
+	Validator string
+	fault     testfault.Fault
+}
+
+func (e *OfflineError) Error() string {
+	return fmt.Sprintf("%s has no effect, because %s does not run: start it first", e.fault.Field, e.Validator)
+}
+
 // checkEffect returns why a fault would change nothing.
 func (n Network) checkEffect(lasting []testfault.Fault, f testfault.Fault) error {
 	penalties := []v1alpha1.ValidatorState{v1alpha1.ValidatorBanned, v1alpha1.ValidatorJailed}
@@ -167,7 +177,7 @@ func (n Network) checkEffect(lasting []testfault.Fault, f testfault.Fault) error
 		case f.Misbehavior != nil && v.Stake > 0 && v.EffectiveStake == 0:
 			return fmt.Errorf("%s has no effect, because the stake of %s does not count yet: wait until posnet status shows it", f.Field, name)
 		case !v.Online && n.needs(f, name):
-			return fmt.Errorf("%s has no effect, because %s does not run: start it first", f.Field, name)
+			return &OfflineError{Validator: name, fault: f}
 		}
 	}
 
