@@ -199,8 +199,17 @@ func (c *stakingClass) jail() {
 
 	c.says("Then he returns by himself")
 	c.next("start")
-	c.awaitDave(message.ValidatorActive)
+	returned := c.awaitDave(message.ValidatorActive)
 	c.projector.awaitText(`dave\s+20\.0% → [12]\d\.\d%`)
+
+	// His stake counts only some blocks after his return, and the next part of the lesson needs it.
+	await.NoError(c.t, "dave wins a block again", func() error {
+		if _, bonds := c.bonds(); bonds["dave"].Rewards == returned.Rewards {
+			return fmt.Errorf("dave is %+v", bonds["dave"])
+		}
+		return nil
+	})
+	c.awaitHeight(c.height() + 10)
 }
 
 func (c *stakingClass) slash() {
