@@ -73,8 +73,10 @@ func TestFailedSetupFailsTheSuiteAfterTheOtherTests(t *testing.T) {
 }
 
 func TestSlowestIncludeParallelSubtests(t *testing.T) {
+	elapsed := map[string]int{"TestQuick": 1, "TestSlow": 5, "TestSlow/a": 4, "TestMany": 0, "TestMany/a": 3, "TestMany/b": 4}
+
 	var events strings.Builder
-	for name, seconds := range map[string]int{"TestQuick": 1, "TestSlow": 5, "TestSlow/a": 4, "TestMany": 0, "TestMany/a": 3, "TestMany/b": 4} {
+	for name, seconds := range elapsed {
 		fmt.Fprintf(&events, `{"Action":"run","Package":"p","Test":%q}`+"\n", name)
 		fmt.Fprintf(&events, `{"Action":"pass","Package":"p","Test":%q,"Elapsed":%d}`+"\n", name, seconds)
 	}
