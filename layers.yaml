@@ -13,7 +13,7 @@ layers:
   - node: node internal/protocol
   - basics: internal/basics
 
-# These packages import nothing else of this module, apart from node/types.
+# These packages import nothing else of this module, apart from node/types and internal/basics/quorum.
 only:
   node/types node/lottery node/failpoint node/clock node/errdefs node/internal/workcount:
     internal/basics node/internal/signaturecache node/internal/workcount node/lottery
@@ -54,8 +54,10 @@ only:
     client controllers/topology internal/control/authority internal/manifests/stakeplan node/rpc/message
   internal/control/poll:
     api controllers/conditions controllers/testrun controllers/topology internal/basics/printable node/rpc/message
+    internal/protocol/liveness internal/protocol/operations
   controllers/nodemonitor: client controllers/conditions controllers/stakesync controllers/testrun controllers/topology
     internal/control/poll internal/control/timing internal/manifests/stakeplan loadgen/testload node/rpc/message
+    internal/protocol/liveness internal/control/authority
   controllers/apply: api controllers/resources internal/manifests/inherit
 
 rules:

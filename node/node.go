@@ -40,6 +40,8 @@ type Options struct {
 	// ConfigFile is the source of Config. The node applies changes of its peers and of its
 	// config.FirstStartFile while it runs. nil: nothing changes.
 	ConfigFile *config.File
+	// Clock gives blocks and records their time; nil: that of the system.
+	Clock clock.Clock
 
 	withoutIndex bool // for the benchmark of its cost
 }
@@ -54,6 +56,7 @@ type Node struct {
 	engine    *engine.Engine
 	mesh      *p2p.Mesh
 	validator *misbehavior.Validator
+	injector  *faults.Injector
 	log       *slog.Logger
 	network   types.Hash // computed once: it hashes all accounts of the genesis
 	addresses Addresses
@@ -122,7 +125,8 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	n.validator = misbehavior.New(links, o.Keys.Sign, n.network)
 	n.engine, err = engine.New(engine.Options{
 		Genesis: o.Genesis, Config: &initial, Keys: o.Keys, Data: data, Links: n.validator, Censor: n.validator.Censor,
-		Withholds: n.validator.Withholds, Logger: o.Logger, Registry: registry, Version: o.Version,
+		Forge: n.validator.Forge, Withholds: n.validator.Withholds, Logger: o.Logger, Registry: registry, Version: o.Version,
+		HasFaults: func() bool { return n.injector.IsActive() }, Clock: o.Clock,
 	})
 	if err != nil {
 		return err
@@ -173,6 +177,7 @@ func (n *Node) openPorts(
 
 	injector := faults.New(n.network, o.Genesis.Authority, n.mesh, o.Logger)
 	n.validator.RequestBlock = n.engine.RequestBlock
+	n.injector = injector
 	injector.SetValidator(n.validator)
 	n.addCloser(injector.Close)
 	api := rpc.New(backend, rpc.Options{
@@ -199,7 +204,9 @@ func (n *Node) openPorts(
 		l, err := listenTCP(ctx, port.address)
 		switch {
 		case oserror.IsAddressInUse(err):
-			return nil, fmt.Errorf("the %s cannot listen on %s: another program uses that port; stop it, or choose another port (%s)", port.name, port.address, port.field)
+			return nil, oserror.AddressInUseError(fmt.Sprintf(
+				"the %s cannot listen on %s: another program uses that port; stop it, or choose another port (%s)",
+				port.name, port.address, port.field))
 		case err != nil:
 			return nil, fmt.Errorf("the %s cannot listen on %s (%s): %w", port.name, port.address, port.field, err)
 		}

@@ -3,6 +3,8 @@
 package blockbuilder
 
 import (
+	"fmt"
+	"strings"
 	"time"
 
 	"cel.dev/cel-go/cel"
@@ -11,12 +13,19 @@ import (
 	"github.com/posnet/posnet/internal/basics/expression"
 )
 
+// manual is the rule of a chain that grows only when it is mined. It evaluates like false, but also holds back the
+// blocks that staking and new validators wait for. A node of an earlier release rejects it, instead of ignoring it.
+const manual = "manual"
+
+// IsManual reports whether a text is the rule manual.
+func IsManual(text string) bool { return strings.TrimSpace(text) == manual }
+
 var rules = expression.New("builder rule", "pool.size >= 3",
 	"a rule is a CEL expression without macros that returns a bool. It can use the ints pool.size, pool.bytes and height "+
 		"and the durations pool.span, pool.age and idle, which are compared with values such as duration('90s')",
 	map[string]*cel.Type{
 		"pool.size": cel.IntType, "pool.bytes": cel.IntType, "pool.span": cel.DurationType,
-		"pool.age": cel.DurationType, "idle": cel.DurationType, "height": cel.IntType,
+		"pool.age": cel.DurationType, "idle": cel.DurationType, "height": cel.IntType, manual: cel.BoolType,
 	})
 
 // Inputs are the values of the variables of a rule.
@@ -44,6 +53,8 @@ func (in Inputs) ResolveName(name string) (any, bool) {
 		return types.Duration{Duration: in.Idle}, true
 	case "height":
 		return types.Int(in.Height), true
+	case manual:
+		return types.False, true
 	}
 	return nil, false
 }
@@ -56,4 +67,11 @@ func (in Inputs) Parent() cel.Activation { return nil }
 type Rule = expression.Expression
 
 // Compile parses and type-checks a rule.
-func Compile(text string) (*Rule, error) { return rules.Compile(text) }
+func Compile(text string) (*Rule, error) {
+	rule, err := rules.Compile(text)
+	if err == nil && !IsManual(text) && expression.Uses(rule, manual) > 0 {
+		return nil, fmt.Errorf("builder rule %.120q: %s must be the whole rule: remove it, or all else", text, manual)
+	}
+
+	return rule, err
+}

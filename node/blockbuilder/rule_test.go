@@ -31,6 +31,7 @@ func TestRules(t *testing.T) {
 		{"!(pool.size in [0, 1, 2])", Inputs{Size: 2}, false},
 		{"\n  pool.size >= 1 // a comment\n", Inputs{Size: 1}, true},
 		{"true", Inputs{}, true},
+		{"manual\n", Inputs{Size: 1}, false},
 		{strings.Repeat("pool.size>0&&", 78) + "true", Inputs{Size: 1}, true}, // maximum length
 	} {
 		r, err := Compile(c.rule)
@@ -62,6 +63,7 @@ func TestCompileErrors(t *testing.T) {
 		{"pool.size >= '3'", `builder rule "pool.size >= '3'": column 11: found no matching overload for '_>=_' applied to '(int, string)'` + fix},
 		{"idle >= 10", `builder rule "idle >= 10": column 6: found no matching overload for '_>=_' applied to '(duration, int)'` + fix},
 		{"pool.size", `builder rule "pool.size": the result is of type int: it must be a bool, as in "pool.size >= 3"`},
+		{"!manual", `builder rule "!manual": manual must be the whole rule: remove it, or all else`},
 		{"dyn(true)", `builder rule "dyn(true)": column 4: undeclared reference to 'dyn'` + fix},
 		{"'aaaa'.matches('(a+)+b')", `builder rule "'aaaa'.matches('(a+)+b')": column 15: undeclared reference to 'matches'` + fix},
 		{"string(height).contains('7')", `builder rule "string(height).contains('7')": column 7: undeclared reference to 'string'` + fix},

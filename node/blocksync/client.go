@@ -113,7 +113,7 @@ func (c *Client) Poll() {
 			}
 			return // the response may come, or is being decoded
 		}
-		c.requestFailed()
+		c.requestFailed(true)
 	} else if c.unapplied > 0 {
 		return
 	}
@@ -221,11 +221,11 @@ func (c *Client) mayHaveNextBlock(p *peers.Peer) bool {
 	return (p.Height > head || c.Chain.BlockMissing()) && p.Earliest <= head+1
 }
 
-// requestFailed gives up the pending request. If the peer announced the missing blocks, other
+// requestFailed gives up the pending request. If the peer is to blame and announced the missing blocks, other
 // peers are preferred from now on.
-func (c *Client) requestFailed() {
+func (c *Client) requestFailed(isToBlame bool) {
 	c.requestedAt = time.Time{}
-	if head := c.Chain.Height(); head == c.requestHead && c.Peers.Get(c.peer).Height > head {
+	if isToBlame && c.Peers.Get(c.peer).Height > c.Chain.Height() {
 		c.Peers.BlocksFailed(c.peer)
 	}
 }
@@ -297,7 +297,7 @@ func (c *Client) apply(from types.PublicKey, blocks []Block) {
 		c.Poll()
 	case from != c.peer: // the client has given up this request
 	case !useful:
-		c.requestFailed()
+		c.requestFailed(c.Chain.Height() == c.requestHead) // otherwise consensus was faster
 		c.PollSoon()
 	case c.requestedAt.IsZero():
 		c.nextPeer-- // continue with the same peer if it has more

@@ -50,14 +50,20 @@ func (h History) Block(height uint64) (*types.Block, *types.Certificate, error) 
 // Header returns the header of a committed block, or of the block directly below the earliest
 // one, which was pruned or whose state was installed.
 func (h History) Header(height uint64) (*types.Header, error) {
-	if height+1 == h.EarliestHeight() {
-		return h.installedHeader(height)
-	}
 	block, _, err := h.Block(height)
-	if err != nil {
+	if err == nil {
+		return &block.Header, nil
+	}
+	if errdefs.KindOf(err) != errdefs.Pruned || height > h.LatestHeight() {
 		return nil, err
 	}
-	return &block.Header, nil
+
+	// The earliest height is read last, because pruning and state sync raise it before they replace the header.
+	header, err := h.installedHeader(height)
+	if earliest := h.EarliestHeight(); err != nil && height+1 < earliest {
+		return nil, prunedError(height, earliest)
+	}
+	return header, err
 }
 
 // installedHeader returns the header of the block that was pruned, or whose state was installed,

@@ -70,7 +70,8 @@ type CheckBlock struct {
 }
 
 // Decide reports that the block of the certificate is final. The driver must fetch it if it is
-// missing, commit it, and send the next NewHeight. Until then the core only helps peers.
+// missing, commit it, and send the next NewHeight. Until then the core only helps peers, and emits
+// CheckBlock if the proposal of that block arrives.
 type Decide struct{ Certificate types.Certificate }
 
 // PeerAhead reports that a peer is at a greater height. The driver must fetch the blocks up to

@@ -98,12 +98,12 @@ func (c *Core) sendRoundStatus() {
 
 	if c.gossip.sent%broadcastEvery != 0 {
 		if peer, ok := c.nextGossipPeer(); ok {
-			c.emit(SendTo{To: peer, Message: c.roundStatus()})
+			c.emit(SendTo{To: peer, Message: c.RoundStatus()})
 			return
 		}
 	}
 
-	c.emit(BroadcastRoundStatus{Status: c.roundStatus()})
+	c.emit(BroadcastRoundStatus{Status: c.RoundStatus()})
 }
 
 // connectedToQuorum reports whether this node and the connected validators are a quorum.
@@ -134,8 +134,8 @@ func (c *Core) nextGossipPeer() (types.PublicKey, bool) {
 	return types.PublicKey{}, false
 }
 
-// roundStatus returns what this node has of the current height.
-func (c *Core) roundStatus() RoundStatus {
+// RoundStatus returns what this node has of the current height.
+func (c *Core) RoundStatus() RoundStatus {
 	s := RoundStatus{Height: c.height, Round: uint32(c.round), MissingBlock: c.missingBlock(), POLRound: types.NoRound}
 	for i := range c.candidates {
 		if c.candidates[i] != nil {
@@ -193,7 +193,7 @@ func (c *Core) onRoundStatus(e RoundStatusReceived) {
 		c.emit(PeerAhead{From: e.From, Height: s.Height})
 	case s.Height > c.height || !c.allowResponse(e.From):
 	case s.Height < c.height:
-		c.emit(SendTo{To: e.From, Message: c.roundStatus()}) // lets the peer detect that it is behind
+		c.emit(SendTo{To: e.From, Message: c.RoundStatus()}) // lets the peer detect that it is behind
 	default:
 		c.sendMissingMessages(e.From, &s)
 	}
@@ -223,7 +223,7 @@ func (c *Core) sendMissingMessages(to types.PublicKey, s *RoundStatus) {
 		c.emit(SendTo{To: to, Message: m})
 	}
 	if (c.step == StepBlockInterval || c.step == StepIdle) && s.inProgress() {
-		c.emit(SendTo{To: to, Message: c.roundStatus()})
+		c.emit(SendTo{To: to, Message: c.RoundStatus()})
 	}
 }
 

@@ -71,8 +71,25 @@ func (c *Core) tryDecide() bool {
 			types.CertificateSignature{Validator: v.Validator, Signature: v.Signature})
 	}
 	c.step = StepDecided
+	c.checkDecidedBlock()
 	c.emit(Decide{Certificate: certificate})
 	return true
+}
+
+// checkDecidedBlock passes the proposal of the decided block to the driver, unless it has done so before. A node that
+// lags can decide before it prevotes, and would otherwise wait for block sync.
+func (c *Core) checkDecidedBlock() {
+	if b := c.findBlock(c.decidedBlock); b != nil && b.status == unchecked {
+		c.checkBlock(b)
+	}
+}
+
+// onLateProposal takes the proposal of the decided block if the precommits have overtaken it.
+func (c *Core) onLateProposal(p *types.Proposal) {
+	if p.Block() == c.decidedBlock && c.acceptable(p) {
+		c.addBlock(p)
+		c.checkDecidedBlock()
+	}
 }
 
 // Nodes receive messages of the next height early if their peers commit first. The buffer holds the

@@ -12,9 +12,17 @@ func (c *Core) onMessage(message types.SignedMessage) {
 		c.nextHeightMessages.add(height, from, message)
 	}
 	sender, ok := c.validators.Find(from)
-	if height != c.height || c.step == StepDecided || !ok {
+	if height != c.height || !ok {
 		return
 	}
+
+	if c.step == StepDecided {
+		if p, isProposal := message.(*types.Proposal); isProposal {
+			c.onLateProposal(p)
+		}
+		return
+	}
+
 	switch m := message.(type) {
 	case *types.Proposal:
 		c.onProposal(sender, m)
@@ -168,6 +176,6 @@ func (c *Core) onLinkChanged(e PeerConnectionChanged) {
 	}
 	delete(c.disconnected, e.Validator)
 	if c.height > 0 && e.Validator != c.self {
-		c.emit(SendTo{To: e.Validator, Message: c.roundStatus()})
+		c.emit(SendTo{To: e.Validator, Message: c.RoundStatus()})
 	}
 }

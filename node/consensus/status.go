@@ -38,3 +38,21 @@ func (s Step) String() string {
 	}
 	return "unknown"
 }
+
+// HasAnswered reports whether the core has the vote of a validator that its step waits for, or one of a later round.
+func (c *Core) HasAnswered(validator types.PublicKey) bool {
+	r := c.rounds[c.round]
+	if r == nil {
+		return false
+	}
+	i, isValidator := c.validators.Find(validator)
+	if !isValidator {
+		return false
+	}
+
+	votes := r.prevotes.bitmap()
+	if c.step == StepPrecommit {
+		votes = r.precommits.bitmap()
+	}
+	return votes.Has(i) || c.highestRounds[i] > c.round
+}

@@ -49,7 +49,7 @@ func (c *Core) choosePrevote(r *round) (block types.Hash, ok bool) {
 func (c *Core) requestPOL(r *round) {
 	if p := r.proposal; !r.polRequested && p.Validator != c.self {
 		r.polRequested = true
-		c.emit(SendTo{To: p.Validator, Message: c.roundStatus()})
+		c.emit(SendTo{To: p.Validator, Message: c.RoundStatus()})
 	}
 }
 

@@ -80,7 +80,8 @@ func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64)
 	return l.state, nil
 }
 
-// Renew extends a lease and sets its reading. The error has the kind NotFound if the lease has ended.
+// Renew extends a lease and sets its reading. The error has the kind NotFound if the lease has ended. If guests of
+// other nodes took the last places before this one, the kind is ResourceExhausted, and the lease ends.
 func (g *Guests) Renew(ctx context.Context, token string, balance, bpm uint64) (message.Guest, error) {
 	return g.withLease(token, func(l *lease) error {
 		if balance != l.state.Balance {
@@ -89,7 +90,11 @@ func (g *Guests) Renew(ctx context.Context, token string, balance, bpm uint64) (
 		}
 
 		l.expiry.Reset(leaseTTL)
-		if err := l.guest.Enter(ctx, balance, bpm); err != nil {
+		err := l.guest.Enter(ctx, balance, bpm)
+		if isGuestLimit(err) {
+			g.endLease(l)
+		}
+		if err != nil {
 			return err
 		}
 		l.state.BPM = bpm

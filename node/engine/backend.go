@@ -25,7 +25,7 @@ func (e *Engine) newBackend() *Backend {
 		Validator: e.self, Version: o.Version, Genesis: o.Genesis, Node: o.Config,
 		Chain: e.chain, Evidence: e.evidence.Votes, Pool: e.pool, Auditor: e.auditor, Tracker: e.peers, Mesh: o.Links.Peers,
 		Consensus: e.consensusStatus.Load, IsVoting: func() bool { return !e.voting.Suspended() },
-		CheckReady: e.checkReady, Err: e.Err, Stopped: e.ctx.Done(),
+		CheckReady: e.checkReady, Err: e.Err, Stopped: e.ctx.Done(), Voters: e.voters.Report, Now: o.Clock.Now,
 	})}
 }
 
@@ -41,8 +41,11 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 	}
 
 	s.Evidence += len(b.engine.evidence.Proposals.List())
+	b.engine.addRetention(&s)
+	s.VolumeFull = b.engine.pruner.Space.CheckBlocks() != nil
 	s.Equivocators = b.equivocators()
 	s.InvalidProposals = b.invalidProposals()
+	s.InvalidVotes = b.invalidVotes()
 	s.StartedAt = message.Timestamp(types.TimeOf(b.engine.health.StartedAt()))
 	s.RuleError = b.engine.builder.Rule.Failure()
 	s.RuleHolds = new(b.engine.builder.Rule.Holds())

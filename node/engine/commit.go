@@ -82,6 +82,10 @@ func (e *Engine) afterCommit(start time.Time, blocks []chain.DecidedBlock) error
 	}
 	e.guests.OnCommit(blocks)
 
+	if e.peering.Dropped.OnCommit(e.chain.Head().Height) {
+		e.clock.AfterFunc(0, func() { e.enqueueCall(e.recoverDropped) }) // once the core has started the next height
+	}
+
 	return e.duties.OnCommit(blocks[len(blocks)-1])
 }
 
@@ -89,6 +93,7 @@ func (e *Engine) afterCommit(start time.Time, blocks []chain.DecidedBlock) error
 func (e *Engine) clearHeightState() {
 	e.proposals.Reset()
 	e.stallLog.Reset()
+	e.voteAudit.Commit(e.chain.Head().Height)
 }
 
 // clearPool removes the records of committed blocks, and those that the blocks made

@@ -33,6 +33,7 @@ import (
 	"github.com/posnet/posnet/node/internal/proposals"
 	"github.com/posnet/posnet/node/internal/proposer"
 	"github.com/posnet/posnet/node/internal/pruning"
+	"github.com/posnet/posnet/node/internal/voteaudit"
 	"github.com/posnet/posnet/node/internal/voting"
 	"github.com/posnet/posnet/node/loglimit"
 	"github.com/posnet/posnet/node/p2p"
@@ -45,7 +46,7 @@ import (
 	"github.com/posnet/posnet/node/validation"
 )
 
-// Options configures an engine. All fields are required but Registry, Clock, Censor and Withholds.
+// Options configures an engine. All fields are required but Registry, Clock, Censor, Forge, Withholds and HasFaults.
 type Options struct {
 	Genesis  *genesis.Genesis
 	Config   *config.Config
@@ -64,6 +65,11 @@ type Options struct {
 	Censor func(height uint64) bool
 	// Withholds is for tests. It reports whether Links drops the votes of this validator.
 	Withholds func() bool
+	// HasFaults is for tests. It reports whether ordered faults may keep the votes of peers away.
+	HasFaults func() bool
+	// Forge is for tests. It is called for each block that this validator has built, and reports whether to make the
+	// block invalid. number counts the earlier such blocks, and selects the flaw.
+	Forge func(height uint64) (number uint64, isOrdered bool)
 }
 
 // Links is what the engine asks of the network between validators.
@@ -88,6 +94,7 @@ type Engine struct {
 	signer          *signer.Signer
 	voting          *voting.Guard
 	evidence        *evidence.Collector
+	voteAudit       voteaudit.Auditor
 	duties          duties.Duties
 	requests        duties.Requests
 
@@ -112,6 +119,7 @@ type Engine struct {
 	wake           chan struct{} // holds one: there may be maintenance work
 
 	health     *health.Monitor
+	voters     *health.Voters
 	stallLog   *health.StallLog
 	clockCheck *health.ClockCheck
 

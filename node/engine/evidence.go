@@ -49,3 +49,12 @@ func (b *Backend) invalidProposals() (out []message.InvalidProposal) {
 
 	return out
 }
+
+func (b *Backend) invalidVotes() (out []message.InvalidVote) {
+	for _, f := range b.engine.voteAudit.Findings() {
+		name := cmp.Or(b.Name(f.Validator), f.Validator.Short())
+		out = append(out, message.InvalidVote{Name: name, Height: f.Height, Reason: f.Reason})
+	}
+
+	return out
+}

@@ -364,7 +364,7 @@ func TestEnterErrors(t *testing.T) {
 		}
 		w.enterGuest(0, "b", 10, 70)
 		w.waitFor("it is in a block", func() bool { return w.nodes[0].PoolSize().Records == 0 })
-		if err := w.nodes[0].Enter(t.Context(), testKey("c"), 10, 70); err == nil || !strings.Contains(err.Error(), "cannot enter the draw") {
+		if err := w.nodes[0].Enter(t.Context(), testKey("c"), 10, 70); err == nil || !strings.Contains(err.Error(), "the draw is full") {
 			t.Errorf("a third guest where two are allowed: %v", err)
 		}
 		if n := w.nodes[0].storedSessions(t); n != 2 {

@@ -113,6 +113,7 @@ func (e *Engine) tick() {
 	e.voting.Explain()
 	e.peering.ReportMissingLinks()
 	e.health.Update()
+	e.voters.Sample()
 	e.admission.Expire()
 	e.admission.Regossip(e.self, e.sendRecords)
 	e.stallLog.Check()

@@ -19,7 +19,7 @@ func newPruner(o Options) *pruning.Pruner {
 // runMaintenance does work that no block waits for, with at most half a core.
 func (e *Engine) runMaintenance() {
 	if e.pruner.Space.IsLimited() {
-		e.every(spaceCheckInterval, e.wakeMaintenance)
+		e.every(spaceCheckInterval, e.checkSpace)
 	}
 
 	for !e.stopping() {

@@ -91,6 +91,9 @@ func (e *Engine) initHealth() {
 		Self: e.self, Chain: e.chain, Peers: e.peers, Readiness: e.readiness, Clock: e.clock, Err: e.Err,
 		MayHaveLostChain: func() bool { return e.voting.MayHaveLostChain() },
 	})
+	e.voters = &health.Voters{
+		Self: e.self, Chain: e.chain, Peers: e.peers, Core: e.core, Votes: e.evidence, HasFaults: e.options.HasFaults,
+	}
 	e.stallLog = &health.StallLog{
 		Chain: e.chain, Clock: e.clock, Logger: e.log, Withholding: e.metrics.withholding,
 		Consensus: e.consensusStatus.Load, DecidingSince: e.admission.DecidingSince,
@@ -149,6 +152,7 @@ func (e *Engine) dutiesConfig() duties.Config {
 	return duties.Config{
 		Self: e.self, Key: o.Keys.Sign, Network: e.network,
 		ProposeTimeout: time.Duration(o.Config.Consensus.ProposeTimeout),
+		IsManual:       blockbuilder.IsManual(o.Config.Builder.When),
 
 		Chain: e.chain, Pool: e.pool, Admission: e.admission, Signer: e.signer, Evidence: e.evidence,
 		Peers: e.peers, Links: o.Links, Clock: e.clock, Logger: e.log, Registry: o.Registry, Requests: &e.requests,
@@ -180,6 +184,10 @@ func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
 		Demand: e.requests.AddTo(e.duties), System: e.duties,
 
 		Chain: e.chain, Pool: e.pool, Admission: e.admission, Guests: e.guests, Clock: e.clock, Logger: e.log,
-		Censor: o.Censor, Keep: e.proposals.Add, Step: e.step, Fail: e.fail,
+		Censor: o.Censor, Forge: o.Forge, Keep: e.proposals.Add, Step: e.step, Fail: e.fail,
+		KeepForged: func(block *types.Block, flaw string) {
+			e.proposals.AddForged(block)
+			e.voteAudit.AddForged(&block.Header, flaw, e.chain.Next().Validators)
+		},
 	}}
 }

@@ -39,6 +39,8 @@ func (e *Engine) LinkUp(peer types.PublicKey) {
 // LinkDown implements p2p.Handler.
 func (e *Engine) LinkDown(peer types.PublicKey) {
 	e.peers.Disconnect(peer)
+	e.voters.OnDisconnect(peer)
+	e.peering.Dropped.OnDisconnect(peer)
 	e.postEvent(consensus.PeerConnectionChanged{Validator: peer})
 	e.enqueueCall(func() {
 		e.stateSync.OnDisconnect(peer)
@@ -52,6 +54,19 @@ func (e *Engine) onPeerHeight(height uint64) {
 	if height > e.chain.Head().Height {
 		e.blockSync.OnPeerHeight(height)
 		e.stateSync.Poll()
+	}
+	e.recoverDropped()
+}
+
+// recoverDropped requests the blocks or messages that this node lacks because it was too far behind to verify votes.
+// Block sync and the core would first wait for those votes, and with them the chain if this validator is drawn.
+func (e *Engine) recoverDropped() {
+	fetch, ask := e.peering.Dropped.Recover(e.chain.Head().Height, e.peers)
+	if fetch {
+		e.blockSync.Poll()
+	}
+	for _, peer := range ask {
+		e.sendMessage(peer, e.core.RoundStatus())
 	}
 }
 

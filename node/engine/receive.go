@@ -51,7 +51,7 @@ func (e *Engine) receive(from types.PublicKey, kind p2p.Kind, payload []byte) er
 	return nil
 }
 
-// receiveSigned verifies a message of a validator and passes it to the core. It ignores messages that belong
+// receiveSigned verifies a message of a validator and passes it to the core. It drops messages that belong
 // neither to the current height nor to the next one.
 func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []byte) error {
 	m, err := DecodeSigned(kind, payload)
@@ -66,11 +66,21 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 	validators := view.State().Validators(height)
 	isDecided := height <= view.State().Height()
 	view.Close()
-	if validators == nil || isDecided {
+
+	vote, isVote := m.(*types.Vote)
+	if isVote && signer == from {
+		e.voteAudit.Observe(vote, validators)
+	}
+	if isDecided {
+		return nil
+	}
+	if validators == nil {
+		if signer == from { // the connection authenticates only the peer
+			e.peering.OnDropped(from, height)
+		}
 		return nil
 	}
 
-	vote, isVote := m.(*types.Vote)
 	if isVote && (misbehavior.IsFalseLock(vote, e.self) || e.voteBatcher.add(from, vote, validators)) {
 		return nil
 	}

@@ -142,7 +142,7 @@ func TestArchiveNode(t *testing.T) {
 // A node whose missing blocks are pruned everywhere uses a snapshot, and does not equivocate.
 func TestStateSyncAfterLongDowntime(t *testing.T) {
 	runSynctest(t, func(t *testing.T) {
-		w := newPruningCluster(t, 5, 0, map[int]uint64{3: 0})
+		w := newPruningCluster(t, 5, 0, map[int]uint64{3: config.MinKeepBlocks})
 		w.start(3)
 		w.waitHeight(5, 3)
 		w.commitBlocks(3, 0, 1, 2, 3)

@@ -35,9 +35,15 @@ func (e *Engine) awaitSpace(size int) bool {
 	return true
 }
 
+// checkSpace makes the node follow changes of its volume.
+func (e *Engine) checkSpace() {
+	e.builder.Limits.Bytes = min(e.options.Config.Builder.MaxBytes, e.pruner.Space.MaxBlockBytes())
+	e.wakeMaintenance()
+}
+
 // checkReady returns an error if the node is not ready to serve clients. A full volume explains any lag.
 func (e *Engine) checkReady() error {
-	return cmp.Or(e.pruner.Space.CheckBlocks(), e.health.CheckReady())
+	return cmp.Or(e.pruner.Space.CheckBlocks(), e.checkArchive(), e.health.CheckReady())
 }
 
 // stagingStore makes state sync wait for space.

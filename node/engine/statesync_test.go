@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -41,8 +42,7 @@ func TestOfferDoesNotPreventBlockSync(t *testing.T) {
 	})
 }
 
-// A node that keeps all blocks waits for a slow peer, and for one that is not connected, before it
-// replaces its blocks by a snapshot.
+// A node that keeps all blocks waits for a slow peer, and for one that is not connected.
 func TestArchiveNodeWaitsForBlocks(t *testing.T) {
 	for name, away := range map[string]bool{"slow": false, "not connected": true} {
 		t.Run(name, func(t *testing.T) {
@@ -59,7 +59,7 @@ func TestArchiveNodeWaitsForBlocks(t *testing.T) {
 				})
 				w.setDisconnected(3, 2, away)
 				w.start(3)
-				advanceTime(archiveBlocksTimeout / 2)
+				advanceTime(archiveBlocksTimeout + time.Minute)
 				n := w.nodes[3]
 				if n.Head() != 8 || n.log.count("waiting for a peer with the next block, because this node keeps all blocks") == 0 {
 					t.Errorf("it has height %d, or does not log the reason", n.Head())
@@ -75,18 +75,39 @@ func TestArchiveNodeWaitsForBlocks(t *testing.T) {
 	}
 }
 
-// A node that keeps all blocks uses a snapshot if the only peer with the missing blocks stays away.
-func TestArchiveNodeFallsBackToStateSync(t *testing.T) {
-	runSynctest(t, func(t *testing.T) {
-		w := newPruningCluster(t, 5, 0, map[int]uint64{2: 0, 3: 0})
-		w.start(3)
-		w.waitHeight(5, 3)
-		w.stop(3)
-		w.commitUntil(45)
-		w.setDisconnected(3, 2, true)
-		w.start(3)
-		advanceTime(archiveBlocksTimeout)
-		w.waitHeight(45, 3)
-		w.checkSameState(0, 3)
-	})
+// An archive whose next block no peer has keeps its blocks and says so, until the user applies one of the remedies.
+func TestStrandedArchive(t *testing.T) {
+	for name, test := range map[string]struct {
+		remedy   func(*testCluster)
+		earliest uint64
+	}{
+		"a peer returns": {func(w *testCluster) { w.setDisconnected(3, 2, false) }, 1},
+		"archive is off": {func(w *testCluster) { w.stop(3); w.nodes[3].config.Storage.KeepBlocks = testKeepBlocks; w.start(3) }, 41},
+		"it is wiped":    {func(w *testCluster) { w.stop(3); w.nodes[3].resetDisk(); w.start(3) }, 41},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runSynctest(t, func(t *testing.T) {
+				w := newPruningCluster(t, 5, 0, map[int]uint64{2: 0, 3: 0})
+				w.start(3)
+				w.waitHeight(5, 3)
+				w.stop(3)
+				w.commitUntil(45)
+				w.setDisconnected(3, 2, true)
+				w.start(3)
+				advanceTime(8 * time.Second)
+
+				s, err := w.nodes[3].Status(t.Context())
+				if err != nil || !s.Archive.IsStranded() || !strings.Contains(s.NotReadyReason, "archive lacks blocks 6 to 25") {
+					t.Fatalf("the archive is %+v, and not ready because %q: %v", s.Archive, s.NotReadyReason, err)
+				}
+
+				test.remedy(w)
+				w.waitHeight(45, 3)
+				w.checkSameState(0, 3)
+				if s, err = w.nodes[3].Status(t.Context()); err != nil || s.Archive.IsStranded() || s.EarliestHeight != test.earliest {
+					t.Errorf("the archive is %+v, and begins at block %d: %v", s.Archive, s.EarliestHeight, err)
+				}
+			})
+		})
+	}
 }

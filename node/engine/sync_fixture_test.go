@@ -15,7 +15,7 @@ const (
 	smallGapDelay        = 100 * time.Millisecond // before a node requests only one or two blocks
 	maxResponseBlocks    = 256
 	minSnapshotAge       = time.Minute
-	archiveBlocksTimeout = 30 * time.Minute // before a node that keeps all blocks uses a snapshot
+	archiveBlocksTimeout = 30 * time.Minute // before an empty archive uses a snapshot
 )
 
 // isChunk reports whether a message contains a chunk of a snapshot, at index first or above.

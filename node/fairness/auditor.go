@@ -49,7 +49,12 @@ func (a *Auditor) AuditNext() bool {
 	if a.err != nil || a.nextHeight > a.history.LatestHeight() || a.nextHeight < a.history.EarliestHeight() {
 		return false
 	}
-	if a.err = a.add(a.nextHeight); a.err != nil {
+
+	err := a.add(a.nextHeight)
+	if err != nil && a.nextHeight < a.history.EarliestHeight() {
+		return false // a state sync has deleted the block meanwhile, and Reset follows
+	}
+	if a.err = err; err != nil {
 		a.log.Error("fairness audit failed", "height", a.nextHeight, "error", a.err)
 		return false
 	}

@@ -25,6 +25,8 @@ type fileState struct {
 	node      string // the name of this node
 	lastError string // which was logged
 
+	rules *message.FaultRules // of the followed file, while there is one
+
 	followed  atomic.Pointer[faultfile.File] // the source of the current faults; nil: an order is, or there are none
 	checkedAt atomic.Pointer[time.Time]
 }
@@ -121,6 +123,7 @@ func (i *Injector) follow(f faultfile.File) {
 		i.end = time.Now().Add(message.MaxFaultDuration)
 	}
 	i.file.followed.Store(&f)
+	i.file.rules = f.Rules()
 
 	links := linkFaults{}
 	for _, p := range i.mesh.Peers() {
@@ -182,4 +185,5 @@ func (i *Injector) schedule() {
 	i.stopTimer()
 	i.due = time.Now().Add(wait)
 	i.timer = time.AfterFunc(wait, i.check)
+	i.isActive.Store(true)
 }

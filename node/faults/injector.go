@@ -20,6 +20,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/printable"
@@ -70,6 +71,7 @@ type Injector struct {
 	current    *message.Faults // nil: there are no faults
 	end        time.Time       // of the current faults, unless they are renewed
 	timer      *time.Timer     // calls check while there are faults
+	isActive   atomic.Bool     // there are faults
 	due        time.Time       // of the timer
 	file       fileState
 	isClosed   bool
@@ -135,7 +137,7 @@ func (i *Injector) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 func (i *Injector) set(f message.Faults, links linkFaults) {
 	if i.current == nil || i.current.Test != f.Test {
 		i.log.Info("test faults started", "test", f.Test, "disconnect", f.Disconnect, "cut", f.Cut, "delay", f.Delay,
-			"equivocate", f.Equivocate, "withhold", f.Withhold, "censor", f.Censor)
+			"equivocate", f.Equivocate, "withhold", f.Withhold, "censor", f.Censor, "forge", f.Forge)
 	}
 
 	i.current = &f
@@ -223,6 +225,7 @@ func (i *Injector) clear(reason string) {
 		i.log.Info("test faults ended", "test", i.current.Test, "reason", reason)
 	}
 	i.stopTimer()
+	i.isActive.Store(false)
 	i.file.followed.Store(nil)
 	i.current = nil
 	i.mesh.SetFaults(nil)
@@ -249,6 +252,9 @@ func (i *Injector) Status() *message.FaultStatus {
 	return &s
 }
 
+// IsActive reports whether there are faults. Unlike Status, it never waits for the main loop of the node.
+func (i *Injector) IsActive() bool { return i.isActive.Load() }
+
 func (i *Injector) status() message.FaultStatus {
 	s := message.FaultStatus{Links: []message.LinkFault{}, Misbehavior: i.validator.Misbehavior()}
 	faults := i.mesh.Faults()
@@ -267,6 +273,10 @@ func (i *Injector) status() message.FaultStatus {
 			left := secondsUntil(types.Time(n.Until).Std())
 			s.Active = append(s.Active, message.ActiveFault{Fault: n.Fault, SecondsLeft: left})
 		}
+	}
+
+	if len(s.Active) > 0 && i.file.followed.Load() != nil {
+		s.Rules = i.file.rules
 	}
 	return s
 }

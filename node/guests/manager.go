@@ -100,8 +100,13 @@ func (m *Manager) Enter(key types.PrivateKey, balance, bpm uint64) error {
 	s.bpm = bpm
 	s.lastReading++
 	err := m.reconcile(s)
-	if err != nil {
-		*s = before
+	if err == nil {
+		return nil
+	}
+
+	*s = before
+	if !m.isInDraw(key.Public()) && m.freePlaces() <= 0 { // a guest of another host was faster
+		return m.fullError()
 	}
 	return err
 }
@@ -125,10 +130,11 @@ func (m *Manager) Leave(guest types.PublicKey) {
 // start adds a guest. Its key is on disk before its entry leaves the node: a guest without a key would
 // stay in the draw forever.
 func (m *Manager) start(s *session) error {
-	entry, err := m.sign(s, m.newEntry(s))
-	if err != nil && m.isFull() {
-		return errdefs.ResourceExhausted.Wrap(err)
+	if m.freePlaces() <= m.arrivingGuests() {
+		return m.fullError()
 	}
+
+	entry, err := m.sign(s, m.newEntry(s))
 	if err != nil {
 		return err
 	}
@@ -143,14 +149,36 @@ func (m *Manager) start(s *session) error {
 	return nil
 }
 
-func (m *Manager) isFull() bool {
-	staying := 0
+// freePlaces returns how many more guests the chain accepts.
+func (m *Manager) freePlaces() int {
+	free := int(m.Chain.State().Params().MaxGuests)
 	for _, guest := range m.Chain.State().Guests() {
 		if guest.EligibleUntil == 0 {
-			staying++
+			free--
 		}
 	}
-	return staying >= int(m.Chain.State().Params().MaxGuests)
+	return free
+}
+
+// arrivingGuests counts the guests of this host whose entries are in no block yet.
+func (m *Manager) arrivingGuests() int {
+	arriving := 0
+	for guest := range m.sessions {
+		if !m.isInDraw(guest) && m.hasPendingRecord(guest) {
+			arriving++
+		}
+	}
+	return arriving
+}
+
+func (m *Manager) isInDraw(key types.PublicKey) bool {
+	guest, entered := m.Chain.State().Guest(key)
+	return entered && guest.EligibleUntil == 0
+}
+
+func (m *Manager) fullError() error {
+	return errdefs.ResourceExhausted.Errorf("the draw is full: it has %d guests, the maximum of this network",
+		m.Chain.State().Params().MaxGuests)
 }
 
 // write writes or deletes the key of a guest.

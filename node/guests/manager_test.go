@@ -190,6 +190,37 @@ func TestGuestLimit(t *testing.T) {
 	})
 }
 
+// Entries that are in no block yet take places, too.
+func TestGuestLimitBeforeTheBlock(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		f.enter("a", 70)
+		f.enter("b", 70)
+
+		err := f.Enter(testchain.Key("c"), 1, 70)
+		if errdefs.KindOf(err) != errdefs.ResourceExhausted || f.storedKeys() != 2 {
+			t.Errorf("a third guest: %v, with %d keys", err, f.storedKeys())
+		}
+	})
+}
+
+// Other hosts can fill the draw after this one has admitted a guest.
+func TestGuestLosesTheLastPlace(t *testing.T) {
+	run(t, func(t *testing.T, f *fixture) {
+		f.enter("a", 70)
+		f.enter("b", 70)
+		faster := f.Pool.Oldest(2)
+
+		f.restart(f.Chain)
+		f.enter("late", 70)
+		f.commitFor(f.Host, faster...)
+		f.Pool = pool.New(f.blocks.Genesis.Authority, f.Chain.AccountNonce) // the proposer drops the entry
+
+		if err := f.Enter(testchain.Key("late"), 1, 71); errdefs.KindOf(err) != errdefs.ResourceExhausted {
+			t.Errorf("its next reading: %v", err)
+		}
+	})
+}
+
 // After a restart the clients are gone, and their guests leave.
 func TestRestore(t *testing.T) {
 	run(t, func(t *testing.T, f *fixture) {

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/types"
 )
@@ -27,6 +28,6 @@ func (e *BlockExecution) emitWeights(next *types.ValidatorSet) {
 		reason = staking.ReasonEpoch
 	}
 
-	event := staking.Event{Kind: staking.EventWeights, Reason: reason, Due: e.height + 2, Weights: changes}
+	event := staking.Event{Kind: staking.EventWeights, Reason: reason, Due: e.height + quorum.WeightDelay, Weights: changes}
 	e.events = append(e.events, event)
 }

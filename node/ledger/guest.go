@@ -3,6 +3,7 @@ package ledger
 import (
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
 )
@@ -32,7 +33,7 @@ func (e *BlockExecution) applyEntry(r *types.Record) error {
 	}
 	g, known := e.Guest(r.Session)
 	if !known {
-		g = Guest{Session: r.Session, Host: r.Validator, Balance: r.Amount, EligibleFrom: e.height + 2}
+		g = Guest{Session: r.Session, Host: r.Validator, Balance: r.Amount, EligibleFrom: e.height + quorum.WeightDelay}
 		e.guestTotals.count++
 		e.guestTotals.weight += r.Amount
 	}
@@ -108,6 +109,6 @@ func (e *BlockExecution) removeGuestsOf(host types.PublicKey) {
 func (e *BlockExecution) removeGuest(g Guest) {
 	e.guestTotals.count--
 	e.guestTotals.weight -= g.Balance
-	g.EligibleUntil, g.ReadingPending = e.height+2, false
+	g.EligibleUntil, g.ReadingPending = e.height+quorum.WeightDelay, false
 	e.guests[g.Session] = guestChange{Guest: g, removed: g.EligibleFrom >= g.EligibleUntil}
 }

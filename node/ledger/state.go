@@ -8,6 +8,7 @@ import (
 
 	"github.com/RaduBerinde/btreemap"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/lottery"
@@ -165,7 +166,7 @@ func (s *State) Validators(height uint64) *types.ValidatorSet {
 		return s.lastValidators
 	case s.height + 1:
 		return s.validators
-	case s.height + 2:
+	case s.height + quorum.WeightDelay:
 		return s.nextValidators
 	}
 	return nil

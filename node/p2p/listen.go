@@ -21,7 +21,8 @@ import (
 func listenTCP(address string) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
 	if oserror.IsAddressInUse(err) {
-		return nil, fmt.Errorf("p2p: %s is in use by another program: stop it, or set listen.p2p to a free port", address)
+		return nil, oserror.AddressInUseError(
+			fmt.Sprintf("p2p: %s is in use by another program: stop it, or set listen.p2p to a free port", address))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("p2p: cannot listen on %s: %w; listen.p2p must be host:port of this host", address, err)

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/posnet/posnet/node/blockmeta"
@@ -57,7 +58,8 @@ func (r *Reader) Draw(ctx context.Context, height uint64, limit int) (message.Dr
 	}
 	participants, err := r.config.Chain.Participants(meta.Participants)
 	if err != nil {
-		return message.Draw{}, err
+		_, prunedErr := r.config.Chain.BlockMeta(height) // the participants may have been deleted with the block meanwhile
+		return message.Draw{}, cmp.Or(prunedErr, err)
 	}
 	out, err := r.drawMessage(height, meta.Seed, participants, limit)
 	if err != nil {

@@ -7,6 +7,7 @@ package query
 import (
 	"context"
 	"io"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/config"
@@ -17,6 +18,7 @@ import (
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/pool"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/stateproof"
 	"github.com/posnet/posnet/node/types"
 )
@@ -45,6 +47,10 @@ type Config struct {
 	Err func() error
 	// Stopped is closed when the node stops.
 	Stopped <-chan struct{}
+	// Voters returns the fields Absent and Unheard of the status; nil: they are empty.
+	Voters func() (absent []message.Absence, unheard []string)
+	// Now returns the time of the node's clock; nil: the status has no time.
+	Now func() time.Time
 }
 
 // Reader executes queries. It is safe for concurrent use. All responses include a block as

@@ -29,6 +29,9 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 	if err := r.config.CheckReady(); err != nil {
 		s.Ready, s.NotReadyReason = false, err.Error()
 	}
+	if r.config.Voters != nil {
+		s.Absent, s.Unheard = r.config.Voters()
+	}
 	peerStates := r.peerStates()
 	view, err := r.view()
 	if err != nil {
@@ -46,6 +49,9 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 	s.Height, s.HeadHash, s.EarliestHeight = head.Height, head.Hash, r.EarliestHeight()
 	if s.Height > 0 {
 		s.HeadTime = message.Timestamp(head.Time)
+	}
+	if r.config.Now != nil {
+		s.Time = message.Timestamp(max(head.Time, types.TimeOf(r.config.Now())))
 	}
 	s.Totals = message.Totals{Records: head.Records, Minted: head.Minted}
 	s.Validators, s.TotalStake = head.Next.Validators.Len(), head.Next.Validators.Total()

@@ -111,7 +111,7 @@ func runStatus(q *query) (any, error) {
 		status.Faults = faults.Status()
 	}
 	if status.Faults != nil { // the backend does not know them
-		status.Halt = q.server.halts.Query(q.ctx, q.server.backend, status)
+		status = q.server.halts.Revise(q.ctx, q.server.backend, status)
 	}
 	if index := q.server.options.Index; index != nil {
 		status.Index = new(index.Status())
@@ -255,6 +255,7 @@ func runFaults(q *query) (any, error) {
 	o.Equivocate = q.boolean("equivocate", false)
 	o.Withhold = q.boolean("withhold", false)
 	o.Censor = q.boolean("censor", false)
+	o.Forge = q.boolean("forge", false)
 	if q.err != nil {
 		return nil, q.err
 	}

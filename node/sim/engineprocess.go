@@ -51,8 +51,8 @@ func (p *engineProcess) resume() {
 	var err error
 	p.engine, err = engine.New(engine.Options{
 		Genesis: p.w.reference.genesis, Config: &config, Keys: own.Keys, Data: p.data,
-		Links: checkedLinks{p.misbehavior, p}, Censor: p.misbehavior.Censor, Withholds: p.misbehavior.Withholds,
-		Clock: engineClock{p}, Logger: p.logger(), SnapshotInterval: p.w.Engines.SnapshotInterval,
+		Links: checkedLinks{p.misbehavior, p}, Censor: p.misbehavior.Censor, Forge: p.misbehavior.Forge, Withholds: p.misbehavior.Withholds,
+		Clock: engineClock{p}, Logger: p.logger(), SnapshotInterval: p.w.Engines.SnapshotInterval, HasFaults: p.hasFaultyLink,
 	})
 	if err != nil {
 		p.w.fail("%s cannot start: %v", p.name, err)
@@ -63,6 +63,15 @@ func (p *engineProcess) resume() {
 		p.submit = p.engine.Backend().Submit
 	}
 	p.do(func() {})
+}
+
+func (p *engineProcess) hasFaultyLink() bool {
+	for i := range p.w.net.links[p.index] {
+		if l := &p.w.net.links[p.index][i]; l.delay > 0 || l.isCut || l.cuts > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // logger returns a logger that writes into the trace.

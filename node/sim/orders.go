@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// SetMisbehavior makes a node equivocate, withhold or censor until the next call, or until it stops. It
+// SetMisbehavior makes a node equivocate, withhold, censor or forge until the next call, or until it stops. It
 // ignores the duration and the faults of links: see SetLink and SetCut. The checker exempts only the
 // conflicting messages that the order adds.
 func (n *Network) SetMisbehavior(node int, f message.Faults) error {

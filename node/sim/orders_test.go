@@ -111,6 +111,25 @@ func TestOrderExemptsOnlyItsOwnMessages(t *testing.T) {
 	})
 }
 
+// With one validator down, each round needs the vote of the forger's peers.
+func TestForgedBlocksAreNeverCommitted(t *testing.T) {
+	forSeeds(t, 1, func(t *testing.T, n *Network) {
+		n.Stop(3)
+		n.order(t, message.Faults{Forge: true}, 0)
+		n.advanceUntil(t, "it has forged each flaw", func() bool { return n.Misbehavior(0).Forge.Proposals >= 16 })
+
+		n.order(t, message.Faults{}, 0)
+		n.advanceBlocks(t, 0, 3)
+
+		if s := n.status(t, 0); len(s.InvalidVotes) > 0 || s.Evidence > 0 {
+			t.Errorf("the forger has %d pieces of evidence, and the invalid votes %+v", s.Evidence, s.InvalidVotes)
+		}
+		if s := n.status(t, 1); len(s.InvalidProposals) != 1 || s.InvalidProposals[0].Name != "validator-0" {
+			t.Errorf("a peer has rejected %+v", s.InvalidProposals)
+		}
+	})
+}
+
 func TestOrderedWithholding(t *testing.T) {
 	forSeeds(t, 3, func(t *testing.T, n *Network) {
 		n.order(t, message.Faults{Withhold: true}, 0)

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/node/blockmeta"
@@ -67,6 +68,8 @@ type Client struct {
 	session  *session  // nil if no request is pending
 	download *download // nil without a verified offer
 	stall    stall
+
+	strandedAt atomic.Uint64 // the last head at which an archive found its next block pruned; 0: none
 }
 
 // session is the exchange with one peer.
@@ -117,7 +120,7 @@ func (c *Client) Poll() {
 	defer c.mu.Unlock()
 	next := c.Chain.Next()
 	head := next.Height - 1
-	if c.download != nil && c.download.height() <= head {
+	if c.download != nil && (c.download.height() <= head || c.keepsHistory(head)) {
 		c.discard() // block sync was faster
 	}
 	if c.session != nil {
@@ -258,7 +261,7 @@ func (c *Client) install() {
 	if d == nil || !d.complete() {
 		return
 	}
-	if d.height() < c.Chain.Next().Height {
+	if head := c.Chain.Next().Height - 1; d.height() <= head || c.keepsHistory(head) {
 		c.discard()
 		return
 	}

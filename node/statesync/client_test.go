@@ -105,6 +105,25 @@ func TestBlockSyncIsFaster(t *testing.T) {
 	})
 }
 
+// An empty archive can get its first blocks while it downloads a snapshot.
+func TestArchiveGetsBlocksDuringDownload(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTestNetwork(t, 0, 0)
+		p, c := n.addPeer(), n.clients[0]
+		p.respond = func(p piece, content []byte) []byte {
+			if p.Kind == kindChunk && c.chain.Head().Height == 0 {
+				n.extend(c.chain, 3)
+			}
+			return content
+		}
+
+		n.wait(int(archiveBlocksTimeout/time.Second) + 10)
+		if c.expectHeight(3); c.db.staged != 0 {
+			t.Errorf("%d entries are still staged", c.db.staged)
+		}
+	})
+}
+
 func TestUnsolicitedResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 0, 5)
@@ -164,7 +183,9 @@ func TestSnapshotIsNeeded(t *testing.T) {
 		"an archive, a peer failed to deliver":     {peers: []peers.Status{archive, pruned}, failed: true, want: archiveBlocksTimeout},
 		"an archive, no peer has the blocks":       {peers: []peers.Status{pruned, pruned}, want: blocksTimeout},
 		"an empty archive, a peer is not up":       {peers: []peers.Status{pruned, pruned}, configured: true, want: blocksTimeout},
-		"an archive with blocks, a peer is not up": {head: 8, peers: []peers.Status{pruned, pruned}, configured: true, want: archiveBlocksTimeout},
+		"an archive with blocks, a peer is not up": {head: 8, peers: []peers.Status{pruned, pruned}, configured: true, want: never},
+		"an archive with blocks, all have pruned":  {head: 8, peers: []peers.Status{pruned, pruned}, want: never},
+		"an archive with blocks, a peer is slow":   {head: 8, peers: []peers.Status{archive, pruned}, want: never},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

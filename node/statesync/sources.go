@@ -1,7 +1,6 @@
 package statesync
 
 import (
-	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/peers"
@@ -14,10 +13,12 @@ const (
 	blocksTimeout = 5 * time.Second
 	// announcedBlocksTimeout applies if a peer announces the missing blocks.
 	announcedBlocksTimeout = time.Minute
-	// archiveBlocksTimeout applies to a node that keeps all blocks, if any peer may have the
-	// missing ones. Waiting loses nothing, but a snapshot replaces all blocks of the node.
+	// archiveBlocksTimeout applies to an archive without blocks, if a peer may have the missing ones. After a snapshot,
+	// it would lack them forever. An archive with blocks has no timeout.
 	archiveBlocksTimeout = 30 * time.Minute
 )
+
+const archiveWaitMessage = "waiting for a peer with the next block, because this node keeps all blocks"
 
 // stall is how long the chain has not grown although the node is behind.
 type stall struct {
@@ -30,6 +31,11 @@ type stall struct {
 // prune the blocks up to the snapshot anyway, or because it cannot get the missing blocks.
 // The announcement of a single peer is no reason, since it may be false.
 func (c *Client) choosePeer(head uint64, validators *types.ValidatorSet) (types.PublicKey, bool) {
+	if c.keepsHistory(head) {
+		c.awaitBlocks(head)
+		return types.PublicKey{}, false
+	}
+
 	list := c.Peers.Connected()
 	confirmed := c.Peers.Heights(head, validators).Confirmed
 	var fallback *peers.Peer
@@ -58,18 +64,24 @@ func (c *Client) choosePeer(head uint64, validators *types.ValidatorSet) (types.
 // blocksTimedOut reports whether the node has waited long enough for the next block.
 func (c *Client) blocksTimedOut(head uint64, connected []peers.Peer) bool {
 	behind, timeout := c.blocksTimeout(head, connected)
+	waited := c.measureStall(head, behind)
+	if waited > announcedBlocksTimeout && waited <= timeout {
+		c.logStall(archiveWaitMessage, head, "timeout", archiveBlocksTimeout)
+	}
+	return waited > timeout
+}
+
+// measureStall returns how long the node has been behind without getting a block.
+func (c *Client) measureStall(head uint64, behind bool) time.Duration {
 	if !behind {
 		c.stall = stall{}
-		return false
+		return 0
 	}
+
 	if c.stall.since.IsZero() || c.stall.head != head {
 		c.stall = stall{head: head, since: c.Clock.Now()}
 	}
-	waited := c.Clock.Now().Sub(c.stall.since)
-	if waited > announcedBlocksTimeout && waited <= timeout {
-		c.logStall("waiting for a peer with the next block, because this node keeps all blocks", head, "timeout", archiveBlocksTimeout)
-	}
-	return waited > timeout
+	return c.Clock.Now().Sub(c.stall.since)
 }
 
 // logStall logs once per stall why the chain does not grow.
@@ -84,22 +96,19 @@ func (c *Client) logStall(message string, head uint64, args ...any) {
 // for the next one.
 func (c *Client) blocksTimeout(head uint64, connected []peers.Peer) (behind bool, timeout time.Duration) {
 	timeout = blocksTimeout
-	mayHaveNext, pruned := false, map[types.PublicKey]bool{}
+	mayHaveNext := false
 	for _, p := range connected {
-		pruned[p.Key] = p.Earliest > head+1
+		hasPruned := p.Earliest > head+1
 		if p.Height <= head {
 			continue
 		}
-		mayHaveNext = mayHaveNext || !pruned[p.Key]
+		mayHaveNext = mayHaveNext || !hasPruned
 		switch {
-		case pruned[p.Key]: // whether earlier requests failed no longer matters
+		case hasPruned: // whether earlier requests failed no longer matters
 			behind = true
 		case p.BlocksFailedAt.IsZero():
 			behind, timeout = true, announcedBlocksTimeout
 		}
-	}
-	if head > 0 { // an empty node has no blocks to lose
-		mayHaveNext = mayHaveNext || slices.ContainsFunc(c.Configured, func(key types.PublicKey) bool { return !pruned[key] })
 	}
 	if c.KeepBlocks == 0 && mayHaveNext {
 		timeout = archiveBlocksTimeout

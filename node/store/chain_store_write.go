@@ -165,7 +165,9 @@ func (c *chainStore) InstallSnapshot(i InstalledSnapshot) error {
 	if head := c.Head(); i.Height <= head {
 		return fmt.Errorf("storage: cannot install a snapshot of height %d on a chain of height %d: it must be newer", i.Height, head)
 	}
+
 	prefix := c.inactiveState()
+	earliest := c.earliest.Swap(i.Height + 1) // first, as in Prune: readers see the batch before write returns
 	err := c.write(true, func(batch *pebble.Batch) error {
 		err := errors.Join(deletePrefix(batch, []byte{blockPrefix}), deletePrefix(batch, []byte{recordPrefix}), deletePrefix(batch, []byte{byte(c.activeState.Load())}))
 		for _, prefix := range i.DropPrefixes {
@@ -175,11 +177,12 @@ func (c *chainStore) InstallSnapshot(i InstalledSnapshot) error {
 		return errors.Join(err, addChanges(batch, metaPrefix, i.Meta), batch.Set([]byte{basePrefix}, base, nil))
 	})
 	if err != nil {
+		c.earliest.Store(earliest)
 		return err
 	}
+
 	c.activeState.Store(uint32(prefix))
 	c.head.Store(i.Height)
-	c.earliest.Store(i.Height + 1)
 	return nil
 }
 

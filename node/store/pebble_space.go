@@ -1,9 +1,11 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -121,12 +123,34 @@ func (c *chainStore) Usage() (diskspace.Usage, error) {
 		var blocksErr, prunedErr error
 		u.Blocks, blocksErr = db.EstimateDiskUsage(blockKey(earliest), blockKey(math.MaxUint64))
 		u.Pruned, prunedErr = db.EstimateDiskUsage(blockKey(0), blockKey(earliest-1))
-		return errors.Join(blocksErr, prunedErr)
+
+		levels, tablesErr := db.SSTables(pebble.WithKeyRangeFilter(blockKey(0), blockKey(math.MaxUint64)))
+		u.ShrinksAt = c.shrinkingHeight(slices.Concat(levels...))
+		return errors.Join(blocksErr, prunedErr, tablesErr)
 	})
 	if err != nil {
 		return diskspace.Usage{}, c.wrapError("measure", err)
 	}
 	return u, nil
+}
+
+// shrinkingHeight returns diskspace.Usage.ShrinksAt. A table takes its space until all its blocks are pruned, and the
+// newest block is never pruned.
+func (c *chainStore) shrinkingHeight(tables []pebble.SSTableInfo) uint64 {
+	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return bytes.Compare(a.Largest.UserKey, b.Largest.UserKey) })
+
+	var freed uint64
+	for _, table := range tables {
+		last, err := blockHeight(table.Largest.UserKey)
+		if err != nil || bytes.Compare(table.Largest.UserKey, blockKey(c.Head())) >= 0 {
+			continue
+		}
+
+		if freed += table.Size; freed >= diskspace.FlushUnits*c.Unit() {
+			return last + 1
+		}
+	}
+	return 0
 }
 
 // Reclaim implements diskspace.Store. A deletion frees nothing until a compaction, and even then not while an older

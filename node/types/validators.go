@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 // MaxValidators limits the validators of a network. The cost of a round is quadratic: each
@@ -142,8 +144,8 @@ func (s *ValidatorSet) Total() uint64 { return s.total }
 func (s *ValidatorSet) Hash() Hash { return s.hash }
 
 // IsQuorum reports whether stake is more than two thirds of the total.
-func (s *ValidatorSet) IsQuorum(stake uint64) bool { return 3*stake > 2*s.total }
+func (s *ValidatorSet) IsQuorum(stake uint64) bool { return quorum.IsReached(stake, s.total) }
 
 // ExceedsThird reports whether stake is more than a third of the total. Such a group
 // includes an honest validator if less than a third of the stake is Byzantine.
-func (s *ValidatorSet) ExceedsThird(stake uint64) bool { return 3*stake > s.total }
+func (s *ValidatorSet) ExceedsThird(stake uint64) bool { return quorum.ExceedsThird(stake, s.total) }

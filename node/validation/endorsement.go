@@ -1,6 +1,9 @@
 package validation
 
-import "github.com/posnet/posnet/node/types"
+import (
+	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/node/types"
+)
 
 // FirstSkippingVersion is the first protocol version whose verifiers skip changes of the validator set, and whose nodes
 // prune them.
@@ -22,7 +25,7 @@ func Endorses(c *types.Certificate, weights map[types.PublicKey]uint64, total ui
 		}
 	}
 
-	return 3*signed > total
+	return quorum.ExceedsThird(signed, total)
 }
 
 func weightsOf(set *types.ValidatorSet) map[types.PublicKey]uint64 {

@@ -36,6 +36,9 @@ type Usage struct {
 	Blocks   uint64 // an estimate, without indexes and the newest blocks
 	Pruned   uint64 // an estimate of what Reclaim frees
 	Obsolete uint64 // files that are about to be deleted
+
+	// ShrinksAt is the earliest height at which Reclaim frees more than its flush takes; 0: pruning cannot achieve that.
+	ShrinksAt uint64
 }
 
 // Store is the part of a store that manages its space. It is safe for concurrent use.

@@ -13,8 +13,16 @@ const (
 	wsaeaddrinuse syscall.Errno = 10048
 )
 
+// AddressInUseError is a message for users that replaces the error of the operating system.
+type AddressInUseError string
+
+func (e AddressInUseError) Error() string { return string(e) }
+
 // IsAddressInUse reports whether listening failed because the port is taken.
 func IsAddressInUse(err error) bool {
+	if errors.As(err, new(AddressInUseError)) {
+		return true
+	}
 	if runtime.GOOS == "windows" {
 		return errors.Is(err, wsaeaddrinuse) || errors.Is(err, wsaeacces)
 	}

@@ -21,7 +21,13 @@ const (
 )
 
 // mentions match the version in the names of the image and of the files of a release, and in labels.
-var mentions = regexp.MustCompile(`(?:posnet(?:/posnet:|[-_]client[-@]|[-_])|app\.kubernetes\.io/version: "?)` + number)
+var mentions = regexp.MustCompile(`(?:` + strings.Join([]string{
+	`posnet/posnet:`,
+	`posnet[-_]client[-@]`,
+	`posnet-(?:linux|darwin|win32)-\w+-`,
+	`posnet[-_]`,
+	`app\.kubernetes\.io/version: "?`,
+}, "|") + `)` + number)
 
 // declarations match the version in the files that must state it.
 var declarations = map[string][]string{
@@ -86,7 +92,7 @@ func isSkippedDir(name string) bool {
 
 // namesOtherVersions reports whether a file describes earlier releases, or can invent versions as a test does.
 func namesOtherVersions(path string) bool {
-	return path == "CHANGELOG.md" || path == "docs/upgrading.md" || strings.HasSuffix(path, "_test.go")
+	return path == "CHANGELOG.md" || path == "docs/reference/releases.md" || strings.HasSuffix(path, "_test.go")
 }
 
 // TestPrograms builds each program without flags for the linker, as go install does.

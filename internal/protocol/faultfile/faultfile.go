@@ -42,13 +42,21 @@ type Fault struct {
 	Equivocate []string `json:"equivocate,omitempty"`
 	Withhold   []string `json:"withhold,omitempty"`
 	Censor     []string `json:"censor,omitempty"`
+	Forge      []string `json:"forge,omitempty"`
+
+	Stop []string `json:"stop,omitempty"` // the driver stops these nodes; their peers only report that
 }
 
-// Route selects messages by sender and receiver. An empty side stands for all nodes that are not on the other side.
-type Route struct {
-	From []string `json:"from,omitempty"`
-	To   []string `json:"to,omitempty"`
+// hasRule is false for a stop that release 0.3.0 has written, which has only its notice.
+func (f Fault) hasRule() bool {
+	links := len(f.Disconnect) + len(f.Cut) + len(f.Delay)
+	misbehaving := len(f.Equivocate) + len(f.Withhold) + len(f.Censor) + len(f.Forge)
+
+	return links+misbehaving+len(f.Stop) > 0
 }
+
+// Route selects messages by sender and receiver.
+type Route = message.FaultRoute
 
 // Routes select the messages of any of them.
 type Routes []Route
@@ -93,6 +101,7 @@ func (f File) Order(node string, peers []string) message.Faults {
 		order.Equivocate = order.Equivocate || slices.Contains(fault.Equivocate, node)
 		order.Withhold = order.Withhold || slices.Contains(fault.Withhold, node)
 		order.Censor = order.Censor || slices.Contains(fault.Censor, node)
+		order.Forge = order.Forge || slices.Contains(fault.Forge, node)
 	}
 
 	for _, peer := range peers {
@@ -121,6 +130,27 @@ func (f File) Notices() (notices []message.FaultNotice) {
 		}
 	}
 	return notices
+}
+
+// Rules combines the faults for the status of a node; nil: the result would be incomplete or too large.
+func (f File) Rules() *message.FaultRules {
+	var rules message.FaultRules
+	for _, fault := range f.Faults {
+		if !fault.hasRule() {
+			return nil
+		}
+
+		rules.Disconnect = append(rules.Disconnect, fault.Disconnect...)
+		rules.Cut = append(rules.Cut, fault.Cut...)
+		rules.Withhold = append(rules.Withhold, fault.Withhold...)
+		rules.Stop = append(rules.Stop, fault.Stop...)
+	}
+
+	data, _ := json.Marshal(rules) // cannot fail with these field types
+	if len(data) > message.MaxFaultRulesBytes {
+		return nil
+	}
+	return &rules
 }
 
 // At returns the file without the faults that have ended at a time.
@@ -160,6 +190,7 @@ func fromOrder(node []string, order message.Faults) Fault {
 	fault := Fault{
 		Disconnect: to(order.Disconnect), Cut: to(order.Cut), Delay: to(slices.Sorted(maps.Keys(order.Delay))),
 		Equivocate: nodeIf(order.Equivocate), Withhold: nodeIf(order.Withhold), Censor: nodeIf(order.Censor),
+		Forge: nodeIf(order.Forge),
 	}
 	for _, delay := range order.Delay { // a step has one delay
 		fault.DelayBy = max(fault.DelayBy, delay)

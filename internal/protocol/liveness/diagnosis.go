@@ -1,6 +1,7 @@
 package liveness
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/internal/protocol/faultfile"
@@ -44,7 +45,8 @@ func (c *Cache) Diagnose(s message.Status, list message.Validators, peers []mess
 
 // observe returns the network as a node sees it. A peer that a fault hides from it counts as running.
 func observe(s message.Status, list message.Validators, peers []message.Peer) Network {
-	n := FromValidators(list, func(v message.Validator) State { return VotingIf(v.Online) })
+	absences := Absences(s)
+	n := FromValidators(list, func(v message.Validator) State { return cmp.Or(VotingIf(v.Online), absences[v.Name]) })
 
 	self := message.Peer{Name: s.Name, Key: s.Key, Online: true, Suspended: !s.Voting}
 	for _, p := range append([]message.Peer{self}, peers...) {

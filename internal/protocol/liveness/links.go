@@ -1,11 +1,15 @@
 package liveness
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/internal/basics/quorum"
+)
 
 // applyDrops marks the nodes that miss the votes of a quorum, or reach no other voter. That may cut off further ones.
 func (n Network) applyDrops() Network {
-	total := n.stake(func(int) bool { return true })
-	if n.Drops == nil || !isQuorum(n.stake(n.votes), total) {
+	total := n.total()
+	if n.Drops == nil || !quorum.IsReached(n.stake(n.votes), total) {
 		return n
 	}
 
@@ -15,21 +19,49 @@ func (n Network) applyDrops() Network {
 		senders[i] = n.sendersTo(i, links)
 	}
 
+	largest := n.largestGroup(senders)
 	n.Nodes = slices.Clone(n.Nodes)
-	for hasChanged := true; hasChanged && isQuorum(n.stake(n.votes), total); {
+	for hasChanged := true; hasChanged && quorum.IsReached(n.stake(n.votes), total); {
 		before := Network{Nodes: slices.Clone(n.Nodes)}
 		hasChanged = false
 
 		for i := range n.Nodes {
 			received := n.stake(func(k int) bool { return before.votes(k) && senders[i][k] })
 			isHeard := n.stake(func(k int) bool { return k != i && before.votes(k) && senders[k][i] }) > 0
-			if n.votes(i) && !isQuorum(n.Nodes[i].Stake, total) && (!isHeard || !isQuorum(received, total)) {
+			if n.votes(i) && !quorum.IsReached(n.Nodes[i].Stake, total) && (!isHeard || !quorum.IsReached(received, total)) {
 				n.Nodes[i].State = cutOff
 				hasChanged = true
 			}
 		}
 	}
+
+	// Without a quorum, all nodes can be cut off. The largest group says more.
+	if !quorum.IsReached(n.stake(n.votes), total) && !quorum.IsReached(n.stake(largest.votes), total) {
+		return largest
+	}
 	return n
+}
+
+// largestGroup marks all nodes but those with the most stake that exchange messages with one of them.
+func (n Network) largestGroup(senders [][]bool) Network {
+	groupOf := func(i int) func(int) bool {
+		return func(k int) bool { return n.votes(k) && senders[i][k] && senders[k][i] }
+	}
+
+	isMember := groupOf(0)
+	for i := range n.Nodes {
+		if n.stake(groupOf(i)) > n.stake(isMember) {
+			isMember = groupOf(i)
+		}
+	}
+
+	group := Network{Nodes: slices.Clone(n.Nodes), Drops: n.Drops}
+	for i := range n.Nodes {
+		if n.votes(i) && !isMember(i) {
+			group.Nodes[i].State = cutOff
+		}
+	}
+	return group
 }
 
 // links returns whether messages arrive, by sender and receiver.
@@ -75,5 +107,5 @@ func (n Network) isCutOff(name string) bool {
 	}
 
 	senders := n.sendersTo(node, n.links())
-	return !isQuorum(n.stake(func(i int) bool { return senders[i] && voters.votes(i) }), n.stake(func(int) bool { return true }))
+	return !quorum.IsReached(n.stake(func(i int) bool { return senders[i] && voters.votes(i) }), n.total())
 }

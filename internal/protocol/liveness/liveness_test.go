@@ -73,7 +73,11 @@ func FuzzParseNotice(f *testing.F) {
 		}
 
 		rule := fault.Rule()
-		if want := (faultfile.Fault{Disconnect: rule.Disconnect, Cut: rule.Cut, Withhold: rule.Withhold}); !reflect.DeepEqual(got, want) {
+		want := faultfile.Fault{Disconnect: rule.Disconnect, Cut: rule.Cut, Withhold: rule.Withhold}
+		if fault.Field == testfault.Stop {
+			want.Stop = fault.Validators
+		}
+		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: got %+v, want %+v", text, got, want)
 		}
 	})

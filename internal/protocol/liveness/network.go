@@ -1,7 +1,8 @@
 // Package liveness decides whether a chain can make its next block. That takes a quorum of validators whose votes reach
 // each other, and among them one that can propose. Nodes, clients, commands and the operator share this rule.
 //
-// The package is pure.
+// Each node is a Witness of its peers. Diagnose is the view of one node, and Assess combines those of all. The package
+// is pure.
 package liveness
 
 import (
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -21,9 +23,14 @@ const (
 	Offline     State = "offline"
 	Suspended   State = "not voting yet" // double-sign protection holds it back
 	Withholding State = "withholding votes"
+	Behind      State = "behind" // it is connected, but its peers see it stay behind
+	Silent      State = "silent" // it is connected, but its votes do not reach its peers
 
 	cutOff State = "cut off" // it would vote, but faults drop too many of its messages
 )
+
+// IsAbsence reports whether a node seems to run without faults, but its peers do not count it.
+func (s State) IsAbsence() bool { return s == Behind || s == Silent }
 
 // Node is a validator or a full node at the next height.
 type Node struct {
@@ -58,14 +65,14 @@ func VotingIf(isOnline bool) State {
 
 // Halt returns why there can be no next block; nil: there can be one.
 func (n Network) Halt() *message.Halt {
-	total := n.stake(func(int) bool { return true })
-	if online := n.stake(func(i int) bool { return n.Nodes[i].State != Offline }); !isQuorum(online, total) {
+	total := n.total()
+	if online := n.stake(func(i int) bool { return n.Nodes[i].State != Offline }); !quorum.IsReached(online, total) {
 		return newHalt(message.HaltNoQuorum,
 			"only %d of %d stake is online: blocks need more than two thirds, so start more validators", online, total)
 	}
 
 	n = n.applyDrops()
-	if voting := n.stake(n.votes); !isQuorum(voting, total) {
+	if voting := n.stake(n.votes); !quorum.IsReached(voting, total) {
 		return newHalt(message.HaltNoQuorum,
 			"only %d of %d stake can vote, and blocks need more than two thirds (%s)", voting, total, describeAbsent(n.Nodes))
 	}
@@ -99,6 +106,8 @@ func (n Network) index(name string) int {
 
 func (n Network) votes(i int) bool { return n.Nodes[i].State == Voting }
 
+func (n Network) total() uint64 { return n.stake(func(int) bool { return true }) }
+
 func (n Network) stake(counts func(int) bool) (sum uint64) {
 	for i, v := range n.Nodes {
 		if counts(i) {
@@ -107,8 +116,6 @@ func (n Network) stake(counts func(int) bool) (sum uint64) {
 	}
 	return sum
 }
-
-func isQuorum(stake, total uint64) bool { return 3*stake > 2*total }
 
 func newHalt(reason message.HaltReason, format string, args ...any) *message.Halt {
 	return &message.Halt{Reason: reason, Message: fmt.Sprintf(format, args...)}
@@ -120,7 +127,7 @@ const maxListedNames = 5
 // describeAbsent returns a phrase such as "offline: alice; withholding votes: bob, carol".
 func describeAbsent(nodes []Node) string {
 	var parts []string
-	for _, state := range []State{Offline, Suspended, Withholding, cutOff} {
+	for _, state := range []State{Offline, Suspended, Withholding, Behind, Silent, cutOff} {
 		var names []string
 		for _, v := range nodes {
 			if v.State == state && v.Stake > 0 {

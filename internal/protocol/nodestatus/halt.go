@@ -2,6 +2,8 @@ package nodestatus
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/posnet/posnet/internal/protocol/liveness"
@@ -36,6 +38,21 @@ func (h *Halts) Query(ctx context.Context, node Source, s message.Status) *messa
 	defer h.mu.Unlock()
 
 	return h.cache.Diagnose(s, list, peers)
+}
+
+// Revise corrects a status that was made without knowing its faults.
+func (h *Halts) Revise(ctx context.Context, node Source, s message.Status) message.Status {
+	absences := liveness.Absences(s)
+	isHidden := func(a message.Absence) bool { return !absences[a.Name].IsAbsence() }
+
+	halt := h.Query(ctx, node, s)
+	if halt == nil && s.Halt != nil && slices.ContainsFunc(s.Absent, isHidden) {
+		s.Warning = strings.TrimPrefix(strings.TrimPrefix(s.Warning, s.Halt.Message), "; ")
+	}
+
+	s.Halt = halt
+	s.Absent = slices.DeleteFunc(slices.Clone(s.Absent), isHidden)
+	return s
 }
 
 // Complete returns a status with the field Halt, which releases up to 0.2.0 lack. They also lack RuleHolds.

@@ -222,6 +222,7 @@ var All = []Operation{
 			Flag("censor", ""),
 			Optional("cut", []string{}, "Names of validators to which the node sends nothing."),
 			Optional("notices", []message.FaultNotice{}, "The faults of the whole network, for the status."),
+			Flag("forge", ""),
 		},
 		Result: message.FaultStatus{},
 	},

@@ -1,6 +1,9 @@
 package staking
 
-import "github.com/posnet/posnet/node/types"
+import (
+	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/node/types"
+)
 
 // noteAbsences extends or ends each validator's run of absences. The proposers of the blocks in a run are
 // its accusers. A block that does not count for a validator ends its run, because that proposer accuses no one.
@@ -36,5 +39,5 @@ func (s *State) isAccused(v *validator) bool {
 	}
 
 	total := s.totalGranted()
-	return !isQuorum(total-accusers, total)
+	return !quorum.IsReached(total-accusers, total)
 }

@@ -3,6 +3,7 @@ package staking
 import (
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -103,7 +104,7 @@ func (b *Block) updateMembers() {
 		if b.votes(v) {
 			v.VotesUntil = 0
 		} else if v.VotesUntil == 0 && v.VotesFrom != 0 {
-			v.VotesUntil = b.height + setDelay
+			v.VotesUntil = b.height + quorum.WeightDelay
 		}
 	}
 }

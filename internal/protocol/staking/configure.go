@@ -1,6 +1,9 @@
 package staking
 
-import "github.com/posnet/posnet/node/types"
+import (
+	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/node/types"
+)
 
 // Configure applies a stake record, whose name and keys the caller has checked. Only the difference to
 // the last configured stake moves tokens, so a repeated record never undoes a slash.
@@ -17,7 +20,7 @@ func (b *Block) Configure(r *types.Record, mintable, eligibleFrom uint64) (minte
 	if isNew {
 		v = &validator{key: r.Validator, name: r.Name}
 		if !b.Confirms() {
-			v.VotesFrom = b.height + 1 + setDelay
+			v.VotesFrom = b.height + 1 + quorum.WeightDelay
 		}
 	}
 

@@ -3,6 +3,7 @@ package staking
 import (
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -37,7 +38,7 @@ func (b *Block) Confirm(signed func(types.PublicKey) bool) {
 		v.Awaited = c.deferred > 0 && v.status() == Active && !c.signed[i]
 
 		if v.Granted > 0 && v.VotesFrom == 0 {
-			v.VotesFrom = b.height + 1 + setDelay
+			v.VotesFrom = b.height + 1 + quorum.WeightDelay
 		}
 		if c.endsEpoch && v.Granted == 0 && v.ReturnAt == unscheduled {
 			v.ReturnAt = b.returnHeight(v)
@@ -123,8 +124,6 @@ func (v *validator) clashesWith(other *validator) bool {
 	return v.key != other.key && (v.name == other.name || v.VRFKey == other.VRFKey)
 }
 
-func isQuorum(weight, total uint64) bool { return 3*weight > 2*total }
-
 // confirmation is what the signers of one block decide. It does not change the state.
 type confirmation struct {
 	state     *State
@@ -180,7 +179,7 @@ func (c *confirmation) grant(i int) {
 func (c *confirmation) try(i int, weight uint64) bool {
 	before := c.weights[i]
 	c.weights[i] = weight
-	if isQuorum(c.sum(c.weights)) {
+	if quorum.IsReached(c.sum(c.weights)) {
 		return true
 	}
 
@@ -220,7 +219,7 @@ func (c *confirmation) endEpoch() bool {
 		}
 	}
 
-	c.endsEpoch = isQuorum(c.sum(weights))
+	c.endsEpoch = quorum.IsReached(c.sum(weights))
 	if c.endsEpoch {
 		c.weights = weights
 	}

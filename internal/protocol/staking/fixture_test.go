@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -75,7 +76,7 @@ func newChainOf(t failer, version int, p genesis.Staking, stakes ...uint64) *cha
 
 func (c *chain) begin(s *State) {
 	c.parent = s
-	c.sets[s.height+setDelay] = s.Voters()
+	c.sets[s.height+quorum.WeightDelay] = s.Voters()
 	c.Block = s.Begin(func(account types.PublicKey, tokens uint64) { c.paid[account] += tokens })
 }
 

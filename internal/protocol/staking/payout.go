@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -217,7 +218,7 @@ func (s *State) Holdings() map[types.PublicKey]uint64 {
 	b.endEpoch()
 
 	// All epochs up to the open one have ended long before this height.
-	b.height = max(s.height, s.EpochEnd()) + 1 + setDelay + s.params.UnbondingBlocks
+	b.height = max(s.height, s.EpochEnd()) + 1 + quorum.WeightDelay + s.params.UnbondingBlocks
 	b.openEpoch = b.epochOf(b.height)
 	for key := range s.delegations.all() {
 		b.dissolve(key)

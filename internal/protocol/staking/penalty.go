@@ -4,6 +4,7 @@ import (
 	"math/big"
 	"math/bits"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -91,7 +92,7 @@ func (s *State) ratesAtRisk(v *validator, offense uint64) *Slash {
 		}
 
 		// The exits of an epoch vote for the last time one height after its end.
-		if !sum.Exits.isZero() && offense < s.endHeight(at)+setDelay {
+		if !sum.Exits.isZero() && offense < s.endHeight(at)+quorum.WeightDelay {
 			rates.exits = append(rates.exits, rateChange{epoch: at.Epoch, before: sum.ExitRate})
 		}
 		if sum.Deposits > 0 && !sum.Refused {

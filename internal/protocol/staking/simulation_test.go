@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
@@ -266,7 +267,7 @@ func (s *simulation) checkNewSet(before []types.Validator, signed keySet) {
 	}
 
 	s.expect(signersAreQuorum, hasQuorum(after, signed))
-	s.expect(livingAreQuorum, s.hasLivingQuorum(s.height+setDelay))
+	s.expect(livingAreQuorum, s.hasLivingQuorum(s.height+quorum.WeightDelay))
 }
 
 func (s *simulation) checkWaiting(deferred int, signed keySet) {
@@ -296,7 +297,7 @@ func (s *simulation) hasUngrantedWeight() bool {
 }
 
 func (s *simulation) checkBacking() {
-	for height := s.height - min(s.height, s.params.UnbondingBlocks); height <= s.height+setDelay; height++ {
+	for height := s.height - min(s.height, s.params.UnbondingBlocks); height <= s.height+quorum.WeightDelay; height++ {
 		for _, member := range s.sets[height] {
 			v := s.find(member.Key)
 			s.expect(votesAreBacked, v != nil && member.Stake <= max(1, v.Pool.Tokens+v.Unbonding+v.Slashed))
@@ -325,7 +326,7 @@ func (s *simulation) checkDelegations() {
 func (s *simulation) checkEvidence() {
 	for _, v := range s.Validators() {
 		var member []uint64
-		for height := uint64(1); height <= s.height+setDelay; height++ {
+		for height := uint64(1); height <= s.height+quorum.WeightDelay; height++ {
 			if slices.ContainsFunc(s.sets[height], func(m types.Validator) bool { return m.Key == v.Key }) {
 				member = append(member, height)
 			}
@@ -359,6 +360,6 @@ func (s *simulation) checkRecovery() {
 
 	s.expect(nothingIsStuck, !s.hasUngrantedWeight() && s.Awaited() == nil && s.Totals().Pending == 0)
 
-	s.signUntil(s.height + setDelay + s.params.UnbondingBlocks)
+	s.signUntil(s.height + quorum.WeightDelay + s.params.UnbondingBlocks)
 	s.expect(nothingIsStuck, !s.NeedsBlocks() && s.Totals().Unbonding == 0)
 }

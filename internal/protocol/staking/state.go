@@ -6,12 +6,10 @@ import (
 	"math"
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
-
-// setDelay is the number of heights after which a block's changes of the validator set take effect.
-const setDelay = 2
 
 // Rules are the parameters of a network, and what its protocol version selects.
 type Rules struct {
@@ -282,7 +280,7 @@ func (s *State) depositHeight(at batchKey) uint64 { return s.endHeight(at) + 1 }
 // payoutHeight returns when the exits of a batch are due. Unbonding starts when they no longer vote, so
 // all evidence against their votes has expired by then.
 func (s *State) payoutHeight(at batchKey) uint64 {
-	return s.endHeight(at) + setDelay + s.params.UnbondingBlocks
+	return s.endHeight(at) + quorum.WeightDelay + s.params.UnbondingBlocks
 }
 
 // unscheduled is ReturnAt of a removed validator in version 3, until an epoch ends with it outside the set.

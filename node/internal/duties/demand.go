@@ -19,8 +19,13 @@ type demand struct {
 }
 
 func (d *demand) NeedsBlock() bool {
-	isAwaited := d.neededHeight >= d.Chain.Next().Height || d.Signer.Floor().Height > 0
-	return isAwaited || d.hasEvidence() || d.Chain.State().NeedsBlocks() || d.Chain.State().HasNewcomers()
+	return d.isAwaited() || d.hasEvidence() || d.Chain.State().NeedsBlocks() || d.Chain.State().HasNewcomers()
+}
+
+// isAwaited reports whether a validator waits for the block: in a height that has started, or to vote again after it
+// has lost its data.
+func (d *demand) isAwaited() bool {
+	return d.neededHeight >= d.Chain.Next().Height || d.Signer.Floor().Height > 0
 }
 
 func (d *demand) HasValidatorRecords() bool { return d.Pool.HasValidatorRecords() }
@@ -30,11 +35,30 @@ func (d *demand) MustNotPass() bool {
 }
 
 func (d *demand) IsBlockDue() bool {
-	if !d.NeedsBlock() {
+	switch {
+	case d.IsManual:
+		return (d.isAwaited() || d.hasStakeRecord()) && d.isPaced()
+	case !d.NeedsBlock():
 		return d.HasValidatorRecords()
 	}
 
 	return d.isPaced()
+}
+
+// hasStakeRecord reports whether an edit of the network waits in the pool. It gets a block even under the rule manual,
+// because a rollout waits for the records of its maintenance. An unjail record gets none: no user has caused it.
+func (d *demand) hasStakeRecord() bool {
+	if !d.HasValidatorRecords() {
+		return false
+	}
+
+	for r := range d.Pool.Ready() {
+		if r.Record().Type == types.StakeChange {
+			return true
+		}
+	}
+
+	return false
 }
 
 // forcedBlockWait returns the time until this validator builds a block for which it has no reason of its own.

@@ -95,6 +95,9 @@ type Config struct {
 	Key            types.PrivateKey // of Self
 	Network        types.Hash
 	ProposeTimeout time.Duration
+	// IsManual says that the builder rule is manual. Then this validator starts fewer heights, but it acts as usual in
+	// a height that another one has started. So it cannot stall a chain on which others have other rules.
+	IsManual bool
 
 	Chain     *chain.Chain
 	Pool      *pool.Pool

@@ -27,7 +27,7 @@ func (n none) NeedsBlock() bool {
 	return state.HasNewcomers() && state.IsDrawn(n.Self)
 }
 
-func (n none) IsBlockDue() bool { return n.NeedsBlock() && n.isPaced() }
+func (n none) IsBlockDue() bool { return !n.IsManual && n.NeedsBlock() && n.isPaced() }
 
 func (none) StartHeight()                                 {}
 func (none) OnCommit(chain.DecidedBlock) error            { return nil }

@@ -137,19 +137,34 @@ func (d *Detector) observe(height uint64, validator types.PublicKey, next entry)
 // VoteHeight returns the newest watched height with a prevote and a precommit of a validator for a block; 0: there is
 // none. It verifies each vote at most once, however often clients ask.
 func (d *Detector) VoteHeight(validator types.PublicKey) uint64 {
+	return d.voteHeight(validator, func(height uint64, e *entry) bool {
+		if !e.isChecked {
+			e.isChecked = true
+			e.isValid = d.verify(height, validator, *e)
+		}
+		return e.isValid
+	})
+}
+
+// UnverifiedVoteHeight is like VoteHeight, but a peer can forge the votes.
+func (d *Detector) UnverifiedVoteHeight(validator types.PublicKey) uint64 {
+	return d.voteHeight(validator, func(uint64, *entry) bool { return true })
+}
+
+func (d *Detector) voteHeight(validator types.PublicKey, isValid func(uint64, *entry) bool) uint64 {
 	d.mu.RLock()
 	heights := slices.Sorted(maps.Keys(d.heights))
 	d.mu.RUnlock()
 
 	for _, height := range slices.Backward(heights) {
-		if d.hasVote(height, validator, types.Precommit) && d.hasVote(height, validator, types.Prevote) {
+		if d.hasVote(height, validator, types.Precommit, isValid) && d.hasVote(height, validator, types.Prevote, isValid) {
 			return height
 		}
 	}
 	return 0
 }
 
-func (d *Detector) hasVote(height uint64, validator types.PublicKey, kind types.VoteKind) bool {
+func (d *Detector) hasVote(height uint64, validator types.PublicKey, kind types.VoteKind, isValid func(uint64, *entry) bool) bool {
 	log := d.find(height, validator)
 	if log == nil {
 		return false
@@ -158,16 +173,7 @@ func (d *Detector) hasVote(height uint64, validator types.PublicKey, kind types.
 	defer log.mu.Unlock()
 
 	for i := range log.entries {
-		e := &log.entries[i]
-		if e.kind != kind || e.block.IsZero() {
-			continue
-		}
-
-		if !e.isChecked {
-			e.isChecked = true
-			e.isValid = d.verify(height, validator, *e)
-		}
-		if e.isValid {
+		if e := &log.entries[i]; e.kind == kind && !e.block.IsZero() && isValid(height, e) {
 			return true
 		}
 	}

@@ -74,6 +74,11 @@ func (c *Collector) VoteHeight(validator types.PublicKey) uint64 {
 	return c.detector.VoteHeight(validator)
 }
 
+// UnverifiedVoteHeight is like VoteHeight, but a peer can forge the votes.
+func (c *Collector) UnverifiedVoteHeight(validator types.PublicKey) uint64 {
+	return c.detector.UnverifiedVoteHeight(validator)
+}
+
 // AddVotes stores two conflicting votes and sends both to the peers, which may have
 // received only one of them.
 func (c *Collector) AddVotes(evidence types.Evidence) {

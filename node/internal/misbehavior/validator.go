@@ -1,5 +1,5 @@
-// Package misbehavior makes a validator equivocate, withhold or censor when a test orders it. It wraps the
-// links of an engine and vetoes its selection of records. The consensus core and the signer follow the
+// Package misbehavior makes a validator equivocate, withhold, censor or forge when a test orders it. It wraps the
+// links of an engine and changes the blocks that it builds. The consensus core and the signer follow the
 // rules all the time, so the validator is honest again as soon as the order ends.
 //
 // The package has no clock and no randomness, because the simulator runs it too. Package faults verifies
@@ -47,11 +47,11 @@ func New(links Links, key signer.Key, network types.Hash) *Validator {
 	return &Validator{Links: links, key: key, network: network}
 }
 
-var errExclusive = errors.New("a validator that withholds its proposals and votes cannot also equivocate or censor")
+var errExclusive = errors.New("a validator that withholds its proposals and votes cannot also equivocate, censor or forge")
 
 // SetMisbehavior replaces the order. After an error the previous order remains.
 func (v *Validator) SetMisbehavior(f message.Faults) error {
-	if f.Withhold && (f.Equivocate || f.Censor) {
+	if f.Withhold && (f.Equivocate || f.Censor || f.Forge) {
 		return errExclusive
 	}
 	v.replaceOrder(f)
@@ -81,6 +81,7 @@ func (v *Validator) replaceOrder(f message.Faults) {
 		Equivocate: renew(f.Equivocate, v.effects.Equivocate),
 		Withhold:   renew(f.Withhold, v.effects.Withhold),
 		Censor:     renew(f.Censor, v.effects.Censor),
+		Forge:      renew(f.Forge, v.effects.Forge),
 	}
 	v.test = f.Test
 }
@@ -94,6 +95,7 @@ func (v *Validator) Misbehavior() message.Misbehavior {
 		Equivocate: clone(v.effects.Equivocate),
 		Withhold:   clone(v.effects.Withhold),
 		Censor:     clone(v.effects.Censor),
+		Forge:      clone(v.effects.Forge),
 	}
 }
 
@@ -117,6 +119,21 @@ func (v *Validator) Censor(height uint64) bool {
 
 	count(v.effects.Censor, slot{height: height, kind: kindProposal})
 	return true
+}
+
+// Forge implements engine.Options.Forge.
+func (v *Validator) Forge(height uint64) (number uint64, isOrdered bool) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+
+	if v.effects.Forge == nil {
+		return 0, false
+	}
+
+	number = v.effects.Forge.Proposals
+	count(v.effects.Forge, slot{height: height, kind: kindProposal})
+
+	return number, true
 }
 
 // Withholds implements engine.Options.Withholds.

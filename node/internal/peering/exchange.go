@@ -23,13 +23,14 @@ type Links interface {
 }
 
 // Exchange tells the peers the state of this node, and records theirs in Peers. It is safe for concurrent use, except
-// for OnlineStake and ReportMissingLinks, which only the main loop may call. All fields are required.
+// for OnlineStake and ReportMissingLinks, which only the main loop may call. All fields are required but Dropped.
 type Exchange struct {
 	Self    types.PublicKey
 	Version string
 	Chain   *chain.Chain
 	Peers   *peers.Tracker
 	Links   Links
+	Dropped Dropped
 
 	NewestSnapshot func() uint64
 	Uptime         func() time.Duration
@@ -109,6 +110,14 @@ func (x *Exchange) ReceiveInfo(from types.PublicKey, payload []byte) error {
 // because it lacked an earlier one. They are not sent again soon, so it fetches the block.
 func (x *Exchange) OnSignedHeight(validator types.PublicKey, height uint64) {
 	if committed, _ := x.Chain.Height(); height > committed+1 && x.Peers.RaiseHeight(validator, height-1) {
+		x.Enqueue(func() { x.OnHeight(height - 1) })
+	}
+}
+
+// OnDropped records that a peer sent its own message of a height whose validators this node does not know yet.
+func (x *Exchange) OnDropped(peer types.PublicKey, height uint64) {
+	if types.CheckHeight(height) == nil && x.Dropped.Add(peer, height) {
+		x.Peers.RaiseHeight(peer, height-1)
 		x.Enqueue(func() { x.OnHeight(height - 1) })
 	}
 }

@@ -89,6 +89,12 @@ func (b *Blocks) Add(block types.Hash, x *validation.ExecutedBlock) {
 	b.System.KeepSystemRecords(x.Block.Records)
 }
 
+// AddForged keeps an invalid block that this node proposes, so that its peers can fetch the records.
+func (b *Blocks) AddForged(block *types.Block) {
+	b.cache.getOrCreate(block.Header.Hash()).forged = block
+	b.System.KeepSystemRecords(block.Records)
+}
+
 // Lock keeps the block that this validator has precommitted, however many others follow.
 func (b *Blocks) Lock(block types.Hash) { b.cache.locked = block }
 
@@ -136,8 +142,8 @@ func (b *Blocks) RestoreLock(lock *signer.Lock) error {
 func (b *Blocks) Check(p *types.Proposal, hasQuorum bool) []consensus.Event {
 	w := b.cache.getOrCreate(p.Block())
 	w.proposal = p
-	if w.executed != nil {
-		return []consensus.Event{consensus.BlockChecked{Block: p.Block(), Valid: true}}
+	if w.executed != nil || w.forged != nil {
+		return []consensus.Event{consensus.BlockChecked{Block: p.Block(), Valid: w.forged == nil}}
 	}
 
 	ahead := b.Chain.Head().TimeAhead(p.Header.Time, types.TimeOf(b.Clock.Now()))
@@ -228,6 +234,9 @@ func (b *Blocks) collectRecords(p *types.Proposal) (records []types.VerifiedReco
 func (b *Blocks) blockRecords(block types.Hash) []*types.Record {
 	if x := b.cache.get(block).executed; x != nil {
 		return x.Block.Records
+	}
+	if forged := b.cache.get(block).forged; forged != nil {
+		return forged.Records
 	}
 	return b.Chain.RecentRecords(block)
 }

@@ -12,6 +12,7 @@ type proposedBlock struct {
 	hash     types.Hash
 	proposal *types.Proposal           // nil if this node has built the block
 	executed *validation.ExecutedBlock // nil if the block is not executed yet, or is invalid
+	forged   *types.Block              // nil unless this node has made the block invalid on an order
 }
 
 // maxProposedBlocks is the number of blocks of one height in memory, each of at most 10 MB. There is one per

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/guests"
 	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/internal/misbehavior"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/pool"
@@ -21,7 +22,7 @@ import (
 	"github.com/posnet/posnet/node/validation"
 )
 
-// Config is the configuration of a Builder. All fields are required but Censor.
+// Config is the configuration of a Builder. All fields are required but Censor, Forge and KeepForged.
 type Config struct {
 	Self   types.PublicKey
 	VRFKey types.PrivateKey
@@ -42,6 +43,9 @@ type Config struct {
 	Keep   func(block types.Hash, x *validation.ExecutedBlock) // takes each block that is built
 	Step   func(consensus.Event)                               // passes an event to the core
 	Fail   func(error)
+
+	Forge      func(height uint64) (number uint64, isOrdered bool) // see engine.Options
+	KeepForged func(block *types.Block, flaw string)               // replaces Keep for such a block
 }
 
 // Builder decides whether this validator has a block to propose, and builds it. Only the main loop may call it.
@@ -77,8 +81,29 @@ func (b *Builder) Build(a consensus.BuildBlock) consensus.Event {
 	block.Header.Time = at
 	block.Header.RecordsRoot, block.Header.Records = types.MerkleRoot(ids), uint32(len(ids))
 	block.Header.Proof = proof
+	if forged := b.forge(block); forged != nil {
+		return consensus.BlockBuilt{Height: a.Height, Round: a.Round, Block: &forged.Header, RecordIDs: forged.IDs()}
+	}
+
 	b.Keep(block.Header.Hash(), draft)
 	return consensus.BlockBuilt{Height: a.Height, Round: a.Round, Block: &block.Header, RecordIDs: ids}
+}
+
+// forge returns an invalid variant of a block; nil: no test has ordered one.
+func (b *Builder) forge(block *types.Block) *types.Block {
+	if b.Forge == nil {
+		return nil
+	}
+	number, isOrdered := b.Forge(block.Header.Height)
+	if !isOrdered {
+		return nil
+	}
+
+	f := misbehavior.Forgery{Block: *block, ParentTime: b.Chain.Head().Time, Params: b.Params, VRFKey: b.VRFKey}
+	flaw := f.Apply(number)
+	b.KeepForged(&f.Block, flaw)
+
+	return &f.Block
 }
 
 // nextTime returns the header time of a block that is built now. A state of protocol version 0 does not

@@ -24,6 +24,8 @@ const (
 	minHistoryDivisor = 8
 	// copiesPerWrite counts the log and the table.
 	copiesPerWrite = 2
+	// maxFutileRounds is the number of rounds in a row that may free nothing. The first one also flushes the newest blocks.
+	maxFutileRounds = 2
 )
 
 const spaceHint = "free some space or raise storage.size"
@@ -45,14 +47,17 @@ type Space struct {
 	isArchive bool
 
 	reserve  atomic.Uint64 // bytes
+	free     atomic.Uint64 // bytes at the last step
 	awaited  atomic.Uint64 // bytes for the write that waits
 	shortage atomic.Pointer[error]
 
 	// Of step alone:
-	roundBytes uint64 // left to prune in this round
-	roundHead  uint64 // the head at the start of the last round
-	reclaimed  uint64 // the earliest height at the last Reclaim
-	isLogged   bool
+	roundBytes   uint64      // left to prune in this round
+	roundHead    uint64      // the head at the start of the last round
+	roundStart   measurement // at the start of the last round
+	futileRounds int         // in a row, if the last round has freed nothing
+	reclaimed    uint64      // the earliest height at the last Reclaim
+	isLogged     bool
 }
 
 func newSpace(c Config) *Space {
@@ -69,12 +74,13 @@ func newSpace(c Config) *Space {
 // IsLimited reports whether the store is on a volume. Other programs can fill that at any time.
 func (s *Space) IsLimited() bool { return s.disk != nil }
 
-// MaxBlockBytes returns the size of the largest block that suits the volume.
+// MaxBlockBytes returns the size of the largest block that suits the volume. The unit of the store is that of its start,
+// but the volume can grow.
 func (s *Space) MaxBlockBytes() int {
 	if s.disk == nil {
 		return math.MaxInt
 	}
-	return int(diskspace.BlockUnits * s.disk.Unit())
+	return int(diskspace.BlockUnits * max(s.disk.Unit(), diskspace.Unit(s.free.Load())))
 }
 
 // Request reports whether a write of a size fits. Otherwise the next steps of the pruner try to free space for it.
@@ -138,15 +144,22 @@ func (s *Space) step(needed uint64) (bool, error) {
 	}
 
 	head, earliest := s.store.Head(), s.store.EarliestHeight()
+	// New blocks hide what a round has freed, so only rounds on a chain that stands still count as futile.
+	if head > s.roundHead || m.hasGainedSince(s.roundStart) {
+		s.futileRounds = 0
+	}
+
+	canShrink := m.ShrinksAt > 0 && s.futileRounds < maxFutileRounds
 	isShort := m.isBelow(1) && s.canWrite()
 	canReclaim := isShort && earliest > s.reclaimed && m.Pruned >= s.disk.Unit()
-	canPrune := isShort && !s.isArchive && earliest < head && m.isWorthPruning()
+	canPrune := isShort && !s.isArchive && canShrink && m.isWorthPruning()
 	s.report(m, canReclaim || canPrune)
 
+	isDue := head > s.roundHead || m.isBelow(rejectDivisor) // an idle chain needs no reserve
 	switch {
 	case canReclaim:
 		return true, s.reclaim()
-	case canPrune && earliest < needed && (head > s.roundHead || m.isBelow(rejectDivisor)): // an idle chain needs no reserve
+	case canPrune && m.ShrinksAt <= needed && isDue:
 		s.startRound(m)
 		return true, nil
 	}
@@ -161,6 +174,11 @@ type measurement struct {
 
 // isBelow reports whether less than a part of the reserve would be free after the write that waits.
 func (m measurement) isBelow(divisor uint64) bool { return m.free < m.reserve/divisor+m.awaited }
+
+// hasGainedSince reports whether more space is free, or the store is smaller. Other programs can take what it frees.
+func (m measurement) hasGainedSince(before measurement) bool {
+	return m.free > before.free || m.Total+before.Obsolete < before.Total+m.Obsolete
+}
 
 // isWorthPruning is false if the blocks are too small to make a difference.
 func (m measurement) isWorthPruning() bool {
@@ -187,6 +205,7 @@ func (s *Space) measure() (m measurement, err error) {
 		m.reserve = diskspace.Reserve(v, unit, m.Total, s.nodes)
 	}
 
+	s.free.Store(v.Free)
 	s.reserve.Store(m.reserve)
 	return m, err
 }
@@ -217,6 +236,8 @@ func (s *Space) report(m measurement, canFree bool) {
 
 func (s *Space) startRound(m measurement) {
 	s.roundHead = s.store.Head()
+	s.roundStart = m
+	s.futileRounds++
 	s.roundBytes = max(1, min(m.Blocks, m.reserve)/roundDivisor)
 
 	if !s.isLogged {
@@ -231,6 +252,9 @@ func (s *Space) pruneBlock(needed uint64) error {
 		return err
 	}
 	s.roundBytes -= min(s.roundBytes, uint64(len(block)+len(certificate)))
+	if s.store.EarliestHeight()+1 < s.roundStart.ShrinksAt {
+		s.roundBytes = max(s.roundBytes, 1) // the round would free nothing yet
+	}
 
 	pruned, err := chain.NewHistory(s.store).Prune(1, needed)
 	if err != nil || pruned && s.roundBytes > 0 {

@@ -64,5 +64,9 @@ func (r *Rule) isWitness(key types.PublicKey, h Height) bool {
 	}
 
 	// An older release does not report the loss of its disk. Blocks or a signature are the best evidence against it.
-	return p.Reported && p.LowestHeight < h.Number && (p.LowestHeight > 0 || r.signedAt[key] >= h.Number)
+	// But a signature for the first block is none if this validator has started before: both may have lost the chain.
+	mayRestartChain := h.Number == 1 && r.config.ListsFirstStarts
+	hasSigned := r.signedAt[key] >= h.Number && !mayRestartChain
+
+	return p.Reported && p.LowestHeight < h.Number && (p.LowestHeight > 0 || hasSigned)
 }

@@ -23,6 +23,9 @@ const (
 	// MaxFaultNotices and MaxFaultNoticeBytes limit what an order adds to each status of a node.
 	MaxFaultNotices     = 10
 	MaxFaultNoticeBytes = 200
+	// MaxFaultRulesBytes limits the JSON of FaultRules, and suffices for about 1,000 of the longest names. A status
+	// omits larger rules.
+	MaxFaultRulesBytes = 64 << 10
 )
 
 // Faults are what a node does to its own messages to and from other validators, for a test. The zero
@@ -34,13 +37,15 @@ type Faults struct {
 	Duration   time.Duration            `json:"duration,omitempty"`   // after which the node ends the faults, at most MaxFaultDuration; in JSON in nanoseconds
 
 	Equivocate bool `json:"equivocate,omitempty"` // sign conflicting proposals and votes for different peers
-	Withhold   bool `json:"withhold,omitempty"`   // send no proposals or votes; excludes Equivocate and Censor
+	Withhold   bool `json:"withhold,omitempty"`   // send no proposals or votes; excludes the other misbehavior
 	Censor     bool `json:"censor,omitempty"`     // propose blocks without the records of the pool
 
 	Cut []string `json:"cut,omitempty"` // names of validators to which the node sends nothing; not also in Disconnect or Delay
 
 	// Notices are the faults of the whole network. The node only reports them, so that each node can show all.
 	Notices []FaultNotice `json:"notices,omitempty"`
+
+	Forge bool `json:"forge,omitempty"` // propose invalid blocks
 }
 
 // FaultNotice announces a fault that a user has ordered.
@@ -55,8 +60,8 @@ type ActiveFault struct {
 	SecondsLeft int    `json:"secondsLeft"`
 }
 
-// Misbehaves reports whether the faults make a validator equivocate, withhold or censor.
-func (f Faults) Misbehaves() bool { return f.Equivocate || f.Withhold || f.Censor }
+// Misbehaves reports whether the faults make a validator equivocate, withhold, censor or forge.
+func (f Faults) Misbehaves() bool { return f.Equivocate || f.Withhold || f.Censor || f.Forge }
 
 // IsEmpty reports whether there is no fault. An order with empty faults ends all.
 func (f Faults) IsEmpty() bool {
@@ -131,7 +136,7 @@ func (o *FaultOrder) SignBytes() []byte {
 
 	if domain != faultsDomain {
 		var flags uint32
-		for bit, set := range []bool{o.Equivocate, o.Withhold, o.Censor} {
+		for bit, set := range []bool{o.Equivocate, o.Withhold, o.Censor, o.Forge} {
 			if set {
 				flags |= 1 << bit
 			}
@@ -159,6 +164,23 @@ type FaultStatus struct {
 	Misbehavior
 
 	Active []ActiveFault `json:"active,omitempty"` // of the whole network, from posnet fault
+	// Rules are the combined effect of the active faults, whose texts can be truncated. They are absent if the node
+	// does not know them, or if they exceed MaxFaultRulesBytes.
+	Rules *FaultRules `json:"rules,omitempty"`
+}
+
+// FaultRules list the links and the votes that faults take from the whole network.
+type FaultRules struct {
+	Disconnect []FaultRoute `json:"disconnect,omitempty"` // closed links, listed once for each direction
+	Cut        []FaultRoute `json:"cut,omitempty"`        // messages that are dropped on open links
+	Withhold   []string     `json:"withhold,omitempty"`   // names of validators that send no proposals or votes
+	Stop       []string     `json:"stop,omitempty"`       // names of nodes that do not run
+}
+
+// FaultRoute selects messages by sender and receiver. An empty side stands for all nodes that are not on the other side.
+type FaultRoute struct {
+	From []string `json:"from,omitempty"` // names of senders
+	To   []string `json:"to,omitempty"`   // names of receivers
 }
 
 // Misbehavior is what a validator has done on an order. A field is nil unless it is ordered.
@@ -166,6 +188,7 @@ type Misbehavior struct {
 	Equivocate *FaultEffect `json:"equivocate,omitempty"` // counts messages that were sent with a conflicting one
 	Withhold   *FaultEffect `json:"withhold,omitempty"`   // counts messages that were not sent
 	Censor     *FaultEffect `json:"censor,omitempty"`     // counts blocks that left out records
+	Forge      *FaultEffect `json:"forge,omitempty"`      // counts invalid blocks
 }
 
 // FaultEffect counts the validator's own messages that a misbehavior has affected since it started.
@@ -208,6 +231,9 @@ func (s *FaultStatus) String() string {
 	}
 	if s.Censor != nil {
 		parts = append(parts, "made to censor")
+	}
+	if s.Forge != nil {
+		parts = append(parts, "made to forge")
 	}
 	if len(away) > 0 {
 		parts = append(parts, "disconnected from "+strings.Join(away, ", "))

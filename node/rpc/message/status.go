@@ -77,11 +77,54 @@ type Status struct {
 	PeerError string `json:"peerError,omitempty"`
 	// InvalidProposals are the newest ones since the node started, at most one of each validator.
 	InvalidProposals []InvalidProposal `json:"invalidProposals,omitempty"`
+	// InvalidVotes are the newest ones since the node started, at most one of each validator.
+	InvalidVotes []InvalidVote `json:"invalidVotes,omitempty"`
+
+	// Absent are the connected peers that this node does not count towards a quorum. OnlineStake includes them.
+	Absent []Absence `json:"absent,omitempty"`
+	// Unheard are the names of validators whose first vote on their current connection is due, and has not arrived.
+	Unheard []string `json:"unheard,omitempty"`
+	// VolumeFull is true while the node stores no blocks for lack of space.
+	VolumeFull bool `json:"volumeFull,omitempty"`
+
+	// Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
+	// Clients take the t of unsigned records from it. It is absent up to release 0.3.0.
+	Time Timestamp `json:"time,omitzero"`
+
+	// Archive is present if the node keeps all blocks, unless its release is 0.3.0 or earlier.
+	Archive *ArchiveStatus `json:"archive,omitempty"`
+	// KeepBlocks is the number of blocks that the node keeps while it has space. It is absent for an archive.
+	KeepBlocks uint64 `json:"keepBlocks,omitempty"`
 }
+
+// Absence is why a connected peer does not count.
+type Absence struct {
+	Name   string        `json:"name"`
+	Reason AbsenceReason `json:"reason"`
+	// Seconds is how long it has lacked a block, up to two minutes, or for how long its votes were due.
+	Seconds int `json:"seconds"`
+}
+
+// AbsenceReason is the kind of an Absence. Later releases can add more.
+type AbsenceReason string
+
+// The reasons of an Absence.
+const (
+	AbsentBehind AbsenceReason = "behind" // it has lacked blocks of this node for several seconds
+	AbsentSilent AbsenceReason = "silent" // it has the blocks, but its votes do not arrive
+)
 
 // InvalidProposal is a proposal whose block breaks a rule of the chain.
 type InvalidProposal struct {
 	Name   string `json:"name"` // of the proposer
+	Height uint64 `json:"height"`
+	Reason string `json:"reason"`
+}
+
+// InvalidVote is a vote for a forged block, or a precommit without a quorum of prevotes. That quorum may exist if
+// another validator has equivocated.
+type InvalidVote struct {
+	Name   string `json:"name"` // of the voter
 	Height uint64 `json:"height"`
 	Reason string `json:"reason"`
 }

@@ -1,0 +1,124 @@
+// Package archive finds the archive nodes that cannot continue their history, or soon will not.
+package archive
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+const (
+	// An archive cannot prune, so it gets an early warning: with less than both a third of its volume and 2 GiB free.
+	lowSpaceDivisor, lowSpaceBytes = 3, 2 << 30
+	// maxUsualLag is the number of blocks by which healthy nodes can differ in one poll.
+	maxUsualLag = 20
+)
+
+// Node is any node of a network.
+type Node struct {
+	Name       string
+	Status     *message.Status // nil: it does not respond
+	IsArchive  bool            // by the manifest
+	LastHeight uint64          // replaces the height in a missing Status; 0: unknown
+}
+
+// KeepsAllBlocks reports whether the node is an archive, by the manifest or by its status.
+func (n Node) KeepsAllBlocks() bool {
+	return n.IsArchive || (n.Status != nil && n.Status.Archive != nil)
+}
+
+// Kind is the kind of a Warning. A greater one is more urgent.
+type Kind int
+
+// The kinds of warnings.
+const (
+	LowSpace Kind = iota // its volume runs short
+	Behind               // its peers are about to prune blocks that it lacks
+	Stranded             // they have pruned them
+)
+
+// Warning is a risk for the history of an archive.
+type Warning struct {
+	Node    string
+	Kind    Kind
+	Message string // with the name of the node and the remedy
+}
+
+// ExplainGap describes an archive that cannot get the blocks from one height to another.
+func ExplainGap(from, to uint64) string {
+	return fmt.Sprintf("the archive lacks blocks %d to %d, which its reachable peers have pruned: start a node that has them; "+
+		"or, to give up its history, turn storage.archive off (keepBlocks must not be 0) or delete its data directory", from, to)
+}
+
+// Warnings returns the warnings about the archives of a network, the most urgent first.
+func Warnings(nodes []Node) []Warning {
+	var warnings []Warning
+	for _, n := range nodes {
+		if !n.KeepsAllBlocks() {
+			continue
+		}
+
+		if kind, text := checkBlocks(n, nodes); text != "" {
+			warnings = append(warnings, Warning{n.Name, kind, n.Name + ": " + text})
+		}
+		if s := n.Status; s != nil && s.Disk.Free < min(s.Disk.Size/lowSpaceDivisor, lowSpaceBytes) {
+			warnings = append(warnings, Warning{n.Name, LowSpace, fmt.Sprintf(
+				"%s: the archive has %d of %d MiB free, and never prunes: free some space or raise its storage.size",
+				n.Name, s.Disk.Free>>20, s.Disk.Size>>20)})
+		}
+	}
+
+	slices.SortStableFunc(warnings, func(a, b Warning) int { return cmp.Compare(b.Kind, a.Kind) })
+	return warnings
+}
+
+// checkBlocks compares an archive with the nodes that are ahead of it. The text is empty if there is no risk.
+func checkBlocks(n Node, nodes []Node) (kind Kind, text string) {
+	height, remedy := n.LastHeight, "start it now"
+	if s := n.Status; s != nil {
+		if s.Archive.IsStranded() {
+			return Stranded, ExplainGap(s.Height+1, s.Archive.MissingTo)
+		}
+		height, remedy = s.Height, "check its volume and its connections now"
+	}
+	if hasNoBlocks := height == 0 || (n.Status != nil && n.Status.EarliestHeight > height); hasNoBlocks {
+		return 0, ""
+	}
+
+	var best *message.Status // of the peer with the oldest blocks
+	for _, peer := range nodes {
+		switch s := peer.Status; {
+		case s == nil || s.Height <= height:
+		case peer.keepsForNow(height + 1):
+			return 0, ""
+		case best == nil || s.EarliestHeight < best.EarliestHeight:
+			best = s
+		}
+	}
+
+	switch {
+	case best == nil:
+		return 0, ""
+	case best.EarliestHeight > height+1:
+		return Stranded, ExplainGap(height+1, best.EarliestHeight-1)
+	}
+	return Behind, fmt.Sprintf("the archive lacks blocks %d to %d, which its peers will soon prune: %s", height+1, best.Height, remedy)
+}
+
+// keepsForNow reports whether a block is in the newer half of those that a responding node keeps. With keepBlocks 1000,
+// block 100 is at risk from height 600 on.
+func (n Node) keepsForNow(height uint64) bool {
+	s := n.Status
+	if s.EarliestHeight > height {
+		return false
+	}
+
+	window := s.KeepBlocks
+	if s.EarliestHeight > 1 { // its volume may hold fewer blocks
+		stored := s.Height + 1 - s.EarliestHeight
+		window = min(cmp.Or(window, stored), stored)
+	}
+	return n.KeepsAllBlocks() || window == 0 || s.Height-height < max(window/2, maxUsualLag)
+}

@@ -1,0 +1,122 @@
+package pruning
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/testchain"
+)
+
+const testUnit = 128 << 10
+
+// sharedVolume has the free space that another program leaves.
+type sharedVolume struct {
+	vfs.FS
+	free atomic.Uint64
+}
+
+func (v *sharedVolume) GetDiskUsage(string) (vfs.DiskUsage, error) {
+	return vfs.DiskUsage{TotalBytes: 4 << 30, AvailBytes: v.free.Load()}, nil
+}
+
+// newSpaceFixture returns a chain in Pebble whose blocks have a size, all of them in tables.
+func newSpaceFixture(t *testing.T, keepBlocks uint64, size int) (*fixture, *sharedVolume) {
+	volume := &sharedVolume{FS: vfs.NewMem()}
+	volume.free.Store(100 * testUnit)
+
+	f := &fixture{t: t, source: testchain.New(sizeGenesis())}
+	g := f.source.Genesis
+	data, err := store.OpenFS(volume, "/data", store.Identity{Network: g.Network()}, nil)
+	f.must(err)
+	t.Cleanup(func() { data.Close() })
+
+	f.db = data.Store
+	f.pruner = New(Config{Genesis: g, Store: f.db, Storage: config.Storage{KeepBlocks: keepBlocks}, Logger: slog.New(slog.DiscardHandler)})
+
+	padding := make([]byte, testUnit/16)
+	for range size / len(padding) {
+		block := f.source.Add()
+		f.must(f.db.Commit(store.Commit{Height: block.Header.Height, Block: block.Encode(), Certificate: padding}))
+	}
+	f.must(f.pruner.Space.disk.Reclaim())
+
+	return f, volume
+}
+
+func TestPruningForSpace(t *testing.T) {
+	for _, test := range []struct {
+		keepBlocks uint64
+		size       int
+		prunes     bool
+	}{
+		{1000, testUnit * 3 / 2, false}, // the flush would take more space
+		{1000, 6 * testUnit, true},
+		{0, 6 * testUnit, false},
+	} {
+		t.Run(fmt.Sprint(test), func(t *testing.T) {
+			f, volume := newSpaceFixture(t, test.keepBlocks, test.size)
+			volume.free.Store(3 * testUnit)
+
+			// Files count as free space until Pebble has deleted them in the background.
+			await.NoError(t, "the volume is reported as short", func() error {
+				if f.prune(); f.pruner.Space.Warning() == "" {
+					return errors.New("there is no warning")
+				}
+				return nil
+			})
+
+			if earliest := f.db.EarliestHeight(); (earliest > 1) != test.prunes {
+				t.Errorf("it has blocks %d to %d, and the warning %q", earliest, f.db.Head(), f.pruner.Space.Warning())
+			}
+		})
+	}
+}
+
+// pinnedStore does not shrink, as if a reader kept its files open.
+type pinnedStore struct{ diskspace.Store }
+
+func (s pinnedStore) Usage() (diskspace.Usage, error) {
+	u, err := s.Store.Usage()
+	u.Total, u.Obsolete = 16*testUnit, 0
+	return u, err
+}
+
+func TestPruningStopsIfItFreesNothing(t *testing.T) {
+	f, volume := newSpaceFixture(t, 1000, 16*testUnit)
+	f.pruner.Space.disk = pinnedStore{f.pruner.Space.disk}
+	volume.free.Store(3 * testUnit)
+	f.prune()
+	f.prune()
+
+	earliest := f.db.EarliestHeight()
+	if earliest > f.db.Head()/2 || f.pruner.Space.Warning() == "" {
+		t.Fatalf("it has blocks %d to %d, and the warning %q", earliest, f.db.Head(), f.pruner.Space.Warning())
+	}
+
+	volume.free.Add(testUnit / 2)
+	if f.prune(); f.db.EarliestHeight() == earliest {
+		t.Error("pruning does not resume after it has had an effect")
+	}
+}
+
+func TestBlockLimitFollowsVolume(t *testing.T) {
+	f, volume := newSpaceFixture(t, 1000, 0)
+
+	for _, free := range []uint64{2 << 30, 64 << 20, testUnit} {
+		volume.free.Store(free)
+		f.prune()
+
+		if got, want := f.pruner.Space.MaxBlockBytes(), int(diskspace.BlockUnits*diskspace.Unit(free)); got != want {
+			t.Errorf("with %d bytes free, the limit is %d, want %d", free, got, want)
+		}
+	}
+}
