@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { build } from "esbuild";
 import { minify } from "terser";
+import { target } from "./browsers.mjs";
 
 const directory = new URL("./", import.meta.url);
 const read = (path) => readFileSync(new URL(path, directory), "utf8");
@@ -33,7 +34,7 @@ ${mit.trim()}
 
 const { outputFiles } = await build({
   entryPoints: [new URL("vendor.mjs", directory).pathname],
-  bundle: true, format: "esm", target: "es2022", legalComments: "none", write: false,
+  bundle: true, format: "esm", target, legalComments: "none", write: false,
 });
 const { code } = await minify(outputFiles[0].text, { module: true, ecma: 2020, compress: { passes: 3 } });
 write("client/vendor.js", header + code);

@@ -4,16 +4,14 @@ import stylistic from "@stylistic/eslint-plugin";
 import { defineConfig, globalIgnores } from "eslint/config";
 import globals from "globals";
 import typescript from "typescript-eslint";
+import { browserRules } from "./browserrules.mjs";
 import { unchecked } from "./unchecked.mjs";
 
 const inBrowser = ["node/web/**", "test/page/**"];
 
-export default defineConfig(
-  globalIgnores([...unchecked, "**/dist/", "bin/"]),
+const codeRules = defineConfig(
   js.configs.recommended,
   { files: ["**/*.{ts,mts,cts}"], extends: [typescript.configs.strict] },
-  { files: inBrowser, languageOptions: { globals: globals.browser } },
-  { ignores: inBrowser, languageOptions: { globals: globals.nodeBuiltin } },
   {
     plugins: { "@stylistic": stylistic },
     rules: {
@@ -31,4 +29,15 @@ export default defineConfig(
       "@stylistic/max-len": ["error", 120],
     },
   },
+);
+
+const scripts = "*.{js,mjs,cjs,ts,mts,cts}";
+
+export default defineConfig(
+  // The rules for old browsers also apply to the unchecked files that the page loads.
+  globalIgnores([...unchecked.filter((file) => !/^node\/web\/(page|client)\//.test(file)), "**/dist/", "bin/"]),
+  { files: inBrowser.map((files) => `${files}/${scripts}`), languageOptions: { globals: globals.browser } },
+  { ignores: inBrowser, languageOptions: { globals: globals.nodeBuiltin } },
+  { files: [`**/${scripts}`], ignores: unchecked, extends: [codeRules] },
+  browserRules,
 );

@@ -1,6 +1,13 @@
-// Packs the client of node/web/client for npm. The libraries are bundled, so the archive installs without a registry.
+// Writes a package for npm:
+//
+//   pack.mjs VERSION DIRECTORY                   the client of node/web/client
+//   pack.mjs VERSION DIRECTORY OS/ARCH PROGRAM   the posnet program for one platform; "make release" runs this
+//
+// The client's libraries are bundled, and no package depends on another. So each installs without a registry.
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync,
+} from "node:fs";
 import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -12,6 +19,7 @@ const root = path.join(here, "../..");
 // "make compat" reads this file too, to find the source of each file of the package.
 const { entry, bundles, copied } = JSON.parse(readFileSync(path.join(here, "pack.json"), "utf8"));
 const libraries = ["@noble/ed25519", "@noble/hashes", "ws"];
+const clientManifest = JSON.parse(readFileSync(path.join(root, "client/js/package.json"), "utf8"));
 
 /**
  * Replaces vendor.js, which also contains the libraries of the page.
@@ -81,7 +89,7 @@ async function writeCommonJS(directory) {
     const text = readFileSync(path.join(directory, name), "utf8").replace(/(from "\.\/\w+)\.js"/g, '$1.cjs"');
     const { code } = name.endsWith(".ts")
       ? { code: text }
-      : await transform(text, { format: "cjs", banner: '"use strict";' });
+      : await transform(text, { format: "cjs", banner: '"use strict";', define: { "import.meta.url": "__filename" } });
 
     writeFileSync(path.join(directory, name.replace(/[jt]s$/, "c$&")), code);
   }
@@ -94,22 +102,70 @@ function licenseOf(library) {
   return `${library} ${version}\n\n${readFileSync(path.join(directory, "LICENSE"), "utf8")}\n`;
 }
 
-const [tag, destination] = process.argv.slice(2);
-if (!destination || !/^v?\d+\.\d+\.\d+([-+].+)?$/.test(tag)) {
-  console.error("usage: pack.mjs VERSION DIRECTORY, with a version such as 1.2.3");
+/**
+ * @param {string} directory
+ * @param {object} manifest
+ */
+function writeManifest(directory, manifest) {
+  writeFileSync(path.join(directory, "package.json"), JSON.stringify(manifest, null, 2));
+}
+
+/**
+ * @param {string} directory
+ * @param {string} version
+ */
+async function writeClient(directory, version) {
+  await writeBundles(directory);
+  writeManifest(directory, { ...clientManifest, version });
+  writeFileSync(path.join(directory, "THIRD-PARTY-LICENSES"), libraries.map(licenseOf).join("\n"));
+  for (const file of copied) copyFileSync(path.join(root, file), path.join(directory, path.basename(file)));
+  await writeCommonJS(directory);
+}
+
+/**
+ * The program itself is the package's command, so no Node process stands between a user and posnet.
+ * client/js/lookup.js relies on the names of the package and of the file.
+ * @param {string} directory
+ * @param {string} version
+ * @param {string} platform as Go names it
+ * @param {string} program
+ */
+function writeProgram(directory, version, platform, program) {
+  const [os, cpu] = platform.replace("windows", "win32").replace("amd64", "x64").split("/");
+  const command = os === "win32" ? "posnet.exe" : "posnet";
+
+  writeManifest(directory, {
+    name: `posnet-${os}-${cpu}`,
+    version,
+    description: `The posnet command for ${os} on ${cpu}`,
+    license: clientManifest.license,
+    os: [os],
+    cpu: [cpu],
+    bin: { posnet: command },
+    preferUnplugged: true, // otherwise Yarn leaves the program in a zip file
+  });
+
+  copyFileSync(program, path.join(directory, command));
+  chmodSync(path.join(directory, command), 0o755);
+
+  for (const file of ["LICENSE", "dist/extra/THIRD-PARTY-LICENSES"]) {
+    copyFileSync(path.join(root, file), path.join(directory, path.basename(file)));
+  }
+}
+
+const [tag, destination, platform, program] = process.argv.slice(2);
+const hasVersion = /^v?\d+\.\d+\.\d+([-+].+)?$/.test(tag);
+const hasProgram = Boolean(program) && /^(linux|darwin|windows)\/(amd64|arm64)$/.test(platform);
+if (!hasVersion || !destination || (platform && !hasProgram)) {
+  console.error("usage: pack.mjs VERSION DIRECTORY [OS/ARCH PROGRAM], with values such as 1.2.3 and windows/amd64");
   process.exit(2);
 }
 
-const content = mkdtempSync(path.join(tmpdir(), "posnet-client-"));
+const content = mkdtempSync(path.join(tmpdir(), "posnet-package-"));
 try {
-  const manifest = JSON.parse(readFileSync(path.join(root, "client/js/package.json"), "utf8"));
-  manifest.version = tag.replace(/^v/, "");
-
-  await writeBundles(content);
-  writeFileSync(path.join(content, "package.json"), JSON.stringify(manifest, null, 2));
-  writeFileSync(path.join(content, "THIRD-PARTY-LICENSES"), libraries.map(licenseOf).join("\n"));
-  for (const file of copied) copyFileSync(path.join(root, file), path.join(content, path.basename(file)));
-  await writeCommonJS(content);
+  const version = tag.replace(/^v/, "");
+  if (hasProgram) writeProgram(content, version, platform, program);
+  else await writeClient(content, version);
 
   mkdirSync(destination, { recursive: true });
   execFileSync("npm", ["pack", "--offline", "--loglevel=error", content], { cwd: destination, stdio: "inherit" });

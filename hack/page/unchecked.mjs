@@ -1,4 +1,4 @@
-/** The files that ESLint and TypeScript skip. Every other file is checked: do not add to this list. */
+/** The files that TypeScript and the rules of style skip. Every other file is checked: do not add to this list. */
 export const unchecked = [
   // Bundled libraries.
   "hack/site/assets/js/flexsearch.bundle.min.js",

@@ -21,9 +21,12 @@ import (
 //go:embed client page
 var assets embed.FS
 
-// contentSecurityPolicy allows the page's own files and its node only. Styles are set by
+// contentSecurityPolicy allows only the page's own files, its boot script and its node. Styles are set by
 // scripts through the DOM, which it does not restrict.
-const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+var contentSecurityPolicy = sync.OnceValue(func() string {
+	return "default-src 'none'; script-src 'self' '" + bootScriptHash() + "'; style-src 'self'; connect-src 'self'; " +
+		"img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+})
 
 type file struct {
 	contentType string
@@ -46,6 +49,7 @@ var files = sync.OnceValue(func() map[string]file {
 		panic("web: cannot bundle the embedded files: " + err.Error())
 	}
 
+	inlineBootScript(sources)
 	all := prepare(sources)
 	all[""] = all["index.html"]
 
@@ -115,7 +119,7 @@ func Serve(w http.ResponseWriter, r *http.Request, name string) {
 
 	h := w.Header()
 	h.Set("Content-Type", f.contentType)
-	h.Set("Content-Security-Policy", contentSecurityPolicy)
+	h.Set("Content-Security-Policy", contentSecurityPolicy())
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cache-Control", "no-cache") // the browser asks whether its copy is current
 	h.Add("Vary", "Accept-Encoding")

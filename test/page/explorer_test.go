@@ -246,7 +246,7 @@ func TestListsArePaged(t *testing.T) {
 	p.awaitText(`−1,200`)
 
 	p.visit("blocks")
-	p.awaitText(`Block time\s+1.00 s on average.*30.8 on average over the last 39 blocks.*\n40\t.*\n16\t`)
+	p.awaitText(`\n40\t.*\n16\t.*Block time\s+1.00 s on average.*30.8 on average over the last 39 blocks`)
 	p.click("Older")
 	p.awaitText(`Draw\s+15\t.*\n1\t`)
 	p.assertNoText("Older")

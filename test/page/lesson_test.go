@@ -34,6 +34,7 @@ var devices = []string{"projector.test", "phone1.test", "phone2.test"}
 var (
 	shellBlock    = regexp.MustCompile("(?s)```sh\n(.*?)```")
 	posnetCommand = regexp.MustCompile(`(?m)^posnet (.+)$`)
+	shellWord     = regexp.MustCompile(`"[^"]*"|\S+`)
 )
 
 // lesson plays a page of the manual with the real program.
@@ -118,7 +119,12 @@ func (l *lesson) try(command string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*await.Timeout) // it also runs in the cleanup
 	defer cancel()
 
-	cmd := exec.CommandContext(ctx, l.program, strings.Fields(command)...)
+	var args []string
+	for _, word := range shellWord.FindAllString(command, -1) {
+		args = append(args, strings.Trim(word, `"`))
+	}
+
+	cmd := exec.CommandContext(ctx, l.program, args...)
 	cmd.Dir = l.dir
 	cmd.Env = append(os.Environ(), "HOME="+l.dir, "XDG_CONFIG_HOME="+l.dir)
 	out, err := cmd.CombinedOutput()

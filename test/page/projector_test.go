@@ -13,7 +13,10 @@ func (p *tab) checkProjectors(view string) {
 		p.setViewport(s.width, s.height)
 		name := fmt.Sprintf("%s-%d", view, s.width)
 
-		var found struct{ Banners, Width, Height, Used, Type int }
+		var found struct {
+			Banners, Width, Height, Used, Type int
+			Text                               string
+		}
 		p.must(`
 			const visible = (selector) => [...document.querySelectorAll(selector)].filter((e) => e.checkVisibility());
 			const texts = visible("main *").filter((e) => e.textContent.trim());
@@ -22,6 +25,7 @@ func (p *tab) checkProjectors(view string) {
 				banners: visible(".banner, .notice").length,
 				width: document.documentElement.scrollWidth,
 				height: document.documentElement.scrollHeight + hidden,
+				text: document.body.innerText,
 				used: document.querySelector("main").offsetWidth,
 				type: Math.round(Math.min(...texts.map((e) => parseFloat(getComputedStyle(e).fontSize)))),
 			};`, &found)
@@ -30,7 +34,7 @@ func (p *tab) checkProjectors(view string) {
 			p.t.Errorf("%s has %d banners", name, found.Banners)
 		}
 		if found.Width > s.width || found.Height > s.height {
-			p.t.Errorf("%s needs scrolling: it takes %d×%d pixels", name, found.Width, found.Height)
+			p.t.Errorf("%s needs scrolling: it takes %d×%d pixels for %q", name, found.Width, found.Height, found.Text)
 		}
 		if found.Used < s.width*9/10 || found.Type < s.minType {
 			p.t.Errorf("%s uses a width of %d pixels, and its smallest type has %d", name, found.Used, found.Type)

@@ -1,6 +1,8 @@
 package page_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -11,8 +13,8 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// proxy stands between the page and a node. It can change what the node sends, add to it, and
-// cut connections.
+// proxy stands between the page and a node. It can change what the node sends, add to it, fail
+// requests, and cut connections.
 type proxy struct {
 	url string
 
@@ -20,6 +22,9 @@ type proxy struct {
 	node    string                   // host:port of its API
 	rewrite func(text string) string // nil: no change
 	clients map[*websocket.Conn]bool
+
+	// fails is called with the lock for each request, such as "GET /app.js" or "block {…}". nil: none fails.
+	fails func(request string) bool
 }
 
 func newProxy(t *testing.T, node string) *proxy {
@@ -36,6 +41,13 @@ func (p *proxy) set(node string, rewrite func(string) string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.node, p.rewrite = node, rewrite
+}
+
+// setFailures sets the function that selects the requests that fail.
+func (p *proxy) setFailures(fails func(request string) bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.fails = fails
 }
 
 // setDown cuts all connections, and rejects new ones until the next call of set.
@@ -64,8 +76,9 @@ func (p *proxy) send(text string) {
 func (p *proxy) serve(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	node := p.node
+	fails := p.fails != nil && p.fails(r.Method+" "+r.URL.Path)
 	p.mu.Unlock()
-	if node == "" {
+	if node == "" || fails {
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}
@@ -90,12 +103,34 @@ func (p *proxy) serve(w http.ResponseWriter, r *http.Request) {
 		defer server.Close()
 		for {
 			kind, text, err := client.ReadMessage()
+			if err == nil && p.reject(client, text) {
+				continue
+			}
 			if err != nil || server.WriteMessage(kind, text) != nil {
 				return
 			}
 		}
 	}()
 	p.forward(server, client)
+}
+
+// reject responds to a request of a websocket with an error, if the request must fail.
+func (p *proxy) reject(client *websocket.Conn, text []byte) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	var request struct {
+		Op       string
+		Args, ID json.RawMessage
+	}
+	if p.fails == nil || json.Unmarshal(text, &request) != nil || !p.fails(request.Op+" "+string(request.Args)) {
+		return false
+	}
+
+	response := fmt.Appendf(nil, `{"status":503,"error":"The node is busy.","id":%s}`, request.ID)
+	_ = client.WriteMessage(websocket.TextMessage, response) // the page may have disconnected
+
+	return true
 }
 
 // forward forwards the messages of the node until a connection ends.

@@ -39,8 +39,13 @@ func TestReport(t *testing.T) {
 
 	run := &testreport.Run{
 		Test: o.Test, Driver: testreport.Simulator, Logs: filepath.Join(t.TempDir(), "trace"),
-		Replay: markup, Command: &testreport.Command{Line: markup, Output: markup},
+		Replay: markup, Command: &testreport.Command{Line: markup, Name: markup, Output: markup},
 	}
+	payment := testreport.Record{
+		Sender: "dev0", Receiver: markup, Text: markup, Payment: [32]byte{1}, Step: markup,
+		SendTime: status.Steps[0].RequestTime.Time, BlockTime: status.CompletionTime.Time,
+	}
+	run.Command.Records = []testreport.Record{payment, payment}
 	if err := os.WriteFile(run.Logs, trace.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -54,8 +59,9 @@ func TestReport(t *testing.T) {
 	}
 
 	p.open((&url.URL{Scheme: "file", Path: path}).String())
-	p.awaitText(`0 of 2 tests passed.*no quorum: 60 of 100.*</title></svg><img src=x>.*First violation: did not become` +
-		`.*Skipped\s+never.*alice[\s\d]+stopped.*Output of ` + markup + `.*Error posnet`)
+	p.awaitText(`0 of 2 tests passed.*Output of ` + markup + `.*same payment 2 times \(` + markup +
+		`.*no quorum: 60 of 100.*</title></svg><img src=x>.*Records of the command: 2.*First violation: did not become` +
+		`.*Skipped\s+never.*alice[\s\d]+stopped.*Error posnet`)
 
 	var claims map[string]bool
 	p.must(`
@@ -76,6 +82,7 @@ func TestReport(t *testing.T) {
 			"groups differ": lanesOf("path.group-1") === "carol" && all("path.unlisted").length === 3,
 			"two thirds divide the stake":
 				box("path.no-quorum").top > box("path.quorum").top && box("path.stake").top < box("path.quorum").top,
+			"a record waits for its block": near(box("path.record").left, box("path.record-waits").left),
 			"one moment is shown": all(".moment").filter((m) => m.checkVisibility()).length === 1,
 			"a fault spans its step": near(box("path.stop").left, halt.left) && near(box("path.stop").right, halt.right),
 			"the violation ends the step": near(box("path.violation").left, halt.right),

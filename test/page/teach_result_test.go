@@ -14,7 +14,7 @@ import (
 
 func (c *class) keptResult() string {
 	c.t.Helper()
-	return c.projector.awaitText(`(Kept at block.*Wins, 100 against 10.*)Who wins`)[1]
+	return c.projector.awaitText(`(Kept at block.*Wins, 100 against 10.*?)(Who wins|Next block|Quorum)`)[1]
 }
 
 func (c *class) checkResult() {
@@ -42,7 +42,7 @@ func (c *class) outstayClass() {
 	c.phone.awaitText("You left the draw")
 
 	for range 3 {
-		args := map[string]any{"balance": 1000, "bpm": 70, "lease": true}
+		args := map[string]any{"balance": 99, "bpm": 70, "lease": true}
 		if err := api.Do(c.t.Context(), message.OpJoin, args, nil); err != nil {
 			c.t.Fatal(err)
 		}
@@ -53,10 +53,9 @@ func (c *class) outstayClass() {
 	c.checkResult()
 }
 
-// closeDraw edits the manifest while a student is still in the draw. All nodes then restart.
+// closeDraw closes the draw while a student is still in the draw. All nodes then restart.
 func (c *class) closeDraw() {
-	c.says("guestsClosed: true")
-	c.edit("posnet.yaml", "  console:\n", "  console:\n    guestsClosed: true\n")
+	c.next("set")
 
 	c.says("All guests leave the draw, and cannot enter again.")
 	for _, node := range c.nodes() {

@@ -91,8 +91,10 @@ func (c *stakingClass) delegate(validator string) {
 	_, bonds := c.bonds()
 	c.delegator.fill("validator", bonds[validator].Key.String())
 	c.delegator.fill("stake", "1000")
+	c.delegator.must(`document.querySelector("[name=stake]").form.querySelector("button").focus()`, nil)
 	c.delegator.click("Delegate")
 	c.delegator.awaitText(`Spendable\s+0\s.*` + validator + `\s+Bonded\s+[\d,]+.*Delegate to ` + validator + `.*Final`)
+	c.delegator.assert("the focus stays in the card", `document.activeElement.closest(".card")?.querySelector("[name=stake]")`)
 }
 
 func (c *stakingClass) earn() {
@@ -197,7 +199,7 @@ func (c *stakingClass) jail() {
 		c.t.Errorf("dave's share went from %f to %f", share, now)
 	}
 
-	c.says("Then he returns by himself")
+	c.says("He then returns by himself")
 	c.next("start")
 	returned := c.awaitDave(message.ValidatorActive)
 	c.projector.awaitText(`dave\s+20\.0% → [12]\d\.\d%`)
@@ -254,6 +256,7 @@ func (c *stakingClass) compound() {
 	c.edit("compounding.yaml", lessonPace, testPace)
 	c.edit("compounding.yaml", "  staking:\n", "  staking:\n    downtime: {"+withoutJail+"}\n")
 	c.next("up")
+	c.next("reset")
 
 	// Ten runs without a majority happen in one of a million lessons.
 	c.says("In three of four runs, one validator then holds more than half of the stake")
@@ -268,9 +271,7 @@ func (c *stakingClass) compound() {
 		c.run("reset")
 	}
 
-	c.says("change `blockReward: 10000` to `blockReward: 10`")
-	c.edit("compounding.yaml", "blockReward: 10000", "blockReward: 10")
-	c.next("reset")
+	c.next("set")
 
 	c.says("After a minute, all shares are between 22 % and 28 %.")
 	if smallest, largest := c.extremes(); smallest < 22 || largest > 28 {

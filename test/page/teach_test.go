@@ -29,7 +29,6 @@ type class struct {
 	leases           []string // the tokens of the other students
 	lastGuest        types.PublicKey
 	stopRenewing     func()
-	rule             string
 	result           string // the text of "Wins by balance" when the class has left
 }
 
@@ -37,7 +36,7 @@ type class struct {
 func TestFirstLesson(t *testing.T) {
 	t.Parallel()
 
-	c := &class{projector: newTab(t), phone: newTab(t), lesson: newLesson(t, "teach.md"), rule: "pool.size >= 3"}
+	c := &class{projector: newTab(t), phone: newTab(t), lesson: newLesson(t, "teach.md")}
 
 	c.prepare()
 	c.makeBlock()
@@ -256,7 +255,7 @@ func (c *class) examineDraw() {
 	c.projector.click("Live")
 }
 
-// setRule saves a rule of the lesson's table, and waits until all validators follow it.
+// setRule sets a rule of the lesson's table, and waits until all validators follow it.
 func (c *class) setRule(variable string) {
 	c.t.Helper()
 
@@ -264,8 +263,8 @@ func (c *class) setRule(variable string) {
 	c.says("`" + rule + "`")
 	rule = strings.Replace(rule, "3m", ruleTime.String(), 1)
 
-	c.edit("posnet.yaml", c.rule, rule)
-	c.rule = rule
+	c.commands[0] = strings.Replace(c.commands[0], "20s", ruleTime.String(), 1)
+	c.next("set")
 
 	await.NoError(c.t, "all validators follow "+rule, func() error {
 		for _, node := range c.nodes() {
@@ -309,9 +308,12 @@ func (c *class) tryRules() {
 	c.awaitPause()
 
 	before := c.height()
-	c.phone.click("Get tokens")
+	c.projector.click("Get tokens")
+	c.projector.assert("the projector still shows the blocks", `document.querySelector("main > .strip") && location.hash === "#/"`)
 	oldest := time.Unix(0, int64(c.awaitRecord().PoolOldest))
 	c.projector.awaitText("0 of 2 s between the oldest and the newest record")
+	c.projector.checkProjectors("rule")
+	c.projector.assert("the rule is in the middle", `document.querySelector(".middle .condition")`)
 	c.awaitStatus("the record has waited", func(message.Status) bool { return time.Since(oldest) > 2*ruleTime })
 	if height := c.height(); height != before {
 		c.t.Fatalf("one record made block %d", height)
@@ -320,13 +322,15 @@ func (c *class) tryRules() {
 	c.says("Click again after 20 seconds, and the block comes.")
 	c.getTokens()
 	c.awaitHeight(before + 1)
-	c.phone.awaitText("2,000 tokens")
+	c.projector.click("Wallet")
+	c.projector.awaitText("1,000 tokens")
+	c.projector.click("Live")
 
 	c.says("With `pool.age` the block comes after 20 seconds.")
 	c.setRule("pool.age")
 	tapped := time.Now()
 	c.phone.click("Get tokens")
-	c.phone.awaitText("3,000 tokens")
+	c.phone.awaitText("2,000 tokens")
 	if wait := time.Unix(0, int64(c.newestBlocks(1)[0].Time)).Sub(tapped); wait < ruleTime {
 		c.t.Errorf("the block came after %v", wait)
 	}

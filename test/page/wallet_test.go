@@ -19,6 +19,7 @@ func startClassroom(t *testing.T) (*inprocess.Node, *proxy) {
 		t.Fatal(err)
 	}
 	design.Spec.Validators = design.Spec.Validators[:1]
+	design.Spec.Console.MaxGuests = 100 // as after posnet init
 
 	node := inprocess.Start(t, design, 0).Nodes[0]
 

@@ -36,7 +36,9 @@ export interface WaitOptions {
   signal?: AbortSignal;
 }
 
-export interface SendOptions extends WaitOptions {
+export interface SendOptions<Wait extends boolean = true> extends WaitOptions {
+  /** With false, the result is Pooled as soon as a node has accepted the record. */
+  wait?: Wait;
   /**
    * Is awaited before the record is sent, to store it for resolve. If it throws, the record is not sent.
    * A further call replaces the record, such as when another program has used its nonce.
@@ -73,6 +75,16 @@ export type Outcome =
   | { state: "committed"; id: string; height: number; index: number }
   | { state: "dropped"; id?: string; reason: string }
   | { state: "unknown"; id: string; reason: string; pending: Pending; reset?: boolean };
+
+/** A node has accepted the record. Until resolve gets pending, nothing sends it again if the pools lose it. */
+export interface Pooled {
+  state: "pooled";
+  id: string;
+  pending: Pending;
+}
+
+/** With wait: false, pooled takes the place of committed. Other calls never return it. */
+export type PooledUnless<Wait extends boolean> = [Wait] extends [false] ? Pooled : never;
 
 export interface FollowOptions {
   /** Only the records of this account. */
@@ -123,18 +135,30 @@ export class Network {
   followEvents(options?: FollowOptions & EventFilter): AsyncGenerator<ChainEvent, void, undefined>;
 
   /** Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect. */
-  send(record: RecordBody, key?: Signer, options?: SendOptions): Promise<Outcome>;
-  transfer(key: Signer, receiver: string, amount: number, options?: SendOptions & TransferData): Promise<Outcome>;
+  send<Wait extends boolean = true>(
+    record: RecordBody, key?: Signer, options?: SendOptions<Wait>,
+  ): Promise<Outcome | PooledUnless<Wait>>;
+  transfer<Wait extends boolean = true>(
+    key: Signer, receiver: string, amount: number, options?: SendOptions<Wait> & TransferData,
+  ): Promise<Outcome | PooledUnless<Wait>>;
   /** Gets tokens from the faucet. */
-  mint(receiver: string, amount: number, options?: SendOptions): Promise<Outcome>;
+  mint<Wait extends boolean = true>(
+    receiver: string, amount: number, options?: SendOptions<Wait>,
+  ): Promise<Outcome | PooledUnless<Wait>>;
   /** validator is a name or a key. */
-  delegate(key: Signer, validator: string, amount: number, options?: SendOptions): Promise<Outcome>;
-  undelegate(key: Signer, validator: string, amount: number | "all", options?: SendOptions): Promise<Outcome>;
+  delegate<Wait extends boolean = true>(
+    key: Signer, validator: string, amount: number, options?: SendOptions<Wait>,
+  ): Promise<Outcome | PooledUnless<Wait>>;
+  undelegate<Wait extends boolean = true>(
+    key: Signer, validator: string, amount: number | "all", options?: SendOptions<Wait>,
+  ): Promise<Outcome | PooledUnless<Wait>>;
   /**
    * Waits for a stored record, and sends the same bytes again if necessary. With the key, it also fills a nonce gap
    * before the record, and cancels it if a node has dropped it.
    */
-  resolve(pending: Pending, options?: SendOptions & { key?: Signer }): Promise<Outcome>;
+  resolve<Wait extends boolean = true>(
+    pending: Pending, options?: SendOptions<Wait> & { key?: Signer },
+  ): Promise<Outcome | PooledUnless<Wait>>;
 }
 
 export interface VerifiedBlock {

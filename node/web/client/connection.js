@@ -23,12 +23,15 @@ const check = (holds, message) => {
   if (!holds) throw new VerificationError(message);
 };
 
+/** Matches the characters that can surround a pasted address. */
+const delimiters = /^[\s\p{Cf}\p{Quotation_Mark}<>]+|[\s\p{Cf}\p{Quotation_Mark}<>]+$/gu;
+
 /**
  * Returns the URL of a node's websocket, from a port, HOST:PORT, or the URL of its page or websocket.
  * @param {string | URL} address
  */
 export function websocketURL(address) {
-  const text = String(address).trim().replace(/^:?(\d+)$/, "127.0.0.1:$1");
+  const text = String(address).replace(delimiters, "").replace(/^:?(\d+)$/, "127.0.0.1:$1");
 
   let url;
   try {

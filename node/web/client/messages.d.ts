@@ -304,11 +304,35 @@ export interface FaultStatus {
   withhold?: FaultEffect;
   /** counts blocks that left out records */
   censor?: FaultEffect;
+  /** counts invalid blocks */
+  forge?: FaultEffect;
   /** The faults of the whole network that were ordered with `posnet fault`. */
   active?: {
     fault: string;
     secondsLeft: number;
   }[];
+  /** Rules are the combined effect of the active faults, whose texts can be truncated. They are absent if the node
+   * does not know them, or if they exceed MaxFaultRulesBytes. */
+  rules?: {
+    /** closed links, listed once for each direction */
+    disconnect?: {
+      /** names of senders */
+      from?: string[];
+      /** names of receivers */
+      to?: string[];
+    }[];
+    /** messages that are dropped on open links */
+    cut?: {
+      /** names of senders */
+      from?: string[];
+      /** names of receivers */
+      to?: string[];
+    }[];
+    /** names of validators that send no proposals or votes */
+    withhold?: string[];
+    /** names of nodes that do not run */
+    stop?: string[];
+  };
 }
 
 export interface FaultOrder {
@@ -334,6 +358,7 @@ export interface FaultOrder {
     fault: string;
     until: string;
   }[];
+  forge?: boolean;
 }
 
 /** Params are the validation rules of the network. */
@@ -908,6 +933,35 @@ export interface Status {
     height: number;
     reason: string;
   }[];
+  /** InvalidVotes are the newest ones since the node started, at most one of each validator. */
+  invalidVotes?: {
+    /** of the voter */
+    name: string;
+    height: number;
+    reason: string;
+  }[];
+  /** Absent are the connected peers that this node does not count towards a quorum. OnlineStake includes them. */
+  absent?: {
+    name: string;
+    reason: string;
+    /** Seconds is how long it has lacked a block, up to two minutes, or for how long its votes were due. */
+    seconds: number;
+  }[];
+  /** Unheard are the names of validators whose first vote on their current connection is due, and has not arrived. */
+  unheard?: string[];
+  /** VolumeFull is true while the node stores no blocks for lack of space. */
+  volumeFull?: boolean;
+  /** Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
+   * Clients take the t of unsigned records from it. It is absent up to release 0.3.0. */
+  time?: string;
+  /** Archive is present if the node keeps all blocks, unless its release is 0.3.0 or earlier. */
+  archive?: {
+    /** MissingTo is 0 unless the node is stranded. Then no connected peer has the blocks above the node's height up to
+     * this one. The node waits for them, because a state sync would delete its own blocks. */
+    missingTo?: number;
+  };
+  /** KeepBlocks is the number of blocks that the node keeps while it has space. It is absent for an archive. */
+  keepBlocks?: number;
 }
 
 /** TestResult is the outcome of one statistical test. */

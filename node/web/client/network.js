@@ -14,7 +14,7 @@ const writes = ["merge", "subscribe", "unsubscribe", "join", "leave", "faults", 
 const readsWithMinHeight = [
   "balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking", "winners",
 ];
-const sendOptions = ["timeout", "signal", "onpending", "onprogress"];
+const sendOptions = ["timeout", "signal", "onpending", "onprogress", "wait"];
 
 const validName = /^[-a-z\d]{1,63}$/i;
 
@@ -237,11 +237,15 @@ export class Network {
   }
 
   /**
+   * @template {boolean} Wait
    * @param {string | undefined} signer
-   * @param {api.SendOptions & { key?: api.Key }} options
-   * @param {(submission: Submission) => Promise<api.Outcome>} run
+   * @param {api.SendOptions<Wait> & { key?: api.Key }} options
+   * @param {(submission: Submission) => Promise<api.Outcome | api.Pooled>} run
    */
   async #submit(signer, options, run) {
+    const { wait = true } = options;
+    if (typeof wait !== "boolean") throw new TypeError(`wait is the ${typeof wait} ${wait}: it must be true or false`);
+
     const { signal, end } = this.#begin(options);
     const queue = this.#queues.get(signer) ?? { open: new Set(), turn: Promise.resolve() };
     const submission = new Submission(this.#failover, queue, { ...options, signal });
@@ -250,7 +254,7 @@ export class Network {
     queue.open.add(submission);
 
     try {
-      return await run(submission);
+      return /** @type {api.Outcome | api.PooledUnless<Wait>} */ (await run(submission));
     } finally {
       end();
       queue.open.delete(submission);

@@ -6,17 +6,13 @@
 /** @import { Failover } from "./failover.js" */
 import { ResetError, abortable, backoff, hasStatus, isHeldByNonce, isTemporary, messageOf } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
+import { TimeSearch, signedTime } from "./recordtime.js";
 
 /** Seconds after its time t in which a block can include an unsigned record. */
 const unsignedMaxAge = 2 * 60 * 60;
 
-let lastTime = 0;
-
-/** Returns the time in seconds. Two equal payments with the same time would be one record. */
-function uniqueTime() {
-  lastTime = Math.max(lastTime + 1e-6, (Date.now() + Math.random()) / 1000);
-  return Number(lastTime.toFixed(9)); // with a fake clock near 1970, it has more decimals than a node accepts
-}
+/** How many records of a pool are searched for those of a sender: all that a node returns. */
+const maxPoolRecords = 10_000;
 
 /**
  * Uses up a nonce with a reading, which moves no token and is valid without a balance.
@@ -63,6 +59,8 @@ function lookUp(client, id) {
  * @typedef {{ open: Set<Submission>, turn: Promise<unknown> }} SignerQueue
  */
 
+/** @typedef {api.Outcome | api.Pooled} Result */
+
 export class Submission {
   #failover;
   #queue;
@@ -79,13 +77,13 @@ export class Submission {
   /** Why there is no outcome yet. */
   #reason = "no node has responded";
   #lastProgress = "";
-  #hasWrongClock = false;
+  #times = new TimeSearch();
   #prunedNodes = 0;
 
   /**
    * @param {Failover} failover
    * @param {SignerQueue} queue
-   * @param {api.SendOptions & { key?: api.Key, signal: AbortSignal }} options
+   * @param {api.SendOptions<boolean> & { key?: api.Key, signal: AbortSignal }} options
    */
   constructor(failover, queue, options) {
     this.#failover = failover;
@@ -106,7 +104,7 @@ export class Submission {
     return this.#run();
   }
 
-  /** @returns {Promise<api.Outcome>} */
+  /** @returns {Promise<Result>} */
   async #run() {
     const { signal } = this.#options;
 
@@ -146,6 +144,7 @@ export class Submission {
   /**
    * Makes the record and sends it.
    * @param {api.Client} client
+   * @returns {Promise<Result | undefined>}
    */
   async #start(client) {
     const { key, onpending, signal } = this.#options;
@@ -153,14 +152,15 @@ export class Submission {
     const body = /** @type {api.RecordBody} */ (this.#body);
 
     /** @type {api.ChainRecord} */
-    let record = { ...body, t: uniqueTime() };
+    let record;
     let head;
 
     if (key) {
       const account = await client.call("balance", { account: key.account, minHeight: height });
       const others = this.#others().filter(({ nonce = 0 }) => nonce >= account.nonce);
 
-      const outgoing = others.filter((other) => !("receiver" in other && other.receiver === key.account));
+      const earlier = [...others, ...(await this.#unattended(client, account, others))];
+      const outgoing = earlier.filter((other) => !("receiver" in other && other.receiver === key.account));
       const spent = outgoing.reduce((sum, other) => sum + costOf(other), 0);
       const left = Math.max(0, account.balance - spent);
       if (costOf(body) > left) {
@@ -172,14 +172,11 @@ export class Submission {
       let nonce = account.pendingNonce;
       while (others.some((other) => other.nonce === nonce)) nonce++;
 
-      record = signRecord({ ...record, nonce }, key, networkId);
+      record = signRecord({ ...body, t: signedTime(), nonce }, key, networkId);
       head = account.head;
     } else {
       const status = await client.call("status");
-      if (this.#hasWrongClock) {
-        const times = [status.headTime, status.startedAt].map((time) => (time ? Date.parse(time) : 0));
-        record.t = Math.max(...times) / 1000 + 1 + Math.random();
-      }
+      record = { ...body, t: this.#times.next(status) };
       head = status.height;
     }
 
@@ -188,7 +185,27 @@ export class Submission {
     await onpending?.(JSON.parse(JSON.stringify(pending)));
 
     this.#pending = pending;
-    return this.#merge(client, pending);
+    const outcome = await this.#merge(client, pending);
+
+    const needsOtherTime = !key && !this.#pending;
+    return needsOtherTime ? this.#start(client) : outcome;
+  }
+
+  /**
+   * Returns the pooled records of an account for which no call waits. A call that waits needs none of them, because it
+   * cancels its record if that turns out to be an overdraft.
+   * @param {api.Client} client
+   * @param {api.Balance} state
+   * @param {api.ChainRecord[]} attended
+   */
+  async #unattended(client, { account, nonce: first, pendingNonce }, attended) {
+    const known = new Set(attended.map(({ nonce = 0 }) => nonce).filter((nonce) => nonce < pendingNonce));
+    if (this.#options.wait !== false || known.size >= pendingNonce - first) return [];
+
+    const { pool } = await client.call("pool", { limit: maxPoolRecords });
+    const records = /** @type {api.ChainRecord[]} */ (pool);
+    const own = records.filter((record) => "sender" in record && record.sender === account);
+    return own.filter(({ nonce = 0 }) => nonce >= first && nonce < pendingNonce && !known.has(nonce));
   }
 
   /**
@@ -213,6 +230,17 @@ export class Submission {
     }
 
     this.#report("pooled");
+    return this.#accepted(pending);
+  }
+
+  /**
+   * Ends a call that does not wait. It does so even if the record is in a block by now, so that the caller has one case
+   * to handle.
+   * @param {api.Pending} pending
+   * @returns {api.Pooled | undefined}
+   */
+  #accepted(pending) {
+    if (this.#options.wait === false) return { state: "pooled", id: pending.id, pending };
   }
 
   /** @param {api.RejectedError} error */
@@ -225,9 +253,7 @@ export class Submission {
       if (!isConflict) this.#refusal = reason;
     } else if (isConflict) {
       this.#pending = undefined;
-    } else if (error.reason === "TimeOutOfRange" && !this.#hasWrongClock) {
-      // The time of an unsigned record must fit the node's clock. The next attempt takes one from the node.
-      this.#hasWrongClock = true;
+    } else if (error.reason === "TimeOutOfRange" && this.#times.retry()) {
       this.#pending = undefined;
     } else {
       return this.#dropped(reason);
@@ -238,7 +264,7 @@ export class Submission {
    * Returns the outcome of a record that was sent, or removes what keeps it from having one.
    * @param {api.Client} client
    * @param {api.Pending} pending
-   * @returns {Promise<api.Outcome | undefined>}
+   * @returns {Promise<Result | undefined>}
    */
   async #check(client, pending) {
     const { chain } = this.#failover;
@@ -248,18 +274,21 @@ export class Submission {
     const found = await lookUp(client, id);
     if (found?.state === "committed") {
       chain.height = Math.max(chain.height, found.height);
-      return { state: "committed", id, height: found.height, index: found.index };
+      return this.#accepted(pending) ?? { state: "committed", id, height: found.height, index: found.index };
     }
 
-    if (found?.state !== "pooled" || found.reason) return this.#recover(client, pending);
+    const isHeldUp = found?.state === "pooled" && found.reason && this.#options.wait !== false;
+    if (found?.state !== "pooled" || isHeldUp) return this.#recover(client, pending);
+
     this.#report("pooled");
+    return this.#accepted(pending);
   }
 
   /**
    * Handles a record that is missing, dropped or held up.
    * @param {api.Client} client
    * @param {api.Pending} pending
-   * @returns {Promise<api.Outcome | undefined>}
+   * @returns {Promise<Result | undefined>}
    */
   async #recover(client, pending) {
     const { id, signer, networkId, record: { nonce = 0 } } = pending;

@@ -2,20 +2,13 @@
 import { useEffect, useRef, useState } from "./vendor.js";
 import { connect } from "./client.js";
 import { exampleOf } from "./examples.js";
-import { node } from "./live.js";
+import { fetchJSON, node } from "./live.js";
 import { t } from "./text.js";
 import { Card, Copy, Pending, html, useNode } from "./ui.js";
 
-async function fetchSchema(name) {
-  const response = await fetch(new URL(name, import.meta.url));
-  if (!response.ok) throw new Error(`cannot load ${name}: status ${response.status}; reload the page`);
-
-  return response.json();
-}
-
 /** Reads the operations from the node's schemas: those of HTTP in their order, then those of the websocket alone. */
 async function loadOperations() {
-  const [http, websocket] = await Promise.all(["openapi.json", "asyncapi.json"].map(fetchSchema));
+  const [http, websocket] = await Promise.all(["openapi.json", "asyncapi.json"].map(fetchJSON));
   const { schemas } = websocket.components;
   const resolve = (schema) => (schema.$ref ? schemas[schema.$ref.split("/").at(-1)] : schema);
 

@@ -6,6 +6,7 @@ import { html } from "./ui.js";
 import { Banners, EventsView } from "./feed.js";
 import { Home } from "./home.js";
 import { Join } from "./join.js";
+import { RetryNotice } from "./notice.js";
 import { GetTokens, Wallet } from "./wallet.js";
 import { AccountView } from "./account.js";
 import { Api } from "./api.js";
@@ -78,7 +79,7 @@ function Navigation({ view }) {
       </nav>
       <${SearchBox} />
       <a class="language" lang=${other} hreflang=${other} href=${`?lang=${other}${location.hash}`}>${languages[other]}</a>
-      <${GetTokens} />
+      <${GetTokens} view=${view} />
     </header>`;
 }
 
@@ -87,6 +88,7 @@ function Page() {
   return html`
     <${Navigation} view=${view} />
     <${Banners} view=${view} />
+    <${RetryNotice} />
     <main id="main" tabindex="-1">
       ${status.value && html`<${views[view]} key="${view}/${id}" view=${view} id=${id} page=${page} />`}
     </main>`;
@@ -95,6 +97,9 @@ function Page() {
 document.documentElement.lang = language;
 effect(() => {
   document.title = status.value ? `${status.value.network} · ${t(tabs[tabOf[path.value[0]] ?? path.value[0]] ?? "search")}` : "posnet";
+});
+effect(() => {
+  document.body.classList.toggle("live", path.value[0] === "");
 });
 render(html`<${Page} />`, document.body);
 start();

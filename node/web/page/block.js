@@ -3,7 +3,7 @@ import { Facts, Heading, Neighbors, Pager, blockLink, dateAndTime, offsetOf, pag
 import { status } from "./live.js";
 import { RecordTable } from "./records.js";
 import { number, percent, t } from "./text.js";
-import { Card, Hash, Participant, Pending, StakeBar, Table, Verdict, html, useNode } from "./ui.js";
+import { Card, Hash, Participant, Pending, StakeBar, Table, Verdict, html, twoThirds, useNode } from "./ui.js";
 
 /** @import { Client } from "./client.js" */
 /** @typedef {Awaited<ReturnType<Client["verifyBlock"]>>} VerifiedBlock */
@@ -81,7 +81,7 @@ function Signers({ set, stake, skippedSets }) {
 
   return html`
     <${Card} title=${t("whoSigned")} lead=${t("whoSignedLead")}>
-      <${StakeBar} segments=${list} mark=${{ at: (2 * stake.total) / 3, label: t("twoThirds") }} />
+      <${StakeBar} segments=${list} mark=${{ at: twoThirds(stake.total), label: t("twoThirds") }} />
       <${Table} head=${[t("validator"), t("stake"), t("signed")]} classes=${["", "numeric", "numeric"]} rows=${rows} />
       <${Verdict} good>${t("signedBy", { share: percent(stake.signed / stake.total, 0) })}<//>
       ${skippedSets && html`<${SkippedSets} />`}

@@ -45,8 +45,7 @@ export function Blocks() {
 
   return html`
     <${Heading} title=${t("blocks")} />
-    <${Activity} />
-    <${Card}>
+    <div class="blocks"><${Card}>
       <label class="filter">
         <input type="checkbox" checked=${!empty} onChange=${() => setEmpty(!empty)} />${t("hideEmpty")}
       </label>
@@ -54,5 +53,5 @@ export function Blocks() {
       ${data && (list.length ? html`<${BlockTable} list=${list} />` : html`<p>${t("noSuchBlocks")}</p>`)}
       ${!next && oldest > 1 && html`<p>${t("prunedBelow", { height: number(oldest) })}</p>`}
       <${CursorPager} cursors=${cursors} next=${next} onChange=${setCursors} />
-    <//>`;
+    <//><${Activity} /></div>`;
 }

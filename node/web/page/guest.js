@@ -1,9 +1,10 @@
 // The guest of this tab. It has a lease at the node, so it outlasts reloads and a locked screen.
 import { effect, signal } from "./vendor.js";
 import { RejectedError, connect } from "./client.js";
-import { node } from "./live.js";
+import { hasStatus } from "./failover.js";
+import { node, status } from "./live.js";
 import { stored } from "./storage.js";
-import { t } from "./text.js";
+import { number, t } from "./text.js";
 
 /** @typedef {{ session: string, token: string, balance: number, bpm: number, leaving?: boolean }} Lease */
 
@@ -15,6 +16,17 @@ export const guest = stored("sessionStorage", "guest", /** @type {Lease | null} 
 export const confirmed = signal(false);
 export const entering = signal(false);
 export const guestMessage = signal(/** @type {unknown} */ (""));
+
+const drawIsFull = () => t("drawFull", { n: number(status.value?.params.maxGuests ?? 0) });
+
+/**
+ * Returns what the page shows when the node has not admitted a guest.
+ * @param {unknown} error
+ */
+function refusalOf(error) {
+  if (hasStatus(error, 403)) return t("drawClosed");
+  return hasStatus(error, 429) ? drawIsFull() : error;
+}
 
 /**
  * @param {number} balance
@@ -30,8 +42,7 @@ export async function enter(balance, bpm) {
     guest.value = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true }));
     confirmed.value = true;
   } catch (error) {
-    const isClosed = error instanceof RejectedError && error.status === 403;
-    guestMessage.value = isClosed ? t("drawClosed") : error;
+    guestMessage.value = refusalOf(error);
   } finally {
     client?.close();
     entering.value = false;
@@ -47,6 +58,9 @@ export function change(wish) {
   return renew();
 }
 
+/** The token of a lease whose last renewal has hit a limit. */
+let limitedToken = "";
+
 async function renew() {
   if (!guest.value || !node.value) return;
 
@@ -60,12 +74,18 @@ async function renew() {
   }
   if (guest.value?.token !== token) return;
 
+  // The status 429 can mean too many requests, or that guests of other nodes took the last places. Only the second
+  // ends the lease, which the next renewal shows.
+  const wasLimited = limitedToken === token;
+  limitedToken = failure?.status === 429 ? token : "";
+  if (limitedToken && !wasLimited) return renew();
+
   confirmed.value = !failure;
   guestMessage.value = failure;
 
   if (failure ? failure.status === 404 : leaving) {
     guest.value = null;
-    guestMessage.value = t(leaving ? "sessionEnded" : "leaseEnded");
+    guestMessage.value = leaving ? t("sessionEnded") : wasLimited ? drawIsFull() : t("leaseEnded");
   }
 }
 

@@ -32,6 +32,17 @@ function groupsOf(guests) {
   return [groups.slice(0, 2), groups.slice(2)].flatMap((part) => part.sort((a, b) => b.balance - a.balance));
 }
 
+/**
+ * Returns the guests whose names are shown. Each of the two compared groups gets up to half of the room first.
+ * @param {Group[]} groups
+ */
+function namedGuests(groups) {
+  const compared = groups.slice(0, 2).flatMap((group) => longestStaying(group.members, shownGuests / 2));
+  const others = groups.flatMap((group) => group.members).filter((g) => !compared.includes(g));
+
+  return [...compared, ...longestStaying(others, shownGuests - compared.length)];
+}
+
 /** @param {{rich: Group, poor: Group}} props */
 function Ratio({ rich, poor }) {
   if (poor.expected < minExpectedWins || !poor.won) return html`<p>${t("fewWins")}</p>`;
@@ -72,8 +83,9 @@ export function ClassResult() {
   const { guests, isKept, height } = tally.value;
   if (!guests.length) return null;
 
-  const shown = longestStaying(guests, shownGuests);
-  const groups = groupsOf(guests).filter((group) => group.members.some((g) => shown.includes(g)));
+  const allGroups = groupsOf(guests);
+  const shown = namedGuests(allGroups);
+  const groups = allGroups.filter((group) => group.members.some((g) => shown.includes(g)));
   const scale = 1.05 * Math.max(1, ...groups.map((g) => Math.max(g.won, g.expected)));
   const skipped = guests.some((g) => !g.left && g.observed - g.won > 2); // a guest that leaves can miss two blocks
 
@@ -85,7 +97,7 @@ export function ClassResult() {
     </div>`;
 
   return html`
-    <${Card} title=${t("guestWins")} lead=${lead} action=${actions}>
+    <${Card} title=${t("guestWins")} lead=${lead} action=${actions} kind="growing">
       ${groups.length > 1 && html`<${Ratio} rich=${groups[0]} poor=${groups[1]} />`}
       <div class="groups" tabindex="0" role="group" aria-label=${t("guestWins")}>
         ${groups.map(({ balance, members, won, expected }) => html`

@@ -21,6 +21,12 @@ export function Home() {
   const hasChart = guests > 0 || Boolean(params.staking);
   const rule = html`<div class="first"><${NextBlock} /></div>`;
 
+  // After the lottery of a class, the rule decides about blocks again. It gets the middle back.
+  const hadClass = tally.value.isKept || guests > fewGuests;
+  const isLotteryOver = hadClass && !params.staking && isConditional() && !guestsCauseBlocks();
+  const isRuleCentral = !hasChart || isLotteryOver;
+  const isRuleAside = !isRuleCentral && hasRule();
+
   return html`
     <${Top} />
     <div class="board">
@@ -28,16 +34,19 @@ export function Home() {
         ${hasChart ? html`<${GuestWins} /><${StakeShares} />` : html`<${Winners} />`}
         ${guests <= fewGuests && html`<${LatestRecords} count=${hasChart ? 2 : 6} />`}
       </div>
-      <div class="middle">${hasChart ? html`<${Winners} />` : rule}<${Quorum} /></div>
+      <div class=${isRuleCentral ? "middle" : "middle with-winners"}>
+        ${isRuleCentral ? rule : html`<${Winners} />`}<${Quorum} />
+      </div>
       <div>
         <${Invitation} optional=${!params.guests} />
-        ${hasChart && hasRule() && rule}
-        <${Feed} limit=${hasChart && hasRule() ? 1 : 3} />
+        ${isRuleAside && rule}
+        <${Feed} limit=${isRuleAside ? 1 : 3} />
       </div>
     </div>`;
 }
 
-const hasRule = () => !stale.value && status.value.rule.trim() !== "true";
+const isConditional = () => status.value.rule.trim() !== "true";
+const hasRule = () => !stale.value && isConditional();
 
 const Figure = ({ label, children }) => html`<div><span>${label}</span><strong>${children}</strong></div>`;
 
@@ -77,9 +86,11 @@ export const alternatives = (rule) =>
 // In milliseconds. After such a pause, the guests that the status counts have left: they stay until the next block.
 const guestPause = 5000;
 
+const guestsCauseBlocks = () => status.value.guests > 0 && now.value - lastBlockAt.value < guestPause;
+
 /** The builder rule with its current values, unless it always holds. */
 export function NextBlock() {
-  const { poolOldest, poolNewest, guests, rule } = status.value;
+  const { poolOldest, poolNewest, rule } = status.value;
   if (!hasRule()) return null;
 
   const waiting = pool.value.records;
@@ -101,7 +112,7 @@ export function NextBlock() {
           ${a.name && html`<${Progress} name=${a.name} value=${Math.min(values[a.name], a.limit)} limit=${a.limit} />`}
         </div>`)}
       ${!conditions.some((a) => a.name === "pool.size") && html`<p>${t("poolCount", { n: number(waiting) })}</p>`}
-      ${guests > 0 && values.idle < guestPause && html`<p>${t("guestsCauseBlocks")}</p>`}
+      ${guestsCauseBlocks() && html`<p>${t("guestsCauseBlocks")}</p>`}
     <//>`;
 }
 

@@ -1,17 +1,15 @@
 // How phones get to this page.
 import { useState } from "./vendor.js";
-import { second } from "./live.js";
+import { fetchJSON, second } from "./live.js";
 import { t } from "./text.js";
 import { Card, html, useNode } from "./ui.js";
 
 const refreshSeconds = 10; // the computer may join another network
 
 /** @returns {Promise<{ links: { url: string, qr: string }[], loopbackOnly: boolean }>} */
-async function load() {
+function load() {
   const page = location.origin + location.pathname + location.search;
-  const response = await fetch(`invitation.json?page=${encodeURIComponent(page)}`);
-
-  return response.json();
+  return fetchJSON(`invitation.json?page=${encodeURIComponent(page)}`);
 }
 
 /**
@@ -29,7 +27,7 @@ export function Invitation({ optional }) {
 
   return html`
     <div class="invitation">
-      <${Card} title=${t("invitation")}>
+      <${Card} title=${t("invitation")} kind=${link && "growing"}>
         ${link && html`
           <img src=${`data:image/png;base64,${link.qr}`} alt=${t("qrCode")} />
           <strong>${partsOf(link.url).map((part) => html`<wbr />${part}`)}</strong>`}

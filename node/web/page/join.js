@@ -5,7 +5,7 @@ import { guestColor, guestName } from "./names.js";
 import { Message } from "./notice.js";
 import { Strip } from "./strip.js";
 import { number, percent, t } from "./text.js";
-import { Card, Chart, StakeBar, html, useNode } from "./ui.js";
+import { Card, Chart, StakeBar, focusCard, html, useNode } from "./ui.js";
 
 /** @import { Lease } from "./guest.js" */
 /** @typedef {{ key: string, name: string, weight: number, host?: string }} Participant */
@@ -16,6 +16,7 @@ function submit(event) {
 
   const form = event.currentTarget;
   const bpm = Number(form.bpm.value);
+  focusCard(form);
 
   return guest.value ? change({ bpm }) : enter(Number(form.balance.value), bpm);
 }

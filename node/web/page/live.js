@@ -1,6 +1,7 @@
 // What the page knows of the network. Events are shown once per frame.
 import { batch, computed, signal } from "./vendor.js";
-import { Network, ResetError } from "./client.js";
+import { Network, RejectedError, ResetError } from "./client.js";
+import { messageOf } from "./failover.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
 
@@ -130,20 +131,39 @@ async function load(client) {
 
 /**
  * @param {string} path
- * @param {RequestInit} options
+ * @param {RequestInit} [options]
  */
 function fetchFromNode(path, options) {
-  const signal = AbortSignal.timeout?.(fetchTimeout); // Safari 15 lacks it
-  return fetch(new URL(path, import.meta.url), { ...options, signal });
+  const controller = new AbortController();
+  setTimeout(() => controller.abort(), fetchTimeout); // Safari 15 lacks AbortSignal.timeout
+
+  return fetch(new URL(path, import.meta.url), { ...options, signal: controller.signal });
+}
+
+/**
+ * Loads a file of the node. Any failure counts as temporary, so that a view tries again.
+ * @param {string} path
+ */
+export async function fetchJSON(path) {
+  try {
+    const response = await fetchFromNode(path);
+    if (!response.ok) throw new Error(`status ${response.status}`);
+
+    return await response.json();
+  } catch (error) {
+    throw new RejectedError(503, `cannot load ${path}: ${messageOf(error)}`, "ServiceUnavailable");
+  }
 }
 
 /** Loads what was missed, and what came before the page was opened. */
 async function catchUp(client) {
   await client.call("subscribe", { topics: ["winners", "pool"] });
 
-  const [update, { winners }, { headers }] = await Promise.all([
+  const [update, { winners }, { ok, headers }] = await Promise.all([
     load(client), client.call("winners", { limit: keptBlocks }), fetchFromNode("version", { method: "HEAD" }),
   ]);
+  if (!ok) throw new Error("the node did not report its time");
+
   const difference = Date.now() - Date.parse(headers.get("date"));
   clockDifference = Math.abs(difference) > 2000 ? difference : 0; // the header has whole seconds
   batch(() => {

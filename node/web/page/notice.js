@@ -2,7 +2,7 @@
 import { effect } from "./vendor.js";
 import { node, now, problem, staking, stale, status, updatedAt, wasReset } from "./live.js";
 import { clean, duration, t } from "./text.js";
-import { explain, html } from "./ui.js";
+import { explain, failedLoads, html } from "./ui.js";
 
 effect(() => {
   document.documentElement.classList.toggle("stale", stale.value);
@@ -26,6 +26,10 @@ export function ConnectionNotice() {
       <button type="button" class="button" onClick=${() => (wasReset.value = false)}>${t("dismiss")}</button>
     </aside>`;
 }
+
+/** It floats above the view, because a banner may have the only room on a projector. */
+export const RetryNotice = () => html`
+  <div role="status">${failedLoads.value > 0 && !stale.value && html`<p class="toast bad">${t("retrying")}</p>`}</div>`;
 
 /** A signature that just misses a block delays an epoch by one block, which must not make the page flicker. */
 const minEpochDelay = 2;

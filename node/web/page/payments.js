@@ -4,6 +4,7 @@ import { Network, RejectedError, createKey, keyOf } from "./client.js";
 import { status } from "./live.js";
 import { stored } from "./storage.js";
 import { t } from "./text.js";
+import { focusCard } from "./ui.js";
 
 /** @import { Outcome, Pending, SendOptions } from "./client.js" */
 /** @typedef {{ pending: Pending, state: Outcome["state"] | "sending" | "pooled", reason?: string }} Payment */
@@ -69,6 +70,7 @@ export async function pay(send, form) {
     signing.value = false;
   };
 
+  if (form) focusCard(form);
   message.value = "";
   signing.value = true;
   try {

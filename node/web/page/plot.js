@@ -34,11 +34,11 @@ function Flags({ marked, position }) {
     if (hasRoom) rows[row] = at * (1 - flagWidth);
 
     const label = html`
-      <a href="#/${e.route}" title=${e.text} style=${{ translate: `${-100 * at}%` }}>
+      <a href="#/${e.route}" title=${e.text}>
         <span class="on-desktop">${e.name} </span>${t(`flag.${e.kind}`)}
       </a>`;
     return html`
-      <div class="flag ${e.kind}" style=${{ "left": `${100 * at}%`, "--row": hasRoom ? row + 1 : 0 }}>
+      <div class="flag ${e.kind}" style=${{ "--at": `${100 * at}%`, "--row": hasRoom ? row + 1 : 0 }}>
         ${hasRoom && label}
       </div>`;
   });
@@ -47,10 +47,11 @@ function Flags({ marked, position }) {
 }
 
 /**
- * @param {{from: number, to: number, values: string[], tall?: boolean, children: unknown}} props
- *   values label the vertical axis from the top. The other properties are those of Chart.
+ * @param {{from: number, to: number, values: string[], tall?: boolean, named?: boolean, children: unknown}} props
+ *   values label the vertical axis from the top. named leaves room for names at the right edge. The other properties
+ *   are those of Chart.
  */
-export function Plot({ from, to, values, tall, children, ...chart }) {
+export function Plot({ from, to, values, tall, named, children, ...chart }) {
   const span = Math.max(1, to - from);
   const maxTicks = to < 1000 ? 5 : to < 100_000 ? 3 : 2; // longer numbers would overlap on a phone
   const step = roundUp(Math.max(1, span / maxTicks));
@@ -66,7 +67,7 @@ export function Plot({ from, to, values, tall, children, ...chart }) {
     .filter((height) => position(height) > 0.1 && position(height) < 0.97);
 
   return html`
-    <div class="plot ${tall ? "tall" : ""}">
+    <div class="plot ${tall ? "tall" : ""} ${named ? "named" : ""}">
       <${Flags} marked=${marked} position=${position} />
       <${Chart} ...${chart}>
         <div class="area">

@@ -1,13 +1,29 @@
 // Whether enough stake is online for a block.
+import { isQuorum } from "./client.js";
 import { head, staking, stale, status, validators } from "./live.js";
 import { number, t } from "./text.js";
 import { quorumText } from "./timeline.js";
-import { Card, StakeBar, Who, allValidators, byName, html } from "./ui.js";
+import { Card, StakeBar, Who, allValidators, byName, html, twoThirds } from "./ui.js";
 
 /** @import { KnownValidator } from "./ui.js" */
 
 /** @param {KnownValidator} v */
 const isPunished = (v) => v.state === "jailed" || v.state === "banned";
+
+/**
+ * Says why a validator does not count towards the quorum. It is empty if it does.
+ * @param {KnownValidator} v
+ */
+function absenceOf(v) {
+  if (v.online === false) return t("offline");
+
+  const absence = status.value?.absent?.find((one) => one.name === v.name);
+  if (!absence) return "";
+  return absence.reason === "behind" ? t("staysBehind") : t("sendsNoVotes");
+}
+
+/** @param {KnownValidator} v */
+const counts = (v) => !absenceOf(v);
 
 /**
  * Names the penalty of a validator, if it has one.
@@ -24,23 +40,23 @@ export function Quorum({ children }) {
 
   const list = validators.value
     .filter((v) => v.effectiveStake > 0)
-    .sort((a, b) => Number(b.online) - Number(a.online) || b.effectiveStake - a.effectiveStake || byName(a, b));
+    .sort((a, b) => Number(counts(b)) - Number(counts(a)) || b.effectiveStake - a.effectiveStake || byName(a, b));
   const total = list.reduce((n, v) => n + v.effectiveStake, 0);
-  const online = list.filter((v) => v.online);
+  const online = list.filter(counts);
   const stake = online.reduce((n, v) => n + v.effectiveStake, 0);
 
   /** @param {number} n */
-  const isEnough = (n) => 3 * n > 2 * total;
+  const isEnough = (n) => isQuorum({ signed: n, total });
   const proposers = online.filter((v) => v.drawFrom <= head.value + 1);
   const hasSpare = proposers.length !== 1 && isEnough(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
   const outlook = !isEnough(stake) || status.value?.halt ? "quorumLost" : hasSpare ? "quorumSpare" : "quorumTight";
 
-  const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !v.online }));
+  const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !counts(v) }));
   const punished = allValidators.value.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key));
 
   return html`
     <${Card} title=${t("quorum")}>
-      <${StakeBar} segments=${segments} mark=${{ at: (2 * total) / 3, label: t("twoThirds") }} />
+      <${StakeBar} segments=${segments} mark=${{ at: twoThirds(total), label: t("twoThirds") }} />
       <p>${quorumText(stake, total)} ${t(outlook)}</p>
       ${children ?? html`
         <ul class="voters">${[...list, ...punished].map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
@@ -51,6 +67,6 @@ export function Quorum({ children }) {
 const Voter = ({ v }) => html`
   <li>
     <a href="#/validator/${v.key}"><${Who} id=${v.key} name=${v.name} /></a>
-    <span class="bad"><${PenaltyTag} id=${v.key} /> ${v.online === false && t("offline")}</span>
+    <span class="bad"><${PenaltyTag} id=${v.key} /> ${absenceOf(v)}</span>
     <span class="numeric">${number(v.effectiveStake)}</span>
   </li>`;

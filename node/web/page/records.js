@@ -66,5 +66,6 @@ export async function newestRecords(client, count) {
 export function LatestRecords({ count = 6 }) {
   const { data } = useNode((client) => newestRecords(client, count), rate.value > 1 ? second.value : head.value);
 
-  return !!data?.length && html`<${Card} title=${t("latestRecords")}><${RecordTable} list=${data} /><//>`;
+  return !!data?.length && html`
+    <${Card} title=${t("latestRecords")} kind="latest"><${RecordTable} list=${data} /><//>`;
 }

@@ -104,10 +104,10 @@ function Shares() {
   const rows = () => samples.map((s, i) => [number(s.height), ...bands.map((band) => percent(band.shares[i]))]);
 
   return html`
-    <${Card} title=${title} lead=${t(jailed.length ? "stake.hatched" : "stake.sharesLead")}>
+    <${Card} title=${title} lead=${t(jailed.length ? "stake.hatched" : "stake.sharesLead")} kind="growing">
       ${!isAtEdge && html`<ul class="legend">${labels}</ul>`}
-      <${Plot} tall from=${samples[0].height} to=${samples[samples.length - 1].height} values=${axis}
-        label=${title} head=${[t("height"), ...bands.map((band) => band.name)]} rows=${rows}>
+      <${Plot} tall named=${isAtEdge} from=${samples[0].height} to=${samples[samples.length - 1].height}
+        values=${axis} label=${title} head=${[t("height"), ...bands.map((band) => band.name)]} rows=${rows}>
         <svg class="bands" viewBox="0 0 ${samples.length} 1" preserveAspectRatio="none">
           ${bands.map(({ id, name, path }) => html`<path class=${colorOf(id)} d=${path}><title>${name}</title><//>`)}
         </svg>

@@ -1,5 +1,4 @@
 // Why a validator was slashed or jailed. The browser verifies the evidence of double signing.
-import { SkippedSets } from "./block.js";
 import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
 import { Heading, KeyFigures, blockLink } from "./layout.js";
 import { status } from "./live.js";
@@ -71,7 +70,7 @@ function Equivocation({ v, id }) {
         <${Verdict} good>${t("verifiedSignatures", { name })}<//>
         <${Verdict} good>${t("verifiedConflict")}<//>
         <${Verdict} good>${t("verifiedInclusion", { height: number(height), share })}<//>
-        ${data.skippedSets && html`<${SkippedSets} />`}
+        ${data.skippedSets && html`<p>${t("skippedForSlash")}</p>`}
       <//>
     </div>
     <${Penalty} v=${v} slashPercent=${status.value?.params.staking?.doubleSign.slashPercent} />`;

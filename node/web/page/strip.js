@@ -12,18 +12,31 @@ const shownBlocks = 24;
 /** In milliseconds. A finger leaves the strip before its tap becomes a click. */
 const releaseDelay = 300;
 
-/** @param {{block: Winner, isOwn: boolean}} props */
-function StripLink({ block: { height, key, guest, validator }, isOwn }) {
+/** @param {{block: Winner, isOwn: boolean, isNewest: boolean}} props */
+function StripLink({ block: { height, key, guest, validator }, isOwn, isNewest }) {
   const name = guest ? guestName(key) : validator;
   const label = t("wonBy", { height: number(height), name });
   const [animal, digits] = name.split(" ");
   const mark = isOwn ? "★" : guest ? digits : initials(name);
 
   return html`
-    <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} title=${label}
+    <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} title=${label} tabindex=${isNewest ? 0 : -1}
       aria-label=${guest ? label : `${mark}: ${label}`}>
       ${guest && html`<small>${animal} </small>`}${mark}
     </a>`;
+}
+
+/**
+ * The strip is one stop for the tab key. The arrow keys move within it.
+ * @param {KeyboardEvent & {target: HTMLElement}} event
+ */
+function moveFocus({ key, target }) {
+  const item = target.closest("li");
+  const next = { ArrowLeft: item?.previousElementSibling, ArrowRight: item?.nextElementSibling }[key];
+
+  // The strip hides the older blocks that do not fit.
+  const edge = item?.parentElement?.getBoundingClientRect().left ?? 0;
+  if (next && next.getBoundingClientRect().left >= edge) next.querySelector("a")?.focus();
 }
 
 /**
@@ -47,10 +60,10 @@ export function Strip({ mine }) {
 
   return html`
     <div class="strip" onPointerEnter=${hold} onPointerLeave=${release} onfocusin=${hold} onfocusout=${release}>
-      <ol class=${!held && rate.value < 2 ? `slide-${last % 2}` : ""}>
+      <ol class=${!held && rate.value < 2 ? `slide-${last % 2}` : ""} onKeyDown=${moveFocus}>
         ${list.map((b) => html`
           <li key=${b.height} class=${b.height === last ? "newest" : ""}>
-            <${StripLink} block=${b} isOwn=${b.key === mine} />
+            <${StripLink} block=${b} isOwn=${b.key === mine} isNewest=${b.height === last} />
             <span aria-hidden="true">
               ${(b.height === last || (b.height % 5 === 0 && last - b.height > 1)) && b.height}
             </span>

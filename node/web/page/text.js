@@ -3,7 +3,10 @@ const requested = new URLSearchParams(location.search).get("lang");
 export const languages = { en: "English", zh: "中文" };
 export const language = [requested, ...navigator.languages.map((l) => l.split("-")[0])].find((l) => l in languages) ?? "en";
 
-const texts = await (await fetch(new URL(`${language}.json`, import.meta.url))).json();
+const response = await fetch(new URL(`${language}.json`, import.meta.url));
+if (!response.ok) throw new Error(`cannot load the texts: status ${response.status}`); // boot.js tries again
+
+const texts = await response.json();
 
 export const hasText = (key) => Object.hasOwn(texts, key);
 

@@ -5,6 +5,7 @@ import { isQuorum } from "./client.js";
 import { describeFault } from "./faults.js";
 import { node, penalties, since, staking, status } from "./live.js";
 import { clean, duration, hasText, number, t } from "./text.js";
+import { twoThirds } from "./ui.js";
 
 /** @import { ChainEvent, FaultStatus, Status } from "./client.js" */
 
@@ -109,7 +110,7 @@ function disruptionsOf({ height, faults, halt, onlineStake, totalStake }) {
 
 /** @type {(stake: number, total: number) => string} */
 export const quorumText = (stake, total) =>
-  t("quorumIs", { stake: number(stake), total: number(total), needed: number(Math.floor((2 * total) / 3) + 1) });
+  t("quorumIs", { stake: number(stake), total: number(total), needed: number(Math.floor(twoThirds(total)) + 1) });
 
 /** The newest first. */
 const disruptions = signal(/** @type {Incident[]} */ ([]));

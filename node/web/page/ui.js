@@ -1,8 +1,9 @@
 // Parts that the views share. Behind each chart is a table.
-import { computed, h, htm, useEffect, useRef, useState } from "./vendor.js";
+import { computed, h, htm, signal, useEffect, useRef, useState } from "./vendor.js";
 import { findValidator } from "./accounts.js";
 import { blocks, node, staking, status, validators } from "./live.js";
 import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount } from "./client.js";
+import { hasStatus } from "./failover.js";
 import { guestColor, guestName } from "./names.js";
 import { clean, compose, hasText, language, number, short, t } from "./text.js";
 
@@ -13,9 +14,19 @@ export const html = htm.bind(h);
 /** @type {<T>(list: T[], value: (item: T) => number) => number} */
 export const sum = (list, value) => list.reduce((total, item) => total + value(item), 0);
 
+/** Two thirds of a stake. A quorum has more: isQuorum decides that. */
+export const twoThirds = (total) => (2 * total) / 3;
+
+const retryDelay = 1000; // milliseconds
+
+/** The number of loads that have failed, and wait for their next attempt. */
+export const failedLoads = signal(0);
+
+const isWorthRetrying = (error) => hasStatus(error, 429, 500, 503);
+
 /**
  * Loads something from the node: {data} or {error}, and neither until then. It loads again when an input changes.
- * The previous result stays meanwhile, and while there is no connection.
+ * The previous result stays meanwhile, and while there is no connection. After a temporary error, it tries again.
  * @template T
  * @param {(client: Client) => Promise<T>} load
  * @param {...unknown} inputs
@@ -23,6 +34,7 @@ export const sum = (list, value) => list.reduce((total, item) => total + value(i
  */
 export function useNode(load, ...inputs) {
   const [state, setState] = useState({ request: 0 });
+  const [attempt, setAttempt] = useState(0);
   const requests = useRef(0);
   const client = node.value;
 
@@ -31,9 +43,24 @@ export function useNode(load, ...inputs) {
 
     // An outdated result counts until a newer one arrives. Otherwise a view that polls a slow node would stay empty.
     const request = ++requests.current;
-    const set = (result) => setState((old) => (old.request < request ? { ...result, request } : old));
+    const set = (result) => setState((old) => {
+      const kept = isWorthRetrying(result.error) && { data: old.data };
+      return old.request < request ? { ...kept, ...result, request } : old;
+    });
     load(client).then((data) => set({ data }), (error) => error instanceof ConnectionError || set({ error }));
-  }, [client, ...inputs]);
+  }, [client, attempt, ...inputs]);
+
+  useEffect(() => {
+    if (!isWorthRetrying(state.error)) return;
+
+    const timer = setTimeout(() => setAttempt((n) => n + 1), retryDelay);
+    failedLoads.value++;
+
+    return () => {
+      clearTimeout(timer);
+      failedLoads.value--;
+    };
+  }, [state]);
 
   return state;
 }
@@ -81,11 +108,19 @@ export const validatorName = (key) =>
   allValidators.value.find((v) => v.key === key)?.name ??
   blocks.value.find((b) => b.key === key && !b.guest)?.validator;
 
-export const Card = ({ title, lead, children, action }) => html`
-  <section class="card">
+/** kind is a class: a card that is "growing" takes the room that is left on a projector. */
+export const Card = ({ title, lead, children, action, kind }) => html`
+  <section class=${kind ? `card ${kind}` : "card"}>
     ${title && html`<header><div><h2>${title}</h2>${lead && html`<p>${lead}</p>`}</div>${action}</header>`}
     ${children}
   </section>`;
+
+/** Moves the focus to the card of a form. Sending disables the form's button, which would drop the focus. */
+export function focusCard(form) {
+  const card = form.closest(".card");
+  card.tabIndex = -1;
+  card.focus({ preventScroll: true });
+}
 
 export const Who = ({ id, name, strong }) => html`
   <span class=${strong ? "who strong" : "who"}><i class=${`dot ${colorOf(id)}`} aria-hidden="true"></i><bdi>${clean(name ?? validatorName(id) ?? short(id))}</bdi></span>`;
@@ -164,7 +199,7 @@ export function StakeBar({ segments, needle, mark, height = 14 }) {
   const y = (pixels) => share(pixels, height + 28); // of a needle or a mark
   let at = 0;
   return html`
-    <div class=${`stakes ${tall ? "tall" : ""}`}>
+    <div class=${`stakes ${tall ? "tall" : ""} ${mark ? "marked" : ""}`}>
       <svg class="segments" width="100%" style=${scaled(height)} aria-hidden="true">
         ${segments.map((s) => {
           const x = at;

@@ -1,4 +1,5 @@
 // The view Wallet.
+import { useEffect, useState } from "./vendor.js";
 import { GENESIS } from "./client.js";
 import { HoldingFigures, useHoldings } from "./holdings.js";
 import { NextBlock } from "./home.js";
@@ -14,15 +15,42 @@ import { Card, Copy, Progress, accountName, explain, findAccount, html, useNode 
 
 const gift = 1000; // tokens of one request, if the faucet gives so many
 
-function getTokens() {
-  const amount = Math.min(gift, status.value?.params.faucetMax ?? gift);
-  location.hash = "#/wallet";
+const hintDuration = 5000; // milliseconds
 
-  return pay((network, options) => network.mint(ensureKey().account, amount, options));
+/** Has the width at which projector.css begins. */
+const projector = matchMedia("(min-width: 72rem)");
+
+function openWallet() {
+  location.hash = "#/wallet";
 }
 
-export const GetTokens = () => status.value?.params.faucet && html`
-  <button type="button" class="button primary" disabled=${stale.value} onClick=${getTokens}>${t("getTokens")}</button>`;
+/**
+ * Opens the wallet, except on a projector with the live view: there, the class watches the record reach a block.
+ * @param {{ view?: string }} props
+ */
+export function GetTokens({ view }) {
+  const [clickedAt, setClickedAt] = useState(0);
+
+  useEffect(() => {
+    const timer = setTimeout(() => setClickedAt(0), hintDuration);
+    return () => clearTimeout(timer);
+  }, [clickedAt]);
+
+  const request = async () => {
+    const amount = Math.min(gift, status.value?.params.faucetMax ?? gift);
+    const stays = !view && projector.matches;
+    if (stays) setClickedAt(Date.now());
+    else openWallet();
+
+    await pay((network, options) => network.mint(ensureKey().account, amount, options));
+    if (stays && message.value instanceof Error) openWallet(); // it shows the error
+  };
+
+  return status.value?.params.faucet && html`
+    <button type="button" class="button primary" disabled=${stale.value} onClick=${request}>${t("getTokens")}</button>
+    ${clickedAt > 0 && !view && html`
+      <p class="toast" role="status"><a href="#/wallet">${t("tokensRequested")}</a></p>`}`;
+}
 
 const maxDataBytes = () => status.value?.params.maxDataBytes ?? 0;
 
@@ -89,6 +117,7 @@ export function Wallet() {
 
   const list = payments.value;
   const isWaiting = !stale.value && list.some((p) => p.state === "pooled");
+  const isRuleFirst = isWaiting && !data?.balance; // on a phone
 
   return html`
     <div class="heading">
@@ -99,7 +128,7 @@ export function Wallet() {
     </div>
     <${Message} value=${!stale.value && error} />
     ${data?.delegations && html`<${HoldingFigures} ...${data} />`}
-    <div class="columns">
+    <div class="columns ${isRuleFirst ? "reordered" : ""}">
       <div>
         ${data?.delegations && html`<${Delegations} ...${data} /><${StakeForm} ...${data} />`}
         <${Transfer} balance=${data?.balance ?? 0} />
@@ -107,7 +136,7 @@ export function Wallet() {
           <${Card} title=${t("sentRecords")}>${list.map((p) => html`<${Sent} key=${p.pending.id} ...${p} />`)}<//>`}
       </div>
       <div>
-        ${isWaiting && html`<div class=${data?.balance ? "" : "first"}><${NextBlock} /></div>`}
+        ${isWaiting && html`<div class=${isRuleFirst ? "first" : ""}><${NextBlock} /></div>`}
         <${Card} title=${t("yourKey")} lead=${t("yourKeyLead")}>
           <p><${Copy} text=${key.value.secret} label=${t("copySecret")}>${t("copySecret")}<//></p>
         <//>

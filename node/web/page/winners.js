@@ -29,7 +29,7 @@ export function Winners() {
   ]);
 
   return html`
-    <${Card} title=${t("whoWins")} lead=${t("whoWinsLead", { confidence: percent(f.confidence, 0) })}>
+    <${Card} title=${t("whoWins")} lead=${t("whoWinsLead", { confidence: percent(f.confidence, 0) })} kind="growing">
       <${Chart} label=${t("whoWins")} rows=${rows} head=${head} note=${t("missedNote")}>
         <div class="won captions"><small>${t("drawn")}</small><small>${t("expected")}</small></div>
         ${list.map((p) => html`
