@@ -64,6 +64,15 @@ type Node struct {
 	Name    string `json:"name"`
 	URL     string `json:"url"`     // of the client API for this host: ws://HOST:PORT/ws
 	Running bool   `json:"running"` // it has a process
+
+	Archive    bool   `json:"archive,omitempty"`    // it keeps all blocks
+	LastHeight uint64 `json:"lastHeight,omitempty"` // of a stopped archive, if it is known
+}
+
+// Settings are a change of a running network.
+type Settings struct {
+	Edits []json.RawMessage `json:"edits"` // parts of a spec, which are merged in this order
+	Reset bool              `json:"reset"` // start a new chain with them
 }
 
 // Handlers are the operations of a running network.
@@ -71,6 +80,7 @@ type Handlers struct {
 	Stop  func(validator string) error
 	Start func(validator string) error
 	Reset func(snapshotFile string) error // empty: with the accounts of the manifest
+	Set   func(Settings) error            // nil: not supported
 	Info  func() Info                     // nil: clients learn only the name
 	Down  func()                          // begins the shutdown; nil: not supported
 
@@ -157,6 +167,15 @@ func (h Handlers) routes() http.Handler {
 	handle("POST /start/{validator}", func(r *http.Request) error { return h.Start(r.PathValue("validator")) })
 	handle("POST /reset", func(r *http.Request) error { return h.Reset(r.FormValue("snapshot")) })
 
+	if h.Set != nil {
+		handle("POST /set", func(r *http.Request) error {
+			var s Settings
+			if err := json.Unmarshal([]byte(r.FormValue("settings")), &s); err != nil {
+				return fmt.Errorf("invalid settings: %w", err)
+			}
+			return h.Set(s)
+		})
+	}
 	if h.Down != nil {
 		handle("POST /down", func(*http.Request) error {
 			h.Down()

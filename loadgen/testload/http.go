@@ -16,11 +16,12 @@ import (
 )
 
 // maxResponseBytes limits a response. Tenants choose the image of the load generator.
-// The two histograms of the totals have up to 12 KiB each.
-const maxResponseBytes = 32 << 10
+// The two histograms of the totals have up to 12 KiB each, and their blocks up to 24 KiB.
+const maxResponseBytes = 64 << 10
 
-// ServeHTTP serves observations: GET /?interval=3&stop=true&totals=true. See Observe. The status is 503 while
-// the load has not started. Totals are optional, because operators that do not use them accept only 4 KiB.
+// ServeHTTP serves observations: GET /?interval=3&stop=true&totals=true&blocks=true. See Observe. The status is 503
+// while the load has not started. Totals and their blocks are optional, because operators that do not use them accept
+// only 4 KiB and 32 KiB.
 func (l *Load) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	interval, err := strconv.Atoi(r.FormValue("interval"))
 	if err != nil {
@@ -32,6 +33,9 @@ func (l *Load) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
+	if r.FormValue("blocks") != "true" {
+		load.Totals.Blocks = nil
+	}
 	if r.FormValue("totals") != "true" {
 		load.Totals = nil
 	}
@@ -42,7 +46,9 @@ func (l *Load) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // Fetch requests an observation from a load generator at host:port.
 func Fetch(ctx context.Context, address string, interval int, stop bool) (*testrun.Load, error) {
-	query := url.Values{"interval": {strconv.Itoa(interval)}, "stop": {strconv.FormatBool(stop)}, "totals": {"true"}}
+	query := url.Values{
+		"interval": {strconv.Itoa(interval)}, "stop": {strconv.FormatBool(stop)}, "totals": {"true"}, "blocks": {"true"},
+	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/?"+query.Encode(), nil)
 	if err != nil {
 		return nil, err

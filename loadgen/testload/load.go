@@ -40,6 +40,8 @@ type Load struct {
 	wg     sync.WaitGroup
 
 	mu        sync.Mutex
+	nodes     []string
+	driver    *driver.Driver       // nil without a generator
 	generator *transfers.Generator // nil: the load has not started
 	err       error                // why
 }
@@ -53,40 +55,61 @@ func Start(nodes []string, rate int) *Load {
 		return l
 	}
 
-	nodes = slices.Clone(nodes)
-	l.wg.Go(func() { l.run(ctx, nodes, rate) })
+	l.nodes = slices.Clone(nodes)
+	l.wg.Go(func() { l.run(ctx, rate) })
 
 	return l
 }
 
-func (l *Load) run(ctx context.Context, nodes []string, rate int) {
+// AddNodes lets the load use further client APIs when others fail. It ignores the addresses that it knows.
+func (l *Load) AddNodes(nodes []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for _, address := range nodes {
+		if !slices.Contains(l.nodes, address) {
+			l.nodes = append(l.nodes, address)
+		}
+	}
+
+	if l.generator != nil {
+		l.driver.Nodes = l.nodes
+		l.generator.GrowNodes(len(l.nodes))
+	}
+}
+
+func (l *Load) run(ctx context.Context, rate int) {
 	dialer := failover.New(client.Dial, types.Hash{})
 	dialer.Timeout = requestTimeout
 
-	status, ok := l.awaitNetwork(ctx, dialer, nodes)
+	status, ok := l.awaitNetwork(ctx, dialer)
 	if !ok {
 		return
 	}
 	dialer.Network = status.NetworkID
 
-	o := transfers.Options{Rate: rate, Nodes: len(nodes), Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
-	rand.Read(o.Seed[:]) // never returns an error
 	l.mu.Lock()
+	o := transfers.Options{Rate: rate, Nodes: len(l.nodes), Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
+	rand.Read(o.Seed[:]) // never returns an error
 	l.generator = transfers.New(o)
+	l.driver = &driver.Driver{
+		Schedule: schedule{l.generator}, Lock: &l.mu, Dialer: dialer, Nodes: l.nodes, Height: status.Height,
+		Streams: driver.Spread(streams, max(streams, len(l.nodes))), StallTimeout: transfers.CommitTimeout,
+	}
+	l.driver.Start()
 	l.mu.Unlock()
 
-	d := &driver.Driver{
-		Schedule: schedule{l.generator}, Lock: &l.mu, Dialer: dialer, Nodes: nodes, Height: status.Height,
-		Streams: driver.Spread(streams, len(nodes)), StallTimeout: transfers.CommitTimeout,
-	}
-	d.Start()
 	<-ctx.Done()
-	d.Close()
+	l.driver.Close()
 }
 
 // awaitNetwork returns the status of a network that can have a load, or false when ctx ends.
-func (l *Load) awaitNetwork(ctx context.Context, dialer *driver.Dialer, nodes []string) (message.Status, bool) {
+func (l *Load) awaitNetwork(ctx context.Context, dialer *driver.Dialer) (message.Status, bool) {
 	for {
+		l.mu.Lock()
+		nodes := l.nodes
+		l.mu.Unlock()
+
 		n, err := dialer.DialBest(ctx, nodes, client.Options{}, failover.Preference{})
 		if err == nil {
 			n.Client.Close()

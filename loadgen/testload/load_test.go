@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/loadgen/testload"
 	"github.com/posnet/posnet/test/await"
@@ -35,6 +36,9 @@ func TestLoad(t *testing.T) {
 	for _, stop := range []bool{false, true} {
 		await.NoError(t, "commits", func() error {
 			l, err := testload.Fetch(t.Context(), server.Listener.Addr().String(), 0, stop)
+			if err == nil && len(l.Totals.Blocks) == 0 {
+				return fmt.Errorf("the totals list no block: %+v", l.Totals)
+			}
 			if err == nil && (l.Totals.Committed < 20 || l.Done != stop || l.Error != "" || l.Status.P50.Duration == 0) {
 				return fmt.Errorf("the load is %+v", l)
 			}
@@ -47,6 +51,42 @@ func TestLoad(t *testing.T) {
 	if body := response.Body.String(); !strings.Contains(body, `"Interval":1`) || strings.Contains(body, "Latency") {
 		t.Errorf("the response without totals is %s", body)
 	}
+
+	response = httptest.NewRecorder()
+	load.ServeHTTP(response, httptest.NewRequest("GET", "/?interval=1&stop=true&totals=true", nil))
+	if body := response.Body.String(); !strings.Contains(body, "Latency") || strings.Contains(body, "Blocks") {
+		t.Errorf("the response without blocks is %s", body)
+	}
+}
+
+// A load that has lost all its nodes says so, and continues with one that is added.
+func TestAddNodes(t *testing.T) {
+	m, err := manifest.Load("../../config/samples/dev.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	nodes := inprocess.Start(t, topologytest.New(m), 0).Nodes
+	first := nodes[len(nodes)-1] // the others are a quorum
+	load := testload.Start([]string{first.Addresses().API}, 20)
+	defer load.Close()
+
+	awaitLoad := func(what string, stop bool, isReached func(*testrun.Load) bool) {
+		await.NoError(t, what, func() error {
+			l, err := load.Observe(0, stop)
+			if err == nil && !isReached(l) {
+				return fmt.Errorf("the load is %+v", l)
+			}
+			return err
+		})
+	}
+
+	awaitLoad("commits", false, func(l *testrun.Load) bool { return l.Totals.Committed > 0 })
+	first.Stop()
+	awaitLoad("the loss of the node", false, func(l *testrun.Load) bool { return l.Unreachable != "" })
+
+	load.AddNodes([]string{nodes[0].Addresses().API})
+	awaitLoad("all commits", true, func(l *testrun.Load) bool { return l.Done && l.Unreachable == "" && l.Error == "" })
 }
 
 func TestInvalidRate(t *testing.T) {

@@ -5,7 +5,7 @@ import "slices"
 // Budget limits evictions.
 type Budget struct {
 	// Critical are the validators that the quorum needs even if all others are online, now and when the stakes have
-	// settled.
+	// settled. Each has a budget of its own; but see shareWithCritical.
 	Critical []string
 	// NonCritical is the number of other validators.
 	NonCritical int
@@ -16,6 +16,34 @@ type Budget struct {
 	MaxUnavailable int
 	// IsClosed allows no eviction at all, also of full nodes and of pods that are not ready.
 	IsClosed bool
+	// Drained run on a host that is being drained, and may be evicted. NonCritical does not include them.
+	Drained []string
+	// CoversFullNodes counts the full nodes as non-critical, because they have the only other copies of the chain.
+	CoversFullNodes bool
+}
+
+// protects reports whether evictions of a node are limited.
+func (b *Budget) protects(name string) bool {
+	return b.CoversFullNodes || !slices.Contains(b.FullNodes, name)
+}
+
+// shareWithCritical is for a chain that may pause. In one budget, its validators still take turns, so that a copy of the
+// chain always runs. Only the single node of a network has nobody to wait for.
+func (b *Budget) shareWithCritical() {
+	validators := len(b.Critical) + b.NonCritical
+	switch {
+	case len(b.Critical) == 0, validators == 1 && len(b.FullNodes) == 0:
+		return
+	case validators == 1:
+		b.CoversFullNodes = true
+		b.NonCritical = len(b.FullNodes)
+		b.MaxUnavailable = len(b.FullNodes)
+	case b.NonCritical == 0:
+		b.MaxUnavailable = 1
+	}
+
+	b.NonCritical += len(b.Critical)
+	b.Critical = nil
 }
 
 // Budget returns the budget that keeps the quorum with all stakes of the forecast.
@@ -88,10 +116,19 @@ func newBudget(s *State, f Forecast) *Budget {
 		return i < len(s.Validators) && s.Validators[i].Stake == 0 && !s.Validators[i].IsLeaving && !f.hasStake(i)
 	}
 	b := f.budget(isFullNode, len(s.Validators))
+	if s.allowsQuorumLoss() {
+		b.shareWithCritical()
+	}
+
+	// While a validator with its own budget is down, the others may have the only copies that run.
+	if slices.ContainsFunc(s.Validators, func(v Validator) bool { return !v.PodReady && slices.Contains(b.Critical, v.Name) }) {
+		b.MaxUnavailable = max(0, min(b.MaxUnavailable, b.NonCritical-1))
+	}
 
 	// Kubernetes counts a ready pod as available, although its node may not vote.
-	for i, v := range s.Validators {
-		if v.PodReady && v.PodRunning && !v.Online && !f.critical[i] && !isFullNode(i) {
+	for _, v := range s.Validators {
+		isShared := b.protects(v.Name) && !slices.Contains(b.Critical, v.Name)
+		if v.PodReady && v.PodRunning && !v.Online && isShared {
 			b.MaxUnavailable = max(0, b.MaxUnavailable-1)
 		}
 	}

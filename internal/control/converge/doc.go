@@ -2,7 +2,7 @@
 // stakes change, how many pods may be evicted, and what prevents the network from matching its spec. Operator, laptop
 // and simulator observe a State, call Step, and carry out the Actions. Their differences are a Policy.
 //
-// The package is pure. Its rules uphold six invariants, which package convergetest checks with random operations:
+// The package is pure. Its rules uphold nine invariants, which package convergetest checks with random operations:
 //
 //  1. No restart, eviction or stake change loses the quorum or its last proposer, unless the spec allows it and
 //     waiting would not help.
@@ -10,7 +10,10 @@
 //  3. The network reaches its spec, or a blocker names the edit to make.
 //  4. Nothing is a blocker if waiting helps. Conditions, phase and Events are true.
 //  5. A template that fails reaches no further validator.
-//  6. The last copy of a block is never discarded, and its loss is reported.
+//  6. The last copy of a block is never discarded, and its loss is reported. Evictions never take all copies at once.
+//  7. No second process gets a key whose first one may be alive, unless the user accepts that risk.
+//  8. Draining each host in turn ends, or the status names the host and the remedy.
+//  9. A new pod prefers a host, and then a zone, that has no validator.
 //
 // Less knowledge never permits more: a node whose state is unknown is not restarted, and does not count for the
 // restart of another.
@@ -22,6 +25,7 @@
 //	forecast.go        the stakes that can be in effect while a node is down
 //	draw.go            the proposers that a quorum needs while validators are new
 //	budget.go          evictions
+//	drain.go           the evictions of a whole host
 //	rollout.go         the next restart
 //	rollout_memory.go  what a rollout remembers between steps
 //	trial.go           how a restarted validator shows that its template works

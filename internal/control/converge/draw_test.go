@@ -1,7 +1,6 @@
 package converge_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -43,7 +42,7 @@ func TestLastProposerRestartsIfNoBlockComes(t *testing.T) {
 	for i := 1; i < len(s.Validators); i++ {
 		s.Validators[i].Applied, s.Validators[i].Pod = true, converge.PodCurrent
 	}
-	if a := converge.Step(*s, &memory, converge.Cluster); a.ChainPausedBy != "a" || !slices.Equal(a.Budget.Critical, []string{"a"}) {
+	if a := converge.Step(*s, &memory, converge.Cluster); a.ChainPausedBy != "a" || a.Budget.MaxUnavailable == 0 {
 		t.Errorf("after a minute without a block: %+v", a)
 	}
 }

@@ -89,8 +89,9 @@ func (s *State) isLate(v Validator) bool {
 func (m *maintenanceMemory) hibernate(s *State, a *Actions) stakeplan.Maintenance {
 	if i := slices.IndexFunc(s.Validators, Validator.isIrreplaceable); i >= 0 {
 		a.Hold = true
-		a.block(conditions.ReasonRolloutBlocked,
-			refuseStop(s.Validators[i], "stopped for the hibernation")+". No stake changes while spec.hibernate is true")
+		refusal, cause := refuseStop(s.Validators[i], "stopped for the hibernation")
+		a.block(conditions.ReasonRolloutBlocked, refusal+". No stake changes while spec.hibernate is true")
+		a.causes = append(a.causes, cause)
 		return stakeplan.Maintenance{}
 	}
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 // StakeRange is the minimum and maximum stake that a validator has while stakes change, in tokens.
@@ -31,8 +32,8 @@ func (t *stakeTotals) addOnline(s StakeRange)  { t.online += s.Low; t.total += s
 func (t *stakeTotals) addOffline(s StakeRange) { t.total += s.High }
 func (t *stakeTotals) isQuorum() bool          { return topology.IsQuorum(t.online, t.total) }
 
-// margin is positive if a quorum is online. Amounts are below 2^53, so that it does not overflow.
-func (t *stakeTotals) margin() int64 { return 3*int64(t.online) - 2*int64(t.total) }
+// margin is positive if a quorum is online.
+func (t *stakeTotals) margin() int64 { return quorum.Margin(t.online, t.total) }
 
 // sumStakes sums up a set of stakes, of which those at some indexes are online.
 func sumStakes(set []StakeRange, isOnline func(int) bool) *stakeTotals {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,6 +19,10 @@ import (
 type Replacement struct {
 	network   *v1alpha1.PosNetwork
 	validator v1alpha1.ValidatorStatus
+
+	// These override the status for a step of ReplacementSteps.
+	absent   []string // nodes that are down, or are replaced at the same time
+	restored []string // nodes of earlier steps
 }
 
 // NewReplacement returns the plan for a validator, and whether the network has it.
@@ -26,6 +31,9 @@ func NewReplacement(n *v1alpha1.PosNetwork, validator string) (Replacement, bool
 
 	return Replacement{network: n, validator: v}, ok
 }
+
+// Name returns the name of the validator.
+func (r Replacement) Name() string { return r.validator.Name }
 
 func findStatus(n *v1alpha1.PosNetwork, validator string) (v1alpha1.ValidatorStatus, bool) {
 	for _, v := range n.Status.ValidatorStatuses {
@@ -80,8 +88,7 @@ func (r Replacement) Risk() string {
 		return "no node has reported the stakes, so the chain may need the votes of " + r.validator.Name
 	}
 
-	isLeft := func(v v1alpha1.ValidatorStatus) bool { return v.Name != r.validator.Name && r.votes(v) }
-	if r.validator.EffectiveStake > 0 && Liveness(&r.network.Status, isLeft).LacksProposer() {
+	if r.validator.EffectiveStake > 0 && Liveness(&r.network.Status, r.keepsVoting).LacksProposer() {
 		return fmt.Sprintf("the chain cannot continue without %s, which would vote again at heights that it may have "+
 			"signed: the others that vote are new, and cannot propose yet", r.validator.Name)
 	}
@@ -98,6 +105,81 @@ func (r Replacement) Risk() string {
 		r.validator.Name, others, total)
 }
 
+// LateVoter returns another validator that the status may count again in a moment, for example after a poll that has
+// timed out; empty: there is none.
+func (r Replacement) LateVoter() string {
+	for _, v := range r.network.Status.ValidatorStatuses {
+		seemsHealthy := v.Online && v.Absence == "" && v.EffectiveStake > 0
+		if seemsHealthy && r.remains(v) && !r.keepsVoting(v) {
+			return v.Name
+		}
+	}
+
+	return ""
+}
+
+// LeavesCopy reports whether another node that is online has the chain.
+func (r Replacement) LeavesCopy() bool {
+	return slices.ContainsFunc(r.network.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
+		hasHead := r.remains(v) && v.Online && v.Height >= r.network.Status.Height
+
+		return hasHead || r.keepsVoting(v)
+	})
+}
+
+// remains reports whether a node keeps its pod and its volume during the replacement.
+func (r Replacement) remains(v v1alpha1.ValidatorStatus) bool {
+	return v.Name != r.validator.Name && !slices.Contains(r.absent, v.Name)
+}
+
+// keepsVoting reports whether a node votes during the replacement.
+func (r Replacement) keepsVoting(v v1alpha1.ValidatorStatus) bool {
+	return slices.Contains(r.restored, v.Name) || (r.remains(v) && r.votes(v))
+}
+
+// terminationDelay is how long a pod may remain after its grace period.
+const terminationDelay = 30 * time.Second
+
+// IsDeletionOverdue reports whether a kubelet should have removed a pod with this deletionTimestamp, which can be nil.
+// That detects a lost host even if the pod has never been ready.
+func IsDeletionOverdue(deletion *metav1.Time, now time.Time) bool {
+	return deletion != nil && now.Sub(deletion.Time) > terminationDelay
+}
+
+// HostState is what a command has found out about the kubelet of a host.
+type HostState int
+
+// The states of a host.
+const (
+	HostUnknown HostState = iota // the user may not look, or the cluster has no heartbeats
+	HostAlive                    // it has sent a heartbeat since the command has read the pod
+	HostLost                     // it sends none, or its Node is deleted
+)
+
+// Hosts returns where a process of the validator can be. podHost is that of its pod; empty: it has none.
+func (r Replacement) Hosts(podHost string) []string {
+	return slices.DeleteFunc(slices.Compact([]string{r.validator.Host, podHost}), func(host string) bool { return host == "" })
+}
+
+// HostRisk returns why the old process could run next to the new one; empty: it could not. states has the result of Hosts.
+//
+// Kubernetes keeps a pod until its kubelet has ended the process. Without a pod on that host, nothing waits for the
+// process: the last one may have been deleted by force.
+func (r Replacement) HostRisk(podHost string, states map[string]HostState) string {
+	for _, host := range r.Hosts(podHost) {
+		switch state := states[host]; {
+		case state == HostLost:
+			return fmt.Sprintf("node %s does not respond, and %s may still run and vote there: shut the node down first",
+				host, r.validator.Name)
+		case state == HostUnknown && host != podHost:
+			return fmt.Sprintf("%s may still run and vote on node %s, whose heartbeat cannot be read: "+
+				"make sure that the node is ready, or shut down", r.validator.Name, host)
+		}
+	}
+
+	return ""
+}
+
 // countVotes returns the stake of some validators, and the part that votes without the one that is replaced.
 func (r Replacement) countVotes(counts func(v1alpha1.ValidatorStatus) bool) (others, total uint64) {
 	for _, v := range r.network.Status.ValidatorStatuses {
@@ -106,7 +188,7 @@ func (r Replacement) countVotes(counts func(v1alpha1.ValidatorStatus) bool) (oth
 		}
 
 		total += uint64(v.EffectiveStake)
-		if v.Name != r.validator.Name && r.votes(v) {
+		if r.keepsVoting(v) {
 			others += uint64(v.EffectiveStake)
 		}
 	}
@@ -125,5 +207,5 @@ func (r Replacement) IsDone(later *v1alpha1.PosNetwork) bool {
 func (r Replacement) votes(v v1alpha1.ValidatorStatus) bool {
 	isVoting := func(v v1alpha1.ValidatorStatus) bool { return v.Voting }
 
-	return v.Voting || v.Online && !slices.ContainsFunc(r.network.Status.ValidatorStatuses, isVoting)
+	return v.Voting || v.Online && v.Absence == "" && !slices.ContainsFunc(r.network.Status.ValidatorStatuses, isVoting)
 }

@@ -32,7 +32,9 @@ type RolloutStep struct {
 
 	restart     Validator // the one in Release whose turn it is; zero: none
 	rewrite     string    // the validator that gets the template without its release; empty: none
+	causes      []string  // the issues of validators that BlockedReason covers
 	awaitsNodes bool      // Waiting is about validators that are offline
+	awaitsVotes bool      // Waiting is about the first votes of new pods
 }
 
 // Next returns the next step. Some pods are released at once: see needsNoTurn.
@@ -71,9 +73,11 @@ func (r Rollout) Next() RolloutStep {
 	step.Progress = fmt.Sprintf("%d of %d validators have the new %s", total-len(pending), total, r.Policy.Revision)
 	switch {
 	case len(updating) > 0:
+		step.causes = templateFailures(updating)
 		step.Progress += "; waiting for " + joinNames(updating)
 		step.Progress += r.describeMinReady(updating)
-		step.BlockedReason = failureMessage(updating)
+		step.awaitVotes(names(updating, Validator.owesFirstVote))
+		step.BlockedReason = r.failureMessage(updating)
 	case len(step.Release) > 0, slices.ContainsFunc(pending, func(v Validator) bool { return v.Pod == PodUnknown }):
 	default:
 		next := r.nextCandidate(pending)
@@ -93,7 +97,9 @@ func (r Rollout) needsNoTurn(v Validator) bool {
 		return true
 	}
 
-	return v.isStuck() && !v.isIrreplaceable() && (v.IsReleased || !isTemplateInDoubt(r.Validators, r.MinReady))
+	mayHelp := v.isStuck() && !v.isIrreplaceable() && !v.lacksHost()
+
+	return mayHelp && (v.IsReleased || !isTemplateInDoubt(r.Validators, r.MinReady))
 }
 
 func (r Rollout) describeMinReady(updating []Validator) string {
@@ -110,7 +116,7 @@ func (r Rollout) isUpdating(v Validator) bool {
 		return v.Name == r.previous && !v.IsStopped
 	}
 
-	return !v.hasPassed(r.MinReady)
+	return !v.hasPassed(r.MinReady) && (!v.IsStranded || !v.runsTemplate())
 }
 
 // restartingMessage names the validators whose pods do not have the applied template yet.
@@ -125,11 +131,14 @@ func (r Rollout) restartingMessage(updating []Validator) string {
 	return fmt.Sprintf("all validators have the new %s; restarting %s", r.Policy.Revision, joinNames(updating))
 }
 
-func failureMessage(updating []Validator) string {
+func (r Rollout) failureMessage(updating []Validator) string {
 	var failures []string
 	for _, v := range updating {
-		if v.isStuck() && !v.FailureMayEnd && !v.isFailureOutdated() {
+		if v.failsWithTemplate() {
 			failures = append(failures, fmt.Sprintf("%s does not start with the new template: %s", v.Name, v.Failure))
+		}
+		if v.runsTemplate() && v.neverVotes() {
+			failures = append(failures, fmt.Sprintf("%s runs with the new %s, but its peers receive no votes of it", v.Name, r.Policy.Revision))
 		}
 	}
 	if len(failures) == 0 {
@@ -153,7 +162,7 @@ func (r Rollout) nextCandidate(pending []Validator) Validator {
 			return 0
 		case !v.mayVote() && v.IsReleased: // the cause of its failure may be in the new template too
 			return 1
-		case !v.mayVote():
+		case v.isDispensable():
 			return 2
 		case r.Forecast.critical[r.index(v)]:
 			return 5
@@ -183,10 +192,11 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 
 	switch {
 	case v.isIrreplaceable():
-		step.BlockedReason = refuseStop(v, "restarted")
+		refusal, cause := refuseStop(v, "restarted")
+		step.BlockedReason, step.causes = refusal, []string{cause}
 	case v.Unknown && v.PodReady:
 		step.Waiting = "waiting for a response of " + v.Name
-	case !r.Forecast.hasStake(i), left == nil && r.Forecast.hasProposer(isLeft), !v.mayVote() && (v.Pod == PodNone || !isCritical):
+	case !r.Forecast.hasStake(i), left == nil && r.Forecast.hasProposer(isLeft), v.isDispensable() && (v.Pod == PodNone || !isCritical):
 		step.release(v)
 	case r.AllowQuorumLoss && (isCritical || r.Policy.QuickRestarts):
 		step.release(v)
@@ -212,6 +222,13 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 func (s *RolloutStep) release(v Validator) {
 	s.Release = []string{v.Name}
 	s.restart = v
+}
+
+func (s *RolloutStep) awaitVotes(validators []string) {
+	if len(validators) > 0 {
+		s.awaitsVotes = true
+		s.Waiting = "no vote of " + strings.Join(validators, ", ") + " has arrived yet: if the chain is idle, send a transfer"
+	}
 }
 
 // wait withdraws the restart of this step.

@@ -18,11 +18,14 @@ type quorumTimer struct {
 
 func (t *quorumTimer) limit(step *RolloutStep, now time.Time) {
 	switch {
-	case !step.awaitsNodes:
+	case !step.awaitsNodes && !step.awaitsVotes:
 		t.since = time.Time{}
 	case t.since.IsZero():
 		t.since = now
-	case now.Sub(t.since) >= quorumTimeout:
+	case now.Sub(t.since) < quorumTimeout:
+	case step.awaitsVotes:
+		step.BlockedReason = step.Waiting
+	default:
 		step.BlockedReason = step.Waiting + ". To restart all at once, set spec.hibernate to true and back to false"
 	}
 }
@@ -41,10 +44,15 @@ func (l *lastRestart) record(v Validator, now time.Time, p Policy) {
 	*l = lastRestart{name: v.Name, instance: v.Instance, deadline: now.Add(cmp.Or(p.RestartTimeout, maxViewLag))}
 }
 
-// pending returns the name of the validator until a new pod of it is online, or its time is up.
+// pending returns the name of the validator until a new pod of it is online, or its time is up. The time
+// does not end for a pod that follows the chain without voting.
 func (l *lastRestart) pending(s *State) string {
-	isBack := func(v Validator) bool { return v.Name == l.name && v.Instance != l.instance && v.Online }
-	if slices.ContainsFunc(s.Validators, isBack) || !s.Time.Before(l.deadline) {
+	isNewPod := func(v Validator) bool { return v.Name == l.name && v.Instance != l.instance }
+	isBack := func(v Validator) bool { return isNewPod(v) && v.Online && !v.IsUnheard }
+	lacksVotes := func(v Validator) bool { return isNewPod(v) && (v.owesFirstVote() || v.neverVotes()) }
+
+	isOver := !s.Time.Before(l.deadline) && !slices.ContainsFunc(s.Validators, lacksVotes)
+	if slices.ContainsFunc(s.Validators, isBack) || isOver {
 		*l = lastRestart{}
 	}
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 )
 
 // parseNetwork returns a network of validators a, b, c and so on. Each is described by its stake,
@@ -145,5 +146,41 @@ func TestNextStepStakeRange(t *testing.T) {
 	n.Forecast = converge.NewForecast(risingStakes(60, 60, 60, 50))
 	if s := n.Next(); formatStep(s) != "" || !strings.Contains(s.BlockedReason, "d has a third of the stake or more") {
 		t.Errorf("the step is %+v", s)
+	}
+}
+
+func TestRolloutAwaitsFirstVote(t *testing.T) {
+	for want, standing := range map[string]liveness.Standing{
+		"no vote of d has arrived":         {Counts: true, IsUnheard: true},
+		"its peers receive no votes of it": {State: liveness.Silent, IsUnheard: true},
+	} {
+		r := parseNetwork(t, true, "25ooo", "25ooo", "25ooo", "1onn")
+		r.Validators[3] = r.Validators[3].WithStanding(standing)
+
+		if step := r.Next(); step.Release != nil || !strings.Contains(step.Waiting+step.BlockedReason, want) {
+			t.Errorf("got %+v, want no restart and %q", step, want)
+		}
+	}
+}
+
+func TestRolloutRepairsSilentValidators(t *testing.T) {
+	for _, stake := range []string{"25", "60"} {
+		r := parseNetwork(t, true, "20ooo", "20ooo", stake+"ooo", stake+"ooo")
+		for _, i := range []int{2, 3} {
+			r.Validators[i] = r.Validators[i].WithStanding(liveness.Standing{State: liveness.Silent})
+		}
+
+		if step := r.Next(); fmt.Sprint(step.Release) != "[c]" {
+			t.Errorf("stake %s: got %+v, want the restart of c", stake, step)
+		}
+	}
+}
+
+func TestRolloutPassesStrandedArchive(t *testing.T) {
+	r := parseNetwork(t, false, "25ooo", "25ooo", "25ooo", "25ooo", "0dnn")
+	r.Validators[4].IsStranded = true
+
+	if step := r.Next(); fmt.Sprint(step.Release) != "[a]" {
+		t.Errorf("got %+v, want the restart of a", step)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifests/placement"
 	"github.com/posnet/posnet/internal/testkits/convergetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
@@ -40,6 +41,7 @@ func TestRandomOperations(t *testing.T) {
 		"restart", "eviction", "refused eviction", "permitted pause", "replacement", "refused replacement", "removal",
 		"scale down", "stake record", "rejected record", "settings record", "jail", "return", "ban",
 		"repair of RolloutBlocked", "rollout restart", "lost volume", "disconnection", "crashed container", "Event Hibernated",
+		"drained host", "blocked drain", "silent host", "forced deletion", "replaced host",
 	} {
 		if counts[event] == 0 && seeds >= 100 {
 			t.Errorf("no run has the event %q", event)
@@ -181,6 +183,36 @@ func TestMutations(t *testing.T) {
 				}
 			}},
 			[]string{"invariant 1", "the restart of"},
+		},
+		"a host is known only by its pod": {
+			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
+				for i := range s.ValidatorStatuses {
+					s.ValidatorStatuses[i].Host = ""
+				}
+			}},
+			[]string{"invariant 7"},
+		},
+		"a status has no age": {
+			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) { s.LastHeartbeatTime = nil }},
+			[]string{"invariant 4", "s old"},
+		},
+		"budgets judge single validators": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.AwaitsHost = false })},
+			[]string{"invariant 8"},
+		},
+		"critical validators are evicted together": {
+			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
+				if a.Budget != nil && len(s.Validators) == 2 && *s.Spec.Disruption.AllowQuorumLoss {
+					a.Budget.MaxUnavailable = a.Budget.NonCritical
+				}
+			}},
+			[]string{"invariant 6", "copies of the chain"},
+		},
+		"later validators are in no term": {
+			convergetest.Mutation{LacksTerm: func(t placement.Term) bool { return t.IsRest }}, []string{"invariant 9", "is empty"},
+		},
+		"zones are in no term": {
+			convergetest.Mutation{LacksTerm: func(t placement.Term) bool { return t.PerZone }}, []string{"invariant 9", "the zone"},
 		},
 		"the phase follows the spec": {
 			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {

@@ -2,11 +2,13 @@ package converge
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -91,7 +93,7 @@ func (m *recordMemory) isRejected(key types.PublicKey) bool {
 func (m *recordMemory) departed(s *State) []string {
 	earlier := m.goneAt
 	m.goneAt = map[string]uint64{}
-	if s.IsFrozen || s.Chain == nil {
+	if s.IsFrozen || s.Chain == nil || s.Submissions.MayLackEarlier {
 		return nil
 	}
 
@@ -133,6 +135,16 @@ func (m *recordMemory) submit(s *State, excused stakeplan.Maintenance, a *Action
 		a.Records = retry
 	}
 	m.addInFlight(a.Records, s.Time)
+}
+
+// explainIdleChain says how to get the blocks that changes wait for. With staking, the nodes make them. Without it,
+// they would pack the users' records against the builder rule.
+func explainIdleChain(s *State, p Policy, a *Actions) {
+	isChanging := len(a.Records) > 0 || slices.ContainsFunc(s.Validators, func(v Validator) bool { return v.IsLeaving })
+	if isChanging && s.Chain.Staking == nil && s.hasQuorum() {
+		a.report(fmt.Sprintf("this waits for blocks, but the builder rule makes none: send transfers, or run \"%s mine %d\"",
+			p.Command, quorum.WeightDelay))
+	}
 }
 
 // afterEarlierChanges withholds changes of stake while others are on their way. Their order is safe only for the

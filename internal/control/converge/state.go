@@ -21,15 +21,17 @@ type Policy struct {
 	RestartTimeout time.Duration
 	// Revision is what messages call the settings of a node.
 	Revision string
+	// Command is the program that messages advise.
+	Command string
 }
 
 // The policies.
 var (
 	// Cluster is that of the operator. A pod can need minutes for its host and its image.
-	Cluster = Policy{Revision: "template"}
+	Cluster = Policy{Revision: "template", Command: "kubectl posnet"}
 	// Local is that of laptop and simulator. A restart takes longer than its timeout only if the network has other
 	// problems, such as a lost quorum.
-	Local = Policy{QuickRestarts: true, RestartTimeout: 15 * time.Second, Revision: "configuration"}
+	Local = Policy{QuickRestarts: true, RestartTimeout: 15 * time.Second, Revision: "configuration", Command: "posnet"}
 )
 
 // State is what a driver has observed.
@@ -81,6 +83,10 @@ type Validator struct {
 	HasRun  bool   // it has responded to any poll
 	Height  uint64 // of its newest block; 0 if it has not responded
 
+	State      liveness.State // see liveness.Standing
+	IsUnheard  bool           // its peers await its first vote
+	IsStranded bool           // it is an archive that no template can make ready
+
 	// Applied is true if the StatefulSet has the desired template and does not hold its pod at an earlier revision.
 	Applied    bool
 	IsReleased bool // its StatefulSet replaces the pod after any change of the template
@@ -92,6 +98,9 @@ type Validator struct {
 	PodReady bool
 	ReadyFor time.Duration // since the pod has last become ready; 0 if it is not
 
+	Host       string // of the pod, or with AwaitsHost of its volume; empty: none
+	AwaitsHost bool   // the volume cannot move, and its host takes no pod
+
 	Failure       conditions.Issue // why the pod does not start; zero: it may still start
 	FailureMayEnd bool             // Failure is likely to end without intervention
 	CannotRestart string           // why a new pod would not start, such as a lost key; empty: it would
@@ -99,6 +108,24 @@ type Validator struct {
 	VolumeLoss      string    // why the data would end with the pod; empty: it would not
 	VolumeDeletedAt time.Time // with VolumeLoss
 }
+
+// WithStanding returns the validator with the result of polling its current pod.
+func (v Validator) WithStanding(s liveness.Standing) Validator {
+	v.Online = s.Counts
+	v.IsUnheard = s.IsUnheard
+	v.State = s.State
+
+	return v
+}
+
+// neverVotes reports whether the pod runs, but none of its votes has arrived.
+func (v Validator) neverVotes() bool { return v.IsUnheard && v.State == liveness.Silent }
+
+// owesFirstVote reports whether the pod is online, but has yet to show that it votes.
+func (v Validator) owesFirstVote() bool { return v.IsUnheard && v.Online }
+
+// isDispensable reports whether stopping the node is certain to take no votes from the chain.
+func (v Validator) isDispensable() bool { return !v.mayVote() || v.State.IsAbsence() }
 
 // mayVote reports whether stopping the node can take votes from the chain. A ready pod counts although it does not
 // respond, because only the way from the poller may be broken.
@@ -109,8 +136,11 @@ func (v Validator) isStuck() bool { return v.Failure.Message != "" && !v.mayVote
 
 // isFailureOutdated reports whether the pod that fails is about to be replaced, as after the revert of a bad edit.
 func (v Validator) isFailureOutdated() bool {
-	return (v.Pod == PodOld || v.Pod == PodUnknown) && v.Failure.Reason != conditions.ReasonNodeLost
+	return (v.Pod == PodOld || v.Pod == PodUnknown) && !v.lacksHost()
 }
+
+// lacksHost reports whether the pod fails for a reason that no template changes.
+func (v Validator) lacksHost() bool { return v.Failure.Reason == conditions.ReasonNodeLost }
 
 // isIrreplaceable reports whether the pod has something that a new one would lack.
 func (v Validator) isIrreplaceable() bool {

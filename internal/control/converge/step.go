@@ -58,6 +58,7 @@ type Actions struct {
 	Recheck      bool // the next step can differ although nothing else changes
 
 	restarting []string // validators that are about to be offline, whatever the poll shows
+	causes     []string // the issues of validators that Blockers cover, as State has them
 	rewrite    string   // see RolloutStep
 	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
 }
@@ -88,9 +89,12 @@ func (a *Actions) block(reason, message string) {
 	}
 }
 
-// hasBlocker reports whether a blocker names a cause.
-func (a *Actions) hasBlocker(cause string) bool {
-	return slices.ContainsFunc(a.Blockers, func(b conditions.Issue) bool { return strings.Contains(b.Message, cause) })
+// blockOnce adds the issue of a validator, unless a blocker has that cause already.
+func (a *Actions) blockOnce(issue conditions.Issue) {
+	if !slices.Contains(a.causes, issue.Message) {
+		a.Blockers = append(a.Blockers, issue)
+		a.causes = append(a.causes, issue.Message)
+	}
 }
 
 func (a *Actions) report(clause string) {
@@ -119,12 +123,13 @@ func Step(s State, m *Memory, p Policy) Actions {
 	}
 
 	m.records.update(&s)
-	isIdle, isTiming := m.idle.update(&s, m.records.isInFlight())
+	isIdle, isTiming := m.idle.update(&s, m.records.isInFlight() || s.Submissions.MayLackEarlier)
 	a.Recheck = isTiming || m.records.isInFlight()
 
 	forecast := newForecast(&s, &m.records, isIdle)
 	if len(s.Validators) > 0 {
 		a.Budget = newBudget(&s, forecast) // with the pods that are removed, which Kubernetes counts until they end
+		planDrains(&s, forecast, &a)
 	}
 
 	a.Remove = m.records.departed(&s)
@@ -152,11 +157,14 @@ func Step(s State, m *Memory, p Policy) Actions {
 		excused := rollOut(&s, m, p, forecast, &a)
 		continueTrials(&s, &a)
 		m.records.submit(&s, excused, &a)
+		if isIdle {
+			explainIdleChain(&s, p, &a)
+		}
 		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() })
 	}
 
 	if s.Spec.Paused { // nothing is attempted, so nothing is blocked
-		a.Blockers = nil
+		a.Blockers, a.causes = nil, nil
 	}
 	reportFailures(&s, &a)
 	reportVolumeLosses(&s, &a)
@@ -206,6 +214,7 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stake
 	a.rewrite = step.rewrite
 	a.IsRollingOut = step.Progress != ""
 	a.block(conditions.ReasonRolloutBlocked, step.BlockedReason)
+	a.causes = append(a.causes, step.causes...)
 	if step.BlockedReason == "" {
 		a.report(step.Progress)
 		a.report(step.Waiting)
@@ -230,10 +239,26 @@ func reportStartAndStop(s *State, a *Actions) {
 func reportFailures(s *State, a *Actions) {
 	for _, v := range s.Validators {
 		isReplaced := v.isFailureOutdated() && !a.Hold && !s.Spec.Paused
-		if v.Failure.Message != "" && !v.FailureMayEnd && !isReplaced && !a.hasBlocker(v.Failure.Message) {
-			a.Blockers = append(a.Blockers, v.Failure)
+		if v.Failure.Message != "" && !v.FailureMayEnd && !isReplaced {
+			a.blockOnce(v.Failure)
 		}
 	}
+}
+
+// failsWithTemplate reports whether the pod does not start with the desired template, and waiting will not help.
+func (v Validator) failsWithTemplate() bool {
+	return v.isStuck() && !v.FailureMayEnd && !v.isFailureOutdated() && !v.lacksHost() && !v.AwaitsHost
+}
+
+// templateFailures returns the issues that block a rollout while it waits for validators.
+func templateFailures(updating []Validator) (causes []string) {
+	for _, v := range updating {
+		if v.failsWithTemplate() {
+			causes = append(causes, v.Failure.Message)
+		}
+	}
+
+	return causes
 }
 
 // podDeletionDelay is how long a claim may be deleted without its pod before that is reported. kubectl posnet replace
@@ -243,7 +268,7 @@ const podDeletionDelay = 5 * time.Second
 func reportVolumeLosses(s *State, a *Actions) {
 	for _, v := range s.Validators {
 		switch {
-		case v.VolumeLoss == "", a.hasBlocker(v.VolumeLoss):
+		case v.VolumeLoss == "", slices.Contains(a.causes, v.VolumeLoss):
 		case s.Time.Sub(v.VolumeDeletedAt) < podDeletionDelay:
 			a.Recheck = true
 		default:
@@ -252,11 +277,11 @@ func reportVolumeLosses(s *State, a *Actions) {
 	}
 }
 
-// refuseStop explains why an irreplaceable pod keeps running.
-func refuseStop(v Validator, verb string) string {
+// refuseStop explains why an irreplaceable pod keeps running. The cause is the issue that the message covers.
+func refuseStop(v Validator, verb string) (message, cause string) {
 	if v.VolumeLoss != "" {
-		return fmt.Sprintf("%s is not %s, because it would lose its volume: %s", v.Name, verb, v.VolumeLoss)
+		return fmt.Sprintf("%s is not %s, because it would lose its volume: %s", v.Name, verb, v.VolumeLoss), v.VolumeLoss
 	}
 
-	return fmt.Sprintf("%s is not %s, because it could not start again: %s", v.Name, verb, v.CannotRestart)
+	return fmt.Sprintf("%s is not %s, because it could not start again: %s", v.Name, verb, v.CannotRestart), v.CannotRestart
 }

@@ -107,6 +107,7 @@ func TestBudgets(t *testing.T) {
 		},
 	} {
 		s := healthyState(tt.stakes...)
+		s.Spec.Disruption.AllowQuorumLoss = ptr.To(tt.critical == "") // otherwise, they have no budgets of their own
 		if tt.change != nil {
 			tt.change(s)
 		}
@@ -229,6 +230,41 @@ func TestNodeLeavesWhenTheOthersHaveItsBlocks(t *testing.T) {
 
 		if a := converge.Step(*s, &memory, converge.Cluster); (len(a.Remove) > 0) != poll.isRemoved || !poll.isRemoved && !a.Recheck {
 			t.Errorf("%+v: got %+v", poll, a)
+		}
+	}
+}
+
+func TestHibernationDoesNotShortenTrial(t *testing.T) {
+	for readyFor, wantHeld := range map[time.Duration]bool{59 * time.Second: true, time.Minute: false} {
+		s := healthyState(9, 9, 9, 9)
+		s.Spec.Hibernate, s.Spec.Disruption.MinReadySeconds = true, 60
+		outdate(s)
+
+		first := &s.Validators[0]
+		first.Applied, first.IsReleased, first.Pod, first.ReadyFor = true, true, converge.PodCurrent, readyFor
+
+		a := converge.Step(*s, &converge.Memory{}, converge.Policy{})
+		if got := a.Holds(s.Validators[1]); got != wantHeld {
+			t.Errorf("after %v, the next validator keeps its template: %t, want %t", readyFor, got, wantHeld)
+		}
+	}
+}
+
+func TestIdleChainIsExplained(t *testing.T) {
+	for _, policy := range []converge.Policy{converge.Cluster, converge.Local} {
+		s := healthyState(9, 9, 9, 9)
+		s.Chain.Staking = nil
+		s.Validators[3].Stake, s.Desired[3].Stake = 10, 10
+
+		var memory converge.Memory
+		for elapsed := time.Duration(0); elapsed < time.Minute; elapsed += 5 * time.Second {
+			progress := strings.Join(converge.Step(*s, &memory, policy).Progress, "; ")
+			if strings.Contains(progress, `run "`+policy.Command+` mine 2"`) != (elapsed > 30*time.Second) {
+				t.Errorf("after %v, the status says %q", elapsed, progress)
+			}
+
+			s.Time = s.Time.Add(5 * time.Second)
+			s.PollTime = s.Time
 		}
 	}
 }

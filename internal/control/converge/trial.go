@@ -3,8 +3,6 @@ package converge
 import (
 	"slices"
 	"time"
-
-	"github.com/posnet/posnet/controllers/conditions"
 )
 
 // A validator is on trial from its release or failure until its pod has shown that the template works. Only meanwhile may its
@@ -22,12 +20,12 @@ func (v Validator) runsTemplate() bool { return v.Pod == PodCurrent && v.Failure
 
 // hasPassed reports whether a validator with the desired template lets a rollout continue.
 func (v Validator) hasPassed(minReady time.Duration) bool {
-	return v.runsTemplate() && v.Online && v.PodReady && v.ReadyFor >= minReady
+	return v.runsTemplate() && v.Online && !v.IsUnheard && v.PodReady && v.ReadyFor >= minReady
 }
 
 // mayBlameTemplate reports whether a failure of the pod would be an argument against its template.
 func (v Validator) mayBlameTemplate() bool {
-	return v.isOnTrial() && v.CannotRestart == "" && v.Failure.Reason != conditions.ReasonNodeLost
+	return v.isOnTrial() && v.CannotRestart == ""
 }
 
 // isTemplateInDoubt reports whether a validator on trial has not started. It need not be online, because it may wait
@@ -52,6 +50,13 @@ func continueTrials(s *State, a *Actions) {
 
 // suspendTrials gives the desired template to all validators of a hibernating network, unless it has not worked for one.
 func suspendTrials(s *State, a *Actions) {
-	a.Trial = names(s.Validators, func(v Validator) bool { return v.mayBlameTemplate() && !(v.runsTemplate() && v.PodReady) })
+	isRollingOut := slices.ContainsFunc(s.Validators, func(v Validator) bool { return !v.Applied && !v.IsNew })
+
+	a.Trial = names(s.Validators, func(v Validator) bool {
+		// A revert can return to a template whose trial an edit has interrupted.
+		v.IsReleased = v.IsReleased || isRollingOut && v.Pod == PodCurrent && !v.isIrreplaceable()
+		hasWorked := v.runsTemplate() && v.PodReady && v.ReadyFor >= s.minReady() && !v.IsUnheard
+		return v.mayBlameTemplate() && !hasWorked
+	})
 	a.updatesAll = len(a.Trial) == 0
 }

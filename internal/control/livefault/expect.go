@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 )
@@ -37,7 +38,8 @@ func (p Plan) outlook() (text string, continues bool) {
 	var total uint64
 	stakes := map[int]uint64{}
 	votes := func(name string) bool {
-		return groups[name] > 0 && n.status(name).Online && !slices.Contains(silent, name)
+		v := n.status(name)
+		return groups[name] > 0 && v.Online && v.Absence == "" && !slices.Contains(silent, name)
 	}
 	for _, v := range n.weights() {
 		total += v.Stake
@@ -55,7 +57,7 @@ func (p Plan) outlook() (text string, continues bool) {
 		if converge.Liveness(&n.Status, func(v v1alpha1.ValidatorStatus) bool { return isMember(v.Name) }).LacksProposer() {
 			return "the validators that vote are new and cannot propose yet: the chain halts", false
 		}
-		return p.describeQuorum(isMember), true
+		return p.describeQuorum(isMember) + n.warnOfEdit(isMember), true
 	}
 
 	switch {
@@ -65,6 +67,23 @@ func (p Plan) outlook() (text string, continues bool) {
 		return "no group has a quorum: the chain halts", false
 	}
 	return "the validators that vote have no quorum: the chain halts", false
+}
+
+// warnOfEdit returns a clause if a group is no quorum with the stakes of the spec. The control loop holds back such a
+// change, but cannot withdraw one that it has submitted. With staking, the chain itself holds it back.
+func (n Network) warnOfEdit(isMember func(name string) bool) string {
+	var stake, total int64
+	for _, v := range n.Status.ValidatorStatuses {
+		total += v.Stake
+		if isMember(v.Name) {
+			stake += v.Stake
+		}
+	}
+
+	if n.Spec.Staking != nil || total == 0 || quorum.IsReached(stake, total) {
+		return ""
+	}
+	return ", unless the new stakes were submitted before the fault"
 }
 
 func (p Plan) describeQuorum(isMember func(name string) bool) string {

@@ -72,6 +72,7 @@ func (n Network) Plan(requests []Request, now time.Time) Plan {
 
 func (p *Plan) add(r Request, f testfault.Fault) {
 	rule := f.Rule()
+	rule.Stop = testfault.Listed([]testfault.Fault{f}, testfault.Stop)
 	rule.Notice = message.FaultNotice{Fault: r.label(), Until: message.Timestamp(types.TimeOf(r.Until))}
 
 	p.faults = append(p.faults, f)
@@ -102,6 +103,3 @@ func (p Plan) IsEmpty() bool { return len(p.faults) == 0 }
 func HasOrder(s *message.Status) bool {
 	return s != nil && s.Faults != nil && s.Faults.Test == orderName
 }
-
-// IsWithholding reports whether a node sends no votes on the order of a plan, although it looks healthy.
-func IsWithholding(s *message.Status) bool { return HasOrder(s) && s.Faults.Withhold != nil }

@@ -20,7 +20,6 @@ const (
 	renewInterval = 10 * time.Second
 
 	absentOperator = "the operator was absent, and nodes end their faults after 30s without it"
-	noEvidence     = "no evidence yet against "
 )
 
 // Status returns the state of each request, and of the faults that nodes still have. nodes has the status of those that
@@ -71,6 +70,9 @@ func (p Plan) observe(s *v1alpha1.FaultStatus, f testfault.Fault, nodes map[stri
 	if names := p.findLeaks(f, func(name string) bool { return slices.Contains(missed[name], s.Fault) }); len(names) > 0 {
 		s.Gap = cmp.Or(s.Gap, testfault.ListNames(names)+" ran without it for some time")
 	}
+	if name := p.findLateLink(f, nodes); name != "" && before.State == v1alpha1.FaultActive {
+		s.Gap = cmp.Or(s.Gap, name+" has an earlier release, so its link to a new node begins without the fault")
+	}
 	if name := p.findSoleCommitter(f, nodes); name != "" {
 		s.Gap = cmp.Or(s.Gap, name+" has a quorum of its own and an earlier release, so it still commits blocks")
 	}
@@ -80,8 +82,11 @@ func (p Plan) observe(s *v1alpha1.FaultStatus, f testfault.Fault, nodes map[stri
 			return
 		}
 	}
+
+	unproven := p.findUnproven(f, nodes)
 	s.State = v1alpha1.FaultActive
-	s.Message = p.expect(f) + p.remark(f, nodes)
+	s.AwaitsEvidence = len(unproven) > 0
+	s.Message = p.expect(f) + p.remark(f, unproven)
 
 	if !p.network.IsDisposable && f.Field != testfault.Stop {
 		s.RenewTime = metav1.NewTime(p.now.Truncate(renewInterval))
@@ -113,6 +118,29 @@ func (p Plan) findSoleCommitter(f testfault.Fault, nodes map[string]*message.Sta
 	return ""
 }
 
+// findLateLink returns a node that must cut or delay what it sends to one that an edit has just added. Releases up to
+// 0.2.0 read no fault file, and accept an order only for the peers that they know.
+func (p Plan) findLateLink(f testfault.Fault, nodes map[string]*message.Status) string {
+	n := p.network
+	if n.Status.ObservedGeneration == n.Generation {
+		return ""
+	}
+
+	names := n.names()
+	added := slices.DeleteFunc(topology.ValidatorNames(&n.Spec), func(name string) bool { return slices.Contains(names, name) })
+	faulty := testfault.Apply([]testfault.Fault{f}, slices.Concat(names, added))
+
+	for _, name := range names {
+		order, _ := faulty.Order(orderName, name)
+		isImpaired := func(peer string) bool { return slices.Contains(order.Cut, peer) || order.Delay[peer] > 0 }
+
+		if testfault.IsOldNode(nodes[name]) && slices.ContainsFunc(added, isImpaired) {
+			return name
+		}
+	}
+	return ""
+}
+
 // findLeaks returns the nodes that have missed a fault in which they have a part. One end can disconnect a link.
 func (p Plan) findLeaks(f testfault.Fault, hasMissed func(name string) bool) []string {
 	faulty := testfault.Apply([]testfault.Fault{f}, p.network.names())
@@ -129,21 +157,32 @@ func (p Plan) findLeaks(f testfault.Fault, hasMissed func(name string) bool) []s
 }
 
 // remark returns why an active fault may have less effect than it announces, as the end of its message.
-func (p Plan) remark(f testfault.Fault, nodes map[string]*message.Status) string {
+func (p Plan) remark(f testfault.Fault, unproven []string) string {
 	names := p.network.names()
 	removed := slices.DeleteFunc(slices.Clone(f.Validators), func(name string) bool { return slices.Contains(names, name) })
 	delays := slices.DeleteFunc(slices.Clone(p.faults), func(other testfault.Fault) bool { return other.Field != testfault.Delay })
-	unproven := slices.DeleteFunc(slices.Clone(f.Validators), func(name string) bool { return hasEvidence(nodes, name) })
 
 	switch {
 	case len(removed) > 0:
 		return "; not in the network: " + testfault.ListNames(removed)
 	case f.Field == testfault.Delay && len(delays) > 1:
 		return "; where delays overlap, only the longest counts"
-	case f.Field == testfault.Equivocate && len(unproven) > 0:
-		return "; " + noEvidence + testfault.ListNames(unproven) + ": that needs a vote while the fault lasts"
+	case len(unproven) > 0:
+		return "; no evidence yet against " + testfault.ListNames(unproven) + ": that needs a vote while the fault lasts"
 	}
 	return ""
+}
+
+// findUnproven returns the validators of the network that a fault makes equivocate, and against which no node has evidence.
+func (p Plan) findUnproven(f testfault.Fault, nodes map[string]*message.Status) []string {
+	if f.Field != testfault.Equivocate {
+		return nil
+	}
+
+	names := p.network.names()
+	return slices.DeleteFunc(slices.Clone(f.Validators), func(name string) bool {
+		return !slices.Contains(names, name) || hasEvidence(nodes, name)
+	})
 }
 
 func hasEvidence(nodes map[string]*message.Status, against string) bool {
@@ -157,7 +196,9 @@ func hasEvidence(nodes map[string]*message.Status, against string) bool {
 
 // LacksEvidence reports whether an order to equivocate has had no effect so far. The status can be nil.
 func LacksEvidence(s *v1alpha1.FaultStatus) bool {
-	return s != nil && strings.Contains(s.Message, noEvidence)
+	const legacyRemark = "no evidence yet against " // release 0.3.0 lacks the field
+
+	return s != nil && (s.AwaitsEvidence || strings.Contains(s.Message, legacyRemark))
 }
 
 // findEnding returns one entry for all faults that are withdrawn, if nodes still have any.

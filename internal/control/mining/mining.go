@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -70,9 +71,13 @@ type Options struct {
 	Network  func() Network // called for each poll
 	Interval time.Duration  // between two polls
 	Report   func(Progress) // called after each change
+
+	// OutlastsHalts waits up to a minute for a halt to end, as that of a test does without the caller.
+	OutlastsHalts bool
 }
 
 // Run mines p.Blocks blocks, or resumes a run if p has a target. It returns when all online nodes have the blocks.
+// The first proposer has the records that were in the pool of any online node at the call.
 // Each order replaces the previous one, so the runs of a network must not overlap.
 func Run(ctx context.Context, p Progress, o Options) error {
 	if err := CheckBlocks(p.Blocks); err != nil {
@@ -125,6 +130,10 @@ func (r *run) step(ctx context.Context) (isDone bool, err error) {
 	}
 	if err := r.checkHalt(halt); err != nil || halt != nil && !r.hasStarted {
 		return false, err
+	}
+
+	if !r.hasStarted {
+		sharePools(ctx, seen)
 	}
 	return false, r.order(ctx, seen.absent())
 }
@@ -187,12 +196,17 @@ func (r *run) advance(seen observation) {
 
 // checkHalt returns an error if the chain has stood still for too long.
 func (r *run) checkHalt(halt error) error {
+	timeout := haltTimeout
+	if r.OutlastsHalts {
+		timeout = stallTimeout
+	}
+
 	switch {
 	case halt == nil:
 		r.haltedAt = time.Time{}
 	case r.haltedAt.IsZero():
 		r.haltedAt = time.Now()
-	case time.Since(r.haltedAt) >= haltTimeout:
+	case time.Since(r.haltedAt) >= timeout:
 		return halt
 	}
 
@@ -202,13 +216,14 @@ func (r *run) checkHalt(halt error) error {
 	return nil
 }
 
-// checkLagging reports whether all online nodes have the target. A node that stays without a quorum is not online.
+// checkLagging reports whether all online nodes have the target. A node that stays behind for a reason is not online.
 func (r *run) checkLagging(seen observation) (isDone bool, err error) {
 	waited := time.Since(r.advancedAt)
 
 	for _, n := range seen.responding() {
 		switch {
 		case n.status.Height >= r.progress.Target, n.isCutOff(), n.status.Halt != nil && waited >= haltTimeout:
+		case liveness.StaysBehind(n.status):
 		case waited >= stallTimeout:
 			return false, fmt.Errorf("%s has been at height %d for %v: see its logs", n.Name, n.status.Height, stallTimeout)
 		default:

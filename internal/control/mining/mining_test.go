@@ -3,6 +3,7 @@ package mining_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -31,6 +32,30 @@ func startNetwork(t *testing.T) *testNetwork {
 		t.Fatal(err)
 	}
 	d.Spec.Validators = d.Spec.Validators[:2]
+	return startDesign(t, d)
+}
+
+// startValidators starts a network like that of the sample dev, with other stakes.
+func startValidators(t *testing.T, stakes ...int64) *testNetwork {
+	t.Helper()
+
+	d, err := topologytest.Sample("dev")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	template := d.Spec.Validators[0]
+	d.Spec.Validators = nil
+	for i, stake := range stakes {
+		template.Name = fmt.Sprintf("v%d", i)
+		template.Stake = stake
+		d.Spec.Validators = append(d.Spec.Validators, template)
+	}
+
+	return startDesign(t, d)
+}
+
+func startDesign(t *testing.T, d *topologytest.Design) *testNetwork {
 	d.Spec.Builder.When = "false"
 
 	n := &testNetwork{Network: inprocess.Start(t, d, 0)}
@@ -107,6 +132,30 @@ func TestQuorumLostMidway(t *testing.T) {
 	n := startNetwork(t)
 
 	wantError(t, n.mine(t.Context(), message.MaxMiningBlocks, n.Nodes[1].Stop), "the chain is halted: only")
+}
+
+func TestMiningOutlastsHalt(t *testing.T) {
+	suitetest.FullOnly(t, "waits for timeouts in real time")
+	t.Parallel()
+	n := startNetwork(t)
+	n.Nodes[1].Stop()
+
+	// The halt lasts for twice the time after which mining usually gives up.
+	start := time.Now()
+	endHalt := sync.OnceFunc(n.Nodes[1].Start)
+	err := mining.Run(t.Context(), mining.Progress{Blocks: 1}, mining.Options{
+		Interval: 50 * time.Millisecond, Report: func(mining.Progress) {}, OutlastsHalts: true,
+		Network: func() mining.Network {
+			if time.Since(start) > 6*time.Second {
+				endHalt()
+			}
+			return n.view
+		},
+	})
+
+	if head := n.Nodes[0].Backend().Head(); err != nil || head != 1 {
+		t.Errorf("the chain has %d blocks: %v", head, err)
+	}
 }
 
 func TestOtherAuthority(t *testing.T) {

@@ -71,6 +71,26 @@ func (n observedNode) isSilenced(peers int) bool {
 	return n.status.Faults.Withhold != nil || n.droppedLinks() >= max(peers, 1)
 }
 
+// canSendTo reports whether no fault drops the messages of a responding node to another one.
+func (n observedNode) canSendTo(other observedNode) bool {
+	sent, received := n.linkFault(other.Name), other.linkFault(n.Name)
+	return !sent.Cut && !sent.Disconnected && !received.Disconnected
+}
+
+// linkFault returns the fault of a responding node for the link to a peer, or the zero value.
+func (n observedNode) linkFault(peer string) message.LinkFault {
+	if n.status.Faults == nil {
+		return message.LinkFault{}
+	}
+
+	for _, l := range n.status.Faults.Links {
+		if l.Validator == peer {
+			return l
+		}
+	}
+	return message.LinkFault{}
+}
+
 func (n observedNode) droppedLinks() (count int) {
 	if n.status.Faults == nil {
 		return 0

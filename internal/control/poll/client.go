@@ -2,6 +2,7 @@ package poll
 
 import (
 	"context"
+	"errors"
 
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -35,3 +36,19 @@ type Transport interface {
 	// Broadcast submits a record to nodes, and ignores their responses.
 	Broadcast(ctx context.Context, nodes []*Node, r *types.Record)
 }
+
+// Connector is a Transport that can open further connections. A probe needs them for requests that wait, or that start
+// a stream. Without them, it compares no responses: simulated nodes all run the same code.
+type Connector interface {
+	// Connect calls use with a new connection to a node, if it can make one. The connection ends with ctx.
+	Connect(ctx context.Context, n *Node, use func(Socket))
+}
+
+// Socket is a websocket to a node. It must not be used after an error.
+type Socket interface {
+	Send(message.Request) error
+	Receive() (frame []byte, err error)
+}
+
+// ErrTooLarge is the error of a Socket whose frame exceeds the limit for nodes that are not trusted.
+var ErrTooLarge = errors.New("a response is too large")

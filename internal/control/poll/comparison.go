@@ -4,16 +4,19 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 // These limit the requests of one poll. Nodes and queries take turns.
 const (
-	comparedNodes  = 4
-	queriesPerPoll = 3
+	comparedNodes   = 4
+	queriesPerPoll  = 3
+	accountsPerPoll = 3
 	// oldSubjectPeriod is the number of polls of which one asks about the first subject: nodes read old blocks from
 	// their disks, and new ones from memory.
 	oldSubjectPeriod = 3
@@ -29,7 +32,8 @@ type Caller interface {
 type comparison struct {
 	first, newest subject // zero: none yet
 	polls         int
-	contradiction string // it stays, because a test can skip an observation
+	accounts      []types.Account // that the test has read so far; it can name only the dev accounts
+	contradiction string          // it stays, because a test can skip an observation
 }
 
 // response is that of one node to a query.
@@ -62,10 +66,7 @@ func (m *comparison) run(ctx context.Context, t Transport, p *Poller) (matches i
 		return 0, ""
 	}
 
-	all := s.queries(p.head.Status)
-	for i := range queriesPerPoll {
-		q := all[(m.polls+m.polls/len(all)+i*len(all)/queriesPerPoll)%len(all)]
-
+	for _, q := range m.selectQueries(s, p.head.Status) {
 		n, text := compareResponses(collect(ctx, t, nodes, q))
 		if matches += n; text != "" {
 			args, _ := json.Marshal(q.args) // has only numbers and texts
@@ -75,6 +76,30 @@ func (m *comparison) run(ctx context.Context, t Transport, p *Poller) (matches i
 	}
 
 	return matches, m.contradiction
+}
+
+// addAccounts adds accounts to those that are compared for the rest of the test.
+func (m *comparison) addAccounts(accounts map[string]types.Account) {
+	for _, name := range slices.Sorted(maps.Keys(accounts)) {
+		if !slices.Contains(m.accounts, accounts[name]) {
+			m.accounts = append(m.accounts, accounts[name])
+		}
+	}
+}
+
+// selectQueries returns those whose turn it is.
+func (m *comparison) selectQueries(s subject, network *message.Status) (selected []query) {
+	for i := range min(accountsPerPoll, len(m.accounts)) {
+		account := m.accounts[(m.polls*accountsPerPoll+i)%len(m.accounts)]
+		selected = append(selected, accountQueries(account, network)...)
+	}
+
+	all := s.queries(network)
+	for i := range queriesPerPoll {
+		selected = append(selected, all[(m.polls+m.polls/len(all)+i*len(all)/queriesPerPoll)%len(all)])
+	}
+
+	return selected
 }
 
 func collect(ctx context.Context, t Transport, nodes []*Node, q query) (responses []response) {

@@ -56,3 +56,12 @@ func FuzzResponses(f *testing.F) {
 		}
 	})
 }
+
+// This takes forever if a level compares a field twice.
+func TestDeepResponses(t *testing.T) {
+	deep := strings.Repeat(`{"a":1,"status":`, 100) + "1" + strings.Repeat("}", 100)
+
+	if matches, text := compareResponses(parseResponses(deep, deep)); matches != 2 {
+		t.Errorf("got %d matches: %s", matches, text)
+	}
+}

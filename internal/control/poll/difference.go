@@ -45,7 +45,12 @@ func findDifference(path string, value, other any) *difference {
 }
 
 func compareObjects(path string, a, b map[string]any) *difference {
-	for _, key := range slices.Sorted(maps.Keys(a)) {
+	keys := slices.Sorted(maps.Keys(a))
+	if i := slices.Index(keys, "status"); i > 0 { // it explains the other differences of a response
+		keys[0], keys[i] = keys[i], keys[0]
+	}
+
+	for _, key := range keys {
 		if other, isShared := b[key]; isShared {
 			if d := findDifference(path+"."+key, a[key], other); d != nil {
 				return d
@@ -79,7 +84,8 @@ func formatValue(value any) string {
 	return printable.Line(string(text), maxValueBytes)
 }
 
-// deleteField deletes a field such as "validators.online". A list on the path stands for all its items.
+// deleteField deletes a field such as "validators.online". A list on the path stands for all its items, and a
+// final * for all fields.
 func deleteField(value any, path string) {
 	switch v := value.(type) {
 	case []any:
@@ -89,8 +95,35 @@ func deleteField(value any, path string) {
 	case map[string]any:
 		if key, rest, isNested := strings.Cut(path, "."); isNested {
 			deleteField(v[key], rest)
+		} else if key == "*" {
+			clear(v)
 		} else {
 			delete(v, key)
 		}
 	}
+}
+
+// listFields returns the paths of all fields of a value, such as ".blocks.hash".
+func listFields(value any) map[string]bool {
+	paths := map[string]bool{}
+
+	var add func(path string, value any)
+	add = func(path string, value any) {
+		switch v := value.(type) {
+		case []any:
+			for _, item := range v {
+				add(path, item)
+			}
+		case map[string]any:
+			for key, field := range v {
+				if len(path)+len(key) < maxValueBytes { // a faulty node could nest long names
+					paths[path+"."+key] = true
+					add(path+"."+key, field)
+				}
+			}
+		}
+	}
+	add("", value)
+
+	return paths
 }

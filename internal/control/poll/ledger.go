@@ -17,6 +17,7 @@ func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders
 	}
 	if o.Blocks == 0 { // no test runs
 		p.comparison = comparison{}
+		p.probe = nil
 	}
 	if p.head == nil {
 		return l
@@ -37,6 +38,7 @@ func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders
 			}
 		})
 		l.Votes = p.readVotes(ctx, t)
+		p.comparison.addAccounts(o.Accounts)
 		l.Matches, l.Contradiction = p.comparison.run(ctx, t, p)
 	}
 

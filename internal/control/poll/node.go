@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -18,9 +19,10 @@ type Node struct {
 	Key      types.PublicKey
 	Instance string
 
-	State    State
-	Err      error  // Status is nil because of this failed request
-	Mismatch string // Status is nil because another node responds at this address; says which
+	State    State             // by its own report
+	Standing liveness.Standing // by those of all nodes
+	Err      error             // Status is nil because of this failed request
+	Mismatch string            // Status is nil because another node responds at this address; says which
 
 	timeouts int // of the last polls, in a row
 	history  conditions.NodeHistory

@@ -105,12 +105,10 @@ func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result 
 		}
 	}
 
+	p.assess()
+
 	r := Result{Nodes: make([]Node, len(p.nodes)), Lists: p.lists.Lists}
-	expectsQuorum := p.isQuorumResponding()
 	for i, n := range p.nodes {
-		n.IsIsolated = expectsQuorum && n.lacksQuorum()
-		n.IsAbsent = n.Status != nil && (n.timeouts > 0 || n.Status.Height < p.required.height)
-		n.State = n.state()
 		r.Nodes[i] = *n
 		if n == p.head {
 			r.Head = &r.Nodes[i]
@@ -122,6 +120,21 @@ func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result 
 
 // Head returns the node with the confirmed height at the last poll; nil: no node responded.
 func (p *Poller) Head() *Node { return p.head }
+
+// Voter returns the head, or an equally high node that counts if the head does not. A node that is cut off accepts
+// records that no block includes.
+func (p *Poller) Voter() *Node {
+	if p.head == nil || p.head.Standing.Counts {
+		return p.head
+	}
+
+	for _, n := range p.nodes {
+		if n.Standing.Counts && n.Status.Height >= p.confirmedHeight {
+			return n
+		}
+	}
+	return p.head
+}
 
 func (p *Poller) findHead() *Node {
 	list := make([]conditions.Node, len(p.nodes))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -18,6 +19,12 @@ type probe struct {
 	network message.Status // of a peer, at the beginning
 	key     types.PrivateKey
 	kept    int // number of rules
+
+	first   *probe // the test's first complete probe of the node, whose results the node must still have; nil: none
+	sweep   *sweep // of the current rule; nil: it has none so far
+	matches int    // responses of complete sweeps
+
+	progressTime time.Time // when the node last kept a rule, or a sweep advanced
 }
 
 // trial is a probe during one poll.
@@ -26,6 +33,8 @@ type trial struct {
 	ctx        context.Context
 	node, peer Client
 	hasStake   bool
+
+	sweeps sweeper
 }
 
 // errAccepted ends a probe at once. After other errors, the next poll tries the rule again.
@@ -37,22 +46,51 @@ func (p *Poller) runProbe(ctx context.Context, t Transport, order testrun.ProbeO
 
 	node := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name == order.Node })
 	peer := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name != order.Node })
+	if p.probe != nil && p.probe.order == order {
+		result.ProgressTime = p.probe.progressTime
+	}
 	if node < 0 || peer < 0 {
+		result.IsPeerFault = node >= 0
 		return result
 	}
 
 	if p.probe == nil || p.probe.order != order {
 		key := types.NewPrivateKey(types.SumHash(fmt.Append(nil, p.network.ID, p.polledAt.UnixNano())))
-		p.probe = &probe{order: order, network: *p.nodes[peer].Status, key: key}
+		p.probe = &probe{order: order, network: *p.nodes[peer].Status, key: key, first: p.probe.firstOf(order.Node)}
+		p.probe.progressTime = p.polledAt
 	}
+	before := p.probe.progress()
+	sweeps := sweeper{ctx: ctx, transport: t, node: p.nodes[node], peer: p.nodes[peer], busy: p.comparison.first.account}
 
 	t.Query(ctx, p.nodes[node], func(ctx context.Context, nodeClient Client) {
 		t.Query(ctx, p.nodes[peer], func(ctx context.Context, peerClient Client) {
-			result = trial{p.probe, ctx, nodeClient, peerClient, p.nodes[node].Stake > 0}.run()
+			result = trial{p.probe, ctx, nodeClient, peerClient, p.nodes[node].Stake > 0, sweeps}.run()
 		})
 	})
 
+	if p.probe.progress() != before {
+		p.probe.progressTime = p.polledAt
+	}
+	result.ProgressTime = p.probe.progressTime
+
 	return result
+}
+
+// firstOf returns the first complete probe of a node, given the newest probe. Both can be nil.
+func (p *probe) firstOf(node string) *probe {
+	if p == nil || p.order.Node != node || p.kept < len(probeRules) {
+		return nil
+	}
+	return cmp.Or(p.first, p)
+}
+
+// progress returns the numbers of rules and of requests that the node has passed, and of the tries that lead to
+// skipping the current request.
+func (p *probe) progress() [3]int {
+	if p.sweep == nil {
+		return [3]int{p.kept}
+	}
+	return [3]int{p.kept, p.sweep.done, p.sweep.skewed}
 }
 
 // run stops at the first rule that the node has not kept yet.
@@ -61,12 +99,13 @@ func (t trial) run() testrun.ProbeResult {
 		if err := rule.try(t); err != nil {
 			return testrun.ProbeResult{
 				Order: t.order, Rule: rule.text, Evidence: err.Error(), IsBroken: errors.Is(err, errAccepted),
+				IsPeerFault: errors.Is(err, errPeer),
 			}
 		}
 		t.kept++
 	}
 
-	return testrun.ProbeResult{Order: t.order}
+	return testrun.ProbeResult{Order: t.order, Matches: t.matches}
 }
 
 // submit sends a valid record.
@@ -87,6 +126,28 @@ func (t trial) expectRejection(r *types.Record) error {
 		return fmt.Errorf("%w record %s, which is %s", errAccepted, r.ID().Short(), known.State)
 	}
 	return fmt.Errorf("it has not rejected record %s", r.ID().Short()) // it may be overloaded
+}
+
+// expectAllOrNone sends a valid record to the node together with an invalid one.
+func (t trial) expectAllOrNone(valid, invalid *types.Record) error {
+	caller, ok := t.node.(Caller)
+	if !ok {
+		return nil
+	}
+
+	var refusal *message.Error
+	err := caller.Do(t.ctx, message.OpMerge, arguments{"pool": []*types.Record{valid, invalid}}, nil)
+	if !errors.As(err, &refusal) || refusal.IsTemporary() {
+		return fmt.Errorf("it has not rejected record %s", invalid.ID().Short())
+	}
+
+	if _, err = t.node.Record(t.ctx, valid.ID()); err == nil {
+		return fmt.Errorf("%w record %s of that list", errAccepted, valid.ID().Short())
+	}
+	if isNotFound(err) {
+		return nil
+	}
+	return err
 }
 
 // expectDrop sends a record that may wait in the pool, but that no block can include.
@@ -143,6 +204,23 @@ func (t trial) expectCommit(r *types.Record, balance, nonce uint64) error {
 		}
 	}
 	return nil
+}
+
+// expectMemory requires that the node still has the results of its first probe.
+func (t trial) expectMemory() error {
+	if t.first == nil {
+		return nil
+	}
+
+	have, err := t.node.Balance(t.ctx, t.first.account())
+	if err == nil && (have.Balance != 0 || have.Nonce != finalNonce) {
+		err = fmt.Errorf("its account has balance %d and nonce %d instead of 0 and %d", have.Balance, have.Nonce, finalNonce)
+	}
+	if err != nil {
+		return err
+	}
+
+	return t.expectRejection(t.first.withUsedNonce())
 }
 
 // probedWinners is the number of newest blocks in which each poll looks for one of the node.

@@ -6,6 +6,9 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
+// finalNonce is that of a probe's account after its transfers.
+const finalNonce = 3
+
 // probeRules run in this order, on an account with one token. Each text completes "dave must".
 var probeRules = []struct {
 	text string
@@ -42,17 +45,30 @@ var probeRules = []struct {
 	{"take records from its peers", func(t trial) error {
 		return t.expectGossip(t.peer, t.node, t.sign(t.transfer(1, t.key)))
 	}},
+	{"report the waiting records as its peer does", func(t trial) error {
+		return t.compare(func() ([]request, error) {
+			return poolRequests(t.sign(t.transfer(2, t.stranger())), t.withUsedNonce()), nil
+		})
+	}},
+	{"reject all records of a list with an invalid one", func(t trial) error {
+		return t.expectAllOrNone(t.sign(t.transfer(finalNonce+2, t.key)), t.transfer(0, t.stranger()).Sign(types.Hash{}, t.key))
+	}},
+	{"reject all records of a list with a nonce that is taken", func(t trial) error {
+		return t.expectAllOrNone(t.sign(t.transfer(finalNonce+2, t.key)), t.withUsedNonce())
+	}},
 	{"count records in the pending nonce when their gap closes", func(t trial) error {
-		return t.expectPendingNonce(t.firstTransfer(0), 3)
+		return t.expectPendingNonce(t.firstTransfer(0), finalNonce)
 	}},
 	{"execute transfers that arrived out of order, also to their own sender", func(t trial) error {
-		return t.expectCommit(t.firstTransfer(0), 0, 3)
+		return t.expectCommit(t.firstTransfer(0), 0, finalNonce)
 	}},
-	{"reject a nonce that was used", func(t trial) error { return t.expectRejection(t.sign(t.transfer(2, t.key))) }},
-	{"drop an overdraft", func(t trial) error { return t.expectDrop(t.sign(t.transfer(3, t.stranger()))) }},
+	{"reject a nonce that was used", func(t trial) error { return t.expectRejection(t.withUsedNonce()) }},
+	{"drop an overdraft", func(t trial) error { return t.expectDrop(t.sign(t.transfer(finalNonce, t.stranger()))) }},
+	{"respond as its peer does", func(t trial) error { return t.compare(t.listRequests) }},
 
 	{"propose a block in its turn", func(t trial) error { return t.expectBlock(0) }},
 	{"put records into its blocks", func(t trial) error { return t.expectBlock(1) }},
+	{"remember the results of its first probe", trial.expectMemory},
 }
 
 func (p *probe) account() types.Account { return types.KeyedAccount(p.key.Public()) }
@@ -70,6 +86,31 @@ func (p *probe) transfer(nonce uint64, to types.PrivateKey) *types.Record {
 	return &types.Record{
 		Type: types.Transfer, Time: p.order.Time, Nonce: nonce,
 		Sender: p.account(), Receiver: types.KeyedAccount(to.Public()), Amount: 1,
+	}
+}
+
+// withUsedNonce returns a transfer with the nonce of another one.
+func (p *probe) withUsedNonce() *types.Record { return p.sign(p.transfer(2, p.key)) }
+
+// oddRecords have no effect on the account of a complete probe, and are at or beyond the limits of the pool.
+func (p *probe) oddRecords() []*types.Record {
+	change := func(edit func(*types.Record)) *types.Record {
+		r := p.transfer(finalNonce+1, p.stranger())
+		edit(r)
+		return p.sign(r)
+	}
+
+	largest := p.mint(p.network.Params.FaucetMax, 0)
+	largest.Receiver = types.KeyedAccount(p.stranger().Public())
+
+	return []*types.Record{
+		largest.Finalize(),
+		p.mint(1, 0), // it is committed
+		p.mint(0, 0),
+		p.mint(1, -48*time.Hour),
+		change(func(r *types.Record) { r.Amount = 0 }),
+		change(func(r *types.Record) { r.Nonce = 1 << 40 }),
+		change(func(r *types.Record) { r.Receiver = types.Genesis; r.Nonce = 0 }),
 	}
 }
 

@@ -113,6 +113,16 @@ func (s subject) queries(network *message.Status) []query {
 	return list
 }
 
+// accountQueries returns those for the state of an account.
+func accountQueries(account types.Account, network *message.Status) []query {
+	list := []query{{op: message.OpBalance, args: arguments{"account": account}, local: "pendingNonce", isOfHead: true}}
+	if network.Params.Staking.Enabled() {
+		list = append(list, query{op: message.OpDelegations, args: arguments{"account": account}, isOfHead: true})
+	}
+
+	return list
+}
+
 // send returns false if a node has no response that can be compared, for example because its release is too old.
 func (q query) send(ctx context.Context, c Client) (r response, ok bool) {
 	caller, ok := c.(Caller)
@@ -135,11 +145,8 @@ func (q query) send(ctx context.Context, c Client) (r response, ok bool) {
 	for path := range strings.FieldsSeq(q.local) {
 		deleteField(value, path)
 	}
-	if q.op == message.OpProof { // each node has the precommits that it received first
-		value["certificate"] = "valid"
-		if err := checkCertificate(raw); err != nil {
-			value["certificate"] = err.Error()
-		}
+	if q.op == message.OpProof {
+		value["certificate"] = describeCertificate(raw)
 	}
 
 	r = response{height: q.subject.height, value: value}
@@ -160,6 +167,15 @@ func readHead(raw json.RawMessage) (uint64, bool) {
 	}
 
 	return r.Index.Head, r.Index.Complete
+}
+
+// describeCertificate returns a text that stands for the certificate of a proof. Each node has the precommits that it
+// has received first, so certificates cannot be compared.
+func describeCertificate(raw json.RawMessage) string {
+	if err := checkCertificate(raw); err != nil {
+		return err.Error()
+	}
+	return "valid"
 }
 
 // checkCertificate verifies that of a proof.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 )
 
 // State is whether a node takes part in its chain.
@@ -28,6 +29,24 @@ const (
 	// do not respond at the same moment.
 	maxInitialLag = 10
 )
+
+// assess sets the state and the standing of each node.
+func (p *Poller) assess() {
+	expectsQuorum := p.isQuorumResponding()
+
+	reports := make([]liveness.Report, len(p.nodes))
+	for i, n := range p.nodes {
+		n.IsIsolated = expectsQuorum && n.lacksQuorum()
+		n.IsAbsent = n.Status != nil && (n.timeouts > 0 || n.Status.Height < p.required.height)
+		n.State = n.state()
+		reports[i] = liveness.Report{Name: n.Name, Status: n.Status, IsLate: n.IsAbsent || n.IsIsolated}
+	}
+
+	standings, _ := liveness.Assess(p.lists.Validators, reports)
+	for i, n := range p.nodes {
+		n.Standing = standings[i]
+	}
+}
 
 func (n *Node) state() State {
 	switch s := n.Status; {

@@ -11,6 +11,9 @@ type Submissions struct {
 	Pending   []topology.StakeChange // not in a block yet
 	Committed []topology.StakeChange
 	Rejected  []Rejection
+
+	// MayLackEarlier says that the pool may have records of an earlier process. No node tells what they change.
+	MayLackEarlier bool
 }
 
 // Rejection is a stake change that the chain has rejected.

@@ -33,13 +33,14 @@ type Command struct {
 // Parse reads a fault from its kind and its arguments, such as "delay 200ms dave".
 func Parse(text string) (Fault, error) {
 	words := strings.Fields(text)
-	i := slices.IndexFunc(Kinds, func(k *Kind) bool { return len(words) > 0 && k.Field == words[0] })
+	kinds := Commands()
+	i := slices.IndexFunc(kinds, func(k *Kind) bool { return len(words) > 0 && k.Field == words[0] })
 	if i < 0 {
 		return Fault{}, fmt.Errorf("%s is no fault: it must begin with one of %s",
 			printable.Quote(text, types.MaxNameBytes), strings.Join(Fields(), ", "))
 	}
 
-	kind, args := Kinds[i], words[1:]
+	kind, args := kinds[i], words[1:]
 	usage := fmt.Sprintf("the arguments are %s, as in %s %s", kind.Command.Arguments, kind.Field, kind.Command.Example)
 	if len(args) == 0 {
 		return Fault{}, fmt.Errorf("%s has no arguments: %s", kind.Field, usage)
@@ -52,9 +53,14 @@ func Parse(text string) (Fault, error) {
 	return Of(&s)[0], nil
 }
 
-// Fields returns the names of all kinds of faults.
+// Commands returns the kinds of faults that posnet fault offers.
+func Commands() []*Kind {
+	return slices.DeleteFunc(slices.Clone(Kinds), func(k *Kind) bool { return k.IsTestOnly })
+}
+
+// Fields returns the names of the Commands.
 func Fields() (names []string) {
-	for _, k := range Kinds {
+	for _, k := range Commands() {
 		names = append(names, k.Field)
 	}
 	return names

@@ -7,9 +7,8 @@ import (
 	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
-// Each row of the table is a command.
 func TestExamples(t *testing.T) {
-	for _, k := range testfault.Kinds {
+	for _, k := range testfault.Commands() {
 		f, err := testfault.Parse(k.Field + " " + k.Command.Example)
 		if err != nil || f.Kind != k || len(f.Validators) == 0 || k.Command.Short == "" || k.Command.Arguments == "" {
 			t.Errorf("%s: got %v, %v", k.Field, f.Validators, err)
@@ -21,6 +20,7 @@ func TestInvalidCommands(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                   "is no fault",
 		"explode a":          "must begin with one of disconnect, partition",
+		"forge a":            "is no fault",
 		"stop":               "as in stop dave",
 		"stop a,":            `"" is not the name`,
 		"stop a \x1b[2J":     `"\x1b[2J" is not the name`,
@@ -40,7 +40,7 @@ func TestInvalidCommands(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	for _, k := range testfault.Kinds {
+	for _, k := range testfault.Commands() {
 		f.Add(k.Field + " " + k.Command.Example)
 	}
 

@@ -67,6 +67,8 @@ func compareMisbehavior(want message.Faults, have *message.FaultStatus, isOldNod
 		return " still misbehaves on an earlier order"
 	case isOldNode:
 		return CannotMisbehave
+	case want.Forge:
+		return " has not accepted the order to forge, which needs a newer image"
 	}
 	return " has not accepted the order to misbehave"
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 // Contradiction is a validator with a fault that excludes another one of it.
@@ -79,7 +80,7 @@ func CheckStake(faults []Fault, nodes []topology.Validator) error {
 		}
 	}
 
-	if equivocating > 0 && 3*equivocating >= total {
+	if equivocating > 0 && quorum.IsBlockedBy(equivocating, total) {
 		return fmt.Errorf(
 			"equivocate lists %d of %d stake, and a third or more can fork the chain: list fewer validators",
 			equivocating, total)
@@ -87,7 +88,7 @@ func CheckStake(faults []Fault, nodes []topology.Validator) error {
 	for _, name := range Listed(faults, Wipe) {
 		if stake := honest[groups[name]]; !topology.IsQuorum(stake, total) {
 			return fmt.Errorf("the others cannot restore %s after wipe: it reaches %d of %d stake without faults, "+
-				"and %d is needed", name, stake, total, 2*total/3+1)
+				"and %d is needed", name, stake, total, quorum.Needed(total))
 		}
 	}
 	return nil

@@ -39,7 +39,7 @@ func TestTableHasEveryFault(t *testing.T) {
 
 func TestEachRowRemovesItsOwnField(t *testing.T) {
 	s := parse(t, `disconnect: [a], partition: [[a]], cut: [{to: [a]}], stop: [a], wipe: [a], equivocate: [a], `+
-		`withhold: [a], censor: [a], delay: {by: 1s}`)
+		`withhold: [a], censor: [a], forge: [a], delay: {by: 1s}`)
 
 	for i, k := range testfault.Kinds {
 		faults := testfault.Of(s)

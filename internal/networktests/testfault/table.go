@@ -22,6 +22,7 @@ const (
 	Equivocate = "equivocate"
 	Withhold   = "withhold"
 	Censor     = "censor"
+	Forge      = "forge"
 	Delay      = "delay"
 )
 
@@ -32,6 +33,7 @@ type Kind struct {
 	Field       string
 	Description string // of its check
 	Command     Command
+	IsTestOnly  bool // posnet fault does not offer it, because only a verdict shows its effect
 
 	Kills         bool // it ends the processes of its validators
 	IsDestructive bool // it does lasting harm
@@ -179,6 +181,17 @@ var Kinds = []*Kind{
 			effect:   func(m message.Misbehavior) *message.FaultEffect { return m.Censor },
 		},
 		rule: func(s *step) faultfile.Fault { return faultfile.Fault{Censor: s.Censor} },
+	}),
+	listing(func(s *step) *[]string { return &s.Forge }, Kind{
+		Field: Forge, Description: "the validators propose invalid blocks", IsTestOnly: true,
+		Excludes:  []string{Stop, Withhold},
+		Exclusion: "a validator that forges blocks must send them, and cannot be in stop or withhold: use one after the other",
+		Misbehavior: &Misbehavior{
+			NoEffect: "proposed no block",
+			flag:     func(f *message.Faults) *bool { return &f.Forge },
+			effect:   func(m message.Misbehavior) *message.FaultEffect { return m.Forge },
+		},
+		rule: func(s *step) faultfile.Fault { return faultfile.Fault{Forge: s.Forge} },
 	}),
 	{
 		Field: Delay, Description: "messages are delayed",

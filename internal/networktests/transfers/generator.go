@@ -63,6 +63,7 @@ type Generator struct {
 	height       uint64    // of the newest block
 	lastProgress time.Time // when new records were sent, or an account was funded
 	lastFailure  error     // of the last request; nil: it was accepted
+	unreachable  error     // a sender has tried all nodes, and none has responded since; nil: one has
 	stats        *stats    // nil: the accounts are being funded
 }
 
@@ -72,6 +73,8 @@ type pacer struct {
 	turn    int // index of the sender's account that pays next
 	backoff time.Duration
 	invalid int // see maxInvalid
+
+	unreachable int // nodes that have not responded, in a row
 
 	lastLookup time.Time
 }
@@ -89,6 +92,10 @@ func New(o Options) *Generator {
 
 	return g
 }
+
+// GrowNodes raises the number of nodes. A sender uses the new ones when its node fails, so the load outlasts the nodes
+// with which it began. Nodes that have left the network keep their index, and count as unreachable.
+func (g *Generator) GrowNodes(count int) { g.nodes = max(g.nodes, count) }
 
 // Next returns a request to send now; nil: there is none. Each request must be passed to Finish.
 func (g *Generator) Next(now time.Time) *Request {
@@ -220,6 +227,7 @@ func (g *Generator) Finish(r *Request, result Result, err error, now time.Time) 
 		return
 	}
 	g.lastFailure = err
+	hasOtherNode := g.trackReachability(p, result, err)
 
 	if result == Accepted || len(r.transfers) == 0 { // mints are repeated anyway
 		for _, t := range r.transfers {
@@ -231,7 +239,11 @@ func (g *Generator) Finish(r *Request, result Result, err error, now time.Time) 
 	}
 
 	p.backoff = min(max(2*p.backoff, minBackoff), maxBackoff)
-	g.senders[r.Sender].resumeAt = now.Add(p.backoff)
+	pause := p.backoff
+	if hasOtherNode { // a step can remove dozens of nodes, and the pauses would add up
+		pause = minBackoff
+	}
+	g.senders[r.Sender].resumeAt = now.Add(pause)
 	g.repeat(r, result, now)
 
 	if result == Overloaded {
@@ -245,10 +257,29 @@ func (g *Generator) Finish(r *Request, result Result, err error, now time.Time) 
 	}
 }
 
+// trackReachability records whether a node has responded. It returns true if that node has not, and the sender has
+// yet to try another one.
+func (g *Generator) trackReachability(p *pacer, result Result, err error) (hasOtherNode bool) {
+	if result != Unreachable {
+		p.unreachable = 0
+		g.unreachable = nil
+		return false
+	}
+
+	p.unreachable++
+	if p.unreachable < g.nodes {
+		return true
+	}
+
+	p.unreachable = 0
+	g.unreachable = err
+	return false
+}
+
 // OnBlock accounts for the records of a block. It must be called once for each block, in their order.
 func (g *Generator) OnBlock(height uint64, records []*types.Record, now time.Time) {
 	g.height = height
-	g.commit(height, records, func(t *transfer) { g.stats.addCommitted(now.Sub(t.due)) })
+	g.commit(height, records, func(t *transfer) { g.stats.addCommitted(int64(height), now.Sub(t.due)) })
 
 	for _, r := range records {
 		if a := g.byName[r.Receiver]; a != nil {

@@ -157,6 +157,36 @@ func TestHaltedChain(t *testing.T) {
 	}
 }
 
+func TestSendersFindTheOnlyNode(t *testing.T) {
+	const added = 19
+	c := newChain(10, tokens)
+	send := func(d time.Duration) {
+		for range d / minBackoff {
+			c.now = c.now.Add(minBackoff)
+			for r := c.Next(c.now); r != nil; r = c.Next(c.now) {
+				if r.Node != added {
+					c.Finish(r, Unreachable, errors.New("refused"), c.now)
+					continue
+				}
+				c.pool = append(c.pool, r.Records...)
+				c.Finish(r, Accepted, nil, c.now)
+			}
+		}
+		c.block()
+	}
+
+	send(time.Second)
+	if load := c.observe(t, false); load.Unreachable != "refused" || load.Error != "" {
+		t.Errorf("without a node, the load is %+v", load)
+	}
+
+	c.GrowNodes(added + 1)
+	send(2 * time.Second)
+	if load := c.observe(t, true); load.Unreachable != "" || !load.Done || load.Totals.Committed < 30 {
+		t.Errorf("with a new node, the load is %+v, and has %d commits", load, load.Totals.Committed)
+	}
+}
+
 func TestViolations(t *testing.T) {
 	for want, violate := range map[string]func(*chain){
 		"committed twice": func(c *chain) { c.OnBlock(2, c.block(), c.now) },

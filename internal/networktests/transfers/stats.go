@@ -11,10 +11,15 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // maxLatency is the longest latency that the statistics of an interval distinguish.
 const maxLatency = 10 * time.Minute
+
+// maxBlocks limits the blocks in the totals. The fastest network commits about so many between two observations.
+// The transfers of older ones count for the oldest block that is listed.
+const maxBlocks = 512
 
 // stats account for all transfers of the schedule, in which transfer n is due n/rate seconds after the
 // start. Transfers are sent in this order.
@@ -62,9 +67,16 @@ func (s *stats) addRejected(count int) {
 	s.totals.Rejected += int64(count)
 }
 
-func (s *stats) addCommitted(latency time.Duration) {
+func (s *stats) addCommitted(height int64, latency time.Duration) {
 	s.totals.Committed++
 	s.totals.Latency.Add(latency, 1)
+
+	blocks := s.totals.Blocks
+	if len(blocks) == 0 || blocks[len(blocks)-1].Height != height {
+		blocks = append(blocks, testrun.LoadBlock{Height: height})
+	}
+	blocks[len(blocks)-1].Committed = s.totals.Committed
+	s.totals.Blocks = blocks[max(0, len(blocks)-maxBlocks):]
 
 	s.status.Committed++
 	_ = s.latencies.RecordValue(max(1, min(latency, maxLatency).Milliseconds())) // within its range
@@ -99,6 +111,9 @@ func (g *Generator) Observe(interval int, stop bool, now time.Time) (*testrun.Lo
 	if g.err != nil {
 		load.Error = g.err.Error()
 	}
+	if g.unreachable != nil {
+		load.Unreachable = printable.Line(g.unreachable.Error(), maxReasonBytes)
+	}
 
 	return load, nil
 }
@@ -116,6 +131,7 @@ func (s *stats) totalsWithUnsent(now time.Time) *testrun.LoadTotals {
 	totals := s.totals
 	totals.Due = s.dueCount(now)
 	totals.Latency = slices.Clone(totals.Latency)
+	totals.Blocks = slices.Clone(totals.Blocks)
 
 	for number := totals.Sent; number < totals.Due; {
 		count := groupSize(number, totals.Due)

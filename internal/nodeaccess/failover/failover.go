@@ -171,13 +171,17 @@ func (d *Dialer[C, O]) Identify(ctx context.Context, urls []string, o O) error {
 }
 
 func (d *Dialer[C, O]) dialNode(ctx context.Context, url string, o O, hasFallback bool) (*Node[C], error) {
-	timeout := d.Timeout
-	if hasFallback {
-		timeout = failoverTimeout
+	if !hasFallback {
+		return d.dialRepeatedly(ctx, url, o)
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+
+	ctx, cancel := context.WithTimeout(ctx, failoverTimeout)
 	defer cancel()
 
+	return d.dialOnce(ctx, url, o)
+}
+
+func (d *Dialer[C, O]) dialOnce(ctx context.Context, url string, o O) (*Node[C], error) {
 	c, err := d.dial(ctx, url, o)
 	if err != nil {
 		return nil, err

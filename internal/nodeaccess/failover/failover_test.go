@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,7 +32,7 @@ var statuses = map[string]message.Status{
 // hosts maps URLs to kinds of nodes, and counts the open connections.
 type hosts struct {
 	kinds map[string]string
-	open  int
+	open  atomic.Int64
 }
 
 type connection struct {
@@ -43,12 +44,12 @@ func dial(_ context.Context, url string, h *hosts) (connection, error) {
 	if h.kinds[url] == "down" {
 		return connection{}, errors.New("refused")
 	}
-	h.open++
+	h.open.Add(1)
 
 	return connection{h, h.kinds[url]}, nil
 }
 
-func (c connection) Close() { c.hosts.open-- }
+func (c connection) Close() { c.hosts.open.Add(-1) }
 
 func (c connection) Status(ctx context.Context) (message.Status, error) {
 	if c.kind == "silent" {
@@ -95,8 +96,8 @@ func checkChoice(t *testing.T, kinds map[string]string) {
 		n.Client.Close()
 	}
 	isGone := strings.Count(fmt.Sprint(kinds), "foreign") == len(kinds)
-	if got != want || h.open != 0 || isOtherNetwork(err) != isGone {
-		t.Errorf("%v: got %q with error %v and %d other connections, want %q", kinds, got, err, h.open, want)
+	if got != want || h.open.Load() != 0 || isOtherNetwork(err) != isGone {
+		t.Errorf("%v: got %q with error %v and %d other connections, want %q", kinds, got, err, h.open.Load(), want)
 	}
 }
 
@@ -114,8 +115,8 @@ func TestReset(t *testing.T) {
 	}
 
 	h.kinds["a"] = "foreign"
-	if _, err := d.DialBest(t.Context(), urls, h, failover.Preference{}); !isOtherNetwork(err) || h.open != 0 {
-		t.Errorf("another network at a known URL: got %v and %d connections", err, h.open)
+	if _, err := d.DialBest(t.Context(), urls, h, failover.Preference{}); !isOtherNetwork(err) || h.open.Load() != 0 {
+		t.Errorf("another network at a known URL: got %v and %d connections", err, h.open.Load())
 	}
 }
 

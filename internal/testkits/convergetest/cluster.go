@@ -55,6 +55,7 @@ type member struct {
 	isStopped bool        // by a test
 
 	claimDeletedAt second // 0: the claim is not being deleted
+	claimHost      *host  // of its first pod
 }
 
 func (m member) hasSet() bool { return m.set != statefulSet{} }
@@ -116,6 +117,10 @@ type pod struct {
 	isRunning bool
 	isReady   bool
 
+	host       *host // nil: it is not scheduled
+	awaitsHost bool
+	isHostLost bool
+
 	readySince second
 	crashAt    second // of its container; 0: never
 	crashes    int
@@ -132,7 +137,7 @@ func (p pod) hasLastingFailure() bool { return p.failure.Message != "" && !p.fai
 
 // protectsClaim reports whether a deleted claim remains for the pod, which has a host.
 func (m member) protectsClaim() bool {
-	return m.pod.exists() && (m.pod.isRunning || m.pod.hasLastingFailure())
+	return m.pod.exists() && m.pod.host != nil
 }
 
 // terminate marks a pod as being deleted until a time.
@@ -145,7 +150,7 @@ func (p *pod) terminate(end second) {
 func (w *world) runKubernetes() {
 	for i := range w.cluster.members {
 		m := &w.cluster.members[i]
-		if m.pod.endAt != 0 && w.now >= m.pod.endAt {
+		if m.pod.endAt != 0 && w.now >= m.pod.endAt && !m.pod.host.isSilent() {
 			m.pod = pod{}
 		}
 		if m.claimDeletedAt != 0 && !m.protectsClaim() {
@@ -155,7 +160,7 @@ func (w *world) runKubernetes() {
 		if m.hasSet() {
 			w.controlSet(i)
 		}
-		if m.pod.exists() && m.pod.endAt == 0 {
+		if m.pod.exists() && m.pod.endAt == 0 && !m.pod.host.isSilent() {
 			w.runPod(i)
 		}
 	}
@@ -169,6 +174,8 @@ func (w *world) loseVolume(i int) {
 	m := &w.cluster.members[i]
 	m.hasClaim = false
 	m.claimDeletedAt = 0
+	m.claimHost = nil
+	w.fleet.orphans[i] = orphan{} // replaceVolume has checked it, or the user has deleted the claim
 	w.nodes[i] = node{isWiped: true}
 }
 
@@ -214,9 +221,9 @@ func (w *world) runPod(i int) {
 	case !p.isRunning:
 		w.startPod(i)
 	case p.crashAt == 0:
-	case w.now == p.crashAt:
+	case w.now >= p.crashAt && w.nodes[i].isRunning:
 		w.crashContainer(i)
-	case w.now == p.crashAt+crashBackoff:
+	case w.now >= p.crashAt+crashBackoff:
 		w.startContainer(i)
 	}
 }
@@ -244,6 +251,14 @@ func (w *world) startPod(i int) {
 	if w.now < m.pod.startAt || !m.hasClaim {
 		return
 	}
+	if m.pod.host == nil {
+		w.scheduler.place(i)
+	}
+
+	isVolumeInUse := !w.fleet.hasLocalVolumes && w.fleet.orphans[i].host != nil
+	if m.pod.host == nil || m.pod.host.isSilent() || isVolumeInUse {
+		return
+	}
 
 	name := nodeNames[i]
 	m.pod.failureMayEnd = false
@@ -255,6 +270,7 @@ func (w *world) startPod(i int) {
 	default:
 		m.pod.failure = conditions.Issue{}
 		m.pod.isRunning = true
+		w.safety.isEvicted[i] = false
 		w.startContainer(i)
 	}
 }

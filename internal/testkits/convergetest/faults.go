@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/types"
 )
@@ -44,6 +43,8 @@ var allFaults = []func(*user){
 	(*user).breakImage, (*user).invalidateTemplate, (*user).useCrashingImage, (*user).disconnect, (*user).disconnect,
 	(*user).restartSets, (*user).scaleDown, (*user).deleteSet, (*user).deleteClaim,
 	(*user).enforcePolicy, (*user).liftPolicy, (*user).liftPolicy, (*user).liftPolicy,
+	asAdministrator(administrator.cordon), asAdministrator(administrator.cordon), asAdministrator(administrator.silence),
+	asAdministrator(administrator.giveUp), asAdministrator(administrator.giveUp), (*user).replaceVolume,
 }
 
 var defaultManifest = sync.OnceValue(func() *v1alpha1.PosNetwork {
@@ -122,6 +123,7 @@ func (u *user) act() {
 	if w.now < u.drainEnd {
 		w.evict(u.randomNode())
 	}
+	administrator{w}.evictCordoned()
 	if w.now == u.stopEnd {
 		u.endStops()
 	}
@@ -134,7 +136,9 @@ func (u *user) endFaults() {
 	w.log("end of faults")
 
 	for i := range w.nodes {
-		w.nodes[i].hangsUntil = min(w.nodes[i].hangsUntil, w.now)
+		if !w.cluster.members[i].pod.host.isSilent() {
+			w.nodes[i].hangsUntil = min(w.nodes[i].hangsUntil, w.now)
+		}
 		w.nodes[i].isolatedUntil = 0
 	}
 	u.endStops()
@@ -263,32 +267,6 @@ func (u *user) toggleHibernation() {
 
 func (u *user) drain() { u.drainEnd = u.world.now + u.world.between(3, 40) }
 
-// replaceVolume is kubectl posnet replace without --accept-risk.
-func (u *user) replaceVolume() {
-	w := u.world
-	i := u.randomNode()
-	r, exists := converge.NewReplacement(w.network(), nodeNames[i])
-	if !exists || !w.cluster.members[i].hasSet() || u.hasOnlyCopy(i) {
-		return
-	}
-	if r.Check() != nil || r.Risk() != "" {
-		w.log("refused replacement", nodeNames[i])
-		return
-	}
-
-	w.safety.checkReplacement(i, w.audit.lastWrite)
-	w.stop(i, replaced, w.audit.lastWrite)
-	w.loseVolume(i)
-}
-
-// hasOnlyCopy reports whether the newest block could be lost with a volume. No operator can repair that.
-func (u *user) hasOnlyCopy(i int) bool {
-	w := u.world
-	hasBlock := func(k int) bool { return k != i && w.nodes[k].height == w.chain.height() }
-
-	return w.stakeOf(w.chain.voters(), hasBlock) == 0
-}
-
 func (u *user) stopForTest() {
 	w := u.world
 	i := u.randomNode()
@@ -390,7 +368,7 @@ func (u *user) refuseRecords() {
 // after an upgrade.
 func (u *user) restartOperator() {
 	w := u.world
-	w.operator.restart(pick(w, 1, w.between(2, 40)))
+	w.operator.restart(pick(w, 1, w.between(2, 60)))
 	w.log("operator restart", "until", w.operator.downUntil)
 
 	if w.oneIn(3) {

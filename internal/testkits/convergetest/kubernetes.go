@@ -58,6 +58,10 @@ type budgets struct {
 	decision       decision
 }
 
+func (b budgets) isExempt(name string) bool {
+	return slices.Contains(b.Drained, name) || slices.Contains(b.FullNodes, name) && !b.CoversFullNodes
+}
+
 // admitsEviction reports whether the API server evicts the pod of a member.
 func (b budgets) admitsEviction(c *cluster, i int) bool {
 	switch name, p := nodeNames[i], c.members[i].pod; {
@@ -65,7 +69,7 @@ func (b budgets) admitsEviction(c *cluster, i int) bool {
 		return true
 	case b.IsClosed:
 		return false
-	case !p.isReady, slices.Contains(b.FullNodes, name):
+	case !p.isReady, b.isExempt(name):
 		return true
 	case slices.Contains(b.Critical, name):
 		return b.allowsCritical
@@ -73,7 +77,7 @@ func (b budgets) admitsEviction(c *cluster, i int) bool {
 
 	available := 0
 	for k, m := range c.members {
-		if m.pod.isReady && !slices.Contains(b.Critical, nodeNames[k]) && !slices.Contains(b.FullNodes, nodeNames[k]) {
+		if m.pod.isReady && !slices.Contains(b.Critical, nodeNames[k]) && !b.isExempt(nodeNames[k]) {
 			available++
 		}
 	}

@@ -153,16 +153,21 @@ func (c *comparison) loseReadiness(i int) {
 }
 
 func (c *comparison) changeBudgets(int) {
-	b := converge.Budget{IsClosed: c.rng.IntN(5) == 0}
+	b := converge.Budget{IsClosed: c.rng.IntN(5) == 0, CoversFullNodes: c.rng.IntN(3) == 0}
 	for _, name := range nodeNames[:comparedMembers] {
 		switch c.rng.IntN(6) {
 		case 0:
 			b.Critical = append(b.Critical, name)
 		case 1:
 			b.FullNodes = append(b.FullNodes, name)
+		case 2:
+			b.Drained = append(b.Drained, name)
 		default:
 			b.NonCritical++
 		}
+	}
+	if b.CoversFullNodes {
+		b.NonCritical += len(b.FullNodes)
 	}
 	b.MaxUnavailable = c.rng.IntN(b.NonCritical + 1)
 

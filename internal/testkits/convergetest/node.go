@@ -85,11 +85,14 @@ func (w *world) runNodes() {
 
 		hasHung := w.now < n.hangsUntil && w.now >= n.hangsFrom+unreadyDelay
 		p := &w.cluster.members[i].pod
-		p.isReady = (p.isReady || w.responds(i)) && n.isRunning && w.now >= n.readyAt+readyDelay && !hasHung
+		if !p.host.isSilent() {
+			p.isReady = (p.isReady || w.responds(i)) && n.isRunning && w.now >= n.readyAt+readyDelay && !hasHung
+		}
 		if !p.isReady {
 			p.readySince = 0
 		} else if p.readySince == 0 {
 			p.readySince = w.now
+			w.safety.noteReady(i)
 		}
 	}
 }
@@ -101,7 +104,10 @@ func (w *world) recoverVote(i int) {
 		return
 	}
 
-	w.safety.surprise() // its pod is ready before the operator can know that it does not vote
+	if w.now <= n.readyAt+readyDelay {
+		w.safety.surprise() // its pod is ready before the operator can know that it does not vote
+	}
+
 	hasChain := n.height == w.chain.height() || w.hasLostBlocks
 	if hasChain && (w.chain.lastBlock > n.readyAt+2 || w.now > n.readyAt+wipedTimeout) {
 		n.isWiped = false

@@ -44,7 +44,10 @@ func (o *operator) observe(v *view) converge.State {
 
 	for i, m := range v.cluster.members {
 		name := nodeNames[i]
-		if findSpec(spec, name) == nil && (m.hasSet() || m.hasSecret && s.Chain != nil && s.Chain.HasName(name)) {
+
+		// The real operator gives a chain without blocks a new genesis. The model lets the first validators hand it over.
+		isOnChain := s.Chain != nil && s.Chain.HasName(name) || s.Chain == nil && w.chain.height() == 0
+		if findSpec(spec, name) == nil && (m.hasSet() || m.hasSecret && isOnChain) {
 			one := o.observeValidator(v, i)
 			one.IsLeaving = true
 			s.Validators = append(s.Validators, one)
@@ -74,11 +77,12 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 
 	one := converge.Validator{
 		Name: name, Key: m.keys.sign, IsNew: !m.hasSet(), IsStopped: m.isStopped,
-		Online: polled.State == poll.Online && !polled.IsIsolated && m.pod.endAt == 0, Unknown: polled.State == poll.Unknown && m.pod.exists(),
+		Online: polled.Standing.Counts && m.pod.endAt == 0, Unknown: polled.State == poll.Unknown && m.pod.exists(),
 		HasRun: polled.Status != nil, Height: nodestatus.Height(polled.Status),
 		Applied: isApplied(m, desired), IsReleased: m.hasSet() && !m.set.isHeld,
 		Pod: podState(m, desired), Instance: strconv.Itoa(m.pod.uid),
 		IsPodHeld: m.pod.exists() && m.pod.revision != m.set.update, PodRunning: m.pod.isAlive(), PodReady: m.pod.isReady,
+		Host: m.pod.host.String(), AwaitsHost: m.pod.awaitsHost && m.claimHost != nil,
 	}
 	if m.pod.isReady {
 		one.ReadyFor = o.world.now.time().Sub(m.pod.readySince.time())
@@ -90,6 +94,12 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 	if m.pod.endAt == 0 {
 		one.Failure = m.pod.failure
 		one.FailureMayEnd = m.pod.failureMayEnd
+	}
+	if m.pod.isHostLost {
+		one.Failure = lostHost(m.pod.host)
+	}
+	if one.AwaitsHost {
+		one.Host = m.claimHost.String()
 	}
 	if m.lacksPod() && v.cluster.rejected == podCreations {
 		one.Failure = conditions.Issue{Reason: conditions.ReasonQuotaExceeded, Message: "a policy rejects the pod of " + name}

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/topology"
@@ -67,6 +69,7 @@ type operatorProcess struct {
 
 	poller          poll.Poller
 	submitter       *authority.Submitter
+	predecessor     authority.Predecessor
 	targets         []poll.Target
 	records         []topology.StakeChange
 	recordsDecision decision
@@ -153,7 +156,12 @@ func (o *operator) poll() {
 		}
 		return nil
 	}
+	mayLackEarlier := o.predecessor.MayHaveRecords()
+	if node := connect(); node != nil && mayLackEarlier {
+		o.predecessor.Check(ctx, node, authorityKey.Public())
+	}
 	submissions, err := o.submitter.Submit(ctx, connect, w.now.time(), o.records)
+	submissions.MayLackEarlier = mayLackEarlier
 
 	o.nextPoll = w.now + 1
 	if o.pollTime == 0 && !result.IsComplete() && w.now < o.startedAt+firstSnapshotTimeout {
@@ -386,7 +394,10 @@ func (o *operator) writeStatus(v *view, s converge.State, a converge.Actions) {
 		report(conditions.ReasonAuthorityLost, "the key of the authority is lost")
 	}
 	for _, one := range s.Validators {
-		node := o.findPolled(one.Name, v.cluster.members[indexOf(one.Name)].pod).Node
+		m := v.cluster.members[indexOf(one.Name)]
+		node := o.findPolled(one.Name, m.pod).Node
+		node.Host = cmp.Or(m.pod.host, m.claimHost).String()
+		node.IsPending = !m.pod.isRunning
 		node.Name, node.Stake, node.CannotRestart = one.Name, one.Stake, one.CannotRestart
 		observation.Nodes = append(observation.Nodes, node)
 
@@ -403,6 +414,7 @@ func (o *operator) writeStatus(v *view, s converge.State, a converge.Actions) {
 
 	before := w.message(v1alpha1.ConditionReady)
 	w.status = conditions.Status(observation, w.status)
+	w.status.LastHeartbeatTime = new(metav1.NewTime(o.pollTime.time()))
 	if mutate := w.Mutation.Status; mutate != nil {
 		mutate(&w.status)
 	}

@@ -20,6 +20,7 @@ type remedy struct {
 var remedies = []remedy{
 	{"lacks its Secret", (*user).hasLostSecret, (*user).restoreSecrets},
 	{"authority is lost", (*user).hasLostSecret, (*user).restoreSecrets},
+	{"does not respond", (*user).hasSilentHost, func(u *user) { administrator{u.world}.repairHosts() }},
 	{"lacks its image", (*user).hasBrokenImage, (*user).correctImages},
 	{"keeps crashing", (*user).hasBrokenImage, (*user).correctImages},
 	{"template is invalid", (*user).hasBrokenImage, (*user).correctImages},
@@ -37,6 +38,13 @@ func (u *user) findRepair(message string) func(*user) {
 	for _, r := range remedies {
 		if strings.Contains(message, r.phrase) && r.applies(u) {
 			return r.apply
+		}
+	}
+
+	// A pod that was not ready keeps the last report of a silent kubelet, until its deletion is overdue.
+	for _, m := range u.world.cluster.members {
+		if m.pod.host.isSilent() && m.pod.hasLastingFailure() && strings.Contains(message, m.pod.failure.Message) {
+			return func(*user) {}
 		}
 	}
 
@@ -60,6 +68,10 @@ func (u *user) hasLostSecret() bool {
 	c := &u.world.cluster
 
 	return c.isAuthorityLost || slices.ContainsFunc(c.members[:], member.hasLostKeys)
+}
+
+func (u *user) hasSilentHost() bool {
+	return slices.ContainsFunc(u.world.fleet.hosts, (*host).isSilent)
 }
 
 func (u *user) hasPolicy() bool { return u.world.cluster.rejected != "" }

@@ -3,30 +3,37 @@
 // The loop, the poller, the submitter of stake records, the conditions, the ledger and the rules of staking are the
 // real ones. The rest is a model:
 //
-//	chain.go       a block is committed each second in which a quorum runs
-//	node.go        the process of a validator, and its client API
-//	cluster.go     pods, Secrets and volumes
-//	kubernetes.go  StatefulSets and evictions, which a test compares with the real controllers
-//	operator.go    a driver with an outdated view of the cluster, which can crash and lose its polls
-//	faults.go      what users and machines do
-//	careless.go    what users and other controllers do to the objects
-//	repair.go      a user who follows the messages of the status
-//	safety.go      the invariants about stops and stake changes
-//	templates.go   the invariant about failing templates
-//	status.go      the invariants about the status
+//	chain.go          a block is committed each second in which a quorum runs
+//	node.go           the process of a validator, and its client API
+//	cluster.go        pods, Secrets and volumes
+//	hosts.go          hosts and zones, whose pods can outlive their objects
+//	scheduler.go      the placement of pods, with local or movable volumes
+//	kubernetes.go     StatefulSets and evictions, which a test compares with the real controllers
+//	operator.go       a driver with an outdated view of the cluster, which can crash and lose its polls
+//	faults.go         what users and machines do
+//	careless.go       what users and other controllers do to the objects
+//	administrator.go  drains, and the loss of hosts
+//	replacement.go    kubectl posnet replace
+//	repair.go         a user who follows the messages of the status
+//	safety.go         the invariants about stops and stake changes
+//	templates.go      the invariant about failing templates
+//	status.go         the invariants about the status
 //
 // A run has two phases. First come faults. Then the network must settle as Ready, or as Stalled with a message whose
-// remedy leads there. These invariants hold throughout:
+// remedy leads there. Some runs then upgrade the cluster. These invariants hold throughout:
 //
 //   - No restart, eviction or stake change loses the quorum, unless allowQuorumLoss is set and waiting would not help.
 //   - Nothing is stopped on purpose that cannot start again, and no validator is deleted that the chain needs.
 //   - No reverted change is executed later.
 //   - A template that fails reaches no further validator.
 //   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
+//   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
 //   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
 //
 // A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
-// seconds old. The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
+// seconds old. Each excuse is a limit that docs/operator.md states, most under "Limits of the protection".
+//
+// The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
 //
 // The model has no invalid or paused specs, names, labels or predecessors. Its budgets change at once, and its user has
 // a backup of each Secret. The tests in controllers cover these with the real reconciler.
@@ -42,6 +49,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifests/placement"
 )
 
 // second is a time of a run, or a duration.
@@ -68,6 +76,8 @@ type Mutation struct {
 	State   func(*converge.State)
 	Actions func(converge.State, *converge.Actions)
 	Status  func(*v1alpha1.PosNetworkStatus)
+
+	LacksTerm func(placement.Term) bool
 }
 
 // Options describe a run.
@@ -101,6 +111,8 @@ type world struct {
 	manifest  *v1alpha1.PosNetwork // replaced by each edit, so that views can share it; without its status
 	status    v1alpha1.PosNetworkStatus
 	cluster   cluster
+	fleet     *fleet
+	scheduler *scheduler
 	nodes     [maxNodes]node
 	chain     *chain
 	operator  *operator
@@ -110,8 +122,6 @@ type world struct {
 	templates *templateAudit
 
 	hasLostBlocks bool // no volume has the newest block; the model cannot continue such a chain
-	// isBeyondRepair means that a record of an earlier operator has given stake to a deleted key.
-	isBeyondRepair bool
 
 	trace     []string
 	violation *Violation
@@ -125,6 +135,8 @@ func Run(o Options) *Violation {
 	w.templates = &templateAudit{world: w}
 	w.user = newUser(w)
 	w.chain = newChain(w)
+	w.fleet = newFleet(w)
+	w.scheduler = newScheduler(w)
 	w.operator = newOperator(w)
 
 	for w.now < faultDuration && w.continues() {
@@ -133,11 +145,11 @@ func Run(o Options) *Violation {
 	}
 
 	w.user.endFaults()
-	for repairs := 0; w.settle(); repairs++ {
-		if repairs == maxRepairs {
-			w.violate(3, "the network is still stalled after %d repairs", repairs)
-		}
-		w.user.repair()
+	w.repairUntilReady()
+	hasSpareNames := w.user.usedNames+len(w.manifest.Spec.Validators) <= maxNodes
+	if w.oneIn(3) && hasSpareNames {
+		administrator{w}.upgrade()
+		w.repairUntilReady()
 	}
 
 	if w.hasLostBlocks {
@@ -149,7 +161,16 @@ func Run(o Options) *Violation {
 	return w.violation
 }
 
-func (w *world) continues() bool { return w.violation == nil && !w.hasLostBlocks && !w.isBeyondRepair }
+func (w *world) repairUntilReady() {
+	for repairs := 0; w.settle(); repairs++ {
+		if repairs == maxRepairs {
+			w.violate(3, "the network is still stalled after %d repairs", repairs)
+		}
+		w.user.repair()
+	}
+}
+
+func (w *world) continues() bool { return w.violation == nil && !w.hasLostBlocks }
 
 func (w *world) minReady() second { return second(w.manifest.Spec.Disruption.MinReadySeconds) }
 
@@ -163,6 +184,7 @@ func (w *world) isOutdated(i int, n *v1alpha1.PosNetwork) bool {
 func (w *world) tick() {
 	w.now++
 	w.templates.tick()
+	w.fleet.tick()
 	w.runKubernetes()
 	w.runNodes()
 	w.chain.tick()

@@ -26,16 +26,16 @@ const (
 // No driver can react to what it has not seen yet. Each involuntary event is therefore a surprise, which excuses the
 // decisions that were made on an earlier view.
 type safety struct {
-	world             *world
-	lastSurprise      second
-	lastEviction      second // a surprise for all decisions but other evictions, which Kubernetes counts at once
-	lastForeignRecord second // when a record of an earlier operator was executed
-	lastNewSet        second
-	lastDelegation    uint64 // height
-	lostSecret        [maxNodes]second
-	stopped           [maxNodes]decision // of the last voluntary stop, unless it was free to pause the chain
-	records           []executedRecord
-	wantedAt          map[wantedStake]uint64 // the last height at which a spec had it
+	world          *world
+	lastSurprise   second
+	lastEviction   second // a surprise for all decisions but other evictions, which Kubernetes counts at once
+	lastNewSet     second
+	lastDelegation uint64         // height
+	isEvicted      [maxNodes]bool // while it was ready, and has not run since
+	lostSecret     [maxNodes]second
+	stopped        [maxNodes]decision // of the last voluntary stop, unless it was free to pause the chain
+	records        []executedRecord
+	wantedAt       map[wantedStake]uint64 // the last height at which a spec had it
 }
 
 type executedRecord struct {
@@ -53,6 +53,13 @@ func (s *safety) surprise() { s.lastSurprise = s.world.now }
 func (s *safety) noteDelegation() {
 	s.surprise()
 	s.lastDelegation = s.world.chain.height() + 1
+}
+
+// noteReady covers a pod that budgets count before a poll can show that it has no peers.
+func (s *safety) noteReady(i int) {
+	if s.world.isIsolated(i) {
+		s.surprise()
+	}
 }
 
 // noteSpec is called each second.
@@ -90,6 +97,9 @@ func (s *safety) checkStop(i int, why cause, d decision) {
 	if d.manifest == nil { // a user has caused it
 		why = crashed
 	}
+	if m.pod.host.isSilent() && !m.pod.isReady { // no budget protects it, and only the return of its kubelet would end it
+		s.surprise()
+	}
 
 	isVoluntary := why == restarted || why == scaledDown || why == evicted && m.pod.isRunning
 	if isVoluntary && m.claimDeletedAt != 0 && max(m.claimDeletedAt, m.pod.startAt) < d.viewed && m.protectsClaim() {
@@ -108,6 +118,7 @@ func (s *safety) checkStop(i int, why cause, d decision) {
 		s.checkMaintenance(i, d)
 		s.checkQuorum(i, why, d)
 	case evicted:
+		s.checkCopies(i, d)
 		s.checkQuorum(i, why, d)
 		s.lastEviction = w.now
 		if w.isUp(i) && !m.pod.isReady { // no budget protects a node before its probe has passed
@@ -120,10 +131,49 @@ func (s *safety) checkStop(i int, why cause, d decision) {
 	}
 }
 
+// checkCopies checks that an eviction leaves a node, if others have been evicted.
+func (s *safety) checkCopies(i int, d decision) {
+	w := s.world
+	if !w.cluster.members[i].pod.isReady {
+		return
+	}
+
+	s.isEvicted[i] = true
+	evictions := 0
+	for k, m := range w.cluster.members {
+		if m.hasSet() && !s.isEvicted[k] {
+			return
+		}
+		if m.hasSet() {
+			evictions++
+		}
+	}
+
+	if evictions > 1 && s.knew(d, evicted) {
+		w.violate(6, "the eviction of %s has taken the last of %d copies of the chain", nodeNames[i], evictions)
+	}
+}
+
+// endsDrain reports whether a stop belongs to a drain that cannot end without it: a validator waits for the same host, and
+// those of other hosts run.
+func (s *safety) endsDrain(i int, d decision) bool {
+	w := s.world
+	h := w.cluster.members[i].pod.host
+	isAwaited := func(m member) bool { return m.pod.awaitsHost && m.claimHost == h }
+	isDownElsewhere := func(k int) bool { return w.cluster.members[k].claimHost != h && !w.isUp(k) }
+
+	return slices.ContainsFunc(w.operator.history[d.viewed].cluster.members[:], isAwaited) && w.stakeOf(w.chain.voters(), isDownElsewhere) == 0
+}
+
 func (s *safety) checkQuorum(i int, why cause, d decision) {
 	w := s.world
-	isIdle := w.chain.isIdle()
-	if !w.wasUpBefore(i, min(d.viewed, d.polled)-readyDelay) || isIdle && allowsPause(d) {
+	if !w.wasUpBefore(i, min(d.viewed, d.polled)-readyDelay) {
+		return
+	}
+
+	if why == evicted && allowsPause(d) && s.endsDrain(i, d) {
+		w.log("drained host", nodeNames[i])
+		s.surprise() // for the earlier eviction from that host
 		return
 	}
 
@@ -159,6 +209,11 @@ func (s *safety) isInevitable(i int, d decision) bool {
 	isOther := func(k int) bool { return k != i }
 
 	isNeeded := !w.isQuorum(w.chain.voters(), isOther) || !w.isQuorum(w.chain.sets[w.chain.height()+2], isOther)
+
+	// Changes of stake and of the draw need blocks, which an idle chain may never make.
+	if w.chain.isIdle() {
+		return isNeeded || !w.canCommit(isOther)
+	}
 
 	// The operator cannot know whether the chain will keep rejecting a change.
 	return isNeeded && (!w.isQuorum(s.settledSet(d, false), isOther) || !w.isQuorum(s.settledSet(d, true), isOther))
@@ -251,9 +306,7 @@ func (s *safety) checkRecord(r pooledRecord) {
 	w := s.world
 	s.records = append(s.records, executedRecord{r.decision, w.chain.height() + 1})
 	if r.decision.process != w.operator.starts {
-		s.lastForeignRecord = w.now
 		s.surprise() // no node tells which records its pool has
-		w.isBeyondRepair = r.Stake > 0 && w.cluster.members[indexOf(r.Name)].keys.sign != r.Validator
 	}
 
 	if at := s.wantedAt[wantedStake{r.Name, r.Stake}]; w.chain.height() > at+revertBlocks {
@@ -265,18 +318,18 @@ func (s *safety) checkRecord(r pooledRecord) {
 // checkRemoval checks that the chain does not need a validator whose objects are deleted.
 func (s *safety) checkRemoval(i int, deletesData bool) {
 	w := s.world
-	if deletesData && w.hasLastCopy(i) && s.lastSurprise < w.operator.contactTime {
+	if deletesData && !w.hasLostBlocks && w.hasLastCopy(i) && s.lastSurprise < w.operator.contactTime {
 		w.violate(6, "%s is removed with the last copy of block %d", nodeNames[i], w.chain.height())
 	}
 
 	isNeeded := w.chain.report().HasName(nodeNames[i])
 	for _, r := range w.chain.pool.waiting {
 		if r.Name == nodeNames[i] && r.Stake > 0 && r.Nonce < w.chain.pool.pendingNonce() {
-			isNeeded = isNeeded || r.decision.process == w.operator.starts
+			isNeeded = true
 		}
 	}
 
-	if isNeeded && s.lastForeignRecord < w.operator.pollTime {
+	if isNeeded {
 		w.violate(2, "%s is removed although it has stake, or is about to get it", nodeNames[i])
 	}
 }

@@ -63,7 +63,8 @@ func (a *statusAudit) checkEvent(e converge.Event, known second) {
 
 	switch e.Reason {
 	case converge.EventQuorumLost:
-		isTrue = max(a.lastAbsence, w.operator.lastDisruption, w.safety.lastSurprise) >= known
+		isTrue = max(a.lastAbsence, w.operator.lastDisruption, w.safety.lastSurprise) >= known ||
+			w.safety.lastEviction >= w.operator.viewTime // the poll shows it, but not the new pod that has made room for it
 	case converge.EventQuorumRestored:
 		isTrue = w.isQuorum(w.chain.voters(), w.responds) || max(a.lastQuorum, w.safety.lastSurprise, w.operator.lastDisruption) >= known
 	case converge.EventBlocksLost:
@@ -156,6 +157,8 @@ func (a *statusAudit) findDifference(n *v1alpha1.PosNetwork) string {
 		switch isDesired := findSpec(&n.Spec, name) != nil; {
 		case m.hasLostKeys() && m.hasSet():
 			return name + " has lost its keys"
+		case m.pod.isHostLost && m.hasSet():
+			return name + " is on a lost host"
 		case m.claimDeletedAt != 0 && m.hasSet():
 			return name + " has a deleted claim"
 		case n.Spec.Hibernate && m.pod.isAlive(), !n.Spec.Hibernate && !isDesired && m.hasSet():

@@ -34,10 +34,9 @@ func (a *templateAudit) tick() {
 	for i, m := range w.cluster.members[:w.user.usedNames] {
 		template := m.set.template.own()
 		isDamaged := m.hasLostKeys() || m.claimDeletedAt != 0
-		isCutShort := isCrashing(template.image) && w.manifest.Spec.Hibernate
 
 		switch {
-		case template != w.cluster.revisionOf(&w.manifest.Spec, i), isDamaged, isCutShort:
+		case template != w.cluster.revisionOf(&w.manifest.Spec, i), isDamaged:
 			a.failures[i] = templateFailure{}
 		case a.failures[i].template == template:
 		case m.pod.revision.own() == template && a.hasFailed(m.pod):

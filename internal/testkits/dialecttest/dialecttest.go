@@ -18,6 +18,7 @@ var (
 	recordText = regexp.MustCompile(`("state":"\w+",[^{}]*?"reason":)"(?:[^"\\]|\\.)*"`)
 	newFields  = regexp.MustCompile(`,"reason":"\w+"(,"response":null)|,"reasonCode":"\w+"`)
 	headField  = regexp.MustCompile(`("topics":\[[^]]*],"height":\d+),"head":\d+`)
+	timeField  = regexp.MustCompile(`("headTime":.*),"time":"[^"]*"`)
 )
 
 // All returns the dialects in which clients must reach the same outcomes, by name.
@@ -27,6 +28,7 @@ func All() map[string]Dialect {
 		"scrambled":  withText("lorem ipsum"),
 		"misleading": withText("pool[0].nonce There is no operation"),
 		"older": func(frame []byte) []byte {
+			frame = timeField.ReplaceAll(frame, []byte("$1"))
 			return headField.ReplaceAll(newFields.ReplaceAll(frame, []byte("$1")), []byte("$1"))
 		},
 	}

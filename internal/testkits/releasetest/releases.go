@@ -37,7 +37,7 @@ type Release struct {
 	ProtocolVersion uint32 // the newest one that it implements
 }
 
-// The commits of the releases with a behavior that later ones lack. The names are those of docs/upgrading.md.
+// The commits of the releases with a behavior that later ones lack. The names are those of docs/reference/releases.md.
 const (
 	First  = "8bc7d42"  // has disk format 4, and neither snapshots nor a key store
 	Second = "f1d728b"  // the last one without staking

@@ -52,14 +52,14 @@ func checkFiles(t *testing.T, dir fs.FS, pattern string, want []string, command 
 }
 
 func TestManualListsEachRelease(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(root, "docs/upgrading.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs/reference/releases.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	for _, r := range All() {
 		if !strings.Contains(string(text), "| `"+r.Commit+"` |") {
-			t.Errorf("the table of releases in docs/upgrading.md lacks %s", r.Commit)
+			t.Errorf("the table of releases in docs/reference/releases.md lacks %s", r.Commit)
 		}
 	}
 }

@@ -128,6 +128,26 @@ scenarios:
     verdict: Passed
     rate: 5
     steps: [{name: a, stop: [alice], until: "load.committed >= 10"}]
+  - name: load-follows-a-new-node
+    verdict: Passed
+    network: {validators: [{name: alice, stake: 10}]}
+    rate: 5
+    steps:
+      - {name: a, apply: {validators: [{name: eve, stake: 90}]}, until: "won.eve >= 1", for: 3m}
+      - {name: b, stop: [alice], until: "load.committed >= 10"}
+  - name: load-outlasts-its-nodes
+    verdict: Passed
+    network: {validators: [{name: alice, stake: 10, replicas: 2}]}
+    rate: 5
+    steps:
+      - {name: a, apply: {validators: [{name: eve, stake: 90}]}, until: "won.eve >= 1", for: 3m}
+      - {name: b, apply: {validators: [{name: alice, stake: 10, replicas: 1}]}, until: "true", for: 3m}
+      - {name: c, stop: [alice], until: "load.committed >= 10"}
+  - name: load-without-nodes
+    verdict: Failed
+    reason: load.committed = 0.*no quorum
+    rate: 5
+    steps: [{name: a, stop: [alice, bob, carol, dave], until: "load.committed >= 1", for: 4s}]
   - name: load-fills-the-pool
     verdict: Passed
     rate: 10
@@ -546,6 +566,58 @@ scenarios:
     steps:
       - {name: a, stop: [alice], delegate: [{account: dev0, validator: alice, amount: 2000}], until: "true"}
       - {name: b, stop: [alice], until: "blocks >= 12", after: "stake.alice == 5000"}
+  - name: cause-is-a-free-downtime
+    verdict: Failed
+    reason: slashed.dave stayed 0.*downtime burns nothing, because staking.downtime.slashPercent is 0 \(the default\)
+    network: {validators: *bonds, builder: {when: "true"}, staking: {downtime: {windowBlocks: 10}}}
+    steps:
+      - {name: a, until: "blocks >= 3"}
+      - {name: b, stop: [dave], until: "jailed.dave", after: "slashed.dave > 0", for: 2m}
+  - name: cause-is-a-free-double-signature
+    verdict: Failed
+    reason: double signing burns nothing, because staking.doubleSign.slashPercent is 0($|;)
+    network: {validators: *bonds, staking: {doubleSign: {slashPercent: 0}}}
+    steps: [{name: a, equivocate: [dave], until: "banned.dave", after: "burned > 0"}]
+  - name: cause-is-the-window
+    verdict: Failed
+    reason: jail takes a full window.*staking.downtime.windowBlocks is 100 \(the default\)
+    network: &defaults {validators: *bonds, ledger: *funds, staking: {}}
+    steps: [{name: a, stop: [dave], until: "jailed.dave", for: 3s}]
+  - name: cause-is-no-jail
+    verdict: Failed
+    reason: no validator is jailed, because staking.downtime.minSignedPercent is 0
+    network: {validators: *bonds, staking: {downtime: {minSignedPercent: 0}}}
+    steps: [{name: a, stop: [dave], until: "jailed.dave", for: 2s}]
+  - name: cause-is-the-jail-term
+    verdict: Failed
+    reason: dave is jailed until height.*staking.downtime.jailBlocks is 60 \(the default\)
+    network: {validators: *bonds, staking: {downtime: {windowBlocks: 10}}}
+    steps:
+      - {name: a, until: "blocks >= 3"}
+      - {name: b, stop: [dave], until: "jailed.dave", for: 2m}
+      - {name: c, until: "!jailed.dave", for: 2s}
+  - name: cause-is-the-delay-of-weights
+    verdict: Failed
+    reason: punished validator keeps its stake for 3 blocks|stake of dave becomes 0 with the next block
+    network: *staking
+    steps: [{name: a, equivocate: [dave], always: "!banned.dave || stake.dave == 0"}]
+  - name: cause-is-the-epoch
+    verdict: Failed
+    reason: rewards count as stake after the epoch ends with block 1001, and staking.epochBlocks is 1000
+    network: {validators: [{name: alice, stake: 3000}], staking: {epochBlocks: 1000, unbondingBlocks: 1000}}
+    steps: [{name: a, until: "rewards.alice > 0", after: "stake.alice > 3000"}]
+  - name: cause-is-the-unbonding
+    verdict: Failed
+    reason: staking.unbondingBlocks is 200 \(the default\)
+    network: {validators: *bonds, ledger: *funds, staking: {epochBlocks: 2}}
+    steps:
+      - {name: a, delegate: [{account: dev0, validator: dave, amount: 300}], until: "delegated.dev0 == 300"}
+      - {name: b, undelegate: [{account: dev0, validator: dave}], until: "true", after: "balance.dev0 == 5000"}
+  - name: cause-is-no-reward
+    verdict: Failed
+    reason: stake earns nothing, because ledger.blockReward is 0
+    network: *defaults
+    steps: [{name: a, until: "blocks >= 2", after: "rewards.alice > 0"}]
   - name: jailed-without-staking
     verdict: Error
     mistake: true

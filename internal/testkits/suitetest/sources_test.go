@@ -139,8 +139,8 @@ func TestPackagesThatStartProgramsDependOnSources(t *testing.T) {
 		})
 	}
 
-	if starts["docs"] == "" {
-		t.Error("the scan missed the tests of docs, which start programs")
+	if starts[filepath.Join("test", "manual")] == "" {
+		t.Error("the scan missed the tests of the manual, which start programs")
 	}
 	for _, dir := range slices.Sorted(maps.Keys(starts)) {
 		if !depends[dir] {

@@ -18,6 +18,8 @@ const (
 	eventBuffer = 4096
 	// retryDelay is the pause after a failure, for each node that the next attempt can dial.
 	retryDelay = 20 * time.Millisecond
+	// newNodeInterval is how often a stream checks whether its first node was added.
+	newNodeInterval = 250 * time.Millisecond
 )
 
 // Spread returns the first nodes of streams, at most one for each node.
@@ -32,9 +34,14 @@ func Spread(streams, nodes int) []int {
 
 // streamBlocks receives blocks from one node after the other, until ctx ends.
 func (d *Driver) streamBlocks(ctx context.Context, first int) {
-	urls := slices.Concat(d.Nodes[first:], d.Nodes[:first])
-
 	for last := ""; ctx.Err() == nil; {
+		nodes := d.nodes()
+		if first >= len(nodes) {
+			pause.For(ctx, newNodeInterval)
+			continue
+		}
+
+		urls := slices.Concat(nodes[first:], nodes[:first])
 		preference := failover.Preference{After: last, Block: d.height() + 1}
 		n, err := d.Dialer.DialBest(ctx, urls, client.Options{EventBuffer: eventBuffer}, preference)
 		if err == nil {

@@ -34,10 +34,10 @@ type Driver struct {
 	Schedule Schedule
 	Lock     sync.Locker
 	Dialer   *Dialer  // its timeout also limits requests
-	Nodes    []string // addresses of client APIs
+	Nodes    []string // addresses of client APIs; Lock guards them, and more can be appended
 	Height   uint64   // of the newest block that the schedule knows; Lock guards it
 
-	Streams      []int         // for each stream of blocks, the index of its first node
+	Streams      []int         // for each stream of blocks, the index of its first node, for which it waits
 	StallTimeout time.Duration // without a block, after which a stream changes its node
 
 	// Pipelines is the number of senders if they do not wait for responses. Each has a goroutine, which calls
@@ -94,6 +94,13 @@ func (d *Driver) update(change func(now time.Time)) {
 		default:
 		}
 	}
+}
+
+func (d *Driver) nodes() []string {
+	d.Lock.Lock()
+	defer d.Lock.Unlock()
+
+	return d.Nodes
 }
 
 func (d *Driver) reportViolation(err error) {
@@ -218,7 +225,7 @@ func (d *Driver) connect(ctx context.Context, r *transfers.Request) (*client.Cli
 		current.client.Close()
 	}
 
-	n, err := d.Dialer.Dial(ctx, d.Nodes[r.Node], client.Options{MaxInFlightRequests: d.MaxRequests})
+	n, err := d.Dialer.Dial(ctx, d.nodes()[r.Node], client.Options{MaxInFlightRequests: d.MaxRequests})
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,175 @@
+// Package rulefacts names the settings and waiting periods of the protocol that explain the value of a variable in
+// a network test. The author of a test may never have seen a default, so a cause must state it.
+package rulefacts
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// Input is a variable of a false expression, with the state of the network at that moment.
+type Input struct {
+	Variable   string // such as "slashed"
+	Subject    string // the node or account that the expression looks up in it; empty: none
+	HasChanged bool   // during the test
+	IsAwaited  bool   // by until or after, whereas always fails at the change itself
+	HasOutage  bool   // a step so far has had a fault that can keep a validator from signing
+
+	Spec        *v1alpha1.PosNetworkSpec // with defaults
+	Chain       *v1alpha1.TestedChain
+	Pool        *message.StakingValidator // of the subject; nil: it has none
+	Staking     *message.Staking          // nil: the network has none, or no node has reported it
+	Delegations []message.Delegation      // of the subject
+}
+
+// Explain returns the rules that have kept the variable from changing, or that delay its next change.
+func Explain(in Input) []string {
+	var facts []string
+	if slices.Contains([]string{"stake", "won", "onlineStake"}, in.Variable) {
+		facts = append(facts, in.weightDelay())
+	}
+	if in.Spec.Staking != nil {
+		facts = append(facts, in.stakingFacts()...)
+	}
+
+	return slices.DeleteFunc(facts, func(fact string) bool { return fact == "" })
+}
+
+func (in Input) stakingFacts() []string {
+	switch in.Variable {
+	case "slashed", "burned":
+		return []string{in.freeDoubleSign(), in.freeDowntime()}
+	case "jailed":
+		return []string{in.jailRule(), in.jailTerm()}
+	case "stake":
+		return []string{in.penaltyDelay(), in.jailTerm(), in.poolEpoch()}
+	case "won":
+		return []string{in.jailTerm()}
+	case "rewards":
+		return []string{in.noReward()}
+	case "ownStake":
+		return []string{in.noReward(), in.freeDoubleSign(), in.freeDowntime()}
+	case "delegated":
+		return []string{in.delegationEpoch(), in.noReward()}
+	case "balance", "unbonding":
+		return []string{in.delegationEpoch(), in.unbondingPeriod()}
+	}
+	return nil
+}
+
+// names reports whether the variable is about a validator. One without a subject is about all of them.
+func (in Input) names(validator string) bool { return in.Subject == "" || in.Subject == validator }
+
+func (in Input) weightDelay() string {
+	for _, name := range slices.Sorted(maps.Keys(in.Chain.WeightChanges)) {
+		if name != "" && in.names(name) {
+			return fmt.Sprintf("the stake of %s becomes %d with the next block, because a new weight takes %d blocks to count",
+				name, in.Chain.Weights[name]+in.Chain.WeightChanges[name], quorum.WeightDelay)
+		}
+	}
+	return ""
+}
+
+// penaltyDelay covers the time before the chain has decided the new weight.
+func (in Input) penaltyDelay() string {
+	isPunished := in.Chain.Penalties[in.Subject] != ""
+	keepsWeight := in.Chain.Weights[in.Subject] > 0 && in.Chain.WeightChanges[in.Subject] == 0
+	if !isPunished || !keepsWeight {
+		return ""
+	}
+	return fmt.Sprintf("a punished validator keeps its stake for %d blocks, or while the chain would halt without it",
+		quorum.WeightDelay+1)
+}
+
+func (in Input) freeDoubleSign() string {
+	percent := ptr.Deref(in.Spec.Staking.DoubleSign.SlashPercent, 0)
+	for name, penalty := range in.Chain.Penalties {
+		if percent == 0 && penalty == v1alpha1.ValidatorBanned && in.names(name) {
+			return "double signing burns nothing, because " + doubleSignSlash.is(0)
+		}
+	}
+	return ""
+}
+
+func (in Input) freeDowntime() string {
+	downtime := in.Spec.Staking.Downtime
+	switch {
+	case in.HasChanged || !in.HasOutage:
+		return ""
+	case downtime.SlashPercent == 0:
+		return "downtime burns nothing, because " + downtimeSlash.is(0)
+	}
+	return in.jailRule()
+}
+
+// jailRule explains why an outage has, or has not, led to jail.
+func (in Input) jailRule() string {
+	downtime := in.Spec.Staking.Downtime
+	percent := int64(ptr.Deref(downtime.MinSignedPercent, 0))
+	switch {
+	case !in.HasOutage:
+		return ""
+	case percent == 0:
+		return "no validator is jailed, because " + minSigned.is(0)
+	}
+	return fmt.Sprintf("jail takes a full window in which a validator signs less than %d%% of the blocks, and %s",
+		percent, windowBlocks.is(downtime.WindowBlocks))
+}
+
+// jailTerm explains why a validator has not returned yet, or has returned already.
+func (in Input) jailTerm() string {
+	isJailed := in.Chain.Penalties[in.Subject] == v1alpha1.ValidatorJailed
+	isLate := isJailed && in.IsAwaited
+	hasReturned := !isJailed && in.Variable == "jailed" && in.HasChanged
+	if !isLate && !hasReturned {
+		return ""
+	}
+	return jailBlocks.is(in.Spec.Staking.Downtime.JailBlocks)
+}
+
+func (in Input) poolEpoch() string {
+	if in.Pool == nil || in.Pool.State != message.ValidatorActive {
+		return ""
+	}
+
+	epoch := epochBlocks.is(in.Spec.Staking.EpochBlocks)
+	hasNewRewards := in.Pool.Rewards > 0 && in.Pool.OwnStake+in.Pool.DelegatedStake > in.Pool.NextStake
+	switch {
+	case in.Pool.PendingStake+in.Pool.ExitingStake > 0:
+		return epoch
+	case hasNewRewards && !in.HasChanged:
+		return fmt.Sprintf("rewards count as stake after the epoch ends with %s, and %s",
+			nodestatus.FormatEpochEnd(in.Staking.EpochEnd, in.Staking.EpochDelay), epoch)
+	}
+	return ""
+}
+
+func (in Input) delegationEpoch() string {
+	if !slices.ContainsFunc(in.Delegations, func(d message.Delegation) bool { return d.Pending+d.Exiting > 0 }) {
+		return ""
+	}
+	return epochBlocks.is(in.Spec.Staking.EpochBlocks)
+}
+
+func (in Input) unbondingPeriod() string {
+	isLeaving := func(d message.Delegation) bool { return d.Exiting > 0 || len(d.Unbonding) > 0 }
+	if !slices.ContainsFunc(in.Delegations, isLeaving) {
+		return ""
+	}
+	return "withdrawn tokens wait for their payout, and " + unbondingBlocks.is(in.Spec.Staking.UnbondingBlocks)
+}
+
+func (in Input) noReward() string {
+	if reward := in.Spec.Ledger.BlockReward; reward == nil || *reward > 0 {
+		return ""
+	}
+	return "stake earns nothing, because " + blockReward.is(0)
+}

@@ -1,0 +1,136 @@
+package convergetest
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/posnet/posnet/controllers/conditions"
+)
+
+const (
+	// noticeTime is how long Kubernetes takes to notice a silent kubelet.
+	noticeTime second = 45
+
+	// These are shorter than in a cluster, so that runs reach them.
+	tolerationTime  second = 120 // until the pods of a silent host are deleted
+	overdueTime     second = 30  // until a pod that does not end has lost its host
+	detachTime      second = 100 // until a movable volume is taken from a process without a pod
+	schedulingLimit second = 150 // until a pod stops waiting for a lost host
+
+	forever second = math.MaxInt32
+)
+
+// host is a Kubernetes node and its machine. The operator sees it only through pods and claims.
+type host struct {
+	name string
+	zone int
+
+	cordonedUntil second
+	silentSince   second // of its kubelet; 0: it works
+	silentUntil   second
+	isDeleted     bool // it has no Node
+}
+
+func (h *host) isSilent() bool { return h != nil && h.silentSince != 0 }
+
+// String returns the name; empty: there is no host.
+func (h *host) String() string {
+	if h == nil {
+		return ""
+	}
+	return h.name
+}
+
+// orphan is a process that has outlived its pod. It may sign, but the chain of the model does not count on it.
+type orphan struct {
+	host  *host // nil: there is none
+	since second
+}
+
+// fleet has the hosts of a cluster.
+type fleet struct {
+	world           *world
+	hosts           []*host
+	zones           int
+	hasLocalVolumes bool
+	orphans         [maxNodes]orphan
+}
+
+func newFleet(w *world) *fleet {
+	f := &fleet{world: w, zones: pick(w, 1, 2, 3), hasLocalVolumes: !w.oneIn(3)}
+	for range pick(w, 1, 2, 3, 3, 4, 6) {
+		f.add()
+	}
+	w.log("hosts", len(f.hosts), "zones", f.zones, "local volumes", f.hasLocalVolumes)
+
+	return f
+}
+
+func (f *fleet) add() {
+	f.hosts = append(f.hosts, &host{name: fmt.Sprintf("host-%02d", len(f.hosts)), zone: len(f.hosts) % f.zones})
+}
+
+func (f *fleet) isNoticed(h *host) bool {
+	return h.isSilent() && f.world.now >= h.silentSince+noticeTime
+}
+
+func (f *fleet) takesPods(h *host) bool {
+	return f.world.now >= h.cordonedUntil && !f.isNoticed(h) && !h.isDeleted
+}
+
+// tick is Kubernetes' node controller and its garbage collector for pods.
+func (f *fleet) tick() {
+	w := f.world
+	for _, h := range f.hosts {
+		if h.isSilent() && w.now >= h.silentUntil {
+			w.log("returned host", h)
+			w.safety.surprise()
+			h.silentSince = 0
+			h.isDeleted = false
+		}
+	}
+
+	for i := range w.user.usedNames {
+		if o := f.orphans[i]; !o.host.isSilent() || !f.hasLocalVolumes && w.now > o.since+detachTime {
+			f.orphans[i] = orphan{}
+		}
+		if w.cluster.members[i].pod.host != nil {
+			f.checkPod(i)
+		}
+	}
+}
+
+func (f *fleet) checkPod(i int) {
+	w := f.world
+	p := &w.cluster.members[i].pod
+
+	switch {
+	case !f.isNoticed(p.host):
+		p.isHostLost = false
+	case p.host.isDeleted:
+		f.forceDelete(i)
+	case p.isReady, p.endAt != 0 && w.now > p.endAt+overdueTime:
+		p.isReady = false
+		p.isHostLost = true
+	case w.now >= p.host.silentSince+noticeTime+tolerationTime:
+		w.stop(i, crashed, decision{})
+	}
+}
+
+// forceDelete removes a pod without waiting for its silent kubelet.
+func (f *fleet) forceDelete(i int) {
+	w := f.world
+	w.log("forced deletion", nodeNames[i])
+	w.stop(i, crashed, decision{})
+	w.safety.surprise()
+
+	p := &w.cluster.members[i].pod
+	if p.isRunning {
+		f.orphans[i] = orphan{host: p.host, since: w.now}
+	}
+	*p = pod{}
+}
+
+func lostHost(h *host) conditions.Issue {
+	return conditions.Issue{Reason: conditions.ReasonNodeLost, Message: h.name + " does not respond"}
+}

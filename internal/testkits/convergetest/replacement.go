@@ -1,0 +1,66 @@
+package convergetest
+
+import (
+	"slices"
+
+	"github.com/posnet/posnet/internal/control/converge"
+)
+
+// maxStatusAge is the age from which no command may rely on a status: two heartbeats, and the lag of the cache.
+const maxStatusAge second = 34
+
+// replaceVolume is kubectl posnet replace without --accept-risk. It checks invariant 7.
+func (u *user) replaceVolume() {
+	w := u.world
+	i := slices.IndexFunc(w.fleet.orphans[:], func(o orphan) bool { return o.host != nil })
+	if i < 0 {
+		i = u.randomNode()
+	}
+
+	m := &w.cluster.members[i]
+	r, exists := converge.NewReplacement(w.network(), nodeNames[i])
+	if !exists || !m.hasSet() || u.hasOnlyCopy(i) {
+		return
+	}
+
+	isRisky := r.Risk() != "" || r.HostRisk(m.pod.host.String(), u.readHeartbeats()) != ""
+	if converge.IsStale(w.network(), w.now.time()) || r.Check() != nil || isRisky {
+		w.log("refused replacement", nodeNames[i])
+		return
+	}
+
+	if age := w.now - w.audit.lastWrite.viewed; age > maxStatusAge {
+		w.violate(4, "the volume of %s is deleted by a status that is %d s old", nodeNames[i], age)
+	}
+	if h := w.fleet.orphans[i].host; h != nil && h != m.pod.host { // a pod there keeps the claim until the kubelet is back
+		w.violate(7, "%s gets a new volume while its process may run on %s", nodeNames[i], h)
+	}
+	w.safety.checkReplacement(i, w.audit.lastWrite)
+	w.stop(i, replaced, w.audit.lastWrite)
+	w.loseVolume(i)
+}
+
+// readHeartbeats returns the states of the hosts, unless the user lacks the right.
+func (u *user) readHeartbeats() map[string]converge.HostState {
+	if u.world.oneIn(2) {
+		return nil
+	}
+
+	states := map[string]converge.HostState{}
+	for _, h := range u.world.fleet.hosts {
+		states[h.name] = converge.HostAlive
+		if h.isSilent() {
+			states[h.name] = converge.HostLost
+		}
+	}
+
+	return states
+}
+
+// hasOnlyCopy reports whether the newest block could be lost with a volume. No operator can repair that.
+func (u *user) hasOnlyCopy(i int) bool {
+	w := u.world
+	hasBlock := func(k int) bool { return k != i && w.nodes[k].height == w.chain.height() }
+
+	return w.stakeOf(w.chain.voters(), hasBlock) == 0
+}
