@@ -63,7 +63,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *observedState, d *desi
 		return
 	}
 
-	for _, v := range d.objects.Validators {
+	for _, v := range d.largestFirst() {
 		if r.applyValidator(ctx, s, d, v, peersRevision) && slices.Contains(d.actions.Release, v.Name) {
 			r.recordRelease(ctx, s, d, v.Name)
 		}

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -124,6 +125,19 @@ func (d *desiredState) setRevisionsAndReplicas(state converge.State) {
 			v.StatefulSet.Spec.Replicas = ptr.To(int32(0))
 		}
 	}
+}
+
+// largestFirst returns the validators in the order in which the scheduler should get their pods: the small ones then
+// fill the gaps.
+func (d *desiredState) largestFirst() []resources.Validator {
+	stakes := map[string]uint64{}
+	for _, n := range d.topology.Nodes {
+		stakes[n.Name] = n.Stake
+	}
+
+	return slices.SortedStableFunc(slices.Values(d.objects.Validators), func(a, b resources.Validator) int {
+		return cmp.Compare(stakes[b.Name], stakes[a.Name])
+	})
 }
 
 // isDisabled reports whether the options of the operator exclude an object.

@@ -72,6 +72,18 @@ func TestEvictionOfCriticalValidator(t *testing.T) {
 	await.NoError(t, "alice can be evicted", func() error { return r.evict("alpha-alice-0") })
 }
 
+func TestCriticalValidatorsAreEvictedInTurn(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", "  validators: [{name: alice, stake: 1}, {name: bob, stake: 1}]\n"+idleBuilder)
+	r.awaitReady("alpha")
+	r.awaitBudget("alpha", 2)
+
+	r.kubelet.InjectFaults(faults{QuotaExceeded: true})
+	await.NoError(t, "alice can be evicted", func() error { return r.evict("alpha-alice-0") })
+	r.assertNotEvictable("alpha-bob-0")
+}
+
 // The height of a validator without peers is that of the others, because the chain is idle.
 func TestDisconnectedValidatorUsesUpTheBudget(t *testing.T) {
 	t.Parallel()

@@ -90,7 +90,7 @@ func TestFaultHoldsAcrossRestarts(t *testing.T) {
 	r.kubelet.InjectFaults(faults{Crashes: map[apitypes.UID]int32{r.pods("alpha")["alice"].UID: 1}})
 	r.delete(r.pods("alpha")["bob"])
 	for _, name := range []string{"alice", "bob"} {
-		if s := r.awaitProcess("alpha", name, since); !livefault.IsWithholding(&s) {
+		if s := r.awaitProcess("alpha", name, since); !livefault.HasOrder(&s) || s.Faults.Withhold == nil {
 			t.Errorf("%s has started with the faults %v", name, s.Faults)
 		}
 	}

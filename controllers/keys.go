@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/snapshots"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -221,7 +222,7 @@ func (l *keyLoader) checkRetainedChain() {
 			names = append(names, v.Name)
 		}
 	}
-	if 3*lost >= total {
+	if quorum.IsBlockedBy(lost, total) {
 		l.addIssue(conditions.ReasonKeysLost, "the chain of an earlier network of this name cannot continue, because the keys of %s are missing, with %d of a total stake of %d. "+
 			"Restore the Secrets from a backup, or start a new chain: delete the network, run \"%s\", and create it again",
 			strings.Join(names, ", "), lost, total, deleteRetainedCommand(l.network.Namespace, l.network.Name))

@@ -150,7 +150,7 @@ func TestCreateNetwork(t *testing.T) {
 	}
 }
 
-// For an idle network, no request is sent.
+// For an idle network, no request is sent but the heartbeat.
 func TestNoRequestsWhenIdle(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
@@ -160,6 +160,7 @@ func TestNoRequestsWhenIdle(t *testing.T) {
 		t.Fatalf("the network is not idle: %s", formatStatus(n))
 	}
 	r.awaitIdle("alpha")
+	r.awaitHeartbeat("alpha")
 }
 
 // New blocks alone are not written before the interval has passed. Other changes are written at once.

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,7 +13,6 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
@@ -23,7 +23,7 @@ func (s *observedState) loopState(d *desiredState) converge.State {
 	state := converge.State{
 		Time: s.now, Spec: &s.network.Spec, IsFrozen: d.objects == nil, IsStarting: s.isStarting(),
 		HasAuthority: !s.keys.Authority.Public().IsZero(), PollTime: s.nodes.Time, Chain: s.chain(),
-		Submissions: stakeplan.Submissions{Pending: sync.Pending, Committed: sync.Committed},
+		Submissions: stakeplan.Submissions{Pending: sync.Pending, Committed: sync.Committed, MayLackEarlier: s.nodes.MayHaveEarlierRecords},
 		SubmitError: s.nodes.StakeSyncError,
 	}
 	for _, r := range sync.Rejected {
@@ -52,8 +52,8 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 	v := converge.Validator{
 		Name: n.Name, Key: n.Keys.Sign, Stake: n.Stake, Height: nodestatus.Height(polled.Status),
 		IsNew: live == nil, IsLeaving: slices.Contains(s.keys.Leaving, n.Name),
-		IsStopped: s.test.Stops(n.Name) || s.faults.Stops(n.Name),
-		Online:    s.isOnline(n) && !polled.IsIsolated && !livefault.IsWithholding(polled.Status),
+		IsStopped:  s.test.Stops(n.Name) || s.faults.Stops(n.Name),
+		IsStranded: polled.Status != nil && polled.Status.Archive.IsStranded(),
 
 		Pod: podState(desired, live, pod), Applied: isApplied(desired, live, pod), IsReleased: live != nil && !resources.IsHeld(live),
 		Failure: s.podIssues[n.Name], FailureMayEnd: s.awaitsScheduler(n.Name), CannotRestart: s.cannotRestart(n.Name),
@@ -61,11 +61,17 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 	v.VolumeLoss, v.VolumeDeletedAt = s.volumeLoss(n.Name)
 	if pod != nil {
 		isAlive := pod.DeletionTimestamp.IsZero()
+		awaitedHost := s.cluster.awaitedHost(n.Name, s.now)
 		v.Instance = string(pod.UID)
+		v.Host = cmp.Or(pod.Spec.NodeName, awaitedHost)
+		v.AwaitsHost = awaitedHost != ""
 		v.IsPodHeld = live != nil && !hasNewestRevision(pod, live)
 		v.Unknown = polled.Unknown || polled.Name == ""
 		v.PodRunning = isAlive && pod.Status.Phase == corev1.PodRunning
 		v.PodReady = isAlive && isPodReady(pod)
+	}
+	if pod != nil && pod.DeletionTimestamp.IsZero() {
+		v = v.WithStanding(polled.Standing)
 	}
 	if v.PodReady {
 		v.ReadyFor = max(0, s.now.Sub(conditions.PodCondition(pod, corev1.PodReady).LastTransitionTime.Time))

@@ -53,8 +53,7 @@ const (
 	apiQPS, apiBurst = 100, 200
 	// shutdownTimeout limits how long the shutdown waits for running reconciles.
 	shutdownTimeout = 10 * time.Second
-	// leaseName is the Lease for leader election.
-	leaseName               = "posnet-operator"
+
 	maxConcurrentReconciles = 4
 	// minRetryDelay and maxRetryDelay limit the backoff after an error of the API server.
 	minRetryDelay, maxRetryDelay = 100 * time.Millisecond, time.Minute
@@ -78,6 +77,10 @@ type Options struct {
 	// StatusInterval is the minimum interval between status writes that contain only new blocks. 0: ten
 	// seconds, with which two hundred networks with a block per second cause 20 writes per second.
 	StatusInterval time.Duration
+
+	// LeaseDuration is how long other operators wait for a leader that does not renew its lease. The leader exits five
+	// seconds earlier. 0: 35 seconds.
+	LeaseDuration time.Duration
 
 	// AssignedUser leaves user and groups of pods to the cluster. nil: true on OpenShift.
 	AssignedUser *bool
@@ -128,10 +131,24 @@ func NewManager(cluster *rest.Config, o Options) (manager.Manager, error) {
 	if o.Webhook != nil {
 		mo.WebhookServer = o.Webhook.Server()
 	}
+
+	lease := &leaderLease{}
+	if o.LeaderElection {
+		mo.LeaderElectionResourceLockInterface = lease
+		mo.LeaseDuration = new(cmp.Or(o.LeaseDuration, defaultLeaseDuration))
+		mo.RenewDeadline = new(*mo.LeaseDuration - leaseMargin)
+	}
+
 	m, err := ctrl.NewManager(cluster, mo)
 	if err != nil {
 		return nil, fmt.Errorf("create manager: %w", err)
 	}
+	if o.LeaderElection {
+		if err := lease.connect(m, mo); err != nil {
+			return nil, err
+		}
+	}
+
 	if err := addReconciler(m, o); err != nil {
 		return nil, err
 	}
@@ -204,6 +221,7 @@ func addReconciler(m manager.Manager, o Options) error {
 		applier:         apply.New(m.GetClient(), m.GetAPIReader(), countWrite),
 		eventLookup:     newEventLookup(m.GetAPIReader(), clock),
 		monitor:         monitor,
+		heartbeats:      newHeartbeatSchedule(clock),
 		podAddress:      o.PodAddress,
 		events:          m.GetEventRecorder(resources.ManagedBy),
 		image:           o.Image,
@@ -224,6 +242,7 @@ func addReconciler(m manager.Manager, o Options) error {
 		return err
 	}
 	b := ctrl.NewControllerManagedBy(m).Named("posnetwork").WatchesRawSource(monitorSource(r.monitor)).
+		WatchesRawSource(source.Func(r.heartbeats.start)).
 		For(stored.Kind(v1alpha1.Kind), builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 		Watches(stored.Kind(v1alpha1.Kind), handler.Funcs{UpdateFunc: checkStatusLater}).
 		WithOptions(controller.Options{

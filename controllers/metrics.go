@@ -50,7 +50,7 @@ func setMetrics(n *v1alpha1.PosNetwork) {
 	set(validatorsGauge, int64(s.Validators))
 	var online, quorum int64
 	for _, v := range s.ValidatorStatuses {
-		if v.Online && !v.FullNode {
+		if v.Online && v.Absence == "" && !v.FullNode {
 			online++
 		}
 	}

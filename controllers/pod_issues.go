@@ -33,8 +33,6 @@ const (
 	// minRestarts and stableTime distinguish a pod that keeps crashing from one that crashed once.
 	// Between two crashes its container can run, and even be ready, for a while.
 	minRestarts, stableTime = 2, time.Minute
-	// annotationNode of a volume claim is the node that the scheduler selected for it.
-	annotationNode = "volume.kubernetes.io/selected-node"
 	// unboundClaims is in the message of the scheduler if a pod waits for its volume.
 	unboundClaims = "unbound immediate PersistentVolumeClaims"
 )
@@ -54,18 +52,21 @@ func newPodDiagnosis(events *eventLookup) *podDiagnosis {
 func (d *podDiagnosis) issues(ctx context.Context, s *clusterState, now time.Time) (map[string]conditions.Issue, error) {
 	issues := map[string]conditions.Issue{}
 	for name, set := range s.StatefulSets {
-		if s.Pods[name] != nil || set.Spec.Replicas != nil && *set.Spec.Replicas == 0 {
+		pod := s.Pods[name]
+		isStopped := set.Spec.Replicas != nil && *set.Spec.Replicas == 0
+		if pod != nil || isStopped {
 			delete(d.missingSince, name)
 		}
-		if set.Spec.Replicas != nil && *set.Spec.Replicas == 0 {
-			continue
-		}
+
 		var issue *conditions.Issue
 		var err error
-		if pod := s.Pods[name]; pod != nil {
-			issue, err = d.podIssue(ctx, pod, s.Claims[name], now)
-		} else {
+		switch {
+		case isStopped:
+			issue = stoppingIssue(pod, now)
+		case pod == nil:
 			issue, err = d.missingPodIssue(ctx, name, set, now)
+		default:
+			issue, err = d.podIssue(ctx, s, name, now)
 		}
 		if err != nil {
 			return nil, err
@@ -77,11 +78,12 @@ func (d *podDiagnosis) issues(ctx context.Context, s *clusterState, now time.Tim
 	return issues, nil
 }
 
-func (d *podDiagnosis) podIssue(ctx context.Context, p *corev1.Pod, claim *corev1.PersistentVolumeClaim, now time.Time) (*conditions.Issue, error) {
-	if issue := crashLoopIssue(p, now); issue != nil || conditions.IsPodTrue(p, corev1.PodReady) {
+func (d *podDiagnosis) podIssue(ctx context.Context, s *clusterState, validator string, now time.Time) (*conditions.Issue, error) {
+	p, claim := s.Pods[validator], s.Claims[validator]
+	if issue := hostIssue(p, s.awaitedHost(validator, now), now); issue != nil {
 		return issue, nil
 	}
-	if issue := nodeLostIssue(p, claim, now); issue != nil {
+	if issue := crashLoopIssue(p, now); issue != nil || conditions.IsPodTrue(p, corev1.PodReady) {
 		return issue, nil
 	}
 	if claim != nil && claim.Status.Phase != corev1.ClaimBound && now.Sub(claim.CreationTimestamp.Time) > gracePeriod {
@@ -242,29 +244,6 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 			"Remove that field, or set a newer release", p.Name, c.Image)
 	}
 	return newIssue(conditions.ReasonCrashing, "pod %s keeps crashing: %s", p.Name, cause)
-}
-
-// cordonedOrFull matches messages of the scheduler about nodes that work.
-var cordonedOrFull = regexp.MustCompile("were unschedulable|Insufficient |Too many pods")
-
-// nodeLostIssue reports a pod whose node does not respond, or whose volume is on such a node.
-func nodeLostIssue(p *corev1.Pod, claim *corev1.PersistentVolumeClaim, now time.Time) *conditions.Issue {
-	remedy := fmt.Sprintf("If the node is lost for good, move the validator to another one, with an empty volume: kubectl posnet replace -n %s %s %s",
-		p.Namespace, p.Labels[resources.LabelNetwork], p.Labels[resources.LabelValidator])
-	if conditions.IsNodeLost(p) {
-		return newIssue(conditions.ReasonNodeLost, "pod %s is on node %s, which does not respond. %s", p.Name, p.Spec.NodeName, remedy)
-	}
-	c := conditions.PodCondition(p, corev1.PodScheduled)
-	if c.Status != corev1.ConditionFalse || claim == nil || claim.Annotations[annotationNode] == "" ||
-		!strings.Contains(c.Message, "volume node affinity") && !strings.Contains(c.Message, "PersistentVolume's node affinity") {
-		return nil
-	}
-
-	// The remedy deletes a volume. An autoscaler may still add a node in its zone.
-	if cordonedOrFull.MatchString(c.Message) || now.Sub(p.CreationTimestamp.Time) < schedulingTimeout {
-		return nil
-	}
-	return newIssue(conditions.ReasonNodeLost, "the volume of pod %s is on node %s, which is not available. %s", p.Name, claim.Annotations[annotationNode], remedy)
 }
 
 func volumeIssue(c *corev1.PersistentVolumeClaim, event string) *conditions.Issue {

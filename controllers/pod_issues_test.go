@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -84,7 +85,25 @@ func TestPodDiagnosis(t *testing.T) {
 		"recovered":                   {newPod(withCrash(2, 1, running(60))), ""},
 		"restarted once":              {newPod(withCrash(1, 137, running(5))), ""},
 		"unresponsive node": {newPod(notReady), "NodeLost: pod alpha-a-0 is on node worker2, which does not respond. If the node is lost for good, " +
-			"move the validator to another one, with an empty volume: kubectl posnet replace -n games alpha a"},
+			"move its validators to others, with empty volumes: kubectl posnet replace -n games alpha --host worker2"},
+		"volume on a drained node": {newPod(func(p *corev1.Pod) {
+			p.Spec.NodeName = ""
+			p.Status = corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
+				Type: corev1.PodScheduled, Status: corev1.ConditionFalse,
+				Message: "1 node(s) were unschedulable, 2 node(s) didn't satisfy plugin(s) [VolumeBinding]. preemption: 0/3",
+			}}}
+		}), "Unschedulable: pod alpha-a-0 waits for node worker2, which has its volume (1 node(s) were unschedulable, " +
+			"2 node(s) didn't satisfy plugin(s) [VolumeBinding]). If you have drained the node, uncordon it."},
+		"drained node next to full ones": {newPod(func(p *corev1.Pod) {
+			p.Spec.NodeName = ""
+			p.Status = corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
+				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "1 node(s) were unschedulable, 2 Insufficient cpu",
+			}}}
+		}), "Unschedulable: pod alpha-a-0 waits for node worker2"},
+		"never ready on a lost node": {newPod(func(p *corev1.Pod) {
+			p.Status = corev1.PodStatus{Phase: corev1.PodPending}
+			p.DeletionTimestamp = new(metav1.NewTime(now.Add(-2 * time.Minute)))
+		}), "NodeLost: pod alpha-a-0 is on node worker2"},
 		"volume on a lost node": {newPod(func(p *corev1.Pod) {
 			p.Spec.NodeName, p.Status = "", corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
 				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes are available: 2 node(s) didn't match PersistentVolume's node affinity",
@@ -96,6 +115,7 @@ func TestPodDiagnosis(t *testing.T) {
 			claim := &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound}}
 			claim.Annotations = map[string]string{"volume.kubernetes.io/selected-node": "worker2"}
 			c := &clusterState{
+				network:      &v1alpha1.PosNetwork{},
 				StatefulSets: map[string]*appsv1.StatefulSet{"a": {}}, Pods: map[string]*corev1.Pod{"a": tt.pod},
 				Claims: map[string]*corev1.PersistentVolumeClaim{"a": claim},
 			}
@@ -193,6 +213,7 @@ func TestUnschedulablePods(t *testing.T) {
 		claim := &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: tt.claim}}
 		claim.Annotations = map[string]string{annotationNode: "worker2"}
 		cluster := &clusterState{
+			network:      &v1alpha1.PosNetwork{},
 			StatefulSets: map[string]*appsv1.StatefulSet{"a": {}},
 			Pods:         map[string]*corev1.Pod{"a": pod},
 			Claims:       map[string]*corev1.PersistentVolumeClaim{"a": claim},
@@ -224,6 +245,7 @@ func TestSlowVolume(t *testing.T) {
 		pod.CreationTimestamp = timeAt(-tt.seconds)
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data", CreationTimestamp: pod.CreationTimestamp}}
 		cluster := &clusterState{
+			network:      &v1alpha1.PosNetwork{},
 			StatefulSets: map[string]*appsv1.StatefulSet{"a": {}},
 			Pods:         map[string]*corev1.Pod{"a": pod},
 			Claims:       map[string]*corev1.PersistentVolumeClaim{"a": claim},

@@ -30,6 +30,7 @@ type Reconciler struct {
 	applier         *apply.Applier
 	eventLookup     *eventLookup
 	monitor         *nodemonitor.Monitor
+	heartbeats      *heartbeatSchedule
 	tests           *nettest.Runner
 	podAddress      func(*corev1.Pod) string // see Options.PodAddress
 	events          recorder.EventRecorder
@@ -52,6 +53,7 @@ type Reconciler struct {
 type networkHistory struct {
 	uid             apitypes.UID
 	lastStatusWrite time.Time // zero: none yet
+	lastHeartbeat   time.Time // zero: none yet
 	diagnosis       *podDiagnosis
 	// initialGeneration is the generation that was rolled out when this process started; 0: none.
 	// If its pods change, the cause is a new operator release.
@@ -146,6 +148,9 @@ func (r *Reconciler) monitorNodes(s *observedState, d *desiredState) {
 		return
 	}
 	n := nodemonitor.Network{ID: id, Authority: s.keys.Authority, StakeChanges: d.actions.Records}
+	if g := s.keys.Genesis; g != nil {
+		n.AuthorityKey = g.Authority
+	}
 	for _, node := range d.topology.Nodes {
 		t := nodemonitor.Target{Name: node.Name, Key: node.Keys.Sign, Stake: node.Stake}
 		if pod := s.cluster.Pods[node.Name]; pod != nil {

@@ -3,6 +3,7 @@ package controllers_test
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -130,14 +131,30 @@ func (r *testEnv) awaitNoRequests(when string, action func()) {
 	})
 }
 
-// awaitIdle waits until time, polls and reconciles of the only network cause no request.
+// awaitIdle waits until time, polls and reconciles of the only network cause no request but its heartbeat.
 func (r *testEnv) awaitIdle(network string) {
 	r.t.Helper()
-	r.awaitNoRequests("for an idle network", func() {
-		for range 2 {
-			r.clock.Step(time.Hour)
+	await.NoError(r.t, "an idle network gets only its heartbeat", func() error {
+		r.requests.drain()
+		before := r.get(network).Status
+
+		// The second step is too short for a heartbeat.
+		for _, d := range []time.Duration{time.Hour, 10 * time.Second, time.Hour} {
+			r.clock.Step(d)
 			r.clock.AwaitPoll(r.t)
 			r.reconcile(network)
 		}
+
+		after := r.get(network).Status
+		after.LastHeartbeatTime = before.LastHeartbeatTime
+		if !reflect.DeepEqual(before, after) {
+			return fmt.Errorf("the status was %+v, and is %+v", before, after)
+		}
+
+		heartbeat := fmt.Sprintf("PATCH /apis/posnet.dev/v1alpha1/namespaces/%s/posnetworks/%s/status", r.namespace, network)
+		if requests := r.requests.drain(); !slices.Equal(requests, []string{heartbeat, heartbeat}) {
+			return fmt.Errorf("the requests are %v", requests)
+		}
+		return nil
 	})
 }

@@ -6,9 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
@@ -274,10 +271,11 @@ func TestDelegationAndBan(t *testing.T) {
 	if role := r.pods("alpha")["dave"].Labels[resources.LabelRole]; role == resources.RoleFullNode {
 		t.Error("the banned validator serves all clients")
 	}
-	budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-carol"}}
-	if !r.exists(budget) {
-		t.Error("carol has a third of the stake with its delegation, but no budget of its own")
-	}
+
+	t.Log("carol has a third of the stake with its delegation, and so a budget of its own")
+	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Disruption.AllowQuorumLoss = new(false) })
+	r.awaitBudget("alpha-carol", 1)
+	n = r.await("alpha", "the edit is applied", func(n *v1alpha1.PosNetwork) bool { return n.Status.ObservedGeneration == n.Generation })
 
 	t.Log("epochs change no object")
 	r.requests.drain()

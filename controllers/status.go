@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -24,14 +25,15 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // requeueInterval is the delay before the next reconcile of a network with an issue or a change in
 // progress that no watch reports.
 const requeueInterval = 5 * time.Second
 
-// updateStatus writes the status of the network and of its test if they have changed, and records events. Errors of
-// the API server are returned for a retry with backoff.
+// updateStatus writes the status of the network and of its test if they have changed or a heartbeat is due, and
+// records events. Errors of the API server are returned for a retry with backoff.
 func (r *Reconciler) updateStatus(ctx context.Context, s *observedState, d *desiredState, h *networkHistory) (ctrl.Result, error) {
 	s.retryError = errors.Join(s.retryError, r.tests.Update(ctx, s.tested, &h.tests))
 
@@ -47,6 +49,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desir
 	status := conditions.Status(s.observation(d, now), old)
 	status.Faults = s.faults.Status()
 	status.Mining = s.mining
+	status.LastHeartbeatTime = old.LastHeartbeatTime
 	if s.isRetentionPending { // users wait for the generation before they delete the network
 		status.ObservedGeneration = old.ObservedGeneration
 	}
@@ -58,13 +61,28 @@ func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desir
 	if s.mining != nil && s.mining.State == v1alpha1.MiningRunning {
 		result.RequeueAfter = miner.SyncInterval
 	}
-	isPolled := len(d.topology.Nodes) == 0 || !s.nodes.Time.IsZero() // the first snapshot triggers another reconcile
-	if stored.HasStatus(s.storedNetwork, status) || !isPolled {
+	if len(d.topology.Nodes) > 0 && s.nodes.Time.IsZero() { // the first snapshot triggers another reconcile
 		return result, nil
 	}
-	if wait := h.lastStatusWrite.Add(r.statusInterval).Sub(now); wait > 0 && statusEqual(withoutChainProgress(old), withoutChainProgress(status)) {
+
+	needsHeartbeat := converge.NeedsHeartbeat(&s.network.Spec, status.Phase)
+	if needsHeartbeat {
+		defer func() { r.heartbeats.planAfter(client.ObjectKeyFromObject(s.network), h.lastHeartbeat, now) }()
+	}
+	isConfirmed := len(d.topology.Nodes) == 0 || now.Sub(s.nodes.Time) <= maxPollAge
+	isHeartbeatDue := needsHeartbeat && isConfirmed && now.Sub(h.lastHeartbeat) >= heartbeatDelay
+
+	switch wait := h.lastStatusWrite.Add(r.statusInterval).Sub(now); {
+	case isHeartbeatDue:
+	case stored.HasStatus(s.storedNetwork, status):
+		return result, nil
+	case wait > 0 && statusEqual(withoutChainProgress(old), withoutChainProgress(status)):
 		result.RequeueAfter = min(wait, cmp.Or(result.RequeueAfter, wait))
 		return result, nil
+	}
+
+	if isConfirmed {
+		status.LastHeartbeatTime = &metav1.Time{Time: now}
 	}
 	updated := s.network.DeepCopy()
 	updated.Status = status
@@ -76,7 +94,11 @@ func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desir
 	if err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
+
 	h.lastStatusWrite = now
+	if isConfirmed {
+		h.lastHeartbeat = now
+	}
 	setMetrics(updated)
 	r.recordStatusEvents(ctx, s, updated)
 	return result, nil
@@ -148,9 +170,12 @@ func (s *observedState) conditionNodes(d *desiredState) []conditions.Node {
 		hasNode[n.Name] = true
 		node := s.nodeOf(n).Node
 		node.Name, node.Stake = n.Name, n.Stake
+		node.IsArchive = n.Config != nil && n.Config.Storage.KeepBlocks == 0
 		node.CannotRestart = s.cannotRestart(n.Name)
+		node.Host = s.cluster.lastHost(n.Name)
 		if pod := s.cluster.Pods[n.Name]; pod != nil {
-			node.Host = pod.Spec.NodeName
+			node.Host = cmp.Or(pod.Spec.NodeName, node.Host)
+			node.IsPending = pod.Status.Phase == corev1.PodPending
 			node.Image = pod.Spec.Containers[0].Image
 		}
 		out = append(out, node)

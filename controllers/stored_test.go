@@ -113,6 +113,6 @@ func TestStatusOfIdleNetwork(t *testing.T) {
 
 	for _, status := range []string{`{}`, `{"height":null}`, `{"onlineStake":7}`} {
 		r.patchStatus("alpha", status)
-		r.awaitStoredStatus("alpha", "height:0 networkId:", "observedGeneration:1 onlineStake:1")
+		r.awaitStoredStatus("alpha", "height:0 lastHeartbeatTime:", "observedGeneration:1 onlineStake:1")
 	}
 }

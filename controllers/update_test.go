@@ -187,12 +187,12 @@ func TestDeleteAndRecreate(t *testing.T) {
 	n = r.await("alpha", "bob leaves, and the reward is reported", func(n *v1alpha1.PosNetwork) bool {
 		return effectiveStakes(n) == "alice:7" && hasCondition(n, v1alpha1.ConditionProgressing, "False GenesisMismatch: spec.ledger.blockReward was 1 and is now 7")
 	})
+	old := r.genesisOf("alpha").Network()
 	if err := r.client.Delete(t.Context(), n); err != nil {
 		t.Fatal(err)
 	}
 
 	// Nothing is retained, so the next network has another chain. It waits until the objects are deleted.
-	old := r.genesisOf("alpha").Network()
 	r.apply("alpha", twoValidators+"  storage: {whenDeleted: Delete}\n"+activeBuilder)
 	r.awaitReady("alpha")
 	if r.genesisOf("alpha").Network() == old {
@@ -253,10 +253,7 @@ func TestResetBeforeFirstBlock(t *testing.T) {
 	})
 	r.awaitReady("demo")
 
-	want := slices.DeleteFunc(allObjects("demo", "ann", "ann-1"), func(o string) bool {
-		return o == "PodDisruptionBudget demo" // each validator is critical, and has its own
-	})
-	r.awaitObjects("demo", append(want, "PodDisruptionBudget demo-ann", "PodDisruptionBudget demo-ann-1"))
+	r.awaitObjects("demo", allObjects("demo", "ann", "ann-1"))
 }
 
 // A validator that runs already gets new keys, too.

@@ -23,6 +23,11 @@ type PosNetworkStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration"`
 
+	// lastHeartbeatTime is when the operator last confirmed this status. The operator renews it at least every 15 seconds,
+	// unless the network is suspended. After 30 seconds, the status may be outdated.
+	// +optional
+	LastHeartbeatTime *metav1.Time `json:"lastHeartbeatTime,omitempty"`
+
 	// networkId is the hash of the genesis.
 	// +optional
 	NetworkID string `json:"networkId,omitempty"`
@@ -47,7 +52,7 @@ type PosNetworkStatus struct {
 	// +optional
 	TotalStake int64 `json:"totalStake"`
 
-	// onlineStake is the stake of the validators that are online.
+	// onlineStake is the stake of the validators that are online and have no absence.
 	// +optional
 	OnlineStake int64 `json:"onlineStake"`
 
@@ -184,6 +189,10 @@ type FaultStatus struct {
 	// renewTime is when the operator last renewed the fault, rounded down to ten seconds.
 	// +optional
 	RenewTime metav1.Time `json:"renewTime,omitzero"`
+
+	// awaitsEvidence is true while no node has evidence against a validator that this fault makes equivocate.
+	// +optional
+	AwaitsEvidence bool `json:"awaitsEvidence,omitempty"`
 }
 
 // Winner is the winner of a block.
@@ -215,6 +224,10 @@ type ValidatorStatus struct {
 	// address of the client API, host:port.
 	// +optional
 	Address string `json:"address,omitempty"`
+
+	// host is the Kubernetes node on which the node runs, or has last run. A local volume stays there.
+	// +optional
+	Host string `json:"host,omitempty"`
 
 	// fullNode is true if the node has no stake, neither in the spec nor on the chain.
 	// +optional
@@ -248,6 +261,10 @@ type ValidatorStatus struct {
 	// +optional
 	Voting bool `json:"voting,omitempty"`
 
+	// absence says why the peers of a validator that is online do not count it: it stays Behind, or it is Silent.
+	// +optional
+	Absence Absence `json:"absence,omitempty"`
+
 	// cannotRestart says why a new pod of the node would not start, such as a lost key. The operator then protects
 	// the running pod from rollouts, evictions and hibernation.
 	// +optional
@@ -277,6 +294,15 @@ type ValidatorStatus struct {
 	// +optional
 	Staking ValidatorStaking `json:"staking,omitzero"`
 }
+
+// Absence is why a validator that is online does not count towards a quorum.
+type Absence string
+
+// The absences of a validator.
+const (
+	AbsenceBehind Absence = "Behind" // it does not get or store the newest blocks
+	AbsenceSilent Absence = "Silent" // its votes do not arrive
+)
 
 // Fairness is the audit of the draws so far.
 type Fairness struct {

@@ -39,6 +39,10 @@ type TestCheck struct {
 	// +optional
 	Evidence string `json:"evidence,omitempty"`
 
+	// zeroInputs names the variables of a violated expression that were 0 or false, separated by commas.
+	// +optional
+	ZeroInputs string `json:"zeroInputs,omitempty"`
+
 	// time of this observation.
 	// +optional
 	Time *metav1.MicroTime `json:"time,omitempty"`

@@ -136,7 +136,8 @@ type TestStepStatus struct {
 	// +optional
 	Duration metav1.Duration `json:"duration,omitzero"`
 
-	// extension is how long wiped nodes took to start. This time is added to the step's "for".
+	// extension is added to the step's "for". It is how long wiped nodes took to start, how long the step waited
+	// for the user's command, or with --conformance the time until the last progress.
 	// +optional
 	Extension metav1.Duration `json:"extension,omitzero"`
 
@@ -345,4 +346,8 @@ type TestLoadCounters struct {
 	// latencyBeforeStep is the same at the end of the previous step.
 	// +optional
 	LatencyBeforeStep []byte `json:"latencyBeforeStep,omitempty"`
+
+	// betweenSteps is the number of committed transfers that the next step without faults will count.
+	// +optional
+	BetweenSteps int64 `json:"betweenSteps,omitempty"`
 }

@@ -91,7 +91,7 @@ type TestLoad struct {
 // next one lists them, too.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.stop) || !self.stop.exists(v, has(self.disconnect) && v in self.disconnect)",fieldPath=".stop",message="a stopped validator exchanges no messages: list it in stop or in disconnect, not in both"
-// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate) && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && has(self.after) == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) && has(self.probe) == has(oldSelf.probe) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
+// +kubebuilder:validation:XValidation:rule="has(self.disconnect) == has(oldSelf.disconnect) && has(self.delay) == has(oldSelf.delay) && has(self.stop) == has(oldSelf.stop) && has(self.partition) == has(oldSelf.partition) && has(self.equivocate) == has(oldSelf.equivocate) && has(self.withhold) == has(oldSelf.withhold) && has(self.censor) == has(oldSelf.censor) && has(self.wipe) == has(oldSelf.wipe) && has(self.delegate) == has(oldSelf.delegate) && has(self.undelegate) == has(oldSelf.undelegate) && has(self.apply) == has(oldSelf.apply) && has(self.until) == has(oldSelf.until) && has(self.always) == has(oldSelf.always) && has(self.after) == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) && has(self.probe) == has(oldSelf.probe) && has(self.forge) == has(oldSelf.forge) && (!has(self.apply) || self.apply == oldSelf.apply)",message="a test runs once and is immutable; create a new one with another name"
 type TestStep struct {
 	// name of the step, for reports.
 	// +required
@@ -168,6 +168,15 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Censor []string `json:"censor,omitempty"`
 
+	// forge lists validators that propose invalid blocks, each with another flaw. No validator may vote for them.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=27
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	Forge []string `json:"forge,omitempty"`
+
 	// wipe lists validators that restart with an empty data directory at the start of the step. The
 	// others must be able to restore them. In a cluster, it requires allowDestructiveTests.
 	// +optional
@@ -196,9 +205,11 @@ type TestStep struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Undelegate []TestDelegation `json:"undelegate,omitempty"`
 
-	// probe names a node to which the test sends valid and invalid records. Within the step's time limit, the node
-	// must reject the invalid ones and exchange the valid ones with a peer. If it holds stake, it must also win a
-	// block with records. A probe requires a load, and a step without faults or "apply".
+	// probe names a node to which the test sends valid and invalid records. The node must reject the invalid ones,
+	// exchange the valid ones with a peer, and respond to all operations as that peer does. If it holds stake, it must
+	// also win a block with records. A later probe also checks that the node still has the results of the earlier
+	// one. The step's time limit applies to each of these rules. A probe requires a load, and a step without faults
+	// or "apply".
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=27

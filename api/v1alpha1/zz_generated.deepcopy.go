@@ -562,6 +562,10 @@ func (in *PosNetworkStatus) DeepCopyInto(out *PosNetworkStatus) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.LastHeartbeatTime != nil {
+		in, out := &in.LastHeartbeatTime, &out.LastHeartbeatTime
+		*out = (*in).DeepCopy()
+	}
 	if in.HeadTime != nil {
 		in, out := &in.HeadTime, &out.HeadTime
 		*out = (*in).DeepCopy()
@@ -1198,6 +1202,11 @@ func (in *TestStep) DeepCopyInto(out *TestStep) {
 	}
 	if in.Censor != nil {
 		in, out := &in.Censor, &out.Censor
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
+	if in.Forge != nil {
+		in, out := &in.Forge, &out.Forge
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/test/freeport"
 	"github.com/posnet/posnet/test/kubetest"
 )
@@ -58,7 +60,7 @@ type bench struct {
 //
 //	ready-s                             from the creation of the first network until all are ready
 //	peak-MiB, cores, status-writes/s    while each network makes a block per second
-//	idle-reconcile-ms, idle-writes      of reconciles that find nothing to do
+//	idle-reconcile-ms, idle-writes      of reconciles that find nothing to do; writes beyond the heartbeats
 func BenchmarkOperator(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 	cluster, err := kubetest.Start()
@@ -88,6 +90,7 @@ func BenchmarkOperator(b *testing.B) {
 		n.stop()
 	}
 	time.Sleep(settleTime)
+	idleSince := time.Now()
 	before = o.readUsage()
 	for range idleReconciles {
 		o.touchPods()
@@ -96,7 +99,10 @@ func BenchmarkOperator(b *testing.B) {
 	time.Sleep(settleTime / 4)
 	after = o.readUsage()
 	b.ReportMetric(1000*(after.reconcileSeconds-before.reconcileSeconds)/(after.reconciles-before.reconciles), "idle-reconcile-ms")
-	b.ReportMetric(after.statusWrites-before.statusWrites+after.objectWrites-before.objectWrites, "idle-writes")
+
+	// The operator renews a heartbeat a second early.
+	heartbeats := float64(*networks) * math.Ceil(time.Since(idleSince).Seconds()/(converge.HeartbeatInterval.Seconds()-1))
+	b.ReportMetric(max(0, after.statusWrites-before.statusWrites-heartbeats)+after.objectWrites-before.objectWrites, "idle-writes")
 }
 
 func (b *bench) check(err error) {

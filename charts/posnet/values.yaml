@@ -16,6 +16,11 @@ imagePullSecrets: []
 # there is a PodDisruptionBudget.
 replicas: 1
 
+leaderElection:
+  # Time until a standby replaces a lost leader, from 10 to 3600. A leader that cannot reach the
+  # API server exits 5 seconds earlier. 0 means 35 with one replica, and 15 with more.
+  leaseSeconds: 0
+
 # Namespaces that the operator manages. The default is all. Otherwise, the operator gets a Role
 # in each of them instead of a ClusterRole. The namespaces must exist. To install another
 # operator for other namespaces, set crd.install to false for it.

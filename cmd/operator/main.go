@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
@@ -28,6 +29,9 @@ func main() {
 		os.Exit(1)
 	}
 }
+
+// minLeaseDuration leaves the leader time to retry a renewal.
+const minLeaseDuration = 10 * time.Second
 
 type flags struct {
 	manager         controllers.Options
@@ -68,10 +72,13 @@ func (f *flags) addFlags(c *cobra.Command) {
 	set.StringVar(&o.ProbeAddress, "probe-address", ":8081", "address of /healthz and /readyz; 0 disables them")
 	set.BoolVar(&o.LeaderElection, "leader-elect", true, "elect a leader, so that several replicas can run")
 	set.StringVar(&o.LeaseNamespace, "leader-election-namespace", "", "namespace of the leader election lease (default: the operator's namespace)")
+	set.DurationVar(&o.LeaseDuration, "leader-election-lease-duration", 35*time.Second,
+		"time until a standby replaces a lost leader; a leader that cannot reach the API server exits 5s earlier")
 	set.BoolVar(&f.webhookEnabled, "webhook", true, "run the admission webhook, which rejects manifests with invalid builder rules")
 	set.StringVar(&w.Namespace, "webhook-namespace", os.Getenv("POD_NAMESPACE"), "namespace of the webhook's Service and Secret (default: environment variable POD_NAMESPACE)")
 	set.StringVar(&w.Configuration, "webhook-configuration", "posnet-webhook",
 		"name of the ValidatingWebhookConfiguration that registers the webhook")
+	set.StringVar(&w.CertDir, "webhook-cert-dir", "/tmp/posnet-webhook", "directory for the certificate in use")
 	set.StringVar(&f.logLevel, "log-level", "info", "log level of the operator: debug, info, warn or error")
 	set.StringVar(&f.podUser, "pod-user", "auto",
 		"user ID of the networks' pods: fixed uses 65532, assigned lets the cluster choose, and auto means "+
@@ -82,9 +89,8 @@ func (f *flags) addFlags(c *cobra.Command) {
 
 	set.StringVar(&w.Service, "webhook-service", "posnet-webhook", "Service of the webhook")
 	set.StringVar(&w.Secret, "webhook-secret", "posnet-webhook-cert", "Secret with the webhook's certificate")
-	set.StringVar(&w.CertDir, "webhook-cert-dir", "/tmp/posnet-webhook", "directory for the certificate in use")
 	set.IntVar(&w.Port, "webhook-port", 9443, "port of the webhook")
-	for _, name := range []string{"webhook-service", "webhook-secret", "webhook-cert-dir", "webhook-port"} {
+	for _, name := range []string{"webhook-service", "webhook-secret", "webhook-port"} {
 		cobra.CheckErr(set.MarkDeprecated(name, "the chart and config/default use its default"))
 	}
 	set.StringVar(&f.watchNamespace, "watch-namespace", "", "namespace to manage")
@@ -125,6 +131,10 @@ func (f flags) validate() (controllers.Options, error) {
 			return o, fmt.Errorf("--webhook-port %d is invalid: must be 1 to 65535", f.webhook.Port)
 		}
 		o.Webhook = &f.webhook
+	}
+
+	if o.LeaseDuration < minLeaseDuration {
+		return o, fmt.Errorf("--leader-election-lease-duration %v is invalid: must be at least %v", o.LeaseDuration, minLeaseDuration)
 	}
 
 	for _, name := range o.ImagePullSecrets {

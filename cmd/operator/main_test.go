@@ -92,7 +92,10 @@ func TestOptionsOfFlags(t *testing.T) {
 		t.Errorf("the pull secrets are %q", o.ImagePullSecrets)
 	}
 
-	for _, args := range []string{"--webhook-port=0", "--webhook-port=65536", "--pod-user=root", "--image-pull-secrets=system/one"} {
+	for _, args := range []string{
+		"--webhook-port=0", "--webhook-port=65536", "--pod-user=root", "--image-pull-secrets=system/one",
+		"--leader-election-lease-duration=9s",
+	} {
 		if _, err := parse(args); err == nil {
 			t.Errorf("%s was accepted", args)
 		}

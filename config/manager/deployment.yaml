@@ -26,9 +26,9 @@ spec:
       serviceAccountName: posnet-operator
       enableServiceLinks: false
       terminationGracePeriodSeconds: 15
-      tolerations: # move to another node after 30 s instead of 5 min
-        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+      tolerations: # move to another node after 10 s instead of 5 min
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
       securityContext:
         runAsNonRoot: true # as the user of the image, or the one that OpenShift assigns
         seccompProfile: {type: RuntimeDefault}
@@ -41,6 +41,7 @@ spec:
             - --leader-elect
             - --log-level=info
             - --webhook=true
+            - --webhook-cert-dir=/dev/shm/posnet-webhook # in memory; an emptyDir would hold up kubectl drain
           env:
             - name: POSNET_IMAGE # of networks without an image
               value: posnet/posnet:0.4.0
@@ -71,8 +72,3 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: webhook-cert, mountPath: /tmp/posnet-webhook}
-      volumes:
-        - name: webhook-cert # copy of the certificate in the Secret
-          emptyDir: {medium: Memory, sizeLimit: 1Mi}

@@ -36,5 +36,6 @@ spec:
   console:
     enabled: true
     guests: true
+    # Existing networks need these limits. "posnet init classroom" writes those for a new one.
     maxGuests: 40
     maxBalance: 1000

@@ -2,7 +2,6 @@ package conditions
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -10,7 +9,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 type conditionCheck struct {
@@ -67,7 +65,22 @@ func ready(e *evaluation) metav1.Condition {
 	case e.Hibernated:
 		return conditionTrue("Hibernated", "the network is suspended: no node runs, and all data is kept")
 	}
-	return conditionTrue("AllReady", "%s, and their chains match", e.onlineStakeMessage())
+	return conditionTrue("AllReady", "%s, and their chains match%s", e.onlineStakeMessage(), e.delayedStakesClause())
+}
+
+// delayedStakesClause names the committed stakes that wait for blocks. An idle chain is ready nevertheless.
+func (e *evaluation) delayedStakesClause() string {
+	var names []string
+	for _, n := range e.Nodes {
+		if v := e.stakes.validators[n.Name]; v.Stake != v.EffectiveStake {
+			names = append(names, n.Name)
+		}
+	}
+	if len(names) == 0 || e.Validators == nil || e.Staking != nil {
+		return ""
+	}
+
+	return "; the new stake of " + strings.Join(names, ", ") + " counts after the next block, which a transfer or the command mine can cause"
 }
 
 func (e *evaluation) progressReason() string {
@@ -156,6 +169,8 @@ func degraded(e *evaluation) metav1.Condition {
 		reason = ReasonValidatorsDisconnected
 	case len(e.behind) > 0:
 		reason = ReasonValidatorsBehind
+	case len(e.silent) > 0:
+		reason = ReasonValidatorsSilent
 	case len(e.awaited()) > 0 && e.Staking.EpochDelay >= minEpochDelay:
 		reason = ReasonValidatorsAwaited
 	case len(e.unreadyFullNodes) > 0:
@@ -184,6 +199,9 @@ func (e *evaluation) degradedMessage() string {
 	if len(e.behind) > 0 {
 		messages = append(messages, "validators not caught up: "+strings.Join(e.behind, ", "))
 	}
+	if len(e.silent) > 0 {
+		messages = append(messages, "validators whose votes do not arrive: "+strings.Join(e.silent, ", "))
+	}
 	if len(e.offline) > 0 {
 		messages = append(messages, "validators offline: "+strings.Join(e.offline, ", "))
 	}
@@ -206,6 +224,8 @@ func quorumLost(e *evaluation) metav1.Condition {
 	switch {
 	case e.Hibernated:
 		return conditionFalse("Hibernated", "the network is suspended")
+	case e.isQuorum(e.onlineStake) && e.staysHalted:
+		return conditionTrue("InsufficientStake", "the validators that are online lack the newest blocks: the chain is halted")
 	case e.isQuorum(e.onlineStake):
 		return conditionFalse(ReasonQuorumOnline, "%s; more than two thirds are required", e.onlineStakeMessage())
 	case e.isStarting:
@@ -235,58 +255,4 @@ func lotteryFair(e *evaluation) metav1.Condition {
 	default:
 		return conditionTrue("MatchesStakes", "%d draws match the stakes with a p-value of %.3g", a.Draws, a.GoodnessOfFit.PValue)
 	}
-}
-
-// A volume is nearly full if both less than 1/lowSpaceDivisor of its size and less than
-// lowSpaceBytes are free. A sixth of 1 GiB lasts for days.
-const lowSpaceDivisor, lowSpaceBytes = 6, 1 << 30
-
-func isLow(d message.Disk) bool {
-	return d.Size > 0 && d.Free < min(d.Size/lowSpaceDivisor, lowSpaceBytes)
-}
-
-func storageLow(e *evaluation) metav1.Condition {
-	var low []string
-	for _, n := range e.Nodes {
-		if n.Status != nil && isLow(n.Status.Disk) {
-			low = append(low, fmt.Sprintf("%s (%d of %d MiB free)", n.Name, n.Status.Disk.Free>>20, n.Status.Disk.Size>>20))
-		}
-	}
-	if len(low) == 0 {
-		return conditionFalse("SufficientSpace", "no volume is nearly full")
-	}
-	return conditionTrue("VolumeNearlyFull", "volumes of validators are nearly full: %s. Increase spec.storage.size, or decrease spec.storage.keepBlocks", strings.Join(low, ", "))
-}
-
-// ReasonSingleNode means that all validators run on one Kubernetes node, as in a cluster for development.
-const ReasonSingleNode = "SingleNode"
-
-// stakeConcentrated is true if the failure of one Kubernetes node costs the quorum.
-func stakeConcentrated(e *evaluation) metav1.Condition {
-	stakes, validators := map[string]uint64{}, map[string][]string{} // by Kubernetes node
-	for i := range e.Nodes {
-		n := &e.Nodes[i]
-		if n.Host == "" {
-			continue
-		}
-		stake := e.stakes.stakeOf(n)
-		if stakes[n.Host] += stake; stake > 0 {
-			validators[n.Host] = append(validators[n.Host], n.Name)
-		}
-	}
-	var critical []string // at most three
-	for _, host := range slices.Sorted(maps.Keys(stakes)) {
-		if stake := stakes[host]; stake > 0 && !e.isQuorum(e.stakes.total-min(stake, e.stakes.total)) {
-			critical = append(critical, fmt.Sprintf("%s with %d of %d stake (%s)", host, stake, e.stakes.total, strings.Join(validators[host], ", ")))
-		}
-	}
-	switch {
-	case len(stakes) == 0:
-		return conditionUnknown("NoPods", "no validator runs on a Kubernetes node")
-	case len(critical) == 0:
-		return conditionFalse("StakeDistributed", "each Kubernetes node runs validators with less than a third of the stake")
-	case len(stakes) == 1:
-		return conditionTrue(ReasonSingleNode, "all validators run on one Kubernetes node: %s", critical[0])
-	}
-	return conditionTrue("ThirdOnOneNode", "the chain pauses if one Kubernetes node fails: %s. Add nodes to the cluster, or distribute the stake among more validators", strings.Join(critical, "; "))
 }

@@ -6,8 +6,12 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -17,31 +21,43 @@ type evaluation struct {
 	Observation
 	stakes           stakes
 	head             *Node    // with the confirmed height; nil: no node responds
-	onlineStake      uint64   // effective stake of nodes that respond
+	onlineStake      uint64   // effective stake of nodes that respond, unless their peers do not count them
+	votingStake      uint64   // effective stake of those that are connected, and that nothing lasting keeps from voting
 	caughtUpStake    uint64   // effective stake of nodes that respond and have caught up
 	readyNodes       int      // validators that respond and have caught up
 	offline          []string // validators
 	behind           []string // validators
+	silent           []string // validators
 	isolated         []*Node  // validators
 	fullNodes        int
 	unreadyFullNodes []string // full nodes that are offline or have not caught up
 	inconsistent     []string // a clause for each validator that reports a false height
 	isStarting       bool     // there was no quorum since the network was created or resumed
+	staysHalted      bool     // the quorum was lost, and the nodes that respond may know only earlier stakes
 	stallMessage     string   // why no block is committed; empty: blocks are
 	forkMessage      string   // which validators have different blocks, and what to do; empty: none
 	acknowledgedFork string   // the same up to the acknowledged height
 
-	pools map[string]v1alpha1.ValidatorStaking // by node
+	pools       map[string]v1alpha1.ValidatorStaking // by node
+	hosts       map[string]string                    // by node
+	lastHeights map[string]uint64                    // by node, of the previous status
+
+	standings []liveness.Standing // in the order of the nodes
+	network   liveness.Network
 }
 
 func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	e := &evaluation{Observation: o, stakes: newStakes(o.Nodes, o.Validators)}
 	e.head = e.stakes.confirmedHead(o.Nodes)
+	e.lastHeights = lastHeights(previous.ValidatorStatuses)
 	e.pools = findPools(o, previous.ValidatorStatuses)
+	e.hosts = findHosts(o.Nodes, previous.ValidatorStatuses)
+	e.assess()
 	for i := range o.Nodes {
-		e.addNode(&o.Nodes[i])
+		e.addNode(&o.Nodes[i], e.standings[i].State)
 	}
 	e.addStakingProgress()
+	e.staysHalted = meta.IsStatusConditionTrue(previous.Conditions, v1alpha1.ConditionQuorumLost) && !e.replacesHead(previous.Height)
 	switch previous.Phase {
 	case "", v1alpha1.PhasePending, v1alpha1.PhaseHibernated:
 		e.isStarting = true
@@ -51,7 +67,7 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	return e
 }
 
-func (e *evaluation) addNode(n *Node) {
+func (e *evaluation) addNode(n *Node, state liveness.State) {
 	if e.stakes.isFullNode(n) { // its state has no effect on the quorum
 		e.fullNodes++
 		if n.Status == nil || !n.Status.Ready || n.IsIsolated || n.ClaimedHeight > e.head.Status.Height {
@@ -64,8 +80,18 @@ func (e *evaluation) addNode(n *Node) {
 		return
 	}
 	stake := e.stakes.stakeOf(n)
-	e.onlineStake += stake
+	if !state.IsAbsence() {
+		e.onlineStake += stake
+	}
+	if state == liveness.Voting && !n.IsIsolated {
+		e.votingStake += stake
+	}
+
 	switch {
+	case state == liveness.Behind:
+		e.behind = append(e.behind, n.Name)
+	case state == liveness.Silent:
+		e.silent = append(e.silent, n.Name)
 	case n.IsIsolated:
 		e.isolated = append(e.isolated, n)
 	case n.ClaimedHeight > e.head.Status.Height:
@@ -84,10 +110,10 @@ func (e *evaluation) isQuorum(stake uint64) bool { return topology.IsQuorum(stak
 
 // faultMargin returns the stake that can go offline without loss of the quorum.
 func (e *evaluation) faultMargin() uint64 {
-	if !e.isQuorum(e.connectedStake()) {
+	if !e.isQuorum(e.votingStake) {
 		return 0
 	}
-	return e.connectedStake() - (2*e.stakes.total/3 + 1)
+	return e.votingStake - quorum.Needed(e.stakes.total)
 }
 
 // findStall returns why the chain does not progress although a quorum is online: nodes with more
@@ -106,7 +132,7 @@ func (e *evaluation) findStall() string {
 			stake += e.stakes.stakeOf(n)
 		}
 	}
-	if 3*stake <= e.stakes.total {
+	if !quorum.ExceedsThird(stake, e.stakes.total) {
 		return ""
 	}
 	return fmt.Sprintf("no block was committed for more than %s; height %d is in round %d",
@@ -211,7 +237,7 @@ func (s stakes) confirmedHead(nodes []Node) *Node {
 	slices.SortStableFunc(ready, byHeight)
 	var sum uint64
 	for _, n := range ready {
-		if sum += s.stakeOf(n); 3*sum > s.total {
+		if sum += s.stakeOf(n); quorum.ExceedsThird(sum, s.total) {
 			return n
 		}
 	}

@@ -7,6 +7,16 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
+// assess applies the rule for who can vote.
+func (e *evaluation) assess() {
+	reports := make([]liveness.Report, len(e.Nodes))
+	for i, n := range e.Nodes {
+		reports[i] = liveness.Report{Name: n.Name, Status: n.Status, IsLate: n.IsAbsent || n.IsIsolated}
+	}
+
+	e.standings, e.network = liveness.Assess(e.Validators, reports)
+}
+
 // findHalt returns why the chain cannot make a block although a quorum is online. Unlike a stall, that also shows on
 // an idle chain.
 func (e *evaluation) findHalt() string {
@@ -14,7 +24,7 @@ func (e *evaluation) findHalt() string {
 		return ""
 	}
 
-	if halt := e.network().Halt(); halt != nil {
+	if halt := e.network.Halt(); halt != nil {
 		return halt.Message
 	}
 	return ""
@@ -26,7 +36,8 @@ func (e *evaluation) stallReason() string {
 		return ReasonChainStalled
 	}
 
-	network := e.network()
+	network := e.network
+	network.Nodes = slices.Clone(network.Nodes)
 	for i, n := range network.Nodes {
 		if n.State == liveness.Suspended {
 			network.Nodes[i].State = liveness.Voting
@@ -37,44 +48,6 @@ func (e *evaluation) stallReason() string {
 		return ReasonValidatorsBehind
 	}
 	return ReasonChainStalled
-}
-
-// network combines what each node reports of itself.
-func (e *evaluation) network() liveness.Network {
-	network := liveness.FromValidators(*e.Validators, func(v message.Validator) liveness.State {
-		i := slices.IndexFunc(e.Nodes, func(n Node) bool { return n.Name == v.Name && n.Status != nil && n.Status.Key == v.Key })
-		if i < 0 {
-			return liveness.Offline
-		}
-		return votingState(e.Nodes[i].Status)
-	})
-
-	dropped := map[[2]string]bool{}
-	for _, n := range e.Nodes {
-		if _, isListed := e.stakes.validators[n.Name]; !isListed { // it can relay votes
-			network.Nodes = append(network.Nodes, liveness.Node{Name: n.Name, State: liveness.VotingIf(n.Status != nil)})
-		}
-		if n.Status != nil && n.Status.Faults != nil {
-			for _, l := range n.Status.Faults.Links {
-				dropped[[2]string{n.Name, l.Validator}] = l.Disconnected || l.Cut
-			}
-		}
-	}
-
-	if len(dropped) > 0 {
-		network.Drops = func(from, to string) bool { return dropped[[2]string{from, to}] }
-	}
-	return network
-}
-
-func votingState(s *message.Status) liveness.State {
-	switch {
-	case s.Faults != nil && s.Faults.Withhold != nil:
-		return liveness.Withholding
-	case !s.Voting && s.Warning != "": // a node explains each suspension
-		return liveness.Suspended
-	}
-	return liveness.Voting
 }
 
 // drawFrom returns the height from which a validator can propose; 0: the chain has reached it.

@@ -18,7 +18,7 @@ func TestStakeConcentrated(t *testing.T) {
 		"a third":          {"xyzx", "True ThirdOnOneNode: the chain pauses if one Kubernetes node fails: x with 50 of 100 stake (a, d). "},
 		"two nodes":        {"xxyy", "True ThirdOnOneNode: the chain pauses if one Kubernetes node fails: x with 60 of 100 stake (a, b); y with 40 of 100 stake (c, d). "},
 		"less than that":   {"xyzw", "False StakeDistributed: "},
-		"one is not there": {"xyz.", "False StakeDistributed: "},
+		"one is not there": {"xyz.", "Unknown NoPods: not on a Kubernetes node yet: d"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := healthyObservation(3, 30, 30, 20, 20)
@@ -38,8 +38,36 @@ func TestStakeConcentratedWithFullNode(t *testing.T) {
 	for i := range o.Nodes {
 		o.Nodes[i].Host = "x"
 	}
-	const want = "True SingleNode: all validators run on one Kubernetes node: x with 160 of 160 stake (a, b, c)"
+	const want = "True SingleNode: all validators run on one Kubernetes node: x with 160 of 160 stake (a, b, c). " +
+		"If its drain waits, suspend the network with spec.hibernate"
 	if got := formatConditions(conditions.Status(o, v1alpha1.PosNetworkStatus{}))[v1alpha1.ConditionStakeConcentrated]; got != want {
 		t.Errorf("got %s\nwant %s", got, want)
+	}
+}
+
+func TestHostIsRemembered(t *testing.T) {
+	o := healthyObservation(3, 30, 30, 20, 20)
+	for i, host := range []string{"x", "y", "z"} {
+		o.Nodes[i].Host = host
+	}
+
+	var status v1alpha1.PosNetworkStatus
+	for _, step := range []struct {
+		podHost      string
+		isPending    bool
+		host, reason string
+	}{
+		{"z", true, "z", "ThirdOnOneNode"},
+		{"", true, "z", "ThirdOnOneNode"},
+		{"w", true, "z", "ThirdOnOneNode"}, // its volume may still be attached to z
+		{"w", false, "w", "StakeDistributed"},
+	} {
+		o.Nodes[3].Host, o.Nodes[3].IsPending = step.podHost, step.isPending
+		status = conditions.Status(o, status)
+
+		condition := formatConditions(status)[v1alpha1.ConditionStakeConcentrated]
+		if host := status.ValidatorStatuses[3].Host; host != step.host || !strings.Contains(condition, step.reason) {
+			t.Errorf("%+v: the host is %q, and the condition %s", step, host, condition)
+		}
 	}
 }

@@ -87,6 +87,10 @@ type Node struct {
 	IsIsolated bool
 	// CannotRestart is why a new pod would not start; empty: it would.
 	CannotRestart string
+	// IsPending is true if its pod has not started a process. That may wait for a volume on another host.
+	IsPending bool
+	// IsArchive is true if the spec makes the node keep all blocks.
+	IsArchive bool
 
 	// Set by NodeHistory.
 	WorkingSince  time.Time // when the node started working on the current block; zero: it does not

@@ -46,6 +46,7 @@ const (
 	ReasonValidatorsOffline      = "ValidatorsOffline"
 	ReasonValidatorsDisconnected = "ValidatorsDisconnected" // they respond, but do not reach a quorum of their peers
 	ReasonValidatorsBehind       = "ValidatorsBehind"
+	ReasonValidatorsSilent       = "ValidatorsSilent"  // they follow the chain, but their votes do not arrive
 	ReasonValidatorsAwaited      = "ValidatorsAwaited" // an epoch cannot end without their signatures
 	ReasonFullNodesNotReady      = "FullNodesNotReady" // they are offline or have not caught up
 )

@@ -117,13 +117,13 @@ func (e *evaluation) isPenalized(n *Node) bool {
 
 // inMaintenance returns the validators whose absences do not count: those that vote again, and the others.
 func (e *evaluation) inMaintenance() (back, away []string) {
-	for _, n := range e.Nodes {
+	for i, n := range e.Nodes {
 		pool := e.pools[n.Name]
 		if !pool.Maintenance || pool.ConfiguredStake == 0 || pool.State == v1alpha1.ValidatorBanned {
 			continue
 		}
 
-		if s := n.Status; s != nil && s.Ready && s.Voting && topology.IsQuorum(s.OnlineStake, s.TotalStake) {
+		if s := n.Status; e.standings[i].Counts && topology.IsQuorum(s.OnlineStake, s.TotalStake) {
 			back = append(back, n.Name)
 		} else {
 			away = append(away, n.Name)

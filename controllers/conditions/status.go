@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -126,6 +127,8 @@ func fairness(a *message.Fairness) *v1alpha1.Fairness {
 	return out
 }
 
+var absences = map[liveness.State]v1alpha1.Absence{liveness.Behind: v1alpha1.AbsenceBehind, liveness.Silent: v1alpha1.AbsenceSilent}
+
 // maxVersionBytes limits what a node can write into the status. A version with a commit hash fits.
 const maxVersionBytes = 64
 
@@ -147,7 +150,9 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		n := &e.Nodes[i]
 		v := old[n.Name]
 		v.Name, v.Address, v.Stake, v.Online = n.Name, n.Address, toInt64(n.Stake), n.Status != nil
-		v.Voting = n.Status != nil && n.Status.Ready && n.Status.Voting && !n.IsAbsent && !n.IsIsolated
+		v.Voting = e.standings[i].Counts
+		v.Absence = absences[e.standings[i].State]
+		v.Host = e.hosts[n.Name]
 		v.Image = n.Image
 		v.CannotRestart = n.CannotRestart
 		v.FullNode = e.stakes.isFullNode(n)

@@ -6,8 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
+	kstatus "github.com/fluxcd/cli-utils/pkg/kstatus/status"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
@@ -350,8 +352,7 @@ func TestPreviousStatus(t *testing.T) {
 	}
 }
 
-// Deployment tools evaluate a status by the rules of kstatus: first the generation, then the
-// condition Stalled, then Ready.
+// Flux and other deployment tools evaluate a status with kstatus.
 func TestKstatus(t *testing.T) {
 	for name, tt := range map[string]struct {
 		change func(*conditions.Observation)
@@ -374,16 +375,27 @@ func TestKstatus(t *testing.T) {
 		generation := o.Generation
 		tt.change(&o)
 		s := conditions.Status(o, v1alpha1.PosNetworkStatus{Phase: v1alpha1.PhaseRunning})
-		got := "InProgress"
-		switch {
-		case s.ObservedGeneration != generation:
-		case meta.IsStatusConditionTrue(s.Conditions, "Stalled"):
-			got = "Failed"
-		case meta.IsStatusConditionTrue(s.Conditions, "Ready"):
-			got = "Current"
-		}
-		if got != tt.want {
+		if got := computeKstatus(t, generation, s); got != tt.want {
 			t.Errorf("%s: %s, want %s: %v", name, got, tt.want, formatConditions(s))
 		}
 	}
+}
+
+func computeKstatus(t *testing.T, generation int64, s v1alpha1.PosNetworkStatus) string {
+	t.Helper()
+
+	network := &v1alpha1.PosNetwork{Status: s}
+	network.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
+	network.Generation = generation
+
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(network)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := kstatus.Compute(&unstructured.Unstructured{Object: fields})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return result.Status.String()
 }

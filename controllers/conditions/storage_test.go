@@ -33,3 +33,39 @@ func TestStorageLow(t *testing.T) {
 		})
 	}
 }
+
+func TestStorageLowWithArchive(t *testing.T) {
+	peer := func(earliest, height uint64) *message.Status {
+		return &message.Status{EarliestHeight: earliest, Height: height, KeepBlocks: 1000}
+	}
+	archive := func(height, missingTo, freeMiB uint64) *message.Status {
+		disk := message.Disk{Size: 1 << 30, Free: freeMiB << 20}
+		return &message.Status{EarliestHeight: 1, Height: height, Archive: &message.ArchiveStatus{MissingTo: missingTo}, Disk: disk}
+	}
+
+	for name, tt := range map[string]struct {
+		keeper, peer *message.Status // a keeper without a status has stopped at height 99
+		reason, text string
+	}{
+		"level":                {archive(5000, 0, 900), peer(4001, 5000), "SufficientSpace", ""},
+		"empty":                {archive(0, 0, 900), peer(4001, 5000), "SufficientSpace", ""},
+		"short of space":       {archive(99, 0, 300), peer(1, 99), "VolumeNearlyFull", "raise its storage.size"},
+		"full, small peer":     {archive(99, 0, 1), peer(80, 150), "ArchiveBehind", "raise its storage.size"},
+		"stopped briefly":      {nil, peer(1, 599), "SufficientSpace", ""},
+		"stopped for long":     {nil, peer(1, 600), "ArchiveBehind", "blocks 100 to 600"},
+		"last chance":          {nil, peer(100, 1099), "ArchiveBehind", "start it now"},
+		"stopped for too long": {nil, peer(102, 1101), "ArchiveStranded", "blocks 100 to 101"},
+		"another archive":      {nil, archive(5000, 0, 900), "SufficientSpace", ""},
+		"stranded":             {archive(99, 200, 900), nil, "ArchiveStranded", "keeper: the archive lacks blocks 100 to 200"},
+	} {
+		o := conditions.Observation{Nodes: []conditions.Node{
+			{Name: "keeper", Stake: 1, IsArchive: true, Status: tt.keeper}, {Name: "alice", Stake: 9, Status: tt.peer},
+		}}
+		s := conditions.Status(o, v1alpha1.PosNetworkStatus{ValidatorStatuses: []v1alpha1.ValidatorStatus{{Name: "keeper", Height: 99}}})
+
+		c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStorageLow)
+		if c.Reason != tt.reason || !strings.Contains(c.Message, tt.text) || strings.Contains(c.Message, "decrease") {
+			t.Errorf("%s: the condition is %s: %s", name, c.Reason, c.Message)
+		}
+	}
+}

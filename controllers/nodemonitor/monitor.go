@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/stakesync"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/authority"
 	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/loadgen/testload"
@@ -163,6 +164,8 @@ type worker struct {
 	authority types.PublicKey // of syncer
 	progress  stakesync.Progress
 	syncError string
+
+	predecessor authority.Predecessor
 }
 
 func (w *worker) pollSoon() {
@@ -187,6 +190,7 @@ func (w *worker) run(ctx context.Context) {
 		}
 		s := poller.Poll(ctx, n)
 		s.Ledger = poller.PollLedger(ctx, n.Ledger)
+		s.MayHaveEarlierRecords = w.checkPredecessor(ctx, poller, n)
 		w.syncStakes(ctx, poller, n)
 		<-w.monitor.slots
 		if ctx.Err() != nil {
@@ -204,6 +208,18 @@ func (w *worker) run(ctx context.Context) {
 	}
 }
 
+// checkPredecessor returns what was known before the poll, whose validators may lack a record that is committed by now.
+func (w *worker) checkPredecessor(ctx context.Context, p *Poller, n Network) (mayHaveRecords bool) {
+	if !w.predecessor.MayHaveRecords() || n.AuthorityKey.IsZero() {
+		return false
+	}
+
+	if voter := p.state.Voter(); voter != nil && voter.Standing.Counts {
+		p.withClient(ctx, voter, func(ctx context.Context, c *client.Client) { w.predecessor.Check(ctx, c, n.AuthorityKey) })
+	}
+	return true
+}
+
 // syncStakes submits stake changes, and follows them until they are committed or rejected.
 func (w *worker) syncStakes(ctx context.Context, p *Poller, n Network) {
 	if len(n.StakeChanges) == 0 && len(w.progress.Pending) == 0 {
@@ -218,7 +234,7 @@ func (w *worker) syncStakes(ctx context.Context, p *Poller, n Network) {
 		return stakeplan.Chain{Set: set, Staking: staking}.Current(n.StakeChanges)
 	}
 	w.syncError = ""
-	p.withClient(ctx, p.state.Head(), func(ctx context.Context, c *client.Client) {
+	p.withClient(ctx, p.state.Voter(), func(ctx context.Context, c *client.Client) {
 		var err error
 		if w.progress, err = w.syncer.StepWithStaking(ctx, c, current); err != nil {
 			w.syncError = p.rootCause(err)
@@ -227,7 +243,7 @@ func (w *worker) syncStakes(ctx context.Context, p *Poller, n Network) {
 }
 
 func (w *worker) interval(n Network, s *Snapshot) time.Duration {
-	if online := len(s.Online()); online != w.online {
+	if online := s.countHeard(); online != w.online {
 		w.online, w.changedAt = online, w.clock.Now()
 	}
 	if n.IsTested || len(n.StakeChanges) > 0 || len(w.progress.Pending) > 0 || w.online < len(s.Nodes) && w.clock.Since(w.changedAt) < fastPollDuration {

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/controllers/stakesync"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -34,6 +35,8 @@ type Network struct {
 
 	// ConfirmedFaults are those that each node must have already when it is polled.
 	ConfirmedFaults []message.FaultNotice
+	// AuthorityKey is that of the genesis, also if Authority is lost; zero: earlier records are not looked for.
+	AuthorityKey types.PublicKey
 }
 
 // Target is a node to poll.
@@ -76,6 +79,8 @@ type Snapshot struct {
 
 	StakeSync      stakesync.Progress
 	StakeSyncError string // why stake changes cannot be submitted; empty: they can
+	// MayHaveEarlierRecords is true while stake records of an earlier process can change Validators.
+	MayHaveEarlierRecords bool
 }
 
 // Node is the state of one node.
@@ -87,6 +92,9 @@ type Node struct {
 	Unknown         bool   // neither online nor offline: the last poll was its first timeout in a row
 	Issue           string // why Status is nil; empty: it is not, or there was no poll yet
 	WrongIdentity   bool   // Issue is that another node responds at this address
+
+	// Standing includes what its peers have seen. Restarts and changes of stake depend on it.
+	Standing liveness.Standing
 }
 
 // Fill copies the snapshot to an observation.
@@ -133,9 +141,20 @@ func (s *Snapshot) Online() map[types.PublicKey]bool {
 	return out
 }
 
+// countHeard returns the number of nodes that are online, and whose first vote no peer awaits.
+func (s *Snapshot) countHeard() (count int) {
+	for _, n := range s.Nodes {
+		if n.Online && !n.Standing.IsUnheard {
+			count++
+		}
+	}
+	return count
+}
+
 // isEquivalent reports whether two snapshots have no difference that a user would act on.
 func (s *Snapshot) isEquivalent(other *Snapshot) bool {
 	return s != nil && s.Validators == other.Validators && s.StakeSyncError == other.StakeSyncError && reflect.DeepEqual(s.StakeSync, other.StakeSync) &&
+		s.MayHaveEarlierRecords == other.MayHaveEarlierRecords &&
 		slices.EqualFunc(s.Nodes, other.Nodes, func(a, b Node) bool { return reflect.DeepEqual(a.withoutCounters(), b.withoutCounters()) })
 }
 

@@ -1,56 +1,68 @@
 package resources
 
 import (
-	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/internal/manifests/placement"
 )
 
-// affinity returns the affinity of the manifest. If the manifest has no rules for the distribution of
-// pods, it adds one that distributes the stake over the Kubernetes nodes.
-func affinity(in Input) *corev1.Affinity {
+// affinity returns the affinity of the manifest. If the manifest has no rules for the distribution of pods, it adds terms.
+func affinity(in Input, terms []placement.Term) *corev1.Affinity {
 	t := in.Network.Spec.Template
 	if len(t.TopologySpreadConstraints) > 0 || t.Affinity != nil && t.Affinity.PodAntiAffinity != nil {
 		return t.Affinity
 	}
+
+	var preferred []corev1.WeightedPodAffinityTerm
+	for _, term := range terms {
+		preferred = append(preferred, corev1.WeightedPodAffinityTerm{Weight: term.Weight, PodAffinityTerm: affinityTerm(in.Network.Name, term)})
+	}
+
 	out := &corev1.Affinity{}
 	if t.Affinity != nil {
 		out = t.Affinity.DeepCopy()
 	}
-	out.PodAntiAffinity = stakeAntiAffinity(in.Network.Name, in.Genesis)
+	out.PodAntiAffinity = &corev1.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: preferred}
+
 	return out
 }
 
-// stakeAntiAffinity makes the scheduler prefer the node whose validators have the least stake: the
-// scheduler adds the weights of all pods on a node. The weight of a validator is its percentage of the
-// stake in the genesis. Current stakes would change the pod template, and so restart pods. Validators with
-// equal weights share a term. The weights add up to about 100, so there are at most 13 terms.
-func stakeAntiAffinity(network string, g *genesis.Genesis) *corev1.PodAntiAffinity {
-	var total uint64
-	for _, v := range g.Validators {
-		total += v.Stake
+func affinityTerm(network string, term placement.Term) corev1.PodAffinityTerm {
+	selector := &metav1.LabelSelector{MatchLabels: podSelector(network)}
+	operator := metav1.LabelSelectorOpIn
+	if term.IsRest {
+		selector.MatchLabels[LabelRole] = RoleValidator
+		operator = metav1.LabelSelectorOpNotIn
 	}
-	validators := map[int32][]string{} // by weight
-	for _, v := range g.Validators {
-		weight := max(1, int32(100*v.Stake/total))
-		validators[weight] = append(validators[weight], v.Name)
+	if len(term.Names) > 0 {
+		selector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: LabelValidator, Operator: operator, Values: term.Names}}
 	}
-	out := &corev1.PodAntiAffinity{}
-	for _, weight := range slices.Backward(slices.Sorted(maps.Keys(validators))) {
-		out.PreferredDuringSchedulingIgnoredDuringExecution = append(out.PreferredDuringSchedulingIgnoredDuringExecution, corev1.WeightedPodAffinityTerm{
-			Weight: weight,
-			PodAffinityTerm: corev1.PodAffinityTerm{
-				TopologyKey: corev1.LabelHostname,
-				LabelSelector: &metav1.LabelSelector{
-					MatchLabels:      podSelector(network),
-					MatchExpressions: []metav1.LabelSelectorRequirement{{Key: LabelValidator, Operator: metav1.LabelSelectorOpIn, Values: validators[weight]}},
-				},
-			},
-		})
+
+	if term.PerZone {
+		return corev1.PodAffinityTerm{TopologyKey: corev1.LabelTopologyZone, LabelSelector: selector}
 	}
-	return out
+	return corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: selector}
+}
+
+// keepPlacement leaves out the terms of placement.ByCount if the live pod has none, like those of releases up to 0.3.0.
+func keepPlacement(desired, live *corev1.PodSpec) {
+	selectsRole := func(t corev1.WeightedPodAffinityTerm) bool {
+		selector := t.PodAffinityTerm.LabelSelector
+		return selector != nil && selector.MatchLabels[LabelRole] != ""
+	}
+
+	if terms := preferredTerms(desired); terms != nil && !slices.ContainsFunc(preferredTerms(live), selectsRole) {
+		desired.Affinity = desired.Affinity.DeepCopy()
+		desired.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution = slices.DeleteFunc(slices.Clone(terms), selectsRole)
+	}
+}
+
+func preferredTerms(pod *corev1.PodSpec) []corev1.WeightedPodAffinityTerm {
+	if pod.Affinity == nil || pod.Affinity.PodAntiAffinity == nil {
+		return nil
+	}
+	return pod.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/posnet/posnet/controllers/resources"
 )
@@ -16,7 +18,11 @@ func schedule(t *testing.T, o *resources.Objects, stakes map[string]int, nodes i
 	t.Helper()
 	weight := func(from, to resources.Validator) (sum int) {
 		for _, term := range from.StatefulSet.Spec.Template.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
-			if slices.Contains(term.PodAffinityTerm.LabelSelector.MatchExpressions[0].Values, to.Name) {
+			selector, err := metav1.LabelSelectorAsSelector(term.PodAffinityTerm.LabelSelector)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if term.PodAffinityTerm.TopologyKey == corev1.LabelHostname && selector.Matches(labels.Set(to.StatefulSet.Spec.Template.Labels)) {
 				sum += int(term.Weight)
 			}
 		}
@@ -55,6 +61,31 @@ func TestStakeDistribution(t *testing.T) {
 	for i, v := range objects(t, changed).Validators {
 		if !reflect.DeepEqual(v.StatefulSet.Spec.Template, before.Validators[i].StatefulSet.Spec.Template) {
 			t.Errorf("the pod template of %s depends on the current stakes", v.Name)
+		}
+	}
+}
+
+func TestLaterValidatorsSpread(t *testing.T) {
+	grown := input(t, network(t, manifestHeader+"  validators: [{name: alice, stake: 1}, {name: b, stake: 1}, {name: c, stake: 1}]\n"))
+	grown.Genesis = input(t, network(t, alice)).Genesis
+
+	if got := schedule(t, objects(t, grown), map[string]int{"alice": 1, "b": 1, "c": 1}, 3); slices.Max(got) != 1 {
+		t.Errorf("the nodes have the stakes %v", got)
+	}
+}
+
+func TestEarlierPlacementStaysUntilTheNextRestart(t *testing.T) {
+	terms := func(v resources.Validator) *[]corev1.WeightedPodAffinityTerm {
+		return &v.StatefulSet.Spec.Template.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution
+	}
+	live := objects(t, input(t, network(t, alice))).Validators[0]
+	*terms(live) = (*terms(live))[:1]
+
+	for edit, want := range map[string]int{"": 1, "  image: other\n": 3} {
+		desired := objects(t, input(t, network(t, alice+edit))).Validators[0]
+		resources.KeepRole(desired.StatefulSet, live.StatefulSet)
+		if got := *terms(desired); len(got) != want {
+			t.Errorf("after the edit %q, the terms are %v", edit, got)
 		}
 	}
 }

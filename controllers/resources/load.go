@@ -1,6 +1,8 @@
 package resources
 
 import (
+	"encoding/json"
+	"slices"
 	"strconv"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -22,6 +24,9 @@ const LabelTestUID = "posnet.dev/test-uid"
 // loadTTL is how long the Job of a load generator remains after its pod has ended, in seconds. The operator
 // finds Jobs only through their pods, and an evicted pod is gone.
 const loadTTL = 5
+
+// maxLoadNodes limits the command line of a load generator. It is twice the size of the largest network.
+const maxLoadNodes = 200
 
 // LoadName returns the name of the objects of a test's load generator.
 func LoadName(test string) string { return test + "-load" }
@@ -57,9 +62,28 @@ func Load(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest, image string) []Object {
 	}
 }
 
+// loadNodes returns the nodes of a network, and those that the steps of a test add. The command line of a running
+// generator cannot change, so it gets them all at its start. It skips the nodes that do not exist.
+func loadNodes(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest) []string {
+	names := topology.ValidatorNames(&n.Spec)
+	for _, s := range t.Spec.Steps {
+		var edit v1alpha1.PosNetworkSpec
+		if s.Apply == nil || json.Unmarshal(s.Apply.Raw, &edit) != nil { // a test with an invalid edit gets no load
+			continue
+		}
+
+		for _, name := range topology.ValidatorNames(&edit) {
+			if len(names) < maxLoadNodes && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
 func loadPod(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest, image string) corev1.PodSpec {
 	command := []string{"load", "--rate", strconv.Itoa(int(t.Spec.Load.Rate)), "--listen", portSuffix(PortAPI)}
-	for _, v := range topology.ValidatorNames(&n.Spec) {
+	for _, v := range loadNodes(n, t) {
 		command = append(command, NodeAddress(n, v))
 	}
 	c := container(n, "load", image, command...)

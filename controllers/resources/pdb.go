@@ -14,12 +14,17 @@ import (
 )
 
 // DisruptionBudgets returns a budget for each critical validator, and one for all others. Full nodes
-// have none. A pod must not have two budgets, because Kubernetes would never evict it. The order
+// normally have none. A pod must not have two budgets, because Kubernetes would never evict it. The order
 // ensures that a validator that becomes critical always has one.
 func DisruptionBudgets(n *v1alpha1.PosNetwork, budget rollout.Budget) []Object {
 	shared := meta(n, n.Name, NetworkLabels(n.Name))
+	unshared := slices.Concat(budget.Critical, budget.Drained)
+	if !budget.CoversFullNodes {
+		unshared = append(unshared, budget.FullNodes...)
+	}
+
 	if budget.IsClosed {
-		b := disruptionBudget(shared, len(budget.Critical)+budget.NonCritical+len(budget.FullNodes))
+		b := disruptionBudget(shared, len(unshared)+budget.NonCritical)
 		b.Spec.Selector = selectorWithout(n, nil)
 		b.Spec.UnhealthyPodEvictionPolicy = ptr.To(policyv1.IfHealthyBudget)
 		return []Object{b}
@@ -37,7 +42,7 @@ func DisruptionBudgets(n *v1alpha1.PosNetwork, budget rollout.Budget) []Object {
 	}
 	if budget.NonCritical > 0 {
 		b := disruptionBudget(shared, budget.NonCritical-budget.MaxUnavailable)
-		b.Spec.Selector = selectorWithout(n, slices.Concat(budget.Critical, budget.FullNodes))
+		b.Spec.Selector = selectorWithout(n, unshared)
 		out = append(out, b)
 	}
 	return out

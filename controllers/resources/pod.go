@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/placement"
 )
 
 // Files in a pod. ConfigMaps are mounted as directories, because the kubelet does not update single
@@ -48,7 +49,7 @@ const (
 
 // podTemplate must return the same template as earlier releases for a node whose image is in the spec. Otherwise an
 // upgrade of the operator would restart it, with a template that its program may not understand.
-func podTemplate(in Input, node topology.Node) corev1.PodTemplateSpec {
+func podTemplate(in Input, node topology.Node, terms []placement.Term) corev1.PodTemplateSpec {
 	in.Network = withOverrides(in.Network, node.Overrides)
 	n, template := in.Network, in.Network.Spec.Template
 	spec := podSpec(n, nodeContainer(in), terminationGracePeriodSeconds)
@@ -57,7 +58,7 @@ func podTemplate(in Input, node topology.Node) corev1.PodTemplateSpec {
 	}
 	AddPullSecrets(&spec, in.ImagePullSecrets)
 	spec.Volumes = volumes(n.Name, node)
-	spec.Affinity = affinity(in)
+	spec.Affinity = affinity(in, terms)
 	spec.TopologySpreadConstraints = template.TopologySpreadConstraints
 	return corev1.PodTemplateSpec{ObjectMeta: podMeta(n, ValidatorLabels(n.Name, node.Name)), Spec: spec}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/placement"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -25,7 +26,8 @@ func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.Sta
 	if n.Spec.Hibernate {
 		replicas = 0
 	}
-	template := podTemplate(in, node)
+	byStake := placement.ByStake(in.Genesis.Validators)
+	template := podTemplate(in, node, byStake)
 	m := meta(n, StatefulSetName(n.Name, node.Name), ValidatorLabels(n.Name, node.Name))
 	m.Annotations = map[string]string{
 		AnnotationKey: node.Keys.Sign.String(), AnnotationVRFKey: node.Keys.VRF.String(), AnnotationTemplate: templateHash(&template),
@@ -34,7 +36,11 @@ func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.Sta
 	if node.Overrides != nil {
 		m.Annotations[AnnotationOverrides] = encodeOverrides(node.Overrides)
 	}
-	template.Labels[LabelRole] = in.role(node.Name) // not part of the hash, see KeepRole
+
+	// These are not part of the hash, see KeepRole.
+	template = podTemplate(in, node, append(byStake, placement.ByCount(in.Genesis.Validators)...))
+	template.Labels[LabelRole] = in.role(node.Name)
+
 	return &appsv1.StatefulSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "StatefulSet"},
 		ObjectMeta: m,
@@ -54,11 +60,13 @@ func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.Sta
 }
 
 // KeepRole sets the role in the desired pod template to that of the live one if nothing else has
-// changed, so that a change of the role does not restart the pod.
+// changed, so that a change of the role does not restart the pod. Neither do the preferences for
+// placement that the StatefulSet of an earlier release lacks.
 func KeepRole(desired, live *appsv1.StatefulSet) {
 	if !HasTemplate(live, desired) {
 		return
 	}
+	keepPlacement(&desired.Spec.Template.Spec, &live.Spec.Template.Spec)
 	delete(desired.Spec.Template.Labels, LabelRole)
 	if role := live.Spec.Template.Labels[LabelRole]; role != "" {
 		desired.Spec.Template.Labels[LabelRole] = role

@@ -17,6 +17,10 @@ type Budget struct {
 	MaxUnavailable int
 	// IsClosed allows no eviction at all, also of full nodes and of pods that are not ready.
 	IsClosed bool
+	// Drained run on a host that is being drained, and may be evicted. NonCritical does not include them.
+	Drained []string
+	// CoversFullNodes counts the full nodes as non-critical, because they have the only other copies of the chain.
+	CoversFullNodes bool
 }
 
 // NewBudget returns the budget for validators with these stakes.

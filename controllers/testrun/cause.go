@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
@@ -73,12 +74,9 @@ func (e explainer) lostNodes() string {
 // halt explains why the chain commits no block.
 func (e explainer) halt() string { return cmp.Or(e.quorum(), e.rules()) }
 
-// quorumOf returns the smallest stake that is more than two thirds of the total.
-func quorumOf(total int64) int64 { return 2*total/3 + 1 }
-
 func (e explainer) quorum() string {
 	total := e.chain().totalWeight()
-	needed := quorumOf(total)
+	needed := quorum.Needed(total)
 	if stake := e.connectedStake(nil); stake < needed {
 		if current, _ := e.step(); len(current.Cut) > 0 { // such links can still carry a quorum of votes
 			return fmt.Sprintf("only %d of %d stake is connected in both directions, and a quorum is %d", stake, total, needed)
@@ -155,8 +153,8 @@ func (e explainer) backlog() string {
 	if previous.Load == nil || previous.Load.Waiting <= previous.Load.Committed {
 		return ""
 	}
-	return fmt.Sprintf("step %q left %s waiting, and had no block for %s",
-		previous.Name, count(previous.Load.Waiting, "transfer"), formatValue(previous.MaxBlockTime.Duration))
+	return fmt.Sprintf("step %q left %s of %s waiting, and had no block for %s",
+		previous.Name, count(previous.Load.Waiting, "transfer"), ownLoad, formatValue(previous.MaxBlockTime.Duration))
 }
 
 // describeOrders returns the faults and the edit of the step at a time, such as " (stop: dave)".

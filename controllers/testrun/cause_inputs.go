@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/expression"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -18,8 +19,6 @@ const (
 	maxCauseEvents = 3
 	// minFlowChanges tells a value that moves with the blocks from one that was set, and perhaps reset.
 	minFlowChanges = 3
-	// weightDelay is the number of blocks that an event takes to change the weights.
-	weightDelay = 2
 )
 
 // inputHistory is an input that decides a false expression.
@@ -40,6 +39,7 @@ func (e explainer) expressionFacts(r result, isAlways bool) (facts []string) {
 		events := e.eventsOf(h)
 		facts = append(facts, e.describeInput(h), e.lastTransfer(h), cmp.Or(describeEvents(events), e.describeSubject(h)))
 		facts = append(facts, e.subjectFacts(h.subject)...)
+		facts = append(facts, e.ruleFacts(r, h.subject, isAlways)...)
 
 		hasEvent = hasEvent || slices.ContainsFunc(events, h.follows)
 		if h.Changes >= minFlowChanges || h.Changes > 0 && h.Scope != "" {
@@ -159,7 +159,7 @@ func (h inputHistory) follows(e v1alpha1.TestEvent) bool {
 	if h.PreviousTime == nil || h.Time.Before(&e.Time) {
 		return false
 	}
-	return !e.Time.Before(h.PreviousTime) || e.Height+weightDelay >= h.Height
+	return !e.Time.Before(h.PreviousTime) || e.Height+quorum.WeightDelay >= h.Height
 }
 
 // describeSubject is for a node without events.

@@ -9,7 +9,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/expression"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/networktests/rulefacts"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
@@ -62,6 +64,27 @@ func (e explainer) subjectFacts(name string) (facts []string) {
 		facts = append(facts, e.describePending(name, pool.PendingStake+pool.ExitingStake))
 	default:
 		facts = append(facts, e.describeUptime(e.row(name)))
+	}
+	return facts
+}
+
+// ruleFacts returns the settings and waiting periods behind the inputs of an expression that are about one subject.
+func (e explainer) ruleFacts(r result, subject string, isAlways bool) (facts []string) {
+	hasOutage := slices.ContainsFunc(e.test.steps[:len(e.status.Steps)], func(s step) bool {
+		return slices.ContainsFunc(s.faults, func(f testfault.Fault) bool {
+			return f.Field != testfault.Equivocate && f.Field != testfault.Censor
+		})
+	})
+
+	for _, input := range expression.DecisiveInputs(r.expression, r.known) {
+		if h := inputLog(e).find(input, r.span); h != nil && input.Key == subject {
+			facts = append(facts, rulefacts.Explain(rulefacts.Input{
+				Variable: input.Variable, Subject: subject,
+				HasChanged: h.Changes > 0, IsAwaited: !isAlways, HasOutage: hasOutage,
+				Spec: &e.Network.Spec, Chain: e.status.Network.Chain, Staking: e.Staking,
+				Pool: delegator(e).findPool(subject), Delegations: e.Ledger.Accounts[subject].Delegations,
+			})...)
+		}
 	}
 	return facts
 }

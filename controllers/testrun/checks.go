@@ -66,8 +66,8 @@ func (t *Test) Plan(status *v1alpha1.PosTestStatus) {
 	)
 	if t.load != nil {
 		status.Checks = append(status.Checks,
-			newCheck("", checkTransfers, "each transfer that was sent is committed exactly once"),
-			newCheck("", checkRate, "the load reaches its rate, or the reason is known"),
+			newCheck("", checkTransfers, "each transfer of "+ownLoad+" is committed exactly once"),
+			newCheck("", checkRate, ownLoad+" reaches its rate, or the reason is known"),
 		)
 	}
 }
@@ -148,6 +148,7 @@ func findCheck(status *v1alpha1.PosTestStatus, matches func(*v1alpha1.TestCheck)
 func (l *checklist) record(c *v1alpha1.TestCheck, result v1alpha1.CheckResult, evidence string) {
 	c.Result = result
 	c.Evidence = printable.Line(evidence, maxEvidenceBytes)
+	c.ZeroInputs = ""
 	c.Time = &metav1.MicroTime{Time: l.at}
 	if l.status.Network != nil {
 		c.Height = l.height()
@@ -169,6 +170,8 @@ type outcome struct {
 	message string
 	check   *v1alpha1.TestCheck // that has led to it; nil: none
 	failed  *result             // the false expression of that check; nil: it has none
+
+	isTimeout bool // the verdict is Failed only because a time limit has passed
 }
 
 func (o outcome) evidence() string {
@@ -182,6 +185,14 @@ func (o outcome) evidence() string {
 func (l *checklist) violate(c *v1alpha1.TestCheck, evidence string) outcome {
 	l.record(c, v1alpha1.CheckViolated, evidence)
 	return outcome{verdict: v1alpha1.VerdictFailed, message: evidence, check: c}
+}
+
+// timeOut is violate for a check that has not held within its time limit.
+func (l *checklist) timeOut(c *v1alpha1.TestCheck, evidence string) outcome {
+	o := l.violate(c, evidence)
+	o.isTimeout = true
+
+	return o
 }
 
 // giveUp records that a check cannot be decided.

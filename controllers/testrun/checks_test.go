@@ -35,6 +35,7 @@ func report(n *network, o *testrun.Observation) {
 		}
 		node.Status = &message.Status{
 			StartedAt: 1, Voting: true, Step: "idle", Peers: 3, OnlineStake: 100, TotalStake: 100,
+			Height: uint64(n.Status.Height),
 		}
 		o.Nodes[name] = node
 		o.Processes[name] = testrun.Process{Instance: "first"}
@@ -342,7 +343,7 @@ func TestChecks(t *testing.T) {
 		},
 		"transfers that are committed between two steps": {
 			load + `steps: [{name: a, stop: [carol, dave], for: 8500ms}, {name: b, ` + fast + `}]`, transfers(1000),
-			"Failed", `step "a" left 95 transfers waiting`,
+			"Failed", `step "a" left 95 transfers of the test's own load waiting`,
 		},
 		"young transfers prove no latency": {
 			load + `steps: [{name: a, stop: [carol, dave], for: 2s, until: "load.p99 < duration('5s')"}]`,
@@ -428,23 +429,31 @@ func TestAddCheck(t *testing.T) {
 // The timeline of a long test is short, and still has every block and transfer.
 func TestTimeline(t *testing.T) {
 	n := newNetwork(t, "load: {rate: 10}\n"+`steps: [{name: a, for: 20m}, {name: b, stop: [dave], for: 5m}]`)
-	n.observe = transfers(1000)
+	var due int64
+	load := transfers(1000)
+	n.observe = func(n *network, o *testrun.Observation) {
+		load(n, o)
+		due = o.Load.Totals.Due
+	}
 	n.run(t)
 
-	var blocks, inSamples, inSteps, due int64
+	var blocks, inSamples, inSteps int64
 	for _, s := range n.test.Status.Timeline {
 		blocks += s.Won["alice"]
 		inSamples += s.Committed
 	}
 	for _, s := range n.test.Status.Steps {
 		inSteps += s.Load.Committed
-		due += s.Load.Due
 	}
+
+	// The final check has no block of its own, so it does not count the one before its start.
+	const transfersPerBlock = 20
+	betweenSteps := transfersPerBlock * (n.test.Status.Steps[2].FromHeight - n.test.Status.Steps[1].Height)
 
 	if samples := len(n.test.Status.Timeline); samples < 100 || samples > 200 || blocks != n.Status.Height {
 		t.Errorf("%d samples have %d of %d blocks", samples, blocks, n.Status.Height)
 	}
-	if due < 15000 || inSamples != due || inSteps != due {
+	if due < 15000 || inSamples != due || inSteps != due-betweenSteps {
 		t.Errorf("of %d transfers, the samples have %d and the steps %d", due, inSamples, inSteps)
 	}
 }

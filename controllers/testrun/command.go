@@ -47,6 +47,15 @@ func HasRecovered(status *v1alpha1.PosTestStatus) bool {
 	return resultOf(status, checkRecovery) == v1alpha1.CheckHeld
 }
 
+// ExtendFirstStep makes the time of the first step count from the last observation, so that its faults stay in place
+// for a command that is still starting. It has no effect on later steps.
+func ExtendFirstStep(status *v1alpha1.PosTestStatus) {
+	if len(status.Steps) == 1 && status.Verdict == "" {
+		first := &status.Steps[0]
+		first.Extension.Duration = max(first.Extension.Duration, first.Duration.Duration)
+	}
+}
+
 // resultOf returns that of a check of the whole test; empty: there is no such check.
 func resultOf(status *v1alpha1.PosTestStatus, name string) v1alpha1.CheckResult {
 	if c := findCheck(status, func(c *v1alpha1.TestCheck) bool { return c.Name == name }); c != nil {

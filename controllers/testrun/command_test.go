@@ -121,3 +121,24 @@ func TestCommandFailureInCause(t *testing.T) {
 		}
 	}
 }
+
+// The first step lasts for its whole time after a slow command has connected, and later steps are not extended.
+func TestExtendFirstStep(t *testing.T) {
+	const connects = time.Minute
+
+	n := newNetwork(t, "steps: [{name: a, for: 10s}, {name: b, for: 10s}]")
+	n.observe = func(n *network, _ *testrun.Observation) {
+		if n.now.Sub(start) < connects || len(n.test.Status.Steps) > 1 {
+			testrun.ExtendFirstStep(&n.test.Status)
+		}
+	}
+	result := n.run(t)
+
+	if n.test.Status.Verdict != v1alpha1.VerdictPassed {
+		t.Fatal(result)
+	}
+	a, b := n.test.Status.Steps[0], n.test.Status.Steps[1]
+	if a.EndTime.Sub(start) < connects+5*time.Second || b.Duration.Duration > 15*time.Second {
+		t.Errorf("the steps took %v and %v", a.Duration, b.Duration)
+	}
+}

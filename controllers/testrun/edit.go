@@ -107,7 +107,7 @@ func (w editWatch) fail(c *v1alpha1.TestCheck, limit time.Duration) outcome {
 	if progressing != nil && progressing.Reason == reasonReconciled && w.findPendingStake() != "" && w.isChainIdle() {
 		return w.giveUp(c, "the edit has not taken effect: "+c.Evidence)
 	}
-	return w.violate(c, fmt.Sprintf("the network did not match its new spec within %v: %s", limit, c.Evidence))
+	return w.timeOut(c, fmt.Sprintf("the network did not match its new spec within %v: %s", limit, c.Evidence))
 }
 
 // findPendingBond is findPendingStake with staking, where a weight also has delegations and rewards. It compares the

@@ -53,7 +53,7 @@ func (w faultWatch) confirm() outcome {
 	case w.Time.Sub(s.ConfirmTime.Time) <= timeout:
 		return outcome{}
 	case w.progress == starting:
-		return w.violate(w.check("", checkRecovery), fmt.Sprintf("%s within %v", starting, timeout))
+		return w.timeOut(w.check("", checkRecovery), fmt.Sprintf("%s within %v", starting, timeout))
 	}
 	return outcome{verdict: v1alpha1.VerdictError, message: prefix + w.progress}
 }
@@ -223,16 +223,20 @@ func (w faultWatch) findBans(names []string) (string, bool) {
 	return strings.Join(parts, "; "), true
 }
 
-// awaitEffect handles a fault whose effect is not complete at the end of its step. Only a wipe gets more
-// time: the next step must not wipe the nodes that this one depends on.
+// awaitEffect handles a fault whose effect is not complete at the end of its step. A wipe gets more time:
+// the next step must not wipe the nodes that this one depends on. A probe has time limits of its own.
 func (w faultWatch) awaitEffect(c *v1alpha1.TestCheck, overtime time.Duration) outcome {
+	if c.Name == checkProbe && w.Ledger.Probe.Order.Node != "" {
+		w.progress = c.Evidence
+		return outcome{}
+	}
 	if c.Name != testfault.Wipe {
 		return w.giveUp(c, fmt.Sprintf("%s had no effect: %s", c.Name, c.Evidence))
 	}
 
 	limit := recoveryTimeout + rejoinTimeouts*w.Network.Spec.Consensus.ProposeTimeout.Duration
 	if overtime > limit {
-		return w.violate(c,
+		return w.timeOut(c,
 			fmt.Sprintf("a wiped node was not restored within %v after the step: %s", limit, c.Evidence))
 	}
 	w.progress = c.Evidence

@@ -120,6 +120,25 @@ func (r result) values() string {
 	return cmp.Or(strings.Join(list, ", "), "no variable affects the result")
 }
 
+// zeroInputs returns the inputs of the expression that are 0 or false, such as "blocks,won.alice".
+func (r result) zeroInputs() string {
+	var names []string
+	for _, input := range expression.Inputs(r.expression) {
+		if value, isKnown := lookUp(r.known, input); isKnown && isZero(value) {
+			names = append(names, input.String())
+		}
+	}
+	return printable.Line(strings.Join(names, ","), maxEvidenceBytes)
+}
+
+// isZero has the precision of formatValue.
+func isZero(value any) bool {
+	if d, isDuration := value.(time.Duration); isDuration {
+		return d.Round(time.Millisecond) == 0
+	}
+	return slices.Contains([]any{0, int64(0), uint64(0), 0.0, false}, value)
+}
+
 func formatValue(value any) string {
 	switch value := value.(type) {
 	case float64:

@@ -101,7 +101,7 @@ func (f finalCheck) awaitRecovery(c *v1alpha1.TestCheck, next forecast, elapsed 
 		return f.giveUp(c,
 			c.Evidence+", because no builder rule makes a block of this load: change the rule or the rate")
 	}
-	return f.violate(c, fmt.Sprintf("the network did not recover within %v: %s", limit, c.Evidence))
+	return f.timeOut(c, fmt.Sprintf("the network did not recover within %v: %s", limit, c.Evidence))
 }
 
 func (f finalCheck) observeRecovery() {

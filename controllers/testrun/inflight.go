@@ -67,8 +67,8 @@ func (f inFlight) countRecords() {
 	}
 }
 
-// load returns that of a span for its expressions. The generator does not report which block had a transfer, but it
-// cannot have had more of them committed under the faults than the blocks that count have records.
+// load returns that of a span for its expressions. The status of a step also has the transfers of blocks in flight.
+// No more of them can have been committed under the faults than the blocks that count have records.
 func (f inFlight) load(s *v1alpha1.TestStepStatus) *v1alpha1.TestLoadStatus {
 	seen := f.status.Network
 	if s.Load == nil || seen.Counted == nil || s == seen.Overall {

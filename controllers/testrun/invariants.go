@@ -9,9 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/networktests/testfault"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // invariants are what must hold in every test. The nodes remember each violation, so that no observation misses it.
@@ -20,7 +18,7 @@ type invariants struct{ *view }
 func (v invariants) observe() outcome {
 	v.status.Network.Matches += int64(v.Ledger.Matches)
 	equivocation := cmp.Or(v.observeEvidence(), v.findUnorderedBan())
-	rejection := v.findInvalidProposal()
+	rejection := cmp.Or(accusations(v).findInvalidProposal(), accusations(v).findInvalidVote())
 	diverged := meta.FindStatusCondition(v.Network.Status.Conditions, v1alpha1.ConditionDiverged)
 
 	switch {
@@ -35,7 +33,7 @@ func (v invariants) observe() outcome {
 	case v.Ledger.Contradiction != "":
 		return v.violate(v.check("", checkAgreement), v.Ledger.Contradiction)
 	case v.Load != nil && v.Load.Error != "":
-		return v.violate(v.check("", checkTransfers), "the load has failed: "+v.Load.Error)
+		return v.violate(v.check("", checkTransfers), ownLoad+" has failed: "+v.Load.Error)
 	}
 	return outcome{}
 }
@@ -136,30 +134,21 @@ func (v invariants) findUnorderedBan() string {
 	return "validators were banned for double signing without an order: " + testfault.ListNames(names)
 }
 
-// findInvalidProposal describes a proposal that nodes have rejected. Either they or its proposer break a rule.
-func (v invariants) findInvalidProposal() string {
-	var first message.InvalidProposal
-	var witnesses []string
+// findLostBlocks finds a node that has returned from a stop without a block that it has reported before. It needs the
+// table of the previous observation. In a cluster, a volume can get lost for other reasons.
+func (v invariants) findLostBlocks() outcome {
+	isWiped := func(name string) bool {
+		return slices.ContainsFunc(v.status.Steps, func(s v1alpha1.TestStepStatus) bool { return slices.Contains(s.Wiped, name) })
+	}
+
 	for _, n := range v.status.Nodes {
 		status := v.Nodes[n.Name].Status
-		if status == nil {
-			continue
-		}
+		hasReturned := status != nil && (n.Step == stateStopped || n.Step == stateStarting)
 
-		for _, p := range status.InvalidProposals {
-			isOld := !v.Disposable && toInt64(p.Height) <= v.status.Steps[0].FromHeight
-			if isOld || slices.Contains(v.orderedEquivocators(), p.Name) {
-				continue
-			}
-			if first = cmp.Or(first, p); p.Name == first.Name {
-				witnesses = append(witnesses, n.Name)
-			}
+		if v.Disposable && hasReturned && toInt64(status.Height) < n.Height && !isWiped(n.Name) {
+			return v.violate(v.check("", checkAgreement),
+				fmt.Sprintf("%s has lost blocks in its restart: it had height %d, and now has %d", n.Name, n.Height, status.Height))
 		}
 	}
-
-	if len(witnesses) == 0 {
-		return ""
-	}
-	return printable.Line(fmt.Sprintf("%s has proposed a block that is invalid for %s: %s",
-		first.Name, testfault.ListNames(witnesses), first.Reason), maxEvidenceBytes)
+	return outcome{}
 }

@@ -301,8 +301,9 @@ func (j *judge) evaluateUntil(values values) outcome {
 	case r.err != nil || r.missing != "":
 		return j.giveUpOn(c, r)
 	default:
-		return j.fail(c, r, "",
-			fmt.Sprintf("did not become true within %v: at height %d, %s", limit, j.span.Height, r.values()))
+		o := j.fail(c, r, "", fmt.Sprintf("did not become true within %v: at height %d, %s", limit, j.span.Height, r.values()))
+		o.isTimeout = true
+		return o
 	}
 	return outcome{}
 }
@@ -315,6 +316,8 @@ func (j *judge) holdUntil(r result) {
 // fail violates the check of an expression. The verb joins it to the evidence in the message.
 func (j *judge) fail(c *v1alpha1.TestCheck, r result, verb, evidence string) outcome {
 	o := j.violate(c, evidence)
+	c.ZeroInputs = r.zeroInputs()
+
 	o.message = fmt.Sprintf("%s %q %s%s", fieldOf(c), r.expression, verb, evidence)
 	o.failed = &r
 	return o

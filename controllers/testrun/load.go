@@ -3,7 +3,9 @@ package testrun
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -15,6 +17,15 @@ import (
 // rateTolerance is the share of a step's transfers that may be unsent at its end, in percent. Those of
 // the last second always may.
 const rateTolerance = 5
+
+// ownLoad names the load in results. Users who test an application would take "transfers" for those of that application.
+const ownLoad = "the test's own load"
+
+// redialTime is how long the generator gets to find a node that has started.
+const redialTime = 2 * time.Second
+
+// loadedVariables are prefixes of the variables that a missing load can change. Builder rules can wait for records.
+var loadedVariables = []string{loadPrefix, "pool", "height", "blocks", "maxBlockTime", "won"}
 
 // loadMeter assigns the transfers of the load to the steps.
 type loadMeter struct{ *view }
@@ -29,7 +40,8 @@ func (m loadMeter) totals() *LoadTotals {
 
 func (m loadMeter) instance() string { return printable.Line(m.Load.Totals.Instance, maxWordBytes) }
 
-// measure adds the transfers since the last observation to a step and to a sample.
+// measure adds the transfers since the last observation to a step and to a sample. Those in new blocks follow when
+// the history reaches their block.
 func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 	current, s := m.step()
 	totals := m.totals()
@@ -47,15 +59,10 @@ func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 	}
 
 	// What happens before faults take effect must not be counted as if it had happened in spite of them.
-	counts := s.Load
-	if s.StartTime == nil && len(current.faults) > 0 {
-		counts = &v1alpha1.TestLoadStatus{}
-		if previous := len(m.status.Steps) - 2; previous >= 0 {
-			counts = cmp.Or(m.status.Steps[previous].Load, counts)
-		}
-	}
 	before := seen.Load.Total
-	totals.addSince(before, counts)
+	if s.StartTime != nil || len(current.faults) == 0 {
+		totals.addSince(before, s.Load)
+	}
 
 	if overall := seen.Overall; overall != nil {
 		overall.Load = cmp.Or(overall.Load, &v1alpha1.TestLoadStatus{})
@@ -66,20 +73,21 @@ func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 
 	s.Load.Waiting = totals.Due - totals.Committed
 	s.Load.P50, s.Load.P99 = totals.latencySince(seen.Load.LatencyBeforeStep)
-	sample.Committed = totals.Committed - before.Committed
 	sample.P50, sample.P99 = totals.latencySince(seen.Load.Latency)
 
 	seen.Load.Latency = totals.Latency.encode()
 	seen.Load.Total = v1alpha1.TestLoadStatus{
-		Due: totals.Due, Sent: totals.Sent, Committed: totals.Committed, Rejected: totals.Rejected,
+		Due: totals.Due, Sent: totals.Sent, Committed: before.Committed, Rejected: totals.Rejected,
 	}
+
+	commitMeter(m).estimateBlocks()
+	commitMeter(m).count(sample)
 }
 
-// addSince adds the transfers that are not in earlier totals to counts.
+// addSince adds the transfers that are not in earlier totals to counts, except for the commits.
 func (t *LoadTotals) addSince(earlier v1alpha1.TestLoadStatus, counts *v1alpha1.TestLoadStatus) {
 	counts.Due += t.Due - earlier.Due
 	counts.Sent += t.Sent - earlier.Sent
-	counts.Committed += t.Committed - earlier.Committed
 	counts.Rejected += t.Rejected - earlier.Rejected
 }
 
@@ -119,7 +127,7 @@ func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
 	rate := int64(m.test.load.Rate)
 	tolerance := max(rate, s.Load.Due*rateTolerance/100)
 	inFlight := int64(2 * s.MaxBlockTime.Seconds() * float64(rate)) // a transfer can just miss a block
-	isChainSlow := s.Load.Sent-s.Load.Committed > tolerance+inFlight
+	isChainSlow := s.Load.Sent-s.Load.Committed-m.uncountedCommits() > tolerance+inFlight
 	isSent := s.Load.Due-s.Load.Sent <= tolerance
 	if isSent && !isChainSlow {
 		return ""
@@ -136,11 +144,43 @@ func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
 	}
 
 	if isSent {
-		return fmt.Sprintf("the load was sent at its rate of %d per second, but %d of %d transfers were committed: %s",
-			rate, s.Load.Committed, s.Load.Sent, reason)
+		return fmt.Sprintf("%s was sent at its rate of %d per second, but %d of %d transfers were committed: %s",
+			ownLoad, rate, s.Load.Committed, s.Load.Sent, reason)
 	}
-	return fmt.Sprintf("the load stayed below its rate of %d per second, with %d of %d transfers sent: %s",
-		rate, s.Load.Sent, s.Load.Due, reason)
+	return fmt.Sprintf("%s stayed below its rate of %d per second, with %d of %d transfers sent: %s",
+		ownLoad, rate, s.Load.Sent, s.Load.Due, reason)
+}
+
+// uncountedCommits returns the transfers that the generator has seen committed, and that no step has counted yet.
+func (m loadMeter) uncountedCommits() int64 {
+	totals := m.totals()
+	if totals == nil {
+		return 0
+	}
+
+	counters := m.status.Network.Load
+	return totals.Committed - counters.Total.Committed + counters.BetweenSteps
+}
+
+// excuseNetwork turns a failure into an Error if it can result from a generator that reaches no node, although
+// a quorum responds to the test. It returns any other outcome unchanged.
+func (m loadMeter) excuseNetwork(o outcome) outcome {
+	if o.verdict != v1alpha1.VerdictFailed || m.Load == nil || m.Load.Unreachable == "" || m.Load.Error != "" {
+		return o
+	}
+
+	needsLoad := o.check.Name == checkTransfers || o.check.Name == checkLiveness
+	if o.failed != nil {
+		needsLoad = uses(o.failed.expression, loadedVariables...)
+	}
+	isRecent := func(e v1alpha1.TestEvent) bool { return isProcess(e) && m.Time.Sub(e.Time.Time) < redialTime }
+	hasStableQuorum := explainer(m).quorum() == "" && !slices.ContainsFunc(m.status.Events, isRecent)
+	if !needsLoad || !hasStableQuorum {
+		return o
+	}
+
+	return m.giveUp(o.check, fmt.Sprintf("%s reaches no node, which says nothing about the network: %s",
+		ownLoad, printable.Line(m.Load.Unreachable, maxQuoteBytes)))
 }
 
 // observeTransfers decides the checks of the load after the last step.
@@ -162,16 +202,21 @@ func (m loadMeter) observeTransfers() {
 		}
 	}
 
+	if totals := m.totals(); totals != nil {
+		committed = totals.Committed // also those between the steps
+	}
+
 	due = max(due, sent) // some can have been due just before the first step
-	reached := fmt.Sprintf("%d of %d transfers were sent during the steps", sent, due)
+	reached := fmt.Sprintf("%s sent %d of %d transfers during the steps", ownLoad, sent, due)
 	m.record(m.check("", checkRate), v1alpha1.CheckHeld, cmp.Or(strings.Join(shortfalls, "; "), reached))
 
 	switch c := m.check("", checkTransfers); {
 	case !m.Load.Done:
-		m.record(c, v1alpha1.CheckUnknown, fmt.Sprintf("%d transfers are not committed", m.Load.Pending))
+		m.record(c, v1alpha1.CheckUnknown, fmt.Sprintf("%d transfers of %s are not committed", m.Load.Pending, ownLoad))
 	case committed == 0:
-		m.record(c, v1alpha1.CheckUnknown, "no transfer was committed")
+		m.record(c, v1alpha1.CheckUnknown, "no transfer of "+ownLoad+" was committed")
 	default:
-		m.record(c, v1alpha1.CheckHeld, count(committed, "transfer")+" in blocks, none twice and none missing")
+		m.record(c, v1alpha1.CheckHeld,
+			fmt.Sprintf("%s has %s in blocks, none twice and none missing", ownLoad, count(committed, "transfer")))
 	}
 }

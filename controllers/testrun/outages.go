@@ -5,6 +5,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
@@ -60,7 +61,7 @@ func (g outageGuard) weight(names []string) (sum int64) {
 }
 
 func (g outageGuard) isQuorum(names []string) bool {
-	return g.weight(names) >= quorumOf(g.chain().totalWeight())
+	return g.weight(names) >= quorum.Needed(g.chain().totalWeight())
 }
 
 // await returns what the step waits for; empty: all its faults were ordered before this observation. The nodes must

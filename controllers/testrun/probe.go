@@ -3,6 +3,7 @@ package testrun
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
@@ -21,6 +22,10 @@ type ProbeResult struct {
 	Rule     string // the first one that the node has not kept yet, such as "drop an overdraft"; empty: it has kept all
 	Evidence string
 	IsBroken bool // the node cannot keep the rule later
+
+	IsPeerFault  bool      // the evidence says nothing about the node
+	ProgressTime time.Time // when it began, or last kept a rule or part of one; zero: not known
+	Matches      int       // the responses that equal those of a peer, once it has kept all rules
 }
 
 func (s *step) probeOrder(status *v1alpha1.TestStepStatus) ProbeOrder {
@@ -54,14 +59,24 @@ func (w probeWatch) observe() outcome {
 
 	c := w.check(s.Name, checkProbe)
 	evidence := printable.Line(fmt.Sprintf("%s must %s, but %s", current.Probe, r.Rule, r.Evidence), maxEvidenceBytes)
+	waited := min(w.Time.Sub(s.StartTime.Add(s.Extension.Duration)), w.Time.Sub(r.ProgressTime))
+
 	switch {
 	case c.Result == v1alpha1.CheckHeld:
 	case r.Rule == "":
-		w.record(c, v1alpha1.CheckHeld, current.Probe+" has rejected the invalid records, and exchanged the valid ones")
+		evidence = current.Probe + " has rejected the invalid records, and exchanged the valid ones"
+		if r.Matches > 0 {
+			evidence += fmt.Sprintf("; %d of its responses match those of a peer", r.Matches)
+		} else {
+			evidence += "; its responses were not compared with those of a peer"
+		}
+		w.record(c, v1alpha1.CheckHeld, evidence)
 	case r.IsBroken:
 		return w.violate(c, evidence)
-	case w.Time.Sub(s.StartTime.Time) >= current.For.Duration:
-		return w.violate(c, fmt.Sprintf("%s (waited %v)", evidence, current.For.Duration))
+	case waited >= current.For.Duration && r.IsPeerFault:
+		return w.giveUp(c, evidence)
+	case waited >= current.For.Duration:
+		return w.timeOut(c, fmt.Sprintf("%s (waited %v)", evidence, current.For.Duration))
 	default:
 		w.record(c, v1alpha1.CheckUnknown, evidence)
 	}

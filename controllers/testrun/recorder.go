@@ -117,6 +117,7 @@ func (r *recorder) applyBlock(b *Block) {
 			addTurn(&s.Missed, name)
 		}
 	}
+	commitMeter{r.view}.count(&r.sample)
 }
 
 // countBlocks returns the blocks that count for a span.

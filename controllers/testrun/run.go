@@ -151,6 +151,8 @@ func (r *run) updateStep() {
 		s.Extension.Duration = r.Time.Sub(s.StartTime.Time)
 	}
 
+	paceWatch{r.view}.observe()
+	lostBlocks := invariants{r.view}.findLostBlocks()
 	processes, exits := processWatch{r.view}.observe() // needs the table of the previous observation
 	nodeTable{r.view}.update()
 	nodeTable{r.view}.measureLag()
@@ -168,7 +170,7 @@ func (r *run) updateStep() {
 	loadMeter{r.view}.measure(&j.sample)
 	inFlight{r.view}.countRecords()
 
-	broken := cmp.Or(invariants{r.view}.observe(), exits)
+	broken := cmp.Or(invariants{r.view}.observe(), exits, lostBlocks)
 	o := cmp.Or(broken, r.observeOrders(), j.findGap(changes))
 	if o.verdict == "" {
 		o = j.replay(changes)
@@ -182,7 +184,7 @@ func (r *run) updateStep() {
 		o = r.continueStep(j)
 	}
 	if o.verdict != "" {
-		r.conclude(o, broken.verdict == "")
+		r.conclude(paceWatch{r.view}.excuse(o), broken.verdict == "")
 	}
 }
 
@@ -249,6 +251,7 @@ func (r *run) startStep() {
 
 // conclude finishes the current step with an outcome. If the invariants hold, a failed test reports that.
 func (r *run) conclude(o outcome, holdsInvariants bool) {
+	o = loadMeter{r.view}.excuseNetwork(o)
 	if o.verdict != v1alpha1.VerdictPassed {
 		r.status.Cause = explainer{r.view}.explain(o)
 		if holdsInvariants {

@@ -93,7 +93,7 @@ func (s start) await() outcome {
 func (s start) findIssue() string {
 	issue := s.test.findNetworkIssue(s.Network)
 	if issue == "" && s.test.load != nil && s.Load == nil {
-		issue = "the load has not started: " + cmp.Or(s.LoadError, "it is starting")
+		issue = ownLoad + " has not started: " + cmp.Or(s.LoadError, "it is starting")
 	}
 
 	// Until the test begins, the status has the last height at which it had to wait.

@@ -49,6 +49,9 @@ type Observation struct {
 	// Command is the state of the user's command before any node was polled for this observation.
 	Command CommandState
 
+	// Host lets the time limits of steps count from the last progress; nil: they count from the start.
+	Host *Host
+
 	// Trace is called whenever the expressions of a step are evaluated; nil: not needed.
 	Trace func(Moment)
 }
@@ -91,6 +94,9 @@ type Load struct {
 	Done     bool   // it was stopped, and all transfers are committed
 	Error    string // a transfer was lost, or committed twice
 
+	// Unreachable is the error of the last request, if the generator has tried all nodes in vain; empty: it has one.
+	Unreachable string `json:",omitempty"`
+
 	// Totals replace Interval and Status; nil: the generator does not report them.
 	Totals *LoadTotals
 }
@@ -106,6 +112,9 @@ type LoadTotals struct {
 
 	Latency Histogram // of the committed transfers, from when they were due
 	Waiting Histogram // of all other transfers that are due, sent or not: their age now
+
+	// Blocks are the newest ones with transfers, the oldest first; nil: there is none, or the generator lists none.
+	Blocks []LoadBlock `json:",omitempty"`
 }
 
 // Orders are what a driver must ensure until the next observation. After the test, they are zero: no

@@ -244,7 +244,7 @@ func TestVerdicts(t *testing.T) {
 					o.Load = &testrun.Load{Error: "block 3 has it twice"}
 				}
 			},
-			want: `Failed: step "warm up": the load has failed: block 3 has it twice`,
+			want: `Failed: step "warm up": the test's own load has failed: block 3 has it twice`,
 		},
 		"transfers that are never committed": {
 			spec: noQuorum,
@@ -253,7 +253,7 @@ func TestVerdicts(t *testing.T) {
 					o.Load.Done, o.Load.Pending = false, 7
 				}
 			},
-			want: `Failed: step "final check": the network did not recover within 1m0s: 7 transfers are not committed`,
+			want: `Failed: step "final check": the network did not recover within 1m0s: 7 transfers of the test's own load are not committed`,
 		},
 		"a node that does not vote": {
 			observe: func(_ *network, o *testrun.Observation) { o.Nodes["bob"] = testrun.Node{} },
@@ -285,7 +285,7 @@ func TestVerdicts(t *testing.T) {
 		"no network": {observe: func(_ *network, o *testrun.Observation) { o.Network = nil }, want: "Error: network quickstart does not exist"},
 		"a load without funds": {
 			spec: noQuorum, observe: func(_ *network, o *testrun.Observation) { o.Load, o.LoadError = nil, "no faucet" },
-			want: "Error: the load has not started: no faucet",
+			want: "Error: the test's own load has not started: no faucet",
 		},
 		"a deleted network": {
 			observe: func(n *network, o *testrun.Observation) {

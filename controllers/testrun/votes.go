@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
@@ -36,7 +37,7 @@ func (w voteWatch) owesVotes(n *v1alpha1.TestedNode) bool {
 // isOutrun reports whether one validator commits blocks alone, so fast that the others may only fetch them.
 func (w voteWatch) isOutrun() bool {
 	interval := w.Network.Spec.Consensus.MinBlockInterval
-	isQuorum := func(n v1alpha1.TestedNode) bool { return n.Stake >= quorumOf(w.chain().totalWeight()) }
+	isQuorum := func(n v1alpha1.TestedNode) bool { return n.Stake >= quorum.Needed(w.chain().totalWeight()) }
 
 	return interval != nil && interval.Duration < minVotingInterval && slices.ContainsFunc(w.status.Nodes, isQuorum)
 }

@@ -9,7 +9,7 @@ import (
 
 // TestCluster runs all tests on one cluster.
 func TestCluster(t *testing.T) {
-	w := newSuite(t, false)
+	w := newSuite(t, clusterOptions{name: clusterName})
 
 	w.run(t, "upgrade", testUpgrade) // needs a cluster without the CRDs
 	if !w.run(t, "install", testInstall) {

@@ -9,4 +9,7 @@
 // -run TestCluster/upgrade -upgrade-from f1d728b tests the upgrade from that release instead of the newest one.
 //
 // "make scenarios-kind" runs TestScenarios instead. With E2E_REUSE=1, it uses a cluster that was kept.
+//
+// "make e2e-hosts" runs TestHosts on a cluster with three workers (posnet-e2e-hosts). E2E_REUSE=1 works there too, until
+// TestHosts/loss has killed a worker.
 package e2e

@@ -39,6 +39,7 @@ func TestDocker(t *testing.T) {
 	sample, err := os.ReadFile(host.SourcePath(quickstartFile))
 	must(t, err)
 	t.Run("run", func(t *testing.T) { testDockerRun(t, host, image, string(sample)) })
+	t.Run("commands", func(t *testing.T) { testCommandsInImage(t, image, string(sample)) })
 	t.Run("compose", func(t *testing.T) { testCompose(t, host, image) })
 }
 
@@ -50,10 +51,14 @@ func testDockerRun(t *testing.T, host *cluster.Host, image cluster.Image, sample
 		t.Fatal("docs/cli.md has no docker run command")
 	}
 	dir := t.TempDir()
-	must(t, os.Chmod(dir, 0o755)) // the user of the image reads it
-	manifest := filepath.Join(dir, "quickstart.yaml")
+	user := giveToOrdinaryUser(t, dir)
+	manifest := filepath.Join(dir, "posnet.yaml")
 	must(t, os.WriteFile(manifest, []byte(sample), 0o644))
-	command := strings.NewReplacer("-it --name posnet", "--detach --name "+containerName).Replace(withTestImage(string(block[1]), image))
+
+	command := withTestImage(string(block[1]), image)
+	command = strings.ReplaceAll(command, "-it --name posnet", "--detach --name "+containerName)
+	command = strings.ReplaceAll(command, "$(id -u):$(id -g)", user)
+
 	_ = exec.Command("docker", "rm", "--force", containerName).Run() // of an interrupted run
 	t.Cleanup(func() { runShell(t, dir, "docker rm --force "+containerName) })
 	runShell(t, dir, command)
@@ -64,8 +69,48 @@ func testDockerRun(t *testing.T, host *cluster.Host, image cluster.Image, sample
 	must(t, os.WriteFile(manifest+".new", []byte(strings.Replace(sample, "name: alice, stake: ", "name: alice, stake: 1", 1)), 0o644))
 	must(t, os.Rename(manifest+".new", manifest))
 	awaitStake(t, address, 200)
-	runShell(t, dir, "docker exec "+containerName+" posnet stop bob --dir /data")
+	runShell(t, dir, "docker exec "+containerName+" posnet stop bob")
 	runShell(t, dir, "docker exec "+containerName+" posnet status")
+	runShell(t, dir, "test -f .posnet/quickstart/genesis.json")
+}
+
+// giveToOrdinaryUser returns the UID:GID that owns a directory afterwards. Root would hide missing rights.
+func giveToOrdinaryUser(t *testing.T, dir string) string {
+	t.Helper()
+
+	uid, gid := os.Getuid(), os.Getgid()
+	if uid == 0 {
+		uid, gid = 1234, 1234
+		must(t, os.Chown(dir, uid, gid))
+	}
+
+	return fmt.Sprintf("%d:%d", uid, gid)
+}
+
+// testCommandsInImage runs a command for each place that posnet writes to by default, without any volume.
+func testCommandsInImage(t *testing.T, image cluster.Image, sample string) {
+	const test = `
+---
+apiVersion: posnet.dev/v1alpha1
+kind: PosTest
+metadata: {name: short}
+spec: {network: quickstart, steps: [{name: idle, for: 1s}]}
+`
+	dir := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(dir, "test.yaml"), []byte(sample+test), 0o644))
+
+	for _, user := range []string{"", "--user 1234"} {
+		for command, want := range map[string]string{
+			"key new mine": "is stored in",
+			"up -- posnet send --from dev0 --to dev1 50": "sent 50 tokens",
+			"test -f - <test.yaml":                       "Passed",
+		} {
+			line := fmt.Sprintf("docker run --rm -i --network none %s --entrypoint posnet %s %s", user, image, command)
+			if out := runShell(t, dir, line); !strings.Contains(out, want) {
+				t.Errorf("%s does not print %q:\n%s", line, want, out)
+			}
+		}
+	}
 }
 
 func testCompose(t *testing.T, host *cluster.Host, image cluster.Image) {

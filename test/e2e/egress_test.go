@@ -28,19 +28,31 @@ func testEgress(t *testing.T, w *suite) {
 	t.Run("dns", w.checkNoUpstreamResolver)
 	t.Run("images", w.checkNoImagePulled)
 
-	t.Run("ranges", func(t *testing.T) {
-		if image := runShell(t, "", "docker inspect --format {{.Config.Image}} "+nodeName); !strings.HasPrefix(image, "kind-node:") {
-			t.Skipf("the node image %s is not from hack/kind-node", image)
+	for _, node := range w.nodes(t) {
+		if node.isRunning(t) {
+			t.Run(node.name, func(t *testing.T) { w.checkNodeEgress(t, node) })
 		}
-		checkGuardStartsFirst(t)
-		w.checkGuardRules(t)
+	}
+}
 
-		counters := parseCounters(t, runOnNode(t, "nft", "--json", "list", "counters", "table", "inet", guard))
-		t.Logf("the node has rejected %d packets", counters["rejected"])
-		if missed, ok := counters["missed"]; !ok || missed > 0 {
-			t.Errorf("the counters of the node are %v, want missed:0", counters)
-		}
-	})
+// checkNodeEgress checks the resolver and the firewall of a node.
+func (w *suite) checkNodeEgress(t *testing.T, node kindNode) {
+	if got := node.run(t, "grep", "^nameserver", "/etc/resolv.conf"); got != "nameserver 127.0.0.1" {
+		t.Errorf("the resolvers of the node are\n%s", got)
+	}
+
+	if !node.hasOwnImage(t) {
+		t.Skip("only the node image of hack/kind-node has a firewall")
+	}
+	checkGuardStartsFirst(t, node)
+	w.checkGuardPeers(t, node)
+	w.checkGuardRules(t, node)
+
+	counters := parseCounters(t, node.run(t, "nft", "--json", "list", "counters", "table", "inet", guard))
+	t.Logf("the node has rejected %d packets", counters["rejected"])
+	if missed, ok := counters["missed"]; !ok || missed > 0 {
+		t.Errorf("the counters of the node are %v, want missed:0", counters)
+	}
 }
 
 // checkNoUpstreamResolver checks that CoreDNS cannot forward, and has never had another configuration.
@@ -71,9 +83,9 @@ func (w *suite) checkNoUpstreamResolver(t *testing.T) {
 		}
 	}
 
-	resolvers := runOnNode(t, "sh", "-c", `for pid in $(pidof coredns) 1; do grep ^nameserver /proc/$pid/root/etc/resolv.conf; done`)
-	if want := strings.Repeat("nameserver 127.0.0.1\n", len(pods.Items)+1); resolvers+"\n" != want {
-		t.Errorf("the resolvers of CoreDNS and of the node are\n%s\nwant\n%s", resolvers, want)
+	resolvers := w.controlPlane(t).run(t, "sh", "-c", `for pid in $(pidof coredns); do grep ^nameserver /proc/$pid/root/etc/resolv.conf; done`)
+	if want := strings.Repeat("nameserver 127.0.0.1\n", len(pods.Items)); resolvers+"\n" != want {
+		t.Errorf("the resolvers of CoreDNS are\n%s\nwant\n%s", resolvers, want)
 	}
 }
 
@@ -87,9 +99,9 @@ func (w *suite) checkNoImagePulled(t *testing.T) {
 }
 
 // checkGuardStartsFirst checks that the units that run pods have waited for the rules, and do not start without them.
-func checkGuardStartsFirst(t *testing.T) {
+func checkGuardStartsFirst(t *testing.T, node kindNode) {
 	property := func(unit, name string) string {
-		return runOnNode(t, "systemctl", "show", "--value", "--property", name, unit)
+		return node.run(t, "systemctl", "show", "--value", "--property", name, unit)
 	}
 	microseconds := func(unit, name string) uint64 {
 		value, err := strconv.ParseUint(property(unit, name), 10, 64)
@@ -111,25 +123,40 @@ func checkGuardStartsFirst(t *testing.T) {
 	}
 }
 
+// checkGuardPeers checks that the rules make an exception only for the other nodes of the cluster.
+func (w *suite) checkGuardPeers(t *testing.T, node kindNode) {
+	var want []string
+	for _, peer := range w.peers(t, node) {
+		want = append(want, peer.address)
+	}
+
+	list := "nft --json list set inet " + guard + " peers | jq --raw-output '.nftables[].set.elem[]?'"
+	got := strings.Fields(node.run(t, "bash", "-o", "pipefail", "-c", list))
+
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Errorf("packets for pods may leave to %v, want %v", got, want)
+	}
+}
+
 // checkGuardRules tries a copy of the node's current rules with addresses of this cluster, in isolated network namespaces.
-func (w *suite) checkGuardRules(t *testing.T) {
+func (w *suite) checkGuardRules(t *testing.T, node kindNode) {
 	var api corev1.Service
 	must(t, w.kube.Get(t.Context(), client.ObjectKey{Namespace: metav1.NamespaceDefault, Name: "kubernetes"}, &api))
 
-	var node corev1.Node
-	must(t, w.kube.Get(t.Context(), client.ObjectKey{Name: nodeName}, &node))
-	pod := netip.MustParsePrefix(node.Spec.PodCIDR).Addr().Next()
+	pod := netip.MustParsePrefix(node.podRange).Addr().Next()
 
 	const packets = 8 // two senders, two protocols, two targets
 	probe := func(rules string) map[string]int {
-		return parseCounters(t, runOnNode(t, "bash", "-c", probeScript, "probe", rules, pod.String(), api.Spec.ClusterIP, pod.Next().String()))
+		return parseCounters(t, node.run(t, "bash", "-c", probeScript, "probe", rules, pod.String(), api.Spec.ClusterIP, pod.Next().String()))
 	}
 
 	if got := probe("table inet empty {}"); got["arrived"] < packets {
 		t.Errorf("without rules, the counters are %v, want that %d packets arrive", got, packets)
 	}
 
-	rules := runOnNode(t, "nft", "--stateless", "list", "table", "inet", guard)
+	rules := node.run(t, "nft", "--stateless", "list", "table", "inet", guard)
 	if got := probe(rules); got["rejected"] < packets || got["missed"] > 0 || got["arrived"] > 0 {
 		t.Errorf("the counters are %v, want that these rules reject all %d packets:\n%s", got, packets, rules)
 	}

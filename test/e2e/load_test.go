@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 )
 
 const (
@@ -42,15 +43,26 @@ type recordLoad struct {
 // called.
 func (n *network) startLoad(t *testing.T, validators ...string) *recordLoad {
 	t.Helper()
+
+	var urls []string
+	for _, validator := range validators {
+		urls = append(urls, n.url(validator))
+	}
+	return n.startLoadAt(t, urls...)
+}
+
+// startLoadAt is like startLoad, with the URLs of nodes or of a Service.
+func (n *network) startLoadAt(t *testing.T, urls ...string) *recordLoad {
+	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	f := &recordLoad{network: n, stop: stop, testCtx: t.Context(), sent: map[types.Hash]uint64{}}
-	c := n.dial(t, validators[0])
+	c := n.dial(t, n.validators(t)[0])
 	status, err := c.Status(ctx)
 	must(t, err)
 	clients := make([]*loadClient, clientCount)
 	for i := range clients {
 		key := types.NewPrivateKey(types.SumHash(fmt.Appendf(nil, "%s %s %d", t.Name(), n.key.Name, i)))
-		clients[i] = &loadClient{load: f, account: client.NewAccount(key, status.NetworkID, 0), validators: validators, nodeIndex: i}
+		clients[i] = &loadClient{load: f, account: client.NewAccount(key, status.NetworkID, 0), urls: urls, nodeIndex: i}
 	}
 	for i, p := range clients {
 		p.receiver = clients[(i+1)%clientCount].account.Address()
@@ -64,6 +76,25 @@ func (n *network) startLoad(t *testing.T, validators ...string) *recordLoad {
 	}
 	t.Cleanup(func() { stop(); f.wg.Wait() })
 	return f
+}
+
+// awaitTransfer waits until a transfer that is sent after this call is committed.
+func (f *recordLoad) awaitTransfer(t *testing.T) {
+	t.Helper()
+
+	want := f.committedCount() + clientCount + 1 // each client can have an earlier transfer in flight
+	await.NoErrorWithin(t, testTimeout, "a new transfer is committed", func() error {
+		if got := f.committedCount(); got < want {
+			return fmt.Errorf("%d transfers are committed, want %d", got, want)
+		}
+		return nil
+	})
+}
+
+func (f *recordLoad) committedCount() int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return len(f.sent)
 }
 
 // finish stops the clients and checks that no record is lost: each is in exactly one block, the
@@ -89,11 +120,11 @@ func (f *recordLoad) finish(t *testing.T) {
 
 // loadClient sends one record after another.
 type loadClient struct {
-	load       *recordLoad
-	account    *client.Account
-	receiver   types.Account
-	validators []string
-	nodeIndex  int // index of the current node
+	load      *recordLoad
+	account   *client.Account
+	receiver  types.Account
+	urls      []string
+	nodeIndex int // index of the current node
 
 	client       *client.Client // nil: not connected
 	subscription *client.Subscription
@@ -172,17 +203,19 @@ func (p *loadClient) submit(ctx context.Context, r *types.Record, arrived func(c
 				return p.client.Err()
 			}
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for %s: %w", p.validators[p.nodeIndex%len(p.validators)], ctx.Err())
+			return fmt.Errorf("waiting for %s: %w", p.url(), ctx.Err())
 		}
 	}
 }
+
+func (p *loadClient) url() string { return p.urls[p.nodeIndex%len(p.urls)] }
 
 // connect connects to the current node, unless there is a connection.
 func (p *loadClient) connect(ctx context.Context) (err error) {
 	if p.client != nil {
 		return nil
 	}
-	if p.client, err = client.Dial(ctx, p.load.network.url(p.validators[p.nodeIndex%len(p.validators)]), client.Options{HeightTracker: p.load.network.heightTracker}); err != nil {
+	if p.client, err = client.Dial(ctx, p.url(), client.Options{HeightTracker: p.load.network.heightTracker}); err != nil {
 		p.client = nil
 		return err
 	}

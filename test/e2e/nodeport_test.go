@@ -51,7 +51,7 @@ func testNodePort(t *testing.T, w *suite) {
 	}
 }
 
-// nodePort returns the host:port of a port of the Service for clients, on the node of the kind cluster.
+// nodePort returns the host:port of a port of the Service for clients, on the control plane.
 func (n *network) nodePort(t *testing.T, name string) string {
 	t.Helper()
 	var service corev1.Service
@@ -59,7 +59,7 @@ func (n *network) nodePort(t *testing.T, name string) string {
 
 	for _, port := range service.Spec.Ports {
 		if port.Name == name && port.NodePort != 0 {
-			return net.JoinHostPort(n.pod(t, "alice").Status.HostIP, strconv.Itoa(int(port.NodePort)))
+			return net.JoinHostPort(n.controlPlane(t).address, strconv.Itoa(int(port.NodePort)))
 		}
 	}
 	t.Fatalf("the Service has no node port %s: %v", name, service.Spec.Ports)

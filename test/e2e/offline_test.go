@@ -3,15 +3,11 @@
 package e2e
 
 import (
-	"os/exec"
 	"strings"
 	"testing"
 )
 
 const (
-	// nodeName is the name of the cluster's node and of its container.
-	nodeName = clusterName + "-control-plane"
-
 	// dnsTaint keeps CoreDNS from starting with the Corefile of kubeadm, which sends a query to the upstream resolver at once.
 	dnsTaint = "posnet.dev/dns-not-configured"
 
@@ -36,25 +32,39 @@ registerWithTaints: [{key: ` + dnsTaint + `, effect: NoSchedule}]
 `
 )
 
-// createOfflineCluster creates a cluster in which only its own names resolve, with any node image.
+// createOfflineCluster creates a cluster in which only its own names resolve, with any node image, and connects to it.
 func (w *suite) createOfflineCluster(t *testing.T) {
 	w.cluster.KubeadmPatch = offlineKubelet
 	must(t, w.cluster.Create(t.Context()))
-	w.reserveCPU(t) // while the taint still holds most pods back
+	w.connect(t)
 
-	// Without a resolver, the node finds no registry if a test names a wrong image. Its own name is in /etc/hosts.
-	runOnNode(t, "sh", "-c", "echo nameserver 127.0.0.1 >/etc/resolv.conf")
+	// The taint still holds most pods back.
+	if w.cluster.Workers > 0 {
+		w.connectNodes(t)
+	}
+	w.reserveCPU(t)
+
+	// Without a resolver, a node finds no registry if a test names a wrong image. The names of the nodes are in /etc/hosts.
+	for _, node := range w.nodes(t) {
+		node.run(t, "sh", "-c", "echo nameserver 127.0.0.1 >/etc/resolv.conf")
+	}
 
 	for _, args := range [][]string{
 		{"--namespace=kube-system", "delete", "configmap", "coredns"},
 		{"--namespace=kube-system", "create", "configmap", "coredns", "--from-literal=Corefile=" + offlineCorefile},
 		{"--namespace=kube-system", "rollout", "status", "daemonset/kube-proxy", "--timeout=3m"},
-		{"taint", "node", nodeName, dnsTaint + "-"},
+		{"taint", "node", w.controlPlane(t).name, dnsTaint + "-"},
 	} {
 		must(t, w.cluster.Kubectl(t.Context(), nil, args...))
 	}
 
 	w.awaitServices(t)
+
+	// The workers open last, so that DNS and the volume provisioner run on the control plane, which no test drains or kills.
+	for _, worker := range w.workers(t) {
+		must(t, w.cluster.Kubectl(t.Context(), nil, "--namespace=local-path-storage", "rollout", "status", "deployment", "--timeout=3m"))
+		must(t, w.cluster.Kubectl(t.Context(), nil, "taint", "node", worker.name, dnsTaint+"-"))
+	}
 }
 
 // awaitServices waits until CoreDNS has reached the API server through its Service. After the restart in reserveCPU,
@@ -73,21 +83,6 @@ func (w *suite) awaitServices(t *testing.T) {
 			return
 		}
 
-		must(t, kubectl("delete pods --selector=k8s-app=kube-proxy"))
+		must(t, kubectl("delete pods --selector=k8s-app=kube-proxy --field-selector=spec.nodeName="+w.controlPlane(t).name))
 	}
-}
-
-// runOnNode runs a command on the cluster's node and returns its standard output.
-func runOnNode(t *testing.T, command ...string) string {
-	t.Helper()
-
-	var errs strings.Builder
-	cmd := exec.CommandContext(withTimeout(t, testTimeout), "docker", append([]string{"exec", nodeName}, command...)...)
-	cmd.Stderr = &errs
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("%.40q on the node: %v\n%s", command, err, errs.String())
-	}
-
-	return strings.TrimSpace(string(out))
 }

@@ -32,7 +32,7 @@ func TestScenarios(t *testing.T) {
 		t.Skip("run it with make scenarios-kind")
 	}
 
-	w := newSuite(t, os.Getenv("E2E_REUSE") == "1")
+	w := newSuite(t, clusterOptions{name: clusterName, reuse: os.Getenv("E2E_REUSE") == "1"})
 	w.applyDefault(t, w.image.String()) // unlike Helm, this updates any earlier installation
 	w.awaitOperator(t, w.image)
 	w.runScenarios(t)

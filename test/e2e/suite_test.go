@@ -53,9 +53,15 @@ type suite struct {
 	pluginDir func() (string, error)
 }
 
-// newSuite creates the cluster. It is deleted at the end of the test unless E2E_KEEP is 1. With reuse,
-// an existing cluster is used instead, and kept.
-func newSuite(t *testing.T, reuse bool) *suite {
+// clusterOptions describe the cluster of a suite.
+type clusterOptions struct {
+	name    string
+	workers int  // 0: the control plane runs all pods
+	reuse   bool // use the cluster if it exists, and keep it
+}
+
+// newSuite creates the cluster. It is deleted at the end of the test unless E2E_KEEP is 1.
+func newSuite(t *testing.T, options clusterOptions) *suite {
 	ctx := t.Context()
 	host, err := cluster.NewHost(ctx, os.Stderr)
 	must(t, err)
@@ -66,17 +72,26 @@ func newSuite(t *testing.T, reuse bool) *suite {
 	w.image, err = host.BuildImage(ctx, version)
 	must(t, err)
 
-	kubeconfig := filepath.Join(os.TempDir(), clusterName+".kubeconfig")
-	w.cluster = host.Cluster(clusterName, kubeconfig)
+	kubeconfig := filepath.Join(os.TempDir(), options.name+".kubeconfig")
+	w.cluster = host.Cluster(options.name, kubeconfig)
+	w.cluster.Workers = options.workers
 	exists, err := w.cluster.Exists()
 	must(t, err)
-	if !reuse || !exists {
+	if options.reuse && exists {
+		w.connect(t)
+	} else {
 		must(t, w.cluster.Delete()) // of an interrupted run
 		t.Cleanup(func() { w.teardown(t) })
 		w.createOfflineCluster(t)
 	}
 	must(t, w.cluster.LoadImage(ctx, w.image))
 
+	w.makeNamespace(t, operatorNamespace)
+	return w.withNamespace(t, "chains")
+}
+
+// connect creates the clients of the cluster.
+func (w *suite) connect(t *testing.T) {
 	text, err := w.cluster.KubeconfigText()
 	must(t, err)
 	w.rest, err = clientcmd.RESTConfigFromKubeConfig([]byte(text))
@@ -86,8 +101,6 @@ func newSuite(t *testing.T, reuse bool) *suite {
 	w.clientset, err = kubernetes.NewForConfig(w.rest)
 	must(t, err)
 	w.proxy = serveProxy(t, w.rest)
-	w.makeNamespace(t, operatorNamespace)
-	return w.withNamespace(t, "chains")
 }
 
 // withNamespace creates a namespace and returns a suite that has its networks there.
@@ -134,7 +147,8 @@ func newClient(t *testing.T, config *rest.Config) client.WithWatch {
 
 func (w *suite) teardown(t *testing.T) {
 	if os.Getenv("E2E_KEEP") == "1" {
-		t.Logf("the cluster is kept: export KUBECONFIG=%s; to delete it, run: kind delete cluster --name %s", w.cluster.Kubeconfig, clusterName)
+		t.Logf("the cluster is kept: export KUBECONFIG=%s; to delete it, run: kind delete cluster --name %s",
+			w.cluster.Kubeconfig, w.cluster.Name)
 		return
 	}
 	must(t, w.cluster.Delete())

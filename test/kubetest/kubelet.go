@@ -35,7 +35,7 @@ import (
 // syncInterval is the interval at which each pod is synchronized, in addition to its changes.
 const syncInterval = 200 * time.Millisecond
 
-// FakeKubelet simulates the only Kubernetes node of a cluster, for one namespace. It schedules pods, binds
+// FakeKubelet simulates the Kubernetes nodes of a cluster, for one namespace. It schedules pods, binds
 // their volume claims, and runs each as a posnet node in this process. kube-controller-manager creates the
 // pods.
 type FakeKubelet struct {
@@ -50,6 +50,7 @@ type FakeKubelet struct {
 	p2pAddresses map[string]string // local addresses by the name of the pod
 	processes    map[string]*process
 	faults       Faults
+	hosts        []*Host
 }
 
 // Faults are faults that a test can inject.
@@ -162,7 +163,7 @@ func (k *FakeKubelet) Reconcile(ctx context.Context, request ctrl.Request) (ctrl
 	if apierrors.IsNotFound(err) {
 		return ctrl.Result{}, k.stop(request.Name)
 	}
-	if err == nil {
+	if err == nil && !k.isOnSilentHost(p) {
 		err = k.syncPod(ctx, p)
 	}
 	// The pod can change concurrently. The next synchronization uses its new state.
@@ -191,7 +192,8 @@ func (k *FakeKubelet) syncPod(ctx context.Context, p *corev1.Pod) error {
 	case p.Spec.NodeName == "":
 		message, err := k.bindClaims(ctx, p, faults)
 		if err == nil && message == "" {
-			return k.client.SubResource("binding").Create(ctx, p, &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: "machine"}})
+			host := corev1.ObjectReference{Kind: "Node", Name: k.selectHost(p)}
+			return k.client.SubResource("binding").Create(ctx, p, &corev1.Binding{Target: host})
 		}
 		if err != nil {
 			return err

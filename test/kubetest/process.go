@@ -36,6 +36,7 @@ type process struct {
 	node        *node.Node
 	config      config.Config
 	load        *testload.Load
+	laterPods   []string          // that the command of the load generator names, and that did not run at its start
 	server      *httptest.Server  // of the load generator
 	peersFile   string            // path in the container
 	annotations map[string]string // of the pod when the peers file was read
@@ -64,6 +65,12 @@ func (k *FakeKubelet) start(ctx context.Context, p *corev1.Pod, f Faults) error 
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.processes[p.Name] = r
+
+	for _, other := range k.processes { // in place of DNS
+		if r.err == nil && slices.Contains(other.laterPods, p.Name) {
+			other.load.AddNodes([]string{r.addresses.API})
+		}
+	}
 	return nil
 }
 
@@ -122,7 +129,8 @@ func (k *FakeKubelet) startLoad(ctx context.Context, p *corev1.Pod, r *process) 
 		}
 		target, _ := k.process(pod)
 		if target == nil {
-			return fmt.Errorf("lookup %s: no such host", argument)
+			r.laterPods = append(r.laterPods, pod)
+			continue
 		}
 		nodes = append(nodes, target.addresses.API)
 	}

@@ -77,3 +77,27 @@ func dashboardQueries(t *testing.T, namespace, network string) map[string]string
 	}
 	return queries
 }
+
+// Grafana's default color mode depends on the panel and the version. Its default thresholds are green, and red from 80.
+// With thresholds, a state timeline ignores the colors of its mappings.
+func TestDashboardsChooseTheirColors(t *testing.T) {
+	for file, d := range readDashboards(t) {
+		for _, p := range d.Panels {
+			if p.Panel == nil || p.Panel.Type != "stat" && p.Panel.Type != "state-timeline" {
+				continue
+			}
+
+			name := file + ", " + *p.Panel.Title
+			if p.Panel.FieldConfig == nil || p.Panel.FieldConfig.Defaults.Color == nil {
+				t.Errorf("%s: the color mode is left to Grafana", name)
+				continue
+			}
+
+			field := p.Panel.FieldConfig.Defaults
+			usesThresholds := field.Color.Mode == dashboard.FieldColorModeIdThresholds
+			if usesThresholds && (field.Thresholds == nil || len(field.Mappings) > 0) {
+				t.Errorf("%s: the color mode thresholds needs thresholds, and no mappings", name)
+			}
+		}
+	}
+}

@@ -3948,6 +3948,10 @@ spec:
                 items:
                   description: FaultStatus is the state of a fault of a running network.
                   properties:
+                    awaitsEvidence:
+                      description: awaitsEvidence is true while no node has evidence
+                        against a validator that this fault makes equivocate.
+                      type: boolean
                     fault:
                       description: fault is the arguments of the command, such as
                         "delay 200ms dave".
@@ -4001,6 +4005,12 @@ spec:
                 description: height of the newest committed block. 0 is the genesis.
                 format: int64
                 type: integer
+              lastHeartbeatTime:
+                description: lastHeartbeatTime is when the operator last confirmed
+                  this status. The operator renews it at least every 15 seconds, unless
+                  the network is suspended. After 30 seconds, the status may be outdated.
+                format: date-time
+                type: string
               mining:
                 description: mining is the state of "kubectl posnet mine" while that
                   command runs.
@@ -4045,7 +4055,8 @@ spec:
                 format: int64
                 type: integer
               onlineStake:
-                description: onlineStake is the stake of the validators that are online.
+                description: onlineStake is the stake of the validators that are online
+                  and have no absence.
                 format: int64
                 type: integer
               phase:
@@ -4101,6 +4112,10 @@ spec:
                   description: ValidatorStatus is the last observed state of a validator
                     or full node.
                   properties:
+                    absence:
+                      description: 'absence says why the peers of a validator that
+                        is online do not count it: it stays Behind, or it is Silent.'
+                      type: string
                     address:
                       description: address of the client API, host:port.
                       type: string
@@ -4137,6 +4152,10 @@ spec:
                       description: height of its newest block.
                       format: int64
                       type: integer
+                    host:
+                      description: host is the Kubernetes node on which the node runs,
+                        or has last run. A local volume stays there.
+                      type: string
                     image:
                       description: image of the node's current pod.
                       type: string

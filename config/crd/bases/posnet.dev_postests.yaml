@@ -298,6 +298,20 @@ spec:
                       - message: a test runs once and is immutable; create a new one
                           with another name
                         rule: duration(self) == duration(oldSelf)
+                    forge:
+                      description: forge lists validators that propose invalid blocks,
+                        each with another flaw. No validator may vote for them.
+                      items:
+                        maxLength: 27
+                        type: string
+                      maxItems: 100
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: set
+                      x-kubernetes-validations:
+                      - message: a test runs once and is immutable; create a new one
+                          with another name
+                        rule: self == oldSelf
                     name:
                       description: name of the step, for reports.
                       maxLength: 64
@@ -323,10 +337,13 @@ spec:
                         rule: self == oldSelf
                     probe:
                       description: probe names a node to which the test sends valid
-                        and invalid records. Within the step's time limit, the node
-                        must reject the invalid ones and exchange the valid ones with
-                        a peer. If it holds stake, it must also win a block with records.
-                        A probe requires a load, and a step without faults or "apply".
+                        and invalid records. The node must reject the invalid ones,
+                        exchange the valid ones with a peer, and respond to all operations
+                        as that peer does. If it holds stake, it must also win a block
+                        with records. A later probe also checks that the node still
+                        has the results of the earlier one. The step's time limit
+                        applies to each of these rules. A probe requires a load, and
+                        a step without faults or "apply".
                       maxLength: 27
                       minLength: 1
                       type: string
@@ -447,8 +464,8 @@ spec:
                       == has(oldSelf.apply) && has(self.until) == has(oldSelf.until)
                       && has(self.always) == has(oldSelf.always) && has(self.after)
                       == has(oldSelf.after) && has(self.cut) == has(oldSelf.cut) &&
-                      has(self.probe) == has(oldSelf.probe) && (!has(self.apply) ||
-                      self.apply == oldSelf.apply)
+                      has(self.probe) == has(oldSelf.probe) && has(self.forge) ==
+                      has(oldSelf.forge) && (!has(self.apply) || self.apply == oldSelf.apply)
                 maxItems: 50
                 type: array
                 x-kubernetes-list-map-keys:
@@ -510,6 +527,10 @@ spec:
                     time:
                       description: time of this observation.
                       format: date-time
+                      type: string
+                    zeroInputs:
+                      description: zeroInputs names the variables of a violated expression
+                        that were 0 or false, separated by commas.
                       type: string
                   required:
                   - name
@@ -796,6 +817,11 @@ spec:
                   load:
                     description: load has the same for the load generator.
                     properties:
+                      betweenSteps:
+                        description: betweenSteps is the number of committed transfers
+                          that the next step without faults will count.
+                        format: int64
+                        type: integer
                       instance:
                         description: instance identifies the generator.
                         type: string
@@ -878,8 +904,10 @@ spec:
                         format: date-time
                         type: string
                       extension:
-                        description: extension is how long wiped nodes took to start.
-                          This time is added to the step's "for".
+                        description: extension is added to the step's "for". It is
+                          how long wiped nodes took to start, how long the step waited
+                          for the user's command, or with --conformance the time until
+                          the last progress.
                         type: string
                       fromHeight:
                         description: fromHeight is the height at startTime.
@@ -1207,8 +1235,10 @@ spec:
                       format: date-time
                       type: string
                     extension:
-                      description: extension is how long wiped nodes took to start.
-                        This time is added to the step's "for".
+                      description: extension is added to the step's "for". It is how
+                        long wiped nodes took to start, how long the step waited for
+                        the user's command, or with --conformance the time until the
+                        last progress.
                       type: string
                     fromHeight:
                       description: fromHeight is the height at startTime.

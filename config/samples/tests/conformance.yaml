@@ -20,7 +20,7 @@ spec:
   builder:
     when: "true"
   consensus:
-    minBlockInterval: 250ms
+    minBlockInterval: 100ms
     proposeTimeout: 1s
   ledger:
     blockReward: 10
@@ -41,15 +41,25 @@ spec:
     - name: dave handles records
       probe: dave
       until: "blocks >= 10"
-      for: 30s
+      for: 20s
     - name: dave votes
       disconnect: [carol]
       until: "blocks >= 10"
       for: 20s
+    # alice cycles through 15 flaws. Without carol, each round needs dave's vote.
+    - name: dave rejects invalid blocks
+      forge: [alice]
+      disconnect: [carol]
+      until: "missed['alice'] >= 17"
+      for: 2m
     - name: dave serves blocks to a peer
       disconnect: [carol, dave]
       until: "heights['carol'] >= heights['dave']"
       for: 20s
+    - name: dave proposes in later rounds
+      forge: [alice, bob, carol]
+      until: "blocks >= 6"
+      for: 30s
     - name: dave gives up on a silent proposer
       withhold: [alice]
       until: "missed['alice'] >= 1"
@@ -69,6 +79,17 @@ spec:
       until: "blocks >= 3 && lag == 0"
       for: 20s
 
+    # Only dave hears the proposer, so at least two validators prevote nil. dave must not precommit the block.
+    - name: dave alone gets the proposal
+      cut:
+        - {from: [bob, carol, dave], to: [alice]}
+        - {from: [alice, carol, dave], to: [bob]}
+        - {from: [alice, bob, dave], to: [carol]}
+      for: 2s
+    - name: dave has waited for prevotes
+      until: "blocks >= 3 && lag == 0"
+      for: 30s
+
     # dave prevotes a block that cannot become final, because two validators hear nothing. After its restart, dave
     # hears nothing either. If it has forgotten its vote, it now prevotes nil, and alice has both votes.
     - name: dave waits for a quorum
@@ -83,6 +104,12 @@ spec:
       cut: [{from: [alice]}, {to: [dave]}]
       for: 3s
     - name: dave keeps to its vote
+      until: "blocks >= 3 && lag == 0"
+      for: 30s
+
+    # The restart that follows must keep the new stake.
+    - name: dave follows a change of stake
+      apply: {validators: [{name: bob, stake: 210000}]}
       until: "blocks >= 3 && lag == 0"
       for: 30s
 
@@ -102,13 +129,22 @@ spec:
       until: "blocks >= 3 && lag == 0"
       for: 30s
 
-    - name: dave follows a change of stake
-      apply: {validators: [{name: bob, stake: 210000}]}
-      until: "blocks >= 3 && lag == 0"
-      for: 30s
+    - name: dave has kept its state
+      probe: dave
+      until: "blocks >= 3"
+      for: 20s
+
+    # A node sends at most 256 blocks in one response.
+    - name: dave follows a long chain
+      until: "height >= 300 && lag == 0"
+      for: 2m
     - name: dave recovers from a lost disk
       wipe: [dave]
       until: "blocks >= 3 && lag == 0"
+      for: 30s
+    - name: dave has restored its state
+      probe: dave
+      until: "blocks >= 3"
       for: 20s
     - name: dave tolerates double signing
       equivocate: [carol]

@@ -148,6 +148,10 @@ func (r *Runner) Update(ctx context.Context, n *Network, h *History) error {
 		return r.abortTest(ctx, t.PosTest, reason)
 	}
 
+	if reason := n.findUnsafeWipe(); reason != "" {
+		return r.abortTest(ctx, t.PosTest, reason)
+	}
+
 	o := r.observe(n, h)
 	if o.Time.IsZero() {
 		return nil // this process has not polled the nodes yet

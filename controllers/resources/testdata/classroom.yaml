@@ -492,6 +492,30 @@ spec:
                   posnet.dev/network: classroom
               topologyKey: kubernetes.io/hostname
             weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - class
+                  - class-1
+                  - class-2
+                  - class-3
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:
@@ -762,6 +786,30 @@ spec:
                   posnet.dev/network: classroom
               topologyKey: kubernetes.io/hostname
             weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - class
+                  - class-1
+                  - class-2
+                  - class-3
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:
@@ -1032,6 +1080,30 @@ spec:
                   posnet.dev/network: classroom
               topologyKey: kubernetes.io/hostname
             weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - class
+                  - class-1
+                  - class-2
+                  - class-3
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:
@@ -1302,6 +1374,30 @@ spec:
                   posnet.dev/network: classroom
               topologyKey: kubernetes.io/hostname
             weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - class
+                  - class-1
+                  - class-2
+                  - class-3
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: classroom
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:

@@ -499,6 +499,29 @@ spec:
                   posnet.dev/network: alpha
               topologyKey: kubernetes.io/hostname
             weight: 14
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                  - bob
+                  - carol
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 8
       automountServiceAccountToken: false
       containers:
       - command:
@@ -775,6 +798,29 @@ spec:
                   posnet.dev/network: alpha
               topologyKey: kubernetes.io/hostname
             weight: 14
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                  - bob
+                  - carol
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 8
       automountServiceAccountToken: false
       containers:
       - command:
@@ -1051,6 +1097,29 @@ spec:
                   posnet.dev/network: alpha
               topologyKey: kubernetes.io/hostname
             weight: 14
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                  - bob
+                  - carol
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 8
       automountServiceAccountToken: false
       containers:
       - command:

@@ -457,6 +457,27 @@ spec:
                   posnet.dev/network: alpha
               topologyKey: kubernetes.io/hostname
             weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 25
       automountServiceAccountToken: false
       containers:
       - command:

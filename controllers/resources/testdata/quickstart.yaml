@@ -517,6 +517,30 @@ spec:
                   posnet.dev/network: quickstart
               topologyKey: kubernetes.io/hostname
             weight: 20
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                  - bob
+                  - carol
+                  - dave
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:
@@ -816,6 +840,30 @@ spec:
                   posnet.dev/network: quickstart
               topologyKey: kubernetes.io/hostname
             weight: 20
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                  - bob
+                  - carol
+                  - dave
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:
@@ -1115,6 +1163,30 @@ spec:
                   posnet.dev/network: quickstart
               topologyKey: kubernetes.io/hostname
             weight: 20
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                  - bob
+                  - carol
+                  - dave
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:
@@ -1414,6 +1486,30 @@ spec:
                   posnet.dev/network: quickstart
               topologyKey: kubernetes.io/hostname
             weight: 20
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - alice
+                  - bob
+                  - carol
+                  - dave
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 25
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: quickstart
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 6
       automountServiceAccountToken: false
       containers:
       - command:

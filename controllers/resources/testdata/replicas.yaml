@@ -518,6 +518,29 @@ spec:
                   posnet.dev/network: alpha
               topologyKey: kubernetes.io/hostname
             weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - small
+                  - small-1
+                  - small-2
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 8
       automountServiceAccountToken: false
       containers:
       - command:
@@ -783,6 +806,29 @@ spec:
                   posnet.dev/network: alpha
               topologyKey: kubernetes.io/hostname
             weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - small
+                  - small-1
+                  - small-2
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 8
       automountServiceAccountToken: false
       containers:
       - command:
@@ -1048,6 +1094,29 @@ spec:
                   posnet.dev/network: alpha
               topologyKey: kubernetes.io/hostname
             weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchExpressions:
+                - key: posnet.dev/validator
+                  operator: NotIn
+                  values:
+                  - small
+                  - small-1
+                  - small-2
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: kubernetes.io/hostname
+            weight: 33
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: validator
+                  posnet.dev/network: alpha
+                  posnet.dev/role: validator
+              topologyKey: topology.kubernetes.io/zone
+            weight: 8
       automountServiceAccountToken: false
       containers:
       - command:

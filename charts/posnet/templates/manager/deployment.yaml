@@ -39,9 +39,9 @@ spec:
       nodeSelector:
         {{- include "posnet.stringMap" . | nindent 8 }}
       {{- end }}
-      tolerations: # move to another node after 30 s instead of 5 min
-        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
+      tolerations: # move to another node after 10 s instead of 5 min
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
         {{- range deepCopy (.Values.tolerations | default list) }}
         {{- if hasKey . "value" }}{{ $_ := set . "value" (include "posnet.string" .value) }}{{ end }}
         {{- list . | toYaml | nindent 8 }}
@@ -62,6 +62,10 @@ spec:
             - --leader-elect
             - --log-level={{ .Values.logLevel }}
             - --webhook={{ .Values.webhook.enabled }}
+            - --webhook-cert-dir=/dev/shm/posnet-webhook # in memory; an emptyDir would hold up kubectl drain
+            {{- with (.Values.leaderElection).leaseSeconds | default (ternary 15 0 (gt (int .Values.replicas) 1)) }}
+            - --leader-election-lease-duration={{ int . }}s
+            {{- end }}
             {{- with .Values.watchNamespaces }}
             - --watch-namespaces={{ include "posnet.joinNames" . }}
             - --webhook-configuration=posnet-webhook{{ include "posnet.suffix" $ }}
@@ -112,8 +116,3 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: webhook-cert, mountPath: /tmp/posnet-webhook}
-      volumes:
-        - name: webhook-cert # copy of the certificate in the Secret
-          emptyDir: {medium: Memory, sizeLimit: 1Mi}
