@@ -37,6 +37,7 @@ func (n *Network) exclusive(f func() error) error {
 func (n *Network) Stop(name string) error {
 	return n.changeValidator(name, func(v *validatorProcess) error {
 		n.report(name, "stopped")
+		n.recordLastHeight(v)
 		n.setStopped(v, true)
 		return n.halt(v, validator.ErrKill)
 	})
@@ -69,6 +70,7 @@ func (n *Network) Wipe(name string) error {
 		if err := os.RemoveAll(filepath.Join(n.dir.NodeDir(name), state.DataDir)); err != nil {
 			return fmt.Errorf("cannot wipe %s: %w", name, err)
 		}
+		n.setLastHeight(v, 0)
 		n.report(name, "wiped")
 
 		return nil

@@ -8,10 +8,12 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 
@@ -20,6 +22,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -46,14 +49,14 @@ type controls struct {
 	wg         sync.WaitGroup
 }
 
-// startControls starts watching the manifest, and the server for posnet stop, start, reset and down.
+// startControls starts watching the manifest, and the server for posnet stop, start, set, reset and down.
 func startControls(ctx context.Context, n *Network, o RunOptions, down func()) (*controls, error) {
 	c := &controls{Network: n, options: o, faults: newFaultDriver(n)}
 	c.ctx, c.cancel = context.WithCancel(ctx)
 
 	var err error
 	handlers := localnet.Handlers{
-		Stop: c.Stop, Start: c.Start, Reset: c.Reset, Info: c.info, Down: down, Faults: c.faults,
+		Stop: c.Stop, Start: c.Start, Reset: c.Reset, Set: c.Set, Info: c.info, Down: down, Faults: c.faults,
 		Mine: newMiner(c.ctx, n).mine,
 	}
 	if c.stopServer, err = localnet.Serve(ctx, n.dir, handlers); err != nil {
@@ -84,7 +87,11 @@ func (c *controls) info() localnet.Info {
 	}
 
 	for _, n := range targets.Nodes {
-		node := localnet.Node{Name: n.Name, URL: "ws://" + n.Address + "/ws", Running: n.PID != 0}
+		node := localnet.Node{Name: n.Name, URL: "ws://" + n.Address + "/ws", Running: n.PID != 0, Archive: n.IsArchive}
+		if n.Stopped {
+			node.LastHeight = n.LastHeight
+		}
+
 		info.Nodes = append(info.Nodes, node)
 		if node.Running && info.URL == "" {
 			info.URL = node.URL
@@ -148,8 +155,12 @@ func (c *controls) Reset(file string) error {
 	c.Network.options.Snapshots = in.Snapshots
 	c.change.Unlock()
 
-	spec := c.options.withAllowedHosts(in.Network).Spec
-	if err := c.faults.forgetDuring(func() error { return c.Network.Reset(&spec, snapshot) }); err != nil {
+	return c.resetTo(&c.options.withAllowedHosts(in.Network).Spec, snapshot, what)
+}
+
+// resetTo starts a new chain, reports what it is, and waits until it is ready.
+func (c *controls) resetTo(spec *v1alpha1.PosNetworkSpec, snapshot *genesis.Snapshot, what string) error {
+	if err := c.faults.forgetDuring(func() error { return c.Network.Reset(spec, snapshot) }); err != nil {
 		return err
 	}
 	c.report(c.Name(), what)
@@ -159,6 +170,46 @@ func (c *controls) Reset(file string) error {
 	}
 
 	return c.awaitReady(c.ctx, "", readyTimeout)
+}
+
+// Set merges settings into the spec of the network, and waits until they are in effect. It changes no file.
+func (c *controls) Set(s localnet.Settings) error {
+	if err := c.mergeSettings(s); err != nil {
+		return err
+	}
+
+	return c.awaitApplied(c.ctx)
+}
+
+func (c *controls) mergeSettings(s localnet.Settings) (err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	m := c.Manifest()
+	for _, edit := range s.Edits {
+		if m, err = manifest.Merge(m, edit); err != nil {
+			return fmt.Errorf("invalid settings: %s", strings.TrimPrefix(err.Error(), ": "))
+		}
+	}
+	if _, err := blockbuilder.Compile(m.Spec.Builder.When); err != nil {
+		return fmt.Errorf("invalid settings: spec.builder.when: %w", err)
+	}
+
+	if s.Reset {
+		return c.resetTo(&m.Spec, nil, "new chain with the settings of posnet set")
+	}
+
+	onlyPaused := c.Manifest().Spec
+	onlyPaused.Paused = true
+	if m.Spec.Paused && !equality.Semantic.DeepEqual(m.Spec, onlyPaused) {
+		return errors.New(`the network is paused, and would not apply the settings: add "paused: false"`)
+	}
+	if err := c.Apply(&m.Spec); err != nil {
+		return err
+	}
+	c.report(c.Name(), "applied the settings of posnet set")
+
+	return nil
 }
 
 // readInput returns the manifest and the snapshots for a new chain.

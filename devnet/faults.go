@@ -14,8 +14,13 @@ import (
 	"github.com/posnet/posnet/internal/control/livefault"
 )
 
-// confirmInterval is the time between two polls while a command waits for the nodes.
-const confirmInterval = 20 * time.Millisecond
+const (
+	// confirmInterval is the time between two polls while a command waits for the nodes.
+	confirmInterval = 20 * time.Millisecond
+	// silenceTimeout is how long the end of a fault waits for a node that runs, but does not respond. By then, a node
+	// reads the fault file again before it sends or reports anything.
+	silenceTimeout = 2 * time.Second
+)
 
 // faultDriver applies the faults of posnet fault to a network. It implements livefault.Target, and is safe for
 // concurrent use.
@@ -30,6 +35,8 @@ type faultDriver struct {
 	requests []livefault.Request
 	stopped  []string             // validators that a fault has stopped, and that must start again
 	last     *v1alpha1.PosNetwork // with the status of the last poll; nil: there was none
+
+	hasSilentNode bool // a process runs, but has not responded to the last poll
 }
 
 func newFaultDriver(n *Network) *faultDriver {
@@ -97,7 +104,8 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	// A frozen node may still have an order when it continues.
 	responding := s.Polled.Statuses()
 	isSilent := func(n watch.Node) bool { return n.PID != 0 && responding[n.Name] == nil }
-	d.isBusy = len(network.Status.Faults)+len(d.stopped) > 0 || d.isBusy && slices.ContainsFunc(targets.Nodes, isSilent)
+	d.hasSilentNode = slices.ContainsFunc(d.network.Targets().Nodes, isSilent)
+	d.isBusy = len(network.Status.Faults)+len(d.stopped) > 0 || d.isBusy && d.hasSilentNode
 
 	return network, nil
 }
@@ -284,7 +292,7 @@ func (d *faultDriver) Clear(ctx context.Context, faults livefault.Selection) err
 	if err != nil {
 		return err
 	}
-	if err := faults.AwaitEnd(ctx, confirmInterval, d.List); err != nil {
+	if err := d.awaitEnd(ctx, faults); err != nil {
 		return err
 	}
 
@@ -300,6 +308,27 @@ func (d *faultDriver) Clear(ctx context.Context, faults livefault.Selection) err
 		}
 	}
 	return nil
+}
+
+// awaitEnd also waits for the nodes that start or are busy. They may have read the faults from the file.
+func (d *faultDriver) awaitEnd(ctx context.Context, faults livefault.Selection) error {
+	deadline := time.Now().Add(silenceTimeout)
+	for {
+		if err := faults.AwaitEnd(ctx, confirmInterval, d.List); err != nil {
+			return err
+		}
+
+		d.mu.Lock()
+		hasSilentNode := d.hasSilentNode
+		d.mu.Unlock()
+
+		if !hasSilentNode || time.Now().After(deadline) {
+			return nil
+		}
+		if !pause.For(ctx, confirmInterval) {
+			return ctx.Err()
+		}
+	}
 }
 
 // withdraw removes requests, and returns the validators that start again.

@@ -23,9 +23,10 @@ func ServeMining(ctx context.Context, n *Network) (stop func() error, err error)
 		return info
 	}
 
-	return localnet.Serve(ctx, n.dir, localnet.Handlers{
-		Stop: reject, Start: reject, Reset: reject, Info: info, Mine: newMiner(ctx, n).mine,
-	})
+	m := newMiner(ctx, n)
+	m.outlastsHalts = true
+
+	return localnet.Serve(ctx, n.dir, localnet.Handlers{Stop: reject, Start: reject, Reset: reject, Info: info, Mine: m.mine})
 }
 
 // miner mines on a network until its lifetime ends.
@@ -33,6 +34,8 @@ type miner struct {
 	network  *Network
 	lifetime context.Context
 	turn     chan struct{} // concurrent calls take turns, so that each gets its own blocks
+
+	outlastsHalts bool // see mining.Options
 }
 
 func newMiner(lifetime context.Context, n *Network) *miner {
@@ -54,6 +57,8 @@ func (m *miner) mine(ctx context.Context, blocks uint64, report func(mining.Prog
 	}
 
 	o := mining.Options{Network: m.targets, Interval: startPollInterval(len(m.network.Validators())), Report: report}
+	o.OutlastsHalts = m.outlastsHalts
+
 	return mining.Run(ctx, mining.Progress{Blocks: blocks}, o)
 }
 

@@ -72,6 +72,7 @@ func (v *validatorProcess) setPlan(planned topology.Node, lanIP string, r *relay
 		API:     replaceWildcard(r.public(listen.API), lanIP),
 		Console: replaceWildcard(r.public(listen.Console), lanIP), Metrics: r.public(listen.Metrics),
 		Program: v.node.Program, PID: v.node.PID, Stopped: v.node.Stopped, Pprof: planned.Config.Pprof,
+		IsArchive: planned.Config.Storage.KeepBlocks == 0, LastHeight: v.node.LastHeight,
 	}
 }
 
@@ -137,7 +138,7 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 	name := v.config.Name
 	for delay := minRestartDelay; ; delay = min(2*delay, maxRestartDelay) {
 		started := time.Now()
-		err := n.runProcess(ctx, v, name)
+		hasRun, err := n.runProcess(ctx, v, name)
 		isStartError := isFirstStart && errors.As(err, new(validator.StartError))
 		if err != nil && !isStartError {
 			n.recordCrash(v, err)
@@ -149,6 +150,11 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 			return nil
 		}
 		if ctx.Err() != nil {
+			// A stop can coincide with a start that fails, or a kill with a crash. Neither is a failed shutdown.
+			hasStarted := hasRun && !errors.As(err, new(validator.StartError))
+			if !hasStarted || errors.Is(context.Cause(ctx), validator.ErrKill) {
+				return nil
+			}
 			return err
 		}
 		n.setExitError(v, err)
@@ -174,16 +180,16 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 	}
 }
 
-// runProcess runs one process of a validator until it exits.
-func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name string) error {
+// runProcess runs one process of a validator until it exits. hasRun is false if an error has prevented the attempt.
+func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name string) (hasRun bool, err error) {
 	defer n.faultFiles.remove(n.dir.NodeDir(name))
 	if err := errors.Join(n.faultFiles.add(n.dir.NodeDir(name)), ensureFirstStartList(n.firstStartPath(name))); err != nil {
-		return err
+		return false, err
 	}
 
 	stopRelays, err := n.relays.start(name, v.config.Listen)
 	if err != nil {
-		return err
+		return false, err
 	}
 	defer stopRelays()
 
@@ -193,13 +199,15 @@ func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name stri
 
 	path := n.options.Programs[name]
 	if path == "" {
-		return validator.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
+		return true, validator.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
 	}
 
 	hasResponded, stopProbe := n.startProbe(ctx, v)
 	defer stopProbe()
 
-	return validator.Program{Path: path, HasResponded: hasResponded}.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
+	program := validator.Program{Path: path, HasResponded: hasResponded}
+
+	return true, program.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
 }
 
 // halt stops the process and waits until it has exited. The cause validator.ErrKill kills it.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/protocol/liveness"
@@ -24,7 +26,7 @@ func startPollInterval(nodes int) time.Duration {
 }
 
 // WaitReady waits until all nodes that are not stopped have caught up, and a quorum votes. It fails if such a node
-// exits, when ctx ends, and after three minutes.
+// exits, when ctx ends, and after three minutes. It does not wait for an archive whose next block all nodes have pruned.
 func (n *Network) WaitReady(ctx context.Context) error {
 	n.change.Lock()
 	isClosed := n.closed
@@ -63,6 +65,9 @@ func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Dura
 		s := poller.Poll(ctx, polled)
 
 		reason := r.checkNodes(targets.Nodes, s)
+		if err := r.strandedError(s); reason == nil && err != nil {
+			return err
+		}
 		if reason == nil && name == "" {
 			reason = checkQuorum(s)
 		}
@@ -79,6 +84,23 @@ func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Dura
 		case <-time.After(startPollInterval(len(targets.Nodes))):
 		}
 	}
+}
+
+// awaitApplied waits until the network is as in its manifest, and the nodes that were restarted for that are ready.
+func (n *Network) awaitApplied(ctx context.Context) error {
+	isApplied := func(context.Context) (bool, error) { return n.Targets().Progress == "", nil }
+
+	err := wait.PollUntilContextTimeout(ctx, reconcileInterval, readyTimeout, true, isApplied)
+	switch {
+	case ctx.Err() != nil:
+		return errClosed
+	case err != nil:
+		return fmt.Errorf("the change is not complete after %v, and continues: %s", readyTimeout, n.Targets().Progress)
+	case n.Manifest().Spec.Hibernate:
+		return nil
+	}
+
+	return n.awaitReady(ctx, "", readyTimeout)
 }
 
 // readiness is the state of one wait.
@@ -140,6 +162,7 @@ func (r *readiness) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) erro
 	for i, node := range s.Nodes {
 		switch status := node.Status; {
 		case !r.awaits(nodes[i]) || !canCatchUp || separated[node.Name]:
+		case isStranded(s, node): // see strandedError
 		case r.name != "" && !status.Voting && status.Height >= r.height && peers+1 < len(nodes):
 			// It has lost its data, and may wait for a node that the user starts next.
 		case !status.Ready:
@@ -187,8 +210,9 @@ func checkQuorum(s *nodemonitor.Snapshot) error {
 		return errors.New("no node has reported the validators")
 	}
 
-	online := s.Online()
-	state := func(v message.Validator) liveness.State { return liveness.VotingIf(online[v.Key]) }
+	state := func(v message.Validator) liveness.State {
+		return liveness.VotingIf(slices.ContainsFunc(s.Nodes, func(n nodemonitor.Node) bool { return n.Key == v.Key && n.Standing.Counts }))
+	}
 	if halt := liveness.FromValidators(*s.Validators, state).Halt(); halt != nil {
 		return errors.New(halt.Message)
 	}

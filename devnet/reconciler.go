@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/internal/control/authority"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
@@ -155,9 +154,8 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
 			Name: v.node.Name, Key: v.node.Key, Stake: v.planned.Stake, Instance: v.startID,
 			IsLeaving: slices.Contains(r.setup.leaving, v.node.Name), IsStopped: v.node.Stopped,
-			Online:  polled.Nodes[i].Online && !livefault.IsWithholding(polled.Nodes[i].Status),
 			Unknown: polled.Nodes[i].Unknown, Height: nodestatus.Height(polled.Nodes[i].Status),
-		}, v.done != nil, v.isOutdated()))
+		}.WithStanding(polled.Nodes[i].Standing), v.done != nil, v.isOutdated()))
 	}
 
 	return s
@@ -169,7 +167,7 @@ func (r *reconciler) submit(ctx context.Context, polled *nodemonitor.Snapshot, a
 	connect := func() authority.Node {
 		var online []string
 		for _, n := range polled.Nodes {
-			if n.Online {
+			if n.Standing.Counts {
 				online = append(online, n.Address)
 			}
 		}

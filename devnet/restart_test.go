@@ -1,7 +1,9 @@
 package devnet
 
 import (
+	"errors"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -92,5 +94,32 @@ func TestKilledValidatorRestarts(t *testing.T) {
 	list := f.Transitions()["d"]
 	if len(list) != 3 || list[1].IsStart || !list[2].IsStart || list[2].Time.Sub(list[1].Time) < minRestartDelay {
 		t.Errorf("the transitions are %+v, want a start, an exit and a start after the delay", list)
+	}
+}
+
+// TestStopDuringFailingStart checks that the failure of a start is not reported by a command that interrupts it.
+func TestStopDuringFailingStart(t *testing.T) {
+	t.Parallel()
+
+	o := testRunOptions(t, t.TempDir(), testManifest(t, "[{name: a, stake: 1}]", ""), 0).Options
+	o.Programs = map[string]string{"a": filepath.Join(t.TempDir(), "no-program.exe")}
+	if err := os.WriteFile(o.Programs["a"], []byte("text"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	n, err := Start(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// Start returns before its attempt has failed, so the next command often interrupts that attempt.
+	for range 20 {
+		if err := errors.Join(n.Stop("a"), n.Start("a"), n.Start("a")); err != nil {
+			t.Error(err)
+			break
+		}
+	}
+	if err := n.Close(); err != nil {
+		t.Error(err)
 	}
 }

@@ -73,11 +73,24 @@ func (n *Network) planNetwork(
 
 	in.Authority = s.authority.Public()
 	in.Leaving = s.leaving
+	in.LeavingOverrides = keepArchives(dir, s.leaving)
 	if s.topology, err = topology.New(in); err != nil {
 		return nil, fmt.Errorf("%s: %w", n.options.Source, err)
 	}
 
 	return s, s.store(dir, names)
+}
+
+// keepArchives returns the overrides with which leaving archives stay archives. The manifest no longer has them.
+func keepArchives(dir *state.NetworkDir, leaving []string) map[string]v1alpha1.Validator {
+	overrides := map[string]v1alpha1.Validator{}
+	for _, name := range leaving {
+		if !dir.Prunes(name) {
+			overrides[name] = v1alpha1.Validator{Storage: &v1alpha1.StorageOverride{Archive: true}}
+		}
+	}
+
+	return overrides
 }
 
 // loadKeys sets the authority, and returns the keys of the validators. It generates missing keys, except for

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
@@ -169,7 +170,7 @@ func hasQuorumWithout(stakes map[string]uint64, absent []string) bool {
 		}
 	}
 
-	return 3*present > 2*total
+	return quorum.IsReached(present, total)
 }
 
 // writeGitignore keeps the private keys out of repositories. It covers .posnet as a whole. Any other parent

@@ -107,7 +107,7 @@ func (m Model) promptLines() []string {
 	if kind == "clear" {
 		hint = "clear [FAULT], as in clear delay 200ms dave, or clear delay"
 	}
-	for _, k := range testfault.Kinds {
+	for _, k := range testfault.Commands() {
 		if k.Field == kind {
 			hint = fmt.Sprintf("%s %s [--for 1m], as in %s %s", k.Field, k.Command.Arguments, k.Field, k.Command.Example)
 		}

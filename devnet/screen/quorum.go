@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 const (
@@ -21,7 +23,7 @@ var stakesOfQuorum = regexp.MustCompile(`\d+ of a total stake of \d+`)
 // quorum returns the online stake with a bar, which has a mark at the quorum.
 func (m Model) quorum() string {
 	s := m.snap.Status
-	needed := 2*s.TotalStake/3 + 1
+	needed := quorum.Needed(s.TotalStake)
 	text := fmt.Sprintf("%s of %s stake online, %s needed",
 		formatStake(s.OnlineStake), formatStake(s.TotalStake), formatStake(needed))
 

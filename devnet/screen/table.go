@@ -140,7 +140,9 @@ func (r row) render(widths [columnCount]int, scale float64) string {
 
 // isLastProposer reports whether all other validators that are online are too new for the draw.
 func (m Model) isLastProposer(v v1alpha1.ValidatorStatus) bool {
-	isLeft := func(other v1alpha1.ValidatorStatus) bool { return other.Online && other.Name != v.Name }
+	isLeft := func(other v1alpha1.ValidatorStatus) bool {
+		return other.Online && other.Absence == "" && other.Name != v.Name
+	}
 
 	return converge.Liveness(&m.snap.Status, isLeft).LacksProposer()
 }
@@ -152,6 +154,8 @@ func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 		mark, canFail = errorStyle.Render("○"), "stopped"
 	case !v.Online:
 		mark, canFail = errorStyle.Render("○"), "offline"
+	case v.Absence != "":
+		mark, canFail = errorStyle.Render("○"), strings.ToLower(string(v.Absence))
 	case isPunished(v) && v.EffectiveStake == 0: // it does not vote
 		canFail = "-"
 	case v.EffectiveStake > m.snap.Status.FaultMargin, m.isLastProposer(v): // the chain would stop

@@ -13,13 +13,24 @@ import (
 // loadInterval is the time between two requests of the load generator.
 const loadInterval = 50 * time.Millisecond
 
-// startLoad creates the generator. It uses the nodes of the first manifest, as in the other drivers.
+// startLoad creates the generator.
 func (n *network) startLoad(rate int) {
 	n.load = transfers.New(transfers.Options{
 		Rate: rate, Nodes: len(n.planned.Nodes), Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
 		Seed: types.Hash(n.key("load", "").Public()),
 	})
 	n.OnCommit(func(b *types.Block) { n.load.OnBlock(b.Header.Height, b.Records, n.now()) })
+}
+
+// growLoad lets the generator use the nodes that an edit has added.
+func (n *network) growLoad() {
+	if n.load == nil {
+		return
+	}
+
+	for _, planned := range n.planned.Nodes {
+		n.load.GrowNodes(n.index(planned.Name) + 1)
+	}
 }
 
 // sendLoad delivers the requests that are due.

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 const (
@@ -243,7 +244,7 @@ func (g *testGenerator) isValid(s v1alpha1.TestStep) bool {
 		one.Always = ""
 	}
 	slices.Sort(equivocators)
-	if 3*g.stake(slices.Compact(equivocators)) >= g.totalStake {
+	if quorum.IsBlockedBy(g.stake(slices.Compact(equivocators)), g.totalStake) {
 		return false
 	}
 

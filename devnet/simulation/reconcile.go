@@ -111,6 +111,7 @@ func (n *network) edit(edit []byte) error {
 	m.Status, m.Generation = n.manifest.Status, n.manifest.Generation+1
 	n.manifest, n.planned, n.progress = m, planned, "applying the manifest"
 	n.startNewNodes()
+	n.growLoad()
 	return nil
 }
 
@@ -179,26 +180,15 @@ func (n *network) chain() *stakeplan.Chain {
 	return &stakeplan.Chain{Set: *n.polled.Validators, Staking: n.polled.Staking}
 }
 
-// state returns the result of the last poll for a node.
-func (n *network) state(name string) poll.State {
+// polledNode returns the result of the last poll for a node.
+func (n *network) polledNode(name string) poll.Node {
 	for _, node := range n.polled.Nodes {
 		if node.Name == name {
-			return node.State
+			return node
 		}
 	}
 
-	return poll.Unknown
-}
-
-// height returns that of a node in the last poll.
-func (n *network) height(name string) uint64 {
-	for _, node := range n.polled.Nodes {
-		if node.Name == name {
-			return nodestatus.Height(node.Status)
-		}
-	}
-
-	return 0
+	return poll.Node{}
 }
 
 func (n *network) loopState() converge.State {
@@ -209,12 +199,14 @@ func (n *network) loopState() converge.State {
 	}
 
 	for _, planned := range n.planned.Nodes {
-		p, state := n.processes[n.index(planned.Name)], n.state(planned.Name)
+		p, polled := n.processes[n.index(planned.Name)], n.polledNode(planned.Name)
+		polled.Standing.Counts = polled.Standing.Counts && p.isStarted
+
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
 			Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Instance: strconv.Itoa(p.starts),
 			IsLeaving: slices.Contains(n.leaving, planned.Name), IsStopped: slices.Contains(n.orders.Stop, planned.Name),
-			Online: p.isStarted && state == poll.Online, Unknown: state == poll.Unknown, Height: n.height(planned.Name),
-		}, p.isStarted, n.isOutdated(planned)))
+			Unknown: polled.State == poll.Unknown, Height: nodestatus.Height(polled.Status),
+		}.WithStanding(polled.Standing), p.isStarted, n.isOutdated(planned)))
 	}
 
 	return s
@@ -223,7 +215,7 @@ func (n *network) loopState() converge.State {
 // onlineClient returns the client API of the first node that is online; nil: there is none.
 func (n *network) onlineClient() authority.Node {
 	for _, name := range n.names {
-		if b := n.backend(name); b != nil && n.state(name) == poll.Online {
+		if b := n.backend(name); b != nil && n.polledNode(name).Standing.Counts {
 			return authorityClient{nodeClient{Backend: b, network: n, name: name}}
 		}
 	}

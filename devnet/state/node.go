@@ -44,6 +44,14 @@ func (d *NetworkDir) WriteConfig(c *config.Config) error {
 	return replaceFile(filepath.Join(d.path, c.Name, configFile), c.Encode(), 0o644)
 }
 
+// Prunes reports whether a validator has a readable config that lets it delete old blocks.
+func (d *NetworkDir) Prunes(name string) bool {
+	var c config.Config
+	err := d.readJSON(filepath.Join(name, configFile), &c)
+
+	return err == nil && c.Storage.KeepBlocks > 0
+}
+
 // NodeDir returns the directory of a validator.
 func (d *NetworkDir) NodeDir(name string) string { return filepath.Join(d.path, name) }
 

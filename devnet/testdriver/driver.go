@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -38,6 +37,10 @@ type Options struct {
 
 	// Command is called before each observation, and returns the state of the user's command; nil: there is none.
 	Command func() testrun.CommandState
+
+	// AllowsSlowHost is for a test of a node's correctness. Its time limits count from the last progress, and a host
+	// that is too slow causes the verdict Error.
+	AllowsSlowHost bool
 }
 
 // Check returns the errors of a test that can be found before it runs.
@@ -67,10 +70,9 @@ func Run(ctx context.Context, o Options) error {
 }
 
 // isPortTaken selects the errors that another attempt may avoid. Any other could hide a node that fails at times.
-// A node reports it as text only.
 func isPortTaken(err error) bool {
 	var start validator.StartError
-	return errors.As(err, &start) && strings.Contains(start.Error(), "another program")
+	return errors.As(err, &start) && start.IsPortTaken()
 }
 
 func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
@@ -88,6 +90,14 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	}
 
 	d := &driver{options: o, network: network, watcher: watch.New(time.Now()), compiled: compiled, programs: programs}
+	if o.AllowsSlowHost {
+		monitorCtx, stopMonitor := context.WithCancel(ctx)
+		defer stopMonitor()
+
+		d.host = &hostMonitor{programs: o.Network.Programs}
+		go d.host.run(monitorCtx)
+	}
+
 	err = d.runRounds(ctx)
 	if d.load != nil {
 		d.load.Close()
@@ -100,7 +110,13 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	}
 	d.watcher.Close()
 
-	return errors.Join(err, stopMining(), network.Close())
+	err = errors.Join(err, stopMining())
+	closeErr := network.Close()
+	if o.Test.Status.Verdict == v1alpha1.VerdictFailed { // a faulty node can crash while it stops, which changes no verdict
+		return err
+	}
+
+	return errors.Join(err, closeErr)
 }
 
 type driver struct {
@@ -111,6 +127,7 @@ type driver struct {
 	load     *testload.Load // nil: it does not run
 	orders   testrun.Orders
 	programs *programCheck
+	host     *hostMonitor // nil without Options.AllowsSlowHost
 
 	undecided *v1alpha1.PosTestStatus // with Options.Repeat: the status before the last observation
 	previous  *previousRound          // nil: there is none, or the current round has begun
@@ -178,6 +195,9 @@ func (d *driver) observe(ctx context.Context) *testrun.Observation {
 	o.Network.Status = s.Status
 	o.Command = command
 	d.programs.observeNodes(s)
+	if d.host != nil {
+		o.Host = d.host.observe(s)
+	}
 
 	o.Load, o.LoadError = observeLoad(d.load, d.orders)
 	return o
@@ -224,15 +244,24 @@ func (d *driver) obey(status *v1alpha1.PosTestStatus) error {
 		testrun.RecordWipe(status, name)
 	}
 
-	if d.orders.Load && d.load == nil {
-		var nodes []string
-		for _, v := range d.network.Validators() {
-			nodes = append(nodes, v.Address)
-		}
-		d.load = testload.Start(nodes, int(d.options.Test.Spec.Load.Rate))
+	if d.orders.Load {
+		d.runLoad()
 	}
 
 	return nil
+}
+
+// runLoad starts the load, or passes it the nodes that an edit has added.
+func (d *driver) runLoad() {
+	var nodes []string
+	for _, v := range d.network.Validators() {
+		nodes = append(nodes, v.Address)
+	}
+
+	if d.load == nil {
+		d.load = testload.Start(nodes, int(d.options.Test.Spec.Load.Rate))
+	}
+	d.load.AddNodes(nodes)
 }
 
 func (d *driver) stopAndStart() error {

@@ -17,6 +17,7 @@ import (
 	"syscall"
 
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/node"
 )
 
@@ -25,9 +26,10 @@ const childArgument = "validator"
 
 // Exit codes of a child process.
 const (
-	exitFailed   = 1
-	exitNotReady = 3 // the node could not be started
-	exitOrphaned = 4 // the parent process is gone
+	exitFailed    = 1
+	exitNotReady  = 3 // the node could not be started
+	exitOrphaned  = 4 // the parent process is gone
+	exitPortTaken = 5 // like exitNotReady, because one of its ports is in use
 )
 
 var hasMain atomic.Bool
@@ -65,9 +67,13 @@ func run(dir, version string, stdin io.Reader, stderr io.Writer) int {
 	})
 	n, err := node.StartFromFiles(ctx, state.NodeFiles(dir), version, stderr)
 	started.Store(true)
+
 	code := exitNotReady
-	if err == nil {
+	switch {
+	case err == nil:
 		code, err = exitFailed, n.Wait(ctx)
+	case oserror.IsAddressInUse(err):
+		code = exitPortTaken
 	}
 	if err == nil {
 		return 0

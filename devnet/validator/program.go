@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/internal/basics/processgroup"
 	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/node/genesis"
@@ -79,5 +80,12 @@ func (p Program) explainExit(exit *os.ProcessState, stderr *logs.StderrWriter) e
 		text += ": it must be a build of cmd/node"
 	}
 
-	return StartError{fmt.Errorf("program %s exited at its start: %s", p.Path, text)}
+	text = fmt.Sprintf("program %s exited at its start: %s", p.Path, text)
+	if reportsTakenPort(reason) {
+		return StartError{oserror.AddressInUseError(text)}
+	}
+	return StartError{errors.New(text)}
 }
+
+// reportsTakenPort reads the exit reason of cmd/node, whose releases all exit with code 1 after any error.
+func reportsTakenPort(reason string) bool { return strings.Contains(reason, "another program") }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/devnet/logs"
+	"github.com/posnet/posnet/internal/basics/oserror"
 )
 
 // stopTimeout is the time for a graceful shutdown before the process is killed. It takes milliseconds,
@@ -24,6 +25,9 @@ var ErrKill = errors.New("the process is killed")
 
 // StartError means that the node could not be started. A restart rarely helps.
 type StartError struct{ error }
+
+// IsPortTaken reports whether another program uses one of the node's ports.
+func (e StartError) IsPortTaken() bool { return oserror.IsAddressInUse(e.error) }
 
 // Run runs a validator in a child process. dir has its keys, config and data. Run calls onStart when the
 // process has started, and returns the reason when it has exited. If ctx ended before, the error is that
@@ -53,7 +57,10 @@ func Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart fun
 	}
 
 	reason := errors.New(cmp.Or(stderr.ExitReason(), cmd.ProcessState.String()))
-	if cmd.ProcessState.ExitCode() == exitNotReady {
+	switch cmd.ProcessState.ExitCode() {
+	case exitPortTaken:
+		return StartError{oserror.AddressInUseError(reason.Error())}
+	case exitNotReady:
 		return StartError{reason}
 	}
 	return reason

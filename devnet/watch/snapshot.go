@@ -37,6 +37,8 @@ type Node struct {
 	Program            string // path of the user's build of the node; empty: the stock node
 	PID                int    // process ID; 0: there is no process
 	Stopped            bool   // by the user, until started; false without a process: it will be restarted
+	IsArchive          bool   // it keeps all blocks
+	LastHeight         uint64 // of an archive when it was last stopped; 0: unknown
 }
 
 // URL returns the websocket URL of the client API for the user.

@@ -75,6 +75,7 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 	polled.Fill(&o)
 	for i := range o.Nodes {
 		o.Nodes[i].Address = n.Nodes[i].API
+		o.Nodes[i].IsArchive = n.Nodes[i].IsArchive
 	}
 	w.status = conditions.Status(o, w.status)
 	s := &Snapshot{Network: n, Time: o.Time, Status: w.status, Polled: polled, Fairness: polled.Fairness}

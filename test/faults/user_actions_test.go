@@ -21,9 +21,14 @@ var actions = []action{
 	{"remove validators", nil, 5, hasPeers, removeValidators},
 	{"change stakes", nil, 6, always, changeStakes},
 	{"change the configuration", nil, 3, always, changeConfiguration},
+	{"change the configuration without the manifest", []string{"set"}, 2, isUndisturbed, setConfiguration},
 	{"hibernate", nil, 1, always, hibernate},
 	{"pause", nil, 1, always, pause},
-	{"make blocks until nodes prune", nil, 1, func(m *model) bool { return m.revision == 0 && len(m.stakes) <= 4 }, prune},
+	{"make blocks until nodes prune", nil, 3, func(m *model) bool { return !m.hasPruned && len(m.stakes) <= 4 }, prune},
+	{"move to a small volume", nil, 2, always, useSmallVolume},
+	{"fill a volume", nil, 5, hasRoom, fillVolume},
+	{"enlarge the volumes", nil, 20, func(m *model) bool { return len(m.full) > 0 }, enlargeVolumes},
+	{"edit while validators are away", nil, 6, hasPeers, editWhileAway},
 
 	{"stop", []string{"stop"}, 10, hasRoom, stop},
 	{"start", []string{"start"}, 16, func(m *model) bool { return len(m.stopped) > 0 }, start},
@@ -74,6 +79,7 @@ const (
 
 var exemptCommands = map[string]string{
 	"balance": onlyReads, "delegations": onlyReads, "events": onlyReads, "history": onlyReads, "watch": onlyReads,
+	"block":      onlyReads,
 	"completion": noNetwork, "help": noNetwork, "init": noNetwork, "key": noNetwork, "version": noNetwork,
 	"fork": ownNetwork, "test": ownNetwork,
 	"lab check": "it needs the builder rule of the lab; test/lab runs it",
@@ -83,6 +89,8 @@ func always(*model) bool       { return true }
 func hasPeers(m *model) bool   { return len(m.stakes) > 1 }
 func hasFaults(m *model) bool  { return len(m.faults) > 0 }
 func hasStaking(m *model) bool { return m.hasStaking }
+
+func isUndisturbed(m *model) bool { return m.disturbances() == 0 }
 
 // hasRoom limits the disturbances, because a chain that is always halted shows little.
 func hasRoom(m *model) bool { return hasPeers(m) && m.disturbances() < 3 }

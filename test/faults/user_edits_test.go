@@ -2,9 +2,9 @@ package faults_test
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // maxStake keeps repeated edits within the limit of a manifest.
@@ -81,6 +81,7 @@ func removeValidators(u *user) {
 	edit(u, func(m *manifest) {
 		for _, name := range group {
 			delete(m.stakes, name)
+			delete(u.model.archived, name)
 		}
 	})
 	maybeRest(u)
@@ -102,9 +103,53 @@ func changeStakes(u *user) {
 	maybeRest(u)
 }
 
+// editWhileAway checks that no edit halts a chain that continues without some of its validators.
+func editWhileAway(u *user) {
+	const transfers = 3 // new weights count two blocks after their record
+
+	heal(u)
+	u.awaitRest()
+
+	switch kind := pick(u.random, "disconnect", "partition", "cut", "withhold", "stop", "full volume"); kind {
+	case "full volume":
+		fillVolumeOf(u, u.model.names())
+		time.Sleep(2 * time.Second) // an idle node looks at its volume once per second
+	default:
+		order(u, chooseFault(u, kind), time.Hour)
+	}
+	if u.check(); u.model.core(u.look()) == nil {
+		return
+	}
+
+	pick(u.random, changeStakes, changeStakes, removeValidators)(u)
+	for range transfers {
+		time.Sleep(restTime)
+		u.await("a quorum makes a transfer final", u.transferIsFinal)
+
+		if u.model.isStuck(u.look()) {
+			u.t.Fatal("the edit has halted the chain")
+		}
+	}
+}
+
 func changeConfiguration(u *user) {
 	rollOut(u, pick(u.random, onDemand, onTimer))
 	maybeRest(u)
+}
+
+// setConfiguration expects the effect at once. The manifest then applies again.
+func setConfiguration(u *user) {
+	u.awaitRest()
+
+	rule := u.model.rule() + " && true"
+	u.shell.run(`posnet set 'builder: {when: "%s"}'`, rule)
+	for name, node := range u.look().nodes {
+		if node.BuilderRule != rule {
+			u.t.Errorf("%s has the rule %s after posnet set", name, node.BuilderRule)
+		}
+	}
+
+	changeConfiguration(u)
 }
 
 func rollOut(u *user, p pace) {
@@ -132,39 +177,4 @@ func pause(u *user) {
 	edit(u, func(m *manifest) { m.isPaused = true })
 	u.check()
 	edit(u, func(m *manifest) { m.isPaused = false })
-}
-
-// prune leaves some nodes behind, if the others have a quorum.
-func prune(u *user) {
-	before := u.model.pace
-	behind := chooseGroup(u, u.model.names())
-
-	heal(u)
-	rollOut(u, fullSpeed)
-	u.awaitRest()
-	stopNodes(u, behind)
-
-	// Each wait is for one block, because a thousand can take long on a busy host.
-	for goal := u.look().height + keepBlocks + 2*restBlocks; u.reader.history.height() < goal; {
-		height := u.reader.history.height()
-		u.await("the chain grows", func(v view) error {
-			if u.model.core(v) == nil {
-				heal(u)
-			}
-			if v.height <= height {
-				return fmt.Errorf("it has %d blocks", v.height)
-			}
-			return nil
-		})
-	}
-
-	// A node keeps the blocks since its snapshots, and takes a new one at its start.
-	rollOut(u, before)
-	downAndUp(u)
-	u.await("a node prunes", func(v view) error {
-		if slices.ContainsFunc(v.names(), func(name string) bool { return v.nodes[name].EarliestHeight > 1 }) {
-			return nil
-		}
-		return errors.Join(errors.New("all have block 1"), u.transferIsFinal(v))
-	})
 }

@@ -41,6 +41,8 @@ func addFault(kind string) func(*user) {
 
 // order reports whether a fault was confirmed.
 func order(u *user, f orderedFault, d time.Duration) bool {
+	f.interruptsChange = u.model.isEdited || u.look().hasPendingWeights()
+
 	out := u.shell.try("posnet fault %s --for %v --yes -o json", f.text, d)
 	if f.kind == "equivocate" && (out.exitCode == 0 || strings.Contains(out.stderr, "harm")) {
 		for _, name := range f.nodes {
@@ -147,6 +149,9 @@ func wipe(u *user) {
 	out := u.shell.tryFor(timeout, "posnet fault wipe %s --yes", strings.Join(group, " "))
 	for _, name := range group {
 		u.model.empty[name] = out.exitCode < 0 || out.exitCode > 0 && u.model.empty[name]
+		if out.exitCode <= 0 {
+			delete(u.model.archived, name)
+		}
 	}
 
 	switch {

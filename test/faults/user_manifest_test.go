@@ -35,6 +35,7 @@ var (
 type manifest struct {
 	stakes   map[string]uint64
 	founders []string
+	archives []string // also of nodes that may be added
 	pace     pace
 	revision int // of the nodes' configuration
 
@@ -53,10 +54,15 @@ func randomManifest(random *rand.Rand) *manifest {
 	for _, name := range m.founders {
 		m.stakes[name] = pick[uint64](random, 1000, 1000, 1000, 1500)
 	}
+	for range pick(random, 0, 1, 1, 2) {
+		m.archives = append(m.archives, pick(random, nodeNames[:maxNodes-1]...))
+	}
 	return m
 }
 
 func (m *manifest) names() []string { return slices.Sorted(maps.Keys(m.stakes)) }
+
+func (m *manifest) isArchive(node string) bool { return slices.Contains(m.archives, node) }
 
 func (m *manifest) largestStake() uint64 { return slices.Max(slices.Collect(maps.Values(m.stakes))) }
 
@@ -74,7 +80,11 @@ func (m *manifest) rule() string { return fmt.Sprintf("%s && %d >= 0", m.pace.ru
 func (m *manifest) String() string {
 	var validators []string
 	for _, name := range m.names() {
-		validators = append(validators, fmt.Sprintf("{name: %s, stake: %d}", name, m.stakes[name]))
+		var storage string
+		if m.isArchive(name) {
+			storage = ", storage: {archive: true}"
+		}
+		validators = append(validators, fmt.Sprintf("{name: %s, stake: %d%s}", name, m.stakes[name], storage))
 	}
 
 	spec := []string{

@@ -18,13 +18,21 @@ type model struct {
 	equivocators map[string]bool // on order, at any time
 	empty        map[string]bool // new or wiped since the network was last seen at rest
 	oldNode      string          // runs release 0.2.0; empty: none
+	releasedNode string          // runs any earlier release; empty: none
 	isEdited     bool            // since the network was last seen at rest
+
+	full      map[string]bool       // the volumes of these nodes
+	archived  map[string]blockRange // what each archive has served since the user last deleted its data
+	hasPruned bool
 }
+
+type blockRange struct{ first, last uint64 }
 
 func newModel(m *manifest) *model {
 	return &model{
 		manifest: m, stopped: map[string]bool{}, frozen: map[string]int{},
 		equivocators: map[string]bool{}, empty: map[string]bool{},
+		full: map[string]bool{}, archived: map[string]blockRange{},
 	}
 }
 
@@ -39,6 +47,8 @@ type orderedFault struct {
 
 	since, until time.Time
 	isDoubtful   bool // the list has shown a rejection or a gap
+	// interruptsChange says that an earlier change of stake had not taken effect when the fault began.
+	interruptsChange bool
 }
 
 func (f *orderedFault) lists(node string) bool { return slices.Contains(f.nodes, node) }
@@ -82,11 +92,33 @@ func (m *model) certainFaults() []*orderedFault {
 }
 
 // disturbances counts what the user has to undo for a healthy network.
-func (m *model) disturbances() int { return len(m.stopped) + len(m.frozen) + len(m.faults) }
+func (m *model) disturbances() int {
+	return len(m.stopped) + len(m.frozen) + len(m.faults) + len(m.full)
+}
 
 func (m *model) isDown(node string) bool { return m.stopped[node] || m.frozen[node] != 0 }
 
-func (m *model) runs(node string) bool { return !m.isDown(node) && !hasFault(m.faults, node, "stop") }
+func (m *model) runs(node string) bool {
+	return !m.isDown(node) && !m.full[node] && !hasFault(m.faults, node, "stop")
+}
+
+// isStranded reports whether a node is an archive whose next block all nodes that respond have pruned.
+func (m *model) isStranded(v view, node string) bool {
+	height := v.nodes[node].Height
+	hasNext := func(peer string) bool {
+		return v.nodes[peer].EarliestHeight <= height+1 && v.nodes[peer].Height > height
+	}
+
+	return m.isArchive(node) && height > 0 && height < v.height && !slices.ContainsFunc(v.names(), hasNext)
+}
+
+// staysBehind reports whether a node cannot get the newest block. A restart can free some space on a full volume.
+func (m *model) staysBehind(v view, name string) bool {
+	node, responds := v.nodes[name]
+	isFull := responds && m.full[name] && node.Disk.Free <= fullVolumeKiB<<10
+
+	return isFull && node.Height < v.height || m.isStranded(v, name)
+}
 
 // core returns validators that must make a transfer final; nil: the manual promises nothing.
 func (m *model) core(v view) []message.Validator {
@@ -100,12 +132,14 @@ func (m *model) core(v view) []message.Validator {
 		mayLackData := m.empty[member.Name] || member.Name == m.oldNode
 		isRecovering := mayLackData && !v.nodes[member.Name].Voting && m.disturbances() > 0
 
-		return m.runs(member.Name) && !isRecovering && !hasFault(m.faults, member.Name, "withhold", "equivocate")
+		misbehaves := hasFault(m.faults, member.Name, "withhold", "equivocate")
+
+		return m.runs(member.Name) && !isRecovering && !misbehaves && !m.isStranded(v, member.Name)
 	})
 
 	for subset := 1<<len(members) - 1; subset > 0; subset-- {
 		group := filter(members, func(member message.Validator) bool { return subset>>slices.Index(members, member)&1 == 1 })
-		if v.isQuorum(group) && m.areConnected(group) && m.knowWeights(v, group) && m.includeRecords(v, group) {
+		if v.isQuorum(group) && m.areConnected(group) && !m.missesChange(v, group) && m.includeRecords(v, group) {
 			return group
 		}
 	}
@@ -123,11 +157,11 @@ func (m *model) areConnected(group []message.Validator) bool {
 	return true
 }
 
-// knowWeights reports whether a group can get the blocks that make it a quorum. An earlier quorum may have committed a
-// change of stake on the other side of a fault.
-func (m *model) knowWeights(v view, group []message.Validator) bool {
-	if !m.isEdited && !m.hasStaking {
-		return true
+// missesChange reports whether a fault that began during a change of stake keeps the newest block from a group. The old
+// quorum can complete the change on the other side, as docs/node.md states. An edit during a fault has no such excuse.
+func (m *model) missesChange(v view, group []message.Validator) bool {
+	if !slices.ContainsFunc(m.faults, func(f *orderedFault) bool { return f.interruptsChange }) {
+		return false
 	}
 
 	for name, node := range v.nodes {
@@ -135,10 +169,10 @@ func (m *model) knowWeights(v view, group []message.Validator) bool {
 			return !slices.ContainsFunc(m.faults, func(f *orderedFault) bool { return f.drops(name, member.Name) })
 		}
 		if node.Height == v.height && slices.ContainsFunc(group, hears) {
-			return true
+			return false
 		}
 	}
-	return false
+	return true
 }
 
 // includeRecords reports whether the members of a group that do not censor win often enough to wait for them. Until
@@ -158,9 +192,26 @@ func (m *model) includeRecords(v view, group []message.Validator) bool {
 }
 
 // isHalted reports whether no node can get the votes of a quorum, even through others.
-func (m *model) isHalted(v view) bool {
+func (m *model) isHalted(v view) bool { return m.isHaltedWithout(v, nil) }
+
+// isStuck is like isHalted, and also leaves out the nodes that stay behind.
+func (m *model) isStuck(v view) bool {
+	return m.isHaltedWithout(v, filter(v.names(), func(name string) bool { return m.staysBehind(v, name) }))
+}
+
+// informedNodes returns those that must know that the chain is stuck. Earlier releases do not notice peers that stay behind.
+func (m *model) informedNodes(v view) []string {
+	if m.isHalted(v) {
+		return without(v.names(), []string{m.oldNode})
+	}
+	return without(v.names(), []string{m.releasedNode})
+}
+
+func (m *model) isHaltedWithout(v view, absent []string) bool {
 	faults := m.certainFaults()
-	isUp := func(node string) bool { return !m.isDown(node) && !hasFault(faults, node, "stop") }
+	isUp := func(node string) bool {
+		return !m.isDown(node) && !hasFault(faults, node, "stop") && !slices.Contains(absent, node)
+	}
 
 	for _, node := range nodeNames {
 		// Each fault splits the nodes in two groups, so no other node can relay a message that it drops.

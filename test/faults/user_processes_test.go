@@ -26,8 +26,12 @@ func up(u *user) {
 	_, p2pPort, _ := net.SplitHostPort(u.ports.Address(len(nodeNames)))
 	flags := fmt.Sprintf("--api-port %s --p2p-port %s --console-port 0 --metrics-port 0", apiPort, p2pPort)
 
-	if u.release != "" {
-		name := pick(u.random, u.model.names()...)
+	// An archive of an earlier release can delete its blocks.
+	u.model.oldNode = ""
+	u.model.releasedNode = ""
+	if names := without(u.model.names(), u.model.archives); u.release != "" && len(names) > 0 {
+		name := pick(u.random, names...)
+		u.model.releasedNode = name
 		flags += fmt.Sprintf(` --node %s="$(command -v %s)"`, name, nodeProgram(u.release))
 
 		// The node of a later release must keep all promises.
@@ -52,6 +56,7 @@ func downAndUp(u *user) {
 	u.model.faults = nil
 	clear(u.model.stopped)
 	clear(u.model.frozen)
+	leaveSmallVolumes(u)
 	up(u)
 }
 
@@ -68,6 +73,7 @@ func reset(u *user) {
 	u.follow(decode[networkInfo](u.t, out).NetworkID)
 	u.model.founders = u.model.names()
 	clear(u.model.equivocators)
+	clear(u.model.archived)
 	u.checkCaughtUp(out, 0, u.model.names()...)
 }
 
@@ -102,13 +108,15 @@ func startNodes(u *user, names []string) {
 
 		delete(u.model.stopped, name)
 		isCalm := u.model.disturbances() == 0
-		mayWait := len(u.model.faults)+len(u.model.frozen) > 0 || name == u.model.oldNode && !isCalm
+		mayWait := len(u.model.faults)+len(u.model.frozen)+len(u.model.full) > 0 || name == u.model.oldNode && !isCalm
 		out := u.shell.tryFor(commandTimeout(mayWait), "posnet start %s", name)
 
 		switch {
 		case wasStoppedByFault && strings.Contains(out.stderr, "a fault stops"):
 			u.model.stopped[name] = true
 		case !isInManifest, out.exitCode < 0 && mayWait:
+		case strings.Contains(out.stderr, "archive") && u.model.isStranded(u.look(), name):
+		case strings.Contains(out.stderr, "volume") && u.model.full[name]:
 		case out.exitCode != 0:
 			u.t.Fatal(out)
 		case isCalm && !u.model.isEdited && len(before.nodes) == len(u.model.stakes)-1:
@@ -148,7 +156,8 @@ func loseDisks(u *user) {
 
 	stopNodes(u, group)
 	for _, name := range group {
-		u.shell.run("rm -r .posnet/%s/%s/data", networkName, name)
+		u.shell.run("rm -r %s", dataDir(name))
+		delete(u.model.archived, name)
 		u.model.empty[name] = true
 	}
 
@@ -198,9 +207,15 @@ func suspend(u *user) {
 	}
 }
 
-// heal ends all disturbances.
+// heal does all that the network needs to be healthy.
 func heal(u *user) {
+	endDisturbances(u)
+	giveUpArchives(u)
+}
+
+func endDisturbances(u *user) {
 	thaw(u)
+	enlargeVolumes(u)
 	clearAll(u)
 	startNodes(u, slices.Sorted(maps.Keys(u.model.stopped)))
 }

@@ -94,8 +94,8 @@ func (c *checker) transferIsFinal(v view) error {
 
 func (c *checker) statusIsTrue(v view) error {
 	names, want := c.coreNames(v), 0
-	if c.model.isHalted(v) {
-		names, want = without(v.names(), []string{c.model.oldNode}), 1
+	if c.model.isStuck(v) {
+		names, want = c.model.informedNodes(v), 1
 	}
 	if len(names) == 0 {
 		return nil
@@ -113,7 +113,7 @@ func (c *checker) statusIsTrue(v view) error {
 
 // reasonIsTrue sends a transfer to a halted chain, which also gives a leak the chance to show.
 func (c *checker) reasonIsTrue(v view) error {
-	if !c.model.isHalted(v) {
+	if !c.model.isStuck(v) {
 		return nil
 	}
 
@@ -123,7 +123,8 @@ func (c *checker) reasonIsTrue(v view) error {
 	}
 
 	out := c.payments.send(node, 500*time.Millisecond)
-	if node.Name != c.model.oldNode && strings.Contains(out.stderr, "builder rule") {
+	blamesOther := strings.Contains(out.stderr, "builder rule") || strings.Contains(out.stderr, "are deciding")
+	if blamesOther && slices.Contains(c.model.informedNodes(v), node.Name) {
 		return fmt.Errorf("the rule is true, and the chain has no quorum: %v", out)
 	}
 	return nil
@@ -139,7 +140,7 @@ func (c *checker) listIsTrue(v view) error {
 		case s.State != v1alpha1.FaultActive:
 		case strings.Contains(s.Message, "the chain halts") && c.model.core(v) != nil:
 			return fmt.Errorf("%v have a quorum, but the list has %v", c.coreNames(v), s)
-		case strings.Contains(s.Message, "the chain continues") && c.model.isHalted(v):
+		case strings.Contains(s.Message, "the chain continues") && c.model.isStuck(v):
 			return fmt.Errorf("the chain has no quorum, but the list has %v", s)
 		}
 	}
@@ -164,7 +165,7 @@ func (c *checker) checkCaughtUp(out output, height uint64, names ...string) {
 		switch node, responds := v.nodes[name]; {
 		case !responds && !c.model.isEdited:
 			c.t.Fatalf("%s does not respond after %v", name, out)
-		case responds && node.Height < height:
+		case responds && node.Height < height && !c.model.isStranded(v, name):
 			c.t.Fatalf("%s has %d of %d blocks after %v", name, node.Height, height, out)
 		}
 	}
@@ -196,6 +197,9 @@ func (c *checker) awaitRest() {
 		if isBusy || v.height != last.height {
 			last, busyAt = v, time.Now()
 		}
+		if hasLostCandidate(v) {
+			return errors.Join(errors.New("it repeats empty rounds"), c.transferIsFinal(v))
+		}
 
 		if v.height < first.height+restBlocks && time.Since(busyAt) < restTime {
 			return fmt.Errorf("it works on block %d", v.height+1)
@@ -203,6 +207,17 @@ func (c *checker) awaitRest() {
 		return c.findDifference(v, height)
 	})
 	c.model.isEdited = false
+}
+
+// hasLostCandidate reports whether all nodes repeat the rounds of a block whose records restarts have lost. Only a new
+// record ends that, as docs/protocol.md states.
+func hasLostCandidate(v view) bool {
+	for _, node := range v.nodes {
+		if node.Step != "pause" || node.PoolSize > 0 {
+			return false
+		}
+	}
+	return len(v.nodes) > 0
 }
 
 func (c *checker) findDifference(v view, height uint64) error {
@@ -213,6 +228,11 @@ func (c *checker) findDifference(v view, height uint64) error {
 	weights := map[string]uint64{}
 	for _, member := range v.members() {
 		weights[member.Name] = member.EffectiveStake
+
+		// Its node may be silent only because it restarts.
+		if _, stays := c.model.stakes[member.Name]; !stays {
+			return fmt.Errorf("%s was removed, and has the weight %d", member.Name, member.EffectiveStake)
+		}
 	}
 
 	for name, stake := range c.model.stakes {

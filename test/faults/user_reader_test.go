@@ -41,6 +41,14 @@ func (v view) isQuorum(group []message.Validator) bool {
 	return 3*stakeOf(group) > 2*v.validators.TotalStake
 }
 
+// hasPendingWeights reports whether a validator is about to gain or lose more than its rewards.
+func (v view) hasPendingWeights() bool {
+	return slices.ContainsFunc(v.validators.Validators, func(member message.Validator) bool {
+		low, high := min(member.Stake, member.EffectiveStake), max(member.Stake, member.EffectiveStake)
+		return high-low > high/10
+	})
+}
+
 // pool returns the zero value without staking.
 func (v view) pool(name string) message.StakingValidator {
 	for _, p := range v.pools {

@@ -25,6 +25,7 @@ type monitor struct {
 
 	halted      view      // in which the next block had no quorum
 	haltedSince time.Time // zero: it may have one
+	obstacles   []string  // the nodes that were down at the last look, and the faults
 }
 
 // look returns the current view. Call it after each change of the model.
@@ -44,6 +45,7 @@ func (m *monitor) look() view {
 		}
 	}
 	m.checkEvidence(v)
+	m.checkArchives(v)
 
 	switch {
 	case !m.model.isHalted(v):
@@ -58,13 +60,20 @@ func (m *monitor) look() view {
 
 // expire removes the disturbances that have ended without the user. A rollout can replace a frozen process.
 func (m *monitor) expire() {
-	before := m.model.disturbances()
 	m.model.faults = filter(m.model.faults, func(f *orderedFault) bool { return time.Now().Before(f.until) })
 	maps.DeleteFunc(m.model.frozen, func(_ string, pid int) bool { return syscall.Kill(pid, 0) != nil })
 
-	if m.model.disturbances() < before {
+	obstacles := filter(nodeNames, m.model.isDown)
+	for _, f := range m.model.faults {
+		obstacles = append(obstacles, f.text)
+	}
+
+	// Votes outlast their voters. Validators that run one after the other can commit a block, although they are no quorum
+	// at any time. So a halt counts only from the last end of an obstacle.
+	if len(without(m.obstacles, obstacles)) > 0 {
 		m.haltedSince = time.Time{}
 	}
+	m.obstacles = obstacles
 }
 
 // eventually looks at the network until a condition holds.
@@ -109,6 +118,24 @@ func (m *monitor) findLeak(v view) error {
 	}
 
 	return nil
+}
+
+// checkArchives fails if an archive has lost a block.
+func (m *monitor) checkArchives(v view) {
+	m.t.Helper()
+
+	for _, name := range filter(m.model.names(), m.model.isArchive) {
+		node, responds := v.nodes[name]
+		if !responds || m.model.empty[name] { // a wipe may be under way
+			continue
+		}
+
+		had := m.model.archived[name]
+		if had.last > 0 && (node.EarliestHeight > had.first || node.Height < had.last) {
+			m.t.Fatalf("the archive %s had the blocks %d to %d, and has %d to %d", name, had.first, had.last, node.EarliestHeight, node.Height)
+		}
+		m.model.archived[name] = blockRange{node.EarliestHeight, node.Height}
+	}
 }
 
 func (m *monitor) checkEvidence(v view) {

@@ -44,8 +44,12 @@ const (
 //
 //   - All nodes report the same hash for a height, and no honest validator is accused.
 //   - A confirmed payment is in exactly one block.
+//   - An archive keeps each block that it has served, unless the user wipes it.
+//   - An edit does not halt a chain that continues without some validators.
 //   - A connected quorum makes a transfer final. No node stores a block that the listed faults rule out.
 //   - The output of up, start, status, send and fault is true. After a change, nodes get time to notice it.
+//
+// Small and full volumes need root on Linux.
 //
 // -posnet PATH tests another build, -wait 20s gives up sooner, and -artifacts keeps the logs.
 func TestRandomUser(t *testing.T) {
@@ -101,6 +105,7 @@ func playSeed(t *testing.T, seed uint64) {
 	u.shell.comment("the end")
 	u.checkChain()
 	u.shell.run("posnet down")
+	leaveSmallVolumes(u)
 	u.shell.run("posnet verify .posnet/%s", networkName)
 }
 
@@ -108,8 +113,9 @@ func playSeed(t *testing.T, seed uint64) {
 type user struct {
 	*checker
 	random  *rand.Rand
-	ports   *freeport.Block // those of the client API, and then those of p2p
-	release string          // the commit of the release that one node runs; empty: none
+	ports   *freeport.Block   // those of the client API, and then those of p2p
+	release string            // the commit of the release that one node runs; empty: none
+	volumes map[string]string // the newest small volume of each node
 }
 
 func newUser(t *testing.T, seed uint64) *user {
@@ -122,7 +128,7 @@ func newUser(t *testing.T, seed uint64) *user {
 	random := rand.New(rand.NewPCG(seed, 0))
 	sh := &shell{t: t, dir: t.ArtifactDir()}
 	m := &monitor{t: t, shell: sh, model: newModel(randomManifest(random)), reader: &reader{}}
-	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports}
+	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, volumes: map[string]string{}}
 
 	// The releases take turns, so that even a run of few seeds has both.
 	releases := []string{"", releasetest.V020, releasetest.Latest().Commit, ""}

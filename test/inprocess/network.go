@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node"
+	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/test/await"
@@ -37,6 +38,7 @@ type Node struct {
 	Name    string
 	Config  *config.Config
 	Log     *Log
+	Clock   clock.Clock // from the next Start; nil: that of the system
 	network *Network
 	keys    config.Keys
 }
@@ -82,7 +84,7 @@ func (v *Node) Start() {
 	defer cancel()
 	var err error
 	v.Node, err = node.Start(ctx, node.Options{
-		Genesis: v.network.Genesis, Config: v.Config, Keys: v.keys, Version: Version,
+		Genesis: v.network.Genesis, Config: v.Config, Keys: v.keys, Version: Version, Clock: v.Clock,
 		Logger: slog.New(slog.NewJSONHandler(v.Log, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", v.Name),
 	})
 	if err != nil {

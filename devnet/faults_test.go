@@ -1,0 +1,38 @@
+package devnet
+
+import (
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// A node reads the fault file before it responds to polls, so a starting one can have a fault that no poll has shown.
+func TestClearWaitsForStartingNode(t *testing.T) {
+	t.Parallel()
+
+	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
+	f.awaitStatus("the network runs", func(s v1alpha1.PosNetworkStatus) bool { return s.Phase == v1alpha1.PhaseRunning })
+
+	d := newFaultDriver(f.Network)
+	t.Cleanup(d.watcher.Close)
+	if _, err := d.Add(t.Context(), "delay 50ms", time.Hour); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := f.Stop("d"); err != nil {
+		t.Fatal(err)
+	}
+	if err := f.Start("d"); err != nil {
+		t.Fatal(err)
+	}
+
+	start := time.Now()
+	if err := d.Clear(t.Context(), ""); err != nil {
+		t.Fatal(err)
+	}
+
+	if isConfirmed := d.last.Status.ValidatorStatuses[3].Online; !isConfirmed && time.Since(start) < silenceTimeout {
+		t.Error("the faults count as ended, although d runs and has not responded")
+	}
+}
