@@ -57,8 +57,13 @@ func (a *Account) Transfer(receiver types.Account, amount uint64) *types.Record 
 	return a.Sign(&types.Record{Type: types.Transfer, Sender: a.Address(), Receiver: receiver, Amount: amount})
 }
 
-// Mint returns an unsigned request to the network's faucet. The node that receives it sets its
-// time.
+// Transfer returns a transfer for Network.Send or Network.Submit, which set its sender and sign it. data may be nil.
+func Transfer(receiver types.Account, amount uint64, data []byte) *types.Record {
+	return &types.Record{Type: types.Transfer, Receiver: receiver, Amount: amount, Data: data}
+}
+
+// Mint returns an unsigned request to the network's faucet. Network.Send sets its time, or else the node that
+// receives it.
 func Mint(receiver types.Account, amount uint64) *types.Record {
 	return &types.Record{Type: types.Transfer, Sender: types.Genesis, Receiver: receiver, Amount: amount}
 }

@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"sync/atomic"
-	"time"
 
 	"github.com/posnet/posnet/node/types"
 )
@@ -23,6 +20,8 @@ const (
 	Dropped OutcomeState = "dropped"
 	// Unknown means that the record may be in a block, now or later. Use Resolve: a new record could pay twice.
 	Unknown OutcomeState = "unknown"
+	// Pooled means that a node has accepted the record. Only Submit reports it. Use Resolve to wait for the block.
+	Pooled OutcomeState = "pooled"
 )
 
 // ErrDroppedByNode is in the error of an Unknown outcome if a node has dropped the record, and no block has
@@ -36,7 +35,7 @@ type Outcome struct {
 	Height  uint64       `json:"height,omitempty"` // committed: of the block
 	Index   uint32       `json:"index"`            // committed: position in the block
 	Reason  string       `json:"reason,omitempty"` // dropped, unknown: why
-	Pending Pending      `json:"pending,omitzero"` // unknown: the argument of Resolve
+	Pending Pending      `json:"pending,omitzero"` // unknown, pooled: the argument of Resolve
 }
 
 // Pending is a record whose outcome is not known yet. It can be stored as JSON, and contains no secret.
@@ -46,7 +45,7 @@ type Pending struct {
 	Record    *types.Record `json:"record"`
 }
 
-// SendOptions are the options of Send and Resolve. The functions run in the caller's goroutine.
+// SendOptions are the options of Send, Submit and Resolve. The functions run in the caller's goroutine.
 type SendOptions struct {
 	// Key signs the record. It is nil for a mint and for an open account.
 	Key *types.PrivateKey
@@ -62,8 +61,7 @@ type SendOptions struct {
 func (n *Network) Transfer(
 	ctx context.Context, key types.PrivateKey, receiver types.Account, amount uint64, data []byte,
 ) (Outcome, error) {
-	record := &types.Record{Type: types.Transfer, Receiver: receiver, Amount: amount, Data: data}
-	return n.Send(ctx, record, SendOptions{Key: &key})
+	return n.Send(ctx, Transfer(receiver, amount, data), SendOptions{Key: &key})
 }
 
 // Mint requests tokens from the faucet, and waits as Send does.
@@ -86,14 +84,31 @@ func (n *Network) Mint(ctx context.Context, receiver types.Account, amount uint6
 // If the connection breaks or the node reports no quorum, Send continues on the next node. If pending records leave
 // the sender too few tokens, the outcome is Dropped, and nothing is sent.
 func (n *Network) Send(ctx context.Context, record *types.Record, o SendOptions) (Outcome, error) {
+	s := &submission{network: n, options: o}
+	return s.send(ctx, record)
+}
+
+// Submit is like Send, but does not wait for a block. Once a node has accepted the record, the outcome is Pooled and
+// the error is nil. The next record of the key gets the next nonce.
+//
+// Pass Outcome.Pending to Resolve for the result. Until then, nothing sends the record again if the pools lose it.
+// If another program has used its nonce meanwhile, Resolve reports Dropped.
+func (n *Network) Submit(ctx context.Context, record *types.Record, o SendOptions) (Outcome, error) {
+	s := &submission{network: n, options: o, endsInPool: true}
+	return s.send(ctx, record)
+}
+
+// send checks a new record, and runs its submission.
+func (s *submission) send(ctx context.Context, record *types.Record) (Outcome, error) {
 	if !record.Signature.IsZero() { // not Dropped: the caller may have sent it before
 		err := errors.New("the record is already signed, and a new signature could pay twice: use Resolve")
 		return Outcome{State: Unknown, Reason: err.Error()}, err
 	}
 
-	s := &submission{network: n, options: o, template: new(*record)}
-	if o.Key != nil && record.Sender.Kind == types.NoAccount {
-		s.template.Sender = types.KeyedAccount(o.Key.Public())
+	key := s.options.Key
+	s.template = new(*record)
+	if key != nil && record.Sender.Kind == types.NoAccount {
+		s.template.Sender = types.KeyedAccount(key.Public())
 	}
 
 	if err := s.template.ValidateBasic(); err != nil {
@@ -102,14 +117,14 @@ func (n *Network) Send(ctx context.Context, record *types.Record, o SendOptions)
 	if err := s.setSigner(s.template); err != nil {
 		return unsent(err)
 	}
-	if s.isSigned && o.Key == nil {
+	if s.isSigned && key == nil {
 		return unsent(fmt.Errorf("a record of %s must be signed: set SendOptions.Key", s.signer))
 	}
 
 	return s.run(ctx)
 }
 
-// Resolve continues to wait for a record after Send has ended, with the results of Send. It sends the same bytes
+// Resolve continues to wait for a record after Send or Submit has ended, with the results of Send. It sends the same bytes
 // again if needed, and never signs them with another nonce, so it is safe to repeat. Without SendOptions.Key it
 // cannot cancel a record that a node has dropped, whose outcome stays unknown.
 func (n *Network) Resolve(ctx context.Context, p Pending, o SendOptions) (Outcome, error) {
@@ -131,22 +146,3 @@ func (n *Network) Resolve(ctx context.Context, p Pending, o SendOptions) (Outcom
 
 // unsent returns the results of a call that has failed before it sent anything.
 func unsent(err error) (Outcome, error) { return Outcome{State: Dropped, Reason: err.Error()}, err }
-
-var (
-	// clockOffset separates the records of programs on a host whose clock is coarse.
-	clockOffset = rand.N(10 * time.Millisecond)
-	lastTime    atomic.Int64
-)
-
-// uniqueTime returns the time for a new record. Equal payments must have different ids, or one record would
-// count as both.
-func uniqueTime() types.Time {
-	for {
-		last := lastTime.Load()
-		next := max(last+1, int64(types.TimeOf(time.Now().Add(-clockOffset))))
-
-		if lastTime.CompareAndSwap(last, next) {
-			return types.Time(next)
-		}
-	}
-}

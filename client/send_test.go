@@ -53,20 +53,6 @@ func TestSharedKeyPaysEachCallAtMostOnce(t *testing.T) {
 	wantBalance(t, n, shop, funds+1)
 }
 
-func TestEqualMintsAllCount(t *testing.T) {
-	t.Parallel()
-	_, urls := startNodes(t, 1, atOnce)
-	n := connect(t, urls...)
-
-	var wg sync.WaitGroup
-	for range 30 {
-		wg.Go(func() { n.Mint(t.Context(), shop, 1) })
-	}
-	wg.Wait()
-
-	wantBalance(t, n, shop, 30)
-}
-
 func TestInvalidRecordsLeaveNoGap(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

@@ -23,8 +23,8 @@ const (
 	gapTimeout = time.Second
 )
 
-// submission is one call of Send or Resolve. Invariant: of all versions of the record that it has signed, only
-// the one in pending can be in a block.
+// submission is one call of Send, Submit or Resolve. Invariant: of all versions of the record that it has signed,
+// only the one in pending can be in a block.
 type submission struct {
 	network  *Network
 	options  SendOptions
@@ -34,11 +34,14 @@ type submission struct {
 	shared   *signerState
 	call     context.Context // of the whole call: a proof on a long chain takes longer than one attempt may
 
+	endsInPool bool // the call does not wait for a block
+
 	pending   Pending   // without a record: it has to be signed
 	isExposed bool      // a node may have accepted the record
 	dropped   error     // why a node has dropped it; it is being canceled
 	conflicts int       // nonces that were lost to other records
 	gapSince  time.Time // when a lower nonce was first missing
+	times     timeSearch
 
 	noticeTime time.Time // a shorter wait needs no explanation
 	reason     string    // why the record waits
@@ -91,6 +94,7 @@ func (s *submission) run(ctx context.Context) (Outcome, error) {
 			pause(ctx, retryDelay, nil)
 		case err != nil:
 			return s.giveUp(err)
+		case s.pending.Record == nil && !s.isSigned: // it needs another time
 		case s.pending.Record == nil:
 			s.conflicts++
 			pause(ctx, rand.N(time.Duration(s.conflicts)*conflictBackoff), nil)
@@ -150,6 +154,15 @@ func (s *submission) submit(ctx context.Context, c *connection) error {
 	if err == nil && s.isSigned {
 		s.shared.costs[s.pending.Record.Nonce] = cost(s.pending.Record)
 	}
+	if err == nil && s.endsInPool {
+		s.reportPooled()
+	}
+	if !s.isSigned && hasReason(err, message.ReasonTimeOutOfRange) && s.times.badTimes < maxBadTimes {
+		s.times.badTimes++
+		s.reason = err.Error()
+		s.pending = Pending{}
+		return nil
+	}
 	if !s.isSigned || !isNonceError(err) {
 		return err
 	}
@@ -162,6 +175,12 @@ func (s *submission) submit(ctx context.Context, c *connection) error {
 	}
 
 	return nil
+}
+
+// reportPooled ends a call of Submit. It does so even if the record is in a block by now, so that the caller has one
+// case to handle.
+func (s *submission) reportPooled() {
+	s.outcome = Outcome{State: Pooled, ID: s.pending.Record.ID(), Pending: s.pending}
 }
 
 func isNonceError(err error) bool { return hasReason(err, message.ReasonNonceConflict) }
@@ -179,11 +198,17 @@ func (s *submission) sign(ctx context.Context, c *connection) error {
 		return err
 	}
 
-	record.Time = uniqueTime()
 	record.Nonce = balance.PendingNonce
 	if s.isSigned {
+		record.Time = signedTime()
 		record.Sign(s.network.ID(), *s.options.Key)
 	} else {
+		status, err := c.Status(ctx)
+		if err != nil {
+			return err
+		}
+
+		record.Time = s.times.next(status)
 		record.Finalize()
 	}
 
@@ -207,6 +232,9 @@ func (s *submission) check(ctx context.Context, c *connection) error {
 		return err
 	case found.State == message.Committed:
 		return s.commit(c, found)
+	case found.State == message.Pooled && s.endsInPool:
+		s.reportPooled()
+		return nil
 	case found.State == message.Pooled:
 		// This does not raise pending.Height: just after a state sync, a pool can have committed records.
 		return s.awaitBlock(ctx, c, found.Reason)
@@ -233,6 +261,11 @@ func (s *submission) lookUp(ctx context.Context, c *connection) (message.Record,
 }
 
 func (s *submission) commit(c *connection, found message.Record) error {
+	if s.endsInPool {
+		s.reportPooled()
+		return nil
+	}
+
 	id := s.pending.Record.ID()
 	if err := s.verify(c, id, found.Height); err != nil {
 		return err

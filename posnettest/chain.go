@@ -12,7 +12,7 @@ import (
 )
 
 // Mine makes a number of blocks without waiting for the builder rule, and returns the height of the last one. They
-// include the records that wait.
+// include the records that wait in the pool of any online node, such as after Client.Submit.
 func (n *Network) Mine(blocks int) uint64 {
 	n.t.Helper()
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
@@ -56,6 +57,38 @@ func mineEvent(t testing.TB, network *posnettest.Network, blocks int, want posne
 		t.Errorf("got %+v, want %s up to height %d", event, want.Kind, height)
 	}
 	return event.Amount
+}
+
+// The sample gives the validators, and the spec the rule.
+func TestSampleWithSpec(t *testing.T) {
+	suitetest.FullOnly(t, "starts four validators as processes")
+	t.Parallel()
+	suitetest.DependOnSources(t)
+
+	network := posnettest.Start(t, posnettest.Sample("staking"), posnettest.Spec(`builder: {when: "false"}`))
+	if alice := must(network.Client.Validator(t.Context(), "alice"))(t); alice.CommissionPercent != 10 {
+		t.Errorf("alice is not that of the sample: %+v", alice)
+	}
+
+	payer, shop := network.Account(0), network.Account(1)
+	for round := range 10 {
+		if round == 5 {
+			network.Stop("alice") // the node of the client
+		}
+
+		var sent []client.Outcome
+		for range 5 {
+			transfer := client.Transfer(shop.Address, 1, nil)
+			sent = append(sent, must(network.Client.Submit(t.Context(), transfer, client.SendOptions{Key: &payer.Key}))(t))
+		}
+		height := network.Mine(1)
+
+		for _, s := range sent {
+			if got := must(network.Client.Resolve(t.Context(), s.Pending, client.SendOptions{}))(t); got.Height != height {
+				t.Fatalf("a transfer is in block %d, want %d", got.Height, height)
+			}
+		}
+	}
 }
 
 func TestStories(t *testing.T) {

@@ -1,6 +1,7 @@
 package posnettest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ type options struct {
 	program  string
 	manifest string
 	files    []string
+	sample   string
 	specs    []string
 	attach   bool
 	timeout  time.Duration
@@ -27,25 +29,33 @@ func Manifest(yaml string) Option { return func(o *options) { o.manifest = yaml 
 // File reads the manifest, or a snapshot that it names, from a file. It can be repeated.
 func File(path string) Option { return func(o *options) { o.files = append(o.files, path) } }
 
-// Spec merges settings into the spec of the default network, such as "staking: {}". It excludes Manifest and File.
+// Sample starts one of the networks that "posnet init --help" lists, such as "staking". It excludes Manifest and File.
+func Sample(name string) Option { return func(o *options) { o.sample = name } }
+
+// Spec merges settings into the spec of the sample or of the default network, such as "builder: {when: 'false'}". It
+// excludes Manifest and File.
 func Spec(yaml string) Option { return func(o *options) { o.specs = append(o.specs, yaml) } }
 
 // Program sets the path of the posnet program.
 func Program(path string) Option { return func(o *options) { o.program = path } }
 
 // Attach uses the network of "posnet test -- COMMAND" or "posnet up -- COMMAND", if the test runs as such a command.
-// Then Manifest, File and Spec do not apply, and Fault, Stop, Start and Reset fail. Otherwise it has no effect.
+// Then Manifest, File, Sample and Spec do not apply, and Fault, Stop, Start and Reset fail. Otherwise it has no effect.
 func Attach() Option { return func(o *options) { o.attach = true } }
 
 // Timeout limits WaitHeight and WaitEvent. The default is one minute.
 func Timeout(limit time.Duration) Option { return func(o *options) { o.timeout = limit } }
 
 func (o options) check() error {
+	hasManifest := o.manifest != "" || len(o.files) > 0
+
 	switch {
 	case len(o.specs) > 1:
 		return errors.New("the option Spec is repeated: put all settings into one")
-	case len(o.specs) > 0 && (o.manifest != "" || len(o.files) > 0):
+	case len(o.specs) > 0 && hasManifest:
 		return errors.New("the option Spec changes the default network: with Manifest or File, put the settings there")
+	case o.sample != "" && hasManifest:
+		return errors.New("the option Sample excludes Manifest and File: to change the sample, use Spec")
 	case o.timeout <= 0:
 		return fmt.Errorf("the timeout is %v: it must be above 0", o.timeout)
 	}
@@ -70,8 +80,12 @@ func (o options) manifestFiles(posnet commandLine) (files []string, err error) {
 	switch {
 	case o.manifest != "":
 		err = os.WriteFile(path, []byte(o.manifest), 0o600)
-	case len(o.specs) > 0:
-		_, err = posnet.run("init", "dev", "--spec="+o.specs[0], "--filename="+path)
+	case o.sample != "" || len(o.specs) > 0:
+		args := []string{"init", "--filename=" + path}
+		for _, spec := range o.specs {
+			args = append(args, "--spec="+spec)
+		}
+		_, err = posnet.run(append(args, "--", cmp.Or(o.sample, "dev"))...)
 	default:
 		return files, nil
 	}

@@ -130,6 +130,8 @@ func TestFailures(t *testing.T) {
 
 		"stakng: unknown field":    func(t testing.TB) { posnettest.Start(t, posnettest.Spec("stakng: {}")) },
 		"with Manifest or File":    func(t testing.TB) { posnettest.Start(t, posnettest.Spec("{}"), posnettest.Manifest(solo)) },
+		`no sample "--help"`:       func(t testing.TB) { posnettest.Start(t, posnettest.Sample("--help")) },
+		"Sample excludes":          func(t testing.TB) { posnettest.Start(t, posnettest.Sample("dev"), posnettest.File("a")) },
 		"payot":                    func(t testing.TB) { start(t).WaitEvent(posnettest.Event{Kind: "payot"}) },
 		"block 1 did not come":     func(t testing.TB) { impatient(t).WaitHeight(1) },
 		"an idle chain needs Mine": func(t testing.TB) { impatient(t).WaitEvent(posnettest.Event{Kind: "jail"}) },

@@ -6,9 +6,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
+import { platformPackage } from "./lookup.js";
 
 const installHint =
-  'put it into the PATH, for example with "go install github.com/posnet/posnet/cmd/posnet@latest", or set program';
+  `install the file ${platformPackage}-VERSION.tgz of a release, put a current posnet into the PATH, or set program`;
 
 /** Deletes a directory at the end of its input. */
 const cleanupScript =
@@ -114,16 +115,17 @@ export class OwnNodes {
    * @param {StartOptions} options
    * @returns {Promise<Info>} when the network is ready
    */
-  async start({ spec, manifest, files = [] }) {
+  async start({ sample, spec, manifest, files = [] }) {
     const written = path.join(this.#directory, "manifest.yaml");
     if (manifest) writeFileSync(written, manifest);
-    if (spec) {
-      const text = typeof spec === "string" ? spec : JSON.stringify(spec);
-      await this.program.run("init", "dev", `--spec=${text}`, "-f", written);
+    if (sample || spec) {
+      const settings = spec ? [`--spec=${typeof spec === "string" ? spec : JSON.stringify(spec)}`] : [];
+      await this.program.run("init", ...settings, "-f", written, "--", sample || "dev");
     }
 
     const ports = ["api", "p2p", "console", "metrics"].map((name) => `--${name}-port=0`);
-    const names = [...files, ...(spec || manifest ? [written] : [])].map((file) => `--filename=${path.resolve(file)}`);
+    const isWritten = sample || spec || manifest;
+    const names = [...files, ...(isWritten ? [written] : [])].map((file) => `--filename=${path.resolve(file)}`);
     this.#up = this.program.spawn(
       ["up", "--tethered", ...ports, ...names],
       ["pipe", "pipe", "pipe", this.#cleaner.stdin],

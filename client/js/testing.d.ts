@@ -6,17 +6,19 @@ export type TestContext =
   | { onTestFinished(cleanup: () => Promise<void>): void; task: { result?: { state: string } } };
 
 export interface StartOptions {
-  /** Settings on top of the default network, such as `{ staking: {} }`, or the same in YAML. Excludes a manifest. */
+  /** A network that `posnet init --help` lists, such as "staking". Default: "dev". Excludes a manifest. */
+  sample?: string;
+  /** Settings on top of the sample, such as `{ builder: { when: "false" } }`, or in YAML. Excludes a manifest. */
   spec?: object | string;
   /** A PosNetwork in YAML. Default: the network of a plain `posnet up`, with alice, bob, carol and dave. */
   manifest?: string;
   /** Files with the manifest, or with a snapshot that it names. */
   files?: string[];
-  /** The path of the posnet program. Default: the one in the PATH. */
+  /** The path of the posnet program. Default: the one in the PATH, or else that of the package for this platform. */
   program?: string;
   /**
-   * Uses the network of `posnet test -- COMMAND` or `posnet up -- COMMAND`, if POSNET_URLS is set. Then spec, manifest
-   * and files do not apply, the network outlives the test, and fault, stop, start, reset and logs throw.
+   * Uses the network of `posnet test -- COMMAND` or `posnet up -- COMMAND`, if POSNET_URLS is set. Then sample, spec,
+   * manifest and files do not apply, the network outlives the test, and fault, stop, start, reset and logs throw.
    */
   attach?: boolean;
 }

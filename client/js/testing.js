@@ -2,6 +2,7 @@
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
 import { Network, devKey, isKeyed } from "posnet-client";
+import { defaultProgram } from "./lookup.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import { Wait, reachHeight } from "./waits.js";
 
@@ -209,12 +210,18 @@ function atEnd(test, finish) {
 
 /** @param {api.StartOptions} options */
 function newNodes(options) {
-  checkOptions(options, ["spec", "manifest", "files", "program", "attach"]);
+  checkOptions(options, ["sample", "spec", "manifest", "files", "program", "attach"]);
 
-  const { spec, manifest, files = [], program = "posnet", attach } = options;
+  const { sample = "", spec, manifest, files = [], program = defaultProgram(), attach } = options;
   if (typeof program !== "string") throw new TypeError(`program is ${program}: it must be a path in a string`);
   if (typeof files === "string") throw new TypeError(`files is the string ${files}: it must be an array of paths`);
-  if (spec && (manifest || files.length > 0)) {
+  if (typeof sample !== "string") throw new TypeError(`sample is ${sample}: it must be a name, such as "staking"`);
+
+  const hasManifest = manifest || files.length > 0;
+  if (sample && hasManifest) {
+    throw new TypeError("sample cannot be combined with manifest or files: to change the sample, use spec");
+  }
+  if (spec && hasManifest) {
     throw new TypeError("spec cannot be combined with manifest or files: put the settings into the manifest");
   }
 

@@ -36,11 +36,10 @@ func TestPackage(t *testing.T) {
 	t.Run("suite", func(t *testing.T) {
 		t.Parallel()
 
-		seed := fmt.Sprintf("%s=%d", suitetest.SeedVariable, suitetest.Seed(t))
-		tests := filepath.Join(in.root, "client/python/tests")
-		t.Log(in.python(t, []string{seed}, "-m", "pytest", "-p", "no:cacheprovider", "--basetemp", t.TempDir(), tests))
+		t.Log(in.pytest(t, nil, "--ignore", in.testFile(environmentTests), in.testFile(".")))
 	})
 
+	t.Run("libraries", in.testLibraries)
 	t.Run("pruning", in.testPruning)
 
 	t.Run("examples", func(t *testing.T) {
@@ -104,6 +103,20 @@ func (in installation) runExample(t *testing.T, source, url string) {
 	if got := in.python(t, []string{"POSNET_URL=" + url}, file); got != want.String() {
 		t.Errorf("this program printed %q:\n%s", got, source)
 	}
+}
+
+func (in installation) testFile(name string) string {
+	return filepath.Join(in.root, "client/python/tests", name)
+}
+
+// pytest runs tests of the client with warnings as errors, and returns the report.
+func (in installation) pytest(t *testing.T, env []string, args ...string) string {
+	t.Helper()
+
+	seed := fmt.Sprintf("%s=%d", suitetest.SeedVariable, suitetest.Seed(t))
+	options := []string{"-m", "pytest", "-W", "error", "-p", "no:cacheprovider", "-p", "no:randomly", "--basetemp", t.TempDir()}
+
+	return in.python(t, append(env, seed), append(options, args...)...)
 }
 
 // python runs the interpreter in an empty directory, and returns its output.

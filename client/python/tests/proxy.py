@@ -21,6 +21,7 @@ class Proxy(socketserver.ThreadingTCPServer):
 
         self.respond = lambda op, request: self.forward(request)  # returns the bytes that the client receives
         self.budgets = []  # for each of the next websockets, the bytes after which it is cut
+        self.heads = []  # the request line and the headers of each request
 
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 
@@ -54,6 +55,7 @@ class Handler(socketserver.StreamRequestHandler):
             if line == b"\r\n":
                 break
 
+        self.server.heads.append(head)
         with suppress(OSError):
             if head.startswith(b"GET"):
                 self.relay_websocket(head)

@@ -7,6 +7,8 @@ import pytest
 
 from posnet import NotYetError, PosnetError
 
+IN_ORDER = ["-p", "no:randomly"]
+
 MANIFEST = """
 apiVersion: posnet.dev/v1alpha1
 kind: PosNetwork
@@ -29,6 +31,8 @@ def test_options(start_network, tmp_path, monkeypatch):
         ({"file": "one.yaml"}, TypeError, "'file'"),
         ({"files": "one.yaml"}, TypeError, "list"),
         ({"spec": {}, "manifest": MANIFEST}, ValueError, "cannot be combined"),
+        ({"sample": "dev", "files": ["one.yaml"]}, ValueError, "cannot be combined"),
+        ({"sample": "stakin"}, PosnetError, "stakin"),
         ({"spec": "stakin: {}"}, PosnetError, "stakin"),
         ({"manifest": MANIFEST.replace("stake:", "steak:")}, PosnetError, "steak"),
         ({"program": tmp_path / "missing"}, PosnetError, "PATH"),
@@ -92,7 +96,7 @@ def test_attach(pytester):
             assert start_network().mine(1) == 1
     """)
     ports = [f"--{name}-port=0" for name in ("api", "p2p", "console", "metrics")]
-    pytester.run("posnet", "up", *ports, "--", sys.executable, "-m", "pytest").assert_outcomes(passed=3)
+    pytester.run("posnet", "up", *ports, "--", sys.executable, "-m", "pytest", *IN_ORDER).assert_outcomes(passed=3)
 
 
 ENDINGS = f"""
@@ -145,7 +149,7 @@ def test_nothing_stays_behind(pytester, tmp_path, monkeypatch):
     monkeypatch.setenv("TMPDIR", str(temporary))
     pytester.makepyfile(ENDINGS)
 
-    result = pytester.runpytest_subprocess("-k", "not test_kill")
+    result = pytester.runpytest_subprocess(*IN_ORDER, "-k", "not test_kill")
     result.assert_outcomes(passed=2, failed=3, skipped=1)
     result.stdout.fnmatch_lines(["*last lines of the network's logs*", "*zoe*", "*not ready within 0 s*"])
     assert processes() == os.listdir(temporary) == []

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from posnet import Client, DroppedError, NotFoundError, NotYetError, UnknownOutcomeError, UnreachableError
+from posnet._records import record_id
 from proxy import Proxy
 
 CUTS = ["request", "late request", "response", "part of the response", "gateway", "stopping node"]
@@ -68,13 +69,28 @@ def test_a_cut_at_every_point(shared, client, proxy, payer, shop, rng, kind, cut
         return cutter
 
     # The second dialogue includes the recovery from a lost record. Further polls only repeat the second one.
+    # The final request for the time of the block changes nothing, so only the test with random cuts cuts it.
     for first_cut in [{}, {("merge", 0): "late request"}]:
-        for op, number in itertools.product(sorted(set(pay(first_cut).ops)), range(2)):
+        for op, number in itertools.product(sorted(set(pay(first_cut).ops) - {"block"}), range(2)):
             cutter = pay({**first_cut, (op, number): cut})
             assert cutter.cuts or number > 0
 
     shared.mine(2)
     assert client.history(shop) == records[::-1]
+
+
+@pytest.mark.parametrize("cut", ["request", "response", "stopping node"])
+def test_a_cut_before_the_pool(client, proxy, payer, shop, rng, cut):
+    flaky = Client(proxy.address)
+    pending = []
+
+    for send in [lambda: flaky.transfer(payer, shop, 1, wait=False), lambda: flaky.mint(shop, 1, wait=False)]:
+        Cutter(proxy, rng, lambda op, number: cut if (op, number) == ("merge", 0) else None)
+        pending.append(send())
+        assert flaky.call("record", id=record_id(pending[-1]["record"]))["state"] in ("pooled", "committed")
+
+    records = {client.resolve(record) for record in pending}
+    assert records == set(client.history(shop)) and len(records) == 2
 
 
 def test_random_cuts_and_timeouts(shared, client, proxy, payer, shop, rng):

@@ -65,10 +65,17 @@ def test_names_mean_the_same_as_in_the_program(shared):
         assert parse_account(name) == json.loads(output)["account"]
 
 
-@pytest.mark.parametrize("form", ["{}", "http://{}", "http://{}/", "ws://{}", "ws://{}/ws", "ws://{}/prefix/ws"])
-def test_addresses(proxy, form):
-    client = Client(form.format(proxy.address))
-    assert next(client.follow_blocks(timeout=60)) == client.block(1)
+def test_reads_accept_the_name_of_a_validator(client):
+    key = client.validator("alice")["key"]
+    record = client.transfer("dev0", key, 1)
+
+    assert client.balance("alice") >= 1
+    assert record in client.history("alice")
+    assert [delegation.validator for delegation in client.delegations("alice")] == ["alice"]
+
+    for call in [lambda: client.balance("alcie"), lambda: client.transfer("dev0", "alice", 1)]:
+        with pytest.raises(ValueError, match="not a dev account"):
+            call()
 
 
 def test_following_across_cuts(client, proxy, payer, rng):

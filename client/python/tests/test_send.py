@@ -1,5 +1,6 @@
 import json
 import pickle
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -63,6 +64,49 @@ def test_equal_payments_through_all_nodes_each_count(shared, client, payer, shop
     shared.mine(2)
     assert set(client.history(shop)) == set(records)
     assert client.balance(shop) == 24
+
+
+def test_sending_without_waiting(solo, shop):
+    client = solo.client
+    pending = [client.transfer("dev0", shop, 300, wait=False) for _ in range(3)]
+    pending += [client.mint(shop, 1, wait=False) for _ in range(2)]
+
+    with pytest.raises(RejectedError, match="has 1000, of which its pending records spend 900"):
+        client.transfer("dev0", shop, 101, wait=False)
+    assert client.height() == 0
+
+    block = client.block(solo.mine(1))
+    records = [client.resolve(json.loads(json.dumps(record))) for record in pending]
+    assert set(records) == set(block.records)
+    assert [record.nonce for record in records] == [0, 1, 2, None, None]
+
+    assert client.transfer("dev0", shop, 100, wait=False)["record"]["nonce"] == 3
+
+
+def test_threads_do_not_compete_for_nonces(solo, shop):
+    attempts = []
+    clients = [solo.client, Client(solo.urls[0])] * 10
+
+    with ThreadPoolExecutor(len(clients)) as pool:
+        list(pool.map(lambda client: client.transfer("dev0", shop, 1, on_pending=attempts.append, wait=False), clients))
+
+    assert [attempt["record"]["nonce"] for attempt in attempts] == list(range(len(clients)))
+
+
+@pytest.mark.parametrize("year", [1960, 2100])
+@pytest.mark.parametrize("is_old_node", [False, True])
+def test_a_wrong_clock(proxy, payer, shop, monkeypatch, year, is_old_node):
+    def hide_time(op, request):
+        response = proxy.forward(request)
+        return response.replace(b'"time":', b'"none":') if op == "status" else response
+
+    if is_old_node:
+        proxy.respond = hide_time
+    monkeypatch.setattr(time, "time_ns", lambda: (year - 1970) * 365 * 86400 * 10**9)
+
+    skewed = Client(proxy.address)
+    records = [skewed.mint(shop, 1), skewed.mint(shop, 1), skewed.transfer(payer, shop, 1)]
+    assert skewed.history(shop) == records[::-1]
 
 
 def test_a_dropped_record_is_canceled(client, payer):

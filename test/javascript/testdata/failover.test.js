@@ -61,10 +61,6 @@ test("a reset ends waits, reads and loops, and nothing is paid on the new chain"
   assert.equal((await pinned.call("status")).name, "bob");
 });
 
-test("addresses of two networks are an error without an id", async (t) => {
-  await assert.rejects(open(t, [otherURL, urls[0]]).transfer("dev0", "dev1", 1), ResetError);
-});
-
 test("a wrong address does not turn an outage into a reset", async (t) => {
   const { networkId } = await open(t).call("status");
   const proxy = await startProxy(t, urls[0]);

@@ -45,7 +45,6 @@ for (const [name, url] of Object.entries(dialects)) {
   });
 }
 
-// The client never goes back in time, so this test comes after all others that send.
 test("a mint with a wrong clock counts once", async (t) => {
   const key = await fundedKey(1, open(t));
   const now = Date.now();

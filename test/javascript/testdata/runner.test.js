@@ -32,9 +32,11 @@ test("a payment waits for the end of a partition", async (t) => {
 
 test("mistakes have clear errors", async (t) => {
   await assert.rejects(startNetwork({ manifest }), /options come second/);
-  await assert.rejects(startNetwork(t, { program: "no-such-posnet" }), /go install/);
+  await assert.rejects(startNetwork(t, { program: "no-such-posnet" }), /install the file posnet-.* PATH/);
   await assert.rejects(startNetwork(t, { manifest: `${manifest}  stak: 1` }), /stak/);
   await assert.rejects(startNetwork(t, { spec: { stak: {} } }), /stak/);
+  await assert.rejects(startNetwork(t, { sample: "stakng" }), /no sample "stakng"/);
+  await assert.rejects(startNetwork(t, { sample: "staking", manifest }), /cannot be combined/);
   await assert.rejects(startNetwork(t, { spec: {}, manifest }), /cannot be combined/);
   await assert.rejects(startNetwork(t, { file: "net.yaml" }), /unknown option "file": use .*files/);
   await assert.rejects(startNetwork(t, { files: "net.yaml" }), /must be an array/);

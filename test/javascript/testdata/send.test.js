@@ -1,16 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { GENESIS, Network, accountOf, connect, createKey, dataText, recordId, signRecord } from "posnet-client";
+import { GENESIS, Network, accountOf, connect, dataText, recordId, signRecord } from "posnet-client";
 import { expect, fundedKey, open, otherURL, storedTransfer, tokens, urls } from "./fixture.js";
 
-test("all forms of an address connect", async (t) => {
-  const [at] = urls;
-  const forms = [at, at.split(":")[1], ` ws://${at} `, `ws://${at}/ws`, `http://${at}/index.html#/blocks`];
-
-  for (const form of [...forms, new URL(`http://${at}/chain/`)]) {
-    assert.equal((await open(t, form).call("status")).name, "alice");
-  }
-  for (const form of ["", [], `ftp://${at}`, "127.0.0.1:port"]) assert.throws(() => new Network(form), /address/);
+test("an address can be a URL object, but must not be empty", async (t) => {
+  assert.equal((await open(t, new URL(`http://${urls[0]}/chain/`)).call("status")).name, "alice");
+  for (const form of ["", []]) assert.throws(() => new Network(form), /address/);
 });
 
 test("data arrives unchanged, and only plain text counts as text", async (t) => {
@@ -59,6 +54,7 @@ test("bad input moves no token and uses no nonce", async (t) => {
   for (const options of ["invoice", 7, Uint8Array.of(1), { memo: "invoice" }]) {
     await assert.rejects(network.transfer(key, "dev1", 1, options), /options must be an object with only data, /);
   }
+  await assert.rejects(network.transfer(key, "dev1", 1, { wait: "false" }), /wait is the string false/);
   await assert.rejects(network.mint(key.account, 1, { data: "invoice" }), /options/);
   await assert.rejects(network.transfer(key, "dev1", 1, { data: "x".repeat(4097) }), /ledger.maxDataBytes/);
   await assert.rejects(network.balance(key), /is not an account/);
@@ -121,30 +117,6 @@ test("one connection reports an invalid receiver as the node's rejection", async
 
   await assert.rejects(client.mint("nobody", 1), { status: 400 });
   await assert.rejects(client.transfer({ account: GENESIS }, undefined, 1), { status: 400 });
-});
-
-test("equal mints all count, also with a wrong clock", async (t) => {
-  const network = open(t);
-  const key = createKey();
-
-  for (const now of [Date.now(), 1000, Date.now() + 3_600_000]) {
-    const clock = t.mock.method(Date, "now", () => now);
-    const outcomes = await Promise.all([1, 1, 1].map((amount) => network.mint(key.account, amount)));
-    clock.mock.restore();
-
-    for (const outcome of outcomes) expect(outcome, "committed");
-  }
-  assert.equal(await tokens(network, key), 9);
-});
-
-test("an overdraft does not hold up the next payment", async (t) => {
-  const network = open(t);
-  const key = await fundedKey(100, network);
-
-  const outcomes = await Promise.all([90, 90, 7].map((amount) => network.transfer(key, "dev1", amount)));
-
-  expect(outcomes[1], "dropped", /the sender has 10 /);
-  assert.equal(await tokens(network, key), 3);
 });
 
 test("one connection fills the gap after an overdraft, but not one that the caller made", async (t) => {

@@ -3,6 +3,8 @@
 client = posnet.Client("localhost:9000")
 client.transfer("dev0", "dev1", 50)
 print(client.balance("dev1"))
+
+PYTEST_DONT_REWRITE: pytest would warn if a notebook has imported this package before it runs tests.
 """
 
 from ._accounts import Key, parse_account
@@ -17,7 +19,7 @@ from ._errors import (
     UnknownOutcomeError,
     UnreachableError,
 )
-from ._results import Block, Delegation, Event, Record
+from ._results import Block, Delegation, Event, Record, Unbonding, WeightChange
 
 __all__ = [
     "Block",
@@ -32,7 +34,9 @@ __all__ = [
     "Record",
     "RejectedError",
     "ResetError",
+    "Unbonding",
     "UnknownOutcomeError",
     "UnreachableError",
+    "WeightChange",
     "parse_account",
 ]

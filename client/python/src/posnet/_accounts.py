@@ -53,6 +53,12 @@ class Key:
         # An attribute of this type could not be pickled for another process.
         return Ed25519PrivateKey.from_private_bytes(bytes.fromhex(self.secret))
 
+    def __eq__(self, other: object) -> bool:
+        return self.account == other.account if isinstance(other, Key) else NotImplemented
+
+    def __hash__(self) -> int:
+        return hash(self.account)
+
     def __repr__(self) -> str:
         return f"<Key of {self.account}>"
 

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import operator
 import os
 from collections.abc import Iterator, Sequence
 from itertools import islice
-from typing import Any, Literal
+from typing import Any, Literal, SupportsIndex, overload
 
 from ._accounts import GENESIS, Key, parse_account, parse_key
+from ._address import Address
 from ._errors import NotFoundError, NotYetError, RejectedError
-from ._node import Node, describe_progress, retry
-from ._pages import read_events, read_history
+from ._node import HealthyNode, Node, describe_progress, retry
+from ._pages import complete_record, read_events, read_history
 from ._records import MAX_INTEGER
 from ._results import JSON, Block, Delegation, Event, Record, parse_block, parse_delegation, parse_event, parse_record
 from ._submission import OnPending, Submission
@@ -18,36 +20,70 @@ from ._submission import OnPending, Submission
 # Seconds, as in the other clients: enough for the restart of a node.
 DEFAULT_TIMEOUT = 60
 
+# The height and the index of a record or an event.
+Position = tuple[SupportsIndex, SupportsIndex]
+
 
 class Client:
-    """A client of one node. All methods block, and threads can share it.
+    """A client of a network. All methods block. Threads can share it, and it can be pickled for other processes.
 
-    The default address is POSNET_URL, or else 127.0.0.1:9000. The node must respond now. Later, each call retries
-    for `timeout` seconds. With `network_id`, a node of any other chain is a ResetError.
+    The default address is POSNET_URL, or else 127.0.0.1:9000. With a list of addresses, the client leaves a node that
+    stops or is cut off. A node must respond now. Later, each call retries for `timeout` seconds. With `network_id`, a
+    node of any other chain is a ResetError.
     """
 
-    def __init__(self, address: str | Node = "", *, network_id: str = "", timeout: float = DEFAULT_TIMEOUT) -> None:
-        address = address or os.environ.get("POSNET_URL") or "127.0.0.1:9000"
+    def __init__(
+        self, address: str | Sequence[str] | Node = "", *, network_id: str = "", timeout: float = DEFAULT_TIMEOUT
+    ) -> None:
+        __tracebackhide__ = True  # pytest would print the address with its password
 
         self.timeout = timeout
-        self._node = address if isinstance(address, Node) else Node(address, network_id)
+        self._node = address if isinstance(address, Node) else _create_node(address, network_id)
         self.network_id: str = self._node.status()["networkId"]
+
+    def __repr__(self) -> str:
+        return f"<Client of {self._node.address}>"
 
     # Sending
 
+    @overload
     def transfer(
         self,
         key: Key | str,
         receiver: Key | str,
-        amount: int,
+        amount: SupportsIndex,
+        data: str | bytes = ...,
+        *,
+        on_pending: OnPending | None = ...,
+        wait: Literal[True] = ...,
+    ) -> Record: ...
+    @overload
+    def transfer(
+        self,
+        key: Key | str,
+        receiver: Key | str,
+        amount: SupportsIndex,
+        data: str | bytes = ...,
+        *,
+        on_pending: OnPending | None = ...,
+        wait: Literal[False],
+    ) -> JSON: ...
+    def transfer(
+        self,
+        key: Key | str,
+        receiver: Key | str,
+        amount: SupportsIndex,
         data: str | bytes = b"",
         *,
         on_pending: OnPending | None = None,
-    ) -> Record:
+        wait: bool = True,
+    ) -> Record | JSON:
         """Pays at most once, and returns the record when it is final.
 
         After UnknownOutcomeError, call resolve. After any other PosnetError, nothing was paid. To survive a crash,
         store the argument of `on_pending` for resolve: it runs before the record or a replacement is sent.
+
+        With `wait=False`, it returns the pending record once the node has it. Pass that to resolve to wait later.
         """
         if not isinstance(data, (str, bytes, bytearray)):
             raise TypeError(f"data is {data!r}: it must be a string or bytes")
@@ -57,42 +93,117 @@ class Client:
         if data:
             record["data"] = (data.encode() if isinstance(data, str) else data).hex()
 
-        return self._send(parse_key(key), record, on_pending)
+        return self._send(parse_key(key), record, on_pending, wait)
 
-    def mint(self, receiver: Key | str, amount: int, *, on_pending: OnPending | None = None) -> Record:
+    @overload
+    def mint(
+        self,
+        receiver: Key | str,
+        amount: SupportsIndex,
+        *,
+        on_pending: OnPending | None = ...,
+        wait: Literal[True] = ...,
+    ) -> Record: ...
+    @overload
+    def mint(
+        self, receiver: Key | str, amount: SupportsIndex, *, on_pending: OnPending | None = ..., wait: Literal[False]
+    ) -> JSON: ...
+    def mint(
+        self, receiver: Key | str, amount: SupportsIndex, *, on_pending: OnPending | None = None, wait: bool = True
+    ) -> Record | JSON:
         """Requests tokens from the faucet, and waits as transfer does."""
         record = {"receiver": parse_account(receiver), "amount": check_integer("amount", amount)}
-        return self._send(None, record, on_pending)
+        return self._send(None, record, on_pending, wait)
 
-    def delegate(self, key: Key | str, validator: str, amount: int, *, on_pending: OnPending | None = None) -> Record:
+    @overload
+    def delegate(
+        self,
+        key: Key | str,
+        validator: str,
+        amount: SupportsIndex,
+        *,
+        on_pending: OnPending | None = ...,
+        wait: Literal[True] = ...,
+    ) -> Record: ...
+    @overload
+    def delegate(
+        self,
+        key: Key | str,
+        validator: str,
+        amount: SupportsIndex,
+        *,
+        on_pending: OnPending | None = ...,
+        wait: Literal[False],
+    ) -> JSON: ...
+    def delegate(
+        self,
+        key: Key | str,
+        validator: str,
+        amount: SupportsIndex,
+        *,
+        on_pending: OnPending | None = None,
+        wait: bool = True,
+    ) -> Record | JSON:
         """Bonds tokens to the validator with this name or key at the end of the epoch. It waits as transfer does."""
         record = {"type": "delegate", "amount": check_integer("amount", amount)}
         record["validator"] = self.validator(validator)["key"]
 
-        return self._send(parse_key(key), record, on_pending)
+        return self._send(parse_key(key), record, on_pending, wait)
 
+    @overload
     def undelegate(
-        self, key: Key | str, validator: str, amount: int | Literal["all"], *, on_pending: OnPending | None = None
-    ) -> Record:
+        self,
+        key: Key | str,
+        validator: str,
+        amount: SupportsIndex | Literal["all"],
+        *,
+        on_pending: OnPending | None = ...,
+        wait: Literal[True] = ...,
+    ) -> Record: ...
+    @overload
+    def undelegate(
+        self,
+        key: Key | str,
+        validator: str,
+        amount: SupportsIndex | Literal["all"],
+        *,
+        on_pending: OnPending | None = ...,
+        wait: Literal[False],
+    ) -> JSON: ...
+    def undelegate(
+        self,
+        key: Key | str,
+        validator: str,
+        amount: SupportsIndex | Literal["all"],
+        *,
+        on_pending: OnPending | None = None,
+        wait: bool = True,
+    ) -> Record | JSON:
         """Starts to unbond tokens. It waits for the record as transfer does, but not for the payout."""
-        share = {"all": True} if amount == "all" else {"amount": check_integer("amount", amount)}
+        is_all = isinstance(amount, str) and amount == "all"  # numpy compares its numbers with strings in other ways
+        share = {"all": True} if is_all else {"amount": check_integer("amount", amount)}
         record = {"type": "undelegate", "validator": self.validator(validator)["key"], **share}
 
-        return self._send(parse_key(key), record, on_pending)
+        return self._send(parse_key(key), record, on_pending, wait)
 
     def resolve(self, pending: JSON, key: Key | str | None = None) -> Record:
-        """Continues to wait for a record with an unknown outcome, and sends it if the node lacks it.
+        """Waits until a pending record is final, and sends it if the node lacks it.
 
         It is safe to repeat. It needs the sender's key only to cancel a record that the node has dropped.
         """
         if not isinstance(pending, dict) or not pending.keys() >= {"networkId", "height", "record"}:
-            raise TypeError("nothing to resolve: pass UnknownOutcomeError.pending, or the argument of on_pending")
+            raise TypeError(
+                "nothing to resolve: pass the result of a call with wait=False, "
+                "UnknownOutcomeError.pending, or the argument of on_pending"
+            )
 
         return Submission(self._node, parse_key(key) if key else None).resolve(pending, self.timeout)
 
-    def _send(self, key: Key | None, record: JSON, on_pending: OnPending | None) -> Record:
-        sender = key.account if key else GENESIS
-        return Submission(self._node, key, on_pending).send({"sender": sender, **record}, self.timeout)
+    def _send(self, key: Key | None, record: JSON, on_pending: OnPending | None, wait: bool) -> Record | JSON:
+        template = {"sender": key.account if key else GENESIS, **record}
+        submission = Submission(self._node, key, on_pending)
+
+        return submission.send(template, self.timeout) if wait else submission.submit(template, self.timeout)
 
     # Reading
 
@@ -118,11 +229,13 @@ class Client:
 
     def balance(self, account: Key | str) -> int:
         """Returns the tokens that an account can spend."""
-        return int(self.call("balance", account=parse_account(account))["balance"])
+        return int(self.call("balance", account=self._find_account(account))["balance"])
 
-    def block(self, height: int) -> Block:
+    def block(self, height: SupportsIndex) -> Block:
         """Returns a block, or raises NotYetError. The first has height 1."""
-        self._require_height(check_integer("height", height), self.status())
+        height = check_integer("height", height)
+        self._require_height(height, self.status())
+
         return parse_block(self.call("block", height=height, ids=True, times=True))
 
     def record(self, record_id: str) -> Record:
@@ -139,12 +252,14 @@ class Client:
         if found["state"] == "dropped":
             raise NotFoundError("NotFound", f"this node has dropped record {record_id}: {found['reason']}")
 
-        return parse_record(found)
+        return complete_record(self.call, found)
 
-    def history(self, account: Key | str, *, start: int = 1, limit: int | None = None) -> list[Record]:
+    def history(self, account: Key | str, *, start: SupportsIndex = 1, limit: int | None = None) -> list[Record]:
         """Returns the records of an account since the height `start`, the newest first."""
-        self._require_height(check_integer("start", start) - 1, self.status())
-        return list(islice(read_history(self.call, parse_account(account), start), limit))
+        start = check_integer("start", start)
+        self._require_height(start - 1, self.status())
+
+        return list(islice(read_history(self.call, self._find_account(account), start), limit))
 
     def validator(self, name_or_key: str) -> JSON:
         """Returns a validator's entry in the operation staking, or without staking in validators."""
@@ -158,9 +273,19 @@ class Client:
 
         return min(matches, key=lambda v: v.get("state") == "removed")  # a new validator can reuse a name
 
+    def _find_account(self, account: Key | str) -> str:
+        """Also accepts the name of a validator. Payments do not, because the node could then redirect them."""
+        try:
+            return parse_account(account)
+        except ValueError as error:
+            try:
+                return str(self.validator(str(account))["key"])
+            except NotFoundError:
+                raise ValueError(f"{error}; no validator has that name either") from None
+
     def delegations(self, account: Key | str) -> list[Delegation]:
         """Returns an entry for each validator with which the account has tokens."""
-        response = self.call("delegations", account=parse_account(account))
+        response = self.call("delegations", account=self._find_account(account))
         return [parse_delegation(entry) for entry in response["delegations"]]
 
     def events(
@@ -169,12 +294,14 @@ class Client:
         *,
         validator: str | None = None,
         account: Key | str | None = None,
-        start: int = 1,
-        end: int | None = None,
+        start: SupportsIndex = 1,
+        end: SupportsIndex | None = None,
     ) -> list[Event]:
         """Returns the matching events from the height `start` up to and including `end`, the oldest first."""
-        query = {**self._event_query(kinds, validator, account), "from": check_integer("start", start), "to": end}
-        self._require_height(start - 1 if end is None else check_integer("end", end, start), self.status())
+        start = check_integer("start", start)
+        end = None if end is None else check_integer("end", end, start)
+        query = {**self._event_query(kinds, validator, account), "from": start, "to": end}
+        self._require_height(end or start - 1, self.status())
 
         return list(read_events(self.call, query))
 
@@ -190,7 +317,7 @@ class Client:
         if kinds is not None:
             query["kinds"] = [kinds] if isinstance(kinds, str) else list(kinds)
         if account is not None:
-            query["account"] = parse_account(account)
+            query["account"] = self._find_account(account)
 
         return query
 
@@ -200,12 +327,12 @@ class Client:
 
     # Following
 
-    def wait_height(self, height: int, *, timeout: float = DEFAULT_TIMEOUT) -> None:
+    def wait_height(self, height: SupportsIndex, *, timeout: float = DEFAULT_TIMEOUT) -> None:
         """Waits until the chain has this block."""
-        check_integer("height", height, 0)
-        retry(lambda: self._require_height(height, self._node.status()), timeout)
+        wanted = check_integer("height", height, 0)
+        retry(lambda: self._require_height(wanted, self._node.status()), timeout)
 
-    def follow_blocks(self, *, start: int = 1, timeout: float | None = None) -> Iterator[Block]:
+    def follow_blocks(self, *, start: SupportsIndex = 1, timeout: float | None = None) -> Iterator[Block]:
         """Yields each block since the height `start`, once and in order, also across lost connections.
 
         It waits for new blocks forever, or raises an error after `timeout` seconds without one.
@@ -216,12 +343,12 @@ class Client:
         self,
         account: Key | str | None = None,
         *,
-        start: int = 1,
-        after: tuple[int, int] | None = None,
+        start: SupportsIndex = 1,
+        after: Position | None = None,
         timeout: float | None = None,
     ) -> Iterator[Record]:
         """Yields records as follow_blocks does. To resume, pass height and index of the last one as `after`."""
-        query = {} if account is None else {"account": parse_account(account)}
+        query = {} if account is None else {"account": self._find_account(account)}
         return map(parse_record, self._follow("records", query, start, after, timeout))
 
     def follow_events(
@@ -230,8 +357,8 @@ class Client:
         *,
         validator: str | None = None,
         account: Key | str | None = None,
-        start: int = 1,
-        after: tuple[int, int] | None = None,
+        start: SupportsIndex = 1,
+        after: Position | None = None,
         timeout: float | None = None,
     ) -> Iterator[Event]:
         """Yields the matching events as follow_records does."""
@@ -239,7 +366,7 @@ class Client:
         return map(parse_event, self._follow("events", query, start, after, timeout))
 
     def _follow(
-        self, topic: str, query: JSON, start: int, after: tuple[int, int] | None, timeout: float | None
+        self, topic: str, query: JSON, start: SupportsIndex, after: Position | None, timeout: float | None
     ) -> Iterator[JSON]:
         from ._stream import Stream  # only now, so that examples/python/send.py runs without websockets
 
@@ -248,17 +375,36 @@ class Client:
 
         position = (check_integer("start", start), 0)
         if after is not None:
-            height, index = after
+            height, index = map(int, after)
             self._require_height(height, self.status())  # a position from before a reset would skip items
             position = max(position, (height, index + 1))
 
         return Stream(self._node, topic, query, position, timeout).items()
 
 
-def check_integer(name: str, value: object, minimum: int = 1) -> int:
-    if not isinstance(value, int) or isinstance(value, bool):
-        raise TypeError(f"{name} is {value!r}: it must be an integer")
-    if not minimum <= value <= MAX_INTEGER:
-        raise ValueError(f"{name} is {value}: it must be from {minimum} to {MAX_INTEGER}")
+def _create_node(address: str | Sequence[str], network_id: str) -> Node:
+    __tracebackhide__ = True
 
-    return value
+    if not isinstance(address, (list, tuple)):
+        return Node(Address(address or os.environ.get("POSNET_URL") or "127.0.0.1:9000"), network_id)
+    if not address:
+        raise ValueError("the list of addresses is empty: pass at least one")
+
+    node = HealthyNode(list(map(Address, address)), network_id)
+    if len(address) > 1:
+        node.require_one_network()
+
+    return node
+
+
+def check_integer(name: str, value: object, minimum: int = 1) -> int:
+    """Returns a plain int, also for the integers of other libraries, such as numpy."""
+    is_bool = type(value).__name__ in ("bool", "bool_")  # that of numpy 1 can serve as an index
+    if is_bool or not isinstance(value, SupportsIndex):
+        raise TypeError(f"{name} is {value!r}: it must be an integer")
+
+    number = operator.index(value)
+    if not minimum <= number <= MAX_INTEGER:
+        raise ValueError(f"{name} is {number}: it must be from {minimum} to {MAX_INTEGER}")
+
+    return number

@@ -3,21 +3,28 @@
 from __future__ import annotations
 
 import json
-import re
+import numbers
+import operator
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from http.client import HTTPException, responses
 from typing import Any, TypeVar
 from urllib.error import HTTPError
-from urllib.parse import urlsplit
-from urllib.request import ProxyHandler, build_opener
+from urllib.request import OpenerDirector, ProxyHandler, Request, build_opener
 
+from ._address import Address
+from ._clock import monotonic
 from ._errors import TEMPORARY, NotFoundError, NotYetError, RejectedError, ResetError, UnreachableError
+from ._process_local import ProcessLocal
 from ._results import JSON
 
 # Seconds of silence that fail a request. A node may wait five seconds for a block before it responds.
 REQUEST_TIMEOUT = 10
+
+# Seconds that a new client waits for each node of a list. A slower one is checked when the client selects it.
+_PROBE_TIMEOUT = 2
 
 # Seconds between attempts. The delay doubles, because most blocks take milliseconds, and an outage takes long.
 _MIN_DELAY = 0.005
@@ -25,19 +32,24 @@ MAX_DELAY = 0.2
 
 _TAKES_MIN_HEIGHT = {"balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking"}
 
+_height_lock = ProcessLocal(threading.Lock)
+
 T = TypeVar("T")
 
 
 class Node:
     """The address of a node, and what the client has seen there: the id of the network, and its highest block."""
 
-    def __init__(self, address: str, network_id: str = "") -> None:
-        self.url = http_url(address)
+    def __init__(self, address: Address, network_id: str = "") -> None:
+        self.address = address
         self.network_id = network_id.lower()
         self.height = 0
 
-        self._height_lock = threading.Lock()
-        self._opener = build_opener(ProxyHandler({} if is_local(self.url) else None))
+        self._openers: dict[bool, OpenerDirector] = {}  # by Address.is_local; each loads the host's certificates
+
+    def __getstate__(self) -> dict[str, object]:
+        """Leaves out what cannot be pickled for another process."""
+        return {**vars(self), "_openers": {}}
 
     def status(self) -> JSON:
         """Returns the status, unless the node has another chain. Each attempt of a call begins with it."""
@@ -52,12 +64,13 @@ class Node:
         if network_id != self.network_id:
             raise ResetError(
                 "Reset",
-                f"{self.url} has the network {network_id}, not {self.network_id}: after a reset, create a new Client",
+                f"{self.address} has the network {network_id}, not {self.network_id}: "
+                "after a reset, create a new Client",
             )
 
     def observe(self, height: int) -> None:
         """Makes all later reads see this block, also if a load balancer sends them to another node."""
-        with self._height_lock:
+        with _height_lock.get():
             self.height = max(self.height, height)
 
     def request(self, op: str, /, **args: Any) -> JSON:
@@ -65,48 +78,97 @@ class Node:
         if op in _TAKES_MIN_HEIGHT and self.height:
             args.setdefault("minHeight", self.height)
 
-        response = self._post(self.url, encode_request(op, args))
+        response = self._post(self.address, encode_request(op, args))
         self.observe(response.get("head", 0))
 
         return response
 
-    def _post(self, url: str, request: str) -> JSON:
+    def _post(self, address: Address, body: str, timeout: float = REQUEST_TIMEOUT) -> JSON:
+        request = Request(address.http_url, body.encode())
+        for name, value in address.headers.items():
+            request.add_unredirected_header(name, value)  # another host must not receive the password
+
         try:
             try:
-                reply = self._opener.open(url, request.encode(), REQUEST_TIMEOUT)
+                reply = self._opener(address.is_local).open(request, timeout=timeout)
             except HTTPError as error:
                 reply = error  # the body has the reason
 
             with reply:
-                return parse_response(url, reply.read())
+                return parse_response(address, reply.read(), reply.status)
         except (OSError, HTTPException) as error:
             cause = getattr(error, "reason", error)
-            raise UnreachableError("Unreachable", f"no response from {url}: {cause}; is the network up?") from None
+            raise UnreachableError("Unreachable", f"no response from {address}: {cause}; is the network up?") from None
+
+    def _opener(self, is_local: bool) -> OpenerDirector:
+        if is_local not in self._openers:
+            self._openers[is_local] = build_opener(ProxyHandler({} if is_local else None))
+
+        return self._openers[is_local]
 
 
-def http_url(address: str) -> str:
-    parts = urlsplit(re.sub("^ws", "http", address) if "://" in address else "http://" + address)
-    if parts.scheme not in ("http", "https") or not parts.hostname or "," in address:
-        raise ValueError(f"the address is {address!r}: use HOST:PORT or the URL of one node")
+class HealthyNode(Node):
+    """Selects a node that is up and has a quorum, if there is one, so that any validator can stop or be cut off."""
 
-    return parts._replace(path=re.sub("/ws$", "/", parts.path)).geturl()
+    def __init__(self, addresses: Sequence[Address], network_id: str = "") -> None:
+        super().__init__(addresses[0], network_id)
+        self._addresses = addresses
 
+    def status(self) -> JSON:
+        with suppress(*TEMPORARY):
+            status = super().status()
+            if status["ready"] and "halt" not in status and status["height"] >= self.height:
+                return status
 
-def is_local(url: str) -> bool:
-    """Reports whether a URL is on this host, which a proxy in the environment could not reach."""
-    return urlsplit(url).hostname in ("localhost", "127.0.0.1", "::1")
+        self.address = max(self._addresses, key=self._rank)
+        return super().status()
+
+    def require_one_network(self) -> None:
+        """Fails if the nodes have different chains, because chance would then select that of a payment."""
+        found: dict[str, Address] = {}
+        for address in self._addresses:
+            with suppress(*TEMPORARY):
+                found[self._post(address, encode_request("status", {}), _PROBE_TIMEOUT)["networkId"]] = address
+
+        if len(found) > 1:
+            nodes = " and ".join(map(str, found.values()))
+            raise ResetError("Reset", f"{nodes} have different networks: list only the nodes of one")
+
+    def _rank(self, address: Address) -> tuple[bool, int]:
+        try:
+            status = self._post(address, encode_request("status", {}))
+        except TEMPORARY:
+            return False, -1
+
+        return status["ready"] and "halt" not in status, status["height"]
 
 
 def encode_request(op: str, args: JSON) -> str:
-    return json.dumps({"op": op, "args": {name: value for name, value in args.items() if value is not None}})
+    return encode_json({"op": op, "args": {name: value for name, value in args.items() if value is not None}})
 
 
-def parse_response(url: str, text: str | bytes) -> JSON:
+def encode_json(value: object) -> str:
+    """Also encodes the numbers of other libraries, such as numpy."""
+
+    def convert(number: Any) -> float:
+        if hasattr(number, "__index__"):
+            return operator.index(number)
+        if isinstance(number, numbers.Real):
+            return float(number)
+        raise TypeError(f"{number!r} cannot be written as JSON: use a string, a number, a bool, a list or a dict")
+
+    return json.dumps(value, default=convert)
+
+
+def parse_response(address: Address, text: str | bytes, http_status: int = 200) -> JSON:
+    __tracebackhide__ = True  # neither pytest nor the error may quote the text, in which a gateway can repeat secrets
+
     try:
         reply = json.loads(text)
         status, message = int(reply["status"]), reply["error"]
     except (ValueError, KeyError, TypeError):
-        raise UnreachableError("Unreachable", f"{url} does not respond like a posnet node: {text[:80]!r}") from None
+        hint = _explain_http_status(http_status)
+        raise UnreachableError("Unreachable", f"{address} does not respond like a posnet node: {hint}") from None
 
     if status < 300:
         return reply.get("response") or {}
@@ -119,16 +181,29 @@ def parse_response(url: str, text: str | bytes) -> JSON:
     raise RejectedError(reason, message)
 
 
+def _explain_http_status(status: int) -> str:
+    if status == 401:
+        hint = "a gateway requires valid credentials, as in https://USER:PASSWORD@HOST"
+    elif status == 407:
+        hint = "the proxy requires valid credentials in HTTP_PROXY or HTTPS_PROXY"
+    elif status in (403, 429) or status >= 500:
+        hint = "a gateway or proxy responded instead of the node"
+    else:
+        hint = "check the port and the path"
+
+    return f"HTTP status {status}: {hint}"
+
+
 def retry(attempt: Callable[[], T], timeout: float) -> T:
     """Repeats an attempt after temporary errors. At the timeout, it raises the last one."""
-    deadline = time.monotonic() + timeout
+    deadline = monotonic() + float(timeout)
     delay = _MIN_DELAY
 
     while True:
         try:
             return attempt()
         except TEMPORARY:
-            if time.monotonic() >= deadline:
+            if monotonic() >= deadline:
                 raise
 
         time.sleep(delay)

@@ -1,4 +1,4 @@
-"""Reads the node's index page by page."""
+"""Reads results that take several requests, such as the pages of the node's index."""
 
 from collections.abc import Callable, Iterator
 
@@ -9,6 +9,12 @@ from ._results import JSON, Event, Record, parse_event, parse_record
 _PAGE_SIZE = 100
 
 Request = Callable[..., JSON]
+
+
+def complete_record(request: Request, found: JSON) -> Record:
+    """Parses a committed result of the operation record, which lacks the time of the block."""
+    block = request("block", height=found["height"], items=False)
+    return parse_record({**found, "time": block["timestamp"]})
 
 
 def read_history(request: Request, account: str, start: int) -> Iterator[Record]:

@@ -1,4 +1,4 @@
-"""The pytest plugin, which pyproject.toml registers."""
+"""The pytest plugin, which pyproject.toml registers. Each run of pytest loads it, so it uses no recent feature."""
 
 from __future__ import annotations
 
@@ -8,9 +8,7 @@ from typing import Any
 import pytest
 
 from ._errors import PosnetError
-from .testing import Network
-
-_NETWORKS = pytest.StashKey[list[Network]]()
+from .testing import Network, _open_networks
 
 
 @pytest.fixture
@@ -20,7 +18,6 @@ def start_network(request: pytest.FixtureRequest) -> Callable[..., Network]:
     def start(**options: Any) -> Network:
         network = Network(**options)
         request.addfinalizer(network.close)
-        request.node.stash.setdefault(_NETWORKS, []).append(network)
 
         return network
 
@@ -28,15 +25,16 @@ def start_network(request: pytest.FixtureRequest) -> Callable[..., Network]:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
-    """Adds the logs of its networks to the report of a failed test."""
+def pytest_runtest_makereport() -> Generator[None, Any, None]:
+    """Adds the logs of all running networks to the report of a failed test. It may have used any that tests share."""
     report = (yield).get_result()
+    if not report.failed:
+        return
 
-    for network in item.stash.get(_NETWORKS, []):
-        if report.failed and not network.is_attached and not network.is_closed:
-            try:
-                logs = network.logs()
-            except PosnetError as error:
-                logs = str(error)
+    for network in [network for network in _open_networks if not network.is_attached]:
+        try:
+            logs = network.logs()
+        except (PosnetError, ValueError) as error:  # another thread can close it
+            logs = str(error)
 
-            report.sections.append(("the last lines of the network's logs", logs))
+        report.sections.append(("the last lines of the network's logs", logs))

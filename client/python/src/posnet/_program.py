@@ -4,24 +4,38 @@ from __future__ import annotations
 
 import json
 import os
-import queue
 import shutil
 import subprocess
+import sys
 import threading
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from subprocess import DEVNULL, PIPE
+from typing import Any
 
+from ._bundled import find_bundled_program
+from ._clock import monotonic
 from ._errors import PosnetError
 from ._results import JSON
 
 # Seconds that posnet up gets to stop its validators before it is killed. They end with it.
 _STOP_TIMEOUT = 15
 
-_INSTALL_HINT = (
-    'put it into the PATH, for example with "go install github.com/posnet/posnet/cmd/posnet@latest", or set program'
-)
+# Seconds between two checks whether it has ended.
+_POLL_INTERVAL = 0.01
+
+_INSTALL_HINT = "install the wheel for your platform, put a current posnet into the PATH, or set program"
+
+# A notebook or a terminal interrupts the whole process group. Python can survive that, so its network must, too.
+if sys.platform == "win32":
+    _OWN_GROUP: dict[str, Any] = {"creationflags": subprocess.CREATE_NEW_PROCESS_GROUP}
+else:
+    _OWN_GROUP: dict[str, Any] = {"start_new_session": True}
+
+# Each posnet up that this process runs.
+_running: set[subprocess.Popen[str]] = set()
 
 
 class Program:
@@ -29,6 +43,9 @@ class Program:
 
     def __init__(self, name: str, directory: Path | None = None) -> None:
         found = shutil.which(name)
+        if not found and name == "posnet":
+            found = find_bundled_program()
+
         self._path = os.path.abspath(found) if found else name
         self._directory = directory or Path.cwd()
         self._env = dict(os.environ)
@@ -53,18 +70,23 @@ class Program:
         args = ["up", "--tethered", *ports, *(f"--filename={file}" for file in files)]
         log = self._directory / "up.log"  # an unread pipe would fill
 
-        with log.open("wb") as stderr, self._spawn(args, stdin=PIPE, stderr=stderr.fileno()) as process:
-            try:
-                line = _read_line(process, timeout)
-                if line:
-                    yield json.loads(line)
-            finally:
+        with log.open("wb") as stderr:
+            process = self._spawn(args, stdin=PIPE, stderr=stderr.fileno(), **_OWN_GROUP)
+
+        _running.add(process)
+        try:
+            line = _read_line(process, timeout)
+            if line:
+                yield json.loads(line)
+        finally:
+            if process in _running:  # not in a forked child
+                _running.remove(process)
                 _stop(process)
 
         if process.returncode or not line:
             raise self._failure("up", log.read_text("utf-8", "replace") or f"exit code {process.returncode}")
 
-    def _spawn(self, args: list[str], stdin: int, stderr: int) -> subprocess.Popen[str]:
+    def _spawn(self, args: list[str], stdin: int, stderr: int, **options: Any) -> subprocess.Popen[str]:
         try:
             return subprocess.Popen(
                 [self._path, *args],
@@ -75,6 +97,7 @@ class Program:
                 stderr=stderr,
                 encoding="utf-8",
                 errors="replace",
+                **options,
             )
         except OSError as error:
             raise PosnetError("CommandFailed", f"cannot run the posnet program: {error}: {_INSTALL_HINT}") from None
@@ -91,13 +114,19 @@ def _read_line(process: subprocess.Popen[str], timeout: float) -> str:
     """Reads in a thread, because a pipe has no timeout on Windows."""
     stdout = process.stdout
     assert stdout
-    lines: queue.Queue[str] = queue.Queue()
-    threading.Thread(target=lambda: lines.put(stdout.readline()), daemon=True).start()
+    lines: list[str] = []
 
-    try:
-        return lines.get(timeout=timeout)
-    except queue.Empty:
-        raise PosnetError("CommandFailed", f"the network was not ready within {timeout:g} s") from None
+    def read() -> None:
+        with stdout:
+            lines.append(stdout.readline())
+
+    reader = threading.Thread(target=read, daemon=True)
+    reader.start()
+    reader.join(timeout)
+    if not lines:
+        raise PosnetError("CommandFailed", f"the network was not ready within {timeout:g} s")
+
+    return lines[0]
 
 
 def _stop(process: subprocess.Popen[str]) -> None:
@@ -106,8 +135,25 @@ def _stop(process: subprocess.Popen[str]) -> None:
         process.stdin.write("\n")  # keeps the directory, with the log
 
     if os.name == "posix":
-        process.terminate()  # a forked child of the test keeps the input open
+        process.terminate()  # a child that a C library has forked keeps the input open
 
-    with suppress(subprocess.TimeoutExpired):
-        process.wait(_STOP_TIMEOUT)
-    process.kill()
+    deadline = monotonic() + _STOP_TIMEOUT
+    try:
+        while process.poll() is None and monotonic() < deadline:  # the timeout of wait depends on a real clock
+            time.sleep(_POLL_INTERVAL)
+    finally:
+        process.kill()
+        process.wait()
+
+
+def _disown_networks() -> None:
+    """Runs in a forked child. Its copy of the input would keep a network running after the parent was killed."""
+    while _running:
+        process = _running.pop()
+        process.returncode = 0  # or Popen would warn that it still runs
+        assert process.stdin
+        process.stdin.close()
+
+
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_disown_networks)

@@ -1,9 +1,6 @@
 """Encodes and signs the records that an account can send, as docs/protocol.md specifies."""
 
-import secrets
 import struct
-import threading
-import time
 from hashlib import sha256
 
 from ._accounts import Key
@@ -11,25 +8,6 @@ from ._results import JSON
 
 # The protocol's limit for amounts and heights, so that every JSON library reads them exactly.
 MAX_INTEGER = 2**53 - 1
-
-# Nanoseconds. A random offset separates the records of programs on a host whose clock is coarse.
-_MAX_CLOCK_OFFSET = 10_000_000
-
-
-class _Clock:
-    """Never returns a time twice. Equal payments need different ids, or one record would count as both."""
-
-    def __init__(self) -> None:
-        self._lock = threading.Lock()
-        self._last = 0
-
-    def now(self) -> str:
-        with self._lock:
-            self._last = max(self._last + 1, time.time_ns() - secrets.randbelow(_MAX_CLOCK_OFFSET))
-            return f"{self._last // 10**9}.{self._last % 10**9:09}"  # a float would lose signed digits
-
-
-unique_time = _Clock().now
 
 
 def sign(record: JSON, key: Key, network_id: str) -> JSON:

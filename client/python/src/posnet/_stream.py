@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import json
+import logging
 import math
+import os
 import sys
 import time
 from collections.abc import Generator, Iterator
-from urllib.parse import urlsplit
 
 from websockets.exceptions import WebSocketException
-from websockets.sync.client import ClientConnection, connect
+from websockets.sync.client import connect
+from websockets.sync.connection import Connection
 
+from ._address import Address
+from ._clock import monotonic
 from ._errors import TEMPORARY, NotYetError, UnreachableError
-from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request, is_local, parse_response
+from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request, parse_response
 from ._results import JSON
 
 # Bytes of the largest block in JSON, with room for its frame. The library's default is 1 MiB.
@@ -25,6 +29,9 @@ _CHECK_INTERVAL = 1
 # Seconds to wait for the node's confirmation of a close, which can be behind many unread frames.
 _CLOSE_TIMEOUT = 0.1
 
+# The library would log the password, and a traceback for a lost connection that the stream then restores.
+_SILENT_LOGGER = logging.Logger("posnet.websocket", logging.CRITICAL)
+
 
 class Stream:
     """Yields each item of a topic once and in order. The position is height and index of the next possible item."""
@@ -34,41 +41,44 @@ class Stream:
         self._topic = topic
         self._query = query
         self._position = position
-        self._timeout = math.inf if timeout is None else timeout
+        self._timeout = math.inf if timeout is None else float(timeout)
         self._deadline = math.inf
 
     def items(self) -> Generator[JSON, None, None]:
-        self._deadline = time.monotonic() + self._timeout
+        self._deadline = monotonic() + self._timeout
 
         while True:
             try:
                 yield from self._subscribe()
             except TEMPORARY:
-                if time.monotonic() >= self._deadline:
+                if monotonic() >= self._deadline:
                     raise
 
             time.sleep(MAX_DELAY)
 
     def _subscribe(self) -> Iterator[JSON]:
         self._node.status()
-        url = self._node.url
+        address, pid = self._node.address, os.getpid()
         args = {"topics": [self._topic], "from": self._position[0], **self._query}
         socket = None
 
         try:
-            socket = _connect(url)
+            socket = _connect(address)
             socket.send(encode_request("subscribe", args))
-            self._node.check_network(parse_response(url, socket.recv(REQUEST_TIMEOUT))["networkId"])
+            self._node.check_network(parse_response(address, socket.recv(REQUEST_TIMEOUT))["networkId"])
 
-            while self._node.url == url:  # the network of a test can select another node
+            # The client can select another node, and a forked child needs a connection of its own.
+            while self._node.address is address and os.getpid() == pid:
                 yield from self._receive(socket)
         except (OSError, EOFError, WebSocketException) as error:
-            raise UnreachableError("Unreachable", f"the websocket to {url} failed: {error}") from None
+            raise UnreachableError("Unreachable", f"the websocket to {address} failed: {error}") from None
         finally:
-            if socket and not sys.is_finalizing():  # close would wait for a thread that no longer runs
+            if socket and os.getpid() != pid:
+                socket.socket.close()  # only the child's descriptor: the parent keeps its connection
+            elif socket and not sys.is_finalizing():  # close would wait for a thread that no longer runs
                 socket.close()
 
-    def _receive(self, socket: ClientConnection) -> Iterator[JSON]:
+    def _receive(self, socket: Connection) -> Iterator[JSON]:
         try:
             frame = json.loads(socket.recv(min(_CHECK_INTERVAL, self._timeout)))
         except TimeoutError:
@@ -76,7 +86,7 @@ class Stream:
         else:
             yield from self._advance(frame)
 
-        if time.monotonic() >= self._deadline:
+        if monotonic() >= self._deadline:
             progress = describe_progress(self._node.status())
             raise NotYetError("NotYet", f"no matching {self._topic} within {self._timeout:g} s: {progress}")
 
@@ -93,21 +103,23 @@ class Stream:
             if (height, index) >= self._position:
                 self._position = (height, index + 1)
                 yield item
-                self._deadline = time.monotonic() + self._timeout
+                self._deadline = monotonic() + self._timeout
 
         # Empty frames count, too, so that pruning does not overtake a quiet stream.
         if not body.get("more"):
             self._position = max(self._position, (height + 1, 0))
 
 
-def _connect(url: str) -> ClientConnection:
-    parts = urlsplit(url)
-    parts = parts._replace(scheme=parts.scheme.replace("http", "ws"), path=parts.path.rstrip("/") + "/ws", fragment="")
-
-    return connect(
-        parts.geturl(),
-        proxy=None if is_local(url) else True,
+def _connect(address: Address) -> Connection:
+    connection = connect(
+        address.websocket_url,
+        additional_headers=address.headers,
+        proxy=None if address.is_local else True,
         open_timeout=REQUEST_TIMEOUT,
         close_timeout=_CLOSE_TIMEOUT,
         max_size=_MAX_FRAME_SIZE,
+        logger=_SILENT_LOGGER,
     )
+
+    # websockets 17.1 warns unless the connection is entered. A with statement would also close it in a forked child.
+    return connection.__enter__()

@@ -3,20 +3,27 @@
 from __future__ import annotations
 
 import copy
-import time
 from collections.abc import Callable
+from typing import TypeVar
 
 from ._accounts import Key
+from ._clock import RecordClock, monotonic
 from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
 from ._node import Node, describe_progress, retry
-from ._pages import read_history
-from ._records import record_id, sign, unique_time
-from ._results import JSON, Record, parse_record
+from ._pages import complete_record, read_history
+from ._records import record_id, sign
+from ._results import JSON, Record
+from ._senders import lock_sender
 
 # Seconds that a record waits for a lower nonce, which may be on its way from another node.
 _GAP_TIMEOUT = 1
 
+# How often a mint is repeated with another time. That suffices for an old node whose chain was idle for a day.
+_MAX_TIME_REFUSALS = 24
+
 OnPending = Callable[[JSON], object]
+
+T = TypeVar("T")
 
 
 class Submission:
@@ -35,10 +42,18 @@ class Submission:
         self._pending: JSON = {}  # empty while no node can have the record
         self._drop: DroppedError | None = None  # why the node has dropped it; it is being canceled
         self._gap_since: float | None = None
+        self._status: JSON = {}  # of the node, at the start of this step
+        self._clock = RecordClock()
 
     def send(self, template: JSON, timeout: float) -> Record:
+        """Returns the record when it is final."""
         self._template = template
-        return self._run(timeout)
+        return self._run(self._step_to_block, timeout)
+
+    def submit(self, template: JSON, timeout: float) -> JSON:
+        """Returns the pending record when the node has it."""
+        self._template = template
+        return self._run(self._step_to_pool, timeout)
 
     def resolve(self, pending: JSON, timeout: float) -> Record:
         self._pending = pending
@@ -48,44 +63,90 @@ class Submission:
             message = f"it belongs to the network {pending['networkId']}, not {self._node.network_id}"
             raise UnknownOutcomeError("Reset", message, record_id(self._record), pending)
 
-        return self._run(timeout)
+        return self._run(self._step_to_block, timeout)
 
     @property
     def _record(self) -> JSON:
         record: JSON = self._pending["record"]
         return record
 
-    def _run(self, timeout: float) -> Record:
+    def _run(self, step: Callable[[], T], timeout: float) -> T:
         try:
-            return retry(self._step, timeout)
+            return retry(step, timeout)
         except PosnetError as error:
             if not self._pending:
                 raise
             raise UnknownOutcomeError(error.reason, str(error), record_id(self._record), self._pending) from error
 
-    def _step(self) -> Record:
-        status = self._node.status()
+    def _step_to_block(self) -> Record:
+        self._status = self._node.status()
         if not self._pending:
-            self._submit()
+            self._submit(reserves_tokens=False)
 
         found = self._look_up()
         if found["state"] == "committed":
-            return parse_record(found)
+            return complete_record(self._node.request, found)
 
         if found["state"] == "pooled":
             self._drop = None
             if found.get("reasonCode") == "NonceGap":
                 self._close_gap()
-        elif "nonce" in self._record:
-            self._recover_signed(found)
         else:
-            self._resend(found)
+            self._recover(found)
 
-        raise NotYetError("NotYet", found.get("reason") or f"it waits for a block: {describe_progress(status)}")
+        raise NotYetError("NotYet", found.get("reason") or f"it waits for a block: {describe_progress(self._status)}")
 
-    def _submit(self) -> None:
-        height = self._node.height  # before the nonce is read, so no block up to it has used that nonce
-        record = self._create_record()
+    def _step_to_pool(self) -> JSON:
+        self._status = self._node.status()
+        if not self._pending:
+            self._submit(reserves_tokens=True)
+            return self._pending
+
+        found = self._look_up()
+        if found["state"] in ("pooled", "committed"):
+            return self._pending
+
+        self._recover(found)
+        raise NotYetError("NotYet", found.get("reason") or "the node has not confirmed it")
+
+    def _submit(self, *, reserves_tokens: bool) -> None:
+        if self._key:
+            self._submit_signed(self._key, reserves_tokens)
+        else:
+            self._submit_unsigned()
+
+    def _submit_signed(self, key: Key, reserves_tokens: bool) -> None:
+        cost = 0 if self._template.get("type") == "undelegate" else self._template["amount"]
+
+        with lock_sender(self._node, key.account) as sender:
+            height = self._node.height  # before the nonce is read, so no block up to it has used that nonce
+            account = self._node.request("balance", account=key.account)
+            _check_funds(account, cost, sender.reserved_tokens(account))
+
+            nonce = account["pendingNonce"]
+            if reserves_tokens:
+                sender.pooled_costs[nonce] = cost
+
+            record = {**self._template, "t": self._clock.next_time(self._status), "nonce": nonce}
+            self._merge_new(sign(record, key, self._node.network_id), height)
+
+    def _submit_unsigned(self) -> None:
+        while True:
+            record = {**self._template, "t": self._clock.next_time(self._status)}
+            try:
+                self._merge_new(record, self._node.height)
+                return
+            except RejectedError as error:
+                # Nodes up to 0.2.0 send no reason.
+                is_wrong_time = error.reason == "TimeOutOfRange" or str(error).startswith("pool[0].t ")
+                if not is_wrong_time or self._clock.refusals == _MAX_TIME_REFUSALS:
+                    raise
+
+            self._clock.refusals += 1
+            self._status = self._node.status()
+
+    def _merge_new(self, record: JSON, height: int) -> None:
+        """Sends a record for the first time. No block up to the height can have its nonce."""
         pending = {"networkId": self._node.network_id, "height": height, "record": record}
         if self._on_pending:
             self._on_pending(copy.deepcopy(pending))
@@ -101,23 +162,17 @@ class Submission:
                 raise NotYetError(error.reason, str(error)) from None
             raise
 
-    def _create_record(self) -> JSON:
-        record = {**self._template, "t": unique_time()}
-        if not self._key:
-            return record
-
-        account = self._node.request("balance", account=self._key.account)
-        if record.get("type") != "undelegate" and record["amount"] > account["balance"]:
-            message = f"amount is {record['amount']}: account {self._key.account} has {account['balance']}"
-            raise RejectedError("InsufficientFunds", message)
-
-        return sign({**record, "nonce": account["pendingNonce"]}, self._key, self._node.network_id)
-
     def _look_up(self) -> JSON:
         try:
             return self._node.request("record", id=record_id(self._record), times=True)
         except NotFoundError:
             return {"state": "missing"}
+
+    def _recover(self, found: JSON) -> None:
+        if "nonce" in self._record:
+            self._recover_signed(found)
+        else:
+            self._resend(found)
 
     def _resend(self, found: JSON) -> None:
         """Sends the same bytes again, which count once. It raises DroppedError if this node does not want them."""
@@ -148,7 +203,7 @@ class Submission:
         """Gives the record up if another has its nonce. Its mere absence proves nothing: nodes lag and prune."""
         sender, nonce = self._record["sender"], self._record["nonce"]
         history = read_history(self._node.request, sender, self._pending["height"] + 1)
-        owner = next((r for r in history if r.sender == sender and r.raw.get("nonce") == nonce), None)
+        owner = next((r for r in history if r.sender == sender and r.nonce == nonce), None)
         if not owner or owner.id == record_id(self._record):
             return
 
@@ -164,8 +219,8 @@ class Submission:
 
     def _close_gap(self) -> None:
         """Replaces a lost record with a lower nonce. To sign this one again with that nonce would pay twice."""
-        self._gap_since = self._gap_since or time.monotonic()
-        if not self._key or time.monotonic() - self._gap_since < _GAP_TIMEOUT:
+        self._gap_since = self._gap_since or monotonic()
+        if not self._key or monotonic() - self._gap_since < _GAP_TIMEOUT:
             return
 
         missing = self._node.request("balance", account=self._key.account)["pendingNonce"]
@@ -174,9 +229,25 @@ class Submission:
 
     def _use_nonce(self, key: Key, nonce: int) -> None:
         """Sends a record without an effect. A reading is valid on every network, and needs no tokens."""
-        reading = {"type": "reading", "author": key.account, "bpm": 0, "nonce": nonce, "t": unique_time()}
+        reading = {
+            "type": "reading",
+            "author": key.account,
+            "bpm": 0,
+            "nonce": nonce,
+            "t": self._clock.next_time(self._status),
+        }
         try:
             self._node.request("merge", pool=[sign(reading, key, self._node.network_id)])
         except RejectedError as error:
             if error.reason != "NonceConflict":  # another record serves the purpose
                 raise
+
+
+def _check_funds(account: JSON, cost: int, reserved: int) -> None:
+    if cost <= max(0, account["balance"] - reserved):
+        return
+
+    message = f"amount is {cost}: account {account['account']} has {account['balance']}"
+    if reserved:
+        message += f", of which its pending records spend {reserved}"
+    raise RejectedError("InsufficientFunds", message)

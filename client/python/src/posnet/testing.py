@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import atexit
 import json
+import operator
 import os
-from collections.abc import Sequence
-from contextlib import ExitStack, suppress
+import shutil
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import mkdtemp
+from typing import SupportsIndex
 
 from ._accounts import Key
+from ._address import Address
 from ._client import DEFAULT_TIMEOUT, Client, check_integer
-from ._errors import TEMPORARY, PosnetError
-from ._node import Node, encode_request, http_url, retry
+from ._errors import PosnetError
+from ._node import HealthyNode, encode_json, retry
 from ._program import Program
 from ._results import JSON, Event
 
@@ -25,12 +29,17 @@ _MAX_LOG_LINES = 200
 # The accounts dev0 to dev99.
 _MAX_DEV_ACCOUNTS = 100
 
+# The networks that are not closed yet. The pytest plugin prints their logs, whichever fixture has started them.
+_open_networks: list[Network] = []
+
 
 class Network:
     """Starts a network with free ports and a temporary directory. Use it in a with statement, or call close.
 
-    The default is the network dev. `spec` has settings on top of it; `manifest` (a text) and `files` replace it.
+    `sample` names a network of "posnet init", by default dev, and `spec` has settings on top of it. `manifest` (a text)
+    and `files` replace both.
     With `attach`, it uses the network in POSNET_URLS instead, if that is set. `timeout` limits the start, in seconds.
+    The default `program` is the posnet in the PATH, or else that of this package's platform wheel.
     """
 
     client: Client
@@ -40,6 +49,7 @@ class Network:
     def __init__(
         self,
         *,
+        sample: str | None = None,
         spec: JSON | str | None = None,
         manifest: str | None = None,
         files: Sequence[str | Path] = (),
@@ -49,8 +59,12 @@ class Network:
     ) -> None:
         if isinstance(files, (str, Path)):
             raise TypeError(f"files is {files!r}: it must be a list of paths")
-        if spec is not None and (manifest is not None or files):
-            raise ValueError("spec changes the network dev, so it cannot be combined with manifest or files")
+        has_settings = sample is not None or spec is not None
+        has_manifest = manifest is not None or bool(files)
+        if has_settings and has_manifest:
+            raise ValueError(
+                "sample and spec select a built-in network: they cannot be combined with manifest or files"
+            )
 
         self.is_attached = attach and bool(os.environ.get("POSNET_URLS"))
         self.is_closed = False
@@ -60,28 +74,30 @@ class Network:
                 self._program = Program(os.fspath(program))
                 self._read_environment()
             else:
-                directory = Path(cleanup.enter_context(TemporaryDirectory(prefix="posnet-")))
+                directory = cleanup.enter_context(_temporary_directory())
                 self._program = Program(os.fspath(program), directory)
-                paths = [Path(file).absolute() for file in files] + self._write_manifest(directory, spec, manifest)
-                self._read_description(cleanup.enter_context(self._program.up(paths, timeout)))
+
+                paths = [Path(file).absolute() for file in files]
+                if has_settings:
+                    paths.append(self._write_sample(directory, sample, spec))
+                if manifest is not None:
+                    paths.append(directory / "manifest.yaml")
+                    paths[-1].write_text(manifest, "utf-8")
+
+                self._read_description(cleanup.enter_context(self._program.up(paths, float(timeout))))
 
             self._connect(timeout)
             self._cleanup = cleanup.pop_all()
 
+        _open_networks.append(self)
         atexit.register(self.close)
 
-    def _write_manifest(self, directory: Path, spec: JSON | str | None, manifest: str | None) -> list[Path]:
+    def _write_sample(self, directory: Path, sample: str | None, spec: JSON | str | None) -> Path:
         path = directory / "manifest.yaml"
-        if spec is not None:
-            self._program.run(
-                "init", "dev", "--spec", spec if isinstance(spec, str) else json.dumps(spec), f"-f={path}"
-            )
-        elif manifest is not None:
-            path.write_text(manifest, "utf-8")
-        else:
-            return []
+        settings = [] if spec is None else ["--spec", spec if isinstance(spec, str) else encode_json(spec)]
+        self._program.run("init", *settings, f"-f={path}", "--", "dev" if sample is None else sample)
 
-        return [path]
+        return path
 
     def _read_environment(self) -> None:
         self.urls = os.environ["POSNET_URLS"].split(",")
@@ -94,11 +110,12 @@ class Network:
         self._dev_accounts = description.get("devAccounts", 0)
 
     def _connect(self, timeout: float) -> None:
-        self._node = _HealthyNode(self.urls)
+        self._node = HealthyNode(list(map(Address, self.urls)))
         self.client = retry(lambda: Client(self._node), timeout)
 
-    def account(self, index: int) -> Key:
+    def account(self, index: SupportsIndex) -> Key:
         """Returns the key of a dev account of the manifest."""
+        index = operator.index(index)
         if not 0 <= index < self._dev_accounts:
             raise IndexError(
                 f"there is no account {index}, because the network has {self._dev_accounts} dev accounts: "
@@ -107,16 +124,16 @@ class Network:
 
         return Key.dev(f"dev{index}")
 
-    def mine(self, blocks: int) -> int:
+    def mine(self, blocks: SupportsIndex) -> int:
         """Makes blocks at once, and returns the height when all online nodes have them."""
-        check_integer("blocks", blocks)
+        blocks = check_integer("blocks", blocks)
 
         height: int = json.loads(self._run("mine", "-o", "json", "--", str(blocks)))["height"]
         self._node.observe(height)
 
         return height
 
-    def wait_height(self, height: int, *, timeout: float = DEFAULT_TIMEOUT) -> None:
+    def wait_height(self, height: SupportsIndex, *, timeout: float = DEFAULT_TIMEOUT) -> None:
         """Waits until the chain has this block. It does not mine."""
         self.client.wait_height(height, timeout=timeout)
 
@@ -126,7 +143,7 @@ class Network:
         *,
         validator: str | None = None,
         account: Key | str | None = None,
-        start: int = 1,
+        start: SupportsIndex = 1,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> Event:
         """Returns the first matching event since the height `start`, also a past one. It does not mine."""
@@ -170,7 +187,10 @@ class Network:
         return self._program.run(*args)
 
     def close(self) -> None:
-        """Stops the network and deletes its files. An attached network keeps running."""
+        """Stops the network and deletes its files, unless it is attached or another process has started it."""
+        if self in _open_networks:
+            _open_networks.remove(self)
+
         self.is_closed = True
         atexit.unregister(self.close)
         self._cleanup.close()
@@ -181,27 +201,17 @@ class Network:
     def __exit__(self, *exception: object) -> None:
         self.close()
 
+    def __repr__(self) -> str:
+        state = "closed" if self.is_closed else f"at {self._node.address}"
+        return f"<Network of {', '.join(self.validators) or 'POSNET_URLS'}, {state}>"
 
-class _HealthyNode(Node):
-    """Selects a node that is up and has a quorum, if there is one, so that a test can stop or cut off any validator."""
 
-    def __init__(self, addresses: list[str]) -> None:
-        super().__init__(addresses[0])
-        self._urls = [http_url(address) for address in addresses]
-
-    def status(self) -> JSON:
-        with suppress(*TEMPORARY):
-            status = super().status()
-            if status["ready"] and "halt" not in status and status["height"] >= self.height:
-                return status
-
-        self.url = max(self._urls, key=self._rank)
-        return super().status()
-
-    def _rank(self, url: str) -> tuple[bool, int]:
-        try:
-            status = self._post(url, encode_request("status", {}))
-        except TEMPORARY:
-            return False, -1
-
-        return status["ready"] and "halt" not in status, status["height"]
+@contextmanager
+def _temporary_directory() -> Iterator[Path]:
+    """Unlike TemporaryDirectory, it outlasts the exit of a forked child."""
+    directory, owner = Path(mkdtemp(prefix="posnet-")), os.getpid()
+    try:
+        yield directory
+    finally:
+        if os.getpid() == owner:
+            shutil.rmtree(directory, ignore_errors=True)  # on Windows, a virus scanner can hold a file

@@ -1,0 +1,42 @@
+// Finds the posnet program for testing.js.
+import { accessSync, constants, statSync } from "node:fs";
+import { createRequire } from "node:module";
+import path from "node:path";
+
+const fileName = process.platform === "win32" ? "posnet.exe" : "posnet";
+
+/** The package that contains the program for this host. hack/page/pack.mjs gives it this name. */
+export const platformPackage = `posnet-${process.platform}-${process.arch}`;
+
+/** @param {string} file */
+function isProgram(file) {
+  try {
+    accessSync(file, constants.X_OK);
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
+function findInPath() {
+  // Windows spells it Path, and the variables of a worker thread are case-sensitive.
+  const directories = (process.env.PATH ?? process.env.Path ?? "").split(path.delimiter).filter(Boolean);
+
+  return directories.map((directory) => path.resolve(directory, fileName)).find(isProgram);
+}
+
+function findInPackage() {
+  // A user's bundle in the format CommonJS has no import.meta.url.
+  const importer = import.meta.url ?? path.resolve("package.json");
+
+  try {
+    return createRequire(importer).resolve(`${platformPackage}/${fileName}`);
+  } catch {
+    return undefined; // the package is optional
+  }
+}
+
+/** Returns the posnet in the PATH, or else that of the platform package. Without both, spawn reports the bare name. */
+export function defaultProgram() {
+  return findInPath() ?? findInPackage() ?? "posnet";
+}

@@ -1,0 +1,87 @@
+package clients_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"sync"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+)
+
+// concurrently returns the results of a call and its copies.
+func concurrently(r request, call func() result) []result {
+	results := make([]result, 1+r.Copies)
+
+	var wg sync.WaitGroup
+	for i := range results {
+		wg.Go(func() { results[i] = call() })
+	}
+	wg.Wait()
+
+	return results
+}
+
+func startGo(*testing.T) adapter {
+	var network *client.Network
+
+	return func(t *testing.T, r request) []result {
+		if r.Op != "open" {
+			return concurrently(r, func() result { return goResult(sendInGo(t.Context(), network, r)) })
+		}
+
+		var err error
+		if network, err = client.Connect(t.Context(), r.Addresses, client.NetworkOptions{Timeout: r.timeout()}); err != nil {
+			return []result{{State: failed, Text: err.Error()}}
+		}
+		t.Cleanup(network.Close)
+
+		return []result{{State: opened}}
+	}
+}
+
+func sendInGo(ctx context.Context, network *client.Network, r request) (client.Outcome, error) {
+	var o client.SendOptions
+	if key, err := client.DevKey(r.Key); err == nil { // a mint has none
+		o.Key = &key
+	}
+
+	if r.Op == "resolve" {
+		var pending client.Pending
+		if err := json.Unmarshal(r.Pending, &pending); err != nil {
+			return client.Outcome{}, err
+		}
+		return network.Resolve(ctx, pending, o)
+	}
+
+	receiver, err := client.ParseAccount(r.Receiver)
+	if err != nil {
+		return client.Outcome{}, err
+	}
+
+	record := client.Transfer(receiver, r.Amount, nil)
+	if r.Op == "mint" {
+		record = client.Mint(receiver, r.Amount)
+	}
+
+	if r.NoWait {
+		return network.Submit(ctx, record, o)
+	}
+	return network.Send(ctx, record, o)
+}
+
+func goResult(o client.Outcome, err error) result {
+	r := result{State: string(o.State), ID: o.ID.String(), Height: o.Height, Text: fmt.Sprintln(err, o.Reason)}
+	r.Pending, _ = json.Marshal(o.Pending) // resolve fails without it
+
+	isSuccess := o.State == client.Committed || o.State == client.Pooled
+	switch {
+	case isSuccess != (err == nil):
+		r.State += " with the wrong error"
+	case o.State == client.Dropped:
+		r.State = failed
+	}
+
+	return r
+}

@@ -1,0 +1,107 @@
+// Package clients_test runs one table of situations with the clients for Go, JavaScript and Python, and with the posnet
+// command. Add a situation here unless it concerns the interface of one language.
+package clients_test
+
+import (
+	"encoding/pem"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/test/inprocess"
+)
+
+// differences has the reason why a situation does not apply to a client, by the name of the client.
+type differences map[string]string
+
+var (
+	realClockOnly = differences{goClient: "Go has no fake clock", command: "the command has no fake clock"}
+	alwaysWaits   = differences{command: "the command always waits"}
+	oneCall       = differences{command: "each command is a new client"}
+)
+
+var situations = []struct {
+	name   string
+	run    func(*fixture)
+	except differences
+}{
+	{name: "forms of an address", run: formsOfAddress},
+	{name: "invalid addresses", run: invalidAddresses},
+	{name: "IPv6", run: ipv6},
+	{name: "TLS", run: tls},
+	{name: "path and query of a gateway", run: pathAndQuery},
+	{name: "websocket under any path", run: anyWebsocketPath, except: differences{
+		javaScript: "it always appends /ws", python: "it sends its requests with HTTP",
+	}},
+	{name: "list with a node that is down", run: listOfAddresses, except: differences{command: "--url names one node"}},
+	{name: "list with two networks", run: twoNetworks, except: differences{command: "--url names one node"}},
+	{name: "user and password", run: password},
+	{name: "refusals of a gateway", run: gatewayRefusals},
+	{name: "502 during a payment", run: outageOfGateway},
+
+	{name: "lost response", run: lostResponse},
+	{name: "unknown outcome", run: unknownOutcome},
+	{name: "reset under a client", run: resetUnderClient, except: oneCall},
+	{name: "rejections", run: rejections},
+	{name: "equal payments at once", run: equalPayments},
+	{name: "overdraft at once", run: concurrentOverdraft},
+
+	{name: "clock behind", run: wrongClock{shift: 8 * time.Hour}.run},
+	{name: "clock ahead", run: wrongClock{shift: -8 * time.Hour}.run},
+	{name: "clock behind, older node", run: wrongClock{shift: 8 * time.Hour, isOlder: true}.run},
+	{name: "clock ahead, older node", run: wrongClock{shift: -8 * time.Hour, isOlder: true}.run},
+	{name: "idle for days, older node", run: idleOlderNode},
+	{name: "clocks set back", run: clocksSetBack},
+	{name: "frozen clock", run: frozenClock, except: realClockOnly},
+
+	{name: "no waiting: one block", run: oneBlock, except: alwaysWaits},
+	{name: "no waiting: overdraft", run: pooledOverdraft, except: alwaysWaits},
+	{name: "no waiting: lost response", run: pooledAfterLostResponse, except: alwaysWaits},
+	{name: "no waiting: lost pool", run: lostPool, except: alwaysWaits},
+}
+
+func TestSituations(t *testing.T) {
+	suitetest.FullOnly(t, "four clients in three languages")
+	suitetest.DependOnSources(t)
+
+	for name, start := range adapters {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			adapter := start(t)
+			shared := inprocess.Start(t, newDesign(t, 2), 0)
+
+			for i, s := range situations {
+				if s.except[name] == "" {
+					t.Run(s.name, func(t *testing.T) { s.run(newFixture(t, adapter, shared, i)) })
+				}
+			}
+		})
+	}
+}
+
+func TestMain(m *testing.M) {
+	dir, err := os.MkdirTemp("", "posnet-clients-")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(dir)
+
+	if err := trustTestServers(filepath.Join(dir, "certificate.pem")); err != nil {
+		panic(err)
+	}
+	m.Run()
+}
+
+// trustTestServers makes this process and its children accept the certificate that all servers of httptest share.
+func trustTestServers(file string) error {
+	server := httptest.NewTLSServer(nil)
+	defer server.Close()
+
+	os.Setenv("SSL_CERT_FILE", file)
+	os.Setenv("NODE_EXTRA_CA_CERTS", file)
+
+	return os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600)
+}

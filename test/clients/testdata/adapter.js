@@ -1,0 +1,40 @@
+// Makes the calls of ../adapter_test.go with the npm package.
+import { createInterface } from "node:readline";
+import { mock } from "node:test";
+import { inspect } from "node:util";
+import { Network } from "posnet-client";
+
+/** @type {Network | undefined} */
+let network;
+
+async function call({ op, addresses, timeoutMillis, key, receiver, amount, noWait, pending }) {
+  const options = noWait ? { wait: false } : {};
+
+  if (op === "transfer") return network.transfer(key, receiver, amount, options);
+  if (op === "mint") return network.mint(receiver, amount, options);
+  if (op === "resolve") return network.resolve(pending, { key });
+
+  network?.close();
+  network = new Network(addresses, { timeout: timeoutMillis });
+  await network.balance("dev0");
+  return { state: "opened" };
+}
+
+async function resultOf(request) {
+  try {
+    const outcome = await call(request);
+    return { ...outcome, state: outcome.state.replace("dropped", "failed"), text: inspect(outcome) };
+  } catch (error) {
+    return { state: "failed", text: inspect(error, { depth: 5 }) };
+  }
+}
+
+for await (const line of createInterface(process.stdin)) {
+  const request = JSON.parse(line);
+  if ("frozenAt" in request) mock.timers.enable({ now: request.frozenAt * 1000 });
+
+  const results = await Promise.all(Array.from({ length: 1 + request.copies }, () => resultOf(request)));
+  mock.timers.reset();
+  console.log(JSON.stringify(results));
+}
+network?.close();
