@@ -160,7 +160,7 @@ func TestEndlessChain(t *testing.T) {
 	}))
 
 	r := checkWithReports(t, url, "--timeout=600ms")
-	isEnded := r.code == 3 && r.Errors == 1 && strings.Contains(r.texts[0], "the check took more than")
+	isEnded := r.code == 3 && r.Errors > 0 && strings.Contains(r.texts[0], "the check took more than")
 	isTimeout := r.code == 1 && regexp.MustCompile("within 600ms|handshake in time").MatchString(r.texts[0])
 	if !isEnded && !isTimeout {
 		t.Errorf("exit code %d with\n%s", r.code, r.texts[0])
@@ -220,6 +220,13 @@ func TestInvalidArguments(t *testing.T) {
 		url + " --timeout=9999h": "at most",
 		url + " -o xml":          "json or yaml",
 		url + " --report a.json": "web page",
+		url + " --lang de":       "en or zh",
+		url + " --csv marks.csv": "requires --each",
+
+		url + " --each *":                   "requires a command",
+		url + " --each a b -- posnet":       "in quotes",
+		url + " --each missing/* -- posnet": "matches nothing",
+		url + " -- no-such-interpreter":     "cannot run the command",
 	} {
 		_, errs, code := posnet(t, strings.Fields("lab check "+args)...)
 		if code != 2 || !strings.Contains(errs, want) {

@@ -1,7 +1,10 @@
 package lab_test
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,7 +12,8 @@ import (
 )
 
 var (
-	example     = regexp.MustCompile("```sh\n(posnet [^`]+)```\n\n```text\n([^`]+)```")
+	example     = regexp.MustCompile("```sh\n(posnet [^`]+)```\n\n(?:.*\n\n```powershell\n.*\n```\n\n)?```text\n([^`]+)```")
+	requestFile = regexp.MustCompile("```json\n([^`]+)```")
 	arrivalTime = regexp.MustCompile(`"t": [0-9.]+`)
 )
 
@@ -17,14 +21,21 @@ var (
 func TestPage(t *testing.T) {
 	t.Parallel()
 
-	page := strings.ReplaceAll(read(t, "../../docs/lab.md"), " 5s ", " "+spanSeconds+"s ")
+	page := strings.ReplaceAll(read(t, "../../docs/lab.md"), " 10s ", " "+spanSeconds+"s ")
 	examples := example.FindAllStringSubmatch(page, -1)
-	if len(examples) != 3 {
-		t.Fatalf("the page has %d examples, and this test runs 3", len(examples))
+	if len(examples) != 4 {
+		t.Fatalf("the page has %d examples, and this test runs 4", len(examples))
 	}
 
 	t.Run("dialogue", func(t *testing.T) {
 		t.Parallel()
+
+		file := filepath.Join(t.TempDir(), "mint.json")
+		if err := os.WriteFile(file, []byte(requestFile.FindStringSubmatch(page)[1]), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		examples[0][1] = strings.Replace(examples[0][1], "mint.json", file, 1)
+
 		runExample(t, examples[0], startPython(t, "solution.py", nil), 0)
 	})
 	t.Run("skeleton", func(t *testing.T) {
@@ -36,11 +47,27 @@ func TestPage(t *testing.T) {
 		t.Parallel()
 		runExample(t, examples[2], startPython(t, "solution.py", nil, "--span="+spanSeconds), 0)
 	})
+	t.Run("class", func(t *testing.T) {
+		suitetest.FullOnly(t, slowReason)
+		t.Parallel()
+
+		dir := t.TempDir()
+		handIn(t, dir, "ada", nil)
+		handIn(t, dir, "bob", patch{"202", "200"})
+		handIn(t, dir, "张伟", patch{"received - sent", "received"})
+
+		port := freePort(t)
+		args := strings.Fields(strings.NewReplacer(`"`, "", "python3", python(t)).Replace(examples[3][1]))[1:]
+		args = slices.Concat(args[:2], []string{"ws://127.0.0.1:" + port + "/ws", patient}, args[2:], []string{"--port=" + port})
+
+		out, _, _ := posnetIn(t, dir, args...)
+		compareOutput(t, out, examples[3][2])
+	})
 }
 
 // runExample runs a match of example. In its output, "…" stands for any lines.
 func runExample(t *testing.T, match []string, url string, wantCode int) {
-	commands := strings.NewReplacer("ws://localhost:9000/ws", url, "'", "").Replace(match[1])
+	commands := strings.ReplaceAll(match[1], "ws://localhost:9000/ws", url)
 
 	var got string
 	for line := range strings.Lines(commands) {
@@ -51,8 +78,12 @@ func runExample(t *testing.T, match []string, url string, wantCode int) {
 		got += out
 	}
 
-	want := strings.ReplaceAll(regexp.QuoteMeta(arrivalTime.ReplaceAllString(match[2], "t")), "…\n", "(.*\n)+")
+	compareOutput(t, got, match[2])
+}
+
+func compareOutput(t *testing.T, got, shown string) {
+	want := strings.ReplaceAll(regexp.QuoteMeta(arrivalTime.ReplaceAllString(shown, "t")), "…\n", "(.*\n)+")
 	if !regexp.MustCompile("^" + want + "$").MatchString(arrivalTime.ReplaceAllString(got, "t")) {
-		t.Errorf("the output is\n%s\nthe page shows\n%s", got, match[2])
+		t.Errorf("the output is\n%s\nthe page shows\n%s", got, shown)
 	}
 }

@@ -20,7 +20,9 @@ func TestClassroomSample(t *testing.T) {
 	for earlier := range 3 {
 		t.Run(fmt.Sprint(earlier, " earlier records"), func(t *testing.T) {
 			addRecords(t, url, earlier)
-			expectUnmet(t, "", url, patient)
+			if out := expectUnmet(t, "", url, patient); !strings.Contains(out, "a node of the posnet network classroom") {
+				t.Error("the check does not say that the server is a node")
+			}
 		})
 	}
 

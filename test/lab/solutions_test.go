@@ -120,10 +120,10 @@ var mistakes = []variant{
 	{name: "ledger per connection", unmet: "pooled", advice: "all connections", timesOut: true, patch: patch{
 		"async for message", "ledger = Ledger(0)\n            async for message",
 	}},
-	{name: "replaces the pool", unmet: "mint", advice: "Do not replace", timesOut: true,
+	{name: "replaces the pool", unmet: "pooled", advice: "Do not replace", timesOut: true,
 		patch: patch{addToPool, "self.pool = records"}},
 	{name: "exception in the builder", unmet: "build", advice: "exception", patch: patch{".encode()", ""}},
-	{name: "exits midway", unmet: "pack", advice: "no longer accepts", patch: patch{
+	{name: "exits midway", unmet: "build", advice: "connection ended", patch: patch{
 		clearPool, "self.pool = os._exit(1) if self.chain else []",
 	}},
 	{name: "constant hash", unmet: "hash", patch: patch{"digest(earlier[-1])", "digest({})"}},

@@ -16,13 +16,15 @@ import (
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/freeport"
 )
 
 const (
 	// patient is for checks in which no timeout should expire, however busy the host is.
 	patient = "--timeout=1m"
 	// spanSeconds is the span of the homework. A busy host can delay a record by three seconds without any effect.
-	spanSeconds = "8"
+	spanSeconds = "20"
+	solution    = "../../examples/lab/solution.py"
 	// slowReason is why a test is in the second tier.
 	slowReason = "waits in real time"
 )
@@ -56,16 +58,21 @@ var sources sync.Once
 // posnet returns the standard output, the standard error and the exit code of a command.
 func posnet(t *testing.T, args ...string) (string, string, int) {
 	t.Helper()
+	return posnetIn(t, t.TempDir(), args...)
+}
+
+func posnetIn(t *testing.T, dir string, args ...string) (string, string, int) {
+	t.Helper()
 	t.Cleanup(func() { // listing the sources is slow, so it runs while other checks wait
 		sources.Do(func() { must(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet")) })
 	})
 
-	ctx, cancel := context.WithTimeout(t.Context(), 2*await.Timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*await.Timeout)
 	defer cancel()
 
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, "posnet", args...)
-	cmd.Dir = t.TempDir()
+	cmd.Dir = dir
 	cmd.Stderr = &stderr
 
 	stdout, err := cmd.Output()
@@ -120,6 +127,25 @@ var findPython = sync.OnceValues(func() ([]byte, error) {
 	return exec.Command("bash", "../../hack/python.sh", "python3", "-c", "import sys; print(sys.executable)").Output()
 })
 
+func python(t *testing.T) string {
+	t.Helper()
+
+	path, err := findPython()
+	if err != nil {
+		suitetest.SkipMissing(t, `the tools for Python are missing: run "bash hack/python.sh true" for details`)
+	}
+	return strings.TrimSpace(string(path))
+}
+
+func freePort(t *testing.T) string {
+	ports, err := freeport.Allocate(1)
+	must(t, err)
+	t.Cleanup(ports.Release)
+
+	_, port, _ := strings.Cut(ports.Address(0), ":")
+	return port
+}
+
 // patch has pairs of an old text, which must occur once, and its replacement.
 type patch []string
 
@@ -142,21 +168,16 @@ var starting = make(chan struct{}, 2)
 func startPython(t *testing.T, name string, p patch, args ...string) string {
 	t.Helper()
 
-	python, err := findPython()
-	if err != nil {
-		suitetest.SkipMissing(t, `the tools for Python are missing: run "bash hack/python.sh true" for details`)
-	}
-
 	// The server ends with its input, so also if this process is killed.
 	const tether = "import os, threading\n" +
 		"threading.Thread(target=lambda: (os.read(0, 1), os._exit(0)), daemon=True).start()\n"
 	file := filepath.Join(t.TempDir(), name)
 	must(t, os.WriteFile(file, []byte(tether+p.apply(t, read(t, "../../examples/lab/"+name))), 0o600))
 
-	cmd := exec.CommandContext(t.Context(), strings.TrimSpace(string(python)), file, "--port=0")
+	cmd := exec.CommandContext(t.Context(), python(t), file, "--port=0")
 	cmd.Args = append(cmd.Args, args...)
 	cmd.Stderr = t.Output()
-	_, err = cmd.StdinPipe()
+	_, err := cmd.StdinPipe()
 	must(t, err)
 	stdout, err := cmd.StdoutPipe()
 	must(t, err)

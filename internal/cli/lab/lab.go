@@ -2,14 +2,16 @@
 package lab
 
 import (
-	"errors"
-	"fmt"
+	"net/url"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/cli/lab/dialogue"
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/lab/requirements"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
@@ -18,23 +20,18 @@ import (
 )
 
 const (
+	// assignedURL is where the assignment asks a server to listen.
+	assignedURL = "ws://localhost:9000/ws"
 	// maxDuration limits --span and --timeout. A check takes a multiple of both.
 	maxDuration = time.Hour
-	// maxLineBytes limits a response on the terminal. It leaves room for the newest block.
-	maxLineBytes = 1100
 )
 
-// result is the output of the command check.
-type result struct {
-	Server       string                   `json:"server"`
-	Span         string                   `json:"span,omitempty"`
-	Verdict      v1alpha1.Verdict         `json:"verdict"`
-	Message      string                   `json:"message"`
-	Requirements []testreport.Requirement `json:"requirements"`
-}
-
-type checkCommand struct {
+type checkFlags struct {
 	span, timeout time.Duration
+	seed          uint64
+	language      string
+	each          []string
+	csv           string
 	junit, html   string
 	output        output.Format[result]
 }
@@ -47,123 +44,153 @@ func New() *cobra.Command {
 }
 
 func newCheck() *cobra.Command {
-	var c checkCommand
+	var f checkFlags
 	cmd := &cobra.Command{
-		Use:   "check URL",
+		Use:   "check [URL] [-- COMMAND [ARG...]]",
 		Short: "Check a server against the requirements of the lab",
 		Long: `Send the requests of the lab in docs/lab.md to the websocket at URL, and list
 each requirement as met, not met or not checked. A requirement that is not met
 comes with its requests, the responses and a hint.
 
-The check adds about 25 records to the ledger. They use new accounts, so you
+With a COMMAND, start the server, check it, and stop it. The URL is then
+optional, and ` + assignedURL + ` by default. With --each, do that in
+the directory of each student. This runs their code with your permissions, so
+use a container.
+
+The check adds about 50 records to the ledger. They use new accounts, so you
 can repeat it without restarting the server. No other client should send
 records meanwhile.
 
-It waits for seven blocks, so the homework takes at least seven times as long as
-its --span. Set the same short span in the server and here.
+For the homework, it waits for four blocks, or three if --span is more than a
+minute. Set the same span in the server and here.
 
 The exit code is 0 if all requirements are met, 1 if one is not met, and 3 if
 the check could not finish. The extra does not count.`,
-		Example: `  posnet lab check ws://localhost:9000/ws              # blocks of three records
-  posnet lab check ws://localhost:9000/ws --span 5s    # the homework`,
-		ValidArgsFunction: cobra.NoFileCompletions,
-		Args:              cobra.MatchAll(usage.Args("URL"), c.checkFlags),
-		RunE:              c.run,
+		Example: `  posnet lab check ws://localhost:9000/ws               # blocks of three records
+  posnet lab check ws://localhost:9000/ws --span 10s    # the homework
+  posnet lab check -- python3 server.py
+  posnet lab check --each "handins/*" --csv marks.csv -- python3 server.py`,
+		ValidArgsFunction: usage.CompleteCommand,
+		Args:              f.check,
+		RunE:              f.run,
 	}
 
-	c.output.AddFlag(cmd)
+	f.output.AddFlag(cmd)
 	flags := cmd.Flags()
-	flags.DurationVar(&c.span, "span", 0, "expect a block when the oldest and the newest record are this far apart")
-	flags.DurationVar(&c.timeout, "timeout", 10*time.Second, "time to wait for a response, or for a block that is late")
-	flags.StringVar(&c.junit, "junit", "", "write a JUnit report to this file")
-	flags.StringVar(&c.html, "report", "", "write an HTML report to this file")
+	flags.DurationVar(&f.span, "span", 0, "expect a block when the oldest and the newest record are this far apart")
+	flags.DurationVar(&f.timeout, "timeout", 10*time.Second, "time to wait for the server to start, for a response, or for a late block")
+	flags.Uint64Var(&f.seed, "seed", 1, "seed of the amounts and the order of the records")
+	flags.StringVar(&f.language, "lang", string(phrase.English), "language of requirements, problems and hints: en or zh")
+	flags.StringArrayVar(&f.each, "each", nil, "run the command in each directory that matches this `pattern`; can be repeated")
+	flags.StringVar(&f.csv, "csv", "", "with --each, write the points to this `file`, and the reports to a directory next to it")
+	flags.StringVar(&f.junit, "junit", "", "write a JUnit report to this file")
+	flags.StringVar(&f.html, "report", "", "write an HTML report to this file")
+
+	usage.CompleteFlag(cmd, "lang", usage.Complete(usage.Words(string(phrase.English), string(phrase.Chinese))))
+	usage.CompleteFlag(cmd, "each", usage.CompleteDirs)
+	usage.CompleteFlag(cmd, "csv", cobra.FixedCompletions([]string{"csv"}, cobra.ShellCompDirectiveFilterFileExt))
 
 	return cmd
 }
 
-func (c *checkCommand) checkFlags(cmd *cobra.Command, _ []string) error {
-	if cmd.Flags().Changed("span") && (c.span < requirements.MinSpan || c.span > maxDuration) {
-		return usage.Errorf("--span %v is invalid: must be %v to %v, such as 5s",
-			c.span, requirements.MinSpan, maxDuration)
+// splitArgs returns the arguments before and after the dashes. Without others, dashes can also precede the URL.
+func splitArgs(cmd *cobra.Command, args []string) (own, command []string) {
+	dash := cmd.ArgsLenAtDash()
+	isOnlyURL := dash == 0 && len(args) == 1 && isURL(args[0])
+	if dash < 0 || isOnlyURL {
+		return args, nil
 	}
-	if c.timeout > maxDuration {
-		return usage.Errorf("--timeout %v is invalid: must be at most %v", c.timeout, maxDuration)
-	}
-	return usage.CheckTimeout(c.timeout)
+	return args[:dash], args[dash:]
 }
 
-func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
-	url, err := nodeurl.Parse(args[0])
-	if err != nil {
-		return usage.Errorf("URL %.200q is invalid: %w", nodeurl.Redact(args[0]), err)
+func isURL(arg string) bool {
+	u, err := nodeurl.Parse(arg)
+	return err == nil && (u.Port() != "" || strings.Contains(arg, "://"))
+}
+
+func (f *checkFlags) check(cmd *cobra.Command, args []string) error {
+	own, command := splitArgs(cmd, args)
+	_, isLanguage := phrase.ParseLanguage(f.language)
+
+	switch {
+	case len(f.each) > 0 && len(own) > 0 && !isURL(own[len(own)-1]):
+		return usage.Errorf(`unexpected argument %q: put the pattern of --each in quotes, and -- before the command`, own[0])
+	case len(f.each) > 0 && len(command) == 0:
+		return usage.Errorf("--each requires a command, such as -- python3 server.py")
+	case len(f.each) == 0 && f.csv != "":
+		return usage.Errorf(`--csv requires --each, such as --each "handins/*"`)
+	case slices.Contains([]string{".xlsx", ".xls", ".ods"}, strings.ToLower(filepath.Ext(f.csv))):
+		return usage.Errorf("--csv %s is invalid: a spreadsheet opens it only with a name such as marks.csv", f.csv)
+	case cmd.Flags().Changed("span") && (f.span < requirements.MinSpan || f.span > maxDuration):
+		return usage.Errorf("--span %v is invalid: must be %v to %v, such as 10s", f.span, requirements.MinSpan, maxDuration)
+	case f.timeout > maxDuration:
+		return usage.Errorf("--timeout %v is invalid: must be at most %v", f.timeout, maxDuration)
+	case !isLanguage:
+		return usage.Errorf("--lang %.40q is invalid: must be en or zh", f.language)
+	case len(command) == 0 || len(own) > 1:
+		if err := usage.Args("URL")(cmd, own); err != nil {
+			return err
+		}
 	}
-	files, err := testreport.PrepareFiles(c.junit, c.html, nil)
+	return usage.CheckTimeout(f.timeout)
+}
+
+func (f *checkFlags) run(cmd *cobra.Command, args []string) error {
+	own, command := splitArgs(cmd, args)
+
+	address := assignedURL
+	if len(own) > 0 {
+		address = own[0]
+	}
+
+	target, err := nodeurl.Parse(address)
+	if err != nil {
+		return usage.Errorf("URL %.200q is invalid: %w", nodeurl.Redact(address), err)
+	}
+	if err := findProgram(command); err != nil {
+		return err
+	}
+
+	files, err := testreport.PrepareFiles(f.junit, f.html, []string{f.csv})
 	if err != nil {
 		return err
 	}
 
-	run := c.check(cmd, url.String())
-	r := result{
-		Server: run.Server, Verdict: run.Test.Status.Verdict, Message: run.Message(), Requirements: run.Requirements,
-	}
-	if c.span > 0 {
-		r.Span = c.span.String()
+	c := f.newChecker(cmd, target, command)
+	if f.span == 0 && slices.ContainsFunc(command, func(arg string) bool { return strings.HasPrefix(arg, "--span") }) {
+		c.status.Print("only the command has --span: for the homework, also put it before the dashes")
 	}
 
-	printErr := c.output.Print(cmd, r, fmt.Sprintf("\n%s: %s", r.Verdict, r.Message))
-	if err := errors.Join(printErr, files.Write([]*testreport.Run{run})); err != nil {
-		return usage.Unknown(err)
+	if len(f.each) > 0 {
+		return f.checkClass(cmd, c, files)
 	}
+	return f.checkOne(cmd, c, files)
+}
 
-	switch r.Verdict {
-	case v1alpha1.VerdictPassed:
+// findProgram keeps a missing interpreter from counting as the mistake of each student.
+func findProgram(command []string) error {
+	if len(command) == 0 {
 		return nil
-	case v1alpha1.VerdictFailed:
-		return usage.ExitError{Code: usage.ExitFailed}
 	}
-	return usage.ExitError{Code: usage.ExitUnknown}
+	if isStudents := filepath.Base(command[0]) != command[0] && !filepath.IsAbs(command[0]); isStudents {
+		return nil // such as ./run.sh
+	}
+
+	_, err := exec.LookPath(command[0])
+	switch {
+	case err == nil:
+		return nil
+	case len(command) == 1 && strings.Contains(command[0], " "):
+		return usage.Errorf("cannot run the command %q: write it without quotes", command[0])
+	}
+	return usage.Errorf("cannot run the command: %w", err)
 }
 
-// check prints each requirement as soon as it is decided. Progress goes to standard error.
-func (c *checkCommand) check(cmd *cobra.Command, url string) *testreport.Run {
-	status := output.NewStatusLine(cmd.ErrOrStderr())
-	table := testreport.NewProgress(cmd.OutOrStdout(), c.output != "")
+func (f *checkFlags) newChecker(cmd *cobra.Command, target *url.URL, command []string) *checker {
+	language, _ := phrase.ParseLanguage(f.language) // check has tested it
 
-	start := time.Now()
-	checked := requirements.Check(cmd.Context(), requirements.Options{
-		URL: url, Span: c.span, Timeout: c.timeout,
-		OnWait: func(what string, left time.Duration) {
-			status.Update("... %s (%v left)", what, left.Round(time.Second))
-		},
-		OnResult: func(r testreport.Requirement) {
-			status.Clear()
-			printRequirement(table, r)
-		},
-	})
-
-	name := "lab"
-	if c.span > 0 {
-		name = fmt.Sprintf("lab homework with a span of %v", c.span)
+	return &checker{
+		url: target, command: command, status: output.NewStatusLine(cmd.ErrOrStderr()),
+		options: requirements.Options{Seed: f.seed, Language: language, Span: f.span, Timeout: f.timeout, StartTimeout: f.timeout},
 	}
-	run := testreport.FromRequirements(name, start, checked)
-	run.Server = nodeurl.Redact(url)
-
-	return run
-}
-
-func printRequirement(table *testreport.Progress, r testreport.Requirement) {
-	text := r.Description
-	if r.Result == testreport.NotChecked {
-		text = "(" + r.Reason + ")"
-	}
-	table.Print("%-11s  %-9s  %s", r.Result, r.Name, text)
-	if r.Result != testreport.NotMet {
-		return
-	}
-
-	for _, line := range r.Transcript() {
-		table.Print("    %s", dialogue.Excerpt(line, maxLineBytes))
-	}
-	table.Print("    problem: %s", r.Reason)
-	table.Print("    hint: %s", r.Hint)
 }

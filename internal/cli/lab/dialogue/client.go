@@ -1,96 +1,80 @@
-// Package dialogue sends the requests of the lab to a server that may have any defect, and keeps a transcript.
+// Package dialogue sends the requests of the lab to a server that may have any defect. Where it can guess what the
+// server means, it reports the mistake and continues.
 package dialogue
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/gorilla/websocket"
-
-	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/testreport"
 )
 
-// The limits of a transcript. They leave room for the requests that make one block, and for that block.
+// The operations.
 const (
-	maxExchanges    = 8
-	maxExcerptBytes = 1600
+	opPool   = "pool"
+	opBlocks = "blocks"
+	opMerge  = "merge"
 )
 
-// ProtocolError means that no readable response arrived. Its remedy is the same for all requests.
-type ProtocolError struct{ Problem, Hint string }
-
-func (e ProtocolError) Error() string { return e.Problem }
-
-var errTooLarge = ProtocolError{
-	Problem: fmt.Sprintf("the response is larger than %d MiB or %d values", maxResponseBytes>>20, maxValues),
-	Hint:    "Restart the server with an empty ledger, and look for a loop that keeps adding records or blocks.",
-}
-
-// ErrGone means that a request could not be sent, because reconnecting failed.
-var ErrGone = errors.New("the server no longer accepts connections")
-
-// Client sends one request at a time.
+// Client sends one request at a time. The errors of its methods are of the type *Mistake.
 type Client struct {
-	URL     string
-	Timeout time.Duration
+	channel
+	onSlip func(*Mistake, []testreport.Exchange)
 
-	// Transcript has the latest exchanges. Of equal requests it keeps the last, so that polling does not fill it.
-	Transcript []testreport.Exchange
-
-	socket *endpoint.Socket // nil: not connected
+	workingArgs   map[string]string // by operation, once a request for its whole list has succeeded
+	closesEach    bool              // the server accepts one request per connection
+	mayDisconnect bool              // the last response was an error, after which a server is free to close
 }
 
-// Connect opens a connection, unless the previous one is still usable.
-func (c *Client) Connect(ctx context.Context) (err error) {
-	if c.socket != nil {
-		return nil
+// NewClient returns a client that has not connected yet. onSlip receives each mistake that it adapts to.
+func NewClient(dial Dialer, timeout time.Duration, onSlip func(*Mistake, []testreport.Exchange)) *Client {
+	return &Client{
+		channel:     channel{dial: dial, timeout: timeout, knownDefects: map[string]bool{}},
+		onSlip:      onSlip,
+		workingArgs: map[string]string{},
 	}
-
-	c.socket, err = endpoint.DialSocket(ctx, c.URL, c.Timeout)
-	switch {
-	case errors.Is(err, context.DeadlineExceeded):
-		return errors.New("the server does not complete the websocket handshake in time")
-	case errors.Is(err, websocket.ErrBadHandshake): // the text of err is about nodes and gateways
-		return errors.New("the server speaks HTTP, but accepts no websocket at this path")
-	}
-	return err
 }
 
-// Close ends the connection.
-func (c *Client) Close() {
-	if c.socket != nil {
-		c.socket.Close()
-		c.socket = nil
-	}
+// Connect opens a connection, unless there is one.
+func (c *Client) Connect(ctx context.Context) error { return c.connect(ctx) }
+
+// Close ends the connection. The next request opens another one.
+func (c *Client) Close() { c.close() }
+
+// Unsolicited returns the first message that was no response to any request; empty: there was none.
+func (c *Client) Unsolicited() string { return c.unsolicited }
+
+// Transcript returns the latest exchanges, at most count.
+func (c *Client) Transcript(count int) []testreport.Exchange {
+	return slices.Clone(c.transcript[max(0, len(c.transcript)-count):])
 }
 
 // Pool returns the waiting records.
 func (c *Client) Pool(ctx context.Context) ([]Item, error) {
-	body, err := c.Call(ctx, `{"op":"pool"}`, http.StatusOK)
-	if err != nil {
-		return nil, err
-	}
-	return parsePool(body)
+	r := c.readAll(ctx, opPool, "{}", parsePool)
+	return r.pool, r.err()
 }
 
-// Blocks returns the blocks from a position. For 0, it sends no argument.
-func (c *Client) Blocks(ctx context.Context, start int) (Page, error) {
-	request := `{"op":"blocks"}`
-	if start > 0 {
-		request = fmt.Sprintf(`{"op":"blocks","args":{"start":%d}}`, start)
-	}
+// Chain returns the blocks from the first one.
+func (c *Client) Chain(ctx context.Context) (Page, error) {
+	r := c.readAll(ctx, opBlocks, `{"start":0}`, parseBlocks)
+	return r.page, r.err()
+}
 
-	body, err := c.Call(ctx, request, http.StatusOK)
-	if err != nil {
-		return Page{}, err
-	}
-	return parsePage(body)
+// Blocks returns the blocks for the arguments, which are in JSON.
+func (c *Client) Blocks(ctx context.Context, args string) (Page, error) {
+	r := c.read(ctx, newRequest(opBlocks, args, parseBlocks))
+	return r.page, r.err()
+}
+
+// BlocksFrom returns the blocks from a position.
+func (c *Client) BlocksFrom(ctx context.Context, start int) (Page, error) {
+	return c.Blocks(ctx, fmt.Sprintf(`{"start":%d}`, start))
 }
 
 // Merge sends records in one request.
@@ -100,51 +84,120 @@ func (c *Client) Merge(ctx context.Context, records ...Record) error {
 		list = append(list, r.String())
 	}
 
-	_, err := c.Call(ctx, `{"op":"merge","args":{"pool":[`+strings.Join(list, ",")+`]}}`, http.StatusAccepted)
-	return err
+	return c.call(ctx, newRequest(opMerge, `{"pool":[`+strings.Join(list, ",")+`]}`, parseMerge)).err()
 }
 
-// Call sends a request, checks the status of the response, and returns its field "response".
-func (c *Client) Call(ctx context.Context, request string, wantStatus int) (any, error) {
-	if err := c.Connect(ctx); err != nil {
-		return nil, ErrGone
-	}
+// MergeWithoutPool sends a merge that must get status 500. Empty args are left out.
+func (c *Client) MergeWithoutPool(ctx context.Context, args string) error {
+	defer c.close() // the server may do the same after an error
 
-	frame, err := c.socket.RoundTrip(ctx, request)
-	c.record(request, frame)
-	if err != nil {
-		c.Close()
-		return nil, c.explain(err)
-	}
-
-	return parseResponse(frame, wantStatus)
-}
-
-// indentation removes the line breaks of indented JSON, which would be shown as escape sequences.
-var indentation = strings.NewReplacer("\r", "", "\n", " ", "\t", "")
-
-func (c *Client) record(request string, frame []byte) {
-	response := Excerpt(indentation.Replace(string(frame)), maxExcerptBytes)
-
-	c.Transcript = slices.DeleteFunc(c.Transcript, func(e testreport.Exchange) bool { return e.Request == request })
-	c.Transcript = append(c.Transcript, testreport.Exchange{Request: request, Response: response})
-	c.Transcript = c.Transcript[max(0, len(c.Transcript)-maxExchanges):]
-}
-
-// explain describes the error of a round trip.
-func (c *Client) explain(err error) ProtocolError {
+	r := c.roundTrip(ctx, newRequest(opMerge, args, parseMerge))
 	switch {
-	case errors.Is(err, websocket.ErrReadLimit):
-		return errTooLarge
-	case errors.Is(err, context.DeadlineExceeded):
-		return ProtocolError{
-			Problem: fmt.Sprintf("no complete response arrived within %v", c.Timeout),
-			Hint:    "Respond to every request, and do not block the server. If it is only slow, increase --timeout.",
-		}
+	case r.status == http.StatusInternalServerError:
+		c.linger(ctx) // a handler that does not return after the error also sends status 202
+		return nil
+	case r.status != 0:
+		return wrongStatus(r.status, http.StatusInternalServerError)
+	case r.failure != nil:
+		return r.failure
+	}
+	return r.slips[0]
+}
+
+// Network returns the name of the network if the server is a posnet node. Students' servers do not know the request.
+func (c *Client) Network(ctx context.Context) (name string, isNode bool) {
+	parseStatus := func(frame []byte) *response { return parse(frame, http.StatusOK) }
+
+	r := c.roundTrip(ctx, newRequest("status", "", parseStatus))
+	if r.failure != nil {
+		c.close()
 	}
 
-	return ProtocolError{
-		Problem: "the connection ended: " + err.Error(),
-		Hint:    "Keep the connection open for further requests. Look for an exception in the server's output.",
+	status, _ := r.fields["response"].(map[string]any)
+	name, _ = status["network"].(string)
+	return Excerpt(name, maxValueBytes), status["networkId"] != nil
+}
+
+func newRequest(op, args string, parse func([]byte) *response) request {
+	text := fmt.Sprintf(`{"op":%q}`, op)
+	if args != "" {
+		text = fmt.Sprintf(`{"op":%q,"args":%s}`, op, args)
 	}
+	return request{op: op, text: text, parse: parse}
+}
+
+// readAll sends a request without arguments. If the server fails on that, it sends the default ones from then on.
+func (c *Client) readAll(ctx context.Context, op, defaultArgs string, parse func([]byte) *response) *response {
+	if args, isKnown := c.workingArgs[op]; isKnown {
+		return c.read(ctx, newRequest(op, args, parse))
+	}
+
+	r := c.read(ctx, newRequest(op, "", parse))
+	if r.failure == nil {
+		c.workingArgs[op] = ""
+	}
+	if !r.hasFailed(ErrorStatus) && !r.hasFailed(Disconnected) {
+		return r
+	}
+
+	transcript := c.Transcript(maxExchanges)
+	second := c.read(ctx, newRequest(op, defaultArgs, parse))
+	if second.failure != nil {
+		c.transcript = transcript
+		return r
+	}
+
+	c.workingArgs[op] = defaultArgs
+	hint := phrase.Of(`A request need not have "args". Use a default if they are missing.`)
+	c.onSlip(&Mistake{Op: op, Cause: requiresArgs, Problem: r.failure.Problem, Hint: hint}, transcript[len(transcript)-1:])
+
+	return second
+}
+
+// read sends a request without an effect, so it can try again if an earlier request has ended the connection.
+func (c *Client) read(ctx context.Context, req request) *response {
+	isReused, isExcused := c.connection != nil, c.mayDisconnect
+
+	r := c.call(ctx, req)
+	if !isReused || !r.hasFailed(Disconnected) {
+		return r
+	}
+
+	transcript := c.Transcript(1)
+	second := c.call(ctx, req)
+	if second.failure == nil && !isExcused {
+		c.closesEach = true
+		c.close()
+		c.onSlip(r.failure, transcript)
+	}
+	return second
+}
+
+func (c *Client) call(ctx context.Context, req request) *response {
+	r := c.roundTrip(ctx, req)
+	c.mayDisconnect = r.hasFailed(ErrorStatus)
+	if c.closesEach {
+		c.close()
+	}
+
+	if r.failure != nil {
+		r.failure.Op = req.op
+		return r
+	}
+
+	for _, m := range r.slips {
+		m.Op = req.op
+		c.onSlip(m, c.Transcript(1))
+	}
+	return r
+}
+
+func (r *response) hasFailed(cause Cause) bool { return r.failure != nil && r.failure.Cause == cause }
+
+// err returns the failure without making a nil pointer an error.
+func (r *response) err() error {
+	if r.failure == nil {
+		return nil
+	}
+	return r.failure
 }

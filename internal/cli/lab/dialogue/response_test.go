@@ -1,9 +1,7 @@
 package dialogue
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -12,36 +10,53 @@ import (
 )
 
 var invalidPages = map[string]string{
-	``:                 "not JSON",
-	`{'status': 200}`:  "not JSON",
-	"\x1b[2J\xff":      "not JSON",
-	`[]`:               "the response is a list, expected an object",
-	`"{\u001b}"`:       `the response is the string "{\x1b}"`,
-	`{"Status":200}`:   `"status" in the response is missing`,
-	`{"status":"200"}`: `is the string "200", expected a number`,
-	`{"status":200.5}`: "the status is 200.5",
-	`{"status":404}`:   "the status is 404, expected 200",
+	``:                "not JSON",
+	`{'status': 200}`: "not JSON",
+	"\x1b[2J\xff":     "not JSON",
+	`[]`:              "the response is a list, expected an object",
+	`"{\u001b}"`:      `the response is the string "{\x1b}"`,
+	`{"Status":200}`:  `"status" is missing`,
+	`{"status":2.5}`:  `"status" is 2.5, expected a number`,
+	`{"status":404}`:  "the status is 404, expected 200",
 
-	`{"status":200,"blocks":[]}`:                           `"response" is missing`,
+	`{"status":200,"response":"Hi"}`:                       `found the string "Hi", expected an object with "blocks"`,
 	`{"status":200,"response":{"blocks":{}}}`:              "is an object, expected a list",
-	`{"status":200,"response":{"blocks":[[]]}}`:            `a block is a list, expected an object with "items"`,
 	`{"status":200,"response":{"blocks":[{"items":[7]}]}}`: `a record in "items" is 7`,
 }
 
 func TestInvalidPages(t *testing.T) {
 	for frame, want := range invalidPages {
-		body, err := parseResponse([]byte(frame), 200)
-		_, pageErr := parsePage(body)
+		if err := parseBlocks([]byte(frame)).err(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %s", frame, err, want)
+		}
+	}
+}
 
-		if got := fmt.Sprint(cmp.Or(err, pageErr)); !strings.Contains(got, want) {
-			t.Errorf("%q: got %s, want %s", frame, got, want)
+// Each page has one block with one record, and one slip.
+var slips = map[string]string{
+	`{"status":"200","response":{"blocks":[{"items":[{}]}]}}`: `is the string "200", expected a number`,
+	`{"response":{"blocks":[{"items":[{}]}]}}`:                `"status" is missing`,
+	`{"status":202,"response":{"blocks":[{"items":[{}]}]}}`:   "the status is 202, expected 200",
+	`{"status":200,"blocks":[{"items":[{}]}]}`:                `"blocks" is not inside "response"`,
+	`{"status":200,"response":[{"items":[{}]}]}`:              `under the name "blocks"`,
+	`{"status":200,"response":{"chain":[{"items":[{}]}]}}`:    `under the name "blocks"`,
+	`{"status":200,"response":{"blocks":[[{}]]}}`:             `under the name "items"`,
+}
+
+func TestSlipsAreUnderstood(t *testing.T) {
+	for frame, want := range slips {
+		r := parseBlocks([]byte(frame))
+
+		isRead := r.failure == nil && len(r.page.Blocks) == 1 && len(r.page.Blocks[0]) == 1
+		if !isRead || len(r.slips) != 1 || !strings.Contains(r.slips[0].Error(), want) {
+			t.Errorf("%s: got %v with %v and %v, want %s", frame, r.page, r.slips, r.failure, want)
 		}
 	}
 }
 
 func TestLimits(t *testing.T) {
 	for _, body := range []string{strings.Repeat("{},", maxValues), strings.Repeat(" ", maxResponseBytes)} {
-		if _, err := parseResponse([]byte(`{"status":200,"response":[`+body+`0]}`), 200); !errors.Is(err, errTooLarge) {
+		if err := parsePool([]byte(`{"status":200,"response":[` + body + `{}]}`)).err(); err == nil || err.Error() != tooLarge().Error() {
 			t.Errorf("%.9q…: got %v", body, err)
 		}
 	}
@@ -49,8 +64,10 @@ func TestLimits(t *testing.T) {
 
 // FuzzResponse checks that no response causes a panic, a long or unprintable text, or a page before the first block.
 func FuzzResponse(f *testing.F) {
-	for frame := range invalidPages {
-		f.Add([]byte(frame))
+	for _, frames := range []map[string]string{invalidPages, slips} {
+		for frame := range frames {
+			f.Add([]byte(frame))
+		}
 	}
 	const items = `[{"receiver":[]},{"sender":"a","receiver":"b","amount":1,"t":1,"prev_hash":null}]`
 	f.Add([]byte(`{"status":200,"response":{"pool":` + items + `,"blocks":[{"items":` + items + `}],"next":1}}`))
@@ -58,18 +75,25 @@ func FuzzResponse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, frame []byte) {
 		fuzzcheck.CheckError(t, errors.New("excerpt: "+Excerpt(string(frame), maxValueBytes)))
 
-		body, err := parseResponse(frame, 200)
-		fuzzcheck.CheckError(t, err)
-
-		pool, err := parsePool(body)
-		fuzzcheck.CheckError(t, err)
+		pool, blocks := parsePool(frame), parseBlocks(frame)
+		for _, r := range []*response{pool, blocks, parseMerge(frame)} {
+			fuzzcheck.CheckError(t, r.err())
+			for _, m := range r.slips {
+				fuzzcheck.CheckError(t, m)
+			}
+		}
 
 		record := Record{Sender: "a", Receiver: "b", Amount: 1}
-		fuzzcheck.CheckError(t, record.CheckFields(record.Find(pool)))
+		for _, item := range pool.pool {
+			problem := record.Compare(item)
+			fuzzcheck.CheckError(t, errors.New("item: "+problem.String()))
 
-		page, err := parsePage(body)
-		fuzzcheck.CheckError(t, err)
-		if page.Next != 0 && page.Next < len(page.Blocks) {
+			if problem.IsEmpty() && record.Likeness(item) == 0 {
+				t.Errorf("%v is complete, but not recognized", item)
+			}
+		}
+
+		if page := blocks.page; page.Next != 0 && page.Next < len(page.Blocks) {
 			t.Errorf("a page of %d blocks ends at %d", len(page.Blocks), page.Next)
 		}
 	})

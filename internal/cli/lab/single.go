@@ -1,0 +1,84 @@
+package lab
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/lab/dialogue"
+	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/cli/usage"
+)
+
+const (
+	// maxLineBytes limits a response on the terminal. It leaves room for the newest block.
+	maxLineBytes = 1100
+	// maxOutputLines limits the server's output on the terminal. It leaves room for a traceback.
+	maxOutputLines = 20
+)
+
+// checkOne checks a server for its author.
+func (f *checkFlags) checkOne(cmd *cobra.Command, c *checker, files testreport.Files) error {
+	o, run := c.check(cmd.Context(), "", "")
+
+	lines := describeRequirements(o.Requirements)
+	if run.Command != nil && o.Verdict != v1alpha1.VerdictPassed {
+		lines = append(lines, describeOutput(run.Command.Output)...)
+	}
+
+	lines = append(lines, "")
+	for _, note := range o.Notes {
+		lines = append(lines, "note: "+note)
+	}
+	lines = append(lines, fmt.Sprintf("%s: %s", o.Verdict, o.Message))
+
+	printErr := f.output.Print(cmd, c.newResult(o), strings.Join(lines, "\n"))
+	return exit(o.Verdict, errors.Join(printErr, files.Write([]*testreport.Run{run})))
+}
+
+func describeRequirements(requirements []testreport.Requirement) (lines []string) {
+	for _, r := range requirements {
+		text := r.Description
+		if r.Result == testreport.NotChecked {
+			text = "(" + r.Reason + ")"
+		}
+		lines = append(lines, fmt.Sprintf("%-11s  %-9s  %s", r.Result, r.Name, text))
+
+		if r.Result == testreport.NotMet {
+			for _, line := range r.Transcript() {
+				lines = append(lines, "    "+dialogue.Excerpt(line, maxLineBytes))
+			}
+			lines = append(lines, "    problem: "+r.Reason, "    hint: "+r.Hint)
+		}
+	}
+	return lines
+}
+
+func describeOutput(output string) []string {
+	if output == "" {
+		return nil
+	}
+
+	lines := strings.Split(strings.TrimSuffix(output, "\n"), "\n")
+	lines = lines[max(0, len(lines)-maxOutputLines):]
+	for i, line := range lines {
+		lines[i] = "    " + dialogue.Excerpt(line, maxLineBytes)
+	}
+	return append([]string{"", "The server's output ends with:"}, lines...)
+}
+
+// exit returns the error for the exit code. err is that of writing the results.
+func exit(verdict v1alpha1.Verdict, err error) error {
+	switch {
+	case err != nil:
+		return usage.Unknown(err)
+	case verdict == v1alpha1.VerdictPassed:
+		return nil
+	case verdict == v1alpha1.VerdictFailed:
+		return usage.ExitError{Code: usage.ExitFailed}
+	}
+	return usage.ExitError{Code: usage.ExitUnknown}
+}
