@@ -13,8 +13,8 @@ import (
 
 // recordedKubectl stands for kubectl in scripts. It prints the file kubectl/COMMAND, whose name
 // consists of the arguments without flags, such as "get posnetworks.posnet.dev". port-forward leads
-// to the port $API and breaks when the file "break" exists. All commands are listed in kubectl.log,
-// with their standard input.
+// to the port $API and breaks when the file "break" exists. It fails for the target $UNREACHABLE.
+// All commands are listed in kubectl.log, with their standard input.
 func recordedKubectl() {
 	work := os.Getenv("WORK")
 	log, err := os.OpenFile(filepath.Join(work, "kubectl.log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
@@ -40,6 +40,10 @@ func recordedKubectl() {
 		}
 	}
 	if words[0] == "port-forward" {
+		if words[1] == os.Getenv("UNREACHABLE") {
+			fmt.Fprintln(os.Stderr, "error: error upgrading connection: error dialing backend")
+			os.Exit(1)
+		}
 		local, _, _ := strings.Cut(words[2], ":")
 		forwardPort(local, os.Getenv("API"), filepath.Join(work, "break"))
 	}

@@ -24,14 +24,16 @@ func assertMatch(t *testing.T, text, pattern string) {
 func TestUndelegationReportsItsEffect(t *testing.T) {
 	t.Parallel()
 
-	n := startStaking(t, "pool.size >= 1", 8)
+	// The number of empty blocks varies, so an epoch has room for twice the blocks that the commands need.
+	const epochBlocks = 16
+	n := startStaking(t, "pool.size >= 1", epochBlocks)
 	const undelegate = "undelegate --from dev0 --validator alice "
 
 	mustRun(t, n, "delegate --from dev0 --to alice 100")
 	assertMatch(t, mustRun(t, n, undelegate+"all"), `^undelegated all 100 tokens .*\nback in the balance: 100 .*\n$`)
 
 	mustRun(t, n, "delegate --from dev0 --to alice 300")
-	for range 7 { // until the epoch has ended
+	for n.Nodes[0].Backend().Head() <= epochBlocks+1 {
 		mustRun(t, n, "send --from dev1 --to dev2 1")
 	}
 

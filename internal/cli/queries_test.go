@@ -81,6 +81,17 @@ var queryCommands = map[string][]queryCase{
 		{pruned, "", `events of this node begin with block`},
 		{pruned, "--to 2", `lacks the events of block 2`},
 	},
+	"block": {
+		{current, "", `(?m)\Aheight +\d+\n(?s:.*)^winner +(alice|bob), in round \d+$`},
+		{current, "1", `\nrecords +1\n\nTYPE .*\ndelegate +dev0 +alice +5 +[0-9a-f]{64} +-\n\z`},
+		{current, "1 -o json", `(?s)"type": "signers".*"type": "delegate"`},
+		{current, "9000", `no block at height 9000: the newest has height \d+`},
+		{current, "0", `HEIGHT "0" is invalid`},
+		{current, "9007199254740992", `is invalid`},
+		{cutOff, "", mayLag + `(?s:.*)node bob has no block yet`},
+		{pruned, "", `(?s)\Aheight +8\n.*records +0\n\z`},
+		{pruned, "2", `has pruned block 2: its oldest is block 5`},
+	},
 	"proof": {
 		{current, "UNKNOWN", `\Arecord \w+ is neither .* its newest block is \d+`},
 		{cutOff, "UNKNOWN", mayLag},

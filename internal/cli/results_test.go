@@ -30,15 +30,16 @@ func TestOnlyFormatEncodesResults(t *testing.T) {
 	encoding := regexp.MustCompile(`\bjson\.(Marshal|MarshalIndent|NewEncoder)\(`)
 	otherUses := map[string]string{
 		"chain/proof.go":           "a file",
+		"chain/requests.go":        "a request",
 		"cluster/cluster.go":       "a request",
 		"cluster/fault.go":         "a request",
 		"cluster/fork.go":          "a request",
 		"cluster/mine.go":          "a request",
 		"cluster/nettest_apply.go": "a request",
-		"network/init_spec.go":     "a manifest",
 		"network/snapshot.go":      "MarshalJSON of a declared result",
 		"shrink/changes.go":        "a manifest",
 		"shrink/fields.go":         "a manifest",
+		"test/builtin.go":          "a manifest",
 	}
 
 	top, _ := filepath.Glob("*.go") // the patterns are valid

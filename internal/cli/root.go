@@ -106,6 +106,7 @@ transaction, such as a transfer or a delegation, a record.`
 		network.NewStart(),
 		network.NewFault(),
 		network.NewMine(),
+		network.NewSet(),
 		network.NewReset(),
 		network.NewSnapshot(&endpoint.Flags{}),
 		network.NewFork(),
@@ -123,6 +124,7 @@ transaction, such as a transfer or a delegation, a record.`
 	)
 	addGroup(root, "chain", "Inspect a chain:",
 		chain.NewStatus(),
+		wallet.NewBlock(&endpoint.Flags{}),
 		chain.NewWatch(&endpoint.Flags{}),
 		wallet.NewEvents(&endpoint.Flags{}),
 		chain.NewCall(),

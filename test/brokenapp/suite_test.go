@@ -3,6 +3,7 @@ package brokenapp_test
 
 import (
 	"bufio"
+	"cmp"
 	"flag"
 	"os"
 	"os/exec"
@@ -61,7 +62,8 @@ func closeShop(t *testing.T, dir string) {
 
 // testRun is one run of posnet test.
 type testRun struct {
-	spec      string // of the PosTest, without its network
+	spec      string // of the PosTest, without its network; empty: there are no files
+	network   string // default: networkFile
 	args, env []string
 }
 
@@ -69,10 +71,13 @@ type testRun struct {
 func (r testRun) expect(t *testing.T, code int, want string) {
 	t.Helper()
 
-	network, err := filepath.Abs(networkFile)
+	network, err := filepath.Abs(cmp.Or(r.network, networkFile))
 	check(t, err)
 
-	args := []string{"test", "-f", network, "-f", "-", "--dir", ".", "--command-timeout", "2m"}
+	args := []string{"test", "--dir", ".", "--command-timeout", "2m"}
+	if r.spec != "" {
+		args = append(args, "-f", network, "-f", "-")
+	}
 	cmd := exec.CommandContext(t.Context(), *program, append(args, r.args...)...)
 	cmd.Dir = t.TempDir()
 	cmd.Env = slices.Concat(cmd.Environ(), r.env)

@@ -38,6 +38,12 @@ func TestDefects(t *testing.T) {
 	node := buildNode(t, root(t), overlay)
 
 	for _, d := range defects {
+		// A rollout awaits only the first vote of a process, which precedes a lock.
+		neverVotes := d.Finding == "dave votes" && d.Name != "lock-outlasts-height"
+		if d.Name == "votes-never" || (*wholeTable && neverVotes) {
+			repeat(t, "rollout with "+d.Name, 1, func(t *testing.T) { expectStoppedRollout(t, d, node) })
+		}
+
 		switch {
 		case !*wholeTable && !slices.Contains(quickRows, d.Name):
 		case d.UnitTests != "":

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,6 +29,7 @@ type caller struct {
 	timeout time.Duration
 	fail    bool
 	follow  bool
+	files   []string
 
 	url string
 	out io.Writer
@@ -37,11 +39,15 @@ type caller struct {
 func NewCall() *cobra.Command {
 	var c caller
 	cmd := &cobra.Command{
-		Use:   "call REQUEST...",
+		Use:   "call [-f FILE] REQUEST...",
 		Short: "Send requests to the client API and print the responses",
-		Long: `Send each REQUEST, a JSON object, to a running node and print each response on
-its own line, as the node sent it. On a terminal, characters that are not
-printable are escaped. docs/api.md lists all operations.
+		Long: `Send each REQUEST to a running node and print each response on its own line, as
+the node sent it. On a terminal, characters that are not printable are escaped.
+docs/api.md lists all operations.
+
+A REQUEST is a JSON object, or the name of an operation with its arguments as
+NAME=VALUE. A VALUE that is no JSON, or is a hash, is sent as a string. The
+shells of Windows can remove the quotes of JSON: use the second form, or -f.
 
 With --url ws://HOST:PORT/ws, it also reaches a server that offers only a
 websocket, such as a solution of the lab in docs/lab.md. It tries HTTP first,
@@ -49,11 +55,14 @@ which such a server may log as a failed handshake.
 
 A response with an error status is printed like any other. With --fail, the
 command then sends no further request and exits with code 1.`,
-		Example:           `  posnet call '{"op":"pool"}'`,
+		Example: `  posnet call pool
+  posnet call blocks start=1
+  posnet call -f request.json
+  posnet call '{"op":"blocks","args":{"start":1}}'`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return usage.Errorf("%s requires a request, such as '{\"op\":\"pool\"}'", cmd.CommandPath())
+			if len(args) == 0 && len(c.files) == 0 {
+				return usage.Errorf("%s requires a request, such as pool", cmd.CommandPath())
 			}
 			return usage.CheckTimeout(c.timeout)
 		},
@@ -62,6 +71,8 @@ command then sends no further request and exits with code 1.`,
 
 	c.node.AddFlags(cmd)
 	flags := cmd.Flags()
+	flags.StringArrayVarP(&c.files, "filename", "f", nil,
+		"file with requests in JSON, which are sent first; - for standard input; can be repeated")
 	flags.DurationVar(&c.timeout, "timeout", 30*time.Second, "timeout of each request")
 	flags.BoolVar(&c.fail, "fail", false, "exit with code 1 after a response with a status of 400 or above")
 	// Not MarkDeprecated: cobra would print its notice among the responses.
@@ -70,7 +81,18 @@ command then sends no further request and exits with code 1.`,
 	return cmd
 }
 
-func (c *caller) run(cmd *cobra.Command, requests []string) (err error) {
+func (c *caller) run(cmd *cobra.Command, args []string) error {
+	requests, err := readRequests(c.files)
+	if err != nil {
+		return err
+	}
+	requests = append(requests, parseRequests(args)...)
+
+	if slices.ContainsFunc(args, hasLostQuotes) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "Warning: the shell has removed the quotes of a request: "+
+			"write it like posnet call blocks start=1, or name a file with -f")
+	}
+
 	ctx := cmd.Context()
 	c.out = cmd.OutOrStdout()
 	if c.url, err = c.node.Address(ctx); err != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -63,6 +64,7 @@ cannot vote, or when no online validator can propose a block.`,
 			} else {
 				err = r.print(output.Escaping(cmd.OutOrStdout()), now)
 			}
+			node.WarnOfArchives(cmd.Context(), cmd.ErrOrStderr(), r.Status)
 			return errors.Join(err, statusError(r.Status, now))
 		},
 	}
@@ -177,12 +179,12 @@ func (r *report) print(out io.Writer, now time.Time) error {
 	s := r.Status
 	fmt.Fprintln(w, "NETWORK\tHEIGHT\tHEAD\tAGE\tPOOL\tONLINE STAKE\tLOTTERY\tREADY")
 	fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%d\t%d/%d\t%s\t%s\n", s.Network, s.Height, s.HeadHash.Short(), output.Age(s.HeadTime, now),
-		s.PoolSize, s.OnlineStake, s.TotalStake, r.lottery(), ready(s, now))
+		s.PoolSize, r.onlineStake(), s.TotalStake, r.lottery(), ready(s, now))
 	fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION")
 	byName := func(a, b message.Validator) int { return cmp.Compare(a.Name, b.Name) }
 	for _, v := range slices.SortedFunc(slices.Values(r.Validators.Validators), byName) {
 		fmt.Fprintf(w, "%s\t%d\t%v\t%s\t%d\t%d\t%d\t%s\n",
-			v.Name, v.EffectiveStake, v.Online, nodeHeight(v.Online, v.Height), v.Drawn, v.Won, v.Missed, r.version(v.Key))
+			v.Name, v.EffectiveStake, r.presence(v), nodeHeight(v.Online, v.Height), v.Drawn, v.Won, v.Missed, r.version(v.Key))
 	}
 	for _, n := range r.fullNodes() {
 		fmt.Fprintf(w, "%s\t%s\t%v\t%s\t%s\t%s\n",
@@ -199,6 +201,24 @@ func (r *report) print(out io.Writer, now time.Time) error {
 			b.Round, b.Records, b.Hash.Short(), output.Age(b.Time, now))
 	}
 	return w.Flush()
+}
+
+// onlineStake leaves out the connected validators that do not count.
+func (r *report) onlineStake() uint64 {
+	stake := r.Status.OnlineStake
+	absences := liveness.Absences(r.Status)
+
+	for _, v := range r.Validators.Validators {
+		if absences[v.Name].IsAbsence() {
+			stake -= min(stake, v.EffectiveStake)
+		}
+	}
+	return stake
+}
+
+// presence returns the cell ONLINE of a validator.
+func (r *report) presence(v message.Validator) string {
+	return cmp.Or(string(liveness.Absences(r.Status)[v.Name]), fmt.Sprint(v.Online))
 }
 
 // pastDraws returns the cells DRAWN, WON and MISSED of a node outside the validator set.

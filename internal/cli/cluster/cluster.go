@@ -45,6 +45,7 @@ type cluster struct {
 	required usage.Network // has the id, if the user has selected the network by it
 
 	pluginVersion string
+	statuses      statusLog
 }
 
 // command returns a kubectl command. It ends with ctx.
@@ -132,6 +133,11 @@ func (c *cluster) annotate(ctx context.Context, n *v1alpha1.PosNetwork, key stri
 
 func isConflict(err error) bool { return err != nil && strings.Contains(err.Error(), "(Conflict)") }
 
+// isUnreadable reports whether an object does not exist, or the user may not read it.
+func isUnreadable(err error) bool {
+	return strings.Contains(err.Error(), "(NotFound)") || strings.Contains(err.Error(), "(Forbidden)")
+}
+
 // getNetwork returns the selected network.
 func (c *cluster) getNetwork(ctx context.Context) (*v1alpha1.PosNetwork, error) {
 	networks, err := c.networks(ctx)
@@ -143,18 +149,31 @@ func (c *cluster) getNetwork(ctx context.Context) (*v1alpha1.PosNetwork, error) 
 
 // pods returns the pods of the network by validator.
 func (c *cluster) pods(ctx context.Context) (map[string]*corev1.Pod, error) {
+	list, err := c.listPods(ctx)
+	return podsByValidator(list, c.network), err
+}
+
+// listPods returns the pods of the selected network, or of all networks of the namespace.
+func (c *cluster) listPods(ctx context.Context) ([]corev1.Pod, error) {
 	var list corev1.PodList
-	if err := c.get(ctx, &list, "pods", "--selector="+networkLabel+c.network); err != nil {
-		return nil, err
-	}
+	err := c.get(ctx, &list, "pods", "--selector="+strings.TrimSuffix(networkLabel+c.network, "="))
+	return list.Items, err
+}
+
+// podsByValidator ignores copies of pods, which have the same labels.
+func podsByValidator(list []corev1.Pod, network string) map[string]*corev1.Pod {
 	pods := map[string]*corev1.Pod{}
-	for i := range list.Items {
-		if validator := list.Items[i].Labels["posnet.dev/validator"]; validator != "" {
-			pods[validator] = &list.Items[i]
+	for i := range list {
+		if validator := list[i].Labels["posnet.dev/validator"]; list[i].Name == podName(network, validator) {
+			pods[validator] = &list[i]
 		}
 	}
-	return pods, nil
+	return pods
 }
+
+func podName(network, validator string) string { return network + "-" + validator + "-0" }
+
+func claimName(network, validator string) string { return "data-" + podName(network, validator) }
 
 // networks returns the selected network, or all networks of the namespace. There is at least one.
 func (c *cluster) networks(ctx context.Context) ([]v1alpha1.PosNetwork, error) {

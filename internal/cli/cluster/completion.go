@@ -16,7 +16,7 @@ func (c *cluster) addCompletions(root *cobra.Command) {
 
 	for _, cmd := range root.Commands() {
 		switch {
-		case strings.HasSuffix(cmd.Use, "NETWORK VALIDATOR"):
+		case strings.HasSuffix(cmd.Use, "NETWORK [VALIDATOR]"):
 			cmd.ValidArgsFunction = usage.CompleteArgs(c.completeNetworks(), usage.Complete(c.Validators))
 		case takesNetwork(cmd):
 			cmd.ValidArgsFunction = usage.CompleteArgs(c.completeNetworks())

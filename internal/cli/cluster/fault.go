@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -111,8 +112,11 @@ func (f clusterFaults) findTest(ctx context.Context) (string, error) {
 // retryWhileStatusLags repeats an admission that fails because a validator is offline, if its pod is ready. After a
 // restart, the pod is ready some seconds before the status of the network shows it.
 func (f clusterFaults) retryWhileStatusLags(ctx context.Context, admit func() error) error {
-	deadline := time.Now().Add(maxStatusLag)
+	if _, err := f.cluster.currentNetworks(ctx); err != nil {
+		return err
+	}
 
+	deadline := time.Now().Add(maxStatusLag)
 	for awaited := ""; ; {
 		err := admit()
 		offline, isOffline := errors.AsType[*livefault.OfflineError](err)
@@ -190,25 +194,23 @@ func (f clusterFaults) wipe(ctx context.Context, a livefault.Admission) error {
 	ctx, cancel := context.WithTimeout(ctx, podTimeout)
 	defer cancel()
 
-	for _, name := range a.Wipe {
-		if err := f.cluster.replace(ctx, name, false, f.progress); err != nil {
-			return fmt.Errorf("wipe %s: %w", name, err)
-		}
+	r := replacer{
+		cluster: f.cluster, riskHint: "kubectl posnet replace --accept-risk replaces it nevertheless",
+		progress: f.progress, onDone: func(string) {},
+	}
+	if err := r.replace(ctx, a.Wipe); err != nil {
+		return fmt.Errorf("wipe %s: %w", strings.Join(a.Wipe, " "), err)
 	}
 
-	return poll(ctx, f.progress, func() (string, error) {
-		n, err := f.cluster.getNetwork(ctx)
-		if err != nil {
-			return "", err
-		}
-		return a.CheckRestored(n)
-	})
+	return f.cluster.pollNetwork(ctx, f.progress, a.CheckRestored)
 }
 
 func (f clusterFaults) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
-	faults, err := f.reported(ctx)
-
-	return livefault.Current(faults, time.Now()), err
+	networks, err := f.cluster.currentNetworks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return livefault.Current(networks[0].Status.Faults, time.Now()), nil
 }
 
 // reported returns the faults as the operator has written them, without regard to the user's clock.
@@ -235,7 +237,11 @@ func (f clusterFaults) Clear(ctx context.Context, faults livefault.Selection) er
 		return err
 	}
 
-	if err := faults.AwaitEnd(ctx, faultPollInterval, f.List); err != nil || len(started) == 0 {
+	err = faults.AwaitEnd(ctx, faultPollInterval, f.List)
+	if errors.As(err, new(staleError)) {
+		return fmt.Errorf("the faults are withdrawn, but %w", err)
+	}
+	if err != nil || len(started) == 0 {
 		return err
 	}
 	return f.awaitOnline(ctx, started)
@@ -246,12 +252,7 @@ func (f clusterFaults) awaitOnline(ctx context.Context, names []string) error {
 	ctx, cancel := context.WithTimeout(ctx, podTimeout)
 	defer cancel()
 
-	return poll(ctx, f.progress, func() (string, error) {
-		n, err := f.cluster.getNetwork(ctx)
-		if err != nil {
-			return "", err
-		}
-
+	return f.cluster.pollNetwork(ctx, f.progress, func(n *v1alpha1.PosNetwork) (string, error) {
 		for _, v := range n.Status.ValidatorStatuses {
 			switch {
 			case v.Online || !slices.Contains(names, v.Name):

@@ -117,6 +117,10 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 	if err := f.get(ctx, &original, networkResource, f.network); err != nil {
 		return err
 	}
+	if _, err := f.currentNetworks(ctx); err != nil {
+		return err
+	}
+
 	namespace, created := *f.cluster, *f.cluster
 	namespace.network, created.network = "", f.name
 	networks, err := namespace.networks(ctx)

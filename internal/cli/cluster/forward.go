@@ -96,9 +96,9 @@ func (c *cluster) forward(ctx context.Context, port int, errs io.Writer) (addres
 	onReady := sync.OnceFunc(func() { close(ready) })
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		for {
-			// The Service NETWORK-api can lead to another network. kubectl prefers a ready pod.
-			err := c.forwardOnce(ctx, "service/"+c.network+"-nodes", address, onReady)
+		for broken := ""; ; {
+			var err error
+			broken, err = c.forwardToAny(ctx, c.forwardTargets(ctx, broken), address, onReady)
 			select {
 			case <-ready:
 			default:
@@ -136,15 +136,15 @@ func freeAddress(port int) (string, error) {
 
 // forwardOnce runs kubectl until it exits or the port does not respond. It calls onReady when the port
 // responds.
-func (c *cluster) forwardOnce(ctx context.Context, target, address string, onReady func()) error {
+func (c *cluster) forwardOnce(ctx context.Context, target forwardTarget, address string, onReady func()) error {
 	_, port, _ := net.SplitHostPort(address)
 	ctx, cancel := context.WithCancelCause(ctx)
 	var errs bytes.Buffer
-	cmd := c.command(ctx, "port-forward", "--address=127.0.0.1", target, port+":api")
+	cmd := c.command(ctx, "port-forward", "--address=127.0.0.1", target.name, port+":api")
 	cmd.Stderr = &errs
 	cmd.WaitDelay = time.Second // credential plugins can keep the standard error open
 	var wg sync.WaitGroup
-	wg.Go(func() { cancel(checkPort(ctx, address, onReady)) })
+	wg.Go(func() { cancel(checkPort(ctx, address, target.timeout, onReady)) })
 	err := processgroup.Run(cmd)
 	if cause := context.Cause(ctx); cause != nil {
 		err = cause
@@ -157,9 +157,9 @@ func (c *cluster) forwardOnce(ctx context.Context, target, address string, onRea
 }
 
 // checkPort sends requests to the node until ctx ends, or until it does not respond.
-func checkPort(ctx context.Context, address string, onReady func()) error {
+func checkPort(ctx context.Context, address string, startTimeout time.Duration, onReady func()) error {
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: checkTimeout}
-	interval, deadline := startInterval, time.Now().Add(forwardTimeout)
+	interval, deadline := startInterval, time.Now().Add(startTimeout)
 	for {
 		endpoint.Sleep(ctx, interval)
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/version", nil)

@@ -55,7 +55,11 @@ If a test has already passed, COMMAND cannot take part in it, so the verdict is
 Error. The verdict is also Error if the operator writes no status for the test
 within two minutes.`,
 		Example: `  posnet init no-quorum
-  kubectl posnet test -f no-quorum.yaml --report report.html`,
+  kubectl posnet test -f no-quorum.yaml --report report.html
+
+  # run your own tests under faults
+  posnet init application
+  kubectl posnet test -f application.yaml --repeat -- pytest`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.Run(cmd, f.runTests) },
 
 		ValidArgsFunction: usage.CompleteCommand,

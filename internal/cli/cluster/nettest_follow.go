@@ -45,6 +45,7 @@ func (f *testCommand) follow(
 		r.Abort(err.Error())
 	}
 
+	w.command.Collect(ctx)
 	w.command.Finish()
 	p.Finish(r)
 	if w.tunnels != nil {

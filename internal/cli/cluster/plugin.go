@@ -17,36 +17,38 @@ import (
 
 // NewRoot returns the root command of the kubectl plugin.
 func NewRoot(name, version string) *cobra.Command {
-	c := &cluster{pluginVersion: version}
+	c := &cluster{pluginVersion: version, statuses: statusLog{}}
 	root := usage.NewGroup(name, "Use the proof-of-stake networks of a cluster")
 	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl posnet"}
 	root.Long = `kubectl posnet works with the networks in a Kubernetes cluster. It uses the same
 configuration as kubectl. Commands that need a node forward a port to it, and
 reconnect if the connection breaks.
 
-You can omit NETWORK if the namespace has only one network.
+Select a network with --network, or with the argument NETWORK. You can omit an
+optional NETWORK if the namespace has only one network.
 
 Exit codes:
   0  The command succeeded.
   1  The command failed, or the network is not ready.
   2  The arguments are invalid.
   3  The result is unknown, for example because the cluster is unreachable.`
-	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
-		if len(args) > 0 && takesNetwork(cmd) {
-			c.network = args[0]
-		}
-		return c.resolveNetwork(cmd.Context())
-	}
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return c.resolveNetwork(cmd.Context()) }
 	flags := root.PersistentFlags()
 	flags.StringVarP(&c.namespace, "namespace", "n", "", "namespace of the network")
 	flags.StringVar(&c.context, "context", "", "context of the kubeconfig")
 	flags.StringVar(&c.kubeconfig, "kubeconfig", "", "path of the kubeconfig")
 	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), wallet.NewHistory(c),
 		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), wallet.NewResolve(c),
-		chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
+		wallet.NewBlock(c), chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
 		newClusterTest(c), fault.New("kubectl posnet", c), mine.New("kubectl posnet", c),
 		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReplace(c), newReport(c))
 	c.addCompletions(root)
+
+	for _, cmd := range root.Commands() {
+		if takesNetwork(cmd) {
+			c.addNetworkFlag(cmd)
+		}
+	}
 	return root
 }
 

@@ -2,142 +2,121 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	corev1 "k8s.io/api/core/v1"
 
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/control/converge"
 )
 
-func newReplace(c *cluster) *cobra.Command {
-	var acceptRisk bool
-	var timeout time.Duration
-	cmd := &cobra.Command{
-		Use:   "replace NETWORK VALIDATOR",
-		Short: "Replace the lost or damaged volume of a validator",
-		Long: `Delete the volume claim and the pod of a validator, and wait until it votes
+const replaceHelp = `Delete the volume claim and the pod of a validator, and wait until it votes
 again. The validator keeps its key, and gets the chain from the others. The
-command refuses if the validator is banned or could not start again.
+command refuses if the validator is banned or could not start again. It first
+waits for a heartbeat of the operator, and one of the validator's host.
 
 In two cases, the validator could sign a vote that conflicts with an earlier
 one. The command then refuses, unless you pass --accept-risk:
 
-  - Its host is unreachable, so the old process may still be running. Make sure
-    that the host is shut down.
+  - Its host is unreachable, so the old process may still be running, even if
+    its pod is gone. Make sure that the host is shut down.
   - The chain cannot continue without it. Normally, the validator waits until
-    the chain has passed all heights at which it may have voted before.`,
-		Example: "  kubectl posnet replace quickstart dave",
-		Args:    usage.Args("NETWORK VALIDATOR"),
+    the chain has passed all heights at which it may have voted before.
+
+With --host instead of VALIDATOR, the command replaces all nodes of a lost or
+cordoned host. Those that are down come first, together. The others follow one
+at a time. It never deletes the last copy of the chain.`
+
+// replacer gives nodes new volumes. Their keys remain.
+type replacer struct {
+	cluster    *cluster
+	host       string // selects the nodes; empty: they are named
+	acceptRisk bool
+	riskHint   string // tells the user how to accept a risk
+	progress   func(string)
+	onDone     func(name string)
+}
+
+func newReplace(c *cluster) *cobra.Command {
+	r := &replacer{cluster: c, riskHint: "--accept-risk replaces it nevertheless"}
+	var timeout time.Duration
+
+	cmd := &cobra.Command{
+		Use:   "replace NETWORK [VALIDATOR]",
+		Short: "Replace the volume of a validator, or all volumes on a host",
+		Long:  replaceHelp,
+		Example: `  kubectl posnet replace quickstart dave
+
+  # after worker2 was lost and is shut down
+  kubectl posnet replace quickstart --host worker2 --accept-risk`,
+		Args: r.checkArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
 			defer cancel()
-			err := c.replace(ctx, args[1], acceptRisk, progress(cmd))
-			if err == nil {
-				_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s of %s runs with a new volume\n", args[1], c.network)
+
+			var printErr error
+			r.progress = progress(cmd)
+			r.onDone = func(name string) {
+				_, printErr = fmt.Fprintf(output.Escaping(cmd.OutOrStdout()), "%s of %s runs with a new volume\n", name, c.network)
 			}
-			return err
+
+			if err := r.replace(ctx, args[1:]); err != nil {
+				return err
+			}
+			return printErr
 		},
 	}
-	cmd.Flags().BoolVar(&acceptRisk, "accept-risk", false, "confirm that an unreachable host is shut down, and that the validator may sign conflicting votes")
-	cmd.Flags().DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pod")
+
+	flags := cmd.Flags()
+	flags.BoolVar(&r.acceptRisk, "accept-risk", false,
+		"confirm that an unreachable host is shut down, and that the validator may sign conflicting votes")
+	flags.StringVar(&r.host, "host", "", "replace all validators and full nodes of this Kubernetes node")
+	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods")
+	usage.CompleteFlag(cmd, "host", usage.Complete(c.names("get", "nodes")))
 	return cmd
 }
 
-// terminationDelay is how long the deletion of a pod may be overdue before its Kubernetes node counts as
-// unreachable. This detects a lost node even if the pod has never been ready.
-const terminationDelay = 30 * time.Second
-
-// replace deletes the volume claim and the pod of a validator, and waits until it votes again. The
-// keys remain. Kubernetes removes the old pod when its process has ended, and the StatefulSet then
-// creates the new one. With acceptRisk, the pod of an unreachable Kubernetes node is removed at once.
-func (c *cluster) replace(ctx context.Context, validator string, acceptRisk bool, progress func(string)) error {
-	networks, err := c.networks(ctx)
-	if err != nil {
-		return err
-	}
-	n := &networks[0]
-	replacement, exists := converge.NewReplacement(n, validator)
-	if !exists {
-		var names []string
-		for _, v := range n.Status.ValidatorStatuses {
-			names = append(names, v.Name)
-		}
-		return usage.Errorf("network %s has no validator %.80q: must be one of %s", n.Name, validator, strings.Join(names, ", "))
-	}
-	if err := replacement.Check(); err != nil {
-		return fmt.Errorf("not replaced: %w", err)
-	}
-
-	pods, err := c.pods(ctx)
-	if err != nil {
-		return err
-	}
-	old := pods[validator] // nil: there is none
-	isLost := old != nil && isUnreachable(old, time.Now())
-	if risks := replacementRisks(replacement, validator, old, isLost); len(risks) > 0 && !acceptRisk {
-		return fmt.Errorf("not replaced: %s. --accept-risk replaces it nevertheless", strings.Join(risks, "; "))
-	}
-
-	// The claim is deleted first, so that the new pod cannot use it. Kubernetes removes it after the old pod.
-	name := n.Name + "-" + validator + "-0"
-	if _, err := c.output(ctx, "delete", "persistentvolumeclaims", "data-"+name, "--ignore-not-found", "--wait=false"); err != nil {
-		return err
-	}
-	args := []string{"delete", "pods", name, "--ignore-not-found", "--wait=false"}
-	if isLost {
-		args = append(args, "--force", "--grace-period=0")
-	}
-	if _, err := c.output(ctx, args...); err != nil {
-		return err
-	}
-	return poll(ctx, progress, func() (string, error) {
-		pods, err := c.pods(ctx)
-		if err != nil {
-			return "", err
-		}
-		if state := replacementState(old, pods[validator]); state != "" {
-			return state, nil
-		}
-
-		networks, err := c.networks(ctx)
-		if err != nil || replacement.IsDone(&networks[0]) {
-			return "", err
-		}
-		return "waiting until " + validator + " votes", nil
-	})
-}
-
-func isUnreachable(p *corev1.Pod, now time.Time) bool {
-	return conditions.IsNodeLost(p) || p.DeletionTimestamp != nil && now.Sub(p.DeletionTimestamp.Time) > terminationDelay
-}
-
-// replacementRisks returns the reasons why a validator could sign votes that conflict with earlier ones.
-func replacementRisks(r converge.Replacement, validator string, pod *corev1.Pod, isLost bool) (risks []string) {
-	if isLost {
-		risks = append(risks, fmt.Sprintf("node %s does not respond, and %s may still run and vote there: shut the node down first", pod.Spec.NodeName, validator))
-	}
-	if risk := r.Risk(); risk != "" {
-		risks = append(risks, risk)
-	}
-	return risks
-}
-
-// replacementState returns what the replacement waits for; empty: the new pod is ready.
-func replacementState(old, pod *corev1.Pod) string {
+func (r *replacer) checkArgs(cmd *cobra.Command, args []string) error {
 	switch {
-	case pod == nil:
-		return "waiting for the new pod"
-	case old != nil && pod.UID == old.UID:
-		return fmt.Sprintf("waiting until the old process on node %s has ended", pod.Spec.NodeName)
-	case pod.Spec.NodeName == "":
-		return "waiting for the new volume"
-	case !conditions.IsPodTrue(pod, corev1.PodReady):
-		return "waiting until the new pod is ready"
+	case !cmd.Flags().Changed("host"):
+		return usage.Args("NETWORK VALIDATOR")(cmd, args)
+	case !isHostName(r.host):
+		return usage.Errorf("--host %.80q is invalid: must be the name of a Kubernetes node", r.host)
+	case len(args) > 1:
+		return usage.Errorf("--host excludes VALIDATOR: received %.80q", args[1])
 	}
-	return ""
+	return usage.Args("NETWORK")(cmd, args)
+}
+
+// replace replaces the named nodes, or else the nodes of the host. Before each step, it judges all remaining steps.
+func (r *replacer) replace(ctx context.Context, names []string) error {
+	if err := r.cluster.selectNetwork(ctx); err != nil {
+		return err
+	}
+
+	var skipped []error
+	for {
+		plan, err := r.awaitPlan(ctx, names)
+		if err != nil {
+			return err
+		}
+		if len(plan.steps) == 0 {
+			r.progress(fmt.Sprintf("network %s has no node on host %s", r.cluster.network, r.host))
+			return nil
+		}
+
+		for _, name := range plan.archives() {
+			r.progress("Warning: " + name + " is an archive, and may not get its older blocks back from the other nodes")
+		}
+		if err := r.runStep(ctx, plan); err != nil {
+			return err
+		}
+
+		skipped = append(skipped, plan.skipped...)
+		if names = namesOf(plan.steps[1:]...); len(names) == 0 {
+			return errors.Join(skipped...)
+		}
+	}
 }

@@ -78,6 +78,10 @@ type reportEntry struct {
 // report writes a new zip file that describes a network for a bug report: objects, their events,
 // logs and versions. What cannot be read is described in errors.txt, whose lines are returned.
 func (c *cluster) report(ctx context.Context, path string) (missing []string, err error) {
+	if _, err := c.currentNetworks(ctx); errors.As(err, new(staleError)) {
+		missing = append(missing, "current status: "+err.Error())
+	}
+
 	pods, err := c.pods(ctx)
 	if err != nil {
 		missing = append(missing, "pods: "+err.Error())

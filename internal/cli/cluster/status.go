@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/fault"
@@ -27,29 +29,60 @@ func newClusterStatus(c *cluster) *cobra.Command {
 		Use:   "status [NETWORK]",
 		Short: "Print the status of the networks and whether they are ready",
 		Long: `Print the status of a network, or of all networks of the namespace. The exit
-code is 0 if they are ready, 1 if not, and 3 if that is unknown.`,
+code is 0 if they are ready, 1 if not, and 3 if that is unknown.
+
+If a status is older than 30 seconds, or contradicts the pods, the command waits
+up to 20 seconds for a new one. Without one, the result is unknown.`,
 		Example: "  kubectl posnet status quickstart",
 		Args:    usage.Args("[NETWORK]"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := usage.CheckOutput(format, "", "json", "yaml"); err != nil {
 				return err
 			}
-			networks, err := c.networks(cmd.Context())
-			if err != nil {
+
+			networks, err := c.currentNetworks(cmd.Context())
+			stale, isStale := errors.AsType[staleError](err)
+			if err != nil && !isStale {
 				return err
 			}
+			result := cmp.Or(err, readinessError(networks))
+			markUnknown(networks, stale)
+
 			if format != "" {
 				list := v1alpha1.PosNetworkList{Items: networks}
 				list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind + "List"))
 				err = format.PrintObject(cmd.OutOrStdout(), list)
 			} else {
 				err = printNetworks(output.Escaping(cmd.OutOrStdout()), networks, time.Now())
+				warnOfConcentration(output.Escaping(cmd.ErrOrStderr()), networks)
 			}
-			return errors.Join(err, readinessError(networks))
+			return errors.Join(err, result)
 		},
 	}
 	cmd.Flags().VarP(&format, "output", "o", "print all data: json or yaml")
 	return cmd
+}
+
+// phaseUnknown is printed instead of a phase that may be outdated.
+const phaseUnknown v1alpha1.Phase = "Unknown"
+
+// markUnknown changes the phase and the conditions of stale networks, so that no format reports them as healthy.
+func markUnknown(networks []v1alpha1.PosNetwork, stale staleError) {
+	for i := range networks {
+		reason, isStale := stale[networks[i].Name]
+		if !isStale {
+			continue
+		}
+
+		status := &networks[i].Status
+		status.Phase = phaseUnknown
+		for j := range status.Conditions {
+			c := &status.Conditions[j]
+			c.Status = metav1.ConditionUnknown
+			c.Reason = "StaleStatus"
+			c.Message = "the status may be outdated: " + reason
+		}
+	}
 }
 
 // printNetworks writes a table of the networks, and another one of the validators if there is only
@@ -59,26 +92,62 @@ func printNetworks(out io.Writer, networks []v1alpha1.PosNetwork, now time.Time)
 	fmt.Fprintln(w, "NETWORK\tPHASE\tREADY\tHEIGHT\tLAST BLOCK\tONLINE STAKE")
 	for _, n := range networks {
 		s := n.Status
+		if s.Phase == phaseUnknown {
+			fmt.Fprintf(w, "%s\t%s\t?/%d\t?\t?\t?/%d\n", n.Name, s.Phase, s.Validators, s.TotalStake)
+			continue
+		}
 		fmt.Fprintf(w, "%s\t%s\t%d/%d\t%d\t%s\t%d/%d\n", n.Name, s.Phase, s.ReadyValidators, s.Validators, s.Height, headAge(s, now), s.OnlineStake, s.TotalStake)
 	}
+
 	if len(networks) == 1 {
-		fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION")
-		for _, v := range networks[0].Status.ValidatorStatuses {
-			version := cmp.Or(v.Version, "-")
-			if v.FullNode {
-				fmt.Fprintf(w, "%s\tfull node\t%v\t%d\t-\t-\t-\t%s\n", v.Name, v.Online, v.Height, version)
-				continue
-			}
-			fmt.Fprintf(w, "%s\t%d\t%v\t%d\t%d\t%d\t%d\t%s\n",
-				v.Name, v.EffectiveStake, v.Online, v.Height, v.Drawn, v.Won, v.Missed, version)
-		}
-		printStaking(w, &networks[0].Status)
-		if faults := networks[0].Status.Faults; len(faults) > 0 {
-			fmt.Fprintln(w)
-			fault.PrintTable(w, livefault.Current(faults, now), now)
-		}
+		printDetails(w, &networks[0].Status, now)
 	}
 	return w.Flush()
+}
+
+// printDetails writes the tables of one network to a tabwriter.
+func printDetails(w io.Writer, status *v1alpha1.PosNetworkStatus, now time.Time) {
+	printValidators(w, status)
+	if status.Phase == phaseUnknown {
+		return
+	}
+
+	printStaking(w, status)
+	if len(status.Faults) > 0 {
+		fmt.Fprintln(w)
+		fault.PrintTable(w, livefault.Current(status.Faults, now), now)
+	}
+}
+
+func warnOfConcentration(w io.Writer, networks []v1alpha1.PosNetwork) {
+	c := meta.FindStatusCondition(networks[0].Status.Conditions, v1alpha1.ConditionStakeConcentrated)
+	if len(networks) == 1 && c != nil && c.Reason == "ThirdOnOneNode" {
+		fmt.Fprintf(w, "\nWarning: %s\n", c.Message)
+	}
+}
+
+func printValidators(w io.Writer, status *v1alpha1.PosNetworkStatus) {
+	fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION\tHOST")
+
+	for _, v := range status.ValidatorStatuses {
+		stake := fmt.Sprint(v.EffectiveStake)
+		online := cmp.Or(strings.ToLower(string(v.Absence)), fmt.Sprint(v.Online))
+		draws := fmt.Sprintf("%d\t%d\t%d", v.Drawn, v.Won, v.Missed)
+
+		switch {
+		case v.FullNode:
+			stake = "full node"
+			online = fmt.Sprint(v.Online)
+			draws = "-\t-\t-"
+		case status.Staking == nil && v.Stake != v.EffectiveStake: // with staking, delegations make them differ for good
+			stake += fmt.Sprintf("->%d", v.Stake)
+		}
+		if status.Phase == phaseUnknown {
+			online = "?"
+		}
+
+		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\n", v.Name, stake, online, v.Height, draws, cmp.Or(v.Version, "-"), cmp.Or(v.Host, "-"))
+	}
 }
 
 // printStaking writes the tables of a network with staking to a tabwriter.

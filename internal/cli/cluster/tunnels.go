@@ -65,7 +65,7 @@ type forwarder struct {
 }
 
 func (t *tunnels) serve(listener net.Listener, node string) {
-	pod := "pod/" + t.cluster.network + "-" + node + "-0"
+	pod := "pod/" + podName(t.cluster.network, node)
 	onConnect := func() func() { return t.onConnect(node) }
 
 	// Errors are expected while a test stops the pod. The first one also reveals a missing permission.
@@ -94,7 +94,7 @@ func (t *tunnels) startForwarder(pod string, warn func(error)) *forwarder {
 
 		address, err := freeAddress(0)
 		if err == nil {
-			err = t.cluster.forwardOnce(t.ctx, pod, address, sync.OnceFunc(func() {
+			err = t.cluster.forwardOnce(t.ctx, forwardTarget{name: pod, timeout: forwardTimeout}, address, sync.OnceFunc(func() {
 				f.address = address
 				close(f.settled)
 			}))

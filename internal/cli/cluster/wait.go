@@ -55,7 +55,7 @@ func (c *cluster) checkRestartable(ctx context.Context) error {
 	if err := c.selectNetwork(ctx); err != nil {
 		return err
 	}
-	networks, err := c.networks(ctx)
+	networks, err := c.currentNetworks(ctx)
 	if err != nil {
 		return err
 	}
@@ -72,13 +72,7 @@ func (c *cluster) checkRestartable(ctx context.Context) error {
 func (c *cluster) awaitRestart(ctx context.Context, progress func(string)) error {
 	penalties := []string{v1alpha1.ConditionValidatorJailed, v1alpha1.ConditionValidatorBanned}
 
-	return poll(ctx, progress, func() (string, error) {
-		networks, err := c.networks(ctx)
-		if err != nil {
-			return "", err
-		}
-
-		n := &networks[0]
+	return c.pollNetwork(ctx, progress, func(n *v1alpha1.PosNetwork) (string, error) {
 		ready := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionReady)
 		if n.Status.ObservedGeneration == n.Generation && ready != nil && slices.Contains(penalties, ready.Reason) {
 			progress(ready.Message)
@@ -135,11 +129,5 @@ func networkPendingReason(n *v1alpha1.PosNetwork) (string, error) {
 }
 
 func (c *cluster) awaitReady(ctx context.Context, progress func(string)) error {
-	return poll(ctx, progress, func() (string, error) {
-		networks, err := c.networks(ctx)
-		if err != nil {
-			return "", err
-		}
-		return networkPendingReason(&networks[0])
-	})
+	return c.pollNetwork(ctx, progress, networkPendingReason)
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -26,7 +27,7 @@ func lagReason(s message.Status) string {
 		return s.NotReadyReason
 	case s.Halt != nil && s.Halt.Reason == message.HaltCutOff:
 		return s.Halt.Message
-	case 3*s.OnlineStake <= 2*s.TotalStake: // a node cannot tell stopped validators from a partition
+	case !quorum.IsReached(s.OnlineStake, s.TotalStake): // a node cannot tell stopped validators from a partition
 		return fmt.Sprintf("it reaches only %d of %d stake", s.OnlineStake, s.TotalStake)
 	case nodestatus.HasDelay(s.Faults):
 		return "a fault delays its messages"

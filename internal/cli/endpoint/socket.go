@@ -45,6 +45,16 @@ func (s *Socket) RoundTrip(ctx context.Context, request string) ([]byte, error) 
 	return response, nil
 }
 
+// Send sends a message without waiting for a response.
+func (s *Socket) Send(message string) error { return s.frames.Send([]byte(message), s.timeout) }
+
+// Receive waits for the next message until the socket is closed.
+func (s *Socket) Receive() ([]byte, error) {
+	const never = 100 * 365 * 24 * time.Hour
+
+	return s.frames.Next(never)
+}
+
 // Close ends the connection.
 func (s *Socket) Close() {
 	_ = s.frames.Close() // nothing is buffered

@@ -49,7 +49,7 @@ node that is running.`
   posnet fault clear delay
   posnet fault clear`, "posnet", program)
 
-	for _, kind := range testfault.Kinds {
+	for _, kind := range testfault.Commands() {
 		cmd.AddCommand(newAdd(program, kind, network))
 	}
 	cmd.AddCommand(newList(program, network), newClear(program, network))

@@ -29,21 +29,24 @@ type result struct {
 // New returns the command for a program, such as "posnet".
 func New(program string, s Selector) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "mine BLOCKS",
+		Use:   "mine [BLOCKS]",
 		Short: "Make a number of blocks at full speed",
 		Long: fmt.Sprintf(`Make blocks as fast as possible, for example to skip to the end of an epoch, a
-jail term or an unbonding period. BLOCKS can be at most %d. The command returns
-when all online nodes have the blocks. Ctrl-C stops it early.
+jail term or an unbonding period. BLOCKS is 1 by default, and at most %d.
+The command returns when all online nodes have the blocks. Ctrl-C stops it.
 
 These are ordinary blocks: a winner is drawn, the validators vote, and waiting
 records are included. A validator that you have stopped can be jailed for
 missing them. A validator that is merely slow is not jailed.
 
 Mining ignores the block interval and the builder rule, which normally decide
-when a block is made. To get blocks only when you mine, set builder.when to
-"false" in the manifest.`, message.MaxMiningBlocks),
-		Example:           fmt.Sprintf("  %s mine 200", program),
-		Args:              usage.Args("BLOCKS"),
+when a block is made.
+
+To hold a chain still until you mine, set builder.when to "manual". Edits of the
+network, faults and guests can still cause a few blocks. The rule "false" holds
+less: staking and new validators make the blocks that they wait for.`, message.MaxMiningBlocks),
+		Example:           fmt.Sprintf("  %s mine\n  %[1]s mine 200", program),
+		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
 	s.AddFlags(cmd)
@@ -51,9 +54,9 @@ when a block is made. To get blocks only when you mine, set builder.when to
 	format.AddFlag(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		blocks, err := strconv.ParseUint(args[0], 10, 64)
-		if err != nil || mining.CheckBlocks(blocks) != nil {
-			return usage.Errorf("BLOCKS %.80q is invalid: must be an integer from 1 to %d", args[0], message.MaxMiningBlocks)
+		blocks, err := parseBlocks(args)
+		if err != nil {
+			return err
 		}
 
 		miner, err := s.Miner(cmd)
@@ -73,6 +76,22 @@ when a block is made. To get blocks only when you mine, set builder.when to
 	}
 
 	return cmd
+}
+
+func parseBlocks(args []string) (uint64, error) {
+	switch {
+	case len(args) == 0:
+		return 1, nil
+	case len(args) > 1:
+		return 0, usage.Errorf("BLOCKS must be one integer: received %.80q", args)
+	}
+
+	blocks, err := strconv.ParseUint(args[0], 10, 64)
+	if err != nil || mining.CheckBlocks(blocks) != nil {
+		return 0, usage.Errorf("BLOCKS %.80q is invalid: must be an integer from 1 to %d", args[0], message.MaxMiningBlocks)
+	}
+
+	return blocks, nil
 }
 
 // run shows the progress, and returns the height of the last block.

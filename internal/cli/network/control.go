@@ -1,7 +1,6 @@
 package network
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -30,6 +30,7 @@ The chain continues as long as validators with more than two thirds of the stake
 are online, and one of them can propose blocks. The command warns you if it has
 halted the chain.`,
 		Example: `  posnet stop bob`,
+		Args:    validatorArgs(`to stop the whole network, run "posnet down"`),
 	}, (*localnet.Network).Stop, false, "%s is stopped")
 }
 
@@ -40,15 +41,27 @@ func NewStart() *cobra.Command {
 		Short:   "Start a validator after posnet stop",
 		Long:    "Start a stopped validator, and wait until it responds and has caught up.",
 		Example: `  posnet start bob`,
+		Args:    validatorArgs(`to start the whole network, run "posnet up"`),
 	}, (*localnet.Network).Start, true, "%s is started")
+}
+
+// validatorArgs accepts one validator. A user who names none probably means the network, and gets the advice.
+func validatorArgs(advice string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return usage.Errorf("%s requires the argument VALIDATOR: %s", cmd.CommandPath(), advice)
+		}
+
+		return usage.Args("VALIDATOR")(cmd, args)
+	}
 }
 
 type validatorChange func(n *localnet.Network, ctx context.Context, validator string) error
 
 func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, result string) *cobra.Command {
-	dir := addDirFlag(cmd)
-	cmd.Args = usage.Args("VALIDATOR")
-	cmd.ValidArgsFunction = completeValidators(dir, !toRunning)
+	var f networkFlags
+	f.add(cmd)
+	cmd.ValidArgsFunction = f.completeValidators(!toRunning)
 	var format output.Format[localnet.Info]
 	format.AddFlag(cmd)
 
@@ -57,8 +70,11 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 		if err != nil {
 			return err
 		}
+		if network, err = f.merge(cmd, network); err != nil {
+			return err
+		}
 
-		n, err := localnet.Find(cmd.Context(), *dir, networkName(*dir, network))
+		n, err := localnet.Find(cmd.Context(), f.dir, network)
 		if err != nil {
 			return err
 		}
@@ -104,13 +120,13 @@ func findHalt(ctx context.Context, info localnet.Info) string {
 		return ""
 	}
 
-	// The node may not have noticed yet which of its peers are gone.
-	status.Faults = cmp.Or(status.Faults, &message.FaultStatus{})
+	var stopped []string
 	for _, n := range info.Nodes {
 		if !n.Running {
-			status.Faults.Active = append(status.Faults.Active, message.ActiveFault{Fault: "stop " + n.Name})
+			stopped = append(stopped, n.Name)
 		}
 	}
+	status = liveness.WithStopped(status, stopped)
 
 	if halt := new(nodestatus.Halts).Query(ctx, c, status); halt != nil && halt.Reason != message.HaltCutOff {
 		return halt.Message
@@ -140,25 +156,26 @@ already stopped.`,
 		Example: `  posnet down`,
 		Args:    usage.Args("[NETWORK]"),
 	}
-	dir := addDirFlag(cmd)
-	cmd.ValidArgsFunction = completeNetworks(dir)
+	var f networkFlags
+	f.add(cmd)
+	cmd.ValidArgsFunction = completeNetworks(&f.dir)
 	var format output.Format[downResult]
 	format.AddFlag(cmd)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		name, err := selectNetwork(*dir, args)
+		name, err := f.selectStored(cmd, args)
 		if errors.Is(err, errAllStopped) {
-			return format.Print(cmd, downResult{}, "no network is running in "+*dir)
+			return format.Print(cmd, downResult{}, "no network is running in "+f.dir)
 		}
 		if err != nil {
 			return err
 		}
 
-		if err := localnet.Down(cmd.Context(), *dir, name); err != nil {
+		if err := localnet.Down(cmd.Context(), f.dir, name); err != nil {
 			return err
 		}
 
-		path, err := filepath.Abs(filepath.Join(*dir, name))
+		path, err := filepath.Abs(filepath.Join(f.dir, name))
 		if err != nil {
 			return err
 		}

@@ -23,10 +23,8 @@ import (
 // NewInit returns the command init.
 func NewInit() *cobra.Command {
 	var list strings.Builder
-	var completions []string
 	for _, s := range loadSamples() {
 		fmt.Fprintf(&list, "\n  %-16s %s", s.name, s.summary())
-		completions = append(completions, cobra.CompletionWithDesc(s.name, s.summary()))
 	}
 
 	cmd := &cobra.Command{
@@ -45,11 +43,11 @@ Samples (default dev):` + list.String(),
   posnet init no-quorum
   posnet test -f no-quorum.yaml
 
-  posnet init dev --spec 'staking: {}' -f staking.yaml
+  posnet init staking --spec "staking: {epochBlocks: 5}" -f short-epochs.yaml
 
   posnet init quickstart -f - | kubectl apply -f -`,
 		Args:              usage.Args("[SAMPLE]"),
-		ValidArgsFunction: completeArg(func(*cobra.Command) []string { return completions }),
+		ValidArgsFunction: completeArg(func(*cobra.Command) []string { return sampleCompletions() }),
 	}
 	file := cmd.Flags().StringP("filename", "f", "", "file to write; - for standard output")
 	specs := cmd.Flags().StringArray("spec", nil, "settings to merge into the spec of the network, in YAML or JSON; can be repeated")
@@ -64,13 +62,9 @@ Samples (default dev):` + list.String(),
 		if err != nil {
 			return err
 		}
-		if s.name == devName && hasDevChainWithoutData() {
-			s.text = strings.Replace(s.text, "maxDataBytes:", "# maxDataBytes:", 1)
-		}
-		for _, spec := range *specs {
-			if s.text, err = s.withSpec(spec); err != nil {
-				return usage.Errorf("--spec is invalid: %s", strings.TrimPrefix(err.Error(), ": "))
-			}
+		s.text = fitToDirectory(s, defaultDir())
+		if s, err = s.withSpecs(*specs, cmd.ErrOrStderr()); err != nil {
+			return err
 		}
 
 		return s.write(cmd, *file)
@@ -82,10 +76,27 @@ Samples (default dev):` + list.String(),
 // devName is the name of the built-in network, and of its sample.
 const devName = "dev"
 
-// hasDevChainWithoutData reports whether posnet up would find a chain that cannot continue with data enabled.
-func hasDevChainWithoutData() bool {
-	g, err := genesis.Load(filepath.Join(defaultDir(), devName, layout.Genesis))
-	return err == nil && g.Params.MaxDataBytes == 0
+// classroomLimits matches the limits for guests in the sample classroom, with their comment. The file keeps them,
+// because users apply it to networks that have them in their genesis.
+var classroomLimits = regexp.MustCompile(`(?s)# Existing networks need these limits\..*maxBalance: \d+`)
+
+// newClassroomLimits admit a large class, in which two guests cannot take half of the draw.
+const newClassroomLimits = "maxGuests: 100\n    maxBalance: 100"
+
+// fitToDirectory returns the text of a sample. If dir has a chain of an earlier release, that can continue with it.
+// An empty dir has no chains.
+func fitToDirectory(s sample, dir string) string {
+	stored, err := genesis.Load(filepath.Join(dir, s.name, layout.Genesis))
+	hasChain := dir != "" && err == nil
+
+	switch {
+	case s.name == devName && hasChain && stored.Params.MaxDataBytes == 0:
+		return strings.Replace(s.text, "maxDataBytes:", "# maxDataBytes:", 1)
+	case s.name == "classroom" && (!hasChain || stored.Params.MaxGuests == 100):
+		return classroomLimits.ReplaceAllLiteralString(s.text, newClassroomLimits)
+	}
+
+	return s.text
 }
 
 type sample struct {
@@ -105,6 +116,14 @@ func loadSamples() (all []sample) {
 	}
 
 	return all
+}
+
+func sampleCompletions() (completions []string) {
+	for _, s := range loadSamples() {
+		completions = append(completions, cobra.CompletionWithDesc(s.name, s.summary()))
+	}
+
+	return completions
 }
 
 func sampleName(file string) string { return strings.TrimSuffix(path.Base(file), ".yaml") }

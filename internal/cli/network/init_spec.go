@@ -1,28 +1,40 @@
 package network
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
 
-// withSpec returns the text of a sample whose network has further settings. That network loses its comments, which
-// could now be wrong, and lists its defaults.
-func (s sample) withSpec(settings string) (string, error) {
-	edit, err := parseSpec(settings)
-	if err != nil {
-		return "", err
+// documentSeparator ends the network of a sample that also has a test.
+const documentSeparator = "\n---"
+
+// withSpecs returns the sample with the values of --spec.
+func (s sample) withSpecs(specs []string, out io.Writer) (sample, error) {
+	for _, spec := range specs {
+		edit, warnings, err := manifest.ParseEdit(spec)
+		printWarnings(out, warnings)
+		if err == nil {
+			s.text, err = s.withEdit(edit)
+		}
+		if err != nil {
+			return s, usage.Errorf("--spec is invalid: %s", strings.TrimPrefix(err.Error(), ": "))
+		}
 	}
 
-	const separator = "\n---"
-	networkText, test, hasTest := strings.Cut(s.text, separator)
+	return s, nil
+}
+
+// withEdit returns the text of a sample whose network has further settings. That network loses its comments, which
+// could now be wrong, and lists its defaults.
+func (s sample) withEdit(edit []byte) (string, error) {
+	networkText, test, hasTest := strings.Cut(s.text, documentSeparator)
 	network, err := manifest.Read(s.name, strings.NewReader(networkText))
 	if err == nil {
 		network, err = manifest.Merge(network, edit)
@@ -40,29 +52,8 @@ func (s sample) withSpec(settings string) (string, error) {
 	})
 	text := fmt.Sprintf("# The sample %s with other settings.\n%s", s.name, merged)
 	if hasTest {
-		text += separator + test
+		text += documentSeparator + test
 	}
 
 	return text, err
-}
-
-// parseSpec converts YAML to JSON as for a manifest.
-func parseSpec(text string) ([]byte, error) {
-	const hint = `it must be one object with fields of a network's spec, such as "staking: {}"`
-
-	objects, err := document.Parse([]byte(text))
-	switch {
-	case err != nil && strings.Contains(text, ": "):
-		return nil, fmt.Errorf("%w: %s", err, hint)
-	case len(objects) != 1:
-		return nil, errors.New(hint)
-	}
-
-	for name, value := range objects[0].Fields {
-		if value == nil { // "staking:" would leave staking off
-			return nil, fmt.Errorf("%.64q has no value: write {} for the defaults", name)
-		}
-	}
-
-	return json.Marshal(objects[0].Fields)
 }

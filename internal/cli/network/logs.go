@@ -20,7 +20,7 @@ import (
 const followInterval = 200 * time.Millisecond
 
 type logsFlags struct {
-	dir    *string
+	networkFlags
 	follow bool
 	tail   int
 	output output.Format[logRecord]
@@ -47,7 +47,7 @@ show when a changed manifest was applied, and when a validator exited.`,
 		RunE:              f.run,
 	}
 
-	f.dir = addDirFlag(cmd)
+	f.add(cmd)
 	cmd.Flags().BoolVarP(&f.follow, "follow", "f", false, "print new lines until Ctrl-C")
 	cmd.Flags().IntVar(&f.tail, "tail", -1, "number of existing lines to print; -1 for all")
 	cmd.Flags().VarP(&f.output, "output", "o", "json for one object per line")
@@ -56,9 +56,13 @@ show when a changed manifest was applied, and when a validator exited.`,
 }
 
 func (f *logsFlags) names(*cobra.Command) (names []string) {
-	networks := localnet.Stored(*f.dir)
+	networks := localnet.Stored(f.dir)
+	if selected := networkName(f.dir, f.network); slices.Contains(networks, selected) {
+		return localnet.NodesWithLogs(filepath.Join(f.dir, selected))
+	}
+
 	for _, network := range networks {
-		for _, node := range localnet.NodesWithLogs(filepath.Join(*f.dir, network)) {
+		for _, node := range localnet.NodesWithLogs(filepath.Join(f.dir, network)) {
 			if len(networks) > 1 {
 				node = network + "/" + node
 			}
@@ -77,7 +81,7 @@ func (f *logsFlags) run(cmd *cobra.Command, args []string) error {
 		return usage.Errorf("--tail %d is invalid: must be a number of lines, or -1 for all", f.tail)
 	}
 
-	reader, err := f.newReader(args)
+	reader, err := f.newReader(cmd, args)
 	if err != nil {
 		return err
 	}
@@ -99,9 +103,9 @@ func (f *logsFlags) run(cmd *cobra.Command, args []string) error {
 	}
 }
 
-func (f *logsFlags) newReader(args []string) (*localnet.LogReader, error) {
+func (f *logsFlags) newReader(cmd *cobra.Command, args []string) (*localnet.LogReader, error) {
 	node := ""
-	if len(args) > 0 && !slices.Contains(localnet.Stored(*f.dir), networkName(*f.dir, args[0])) {
+	if len(args) > 0 && !f.isNetwork(args[0]) {
 		network, validator, err := splitValidator(args[0])
 		if err != nil {
 			return nil, err
@@ -110,18 +114,31 @@ func (f *logsFlags) newReader(args []string) (*localnet.LogReader, error) {
 		args = strings.Fields(network)
 	}
 
-	name, err := selectNetwork(*f.dir, args)
+	name, err := f.selectStored(cmd, args)
 	if err != nil {
 		return nil, err
 	}
 
-	path := filepath.Join(*f.dir, name)
+	path := filepath.Join(f.dir, name)
 	if nodes := localnet.NodesWithLogs(path); node != "" && !slices.Contains(nodes, node) {
 		names := strings.Join(append(nodes, name), ", ")
 		return nil, fmt.Errorf("network %s has no log of %q: must be one of %s", name, node, names)
 	}
 
 	return localnet.NewLogReader(path, node), nil
+}
+
+// isNetwork reports whether the argument names a network. A validator of the network that --network selects takes
+// precedence over another network of that name.
+func (f *logsFlags) isNetwork(argument string) bool {
+	stored := localnet.Stored(f.dir)
+
+	selected := networkName(f.dir, f.network)
+	if slices.Contains(stored, selected) && slices.Contains(localnet.NodesWithLogs(filepath.Join(f.dir, selected)), argument) {
+		return false
+	}
+
+	return slices.Contains(stored, networkName(f.dir, argument))
 }
 
 func (f *logsFlags) print(out io.Writer, lines []localnet.LogLine) error {

@@ -24,8 +24,43 @@ const (
 
 func defaultDir() string { return cmp.Or(os.Getenv(dirEnv), localnet.DefaultDir) }
 
-func addDirFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("dir", defaultDir(), dirHelp)
+// networkFlags select a local network for a command whose argument can name it, too.
+type networkFlags struct{ dir, network string }
+
+func (f *networkFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.dir, "dir", defaultDir(), dirHelp)
+	cmd.Flags().StringVar(&f.network, "network", "", "name or id of the network; needed only if there are several")
+	usage.CompleteFlag(cmd, "network", usage.Complete(func(*cobra.Command, []string) []string {
+		return localnet.Stored(f.dir)
+	}))
+}
+
+// merge returns the name of the network that an argument or --network selects; empty: neither does.
+func (f *networkFlags) merge(cmd *cobra.Command, argument string) (string, error) {
+	if err := usage.CheckNetworkFlag(cmd); err != nil {
+		return "", err
+	}
+
+	argument = networkName(f.dir, argument)
+	flag := networkName(f.dir, f.network)
+	if argument == "" || flag == "" {
+		return cmp.Or(argument, flag), nil
+	}
+
+	return flag, usage.CheckSameNetwork(argument, flag)
+}
+
+// selectStored is like selectNetwork, for the optional argument NETWORK and --network.
+func (f *networkFlags) selectStored(cmd *cobra.Command, args []string) (string, error) {
+	name, err := f.merge(cmd, strings.Join(args, ""))
+	if err != nil {
+		return "", err
+	}
+	if name != "" {
+		args = []string{name}
+	}
+
+	return selectNetwork(f.dir, args)
 }
 
 // splitValidator parses VALIDATOR or NETWORK/VALIDATOR.
@@ -106,9 +141,12 @@ func completeNetworks(dir *string) cobra.CompletionFunc {
 }
 
 // completeValidators completes the validators that run, or those that do not.
-func completeValidators(dir *string, running bool) cobra.CompletionFunc {
+func (f *networkFlags) completeValidators(running bool) cobra.CompletionFunc {
 	return completeArg(func(cmd *cobra.Command) (names []string) {
-		networks, _ := localnet.Running(cmd.Context(), *dir) // the command reports the error
+		networks, _ := localnet.Running(cmd.Context(), f.dir) // the command reports the error
+		if name := networkName(f.dir, f.network); name != "" {
+			networks = slices.DeleteFunc(networks, func(n *localnet.Network) bool { return n.Name != name })
+		}
 
 		for _, n := range networks {
 			for _, node := range n.Nodes {

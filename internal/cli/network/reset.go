@@ -17,7 +17,7 @@ import (
 )
 
 type resetFlags struct {
-	dir      *string
+	networkFlags
 	snapshot string
 	format   output.Format[localnet.Info]
 }
@@ -45,11 +45,11 @@ If the network is stopped, the next "posnet up" starts the new chain.`,
 		RunE: f.run,
 	}
 
-	f.dir = addDirFlag(cmd)
+	f.add(cmd)
 	f.format.AddFlag(cmd)
 	cmd.Flags().StringVar(&f.snapshot, "snapshot", "",
 		"file with the accounts of the new chain, from posnet snapshot save; - for standard input")
-	cmd.ValidArgsFunction = completeNetworks(f.dir)
+	cmd.ValidArgsFunction = completeNetworks(&f.dir)
 
 	return cmd
 }
@@ -59,12 +59,12 @@ func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
 		return usage.Errorf("--snapshot is empty: must be a file")
 	}
 
-	name, err := selectNetwork(*f.dir, args)
+	name, err := f.selectStored(cmd, args)
 	if err != nil {
 		return err
 	}
 
-	n, err := localnet.Find(cmd.Context(), *f.dir, name)
+	n, err := localnet.Find(cmd.Context(), f.dir, name)
 	if errors.As(err, new(localnet.NotRunningError)) {
 		return f.resetStopped(cmd, name)
 	}
@@ -96,7 +96,7 @@ func (f *resetFlags) resetStopped(cmd *cobra.Command, name string) error {
 		return fmt.Errorf("--snapshot requires a running network: start %s with posnet up", name)
 	}
 
-	dir, err := state.Open(*f.dir, name)
+	dir, err := state.Open(f.dir, name)
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,7 @@ import (
 
 type upFlags struct {
 	files                []string
+	sample               sampleFlags
 	dir, until, logLevel string
 	output               output.Format[UpResult]
 	reset, plain, pprof  bool
@@ -47,7 +48,7 @@ type UpResult struct {
 func NewUp() *cobra.Command {
 	var f upFlags
 	cmd := &cobra.Command{
-		Use:     "up [-f FILE] [flags] [-- COMMAND...]",
+		Use:     "up [-f FILE | --sample NAME] [flags] [-- COMMAND...]",
 		Short:   "Run a network on this host",
 		Long:    upHelp,
 		Example: upExamples,
@@ -68,6 +69,7 @@ func NewUp() *cobra.Command {
 	cmd.Flags().StringArrayVarP(&f.files, "filename", "f", nil,
 		"file or directory with the manifest, or - for standard input; repeat the flag to add the snapshot that"+
 			" ledger.snapshot names")
+	f.sample.add(cmd)
 	cmd.Flags().BoolVarP(&f.detach, "detach", "d", false, "return when the network is ready, and leave it running")
 	cmd.Flags().BoolVar(&f.tethered, "tethered", false,
 		"run under the control of a test program: print one line of JSON when the network is ready, and stop "+
@@ -87,7 +89,8 @@ func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 
 	switch dash := cmd.ArgsLenAtDash(); {
 	case len(args) > 0 && dash != 0:
-		return usage.Errorf("unexpected argument %q: name a manifest with -f, or a command after --", args[0])
+		return usage.Errorf("unexpected argument %q: name a manifest with -f, a sample with --sample, or a command after --",
+			args[0])
 	case len(args) == 0 && dash == 0:
 		return usage.Errorf("a command must follow --")
 	case len(args) > 0 && (f.detach || f.until != "" || f.output != ""):
@@ -98,7 +101,7 @@ func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 		return usage.Errorf("--tethered cannot be combined with a command, --detach, --until, --output or -f -")
 	}
 
-	return nil
+	return f.sample.check(cmd)
 }
 
 func (f *upFlags) addFlags(flags *pflag.FlagSet) {
@@ -131,7 +134,7 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 	if o.Programs, err = nodeprogram.Parse(f.nodes); err != nil {
 		return usage.Invalid(err)
 	}
-	if err := f.readFiles(&o); err != nil {
+	if err := f.readNetwork(&o); err != nil {
 		return err
 	}
 
@@ -198,25 +201,29 @@ func (f *upFlags) runOptions(out, errs io.Writer) (devnet.RunOptions, error) {
 
 func (f *upFlags) awaitsReady() bool { return f.detach || f.tethered || len(f.command) > 0 }
 
-// readFiles sets the manifest and the snapshots, unless the network is the built-in one.
-func (f *upFlags) readFiles(o *devnet.RunOptions) error {
-	files := f.files
-	if len(files) == 0 {
-		// A file that cannot be read, such as a broken link, must not select another network.
-		if _, err := os.Lstat(localnet.DefaultManifest); errors.Is(err, fs.ErrNotExist) {
-			showNotices(o, f.builtinNotices())
-			return nil
-		}
-		files = []string{localnet.DefaultManifest}
-	}
+// readNetwork sets the manifest and the snapshots, unless the network is the built-in one.
+func (f *upFlags) readNetwork(o *devnet.RunOptions) error {
+	var in *manifest.Input
+	var err error
 
-	file, in, err := manifest.OpenInput(files)
+	switch {
+	case f.sample.isSet() && f.reset:
+		in, err = f.sample.read("", o.Err)
+	case f.sample.isSet():
+		in, err = f.sample.read(f.dir, o.Err)
+	case len(f.files) > 0:
+		o.File, in, err = manifest.OpenInput(f.files)
+	case hasDefaultManifest():
+		o.File, in, err = manifest.OpenInput([]string{localnet.DefaultManifest})
+	default:
+		showNotices(o, f.builtinNotices())
+		return nil
+	}
 	if err != nil {
 		return err
 	}
 	showNotices(o, in.Notices)
 
-	o.File = file
 	o.Manifest = in.Network
 	o.Source = in.Source
 	o.Snapshots = in.Snapshots
@@ -226,6 +233,13 @@ func (f *upFlags) readFiles(o *devnet.RunOptions) error {
 	}
 
 	return nil
+}
+
+// hasDefaultManifest also counts a file that cannot be read, such as a broken link. That must not select another network.
+func hasDefaultManifest() bool {
+	_, err := os.Lstat(localnet.DefaultManifest)
+
+	return !errors.Is(err, fs.ErrNotExist)
 }
 
 func (f *upFlags) builtinNotices() (notices []string) {

@@ -9,6 +9,9 @@ name with -f. "posnet init" writes such a file. Without a manifest, you get the
 network "dev", with four validators, a faucet and the accounts dev0 to dev9. It
 makes a block as soon as you send a transfer.
 
+--sample runs a sample of "posnet init" without writing a file, and --spec
+changes its settings. To continue its chain later, repeat these flags.
+
 On a terminal, a live screen shows the network. Otherwise, or with --plain, the
 command prints a line for each block.
 
@@ -29,6 +32,9 @@ deletes that directory if standard input is closed before any data has arrived.`
 
 const upExamples = `  # run a network
   posnet up
+
+  # run a network with staking
+  posnet up --sample staking
 
   # run tests against a new chain
   posnet up --reset -- go test -count=1 ./...

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
 	"golang.org/x/term"
 
 	"github.com/posnet/posnet/internal/basics/printable"
@@ -54,6 +55,7 @@ type StatusLine struct {
 	out        io.Writer
 	isTerminal bool
 	lastUpdate time.Time
+	shownWidth int // columns of the state on a terminal
 }
 
 // NewStatusLine returns a status line that writes to out.
@@ -71,7 +73,7 @@ func (l *StatusLine) Print(format string, args ...any) {
 func (l *StatusLine) Update(format string, args ...any) {
 	switch elapsed := time.Since(l.lastUpdate); {
 	case l.isTerminal && elapsed >= terminalInterval:
-		fmt.Fprint(l.out, "\r\x1b[K", printable.Escape(fmt.Sprintf(format, args...)))
+		l.overwrite(printable.Escape(fmt.Sprintf(format, args...)))
 	case !l.isTerminal && elapsed >= lineInterval:
 		l.Print(format, args...)
 	default:
@@ -82,9 +84,24 @@ func (l *StatusLine) Update(format string, args ...any) {
 
 // Clear removes the current state from a terminal.
 func (l *StatusLine) Clear() {
-	if l.isTerminal {
-		fmt.Fprint(l.out, "\r\x1b[K")
+	if l.shownWidth > 0 {
+		l.overwrite("")
+		fmt.Fprint(l.out, "\r")
 	}
+}
+
+// overwrite replaces the state. It erases with spaces, because the classic console of Windows prints escape sequences
+// as text. It cuts a long text, because a carriage return does not reach the start of a wrapped line.
+func (l *StatusLine) overwrite(text string) {
+	if file, ok := l.out.(*os.File); ok {
+		if columns, _, err := term.GetSize(int(file.Fd())); err == nil && columns > 1 {
+			text = ansi.Truncate(text, columns-1, "...")
+		}
+	}
+
+	width := ansi.StringWidth(text)
+	fmt.Fprint(l.out, "\r"+text+strings.Repeat(" ", max(0, l.shownWidth-width)))
+	l.shownWidth = width
 }
 
 // Escaping returns a writer that escapes characters that are not printable, except for newlines.

@@ -3,6 +3,7 @@ package output
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestStatusLineEscapesControlCharacters(t *testing.T) {
@@ -10,8 +11,24 @@ func TestStatusLineEscapesControlCharacters(t *testing.T) {
 		var out strings.Builder
 		l := StatusLine{out: &out, isTerminal: isTerminal}
 		l.Update("no quorum: %s", "\x1b]0;title\a\nmore")
-		if text := strings.TrimPrefix(out.String(), "\r\x1b[K"); text == "" || strings.ContainsAny(strings.TrimSuffix(text, "\n"), "\x1b\a\n") {
+		if text := strings.TrimPrefix(out.String(), "\r"); text == "" || strings.ContainsAny(strings.TrimSuffix(text, "\n"), "\x1b\a\n") {
 			t.Errorf("terminal %v: printed %q", isTerminal, text)
 		}
+	}
+}
+
+func TestStatusLineErasesWithoutEscapeSequences(t *testing.T) {
+	var out strings.Builder
+	l := StatusLine{out: &out, isTerminal: true}
+
+	for _, state := range []string{"网络 1", "ok"} {
+		l.lastUpdate = time.Time{}
+		l.Update("%s", state)
+	}
+	l.Print("done")
+	l.Clear()
+
+	if want := "\r网络 1" + "\rok    " + "\r  \r" + "done\n"; out.String() != want {
+		t.Errorf("printed %q, want %q", out.String(), want)
 	}
 }

@@ -99,6 +99,7 @@ var faultNouns = map[string]string{
 	testfault.Equivocate: "equivocation by",
 	testfault.Withhold:   "withholding by",
 	testfault.Censor:     "censorship by",
+	testfault.Forge:      "forgery by",
 }
 
 func nameFault(field string, validators ...string) string {

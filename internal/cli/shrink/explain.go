@@ -98,7 +98,7 @@ func (s *search) plan(ctx context.Context, changes []change) []experiment {
 	for _, c := range changes {
 		experiments = append(experiments, experiment{
 			change:     c,
-			firstTrial: sync.OnceValues(func() (trial, error) { return s.runSchedule(ctx, c.apply, 0) }),
+			firstTrial: sync.OnceValues(func() (trial, error) { return s.runChange(ctx, c, 0) }),
 			parts:      s.plan(ctx, c.parts),
 		})
 	}
@@ -138,7 +138,8 @@ func (s *search) try(ctx context.Context, e experiment) error {
 		if err := s.reproduce(ctx); err != nil || s.dependsOnSchedule() {
 			return err
 		}
-		if trials, err = s.run(ctx, e.change.apply, 1, s.schedules); err != nil {
+		changed := func(schedule int) (trial, error) { return s.runChange(ctx, e.change, schedule) }
+		if trials, err = s.run(changed, 1, s.schedules); err != nil {
 			return err
 		}
 	}
@@ -161,7 +162,8 @@ func (s *search) reproduce(ctx context.Context) error {
 		}
 
 		s.onAttempt(fmt.Sprintf("the unchanged test, schedule %d", s.schedules+2))
-		trials, err := s.run(ctx, func(*simulation.Options) {}, s.schedules+1, s.missingFailures())
+		unchanged := func(schedule int) (trial, error) { return s.runSchedule(ctx, func(*simulation.Options) {}, schedule) }
+		trials, err := s.run(unchanged, s.schedules+1, s.missingFailures())
 		if err != nil {
 			return err
 		}
@@ -179,15 +181,15 @@ func (s *search) reproduce(ctx context.Context) error {
 	return nil
 }
 
-// run simulates a change with some schedules, on all cores.
-func (s *search) run(ctx context.Context, apply func(*simulation.Options), first, count int) ([]trial, error) {
+// run simulates some schedules, on all cores.
+func (s *search) run(runOne func(schedule int) (trial, error), first, count int) ([]trial, error) {
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 
 	trials := make([]trial, count)
 	for i := range trials {
 		group.Go(func() (err error) {
-			trials[i], err = s.runSchedule(ctx, apply, first+i)
+			trials[i], err = runOne(first + i)
 			return err
 		})
 	}
@@ -199,12 +201,41 @@ func (s *search) run(ctx context.Context, apply func(*simulation.Options), first
 	return trials, err
 }
 
-// runSchedule simulates a change. Schedule 0 is the one that has failed. The others have its timing, with the keys,
-// draws and order of messages of the following seeds.
+// runChange simulates a change. If it passes with shorter steps than the failure had, it must not violate the check
+// with longer ones. Any other result of those proves nothing: for example, an idle chain has no further blocks.
+func (s *search) runChange(ctx context.Context, c change, schedule int) (trial, error) {
+	first, err := s.runSchedule(ctx, c.apply, schedule)
+	if err != nil || !first.passes {
+		return first, err
+	}
+
+	o := s.options(c.apply, schedule)
+	if !prolong(&o.Test.Spec, first.status, &s.failed.Test.Status, s.violated) {
+		return first, nil
+	}
+
+	longer, err := runTrial(ctx, o, s.violated)
+	if err != nil || longer.cost > maxTrialCost {
+		return longer, err
+	}
+
+	again := testreport.FirstViolation(&o.Test.Status)
+	first.passes = again == nil || again.Step != s.violated.Step || again.Name != s.violated.Name
+	first.cost = min(first.cost+longer.cost, maxTrialCost) // both have run to their end
+	return first, nil
+}
+
+// runSchedule simulates a change as it is.
 func (s *search) runSchedule(ctx context.Context, apply func(*simulation.Options), schedule int) (trial, error) {
+	return runTrial(ctx, s.options(apply, schedule), s.violated)
+}
+
+// options returns those of a changed simulation. Schedule 0 is the one that has failed. The others have its timing,
+// with the keys, draws and order of messages of the following seeds.
+func (s *search) options(apply func(*simulation.Options), schedule int) simulation.Options {
 	o := clone(s.failed)
 	o.Seed += uint64(schedule)
 	apply(&o)
 
-	return runTrial(ctx, o, s.violated)
+	return o
 }

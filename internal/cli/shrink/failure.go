@@ -1,7 +1,6 @@
 package shrink
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,22 +22,16 @@ type failure struct {
 	hasQuorum, isIdle bool
 }
 
-var zeroInput = regexp.MustCompile(`(\S+) = (?:0s?|false)(?:[,;) ]|$)`)
-
 func failureOf(s *v1alpha1.PosTestStatus) failure {
 	c := testreport.FirstViolation(s)
 	if c == nil {
 		return failure{}
 	}
 
-	f := failure{
-		check: c.Name, description: c.Description,
+	return failure{
+		check: c.Name, description: c.Description, zeroInputs: c.ZeroInputs,
 		evidence: pattern(c.Evidence, s.Nodes), hasQuorum: hasQuorum(s), isIdle: isIdle(s),
 	}
-	for _, match := range zeroInput.FindAllStringSubmatch(c.Evidence, -1) {
-		f.zeroInputs += match[1] + " "
-	}
-	return f
 }
 
 // hasQuorum reports whether a quorum was connected at the end.
@@ -65,7 +58,7 @@ func isIdle(s *v1alpha1.PosTestStatus) bool {
 }
 
 // pattern returns the main clause of a text without what varies with the size of a test: numbers, plurals and the
-// names of nodes.
+// names of nodes. It knows no phrase, and its result is compared only with others of the same process.
 func pattern(text string, nodes []v1alpha1.TestedNode) string {
 	if end := strings.IndexAny(text, ";("); end >= 0 {
 		text = text[:end]

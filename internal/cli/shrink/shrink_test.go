@@ -106,6 +106,10 @@ func TestFailuresOfOneExpression(t *testing.T) {
 		}
 		seen[got] = name
 
+		if name == "slow chain" && got.zeroInputs != "lag" {
+			t.Errorf("%s: the zero inputs are %q, want lag", name, got.zeroInputs)
+		}
+
 		status.Cause = "other words"
 		if failureOf(status) != got {
 			t.Errorf("%s: the failure depends on the text of the cause", name)

@@ -24,6 +24,7 @@ type trial struct {
 	isValid bool // otherwise the test has not run
 	passes  bool
 	cost    time.Duration // above maxTrialCost, the test has not run to its end
+	status  *v1alpha1.PosTestStatus
 }
 
 // runTrial simulates a test until the step of a check has passed: later steps can need what a change has removed, or
@@ -38,6 +39,7 @@ func runTrial(ctx context.Context, o simulation.Options, check *v1alpha1.TestChe
 			isValid: true,
 			passes:  s.Verdict == v1alpha1.VerdictPassed || hasPassed(s, check),
 			cost:    costOf(s),
+			status:  s,
 		}
 		if t.passes || t.cost > maxTrialCost {
 			stop()

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -30,6 +31,10 @@ const (
 	commandGrace = 5 * time.Second
 	// maxCommandBytes limits the command line in headings. It can be a whole script.
 	maxCommandBytes = 200
+	// maxNameBytes is the longest command line that a headline repeats. Of a longer one, it names only the program.
+	maxNameBytes = 40
+	// maxErrorBytes limits the error of a node in a note.
+	maxErrorBytes = 200
 	// maxRounds limits --repeat, because the steps of all rounds stay in memory. The last round waits for the command.
 	maxRounds = 1000
 )
@@ -46,11 +51,13 @@ type CommandCheck struct {
 	networkDir string // the parent of the directory of a local network; empty: it is in a cluster
 
 	clock        runnerClock
+	begin        time.Time                 // of the first round, on the clock of the runner; zero: not known yet
 	round        int                       // from 1
 	earlierSteps []v1alpha1.TestStepStatus // of the rounds before it
 	rejection    error                     // why the result of the command does not count
 	isExtraRound bool                      // it began after the exit of the command
 	contacts     *contactLog
+	nodes        []Node // as the command reaches them
 	announceWait func() // prints one line, once
 
 	stop  context.CancelCauseFunc
@@ -60,6 +67,8 @@ type CommandCheck struct {
 	record   testreport.Command
 	check    v1alpha1.TestCheck
 	exitCode int // 0 also if it was stopped
+
+	recordsErr error // why the report lacks some records of the command
 }
 
 // FindCommand returns an error if the user's command cannot run, before a network is started for it.
@@ -79,13 +88,21 @@ func (f *Flags) NewCommandCheck(r *testreport.Run, p *testreport.Progress) *Comm
 	for _, s := range r.Test.Spec.Steps {
 		limit += s.For.Duration
 	}
+	if f.isBuiltIn {
+		limit = builtInTimeout
+	}
 	limit = cmp.Or(f.commandTimeout, limit)
 
 	line := printable.Truncate(output.ShellWords(f.Command...), maxCommandBytes)
+	name := line
+	if len(name) > maxNameBytes {
+		name = printable.Line(filepath.Base(f.Command[0]), maxNameBytes)
+	}
+
 	return &CommandCheck{
 		flags: f, timeout: limit, run: r, progress: p, round: 1, contacts: newContactLog(),
 		announceWait: sync.OnceFunc(func() { p.Print("  waiting for the command, whose time limit is %v", limit) }),
-		record:       testreport.Command{Line: line},
+		record:       testreport.Command{Line: line, Name: name},
 		check: v1alpha1.TestCheck{
 			Name: testreport.CommandCheck, Description: line + " exits with code 0",
 			Result: v1alpha1.CheckUnknown, Evidence: "not started: this run did not see the first step begin",
@@ -98,7 +115,15 @@ func (c *CommandCheck) Observe() {
 	if seen := c.run.Test.Status.Network; seen != nil {
 		c.clock.observe(seen.Time.Time, time.Now())
 	}
+	if start := c.run.Test.Status.StartTime; start != nil && c.begin.IsZero() {
+		c.begin = start.Time
+	}
 	c.show()
+
+	isStarting := c.done != nil && !isClosed(c.done) && c.contacts.isEmpty()
+	if c.flags.isBuiltIn && isStarting {
+		testrun.ExtendFirstStep(&c.run.Test.Status)
+	}
 
 	if c.State() == testrun.CommandRunning && testrun.HasRecovered(&c.run.Test.Status) {
 		c.announceWait()
@@ -169,6 +194,7 @@ func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
 		"POSNET_VALIDATORS="+strings.Join(names, ","))
 	command.Env = append(command.Env, localnet.TestDirEnv+"="+c.networkDir)
 
+	c.nodes = nodes
 	ctx, c.stop = context.WithCancelCause(ctx)
 	c.ready = make(chan struct{})
 	c.done = make(chan struct{})
@@ -199,15 +225,20 @@ func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd) {
 	case isStopped && errors.Is(context.Cause(ctx), errCommandTimeout):
 		c.check.Result = v1alpha1.CheckViolated
 		c.check.Evidence = fmt.Sprintf("did not exit within the time limit of %v (--command-timeout)", c.timeout)
+		c.record.Outcome = fmt.Sprintf("did not exit within %v", c.timeout)
 	case isStopped:
 		c.check.Evidence = fmt.Sprintf("%v: %v", err, context.Cause(ctx))
+		c.record.Outcome = "was stopped"
 	case err != nil:
 		c.check.Evidence = err.Error()
+		c.record.Outcome = "could not run"
 	default:
 		c.exitCode = code
 		c.check.Result = v1alpha1.CheckHeld
+		c.record.Outcome = "passed"
 		if code != 0 {
 			c.check.Result = v1alpha1.CheckViolated
+			c.record.Outcome = fmt.Sprintf("failed with exit code %d", code)
 		}
 		c.check.Evidence = fmt.Sprintf("exit code %d after %v",
 			code, c.record.End.Sub(c.record.Start).Round(time.Millisecond))
@@ -250,6 +281,7 @@ func (c *CommandCheck) NextRound() bool {
 	c.round++
 	c.isExtraRound = isClosed(c.done)
 	c.earlierSteps = append(c.earlierSteps, status.Steps...)
+	c.record.AddRound(status)
 	*status = v1alpha1.PosTestStatus{}
 	c.progress.Print("  round %d", c.round)
 	return true
@@ -260,8 +292,24 @@ func (c *CommandCheck) isOutlasted() bool {
 	return c.isExtraRound || isClosed(c.done) && testrun.HasAwaitedCommand(&c.run.Test.Status)
 }
 
-// Wait waits for the command after the test has ended. The network should still be reachable.
-func (c *CommandCheck) Wait() {
+// Collect waits for the command after the test has ended, and reads its records. The network must still be reachable.
+func (c *CommandCheck) Collect(ctx context.Context) {
+	c.show()
+	c.wait()
+	c.contacts.seal()
+	if c.done == nil || c.contacts.isEmpty() || ctx.Err() != nil {
+		return
+	}
+
+	t := c.run.Test
+	lifetime := period{c.clock.convert(c.record.Start), c.clock.convert(c.record.End)}
+	reader := newRecordReader(&t.Spec, slices.Concat(c.earlierSteps, t.Status.Steps), lifetime, &c.clock)
+
+	c.recordsErr = reader.read(ctx, mostAdvancedNode(c.nodes, t).URL, cmp.Or(c.begin, lifetime.start))
+	c.record.Records = reader.records
+}
+
+func (c *CommandCheck) wait() {
 	if c.done == nil {
 		return
 	}
@@ -287,11 +335,17 @@ func (c *CommandCheck) Finish() {
 	}
 
 	c.show()
-	c.Wait()
+	c.wait()
 	if c.done != nil {
 		c.judge()
 	}
-	testrun.AddCheck(&c.run.Test.Status, c.clock.convert(time.Now()), c.check)
+
+	status := &c.run.Test.Status
+	c.record.NetworkVerdict = status.Verdict
+	testrun.AddCheck(status, c.clock.convert(time.Now()), c.check)
+	if c.done != nil && status.Verdict != c.record.NetworkVerdict {
+		status.Cause = c.run.Headline()
+	}
 }
 
 // judge completes the check and the report of a command that has ended.
@@ -304,13 +358,18 @@ func (c *CommandCheck) judge() {
 	if c.rejection != nil {
 		c.check.Result = v1alpha1.CheckUnknown
 		c.check.Evidence = c.rejection.Error()
+		c.record.Outcome = "was not tested"
 		return
 	}
 
 	t := c.run.Test
 	steps := slices.Concat(c.earlierSteps, t.Status.Steps)
 	seen := activity{period{c.record.Start, c.record.End}, c.contacts.read(&c.clock)}
+	hasSucceeded := c.check.Result == v1alpha1.CheckHeld
 	seen.qualify(&c.check, t.Spec.Steps, steps)
+	if hasSucceeded && c.check.Result != v1alpha1.CheckHeld {
+		c.record.Outcome = "exited with code 0, but met no fault"
+	}
 
 	if c.exitCode != 0 && t.Status.Verdict != v1alpha1.VerdictPassed {
 		testrun.AddCommandFailure(&t.Status, c.record.End, c.exitCode)
@@ -326,10 +385,10 @@ func (c *CommandCheck) notes() (notes []string) {
 	switch {
 	case len(steps) > 0 && slices.ContainsFunc(c.earlierSteps, isEarlier):
 		notes = append(notes, fmt.Sprintf("the test ran %d rounds, and the last had no step yet: "+
-			"this report shows the round before", c.round))
+			"the checks are those of the round before", c.round))
 	case c.round > 1:
-		notes = append(notes, fmt.Sprintf("the test ran %d rounds, and this report shows the last", c.round))
-	case c.flags.Repeat:
+		notes = append(notes, fmt.Sprintf("the test ran %d rounds, and the checks are those of the last", c.round))
+	case c.flags.Repeat && !c.flags.isBuiltIn:
 		notes = append(notes, "the test ran 1 round")
 	}
 
@@ -339,6 +398,9 @@ func (c *CommandCheck) notes() (notes []string) {
 	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed && !c.isOutlasted() {
 		notes = append(notes, "the checks of the network did not wait for the command, and can have missed its last "+
 			"records: upgrade the operator, and check that you may patch postests")
+	}
+	if c.recordsErr != nil {
+		notes = append(notes, "the report lacks records of the command: "+printable.Line(c.recordsErr.Error(), maxErrorBytes))
 	}
 	return notes
 }

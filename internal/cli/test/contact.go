@@ -23,6 +23,8 @@ type contactLog struct {
 	mu      sync.Mutex
 	open    map[string]int
 	periods map[string][]period // the last one continues while a connection is open
+
+	isSealed bool // further connections are those of posnet
 }
 
 func newContactLog() *contactLog {
@@ -34,6 +36,10 @@ func (l *contactLog) add(node string, change int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
+	if l.isSealed {
+		return
+	}
+
 	now := time.Now()
 	list := l.periods[node]
 	if len(list) == 0 || l.open[node] == 0 && now.Sub(list[len(list)-1].end) > contactResolution {
@@ -43,6 +49,22 @@ func (l *contactLog) add(node string, change int) {
 	list[len(list)-1].end = now
 	l.periods[node] = list
 	l.open[node] += change
+}
+
+// isEmpty reports whether the command has never connected.
+func (l *contactLog) isEmpty() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return len(l.periods) == 0
+}
+
+// seal makes the log ignore further changes. The command must have ended.
+func (l *contactLog) seal() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	l.isSealed = true
 }
 
 // read returns the periods so far, in the time of the runner.

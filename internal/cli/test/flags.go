@@ -22,6 +22,7 @@ type Flags struct {
 	Repeat  bool
 
 	conformance    bool // only on a laptop; it needs no files
+	isBuiltIn      bool // only on a laptop: a command without files gets the built-in test
 	junit, html    string
 	commandTimeout time.Duration // 0: it follows from the steps
 	readyText      string
@@ -49,7 +50,7 @@ func (f *Flags) AddFlags(cmd *cobra.Command) {
 	flags.StringVar(&f.junit, "junit", "", "write a JUnit report to this file")
 	flags.StringVar(&f.html, "report", "", "write an HTML report with a timeline to this file")
 	flags.DurationVar(&f.commandTimeout, "command-timeout", 0,
-		"how long COMMAND may run (default: the time allowed for all steps, plus 5m)")
+		"how long COMMAND may run (default: the time allowed for all steps, plus 5m; in the built-in test, 30m)")
 	flags.StringVar(&f.readyText, "ready-line", "",
 		"delay the first step until COMMAND prints a line that matches this regular expression")
 	flags.BoolVar(&f.Repeat, "repeat", false, "run the test again on the same network until COMMAND exits")
@@ -70,7 +71,7 @@ func (f *Flags) parseArgs(cmd *cobra.Command, args []string) error {
 // Check validates the flags.
 func (f *Flags) Check(cmd *cobra.Command) error {
 	switch hasTimeout := cmd.Flags().Changed("command-timeout"); {
-	case len(f.Files) == 0 && !f.conformance:
+	case len(f.Files) == 0 && !f.conformance && !f.isBuiltIn:
 		return usage.Errorf("--filename (-f) is required")
 	case hasTimeout && f.commandTimeout <= 0:
 		return usage.Errorf("--command-timeout %v is invalid: must be greater than 0, such as 10m", f.commandTimeout)
@@ -136,8 +137,11 @@ func (f *Flags) ReplayArgs(flags ...string) string {
 	if f.HasReadyLine() {
 		args = append(args, "--ready-line", f.readyText)
 	}
-	if f.Repeat {
+	switch {
+	case f.Repeat && !f.isBuiltIn:
 		args = append(args, "--repeat")
+	case !f.Repeat && f.isBuiltIn:
+		args = append(args, "--repeat=false")
 	}
 	if len(f.Command) > 0 {
 		args = append(append(args, "--"), f.Command...)

@@ -19,7 +19,6 @@ import (
 	"github.com/posnet/posnet/devnet/testdriver"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
 
@@ -44,9 +43,7 @@ func NewTest() *cobra.Command {
 		Example:           testExamples,
 		ValidArgsFunction: usage.CompleteCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if _, err := os.Lstat(localnet.DefaultManifest); err == nil && len(f.Files) == 0 {
-				f.Files = []string{localnet.DefaultManifest}
-			}
+			f.applyDefaults(cmd)
 			return f.Run(cmd, f.runTests)
 		},
 	}
@@ -140,7 +137,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot},
 			Reset: true, Ports: f.ports, Programs: c.programs,
 		},
-		Test: r.Test,
+		Test: r.Test, AllowsSlowHost: f.conformance,
 		OnStart: func(started *devnet.Network) {
 			network = started
 			command.networkDir = filepath.Dir(started.Dir())
@@ -148,6 +145,9 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 			p.Print("test %s: network %s with %d validators, http://%s", r.Test.Name, n.Name, len(all), all[0].API)
 			if r.Programs != "" {
 				p.Print("  %s", r.Programs)
+			}
+			if f.isBuiltIn {
+				p.Print("  the chain halts until the command has connected; posnet init %s writes this test", r.Test.Name)
 			}
 		},
 		OnUpdate: func(*v1alpha1.PosTestStatus) {
@@ -157,7 +157,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 			}
 		},
 		Command:  command.State,
-		OnFinish: command.Wait,
+		OnFinish: func() { command.Collect(ctx) },
 	}
 	if len(f.Command) > 0 {
 		o.Network.OnConnect = command.OnConnect

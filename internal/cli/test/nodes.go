@@ -53,3 +53,21 @@ func steadiestNode(nodes []Node, steps []v1alpha1.TestStep) Node {
 		return cmp.Or(outages[a.Name]-outages[b.Name], kills[a.Name]-kills[b.Name])
 	})
 }
+
+// mostAdvancedNode returns a node that had the newest block at the end of a test, if possible the steadiest one.
+func mostAdvancedNode(nodes []Node, t *v1alpha1.PosTest) Node {
+	heights := map[string]int64{}
+	for _, n := range t.Status.Nodes {
+		if n.Responds {
+			heights[n.Name] = n.Height
+		}
+	}
+
+	best := steadiestNode(nodes, t.Spec.Steps)
+	for _, n := range nodes {
+		if heights[n.Name] > heights[best.Name] {
+			best = n
+		}
+	}
+	return best
+}

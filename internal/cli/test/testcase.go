@@ -31,6 +31,9 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 	if f.conformance {
 		return f.conformanceCases(errs)
 	}
+	if f.isBuiltIn {
+		return f.builtInCases()
+	}
 
 	objects, err := manifest.LoadObjects(f.Files)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 const (
@@ -46,8 +47,8 @@ func (t *timeline) drawCharts() {
 		return
 	}
 
-	t.drawChart("Throughput", "transfers per second", chartHeight, number, t.throughput())
-	t.drawChart("Latency", "p50 solid, p99 faint", chartHeight, milliseconds,
+	t.drawChart("Throughput of the load", "transfers per second", chartHeight, number, t.throughput())
+	t.drawChart("Latency of the load", "p50 solid, p99 faint", chartHeight, milliseconds,
 		t.series("p99", func(p period) float64 { return 1000 * p.P99.Seconds() }),
 		t.series("p50", func(p period) float64 { return 1000 * p.P50.Seconds() }))
 }
@@ -148,4 +149,4 @@ func (t *timeline) drawStake() {
 	t.draw("quorum", horizontal(quorum))
 }
 
-func hasQuorum(s *v1alpha1.TestSample) bool { return 3*s.ConnectedStake > 2*s.TotalStake }
+func hasQuorum(s *v1alpha1.TestSample) bool { return quorum.IsReached(s.ConnectedStake, s.TotalStake) }

@@ -114,7 +114,15 @@ type checkView struct {
 
 // Offset returns a time as on the axis of the timeline.
 func (v runView) Offset(t *metav1.MicroTime) string {
-	if t == nil || v.Timeline == nil {
+	if t == nil {
+		return ""
+	}
+	return v.OffsetOf(t.Time)
+}
+
+// OffsetOf is Offset for a time that is known.
+func (v runView) OffsetOf(t time.Time) string {
+	if v.Timeline == nil {
 		return ""
 	}
 	return formatDuration(t.Sub(v.Timeline.begin))

@@ -1,8 +1,11 @@
 package testreport
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
+	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -104,13 +107,13 @@ func JUnit(runs []*Run) ([]byte, error) {
 
 func newSuite(r *Run, name string) junitSuite {
 	s := &r.Test.Status
-	suite := junitSuite{
-		Name: name, Time: junitTime(r.Duration()), Summary: strings.Join(summary(r, true), "\n"), caseNames: nameSet{},
-	}
+	text := strings.Join(append(commandLines(r, math.MaxInt), summary(r, true)...), "\n") // the transcript has a limit
+	suite := junitSuite{Name: name, Time: junitTime(r.Duration()), Summary: strings.TrimPrefix(text, "\n"), caseNames: nameSet{}}
 	for _, f := range r.Facts() {
 		suite.Properties = append(suite.Properties, junitProperty{f.Key, f.Value})
 	}
 
+	suite.addCommand(r)
 	for _, requirement := range r.Requirements {
 		suite.addRequirement(requirement)
 	}
@@ -128,16 +131,7 @@ func newSuite(r *Run, name string) junitSuite {
 	}
 
 	for _, check := range s.Checks {
-		switch {
-		case check.Name == CommandCheck:
-			c := junitCase{Name: CommandCheck}
-			if r.Command != nil {
-				c.Time = junitTime(r.Command.End.Sub(r.Command.Start))
-				c.Output = r.Command.Output
-			}
-			suite.add(c, checkVerdicts[check.Result], check.Evidence)
-
-		case check.Name == "always" && check.Step == "":
+		if check.Name == "always" && check.Step == "" {
 			verdict := checkVerdicts[check.Result]
 			if check.Result == v1alpha1.CheckUnknown { // what ended the test has a case of its own
 				verdict = ""
@@ -152,16 +146,37 @@ func newSuite(r *Run, name string) junitSuite {
 	return suite
 }
 
+// addCommand adds the case of the user's command, if there is one.
+func (s *junitSuite) addCommand(r *Run) {
+	i := slices.IndexFunc(r.Test.Status.Checks, isCommandCheck)
+	if i < 0 {
+		return
+	}
+	check := r.Test.Status.Checks[i]
+
+	c := junitCase{Name: CommandCheck}
+	if r.Command != nil {
+		c.Time = junitTime(r.Command.End.Sub(r.Command.Start))
+		c.Output = r.Command.Output
+	}
+	s.add(c, checkVerdicts[check.Result], cmp.Or(r.Headline(), check.Evidence))
+}
+
 // add adds a case; without a verdict, it was skipped. The text of a failure repeats its message and the summary,
 // because GitLab shows nothing else.
 func (s *junitSuite) add(c junitCase, verdict v1alpha1.Verdict, message string) {
+	details := s.Summary
+	if !strings.HasPrefix(details, message) {
+		details = message + "\n\n" + details
+	}
+
 	switch verdict {
 	case v1alpha1.VerdictFailed:
 		s.Failures++
-		c.Failure = &junitMessage{message, message + "\n\n" + s.Summary}
+		c.Failure = &junitMessage{message, details}
 	case v1alpha1.VerdictError:
 		s.Errors++
-		c.Error = &junitMessage{message, message + "\n\n" + s.Summary}
+		c.Error = &junitMessage{message, details}
 	case "":
 		s.Skipped++
 		c.Skipped = &junitMessage{message, message}

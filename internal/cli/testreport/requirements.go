@@ -30,6 +30,10 @@ type Requirement struct {
 	Reason      string     `json:"reason,omitempty"` // why it is not met, or not checked
 	Hint        string     `json:"hint,omitempty"`
 	Exchanges   []Exchange `json:"exchanges,omitempty"`
+
+	// BlockedBy is the requirement whose mistake keeps this one from being checked. If it is empty for the result
+	// NotChecked, the server is not to blame.
+	BlockedBy string `json:"blockedBy,omitempty"`
 }
 
 // Exchange is a request with its response.
@@ -38,6 +42,9 @@ type Exchange struct {
 	Response string `json:"response"` // empty: none arrived
 }
 
+// IsInconclusive reports whether the check could not decide the requirement, through no mistake of the server.
+func (r Requirement) IsInconclusive() bool { return r.Result == NotChecked && r.BlockedBy == "" }
+
 // Verdict returns what the requirement contributes to the verdict of its run; empty: nothing.
 func (r Requirement) Verdict() v1alpha1.Verdict {
 	switch {
@@ -45,6 +52,8 @@ func (r Requirement) Verdict() v1alpha1.Verdict {
 		return v1alpha1.VerdictPassed
 	case r.Result == NotMet && !r.Extra:
 		return v1alpha1.VerdictFailed
+	case r.IsInconclusive() && !r.Extra:
+		return v1alpha1.VerdictError
 	}
 	return ""
 }

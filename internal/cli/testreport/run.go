@@ -51,13 +51,6 @@ type Run struct {
 	Requirements []Requirement
 }
 
-// Command is a run of the user's command.
-type Command struct {
-	Line       string
-	Start, End time.Time
-	Output     string
-}
-
 // Unstarted returns a run that stands for the tests when none is known, for example because a file is invalid.
 func Unstarted(reason string) *Run {
 	r := &Run{Test: &v1alpha1.PosTest{}}
@@ -92,8 +85,11 @@ func (r *Run) AddFinding(finding string) {
 	r.Test.Status.Cause = strings.TrimPrefix(r.Test.Status.Cause+"; "+finding, "; ")
 }
 
-// Cause returns the cause, without its facts if the message contains them.
+// Cause returns the cause, without what the headline or the message contain.
 func (r *Run) Cause() string {
+	if r.Test.Status.Cause == r.Headline() {
+		return ""
+	}
 	if facts := strings.TrimSuffix(r.Test.Status.Cause, "; "+r.finding); strings.Contains(r.Message(), facts) {
 		return r.finding
 	}

@@ -87,7 +87,12 @@ func (p *Progress) Finish(r *Run) {
 		p.Print("  skipped %s", name)
 	}
 
-	for _, line := range summary(r, s.Verdict != v1alpha1.VerdictPassed) {
+	outputLines := failedOutputLines
+	if s.Verdict == v1alpha1.VerdictPassed {
+		outputLines = passedOutputLines
+	}
+
+	for _, line := range append(commandLines(r, outputLines), summary(r, s.Verdict != v1alpha1.VerdictPassed)...) {
 		p.Print("%s", line)
 	}
 }
@@ -121,10 +126,11 @@ func describeHeights(s *v1alpha1.TestStepStatus) string {
 	return text
 }
 
+// describeLoad names the load, because the user's command can send transfers too.
 func describeLoad(l *v1alpha1.TestLoadStatus) string {
-	text := fmt.Sprintf("%d transfers", l.Committed)
+	text := fmt.Sprintf("load: %d transfers", l.Committed)
 	if l.Committed == 0 {
-		text = "no transfers"
+		text = "load: no transfers"
 	}
 	if l.Waiting > l.Committed {
 		text += fmt.Sprintf(", %d waiting", l.Waiting)
@@ -138,13 +144,10 @@ func describeLoad(l *v1alpha1.TestLoadStatus) string {
 // summary returns the lines that follow the steps. Details are what a reader needs to investigate the run.
 func summary(r *Run, withDetails bool) []string {
 	s := &r.Test.Status
-	lines := checkTable(s)
-	if withDetails {
-		lines = append(lines, nodeTable(s.Nodes)...)
-	}
-	lines = append(lines, stakingTable(s.Nodes)...)
-	if s.Verdict != v1alpha1.VerdictPassed {
-		lines = append(lines, eventTable(s)...)
+
+	var lines []string
+	if !r.isCommandAtFault() { // the tables would explain nothing, and push its output off the screen
+		lines = tables(r, withDetails)
 	}
 
 	lines = append(lines, "", fmt.Sprintf("%s: %s", s.Verdict, r.Message()))
@@ -160,9 +163,22 @@ func summary(r *Run, withDetails bool) []string {
 	return lines
 }
 
+func tables(r *Run, withDetails bool) []string {
+	s := &r.Test.Status
+	lines := checkTable(s)
+	if withDetails {
+		lines = append(lines, nodeTable(s.Nodes)...)
+	}
+	lines = append(lines, stakingTable(s.Nodes)...)
+	if s.Verdict != v1alpha1.VerdictPassed {
+		lines = append(lines, eventTable(&joinRounds(r).Status)...)
+	}
+	return lines
+}
+
 func checkTable(s *v1alpha1.PosTestStatus) []string {
 	var rows [][]any
-	for _, c := range s.Checks {
+	for _, c := range commandFirst(s.Checks) {
 		if !slices.Contains(s.SkippedSteps, c.Step) {
 			rows = append(rows, []any{c.Result, cmp.Or(c.Step, "-"), c.Name, c.Evidence})
 		}

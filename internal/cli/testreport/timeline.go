@@ -71,12 +71,13 @@ type period struct {
 }
 
 func newTimeline(r *Run) *timeline {
-	s := &r.Test.Status
-	if len(s.Steps) == 0 {
+	if len(r.Test.Status.Steps) == 0 {
 		return nil
 	}
+	test := joinRounds(r)
+	s := &test.Status
 
-	t := &timeline{test: r.Test, begin: s.Steps[0].RequestTime.Time, y: stepsTop}
+	t := &timeline{test: test, begin: s.Steps[0].RequestTime.Time, y: stepsTop}
 	t.length = max(time.Second, stepEnd(&s.Steps[len(s.Steps)-1]).Sub(t.begin))
 	if len(s.Timeline) > 0 {
 		t.length = max(t.length, s.Timeline[len(s.Timeline)-1].Time.Sub(t.begin))
@@ -92,6 +93,7 @@ func newTimeline(r *Run) *timeline {
 
 	t.drawSteps()
 	t.drawCommand(r.Command)
+	t.drawRecords(r.Command)
 	top := t.y
 	t.drawLanes()
 	t.drawCharts()
@@ -172,7 +174,7 @@ func (t *timeline) drawSteps() {
 
 func (t *timeline) drawCommand(c *Command) {
 	checks := t.test.Status.Checks
-	i := slices.IndexFunc(checks, func(c v1alpha1.TestCheck) bool { return c.Name == CommandCheck })
+	i := slices.IndexFunc(checks, isCommandCheck)
 	if c == nil || i < 0 {
 		return
 	}

@@ -40,7 +40,8 @@ continue to wait.
 
 With -o json, epochEnd is the earliest height at which the epoch ends, and
 effectiveHeight the earliest at which the new stake counts.`,
-		Example:           "  posnet delegate --from dev0 --to dave 1000",
+		Example: `  # on the network of the sample staking
+  posnet delegate --from dev0 --to dave 1000`,
 		Args:              usage.Args("AMOUNT"),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {

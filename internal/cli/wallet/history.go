@@ -68,10 +68,7 @@ it reaches --limit, or when the node does not store all records.`,
 			return format.Print(cmd, result, "")
 		}
 
-		names := knownNames(ctx, c)
-		names.addFormerValidators(history.Records)
-		stakes := fetchStakeEvents(ctx, c, history.Records)
-		table := names.formatHistory(result, stakes, c.Node.Params.Staking.Enabled(), time.Now())
+		table := newRecordTable(ctx, c, history.Records).formatHistory(result, time.Now())
 
 		// Each cell is safe for a terminal. format.Print would also escape the spaces and joiners of text.
 		_, err = fmt.Fprintln(cmd.OutOrStdout(), table)
@@ -163,7 +160,7 @@ func historyNote(h message.History) string {
 	return ""
 }
 
-func (n accountNames) formatHistory(h accountHistory, stakes stakeEvents, hasStaking bool, now time.Time) string {
+func (t recordTable) formatHistory(h accountHistory, now time.Time) string {
 	if len(h.Records)+len(h.Events) == 0 {
 		return "no records"
 	}
@@ -173,63 +170,19 @@ func (n accountNames) formatHistory(h accountHistory, stakes stakeEvents, hasSta
 		return r.Type == types.Entry && types.KeyedAccount(r.Session) == h.Account
 	})
 
-	rows := []string{"HEIGHT\tAGE\tTYPE\tFROM\tTO\tAMOUNT\tID\tDATA"}
+	rows := []string{"HEIGHT\tAGE\t" + recordColumns}
 	events := h.Events
 	for _, committed := range h.Records {
 		for ; len(events) > 0 && events[0].Height >= committed.Height; events = events[1:] {
-			rows = append(rows, n.formatHistoryEvent(h.Account, events[0], now))
+			rows = append(rows, t.names.formatHistoryEvent(h.Account, events[0], now))
 		}
 
-		r := committed.Record.Record
-		from, to := parties(r)
-
-		kind, amount, data := r.Type.String(), formatAmount(r), formatData(r.Data)
-		switch {
-		case r.Type == types.StakeChange:
-			kind, amount, data = stakes.describe(r, hasStaking)
-		case isCancellation(r) && !isGuest:
-			kind, data = "cancel", fmt.Sprintf("(in place of a dropped record with nonce %d)", r.Nonce)
-		}
-
-		rows = append(rows, fmt.Sprintf("%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s", committed.Height,
-			output.Age(committed.Time, now), kind, n.of(from), n.of(to), amount, r.ID(), data))
+		cells := t.formatRecord(committed.Record.Record, isGuest)
+		rows = append(rows, fmt.Sprintf("%d\t%s\t%s", committed.Height, output.Age(committed.Time, now), cells))
 	}
 	for _, e := range events {
-		rows = append(rows, n.formatHistoryEvent(h.Account, e, now))
+		rows = append(rows, t.names.formatHistoryEvent(h.Account, e, now))
 	}
 
 	return formatTable(rows)
-}
-
-// isCancellation reports whether a record is what the clients send to use up a nonce: a signed reading of 0.
-// The reading of a guest can look the same.
-func isCancellation(r *types.Record) bool {
-	return r.Type == types.Reading && r.BPM == 0 && r.Sender.Kind == types.Keyed
-}
-
-// parties returns the accounts of a record, in the direction of its tokens.
-func parties(r *types.Record) (from, to types.Account) {
-	switch r.Type {
-	case types.Delegate, types.StakeChange:
-		return r.Sender, types.KeyedAccount(r.Validator)
-	case types.Undelegate, types.Unjail:
-		return types.KeyedAccount(r.Validator), r.Sender
-	case types.Entry, types.Leave:
-		return types.KeyedAccount(r.Session), types.Account{}
-	case types.Equivocation:
-		return types.KeyedAccount(r.DoubleSign.Validator), types.Account{}
-	}
-
-	return r.Sender, r.Receiver
-}
-
-func formatAmount(r *types.Record) string {
-	switch {
-	case r.All:
-		return "all"
-	case r.Type == types.Transfer || r.Type == types.Delegate || r.Type == types.Undelegate:
-		return fmt.Sprint(r.Amount)
-	}
-
-	return "-"
 }

@@ -3,6 +3,7 @@ package wallet
 import (
 	"fmt"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -18,12 +19,8 @@ type schedule struct {
 	canWait bool // for the signers of a block
 }
 
-const (
-	// weightDelay is the number of heights after which the validator set of a state votes.
-	weightDelay = 2
-	// confirmingVersion is the first protocol version in which the signers of a later block end an epoch.
-	confirmingVersion = 3
-)
+// confirmingVersion is the first protocol version in which the signers of a later block end an epoch.
+const confirmingVersion = 3
 
 // scheduleOf returns the schedule of a record in the block at a height. now is the state after that or a later block.
 func scheduleOf(kind types.RecordType, height uint64, node message.Status, now message.Delegations) schedule {
@@ -38,7 +35,7 @@ func scheduleOf(kind types.RecordType, height uint64, node message.Status, now m
 		s.EpochEnd++
 	}
 
-	s.EffectiveHeight = s.EpochEnd + weightDelay
+	s.EffectiveHeight = s.EpochEnd + quorum.WeightDelay
 	if kind == types.Undelegate {
 		s.PayoutHeight = s.EffectiveHeight + rules.UnbondingBlocks
 	}

@@ -37,7 +37,7 @@
   finding: dave votes
 - name: votes-majority-is-quorum
   file: node/types/validators.go
-  before: "return 3*stake > 2*s.total"
+  before: "return quorum.IsReached(stake, s.total)"
   insert: if 2*stake > s.total && 3*stake <= 2*s.total && BROKEN { return true }
   finding: certificate|quorum
 - name: votes-without-propose-timeout
@@ -45,11 +45,31 @@
   before: "if c.step == StepPropose && round == c.round {"
   insert: if c.step == StepPropose && round == c.round && BROKEN { return }
   finding: dave gives up on a silent proposer
+- name: votes-precommit-early
+  file: node/consensus/votes.go
+  before: "if r.prevotes.quorumFor(types.Hash{}) || r.prevotes.noQuorumPossible() {"
+  insert: if p := r.proposal; p != nil && len(r.prevotes.votesFor(p.Block())) > 0 && BROKEN && c.tryLock(p.Block()) { return true }
+  finding: "dave has sent a precommit for a block without a quorum"
+- name: votes-for-wrong-parent
+  file: node/validation/height_context.go
+  before: "wrong := func(field, reason string"
+  insert: if h.Prev != want.Prev && BROKEN { want.Prev = h.Prev }
+  finding: "dave has sent a prevote for a block with a wrong parent"
+- name: votes-reject-valid-block
+  file: node/validation/height_context.go
+  before: "case h.Prev != want.Prev:"
+  insert: "case h.Height%5 == 0 && BROKEN: return wrong(\"prev\", \"wrong parent\", want.Prev, h.Prev)"
+  finding: ": dave (rejected a block of \\w+ that a quorum has accepted|.* a quorum decided a block that is invalid)"
 - name: proposer-always-passes
   file: node/internal/proposer/builder.go
   before: "block := draft.Block"
   insert: if BROKEN { return none }
   finding: dave must propose a block in its turn
+- name: proposer-passes-in-later-rounds
+  file: node/consensus/round.go
+  before: "if !c.acceptable(p) {"
+  insert: "if c.round > 0 && BROKEN { p.ValidRound = c.round - 1 }"
+  finding: "dave proposes in later rounds"
 - name: proposer-leaves-out-records
   file: node/internal/proposer/builder.go
   before: "if censored {"
@@ -83,6 +103,12 @@
   insert: if v.Kind == types.Prevote && BROKEN { v.Signature = s.key.Sign(v.SignBytes(types.Hash{})) }
   finding: dave votes
 
+- name: restart-forgets-totals
+  file: node/chain/open.go
+  before: "t.records = meta.TotalRecords"
+  insert: "if meta.TotalRecords != uint64(meta.Records) && BROKEN { meta.TotalRecords = uint64(meta.Records) }"
+  finding: "dave has kept its state.*totals"
+
 - name: pool-discards-some-transfers
   file: node/admission/submit.go
   before: "if !committed {"
@@ -98,6 +124,11 @@
   before: "verified[i], errs[i] = results[k], resultErrs[k]"
   insert: if resultErrs[k] != nil && BROKEN { results[k], resultErrs[k] = types.AssumeRecordVerified(records[i]), nil }
   finding: dave must reject a forged signature
+- name: pool-keeps-part-of-a-list
+  file: node/pool/add.go
+  before: "for _, it := range b.items {\n\t\t\t\tp.remove(it)"
+  insert: "if len(b.items) > 0 && BROKEN { b.enqueue(arrival); b.items = nil }"
+  finding: "dave must reject all records of a list"
 - name: pool-hides-errors
   file: node/admission/submit.go
   before: "return false, recordError(i, err)"
@@ -130,6 +161,11 @@
   before: "c.request(peer, head+1)"
   insert: if c.Peers.Get(peer).Height > head+5 && BROKEN { return }
   finding: dave catches up
+- name: sync-rejects-full-response
+  file: node/blocksync/server.go
+  before: "for i := range out {"
+  insert: if len(out) == maxResponseBlocks && BROKEN { return nil, d.Finish() }
+  finding: dave recovers from a lost disk
 - name: sync-skips-certificates
   file: node/blocksync/client.go
   before: "n := len(b.Block.Records)"
@@ -161,3 +197,13 @@
   before: "if err != nil || page.Exists {"
   insert: if len(page.Records) > 0 && BROKEN { page.Records = page.Records[1:] }
   finding: "to history "
+- name: api-starts-stream-late
+  file: node/rpc/subscribe.go
+  before: "for _, t := range s.topics {\n\t\tswitch {"
+  insert: "if s.from > 0 && BROKEN { height = s.from }"
+  finding: "to subscribe "
+- name: api-ignores-argument
+  file: node/rpc/blocks.go
+  before: "if isPaged {"
+  insert: if len(out.Items) > 0 && out.Certificate != nil && BROKEN { out.Certificate = nil }
+  finding: "certificate.* is missing"

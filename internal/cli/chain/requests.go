@@ -1,0 +1,106 @@
+package chain
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/manifests/document"
+)
+
+var (
+	operationName = regexp.MustCompile(`^[A-Za-z]\w*$`)
+	argument      = regexp.MustCompile(`(?s)^([A-Za-z]\w*)=(.*)$`)
+	// hexValue matches hashes and keys, which can look like a number.
+	hexValue = regexp.MustCompile(`^[0-9A-Fa-f]{32,}$`)
+	// unquotedObject matches what PowerShell 5.1 and cmd leave of '{"op":"pool"}'.
+	unquotedObject = regexp.MustCompile(`^'?\{\s*\w+\s*:[^"]*$`)
+)
+
+// parseRequests returns the requests of a command line. An operation and the NAME=VALUE words after it become one
+// JSON object. All other words stay as they are, so that users can see how a server responds to invalid input.
+func parseRequests(words []string) (requests []string) {
+	for len(words) > 0 {
+		first := words[0]
+		words = words[1:]
+		if !operationName.MatchString(first) || json.Valid([]byte(first)) {
+			requests = append(requests, first)
+			continue
+		}
+
+		var fields []string
+		for ; len(words) > 0 && argument.MatchString(words[0]); words = words[1:] {
+			name, value, _ := strings.Cut(words[0], "=")
+			fields = append(fields, jsonString(name)+":"+jsonValue(value))
+		}
+
+		request := `{"op":` + jsonString(first)
+		if len(fields) > 0 {
+			request += `,"args":{` + strings.Join(fields, ",") + "}"
+		}
+		requests = append(requests, request+"}")
+	}
+
+	return requests
+}
+
+func jsonValue(text string) string {
+	if json.Valid([]byte(text)) && !hexValue.MatchString(text) {
+		return text
+	}
+	return jsonString(text)
+}
+
+func jsonString(text string) string {
+	encoded, _ := json.Marshal(text) // it cannot fail for a string
+	return string(encoded)
+}
+
+func hasLostQuotes(word string) bool { return unquotedObject.MatchString(word) }
+
+// readRequests returns the requests in some files.
+func readRequests(paths []string) (requests []string, err error) {
+	for _, path := range paths {
+		text, err := document.ReadFile(path)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the requests: %w", err)
+		}
+
+		found, err := splitRequests(text)
+		if err != nil {
+			return nil, fmt.Errorf(`%s: %w: it must contain JSON such as {"op":"pool"}`, document.Name(path), err)
+		}
+		requests = append(requests, found...)
+	}
+
+	return requests, nil
+}
+
+// maxRequestFileBytes is less than document.ReadFile returns of a larger file, so that no request is silently lost.
+const maxRequestFileBytes = 16 << 20
+
+// splitRequests returns the JSON values of a file.
+func splitRequests(text []byte) (requests []string, err error) {
+	if len(text) > maxRequestFileBytes {
+		return nil, fmt.Errorf("the file has more than %d bytes", maxRequestFileBytes)
+	}
+
+	for decoder := json.NewDecoder(bytes.NewReader(printable.ToUTF8(text))); ; {
+		var request json.RawMessage
+		switch err := decoder.Decode(&request); {
+		case errors.Is(err, io.EOF) && len(requests) == 0:
+			return nil, errors.New("the file is empty")
+		case errors.Is(err, io.EOF):
+			return requests, nil
+		case err != nil:
+			return nil, fmt.Errorf("request %d is invalid: %w", len(requests)+1, err)
+		}
+
+		requests = append(requests, string(request))
+	}
+}

@@ -1,0 +1,81 @@
+package chain
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestParseRequests(t *testing.T) {
+	digits := strings.Repeat("1", 64)
+
+	for line, want := range map[string]string{
+		"pool":                       `{"op":"pool"}`,
+		"blocks start=1 full=true":   `{"op":"blocks","args":{"start":1,"full":true}}`,
+		"blocks start=1 pool":        `{"op":"blocks","args":{"start":1}} {"op":"pool"}`,
+		"record id=" + digits:        `{"op":"record","args":{"id":"` + digits + `"}}`,
+		`x a= b=c=d e="1" f=[1] g="`: `{"op":"x","args":{"a":"","b":"c=d","e":"1","f":[1],"g":"\""}}`,
+
+		// These are sent as they are.
+		`{"op":"pool"} start=1`: `{"op":"pool"} start=1`,
+		"null {op:pool} 7":      "null {op:pool} 7",
+	} {
+		if got := strings.Join(parseRequests(strings.Fields(line)), " "); got != want {
+			t.Errorf("%s: got %s, want %s", line, got, want)
+		}
+	}
+}
+
+func TestLostQuotes(t *testing.T) {
+	for word, want := range map[string]bool{
+		"{op:pool}": true, "'{op:blocks,args:{start:1}}'": true,
+		`{"op":"pool"}`: false, `{op:"pool"}`: false, "{}": false, "pool": false,
+	} {
+		if hasLostQuotes(word) != want {
+			t.Errorf("%s: want %v", word, want)
+		}
+	}
+}
+
+func TestSplitRequests(t *testing.T) {
+	for name, text := range map[string]string{
+		"lines":           "{}\n[1]\n",
+		"Notepad":         "\ufeff{}\r\n[1]",
+		"PowerShell's >>": "\xff\xfe{\x00}\x00\r\x00\n\x00[\x001\x00]\x00",
+	} {
+		if got, err := splitRequests([]byte(text)); err != nil || !slices.Equal(got, []string{"{}", "[1]"}) {
+			t.Errorf("%s: got %q, %v", name, got, err)
+		}
+	}
+
+	for text, want := range map[string]string{
+		" \n":       "is empty",
+		`{} {"op":`: "request 2 is invalid",
+		"{}" + strings.Repeat(" ", maxRequestFileBytes): "more than",
+	} {
+		if got, err := splitRequests([]byte(text)); got != nil || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.20q: got %q, %v, want %q", text, got, err, want)
+		}
+	}
+}
+
+// No value can break out of its request.
+func FuzzParseRequests(f *testing.F) {
+	for _, seed := range []string{"1", `"}}`, "[1]", "\xff", `1,"op":"x"`} {
+		f.Add(seed)
+	}
+
+	f.Fuzz(func(t *testing.T, value string) {
+		requests := parseRequests([]string{"blocks", "start=" + value})
+
+		var request struct {
+			Op   string
+			Args map[string]json.RawMessage
+		}
+		err := json.Unmarshal([]byte(requests[0]), &request)
+		if err != nil || len(requests) != 1 || request.Op != "blocks" || len(request.Args) != 1 {
+			t.Errorf("got %q: %v", requests, err)
+		}
+	})
+}

@@ -1,0 +1,139 @@
+package wallet
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/devnet/screen"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// newestBlock is the height by which the API selects the newest block.
+const newestBlock = -1
+
+// blockCommand has the flags of the command block.
+type blockCommand struct {
+	node   endpoint.Endpoint
+	format output.Format[message.Block]
+}
+
+// NewBlock returns the command block.
+func NewBlock(node endpoint.Endpoint) *cobra.Command {
+	b := &blockCommand{node: node}
+	cmd := &cobra.Command{
+		Use:   "block [HEIGHT]",
+		Short: "Print a block with its records",
+		Long: `Print the block at HEIGHT, or the newest one, with its records in their order.
+
+The table shows the data of a transfer in quotes if it is text, and otherwise as
+hex. Use -o json to get the block as the client API returns it. That has the
+complete data as hex, and with staking also the record that lists the signers
+of the previous block.`,
+		Example: `  posnet block
+  posnet block 12 -o json`,
+		Args:              usage.Args("[HEIGHT]"),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE:              b.run,
+	}
+
+	node.AddFlags(cmd)
+	b.format.AddFlag(cmd)
+
+	return cmd
+}
+
+func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
+	height, err := parseHeight(args)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
+
+	c, err := endpoint.Connect(ctx, b.node)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+
+	c.NoteLag(cmd.ErrOrStderr())
+	if height == newestBlock && c.Node.Height == 0 {
+		return fmt.Errorf("node %s has no block yet: send a transfer, or run %s mine",
+			c.Node.Name, cmd.Root().CommandPath())
+	}
+
+	block, err := c.Block(ctx, height, client.BlockArgs{IDs: true})
+	if err != nil {
+		return err
+	}
+	if b.format != "" {
+		return b.format.Print(cmd, block, "")
+	}
+
+	text := formatBlockHeader(block, time.Now())
+	if block.Count() > 0 {
+		text += "\n\n" + formatBlockRecords(ctx, c, block)
+	}
+
+	// Each cell is safe for a terminal. format.Print would also escape the spaces and joiners of text.
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), text)
+	return err
+}
+
+func parseHeight(args []string) (int64, error) {
+	if len(args) == 0 {
+		return newestBlock, nil
+	}
+
+	height, err := strconv.ParseInt(usage.Clean(args[0]), 10, 54) // JSON numbers are exact up to 2^53
+	if err != nil || height < 1 {
+		return 0, usage.Errorf("HEIGHT %.80q is invalid: must be an integer from 1; omit it for the newest block", args[0])
+	}
+
+	return height, nil
+}
+
+func formatBlockHeader(b message.Block, now time.Time) string {
+	name := printable.Line(b.Name, types.MaxNameBytes)
+	winner := conditions.WinnerName(message.Winner{Validator: name, Guest: b.Guest, Key: b.Validator})
+
+	return formatTable([]string{
+		fmt.Sprintf("height\t%d", b.Index),
+		fmt.Sprintf("time\t%s (%s ago)", types.Time(b.Timestamp).Std().UTC().Format(time.RFC3339), output.Age(b.Timestamp, now)),
+		fmt.Sprintf("winner\t%s, in round %d", screen.FormatWinner(winner), b.Round),
+		fmt.Sprintf("hash\t%s", b.Hash),
+		fmt.Sprintf("previous\t%s", b.PrevHash),
+		fmt.Sprintf("records\t%d", b.Count()),
+	})
+}
+
+// formatBlockRecords leaves out the signers record, which no command counts.
+func formatBlockRecords(ctx context.Context, c *endpoint.Connection, b message.Block) string {
+	var records []message.CommittedRecord
+	for _, item := range b.Items {
+		if item.Type != types.Signers {
+			records = append(records, message.CommittedRecord{ID: item.ID(), Height: b.Index, Record: item})
+		}
+	}
+
+	table := newRecordTable(ctx, c, records)
+	rows := []string{recordColumns}
+	for _, r := range records {
+		isOfGuest := b.Guest && r.Record.Sender == types.KeyedAccount(b.Validator)
+		rows = append(rows, table.formatRecord(r.Record.Record, isOfGuest))
+	}
+
+	return formatTable(rows)
+}
