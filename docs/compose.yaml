@@ -4,7 +4,8 @@ services:
   posnet:
     image: posnet/posnet:0.4.0
     entrypoint: [posnet]
-    command: [up, -f, /manifests/quickstart.yaml, --dir, /data, --host, 0.0.0.0, --allowed-hosts, posnet]
+    command: [up, -f, /manifests/quickstart.yaml, --host, 0.0.0.0, --allowed-hosts, posnet]
+    environment: {POSNET_DIR: /data}
     ports: ["9000-9003:9000-9003"]
     volumes: ["../config/samples:/manifests:ro"]
     tmpfs: ["/data:uid=65532"] # the chain is deleted with the container

@@ -1,4 +1,4 @@
-// Command site checks that the sidebars of the built site have the headings and pages of the READMEs in their order.
+// Command site checks that the sidebars of the built site have the headings and pages of the index in their order.
 // "make docs" runs it after Hugo, in the root of the repository.
 package main
 
@@ -17,26 +17,26 @@ const siteDir = "dist/site"
 var (
 	sidebarElement = regexp.MustCompile(`(?s)<aside.*?</ul>`)
 
-	// entryLine matches a heading of the third level, or a list item that begins with a link into docs.
-	entryLine = regexp.MustCompile(`(?m)^(?:### (.+)|- \[.+?\]\((docs/[^)]+)\.md\))`)
+	// entryLine matches a heading of the second level, or a list item that begins with a link to a page.
+	entryLine = regexp.MustCompile(`(?m)^(?:## (.+)|- \[.+?\]\(([^)]+)\.md\))`)
 )
 
 func main() {
-	if err := errors.Join(checkSidebar("README.md", "/"), checkSidebar("README.zh-CN.md", "/zh-cn/")); err != nil {
+	if err := errors.Join(checkSidebar("docs/README.md", "/"), checkSidebar("docs/README.zh-CN.md", "/zh-cn/")); err != nil {
 		fmt.Fprintln(os.Stderr, "site:", err)
 		os.Exit(1)
 	}
 	fmt.Println("the site is in", siteDir)
 }
 
-func checkSidebar(readme, url string) error {
-	text, err := os.ReadFile(readme)
+func checkSidebar(index, url string) error {
+	text, err := os.ReadFile(index)
 	if err != nil {
 		return err
 	}
 	entries := entryLine.FindAllStringSubmatch(string(text), -1)
 	if len(entries) == 0 {
-		return fmt.Errorf("%s lists no pages: add them as list items below headings of the third level", readme)
+		return fmt.Errorf("%s lists no pages: add them as list items below headings of the second level", index)
 	}
 
 	built, err := os.ReadFile(siteDir + url + "index.html")
@@ -58,13 +58,13 @@ func checkSidebar(readme, url string) error {
 
 		var found bool
 		if _, sidebar, found = strings.Cut(sidebar, want); !found {
-			return fmt.Errorf("the sidebar for %s lacks %q at its position: check hack/site/content", readme, line)
+			return fmt.Errorf("the sidebar for %s lacks %q at its position: check hack/site/content", index, line)
 		}
 	}
 	return nil
 }
 
-// pageURL returns the address of a page such as docs/teach.zh-CN.
+// pageURL returns the address of a page such as teach.zh-CN.
 func pageURL(page string) string {
 	name, isChinese := strings.CutSuffix(path.Base(page), ".zh-CN")
 	if isChinese {

@@ -1,0 +1,118 @@
+package manual_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+)
+
+// sourceGuides are the pages that explain the source. Their paths begin at the root of the repository.
+var sourceGuides = []string{
+	"docs/architecture.md", "node/README.md", "controllers/README.md", "devnet/README.md", "local/README.md",
+}
+
+// The operator's README lists exactly those public packages below controllers that import no client of the API server.
+func TestArchitecturePackagesWithoutCluster(t *testing.T) {
+	suitetest.DependOnSources(t)
+
+	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Deps " "}}`, repositoryDir+"controllers/...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+
+	var want []string
+	for line := range strings.Lines(string(out)) {
+		name, imports, _ := strings.Cut(strings.TrimPrefix(line, "github.com/posnet/posnet/"), " ")
+		hasClient := strings.Contains(imports, "k8s.io/client-go") || strings.Contains(imports, "/controller-runtime")
+		if !hasClient && !strings.Contains(name, "/internal/") {
+			want = append(want, name)
+		}
+	}
+
+	_, section, _ := strings.Cut(readText(t, repositoryDir+"controllers/README.md"), "# Packages that need no cluster\n")
+	section, _, _ = strings.Cut(section, "\n#")
+	listed := regexp.MustCompile(`controllers/\w+`).FindAllString(section, -1)
+
+	slices.Sort(listed)
+	slices.Sort(want)
+	if len(want) == 0 || !slices.Equal(listed, want) {
+		t.Errorf("controllers/README.md lists the packages %v, but these need no cluster: %v", listed, want)
+	}
+}
+
+func TestArchitecturePaths(t *testing.T) {
+	suitetest.DependOnSources(t)
+
+	for _, page := range sourceGuides {
+		checkPaths(t, page)
+	}
+}
+
+// checkPaths checks that each word in code font is a path, or a name in one of the paths of its paragraph, row or step.
+func checkPaths(t *testing.T, page string) {
+	t.Helper()
+
+	parts := strings.Split(readText(t, repositoryDir+page), "```")
+	var prose string
+	for i, part := range parts {
+		if i%2 == 0 {
+			prose += part
+			continue
+		}
+
+		for _, path := range regexp.MustCompile(`\w+(/\w+)+`).FindAllString(part, -1) {
+			if _, err := os.Stat(filepath.Join(repositoryDir, path)); err != nil {
+				t.Errorf("a diagram in %s names a missing path: %v", page, err)
+			}
+		}
+	}
+
+	for _, passage := range regexp.MustCompile(`\n(\n|\||\d+\. )`).Split(prose, -1) {
+		var names, paths []string
+		for _, span := range regexp.MustCompile("`[^`]+`").FindAllString(passage, -1) {
+			word := strings.Trim(span, "`")
+			if _, err := os.Stat(filepath.Join(repositoryDir, word)); err == nil {
+				paths = append(paths, word)
+			} else if !strings.Contains(word, " ") { // not a command
+				names = append(names, word)
+			}
+		}
+
+		for _, name := range names {
+			isIn := func(path string) bool { return sourceHasName(t, path, name) }
+			if strings.ContainsAny(name, "/.") || !slices.ContainsFunc(paths, isIn) {
+				t.Errorf("%s names %s, which is neither a path nor a name in %v", page, name, paths)
+			}
+		}
+	}
+}
+
+// sourceHasName reports whether a file, or a Go file of a directory, contains an identifier.
+func sourceHasName(t *testing.T, path, name string) bool {
+	t.Helper()
+
+	pattern := filepath.Join(repositoryDir, path)
+	if filepath.Ext(path) == "" {
+		pattern = filepath.Join(pattern, "*.go")
+	}
+	files, err := filepath.Glob(pattern)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	identifier := regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\b`)
+
+	return slices.ContainsFunc(files, func(file string) bool {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return identifier.Match(source)
+	})
+}

@@ -1,0 +1,73 @@
+package manual_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/test/topologytest"
+)
+
+var (
+	goBlock = regexp.MustCompile("(?s)```go\n(.*?)```")
+	// goTranscript matches a block of commands that run Go programs, with their output.
+	goTranscript = regexp.MustCompile("```console\n\\$ ([^`]*go run [^`]*)```")
+)
+
+// TestGoApplications runs the poll and the notary of build.md. The other programs are tested in test/page,
+// test/javascript and examples/python.
+func TestGoApplications(t *testing.T) {
+	t.Parallel()
+	suitetest.DependOnSources(t)
+
+	text, err := os.ReadFile(docsDir + "build.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	program := goBlock.FindStringSubmatch(string(text))
+	transcripts := goTranscript.FindAllStringSubmatch(string(text), -1)
+	if program == nil || len(transcripts) < 2 {
+		t.Fatal("build.md lacks the poll or the notary")
+	}
+
+	dev, err := manifest.Load(repositoryDir + "config/samples/dev.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	network := inprocess.Start(t, topologytest.New(dev), 0)
+	address := network.Nodes[0].Addresses().API
+	id := network.Genesis.Network().String()
+
+	dir := t.TempDir()
+	poll := filepath.Join(dir, "poll.go")
+	os.WriteFile(poll, []byte(strings.Replace(program[1], "client.DefaultURL", strconv.Quote(address), 1)), 0o600)
+	for _, source := range []string{poll, repositoryDir + "examples/notary"} {
+		if out, err := exec.Command("go", "build", "-o", dir, source).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", source, err, out)
+		}
+	}
+
+	commands := strings.NewReplacer("go run poll.go", "./poll", "go run ./examples/notary", "./notary", "ID", id)
+	placeholders := strings.NewReplacer("ID", id, "HEIGHT", `\d+`, "TIME", `\S+`)
+	for _, transcript := range transcripts {
+		for step := range strings.SplitSeq(transcript[1], "$ ") {
+			line, want, _ := strings.Cut(step, "\n")
+
+			cmd := exec.CommandContext(t.Context(), "sh", "-c", commands.Replace(line)+" || echo exit status $?")
+			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "POSNET_URL="+address)
+
+			out, err := cmd.CombinedOutput()
+			if !regexp.MustCompile("^" + placeholders.Replace(regexp.QuoteMeta(want)) + "$").Match(out) {
+				t.Fatalf("%s prints %q, %v; want %q", line, out, err, want)
+			}
+		}
+	}
+}

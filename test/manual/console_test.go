@@ -1,0 +1,68 @@
+package manual_test
+
+import (
+	"io"
+	"net"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/test/topologytest"
+)
+
+var (
+	consoleDialogue = regexp.MustCompile("(?s)```console\n\\$ nc localhost 9090\n(.*?)```")
+	// typedLine matches a prompt, and the number that the user types.
+	typedLine = regexp.MustCompile(`^(Enter .*:)(\d+)$`)
+	// omission matches a shortened key, or text that a page leaves out.
+	omission = regexp.MustCompile(`[0-9a-f]*…`)
+)
+
+// TestLineConsole plays the dialogue of cli.md on the sample classroom.
+func TestLineConsole(t *testing.T) {
+	t.Parallel()
+
+	dialogue := consoleDialogue.FindStringSubmatch(readText(t, docsDir+"cli.md"))
+	if dialogue == nil {
+		t.Fatal("cli.md has no dialogue with nc")
+	}
+
+	classroom, err := manifest.Load(repositoryDir + "config/samples/classroom.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	conn, err := net.Dial("tcp", inprocess.Start(t, topologytest.New(classroom), 0).Nodes[0].Addresses().Console)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	conn.SetDeadline(time.Now().Add(await.Timeout))
+
+	for line := range strings.SplitSeq(strings.TrimSpace(dialogue[1]), "\n") {
+		if typed := typedLine.FindStringSubmatch(line); typed != nil {
+			awaitText(t, conn, typed[1])
+			io.WriteString(conn, typed[2]+"\n")
+		} else if line != "" {
+			awaitText(t, conn, line)
+		}
+	}
+}
+
+// awaitText reads until a line begins with a text of a page.
+func awaitText(t *testing.T, r io.Reader, shown string) {
+	t.Helper()
+
+	want := regexp.MustCompile("(?m)^" + omission.ReplaceAllString(regexp.QuoteMeta(shown), ".*"))
+
+	var got []byte
+	for next := make([]byte, 1); !want.Match(got); got = append(got, next[0]) {
+		if _, err := io.ReadFull(r, next); err != nil {
+			t.Fatalf("the page shows %q, but the console prints %q: %v", shown, got, err)
+		}
+	}
+}

@@ -1,0 +1,142 @@
+package manual_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/devnet/manifest"
+)
+
+const readme = repositoryDir + "README.md"
+
+var (
+	yamlBlock = regexp.MustCompile("(?s)```yaml\n(apiVersion: .*?)```")
+	// contentsLine matches a heading or a page in the index of the manual. The site makes its navigation of them.
+	contentsLine = regexp.MustCompile(`(?m)^(?:## |- \[.+?\]\(([^)]+)\))`)
+	// statusTable matches the header and the row that kubectl get prints.
+	statusTable = regexp.MustCompile("```text\n(NAME .*)\n(.*)\n```")
+	columnGap   = regexp.MustCompile(`  +`)
+)
+
+// TestContents checks that the index lists each page once, and that its translation has the same groups and pages.
+func TestContents(t *testing.T) {
+	pages := repositoryFiles(t, ".md")
+	listed := words(contentsLine, readText(t, docsDir+"README.md"))
+
+	for _, path := range pages {
+		page, isInManual := strings.CutPrefix(path, docsDir)
+		if !isInManual || page == "README.md" || strings.HasSuffix(page, ".zh-CN.md") {
+			continue
+		}
+		if i := slices.Index(listed, page); i < 0 || slices.Contains(listed[i+1:], page) {
+			t.Errorf("docs/README.md must list %s once", page)
+		}
+	}
+
+	for i, page := range listed {
+		if translation := strings.Replace(page, ".md", ".zh-CN.md", 1); slices.Contains(pages, docsDir+translation) {
+			listed[i] = translation
+		}
+	}
+	if got := words(contentsLine, readText(t, docsDir+"README.zh-CN.md")); !slices.Equal(got, listed) {
+		t.Errorf("docs/README.zh-CN.md lists\n%q\nwant\n%q", got, listed)
+	}
+}
+
+// TestLineLength checks that the lines of the README fit an editor.
+func TestLineLength(t *testing.T) {
+	for i, line := range strings.Split(readText(t, readme), "\n") {
+		if len(line) > 120 {
+			t.Errorf("line %d of the README has %d characters, want at most 120", i+1, len(line))
+		}
+	}
+}
+
+// TestReadmeCommands runs the commands of the README in their order. It then repeats them with the README's manifest
+// in place of the built-in network, because a reader tries the first commands on that network, too.
+func TestReadmeCommands(t *testing.T) {
+	t.Parallel()
+
+	example := yamlBlock.FindStringSubmatch(readText(t, readme))
+	if example == nil {
+		t.Fatal("the README lacks the manifest")
+	}
+
+	for name, files := range map[string][]string{
+		"as written":   {"alpha.yaml"},
+		"own manifest": {"alpha.yaml", "posnet.yaml"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			for _, file := range files {
+				if err := os.WriteFile(filepath.Join(dir, file), []byte(example[1]), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			runPage(t, readme, dir, 3)
+		})
+	}
+}
+
+// TestReadmeManifest checks that the manifest is valid, and that the status is one of this network, with the columns
+// of the CRD.
+func TestReadmeManifest(t *testing.T) {
+	text := readText(t, readme)
+	block, table := yamlBlock.FindStringSubmatch(text), statusTable.FindStringSubmatch(text)
+	if block == nil || table == nil {
+		t.Fatal("the README lacks the manifest or its status")
+	}
+
+	network, err := manifest.Read("README.md", strings.NewReader(block[1]))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	columns, row := columnGap.Split(table[1], -1), strings.Fields(table[2])
+	if want := printerColumns(t); !slices.Equal(columns, want) || len(row) != len(want) {
+		t.Fatalf("the status has the columns %q and the values %q, but kubectl prints %q", columns, row, want)
+	}
+
+	count := strconv.Itoa(len(network.Spec.Validators))
+	for column, want := range map[string]string{"NAME": network.Name, "READY": count, "VALIDATORS": count} {
+		if got := row[slices.Index(columns, column)]; got != want {
+			t.Errorf("%s is %s, but %s in the manifest", column, got, want)
+		}
+	}
+}
+
+// printerColumns returns the header of kubectl get posnet.
+func printerColumns(t *testing.T) []string {
+	t.Helper()
+
+	var crd struct {
+		Spec struct {
+			Versions []struct {
+				AdditionalPrinterColumns []struct {
+					Name     string
+					Priority int
+				}
+			}
+		}
+	}
+	if err := yaml.Unmarshal([]byte(readText(t, repositoryDir+"config/crd/bases/posnet.dev_posnetworks.yaml")), &crd); err != nil {
+		t.Fatal(err)
+	}
+
+	columns := []string{"NAME"}
+	for _, column := range crd.Spec.Versions[0].AdditionalPrinterColumns {
+		if column.Priority == 0 { // the others need -o wide
+			columns = append(columns, strings.ToUpper(column.Name))
+		}
+	}
+
+	return columns
+}

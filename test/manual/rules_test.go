@@ -1,0 +1,78 @@
+package manual_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/node/blockbuilder"
+)
+
+var (
+	// ruleRow is a table row whose last cell is a rule.
+	ruleRow = regexp.MustCompile("(?m)^\\| [^|]+ \\| `(.+)` \\|$")
+	// specBlock is the first manifest of rules.md.
+	specBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
+	// brokenRule is the invalid rule of bob in rules.md.
+	brokenRule = regexp.MustCompile("With\n`({when: .+})` for bob:")
+	refusal    = regexp.MustCompile("(?s)\\$ posnet up -f broken.yaml\n(.*?)```")
+)
+
+func TestRulesCompile(t *testing.T) {
+	for page, least := range map[string]int{"rules.md": 9, "teach.md": 3} {
+		text, err := os.ReadFile(docsDir + page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rows := ruleRow.FindAllStringSubmatch(string(text), -1)
+		if len(rows) < least {
+			t.Errorf("%s has %d example rules, want at least %d", page, len(rows), least)
+		}
+		for _, row := range rows {
+			rule := strings.ReplaceAll(row[1], `\|`, "|")
+			if _, err := blockbuilder.Compile(rule); err != nil {
+				t.Errorf("%s: %v", page, err)
+			}
+		}
+	}
+}
+
+// TestRuleIsRefused runs the last command of rules.md, with the invalid rule in the manifest.
+func TestRuleIsRefused(t *testing.T) {
+	text := readRules(t)
+	spec, rule, shown := specBlock.FindStringSubmatch(text), brokenRule.FindStringSubmatch(text), refusal.FindStringSubmatch(text)
+	if spec == nil || rule == nil || shown == nil {
+		t.Fatal("rules.md has no manifest, no invalid rule or no error message")
+	}
+	const own = `{when: "pool.size >= 10"}`
+	broken := strings.Replace(spec[1], own, rule[1], 1)
+	if broken == spec[1] {
+		t.Fatalf("bob's rule in rules.md is not %s", own)
+	}
+	dir := t.TempDir()
+	manifest := "apiVersion: posnet.dev/v1alpha1\nkind: PosNetwork\nmetadata: {name: broken}\n" + broken
+	if err := os.WriteFile(filepath.Join(dir, "broken.yaml"), []byte(manifest), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(buildPosnet(t), "up", "-f", "broken.yaml")
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	if err == nil {
+		t.Fatalf("posnet accepts an invalid rule:\n%s", out)
+	}
+	if !matchesShown(shown[1], string(out)) {
+		t.Errorf("the error in rules.md is\n%s\nwant\n%s", shown[1], out)
+	}
+}
+
+func readRules(t *testing.T) string {
+	t.Helper()
+	raw, err := os.ReadFile(docsDir + "rules.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(raw)
+}
