@@ -7,23 +7,56 @@ dist: dist/goreleaser
 snapshot:
   version_template: "{{ .Env.RELEASE_VERSION }}"
 
+# "goreleaser release" cannot select a target, but it can skip a build. So each platform is a build of its own.
 builds:
   - &program
-    id: posnet
+    id: linux-amd64
+    targets: [linux_amd64]
+    skip: '{{ and .Env.RELEASE_PLATFORMS (not (contains .Env.RELEASE_PLATFORMS "linux/amd64")) }}'
     main: ./cmd/posnet
     binary: posnet
-    goos: [linux, darwin, windows]
-    goarch: [amd64, arm64]
     env: [CGO_ENABLED=0]
-    flags: [-trimpath, -buildvcs=false, -pgo=cmd/node/profile.pgo]
+    flags: [-trimpath, -buildvcs=false, "-pgo={{ .Env.RELEASE_PGO }}"]
     ldflags: ["-s -w -X main.version={{ .Version }}"]
     mod_timestamp: "{{ .Env.SOURCE_DATE_EPOCH }}"
+    hooks:
+      post:
+        - bin/artifacts wheel {{ .Os }}/{{ .Arch }} "{{ .Path }}"
+        - node hack/page/pack.mjs {{ .Version }} dist/extra {{ .Os }}/{{ .Arch }} "{{ .Path }}"
+  - <<: *program
+    id: linux-arm64
+    targets: [linux_arm64]
+    skip: '{{ and .Env.RELEASE_PLATFORMS (not (contains .Env.RELEASE_PLATFORMS "linux/arm64")) }}'
+  - <<: *program
+    id: darwin-amd64
+    targets: [darwin_amd64]
+    skip: '{{ and .Env.RELEASE_PLATFORMS (not (contains .Env.RELEASE_PLATFORMS "darwin/amd64")) }}'
+  - <<: *program
+    id: darwin-arm64
+    targets: [darwin_arm64]
+    skip: '{{ and .Env.RELEASE_PLATFORMS (not (contains .Env.RELEASE_PLATFORMS "darwin/arm64")) }}'
+  - <<: *program
+    id: windows-amd64
+    targets: [windows_amd64]
+    skip: '{{ and .Env.RELEASE_PLATFORMS (not (contains .Env.RELEASE_PLATFORMS "windows/amd64")) }}'
+  - <<: *program
+    id: windows-arm64
+    targets: [windows_arm64]
+    skip: '{{ and .Env.RELEASE_PLATFORMS (not (contains .Env.RELEASE_PLATFORMS "windows/arm64")) }}'
+
   # Only the image contains these.
-  - {<<: *program, id: node, main: ./cmd/node, binary: node, goos: [linux]}
-  - {<<: *program, id: operator, main: ./cmd/operator, binary: operator, goos: [linux]}
+  - &image-program
+    <<: *program
+    id: node
+    targets: [linux_amd64, linux_arm64]
+    skip: '{{ ne .Env.RELEASE_PLATFORMS "" }}'
+    main: ./cmd/node
+    binary: node
+    hooks: {}
+  - {<<: *image-program, id: operator, main: ./cmd/operator, binary: operator}
 
 archives:
-  - ids: [posnet]
+  - ids: [linux-amd64, linux-arm64, darwin-amd64, darwin-arm64, windows-amd64, windows-arm64]
     name_template: "posnet_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
     wrap_in_directory: true
     format_overrides:
@@ -40,8 +73,7 @@ archives:
 checksum:
   name_template: checksums.txt
   extra_files:
-    - glob: dist/extra/install.yaml
-    - glob: dist/extra/posnet*
+    - glob: dist/extra/{install.yaml,posnet*}
 
 changelog:
   disable: true

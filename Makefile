@@ -23,7 +23,7 @@ unexport CDPATH
 # $(call generate,DIR) writes the generated files below DIR, which contains config and charts.
 generate = $(call tool,controller-gen) object crd rbac:roleName=posnet-operator paths=./api/... paths=./controllers/... \
 	output:object:dir=$(1)/api/v1alpha1 output:crd:dir=$(1)/config/crd/bases output:rbac:dir=$(1)/config/rbac && \
-	$(GO) run ./hack/chart $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas
+	$(GO) run ./hack/chart $(1) && $(GO) run ./hack/apischema $(1)/node/rpc/schemas && $(GO) run ./hack/commands $(1)
 
 # "make image" builds the image that the chart refers to, unless VERSION or IMAGE is set. IMG is Kubebuilder's name.
 VERSION ?= $(shell sed -n 's/^appVersion: *\([^ ]*\).*/\1/p' charts/posnet/Chart.yaml)
@@ -31,10 +31,10 @@ IMG ?= posnet/posnet:$(VERSION)
 IMAGE ?= $(IMG)
 IMAGE_DIR = dist/image
 
-# The profile that optimizes the node of the image, or "off". It is not named default.pgo, because every build would
-# then compile the node's packages a second time.
+# The profile that optimizes the node of the image and a release, or "off". It is not named default.pgo, because every
+# build would then compile the node's packages a second time.
 PGO ?= cmd/node/profile.pgo
-image_build = GOOS=linux $(GO) build -ldflags "-s -w -X main.version=$(VERSION)" -o $(IMAGE_DIR)/
+image_build = GOOS=linux $(GO) build -ldflags "-s -w -X main.version=$(VERSION)" -o $(IMAGE_DIR)/usr/local/bin/
 
 # $(call installer,KUSTOMIZE) prints the CRDs and the operator, with IMAGE for the operator and the nodes.
 installer = objects=$$($(1) config/default) && printf '%s\n' "$$objects" | sed 's|: posnet/posnet:.*|: $(IMAGE)|'
@@ -71,7 +71,7 @@ build: ## Build all programs into bin/.
 	$(GO) build -o bin/ ./cmd/...
 
 .PHONY: manifests
-manifests: ## Generate the DeepCopy methods, the CRDs with their reference, the API schemas, config and charts.
+manifests: ## Generate the DeepCopy methods, the CRDs, the references of fields and commands, the API schemas, config and charts.
 	$(call generate,.)
 
 .PHONY: generate
@@ -105,7 +105,7 @@ verify: ## Check that the generated files are up to date.
 	{ diff -u api/v1alpha1/zz_generated.deepcopy.go "$$fresh/api/v1alpha1/zz_generated.deepcopy.go" && \
 	diff -ur node/rpc/schemas "$$fresh/node/rpc/schemas" && \
 	diff -u node/web/client/messages.d.ts "$$fresh/node/web/client/messages.d.ts" && \
-	diff -ur docs/reference "$$fresh/docs/reference" && diff -ur config "$$fresh/config" && diff -ur charts "$$fresh/charts"; } || \
+	diff -ur -x labels.md -x releases.md docs/reference "$$fresh/docs/reference" && diff -ur config "$$fresh/config" && diff -ur charts "$$fresh/charts"; } || \
 	{ echo 'generated files are out of date: run "make manifests" and commit the result' >&2; exit 1; }
 
 .PHONY: fmt
@@ -183,6 +183,10 @@ unit: ## Run the first tier of tests (SEED=… TEST_FLAGS=-shuffle=on).
 test-elsewhere: ## Run the README's commands in a clone of HEAD, offline and with unusual settings (needs Linux).
 	bash hack/elsewhere.sh
 
+.PHONY: test-windows
+test-windows: ## Install the Windows wheel under Wine, and play "Getting started" and the lab (needs Wine 10 and micromamba).
+	bash hack/windows.sh
+
 .PHONY: test-busy
 test-busy: ## Run the first tier in five random orders next to busy processes, and each test of an API server alone (slow).
 	bash hack/busy.sh
@@ -256,6 +260,10 @@ random-user: SEEDS = 200
 random-user: ## Use the real program at random, and check all that it says (SEEDS=200 SEED=…).
 	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestRandomUser -seeds $(SEEDS) -seed $(SEED) -users 6
 
+.PHONY: lab-mutants
+lab-mutants: ## Check mechanical mutants of the lab's solution.
+	$(GO) test ./test/lab -count=1 -timeout 2h -v -run TestMutants -mutants
+
 .PHONY: careless-user
 careless-user: SEEDS = 100
 careless-user: ## Damage the objects of networks at random, and check the operator (SEEDS=100 SEED=…).
@@ -319,6 +327,7 @@ image: ## Build the container image (VERSION=… IMAGE=… PGO=off; needs Docker
 	rm -rf $(IMAGE_DIR)
 	$(image_build) ./cmd/operator ./cmd/posnet
 	$(image_build) -pgo=$(PGO) ./cmd/node
+	cd $(IMAGE_DIR) && chmod -R a+rX . && mkdir -m 1777 tmp .config .posnet
 	$(CONTAINER_TOOL) build --quiet --build-arg VERSION=$(VERSION) --tag $(IMAGE) --file Dockerfile $(IMAGE_DIR)
 
 .PHONY: docker-build
@@ -351,23 +360,44 @@ run: ## Run the operator on this host, without its webhook (IMG=… for the node
 # --snapshot takes the version from VERSION instead of a tag, and publishes nothing.
 GORELEASER ?= $(call tool,goreleaser)
 
-.PHONY: release
-release: export RELEASE_VERSION = $(VERSION)
-release: export RELEASE_DATE = $(shell git log -1 --format=%cI)
-release: export SOURCE_DATE_EPOCH = $(shell git log -1 --format=%ct)
-release: ## Build the files of a release into dist/release (VERSION=… GORELEASER=/path/to/goreleaser).
-	rm -rf dist/extra
-	mkdir -p dist/extra
-	$(MAKE) npm wheel VERSION=$(VERSION)
+# A list such as "windows/amd64 darwin/arm64" limits a release to these platforms, and omits the files for clusters.
+PLATFORMS =
+
+release platform-wheels: export RELEASE_VERSION = $(VERSION)
+release platform-wheels: export RELEASE_PLATFORMS = $(strip $(PLATFORMS))
+release platform-wheels: export RELEASE_PGO = $(PGO)
+release platform-wheels: export RELEASE_DATE = $(shell git log -1 --format=%cI)
+release platform-wheels: export SOURCE_DATE_EPOCH = $(shell git log -1 --format=%ct)
+
+# This writes the licenses that must accompany each program. It also rejects an unknown platform.
+list_modules = mkdir -p dist/extra && $(GO) build -C hack/artifacts -o '$(CURDIR)/bin/artifacts' . && bin/artifacts modules
+
+.PHONY: platform-wheels
+platform-wheels: ## Build only wheels with the client and posnet into dist/extra (PLATFORMS=windows/amd64; needs Python's tools).
+	@test -n '$(strip $(PLATFORMS))' || { echo 'PLATFORMS is required: set it to a list such as windows/amd64' >&2; exit 1; }
+	$(list_modules)
+	work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && for platform in $(PLATFORMS); do \
+		GOOS=$${platform%/*} GOARCH=$${platform#*/} $(GO) build -ldflags "-s -w -X main.version=$(VERSION)" -o "$$work/posnet" ./cmd/posnet && \
+		bin/artifacts wheel $$platform "$$work/posnet" || exit; \
+	done
+
+.PHONY: cluster-files
+cluster-files:
 	$(call tool,helm) package charts/posnet --version $(VERSION) --app-version $(VERSION) --destination dist/extra
 	$(call installer,$(call tool,kustomize) build) >dist/extra/install.yaml
-	$(GO) build -C hack/artifacts -o '$(CURDIR)/bin/artifacts' .
-	bin/artifacts modules
+
+.PHONY: release
+release: ## Build the files of a release into dist/release (VERSION=… PLATFORMS=linux/amd64 PGO=off GORELEASER=/path/to/goreleaser).
+	rm -rf dist/extra
+	$(list_modules)
+	$(MAKE) npm wheel $(if $(PLATFORMS),,cluster-files) VERSION=$(VERSION)
 	$(GORELEASER) release --snapshot --clean --timeout 2h $(GORELEASER_FLAGS)
 	rm -rf dist/release
-	bin/artifacts image
-	cp dist/extra/posnet* dist/extra/install.yaml dist/goreleaser/checksums.txt dist/release
+	mkdir dist/release
+	$(if $(PLATFORMS),,bin/artifacts image && cp dist/extra/install.yaml dist/release)
+	cp dist/extra/posnet* dist/goreleaser/checksums.txt dist/release
 	find dist/goreleaser \( -name '*.tar.gz' -o -name '*.zip' \) -exec cp {} dist/release \;
+	chmod -R a+rX dist/release
 
 SITE_THEME = github.com/imfing/hextra@v0.13.0
 
@@ -390,6 +420,10 @@ kind-down: ## Delete the kind cluster.
 .PHONY: e2e
 e2e: ## Run the end-to-end tests on a kind cluster (needs Docker).
 	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e
+
+.PHONY: e2e-hosts
+e2e-hosts: ## Drain and lose hosts of a kind cluster with three workers (needs Docker, kubectl and Linux).
+	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e -run TestHosts -hosts
 
 .PHONY: scenarios
 scenarios: scenarios-local scenarios-kind ## Check that simulator, processes and kind reach the known verdicts (needs Docker).

@@ -30,7 +30,29 @@ jobs:
           node-version: 20 # the oldest that the client supports
           cache: npm
           cache-dependency-path: hack/page/package-lock.json
+      - uses: goreleaser/goreleaser-action@v6 # test/install needs it, and hack/tool.sh would compile it
+        with:
+          version: v2.11.2
+          install-only: true
       - run: .ci/run
+        env:
+          GORELEASER: goreleaser
+
+  # This is not part of .ci/run, because its result changes with the database of vulnerabilities.
+  govulncheck:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: 1.26.x # as in release.yaml, because the standard library is checked, too
+          check-latest: true
+      - run: go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
+        env:
+          CGO_ENABLED: "0"
 
   smoke:
     strategy:

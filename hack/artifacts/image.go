@@ -20,6 +20,9 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
+// writableDirs are the directories that "make image" creates for any user.
+var writableDirs = []string{"tmp", ".config", ".posnet"}
+
 // imageConfig has the settings of the Dockerfile.
 func imageConfig(version string) registry.Config {
 	return registry.Config{
@@ -112,6 +115,9 @@ func (r *release) newImage(p platform, programs map[string]string) (registry.Ima
 	err := r.addFile(archive, "licenses/"+licensesName, filepath.Join(extraDir, licensesName), 0o644)
 	for _, name := range []string{"node", "operator", "posnet"} {
 		err = errors.Join(err, r.addFile(archive, "usr/local/bin/"+name, programs[name], 0o755))
+	}
+	for _, name := range writableDirs {
+		err = errors.Join(err, archive.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: name + "/", Mode: 0o1777, ModTime: r.time}))
 	}
 	if err := errors.Join(err, archive.Close()); err != nil {
 		return nil, err

@@ -1,8 +1,9 @@
 // Command artifacts writes the files of a release for which GoReleaser would need Docker or further programs.
 // "make release" runs it in the root of the repository:
 //
-//	artifacts modules   # before GoReleaser: the SBOM and the licenses of all modules
-//	artifacts image     # afterwards: the container image as an OCI layout
+//	artifacts modules                 # before GoReleaser: the SBOM and the licenses of all modules
+//	artifacts wheel OS/ARCH PROGRAM   # after each build of posnet: a wheel with that program
+//	artifacts image                   # after GoReleaser: the container image as an OCI layout
 package main
 
 import (
@@ -25,7 +26,7 @@ const (
 )
 
 func main() {
-	if err := write(strings.Join(os.Args[1:], " ")); err != nil {
+	if err := write(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "artifacts:", err)
 		os.Exit(1)
 	}
@@ -35,9 +36,12 @@ func main() {
 type release struct {
 	version string
 	time    time.Time // of the commit: the time of all files
+
+	// selected limits the release to the posnet command for these platforms. A complete release has none.
+	selected []platform
 }
 
-func write(command string) error {
+func write(args []string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 
@@ -47,17 +51,25 @@ func write(command string) error {
 		return errors.New("RELEASE_VERSION and RELEASE_DATE are required: run make release in a git checkout")
 	}
 
-	switch command {
-	case "modules":
-		return r.writeModules(ctx, extraDir)
-	case "image":
-		return r.writeImage()
+	r.selected, err = parsePlatforms(os.Getenv("RELEASE_PLATFORMS"))
+	if err != nil {
+		return err
 	}
-	return fmt.Errorf("the command must be modules or image: got %q", command)
+
+	command := strings.Join(args, " ")
+	switch {
+	case command == "modules":
+		return r.writeModules(ctx, extraDir)
+	case command == "image":
+		return r.writeImage()
+	case len(args) == 3 && args[0] == "wheel":
+		return r.writeWheel(ctx, args[1], args[2])
+	}
+	return fmt.Errorf("the command must be modules, image or wheel OS/ARCH PROGRAM: got %q", command)
 }
 
 func (r *release) writeModules(ctx context.Context, dir string) error {
-	modules, err := readModules(ctx)
+	modules, err := r.readModules(ctx)
 	if err != nil {
 		return err
 	}

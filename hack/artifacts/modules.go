@@ -16,23 +16,11 @@ import (
 	cyclonedx "github.com/CycloneDX/cyclonedx-go"
 )
 
-// platform is an operating system and an architecture, as Go names them.
-type platform struct{ os, arch string }
-
-func (p platform) String() string { return p.os + "_" + p.arch }
-
-// platforms are those of .goreleaser.yaml.
-var platforms = []platform{
-	{"linux", "amd64"}, {"linux", "arm64"},
-	{"darwin", "amd64"}, {"darwin", "arm64"},
-	{"windows", "amd64"}, {"windows", "arm64"},
-}
-
 // module is a Go module in a program of the release.
 type module struct{ path, version, dir string }
 
-// readModules returns the modules in the programs of all platforms, and the standard library.
-func readModules(ctx context.Context) ([]module, error) {
+// readModules returns the modules in the programs of the release, and the standard library.
+func (r *release) readModules(ctx context.Context) ([]module, error) {
 	goroot, err := run(ctx, nil, "go", "env", "GOROOT")
 	if err != nil {
 		return nil, err
@@ -41,9 +29,14 @@ func readModules(ctx context.Context) ([]module, error) {
 
 	const format = "{{with .Module}}{{if not .Main}}{{.Path}}\t{{.Version}}\t{{.Dir}}{{end}}{{end}}"
 	for _, p := range platforms {
+		isComplete := len(r.selected) == 0
+		if !isComplete && !slices.Contains(r.selected, p) {
+			continue
+		}
+
 		programs := "./cmd/posnet"
-		if p.os == "linux" {
-			programs = "./cmd/..."
+		if isComplete && p.os == "linux" {
+			programs = "./cmd/..." // those of the image
 		}
 
 		env := []string{"CGO_ENABLED=0", "GOOS=" + p.os, "GOARCH=" + p.arch}

@@ -154,7 +154,7 @@ func TestValues(t *testing.T) {
 			words: []string{
 				`"replicas":3`, `"--leader-elect"`, `"image":"mirror.example:5000/posnet:v2"`, `"name":"POSNET_IMAGE","value":"mirror.example:5000/posnet:v2"`,
 				`"imagePullPolicy":"Never"`, `"imagePullSecrets":[{"name":"one"},{"name":"two"}]`, `"--forbidden-pod-labels=app,team/*"`, `"--log-level=debug"`,
-				`"limits":{"memory":"1Gi"}`, `"nodeSelector":{"disk":"ssd"}`, `"priorityClassName":"high"`, `"tolerationSeconds":30},{"key":"chain"}]`,
+				`"limits":{"memory":"1Gi"}`, `"nodeSelector":{"disk":"ssd"}`, `"priorityClassName":"high"`, `"tolerationSeconds":10},{"key":"chain"}]`,
 				`"affinity":{"podAntiAffinity":`, `"team":"chain"`, `"note":"mine"`,
 			},
 		},

@@ -67,6 +67,7 @@ func TestPlatformValues(t *testing.T) {
 	for values, words := range map[string]string{
 		"image.digest=latest":                                "/image/digest",
 		"image.tag=v1@" + digest + ",image.digest=" + digest: "remove one of them",
+		"leaderElection.leaseSeconds=9":                      "/leaderElection/leaseSeconds",
 		"serviceMonitor.enable=true":                         "'enable' not allowed",
 		"watchNamespace=a,watchNamespaces={b}":               "are both set",
 	} {
@@ -75,6 +76,19 @@ func TestPlatformValues(t *testing.T) {
 			t.Errorf("%s: %v", values, err)
 		}
 	}
+}
+
+func TestLeaseDuration(t *testing.T) {
+	enterRepository(t)
+	assertRenders(t, chartDir, "replicas=1", "!lease-duration")
+	assertRenders(t, chartDir, "replicas=2", "--leader-election-lease-duration=15s")
+	assertRenders(t, chartDir, "replicas=2,leaderElection.leaseSeconds=60", "--leader-election-lease-duration=60s")
+}
+
+// kubectl drain refuses to evict a pod with an emptyDir.
+func TestOperatorHasNoLocalStorage(t *testing.T) {
+	enterRepository(t)
+	assertRenders(t, chartDir, "crd.install=false", "!emptyDir:", "--webhook-cert-dir=/dev/shm/")
 }
 
 func TestDeprecatedValues(t *testing.T) {

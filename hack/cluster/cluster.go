@@ -29,6 +29,10 @@ type Cluster struct {
 	// KubeadmPatch is an optional entry of kind's kubeadmConfigPatches for Create.
 	KubeadmPatch string
 
+	// Workers is the number of nodes that Create adds to the control plane. With an image of hack/kind-node, the caller
+	// must connect their pod networks.
+	Workers int
+
 	host     *Host
 	provider *cluster.Provider
 }
@@ -48,7 +52,7 @@ func (c *Cluster) Exists() (bool, error) {
 	return slices.Contains(names, c.Name), err
 }
 
-// Create creates the cluster with one node. If it fails, it deletes the cluster.
+// Create creates the cluster. If it fails, it deletes the cluster.
 func (c *Cluster) Create(ctx context.Context) error {
 	image, err := c.host.NodeImage(ctx)
 	if err != nil {
@@ -83,6 +87,11 @@ func (c *Cluster) config(image string) (*v1alpha4.Cluster, error) {
 		if err := yaml.UnmarshalStrict(text, config); err != nil {
 			return nil, fmt.Errorf("read %s: %w", path, err)
 		}
+	}
+
+	config.Nodes = []v1alpha4.Node{{Role: v1alpha4.ControlPlaneRole}}
+	for range c.Workers {
+		config.Nodes = append(config.Nodes, v1alpha4.Node{Role: v1alpha4.WorkerRole})
 	}
 
 	if c.KubeadmPatch != "" {
@@ -123,14 +132,19 @@ func (c *Cluster) LoadImage(ctx context.Context, image Image) error {
 // KubeconfigText returns the kubeconfig of an administrator.
 func (c *Cluster) KubeconfigText() (string, error) { return c.provider.KubeConfig(c.Name, false) }
 
-// Kubectl runs the kubectl of the cluster's node and prints its output. stdin may be nil.
+// Kubectl runs the kubectl of the control plane and prints its output. stdin may be nil.
 func (c *Cluster) Kubectl(ctx context.Context, stdin io.Reader, args ...string) error {
 	nodes, err := c.provider.ListInternalNodes(c.Name)
 	if err != nil {
 		return err
 	}
+	node, err := nodeutils.BootstrapControlPlaneNode(nodes)
+	if err != nil {
+		return err
+	}
+
 	args = append([]string{"--kubeconfig=/etc/kubernetes/admin.conf"}, args...)
-	return nodes[0].CommandContext(ctx, "kubectl", args...).SetStdin(stdin).SetStdout(c.host.out).SetStderr(c.host.out).Run()
+	return node.CommandContext(ctx, "kubectl", args...).SetStdin(stdin).SetStdout(c.host.out).SetStderr(c.host.out).Run()
 }
 
 // Helm runs helm with the cluster and returns its output.

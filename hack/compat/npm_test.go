@@ -134,7 +134,7 @@ func TestNPMTypes(t *testing.T) {
 		"member":             {"onprogress?", "progress?", "SendOptions.onprogress: removed"},
 		"type of member":     {"status: number;", "status: string;", "RejectedError.status: forms changed"},
 		"nested member":      {"cursor?: string }", "after?: string }", "Network.history(1).cursor: removed"},
-		"inherited member":   {"SendOptions extends WaitOptions", "SendOptions", "SendOptions.signal: removed"},
+		"inherited member":   {"= true> extends WaitOptions", "= true>", "SendOptions.signal: removed"},
 		"member of a case":   {"id?: string; reason: string", "id?: string", "Outcome{state=dropped}.reason: removed"},
 		"alternative":        {`number | "all"`, "number", "Network.undelegate(2): forms changed"},
 		"required member":    {"networkId?:", "networkId:", "NetworkOptions.networkId: forms changed"},

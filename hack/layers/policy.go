@@ -60,7 +60,7 @@ func (p *policy) objection(file, used string) string {
 	}
 
 	for packages, allowed := range p.Only {
-		if match(packages, dir) > 0 && match("node/types "+allowed, used) == 0 {
+		if match(packages, dir) > 0 && match("node/types internal/basics/quorum "+allowed, used) == 0 {
 			return "it may import only " + allowed
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"go/version"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -32,6 +33,17 @@ func TestNoModuleNeedsANewerGoThanTheReadme(t *testing.T) {
 			if version.Compare("go"+match[1], oldest) > 0 {
 				t.Errorf("%s has %q, but the README allows %s", path, match[0], oldest)
 			}
+		}
+	}
+}
+
+func TestDependabotListsEveryModule(t *testing.T) {
+	config, err := os.ReadFile(filepath.Join(root, ".github", "dependabot.yml"))
+	check(t, err)
+
+	for _, file := range gitLines(t, "ls-files", "*go.mod", "*package.json", ":!*/testdata/*") {
+		if dir := path.Dir("/" + file); !strings.Contains(string(config), " - "+dir+"\n") {
+			t.Errorf("%s gets no updates: add %s to .github/dependabot.yml", file, dir)
 		}
 	}
 }

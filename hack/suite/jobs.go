@@ -106,6 +106,6 @@ func (j job) label() string {
 
 // testArgs returns the arguments of the go command. The linters include go vet.
 func (j job) testArgs() []string {
-	common := []string{"test", "-json", "-vet=off", "-timeout=30m"}
+	common := []string{"test", "-json", "-vet=off", "-timeout=45m"}
 	return slices.Concat(common, j.buildFlags, j.flags, j.packages, j.binaryArgs)
 }

@@ -16,7 +16,7 @@ import (
 var secondTierPackages = []string{
 	"./test/page", "./test/...", // crashes, the browser, whole networks, the programs of earlier releases
 	"./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", // networks of processes
-	"./docs", "./examples/...", "./internal/basics/release", // the manual
+	"./test/manual", "./examples/...", "./internal/basics/release", // the manual
 	"./hack/...", "./internal/testkits/controlplane", "./internal/testkits/suitetest", // tools
 	"./config/crd", "./internal/testkits/convergetest", // comparisons with Kubernetes' own code
 }
@@ -94,8 +94,9 @@ func listTiers(ctx context.Context) (tiers, error) {
 }
 
 // listTested returns the packages that match the patterns and have tests, in the order of the patterns.
+// A package that a pattern names has the position of that pattern, even if an earlier wildcard matches it.
 func listTested(ctx context.Context, patterns []string) ([]string, error) {
-	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}"
+	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{range .Match}} {{.}}{{end}}{{end}}"
 
 	list := job{dir: "."}.goCommand(ctx, append([]string{"list", "-find", "-f", format}, patterns...)...)
 	list.Stderr = os.Stderr
@@ -103,7 +104,19 @@ func listTested(ctx context.Context, patterns []string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("go list %s: %w", strings.Join(patterns, " "), err)
 	}
-	return strings.Fields(string(out)), nil
+
+	byPattern := make([][]string, len(patterns))
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Fields(line)
+		path, matches := fields[0], fields[1:]
+
+		position := slices.Index(patterns, "./"+strings.TrimPrefix(path, module))
+		if position < 0 {
+			position = slices.Index(patterns, matches[0])
+		}
+		byPattern[position] = append(byPattern[position], path)
+	}
+	return slices.Concat(byPattern...), nil
 }
 
 func (t tiers) firstSuite() suite {

@@ -108,6 +108,18 @@ func TestEveryPackageIsInOneTier(t *testing.T) {
 	}
 }
 
+func TestNamedPackageKeepsItsPosition(t *testing.T) {
+	t.Chdir(root)
+
+	got, err := listTested(t.Context(), []string{"./test/page", "./test/...", "./devnet", "./test/manual"})
+	check(t, err)
+
+	first, last := []string{module + "test/page"}, []string{module + "devnet", module + "test/manual"}
+	if len(got) < 4 || !slices.Equal(got[:1], first) || !slices.Equal(got[len(got)-2:], last) {
+		t.Errorf("the order is %q, want %q first and %q last", got, first, last)
+	}
+}
+
 func TestPartsHaveEachTestOnce(t *testing.T) {
 	t.Chdir(root)
 	both, err := listTiers(t.Context())
