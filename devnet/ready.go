@@ -72,6 +72,9 @@ func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Dura
 			reason = checkQuorum(s)
 		}
 		if reason == nil {
+			reason = checkHalts(s)
+		}
+		if reason == nil {
 			return nil
 		}
 
@@ -217,5 +220,21 @@ func checkQuorum(s *nodemonitor.Snapshot) error {
 		return errors.New(halt.Message)
 	}
 
+	return nil
+}
+
+// checkHalts returns the halt that a node still reports although a quorum votes. A node learns a moment later that its
+// peers vote, and until then the user's next command would fail. Under a fault, the views of nodes can differ for good.
+func checkHalts(s *nodemonitor.Snapshot) error {
+	hasFaults := func(node nodemonitor.Node) bool { return node.Status != nil && node.Status.Faults != nil }
+	if checkQuorum(s) != nil || slices.ContainsFunc(s.Nodes, hasFaults) {
+		return nil
+	}
+
+	for _, node := range s.Nodes {
+		if node.Standing.Counts && node.Status.Halt != nil {
+			return fmt.Errorf("%s: %s", node.Name, node.Status.Halt.Message)
+		}
+	}
 	return nil
 }
