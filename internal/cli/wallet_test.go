@@ -47,9 +47,9 @@ func TestNoQuorum(t *testing.T) {
 	n := startClassroom(t)
 	n.Nodes[2].Stop()
 	n.Nodes[3].Stop()
-	await.NoError(t, "the node reports that too little stake is online", func() error {
-		if s, err := n.Nodes[0].Backend().Status(t.Context()); err != nil || s.Warning == "" {
-			return errors.Join(err, errors.New("no warning"))
+	await.NoError(t, "the node has noticed both stops", func() error {
+		if s, err := n.Nodes[0].Backend().Status(t.Context()); err != nil || s.OnlineStake != 50 {
+			return errors.Join(err, fmt.Errorf("the online stake is %d", s.OnlineStake))
 		}
 		return nil
 	})

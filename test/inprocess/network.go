@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 
@@ -115,7 +116,7 @@ func (n *Network) stop() {
 	wg.Wait()
 }
 
-// AwaitConnected waits until every node is ready, votes, and is connected to all others.
+// AwaitConnected waits until every node is ready, votes, is connected to all others, and has heard that they vote.
 func (n *Network) AwaitConnected() {
 	n.t.Helper()
 	for _, v := range n.Nodes {
@@ -124,9 +125,21 @@ func (n *Network) AwaitConnected() {
 			if err != nil || !s.Ready || !s.Voting || s.Peers < len(n.Nodes)-1 {
 				return fmt.Errorf("ready %v (%s), voting %v, %d peers (%w)", s.Ready, s.NotReadyReason, s.Voting, s.Peers, err)
 			}
-			return nil
+			return n.checkPeersVote(v)
 		})
 	}
+}
+
+// checkPeersVote returns an error while a node takes another one for suspended. It may report a halt until then.
+func (n *Network) checkPeersVote(v *Node) error {
+	peers, err := v.Backend().Peers(context.Background())
+	for _, peer := range peers {
+		isOfNetwork := slices.ContainsFunc(n.Nodes, func(other *Node) bool { return other.Name == peer.Name })
+		if isOfNetwork && peer.Suspended {
+			return fmt.Errorf("it has not heard that %s votes", peer.Name)
+		}
+	}
+	return err
 }
 
 // Dial connects to the client API until the end of the test.
