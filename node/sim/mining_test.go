@@ -161,6 +161,24 @@ func TestMiningIsExactAndKeepsTheDraw(t *testing.T) {
 	})
 }
 
+// An interrupted posnet mine sends an order without a duration.
+func TestOrderWithoutDurationEndsMining(t *testing.T) {
+	const target = 10_000
+
+	m := newMiningNetwork(t, 1, 3, 0, 0)
+	m.order(target, 5*time.Second)
+	m.advance(t, 100*time.Millisecond)
+
+	m.order(target, 0)
+	atInterrupt := m.height()
+	m.advance(t, time.Second)
+
+	// Some nodes may be one block ahead, and have begun the next.
+	if atInterrupt == 0 || m.height() > atInterrupt+2 {
+		t.Errorf("the chain has %d blocks at the interrupt, and %d a second later", atInterrupt, m.height())
+	}
+}
+
 // A round takes three messages of at most 2 ms. The shortest timer that could delay it has 100 ms.
 func TestMiningWaitsForNoTimer(t *testing.T) {
 	forMiningSeeds(t, 3, func(t *testing.T, seed uint64, _ *rand.Rand) {
