@@ -158,7 +158,7 @@ SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
 # The seed of all random tests: fixed, but new in each run of the second tier and of the long tests.
 unit test-jitter race cover: SEED ?= 1
-test-full crash random-user careless-user linear: SEED ?= $(NEW_SEED)
+test-full crash random-user careless-user cluster-model linear mutants: SEED ?= $(NEW_SEED)
 NEW_SEED := $(shell date +%s)
 
 # The steps of a test print in order, and the summary is last.
@@ -227,6 +227,11 @@ cover: $(SECOND_TIER_PROGRAMS) ## Run both tiers and print the coverage, includi
 	$(GO) tool covdata textfmt -i="$$data" -pkg="$$($(GO) list ./... | paste -s -d , -)" -o=cover.out && \
 	$(GO) tool cover -func=cover.out | tail -n 1
 
+.PHONY: mutants
+mutants: SAMPLE ?= 40
+mutants: ## Measure how many mutants the quick tests of a package catch (DIR=node/ledger SAMPLE=40 SEED=…).
+	@$(SUITE) mutants -seed $(SEED) -sample $(SAMPLE) $(DIR)
+
 .PHONY: fuzz
 fuzz: RUNS ?= 100000
 fuzz: ## Run each fuzz target RUNS times (RUNS=1000000 DIR=./node/p2p).
@@ -268,6 +273,12 @@ lab-mutants: ## Check mechanical mutants of the lab's solution.
 careless-user: SEEDS = 100
 careless-user: ## Damage the objects of networks at random, and check the operator (SEEDS=100 SEED=…).
 	POSNET_TEST_FULL=1 $(GO) test ./controllers -count=1 -timeout 24h -v -run TestCarelessUser -seeds $(SEEDS) -seed $(SEED)
+
+.PHONY: cluster-model
+cluster-model: SEEDS = 40
+cluster-model: control-plane ## Compare the model of a cluster with Kubernetes' own controllers (SEEDS=40 SEED=…).
+	POSNET_TEST_FULL=1 $(GO) test ./internal/testkits/convergetest -count=1 -timeout 24h -v -run TestModelAgreesWithKubernetes \
+	-seeds $(SEEDS) -seed $(SEED)
 
 .PHONY: defects
 defects: RUNS ?= 5

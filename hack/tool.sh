@@ -40,6 +40,9 @@ goreleaser)
   package=goreleaser=2.11.2
   build=(github.com/goreleaser/goreleaser/v2@v2.11.2)
   ;;
+gremlins)
+  build=(github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0)
+  ;;
 helm)
   package=kubernetes-helm=4.2.0
   build=("$modfile" helm.sh/helm/v4/cmd/helm)
@@ -52,7 +55,7 @@ kustomize) # that of conda-forge gives a namespace to a ValidatingAdmissionPolic
   build=("$modfile" sigs.k8s.io/kustomize/kustomize/v5)
   ;;
 *)
-  echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, goreleaser, helm, hugo or kustomize" >&2
+  echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, goreleaser, gremlins, helm, hugo or kustomize" >&2
   exit 2
   ;;
 esac

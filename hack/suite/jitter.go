@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -23,8 +22,8 @@ func writeJitterOverlay(moduleDir, dir string) (string, error) {
 		return "", err
 	}
 
-	replaced := map[string]string{}
-	for i, path := range paths {
+	sources := map[string][]byte{}
+	for _, path := range paths {
 		source, err := os.ReadFile(path)
 		if err != nil {
 			return "", err
@@ -34,23 +33,12 @@ func writeJitterOverlay(moduleDir, dir string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if changed == nil {
-			continue
-		}
-
-		replaced[path] = filepath.Join(dir, fmt.Sprintf("%d.go", i))
-		if err := os.WriteFile(replaced[path], changed, 0o644); err != nil {
-			return "", err
+		if changed != nil {
+			sources[path] = changed
 		}
 	}
 
-	overlay, err := json.Marshal(map[string]any{"Replace": replaced})
-	if err != nil {
-		return "", err
-	}
-
-	path := filepath.Join(dir, "overlay.json")
-	return path, os.WriteFile(path, overlay, 0o644)
+	return writeOverlay(dir, sources)
 }
 
 // goFiles returns the absolute paths of a module's Go files.

@@ -59,9 +59,13 @@ func (s suite) withFlags(flags ...string) suite {
 // defaultSeed is the seed of the first tier.
 const defaultSeed = "1"
 
+func seedVariables(seed string) []string {
+	return []string{"POSNET_TEST_SEED=" + seed, "RAPID_SEED=" + seed}
+}
+
 // withSeed sets the seed of all random tests.
 func (s suite) withSeed(seed string) suite {
-	s = s.withEnv("POSNET_TEST_SEED="+seed, "RAPID_SEED="+seed)
+	s = s.withEnv(seedVariables(seed)...)
 	if seed == defaultSeed {
 		return s
 	}

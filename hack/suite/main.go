@@ -4,6 +4,7 @@
 //	go run -C hack/suite . both [-seed N] [-cover DIR] [-part NAME] [-- FLAGS]   # seed and flags of the second tier
 //	go run -C hack/suite . race [-seed N]
 //	go run -C hack/suite . jitter [-seed N] [ARGUMENTS]                          # packages and flags for "go test"
+//	go run -C hack/suite . mutants [-seed N] [-sample N] [DIRECTORIES]           # of packages
 package main
 
 import (
@@ -31,13 +32,14 @@ func main() {
 
 func run(args []string) error {
 	if len(args) == 0 {
-		return errors.New("a command is required: first, both, race or jitter")
+		return errors.New("a command is required: first, both, race, jitter or mutants")
 	}
 
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
 	seed := flags.String("seed", defaultSeed, "seed of the random tests")
 	coverDir := flags.String("cover", "", "write coverage data, also of child processes, to this `directory`")
 	partName := flags.String("part", "", "run only the simulators, or only the rest")
+	sample := flags.Int("sample", 40, "number of mutants per package")
 	if err := flags.Parse(args[1:]); err != nil {
 		return err
 	}
@@ -68,8 +70,10 @@ func run(args []string) error {
 		_, err = runSuite(ctx, os.Stdout, suite{stages: [][]job{{raceJob}}}.withSeed(*seed))
 	case "jitter":
 		err = runWithJitter(ctx, t, *seed, flags.Args())
+	case "mutants":
+		err = runMutants(ctx, *seed, *sample, flags.Args())
 	default:
-		err = fmt.Errorf("unknown command %q: use first, both, race or jitter", args[0])
+		err = fmt.Errorf("unknown command %q: use first, both, race, jitter or mutants", args[0])
 	}
 	return err
 }

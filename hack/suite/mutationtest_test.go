@@ -1,0 +1,120 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const mutatedSource = `package a
+
+func IsAdult(age int) bool { return age >= 18 }
+
+func Greet(name string) string { return "hello, " + name }
+
+func Wait(n int) {
+	for n != 0 {
+		n--
+	}
+}
+`
+
+// mutatedReport has the format of Gremlins.
+const mutatedReport = `{"files": [{"file_name": "testdata/a/a.go", "mutations": [
+	{"type": "CONDITIONALS_BOUNDARY", "status": "NOT COVERED", "line": 3, "column": 41},
+	{"type": "CONDITIONALS_NEGATION", "status": "NOT COVERED", "line": 3, "column": 41},
+	{"type": "ARITHMETIC_BASE", "status": "NOT COVERED", "line": 5, "column": 51},
+	{"type": "INCREMENT_DECREMENT", "status": "NOT COVERED", "line": 9, "column": 4}
+]}]}`
+
+func TestMutationTest(t *testing.T) {
+	const tests = `package a
+
+import "testing"
+
+func Test(t *testing.T) {
+	if %s {
+		t.Fail()
+	}
+}
+`
+	mutants, err := readMutants([]byte(mutatedReport))
+	check(t, err)
+
+	for _, c := range []struct {
+		name, failure string // of the test; empty: there is none
+		sample        int
+		want, wantErr string
+	}{
+		{
+			name: "an endless loop is caught, and a subtraction of strings does not count", failure: "Wait(1); !IsAdult(18)", sample: 9,
+			want: "a: caught 3 of 3 mutants (100 %)\n",
+		},
+		{
+			name: "a weak test misses the goal", failure: "!IsAdult(30)", sample: 9,
+			want:    "a: caught 1 of 3 mutants (33 %)\n  missed a/a.go:3:41: > instead of >=\n  missed a/a.go:9:4: ++ instead of --\n",
+			wantErr: "less than 85 % in a",
+		},
+		{name: "no test catches nothing", sample: 2, want: "a: caught 0 of 2 mutants", wantErr: "less than 85 % in a"},
+		{name: "a broken test has no score", failure: "IsAdult(30)", sample: 9, wantErr: "the tests fail without a mutant"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			check(t, os.Mkdir("a", 0o700))
+			check(t, os.WriteFile("go.mod", []byte("module example\n"), 0o600))
+			check(t, os.WriteFile("a/a.go", []byte(mutatedSource), 0o600))
+			if c.failure != "" {
+				check(t, os.WriteFile("a/a_test.go", fmt.Appendf(nil, tests, c.failure), 0o600))
+			}
+
+			var out strings.Builder
+			err := mutationTest{seed: 1, sample: c.sample}.run(t.Context(), &out, []string{"a"}, mutants)
+
+			if !strings.HasPrefix(out.String(), c.want) {
+				t.Errorf("the output is %q, want %q", &out, c.want)
+			}
+			if (err == nil) != (c.wantErr == "") || !strings.Contains(fmt.Sprint(err), c.wantErr) {
+				t.Errorf("the error is %v, want %q", err, c.wantErr)
+			}
+		})
+	}
+}
+
+func TestSeedDeterminesTheSample(t *testing.T) {
+	var mutants []mutant
+	for line := range 20 {
+		mutants = append(mutants, mutant{Line: line})
+	}
+
+	first := mutationTest{seed: 1}.shuffle(mutants)
+	slices.Reverse(mutants)
+
+	if again := (mutationTest{seed: 1}).shuffle(mutants); !slices.Equal(first, again) {
+		t.Errorf("one seed gives %v and %v", first, again)
+	}
+	if other := (mutationTest{seed: 2}).shuffle(mutants); slices.Equal(first, other) {
+		t.Errorf("two seeds give %v", first)
+	}
+}
+
+func TestMutantOfEditedSource(t *testing.T) {
+	m := mutant{Path: "a.go", Line: 3, Column: 41, Kind: "CONDITIONALS_BOUNDARY"}
+	if _, _, err := m.apply([]byte("\n" + mutatedSource)); err == nil {
+		t.Error("the mutant applies although its operator has moved")
+	}
+}
+
+func TestMutatedPackagesAreInTheFirstTier(t *testing.T) {
+	t.Chdir(root)
+
+	both, err := listTiers(t.Context())
+	check(t, err)
+
+	for _, dir := range mutatedPackages {
+		if !slices.Contains(both.first, module+dir) {
+			t.Errorf("%s has no tests in the first tier", dir)
+		}
+	}
+}
