@@ -1,10 +1,12 @@
 package liveness
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/networktests/testfault"
 	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -40,4 +42,38 @@ func TestRulesOrNotices(t *testing.T) {
 			t.Errorf("%s: other faults have the same cache key", name)
 		}
 	}
+}
+
+func TestWithStoppedLeavesItsArgumentUnchanged(t *testing.T) {
+	before := message.Status{Faults: &message.FaultStatus{Test: "t", Rules: &message.FaultRules{Stop: []string{"a"}}}}
+
+	after := WithStopped(before, []string{"b"})
+	if !slices.Equal(before.Faults.Rules.Stop, []string{"a"}) || after.Faults.Test != "t" {
+		t.Errorf("the faults were %+v, and are %+v", before.Faults, after.Faults)
+	}
+}
+
+func FuzzParseNotice(f *testing.F) {
+	for _, kind := range testfault.Kinds {
+		f.Add(kind.Field + " " + kind.Command.Example)
+	}
+	f.Add("cut a,b:c :d e:")
+	f.Add("partition a,b c")
+
+	f.Fuzz(func(t *testing.T, text string) {
+		got := parseNotice(strings.Join(strings.Fields(text), " "))
+		fault, err := testfault.Parse(text)
+		if err != nil {
+			return
+		}
+
+		rule := fault.Rule()
+		want := faultfile.Fault{Disconnect: rule.Disconnect, Cut: rule.Cut, Withhold: rule.Withhold}
+		if fault.Field == testfault.Stop {
+			want.Stop = fault.Validators
+		}
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: got %+v, want %+v", text, got, want)
+		}
+	})
 }

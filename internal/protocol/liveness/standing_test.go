@@ -1,6 +1,8 @@
 package liveness
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -26,9 +28,9 @@ func (all statuses) impair(senders, receivers string, link message.LinkFault) {
 	}
 }
 
-// assessChanged returns who counts among a, b, c and d with equal stakes and the full node e.
-func assessChanged(change func(statuses)) (counting string, halt *message.Halt) {
-	var list message.Validators
+// changedReports returns the reports of a, b, c and d with equal stakes and of the full node e.
+func changedReports(change func(statuses)) (list *message.Validators, reports []Report) {
+	list = &message.Validators{}
 	all := statuses{}
 	for name := range strings.SplitSeq("abcde", "") {
 		all[name] = &message.Status{Name: name, Key: types.PublicKey{name[0]}, Ready: true, Voting: true}
@@ -38,12 +40,17 @@ func assessChanged(change func(statuses)) (counting string, halt *message.Halt) 
 	}
 	change(all)
 
-	var reports []Report
 	for name := range strings.SplitSeq("abcde", "") {
 		reports = append(reports, Report{Name: name, Status: all[name]})
 	}
+	return list, reports
+}
 
-	standings, network := Assess(&list, reports)
+// assessChanged returns the nodes that count.
+func assessChanged(change func(statuses)) (counting string, halt *message.Halt) {
+	list, reports := changedReports(change)
+
+	standings, network := Assess(list, reports)
 	for i, s := range standings {
 		if s.Counts {
 			counting += reports[i].Name
@@ -105,10 +112,148 @@ func TestAssess(t *testing.T) {
 		}, "abe", "only 2 of 4 stake can vote, and blocks need more than two thirds (cut off: c, d)"},
 	} {
 		counting, halt := assessChanged(tt.change)
-		isHaltRight := halt == nil && tt.halt == "" || halt != nil && tt.halt != "" && strings.Contains(halt.Message, tt.halt)
-
-		if counting != tt.counting || !isHaltRight {
+		if counting != tt.counting || !haltSays(halt, tt.halt) {
 			t.Errorf("%s: got %q and the halt %v, want %q and %q", name, counting, halt, tt.counting, tt.halt)
+		}
+	}
+}
+
+func TestStandingOfValidator(t *testing.T) {
+	const behind, silent = message.AbsentBehind, message.AbsentSilent
+	counts := Standing{Counts: true}
+
+	for name, tt := range map[string]struct {
+		change func(statuses)
+		want   Standing // of d
+	}{
+		"it does not respond":       {func(s statuses) { delete(s, "d") }, Standing{State: Offline}},
+		"it is not ready":           {func(s statuses) { s["d"].Ready = false }, Standing{}},
+		"its volume is full":        {func(s statuses) { s["d"].VolumeFull = true }, Standing{State: Behind}},
+		"it is an archive":          {func(s statuses) { s["d"].Archive = &message.ArchiveStatus{} }, counts},
+		"it is a stranded archive":  {func(s statuses) { s["d"].Archive = &message.ArchiveStatus{MissingTo: 7} }, Standing{State: Behind}},
+		"it warns, but votes":       {func(s statuses) { s["d"].Warning = "the clock is wrong" }, counts},
+		"it is suspended, briefly":  {func(s statuses) { s["d"].Voting = false }, Standing{}},
+		"one witness is too little": {func(s statuses) { s.accuse("a", "d", silent) }, counts},
+		"two see it silent":         {func(s statuses) { s.accuse("ab", "d", silent) }, Standing{State: Silent}},
+		"two see it behind":         {func(s statuses) { s.accuse("ab", "d", behind) }, Standing{State: Behind}},
+		"it explains its suspension": {func(s statuses) {
+			s["d"].Voting = false
+			s["d"].Warning = "voting is suspended"
+		}, Standing{State: Suspended}},
+		"its own cause outranks that of its peers": {func(s statuses) {
+			s["d"].Faults = &message.FaultStatus{Misbehavior: message.Misbehavior{Withhold: &message.FaultEffect{}}}
+			s.accuse("abc", "d", silent)
+		}, Standing{State: Withholding}},
+		"so does an ordered fault": {func(s statuses) {
+			s.impair("abce", "d", message.LinkFault{Disconnected: true})
+			s.accuse("abc", "d", behind)
+		}, Standing{State: cutOff}},
+		"different reasons add up, and behind wins a tie": {func(s statuses) {
+			s.accuse("a", "d", silent)
+			s.accuse("b", "d", behind)
+		}, Standing{State: Behind}},
+		"the reason with more stake wins": {func(s statuses) {
+			s.accuse("ac", "d", silent)
+			s.accuse("b", "d", behind)
+		}, Standing{State: Silent}},
+		"a node that is not ready is no witness": {func(s statuses) {
+			s.accuse("ab", "d", silent)
+			s["a"].Ready = false
+		}, counts},
+		"one witness suffices if no other is ready": {func(s statuses) {
+			s.accuse("c", "d", silent)
+			s["a"].Ready = false
+			delete(s, "b")
+		}, Standing{State: Silent}},
+		"a full node cannot show a silence": {func(s statuses) {
+			s.accuse("e", "d", silent)
+			maps.DeleteFunc(s, func(name string, _ *message.Status) bool { return name < "d" })
+		}, counts},
+		"one witness repeats that it is unheard": {func(s statuses) { s["a"].Unheard = []string{"d", "c", "d"} }, counts},
+		"two miss its first vote": {func(s statuses) {
+			s["a"].Unheard = []string{"d"}
+			s["b"].Unheard = []string{"c", "d"}
+		}, Standing{Counts: true, IsUnheard: true}},
+	} {
+		if standings, _ := Assess(changedReports(tt.change)); standings[3] != tt.want {
+			t.Errorf("%s: got %+v, want %+v", name, standings[3], tt.want)
+		}
+	}
+}
+
+func TestWitnessesNeedThirdOfStake(t *testing.T) {
+	for stake, want := range map[uint64]State{99: Voting, 100: Silent} {
+		list, reports := changedReports(func(s statuses) { s.accuse("a", "d", message.AbsentSilent) })
+		list.Validators[0].EffectiveStake = stake
+		list.Validators[1].EffectiveStake = 298 - stake
+
+		if standings, _ := Assess(list, reports); standings[3].State != want {
+			t.Errorf("a witness with %d of 300: got %q, want %q", stake, standings[3].State, want)
+		}
+	}
+}
+
+func TestLateNodeDoesNotCountButCausesNoHalt(t *testing.T) {
+	list, reports := changedReports(func(statuses) {})
+	reports[0].IsLate = true
+	reports[1].IsLate = true
+
+	standings, network := Assess(list, reports)
+	if want := []Standing{{}, {}, {Counts: true}}; !slices.Equal(standings[:3], want) || network.Halt() != nil {
+		t.Errorf("got %+v and the halt %v", standings, network.Halt())
+	}
+}
+
+func TestReportsAreMatchedByNameAndKey(t *testing.T) {
+	list, reports := changedReports(func(s statuses) {
+		s["b"].Key = types.PublicKey{'x'}
+		s["c"].VolumeFull = true
+		delete(s, "d")
+	})
+	slices.Reverse(reports)
+
+	standings, network := Assess(list, reports)
+	if want := parseNetwork("a b:offline c:behind d:offline e:0 b:0"); !slices.Equal(network.Nodes, want.Nodes) {
+		t.Errorf("got the nodes %+v, want %+v", network.Nodes, want.Nodes)
+	}
+
+	want := []Standing{{Counts: true}, {State: Offline}, {State: Behind}, {Counts: true}, {Counts: true}}
+	if !slices.Equal(standings, want) {
+		t.Errorf("got the standings %+v, want %+v", standings, want)
+	}
+}
+
+func TestNodesHaveNoStakeUntilValidatorsAreKnown(t *testing.T) {
+	_, reports := changedReports(func(s statuses) { delete(s, "b") })
+
+	_, network := Assess(nil, reports)
+	if want := parseNetwork("a:0 b:0:offline c:0 d:0 e:0"); !slices.Equal(network.Nodes, want.Nodes) {
+		t.Errorf("got %+v, want %+v", network.Nodes, want.Nodes)
+	}
+}
+
+// Each case is the view of a, which reports that b is behind.
+func TestFaultsExplainAbsence(t *testing.T) {
+	delays := &message.FaultStatus{Links: []message.LinkFault{{Delay: time.Second}, {Delay: 2 * time.Second}, {Delay: time.Second}}}
+	cut := func(route string) *message.FaultStatus {
+		return &message.FaultStatus{Active: []message.ActiveFault{{Fault: "cut " + route}}}
+	}
+
+	for name, tt := range map[string]struct {
+		faults  *message.FaultStatus
+		seconds int
+		want    State
+	}{
+		"without faults, any lag counts":              {nil, 5, Behind},
+		"the longest delay adds six times its length": {delays, 8 + 6*2 - 1, Voting},
+		"and no more":                       {delays, 8 + 6*2, Behind},
+		"its reports are dropped":           {cut("b:a"), 60, Voting},
+		"those of another peer are dropped": {cut("c:a"), 60, Behind},
+	} {
+		absent := []message.Absence{{Name: "b", Reason: message.AbsentBehind, Seconds: tt.seconds}}
+
+		if got := Absences(message.Status{Name: "a", Faults: tt.faults, Absent: absent})["b"]; got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
 	}
 }

@@ -1,6 +1,10 @@
 package liveness
 
-import "testing"
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
 
 // Each case watches one validator for five minutes, and counts how often the verdict changes.
 func TestWitnessDoesNotFlap(t *testing.T) {
@@ -77,5 +81,209 @@ func TestIdleChainAwaitsNoVoteOfLateValidator(t *testing.T) {
 
 	if w.Unheard() != nil || w.Absent() != nil {
 		t.Errorf("got the unheard %v and the absent %v", w.Unheard(), w.Absent())
+	}
+}
+
+// An activity is something that happens in one second. The witness watches b, and needs b and c for a quorum.
+type activity func(s *Sample, b, c *Sighting)
+
+func idle(s *Sample, _, _ *Sighting)     { s.IsIdle = true }
+func interval(s *Sample, _, _ *Sighting) { s.AwaitsInterval = true }
+func waiting(s *Sample, _, _ *Sighting)  { s.AwaitsVotes = true }
+func faulty(s *Sample, _, _ *Sighting)   { s.HasFaults = true }
+func block(s *Sample, _, _ *Sighting)    { s.Head++ }
+
+func blocks(n uint64) activity { return func(s *Sample, _, _ *Sighting) { s.Head += n } }
+func lags(n uint64) activity   { return func(s *Sample, b, _ *Sighting) { b.Height = s.Head - n } }
+
+func fetches(s *Sample, b, _ *Sighting)      { b.Height = s.Head }
+func votes(s *Sample, b, _ *Sighting)        { b.VoteHeight = s.Head }
+func answers(_ *Sample, b, _ *Sighting)      { b.HasAnswered = true }
+func suspended(_ *Sample, b, _ *Sighting)    { b.IsSuspended = true }
+func disconnected(_ *Sample, b, _ *Sighting) { b.IsConnected = false }
+func replaced(_ *Sample, b, _ *Sighting)     { b.Name = "d" }
+
+func otherSuspended(_ *Sample, _, c *Sighting)    { c.IsSuspended = true }
+func otherDisconnected(_ *Sample, _, c *Sighting) { c.IsConnected = false }
+func otherLags(_ *Sample, _, c *Sighting)         { c.Height = 0 }
+
+// stakes sets those of the witness and of c, out of 9.
+func stakes(own, other uint64) activity {
+	return func(s *Sample, _, c *Sighting) {
+		s.OwnStake = own
+		s.TotalStake = 9
+		c.Stake = other
+	}
+}
+
+// A phase repeats its activities for some seconds, and must end with a verdict on b.
+type phase struct {
+	seconds    int
+	want       string
+	activities []activity
+}
+
+func after(seconds int, want string, activities ...activity) phase {
+	return phase{seconds, want, activities}
+}
+
+// checkTimelines runs each timeline with a new witness, after some idle seconds at height 100. Only the heights
+// last from one second to the next.
+func checkTimelines(t *testing.T, verdict func(*Witness) string, timelines map[string][]phase) {
+	t.Helper()
+
+	for name, phases := range timelines {
+		var w Witness
+		s, b := Sample{Head: 100}, Sighting{Height: 100}
+
+		for i, p := range append([]phase{after(3, "", idle)}, phases...) {
+			for range p.seconds {
+				s = Sample{Head: s.Head, OwnStake: 1, TotalStake: 4}
+				b = Sighting{Name: "b", Stake: 1, IsConnected: true, Height: b.Height, VoteHeight: b.VoteHeight}
+				c := Sighting{Name: "c", Stake: 1, IsConnected: true, Height: s.Head, HasAnswered: true}
+				for _, happen := range p.activities {
+					happen(&s, &b, &c)
+				}
+
+				s.Validators = []Sighting{c, b}
+				w.Observe(s)
+			}
+
+			if got := verdict(&w); got != p.want {
+				t.Errorf("%s: got %q after phase %d, want %q", name, got, i, p.want)
+			}
+		}
+	}
+}
+
+// absence returns the reason and the seconds for which b is absent.
+func absence(w *Witness) string {
+	for _, a := range w.Absent() {
+		if a.Name == "b" {
+			return fmt.Sprintf("%s %d", a.Reason, a.Seconds)
+		}
+	}
+	return ""
+}
+
+func TestValidatorIsBehind(t *testing.T) {
+	checkTimelines(t, absence, map[string][]phase{
+		"after it has lacked a block for eight seconds": {after(7, "", block), after(1, "behind 8", block), after(92, "behind 100", block)},
+		"also on an idle chain":                         {after(1, "", block), after(6, "", idle), after(1, "behind 8", idle)},
+		"until its lag is below five seconds": {
+			after(20, "behind 20", block), after(1, "behind 5", block, lags(5)), after(1, "", block, lags(4)), after(1, "", block, lags(7)),
+		},
+		"not if its votes show that it has the blocks": {after(20, "", block, votes)},
+		"only on its current connection": {
+			after(20, "behind 20", block), after(1, "", disconnected), after(7, "", idle), after(1, "behind 8", idle),
+		},
+		"only since it has joined the validator set": {
+			after(20, "behind 20", block), after(1, "", replaced), after(7, "", idle), after(1, "behind 8", idle),
+		},
+	})
+}
+
+// A vote for a block is due one second after that block.
+func TestValidatorIsSilent(t *testing.T) {
+	voting := after(3, "", block, fetches, votes)
+	missing := after(9, "silent 8", block, fetches)
+
+	checkTimelines(t, absence, map[string][]phase{
+		"after eight seconds of missed blocks": {voting, after(8, "", block, fetches), after(1, "silent 8", block, fetches)},
+		"until it votes":                       {missing, after(1, "", block, fetches, votes), missing},
+		"two seconds later on a new connection": {
+			missing, after(5, "", block, disconnected), after(9, "", block, fetches), after(1, "silent 8", block, fetches),
+		},
+		"not while it is suspended":       {missing, after(20, "", block, fetches, suspended), after(7, "", block, fetches)},
+		"not for the time that it lagged": {after(20, "behind 20", block), after(7, "", block, fetches)},
+
+		"after a round has waited for eight seconds": {after(7, "", waiting), after(1, "silent 8", waiting)},
+		"until its vote arrives": {
+			after(8, "silent 8", waiting), after(1, "silent 8", answers), after(1, "", waiting, answers),
+		},
+		"not if a disconnection prevents a quorum": {after(20, "", waiting, otherDisconnected)},
+		"not if a suspension prevents a quorum":    {after(20, "", waiting, otherSuspended)},
+		"not if a lag prevents a quorum":           {after(8, "", idle, otherLags), after(20, "", waiting, otherLags)},
+		"not if the connected stake is two thirds": {after(20, "", waiting, stakes(2, 3)), after(8, "silent 8", waiting, stakes(3, 3))},
+
+		"under a fault, only if a round waits": {
+			after(20, "", block, fetches, faulty), after(1, "", faulty), after(8, "silent 8", waiting, faulty),
+		},
+		"at 50 blocks per second":               {voting, after(9, "silent 8", blocks(50), fetches)},
+		"not at a higher pace":                  {voting, after(20, "", blocks(51), fetches)},
+		"unless it has never voted":             {after(9, "silent 8", blocks(51), fetches, stakes(6, 2))},
+		"not if the witness mines alone":        {after(20, "", blocks(51), fetches, stakes(7, 1))},
+		"not if another validator mines alone":  {after(20, "", blocks(51), fetches, stakes(1, 7))},
+		"if one decides alone at a normal pace": {after(9, "silent 8", block, fetches, stakes(7, 1))},
+	})
+}
+
+func TestSilenceIsForgottenOnIdleChain(t *testing.T) {
+	missing := after(9, "silent 8", block, fetches)
+	lastMiss := after(1, "silent 9", idle)
+
+	checkTimelines(t, absence, map[string][]phase{
+		"after three seconds":              {missing, lastMiss, after(3, "silent 9", idle), after(1, "", idle)},
+		"not while a block is in progress": {missing, lastMiss, after(200, "silent 9")},
+		"later by twice the last pause": {
+			missing, lastMiss, after(10, "", idle), after(1, "", block, fetches),
+			after(1, "silent 10", idle), after(3+2*10, "silent 10", idle), after(1, "", idle),
+		},
+		"after two minutes at most": {
+			missing, lastMiss, after(100, "", idle), after(1, "", block, fetches),
+			after(1, "silent 10", idle), after(120, "silent 10", idle), after(1, "", idle),
+		},
+	})
+}
+
+func TestFirstVoteIsDue(t *testing.T) {
+	const due = "due"
+	verdict := func(w *Witness) string {
+		if slices.Contains(w.Unheard(), "b") {
+			return due
+		}
+		return ""
+	}
+
+	checkTimelines(t, verdict, map[string][]phase{
+		"for three seconds after a block":     {after(1, due, block, fetches), after(2, due, idle), after(1, "", idle)},
+		"during the block interval":           {after(1, due, interval), after(1, "", idle)},
+		"while a round waits for it":          {after(1, due, waiting), after(1, "", waiting, otherDisconnected)},
+		"also if it is suspended":             {after(1, due, waiting, suspended)},
+		"under a fault, only if it is needed": {after(5, "", block, fetches, faulty), after(1, due, waiting, faulty)},
+		"until it arrives": {
+			after(5, due, block, fetches), after(1, "", block, fetches, votes), after(20, "", block, fetches),
+		},
+		"until it arrives in a round": {after(1, due, waiting), after(1, "", waiting, answers), after(1, "", interval)},
+		"again on a new connection": {
+			after(1, "", block, fetches, votes), after(9, "", idle, disconnected),
+			after(1, due, interval), after(1, "", block, fetches, votes),
+		},
+
+		"not on an idle chain after two misses": {after(2, due, block, fetches), after(20, "", idle)},
+		"but after three, until it is excused":  {after(3, due, block, fetches), after(20, due, idle), after(1, "", idle, suspended)},
+		"also with a lag of two seconds":        {after(5, due, block, lags(2)), after(20, due, idle, fetches)},
+		"not with a longer lag":                 {after(5, due, block, lags(3)), after(20, "", idle, fetches)},
+		"unless it is silent":                   {after(9, due, block, lags(3)), after(20, due, fetches), after(20, "", idle)},
+	})
+}
+
+func TestReconnectIgnoresVotesOfEarlierProcess(t *testing.T) {
+	var w Witness
+	isHeardWith := func(voteHeight uint64) bool {
+		w.Observe(Sample{Head: 7, Validators: []Sighting{{Name: "b", IsConnected: true, Height: 7, VoteHeight: voteHeight}}})
+		return w.HasHeard("b")
+	}
+
+	if w.HasHeard("b") || !isHeardWith(5) {
+		t.Fatal("b must be heard from its first vote on")
+	}
+
+	w.Reconnect("b", 7)
+	if isHeardWith(5) || isHeardWith(7) {
+		t.Error("a vote of the earlier process counts")
+	}
+	if !isHeardWith(8) {
+		t.Error("a vote of the new process does not count")
 	}
 }
