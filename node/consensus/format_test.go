@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -27,11 +28,15 @@ func (s *scriptedDriver) formatAction(a Action) string {
 	case SendTo:
 		return fmt.Sprintf("send %s %s", keyName(a.To), s.formatMessage(a.Message))
 	case SetTimer:
+		s.replacedTimers[a.Timer.Kind] = s.timers[a.Timer.Kind]
 		s.timers[a.Timer.Kind] = a
 		return fmt.Sprintf("timer %v %v", a.Timer.Kind, a.After)
 	case BuildBlock:
 		return fmt.Sprintf("build round %d for %s", a.Round, keyName(a.Winner))
 	case CheckBlock:
+		if a.HasQuorum {
+			return fmt.Sprintf("check %s with quorum", s.blockName(a.Proposal.Block()))
+		}
 		return "check " + s.blockName(a.Proposal.Block())
 	case Decide:
 		return fmt.Sprintf("decide %d round %d %s by %s", a.Certificate.Height, a.Certificate.Round, s.blockName(a.Certificate.Block), formatSigners(a.Certificate))
@@ -42,6 +47,31 @@ func (s *scriptedDriver) formatAction(a Action) string {
 		return fmt.Sprintf("evidence %s %v %d %s and %s", keyName(v.Validator), v.Kind, v.Round, s.blockName(v.Block), s.blockName(w.Block))
 	}
 	return fmt.Sprintf("%T", a)
+}
+
+func (s *scriptedDriver) formatStatus() string {
+	v := s.core.Status()
+	if step := s.core.CurrentStep(); step != v.Step {
+		s.t.Errorf("the current step is %v, but the status has %v", step, v.Step)
+	}
+
+	out := fmt.Sprintf("height %d round %d step %v proposer %s locked %s@%d valid @%d",
+		v.Height, v.Round, v.Step, keyName(v.Proposer), s.blockName(v.Locked), v.LockedRound, v.ValidRound)
+	for _, key := range v.Withholding {
+		out += " withholding " + keyName(key)
+	}
+	return out
+}
+
+// formatAnswered returns the nodes from a to z that have answered.
+func (s *scriptedDriver) formatAnswered() string {
+	out := ""
+	for name := 'a'; name <= 'z'; name++ {
+		if s.core.HasAnswered(testKey(string(name))) {
+			out += string(name)
+		}
+	}
+	return cmp.Or(out, "none")
 }
 
 // signLogWithLock returns the log with a lock.

@@ -46,7 +46,7 @@ func TestRestartDelayDoubles(t *testing.T) {
 func TestCoreWithoutHeightDoesNothing(t *testing.T) {
 	core := New(testKey("a"), time.Second)
 	for _, e := range []Event{
-		TimerFired{}, TimerFired{Timer{Kind: 200}}, MessageReceived{},
+		TimerFired{}, TimerFired{Timer{Kind: GossipTimer + 1, Height: 1}}, MessageReceived{},
 		MessageReceived{types.AssumeVerified(&types.Proposal{Height: 1})},
 		MessageReceived{types.AssumeVerified(&types.Vote{Kind: types.Prevote, Height: 1})},
 		MessageReceived{types.AssumeVerified(&types.Candidate{Height: 1})},
@@ -98,6 +98,19 @@ func TestNextHeightMessagesAreLimited(t *testing.T) {
 	}
 }
 
+// The validators of the next height are not known yet, so the number of senders is no limit.
+func TestNextHeightMessagesOfAllSendersAreLimited(t *testing.T) {
+	var buffer nextHeightBuffer
+	for i := range maxNextHeightMessages + 1 {
+		sender := testKey(fmt.Sprint(i))
+		buffer.add(2, sender, &types.Candidate{Height: 2, Validator: sender})
+	}
+
+	if got := len(buffer.take(2)); got != maxNextHeightMessages {
+		t.Errorf("%d messages are buffered, want %d", got, maxNextHeightMessages)
+	}
+}
+
 func TestResponsesAreLimited(t *testing.T) {
 	core, set := newCoreWithValidators(t, types.MaxValidators)
 	for round := range uint32(2) {
@@ -123,8 +136,8 @@ func TestResponsesAreLimited(t *testing.T) {
 
 func TestStringNames(t *testing.T) {
 	for got, want := range map[string]string{
-		GossipTimer.String(): "gossip", TimerKind(99).String(): "timer kind 99",
-		StepDecided.String(): "decided", StepScheduleRestart.String(): "pause", Step(99).String(): "unknown",
+		GossipTimer.String(): "gossip", (GossipTimer + 1).String(): "timer kind 7",
+		StepDecided.String(): "decided", StepScheduleRestart.String(): "pause", (StepDecided + 1).String(): "unknown",
 	} {
 		if got != want {
 			t.Errorf("%q, want %q", got, want)

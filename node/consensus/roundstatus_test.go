@@ -74,6 +74,7 @@ func TestDecodeRoundStatusErrors(t *testing.T) {
 		{"invalid passed", change(passedAt, 2), "must be 0 or 1"},
 		{"validator 100", change(bitsAt+len(Bitmap{})-1, 1<<4), "validator 100"},
 		{"round -2", change(polAt+7, 0xfe), "POL round is -2"},
+		{"round 2^32", (&RoundStatus{POLRound: 1 << 32}).Encode(), "POL round is 4294967296"},
 		{"round beyond 32 bits", change(polAt, 0), "must be -1 or a round"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -25,6 +25,7 @@ type scriptedDriver struct {
 	signLog            []types.SignedMessage   // persisted messages of the height
 	restoreSignLog     bool                    // the next height includes the log
 	timers             [NumTimerKinds]SetTimer // last timer of each kind
+	replacedTimers     [NumTimerKinds]SetTimer // the one before it
 	self               types.PublicKey
 }
 
@@ -66,15 +67,32 @@ func parseInt(t testing.TB, s string) int64 {
 func (s *scriptedDriver) run(line string) string {
 	args := strings.Fields(line)
 	name, args := args[0], args[1:]
+
 	var out strings.Builder
-	for _, e := range s.events(name, args) {
-		for _, a := range s.core.Step(e) {
-			fmt.Fprintf(&out, "  %s\n", s.formatAction(a))
+	switch name {
+	case "core": // self validators...
+		s.self = testKey(args[0])
+		s.core = New(s.self, 3*time.Second)
+		s.set = testSet(s.t, args[1:])
+		s.blocks, s.blockNames, s.pendingOwnMessages = map[string]types.Header{}, map[types.Hash]string{}, nil
+	case "restart": // creates a new core; the next height includes the log unless "wiped"
+		s.core, s.pendingOwnMessages, s.restoreSignLog = New(s.self, 3*time.Second), nil, len(args) == 0
+	case "next": // later messages are of the next height
+		s.height++
+	case "previous": // later messages are of the previous height
+		s.height--
+	case "block": // name round [field=...]
+		s.defineBlock(args[0], uint32(parseInt(s.t, args[1])), args[2:])
+	case "show":
+		fmt.Fprintf(&out, "  %s\n", s.formatStatus())
+	case "answered":
+		fmt.Fprintf(&out, "  by %s\n", s.formatAnswered())
+	default:
+		for _, e := range s.events(name, args) {
+			for _, a := range s.core.Step(e) {
+				fmt.Fprintf(&out, "  %s\n", s.formatAction(a))
+			}
 		}
-	}
-	if name == "show" {
-		v := s.core.Status()
-		fmt.Fprintf(&out, "  height %d round %d step %v proposer %s locked %s@%d valid @%d\n", v.Height, v.Round, v.Step, keyName(v.Proposer), s.blockName(v.Locked), v.LockedRound, v.ValidRound)
 	}
 	return out.String()
 }
@@ -87,14 +105,7 @@ func (s *scriptedDriver) events(name string, args []string) []Event {
 		return args[i]
 	}
 	switch name {
-	case "core": // self validators...
-		s.self = testKey(arg(0))
-		s.core = New(s.self, 3*time.Second)
-		s.set = testSet(s.t, args[1:])
-		s.blocks, s.blockNames, s.pendingOwnMessages = map[string]types.Header{}, map[types.Hash]string{}, nil
-	case "restart": // creates a new core; the next height includes the log unless "wiped"
-		s.core, s.pendingOwnMessages, s.restoreSignLog = New(s.self, 3*time.Second), nil, len(args) == 0
-	case "height": // number order [wait]
+	case "height": // number order [wait] [third]
 		return []Event{s.newHeight(uint64(parseInt(s.t, arg(0))), strings.Split(arg(1), ","), args[2:])}
 	case "ready", "unready":
 		return []Event{CandidateReady{Ready: name == "ready"}}
@@ -112,7 +123,9 @@ func (s *scriptedDriver) events(name string, args []string) []Event {
 	case "built": // round block|none
 		return []Event{s.blockBuilt(uint32(parseInt(s.t, arg(0))), arg(1))}
 	case "timer": // kind
-		return []Event{TimerFired{s.timer(arg(0)).Timer}}
+		return []Event{TimerFired{s.timers[s.timerKind(arg(0))].Timer}}
+	case "replaced": // kind of a timer
+		return []Event{TimerFired{s.replacedTimers[s.timerKind(arg(0))].Timer}}
 	case "link": // validator up|down
 		return []Event{PeerConnectionChanged{Validator: testKey(arg(0)), Connected: arg(1) == "up"}}
 	case "voting": // on|off
@@ -126,9 +139,6 @@ func (s *scriptedDriver) events(name string, args []string) []Event {
 		}
 		s.pendingOwnMessages = nil
 		return events
-	case "next": // later messages are of the next height
-		s.height++
-	case "show":
 	default:
 		s.t.Fatalf("unknown command: %s", name)
 	}
@@ -150,8 +160,13 @@ func (s *scriptedDriver) newHeight(height uint64, order, rest []string) Event {
 	}
 	e := NewHeight{Height: height, Validators: s.set, Schedule: s.schedule, Restored: s.signLog}
 	s.restoreSignLog = false
-	if len(rest) > 0 {
-		wait, err := time.ParseDuration(rest[0])
+	for _, option := range rest {
+		if option == "third" {
+			e.FollowThird = true
+			continue
+		}
+
+		wait, err := time.ParseDuration(option)
 		if err != nil {
 			s.t.Fatal(err)
 		}
@@ -171,6 +186,28 @@ func (s *scriptedDriver) header(name string, round uint32) types.Header {
 		s.blockNames[h.Hash()] = name
 	}
 	return h
+}
+
+// defineBlock creates a block whose header differs from the one that its round requires.
+func (s *scriptedDriver) defineBlock(name string, round uint32, fields []string) {
+	h := s.header(name, round)
+	for _, f := range fields {
+		switch field, value, _ := strings.Cut(f, "="); field {
+		case "height":
+			h.Height = uint64(parseInt(s.t, value))
+		case "winner":
+			h.Winner = testKey(value)
+		case "proposer":
+			h.Proposer = testKey(value)
+		case "validators":
+			h.Validators = testSet(s.t, strings.Split(value, ",")).Hash()
+		default:
+			s.t.Fatalf("unknown field of a block: %s", field)
+		}
+	}
+
+	s.blocks[name] = h
+	s.blockNames[h.Hash()] = name
 }
 
 func (s *scriptedDriver) proposal(validator string, round uint32, block string, rest []string) *types.Proposal {
@@ -216,14 +253,14 @@ func (s *scriptedDriver) blockBuilt(round uint32, block string) Event {
 	return BlockBuilt{Height: s.height, Round: round, Block: &h}
 }
 
-func (s *scriptedDriver) timer(kind string) SetTimer {
+func (s *scriptedDriver) timerKind(kind string) int {
 	for k := range NumTimerKinds {
 		if TimerKind(k).String() == kind {
-			return s.timers[k]
+			return k
 		}
 	}
 	s.t.Fatalf("unknown timer: %s", kind)
-	return SetTimer{}
+	return 0
 }
 
 // parseRoundStatus parses "b 1 0 proposal=X prevotes=ab precommits=a candidates=b missing=Y
