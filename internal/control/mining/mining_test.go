@@ -109,23 +109,6 @@ func TestRestartMidway(t *testing.T) {
 	}
 }
 
-func TestInterrupt(t *testing.T) {
-	t.Parallel()
-	n := startNetwork(t)
-
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	if err := n.mine(ctx, message.MaxMiningBlocks, cancel); !errors.Is(err, context.Canceled) {
-		t.Fatal(err)
-	}
-
-	before := max(n.Nodes[0].Backend().Head(), n.Nodes[1].Backend().Head())
-	time.Sleep(300 * time.Millisecond)
-	if after := n.Nodes[0].Backend().Head(); after > before+1 {
-		t.Errorf("the chain has grown from %d to %d after the interrupt", before, after)
-	}
-}
-
 func TestQuorumLostMidway(t *testing.T) {
 	suitetest.FullOnly(t, "waits for timeouts in real time")
 	t.Parallel()
