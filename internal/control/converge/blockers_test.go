@@ -2,7 +2,9 @@ package converge_test
 
 import (
 	"testing"
+	"time"
 
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 )
 
@@ -47,4 +49,55 @@ func TestEachCauseBlocksOnce(t *testing.T) {
 			t.Errorf("%s: got %q, want %d blockers", name, got, tt.want)
 		}
 	}
+}
+
+// In each case, the pod of a does not start.
+func TestFailureBlocksUnlessWaitingHelps(t *testing.T) {
+	blocked := outcome{blocker: conditions.ReasonCrashing + ": a crashes"}
+
+	stepCases{
+		"it has the desired template": {noChange, blocked},
+		"the failure may end":         {func(l *loop) { l.node("a").FailureMayEnd = true }, outcome{progress: "a crashes"}},
+		"it is about to be replaced":  {func(l *loop) { l.node("a").Pod = converge.PodOld }, outcome{progress: "restarting a"}},
+		"it may be replaced":          {func(l *loop) { l.node("a").Pod = converge.PodUnknown }, outcome{progress: "restarting a"}},
+		"a pause keeps the old pod":   {func(l *loop) { l.node("a").Pod, l.Spec.Paused = converge.PodOld, true }, blocked},
+		"an invalid spec keeps it": {
+			func(l *loop) { l.node("a").Pod, l.IsFrozen = converge.PodOld, true }, outcome{hold: true, blocker: blocked.blocker},
+		},
+		"no template brings its host back": {
+			func(l *loop) {
+				l.node("a").Pod, l.node("a").Failure.Reason = converge.PodOld, conditions.ReasonNodeLost
+			},
+			outcome{blocker: conditions.ReasonNodeLost},
+		},
+		"it holds up a rollout": {
+			func(l *loop) { l.node("b").Applied, l.node("b").Pod = false, converge.PodOld },
+			outcome{blocker: conditions.ReasonRolloutBlocked + ": a does not start with the new template: a crashes"},
+		},
+		"it holds up a rollout, and may end": {
+			func(l *loop) {
+				l.node("b").Applied, l.node("b").Pod, l.node("a").FailureMayEnd = false, converge.PodOld, true
+			},
+			outcome{progress: "3 of 4 validators have the new template; waiting for a"},
+		},
+	}.run(t, func() *loop {
+		l := fourValidators()
+		crash(l.node("a"))
+		return l
+	})
+}
+
+// kubectl posnet replace deletes the claim, and then the pod.
+func TestDeletedClaimBlocksAfterFiveSeconds(t *testing.T) {
+	l := fourValidators()
+	l.node("a").VolumeLoss = "no claim"
+	l.node("a").VolumeDeletedAt = l.Time
+
+	a := l.stepAfter(5*time.Second - 1)
+	outcome{}.check(t, a)
+	if !a.Recheck {
+		t.Error("no further step is requested")
+	}
+
+	outcome{blocker: conditions.ReasonVolumeDeleted + ": no claim"}.check(t, l.stepAfter(1))
 }

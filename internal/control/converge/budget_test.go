@@ -114,3 +114,81 @@ func losesQuorum(ranges []converge.StakeRange, offline int) bool {
 	}
 	return false
 }
+
+func TestBudgetOfNetwork(t *testing.T) {
+	type budget = converge.Budget
+	mayPause := func(l *loop) { *l.Spec.Disruption.AllowQuorumLoss = true }
+	onlyA := []string{"a"}
+
+	for name, tt := range map[string]struct {
+		stakes []uint64
+		change func(*loop)
+		want   budget
+	}{
+		"a full node needs none": {
+			[]uint64{9, 9, 9, 9, 0}, noChange, budget{NonCritical: 4, MaxUnavailable: 1, FullNodes: []string{"e"}},
+		},
+		"a full node that does not respond takes no eviction": {
+			[]uint64{9, 9, 9, 9, 0}, func(l *loop) { l.node("e").Online = false },
+			budget{NonCritical: 4, MaxUnavailable: 1, FullNodes: []string{"e"}},
+		},
+		"a banned validator is no full node": {[]uint64{9, 9, 9, 9, 9}, (*loop).banLast, budget{NonCritical: 5, MaxUnavailable: 1}},
+		"nor is one that has left the chain": {
+			[]uint64{9, 9, 9, 9, 0}, func(l *loop) { l.setStake("e", 0) }, budget{NonCritical: 5, MaxUnavailable: 1},
+		},
+		"nor is one that still votes": {
+			[]uint64{9, 9, 9, 9, 9}, func(l *loop) { l.node("e").Stake = 0 }, budget{NonCritical: 5, MaxUnavailable: 1},
+		},
+		"a critical key without a node allows no eviction": {[]uint64{9, 9, 9, 9, 90}, (*loop).loseLastNode, budget{NonCritical: 5}},
+		"a critical validator that does not respond takes no eviction": {
+			[]uint64{90, 1, 1}, func(l *loop) { l.node("a").Online = false }, budget{Critical: onlyA, NonCritical: 2, MaxUnavailable: 2},
+		},
+		"while it is down, another copy keeps running": {
+			[]uint64{90, 1, 1}, func(l *loop) { takeDown(l.node("a")) }, budget{Critical: onlyA, NonCritical: 2, MaxUnavailable: 1},
+		},
+		"one that is critical only later can be down now": {
+			[]uint64{9, 9, 9, 9, 9, 9, 9}, func(l *loop) { l.pool("a").OwnStake = 90 },
+			budget{Critical: onlyA, NonCritical: 6, MaxUnavailable: 1},
+		},
+		"if the chain may pause, all take turns": {[]uint64{9, 9, 1}, mayPause, budget{NonCritical: 3, MaxUnavailable: 1}},
+		"a single node waits for no other":       {[]uint64{9}, mayPause, budget{Critical: onlyA}},
+		"a single validator takes turns with its full node": {
+			[]uint64{9, 0}, mayPause, budget{NonCritical: 2, MaxUnavailable: 1, FullNodes: []string{"b"}, CoversFullNodes: true},
+		},
+	} {
+		l := newLoop(tt.stakes...)
+		tt.change(l)
+
+		if got := *l.step().Budget; fmt.Sprint(got) != fmt.Sprint(tt.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, tt.want)
+		}
+	}
+}
+
+func TestClosedBudget(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change   func(*loop)
+		isClosed bool
+	}{
+		"a pod has the last copy of its key": {func(l *loop) { l.node("a").CannotRestart = "no key" }, true},
+		"that pod has ended": {
+			func(l *loop) { l.node("a").CannotRestart, l.node("a").PodRunning = "no key", false }, false,
+		},
+		"a volume would end with its pod":  {func(l *loop) { l.node("a").VolumeLoss = "no claim" }, true},
+		"no ready pod has reported stakes": {func(l *loop) { l.Chain = nil }, true},
+		"they are still starting":          {func(l *loop) { l.Chain, l.IsStarting = nil, true }, false},
+		"all are down": {func(l *loop) {
+			l.Chain = nil
+			for i := range l.Validators {
+				takeDown(&l.Validators[i])
+			}
+		}, false},
+	} {
+		l := fourValidators()
+		tt.change(l)
+
+		if got := l.step().Budget.IsClosed; got != tt.isClosed {
+			t.Errorf("%s: the budget is closed: %t, want %t", name, got, tt.isClosed)
+		}
+	}
+}

@@ -8,8 +8,6 @@ import (
 	"github.com/posnet/posnet/internal/control/converge"
 )
 
-func takeDown(v *converge.Validator) { v.Online, v.PodReady, v.PodRunning = false, false, false }
-
 // In each case, a has been evicted from x, which has its volume.
 func TestDrains(t *testing.T) {
 	for name, tt := range map[string]struct {
@@ -76,4 +74,65 @@ func TestLostHostIsNoFaultOfTheTemplate(t *testing.T) {
 			t.Errorf("the blockers are %v, and %v restart", a.Blockers, a.Release)
 		}
 	}
+}
+
+// drain puts the nodes on hosts, one letter each, and evicts some of them.
+func (l *loop) drain(hosts string, evicted ...string) {
+	for i, host := range hosts {
+		l.Validators[i].Host = string(host)
+	}
+	for _, name := range evicted {
+		takeDown(l.node(name))
+		l.node(name).AwaitsHost = true
+	}
+}
+
+// The quorum of 150 needs 101. The last node is a full node.
+func TestWhichDrainContinues(t *testing.T) {
+	for name, tt := range map[string]struct {
+		hosts   string
+		evicted []string
+		change  func(*loop)
+		drained string
+		waits   string // the only drain that is reported
+	}{
+		"all others of the host follow":   {hosts: "xuxxvwzy", evicted: []string{"d"}, drained: "a c"},
+		"its full node needs no budget":   {hosts: "xuxxvwzx", evicted: []string{"d"}, drained: "a c"},
+		"a full node starts no drain":     {hosts: "xuxxvwzx", evicted: []string{"h"}},
+		"an empty host does not hold up":  {hosts: "xuyyvwzz", evicted: []string{"a", "c"}, drained: "d"},
+		"one that waits does not hold up": {hosts: "xxyyvwzz", evicted: []string{"a", "c"}, drained: "d", waits: "node x waits for b,"},
+		"only one host at a time":         {hosts: "xuxyywzz", evicted: []string{"a", "d"}, drained: "c"},
+		"a host is reported once":         {hosts: "xxxyvwzz", evicted: []string{"a", "c"}, waits: "node x waits for b,"},
+		"none with a closed budget": {
+			hosts: "xuxxvwzy", evicted: []string{"d"}, change: func(l *loop) { l.node("a").CannotRestart = "no key" },
+		},
+		"none without the stakes": {
+			hosts: "xuxxvwzy", evicted: []string{"d"}, change: func(l *loop) { l.Chain, l.IsStarting = nil, true },
+		},
+		"none in a hibernation": {hosts: "xuxxvwzy", evicted: []string{"d"}, change: func(l *loop) { l.Spec.Hibernate = true }},
+	} {
+		l := newLoop(10, 40, 5, 5, 30, 30, 30, 0)
+		l.drain(tt.hosts, tt.evicted...)
+		if tt.change != nil {
+			tt.change(l)
+		}
+
+		a := l.step()
+		if b := a.Budget; strings.Join(b.Drained, " ") != tt.drained || b.NonCritical+len(b.Drained) != 7 {
+			t.Errorf("%s: the budget is %+v, want %q drained", name, b, tt.drained)
+		}
+
+		progress := strings.Join(a.Progress, "; ")
+		if strings.Count(progress, "a drain of") != min(len(tt.waits), 1) || !strings.Contains(progress, tt.waits) {
+			t.Errorf("%s: the status says %q, want %q", name, progress, tt.waits)
+		}
+	}
+}
+
+func TestDrainCountsKeyWithoutNodeAsOffline(t *testing.T) {
+	l := newLoop(10, 10, 20, 30, 30)
+	l.loseLastNode()
+	l.drain("xxyz", "a")
+
+	outcome{blocker: conditions.ReasonAuthorityLost, progress: "waits for b, because the chain would pause"}.check(t, l.step())
 }

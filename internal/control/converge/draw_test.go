@@ -61,3 +61,37 @@ func TestRemovalKeepsAProposer(t *testing.T) {
 		}
 	}
 }
+
+// A jailed validator can return at any time. If all others are new, it is then alone in the draw.
+func TestJailedValidatorMayBecomeTheOnlyProposer(t *testing.T) {
+	for height, want := range map[uint64]int{15: 0, 16: 1} {
+		s := grownState(0)
+		s.Chain.Set.Height = height
+		jailLast(s)
+
+		if b := converge.Step(*s, &converge.Memory{}, converge.Cluster).Budget; b.MaxUnavailable != want {
+			t.Errorf("at height %d: got %+v, want %d unavailable", height, b, want)
+		}
+	}
+}
+
+func TestLastProposerWaitsIfTheChainMustNotPause(t *testing.T) {
+	l := &loop{State: grownState(1), policy: converge.Cluster}
+	*l.Spec.Disruption.AllowQuorumLoss = false
+	l.node("a").Applied, l.node("a").Pod = false, converge.PodOld
+
+	outcome{progress: "Waiting until the new validators can propose"}.check(t, l.step())
+	outcome{blocker: "the new validators cannot propose yet, and no block comes: restarting a"}.check(t, l.stepAfter(time.Minute))
+}
+
+func TestFullNodeIsNoProposer(t *testing.T) {
+	l := newLoop(9, 9, 9, 9, 0)
+	for i := range l.Chain.Set.Validators {
+		l.Chain.Set.Validators[i].DrawFrom = 16
+	}
+	l.node("a").Applied, l.node("a").Pod = false, converge.PodOld
+	l.node("e").IsStranded = true
+	takeDown(l.node("e"))
+
+	outcome{release: "a"}.check(t, l.step())
+}

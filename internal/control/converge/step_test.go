@@ -9,56 +9,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
-	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
-
-// healthyState returns a network with staking whose validators a, b, c and so on are online and up to date.
-func healthyState(stakes ...uint64) *converge.State {
-	now := time.Unix(1000, 0)
-	s := &converge.State{
-		Time: now, PollTime: now, HasAuthority: true, Spec: &v1alpha1.PosNetworkSpec{},
-		Chain: &stakeplan.Chain{Staking: &message.Staking{}},
-	}
-	s.Spec.Disruption.AllowQuorumLoss = ptr.To(true)
-
-	for i, stake := range stakes {
-		name, key := string(rune('a'+i)), types.PublicKey{byte(i + 1)}
-		s.Validators = append(s.Validators, converge.Validator{
-			Name: name, Key: key, Stake: stake, Online: true, HasRun: true,
-			Applied: true, Pod: converge.PodCurrent, PodRunning: true, PodReady: true,
-		})
-		if stake == 0 {
-			continue
-		}
-
-		s.Desired = append(s.Desired, genesis.Validator{Name: name, Key: key, Stake: stake})
-		s.Chain.Set.Validators = append(s.Chain.Set.Validators,
-			message.Validator{Name: name, Key: key, Stake: stake, EffectiveStake: stake})
-		s.Chain.Staking.Validators = append(s.Chain.Staking.Validators, message.StakingValidator{
-			Name: name, Key: key, State: message.ValidatorActive,
-			ConfiguredStake: stake, OwnStake: stake, EffectiveStake: stake, NextStake: stake,
-		})
-	}
-
-	return s
-}
-
-func jailLast(s *converge.State) {
-	last := len(s.Validators) - 1
-	pool := &s.Chain.Staking.Validators[last]
-	pool.State, pool.EffectiveStake, pool.NextStake = message.ValidatorJailed, 0, 0
-	s.Chain.Set.Validators = s.Chain.Set.Validators[:last]
-}
-
-func outdate(s *converge.State) {
-	for i := range s.Validators {
-		s.Validators[i].Applied, s.Validators[i].Pod = false, converge.PodOld
-	}
-}
 
 // The simulation finds budgets that allow too much. These must not allow too little.
 func TestBudgets(t *testing.T) {
@@ -172,49 +125,6 @@ func TestReadyPodsThatNeverRespond(t *testing.T) {
 	}
 }
 
-func TestReplacement(t *testing.T) {
-	type status = v1alpha1.ValidatorStatus
-
-	for name, tt := range map[string]struct {
-		change        func(target, other *status)
-		refusal, risk string
-	}{
-		"all vote":              {change: func(_, _ *status) {}},
-		"another does not vote": {change: func(_, other *status) { other.Voting = false }, risk: "2 of 4 stake"},
-		"a lost key": {
-			change: func(v, _ *status) { v.CannotRestart = "no key" }, refusal: "start again: no key",
-		},
-		"a ban": {
-			change: func(v, _ *status) { v.Staking.State = v1alpha1.ValidatorBanned }, refusal: "is a replica",
-		},
-		"a jail term": {
-			change: func(v, _ *status) { v.Staking.State, v.Staking.OwnStake = v1alpha1.ValidatorJailed, 1 },
-		},
-	} {
-		n := &v1alpha1.PosNetwork{}
-		for _, validator := range []string{"a", "b", "c", "d"} {
-			n.Status.ValidatorStatuses = append(n.Status.ValidatorStatuses,
-				status{Name: validator, EffectiveStake: 1, Online: true, Voting: true})
-		}
-		tt.change(&n.Status.ValidatorStatuses[0], &n.Status.ValidatorStatuses[1])
-
-		r, _ := converge.NewReplacement(n, "a")
-		err := r.Check()
-		if (err != nil) != (tt.refusal != "") || err != nil && !strings.Contains(err.Error(), tt.refusal) {
-			t.Errorf("%s: the error is %v", name, err)
-		}
-		if risk := r.Risk(); (risk != "") != (tt.risk != "") || !strings.Contains(risk, tt.risk) {
-			t.Errorf("%s: the risk is %q", name, risk)
-		}
-
-		later := n.DeepCopy()
-		later.Status.ValidatorStatuses[0].Voting = false
-		if r.IsDone(later) || !r.IsDone(n) {
-			t.Errorf("%s: the replacement does not wait for a vote", name)
-		}
-	}
-}
-
 // A validator with a quorum of its own commits its removal alone.
 func TestNodeLeavesWhenTheOthersHaveItsBlocks(t *testing.T) {
 	s := healthyState(9, 9, 0)
@@ -265,6 +175,94 @@ func TestIdleChainIsExplained(t *testing.T) {
 
 			s.Time = s.Time.Add(5 * time.Second)
 			s.PollTime = s.Time
+		}
+	}
+}
+
+func TestStepNeedsARecentPoll(t *testing.T) {
+	stepCases{
+		"there was no poll": {func(l *loop) { l.PollTime = time.Time{} }, outcome{hold: true}},
+		"there is nothing to poll yet": {func(l *loop) {
+			l.PollTime, l.Chain, l.IsStarting = time.Time{}, nil, true
+			for i, v := range l.Validators {
+				l.Validators[i] = converge.Validator{Name: v.Name, Stake: v.Stake, IsNew: true}
+			}
+		}, outcome{progress: "starting: a, b, c, d"}},
+		"the poll is 15 s old": {func(l *loop) { l.Time = l.Time.Add(15 * time.Second) }, outcome{release: "a"}},
+		"it is older":          {func(l *loop) { l.Time = l.Time.Add(16 * time.Second) }, outcome{progress: "waiting for a response of a"}},
+	}.run(t, pendingRollout)
+}
+
+func TestInvalidSpecChangesNothing(t *testing.T) {
+	l := pendingRollout()
+	l.IsFrozen = true
+	l.setStake("a", 10)
+
+	outcome{hold: true}.check(t, l.step())
+}
+
+func TestNetworkWithoutNodesKeepsItsBudget(t *testing.T) {
+	if b := newLoop().step().Budget; b != nil {
+		t.Errorf("the budget is %+v", b)
+	}
+}
+
+func TestStoppedNodes(t *testing.T) {
+	stepCases{
+		"it can start again": {noChange, outcome{stop: "b"}},
+		"its key is lost":    {func(l *loop) { l.node("b").CannotRestart = "no key" }, outcome{}},
+		"its claim is deleted": {
+			func(l *loop) { l.node("b").VolumeLoss = "no claim" }, outcome{blocker: conditions.ReasonVolumeDeleted},
+		},
+	}.run(t, func() *loop {
+		l := fourValidators()
+		l.node("b").IsStopped = true
+		return l
+	})
+}
+
+func TestStartAndStopAreReported(t *testing.T) {
+	for want, change := range map[string]func(*loop){
+		"":                  noChange,
+		"starting: b":       func(l *loop) { l.IsStarting = true },
+		"stopping: a, c, d": func(l *loop) { l.Spec.Hibernate = true },
+	} {
+		l := fourValidators()
+		takeDown(l.node("b"))
+		l.node("b").Pod = converge.PodNone
+		change(l)
+
+		if a := l.step(); strings.Join(a.Progress, "; ") != want || a.Recheck || a.IsRollingOut {
+			t.Errorf("got %+v, want only the progress %q", a, want)
+		}
+	}
+}
+
+func TestHibernates(t *testing.T) {
+	const running, hibernated = v1alpha1.PhaseRunning, v1alpha1.PhaseHibernated
+	type spec = v1alpha1.PosNetworkSpec
+
+	for name, tt := range map[string]struct {
+		spec                 spec
+		before               v1alpha1.Phase
+		stops, hasPods, want bool
+	}{
+		"the nodes are stopping":     {spec: spec{Hibernate: true}, before: running, stops: true, hasPods: true, want: true},
+		"the hibernation is blocked": {spec: spec{Hibernate: true}, before: running, hasPods: true},
+		"the network is paused":      {spec: spec{Hibernate: true, Paused: true}, before: running, stops: true, hasPods: true},
+		"a test stops a node":        {before: running, stops: true, hasPods: true},
+		"all pods have ended":        {spec: spec{Hibernate: true}, before: running, want: true},
+		"it resumes, without a pod":  {before: hibernated, want: true},
+		"it resumes, with a pod":     {before: hibernated, hasPods: true},
+		"it has lost its pods":       {before: running},
+	} {
+		var a converge.Actions
+		if tt.stops {
+			a.Stop = []string{"a"}
+		}
+
+		if got := a.Hibernates(&tt.spec, tt.before, tt.hasPods); got != tt.want {
+			t.Errorf("%s: got %t, want %t", name, got, tt.want)
 		}
 	}
 }
