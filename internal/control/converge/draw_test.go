@@ -95,3 +95,11 @@ func TestFullNodeIsNoProposer(t *testing.T) {
 
 	outcome{release: "a"}.check(t, l.step())
 }
+
+func TestLastProposerCanChangeItsStake(t *testing.T) {
+	l := &loop{State: grownState(2), policy: converge.Cluster}
+	l.node("b").Online = false
+	l.setStake("a", 10)
+
+	outcome{records: "a 10"}.check(t, l.step())
+}

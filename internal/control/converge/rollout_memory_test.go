@@ -156,3 +156,12 @@ func TestWaitForValidatorsBlocksAfterFifteenMinutes(t *testing.T) {
 		})
 	}
 }
+
+func TestOldPodGetsStakeWhileItWaitsForItsTurn(t *testing.T) {
+	l := newLoop(9, 9, 9, 9, 0)
+	l.setStake("e", 9)
+	l.node("e").Applied, l.node("e").Pod = false, converge.PodOld
+	l.node("a").PodReady = false
+
+	outcome{records: "e 9", progress: "waiting for a"}.check(t, l.step())
+}

@@ -77,3 +77,16 @@ func TestChangesWithStaking(t *testing.T) {
 		}
 	}
 }
+
+// Validators leave at once, but the raise of f counts only after the epoch. Until then, a has a third of the last three.
+func TestRemovalsAddUpBeforeTheEpochEnds(t *testing.T) {
+	l := newLoop(9, 9, 9, 9, 9, 9)
+	takeDown(l.node("a"))
+	l.setStake("f", 90)
+	for _, name := range []string{"b", "c", "d"} {
+		l.setStake(name, 0)
+	}
+
+	want := "c leaves with its stake of 9; d leaves with its stake of 9 after the end of the epoch"
+	outcome{records: "f 90", progress: want}.check(t, l.step())
+}

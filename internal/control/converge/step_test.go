@@ -236,6 +236,12 @@ func TestStartAndStopAreReported(t *testing.T) {
 			t.Errorf("got %+v, want only the progress %q", a, want)
 		}
 	}
+
+	l := fourValidators()
+	l.IsStarting = true
+	if got := l.step().Progress; len(got) > 0 {
+		t.Errorf("all are online, but the status says %q", got)
+	}
 }
 
 func TestHibernates(t *testing.T) {
