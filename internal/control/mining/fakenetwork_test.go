@@ -48,7 +48,7 @@ type fakeNode struct {
 }
 
 // withNetwork runs a test with the nodes a, b, c and so on, which have these heights. Their sockets stop the virtual
-// clock, so no request times out and no order ages, however slow the host is.
+// clock, so that no request times out on a slow host, and no order ages.
 func withNetwork(t *testing.T, heights []uint64, test func(*testing.T, *fakeNetwork)) {
 	t.Helper()
 

@@ -88,7 +88,7 @@ func TestRunStallsIfNoNodeGetsABlock(t *testing.T) {
 				checkError(t, r.checkHalt(nil), "")
 
 				r.see(tt.after...)
-				time.Sleep(1)
+				time.Sleep(time.Nanosecond)
 				checkError(t, r.checkHalt(nil), tt.want)
 			})
 		})
