@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
@@ -24,8 +26,8 @@ func assertMatch(t *testing.T, text, pattern string) {
 func TestUndelegationReportsItsEffect(t *testing.T) {
 	t.Parallel()
 
-	// The number of empty blocks varies, so an epoch has room for twice the blocks that the commands need.
-	const epochBlocks = 16
+	// While a delegation waits, the node adds four empty blocks per second. Each group of commands must fit in one epoch.
+	const epochBlocks = 100
 	n := startStaking(t, "pool.size >= 1", epochBlocks)
 	const undelegate = "undelegate --from dev0 --validator alice "
 
@@ -33,9 +35,7 @@ func TestUndelegationReportsItsEffect(t *testing.T) {
 	assertMatch(t, mustRun(t, n, undelegate+"all"), `^undelegated all 100 tokens .*\nback in the balance: 100 .*\n$`)
 
 	mustRun(t, n, "delegate --from dev0 --to alice 300")
-	for n.Nodes[0].Backend().Head() <= epochBlocks+1 {
-		mustRun(t, n, "send --from dev1 --to dev2 1")
-	}
+	mineUpTo(t, n, epochBlocks+2)
 
 	assertMatch(t, mustRun(t, n, undelegate+"50"), `^undelegated 50 tokens .*\nleaving the pool .*: 50 tokens\n`)
 	mustRun(t, n, "delegate --from dev0 --to alice 7")
@@ -49,15 +49,27 @@ func TestUndelegationReportsItsEffect(t *testing.T) {
 	assertMatch(t, mustRun(t, n, "balance dev0"), `^999700\n$`)
 }
 
+// mineUpTo returns when the only validator of a network has reached a height.
+func mineUpTo(t *testing.T, n *inprocess.Network, height uint64) {
+	t.Helper()
+
+	ctx, cancel := context.WithTimeout(t.Context(), await.Timeout)
+	defer cancel()
+
+	node := n.Nodes[0].Backend()
+	must(t, node.Mine(ctx, message.Mining{Height: height, Duration: await.Timeout}))
+	must(t, node.WaitBlock(ctx, height))
+}
+
 // Scripts wait for payoutHeight after any undelegation.
 func TestReceiptOfARefundHasTheHeights(t *testing.T) {
 	t.Parallel()
 
-	n := startStaking(t, "pool.size >= 1", 8)
+	n := startStaking(t, "pool.size >= 1", 200) // empty blocks must not end the epoch between the commands
 	mustRun(t, n, "delegate --from dev0 --to alice 100")
 
 	assertMatch(t, mustRun(t, n, "undelegate --from dev0 --validator alice all -o json"),
-		`(?s)"refunded": 100,\s+"exiting": 0,.*"epochEnd": 9,\s+"effectiveHeight": 11,\s+"payoutHeight"`)
+		`(?s)"refunded": 100,\s+"exiting": 0,.*"epochEnd": 201,\s+"effectiveHeight": 203,\s+"payoutHeight"`)
 }
 
 func TestUndelegationsInOneBlock(t *testing.T) {
