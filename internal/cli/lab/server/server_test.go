@@ -47,7 +47,8 @@ func TestStopEndsAllChildren(t *testing.T) {
 		"exits at once":   `sh -c 'echo $$ >pid; touch ready; exec sleep 600' &`,
 	}
 	if runtime.GOOS == "linux" {
-		scripts["daemon"] = `setsid sh -c 'echo $$ >pid; touch ready; exec sleep 600' &`
+		// Stop finds a daemon by its environment, which is unreadable during an exec.
+		scripts["daemon"] = `setsid sh -c 'echo $$ >pid; touch ready; while :; do sleep 1; done' &`
 	}
 
 	for name, script := range scripts {
