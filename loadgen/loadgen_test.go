@@ -160,17 +160,19 @@ func TestNodeStops(t *testing.T) {
 }
 
 func TestErrors(t *testing.T) {
-	var twice atomic.Bool
+	var requests atomic.Int64
 	var chain *fakeChain
 	for name, c := range map[string]struct {
 		want   string
+		before int // requests before Stop
 		filter func([]*types.Record) ([]*types.Record, error)
 	}{
-		"invalid record": {"a node rejected a transfer with status 400: wrong", func([]*types.Record) ([]*types.Record, error) {
+		"invalid record": {"a node rejected a transfer with status 400: wrong", 1, func([]*types.Record) ([]*types.Record, error) {
 			return nil, message.Errorf(message.StatusBadRequest, "wrong")
 		}},
-		"committed twice": {"it was committed twice", func(records []*types.Record) ([]*types.Record, error) {
-			if !twice.Swap(true) {
+		// The first record stays in flight. Otherwise Stop could return between the two blocks.
+		"committed twice": {"it was committed twice", 2, func(records []*types.Record) ([]*types.Record, error) {
+			if requests.Add(1) == 2 {
 				chain.mu.Lock()
 				defer chain.mu.Unlock()
 				for range 2 {
@@ -179,7 +181,7 @@ func TestErrors(t *testing.T) {
 			}
 			return nil, nil
 		}},
-		"never committed": {"not committed at height 0: context deadline exceeded", func([]*types.Record) ([]*types.Record, error) {
+		"never committed": {"not committed at height 0: context deadline exceeded", 1, func([]*types.Record) ([]*types.Record, error) {
 			return nil, nil
 		}},
 	} {
@@ -194,7 +196,9 @@ func TestErrors(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			<-submitted
+			for range c.before {
+				<-submitted
+			}
 
 			timeout := testTimeout
 			if strings.Contains(c.want, context.DeadlineExceeded.Error()) {
