@@ -2,6 +2,7 @@ package dialogue
 
 import (
 	"errors"
+	"maps"
 	"strings"
 	"testing"
 
@@ -59,6 +60,112 @@ func TestLimits(t *testing.T) {
 		if err := parsePool([]byte(`{"status":200,"response":[` + body + `{}]}`)).err(); err == nil || err.Error() != tooLarge().Error() {
 			t.Errorf("%.9q…: got %v", body, err)
 		}
+	}
+}
+
+func TestResponseMayReachTheLimits(t *testing.T) {
+	// The limits are checked first, so a frame that is no JSON from its first byte keeps this test fast.
+	values := "x{[" + strings.Repeat(",", maxValues-2)
+	expectMistake(t, parseMerge([]byte(values)).err(), Unreadable, "not JSON")
+	expectMistake(t, parseMerge([]byte(values+",")).err(), Unreadable, "larger than")
+
+	expectMistake(t, parseMerge(make([]byte, maxResponseBytes)).err(), Unreadable, "not JSON")
+}
+
+func TestSyntaxErrorIsQuoted(t *testing.T) {
+	err := parsePool([]byte(`{'status': 200}`)).err()
+
+	m := expectMistake(t, err, Unreadable, `invalid character '\'' looking for beginning of object key string`)
+	if !strings.Contains(m.Hint.String(), "json.dumps") {
+		t.Errorf("got the hint %q", m.Hint)
+	}
+}
+
+func TestStatusIsAPositiveInteger(t *testing.T) {
+	for value, want := range map[string]struct {
+		status int
+		causes string
+	}{
+		`202`:        {202, ""},
+		`202.0`:      {202, ""},
+		`"202"`:      {202, "type of the status"},
+		`"400"`:      {400, "type of the status, error status"},
+		`2147483647`: {2147483647, "error status"},
+		`2147483648`: {0, "type of the status"},
+		`0`:          {0, "type of the status"},
+		`-202`:       {0, "type of the status"},
+		`"-202"`:     {0, "type of the status"},
+		`202.5`:      {0, "type of the status"},
+		`"Accepted"`: {0, "type of the status"},
+	} {
+		if r := parseMerge([]byte(`{"status":` + value + `}`)); r.status != want.status || causes(r) != want.causes {
+			t.Errorf("%s: got %d with %q, want %+v", value, r.status, causes(r), want)
+		}
+	}
+}
+
+func TestListIsFoundOrExplained(t *testing.T) {
+	for frame, want := range map[string]struct {
+		blocks int
+		causes string
+	}{
+		`{"status":200,"response":{"blocks":[]}}`:                    {0, ""},
+		`{"status":200,"blocks":[],"response":{"blocks":[[],[]]}}`:   {2, "misplaced list"},
+		`{"status":200,"response":{"blocks":[{"items":[]}],"a":[]}}`: {1, ""},
+		`{"status":"200","response":{"blocks":[{},{},[]]}}`:          {3, "type of the status, null for a list, misplaced list"},
+		`{"status":200,"response":{"blocks":null}}`:                  {0, "null for a list"},
+		`{"status":200}`: {0, "null for a list"},
+		`{"status":200,"response":{"a":[[]],"b":[[]]}}`: {0, "null for a list"},
+		`{"status":200,"response":{"blocks":7}}`:        {0, "malformed"},
+		`{"status":200,"response":7}`:                   {0, "malformed"},
+		`{"status":500,"response":7}`:                   {0, "error status"},
+		`{"event":"block"}`:                             {0, "type of the status, null for a list, unreadable"},
+	} {
+		if r := parseBlocks([]byte(frame)); len(r.page.Blocks) != want.blocks || causes(r) != want.causes {
+			t.Errorf("%s: got %d blocks with %q, want %+v", frame, len(r.page.Blocks), causes(r), want)
+		}
+	}
+}
+
+// causes lists those of the slips, and then that of the failure.
+func causes(r *response) string {
+	var list []string
+	for _, m := range append(r.slips, r.failure) {
+		if m != nil {
+			list = append(list, string(m.Cause))
+		}
+	}
+	return strings.Join(list, ", ")
+}
+
+func TestNextMarksAPageIfItIsAPosition(t *testing.T) {
+	const block = `{"items":[]}`
+
+	for _, test := range []struct {
+		blocks, next string
+		isPaged      bool
+		want         int
+	}{
+		{"", "0", true, 0},
+		{block, "1", true, 1},
+		{block, "9", true, 9},
+		{block, "0", false, 0},
+		{block, "1.5", false, 0},
+		{"", "null", false, 0},
+	} {
+		frame := `{"status":200,"response":{"blocks":[` + test.blocks + `],"next":` + test.next + `}}`
+
+		if page := parseBlocks([]byte(frame)).page; page.IsPaged != test.isPaged || page.Next != test.want {
+			t.Errorf("%s: got %+v", frame, page)
+		}
+	}
+}
+
+func TestOnlyAccountsIgnoreCase(t *testing.T) {
+	pool := parsePool([]byte(`{"status":200,"response":{"pool":[{"sender":"A","receiver":"B","prev_hash":"C"}]}}`)).pool
+
+	if want := (Item{"sender": "a", "receiver": "b", "prev_hash": "C"}); len(pool) != 1 || !maps.Equal(pool[0], want) {
+		t.Errorf("got %v, want %v", pool, want)
 	}
 }
 
