@@ -18,6 +18,9 @@ import (
 
 type object = map[string]any
 
+// baseLatency is how long a request takes, in addition to the latency of the student.
+const baseLatency = time.Millisecond
+
 // student is a solution of the lab that runs in virtual time. Each function is a step that a test can replace.
 type student struct {
 	span, interval time.Duration // interval 0: it builds at once
@@ -215,7 +218,7 @@ type socket struct {
 }
 
 func (c *socket) Send(message string) error {
-	time.Sleep(time.Millisecond + c.latency)
+	time.Sleep(baseLatency + c.latency)
 
 	c.mu.Lock()
 	defer c.mu.Unlock()

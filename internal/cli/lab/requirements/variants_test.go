@@ -128,10 +128,7 @@ var freedoms = []variant{
 			return regexp.MustCompile(`[-0-9a-f]{36}`).ReplaceAllStringFunc(r, strings.ToUpper)
 		})
 	}},
-	{name: "mines with an earlier record", change: func(s *student) {
-		earlierRecords(1)(s)
-		mineForASecond(s)
-	}},
+	{name: "mines with an earlier record", change: all(earlierRecords(1), miningFor(time.Second))},
 	{name: "reverses a block", change: taking(func(pool []object) (_, _ []object) {
 		slices.Reverse(pool)
 		return pool, nil
@@ -175,7 +172,7 @@ var freedoms = []variant{
 			return 202
 		}
 	}},
-	{name: "mines for a second", change: mineForASecond},
+	{name: "mines for a second", change: miningFor(time.Second)},
 	{name: "placeholder for the first hash", change: func(s *student) {
 		store := s.store
 		s.store = func(items []object) {
@@ -191,11 +188,6 @@ var freedoms = []variant{
 		correct := s.canPay
 		s.canPay = func(r object, earlier []object) bool { return r["sender"] != r["receiver"] && correct(r, earlier) }
 	}},
-}
-
-func mineForASecond(s *student) {
-	store := s.store
-	s.store = func(items []object) { s.later(time.Second, func() { store(items) }) }
 }
 
 func rejectOverdrafts(s *student) {
@@ -256,14 +248,8 @@ var formMistakes = []variant{
 }
 
 var poolMistakes = []variant{
-	{name: "forgets the record", unmet: pooled, blocked: "*",
-		change: func(s *student) { s.accept = func([]object) int { return 202 } }},
-	{name: "replaces the pool", unmet: pooled, blocked: "*", change: func(s *student) {
-		s.accept = func(records []object) int {
-			s.pool = records
-			return 202
-		}
-	}},
+	{name: "forgets the record", unmet: pooled, blocked: "*", change: forgetRecords},
+	{name: "replaces the pool", unmet: pooled, blocked: "*", change: replacePool},
 	{name: "pool per connection", unmet: pooled, change: func(s *student) { s.onConnect = func() { s.pool = []object{} } }},
 	{name: "swallows an equal record", unmet: pooled, change: func(s *student) {
 		s.accept = func(records []object) int {
@@ -278,16 +264,25 @@ var poolMistakes = []variant{
 	}},
 	{name: "a set of the merged records", unmet: batch, rule: spanOnly, change: compactMerges},
 	{name: "a set of the merged records", unmet: pack, rule: countOnly, change: compactMerges},
-	{name: "first record only", unmet: batch, blocked: trigger, change: func(s *student) {
-		s.accept = func(records []object) int {
-			s.pool = append(s.pool, records[0])
-			return 202
-		}
-	}},
+	{name: "first record only", unmet: batch, blocked: trigger, change: keepFirstRecord},
 	{name: "no time", unmet: fields, blocked: items, rule: countOnly,
 		change: func(s *student) { s.now = func() any { return nil } }},
 	{name: "constant time", unmet: fields, rule: countOnly, change: func(s *student) { s.now = func() any { return 1.0 } }},
 	{name: "empty string for null", unmet: fields, change: replacing("pool", `"prev_hash":null`, `"prev_hash":""`)},
+}
+
+func replacePool(s *student) {
+	s.accept = func(records []object) int {
+		s.pool = records
+		return 202
+	}
+}
+
+func keepFirstRecord(s *student) {
+	s.accept = func(records []object) int {
+		s.pool = append(s.pool, records[0])
+		return 202
+	}
 }
 
 func compactMerges(s *student) {
@@ -302,7 +297,7 @@ var ruleMistakes = []variant{
 		s.interval = 0
 		dueIf(func(*student) bool { return true })(s)
 	}},
-	{name: "no builder", unmet: build, blocked: "*", change: dueIf(func(*student) bool { return false })},
+	{name: "no builder", unmet: build, blocked: "*", change: noBuilder},
 	{name: "more than three", unmet: build, rule: countOnly, change: dueIf(func(s *student) bool { return len(s.pool) > 3 })},
 	{name: "two records", unmet: wait, blocked: "pack extra", rule: countOnly,
 		change: dueIf(func(s *student) bool { return len(s.pool) >= 2 })},
@@ -353,7 +348,7 @@ var ruleMistakes = []variant{
 var blockMistakes = []variant{
 	{name: "zeros cannot pay", unmet: mint, blocked: "*",
 		change: func(s *student) { s.canPay = func(object, []object) bool { return false } }},
-	{name: "no block", unmet: mint, blocked: "*", change: func(s *student) { s.store = func([]object) {} }},
+	{name: "no block", unmet: mint, blocked: "*", change: loseBlocks},
 	{name: "keeps the pool", unmet: emptied, blocked: "*",
 		change: taking(func(pool []object) (_, _ []object) { return pool, pool })},
 	{name: "leaves the newest", unmet: emptied, blocked: "*", change: taking(func(pool []object) (_, _ []object) {
