@@ -48,6 +48,18 @@ var mistakes = map[string]string{
 	`apply: {paused: true}`:                                      "paused",
 	`apply: {disruption: {allowDestructiveTests: true}}`:         "set it in the PosNetwork",
 
+	`apply: {hibernate: true}`:                         "hibernated",
+	`apply: {validators: [{stake: 1}]}`:                "validators[0] has no name",
+	`apply: {validators: [{name: bob, stake: -1}]}`:    "must not be negative",
+	`apply: {validators: [{name: bob, replicas: 0}]}`:  "from 1 to 100",
+	`apply: {validators: [{name: bob, replicas: 96}]}`: "",
+	`apply: {validators: [{name: bob, replicas: 97}]}`: "more than 100 nodes",
+	`apply: {staking: {}}`:                             "spec.staking is part of the genesis",
+	`apply: {protocolVersion: 2}`:                      "spec.protocolVersion is part of the genesis",
+	`apply: {faucet: {enabled: false}}`:                "spec.faucet.enabled is part of the genesis",
+
+	`until: "won.bob-1 > 0"`:          "",
+	`after: "won.eve > 0"`:            "no validator eve",
 	`always: "true || won.alcie < 1"`: "no validator alcie",
 	`until: "heights['bob-1'] > 1"`:   "no validator bob-1",
 	`until: "'eve' in missed"`:        "no validator eve",
@@ -69,6 +81,8 @@ var mistakes = map[string]string{
 	`wipe: [archive]`:                                       "prune old blocks",
 
 	`apply: {validators: [{name: bob, replicas: 2}]}, until: "won['bob-1'] > 0"`:    "",
+	`apply: {validators: [{name: bob, replicas: 2}]}, until: "won.bob-1 > 0"`:       "write won['bob-1']",
+	`apply: {validators: [{name: alice, stake: 60}]}, equivocate: [alice]`:          "60 of 130 stake",
 	`until: "won.eve > 0"}, {name: b, apply: {validators: [{name: eve, stake: 1}]}`: "no validator eve",
 	`apply: {validators: [{name: dave, stake: 40}]}}, {name: b, equivocate: [dave]`: "40 of 120 stake",
 	`apply: {validators: [{name: dave, stake: 1}]}, equivocate: [carol, dave]`:      "43 of 100 stake",
@@ -96,4 +110,47 @@ func FuzzSteps(f *testing.F) {
 			t.Errorf("the errors are %v and %v", first, second)
 		}
 	})
+}
+
+func TestMistakesInTheLargestEdit(t *testing.T) {
+	var added []string
+	for i := range 95 { // the network has five nodes
+		added = append(added, fmt.Sprintf("{name: new%d}", i))
+	}
+
+	if err := findMistake(t, "apply: {validators: ["+strings.Join(added, ", ")+"]}"); err != nil {
+		t.Errorf("100 nodes are rejected: %v", err)
+	}
+}
+
+func TestMistakesOnOneNodeWithoutAFaucet(t *testing.T) {
+	network := v1alpha1.PosNetworkSpec{Validators: []v1alpha1.Validator{{Name: "dave", Stake: 1}}}
+
+	for load, want := range map[string]string{"": "", "load: {rate: 1}\n": "the faucet of network quickstart is disabled"} {
+		err := newNetwork(t, load+"steps: [{name: a}]").compiled.CheckNetwork(&network)
+		if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("with %q, the error is %v, want %q", load, err, want)
+		}
+	}
+}
+
+func TestMistakesInAlwaysOfTheTest(t *testing.T) {
+	for always, want := range map[string]string{
+		"won.eve >= 0":   "",
+		"won.frank >= 0": "spec.always: network quickstart has no validator frank",
+		"burned == 0":    "spec.always: burned requires staking",
+	} {
+		n := newNetwork(t, `always: "`+always+`"`+"\nsteps: [{name: a, apply: {validators: [{name: eve, stake: 1}]}}]")
+		if err := n.compiled.CheckNetwork(&n.Spec); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: the error is %v, want %q", always, err, want)
+		}
+	}
+}
+
+// Only an edit that its step waits for is known to have changed the stakes.
+func TestMistakesUnderTheStakesBeforeAnEdit(t *testing.T) {
+	err := findMistake(t, `apply: {validators: [{name: dave, stake: 1}]}}, {name: b, until: "true"}, {name: c, equivocate: [carol, dave]`)
+	if !strings.Contains(fmt.Sprint(err), `step "c": unless an earlier step with apply and until changes the stakes`) {
+		t.Errorf("the error is %v", err)
+	}
 }
