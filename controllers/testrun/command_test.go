@@ -142,3 +142,129 @@ func TestExtendFirstStep(t *testing.T) {
 		t.Errorf("the steps took %v and %v", a.Duration, b.Duration)
 	}
 }
+
+func TestExtendFirstStepLeavesOtherSteps(t *testing.T) {
+	p := newPollFixture(t, "steps: [{name: a, for: 1s}, {name: b}]")
+	p.begin("b")
+	testrun.ExtendFirstStep(p.result)
+
+	ended := newPollFixture(t, `steps: [{name: a, for: 1s, until: "false"}]`)
+	ended.finish()
+	testrun.ExtendFirstStep(ended.result)
+
+	for _, s := range append(p.result.Steps, ended.result.Steps...) {
+		if s.Extension.Duration != 0 {
+			t.Errorf("step %s is extended by %v", s.Name, s.Extension)
+		}
+	}
+}
+
+// commandExited returns a test whose command has exited at height 1, during the final check.
+func commandExited(t *testing.T, always string) *pollFixture {
+	t.Helper()
+
+	p := newPollFixture(t, `always: "`+always+`"`+"\nsteps: [{name: a, for: 1s}]")
+	state := testrun.CommandRunning
+	observe := p.observe
+	p.observe = func(n *network, o *testrun.Observation) {
+		o.Command = state
+		observe(n, o)
+	}
+
+	p.begin("final check")
+	if testrun.HasRecovered(p.result) {
+		t.Error("the network has recovered before the final check")
+	}
+
+	p.addBlocks(1)
+	p.poll(pollInterval)
+	p.want("Running: the final check waits for the command")
+	if !testrun.HasRecovered(p.result) || testrun.HasAwaitedCommand(p.result) {
+		t.Errorf("while the command runs, the checks are %v", p.summary())
+	}
+
+	state = testrun.CommandExited
+	p.poll(pollInterval)
+	p.want("Running: block 2 is due")
+
+	return p
+}
+
+func TestCommandSettlesWhenNoPoolHasItsRecords(t *testing.T) {
+	const open, settled = "/settlement Unknown", "/settlement Held: the command has exited, and no pool has an earlier record"
+
+	for name, tt := range map[string]struct {
+		arrival time.Duration // of a record, after the exit
+		isOld   bool          // the node does not report that time
+		blocks  int           // after the exit
+		want    string
+	}{
+		"a record from the exit":      {0, false, 3, open},
+		"a later record":              {time.Millisecond, false, 1, settled},
+		"an old node, after 2 blocks": {0, true, 2, open},
+		"an old node, after 3 blocks": {0, true, 3, settled},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := commandExited(t, "true")
+			p.change = recordInPool(message.Timestamp(types.TimeOf(p.now.Add(tt.arrival))))
+			if tt.isOld {
+				p.change = recordInPool(0)
+			}
+
+			p.addBlocks(tt.blocks)
+			p.poll(pollInterval)
+			p.want(tt.want, "Running")
+		})
+	}
+
+	p := commandExited(t, "true")
+	p.finish()
+	p.want("Passed", settled)
+	if !testrun.HasAwaitedCommand(p.result) {
+		t.Error("a test that has passed has not awaited its command")
+	}
+}
+
+func TestCommandRecordsGetAMinute(t *testing.T) {
+	const stuck = "1m0s after the exit of the command, the pool of alice still has earlier records"
+
+	for always, want := range map[string]string{
+		"true":                     "/settlement Held: " + stuck + ", but spec.always reads no tokens",
+		"true || balance.dev0 > 0": "Error: .*" + stuck + ", so spec.always has not seen their effect",
+	} {
+		p := commandExited(t, always)
+		p.change = recordInPool(message.Timestamp(types.TimeOf(start)))
+		p.addBlocks(1)
+
+		p.wantChangeAfter(p.now.Add(time.Minute-time.Millisecond), "Running: the final check waits for the command", want)
+	}
+}
+
+func TestCommandFailureIsComparedWithTheViolation(t *testing.T) {
+	const failed = "the command failed with exit code 7, "
+
+	// The step has a block after one second, and the test ends after five.
+	for name, tt := range map[string]struct {
+		fields string
+		exit   time.Duration
+		want   string // precedes the cause
+	}{
+		"before the violation":   {`always: "height == 0"`, 750 * time.Millisecond, failed + "250ms earlier; "},
+		"at its time":            {`always: "height == 0"`, time.Second, ""},
+		"before it is noticed":   {`always: "height == 0", stop: [dave]`, 2 * time.Second, ""},
+		"before an open check":   {`after: "fair", for: 5s`, 2 * time.Second, failed + "3s earlier; "},
+		"the test has not ended": {"for: 1m", 2 * time.Second, ""},
+	} {
+		p := newPollFixture(t, "steps: [{name: a, "+tt.fields+"}]")
+		p.begin("a")
+		exit := p.now.Add(tt.exit)
+		p.addBlock(time.Second, testrun.Block{})
+		p.poll(5 * time.Second)
+
+		want := tt.want + p.result.Cause
+		testrun.AddCommandFailure(p.result, exit, 7)
+		if p.result.Cause != want {
+			t.Errorf("%s: the cause is %q, want %q", name, p.result.Cause, want)
+		}
+	}
+}
