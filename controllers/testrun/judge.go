@@ -22,11 +22,15 @@ type judge struct {
 	wasDue      bool    // until counted at the previous observation, and therefore at all moments since
 	passed      outcome // the step has passed at an earlier moment
 	overall     result  // the newest value of spec.always with all variables
+
+	decidedAt time.Duration // the duration of the step at its last decision
 }
 
 // replay returns the first outcome of the current step; zero: it continues. The history ends at a failure.
 func (j *judge) replay(changes []change) outcome {
 	j.isReplaying = true
+	j.decidedAt = j.span.Duration.Duration
+
 	if j.span.StartTime != nil && j.span.Duration.Duration == 0 { // until can be true from the start
 		j.advance(j.span.StartTime.Time)
 		if o := j.visit(); o.verdict != "" {
@@ -100,7 +104,7 @@ func (j *judge) watchesPause() bool {
 func (j *judge) reach(t time.Time) outcome {
 	if j.lasts() && j.span.StartTime != nil {
 		deadline := j.span.StartTime.Add(j.limit())
-		if j.span.Duration.Duration < j.limit() && deadline.Before(t) {
+		if j.decidedAt < j.limit() && deadline.Before(t) {
 			j.advance(deadline)
 			if o := j.decide(); o.verdict != "" {
 				return o
@@ -145,6 +149,8 @@ func (j *judge) visit() outcome {
 // decide evaluates the expressions with the values of the observation too, and ends the step if all its checks held.
 // It returns only a failure, because the history continues after a step that has passed.
 func (j *judge) decide() outcome {
+	j.decidedAt = j.span.Duration.Duration
+
 	var o outcome
 	if j.overall, o = j.evaluateOverall(true); j.overall.err != nil {
 		return j.giveUpOn(j.check("", checkAlways), j.overall)

@@ -32,6 +32,11 @@ func TestJudgeEvaluatesAStepBetweenObservations(t *testing.T) {
 		`until: "1 / won.bob == 1"`:            continues,
 		`until: "height >= 2", always: "fair"`: continues,
 
+		// A block at the time limit belongs to the step, and the next one does not.
+		`until: "height == 4", for: 6s`: "a/until Held: true after 6s",
+		`until: "height == 5", for: 6s`: `Failed: step "a": until "height == 5" did not become true within 6s: at height 4`,
+		`always: "height < 5", for: 6s`: "a/always Held: never false in 6s",
+
 		`always: "height < 4"`:            `Failed: step "a": always "height < 4" is false at height 4: height = 4`,
 		`always: "height < 4", for: 5s`:   "a/always Held: never false in 5s; at the end, height = 3",
 		`always: "height < 6", for: 8s`:   "a/always Held: never false in 8s",
