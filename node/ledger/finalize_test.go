@@ -145,3 +145,52 @@ func TestNewRejectsInvalidGenesis(t *testing.T) {
 	_, err = New(g)
 	wantError(t, err, "genesis: validators: 0 validators: a network must have 1 to 100")
 }
+
+func TestRewardCanReachTheMaximumSupply(t *testing.T) {
+	g := newGenesis()
+	g.Params.BlockReward = types.MaxAmount - 50
+	s := newTestState(t, g)
+	commitBlock(t, s)
+
+	if s.Minted() != types.MaxAmount {
+		t.Errorf("the supply is %d, want the maximum", s.Minted())
+	}
+}
+
+func TestDeltaHasTheAccountsBeforeItsBlock(t *testing.T) {
+	exec := newTestState(t, newGenesis()).NewExecution(1, 5, key(alice), key(alice))
+	wantError(t, exec.Apply(pay(keyed(carol), keyed(dave), 5, 0)), "")
+	d, err := exec.Finalize(output(1))
+	if err != nil || d.Height() != 1 {
+		t.Fatalf("got %+v, %v, want a delta of height 1", d, err)
+	}
+
+	if got, ok := d.AccountBefore(keyed(carol)); !ok || got != (AccountState{Balance: 20}) {
+		t.Errorf("the sender had %+v (%v), want 20 tokens and nonce 0", got, ok)
+	}
+	if _, ok := d.AccountBefore(open(carol)); ok {
+		t.Error("the delta has an account that the block did not access")
+	}
+}
+
+func TestCommitWritesOnlyWhatHasChanged(t *testing.T) {
+	s := newTestState(t, newGenesis())
+	changes := commitBlock(t, s,
+		pay(open(carol), open(dave), 30, 0), pay(open(dave), keyed(dave), 30, 0), // the first becomes empty, the second stays so
+		entry(eve, alice, 10, 70, 0), leave(eve, 1), entry(frank, alice, 10, 70, 0))
+
+	written := entriesByKey(changes)
+	if _, ok := written["a\x02"+string(open(dave).Bytes())]; ok {
+		t.Error("an unchanged account is written")
+	}
+	if _, ok := written["g"+string(keyed(eve).Bytes())]; ok {
+		t.Error("a guest that entered and left in one block is written")
+	}
+
+	if got := s.Account(keyed(dave)).Balance; got != 30 {
+		t.Errorf("the last receiver has %d, want 30", got)
+	}
+	if got := s.Guests(); len(got) != 1 || got[0].Session != key(frank) {
+		t.Errorf("the guests are %+v, want the one that stays", got)
+	}
+}

@@ -194,3 +194,41 @@ func TestStoredHeight(t *testing.T) {
 		}
 	}
 }
+
+func TestStoredDigestNeedsNoValidState(t *testing.T) {
+	_, s := newPopulatedState(t)
+	entries := append([]Change{{Key: []byte("x"), Value: []byte{1}}, {Key: []byte("mx"), Value: []byte{1}}}, s.Entries()...)
+
+	height, digest, err := StoredDigest(iterateEntries(entries))
+	if want := referenceRoot(entriesByKey(entries)); err != nil || height != s.Height() || digest != want {
+		t.Errorf("got height %d with digest %s, want %d with %s: %v", height, digest, s.Height(), want, err)
+	}
+
+	_, _, err = StoredDigest(iterateEntries(nil))
+	wantError(t, err, "ledger: the stored state is corrupt: it has no height")
+
+	meta := entries[slices.IndexFunc(entries, func(c Change) bool { return string(c.Key) == "m" })]
+	_, _, err = StoredDigest(iterateEntries([]Change{meta, meta}))
+	wantError(t, err, "it has a duplicate entry")
+}
+
+func TestLoadRejectsKeysThatTheNetworkCannotHave(t *testing.T) {
+	id := string(make([]byte, 32))
+
+	for name, c := range map[string]struct {
+		genesis *genesis.Genesis
+		key     string
+	}{
+		"metadata with a longer key":     {newGenesis(), "mx"},
+		"an id without its time":         {newGenesis(), "o" + id},
+		"an id with a time in version 0": {newVersion0Genesis(t), "o12345678" + id},
+		"a pool without staking":         {newGenesis(), "sv" + id},
+		"a validator set without a name": {newGenesis(), "v"},
+		"a guest with a short key":       {newGenesis(), "g" + id[1:]},
+	} {
+		_, err := Load(c.genesis, iterateEntries([]Change{{Key: []byte(c.key), Value: []byte{1}}}))
+		if err == nil || !strings.Contains(err.Error(), "unknown key") {
+			t.Errorf("%s: the error is %v", name, err)
+		}
+	}
+}

@@ -1,10 +1,13 @@
 package ledger
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -56,5 +59,46 @@ func TestDataWithoutAmountCreatesNoReceiver(t *testing.T) {
 	}
 	if got := s.Account(keyed(carol)); got != (AccountState{Balance: 20, Nonce: 1}) {
 		t.Errorf("the sender is %+v", got)
+	}
+}
+
+// newVersion0Genesis returns newGenesis as a file of protocol version 0, which has no limit for unsigned records.
+func newVersion0Genesis(t *testing.T) *genesis.Genesis {
+	t.Helper()
+
+	file, err := json.Marshal(newGenesis())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	g, err := genesis.Parse(bytes.Replace(file, []byte(`,"maxUnsignedPerSecond":100`), nil, 1))
+	if err != nil || g.Version() != 0 {
+		t.Fatalf("no genesis of version 0: %v", err)
+	}
+	return g
+}
+
+func TestVersion0KeepsUnsignedRecordsForever(t *testing.T) {
+	const year = 365 * 86400 * second
+	g := newVersion0Genesis(t)
+	s := newTestState(t, g)
+
+	old := mint(keyed(dave), 1, 5)
+	commitBlockAt(t, s, year, old, mint(keyed(dave), 1, 2*year))
+	commitBlockAt(t, s, 3*year)
+
+	loaded := reloadState(t, g, s.Entries())
+	if loaded.Digest() != s.Digest() {
+		t.Errorf("the loaded state has digest %s, want %s", loaded.Digest(), s.Digest())
+	}
+	wantError(t, loaded.CheckRecord(old.Record(), 3*year),
+		"t is 0.000000005: the same record was already accepted, send a copy with a different t")
+}
+
+func TestVersion0AcceptsAnyKey(t *testing.T) {
+	for _, bad := range invalidKeys {
+		commitBlock(t, newTestState(t, newVersion0Genesis(t)),
+			pay(keyed(carol), types.KeyedAccount(bad), 1, 0),
+			assumeVerified(types.Record{Type: types.StakeChange, Validator: bad, VRFKey: vrfKey(7), Name: "mallory", Stake: 1}))
 	}
 }

@@ -175,6 +175,55 @@ func TestChunkIndexOfEmptyState(t *testing.T) {
 	}
 }
 
+// An entry takes 8 bytes for its lengths, in addition to its key and its value.
+func TestChunkIsSplitOnlyAboveItsLimit(t *testing.T) {
+	const half = MaxChunkBytes / 2
+
+	for name, c := range map[string]struct {
+		sizes  []int
+		chunks int
+	}{
+		"at the limit":     {[]int{half, half}, 1},
+		"one byte more":    {[]int{half, half + 1}, 2},
+		"one larger entry": {[]int{MaxChunkBytes + 1}, 1},
+	} {
+		var entries []Change
+		total := 0
+		for i, size := range c.sizes {
+			entries = append(entries, Change{Key: []byte{byte(i)}, Value: make([]byte, size-8-1)})
+			total += size
+		}
+
+		index, err := NewChunkIndex(iterateEntries(entries))
+		if err != nil || index.Chunks() != c.chunks || index.TotalBytes != total {
+			t.Fatalf("%s: got %+v, %v, want %d bytes in %d chunks", name, index, err, total, c.chunks)
+		}
+		manifest, err := DecodeSnapshotManifest(index.Manifest)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for i, chunk := range groupByChunk(index, entries) {
+			wantError(t, manifest.CheckChunk(i, chunk), "")
+			wantError(t, manifest.CheckChunk(i, append(chunk, chunk[0])), fmt.Sprintf("chunk %d of the state has a duplicate entry", i))
+		}
+	}
+}
+
+func TestManifestCanHaveExactlyMaxChunks(t *testing.T) {
+	chunk := append([]byte{manifestChunk}, make([]byte, 32)...)
+	full := chunk
+	for bit := byte(14); bit > 0; bit-- {
+		full = slices.Concat([]byte{manifestInner, bit}, full, full)
+	}
+
+	if m, err := DecodeSnapshotManifest(full); err != nil || m.Chunks() != MaxChunks {
+		t.Errorf("a manifest of %d chunks: %v", MaxChunks, err)
+	}
+	_, err := DecodeSnapshotManifest(slices.Concat([]byte{manifestInner, 0}, full, chunk))
+	wantError(t, err, "the snapshot manifest has more than 16384 chunks")
+}
+
 // BenchmarkChunkIndex indexes a state of a million accounts.
 func BenchmarkChunkIndex(b *testing.B) {
 	entries := make([]Change, 1_000_000)
