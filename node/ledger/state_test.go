@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,5 +31,19 @@ func TestCheckSupplyIncludesStakedTokens(t *testing.T) {
 	const want = "200 tokens were created, but 51 are in balances, 150 bonded"
 	if err := s.CheckSupply(); err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("the error is %v, want %q", err, want)
+	}
+}
+
+func TestEntriesOfALargeState(t *testing.T) {
+	const count = 1000 // several arenas of a changeBuffer
+	g := newGenesis()
+	g.Accounts = nil
+	for i := range count {
+		g.Accounts = append(g.Accounts, genesis.Account{Account: open(i), Balance: uint64(i + 1)})
+	}
+
+	loaded := reloadState(t, g, newTestState(t, g).Entries())
+	if got := loaded.Accounts(); !slices.Equal(got, g.Accounts) {
+		t.Errorf("the %d loaded accounts differ from the %d of the genesis", len(got), count)
 	}
 }
