@@ -25,14 +25,51 @@ type chain struct {
 }
 
 func newChain(rate int, faucetMax uint64) *chain {
-	c := &chain{
-		Generator: New(Options{Rate: rate, Nodes: 4, FaucetMax: faucetMax}),
-		now:       time.Unix(1000, 0), nonces: map[types.Account]uint64{},
-	}
+	return newFundedChain(Options{Rate: rate, Nodes: 4, FaucetMax: faucetMax})
+}
+
+func newUnfundedChain(o Options) *chain {
+	return &chain{Generator: New(o), now: time.Unix(1000, 0), nonces: map[types.Account]uint64{}}
+}
+
+// newFundedChain returns a chain at the time at which the first transfer is due.
+func newFundedChain(o Options) *chain {
+	c := newUnfundedChain(o)
 	c.run(tick, always(Accepted))
 	c.block()
 
 	return c
+}
+
+// after advances the time, and returns the next request.
+func (c *chain) after(d time.Duration) *Request {
+	c.now = c.now.Add(d)
+	return c.Next(c.now)
+}
+
+// await returns the next request, and how long it took.
+func (c *chain) await(t *testing.T) (*Request, time.Duration) {
+	t.Helper()
+
+	start := c.now
+	for r := c.after(0); c.now.Sub(start) < time.Minute; r = c.after(time.Millisecond) {
+		if r != nil {
+			return r, c.now.Sub(start)
+		}
+	}
+
+	t.Fatal("the generator sends nothing")
+	return nil, 0
+}
+
+// respond finishes a request.
+func (c *chain) respond(r *Request, result Result) {
+	err := errors.New("refused")
+	if result == Accepted {
+		c.pool = append(c.pool, r.Records...)
+		err = nil
+	}
+	c.Finish(r, result, err, c.now)
 }
 
 func always(r Result) func() Result { return func() Result { return r } }
@@ -41,13 +78,7 @@ func (c *chain) run(d time.Duration, respond func() Result) {
 	for range d / tick {
 		c.now = c.now.Add(tick)
 		for r := c.Next(c.now); r != nil; r = c.Next(c.now) {
-			result := respond()
-			err := errors.New("refused")
-			if result == Accepted {
-				c.pool = append(c.pool, r.Records...)
-				err = nil
-			}
-			c.Finish(r, result, err, c.now)
+			c.respond(r, respond())
 		}
 	}
 }
@@ -202,6 +233,127 @@ func TestViolations(t *testing.T) {
 
 		if got := c.observe(t, false).Error; !strings.Contains(got, want) {
 			t.Errorf("the error is %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTransfersAreDueAtTheRate(t *testing.T) {
+	c := newChain(10, tokens)
+
+	nodes := map[int]bool{}
+	for i, want := range []time.Duration{0, tick, tick, tick} {
+		r, waited := c.await(t)
+		if waited != want || len(r.Records) != 1 {
+			t.Fatalf("request %d has %d records after %v, want 1 after %v", i, len(r.Records), waited, want)
+		}
+		if got := c.NextDue(c.now).Sub(c.now); got != tick {
+			t.Errorf("after request %d, the next one is due in %v, want %v", i, got, tick)
+		}
+
+		nodes[r.Node] = true
+		c.respond(r, Accepted)
+	}
+
+	if len(nodes) != 4 {
+		t.Errorf("the requests went to %v, want each of 4 nodes", nodes)
+	}
+}
+
+func TestSenderHasOneOpenRequest(t *testing.T) {
+	c := newChain(10, tokens)
+	var open []*Request
+	for range 4 {
+		r, _ := c.await(t)
+		open = append(open, r)
+	}
+
+	if r := c.after(3 * tick); r != nil {
+		t.Fatalf("sender %d sends before its response", r.Sender)
+	}
+
+	c.respond(open[2], Accepted)
+	if r := c.after(0); r == nil || r.Sender != open[2].Sender || len(r.Records) != 3 {
+		t.Errorf("got %+v, want the 3 due transfers from sender %d", r, open[2].Sender)
+	}
+}
+
+func TestBusySendersDoNotDelayRetries(t *testing.T) {
+	c := newChain(10, tokens)
+	open := map[int]*Request{}
+	for range 4 {
+		r, _ := c.await(t)
+		open[r.Sender] = r
+	}
+
+	c.respond(open[3], Overloaded)
+	if r, waited := c.await(t); waited != minBackoff || !slices.Equal(r.Records, open[3].Records) {
+		t.Errorf("got %+v after %v, want the rejected transfer after %v", r, waited, minBackoff)
+	}
+}
+
+// With more nodes than pairs of accounts, an account would otherwise pay itself.
+func TestTokensStayWithTheirSender(t *testing.T) {
+	c := newFundedChain(Options{Rate: accounts, Nodes: 40, FaucetMax: tokens})
+
+	senderOf := map[types.Account]int{}
+	for range accounts {
+		r, _ := c.await(t)
+		senderOf[r.Records[0].Sender] = r.Sender
+		c.respond(r, Accepted)
+	}
+
+	if len(senderOf) != accounts {
+		t.Fatalf("%d accounts have paid, want all %d", len(senderOf), accounts)
+	}
+	for _, r := range c.pool {
+		if r.Amount != 1 || r.Receiver == r.Sender || senderOf[r.Receiver] != senderOf[r.Sender] {
+			t.Errorf("%+v does not pay one token to another account of its sender", r)
+		}
+	}
+}
+
+func TestOnlyAccountsWithTokensPay(t *testing.T) {
+	c := newFundedChain(Options{Rate: 1000, Nodes: 1, FaucetMax: 2})
+	c.run(2*tick, always(Accepted))
+	if len(c.pool) != 2*accounts {
+		t.Fatalf("%d transfers were sent, want one for each of %d tokens", len(c.pool), 2*accounts)
+	}
+
+	first := c.pool[0]
+	c.pool = slices.DeleteFunc(c.pool, func(r *types.Record) bool { return r.Sender != first.Sender })
+	c.block()
+
+	r, _ := c.await(t)
+	if len(r.Records) != 2 || r.Records[0].Sender != first.Receiver || r.Records[1].Sender != first.Receiver {
+		t.Errorf("got %+v, want two transfers of the account that has received two tokens", r.Records)
+	}
+}
+
+// Signing so many transfers would take seconds, so this test sets their number.
+func TestLimitsOfNewTransfers(t *testing.T) {
+	const committed = 300
+
+	for name, tt := range map[string]struct {
+		rate, inFlight int
+		idle           time.Duration
+		want           int
+	}{
+		"a low rate can have 1000 in flight":       {rate: 10, inFlight: 990, want: 10},
+		"a higher rate can have those of 10 s":     {rate: 500, inFlight: 4990, want: 10},
+		"no rate can have more than 20000":         {rate: 5000, inFlight: 19_990, want: 10},
+		"a request has at most 1000":               {rate: 5000, want: 1000},
+		"none is sent at the limit":                {rate: 10, inFlight: 1000, idle: time.Second - 1},
+		"one is sent after a second at the limit":  {rate: 10, inFlight: 1000, idle: time.Second, want: 1},
+		"a second without progress lowers no room": {rate: 10, inFlight: 990, idle: time.Second, want: 10},
+	} {
+		c := newChain(tt.rate, tokens)
+		c.now = c.now.Add(time.Hour)
+		c.committed = committed
+		c.sent = int64(committed + tt.inFlight)
+		c.lastProgress = c.now.Add(-tt.idle)
+
+		if got := c.sendable(c.now); got != tt.want {
+			t.Errorf("%s: got %d, want %d", name, got, tt.want)
 		}
 	}
 }

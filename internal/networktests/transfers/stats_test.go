@@ -1,0 +1,123 @@
+package transfers
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/testrun"
+)
+
+func TestTotalsCountEachTransferOnce(t *testing.T) {
+	c := newFundedChain(Options{Rate: 10, Nodes: 1, FaucetMax: tokens})
+	c.respond(c.after(2*tick), Overloaded)
+	c.respondToEach(t, Unreachable, Invalid)
+	c.respond(c.after(tick), Accepted)
+	c.OnBlock(2, c.pool[:2], c.now)
+
+	load := c.observe(t, false)
+	if s := load.Totals; s.Due != 4 || s.Sent != 3 || s.Rejected != 3 || s.Committed != 2 {
+		t.Errorf("got %+v, want 4 due, 3 sent, 3 rejected for overload, and 2 committed", s)
+	}
+	if s := load.Status; s.Sent != 3 || s.Rejected != 3 || s.Committed != 2 {
+		t.Errorf("the interval has %+v, want the same numbers as the totals", s)
+	}
+}
+
+func TestNewIntervalResetsTheStatusButNotTheTotals(t *testing.T) {
+	c := newChain(10, tokens)
+	c.run(time.Second, always(Accepted))
+	c.block()
+
+	// The eleven transfers have waited from 0 to 1 s. The histogram has two significant digits.
+	s := c.observe(t, false).Status
+	if s.P50.Round(10*time.Millisecond) != 500*time.Millisecond || s.P99.Round(10*time.Millisecond) != time.Second {
+		t.Errorf("the percentiles are %v and %v, want 500ms and 1s", s.P50, s.P99)
+	}
+
+	load, err := c.Observe(1, false, c.now)
+	if err != nil || load.Interval != 1 || load.Status != (v1alpha1.TestLoadStatus{}) || load.Totals.Committed != 11 {
+		t.Fatalf("the new interval begins with %+v, %v", load, err)
+	}
+
+	c.run(tick, always(Accepted))
+	c.now = c.now.Add(time.Hour)
+	c.block()
+	load, err = c.Observe(1, false, c.now)
+	if err != nil || load.Status.Committed != 1 || load.Status.P50.Round(time.Minute) != 10*time.Minute {
+		t.Errorf("got %+v, %v, want one commit with the longest latency of 10 minutes", load, err)
+	}
+}
+
+func TestStopWaitsOnlyForTransfersThatWereSentBefore(t *testing.T) {
+	c := newFundedChain(Options{Rate: 10, Nodes: 1, FaucetMax: tokens})
+	if c.observe(t, false).Done {
+		t.Error("the load is done without a stop")
+	}
+
+	c.run(tick, always(Accepted))
+	c.observe(t, true)
+	c.observe(t, false) // does not revert the stop
+	c.run(time.Second, always(Accepted))
+
+	for i, pending := range []int{2, 1, 0} {
+		if load := c.observe(t, true); load.Pending != pending || load.Done != (pending == 0) {
+			t.Errorf("after %d commits, got %+v, want %d pending", i, load, pending)
+		}
+		c.OnBlock(uint64(2+i), c.pool[i:i+1], c.now)
+	}
+}
+
+func TestWaitingTransfersAgeFromTheirDueTime(t *testing.T) {
+	c := newChain(10, tokens)
+	c.run(time.Second, always(Accepted))
+	c.now = c.now.Add(time.Second)
+
+	var want testrun.Histogram
+	for i := range time.Duration(21) { // 11 were sent
+		want.Add(i*tick, 1)
+	}
+	if got := c.observe(t, false).Totals.Waiting; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestGroupsOfWaitingTransfersDifferByOnePercentInAge(t *testing.T) {
+	for number, want := range map[int64]int64{0: 100, 9000: 10, 9800: 2, 9801: 1, 9999: 1} {
+		if got := groupSize(number, 10_000); got != want {
+			t.Errorf("the group from transfer %d of 10000 has %d, want %d", number, got, want)
+		}
+	}
+}
+
+func TestBlocksListTheRunningTotal(t *testing.T) {
+	c := newFundedChain(Options{Rate: 10, Nodes: 1, FaucetMax: tokens})
+	c.run(time.Second, always(Accepted))
+	c.OnBlock(2, c.pool[:2], c.now)
+	c.OnBlock(3, nil, c.now)
+	c.OnBlock(4, c.pool[2:5], c.now)
+
+	want := []testrun.LoadBlock{{Height: 2, Committed: 2}, {Height: 4, Committed: 5}}
+	earlier := c.observe(t, false).Totals
+	if !slices.Equal(earlier.Blocks, want) {
+		t.Errorf("got %v, want %v", earlier.Blocks, want)
+	}
+
+	c.OnBlock(5, c.pool[5:], c.now)
+	if got := atLeast(earlier.Latency, 0); got != 5 {
+		t.Errorf("a later block has changed an observation, which now has %d latencies", got)
+	}
+}
+
+func TestOnlyTheNewestBlocksAreListed(t *testing.T) {
+	s := newStats("", 1, time.Time{})
+	for height := range int64(maxBlocks + 2) {
+		s.addCommitted(height+1, time.Second)
+	}
+
+	blocks := s.totalsWithUnsent(time.Time{}).Blocks
+	if want := (testrun.LoadBlock{Height: 3, Committed: 3}); len(blocks) != maxBlocks || blocks[0] != want {
+		t.Errorf("got %d blocks from %+v on, want %d from %+v on", len(blocks), blocks[0], maxBlocks, want)
+	}
+}
