@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/simulation"
@@ -39,6 +41,46 @@ func load(t *testing.T, steps string) simulation.Options {
 	}
 
 	return simulation.Options{Network: objects.Networks[0], Test: objects.Tests[0], Seed: 1}
+}
+
+// parse returns the object with these fields in YAML, without defaults.
+func parse[T any](t *testing.T, fields string) *T {
+	t.Helper()
+
+	object := new(T)
+	if err := yaml.UnmarshalStrict([]byte("{"+fields+"}"), object); err != nil {
+		t.Fatal(err)
+	}
+	return object
+}
+
+func parseSpec(t *testing.T, fields string) *v1alpha1.PosTestSpec {
+	t.Helper()
+	return parse[v1alpha1.PosTestSpec](t, fields)
+}
+
+func wantSpec(t *testing.T, got *v1alpha1.PosTestSpec, fields string) {
+	t.Helper()
+
+	if text, want := toYAML(t, got), toYAML(t, parseSpec(t, fields)); text != want {
+		t.Errorf("got\n%swant\n%s", text, want)
+	}
+}
+
+func toYAML(t *testing.T, object any) string {
+	t.Helper()
+
+	text, err := yaml.Marshal(object)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// threeValidators returns those of files: alice and bob are a quorum, and carol completes none.
+func threeValidators(t *testing.T) *v1alpha1.PosNetworkSpec {
+	t.Helper()
+	return parse[v1alpha1.PosNetworkSpec](t, "validators: [{name: alice, stake: 50}, {name: bob, stake: 40}, {name: carol, stake: 10}]")
 }
 
 func fail(t *testing.T, steps string) simulation.Options {
@@ -87,6 +129,18 @@ func TestShrink(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Without always, the test fails because of after. That is another failure.
+func TestShrinkTriesEachReductionOnce(t *testing.T) {
+	o := fail(t, "[{name: a, after: lag < 0, for: 1s}]\n  always: height < 0")
+
+	attempts := 0
+	got, err := Shrink(t.Context(), o, func(*v1alpha1.PosTest) { attempts++ })
+	if err != nil || attempts != 3 {
+		t.Errorf("got %d attempts, want one without always, one without after, and one without both: %v", attempts, err)
+	}
+	wantSpec(t, &got.Spec, "network: net, always: height < 0, steps: [{name: a, for: 1s}]")
 }
 
 func TestFailuresOfOneExpression(t *testing.T) {
