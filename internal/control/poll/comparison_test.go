@@ -30,11 +30,27 @@ func TestCompareResponses(t *testing.T) {
 		`{"x":2} {"x":1} {"x":1}`:               "a contradicts b, c about height 0: x is 2 instead of 1",
 		`{"x":1} {"x":1} {"x":2}`:               "c contradicts a, b about height 0: x is 2 instead of 1",
 		`{"list":[{"x":1}]} {"list":[{"x":2}]}`: "a contradicts b about height 0: list[0].x is 1 instead of 2",
+		`{"x":1} {"x":2} {"x":3}`:               "a contradicts b about height 0: x is 1 instead of 2",
+		`{"a":1,"status":1} {"a":2,"status":2}`: "a contradicts b about height 0: status is 1 instead of 2",
 		`{"list":[]} {"list":[1]}`:              "a contradicts b about height 0: list is a list of 0 instead of 1",
 		`"missing" {}`:                          `a contradicts b about height 0: the result is "missing" instead of an object`,
 	} {
 		if _, got := compareResponses(parseResponses(strings.Fields(responses)...)); got != want {
 			t.Errorf("%s: got %q, want %q", responses, got, want)
+		}
+	}
+}
+
+func TestResponseMatchesIfAnotherOneOfItsHeightIsEqual(t *testing.T) {
+	for responses, want := range map[string]int{
+		`{"x":1}`:                           0,
+		`{"x":1} {"x":1}`:                   2,
+		`{"x":1} {"x":2}`:                   0,
+		`{"x":1} {"x":1} {"x":2}`:           2,
+		`{"x":1,"head":1} {"x":1,"head":2}`: 0,
+	} {
+		if got, _ := compareResponses(parseResponses(strings.Fields(responses)...)); got != want {
+			t.Errorf("%s: got %d matches, want %d", responses, got, want)
 		}
 	}
 }

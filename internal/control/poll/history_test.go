@@ -3,8 +3,8 @@ package poll_test
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
@@ -24,6 +24,9 @@ type chainNode struct {
 	earliest, newest uint64
 	round            uint32
 	order            []message.Slot
+	surplus          int // winners that it returns in addition to the requested number
+	winnersErr       error
+	drawErr          error
 	eventsErr        error
 	alterWinners     func([]message.Winner)
 	alterEvents      func(*message.EventPage)
@@ -32,11 +35,14 @@ type chainNode struct {
 
 func atMillisecond(ms uint64) message.Timestamp { return message.Timestamp(ms * 1e6) }
 
-func blockHash(height uint64) types.Hash { return types.SumHash(fmt.Append(nil, height)) }
+func blockHash(height uint64) (hash types.Hash) {
+	binary.BigEndian.PutUint64(hash[:], height)
+	return hash
+}
 
 func (n *chainNode) WinnersUpTo(_ context.Context, height uint64, limit int) (list []message.Winner, _ error) {
 	n.requests++
-	for h := cmp.Or(height, n.newest); h >= max(1, n.earliest) && len(list) < limit; h-- {
+	for h := cmp.Or(height, n.newest); h >= max(1, n.earliest) && len(list) < limit+n.surplus; h-- {
 		list = append(list, message.Winner{
 			Height: h, Round: n.round, Validator: "v0", Key: target(0).Key, Hash: blockHash(h), Time: atMillisecond(h),
 		})
@@ -48,12 +54,12 @@ func (n *chainNode) WinnersUpTo(_ context.Context, height uint64, limit int) (li
 	if n.alterWinners != nil {
 		n.alterWinners(list)
 	}
-	return list, nil
+	return list, n.winnersErr
 }
 
 func (n *chainNode) Draw(context.Context, uint64, int) (message.Draw, error) {
 	n.requests++
-	return message.Draw{Order: n.order}, nil
+	return message.Draw{Order: n.order}, n.drawErr
 }
 
 func eventsOf(height uint64) (list []message.ChainEvent) {
@@ -116,6 +122,8 @@ func TestBlockRange(t *testing.T) {
 		"too many":             {chainNode{newest: 9000}, 9000, 1, 7001, 9000, 21},
 		"too many with rounds": {chainNode{newest: 300, round: 1}, 300, 1, 101, 300, 203},
 		"invented height":      {chainNode{newest: 1 << 60}, 9, 7, 7, 9, 3},
+		"furthest ahead":       {chainNode{newest: 209}, 9, 9, 9, 209, 4},
+		"too far ahead":        {chainNode{newest: 210}, 9, 9, 9, 9, 3},
 		"only invented":        {chainNode{newest: 1 << 60}, 9, 10, 0, 0, 1},
 	} {
 		var want []testrun.Block
@@ -169,17 +177,59 @@ func TestBlockTimes(t *testing.T) {
 	}
 }
 
+func TestBlockHasTheEarliestCommitTimeOfAnyNode(t *testing.T) {
+	s := newScript(1)
+	for name, ms := range map[string]uint64{"v0": 30, "v1": 50, "v2": 20, "v3": 0} { // v3 got the block by block sync
+		s.nodes[name].alterBlock = func(w *message.Winner) { w.CommitTime = atMillisecond(ms) }
+	}
+	s.pollAfter(time.Minute)
+
+	blocks := s.poller.Ledger(t.Context(), chainTransport{node: &chainNode{newest: 1}}, testrun.LedgerOrders{Blocks: 1}).Blocks
+	if len(blocks) != 1 || blocks[0].Time.UnixMilli() != 20 {
+		t.Errorf("got %+v, want a block at 20 ms", blocks)
+	}
+}
+
+func TestHostIsNotTheWinnerOfItsGuestsBlock(t *testing.T) {
+	n := &chainNode{newest: 2, alterWinners: func(w []message.Winner) { w[0].Guest = true }}
+
+	if blocks := readBlocks(n, 2, 1); len(blocks) != 2 || blocks[0].Winner != "v0" || blocks[1].Winner != "" {
+		t.Errorf("got %+v", blocks)
+	}
+}
+
+// A poll reads no further page after 5000 entries. A page has 120 events here, which are those of 120 blocks.
+func TestOlderBlocksLackTheirEventsAfterTooManyEntries(t *testing.T) {
+	for entriesPerPage, oldestWithEvents := range map[int]uint64{120: 1, 2499: 242, 2500: 362} {
+		n := &chainNode{newest: 600, alterEvents: func(p *message.EventPage) {
+			p.Events[0].Weights = make([]message.WeightChange, entriesPerPage-len(p.Events))
+		}}
+
+		blocks := readBlocks(n, 600, 1)
+		isWrong := func(b testrun.Block) bool { return b.HasEvents != (b.Height >= oldestWithEvents) }
+		if i := slices.IndexFunc(blocks, isWrong); len(blocks) != 600 || i >= 0 {
+			t.Errorf("%d entries per page: of %d blocks, block %d is wrong", entriesPerPage, len(blocks), i+1)
+		}
+	}
+}
+
 func TestBlocksWithoutEvents(t *testing.T) {
 	oldRelease := &chainNode{newest: 5, eventsErr: message.Errorf(message.StatusNotFound, "There is no operation")}
 	blocks := readBlocks(oldRelease, 5, 4)
 	if len(blocks) != 2 || blocks[0].HasEvents || blocks[1].HasEvents || blocks[1].Events != nil {
 		t.Errorf("of a release without events: %+v", blocks)
 	}
+	if oldRelease.requests != 2 {
+		t.Errorf("it got %d requests, want one for the winners and one for the events", oldRelease.requests)
+	}
 
 	endless := &chainNode{newest: 5, alterEvents: func(p *message.EventPage) { p.Next = "3" }}
 	blocks = readBlocks(endless, 5, 4)
 	if len(blocks) != 2 || blocks[0].HasEvents || blocks[0].Events != nil || len(blocks[1].Events) != 2 {
 		t.Errorf("with pages that never end: %+v", blocks)
+	}
+	if pages := endless.requests - 1; pages != 50 {
+		t.Errorf("%d of these pages were read, want 50", pages)
 	}
 }
 
@@ -188,6 +238,13 @@ func TestNoBlocksAfterAFailure(t *testing.T) {
 
 	for name, n := range map[string]*chainNode{
 		"lost connection": {eventsErr: errors.New("closed")},
+		"no winners":      {winnersErr: message.Errorf(message.StatusServiceUnavailable, "overloaded")},
+		"no draw":         {round: 1, drawErr: errors.New("closed")},
+		"surplus winner":  {surplus: 1},
+		"events reversed": {alterEvents: func(p *message.EventPage) { slices.Reverse(p.Events) }},
+		"long kind":       {alterEvents: func(p *message.EventPage) { p.Events[0].Kind = message.EventKind(long) }},
+		"long validator":  {alterEvents: func(p *message.EventPage) { p.Events[0].Name = long }},
+		"long weight":     {alterEvents: func(p *message.EventPage) { p.Events[0].Weights = []message.WeightChange{{Name: long}} }},
 		"gap":             {alterWinners: func(w []message.Winner) { w[1].Height-- }},
 		"long winner":     {alterWinners: func(w []message.Winner) { w[0].Validator = long }},
 		"control code":    {round: 1, order: []message.Slot{{Name: "\x1b[2J"}}},

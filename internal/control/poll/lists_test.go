@@ -11,24 +11,57 @@ import (
 )
 
 func TestFailedListsAreRequestedAgain(t *testing.T) {
-	s := newScript(5)
-	for _, n := range s.nodes {
-		n.listsErr = io.EOF
-	}
-	if r := s.pollAfter(0); r.IsComplete() || r.Validators != nil {
-		t.Fatalf("the result is %+v", r)
-	}
+	for list, setError := range map[string]func(*scriptedNode, error){
+		"validators": func(n *scriptedNode, err error) { n.listsErr = err },
+		"fairness":   func(n *scriptedNode, err error) { n.fairnessErr = err },
+		"evidence":   func(n *scriptedNode, err error) { n.evidenceErr = err },
+		"staking":    func(n *scriptedNode, err error) { n.stakingErr = err },
+	} {
+		t.Run(list, func(t *testing.T) {
+			s := newScript(5)
+			s.changeAll(func(n *scriptedNode) {
+				enableStaking(n)
+				n.evidence.Proposals = []message.ProposalEvidence{doubleProposal(0)}
+				setError(n, io.EOF)
+			})
+			if r := s.pollAfter(0); r.IsComplete() || r.Validators != nil {
+				t.Fatalf("the result is %+v", r)
+			}
 
-	for _, n := range s.nodes {
-		n.listsErr = nil
-	}
-	first := s.pollAfter(time.Second)
-	if !first.IsComplete() || first.Validators == nil {
-		t.Fatalf("the result is %+v", first)
-	}
+			s.changeAll(func(n *scriptedNode) { setError(n, nil) })
+			first := s.pollAfter(time.Second)
+			if !first.IsComplete() || first.Fairness == nil || first.Staking == nil || len(first.ProposalEvidence) != 1 {
+				t.Fatalf("the result is %+v", first)
+			}
 
-	if s.pollAfter(time.Second).Validators != first.Validators {
-		t.Error("the lists were requested again without a new block")
+			if s.pollAfter(time.Second).Validators != first.Validators {
+				t.Error("the lists were requested again without a new block")
+			}
+		})
+	}
+}
+
+func TestOnlyATrustedNetworkKeepsTheParticipantsOfTheAudit(t *testing.T) {
+	for _, isTrusted := range []bool{false, true} {
+		s := newScript(5)
+		s.isTrusted = isTrusted
+
+		if r := s.pollAfter(0); (r.Fairness.Participants != nil) != isTrusted || r.Staking != nil {
+			t.Errorf("trusted is %v: the audit is %+v, and the pools without staking are %+v", isTrusted, r.Fairness, r.Staking)
+		}
+	}
+}
+
+func TestSingleNodeUpdatesTheListsUnlessItIsBehind(t *testing.T) {
+	for height, want := range map[uint64]int{49: 0, 50: 1} {
+		s := newScript(50)
+		s.pollAfter(0)
+
+		s.changeAll(func(n *scriptedNode) { n.err = io.EOF })
+		s.heal(0, height).evidence.Proposals = []message.ProposalEvidence{doubleProposal(0)}
+		if got := s.pollAfter(time.Second).ProposalEvidence; len(got) != want {
+			t.Errorf("at height %d, the evidence is %+v, want %d entries", height, got, want)
+		}
 	}
 }
 
@@ -80,6 +113,38 @@ func TestOnlyValidEvidenceCounts(t *testing.T) {
 
 		if r := s.pollAfter(time.Second); !slices.Equal(r.Evidence, step.want) || len(r.ProposalEvidence) > 0 {
 			t.Errorf("poll %d: the evidence is %+v and %+v", i, r.Evidence, r.ProposalEvidence)
+		}
+	}
+}
+
+// doubleProposal returns valid evidence of two proposals in a round.
+func doubleProposal(round uint32) (e message.ProposalEvidence) {
+	key := types.NewPrivateKey(types.Hash{1})
+	e.Validator = key.Public()
+	e.Height = 1
+	e.Round = round
+
+	for i, signature := range []*types.ProposalSignature{&e.First, &e.Second} {
+		p := types.Proposal{Height: 1, Round: round, Header: types.Header{Records: uint32(i)}}
+		*signature = types.ProposalSignature{Block: p.Block(), Signature: key.Sign(p.SignBytes(networkID))}
+	}
+
+	return e
+}
+
+func TestEvidenceIsReplacedOnlyByMore(t *testing.T) {
+	first, second := doubleProposal(0), doubleProposal(1)
+
+	s := newScript(1)
+	for i, step := range []struct{ reported, want []message.ProposalEvidence }{
+		{[]message.ProposalEvidence{first}, []message.ProposalEvidence{first}},
+		{[]message.ProposalEvidence{second, {}, {}}, []message.ProposalEvidence{first}},
+		{[]message.ProposalEvidence{second, first}, []message.ProposalEvidence{second, first}},
+	} {
+		s.changeAll(func(n *scriptedNode) { n.evidence.Proposals = step.reported })
+
+		if got := s.pollAfter(time.Second).ProposalEvidence; !slices.Equal(got, step.want) {
+			t.Errorf("poll %d: the evidence is %+v", i, got)
 		}
 	}
 }

@@ -93,6 +93,7 @@ func TestLagInFirstPoll(t *testing.T) {
 	}{
 		{0, 0, poll.Online},
 		{0, 1, poll.Offline},
+		{0, 10, poll.Offline},
 		{1, 10, poll.Online},
 		{90, 100, poll.Online},
 		{89, 100, poll.Offline},
@@ -103,6 +104,54 @@ func TestLagInFirstPoll(t *testing.T) {
 		if got := s.pollAfter(0).Nodes[0].State; got != tt.want {
 			t.Errorf("at height %d of %d, the node is %q, want %q", tt.height, tt.others, got, tt.want)
 		}
+	}
+}
+
+func TestRequiredHeightAdvancesAfterTheCatchUpTime(t *testing.T) {
+	for wait, want := range map[time.Duration]poll.State{2499 * time.Millisecond: poll.Online, 2500 * time.Millisecond: poll.Offline} {
+		s := newScript(5)
+		s.heal(0, 4)
+		s.pollAfter(0)
+
+		if got := s.pollAfter(wait).Nodes[0].State; got != want {
+			t.Errorf("after %v without the newest block, the node is %q, want %q", wait, got, want)
+		}
+	}
+}
+
+func TestNodeWithoutAQuorumOfPeersIsIsolated(t *testing.T) {
+	for name, tt := range map[string]struct {
+		online, total uint64 // the stakes in its status
+		down          []string
+		want          bool
+	}{
+		"connected to a quorum":      {online: 3, total: 4},
+		"connected to half":          {online: 2, total: 4, want: true},
+		"a quorum still responds":    {online: 2, total: 4, down: []string{"v3"}, want: true},
+		"its missing peers are down": {online: 2, total: 4, down: []string{"v2", "v3"}},
+		"it reports no stakes":       {},
+	} {
+		s := newScript(5)
+		s.nodes["v0"].status.OnlineStake = tt.online
+		s.nodes["v0"].status.TotalStake = tt.total
+		for _, down := range tt.down {
+			s.nodes[down].err = io.EOF
+		}
+
+		if n := s.pollAfter(0).Nodes[0]; n.IsIsolated != tt.want || n.Standing.Counts == tt.want {
+			t.Errorf("%s: isolated is %v and the standing %+v, want isolated to be %v", name, n.IsIsolated, n.Standing, tt.want)
+		}
+	}
+}
+
+func TestNodeDoesNotCountAfterOneTimeout(t *testing.T) {
+	s := newScript(5)
+	s.pollAfter(0)
+	s.nodes["v0"].err = context.DeadlineExceeded
+
+	r := s.pollAfter(time.Second)
+	if n := r.Nodes[0]; !n.IsAbsent || n.Standing.Counts || r.IsComplete() {
+		t.Errorf("the node is %+v, and the result is complete: %v", n, r.IsComplete())
 	}
 }
 

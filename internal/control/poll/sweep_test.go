@@ -1,7 +1,10 @@
 package poll
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,22 +15,40 @@ import (
 type scriptedSocket struct {
 	frames []string
 	height int
+	growth int // blocks between two requests for the height
 	next   string
+
+	sent        int // requests, without those for the height
+	heights     int // requests for the height
+	closesAfter int // so many requests for the height succeed; 0: all
 }
+
+// These frames stand for errors.
+const (
+	closed   = `{"status":"closed"}`
+	tooLarge = `{"status":"too large"}`
+)
 
 func (s *scriptedSocket) Send(r message.Request) error {
 	if r.Op == message.OpStatus {
 		s.next = fmt.Sprintf(`{"status":200,"response":{"height":%d}}`, s.height)
+		s.height += s.growth
+		if s.heights++; s.closesAfter > 0 && s.heights > s.closesAfter {
+			s.next = closed
+		}
 		return nil
 	}
 
+	s.sent++
 	if s.next = s.frames[0]; len(s.frames) > 1 {
 		s.frames = s.frames[1:]
 	}
 	return nil
 }
 
-func (s *scriptedSocket) Receive() ([]byte, error) { return []byte(s.next), nil }
+func (s *scriptedSocket) Receive() ([]byte, error) {
+	return []byte(s.next), map[string]error{closed: io.EOF, tooLarge: ErrTooLarge}[s.next]
+}
 
 // script returns a socket for results or whole frames, which are separated by "|".
 func script(text string) *scriptedSocket {
@@ -76,6 +97,112 @@ func TestSweep(t *testing.T) {
 		if (err == nil) != (tt.want == "") || !strings.Contains(fmt.Sprint(err), tt.want) || s.matches != tt.matches {
 			t.Errorf("%s: got %d matches and %v, want %d and %q", tt.name, s.matches, err, tt.matches, tt.want)
 		}
+	}
+}
+
+func newSweep(requests int) *sweep {
+	return &sweep{requests: slices.Repeat(each(message.OpBlock, arguments{}), requests), isStrict: true}
+}
+
+func TestSweepSendsFortyRequestsPerPoll(t *testing.T) {
+	s := newSweep(50)
+	node, peer := script(`{}`), script(`{}`)
+
+	if err := s.run(session{node}, session{peer}); !strings.Contains(fmt.Sprint(err), "only 40 of 50 requests") || node.sent != 40 {
+		t.Errorf("first poll: got %v after %d requests", err, node.sent)
+	}
+	if err := s.run(session{node}, session{peer}); err != nil || node.sent != 50 || s.matches != 50 {
+		t.Errorf("second poll: got %v after %d requests, with %d matches", err, node.sent, s.matches)
+	}
+}
+
+// A poll has five tries, so the thirtieth one at different heights is in the sixth poll.
+func TestRequestIsSkippedIfItsNodesAreNeverAtOneHeight(t *testing.T) {
+	for name, tt := range map[string]struct{ lag, growth int }{
+		"the node lags":                {lag: 1},
+		"both get a block in each try": {growth: 1},
+	} {
+		s := newSweep(2)
+		node, peer := script(`{"x":0}`), script(`{"x":1}`)
+		peer.height = tt.lag
+		node.growth, peer.growth = tt.growth, tt.growth
+
+		for poll := 1; poll <= 6; poll++ {
+			if err := s.run(session{node}, session{peer}); !errors.Is(err, errSkewed) || s.done != poll/6 {
+				t.Errorf("%s: poll %d has passed %d requests: %v", name, poll, s.done, err)
+			}
+		}
+	}
+}
+
+func TestRequestIsNotSkippedAfterThreeDifferencesAtOneHeight(t *testing.T) {
+	for differences, want := range map[int]string{2: "<nil>", 3: "response.x is 0 instead of 1"} {
+		s := newSweep(1)
+		node, peer := script(`{"x":0}`), script(`{"x":1}`)
+		for range differences {
+			if s.try(s.requests[0], session{node}, session{peer}) == nil {
+				t.Fatal("the responses match")
+			}
+		}
+
+		peer.height = 1
+		var err error
+		for range maxSkewedTries {
+			err = s.run(session{node}, session{peer})
+		}
+
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("after %d differences: got %v, want %s", differences, err, want)
+		}
+	}
+}
+
+func TestSweepTellsFailuresOfNodeAndPeerApart(t *testing.T) {
+	closing := func(frames string) *scriptedSocket {
+		s := script(frames)
+		s.closesAfter = 1
+		return s
+	}
+
+	for name, tt := range map[string]struct {
+		node, peer  *scriptedSocket
+		isPeerFault bool
+	}{
+		"no response of the node": {script(closed), script(`{}`), false},
+		"no response of the peer": {script(`{}`), script(closed), true},
+		"no height of the node":   {closing(`{"x":0}`), script(`{"x":1}`), false},
+		"no height of the peer":   {script(`{"x":0}`), closing(`{"x":1}`), true},
+	} {
+		s := newSweep(1)
+
+		err := s.run(session{tt.node}, session{tt.peer})
+		if !errors.Is(err, io.EOF) || errors.Is(err, errPeer) != tt.isPeerFault || s.done != 0 {
+			t.Errorf("%s: got %v after %d requests", name, err, s.done)
+		}
+	}
+}
+
+func TestTooLargeResponseIsSkippedAndEndsThePoll(t *testing.T) {
+	s := newSweep(2)
+	node, peer := script(tooLarge+`|{}`), script(`{}`)
+
+	if err := s.run(session{node}, session{peer}); !errors.Is(err, ErrTooLarge) || node.sent != 1 {
+		t.Errorf("first poll: got %v after %d requests", err, node.sent)
+	}
+	if err := s.run(session{node}, session{peer}); err != nil || s.matches != 1 {
+		t.Errorf("second poll: got %v with %d matches", err, s.matches)
+	}
+}
+
+func TestSweepRemembersALimitedNumberOfFields(t *testing.T) {
+	response := object{}
+	for i := range maxPeerFields + 1 {
+		response[fmt.Sprint(i)] = true
+	}
+
+	var s sweep
+	if d := s.compareFields(message.OpBlock, response, response); d != nil || len(s.peerFields) != maxPeerFields {
+		t.Errorf("got the difference %v, and %d fields", d, len(s.peerFields))
 	}
 }
 

@@ -1,0 +1,73 @@
+package poll_test
+
+import (
+	"io"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+func TestWinnersOfANode(t *testing.T) {
+	for name, tt := range map[string]struct {
+		isTrusted     bool
+		height, ahead uint64 // at the poll after one at height 100
+		want          int
+	}{
+		"the newest ten":                      {height: 130, want: 10},
+		"without those after the status":      {height: 130, ahead: 2, want: 8},
+		"all new ones of a trusted network":   {isTrusted: true, height: 130, want: 30},
+		"but at least ten":                    {isTrusted: true, height: 101, want: 10},
+		"also if the chain has gone back":     {isTrusted: true, height: 50, want: 10},
+		"and at most those that fit one list": {isTrusted: true, height: 5000, want: message.MaxWinners},
+	} {
+		s := newScript(100)
+		s.isTrusted = tt.isTrusted
+		s.pollAfter(0)
+		s.heal(0, tt.height).ahead = tt.ahead
+
+		if got := s.pollAfter(time.Second).Nodes[0].Winners; len(got) != tt.want || got[0].Height != tt.height {
+			t.Errorf("%s: got %d winners, want %d from height %d down: %+v", name, len(got), tt.want, tt.height, got[:min(1, len(got))])
+		}
+	}
+}
+
+func TestWinnersAreKeptUntilThereIsANewBlock(t *testing.T) {
+	s := newScript(5)
+	s.pollAfter(0)
+	s.nodes["v0"].winnersErr = io.EOF
+
+	if n := s.pollAfter(time.Second).Nodes[0]; n.Err != nil || len(n.Winners) != 5 {
+		t.Errorf("the node is %+v", n)
+	}
+}
+
+// The head is at height 100, so it has reported the winners from height 91 on.
+func TestHeadIsAskedForTheBlocksOfNodesThatAreFarBehind(t *testing.T) {
+	for name, tt := range map[string]struct {
+		heights  []uint64 // of further nodes
+		earliest uint64   // of the head
+		want     []uint64
+	}{
+		"unless they have a block in common": {heights: []uint64{91, 90}, want: []uint64{90}},
+		"unless they have no block":          {heights: []uint64{0, 1}, want: []uint64{1}},
+		"unless it has pruned theirs":        {heights: []uint64{49, 50}, earliest: 50, want: []uint64{50}},
+		"for at most eight":                  {heights: []uint64{1, 2, 3, 4, 5, 6, 7, 8, 9}, want: []uint64{1, 2, 3, 4, 5, 6, 7, 8}},
+	} {
+		s := newScript(100)
+		s.changeAll(func(n *scriptedNode) { n.status.EarliestHeight = tt.earliest })
+		s.pollAfter(0)
+
+		s.nodes["v0"].err = io.EOF
+		for _, height := range tt.heights {
+			s.grow(len(s.targets)+1, height)
+		}
+
+		blocks := s.pollAfter(time.Second).Head.Blocks
+		if got := slices.Sorted(maps.Keys(blocks)); !slices.Equal(got, tt.want) || blocks[got[0]] != blockHash(got[0]) {
+			t.Errorf("%s: got %v, want those of the heights %v", name, blocks, tt.want)
+		}
+	}
+}

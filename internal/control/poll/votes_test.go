@@ -1,0 +1,57 @@
+package poll_test
+
+import (
+	"context"
+	"io"
+	"maps"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/controllers/testrun"
+)
+
+// reportVotes makes node i report the height 10*(i+1)+k for the votes of validator k.
+func reportVotes(s *script, witnesses ...int) {
+	for _, i := range witnesses {
+		n := s.nodes[target(i).Name]
+		n.status.RuleHolds = new(true)
+		for k := range n.votes {
+			n.votes[k] = uint64(10*(i+1) + k)
+		}
+	}
+}
+
+func TestVotesAreThoseThatOtherNodesHaveReceived(t *testing.T) {
+	for name, tt := range map[string]struct {
+		witnesses []int
+		v1Err     error
+		want      map[string]uint64
+	}{
+		"no release reports votes":           {nil, nil, map[string]uint64{}},
+		"a witness does not describe itself": {[]int{0}, nil, map[string]uint64{"v1": 11, "v2": 12, "v3": 13}},
+		"the greater height counts":          {[]int{0, 1}, nil, map[string]uint64{"v0": 20, "v1": 11, "v2": 22, "v3": 23}},
+		"a node that is down is no witness":  {[]int{1}, io.EOF, map[string]uint64{}},
+		"nor is one that has timed out":      {[]int{1}, context.DeadlineExceeded, map[string]uint64{}},
+	} {
+		s := newScript(5)
+		reportVotes(s, tt.witnesses...)
+		s.pollAfter(time.Second)
+		s.nodes["v1"].err = tt.v1Err
+
+		if got := s.ledger(testrun.LedgerOrders{Blocks: noNewBlocks}).Votes; !maps.Equal(got, tt.want) {
+			t.Errorf("%s: got %v, want %v", name, got, tt.want)
+		}
+	}
+}
+
+func TestTwoWitnessesTakeTurns(t *testing.T) {
+	s := newScript(5)
+	reportVotes(s, 0, 1, 2, 3)
+
+	// The witnesses are v1 and v2, then v2 and v3, v3 and v0, and v0 and v1.
+	for poll, want := range []uint64{30, 40, 40, 20} {
+		if got := s.ledger(testrun.LedgerOrders{Blocks: noNewBlocks}).Votes["v0"]; got != want {
+			t.Errorf("poll %d: v0 has voted at height %d, want %d", poll, got, want)
+		}
+	}
+}
