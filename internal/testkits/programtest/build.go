@@ -1,4 +1,4 @@
-// Package programtest builds the posnet program for the tests of a package.
+// Package programtest builds the posnet program for tests, and runs it.
 package programtest
 
 import (
@@ -33,6 +33,24 @@ func Main(m *testing.M) {
 // Install writes the program to dir, and puts that at the beginning of the PATH. Tests that use it must call
 // suitetest.DependOnSources.
 func Install(dir string) error {
+	if err := write(dir); err != nil {
+		return err
+	}
+
+	return os.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
+}
+
+// Build writes the program to dir, and returns its path. The cached result of the calling test depends on the program's
+// sources. Do not use dir as a Home: the key store needs a directory with the program's name.
+func Build(dir string) (string, error) {
+	if err := suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet"); err != nil {
+		return "", err
+	}
+
+	return filepath.Join(dir, "posnet"), write(dir)
+}
+
+func write(dir string) error {
 	root, err := suitetest.Root()
 	if err != nil {
 		return err
@@ -48,5 +66,5 @@ func Install(dir string) error {
 		return fmt.Errorf("cannot build the posnet program: %w: %s", err, out)
 	}
 
-	return os.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
+	return nil
 }
