@@ -2,12 +2,12 @@ package posnettest_test
 
 import (
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
@@ -149,7 +149,7 @@ func TestAttach(t *testing.T) {
 	t.Parallel()
 	suitetest.DependOnSources(t)
 
-	cmd := exec.CommandContext(t.Context(), "posnet", "test", "-f", "../config/samples/dev.yaml", "-f", "-",
+	cmd := programtest.Program{}.Command(t.Context(), "test", "-f", "../config/samples/dev.yaml", "-f", "-",
 		"--dir", t.TempDir(), "--", os.Args[0], "-test.run=^TestAttached$")
 	cmd.Stdin = strings.NewReader(`
 apiVersion: posnet.dev/v1alpha1

@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -78,9 +77,7 @@ func (r testRun) expect(t *testing.T, code int, want string) {
 	if r.spec != "" {
 		args = append(args, "-f", network, "-f", "-")
 	}
-	cmd := exec.CommandContext(t.Context(), *program, append(args, r.args...)...)
-	cmd.Dir = t.TempDir()
-	cmd.Env = slices.Concat(cmd.Environ(), r.env)
+	cmd := programtest.Program{Path: *program, Dir: t.TempDir(), Env: r.env}.Command(t.Context(), append(args, r.args...)...)
 	cmd.Stdin = strings.NewReader(
 		"apiVersion: posnet.dev/v1alpha1\nkind: PosTest\nmetadata: {name: app}\nspec: {network: net, " + r.spec + "}")
 

@@ -115,9 +115,8 @@ type result struct {
 var verdictLine = regexp.MustCompile(`(?m)^(Passed|Failed|Error): .*`)
 
 func runConformance(t *testing.T, node string, variables ...string) result {
-	cmd := exec.CommandContext(t.Context(), "posnet", "test", "--conformance", "--node", "dave="+node, "--dir", ".")
-	cmd.Dir = t.ArtifactDir()
-	cmd.Env = append(os.Environ(), variables...)
+	posnet := programtest.Program{Dir: t.ArtifactDir(), Env: variables}
+	cmd := posnet.Command(t.Context(), "test", "--conformance", "--node", "dave="+node, "--dir", ".")
 
 	start := time.Now()
 	out, err := cmd.CombinedOutput()

@@ -3,7 +3,6 @@ package brokennode_test
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -21,14 +21,10 @@ const rolloutManifest = `{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork, met
 
 // expectStoppedRollout runs a node that follows the chain, but whose votes are missing or useless.
 func expectStoppedRollout(t *testing.T, d defect, node string) {
-	dir := t.TempDir()
+	program := programtest.Program{Dir: t.TempDir(), Env: []string{d.variable()}}
 	posnet := func(args ...string) string {
-		cmd := exec.Command("posnet", args...)
-		cmd.Dir = dir
-		cmd.Env = append(os.Environ(), d.variable())
-		out, _ := cmd.CombinedOutput() // the output shows each failure
-
-		return string(out)
+		out, _ := program.CombinedOutput(t.Context(), args...) // the output shows each failure
+		return out
 	}
 	expect := func(pattern string, args ...string) {
 		t.Helper()
@@ -41,12 +37,12 @@ func expectStoppedRollout(t *testing.T, d defect, node string) {
 		})
 	}
 	setRule := func(rule string) {
-		check(t, os.WriteFile(filepath.Join(dir, "posnet.yaml"), fmt.Appendf(nil, rolloutManifest, rule), 0o600))
+		check(t, os.WriteFile(filepath.Join(program.Dir, "posnet.yaml"), fmt.Appendf(nil, rolloutManifest, rule), 0o600))
 	}
 
 	setRule("true")
 	t.Log(posnet("up", "--detach", "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0", "--node", "dave="+node))
-	defer posnet("down")
+	program.DownAtCleanup(t)
 
 	// Nodes sample the chain once per second, so they do not know at their start that it grows.
 	expect(`(?m)^height +10$`, "block", "10")

@@ -1,23 +1,21 @@
 package clients_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"os/exec"
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 // commandStates are the states of results by exit code.
 var commandStates = map[int]string{0: committed, 1: failed, 2: failed, 3: unknown}
 
 func startCommand(t *testing.T) adapter {
-	dir := t.TempDir()
-	program, err := processes.Build(t.Context(), "posnet", dir)
+	path, err := programtest.Build(t.TempDir())
 	check(t, err)
+	posnet := programtest.Program{Path: path, Dir: t.TempDir()}
 
 	var open request
 	return func(t *testing.T, r request) []result {
@@ -30,11 +28,7 @@ func startCommand(t *testing.T) adapter {
 			args = append(args, "--timeout="+open.timeout().String())
 		}
 
-		results := concurrently(r, func() result {
-			cmd := exec.CommandContext(t.Context(), program, args...)
-			cmd.Dir = dir
-			return runCommand(cmd)
-		})
+		results := concurrently(r, func() result { return commandResult(posnet.Run(t.Context(), args...)) })
 		if r.Op == "open" && results[0].State == committed {
 			results[0].State = opened
 		}
@@ -56,14 +50,10 @@ func commandArgs(r request) []string {
 	return []string{"balance", "dev0"}
 }
 
-func runCommand(cmd *exec.Cmd) (r result) {
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
+func commandResult(end programtest.Result) (r result) {
+	_ = json.Unmarshal([]byte(end.Stdout), &r) // most failures print no receipt
 
-	out, err := cmd.Output()
-	_ = json.Unmarshal(out, &r) // most failures print no receipt
-
-	r.State = commandStates[cmd.ProcessState.ExitCode()]
-	r.Text = fmt.Sprintf("%v: %s%s", err, out, &stderr)
+	r.State = commandStates[end.ExitCode]
+	r.Text = fmt.Sprintf("%v: %s%s", end.Err, end.Stdout, end.Stderr)
 	return r
 }

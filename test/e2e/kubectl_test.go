@@ -21,7 +21,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
@@ -109,34 +109,32 @@ func newPlugin(t *testing.T, w *suite) *plugin {
 }
 
 // buildPlugin builds the command into a directory, as posnet, as the plugin and as its completion.
-func buildPlugin(host *cluster.Host, dir string) error {
-	if out, err := exec.Command("go", "build", "-C", host.SourcePath(), "-o", dir, "./cmd/posnet").CombinedOutput(); err != nil {
-		return fmt.Errorf("build the plugin: %w\n%s", err, out)
+func buildPlugin(dir string) error {
+	path, err := programtest.Build(dir)
+	if err != nil {
+		return err
 	}
 
-	link := func(name string) error { return os.Link(filepath.Join(dir, "posnet"), filepath.Join(dir, name)) }
+	link := func(name string) error { return os.Link(path, filepath.Join(dir, name)) }
 	return errors.Join(link("kubectl-posnet"), link("kubectl_complete-posnet"))
 }
 
+func (p *plugin) kubectl() programtest.Program {
+	env := []string{"KUBECONFIG=" + p.kubeconfig, "PATH=" + p.dir + string(os.PathListSeparator) + os.Getenv("PATH")}
+	return programtest.Program{Path: "kubectl", Env: env, Timeout: commandTimeout, WaitDelay: time.Second}
+}
+
+func (p *plugin) args(args []string) []string {
+	return append([]string{"posnet", "--namespace=" + p.namespace}, args...)
+}
+
 func (p *plugin) command(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, "kubectl", append([]string{"posnet", "--namespace=" + p.namespace}, args...)...)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+p.kubeconfig, "PATH="+p.dir+string(os.PathListSeparator)+os.Getenv("PATH"))
-	return cmd
+	return p.kubectl().Command(ctx, p.args(args)...)
 }
 
 func (p *plugin) run(t *testing.T, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), commandTimeout)
-	defer cancel()
-	cmd := p.command(ctx, args...)
-	cmd.WaitDelay = time.Second
-	var errs bytes.Buffer
-	cmd.Stderr = &errs
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("kubectl posnet %s: %v\n%s%s", strings.Join(args, " "), err, out, errs.String())
-	}
-	return string(out)
+	return p.kubectl().MustRun(t, p.args(args)...)
 }
 
 // awaitCompletion waits until kubectl completes the last argument to a word. On a busy host, a completion can time out.

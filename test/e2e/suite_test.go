@@ -68,7 +68,7 @@ func newSuite(t *testing.T, options clusterOptions) *suite {
 	must(t, host.EnsureDocker(ctx))
 
 	dir := t.TempDir()
-	w := &suite{host: host, pluginDir: sync.OnceValues(func() (string, error) { return dir, buildPlugin(host, dir) })}
+	w := &suite{host: host, pluginDir: sync.OnceValues(func() (string, error) { return dir, buildPlugin(dir) })}
 	w.image, err = host.BuildImage(ctx, version)
 	must(t, err)
 

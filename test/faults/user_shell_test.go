@@ -1,15 +1,15 @@
 package faults_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 // shell runs command lines in a directory, and keeps them as a script.
@@ -87,21 +87,15 @@ func (s *shell) comment(text string) {
 }
 
 func (s *shell) execute(timeout time.Duration, line string) output {
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-
-	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "sh", "-c", "exec "+line)
-	cmd.Dir = s.dir
-	cmd.Env = append(cmd.Environ(), "HOME="+s.dir, "XDG_CONFIG_HOME=")
-	cmd.Stdout = &stdout
-	cmd.Stderr = &stderr
-	cmd.WaitDelay = stepTimeout
-
-	if err := cmd.Run(); cmd.ProcessState == nil {
+	env := []string{"HOME=" + s.dir, "XDG_CONFIG_HOME="}
+	sh := programtest.Program{Path: "sh", Dir: s.dir, Env: env, Timeout: timeout, WaitDelay: stepTimeout}
+	wait, err := sh.Start(context.Background(), "-c", "exec "+line)
+	if err != nil {
 		s.t.Fatalf("%s: %v", line, err)
 	}
-	return output{line, cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
+
+	r := wait()
+	return output{line, r.ExitCode, r.Stdout, r.Stderr}
 }
 
 // decode returns the JSON that a command has printed.

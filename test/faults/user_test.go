@@ -195,7 +195,7 @@ func installProgram(t *testing.T) string {
 	if *program != "" {
 		err = os.Symlink(*program, filepath.Join(dir, "posnet"))
 	} else {
-		err = cmp.Or(suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet"), programtest.Install(dir))
+		_, err = programtest.Build(dir)
 	}
 	if err != nil {
 		t.Fatal(err)

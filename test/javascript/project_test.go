@@ -2,18 +2,16 @@
 package javascript_test
 
 import (
-	"cmp"
 	"context"
 	"flag"
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
@@ -48,21 +46,10 @@ func TestMain(m *testing.M) {
 
 // run returns the output of a command. The error contains it, too.
 func run(dir string, env []string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
-	defer cancel()
+	env = append([]string{"npm_config_offline=true", "npm_config_update_notifier=false", "NO_COLOR=1"}, env...)
+	program := programtest.Program{Path: args[0], Dir: dir, Env: env, Timeout: commandTimeout, WaitDelay: 5 * time.Second}
 
-	command := exec.CommandContext(ctx, args[0], args[1:]...)
-	command.Dir = dir
-	command.Env = append(command.Environ(), "npm_config_offline=true", "npm_config_update_notifier=false", "NO_COLOR=1")
-	command.Env = append(command.Env, env...)
-	command.WaitDelay = 5 * time.Second
-
-	output, err := command.CombinedOutput()
-	if err != nil {
-		err = fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), cmp.Or(ctx.Err(), err), output)
-	}
-
-	return string(output), err
+	return program.CombinedOutput(context.Background(), args[1:]...)
 }
 
 func mustRun(t *testing.T, dir string, env []string, args ...string) string {

@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/processes"
 )
 
 const shopSource = "../../examples/shop"
@@ -119,8 +118,7 @@ func expectPayments(t *testing.T, output string) {
 }
 
 func testShopUnderFaults(t *testing.T, dir string) {
-	posnet, err := processes.Build(t.Context(), "posnet", dir)
-	check(t, err)
+	check(t, installProgram())
 
 	for _, file := range []string{"pause.yaml", "restarts.yaml"} {
 		t.Run(file, func(t *testing.T) {
@@ -129,7 +127,7 @@ func testShopUnderFaults(t *testing.T, dir string) {
 			shorter := strings.NewReplacer("for: 20s", "for: 3s", "for: 3s", "for: 2s")
 			write(t, dir, file, shorter.Replace(read(t, shopSource, file)))
 
-			expectPayments(t, mustRun(t, dir, nil, posnet, "test", "-f", file, "--", "node", "dist/check.js", "6"))
+			expectPayments(t, mustRun(t, dir, nil, "posnet", "test", "-f", file, "--", "node", "dist/check.js", "6"))
 		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
@@ -98,8 +99,7 @@ func TestInterruptedClass(t *testing.T) {
 	handIn(t, dir, "a", patch{mainCall, "    raise SystemExit(1)"})
 	handIn(t, dir, "b", patch{mainCall, `    open("started", "w").close(); time.sleep(3600)`})
 
-	cmd := exec.CommandContext(t.Context(), "posnet", classArgs(t, freePort(t), "--timeout=10m")...)
-	cmd.Dir = dir
+	cmd := programtest.Program{Dir: dir}.Command(t.Context(), classArgs(t, freePort(t), "--timeout=10m")...)
 	must(t, cmd.Start())
 	await.NoError(t, "the second server starts", func() error {
 		_, err := os.Stat(filepath.Join(dir, "handins/b/started"))

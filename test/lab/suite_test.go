@@ -3,7 +3,6 @@ package lab_test
 
 import (
 	"bufio"
-	"context"
 	"encoding/json"
 	"flag"
 	"os"
@@ -67,19 +66,11 @@ func posnetIn(t *testing.T, dir string, args ...string) (string, string, int) {
 		sources.Do(func() { must(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet")) })
 	})
 
-	ctx, cancel := context.WithTimeout(t.Context(), 5*await.Timeout)
-	defer cancel()
-
-	var stderr strings.Builder
-	cmd := exec.CommandContext(ctx, "posnet", args...)
-	cmd.Dir = dir
-	cmd.Stderr = &stderr
-
-	stdout, err := cmd.Output()
-	if cmd.ProcessState.ExitCode() < 0 {
-		t.Fatalf("%s: %v\n%s%s", cmd, err, stdout, &stderr)
+	r := programtest.Program{Dir: dir, Timeout: 5 * await.Timeout}.Run(t.Context(), args...)
+	if r.ExitCode < 0 {
+		t.Fatal(r)
 	}
-	return string(stdout), stderr.String(), cmd.ProcessState.ExitCode()
+	return r.Stdout, r.Stderr, r.ExitCode
 }
 
 // expectUnmet runs a check, in which exactly one requirement is not met. With an empty name, all are met.

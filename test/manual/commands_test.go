@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/config/samples"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -174,11 +174,9 @@ func (s *shell) run(args ...string) string {
 		args = args[:i]
 	}
 
-	cmd := exec.CommandContext(ctx, s.program, args...)
+	cmd := programtest.Program{Path: s.program, Dir: s.dir, Env: programtest.Home(s.dir)}.Command(ctx, args...)
 	cmd.Stdout = stdout
 	cmd.Stderr = &out
-	cmd.Dir = s.dir
-	cmd.Env = append(os.Environ(), "HOME="+s.dir, "XDG_CONFIG_HOME="+s.dir)
 
 	if err := cmd.Run(); err != nil {
 		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out.String())

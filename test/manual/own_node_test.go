@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/config/samples"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -138,10 +139,8 @@ func buildNode(t *testing.T, dir, overlay string) {
 func (s *shell) expectVerdict(command, line string) {
 	s.t.Helper()
 
-	cmd := exec.CommandContext(s.t.Context(), s.program, strings.Fields(command)...)
-	cmd.Dir = s.dir
-	cmd.Env = append(os.Environ(), "TMPDIR="+s.dir) // a failed test keeps its logs
-	out, err := cmd.CombinedOutput()
+	posnet := programtest.Program{Path: s.program, Dir: s.dir, Env: []string{"TMPDIR=" + s.dir}} // a failed test keeps its logs
+	out, err := posnet.Command(s.t.Context(), strings.Fields(command)...).CombinedOutput()
 
 	want := strings.NewReplacer(" … ", " .*", "…", ".*").Replace(regexp.QuoteMeta(line))
 	if !regexp.MustCompile("(?m)^"+want+"$").Match(out) || (err == nil) != strings.HasPrefix(line, "Passed") {

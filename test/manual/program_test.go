@@ -1,13 +1,12 @@
 package manual_test
 
 import (
-	"context"
 	"flag"
 	"os"
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 // programDir has the program that the tests share.
@@ -28,9 +27,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-var buildOnce = sync.OnceValues(func() (string, error) {
-	return processes.Build(context.Background(), "posnet", programDir)
-})
+var buildOnce = sync.OnceValues(func() (string, error) { return programtest.Build(programDir) })
 
 // buildPosnet returns the path of the program.
 func buildPosnet(t *testing.T) string {

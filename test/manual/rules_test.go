@@ -2,12 +2,12 @@ package manual_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
 
@@ -57,13 +57,11 @@ func TestRuleIsRefused(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "broken.yaml"), []byte(manifest), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(buildPosnet(t), "up", "-f", "broken.yaml")
-	cmd.Dir = dir
-	out, err := cmd.CombinedOutput()
+	out, err := programtest.Program{Path: buildPosnet(t), Dir: dir}.CombinedOutput(t.Context(), "up", "-f", "broken.yaml")
 	if err == nil {
 		t.Fatalf("posnet accepts an invalid rule:\n%s", out)
 	}
-	if !matchesShown(shown[1], string(out)) {
+	if !matchesShown(shown[1], out) {
 		t.Errorf("the error in rules.md is\n%s\nwant\n%s", shown[1], out)
 	}
 }

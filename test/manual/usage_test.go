@@ -2,12 +2,13 @@ package manual_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 var (
@@ -62,12 +63,12 @@ func (h *helpTexts) get(t *testing.T, command []string) string {
 
 	key := strings.Join(command, " ")
 	if h.texts[key] == "" {
-		args := append(slices.Clone(command[1:]), "--help")
-		out, err := exec.CommandContext(t.Context(), filepath.Join(h.dir, command[0]), args...).CombinedOutput()
+		program := programtest.Program{Path: filepath.Join(h.dir, command[0])}
+		out, err := program.CombinedOutput(t.Context(), append(slices.Clone(command[1:]), "--help")...)
 		if err != nil {
-			t.Fatalf("%s --help: %v\n%s", key, err, out)
+			t.Fatal(err)
 		}
-		h.texts[key] = string(out)
+		h.texts[key] = out
 	}
 
 	return h.texts[key]

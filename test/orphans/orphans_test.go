@@ -5,6 +5,7 @@ package orphans_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -74,9 +75,8 @@ func check(t *testing.T, err error) {
 }
 
 func (r *run) command(args string) *exec.Cmd {
-	cmd := exec.Command("posnet", strings.Fields(args)...)
-	cmd.Dir = r.dir
-	cmd.Env = append(cmd.Environ(), "ORPHANS="+r.dir, "TMPDIR="+r.dir)
+	posnet := programtest.Program{Dir: r.dir, Env: []string{"ORPHANS=" + r.dir, "TMPDIR=" + r.dir}}
+	cmd := posnet.Command(context.Background(), strings.Fields(args)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 
 	return cmd

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -14,9 +13,9 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/processes"
 )
 
 // The samples of the lessons make two blocks a second. The tests make them faster, and count blocks instead of time.
@@ -42,7 +41,7 @@ type lesson struct {
 	t        *testing.T
 	text     string   // of the page, with one space between words
 	commands []string // of the page, which have not run yet
-	program  string
+	posnet   programtest.Program
 	dir      string
 }
 
@@ -61,17 +60,18 @@ func newLesson(t *testing.T, page string) *lesson {
 		}
 	}
 
-	l.program, err = processes.Build(t.Context(), "posnet", t.TempDir())
+	path, err := programtest.Build(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
+	l.posnet = programtest.Program{Path: path, Dir: l.dir, Env: programtest.Home(l.dir), Timeout: 2 * await.Timeout}
 
 	t.Cleanup(func() {
-		_, _ = l.try("down") // the network may not run
 		if len(l.commands) > 0 && !t.Failed() {
 			t.Errorf("the test does not run these commands of %s: %q", page, l.commands)
 		}
 	})
+	l.posnet.DownAtCleanup(t)
 
 	return l
 }
@@ -107,29 +107,17 @@ func (l *lesson) next(prefix string) string {
 func (l *lesson) run(command string) string {
 	l.t.Helper()
 
-	out, err := l.try(command)
-	if err != nil {
-		l.t.Fatalf("posnet %s: %v\n%s", command, err, out)
-	}
-
-	return out
-}
-
-func (l *lesson) try(command string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*await.Timeout) // it also runs in the cleanup
-	defer cancel()
-
 	var args []string
 	for _, word := range shellWord.FindAllString(command, -1) {
 		args = append(args, strings.Trim(word, `"`))
 	}
 
-	cmd := exec.CommandContext(ctx, l.program, args...)
-	cmd.Dir = l.dir
-	cmd.Env = append(os.Environ(), "HOME="+l.dir, "XDG_CONFIG_HOME="+l.dir)
-	out, err := cmd.CombinedOutput()
+	out, err := l.posnet.CombinedOutput(context.Background(), args...)
+	if err != nil {
+		l.t.Fatal(err)
+	}
 
-	return string(out), err
+	return out
 }
 
 // edit replaces a text in a manifest, and saves it.

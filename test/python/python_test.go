@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
-	"github.com/posnet/posnet/test/processes"
 )
 
 var (
@@ -73,11 +73,9 @@ func install(t *testing.T) installation {
 	}
 
 	dir := t.TempDir()
-	in := installation{root: root, packages: t.TempDir(), program: filepath.Join(dir, "posnet")}
-
-	built, err := processes.Build(t.Context(), "posnet", dir)
+	in := installation{root: root, packages: t.TempDir()}
+	in.program, err = programtest.Build(dir)
 	check(t, err)
-	check(t, os.Rename(built, in.program))
 
 	run(t, exec.CommandContext(t.Context(), "make", "-C", root, "wheel", "WHEEL_DIR="+dir, "VERSION="+release.Version))
 	wheel := filepath.Join(dir, "posnet_client-"+release.Version+"-py3-none-any.whl")

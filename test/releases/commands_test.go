@@ -30,11 +30,11 @@ var exemptCommands = map[string]string{
 // commands returns those that the help lists.
 func (u *user) commands(t *testing.T) (names []string) {
 	help := u.posnet(t, "help")
-	for _, match := range regexp.MustCompile(`(?m)^  ([a-z-]+) +[A-Z]`).FindAllStringSubmatch(help.stdout, -1) {
+	for _, match := range regexp.MustCompile(`(?m)^  ([a-z-]+) +[A-Z]`).FindAllStringSubmatch(help.Stdout, -1) {
 		names = append(names, match[1])
 	}
 	if !slices.Contains(names, "send") {
-		t.Fatalf("cannot find the commands in the help:\n%s", help.stdout)
+		t.Fatalf("cannot find the commands in the help:\n%s", help.Stdout)
 	}
 
 	return names
@@ -69,7 +69,7 @@ func (u *user) testWallet(t *testing.T) {
 
 	minted := u.submit(t, "mint mine 700")
 	sent := u.submit(t, "send --from mine --to dev50 23")
-	wantEqual(t, "exit code of an overdraft", u.posnet(t, "send --from mine --to dev50 678").exitCode, 1)
+	wantEqual(t, "exit code of an overdraft", u.posnet(t, "send --from mine --to dev50 678").ExitCode, 1)
 
 	wantEqual(t, "balance", u.network.balance(t, mine).Balance, 677)
 	u.posnet(t, "balance mine").want(t, "677")
@@ -144,7 +144,7 @@ func (u *user) resolve(t *testing.T, r result) {
 	t.Helper()
 
 	var unknown receipt
-	if r.exitCode != 3 || json.Unmarshal([]byte(r.stdout), &unknown) != nil {
+	if r.ExitCode != 3 || json.Unmarshal([]byte(r.Stdout), &unknown) != nil {
 		t.Fatalf("want an unknown result, got %+v", r)
 	}
 	wantEqual(t, "resolved record", u.submit(t, "resolve %s", unknown.Pending).ID, unknown.ID)

@@ -38,11 +38,11 @@ func checkReader(t *testing.T, r result, blocks []message.Block) {
 
 	ways := decode[map[string][]types.Hash](t, r)
 	if len(ways) == 0 {
-		t.Errorf("%s has read nothing", r.command)
+		t.Errorf("%s has read nothing", r.Command)
 	}
 	for way, got := range ways {
 		if !slices.Equal(got, want) {
-			t.Errorf("%s: the %d records of %s differ from the %d of the chain", r.command, len(got), way, len(want))
+			t.Errorf("%s: the %d records of %s differ from the %d of the chain", r.Command, len(got), way, len(want))
 		}
 	}
 }
@@ -76,6 +76,6 @@ func (u *user) testPython(t *testing.T) {
 	r.want(t)
 
 	var id types.Hash
-	check(t, id.UnmarshalText(regexp.MustCompile(`[0-9a-f]{64}`).Find([]byte(r.stdout))))
+	check(t, id.UnmarshalText(regexp.MustCompile(`[0-9a-f]{64}`).Find([]byte(r.Stdout))))
 	wantEqual(t, "data", string(u.network.committed(t, id).Record.Data), "order-17")
 }

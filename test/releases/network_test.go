@@ -1,16 +1,17 @@
 package releases_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -28,7 +29,8 @@ func startNetwork(t *testing.T, manifest string) *network {
 	n := &network{dir: t.TempDir()}
 	n.apply(t, manifest)
 
-	up := n.command("up --tethered -f network.yaml --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0")
+	args := strings.Fields("up --tethered -f network.yaml --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0")
+	up := n.program().Command(context.Background(), args...) // the tether ends it
 	up.Stderr = t.Output()
 	tether, err := up.StdinPipe()
 	check(t, err)
@@ -62,29 +64,12 @@ func (n *network) apply(t *testing.T, manifest string) {
 }
 
 func (n *network) environment() []string {
-	return append(os.Environ(), "POSNET_DIR="+filepath.Join(n.dir, ".posnet"), "POSNET_URL="+n.url, "POSNET_URLS="+n.url, "no_proxy=*")
+	return []string{"POSNET_DIR=" + filepath.Join(n.dir, ".posnet"), "POSNET_URL=" + n.url, "POSNET_URLS=" + n.url, "no_proxy=*"}
 }
 
-func (n *network) command(line string) *exec.Cmd {
-	cmd := exec.Command("posnet", strings.Fields(line)...)
-	cmd.Dir = n.dir
-	cmd.Env = n.environment()
-
-	return cmd
-}
-
-// posnet runs the command of this tree.
-func (n *network) posnet(t *testing.T, line string) {
-	t.Helper()
-	check(t, n.tryPosnet(line))
-}
-
-func (n *network) tryPosnet(line string) error {
-	if out, err := n.command(line).CombinedOutput(); err != nil {
-		return fmt.Errorf("posnet %s: %w: %s", line, err, out)
-	}
-
-	return nil
+// program returns the command of this tree.
+func (n *network) program() programtest.Program {
+	return programtest.Program{Dir: n.dir, Env: n.environment()}
 }
 
 func (n *network) status(t *testing.T) message.Status {

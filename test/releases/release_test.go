@@ -3,8 +3,6 @@
 package releases_test
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
@@ -78,35 +77,25 @@ type user struct {
 }
 
 // result is the end of a program.
-type result struct {
-	command        string
-	exitCode       int
-	stdout, stderr string
-}
+type result struct{ programtest.Result }
 
 // start runs a program in the background. The returned function waits for it.
 func (u *user) start(t *testing.T, program string, args ...string) (wait func() result) {
 	t.Helper()
 
-	ctx, cancel := context.WithTimeout(t.Context(), programTimeout)
-	t.Cleanup(cancel)
-
-	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Dir = u.home
-	cmd.Env = append(u.network.environment(), "HOME="+u.home, "XDG_CONFIG_HOME="+u.home)
-	cmd.Stdout = &stdout
-	cmd.Stderr = &stderr
-	cmd.WaitDelay = time.Second
-	check(t, cmd.Start())
+	env := append(u.network.environment(), programtest.Home(u.home)...)
+	p := programtest.Program{Path: program, Dir: u.home, Env: env, Timeout: programTimeout, WaitDelay: time.Second}
+	end, err := p.Start(t.Context(), args...)
+	check(t, err)
 
 	return func() result {
-		if err := cmd.Wait(); err != nil && !errors.As(err, new(*exec.ExitError)) {
-			t.Errorf("%s: %v", cmd, err)
+		r := end()
+		r.Command = u.commit + ": " + r.Command
+		if r.Err != nil && !errors.As(r.Err, new(*exec.ExitError)) {
+			t.Errorf("%s: %v", r.Command, r.Err)
 		}
 
-		command := u.commit + ": " + filepath.Base(program) + " " + strings.Join(args, " ")
-		return result{command, cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
+		return result{r}
 	}
 }
 
@@ -135,8 +124,8 @@ func (u *user) verifies(t *testing.T, r result) bool {
 		return true
 	}
 
-	if r.exitCode == 0 || !strings.Contains(r.stderr, "unsupported protocol version") {
-		t.Errorf("%s: got exit code %d, want an error about the protocol version:\n%s%s", r.command, r.exitCode, r.stdout, r.stderr)
+	if r.ExitCode == 0 || !strings.Contains(r.Stderr, "unsupported protocol version") {
+		t.Errorf("%s: got exit code %d, want an error about the protocol version:\n%s%s", r.Command, r.ExitCode, r.Stdout, r.Stderr)
 	}
 
 	return false
@@ -146,12 +135,12 @@ func (u *user) verifies(t *testing.T, r result) bool {
 func (r result) want(t *testing.T, texts ...string) {
 	t.Helper()
 
-	if r.exitCode != 0 {
-		t.Fatalf("%s: exit code %d:\n%.2000s\n%s", r.command, r.exitCode, r.stdout, r.stderr)
+	if r.ExitCode != 0 {
+		t.Fatalf("%s: exit code %d:\n%.2000s\n%s", r.Command, r.ExitCode, r.Stdout, r.Stderr)
 	}
 	for _, text := range texts {
-		if !strings.Contains(r.stdout, text) {
-			t.Errorf("%s: the output lacks %q:\n%.2000s", r.command, text, r.stdout)
+		if !strings.Contains(r.Stdout, text) {
+			t.Errorf("%s: the output lacks %q:\n%.2000s", r.Command, text, r.Stdout)
 		}
 	}
 }
@@ -161,7 +150,7 @@ func decode[T any](t *testing.T, r result) (out T) {
 	t.Helper()
 
 	r.want(t)
-	check(t, json.Unmarshal([]byte(r.stdout), &out))
+	check(t, json.Unmarshal([]byte(r.Stdout), &out))
 
 	return out
 }

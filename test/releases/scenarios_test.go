@@ -117,15 +117,18 @@ func testStakingSample(t *testing.T, releases []release) {
 func punishDave(t *testing.T, n *network, all users) {
 	dave := message.EventFilter{Validator: "dave"}
 
-	n.posnet(t, "stop dave")
+	n.program().MustRun(t, "stop", "dave")
 	n.awaitEvent(t, message.EventJail, dave)
 	all.run(t, "jail", func(u *user, t *testing.T) { u.testPenalty(t, "jailed") })
 
-	n.posnet(t, "start dave")
+	n.program().MustRun(t, "start", "dave")
 	n.awaitEvent(t, message.EventReturn, dave)
 
 	// The command rejects a validator without weight, and that of dave returns some blocks after the event.
-	await.NoError(t, "the fault is accepted", func() error { return n.tryPosnet("fault equivocate dave --yes") })
+	await.NoError(t, "the fault is accepted", func() error {
+		_, err := n.program().CombinedOutput(t.Context(), "fault", "equivocate", "dave", "--yes")
+		return err
+	})
 	n.awaitEvent(t, message.EventBan, dave)
 	all.run(t, "ban", func(u *user, t *testing.T) { u.testPenalty(t, "banned") })
 }

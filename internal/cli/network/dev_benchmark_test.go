@@ -1,30 +1,21 @@
 package network_test
 
 import (
-	"os"
-	"os/exec"
 	"testing"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 // BenchmarkDev measures how long a user waits for commands on the built-in network, including the start of
 // their processes.
 func BenchmarkDev(b *testing.B) {
-	dir := b.TempDir()
-	program, err := processes.Build(b.Context(), "posnet", dir)
+	path, err := programtest.Build(b.TempDir())
 	if err != nil {
 		b.Fatal(err)
 	}
 
-	posnet := func(b *testing.B, args ...string) {
-		cmd := exec.Command(program, args...)
-		cmd.Dir = dir
-		cmd.Env = append(os.Environ(), "XDG_CONFIG_HOME="+dir)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			b.Fatalf("posnet %q: %v\n%s", args, err, out)
-		}
-	}
+	dir := b.TempDir()
+	posnet := programtest.Program{Path: path, Dir: dir, Env: []string{"XDG_CONFIG_HOME=" + dir}}.MustRun
 
 	up := []string{"up", "--detach", "--api-port=0", "--p2p-port=0", "--metrics-port=0"}
 	posnet(b, up...)

@@ -55,7 +55,7 @@ func TestUpgrade(t *testing.T) {
 }
 
 func (f *fixture) importKey() {
-	cmd := f.command("key", "import", "mine")
+	cmd := f.program().Command(f.Context(), "key", "import", "mine")
 	cmd.Stdin = strings.NewReader(strings.Repeat("07", 32))
 	f.must(cmd.Run())
 }

@@ -2,12 +2,12 @@ package releasetest
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io/fs"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
@@ -181,38 +182,24 @@ func (f *fixture) hashFiles() map[string]types.Hash {
 	return hashes
 }
 
-func (f *fixture) command(args ...string) *exec.Cmd {
-	program, err := buildPosnet()
+func (f *fixture) program() programtest.Program {
+	path, err := buildPosnet()
 	f.must(err)
 
-	cmd := exec.Command(program, args...)
-	cmd.Dir = f.dir
-	cmd.Env = append(os.Environ(), "XDG_CONFIG_HOME="+f.path("config"), "HOME="+f.dir)
-
-	return cmd
+	return programtest.Program{Path: path, Dir: f.dir, Env: []string{"XDG_CONFIG_HOME=" + f.path("config"), "HOME=" + f.dir}}
 }
 
 // posnet runs a command that must succeed, and returns its standard output.
 func (f *fixture) posnet(args ...string) []byte {
 	f.Helper()
-
-	var stderr bytes.Buffer
-	cmd := f.command(args...)
-	cmd.Stderr = &stderr
-
-	out, err := cmd.Output()
-	if err != nil {
-		f.Fatalf("posnet %v: %v\n%s%s", args, err, out, &stderr)
-	}
-
-	return out
+	return []byte(f.program().MustRun(f, args...))
 }
 
 // checkFails runs a command that must exit with code 1, and whose error must contain a text.
 func (f *fixture) checkFails(want string, args ...string) {
 	f.Helper()
 
-	cmd := f.command(args...)
+	cmd := f.program().Command(f.Context(), args...)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), want) {
 		f.Errorf("posnet %v: %v, want exit code 1 and %q:\n%s", args, err, want, out)
@@ -234,7 +221,8 @@ func (f *fixture) up(args ...string) (api *freeport.Block, stop func()) {
 	f.must(err)
 
 	var out bytes.Buffer
-	cmd := f.command("up", "--api-port", port, "--p2p-port", "0", "--console-port", "0", "--metrics-port", "0")
+	cmd := f.program().Command(context.Background(), // stop interrupts it, after the context of the test has ended
+		"up", "--api-port", port, "--p2p-port", "0", "--console-port", "0", "--metrics-port", "0")
 	cmd.Args = append(cmd.Args, args...)
 	cmd.Stdout = &out
 	cmd.Stderr = &out

@@ -1,21 +1,18 @@
 package releasetest
 
 import (
-	"context"
 	"log"
 	"os"
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 var programDir string
 
 // buildPosnet returns the path of the posnet command of this tree.
-var buildPosnet = sync.OnceValues(func() (string, error) {
-	return processes.Build(context.Background(), "posnet", programDir)
-})
+var buildPosnet = sync.OnceValues(func() (string, error) { return programtest.Build(programDir) })
 
 func TestMain(m *testing.M) {
 	var err error

@@ -127,25 +127,57 @@ func TestPackagesThatStartProgramsDependOnSources(t *testing.T) {
 	depends := map[string]bool{}
 	for _, path := range testedFiles(t) {
 		dir := filepath.Dir(path)
-		forEachCall(t, path, func(caller, callee string, args []ast.Expr) {
+		file := parseFile(t, path)
+		if slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool { return strings.HasSuffix(i.Path.Value, `/programtest"`) }) {
+			starts[dir] = path
+		}
+
+		forEachCall(file, func(caller, callee string, args []ast.Expr) {
 			switch callee {
 			case "exec.Command", "exec.CommandContext":
 				if !slices.ContainsFunc(args, func(e ast.Expr) bool { return types.ExprString(e) == "os.Args[0]" }) {
 					starts[dir] = path
 				}
-			case "suitetest.DependOnSources", "suitetest.DependOnProgram", "processes.Build":
+			case "suitetest.DependOnSources", "suitetest.DependOnProgram", "processes.Build", "programtest.Build":
 				depends[dir] = depends[dir] || caller != "TestMain"
 			}
 		})
 	}
 
-	if starts[filepath.Join("test", "manual")] == "" {
-		t.Error("the scan missed the tests of the manual, which start programs")
+	for _, dir := range []string{"test/install", "examples/notary"} { // with os/exec, and with programtest
+		if starts[filepath.FromSlash(dir)] == "" {
+			t.Errorf("the scan missed the tests of %s, which start programs", dir)
+		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(starts)) {
 		if !depends[dir] {
 			t.Errorf("%s starts a program: call suitetest.DependOnSources in its tests, outside of TestMain", starts[dir])
 		}
+	}
+}
+
+func TestPosnetIsBuiltAndRunWithProgramtest(t *testing.T) {
+	root, err := suitetest.Root()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(root)
+
+	// The position of the program's name among the arguments.
+	positions := map[string]int{"exec.Command": 0, "exec.CommandContext": 1, "processes.Build": 1}
+	isSource := func(e ast.Expr) bool { return strings.HasSuffix(types.ExprString(e), `cmd/posnet"`) }
+
+	for _, path := range testedFiles(t) {
+		if !strings.HasSuffix(path, "_test.go") { // a tool in hack
+			continue
+		}
+
+		forEachCall(parseFile(t, path), func(_, callee string, args []ast.Expr) {
+			i, runsProgram := positions[callee]
+			if runsProgram && (types.ExprString(args[i]) == `"posnet"` || slices.ContainsFunc(args, isSource)) {
+				t.Errorf("%s builds or runs posnet with %s: use internal/testkits/programtest", path, callee)
+			}
+		})
 	}
 }
 
@@ -179,15 +211,18 @@ func testedFiles(t *testing.T) []string {
 	return files
 }
 
-// forEachCall calls visit for each call in a file. The caller is empty outside of a function declaration.
-func forEachCall(t *testing.T, path string, visit func(caller, callee string, args []ast.Expr)) {
+func parseFile(t *testing.T, path string) *ast.File {
 	t.Helper()
 
 	file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return file
+}
 
+// forEachCall calls visit for each call in a file. The caller is empty outside of a function declaration.
+func forEachCall(file *ast.File, visit func(caller, callee string, args []ast.Expr)) {
 	for _, declaration := range file.Decls {
 		caller := ""
 		if function, ok := declaration.(*ast.FuncDecl); ok {
