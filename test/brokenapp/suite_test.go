@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -38,9 +37,7 @@ func buildApp(t *testing.T) string {
 	suitetest.DependOnSources(t, "test/brokenapp/testdata/app")
 
 	app := filepath.Join(t.TempDir(), "app.exe")
-	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", app, "./testdata/app").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	programtest.Program{Path: "go"}.MustRun(t, "test", "-c", "-vet=off", "-o", app, "./testdata/app")
 	return app
 }
 

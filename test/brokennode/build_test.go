@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -90,12 +90,8 @@ func writeOverlay(t *testing.T, defects []defect) string {
 // buildNode returns the path of the node of a tree.
 func buildNode(t *testing.T, tree string, flags ...string) string {
 	path := filepath.Join(t.TempDir(), "node")
-
-	build := exec.CommandContext(t.Context(), "go", "build", "-C", tree, "-o", path)
-	build.Args = append(append(build.Args, flags...), "./cmd/node")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	args := append([]string{"build", "-C", tree, "-o", path}, flags...)
+	programtest.Program{Path: "go"}.MustRun(t, append(args, "./cmd/node")...)
 
 	return path
 }

@@ -209,12 +209,7 @@ func nodeProgram(commit string) string { return "node-" + commit }
 // installNode builds the node of a release into dir, and returns its path.
 func installNode(t *testing.T, dir, commit string) string {
 	path := filepath.Join(dir, nodeProgram(commit))
-
-	build := exec.CommandContext(t.Context(), "go", "run", "-trimpath", "-exec", "cp", "./cmd/node", path)
-	build.Dir = releasetest.Source(t, commit)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("cannot build the node of %s: %v: %s", commit, err, out)
-	}
+	programtest.Program{Path: "go", Dir: releasetest.Source(t, commit)}.MustRun(t, "run", "-trimpath", "-exec", "cp", "./cmd/node", path)
 
 	return path
 }

@@ -3,7 +3,6 @@ package manual_test
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -128,11 +127,7 @@ func writeOverlay(t *testing.T, file, before, after string) string {
 
 func buildNode(t *testing.T, dir, overlay string) {
 	t.Helper()
-
-	build := exec.CommandContext(t.Context(), "go", "build", "-overlay="+overlay, "-o", dir, repositoryDir+"cmd/node")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	programtest.Program{Path: "go"}.MustRun(t, "build", "-overlay="+overlay, "-o", dir, repositoryDir+"cmd/node")
 }
 
 // expectVerdict runs a test that prints a line, in which … stands for any text.

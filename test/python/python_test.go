@@ -77,7 +77,7 @@ func install(t *testing.T) installation {
 	in.program, err = programtest.Build(dir)
 	check(t, err)
 
-	run(t, exec.CommandContext(t.Context(), "make", "-C", root, "wheel", "WHEEL_DIR="+dir, "VERSION="+release.Version))
+	programtest.Program{Path: "make"}.MustRun(t, "-C", root, "wheel", "WHEEL_DIR="+dir, "VERSION="+release.Version)
 	wheel := filepath.Join(dir, "posnet_client-"+release.Version+"-py3-none-any.whl")
 	in.python(t, nil, "-m", "pip", "install", "--no-index", "--no-deps", "--target", in.packages, wheel)
 
@@ -121,14 +121,13 @@ func (in installation) pytest(t *testing.T, env []string, args ...string) string
 func (in installation) python(t *testing.T, env []string, args ...string) string {
 	t.Helper()
 
-	cmd := exec.CommandContext(t.Context(), "bash", filepath.Join(in.root, "hack/python.sh"), "python3")
-	cmd.Args = append(cmd.Args, args...)
-	cmd.Dir = t.TempDir()
-	cmd.Env = append(cmd.Environ(), "PYTHONPATH="+in.packages, "PYTHONDONTWRITEBYTECODE=1",
-		"PATH="+filepath.Dir(in.program)+string(os.PathListSeparator)+os.Getenv("PATH"))
-	cmd.Env = append(cmd.Env, env...)
+	path := filepath.Dir(in.program) + string(os.PathListSeparator) + os.Getenv("PATH")
+	env = append([]string{"PYTHONPATH=" + in.packages, "PYTHONDONTWRITEBYTECODE=1", "PATH=" + path}, env...)
+	args = append([]string{filepath.Join(in.root, "hack/python.sh"), "python3"}, args...)
 
-	return run(t, cmd)
+	out, err := programtest.Program{Path: "bash", Dir: t.TempDir(), Env: env}.CombinedOutput(t.Context(), args...)
+	check(t, err)
+	return out
 }
 
 func (in installation) read(t *testing.T, path string) string {
@@ -136,16 +135,6 @@ func (in installation) read(t *testing.T, path string) string {
 	check(t, err)
 
 	return string(text)
-}
-
-func run(t *testing.T, cmd *exec.Cmd) string {
-	t.Helper()
-
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s: %v\n%s", cmd, err, out)
-	}
-	return string(out)
 }
 
 func check(t *testing.T, err error) {

@@ -53,10 +53,7 @@ func (r *release) build(t *testing.T) {
 	}
 
 	r.dir = releasetest.Source(t, r.commit)
-	build := exec.CommandContext(t.Context(), "sh", "testdata/build.sh", root, r.dir)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("cannot build %s: %v: %s", r.commit, err, out)
-	}
+	programtest.Program{Path: "sh"}.MustRun(t, "testdata/build.sh", root, r.dir)
 }
 
 func (r *release) path(name string) string { return filepath.Join(r.dir, name) }
