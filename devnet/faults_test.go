@@ -27,6 +27,9 @@ func TestClearWaitsForStartingNode(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	// Start returns before the process exists. Until then, d cannot have read the file.
+	waitFor(t, func() bool { return f.pids()["d"] != 0 }, "d has a process")
+
 	start := time.Now()
 	if err := d.Clear(t.Context(), ""); err != nil {
 		t.Fatal(err)
