@@ -61,8 +61,10 @@ func (g *replaceGuard) decide(ctx context.Context) (awaited string, err error) {
 		return "", err
 	}
 
+	pendingHost := g.plan.findHost(func(h *hostWatch) bool { return h.isPending })
+
 	// On a slow host, a single status can leave out a validator that votes.
-	mayAvoidRisk := !g.acceptRisk && len(g.stale) == 0 && waited <= confirmationTimeout
+	mayAvoidRisk := !g.acceptRisk && len(g.stale) == 0 && (waited <= confirmationTimeout || pendingHost != "")
 	if name := g.plan.lateVoter(); mayAvoidRisk && name != "" {
 		return "waiting until " + name + " votes", nil
 	}
@@ -72,7 +74,6 @@ func (g *replaceGuard) decide(ctx context.Context) (awaited string, err error) {
 
 	// With --host, the state of the host also decides the order.
 	needsHosts := !g.acceptRisk || g.host != ""
-	pendingHost := g.plan.findHost(func(h *hostWatch) bool { return h.isPending })
 	isOverdue := waited > g.statusTimeout() && pendingHost == ""
 	n := g.plan.network
 

@@ -21,7 +21,8 @@ type Replacement struct {
 	validator v1alpha1.ValidatorStatus
 
 	// These override the status for a step of ReplacementSteps.
-	absent   []string // nodes that are down, or are replaced at the same time
+	down     []string // nodes whose pod or host is down
+	group    []string // nodes that are replaced at the same time
 	restored []string // nodes of earlier steps
 }
 
@@ -106,11 +107,11 @@ func (r Replacement) Risk() string {
 }
 
 // LateVoter returns another validator that the status may count again in a moment, for example after a poll that has
-// timed out; empty: there is none.
+// timed out; empty: there is none. It can be one of the same step, which then gets a step of its own.
 func (r Replacement) LateVoter() string {
 	for _, v := range r.network.Status.ValidatorStatuses {
-		seemsHealthy := v.Online && v.Absence == "" && v.EffectiveStake > 0
-		if seemsHealthy && r.remains(v) && !r.keepsVoting(v) {
+		seemsHealthy := v.Online && v.Absence == "" && v.EffectiveStake > 0 && !slices.Contains(r.down, v.Name)
+		if seemsHealthy && v.Name != r.validator.Name && !r.keepsVoting(v) {
 			return v.Name
 		}
 	}
@@ -129,7 +130,7 @@ func (r Replacement) LeavesCopy() bool {
 
 // remains reports whether a node keeps its pod and its volume during the replacement.
 func (r Replacement) remains(v v1alpha1.ValidatorStatus) bool {
-	return v.Name != r.validator.Name && !slices.Contains(r.absent, v.Name)
+	return v.Name != r.validator.Name && !slices.Contains(r.down, v.Name) && !slices.Contains(r.group, v.Name)
 }
 
 // keepsVoting reports whether a node votes during the replacement.

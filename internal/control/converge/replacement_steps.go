@@ -27,7 +27,8 @@ func ReplacementSteps(n *v1alpha1.PosNetwork, names, down []string) [][]Replacem
 		var step []Replacement
 		for _, name := range group {
 			r, _ := NewReplacement(n, name)
-			r.absent = slices.Concat(down, group)
+			r.down = down
+			r.group = group
 			r.restored = restored
 			step = append(step, r)
 		}

@@ -39,6 +39,22 @@ func TestReplacementSteps(t *testing.T) {
 	}
 }
 
+// A stall of their host makes c and d late at once. They are in one step only until the status counts one of them again.
+func TestLateVoterInSameStep(t *testing.T) {
+	n := &v1alpha1.PosNetwork{}
+	for _, name := range []string{"a", "b", "c", "d"} {
+		n.Status.ValidatorStatuses = append(n.Status.ValidatorStatuses,
+			v1alpha1.ValidatorStatus{Name: name, EffectiveStake: 1, Online: true, Voting: name == "a" || name == "b"})
+	}
+
+	for down, want := range map[string]string{"": "d", "c": "d", "d": "", "c d": ""} {
+		c := converge.ReplacementSteps(n, []string{"c", "d"}, strings.Fields(down))[0][0]
+		if got := c.LateVoter(); got != want {
+			t.Errorf("while %q are down, c waits for %q, want %q", down, got, want)
+		}
+	}
+}
+
 func describeReplacement(r converge.Replacement) string {
 	switch {
 	case !r.LeavesCopy():
