@@ -109,8 +109,8 @@ func (f clusterFaults) findTest(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// retryWhileStatusLags repeats an admission that fails because a validator is offline, if its pod is ready. After a
-// restart, the pod is ready some seconds before the status of the network shows it.
+// retryWhileStatusLags repeats an admission that fails because a validator is offline or late, if its pod is ready. After
+// a restart, the pod is ready some seconds before the status of the network shows it.
 func (f clusterFaults) retryWhileStatusLags(ctx context.Context, admit func() error) error {
 	if _, err := f.cluster.currentNetworks(ctx); err != nil {
 		return err
@@ -119,19 +119,30 @@ func (f clusterFaults) retryWhileStatusLags(ctx context.Context, admit func() er
 	deadline := time.Now().Add(maxStatusLag)
 	for awaited := ""; ; {
 		err := admit()
-		offline, isOffline := errors.AsType[*livefault.OfflineError](err)
-		if !isOffline || time.Now().After(deadline) || !f.hasReadyPod(ctx, offline.Validator) {
+		validator, state := findMissing(err)
+		if validator == "" || time.Now().After(deadline) || !f.hasReadyPod(ctx, validator) {
 			return err
 		}
 
-		if awaited != offline.Validator {
-			awaited = offline.Validator
-			f.progress("waiting until the operator reports " + awaited + " as online")
+		if awaited != validator {
+			awaited = validator
+			f.progress("waiting until the operator reports " + awaited + " as " + state)
 		}
 		if !pause.For(ctx, pollInterval) {
 			return err
 		}
 	}
+}
+
+// findMissing returns the validator and its state that a rejected fault needs in the status; empty: there is another reason.
+func findMissing(err error) (validator, state string) {
+	if offline, isOffline := errors.AsType[*livefault.OfflineError](err); isOffline {
+		return offline.Validator, "online"
+	}
+	if late, isLate := errors.AsType[*livefault.LateVoterError](err); isLate {
+		return late.Validator, "voting"
+	}
+	return "", ""
 }
 
 // hasReadyPod is also false if the user may not list pods, which a fault does not require.

@@ -56,7 +56,7 @@ func (n Network) Admit(requests []Request, added Request, now time.Time) (Admiss
 
 	lasting := n.Plan(others, now).faults
 	all := append(slices.Clone(lasting), fault)
-	err = cmp.Or(n.checkNames(fault), n.checkLimits(all), n.checkEffect(lasting, fault), n.checkPending(all, fault))
+	err = cmp.Or(n.checkNames(fault), n.checkNewLimits(all), n.checkEffect(lasting, fault), n.checkPending(all, fault))
 	if err != nil {
 		return Admission{}, err
 	}
@@ -141,6 +141,39 @@ func (n Network) checkLimits(faults []testfault.Fault) error {
 		testfault.CheckStake(faults, planned),
 		testfault.CheckArchive(faults, planned),
 	)
+}
+
+// LateVoterError rejects a fault only because the status lacks the vote of a validator that seems healthy. One late poll
+// can cause that.
+type LateVoterError struct {
+	Validator string
+	limit     error
+}
+
+func (e *LateVoterError) Error() string { return e.limit.Error() }
+
+// checkNewLimits is like checkLimits, and returns a LateVoterError if a later status may allow the last fault.
+func (n Network) checkNewLimits(faults []testfault.Fault) error {
+	err := n.checkLimits(faults)
+	if err == nil {
+		return nil
+	}
+
+	later := n
+	later.PosNetwork = n.DeepCopy()
+	late := ""
+	for i, v := range n.Status.ValidatorStatuses {
+		seemsHealthy := v.Online && v.Absence == "" && v.EffectiveStake > 0
+		if seemsHealthy && !v.Voting && !slices.Contains(faults[len(faults)-1].Validators, v.Name) {
+			later.Status.ValidatorStatuses[i].Voting = true
+			late = cmp.Or(late, v.Name)
+		}
+	}
+
+	if later.checkLimits(faults) == nil {
+		return &LateVoterError{Validator: late, limit: err}
+	}
+	return err
 }
 
 // absences returns the nodes that do not vote as a fault, so that the limits do not count on them.
