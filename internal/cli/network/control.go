@@ -94,8 +94,9 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 	return cmd
 }
 
-// haltCheckTimeout keeps a frozen node from holding up a command that has done its work.
-const haltCheckTimeout = 2 * time.Second
+// haltCheckTimeout keeps a frozen node from holding up a command that has done its work. A busy node can need
+// seconds, and without its response "posnet set" would begin a change that cannot end.
+const haltCheckTimeout = 5 * time.Second
 
 // findHalt returns why the nodes that run cannot make a block; empty: they can, or that is unknown.
 func findHalt(ctx context.Context, info localnet.Info) string {
