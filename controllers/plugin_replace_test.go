@@ -21,8 +21,9 @@ var rightsToReplace = []rbacv1.PolicyRule{
 
 // keepClaims returns a function that checks that no claim of alpha has been deleted since this call.
 func (r *testEnv) keepClaims() (check func()) {
+	pods := r.pods("alpha") // later, a deleted one may not have been replaced yet
 	list := func() (claims []string) {
-		for name := range r.pods("alpha") {
+		for name := range pods {
 			claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta("data-alpha-" + name + "-0")}
 			if r.exists(claim) && claim.DeletionTimestamp == nil {
 				claims = append(claims, name+" "+string(claim.UID))

@@ -263,7 +263,7 @@ func TestDelegationAndBan(t *testing.T) {
 	r.startOperator()
 	r.awaitVerdict("ban", v1alpha1.VerdictPassed, "")
 
-	n := r.await("alpha", "it reports the ban", func(n *v1alpha1.PosNetwork) bool {
+	r.await("alpha", "it reports the ban", func(n *v1alpha1.PosNetwork) bool {
 		return hasCondition(n, v1alpha1.ConditionReady, "False ValidatorBanned: dave")
 	})
 	r.awaitEvent("alpha", "Warning Banned: validator dave")
@@ -275,17 +275,23 @@ func TestDelegationAndBan(t *testing.T) {
 	t.Log("carol has a third of the stake with its delegation, and so a budget of its own")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Disruption.AllowQuorumLoss = new(false) })
 	r.awaitBudget("alpha-carol", 1)
-	n = r.await("alpha", "the edit is applied", func(n *v1alpha1.PosNetwork) bool { return n.Status.ObservedGeneration == n.Generation })
+	r.await("alpha", "the edit is applied", func(n *v1alpha1.PosNetwork) bool { return n.Status.ObservedGeneration == n.Generation })
 
 	t.Log("epochs change no object")
-	r.requests.drain()
-	r.await("alpha", "epochs pass", func(now *v1alpha1.PosNetwork) bool { return now.Status.Height > n.Status.Height+6 })
-	for _, request := range r.requests.drain() {
-		isOwned := strings.Contains(request, "/poddisruptionbudgets") || strings.Contains(request, "/statefulsets")
-		if isOwned && !strings.HasPrefix(request, "GET") {
-			t.Errorf("the operator sent %s", request)
+	// The operator repeats the writes of the edit until its cache has them.
+	await.NoError(t, "three epochs pass without a write", func() error {
+		r.requests.drain()
+		from := r.get("alpha").Status.Height
+		r.await("alpha", "epochs pass", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > from+6 })
+
+		for _, request := range r.requests.drain() {
+			isOwned := strings.Contains(request, "/poddisruptionbudgets") || strings.Contains(request, "/statefulsets")
+			if isOwned && !strings.HasPrefix(request, "GET") {
+				return fmt.Errorf("the operator sent %s", request)
+			}
 		}
-	}
+		return nil
+	})
 
 	t.Log("the banned key leaves, and cannot return")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:3] })
