@@ -278,8 +278,7 @@ func TestDelegationAndBan(t *testing.T) {
 	r.await("alpha", "the edit is applied", func(n *v1alpha1.PosNetwork) bool { return n.Status.ObservedGeneration == n.Generation })
 
 	t.Log("epochs change no object")
-	// The operator repeats the writes of the edit until its cache has them.
-	await.NoError(t, "three epochs pass without a write", func() error {
+	findWrite := func() error {
 		r.requests.drain()
 		from := r.get("alpha").Status.Height
 		r.await("alpha", "epochs pass", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > from+6 })
@@ -291,7 +290,13 @@ func TestDelegationAndBan(t *testing.T) {
 			}
 		}
 		return nil
-	})
+	}
+
+	// The operator repeats the writes of the edit until its cache has them.
+	await.NoError(t, "the writes of the edit end", findWrite)
+	if err := findWrite(); err != nil {
+		t.Error(err)
+	}
 
 	t.Log("the banned key leaves, and cannot return")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:3] })
