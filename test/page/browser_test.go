@@ -143,8 +143,19 @@ func newTab(t *testing.T) *tab {
 	for _, domain := range []string{"Page", "Runtime", "Log"} {
 		p.call(domain+".enable", nil, nil)
 	}
+	p.call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": fmt.Sprintf(claimStorage, t.Name())}, nil)
+
 	return p
 }
+
+// claimStorage takes the name of a test, and deletes what other tests have stored. Nodes often get the port of an
+// earlier test, whose wallet and chain the page would remember.
+const claimStorage = `
+	for (const area of location.protocol === "http:" ? [localStorage, sessionStorage] : []) {
+		const test = %q;
+		if (area.getItem("test") !== test) area.clear();
+		area.setItem("test", test);
+	}`
 
 // takeWindow returns the target of an unused window. A new one costs more processor time than most tests.
 func (b *browser) takeWindow(t *testing.T) string {
