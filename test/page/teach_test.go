@@ -282,7 +282,7 @@ func (c *class) setRule(variable string) {
 // awaitPause waits until the projector shows that no block has come for twice the time of a rule.
 func (c *class) awaitPause() {
 	c.t.Helper()
-	c.projector.awaitText(`\s([4-9]|\d\d)(\.\d)? s since the last block`)
+	c.projector.awaitText(`\s(([4-9]|\d\d+)(\.\d)? s|\d+ min) since the last block`)
 }
 
 func (c *class) awaitRecord() message.Status {
