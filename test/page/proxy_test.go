@@ -62,6 +62,7 @@ func (p *proxy) disconnect() {
 	for client := range p.clients {
 		client.Close()
 	}
+	clear(p.clients)
 }
 
 // send sends a message to all pages.
@@ -118,6 +119,10 @@ func (p *proxy) serve(w http.ResponseWriter, r *http.Request) {
 func (p *proxy) reject(client *websocket.Conn, text []byte) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
+	if !p.clients[client] { // the request was read before the connection was cut
+		return false
+	}
 
 	var request struct {
 		Op       string
