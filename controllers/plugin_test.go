@@ -69,11 +69,12 @@ func (r pluginEnv) stopWhileHealthy() {
 	healthy := r.awaitHealthy().Status
 	r.stop()
 
-	n := r.get("alpha")
-	n.Status = healthy
-	if err := r.client.Status().Update(r.t.Context(), n); err != nil {
-		r.t.Fatal(err)
-	}
+	// The API server can still complete a write that the operator has canceled.
+	await.NoError(r.t, "the healthy status is stored", func() error {
+		n := r.get("alpha")
+		n.Status = healthy
+		return r.client.Status().Update(r.t.Context(), n)
+	})
 }
 
 // asUser returns the environment for a user who may read the network, and has some further rights in its namespace.
