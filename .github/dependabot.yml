@@ -31,6 +31,8 @@ updates:
     ignore:
       # Update it by hand, together with its replace directives.
       - dependency-name: k8s.io/kubernetes
+      # Version 1.1 appends [=true|false] to each boolean flag in the help.
+      - {dependency-name: github.com/spf13/pflag, versions: ["1.1.x"]}
 
   # After an update of a library of the web page, run "make page".
   - package-ecosystem: npm

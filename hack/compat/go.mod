@@ -8,7 +8,7 @@ replace golang.org/x/net => golang.org/x/net v0.59.0
 require (
 	github.com/gorilla/websocket v1.5.4-0.20250319132907-e064f32e3674
 	github.com/spf13/cobra v1.10.2
-	github.com/spf13/pflag v1.1.0
+	github.com/spf13/pflag v1.0.10
 	golang.org/x/exp v0.0.0-20260410095643-746e56fc9e2f
 	golang.org/x/tools v0.52.0
 	sigs.k8s.io/yaml v1.6.0
