@@ -20,6 +20,10 @@ import (
 // need a minute.
 const readyTimeout = 3 * time.Minute
 
+// staleHaltTimeout limits the wait for a node that reports a halt although a quorum votes. Its own view can stay wrong, for
+// example while it only fetches the blocks of a fast chain.
+const staleHaltTimeout = 10 * time.Second
+
 // startPollInterval is the time between two polls of nodes that start. It keeps the rate of requests constant.
 func startPollInterval(nodes int) time.Duration {
 	return time.Duration(max(nodes, 1)) * 5 * time.Millisecond
@@ -72,7 +76,7 @@ func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Dura
 			reason = checkQuorum(s)
 		}
 		if reason == nil {
-			reason = checkHalts(s)
+			reason = r.checkHalts(s, time.Now())
 		}
 		if reason == nil {
 			return nil
@@ -110,6 +114,8 @@ func (n *Network) awaitApplied(ctx context.Context) error {
 type readiness struct {
 	name   string // of the node; empty: all that are not stopped
 	height uint64 // the first one that was observed; a fixed goal, because the chain can grow all the time
+
+	staleHaltSince time.Time // zero: no node has reported one
 }
 
 func (r *readiness) awaits(node watch.Node) bool {
@@ -225,14 +231,19 @@ func checkQuorum(s *nodemonitor.Snapshot) error {
 
 // checkHalts returns the halt that a node still reports although a quorum votes. A node learns a moment later that its
 // peers vote, and until then the user's next command would fail. Under a fault, the views of nodes can differ for good.
-func checkHalts(s *nodemonitor.Snapshot) error {
+func (r *readiness) checkHalts(s *nodemonitor.Snapshot, now time.Time) error {
 	hasFaults := func(node nodemonitor.Node) bool { return node.Status != nil && node.Status.Faults != nil }
 	if checkQuorum(s) != nil || slices.ContainsFunc(s.Nodes, hasFaults) {
 		return nil
 	}
 
 	for _, node := range s.Nodes {
-		if node.Standing.Counts && node.Status.Halt != nil {
+		if !node.Standing.Counts || node.Status.Halt == nil {
+			continue
+		}
+
+		r.staleHaltSince = cmp.Or(r.staleHaltSince, now)
+		if now.Sub(r.staleHaltSince) < staleHaltTimeout {
 			return fmt.Errorf("%s: %s", node.Name, node.Status.Halt.Message)
 		}
 	}

@@ -81,8 +81,13 @@ func TestReadinessWaitsUntilNoNodeReportsAHalt(t *testing.T) {
 		add("bob", 9, message.Status{})
 		test.change(&s.Nodes[0], &s.Nodes[1])
 
-		if reason := checkHalts(s); (reason != nil) != test.waits {
+		r := &readiness{}
+		start := time.Now()
+		if reason := r.checkHalts(s, start); (reason != nil) != test.waits {
 			t.Errorf("%s: it waits because of %v", name, reason)
+		}
+		if reason := r.checkHalts(s, start.Add(staleHaltTimeout)); reason != nil {
+			t.Errorf("%s: it still waits because of %v", name, reason)
 		}
 	}
 }
