@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -19,6 +20,9 @@ const (
 	spareRealTime  = time.Minute
 	memoryLimitKiB = 4 << 20
 )
+
+// compilerMessage distinguishes an invalid mutant from other failures of a build, such as a full disk.
+var compilerMessage = regexp.MustCompile(`\.go:\d+:\d+: `)
 
 type outcome int
 
@@ -69,9 +73,13 @@ func (q quickTests) try(ctx context.Context, m mutant) (description string, resu
 		return "", 0, err
 	}
 
-	if q.compile(ctx, "-overlay="+overlay) != nil {
-		return description, doesNotCompile, nil
+	if err := q.compile(ctx, "-overlay="+overlay); err != nil {
+		if compilerMessage.MatchString(err.Error()) {
+			return description, doesNotCompile, nil
+		}
+		return "", 0, fmt.Errorf("build %s: %w", description, err)
 	}
+
 	if _, err := q.run(ctx); err != nil {
 		return description, caught, nil
 	}
