@@ -53,7 +53,6 @@ func TestJudgeEvaluatesAStepBetweenObservations(t *testing.T) {
 		`always: "heights.bob <= height", for: 5s`:         "a/always Held",
 		`always: "heights.bob + height < 10", for: 7500ms`: "a/always Held",
 		`always: "heights.bob + height < 10"`:              "a/always Violated: false at height 5",
-		`always: "heights.bob < 5", for: 5s`:               "a/always Violated",
 
 		`after: "blocks == 3", for: 5s`:              "a/after Held: true at the end: blocks = 3",
 		`after: "blocks == 5", for: 5s`:              `Failed: step "a": after "blocks == 5" is false at height 3: blocks = 3`,

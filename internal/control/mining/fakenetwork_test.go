@@ -48,7 +48,7 @@ type fakeNode struct {
 }
 
 // withNetwork runs a test with the nodes a, b, c and so on, which have these heights. Their sockets stop the virtual
-// clock, so that no request times out on a slow host, and no order ages.
+// clock, so that no order ages. Only the connect has a real timeout.
 func withNetwork(t *testing.T, heights []uint64, test func(*testing.T, *fakeNetwork)) {
 	t.Helper()
 
