@@ -163,8 +163,8 @@ func TestCauseNamesEarlierStepsOnlyIfTheyAffectAnInput(t *testing.T) {
 
 // The input was last read at second 14, and had changed at second 15 and height 15. The current step began at second 20.
 func TestCauseSelectsTheEventsOfAnInput(t *testing.T) {
-	event := func(second time.Duration, height int64, kind, node, account string) v1alpha1.TestEvent {
-		return v1alpha1.TestEvent{Time: viewTime(second * time.Second), Height: height, Kind: kind, Node: node, Account: account}
+	event := func(second, height int64, kind, node, account string) v1alpha1.TestEvent {
+		return v1alpha1.TestEvent{Time: viewTime(time.Duration(second) * time.Second), Height: height, Kind: kind, Node: node, Account: account}
 	}
 	jail := event(3, 3, "jail", "dave", "")
 	deposit := event(2, 2, "deposit", "dave", "dev0")

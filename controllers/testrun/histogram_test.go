@@ -31,8 +31,8 @@ func TestHistogramCountsExtremesInItsOuterBuckets(t *testing.T) {
 func TestHistogramPercentileIsNotExceededByThatShare(t *testing.T) {
 	h := Histogram{0, 100, 98, 2}
 
-	for percent, want := range map[int64]time.Duration{0: 1020, 50: 1020, 51: 1040, 99: 1040, 100: 1061} {
-		if got := h.percentile(percent); got != want*time.Microsecond {
+	for percent, want := range map[int64]int64{0: 1020, 50: 1020, 51: 1040, 99: 1040, 100: 1061} {
+		if got := h.percentile(percent); got != time.Duration(want)*time.Microsecond {
 			t.Errorf("p%d is %v, want %d µs", percent, got, want)
 		}
 	}

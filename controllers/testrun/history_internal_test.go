@@ -11,8 +11,8 @@ import (
 )
 
 // historyBlock returns a block of alice that was committed some seconds after the previous observation, at height 20.
-func historyBlock(height uint64, seconds time.Duration) Block {
-	return Block{Height: height, Time: viewTime((20 + seconds) * time.Second).Time, Winner: "alice"}
+func historyBlock(height uint64, seconds int) Block {
+	return Block{Height: height, Time: viewTime(time.Duration(20+seconds) * time.Second).Time, Winner: "alice"}
 }
 
 // historyPoll returns an observation six seconds after that one.

@@ -12,8 +12,8 @@ import (
 // judgeFiveBlocks commits blocks after 1, 2, 3, 6 and 7 seconds. The next observation is after 8 seconds.
 func judgeFiveBlocks(p *pollFixture) {
 	p.t.Helper()
-	for _, seconds := range []time.Duration{1, 2, 3, 6, 7} {
-		p.addBlock(seconds*time.Second, testrun.Block{Winner: "alice"})
+	for _, seconds := range []int{1, 2, 3, 6, 7} {
+		p.addBlock(time.Duration(seconds)*time.Second, testrun.Block{Winner: "alice"})
 	}
 	p.poll(8 * time.Second)
 }

@@ -169,8 +169,8 @@ func TestLoadShortfall(t *testing.T) {
 			p.change = loadWithTotals(&totals)
 			p.begin("a")
 
-			for _, seconds := range []time.Duration{2, 4, 6, 8, 9} {
-				p.addBlock(seconds*time.Second, testrun.Block{})
+			for _, seconds := range []int{2, 4, 6, 8, 9} {
+				p.addBlock(time.Duration(seconds)*time.Second, testrun.Block{})
 			}
 			totals = testrun.LoadTotals{Due: tt.due, Sent: tt.sent, Committed: tt.committed, Rejected: tt.rejected}
 			totals.Blocks = []testrun.LoadBlock{{Height: tt.height, Committed: tt.committed}}

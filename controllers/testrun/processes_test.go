@@ -152,8 +152,9 @@ func TestProcessTransitionsCountOnce(t *testing.T) {
 	begin := p.now
 
 	var transitions []testrun.Transition
-	for seconds := time.Duration(-1); seconds <= 4; seconds++ {
-		transitions = append(transitions, testrun.Transition{Time: begin.Add(seconds * time.Second), IsStart: seconds%2 != 0})
+	for seconds := -1; seconds <= 4; seconds++ {
+		at := begin.Add(time.Duration(seconds) * time.Second)
+		transitions = append(transitions, testrun.Transition{Time: at, IsStart: seconds%2 != 0})
 	}
 	p.change = pollChanges(process(testrun.Process{Instance: "third"}), func(_ *network, o *testrun.Observation) {
 		o.Transitions = map[string][]testrun.Transition{"dave": transitions}

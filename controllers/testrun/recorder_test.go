@@ -68,7 +68,7 @@ func TestRecorderCountsAFailedRoundOnce(t *testing.T) {
 func TestRecorderSeesOutagesBetweenObservations(t *testing.T) {
 	type outage struct {
 		node     string
-		from, to time.Duration // in seconds
+		from, to int // in seconds
 	}
 
 	for name, tt := range map[string]struct {
@@ -88,7 +88,8 @@ func TestRecorderSeesOutagesBetweenObservations(t *testing.T) {
 		transitions := map[string][]testrun.Transition{}
 		for _, o := range tt.outages {
 			transitions[o.node] = []testrun.Transition{
-				{Time: p.now.Add(o.from * time.Second)}, {Time: p.now.Add(o.to * time.Second), IsStart: true},
+				{Time: p.now.Add(time.Duration(o.from) * time.Second)},
+				{Time: p.now.Add(time.Duration(o.to) * time.Second), IsStart: true},
 			}
 		}
 		p.change = pollChanges(

@@ -33,7 +33,7 @@ func TestTimelineDoublesItsPeriodAtItsLimit(t *testing.T) {
 }
 
 func TestTimelineMergesAPeriodIntoItsSumsAndWorstValues(t *testing.T) {
-	seconds := func(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Second} }
+	seconds := func(n int) metav1.Duration { return metav1.Duration{Duration: time.Duration(n) * time.Second} }
 	status := viewOf("").status
 
 	addSample(status, v1alpha1.TestSample{

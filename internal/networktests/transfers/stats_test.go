@@ -75,8 +75,8 @@ func TestWaitingTransfersAgeFromTheirDueTime(t *testing.T) {
 	c.now = c.now.Add(time.Second)
 
 	var want testrun.Histogram
-	for i := range time.Duration(21) { // 11 were sent
-		want.Add(i*tick, 1)
+	for i := range 21 { // 11 were sent
+		want.Add(time.Duration(i)*tick, 1)
 	}
 	if got := c.observe(t, false).Totals.Waiting; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
