@@ -16,6 +16,9 @@ import (
 
 const tick = 100 * time.Millisecond
 
+// maxRequests is more than any test needs at one time. An endless series would fill the memory.
+const maxRequests = 1000
+
 // chain is a model of a network with one pool, whose responses a test chooses.
 type chain struct {
 	*Generator
@@ -62,6 +65,17 @@ func (c *chain) await(t *testing.T) (*Request, time.Duration) {
 	return nil, 0
 }
 
+// requests yields those that are due now.
+func (c *chain) requests(yield func(*Request) bool) {
+	for range maxRequests {
+		if r := c.Next(c.now); r == nil || !yield(r) {
+			return
+		}
+	}
+
+	panic("the generator sends requests without end, although no time passes")
+}
+
 // respond finishes a request.
 func (c *chain) respond(r *Request, result Result) {
 	err := errors.New("refused")
@@ -77,7 +91,7 @@ func always(r Result) func() Result { return func() Result { return r } }
 func (c *chain) run(d time.Duration, respond func() Result) {
 	for range d / tick {
 		c.now = c.now.Add(tick)
-		for r := c.Next(c.now); r != nil; r = c.Next(c.now) {
+		for r := range c.requests {
 			c.respond(r, respond())
 		}
 	}
@@ -194,7 +208,7 @@ func TestSendersFindTheOnlyNode(t *testing.T) {
 	send := func(d time.Duration) {
 		for range d / minBackoff {
 			c.now = c.now.Add(minBackoff)
-			for r := c.Next(c.now); r != nil; r = c.Next(c.now) {
+			for r := range c.requests {
 				if r.Node != added {
 					c.Finish(r, Unreachable, errors.New("refused"), c.now)
 					continue

@@ -30,7 +30,7 @@ func TestLostTransfers(t *testing.T) {
 		lookups := 0
 		for range 2 * CommitTimeout / tick {
 			c.now = c.now.Add(tick)
-			for r := c.Next(c.now); r != nil; r = c.Next(c.now) {
+			for r := range c.requests {
 				if !r.Lookup.IsZero() {
 					lookups++
 					tt.respond(c, r)

@@ -52,11 +52,18 @@ func send(t *testing.T, p *Pipeline, sender int, now time.Time) (*Request, []*ty
 func sendAll(t *testing.T, p *Pipeline, sender int, now time.Time) (records []*types.Record) {
 	t.Helper()
 
-	for request, _ := p.Next(sender, now); request != nil; request, _ = p.Next(sender, now) {
+	for range maxRequests {
+		request, _ := p.Next(sender, now)
+		if request == nil {
+			return records
+		}
+
 		p.SignAhead(request, now)
 		records = append(records, decodeRecords(t, request)...)
 	}
-	return records
+
+	t.Fatalf("sender %d sends requests without end after %v", sender, now.Sub(pipelineStart))
+	return nil
 }
 
 func decodeRecords(t *testing.T, request *Request) (records []*types.Record) {
