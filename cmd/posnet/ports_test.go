@@ -2,6 +2,7 @@ package main
 
 import (
 	"net"
+	"slices"
 	"strconv"
 	"time"
 
@@ -47,6 +48,10 @@ func awaitCommand(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: await COMMAND ARGUMENT...")
 	}
+	if slices.Contains(args, "call") && !slices.Contains(args, "--fail") {
+		ts.Fatalf("posnet call succeeds with any response, so this would not wait: add --fail")
+	}
+
 	for end := time.Now().Add(await.Timeout); ; time.Sleep(awaitInterval) {
 		err := ts.Exec(args[0], args[1:]...)
 		if err == nil {
