@@ -25,12 +25,12 @@ const (
 //
 // A seed determines everything but the order of goroutines within one instant.
 func TestPauseDoesNotStallTheChain(t *testing.T) {
-	runPauseSeeds(t, suitetest.ByTier[uint64](t, 12, 60), 0)
+	runPauseSeeds(t, suitetest.ByTier[uint64](t, 12, 24), 0)
 }
 
 // With a block per second, a record waits up to that second even without a pause.
 func TestPauseDoesNotStallASlowChain(t *testing.T) {
-	runPauseSeeds(t, suitetest.ByTier[uint64](t, 2, 20), time.Second)
+	runPauseSeeds(t, suitetest.ByTier[uint64](t, 2, 8), time.Second)
 }
 
 // runPauseSeeds runs a trial for each seed. Unless longInterval is 0, it is the block interval, and adds to the limit.

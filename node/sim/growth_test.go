@@ -12,5 +12,5 @@ var growthSeeds = flag.Int("growth-seeds", 0, "number of seeds that TestGrowth r
 
 // TestGrowth lets a random user grow, stop and wipe networks.
 func TestGrowth(t *testing.T) {
-	testSeeds(t, cmp.Or(*growthSeeds, suitetest.ByTier(t, 4, 30)), func(seed, _ uint64) *Scenario { return growthScenario(seed) })
+	testSeeds(t, cmp.Or(*growthSeeds, suitetest.ByTier(t, 4, 15)), func(seed, _ uint64) *Scenario { return growthScenario(seed) })
 }

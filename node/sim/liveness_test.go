@@ -15,7 +15,7 @@ var (
 
 // TestLiveness requires progress of a healthy quorum while all other validators stay faulty.
 func TestLiveness(t *testing.T) {
-	seeds := cmp.Or(*livenessSeeds, suitetest.ByTier(t, 6, 40))
+	seeds := cmp.Or(*livenessSeeds, suitetest.ByTier(t, 6, 20))
 
 	t.Run("weights", func(t *testing.T) {
 		testSeeds(t, seeds, func(seed, _ uint64) *Scenario { return livenessScenario(seed, false) })

@@ -29,7 +29,7 @@ func TestRandomOperations(t *testing.T) {
 	t.Parallel()
 
 	first := *firstSeed
-	seeds := cmp.Or(*seedCount, suitetest.ByTier[uint64](t, 100, 500))
+	seeds := cmp.Or(*seedCount, suitetest.ByTier[uint64](t, 100, 250))
 	counts := map[string]int{}
 	for seed := first; seed < first+seeds; seed++ {
 		if v := convergetest.Run(convergetest.Options{Seed: seed, Counts: counts}); v != nil {

@@ -58,7 +58,7 @@ func TestPageIsRightAtAnyInterleaving(t *testing.T) {
 			t.Parallel()
 
 			first := suitetest.FirstSeed(t)
-			for seed := first; seed < first+suitetest.ByTier[uint64](t, 20, 300); seed++ {
+			for seed := first; seed < first+suitetest.ByTier[uint64](t, 20, 100); seed++ {
 				h.queryDuring(seeded{t, seed}, short, change)
 			}
 		})

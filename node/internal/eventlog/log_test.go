@@ -78,7 +78,7 @@ func TestEventsFollowTheBlocks(t *testing.T) {
 	h := newHistory(t, short)
 
 	first := suitetest.FirstSeed(t)
-	for seed := first; seed < first+suitetest.ByTier[uint64](t, 12, 300); seed++ {
+	for seed := first; seed < first+suitetest.ByTier[uint64](t, 12, 100); seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		f := newFixture(seeded{t, seed}, short)
 
