@@ -39,7 +39,7 @@ func TestFinalCheckWaitsAMinuteForRecovery(t *testing.T) {
 		{"the first node is named", lost().down("bob"), "waits: bob does not respond"},
 		{"a prompt rule adds no time", lost().rule("idle >= duration('30s')").advance(time.Minute, 0), "within 1m0s"},
 		{"a slow rule adds two blocks", lost().rule(slowRule).advance(3*time.Minute-1, 0), "waits: dave"},
-		{"but no more", lost().rule(slowRule).advance(3*time.Minute, 0), "within 3m0s"},
+		{"but not beyond that", lost().rule(slowRule).advance(3*time.Minute, 0), "within 3m0s"},
 		{"a rule that is not due adds none", lost().rule("false").minInterval(time.Hour).advance(time.Minute, 0), "Failed recovery"},
 
 		{"a rule that always fails", finalFixture().rule("1 / (height - 21) > 0"), "Failed liveness: no block can follow"},
@@ -82,7 +82,7 @@ func TestFinalCheckWaitsForACommand(t *testing.T) {
 
 	viewCases[bool]{
 		{"its records get a minute and two slow blocks", stuck().advance(3*time.Minute-1, 1), false},
-		{"but no more", stuck().advance(3*time.Minute, 1), true},
+		{"but not beyond that", stuck().advance(3*time.Minute, 1), true},
 	}.expect(t, isSettled)
 }
 

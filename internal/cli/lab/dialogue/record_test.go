@@ -50,7 +50,7 @@ func TestLikenessGrowsWithWhatAnItemShows(t *testing.T) {
 	}
 	for i, item := range ascending[1:] {
 		if payment.Likeness(item) <= payment.Likeness(ascending[i]) {
-			t.Errorf("%v is no more like the record than %v", item, ascending[i])
+			t.Errorf("%v does not match the record better than %v", item, ascending[i])
 		}
 	}
 }
