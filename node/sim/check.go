@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/store"
@@ -14,7 +15,8 @@ type checker struct {
 	w     *Simulation
 	chain []types.Hash // the first block that was committed at each height
 	sent  map[signSlot]map[int]types.Hash
-	locks map[int]types.Vote // the last precommit of each node for a block
+
+	blockVotes map[int][]types.Vote // each node's votes for blocks, at the last height at which it sent one
 
 	latestClock types.Time               // the latest time that an honest node has read from its clock
 	accused     map[types.PublicKey]bool // the validators against which a block has evidence
@@ -26,7 +28,7 @@ type checker struct {
 
 func newChecker(w *Simulation) *checker {
 	return &checker{
-		w: w, sent: map[signSlot]map[int]types.Hash{}, locks: map[int]types.Vote{},
+		w: w, sent: map[signSlot]map[int]types.Hash{}, blockVotes: map[int][]types.Vote{},
 		accused:           map[types.PublicKey]bool{},
 		orderedSignatures: map[types.Signature]bool{}, orderedMessages: map[orderedMessage]bool{},
 	}
@@ -77,12 +79,8 @@ func (c *checker) checkSigned(n *node, message any) {
 	c.w.counts.Signed++
 	switch m := message.(type) {
 	case *types.Vote:
-		switch {
-		case m.Block.IsZero():
-		case m.Kind == types.Prevote:
-			c.checkLock(n, m)
-		default:
-			c.checkPrevoteQuorum(n, m)
+		if !m.Block.IsZero() {
+			c.checkBlockVote(n, m)
 		}
 	case *types.Proposal:
 		if m.ValidRound != types.NoRound {
@@ -91,30 +89,45 @@ func (c *checker) checkSigned(n *node, message any) {
 	}
 }
 
-// checkPrevoteQuorum checks that a quorum prevoted the block of a precommit.
-func (c *checker) checkPrevoteQuorum(n *node, v *types.Vote) {
-	if !c.hasPrevoteQuorum(n, v.Height, v.Round, v.Block) {
+// checkBlockVote checks a vote for a block, and compares it with the node's other votes of the height. The rounds decide
+// which vote binds which, because a node can send its votes in another order than it signed them.
+func (c *checker) checkBlockVote(n *node, v *types.Vote) {
+	if v.Kind == types.Precommit && !c.hasPrevoteQuorum(n, v.Height, v.Round, v.Block) {
 		c.w.fail("%s signed %s, and no quorum prevoted the block", n.name, describe(v))
 	}
-	if old := c.locks[n.index]; old.Height == v.Height && old.Block != v.Block {
-		c.w.counts.Unlocked++
+
+	others := slices.DeleteFunc(c.blockVotes[n.index], func(old types.Vote) bool { return old.Height < v.Height })
+	c.blockVotes[n.index] = append(others, *v)
+
+	for _, other := range others {
+		if other.Height != v.Height || other.Block == v.Block {
+			continue
+		}
+
+		switch {
+		case other.Kind == types.Precommit && v.Kind == types.Precommit:
+			c.w.counts.Unlocked++
+		case other.Kind == types.Precommit:
+			c.checkLock(n, &other, v)
+		case v.Kind == types.Precommit:
+			c.checkLock(n, v, &other)
+		}
 	}
-	c.locks[n.index] = *v
 }
 
-// checkLock checks that a node which has precommitted a block prevotes another one only if a
+// checkLock checks that a node which has precommitted a block prevotes another one in a later round only if a
 // quorum prevoted that one since. This finds a lost lock long before it causes a fork.
-func (c *checker) checkLock(n *node, v *types.Vote) {
-	lock := c.locks[n.index]
-	if lock.Height != v.Height || lock.Block == v.Block {
+func (c *checker) checkLock(n *node, precommit, prevote *types.Vote) {
+	if prevote.Round <= precommit.Round {
 		return
 	}
-	for round := lock.Round; round < v.Round; round++ {
-		if c.hasPrevoteQuorum(n, v.Height, round, v.Block) {
+
+	for round := precommit.Round; round < prevote.Round; round++ {
+		if c.hasPrevoteQuorum(n, prevote.Height, round, prevote.Block) {
 			return
 		}
 	}
-	c.w.fail("%s signed %s, but is locked by %s", n.name, describe(v), describe(&lock))
+	c.w.fail("%s signed %s, but is locked by %s", n.name, describe(prevote), describe(precommit))
 }
 
 // hasPrevoteQuorum reports whether a quorum may have prevoted a block in a round, as far as a node

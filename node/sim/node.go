@@ -73,7 +73,7 @@ func (n *node) loseDisk() {
 	n.newDisk()
 	n.diskLost = true
 	n.w.counts.LostDisks++
-	delete(n.w.checker.locks, n.index) // it may continue in later rounds of the same height
+	delete(n.w.checker.blockVotes, n.index) // it may continue in later rounds of the same height
 	n.w.updateProgress()
 }
 

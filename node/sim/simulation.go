@@ -58,7 +58,7 @@ type Counts struct {
 	Resumed       int // restarts in a height in which the node had signed
 	Fetched       int // blocks from a peer, of engines responses with blocks
 	Evidence      int // reports of evidence
-	Unlocked      int // precommits for another block than an earlier one
+	Unlocked      int // pairs of precommits of one node for different blocks of a height
 	PowerFailures int // during a write
 	Crashes       int
 
