@@ -17,8 +17,11 @@ import (
 type fakeChain struct {
 	rpc.Backend
 	network types.Hash
+	api     rpc.Options
 	// filter returns the records to commit of those submitted, or a rejection.
 	filter func(records []*types.Record) ([]*types.Record, error)
+	// balanceError rejects each request for a balance.
+	balanceError error
 
 	mu      sync.Mutex
 	pool    []*types.Record
@@ -42,7 +45,7 @@ func (f *fakeChain) startNode(t *testing.T) (address string, stop func()) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
-	go func() { stopped <- rpc.New(f, rpc.Options{}).Serve(ctx, l) }()
+	go func() { stopped <- rpc.New(f, f.api).Serve(ctx, l) }()
 	stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-stopped; err != nil {
@@ -93,7 +96,11 @@ func (f *fakeChain) addBlock(b *types.Block) {
 }
 
 func (f *fakeChain) Status(context.Context) (message.Status, error) {
-	return message.Status{NetworkID: f.network}, nil
+	status := message.Status{NetworkID: f.network}
+	status.Params.Faucet = true
+	status.Params.FaucetMax = 1000
+
+	return status, nil
 }
 
 func (f *fakeChain) Name(types.PublicKey) string { return "" }
@@ -111,7 +118,7 @@ func (f *fakeChain) Head() uint64 {
 func (f *fakeChain) Balance(_ context.Context, a types.Account) (message.Balance, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return message.Balance{Account: a, Balance: 1000, Nonce: f.nonces[a], PendingNonce: f.nonces[a]}, nil
+	return message.Balance{Account: a, Balance: 1000, Nonce: f.nonces[a], PendingNonce: f.nonces[a]}, f.balanceError
 }
 
 func (f *fakeChain) Block(_ context.Context, height uint64) (*types.Block, *types.Certificate, error) {

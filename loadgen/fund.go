@@ -98,7 +98,7 @@ func awaitTokens(ctx context.Context, c *client.Client, keys []types.PrivateKey,
 	for end := time.Now().Add(limit); ; pause.For(ctx, balancePollInterval) {
 		var missing []types.PrivateKey
 		for _, key := range keys {
-			b, err := c.Balance(ctx, types.KeyedAccount(key.Public()))
+			b, err := readBalance(ctx, c, types.KeyedAccount(key.Public()))
 			if err != nil {
 				return nil, fmt.Errorf("%d accounts have no tokens yet: %w", len(keys), cmp.Or(context.Cause(ctx), err))
 			}

@@ -139,7 +139,7 @@ func openAccounts(ctx context.Context, c *client.Client, pipeline *transfers.Pip
 	for i, key := range o.Keys {
 		group.Go(func() error {
 			address := types.KeyedAccount(key.Public())
-			b, err := c.Balance(ctx, address)
+			b, err := readBalance(ctx, c, address)
 			if err != nil {
 				return err
 			}

@@ -45,7 +45,7 @@ type Options struct {
 	// batch of signatures.
 	MaxInFlightRequests int
 	// QueriesPerSecond limits the requests of one connection, merges excepted, with bursts of twice
-	// as many. The default is 10,000, more than a client reaches that waits for each response.
+	// as many. The default is 10,000, which a client that waits for each response rarely reaches.
 	QueriesPerSecond int
 
 	// PingInterval is the interval of websocket pings. The default is 30 s.
