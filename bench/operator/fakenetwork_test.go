@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"log/slog"
 	"net"
 	"slices"
 	"sync"
@@ -36,7 +37,7 @@ type fakeNetwork struct {
 }
 
 // startFakeNetwork serves a network until ctx ends.
-func startFakeNetwork(ctx context.Context, id types.Hash, nodes []fakeNode) (*fakeNetwork, error) {
+func startFakeNetwork(ctx context.Context, id types.Hash, nodes []fakeNode, log *slog.Logger) (*fakeNetwork, error) {
 	n := &fakeNetwork{id: id, nodes: nodes}
 	for _, node := range nodes {
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", node.address)
@@ -44,7 +45,7 @@ func startFakeNetwork(ctx context.Context, id types.Hash, nodes []fakeNode) (*fa
 			return nil, err
 		}
 		go func() {
-			_ = rpc.New(&backend{fakeNetwork: n, name: node.name, key: node.key}, rpc.Options{}).Serve(ctx, l)
+			_ = rpc.New(&backend{fakeNetwork: n, name: node.name, key: node.key}, rpc.Options{Logger: log}).Serve(ctx, l)
 		}() // the operator reports a failure
 	}
 	ctx, n.stop = context.WithCancel(ctx)
@@ -130,3 +131,7 @@ func (b *backend) Fairness(context.Context) (message.Fairness, error) {
 }
 
 func (b *backend) Evidence(context.Context, int) ([]message.Evidence, error) { return nil, nil }
+
+func (b *backend) Balance(_ context.Context, account types.Account) (message.Balance, error) {
+	return message.Balance{Account: account}, nil
+}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log/slog"
 	"math"
 	"os"
 	"os/exec"
@@ -54,6 +55,7 @@ type bench struct {
 	metrics  string // address
 	operator *exec.Cmd
 	networks map[string]*fakeNetwork // by name
+	nodeLog  *slog.Logger
 }
 
 // BenchmarkOperator measures the operator with many networks.
@@ -72,7 +74,7 @@ func BenchmarkOperator(b *testing.B) {
 			b.Error(err)
 		}
 	})
-	o := &bench{B: b, client: cluster.Client, networks: map[string]*fakeNetwork{}}
+	o := &bench{B: b, client: cluster.Client, networks: map[string]*fakeNetwork{}, nodeLog: failingLogger(b)}
 	o.startOperator(cluster.Kubeconfig(b))
 	began := time.Now()
 	o.createNetworks()
@@ -110,6 +112,27 @@ func (b *bench) check(err error) {
 	if err != nil {
 		b.Fatal(err)
 	}
+}
+
+// failingLogger returns a logger whose errors fail the benchmark. A fake node logs an error and closes the connection
+// if it cannot serve a request. The benchmark would then measure the operator's reconnects.
+func failingLogger(b *testing.B) *slog.Logger {
+	log, err := os.Create(filepath.Join(b.ArtifactDir(), "nodes.log"))
+	if err != nil {
+		b.Fatal(err)
+	}
+
+	b.Cleanup(func() {
+		text, err := os.ReadFile(log.Name())
+		if err := errors.Join(err, log.Close()); err != nil {
+			b.Error(err)
+		}
+		if len(text) > 0 {
+			b.Errorf("a fake node failed: %.2000s", text)
+		}
+	})
+
+	return slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelError}))
 }
 
 func (b *bench) startOperator(kubeconfig string) {

@@ -53,7 +53,7 @@ func (b *bench) startPods(ctx context.Context, number int) error {
 		}
 		nodes = append(nodes, n)
 	}
-	b.networks[name], err = startFakeNetwork(b.Context(), g.Network(), nodes)
+	b.networks[name], err = startFakeNetwork(b.Context(), g.Network(), nodes, b.nodeLog)
 	return err
 }
 
