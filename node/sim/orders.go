@@ -47,8 +47,8 @@ func (k orderedKey) Sign(message []byte) types.Signature {
 	return signature
 }
 
-// checkedLinks shows the checker the messages that a node withholds. Round gossip may send them later in any
-// order, and the checker needs the order in which they were signed.
+// checkedLinks shows the checker the messages that a node withholds. It may send them much later or never, and they
+// must keep the invariants too.
 type checkedLinks struct {
 	*misbehavior.Validator
 	process *engineProcess
