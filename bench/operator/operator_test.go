@@ -63,7 +63,6 @@ type bench struct {
 //	ready-s                             from the creation of the first network until all are ready
 //	peak-MiB, cores, status-writes/s    while each network makes a block per second
 //	idle-reconcile-ms, idle-writes      of idle networks; the time includes heartbeats, the writes do not
-//	idle-cpu-ms                         all processor time of the operator meanwhile, per reconcile
 func BenchmarkOperator(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 	cluster, err := kubetest.Start()
@@ -102,7 +101,6 @@ func BenchmarkOperator(b *testing.B) {
 	time.Sleep(settleTime / 4)
 	after = o.readUsage()
 	b.ReportMetric(1000*(after.reconcileSeconds-before.reconcileSeconds)/(after.reconciles-before.reconciles), "idle-reconcile-ms")
-	b.ReportMetric(1000*(after.processor-before.processor)/(after.reconciles-before.reconciles), "idle-cpu-ms")
 
 	// The operator renews a heartbeat a second early.
 	heartbeats := float64(*networks) * math.Ceil(time.Since(idleSince).Seconds()/(converge.HeartbeatInterval.Seconds()-1))
