@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/readiness"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/screen"
@@ -41,12 +42,8 @@ type RunOptions struct {
 	Use func(ctx context.Context, url string) error
 }
 
-const (
-	// settleTimeout is the additional time for a network at UntilHeight to become healthy.
-	settleTimeout = 3 * time.Second
-	// warningBufferSize limits the warnings that wait to be shown. Others are only in the logs.
-	warningBufferSize = 64
-)
+// warningBufferSize limits the warnings that wait to be shown. Others are only in the logs.
+const warningBufferSize = 64
 
 // Up runs a network until ctx ends, the user stops it, UntilHeight is reached, or a validator
 // cannot start. It returns the manifest with the final status after all nodes have stopped.
@@ -167,12 +164,11 @@ func hibernatedNetwork(m *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
 
 // networkMonitor polls and shows a running network.
 type networkMonitor struct {
-	options   RunOptions
-	network   *Network
-	watcher   *watch.Watcher
-	warnings  <-chan logs.Warning
-	last      *watch.Snapshot // nil: there was no poll yet
-	reachedAt time.Time       // when all running nodes had UntilHeight; zero: not yet
+	options  RunOptions
+	network  *Network
+	watcher  *watch.Watcher
+	warnings <-chan logs.Warning
+	last     *watch.Snapshot // nil: there was no poll yet
 }
 
 // view is where the network is shown.
@@ -202,6 +198,8 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 	if m.options.Timeout > 0 && m.options.Use == nil {
 		timeout = time.After(m.options.Timeout)
 	}
+	goal := readiness.HeightGoal{Height: m.options.UntilHeight}
+
 	for next := time.After(0); ; {
 		select {
 		case <-ctx.Done():
@@ -209,7 +207,7 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 		case err := <-m.network.StartErrors():
 			return err
 		case <-timeout:
-			if !m.reachedAt.IsZero() {
+			if goal.WasReached() {
 				return nil
 			}
 			return m.timeoutError()
@@ -229,7 +227,7 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 			if err := v.Show(s); err != nil {
 				return fmt.Errorf("cannot write the output: %w", err)
 			}
-			if m.isDone(s) {
+			if goal.Observe(s, time.Now()) {
 				return nil
 			}
 			next = time.After(pollInterval(s))
@@ -243,31 +241,6 @@ func pollInterval(s *watch.Snapshot) time.Duration {
 	}
 
 	return watch.PollInterval(len(s.Nodes))
-}
-
-// isDone reports whether the network has UntilHeight and is healthy, or had time to become so.
-func (m *networkMonitor) isDone(s *watch.Snapshot) bool {
-	if m.options.UntilHeight == 0 || s.Starting || !hasReachedHeight(s, m.options.UntilHeight) {
-		return false
-	}
-	if m.reachedAt.IsZero() {
-		m.reachedAt = time.Now()
-	}
-	healthy := s.Status.Phase == v1alpha1.PhaseRunning || s.Status.Phase == v1alpha1.PhasePaused
-	return healthy || time.Since(m.reachedAt) >= settleTimeout
-}
-
-// hasReachedHeight reports whether all running nodes have a height.
-func hasReachedHeight(s *watch.Snapshot, height uint64) bool {
-	if s.Status.Height < int64(height) {
-		return false
-	}
-	for _, v := range s.Status.ValidatorStatuses {
-		if v.Online && v.Height < int64(height) {
-			return false
-		}
-	}
-	return true
 }
 
 func (m *networkMonitor) timeoutError() error {

@@ -13,10 +13,6 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// startTimeout limits the time in which a chain counts as starting because some validators have not
-// started. Its status would report a lost quorum.
-const startTimeout = 10 * time.Second
-
 // PollInterval returns the time between two polls. It is longer for large networks, to save CPU time.
 func PollInterval(nodes int) time.Duration {
 	if nodes > 20 {
@@ -79,8 +75,7 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 	}
 	w.status = conditions.Status(o, w.status)
 	s := &Snapshot{Network: n, Time: o.Time, Status: w.status, Polled: polled, Fairness: polled.Fairness}
-	online := s.Online()
-	w.isStarted = w.isStarted || online > 0 && (online == len(n.Nodes) || time.Since(w.firstPoll) > startTimeout)
+	w.isStarted = w.isStarted || hasStarted(s, time.Since(w.firstPoll))
 	s.Starting = !w.isStarted
 	if polled.Head != nil {
 		s.Head = *polled.Head.Status
