@@ -2,10 +2,10 @@ package devnet
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -15,8 +15,7 @@ const lastHeightTimeout = time.Second
 // recordLastHeight records the height of an archive before it stops, so that posnet status can warn before the other
 // nodes prune its next block.
 func (n *Network) recordLastHeight(v *validatorProcess) {
-	prunes := func(v *validatorProcess) bool { return v.planned.Config.Storage.KeepBlocks > 0 }
-	if v.done == nil || prunes(v) || !slices.ContainsFunc(n.validators, prunes) {
+	if !lifecycle.NeedsLastHeight(n.stateOf(v), n.Validators()) {
 		return
 	}
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/validator"
@@ -47,14 +47,17 @@ func (n *Network) Stop(name string) error {
 // wait until the validator is ready. It is no error if it runs already.
 func (n *Network) Start(name string) error {
 	return n.changeValidator(name, func(v *validatorProcess) error {
-		if n.setup.manifest.Spec.Hibernate {
-			return fmt.Errorf("cannot start %s: the network is hibernated: set spec.hibernate to false", name)
+		action, err := lifecycle.OnStart(&n.setup.manifest.Spec, n.stateOf(v), filesOf(n.dir, name))
+		if err != nil {
+			return err
 		}
-		if isMissing(state.NodeFiles(n.dir.NodeDir(name)).Keys) && !n.setup.manifest.Spec.Paused {
-			return n.update(n.setup.manifest) // starts it with new keys
+		if action == lifecycle.ReplaceKeys {
+			return n.update(n.setup.manifest)
 		}
+
 		n.report(name, "started")
-		if n.setStopped(v, false) != 0 {
+		n.setStopped(v, false)
+		if action == lifecycle.Leave {
 			return nil
 		}
 		return n.restart(v)
@@ -64,8 +67,8 @@ func (n *Network) Start(name string) error {
 // Wipe deletes the blocks and votes of a stopped validator, like the loss of its disk. It keeps its keys.
 func (n *Network) Wipe(name string) error {
 	return n.changeValidator(name, func(v *validatorProcess) error {
-		if v.done != nil {
-			return fmt.Errorf("cannot wipe %s while it runs: stop it first", name)
+		if err := lifecycle.CheckWipe(n.stateOf(v)); err != nil {
+			return err
 		}
 		if err := os.RemoveAll(filepath.Join(n.dir.NodeDir(name), state.DataDir)); err != nil {
 			return fmt.Errorf("cannot wipe %s: %w", name, err)
@@ -90,12 +93,10 @@ func (n *Network) changeValidator(name string, f func(*validatorProcess) error) 
 	})
 }
 
-// setStopped returns the ID of the validator's process; 0: there is none.
-func (n *Network) setStopped(v *validatorProcess, stopped bool) (pid int) {
+func (n *Network) setStopped(v *validatorProcess, stopped bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	v.node.Stopped = stopped
-	return v.node.PID
 }
 
 // Apply changes the spec of the running network, with the result of kubectl apply in a cluster. It
@@ -161,7 +162,7 @@ func (n *Network) update(m *v1alpha1.PosNetwork) error {
 func (n *Network) closeLost(setup *networkSetup) {
 	var intact, lost []*validatorProcess
 	for _, v := range n.validators {
-		if slices.ContainsFunc(setup.topology.Nodes, func(p topology.Node) bool { return p.Keys.Sign == v.node.Key }) {
+		if lifecycle.IsPlanned(v.node.Key, setup.topology.Nodes) {
 			intact = append(intact, v)
 		} else {
 			lost = append(lost, v)
@@ -216,12 +217,12 @@ func (n *Network) runAll(isFirstStart bool) error {
 
 	var errs []error
 	for _, v := range n.validators {
-		switch {
-		case n.setup.manifest.Spec.Hibernate:
+		switch lifecycle.OnManifest(&n.setup.manifest.Spec, n.stateOf(v)) {
+		case lifecycle.Halt:
 			errs = append(errs, n.halt(v, nil))
-		case v.done != nil:
+		case lifecycle.UpdatePeers:
 			errs = append(errs, n.writePeers(v))
-		case !v.node.Stopped:
+		case lifecycle.Run:
 			errs = append(errs, n.run(v, isFirstStart))
 		}
 	}

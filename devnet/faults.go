@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/control/livefault"
@@ -102,9 +103,7 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	d.last = network.PosNetwork
 
 	// A frozen node may still have an order when it continues.
-	responding := s.Polled.Statuses()
-	isSilent := func(n watch.Node) bool { return n.PID != 0 && responding[n.Name] == nil }
-	d.hasSilentNode = slices.ContainsFunc(d.network.Targets().Nodes, isSilent)
+	d.hasSilentNode = lifecycle.HasSilentNode(d.network.Validators(), s.Polled)
 	d.isBusy = len(network.Status.Faults)+len(d.stopped) > 0 || d.isBusy && d.hasSilentNode
 
 	return network, nil
@@ -126,21 +125,11 @@ func (d *faultDriver) expire(now time.Time) {
 
 // stopAndStart leaves alone the validators that the user had stopped before.
 func (d *faultDriver) stopAndStart(nodes []watch.Node, stop []string) error {
-	var stopped []string
-	var errs []error
+	changes, stopped := lifecycle.FollowFaults(&d.network.Targets().Manifest.Spec, nodes, stop, d.stopped)
 
-	for _, n := range nodes {
-		switch mustStop, isOurs := slices.Contains(stop, n.Name), slices.Contains(d.stopped, n.Name); {
-		case mustStop && !n.Stopped:
-			errs = append(errs, d.network.Stop(n.Name))
-			stopped = append(stopped, n.Name)
-		case mustStop && isOurs:
-			stopped = append(stopped, n.Name)
-		case isOurs && !d.network.Manifest().Spec.Hibernate:
-			errs = append(errs, d.network.Start(n.Name))
-		case isOurs:
-			stopped = append(stopped, n.Name)
-		}
+	var errs []error
+	for _, change := range changes {
+		errs = append(errs, change.Apply(d.network))
 	}
 	d.stopped = stopped
 

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/validator"
@@ -22,14 +23,6 @@ import (
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
-)
-
-// The delay before a restart doubles with each exit. It starts at the minimum again after the process
-// has run for backoffResetAfter.
-const (
-	minRestartDelay   = time.Second
-	maxRestartDelay   = 30 * time.Second
-	backoffResetAfter = time.Minute
 )
 
 type validatorProcess struct {
@@ -136,11 +129,13 @@ func (n *Network) firstStartPath(name string) string {
 // failed.
 func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstStart bool) error {
 	name := v.config.Name
-	for delay := minRestartDelay; ; delay = min(2*delay, maxRestartDelay) {
+	var backoff lifecycle.Backoff
+
+	for {
 		started := time.Now()
 		hasRun, err := n.runProcess(ctx, v, name)
-		isStartError := isFirstStart && errors.As(err, new(validator.StartError))
-		if err != nil && !isStartError {
+		exit := lifecycle.Exit{Err: err, HasRun: hasRun, IsFirstStart: isFirstStart}
+		if exit.IsCrash() {
 			n.recordCrash(v, err)
 		}
 
@@ -150,19 +145,12 @@ func (n *Network) supervise(ctx context.Context, v *validatorProcess, isFirstSta
 			return nil
 		}
 		if ctx.Err() != nil {
-			// A stop can coincide with a start that fails, or a kill with a crash. Neither is a failed shutdown.
-			hasStarted := hasRun && !errors.As(err, new(validator.StartError))
-			if !hasStarted || errors.Is(context.Cause(ctx), validator.ErrKill) {
-				return nil
-			}
-			return err
+			return exit.ShutdownError(context.Cause(ctx))
 		}
 		n.setExitError(v, err)
 
-		if time.Since(started) >= backoffResetAfter {
-			delay = minRestartDelay
-		}
-		if isStartError {
+		delay := backoff.Next(time.Since(started))
+		if exit.FailsNetworkStart() {
 			select {
 			case n.startErrors <- fmt.Errorf("validator %s: %w", name, err):
 			default: // the first error is enough
@@ -266,6 +254,13 @@ func (n *Network) closeAll(validators []*validatorProcess) error {
 		errs = append(errs, n.halt(v, nil), v.log.Close())
 	}
 	return errors.Join(errs...)
+}
+
+func (n *Network) stateOf(v *validatorProcess) lifecycle.Validator {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	return lifecycle.Validator{Node: v.node, IsSupervised: v.done != nil}
 }
 
 func (n *Network) setPID(v *validatorProcess, pid int) {

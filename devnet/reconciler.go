@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/internal/control/authority"
 	"github.com/posnet/posnet/internal/control/converge"
@@ -59,7 +60,7 @@ func (n *Network) startReconciler() {
 // reconcile returns when the network is as in its manifest. With staking, it runs until ctx ends.
 func (n *Network) reconcile(ctx context.Context) {
 	spec := &n.setup.manifest.Spec
-	if spec.Paused || spec.Hibernate || len(n.validators) == 0 {
+	if !lifecycle.RunsControlLoop(spec, len(n.validators)) {
 		n.setProgress("")
 		return
 	}
@@ -96,25 +97,17 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 		return false, nil
 	}
 
-	state := r.observe(polled)
-	a := converge.Step(state, &r.loop.memory, converge.Local)
-	progress := plan.Progress(a)
+	a := converge.Step(r.observe(polled), &r.loop.memory, converge.Local)
+	step := lifecycle.Step{Polled: polled, Progress: plan.Progress(a), Records: a.Records}
 
-	// While nodes start, the first that responds may have an earlier state of the chain.
-	isKnown := state.Chain != nil && len(polled.Online()) > 0
-	if isKnown || progress != "" && r.progress != "" {
-		r.setProgress(progress)
-	}
+	r.setProgress(step.NextProgress(r.progress))
 	for _, w := range a.Warnings {
 		r.notice(w.Validator, w.Message)
 	}
 
 	var errs []error
-	if isKnown {
-		isEffective, err := storeStakes(r.dir, r.setup, state.Chain.Set)
-		errs = append(errs, err)
-		done = progress == "" && len(a.Records) == 0 && !state.Chain.HasMaintenance() &&
-			(isEffective || state.Chain.Staking != nil)
+	if step.IsChainKnown() {
+		errs = append(errs, storeStakes(r.dir, r.setup, *polled.Validators))
 	}
 
 	errs = append(errs, r.submit(ctx, polled, a))
@@ -128,7 +121,7 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 		errs = append(errs, a.Blockers[0])
 	}
 
-	return done && len(r.loop.submissions.Pending) == 0, errors.Join(errs...)
+	return step.IsLast(r.loop.submissions), errors.Join(errs...)
 }
 
 func (r *reconciler) poll(ctx context.Context) *nodemonitor.Snapshot {

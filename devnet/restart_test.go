@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/watch"
 )
@@ -92,7 +93,7 @@ func TestKilledValidatorRestarts(t *testing.T) {
 	}
 
 	list := f.Transitions()["d"]
-	if len(list) != 3 || list[1].IsStart || !list[2].IsStart || list[2].Time.Sub(list[1].Time) < minRestartDelay {
+	if len(list) != 3 || list[1].IsStart || !list[2].IsStart || list[2].Time.Sub(list[1].Time) < lifecycle.MinRestartDelay {
 		t.Errorf("the transitions are %+v, want a start, an exit and a start after the delay", list)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/node/config"
@@ -109,7 +110,7 @@ func (s *networkSetup) loadKeys(dir *state.NetworkDir, names, members []string) 
 
 	all := map[string]topology.Keys{}
 	for _, name := range names {
-		if isNew || isMissing(state.NodeFiles(dir.NodeDir(name)).Keys) {
+		if lifecycle.HasNewKeys(s.genesis, filesOf(dir, name)) {
 			s.newKeys = append(s.newKeys, name)
 		}
 

@@ -13,9 +13,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
@@ -75,19 +75,13 @@ func (n *Network) intactMembers(d *state.NetworkDir, s *networkSetup) ([]string,
 		return nil, err
 	}
 
-	names := topology.ValidatorNames(topology.WithReplicaNames(&s.manifest.Spec, s.genesis))
-	var intact, lost []string
+	var files []lifecycle.Files
 	for _, name := range members {
-		dir := d.NodeDir(name)
-		// New keys cannot open the data of the old ones.
-		usesData := slices.Contains(names, name) && !isMissing(filepath.Join(dir, state.DataDir))
-		if isMissing(state.NodeFiles(dir).Keys) && !usesData {
-			lost = append(lost, name)
-		} else {
-			intact = append(intact, name)
-		}
+		files = append(files, filesOf(d, name))
 	}
 
+	names := topology.ValidatorNames(topology.WithReplicaNames(&s.manifest.Spec, s.genesis))
+	intact, lost := lifecycle.SplitLost(files, names)
 	if len(lost) > 0 && !continuesWithout(d, s, lost) {
 		return nil, fmt.Errorf("%s is missing, and there is no quorum without %s: restore it, "+
 			"or create a new network with --reset", state.NodeFiles(d.NodeDir(lost[0])).Keys, strings.Join(lost, ", "))
@@ -104,16 +98,19 @@ func (n *Network) intactMembers(d *state.NetworkDir, s *networkSetup) ([]string,
 	return intact, nil
 }
 
-// chainStakes is the content of layout.Stakes: the stakes by name, as last seen on the chain.
-type chainStakes struct {
-	Network   types.Hash        `json:"network"` // the file outlives a reset
-	Effective map[string]uint64 `json:"effective"`
-	Upcoming  map[string]uint64 `json:"upcoming"` // effective after the next block
+func filesOf(d *state.NetworkDir, name string) lifecycle.Files {
+	dir := d.NodeDir(name)
+
+	return lifecycle.Files{
+		Name:    name,
+		HasKeys: !isMissing(state.NodeFiles(dir).Keys),
+		HasData: !isMissing(filepath.Join(dir, state.DataDir)),
+	}
 }
 
 // loadStakes returns the stored stakes of a network, or else those of its genesis.
-func loadStakes(d *state.NetworkDir, g *genesis.Genesis, id types.Hash) chainStakes {
-	var stored chainStakes
+func loadStakes(d *state.NetworkDir, g *genesis.Genesis, id types.Hash) lifecycle.Stakes {
+	var stored lifecycle.Stakes
 	data, err := os.ReadFile(filepath.Join(d.Path(), layout.Stakes))
 	if err == nil && json.Unmarshal(data, &stored) == nil && stored.Network == id {
 		return stored
@@ -124,53 +121,28 @@ func loadStakes(d *state.NetworkDir, g *genesis.Genesis, id types.Hash) chainSta
 		stakes[v.Name] = v.Stake
 	}
 
-	return chainStakes{Network: id, Effective: stakes, Upcoming: stakes}
+	return lifecycle.Stakes{Network: id, Effective: stakes, Upcoming: stakes}
 }
 
-// storeStakes stores the stakes of the chain if they have changed, and reports whether all are effective.
-func storeStakes(d *state.NetworkDir, s *networkSetup, chain message.Validators) (effective bool, err error) {
-	seen := chainStakes{Network: s.id, Effective: map[string]uint64{}, Upcoming: map[string]uint64{}}
-	for _, v := range chain.Validators {
-		seen.Effective[v.Name] += v.EffectiveStake
-		seen.Upcoming[v.Name] += v.Stake
-	}
-
+// storeStakes stores the stakes of the chain if they have changed.
+func storeStakes(d *state.NetworkDir, s *networkSetup, chain message.Validators) error {
+	seen := lifecycle.StakesOf(s.id, chain)
 	stored := loadStakes(d, s.genesis, s.id)
-	if !maps.Equal(seen.Effective, stored.Effective) || !maps.Equal(seen.Upcoming, stored.Upcoming) {
-		err = d.WriteSecret(layout.Stakes, seen)
+	if maps.Equal(seen.Effective, stored.Effective) && maps.Equal(seen.Upcoming, stored.Upcoming) {
+		return nil
 	}
 
-	return maps.Equal(seen.Effective, seen.Upcoming), err
+	return d.WriteSecret(layout.Stakes, seen)
 }
 
-// continuesWithout reports whether the chain has a quorum without some validators. The stakes of the last
-// manifest count too, because they may have reached the chain just before the run ended.
+// continuesWithout reports whether the stored chain has a quorum without some validators.
 func continuesWithout(d *state.NetworkDir, s *networkSetup, absent []string) bool {
+	var lastManifest []topology.Validator
 	if m, err := loadLastManifest(d); err == nil {
-		desired := map[string]uint64{}
-		for _, v := range topology.Validators(topology.WithReplicaNames(&m.Spec, s.genesis)) {
-			desired[v.Name] = v.Stake
-		}
-		if !hasQuorumWithout(desired, absent) {
-			return false
-		}
+		lastManifest = topology.Validators(topology.WithReplicaNames(&m.Spec, s.genesis))
 	}
 
-	chain := loadStakes(d, s.genesis, s.genesis.Network())
-
-	return hasQuorumWithout(chain.Effective, absent) && hasQuorumWithout(chain.Upcoming, absent)
-}
-
-func hasQuorumWithout(stakes map[string]uint64, absent []string) bool {
-	var total, present uint64
-	for name, stake := range stakes {
-		total += stake
-		if !slices.Contains(absent, name) {
-			present += stake
-		}
-	}
-
-	return quorum.IsReached(present, total)
+	return loadStakes(d, s.genesis, s.genesis.Network()).ContinuesWithout(absent, lastManifest)
 }
 
 // writeGitignore keeps the private keys out of repositories. It covers .posnet as a whole. Any other parent

@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/validator"
@@ -265,15 +265,8 @@ func (d *driver) runLoad() {
 }
 
 func (d *driver) stopAndStart() error {
-	for _, v := range d.network.Validators() {
-		var err error
-		switch mustStop := slices.Contains(d.orders.Stop, v.Name); {
-		case mustStop && !v.Stopped:
-			err = d.network.Stop(v.Name)
-		case !mustStop && v.Stopped:
-			err = d.network.Start(v.Name)
-		}
-		if err != nil {
+	for _, change := range lifecycle.FollowTest(d.network.Validators(), d.orders.Stop) {
+		if err := change.Apply(d.network); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,55 @@
+package lifecycle
+
+import (
+	"maps"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/node/types"
+)
+
+// RunsControlLoop reports whether the control loop may restart and remove the validators of a network.
+func RunsControlLoop(spec *v1alpha1.PosNetworkSpec, validators int) bool {
+	return !spec.Paused && !spec.Hibernate && validators > 0
+}
+
+// Step is one step of the control loop.
+type Step struct {
+	Polled   *nodemonitor.Snapshot
+	Progress string                 // see plan.Progress
+	Records  []topology.StakeChange // that the step submits
+}
+
+// IsChainKnown reports whether the poll has the current validator set. While nodes start, the first that responds may
+// have an earlier state of the chain.
+func (s Step) IsChainKnown() bool { return s.Polled.Validators != nil && len(s.Polled.Online()) > 0 }
+
+// NextProgress returns the progress to show instead of the current one. While the chain is unknown, a step neither
+// announces a change nor reports its end.
+func (s Step) NextProgress(current string) string {
+	isUpdate := s.Progress != "" && current != ""
+	if s.IsChainKnown() || isUpdate {
+		return s.Progress
+	}
+	return current
+}
+
+// IsLast reports whether the network is as in its manifest, given the submissions after the step.
+func (s Step) IsLast(submissions stakeplan.Submissions) bool {
+	hasWork := s.Progress != "" || len(s.Records) > 0 || len(submissions.Pending) > 0
+	if hasWork || !s.IsChainKnown() {
+		return false
+	}
+
+	// With staking, weights change without an edit.
+	chain := stakeplan.Chain{Set: *s.Polled.Validators, Staking: s.Polled.Staking}
+	if chain.Staking != nil {
+		return !chain.HasMaintenance()
+	}
+
+	stakes := StakesOf(types.Hash{}, chain.Set)
+
+	return maps.Equal(stakes.Effective, stakes.Upcoming)
+}

@@ -1,0 +1,86 @@
+package lifecycle
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+func TestRunsControlLoop(t *testing.T) {
+	for name, tt := range map[string]struct {
+		spec       *v1alpha1.PosNetworkSpec
+		validators int
+		want       bool
+	}{
+		"active":             {active, 1, true},
+		"paused":             {paused, 1, false},
+		"hibernated":         {hibernated, 1, false},
+		"without validators": {active, 0, false},
+	} {
+		if got := RunsControlLoop(tt.spec, tt.validators); got != tt.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+// idleStep returns a step of a network that is as in its manifest.
+func idleStep() Step {
+	return Step{Polled: &nodemonitor.Snapshot{
+		Nodes:      []nodemonitor.Node{{Online: true}},
+		Validators: &message.Validators{Validators: []message.Validator{{Name: "a", Stake: 1, EffectiveStake: 1}}},
+	}}
+}
+
+func TestNextProgress(t *testing.T) {
+	for name, tt := range map[string]struct {
+		isOnline                bool
+		current, progress, want string
+	}{
+		"a change begins":           {true, "", "new", "new"},
+		"a change ends":             {true, "old", "", ""},
+		"offline, a change goes on": {false, "old", "new", "new"},
+		"offline, none begins":      {false, "", "new", ""},
+		"offline, none ends":        {false, "old", "", "old"},
+	} {
+		s := idleStep()
+		s.Polled.Nodes[0].Online = tt.isOnline
+		s.Progress = tt.progress
+
+		if got := s.NextProgress(tt.current); got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestIsLast(t *testing.T) {
+	record := []topology.StakeChange{{}}
+	raiseStake := func(s *Step) { s.Polled.Validators.Validators[0].Stake++ }
+	inMaintenance := &message.Staking{Validators: []message.StakingValidator{{ConfiguredStake: 1, Maintenance: true}}}
+
+	for name, tt := range map[string]struct {
+		change  func(*Step)
+		pending []topology.StakeChange
+		want    bool
+	}{
+		"nothing is left":             {func(*Step) {}, nil, true},
+		"no node is online":           {func(s *Step) { s.Polled.Nodes[0].Online = false }, nil, false},
+		"the validators are unknown":  {func(s *Step) { s.Polled.Validators = nil }, nil, false},
+		"a change is in progress":     {func(s *Step) { s.Progress = "restarting a" }, nil, false},
+		"a record is to be submitted": {func(s *Step) { s.Records = record }, nil, false},
+		"a record is pending":         {func(*Step) {}, record, false},
+		"a stake is not effective":    {raiseStake, nil, false},
+		"the same with staking":       {func(s *Step) { raiseStake(s); s.Polled.Staking = &message.Staking{} }, nil, true},
+		"maintenance lasts":           {func(s *Step) { s.Polled.Staking = inMaintenance }, nil, false},
+	} {
+		s := idleStep()
+		tt.change(&s)
+
+		if got := s.IsLast(stakeplan.Submissions{Pending: tt.pending}); got != tt.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
