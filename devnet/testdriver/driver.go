@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/devnet/internal/testverdict"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/loadgen/testload"
 )
@@ -48,10 +48,6 @@ func Check(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 	return plan.CheckTest(t, n)
 }
 
-// startAttempts is the number of attempts to start a network. Another program can take a free port
-// before a validator listens on it.
-const startAttempts = 3
-
 // Run starts the network, runs the test, and stops the network. It sets the status of the test. An
 // error means that the network could not be started or stopped.
 func Run(ctx context.Context, o Options) error {
@@ -61,22 +57,15 @@ func Run(ctx context.Context, o Options) error {
 	}
 	for attempt := 1; ; attempt++ {
 		err := runOnce(ctx, o, compiled)
-		isFinished := o.Test.Status.Verdict != "" // the error is that of a validator that was starting at the end
-		if isFinished || !isPortTaken(err) || attempt == startAttempts {
+		if !testverdict.ShouldRetry(&o.Test.Status, err, attempt) {
 			return err
 		}
 		o.Test.Status = v1alpha1.PosTestStatus{}
 	}
 }
 
-// isPortTaken selects the errors that another attempt may avoid. Any other could hide a node that fails at times.
-func isPortTaken(err error) bool {
-	var start validator.StartError
-	return errors.As(err, &start) && start.IsPortTaken()
-}
-
 func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
-	programs := newProgramCheck(o.Network.Programs)
+	programs := testverdict.NewProgramCheck(o.Network.Programs)
 	network, err := devnet.Start(o.Network)
 	if err != nil {
 		return err
@@ -94,7 +83,7 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 		monitorCtx, stopMonitor := context.WithCancel(ctx)
 		defer stopMonitor()
 
-		d.host = &hostMonitor{programs: o.Network.Programs}
+		d.host = &hostMonitor{host: testverdict.Host{Programs: o.Network.Programs}}
 		go d.host.run(monitorCtx)
 	}
 
@@ -111,12 +100,8 @@ func runOnce(ctx context.Context, o Options, compiled *testrun.Test) error {
 	d.watcher.Close()
 
 	err = errors.Join(err, stopMining())
-	closeErr := network.Close()
-	if o.Test.Status.Verdict == v1alpha1.VerdictFailed { // a faulty node can crash while it stops, which changes no verdict
-		return err
-	}
 
-	return errors.Join(err, closeErr)
+	return errors.Join(err, testverdict.ShutdownError(&o.Test.Status, network.Close()))
 }
 
 type driver struct {
@@ -126,7 +111,7 @@ type driver struct {
 	compiled *testrun.Test
 	load     *testload.Load // nil: it does not run
 	orders   testrun.Orders
-	programs *programCheck
+	programs *testverdict.ProgramCheck
 	host     *hostMonitor // nil without Options.AllowsSlowHost
 
 	undecided *v1alpha1.PosTestStatus // with Options.Repeat: the status before the last observation
@@ -153,7 +138,7 @@ func (d *driver) run(ctx context.Context) error {
 			}
 		}
 		if status.Verdict != "" {
-			d.programs.finish(status)
+			d.programs.Finish(status, time.Now())
 		}
 		if d.options.OnUpdate != nil {
 			d.options.OnUpdate(status)
@@ -194,7 +179,7 @@ func (d *driver) observe(ctx context.Context) *testrun.Observation {
 	}
 	o.Network.Status = s.Status
 	o.Command = command
-	d.programs.observeNodes(s)
+	d.programs.AddPoll(s.Polled)
 	if d.host != nil {
 		o.Host = d.host.observe(s)
 	}

@@ -5,10 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/devnet/internal/testverdict"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/loadgen/testload"
 )
@@ -70,13 +69,13 @@ func (d *driver) update(status *v1alpha1.PosTestStatus, o testrun.Observation) {
 	o.Load, o.LoadError = observeLoad(p.load, p.orders)
 	p.orders = d.compiled.Update(p.status, o)
 
-	switch {
-	case p.status.Verdict != "":
+	switch testverdict.CompareRounds(p.status, status) {
+	case testverdict.Overrules:
 		*status = *p.status
 		d.orders = testrun.Orders{}
-	case len(status.Steps) == 0:
+	case testverdict.Continues:
 		d.orders.Ledger = p.orders.Ledger
-	default:
+	case testverdict.Ends:
 		d.closePrevious()
 	}
 }
@@ -90,10 +89,8 @@ func (d *driver) closePrevious() {
 
 // preferCrash withdraws a verdict of OnReady if a node has crashed meanwhile. The first observation reports that.
 func (d *driver) preferCrash() {
-	for _, p := range d.network.Processes() {
-		if p.Crashes > 0 {
-			d.options.Test.Status = v1alpha1.PosTestStatus{}
-		}
+	if testverdict.HasCrash(d.network.Processes()) {
+		d.options.Test.Status = v1alpha1.PosTestStatus{}
 	}
 }
 
@@ -111,8 +108,7 @@ func (d *driver) awaitReady(ctx context.Context) error {
 		case <-tick.C:
 		}
 
-		o := d.observe(ctx)
-		if o != nil && meta.IsStatusConditionTrue(o.Network.Status.Conditions, v1alpha1.ConditionReady) {
+		if testverdict.IsNetworkReady(d.observe(ctx)) {
 			d.options.OnReady()
 			d.preferCrash()
 			return nil
