@@ -7,15 +7,11 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"strings"
 	"syscall"
 
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/internal/basics/processgroup"
-	"github.com/posnet/posnet/internal/basics/release"
-	"github.com/posnet/posnet/node/genesis"
 )
 
 // Program is another build of cmd/node, or a script that runs one. It can be that of an earlier release, so it
@@ -52,40 +48,5 @@ func (p Program) Run(ctx context.Context, dir string, stderr *logs.StderrWriter,
 		return nil
 	}
 
-	return p.explainExit(cmd.ProcessState, stderr)
+	return p.explainExit(exitOf(cmd, stderr))
 }
-
-func (p Program) explainExit(exit *os.ProcessState, stderr *logs.StderrWriter) error {
-	reason := stderr.ExitReason()
-	text := exit.String()
-	if exit.ExitCode() > 0 && reason != "" { // otherwise, the line is only something that it has printed
-		text += ": " + reason
-	}
-	if stderr.IsStarted() || p.HasResponded() {
-		return fmt.Errorf("program %s: %s", p.Path, text)
-	}
-
-	if _, versions, isTooOld := strings.Cut(reason, genesis.ErrProtocolVersion.Error()+": "); isTooOld {
-		versions, _, _ = strings.Cut(versions, ": ") // the advice that follows is for a network that has to stay
-		return StartError{fmt.Errorf("program %s is too old for the genesis: %s: "+
-			"use a newer build, or start a new chain with a lower spec.protocolVersion", p.Path, versions)}
-	}
-
-	if release.LacksPprof(reason) {
-		return StartError{fmt.Errorf("program %s is too old for pprof: "+
-			"use a newer build, or remove --pprof and spec.pprof", p.Path)}
-	}
-
-	if exit.Success() || strings.Contains(reason, "--genesis") {
-		text += ": it must be a build of cmd/node"
-	}
-
-	text = fmt.Sprintf("program %s exited at its start: %s", p.Path, text)
-	if reportsTakenPort(reason) {
-		return StartError{oserror.AddressInUseError(text)}
-	}
-	return StartError{errors.New(text)}
-}
-
-// reportsTakenPort reads the exit reason of cmd/node, whose releases all exit with code 1 after any error.
-func reportsTakenPort(reason string) bool { return strings.Contains(reason, "another program") }

@@ -56,14 +56,15 @@ func Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart fun
 		return nil
 	}
 
-	reason := errors.New(cmp.Or(stderr.ExitReason(), cmd.ProcessState.String()))
-	switch cmd.ProcessState.ExitCode() {
-	case exitPortTaken:
-		return StartError{oserror.AddressInUseError(reason.Error())}
-	case exitNotReady:
-		return StartError{reason}
+	return exitOf(cmd, stderr).explain()
+}
+
+// exitOf describes a process that has exited.
+func exitOf(cmd *exec.Cmd, stderr *logs.StderrWriter) exit {
+	return exit{
+		code: cmd.ProcessState.ExitCode(), status: cmd.ProcessState.String(),
+		reason: stderr.ExitReason(), hasLoggedStart: stderr.IsStarted(),
 	}
-	return reason
 }
 
 func newCommand(output io.Writer, program string, args ...string) *exec.Cmd {
@@ -96,8 +97,7 @@ func wait(ctx context.Context, cmd *exec.Cmd, stderr *logs.StderrWriter, stop, k
 		stop()
 		select {
 		case <-exited:
-			// The code is -1 if a signal has arrived before the process had a handler.
-			return cmd.ProcessState.ExitCode() <= 0 || stderr.ExitReason() == ""
+			return exitOf(cmd, stderr).isCleanStop()
 		case <-time.After(stopTimeout):
 		}
 	}
