@@ -1,6 +1,7 @@
 package state_test
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -306,4 +307,77 @@ func TestForeignFilesDoNotBlock(t *testing.T) {
 
 	_, err = os.Stat(path + "/alice-backup/keys.json")
 	must(t, err)
+}
+
+func TestIsLost(t *testing.T) {
+	dir := t.TempDir()
+	f := mustOpen(t, dir)
+	defer f.Close()
+	if f.IsLost() {
+		t.Error("an intact directory is lost")
+	}
+
+	must(t, os.Rename(f.Path(), filepath.Join(dir, "moved")))
+	if !f.IsLost() {
+		t.Error("a moved directory is not lost")
+	}
+
+	writeFile(t, "", f.Path(), "network.lock")
+	if !f.IsLost() {
+		t.Error("a directory that another network has replaced is not lost")
+	}
+}
+
+// A leaving validator that does not prune stays an archive, so an unknown config must not count as pruning.
+func TestPrunes(t *testing.T) {
+	f := mustOpen(t, t.TempDir())
+	defer f.Close()
+
+	for name, tt := range map[string]struct {
+		config string
+		want   bool
+	}{
+		"pruning": {`{"storage": {"keepBlocks": 1}}`, true},
+		"archive": {`{"storage": {"keepBlocks": 0}}`, false},
+		"corrupt": {`{"storage": {"keepBlocks": 1}, "name": 1}`, false},
+	} {
+		writeFile(t, tt.config, f.NodeDir(name), "config.json")
+		if got := f.Prunes(name); got != tt.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+// Only release 8bc7d42 wrote no marker file.
+func TestUnmarkedNetwork(t *testing.T) {
+	const version0 = `{"openAccounts": true}`
+
+	for name, tt := range map[string]struct {
+		params, lacks string
+		opens         bool
+	}{
+		"network of that release": {version0, "members.json", true},
+		"copy of its genesis":     {version0, "authority.json", false},
+		"without a genesis":       {version0, "genesis.json", false},
+		"copy of a later network": {"{}", "members.json", false},
+	} {
+		dir := t.TempDir()
+		var fields map[string]json.RawMessage
+		must(t, json.Unmarshal(createNetwork(t, dir).Encode(), &fields))
+		fields["params"] = json.RawMessage(tt.params)
+		text, err := json.Marshal(fields)
+		must(t, err)
+
+		writeFile(t, string(text), dir, "alpha", "genesis.json")
+		must(t, os.Remove(filepath.Join(dir, "alpha", "posnet.txt")))
+		must(t, os.Remove(filepath.Join(dir, "alpha", tt.lacks)))
+
+		f, err := state.Open(dir, "alpha")
+		if err == nil {
+			f.Close()
+		}
+		if (err == nil) != tt.opens {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
 }

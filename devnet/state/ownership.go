@@ -1,16 +1,12 @@
 package state
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
-	"github.com/posnet/posnet/internal/basics/clutter"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
@@ -40,15 +36,10 @@ func checkOwned(path string) error {
 	if err != nil {
 		return fmt.Errorf("cannot read directory %s: %w", path, err)
 	}
-	for _, e := range entries {
-		switch e.Name() {
-		case lockFile, markerFile + tempSuffix: // the creation of the directory was interrupted
-		default:
-			if !hasMarker(path) && !clutter.Is(e.Name()) {
-				return fmt.Errorf("%s is not a network directory of posnet: it contains %s and no valid %s; set --dir to another directory",
-					path, e.Name(), markerFile)
-			}
-		}
+
+	if name, isFound := findUserEntry(entries); isFound && !hasMarker(path) {
+		return fmt.Errorf("%s is not a network directory of posnet: it contains %s and no valid %s; set --dir to another directory",
+			path, name, markerFile)
 	}
 	return nil
 }
@@ -75,46 +66,17 @@ func checkFileTypes(path string) error {
 	})
 }
 
-// isForeign reports whether posnet never opens a path, which is relative to the network's directory.
-func isForeign(path string) bool {
-	parts := strings.Split(strings.ToLower(filepath.ToSlash(path)), "/") // macOS and Windows ignore the case
-	name := strings.TrimSuffix(parts[len(parts)-1], tempSuffix)
-
-	switch {
-	case path == "." || slices.Contains([]string{preparingDir, deletingDir, installingDir, trashDir}, parts[0]):
-		return false
-	case len(parts) == 1:
-		own := append([]string{markerFile, lockFile, networkLog, ControlFile}, chainFiles...)
-		return !slices.Contains(own, name) && types.CheckName(name) != nil
-	case len(parts) == 2:
-		return !slices.Contains(nodeFiles, name)
-	}
-
-	return clutter.Is(name)
-}
-
-// isCopy reports whether a directory is the user's copy of that of a validator, such as alice-backup.
-func (d *NetworkDir) isCopy(name string) bool {
-	if members, _ := d.Members(); slices.Contains(members, name) {
-		return false
-	}
-
-	var c struct{ Name string }
-	data, err := jsonfile.Read(d.join(name, configFile), maxFileBytes)
-
-	return err == nil && json.Unmarshal(data, &c) == nil && c.Name != "" && c.Name != name
-}
-
 // isValidator reports whether a directory has the keys or the chain of a validator.
 func (d *NetworkDir) isValidator(name string) bool {
-	if types.CheckName(name) != nil || d.isCopy(name) {
+	if types.CheckName(name) != nil { // checkFileTypes has skipped it, so its files must not be opened
 		return false
 	}
 
-	for _, file := range []string{keysFile, filepath.Join(dataDir, store.IdentityFile)} {
-		if _, err := os.Stat(filepath.Join(d.path, name, file)); err == nil {
-			return true
-		}
-	}
-	return false
+	s := subdirectory{name: name}
+	s.config, _ = jsonfile.Read(d.join(name, configFile), maxFileBytes) // without it, the directory is no copy
+	_, s.keysErr = os.Stat(d.join(name, keysFile))
+	_, s.chainErr = os.Stat(d.join(name, dataDir, store.IdentityFile))
+	members, _ := d.Members() // a reset must also delete a corrupt network
+
+	return s.isValidator(members)
 }
