@@ -103,18 +103,18 @@ type NotRunningError struct{ error }
 // Find returns the running network with a name in dir. Without a name, exactly one network must be running.
 func Find(ctx context.Context, dir, name string) (*Network, error) {
 	running, suspended, err := Scan(ctx, dir)
-	if name == "" && len(suspended) > 0 { // the user may mean this one
-		return nil, SilentError(suspended[0])
+	if silent := checkSuspended(name, suspended); silent != nil {
+		return nil, silent
 	}
 	if err != nil {
 		return nil, err
 	}
+	if n, isFound := selectNetwork(name, running); isFound {
+		return n, nil
+	}
 
 	var names []string
 	for _, n := range running {
-		if n.Name == name || name == "" && len(running) == 1 {
-			return n, nil
-		}
 		names = append(names, n.Name)
 	}
 
