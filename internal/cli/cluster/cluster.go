@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -45,7 +46,7 @@ type cluster struct {
 	required usage.Network // has the id, if the user has selected the network by it
 
 	pluginVersion string
-	statuses      statusLog
+	statuses      freshness.Log
 }
 
 // command returns a kubectl command. It ends with ctx.

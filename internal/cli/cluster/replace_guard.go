@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/freshness"
 )
 
 const (
@@ -31,7 +32,7 @@ type replaceGuard struct {
 
 	first *v1alpha1.PosNetwork // at the first reading
 	plan  *replacePlan         // of the last reading
-	stale staleError           // of the last reading
+	stale freshness.StaleError // of the last reading
 }
 
 // awaitPlan returns a plan whose first step may begin now.
@@ -79,12 +80,12 @@ func (g *replaceGuard) decide(ctx context.Context) (awaited string, err error) {
 
 	switch {
 	case len(g.stale) > 0 && isOverdue:
-		return "", fmt.Errorf("not replaced: %w", g.stale)
+		return "", fmt.Errorf("not replaced: %w", staleError{g.stale})
 	case len(g.stale) > 0:
 		return g.stale.Error(), nil
-	case awaitsHeartbeat(g.first, n) && isOverdue:
-		return "", fmt.Errorf("not replaced: %w", staleError{n.Name: describeHeartbeat(n)})
-	case awaitsHeartbeat(g.first, n):
+	case freshness.AwaitsHeartbeat(g.first, n) && isOverdue:
+		return "", fmt.Errorf("not replaced: %w", staleError{freshness.StaleError{n.Name: freshness.DescribeHeartbeat(n)}})
+	case freshness.AwaitsHeartbeat(g.first, n):
 		return "waiting for a heartbeat of the operator", nil
 	case needsHosts && pendingHost != "":
 		return "waiting for a heartbeat of node " + pendingHost, nil
@@ -141,7 +142,7 @@ func (g *replaceGuard) read(ctx context.Context) (err error) {
 		return err
 	}
 	p.pods = podsByValidator(pods, p.network.Name)
-	g.stale = g.cluster.statuses.findStale(func() ([]corev1.Pod, bool) { return pods, true }, *p.network)
+	g.stale = g.cluster.statuses.Observe(time.Now(), func(string) (map[string]*corev1.Pod, bool) { return p.pods, true }, *p.network)
 
 	if err := g.addClaimHosts(ctx, p); err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/freshness"
 )
 
 // replacePlan is one reading of the cluster, and the replacements that follow from it.
@@ -90,7 +91,7 @@ func (p *replacePlan) order(selected []string) {
 	for _, v := range p.network.Status.ValidatorStatuses {
 		host := p.hosts[p.podHost(v.Name)]
 		isOnLostHost := host != nil && host.state == converge.HostLost
-		if isOnLostHost || isDown(p.pods[v.Name]) {
+		if isOnLostHost || freshness.IsDown(p.pods[v.Name]) {
 			down = append(down, v.Name)
 		}
 	}

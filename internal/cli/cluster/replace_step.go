@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/freshness"
 )
 
 // replaceStep is the first step of a plan, after its deletions. Kubernetes removes an old pod when its process has
@@ -76,7 +77,7 @@ func (s replaceStep) advance(ctx context.Context) (awaited string, err error) {
 	}
 
 	for _, r := range s.plan.steps[0] {
-		if !r.IsDone(n) || awaitsHeartbeat(s.plan.network, n) {
+		if !r.IsDone(n) || freshness.AwaitsHeartbeat(s.plan.network, n) {
 			return "waiting until " + r.Name() + " votes", nil
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -46,7 +47,7 @@ up to 20 seconds for a new one. Without one, the result is unknown.`,
 				return err
 			}
 			result := cmp.Or(err, readinessError(networks))
-			markUnknown(networks, stale)
+			markUnknown(networks, stale.StaleError)
 
 			if format != "" {
 				list := v1alpha1.PosNetworkList{Items: networks}
@@ -67,7 +68,7 @@ up to 20 seconds for a new one. Without one, the result is unknown.`,
 const phaseUnknown v1alpha1.Phase = "Unknown"
 
 // markUnknown changes the phase and the conditions of stale networks, so that no format reports them as healthy.
-func markUnknown(networks []v1alpha1.PosNetwork, stale staleError) {
+func markUnknown(networks []v1alpha1.PosNetwork, stale freshness.StaleError) {
 	for i := range networks {
 		reason, isStale := stale[networks[i].Name]
 		if !isStale {
