@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/control/replace"
 )
 
 const (
@@ -206,7 +207,7 @@ func (f clusterFaults) wipe(ctx context.Context, a livefault.Admission) error {
 	defer cancel()
 
 	r := replacer{
-		cluster: f.cluster, riskHint: "kubectl posnet replace --accept-risk replaces it nevertheless",
+		cluster: f.cluster, request: replace.Request{RiskHint: "kubectl posnet replace --accept-risk replaces it nevertheless"},
 		progress: f.progress, onDone: func(string) {},
 	}
 	if err := r.replace(ctx, a.Wipe); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/control/replace"
 )
 
 const replaceHelp = `Delete the volume claim and the pod of a validator, and wait until it votes
@@ -31,16 +32,14 @@ at a time. It never deletes the last copy of the chain.`
 
 // replacer gives nodes new volumes. Their keys remain.
 type replacer struct {
-	cluster    *cluster
-	host       string // selects the nodes; empty: they are named
-	acceptRisk bool
-	riskHint   string // tells the user how to accept a risk
-	progress   func(string)
-	onDone     func(name string)
+	cluster  *cluster
+	request  replace.Request // without the names
+	progress func(string)
+	onDone   func(name string)
 }
 
 func newReplace(c *cluster) *cobra.Command {
-	r := &replacer{cluster: c, riskHint: "--accept-risk replaces it nevertheless"}
+	r := &replacer{cluster: c, request: replace.Request{RiskHint: "--accept-risk replaces it nevertheless"}}
 	var timeout time.Duration
 
 	cmd := &cobra.Command{
@@ -70,9 +69,9 @@ func newReplace(c *cluster) *cobra.Command {
 	}
 
 	flags := cmd.Flags()
-	flags.BoolVar(&r.acceptRisk, "accept-risk", false,
+	flags.BoolVar(&r.request.AcceptRisk, "accept-risk", false,
 		"confirm that an unreachable host is shut down, and that the validator may sign conflicting votes")
-	flags.StringVar(&r.host, "host", "", "replace all validators and full nodes of this Kubernetes node")
+	flags.StringVar(&r.request.Host, "host", "", "replace all validators and full nodes of this Kubernetes node")
 	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods")
 	usage.CompleteFlag(cmd, "host", usage.Complete(c.names("get", "nodes")))
 	return cmd
@@ -82,8 +81,8 @@ func (r *replacer) checkArgs(cmd *cobra.Command, args []string) error {
 	switch {
 	case !cmd.Flags().Changed("host"):
 		return usage.Args("NETWORK VALIDATOR")(cmd, args)
-	case !isHostName(r.host):
-		return usage.Errorf("--host %.80q is invalid: must be the name of a Kubernetes node", r.host)
+	case !isHostName(r.request.Host):
+		return usage.Errorf("--host %.80q is invalid: must be the name of a Kubernetes node", r.request.Host)
 	case len(args) > 1:
 		return usage.Errorf("--host excludes VALIDATOR: received %.80q", args[1])
 	}
@@ -96,26 +95,29 @@ func (r *replacer) replace(ctx context.Context, names []string) error {
 		return err
 	}
 
+	request := r.request
+	request.Names = names
+
 	var skipped []error
 	for {
-		plan, err := r.awaitPlan(ctx, names)
+		plan, err := r.awaitPlan(ctx, request)
 		if err != nil {
 			return err
 		}
-		if len(plan.steps) == 0 {
-			r.progress(fmt.Sprintf("network %s has no node on host %s", r.cluster.network, r.host))
+		if plan.IsEmpty() {
+			r.progress(fmt.Sprintf("network %s has no node on host %s", r.cluster.network, request.Host))
 			return nil
 		}
 
-		for _, name := range plan.archives() {
+		for _, name := range plan.Archives() {
 			r.progress("Warning: " + name + " is an archive, and may not get its older blocks back from the other nodes")
 		}
 		if err := r.runStep(ctx, plan); err != nil {
 			return err
 		}
 
-		skipped = append(skipped, plan.skipped...)
-		if names = namesOf(plan.steps[1:]...); len(names) == 0 {
+		skipped = append(skipped, plan.Skipped()...)
+		if request.Names = plan.Remaining(); len(request.Names) == 0 {
 			return errors.Join(skipped...)
 		}
 	}

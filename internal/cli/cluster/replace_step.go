@@ -8,26 +8,14 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/control/freshness"
+	"github.com/posnet/posnet/internal/control/replace"
 )
 
-// replaceStep is the first step of a plan, after its deletions. Kubernetes removes an old pod when its process has
-// ended, and the StatefulSet then creates the new one.
-type replaceStep struct {
-	*replacer
-	plan      *replacePlan
-	deletedAt time.Time
-}
-
 // runStep deletes the volume claims and the pods of the first step, and waits until their nodes vote again.
-func (r *replacer) runStep(ctx context.Context, plan *replacePlan) error {
+func (r *replacer) runStep(ctx context.Context, plan *replace.Plan) error {
 	c := r.cluster
-	names := namesOf(plan.steps[0])
+	names := plan.Next()
 
 	for _, name := range names {
 		// The claim is deleted first, so that the new pod cannot use it. Kubernetes removes it after the old pod.
@@ -39,8 +27,8 @@ func (r *replacer) runStep(ctx context.Context, plan *replacePlan) error {
 		}
 	}
 
-	s := replaceStep{replacer: r, plan: plan, deletedAt: time.Now()}
-	if err := poll(ctx, r.progress, func() (string, error) { return s.advance(ctx) }); err != nil {
+	step := replace.Step{Plan: plan, DeletedAt: time.Now()}
+	if err := poll(ctx, r.progress, func() (string, error) { return c.advance(ctx, step) }); err != nil {
 		return err
 	}
 
@@ -50,72 +38,44 @@ func (r *replacer) runStep(ctx context.Context, plan *replacePlan) error {
 	return nil
 }
 
-// advance returns what the step waits for; empty: it is complete.
-func (s replaceStep) advance(ctx context.Context) (awaited string, err error) {
-	pods, err := s.cluster.pods(ctx)
+// advance returns what a step waits for; empty: it is complete.
+func (c *cluster) advance(ctx context.Context, step replace.Step) (awaited string, err error) {
+	pods, err := c.pods(ctx)
 	if err != nil {
 		return "", err
 	}
 
-	for _, name := range namesOf(s.plan.steps[0]) {
-		state, err := s.advancePod(ctx, name, pods[name])
+	for _, name := range step.Plan.Next() {
+		decision, err := c.advancePod(ctx, step, name, pods[name])
 		if err != nil {
 			return "", err
 		}
-		awaited = cmp.Or(awaited, state)
+		awaited = cmp.Or(awaited, decision.Awaited)
 	}
 	if awaited != "" {
 		return awaited, nil
 	}
 
-	n, err := s.cluster.getNetwork(ctx)
+	n, err := c.getNetwork(ctx)
 	if err != nil {
 		return "", err
 	}
-	if stale := s.cluster.findStale(ctx, *n); len(stale) > 0 {
-		return stale.Error(), nil
-	}
-
-	for _, r := range s.plan.steps[0] {
-		if !r.IsDone(n) || freshness.AwaitsHeartbeat(s.plan.network, n) {
-			return "waiting until " + r.Name() + " votes", nil
-		}
-	}
-	return "", nil
+	return step.DecideStatus(n, c.findStale(ctx, *n)).Awaited, nil
 }
 
-// advancePod returns what the pod of a node waits for; empty: it is new and ready.
-func (s replaceStep) advancePod(ctx context.Context, name string, pod *corev1.Pod) (string, error) {
-	switch old := s.plan.pods[name]; {
-	case pod == nil:
-		return "waiting for the new pod", nil
-	case pod.Spec.NodeName == "":
-		return "waiting for the new volume", nil
-	case old != nil && pod.UID == old.UID:
-		return fmt.Sprintf("waiting until the old process on node %s has ended", pod.Spec.NodeName), s.removeIfLost(ctx, name, pod)
-	case pod.Spec.NodeName == s.host:
-		return "", fmt.Errorf("the new pod of %s is on node %s again: run kubectl cordon %[2]s, and repeat this command", name, s.host)
-	case pod.DeletionTimestamp != nil || !conditions.IsPodTrue(pod, corev1.PodReady):
-		return "waiting until the new pod is ready", nil
-	}
-	return "", nil
-}
+func (c *cluster) advancePod(ctx context.Context, step replace.Step, name string, pod *corev1.Pod) (replace.Decision, error) {
+	now := time.Now()
 
-// removeIfLost removes an old pod that no kubelet will remove. It waits until Kubernetes has noticed the loss of the
-// host. Before that, the scheduler could choose the same host for the new pod.
-func (s replaceStep) removeIfLost(ctx context.Context, name string, pod *corev1.Pod) error {
-	grace := time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)) * time.Second
-	isOverdue := converge.IsDeletionOverdue(&metav1.Time{Time: s.deletedAt.Add(grace)}, time.Now())
-	isNoticed := s.plan.hasLostPod(name) || conditions.IsNodeLost(pod) || s.cluster.readHost(ctx, pod.Spec.NodeName).isLost
-
-	switch {
-	case !isNoticed && !isOverdue:
-		return nil
-	case s.acceptRisk:
-		return s.cluster.forceDeletion(ctx, pod)
+	var host replace.Host
+	if hostName, ok := step.HostToRead(name, pod, now); ok {
+		host = c.readHost(ctx, hostName)
 	}
-	return fmt.Errorf("the volume claim is deleted, but node %s does not respond, and %s may still run and vote there: "+
-		"do not delete its pod by force, but shut the node down first. %s", pod.Spec.NodeName, name, s.riskHint)
+
+	decision, err := step.DecidePod(name, pod, host, now)
+	if decision.Action == replace.ForceDeletion {
+		err = c.forceDeletion(ctx, pod)
+	}
+	return decision, err
 }
 
 func (c *cluster) startDeletion(ctx context.Context, args ...string) error {

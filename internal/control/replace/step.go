@@ -1,0 +1,96 @@
+package replace
+
+import (
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/freshness"
+)
+
+// Step is the first step of a plan, after its deletions. Kubernetes removes an old pod when its process has
+// ended, and the StatefulSet then creates the new one.
+type Step struct {
+	Plan      *Plan
+	DeletedAt time.Time // by the local clock
+}
+
+// HostToRead returns the host that DecidePod needs for the current pod of a node, which can be nil.
+func (s Step) HostToRead(name string, pod *corev1.Pod, now time.Time) (host string, ok bool) {
+	if !s.isOldPod(name, pod) || s.showsLoss(name, pod, now) {
+		return "", false
+	}
+	return pod.Spec.NodeName, true
+}
+
+// DecidePod judges the current pod of a node, which can be nil. It proceeds when the pod is new and ready.
+func (s Step) DecidePod(name string, pod *corev1.Pod, host Host, now time.Time) (Decision, error) {
+	switch {
+	case pod == nil:
+		return waitFor("waiting for the new pod"), nil
+	case pod.Spec.NodeName == "":
+		return waitFor("waiting for the new volume"), nil
+	case s.isOldPod(name, pod):
+		return s.decideOldPod(name, pod, host, now)
+	case pod.Spec.NodeName == s.Plan.request.Host:
+		return Decision{}, fmt.Errorf("the new pod of %s is on node %s again: run kubectl cordon %[2]s, and repeat this command",
+			name, pod.Spec.NodeName)
+	case pod.DeletionTimestamp != nil || !conditions.IsPodTrue(pod, corev1.PodReady):
+		return waitFor("waiting until the new pod is ready"), nil
+	}
+	return Decision{Action: Proceed}, nil
+}
+
+// isOldPod reports whether a pod is that of the plan, and can have a process.
+func (s Step) isOldPod(name string, pod *corev1.Pod) bool {
+	old := s.Plan.reading.Pods[name]
+	isScheduled := pod != nil && pod.Spec.NodeName != ""
+
+	return isScheduled && old != nil && pod.UID == old.UID
+}
+
+// showsLoss reports whether the old pod shows the loss of its host, as it was in the plan or as it is now.
+func (s Step) showsLoss(name string, pod *corev1.Pod, now time.Time) bool {
+	return s.Plan.reading.hasLostPod(name, now) || conditions.IsNodeLost(pod)
+}
+
+// decideOldPod finds an old pod that no kubelet will remove. It waits until Kubernetes has noticed the loss of the
+// host. Before that, the scheduler could choose the same host for the new pod.
+func (s Step) decideOldPod(name string, pod *corev1.Pod, host Host, now time.Time) (Decision, error) {
+	grace := time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)) * time.Second
+	isOverdue := converge.IsDeletionOverdue(&metav1.Time{Time: s.DeletedAt.Add(grace)}, now)
+	isNoticed := s.showsLoss(name, pod, now) || host.IsLost()
+
+	awaited := fmt.Sprintf("waiting until the old process on node %s has ended", pod.Spec.NodeName)
+	if !isNoticed && !isOverdue {
+		return waitFor(awaited), nil
+	}
+
+	// A host that does not respond can still run the process. Only the user can know that it is shut down.
+	if request := s.Plan.request; !request.AcceptRisk {
+		return Decision{}, fmt.Errorf("the volume claim is deleted, but node %s does not respond, and %s may still run and vote there: "+
+			"do not delete its pod by force, but shut the node down first. %s", pod.Spec.NodeName, name, request.RiskHint)
+	}
+	return Decision{Action: ForceDeletion, Awaited: awaited}, nil
+}
+
+// DecideStatus judges a status that was read after all pods became ready. It proceeds when the step is complete.
+func (s Step) DecideStatus(n *v1alpha1.PosNetwork, stale freshness.StaleError) Decision {
+	if len(stale) > 0 {
+		return waitFor(stale.Error())
+	}
+
+	for _, r := range s.Plan.steps[0] {
+		// The status of the plan has the votes of the old process.
+		if !r.IsDone(n) || freshness.AwaitsHeartbeat(s.Plan.reading.Network, n) {
+			return waitFor("waiting until " + r.Name() + " votes")
+		}
+	}
+	return Decision{Action: Proceed}
+}
