@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -102,12 +101,8 @@ func (f clusterFaults) findTest(ctx context.Context) (string, error) {
 		return "", err
 	}
 
-	for _, t := range list.Items {
-		if t.Spec.Network == f.cluster.network && t.Status.Verdict == "" {
-			return t.Name, nil
-		}
-	}
-	return "", nil
+	name, _ := findUnfinishedTest(list.Items, f.cluster.network)
+	return name, nil
 }
 
 // retryWhileStatusLags repeats an admission that fails because a validator is offline or late, if its pod is ready. After
@@ -265,15 +260,6 @@ func (f clusterFaults) awaitOnline(ctx context.Context, names []string) error {
 	defer cancel()
 
 	return f.cluster.pollNetwork(ctx, f.progress, func(n *v1alpha1.PosNetwork) (string, error) {
-		for _, v := range n.Status.ValidatorStatuses {
-			switch {
-			case v.Online || !slices.Contains(names, v.Name):
-			case n.Spec.Paused || n.Spec.Hibernate:
-				return "", fmt.Errorf("the faults have ended, but %s stays down while the network is paused or hibernated", v.Name)
-			default:
-				return "waiting until " + v.Name + " has started", nil
-			}
-		}
-		return "", nil
+		return startPendingReason(n, names)
 	})
 }

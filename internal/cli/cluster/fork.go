@@ -272,11 +272,9 @@ func (f *clusterForkFlags) createSnapshot(ctx context.Context, progress func(str
 
 // redirectServices makes the Services that forward to the original forward to the new network.
 func (f *clusterForkFlags) redirectServices(ctx context.Context, networks []v1alpha1.PosNetwork) error {
-	for _, n := range networks {
-		if n.Name == f.network || n.Spec.API.ForwardTo == f.network {
-			if err := f.patch(ctx, n.Name, fmt.Sprintf(`{"spec":{"api":{"forwardTo":%q}}}`, f.name)); err != nil {
-				return err
-			}
+	for _, name := range findForwarders(networks, f.network) {
+		if err := f.patch(ctx, name, fmt.Sprintf(`{"spec":{"api":{"forwardTo":%q}}}`, f.name)); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/pause"
-	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/mining"
 )
 
@@ -102,25 +100,12 @@ func (l *miningLease) follow(ctx context.Context, report func(mining.Progress)) 
 			report(mining.Progress{Blocks: l.request.Blocks, Target: uint64(s.TargetHeight), Height: uint64(s.Height)})
 		}
 
-		switch age := time.Since(changedAt); {
-		case last.State == v1alpha1.MiningSucceeded:
-			return nil
-		case last.State == v1alpha1.MiningFailed:
-			return errors.New(last.Message)
-		case !l.isStoredIn(n):
-			return fmt.Errorf("another client has changed the annotation %s", mining.Annotation)
-		case last.State == "" && age > acceptTimeout, age > progressTimeout:
-			return usage.Unknown(fmt.Errorf("the operator has not reported for %v: "+
-				"check that it runs, and that it and its CRDs are newer than 0.2.0", age.Round(time.Second)))
+		if isFinished, err := checkMining(n, l.request, last, time.Since(changedAt)); isFinished || err != nil {
+			return err
 		}
 		l.renew(ctx, n)
 	}
 	return ctx.Err()
-}
-
-func (l *miningLease) isStoredIn(n *v1alpha1.PosNetwork) bool {
-	stored, err := mining.ParseRequest(n.Annotations[mining.Annotation])
-	return err == nil && stored.ID == l.request.ID
 }
 
 // renew changes the request if that is due. After an error, the next call tries again.
@@ -143,7 +128,7 @@ func (l *miningLease) release(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), mining.RequestTTL)
 	defer cancel()
 
-	if n, err := l.cluster.getNetwork(ctx); err == nil && l.isStoredIn(n) {
+	if n, err := l.cluster.getNetwork(ctx); err == nil && hasRequest(n, l.request) {
 		_ = l.change(ctx, n, patchOperation{Op: "remove"})
 	}
 }

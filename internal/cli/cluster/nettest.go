@@ -211,17 +211,13 @@ func (c *cluster) awaitVerdict(ctx context.Context, t *v1alpha1.PosTest, onUpdat
 		if err := c.get(ctx, &current, testResource, t.Name); err != nil {
 			return "", err
 		}
-		if t.UID != "" && current.UID != t.UID {
-			return "", errors.New("the test was deleted, and another one has its name")
-		}
 
-		*t = current
-		if t.Status.Verdict != "" {
-			return "", nil
+		isFinished, err := checkTest(t, &current, time.Since(start))
+		if !errors.Is(err, errTestReplaced) {
+			*t = current
 		}
-		if len(t.Status.Conditions) == 0 && time.Since(start) > operatorTimeout {
-			return "", fmt.Errorf("no status after %v: check that the operator runs and watches this namespace",
-				operatorTimeout)
+		if isFinished || err != nil {
+			return "", err
 		}
 		return "the test runs", onUpdate()
 	})

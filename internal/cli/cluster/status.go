@@ -11,13 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -62,28 +60,6 @@ up to 20 seconds for a new one. Without one, the result is unknown.`,
 	}
 	cmd.Flags().VarP(&format, "output", "o", "print all data: json or yaml")
 	return cmd
-}
-
-// phaseUnknown is printed instead of a phase that may be outdated.
-const phaseUnknown v1alpha1.Phase = "Unknown"
-
-// markUnknown changes the phase and the conditions of stale networks, so that no format reports them as healthy.
-func markUnknown(networks []v1alpha1.PosNetwork, stale freshness.StaleError) {
-	for i := range networks {
-		reason, isStale := stale[networks[i].Name]
-		if !isStale {
-			continue
-		}
-
-		status := &networks[i].Status
-		status.Phase = phaseUnknown
-		for j := range status.Conditions {
-			c := &status.Conditions[j]
-			c.Status = metav1.ConditionUnknown
-			c.Reason = "StaleStatus"
-			c.Message = "the status may be outdated: " + reason
-		}
-	}
 }
 
 // printNetworks writes a table of the networks, and another one of the validators if there is only
@@ -193,17 +169,4 @@ func headAge(s v1alpha1.PosNetworkStatus, now time.Time) string {
 		return "-"
 	}
 	return output.Age(message.Timestamp(types.TimeOf(s.HeadTime.Time)), now)
-}
-
-func readinessError(networks []v1alpha1.PosNetwork) error {
-	var reasons []string
-	for _, n := range networks {
-		if reason, _ := networkPendingReason(&n); reason != "" {
-			reasons = append(reasons, n.Name+": "+reason)
-		}
-	}
-	if len(reasons) == 0 {
-		return nil
-	}
-	return fmt.Errorf("not ready: %s", strings.Join(reasons, "; "))
 }

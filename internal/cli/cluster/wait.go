@@ -3,12 +3,9 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/endpoint"
@@ -60,22 +57,14 @@ func (c *cluster) checkRestartable(ctx context.Context) error {
 		return err
 	}
 
-	if spec := networks[0].Spec; spec.Paused || spec.Hibernate {
-		return fmt.Errorf("not restarted: network %s is paused or suspended: set spec.paused and spec.hibernate to false",
-			c.network)
-	}
-	return nil
+	return checkRestart(&networks[0])
 }
 
-// awaitRestart is like awaitReady, but only reports a jailed or banned validator, which no restart can help. These
-// are the reason of Ready only if nothing else is wrong.
+// awaitRestart is like awaitReady, but only reports a jailed or banned validator, which no restart can help.
 func (c *cluster) awaitRestart(ctx context.Context, progress func(string)) error {
-	penalties := []string{v1alpha1.ConditionValidatorJailed, v1alpha1.ConditionValidatorBanned}
-
 	return c.pollNetwork(ctx, progress, func(n *v1alpha1.PosNetwork) (string, error) {
-		ready := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionReady)
-		if n.Status.ObservedGeneration == n.Generation && ready != nil && slices.Contains(penalties, ready.Reason) {
-			progress(ready.Message)
+		if penalty, isOnlyIssue := findPenalty(n); isOnlyIssue {
+			progress(penalty)
 			return "", nil
 		}
 		return networkPendingReason(n)
@@ -107,25 +96,6 @@ func poll(ctx context.Context, progress func(string), check func() (state string
 		}
 	}
 	return usage.Unknown(fmt.Errorf("the cluster continues, %s: %w", last, ctx.Err()))
-}
-
-// pendingReason returns why an object is not ready; empty: it is ready. The error means that waiting does
-// not help.
-func pendingReason(name string, generation, observed int64, conditions []metav1.Condition) (string, error) {
-	ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady)
-	switch {
-	case observed != generation || ready == nil:
-		return "the operator has not reported on the newest manifest yet", nil
-	case ready.Status == metav1.ConditionTrue:
-		return "", nil
-	case meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionStalled):
-		return ready.Message, fmt.Errorf("%s is stalled: %s", name, ready.Message)
-	}
-	return ready.Message, nil
-}
-
-func networkPendingReason(n *v1alpha1.PosNetwork) (string, error) {
-	return pendingReason("network "+n.Name, n.Generation, n.Status.ObservedGeneration, n.Status.Conditions)
 }
 
 func (c *cluster) awaitReady(ctx context.Context, progress func(string)) error {

@@ -1,0 +1,157 @@
+package cluster
+
+import (
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/usage"
+)
+
+func operatorIsGone(m *memoryCluster) {
+	m.isOperatorDown = true
+	m.network.Status.LastHeartbeatTime.Time = m.start.Add(-time.Hour)
+}
+
+func TestStatus(t *testing.T) {
+	checkCommands(t, map[string]commandCase{
+		"ready": {args: "status", text: "Running"},
+		"not ready": {
+			args: "status -o json", prepare: func(m *memoryCluster) { m.network.Status.Conditions = unreadyConditions() },
+			code: usage.ExitFailed, text: "not ready: net: bob is down",
+		},
+		"another network is not ready": {
+			args: "status", prepare: func(m *memoryCluster) { m.others = append(m.others, forwardingNetwork("new", "")) },
+			code: usage.ExitFailed, text: "not ready: new:",
+		},
+		"an old heartbeat": {args: "status net", prepare: operatorIsGone, code: usage.ExitUnknown, seconds: 21, text: "Unknown"},
+		"an old heartbeat is renewed": {
+			args:    "status net",
+			prepare: func(m *memoryCluster) { operatorIsGone(m); m.events[5] = func() { m.isOperatorDown = false } },
+			seconds: 5,
+		},
+		"a pod is missing": {
+			args: "status net", prepare: func(m *memoryCluster) { m.isOperatorDown = true; delete(m.pods, "bob") },
+			code: usage.ExitUnknown, seconds: 21, text: "whose pods are down (bob)",
+		},
+		"no right to list pods": {args: "status net", prepare: func(m *memoryCluster) { m.failures["get pods"] = forbidden }},
+		"no cluster": {
+			args: "status net", prepare: func(m *memoryCluster) { m.failures["get"] = "connection refused" },
+			code: usage.ExitUnknown, text: "connection refused",
+		},
+	})
+}
+
+func TestUnreadableSpecIsNotReady(t *testing.T) {
+	stored := storedNetwork{PosNetwork: *networkWith(readyConditions()...), Spec: []byte(`{"validators":1}`)}
+
+	if err := readinessError([]v1alpha1.PosNetwork{stored.decode()}); !matches(err, "cannot read the spec") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestRestart(t *testing.T) {
+	restart := []string{`0s patch posnetworks.posnet.dev net --patch={"spec":{"template":{"annotations":{"kubectl.kubernetes.io/restartedAt"`}
+	rollsOut := func(m *memoryCluster) {
+		m.network.Generation++
+		m.events[60] = func() { m.network.Status.ObservedGeneration++ }
+	}
+	failsFrom := func(from, to int) func(*memoryCluster) {
+		return func(m *memoryCluster) {
+			rollsOut(m)
+			m.events[from] = func() { m.failures["get"] = "connection refused" }
+			m.events[to] = func() { clear(m.failures) }
+		}
+	}
+
+	checkCommands(t, map[string]commandCase{
+		"it waits for the rollout": {args: "restart", prepare: rollsOut, seconds: 60, text: "have restarted", writes: restart},
+		"the rollout is too slow": {
+			args: "restart --timeout 9500ms", prepare: rollsOut, code: usage.ExitUnknown, seconds: 9, writes: restart,
+		},
+		"a short outage": {args: "restart", prepare: failsFrom(1, 11), seconds: 60, writes: restart},
+		"a long outage":  {args: "restart", prepare: failsFrom(1, 12), code: usage.ExitUnknown, seconds: 11, writes: restart},
+		"the operator ends meanwhile": {
+			args:    "restart --timeout 99500ms",
+			prepare: func(m *memoryCluster) { rollsOut(m); m.events[5] = func() { m.isOperatorDown = true } },
+			code:    usage.ExitUnknown, seconds: 99, text: "may be outdated", writes: restart,
+		},
+		"a jailed validator": {
+			args: "restart",
+			prepare: func(m *memoryCluster) {
+				m.network.Status.Conditions = unreadyConditions()
+				m.network.Status.Conditions[0].Reason = v1alpha1.ConditionValidatorJailed
+			},
+			text: "bob is down\nall validators of net have restarted", writes: restart,
+		},
+		"a paused network": {
+			args: "restart", prepare: func(m *memoryCluster) { m.network.Spec.Paused = true },
+			code: usage.ExitFailed, text: "not restarted",
+		},
+		"no operator": {args: "restart", prepare: operatorIsGone, code: usage.ExitUnknown, seconds: 21},
+		"several networks": {
+			args: "restart", prepare: func(m *memoryCluster) { m.others = append(m.others, forwardingNetwork("new", "")) },
+			code: usage.ExitUsage, text: "name one of net, new",
+		},
+	})
+}
+
+func TestFork(t *testing.T) {
+	creations := []string{"0s create", "0s create"}
+	becomesReady := func(m *memoryCluster) {
+		m.events[5] = func() { m.others[0].Status.Conditions = readyConditions() }
+	}
+
+	checkCommands(t, map[string]commandCase{
+		"the clients stay": {args: "fork net next", prepare: becomesReady, seconds: 5, text: "next runs", writes: creations},
+		"the clients move when it is ready": {
+			args: "fork net next --take-service", prepare: becomesReady, seconds: 5,
+			writes: slices.Concat(creations, []string{`5s patch posnetworks.posnet.dev net --patch={"spec":{"api":{"forwardTo":"next"}}}`}),
+		},
+		"it does not become ready": {args: "fork net next --take-service --timeout 9500ms", code: usage.ExitUnknown, seconds: 9, writes: creations},
+		"the snapshot does not become ready": {
+			args: "fork net next --timeout 9500ms", prepare: func(m *memoryCluster) { m.snapshot.Status.Conditions = unreadyConditions() },
+			code: usage.ExitUnknown, seconds: 9, writes: creations[:1],
+		},
+		"the name is taken": {args: "fork net net", code: usage.ExitFailed, text: "network net exists"},
+	})
+}
+
+func TestAwaitVerdict(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change  func(*v1alpha1.PosTest)
+		verdict v1alpha1.Verdict
+		err     string
+	}{
+		"it passes":      {func(t *v1alpha1.PosTest) { t.Status.Verdict = v1alpha1.VerdictPassed }, v1alpha1.VerdictPassed, ""},
+		"it is replaced": {func(t *v1alpha1.PosTest) { *t = testOf("net", v1alpha1.VerdictPassed) }, "", "was deleted"},
+		"it never runs":  {func(*v1alpha1.PosTest) {}, "", "no status after"},
+	} {
+		inMemory(t, func(t *testing.T, m *memoryCluster) {
+			test := testOf("net", "")
+			test.UID = "own"
+			m.tests = []v1alpha1.PosTest{test}
+			m.events[5] = func() { tt.change(&m.tests[0]) }
+
+			err := new(cluster).awaitVerdict(t.Context(), &test, func() error { return nil })
+			if test.Status.Verdict != tt.verdict || !matches(err, tt.err) {
+				t.Errorf("%s: got %q, %v", name, test.Status.Verdict, err)
+			}
+		})
+	}
+}
+
+func TestReportKeepsExistingFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const path = "report.zip"
+	if err := os.WriteFile(path, []byte("mine"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	inMemory(t, commandCase{args: "report net --file " + path, code: usage.ExitFailed}.check)
+	if data, err := os.ReadFile(path); string(data) != "mine" {
+		t.Errorf("the file has %q, %v", data, err)
+	}
+}
