@@ -79,11 +79,8 @@ func (f *forkFlags) encodeManifest(n *v1alpha1.PosNetwork) ([]byte, error) {
 // writeFiles writes the manifest and the accounts, and returns their paths. The snapshot is in the file where
 // package manifest looks for it, so that later commands need only the manifest.
 func (f *forkFlags) writeFiles(n *v1alpha1.PosNetwork, s *genesis.Snapshot) ([]string, error) {
-	// The chains before and after a reset have the same name and heights, and another copy may need that file.
-	name := snapshotName(s)
-	if _, err := os.Lstat(f.yamlPath(name)); err == nil || name == n.Name {
-		name += "-" + s.Hash.String()[:8]
-	}
+	_, statErr := os.Lstat(f.yamlPath(snapshotName(s)))
+	name := forkSnapshotName(s, n.Name, statErr)
 	n.Spec.Ledger.Snapshot = name
 
 	data, err := f.encodeManifest(n)
@@ -91,8 +88,9 @@ func (f *forkFlags) writeFiles(n *v1alpha1.PosNetwork, s *genesis.Snapshot) ([]s
 		return nil, err
 	}
 	path := f.yamlPath(n.Name)
-	if _, err := os.Lstat(path); err == nil && !f.reset {
-		return nil, fmt.Errorf("%s exists: run this copy with posnet up -f %[1]s, %s", path, replaceHint)
+	_, statErr = os.Lstat(path)
+	if err := f.checkOldManifest(path, statErr); err != nil {
+		return nil, err
 	}
 
 	// This fails if a network of this name runs, which would apply the new manifest.
@@ -101,8 +99,10 @@ func (f *forkFlags) writeFiles(n *v1alpha1.PosNetwork, s *genesis.Snapshot) ([]s
 		return nil, err
 	}
 	defer dir.Close()
-	if g, err := dir.Genesis(); (g != nil || err != nil) && !f.reset {
-		return nil, fmt.Errorf("%s has a chain already: %s", dir.Path(), replaceHint)
+
+	g, readErr := dir.Genesis()
+	if err := f.checkOldChain(dir.Path(), g, readErr); err != nil {
+		return nil, err
 	}
 
 	// The manifest is written last, so that it never lacks its accounts.
@@ -111,7 +111,5 @@ func (f *forkFlags) writeFiles(n *v1alpha1.PosNetwork, s *genesis.Snapshot) ([]s
 	}
 	return []string{path, f.yamlPath(name)}, atomicfile.Write(path, data, 0o644)
 }
-
-const replaceHint = "replace it with --reset, or choose another --name"
 
 func (f *forkFlags) yamlPath(name string) string { return filepath.Join(f.dir, name+".yaml") }

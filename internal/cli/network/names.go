@@ -2,8 +2,6 @@ package network
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -91,21 +89,15 @@ func networkName(dir, nameOrID string) string {
 	return nameOrID
 }
 
-var errAllStopped = errors.New("several networks are stopped")
-
 // selectNetwork returns the network in dir that the argument names. Without an argument, that is the only
 // running one, or else the only one.
 func selectNetwork(dir string, args []string) (string, error) {
 	stored := localnet.Stored(dir)
-	switch {
-	case len(stored) == 0:
-		return "", fmt.Errorf("there is no network in %s: start one with posnet up, or set --dir", dir)
-	case len(args) > 0 && slices.Contains(stored, networkName(dir, args[0])):
-		return networkName(dir, args[0]), nil
-	case len(args) > 0:
-		return "", fmt.Errorf("there is no network %q in %s: name one of %s", args[0], dir, strings.Join(stored, ", "))
-	case len(stored) == 1:
-		return stored[0], nil
+	if len(args) > 0 {
+		return selectNamed(dir, stored, networkName(dir, args[0]))
+	}
+	if len(stored) <= 1 { // the locks do not matter
+		return selectDefault(dir, stored, nil)
 	}
 
 	var running []string
@@ -119,14 +111,7 @@ func selectNetwork(dir string, args []string) (string, error) {
 		}
 	}
 
-	switch len(running) {
-	case 0:
-		return "", fmt.Errorf("%w in %s: name one of %s", errAllStopped, dir, strings.Join(stored, ", "))
-	case 1:
-		return running[0], nil
-	}
-
-	return "", fmt.Errorf("several networks are running in %s: name one of %s", dir, strings.Join(running, ", "))
+	return selectDefault(dir, stored, running)
 }
 
 // completeArg completes the only argument of a command.

@@ -152,8 +152,8 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 	if network == nil {
 		return err
 	}
-	if height := uint64(network.Status.Height); err == nil && height < o.UntilHeight {
-		err = fmt.Errorf("network %s was stopped at height %d, before --until %s", network.Name, height, f.until)
+	if err == nil {
+		err = f.checkUntil(network, o.UntilHeight)
 	}
 
 	if f.output != "" {
@@ -228,11 +228,7 @@ func (f *upFlags) readNetwork(o *devnet.RunOptions) error {
 	o.Source = in.Source
 	o.Snapshots = in.Snapshots
 
-	if in.Network.Spec.Hibernate && (f.reset || f.until != "" || f.awaitsReady()) {
-		return fmt.Errorf("network %s is hibernated: set spec.hibernate to false to run it", in.Network.Name)
-	}
-
-	return nil
+	return f.checkHibernation(in.Network)
 }
 
 // hasDefaultManifest also counts a file that cannot be read, such as a broken link. That must not select another network.

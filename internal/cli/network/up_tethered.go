@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"sync/atomic"
 	"syscall"
 
@@ -49,12 +48,12 @@ func (f *upFlags) runTethered(ctx context.Context, o devnet.RunOptions, out io.W
 }
 
 // removeDisposableDir cleans up for an owner that was killed. It is asked for by a variable, which older programs
-// ignore. A variable can also be inherited by mistake, so it must name the working directory.
+// ignore.
 func removeDisposableDir() error {
 	dir := os.Getenv("POSNET_DISPOSABLE_DIR")
 	named, _ := os.Stat(dir) // nil is the same as no other file
 	working, _ := os.Stat(".")
-	if !filepath.IsAbs(dir) || !os.SameFile(named, working) {
+	if !isDisposable(dir, named, working) {
 		return nil
 	}
 
