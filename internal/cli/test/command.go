@@ -221,28 +221,7 @@ func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd) {
 	c.record.End = time.Now()
 	c.record.Output = transcript.Finish()
 
-	switch isStopped := errors.Is(err, usercommand.ErrStopped); {
-	case isStopped && errors.Is(context.Cause(ctx), errCommandTimeout):
-		c.check.Result = v1alpha1.CheckViolated
-		c.check.Evidence = fmt.Sprintf("did not exit within the time limit of %v (--command-timeout)", c.timeout)
-		c.record.Outcome = fmt.Sprintf("did not exit within %v", c.timeout)
-	case isStopped:
-		c.check.Evidence = fmt.Sprintf("%v: %v", err, context.Cause(ctx))
-		c.record.Outcome = "was stopped"
-	case err != nil:
-		c.check.Evidence = err.Error()
-		c.record.Outcome = "could not run"
-	default:
-		c.exitCode = code
-		c.check.Result = v1alpha1.CheckHeld
-		c.record.Outcome = "passed"
-		if code != 0 {
-			c.check.Result = v1alpha1.CheckViolated
-			c.record.Outcome = fmt.Sprintf("failed with exit code %d", code)
-		}
-		c.check.Evidence = fmt.Sprintf("exit code %d after %v",
-			code, c.record.End.Sub(c.record.Start).Round(time.Millisecond))
-	}
+	c.recordExit(code, err, context.Cause(ctx))
 }
 
 // AwaitReady waits until the started command has printed its --ready-line. If it ends without that line, the test

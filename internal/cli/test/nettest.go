@@ -225,7 +225,7 @@ func (f *testFlags) inTestDir(r *testreport.Run, run func(dir string) error) err
 		return err
 	}
 
-	if f.dir == "" && r.Test.Status.Verdict == v1alpha1.VerdictPassed {
+	if f.discardsLogs(r.Test.Status.Verdict) {
 		r.Logs = ""
 		return os.RemoveAll(parent)
 	}

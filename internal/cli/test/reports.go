@@ -2,7 +2,6 @@ package test
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -51,19 +50,4 @@ func recordError(runs []*testreport.Run, err error) []*testreport.Run {
 		return runs
 	}
 	return append(runs, testreport.Unstarted(err.Error()))
-}
-
-func verdictError(runs []*testreport.Run) error {
-	count := map[v1alpha1.Verdict]int{}
-	for _, r := range runs {
-		count[r.Test.Status.Verdict]++
-	}
-
-	if failed := count[v1alpha1.VerdictFailed]; failed > 0 {
-		return fmt.Errorf("%d of %d tests failed", failed, len(runs))
-	}
-	if unknown := len(runs) - count[v1alpha1.VerdictPassed]; unknown > 0 {
-		return usage.Unknown(fmt.Errorf("%d of %d tests could not run", unknown, len(runs)))
-	}
-	return nil
 }
