@@ -104,17 +104,7 @@ func (f *verifyFlags) verify(ctx context.Context, args []string, out, errs io.Wr
 	if err := f.print(out, r); err != nil {
 		return err
 	}
-	if invalid := r.Fault(); invalid != nil {
-		return fmt.Errorf("the chain of %s is invalid: %w", invalid.Source, invalid.Fault)
-	}
-	switch longest := r.Chains[0]; {
-	case trusted == nil || r.Trusted():
-		return nil
-	case longest.Blocks == 0:
-		return fmt.Errorf("--trust %s: the source has no blocks", f.trust)
-	default:
-		return fmt.Errorf("--trust %s: the source does not have this block: use a height from %d to %d", f.trust, max(1, longest.From-1), longest.Height)
-	}
+	return f.verifyError(r, trusted)
 }
 
 // parseTrusted returns the block of --trust, nil if the flag is not set.

@@ -1,0 +1,87 @@
+package chain
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/verify"
+)
+
+// This file decides whether a chain counts as ready, fair and valid. It uses no clock and no node.
+
+func (r *report) lottery() string {
+	switch f := r.Fairness; {
+	case f.Draws == 0:
+		return "no draws yet"
+	case nodestatus.HasTooFewDraws(f):
+		return fmt.Sprintf("too few draws (%d of %d)", f.Draws, nodestatus.MinDraws)
+	case f.Fair:
+		return fmt.Sprintf("fair (p=%.2f)", f.PValue)
+	default:
+		return fmt.Sprintf("UNFAIR (p=%.2g)", f.PValue)
+	}
+}
+
+// statusError returns why the network cannot commit blocks, or why this node has not caught up; nil: it
+// is ready.
+func statusError(s message.Status, now time.Time) error {
+	var faults string
+	if s.Faults != nil {
+		faults = "; " + nodestatus.NameFaults(s.Faults)
+	}
+	if s.Faults != nil && len(s.Faults.Active) > 0 {
+		faults += " (wait for its end, or run posnet fault clear)"
+	}
+
+	switch {
+	case s.Halt != nil && s.Halt.Reason == message.HaltCutOff:
+		return fmt.Errorf("the node gets no blocks: %s%s", s.Halt.Message, faults)
+	case s.Halt != nil:
+		return fmt.Errorf("the chain is halted: %s%s", s.Halt.Message, faults)
+	case !s.Ready:
+		return fmt.Errorf("the node is not ready: %s", s.NotReadyReason)
+	case isOverdue(s, now):
+		return fmt.Errorf("the chain is halted: block %d has lacked votes for more than %v%s", s.Height+1, overdueTime, faults)
+	}
+	return nil
+}
+
+// overdueTime is how long a block may be due before the chain counts as halted. It allows for some rounds.
+const overdueTime = 15 * time.Second
+
+// isOverdue reports whether a node has waited for votes for long. It covers the causes that a node cannot see, such as
+// the orders of a test to other nodes.
+func isOverdue(s message.Status, now time.Time) bool {
+	since := types.Time(max(s.HeadTime, s.StartedAt, s.PoolOldest, s.DecidingSince)).Std()
+
+	return (s.Step == "prevote" || s.Step == "precommit") && !nodestatus.HasDelay(s.Faults) && now.Sub(since) > overdueTime
+}
+
+func ready(s message.Status, now time.Time) string {
+	state := "yes"
+	if statusError(s, now) != nil {
+		state = "no"
+	}
+	if s.Faults != nil {
+		state += ", " + s.Faults.String()
+	}
+	return state
+}
+
+// verifyError returns why a verification has failed. trusted is the block of --trust, or nil.
+func (f *verifyFlags) verifyError(r *verify.Report, trusted *verify.TrustedBlock) error {
+	if invalid := r.Fault(); invalid != nil {
+		return fmt.Errorf("the chain of %s is invalid: %w", invalid.Source, invalid.Fault)
+	}
+	switch longest := r.Chains[0]; {
+	case trusted == nil || r.Trusted():
+		return nil
+	case longest.Blocks == 0:
+		return fmt.Errorf("--trust %s: the source has no blocks", f.trust)
+	default:
+		return fmt.Errorf("--trust %s: the source does not have this block: use a height from %d to %d", f.trust, max(1, longest.From-1), longest.Height)
+	}
+}

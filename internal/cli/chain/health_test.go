@@ -1,0 +1,104 @@
+package chain
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/validation"
+	"github.com/posnet/posnet/verify"
+)
+
+func TestStatusError(t *testing.T) {
+	const (
+		healthy = "<nil>"
+		overdue = "the chain is halted: block 8 has lacked votes for more than 15s"
+	)
+	now := time.Unix(1_800_000_000, 0)
+	atLimit, beyondLimit := message.Timestamp(types.TimeOf(now.Add(-overdueTime))), message.Timestamp(types.TimeOf(now.Add(-overdueTime-time.Second)))
+	delayed := &message.FaultStatus{Links: []message.LinkFault{{Delay: 1}}}
+
+	for name, tt := range map[string]struct {
+		status message.Status
+		want   string
+	}{
+		"idle":                  {message.Status{Ready: true, Step: "idle"}, healthy},
+		"not ready":             {message.Status{NotReadyReason: "syncing"}, "the node is not ready: syncing"},
+		"halted":                {message.Status{Ready: true, Halt: &message.Halt{Message: "no quorum"}}, "the chain is halted: no quorum"},
+		"cut off":               {message.Status{Halt: &message.Halt{Reason: message.HaltCutOff, Message: "alone"}}, "the node gets no blocks: alone"},
+		"prevotes are overdue":  {message.Status{Ready: true, Step: "prevote", HeadTime: beyondLimit}, overdue},
+		"precommits are, too":   {message.Status{Ready: true, Step: "precommit", HeadTime: beyondLimit}, overdue},
+		"a block at the limit":  {message.Status{Ready: true, Step: "prevote", HeadTime: atLimit}, healthy},
+		"a recent start":        {message.Status{Ready: true, Step: "prevote", StartedAt: atLimit}, healthy},
+		"a recent record":       {message.Status{Ready: true, Step: "prevote", PoolOldest: atLimit}, healthy},
+		"a recent first round":  {message.Status{Ready: true, Step: "prevote", DecidingSince: atLimit}, healthy},
+		"a delay slows it down": {message.Status{Ready: true, Step: "prevote", Faults: delayed}, healthy},
+	} {
+		tt.status.Height = 7
+		if got := fmt.Sprint(statusError(tt.status, now)); got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+		if got := ready(tt.status, now); strings.HasPrefix(got, "yes") != (tt.want == healthy) {
+			t.Errorf("%s: the column READY is %q", name, got)
+		}
+	}
+}
+
+func TestStatusErrorNamesFaults(t *testing.T) {
+	for name, tt := range map[string]struct {
+		active    []message.ActiveFault
+		hasAdvice bool
+	}{
+		"a fault of a user": {[]message.ActiveFault{{Fault: "stop bob"}}, true},
+		"no fault to clear": {nil, false},
+	} {
+		s := message.Status{Halt: &message.Halt{}, Faults: &message.FaultStatus{Active: tt.active}}
+
+		got := statusError(s, time.Time{}).Error()
+		if !strings.Contains(got, nodestatus.NameFaults(s.Faults)) || strings.Contains(got, "posnet fault clear") != tt.hasAdvice {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}
+
+func TestLottery(t *testing.T) {
+	for want, f := range map[string]message.Fairness{
+		"no draws yet":  {Fair: true},
+		"too few draws": {Fair: true, Draws: nodestatus.MinDraws - 1},
+		"fair":          {Fair: true, Draws: nodestatus.MinDraws},
+		"UNFAIR":        {Draws: nodestatus.MinDraws},
+	} {
+		if got := (&report{Fairness: f}).lottery(); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestVerifyError(t *testing.T) {
+	valid := verify.Chain{From: 5, Blocks: 5, Height: 9}
+	withTrusted := verify.Chain{Blocks: 1, Trusted: true}
+	invalid := verify.Chain{Source: "bob", Trusted: true, Fault: &validation.ValidationError{}}
+	trusted := &verify.TrustedBlock{Height: 1}
+
+	for name, tt := range map[string]struct {
+		chains  []verify.Chain
+		trusted *verify.TrustedBlock
+		want    string
+	}{
+		"valid":                         {[]verify.Chain{valid}, nil, "<nil>"},
+		"one chain is invalid":          {[]verify.Chain{valid, invalid}, nil, "the chain of bob is invalid"},
+		"invalid after a trusted block": {[]verify.Chain{invalid}, trusted, "the chain of bob is invalid"},
+		"one has the trusted block":     {[]verify.Chain{valid, withTrusted}, trusted, "<nil>"},
+		"none has it":                   {[]verify.Chain{valid}, trusted, "use a height from 4 to 9"},
+		"no blocks":                     {[]verify.Chain{{}}, trusted, "the source has no blocks"},
+	} {
+		err := new(verifyFlags).verifyError(&verify.Report{Chains: tt.chains}, tt.trusted)
+		if got := fmt.Sprint(err); !strings.Contains(got, tt.want) {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
