@@ -133,7 +133,7 @@ func confirm(cmd *cobra.Command, target livefault.Target, fault string) error {
 	fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "%s. Continue? [y/N] ", harm)
 	answers := make(chan string, 1)
 	go func() {
-		line, _ := bufio.NewReader(os.Stdin).ReadString('\n') // an error is no consent
+		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // an error is no consent
 		answers <- strings.ToLower(strings.TrimSpace(line))
 	}()
 
