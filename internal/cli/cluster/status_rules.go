@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -30,7 +31,9 @@ func pendingReason(name string, generation, observed int64, conditions []metav1.
 	case meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionStalled):
 		return ready.Message, fmt.Errorf("%s is stalled: %s", name, ready.Message)
 	}
-	return ready.Message, nil
+
+	// The API allows an empty message, which must not count as ready.
+	return cmp.Or(ready.Message, "the condition Ready is "+string(ready.Status)), nil
 }
 
 func networkPendingReason(n *v1alpha1.PosNetwork) (string, error) {

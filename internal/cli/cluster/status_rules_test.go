@@ -37,6 +37,7 @@ func TestReadiness(t *testing.T) {
 	const unreported = "the operator has not reported on the newest manifest yet"
 	ready, unready := readyConditions()[0], unreadyConditions()[0]
 	unknown := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionUnknown, Message: "no poll"}
+	terse := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse}
 	stalled := metav1.Condition{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue}
 	notStalled := metav1.Condition{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionFalse}
 
@@ -44,13 +45,14 @@ func TestReadiness(t *testing.T) {
 		network     *v1alpha1.PosNetwork
 		reason, err string
 	}{
-		"ready":                  {networkWith(ready), "", ""},
-		"ready before an edit":   {edited(networkWith(ready)), unreported, ""},
-		"no status":              {networkWith(), unreported, ""},
-		"not ready":              {networkWith(unready, notStalled), "bob is down", ""},
-		"unknown":                {networkWith(unknown), "no poll", ""},
-		"stalled":                {networkWith(unready, stalled), "bob is down", "network net is stalled: bob is down"},
-		"stalled before an edit": {edited(networkWith(unready, stalled)), unreported, ""},
+		"ready":                        {networkWith(ready), "", ""},
+		"ready before an edit":         {edited(networkWith(ready)), unreported, ""},
+		"no status":                    {networkWith(), unreported, ""},
+		"not ready":                    {networkWith(unready, notStalled), "bob is down", ""},
+		"not ready, without a message": {networkWith(terse), "the condition Ready is False", ""},
+		"unknown":                      {networkWith(unknown), "no poll", ""},
+		"stalled":                      {networkWith(unready, stalled), "bob is down", "network net is stalled: bob is down"},
+		"stalled before an edit":       {edited(networkWith(unready, stalled)), unreported, ""},
 	} {
 		if reason, err := networkPendingReason(tt.network); reason != tt.reason || !matches(err, tt.err) {
 			t.Errorf("%s: got %q, %v", name, reason, err)
