@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"encoding/json"
 	"os"
 	"slices"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/control/livefault"
 )
 
 func operatorIsGone(m *memoryCluster) {
@@ -95,6 +97,25 @@ func TestRestart(t *testing.T) {
 			args: "restart", prepare: func(m *memoryCluster) { m.others = append(m.others, forwardingNetwork("new", "")) },
 			code: usage.ExitUsage, text: "name one of net, new",
 		},
+	})
+}
+
+func TestFault(t *testing.T) {
+	patch := "patch posnetworks.posnet.dev net"
+	bobIsStopped := func(m *memoryCluster) {
+		requests, _ := json.Marshal([]livefault.Request{livefault.NewRequest("stop bob", m.start, time.Minute)})
+		m.network.Annotations = map[string]string{livefault.Annotation: string(requests)}
+		m.validator("bob").Online = false
+		m.events[5] = func() { m.validator("bob").Online = true }
+	}
+
+	checkCommands(t, map[string]commandCase{
+		"an unconfirmed stop is withdrawn": {
+			args: "fault stop bob --yes --for 5s", code: usage.ExitFailed, seconds: 5,
+			text: "was not confirmed", writes: []string{"0s " + patch, "5s " + patch},
+		},
+		"no stop without an operator": {args: "fault stop bob --yes", prepare: operatorIsGone, code: usage.ExitUnknown, seconds: 21},
+		"clear waits for the start":   {args: "fault clear", prepare: bobIsStopped, seconds: 5, writes: []string{"0s " + patch}},
 	})
 }
 
