@@ -120,7 +120,7 @@ func (c *Client) Poll() {
 	defer c.mu.Unlock()
 	next := c.Chain.Next()
 	head := next.Height - 1
-	if c.download != nil && (c.download.height() <= head || c.keepsHistory(head)) {
+	if c.download != nil && !c.localChain(head).mayInstall(c.download.height()) {
 		c.discard() // block sync was faster
 	}
 	if c.session != nil {
@@ -261,7 +261,7 @@ func (c *Client) install() {
 	if d == nil || !d.complete() {
 		return
 	}
-	if head := c.Chain.Next().Height - 1; d.height() <= head || c.keepsHistory(head) {
+	if head := c.Chain.Next().Height - 1; !c.localChain(head).mayInstall(d.height()) {
 		c.discard()
 		return
 	}
