@@ -4,30 +4,12 @@ package doublesign
 
 import (
 	"log/slog"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
-)
-
-const (
-	// maxObservationRounds limits the observation of a validator that has caught up, in
-	// propose timeouts. By then the heights at which it may have voted are decided, unless
-	// the chain waits for this very validator.
-	maxObservationRounds = 10
-	// heightMargin is how far above the chain of a peer this validator may have voted. It
-	// voted at height h only after a quorum had precommitted block h-1, and members of that
-	// quorum had block h-2.
-	heightMargin = 2
-	// voteEchoTimeout is how long peers have to send votes of this validator that they hold.
-	// They send them as soon as they are connected, and on request.
-	voteEchoTimeout = 300 * time.Millisecond
-	// firstStartDelay is how long absent peers have to contradict a first start, if they could
-	// have a chain that no other peer has. A peer that runs connects within two seconds.
-	firstStartDelay = 5 * time.Second
 )
 
 // Config is the configuration of a Guard. All fields are required but FirstStart, RequestVotes and Permit.
@@ -57,12 +39,8 @@ type Config struct {
 // Only Suspended is safe for concurrent use.
 type Guard struct {
 	Config
-	suspended       atomic.Bool
-	maxSignedHeight uint64    // the greatest height at which this validator may have voted
-	ownVoteSeen     bool      // which disproves FirstStart
-	quorumAt        time.Time // when a quorum had reported; zero until then
-	witnessesAt     time.Time // when enough witnesses had reported too; zero until then
-	caughtUpAt      time.Time // when this validator had their blocks too; zero until then
+	suspended atomic.Bool
+	observed  observation
 }
 
 // NewGuard returns a Guard. It suspends voting if the double-sign state is missing or damaged.
@@ -77,8 +55,7 @@ func (g *Guard) Suspended() bool { return g.suspended.Load() }
 
 // ObserveOwnVote records that a peer has a vote of this validator.
 func (g *Guard) ObserveOwnVote(height uint64) {
-	g.ownVoteSeen = true
-	g.maxSignedHeight = max(g.maxSignedHeight, height)
+	g.observed.addOwnVote(height)
 }
 
 // Check ends the suspension if voting is safe, and reports whether it did. Call it after each
@@ -88,13 +65,21 @@ func (g *Guard) Check(head uint64, validators *types.ValidatorSet) (ended bool) 
 		return false
 	}
 
-	g.observe(validators)
-	g.observeSync(head, validators)
-	if !g.mayVote(head, validators) {
+	v := g.view(head, validators)
+	if awaitsEcho := g.observed.addReports(v); awaitsEcho {
+		g.Clock.AfterFunc(voteEchoTimeout, g.Recheck)
+	}
+	if needsVotes := g.observed.addSync(v); needsVotes && g.RequestVotes != nil {
+		g.RequestVotes()
+		g.Clock.AfterFunc(voteEchoTimeout, g.Recheck)
+	}
+
+	result := g.observed.decide(v, g.Config)
+	if mayVote := result == vote || (result == askPermit && g.Permit()); !mayVote {
 		return false
 	}
 
-	if g.maxSignedHeight > 0 {
+	if g.observed.maxSignedHeight > 0 {
 		g.Logger.Info("double-sign protection ended, this validator votes", "height", head+1)
 	}
 	g.suspended.Store(false)
@@ -103,130 +88,17 @@ func (g *Guard) Check(head uint64, validators *types.ValidatorSet) (ended bool) 
 
 // Awaited returns the peers whose reports or blocks the validator lacks, or nil if it has enough.
 func (g *Guard) Awaited(head uint64, validators *types.ValidatorSet) []types.PublicKey {
-	if g.hasQuorumOfReports(validators) && g.hasWitnesses(head, validators) {
-		return nil
-	}
-	return g.absent(head, validators)
+	return g.view(head, validators).awaited()
 }
 
-// observe derives from the heights of the peers where this validator may have voted. Later reports grow
-// with the chain and do not matter.
-func (g *Guard) observe(validators *types.ValidatorSet) {
-	switch {
-	case !g.hasQuorumOfReports(validators): // block sync may have changed the validators
-		g.quorumAt = time.Time{}
-	case g.quorumAt.IsZero():
-		g.quorumAt = g.Clock.Now()
+func (g *Guard) view(head uint64, validators *types.ValidatorSet) view {
+	v := view{
+		self: g.Self, head: head, validators: validators,
+		announced: g.Peers.Heights(head, validators).Announced, now: g.Clock.Now(),
+	}
+	for _, key := range otherNodes(g.Self, validators, g.Configured) {
+		v.others = append(v.others, g.Peers.Get(key))
 	}
 
-	switch {
-	case g.quorumAt.IsZero() || !g.hasWitnesses(types.MaxHeight, validators):
-		g.witnessesAt = time.Time{}
-	case g.witnessesAt.IsZero():
-		g.witnessesAt = g.Clock.Now()
-		g.Clock.AfterFunc(voteEchoTimeout, g.Recheck)
-	case g.elapsed(g.witnessesAt, voteEchoTimeout):
-		return
-	}
-
-	for _, key := range g.others(validators) {
-		p := g.Peers.Get(key)
-		if height := max(p.Height, p.LowestHeight); p.Reported && height > 0 {
-			g.maxSignedHeight = max(g.maxSignedHeight, height+heightMargin)
-		}
-	}
-}
-
-// observeSync starts the wait for own votes when the validator has caught up: it has discarded those that came
-// earlier. Later announcements do not restart the wait, or a faulty peer could prolong it forever.
-func (g *Guard) observeSync(head uint64, validators *types.ValidatorSet) {
-	if g.witnessesAt.IsZero() || !g.hasWitnesses(head, validators) {
-		g.caughtUpAt = time.Time{}
-		return
-	}
-	if !g.caughtUpAt.IsZero() || head < g.Peers.Heights(head, validators).Announced {
-		return
-	}
-
-	g.caughtUpAt = g.Clock.Now()
-	if head < g.maxSignedHeight && g.RequestVotes != nil {
-		g.RequestVotes()
-		g.Clock.AfterFunc(voteEchoTimeout, g.Recheck)
-	}
-}
-
-func (g *Guard) mayVote(head uint64, validators *types.ValidatorSet) bool {
-	if g.quorumAt.IsZero() {
-		return false
-	}
-
-	firstStart := g.FirstStart && !g.ownVoteSeen
-	caughtUp := head >= g.Peers.Heights(head, validators).Announced
-
-	switch {
-	case !g.hasWitnesses(head, validators):
-		return firstStart && caughtUp && g.elapsed(g.quorumAt, firstStartDelay)
-	case firstStart && g.maxSignedHeight == 0, len(g.others(validators)) == 0:
-		return true // a new network, or one without other nodes
-	case !g.elapsed(g.witnessesAt, voteEchoTimeout):
-		return false
-	case g.Permit != nil && !firstStart:
-		// Permit knows only validators. If they have lost their disks too, a full node may have the only chain.
-		hasReportedBlocks := head+heightMargin >= g.maxSignedHeight
-		hasWaited := caughtUp && g.elapsed(g.caughtUpAt, maxObservationRounds*g.ProposeTimeout)
-		return (hasReportedBlocks || hasWaited) && g.Permit()
-	case head >= g.maxSignedHeight:
-		return true
-	case !caughtUp || !g.elapsed(g.caughtUpAt, voteEchoTimeout):
-		return false
-	}
-	return firstStart || g.elapsed(g.caughtUpAt, maxObservationRounds*g.ProposeTimeout)
-}
-
-func (g *Guard) elapsed(since time.Time, d time.Duration) bool { return g.Clock.Now().Sub(since) >= d }
-
-// hasQuorumOfReports reports whether this validator and those that reported their height are a quorum.
-func (g *Guard) hasQuorumOfReports(validators *types.ValidatorSet) bool {
-	return validators.IsQuorum(validators.Total() - stakeOf(g.absent(types.MaxHeight, validators), validators))
-}
-
-// hasWitnesses reports whether this validator and the absent peers cannot have decided blocks above head
-// by themselves. A validator that is a quorum by itself needs all peers, also those without a stake:
-// it may have given them one in the blocks that it has lost.
-func (g *Guard) hasWitnesses(head uint64, validators *types.ValidatorSet) bool {
-	absent := g.absent(head, validators)
-	return len(absent) == 0 || !validators.IsQuorum(stakeOf(append(absent, g.Self), validators))
-}
-
-// absent returns the peers that have not reported, or only heights above head.
-func (g *Guard) absent(head uint64, validators *types.ValidatorSet) []types.PublicKey {
-	return slices.DeleteFunc(g.others(validators), func(key types.PublicKey) bool {
-		p := g.Peers.Get(key)
-		return p.Reported && p.LowestHeight <= head
-	})
-}
-
-// others returns the other validators and the configured peers, each once.
-func (g *Guard) others(validators *types.ValidatorSet) []types.PublicKey {
-	keys := make([]types.PublicKey, 0, validators.Len())
-	for i := range validators.Len() {
-		if key := validators.At(i).Key; key != g.Self {
-			keys = append(keys, key)
-		}
-	}
-
-	for _, key := range g.Configured {
-		if _, isValidator := validators.Find(key); !isValidator {
-			keys = append(keys, key)
-		}
-	}
-	return keys
-}
-
-func stakeOf(keys []types.PublicKey, validators *types.ValidatorSet) (stake uint64) {
-	for _, key := range keys {
-		v, _ := validators.ByKey(key)
-		stake += v.Stake
-	}
-	return stake
+	return v
 }

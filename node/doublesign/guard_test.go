@@ -229,3 +229,27 @@ func TestFirstStart(t *testing.T) {
 		f.expect(true, "after a peer returned an own vote")
 	})
 }
+
+func TestPermit(t *testing.T) {
+	run(t, func(t *testing.T) {
+		var requests int
+		var isPermitted bool
+
+		f := newFixture(t, 25, 25, 25, 25)
+		f.RequestVotes = func() { requests++ }
+		f.Permit = func() bool { return isPermitted }
+		f.Recheck = func() {}
+		f.head = 5
+		f.report(1, 5)
+		f.report(2, 5)
+
+		time.Sleep(time.Hour)
+		f.expect(true, "without the permit")
+		isPermitted = true
+		f.expect(false, "with the permit")
+
+		if requests != 1 {
+			t.Errorf("it has requested its votes %d times", requests)
+		}
+	})
+}
