@@ -170,18 +170,15 @@ func New(o Options) (*Engine, error) {
 	return e, nil
 }
 
-// checkMissingBlocks detects a data directory that has lost its newest blocks: the validator has signed
-// above the next height. It gets the blocks from other nodes. But if it is a quorum by itself, no node
-// has them, and its chain would stop forever, because it must not sign other blocks.
+// checkMissingBlocks returns an error if the data directory has lost blocks that no other node has.
 func checkMissingBlocks(o Options, c *chain.Chain, signed uint64) error {
-	if signed <= c.Head().Height+1 {
-		return nil
-	}
-	if v, ok := c.Next().Validators.ByKey(o.Keys.Sign.Public()); ok && c.Next().Validators.IsQuorum(v.Stake) {
+	switch voting.FindBlockLoss(o.Keys.Sign.Public(), c.Next().Validators, c.Head().Height, signed) {
+	case voting.PermanentLoss:
 		return fmt.Errorf("the data directory has lost its newest blocks: this validator has signed at height %d, its chain ends with block %d, and no other node has the rest: restore the files, or delete the directory and with it the chain",
 			signed, c.Head().Height)
+	case voting.RecoverableLoss:
+		o.Logger.Warn("the data directory has lost its newest blocks, fetching them from other nodes", "signed", signed, "height", c.Head().Height)
 	}
-	o.Logger.Warn("the data directory has lost its newest blocks, fetching them from other nodes", "signed", signed, "height", c.Head().Height)
 	return nil
 }
 

@@ -1,6 +1,8 @@
 package voting
 
 import (
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,7 +11,10 @@ import (
 	"github.com/posnet/posnet/node/internal/parttest"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/testchain"
 )
 
 // startWiped returns the guard of a validator that has caught up with its peers after the loss of its disk.
@@ -95,6 +100,97 @@ func TestWithStakingOnlySignersReplaceAMissingReport(t *testing.T) {
 		}
 		if tick(t, n, g, 1); g.Suspended() || n.Signer.Floor().Height != 3 {
 			t.Errorf("suspended %v, floor %+v", g.Suspended(), n.Signer.Floor())
+		}
+	})
+}
+
+// votingEvents returns what the guard has told the core about voting.
+func votingEvents(n *parttest.Node) (allowed []bool) {
+	for _, event := range n.Events {
+		if e, ok := event.(consensus.VotingAllowed); ok {
+			allowed = append(allowed, e.Allowed)
+		}
+	}
+	return allowed
+}
+
+func TestCoreVotesOnlyAfterTheSuspension(t *testing.T) {
+	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+		g := startWiped(n, nil)
+		report(g, 0, "bob", "carol", "dave")
+		tick(t, n, g, 1)
+		if got := votingEvents(n); !slices.Equal(got, []bool{false}) || !n.Data.SignState.Uncertain() {
+			t.Fatalf("at the heights where it may have signed, the core has received %v", got)
+		}
+
+		n.Commit()
+		n.Commit()
+		tick(t, n, g, 2)
+		if got := votingEvents(n); !slices.Equal(got, []bool{false, true}) {
+			t.Errorf("above these heights, the core has received %v", got)
+		}
+		if n.Data.SignState.Uncertain() {
+			t.Error("a restart would suspend the validator again")
+		}
+	})
+}
+
+// unwritableState is a double-sign state whose disk has failed.
+type unwritableState struct{ store.SignState }
+
+func (unwritableState) Save(store.SignValue, []byte) error { return errors.New("the disk has failed") }
+
+func TestFailedWriteAllowsNoVote(t *testing.T) {
+	for name, breakDisk := range map[string]func(*parttest.Node, *Guard){
+		"of the floor": func(n *parttest.Node, g *Guard) {
+			var err error
+			g.Signer, err = signer.New(testchain.Key("alice"), n.Chain.State().Network(), unwritableState{g.SignState}, 2)
+			n.Must(err)
+		},
+		"of the confirmation": func(_ *parttest.Node, g *Guard) { g.SignState = unwritableState{g.SignState} },
+	} {
+		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+			var failure error
+			g := startWiped(n, nil)
+			g.Fail = func(err error) { failure = err }
+			breakDisk(n, g)
+
+			report(g, 3, "bob", "carol", "dave")
+			tick(t, n, g, 30)
+			if got := votingEvents(n); failure == nil || slices.Contains(got, true) {
+				t.Errorf("%s: the node has failed with %v, and the core has received %v", name, failure, got)
+			}
+		})
+	}
+}
+
+func TestOwnVoteContradictsFirstStart(t *testing.T) {
+	for _, hasVoted := range []bool{false, true} {
+		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+			g := startWiped(n, nil)
+			g.SetFirstStart(true)
+			if hasVoted {
+				g.ObserveOwnVote(2)
+			}
+
+			if tick(t, n, g, 1); g.Suspended() != hasVoted {
+				t.Errorf("a peer has its vote: %v, it is suspended: %v", hasVoted, g.Suspended())
+			}
+		})
+	}
+}
+
+func TestFloorIsLoweredAtItsLastHeight(t *testing.T) {
+	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+		g := startWiped(n, nil)
+		n.Must(n.Signer.SetFloor(signer.Floor{Height: 3, Round: 9}))
+
+		for _, want := range []signer.Floor{{Height: 3, Round: 9}, {Height: 3, Round: 2}, {}} {
+			g.StartHeight()
+			if _, prevotes := g.PrevoteAtFloor(); n.Signer.Floor() != want || prevotes != (want.Height > 0) {
+				t.Errorf("at height %d, the floor is %+v, and it prevotes there: %v", n.Chain.Next().Height, n.Signer.Floor(), prevotes)
+			}
+			n.Commit()
 		}
 	})
 }

@@ -21,11 +21,9 @@ func (g *Guard) awaitedChains() []types.PublicKey {
 	return g.rejoin.Awaited(g.rejoinHeight(), g.guard.Configured)
 }
 
-// updateChainLost publishes the result of MayHaveLostChain. It exempts a full node with blocks, to which earlier
-// releases gave no double-sign state.
+// updateChainLost publishes the result of MayHaveLostChain.
 func (g *Guard) updateChainLost() {
-	_, isValidator := g.Chain.Next().Validators.Find(g.Self)
-	g.chainLost.Store(len(g.awaitedChains()) > 0 && (isValidator || g.Chain.Head().Height == 0))
+	g.chainLost.Store(mayHaveLostChain(g.Self, g.Chain.Next().Validators, g.Chain.Head().Height, g.awaitedChains()))
 }
 
 // ObserveRound takes the round status of a peer. The main loop must not call it.
@@ -76,16 +74,7 @@ func (g *Guard) StartHeight() {
 // floor with a prevote for nil in the first safe round. The core continues in the round of its own newest message, and
 // peers that need this validator follow it.
 func (g *Guard) KeepAboveFloor(a consensus.Sign) (replacement consensus.Sign, ok bool) {
-	floor := g.Signer.Floor()
-
-	round := floor.Round
-	switch m := a.Message.(type) {
-	case *types.Vote:
-		round = m.Round
-	case *types.Proposal:
-		round = m.Round
-	}
-	if round >= floor.Round {
+	if !isBelowFloor(a.Message, g.Signer.Floor()) {
 		return a, true
 	}
 
