@@ -12,39 +12,16 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-const (
-	// With less than the reserve free, a node prunes. Below these parts of it, it rejects records and stores no blocks.
-	// The space between them is for accepted records, and for empty blocks.
-	rejectDivisor = 2
-	haltDivisor   = 4
-
-	// roundDivisor is the part of the blocks that one round prunes. Of nodes on one volume, the largest frees most.
-	roundDivisor = 8
-	// minHistoryDivisor is the part of the reserve below which blocks are not worth pruning while the node works.
-	minHistoryDivisor = 8
-	// copiesPerWrite counts the log and the table.
-	copiesPerWrite = 2
-	// maxFutileRounds is the number of rounds in a row that may free nothing. The first one also flushes the newest blocks.
-	maxFutileRounds = 2
-)
-
-const spaceHint = "free some space or raise storage.size"
-
-var (
-	errPruning = errdefs.ResourceExhausted.Errorf(
-		"the node is freeing space on its volume: wait a moment and send this again, and then more slowly")
-	errAlmostFull = errdefs.Unavailable.Errorf("the volume is almost full, so the node accepts no records: " + spaceHint)
-	errFull       = errdefs.Unavailable.Errorf("the volume is full, so the node stores no blocks: " + spaceHint)
-)
+// copiesPerWrite counts the log and the table.
+const copiesPerWrite = 2
 
 // Space keeps a reserve free on the volume. It prunes in rounds: it deletes some blocks, reclaims their files, and
 // measures again. Its exported methods are safe for concurrent use.
 type Space struct {
-	disk      diskspace.Store // nil if the volume is unknown
-	store     store.Store
-	log       *slog.Logger
-	nodes     uint64
-	isArchive bool
+	disk  diskspace.Store // nil if the volume is unknown
+	store store.Store
+	log   *slog.Logger
+	nodes uint64
 
 	reserve  atomic.Uint64 // bytes
 	free     atomic.Uint64 // bytes at the last step
@@ -52,16 +29,13 @@ type Space struct {
 	shortage atomic.Pointer[error]
 
 	// Of step alone:
-	roundBytes   uint64      // left to prune in this round
-	roundHead    uint64      // the head at the start of the last round
-	roundStart   measurement // at the start of the last round
-	futileRounds int         // in a row, if the last round has freed nothing
-	reclaimed    uint64      // the earliest height at the last Reclaim
-	isLogged     bool
+	planner  planner
+	isLogged bool
 }
 
 func newSpace(c Config) *Space {
-	s := &Space{store: c.Store, log: c.Logger, nodes: uint64(c.Peers) + 1, isArchive: c.Storage.KeepBlocks == 0, reclaimed: 1}
+	s := &Space{store: c.Store, log: c.Logger, nodes: uint64(c.Peers) + 1}
+	s.planner = planner{keepBlocks: c.Storage.KeepBlocks, reclaimed: 1}
 	s.shortage.Store(new(error))
 
 	if disk, ok := c.Store.(diskspace.Store); ok && disk.Volume().Size > 0 {
@@ -90,7 +64,7 @@ func (s *Space) Request(size int) bool {
 	}
 
 	needed := copiesPerWrite * uint64(size)
-	if v := s.disk.Volume(); v.Size > 0 && v.Free < s.reserve.Load()/haltDivisor+needed {
+	if !fitsWrite(s.disk.Volume(), s.reserve.Load(), needed) {
 		s.awaited.Store(needed)
 		return false
 	}
@@ -118,77 +92,34 @@ func (s *Space) Warning() string {
 	return ""
 }
 
-// canWrite reports whether there is space for deletions, which are writes too.
-func (s *Space) canWrite() bool {
-	if s.disk == nil {
-		return true
-	}
-
-	v := s.disk.Volume()
-	return v.Size == 0 || v.Free >= diskspace.FlushUnits*s.disk.Unit()
-}
+func (s *Space) canWrite() bool { return s.disk == nil || canFlush(s.disk.Volume(), s.disk.Unit()) }
 
 // step reports whether there was any work. It keeps the blocks from the height needed on.
 func (s *Space) step(needed uint64) (bool, error) {
 	if s.disk == nil {
 		return false, nil
 	}
-	if s.roundBytes > 0 && s.canWrite() {
+	if s.planner.roundBytes > 0 && s.canWrite() {
 		return true, s.pruneBlock(needed)
 	}
-	s.roundBytes = 0
+	s.planner.roundBytes = 0
 
 	m, err := s.measure()
 	if err != nil {
 		return false, err
 	}
 
-	head, earliest := s.store.Head(), s.store.EarliestHeight()
-	// New blocks hide what a round has freed, so only rounds on a chain that stands still count as futile.
-	if head > s.roundHead || m.hasGainedSince(s.roundStart) {
-		s.futileRounds = 0
-	}
+	action, shortage := s.planner.plan(m, blockRange{head: s.store.Head(), earliest: s.store.EarliestHeight(), needed: needed})
+	s.report(m, shortage)
 
-	canShrink := m.ShrinksAt > 0 && s.futileRounds < maxFutileRounds
-	isShort := m.isBelow(1) && s.canWrite()
-	canReclaim := isShort && earliest > s.reclaimed && m.Pruned >= s.disk.Unit()
-	canPrune := isShort && !s.isArchive && canShrink && m.isWorthPruning()
-	s.report(m, canReclaim || canPrune)
-
-	isDue := head > s.roundHead || m.isBelow(rejectDivisor) // an idle chain needs no reserve
-	switch {
-	case canReclaim:
+	switch action {
+	case reclaimFiles:
 		return true, s.reclaim()
-	case canPrune && m.ShrinksAt <= needed && isDue:
+	case startRound:
 		s.startRound(m)
 		return true, nil
 	}
 	return false, nil
-}
-
-// measurement is the state of the volume, in bytes.
-type measurement struct {
-	diskspace.Usage
-	free, reserve, awaited uint64
-}
-
-// isBelow reports whether less than a part of the reserve would be free after the write that waits.
-func (m measurement) isBelow(divisor uint64) bool { return m.free < m.reserve/divisor+m.awaited }
-
-// hasGainedSince reports whether more space is free, or the store is smaller. Other programs can take what it frees.
-func (m measurement) hasGainedSince(before measurement) bool {
-	return m.free > before.free || m.Total+before.Obsolete < before.Total+m.Obsolete
-}
-
-// isWorthPruning is false if the blocks are too small to make a difference.
-func (m measurement) isWorthPruning() bool {
-	pruned := m
-	pruned.free += m.Blocks
-
-	if m.isBelow(haltDivisor) {
-		return !pruned.isBelow(haltDivisor)
-	}
-	return m.Blocks > m.reserve/minHistoryDivisor || m.isBelow(rejectDivisor) && !pruned.isBelow(rejectDivisor)
 }
 
 // measure reads the usage of the store only if the free space may be too little.
@@ -198,10 +129,14 @@ func (s *Space) measure() (m measurement, err error) {
 		return m, nil
 	}
 
-	m = measurement{free: v.Free, reserve: diskspace.Reserve(v, unit, v.Size, s.nodes), awaited: s.awaited.Load()}
+	m = measurement{
+		volume: v, unit: unit,
+		free: v.Free, reserve: diskspace.Reserve(v, unit, v.Size, s.nodes), awaited: s.awaited.Load(),
+	}
 	if m.isBelow(1) {
 		m.Usage, err = s.disk.Usage()
-		m.free = s.disk.Volume().Free + m.Obsolete
+		m.volume = s.disk.Volume()
+		m.free = m.volume.Free + m.Obsolete
 		m.reserve = diskspace.Reserve(v, unit, m.Total, s.nodes)
 	}
 
@@ -210,18 +145,7 @@ func (s *Space) measure() (m measurement, err error) {
 	return m, err
 }
 
-func (s *Space) report(m measurement, canFree bool) {
-	var shortage error
-	switch {
-	case !m.isBelow(rejectDivisor):
-	case canFree:
-		shortage = errPruning
-	case m.isBelow(haltDivisor):
-		shortage = errFull
-	default:
-		shortage = errAlmostFull
-	}
-
+func (s *Space) report(m measurement, shortage error) {
 	before := s.Warning()
 	s.shortage.Store(&shortage)
 
@@ -235,10 +159,7 @@ func (s *Space) report(m measurement, canFree bool) {
 }
 
 func (s *Space) startRound(m measurement) {
-	s.roundHead = s.store.Head()
-	s.roundStart = m
-	s.futileRounds++
-	s.roundBytes = max(1, min(m.Blocks, m.reserve)/roundDivisor)
+	s.planner.beginRound(m, s.store.Head())
 
 	if !s.isLogged {
 		s.isLogged = true
@@ -251,21 +172,18 @@ func (s *Space) pruneBlock(needed uint64) error {
 	if err != nil && !errors.Is(err, store.ErrNotFound) { // state sync can delete it
 		return err
 	}
-	s.roundBytes -= min(s.roundBytes, uint64(len(block)+len(certificate)))
-	if s.store.EarliestHeight()+1 < s.roundStart.ShrinksAt {
-		s.roundBytes = max(s.roundBytes, 1) // the round would free nothing yet
-	}
+	s.planner.countBlock(s.store.EarliestHeight(), uint64(len(block)+len(certificate)))
 
 	pruned, err := chain.NewHistory(s.store).Prune(1, needed)
-	if err != nil || pruned && s.roundBytes > 0 {
+	if err != nil || pruned && s.planner.roundBytes > 0 {
 		return err
 	}
 
-	s.roundBytes = 0
+	s.planner.roundBytes = 0
 	return s.reclaim()
 }
 
 func (s *Space) reclaim() error {
-	s.reclaimed = s.store.EarliestHeight()
+	s.planner.reclaimed = s.store.EarliestHeight()
 	return s.disk.Reclaim()
 }

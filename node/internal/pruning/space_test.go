@@ -120,3 +120,37 @@ func TestBlockLimitFollowsVolume(t *testing.T) {
 		}
 	}
 }
+
+func TestPruningForSpaceKeepsNeededBlocks(t *testing.T) {
+	f, volume := newSpaceFixture(t, 1000, 16*testUnit)
+	volume.free.Store(3 * testUnit)
+	f.pruner.Space.planner.roundBytes = 16 * testUnit
+
+	const needed = 10
+	for busy := true; busy; {
+		var err error
+		busy, err = f.pruner.Step(needed, 1)
+		f.must(err)
+	}
+
+	if earliest := f.db.EarliestHeight(); earliest != needed {
+		t.Errorf("the earliest block is %d, and %d is needed", earliest, needed)
+	}
+}
+
+func TestWaitingWriteCausesShortage(t *testing.T) {
+	f, _ := newSpaceFixture(t, 0, 0)
+	space := f.pruner.Space
+
+	for _, c := range []struct {
+		size int
+		want error
+	}{{50 * testUnit, errFull}, {testUnit, nil}} {
+		fits := space.Request(c.size)
+		f.prune()
+
+		if fits != (c.want == nil) || space.CheckBlocks() != c.want || space.CheckRecords() != c.want {
+			t.Errorf("%d bytes fit: %v; blocks: %v; records: %v", c.size, fits, space.CheckBlocks(), space.CheckRecords())
+		}
+	}
+}
