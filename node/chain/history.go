@@ -3,7 +3,6 @@ package chain
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/posnet/posnet/node/blockmeta"
@@ -157,7 +156,7 @@ func (h History) checkComplete() error {
 // keepBlocks blocks, or all if that is 0, and those from each of the heights neededFrom on.
 func (h History) Prune(keepBlocks uint64, neededFrom ...uint64) (bool, error) {
 	height := h.EarliestHeight()
-	if keepBlocks == 0 || h.LatestHeight()+1-height <= keepBlocks || height >= slices.Min(append(neededFrom, math.MaxUint64)) {
+	if !mayPrune(height, h.LatestHeight(), keepBlocks, neededFrom) {
 		return false, nil
 	}
 	raw, _, err := h.store.Block(height)

@@ -3,7 +3,6 @@ package store
 import (
 	"errors"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -11,19 +10,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
-	"github.com/posnet/posnet/internal/basics/diskspace"
 )
-
-// recoveryBytes is the space that suffices to flush the logs when a database is opened.
-const recoveryBytes = 4 * diskspace.MaxUnit
-
-// dataFileName matches the names of Pebble's logs and tables.
-var dataFileName = regexp.MustCompile(`^\d{6,}\.(log|sst)$`)
 
 // freeSpaceForRecovery deletes flushed logs and the tables of interrupted compactions if the volume is nearly full.
 // Pebble does that only after it has written new files, and so could never open a database that has filled its volume.
 func freeSpaceForRecovery(disk vfs.FS, dir string, logger *slog.Logger) error {
-	if v := volumeOf(disk, dir); v.Size == 0 || v.Free >= recoveryBytes {
+	if !lacksSpaceForRecovery(volumeOf(disk, dir)) {
 		return nil
 	}
 
@@ -75,7 +67,7 @@ func removeOtherFiles(disk vfs.FS, dir string, live []string) error {
 
 	names, err := disk.List(dir)
 	for _, name := range names {
-		if dataFileName.MatchString(name) && !slices.Contains(live, name) {
+		if isObsolete(name, live) {
 			err = errors.Join(err, disk.Remove(disk.PathJoin(dir, name)))
 		}
 	}
