@@ -2,9 +2,11 @@ package engine
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/diskspace"
 	"github.com/posnet/posnet/node/internal/health"
 	"github.com/posnet/posnet/node/store"
 )
@@ -67,6 +69,48 @@ func TestProbesWithHungDisk(t *testing.T) {
 		close(gate)
 		advanceTime(time.Second)
 		w.expectProbes(0, true, true, "after the write")
+	})
+}
+
+// sharedVolume is a store whose volume another program fills.
+type sharedVolume struct {
+	store.Store
+	free atomic.Uint64
+}
+
+func (v *sharedVolume) Volume() diskspace.Volume {
+	return diskspace.Volume{Size: 1 << 30, Free: v.free.Load()}
+}
+func (v *sharedVolume) Unit() uint64                    { return diskspace.MaxUnit }
+func (v *sharedVolume) Usage() (diskspace.Usage, error) { return diskspace.Usage{}, nil }
+func (v *sharedVolume) Reclaim() error                  { return nil }
+
+func TestProbesWithFullVolume(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := prepareTestCluster(t, []uint64{1}, nil)
+		n := w.nodes[0]
+		volume := &sharedVolume{Store: n.data.Store}
+		n.data.Store = volume
+		w.start(0)
+
+		for _, c := range []struct {
+			when            string
+			free            uint64
+			isShort, isFull bool
+		}{
+			{"on a full volume", 0, true, true},
+			{"on one that is almost full", 3 * diskspace.MaxUnit, true, false},
+			{"with space again", 1 << 29, false, false},
+		} {
+			volume.free.Store(c.free)
+			advanceTime(2 * spaceCheckInterval)
+			w.expectProbes(0, true, !c.isFull, c.when)
+
+			s, err := n.Status(t.Context())
+			if err != nil || s.VolumeFull != c.isFull || (s.Warning != "") != c.isShort || (n.Busy() != nil) != c.isShort {
+				t.Errorf("%s: full: %v, warning: %q, busy: %v, error: %v", c.when, s.VolumeFull, s.Warning, n.Busy(), err)
+			}
+		}
 	})
 }
 

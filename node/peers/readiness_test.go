@@ -19,6 +19,7 @@ func TestReadiness(t *testing.T) {
 	}{
 		"alone":                        {alone: true},
 		"just started":                 {want: "just started"},
+		"a peer may still report":      {after: firstReportTimeout - 1, want: "just started"},
 		"no peer is up":                {after: firstReportTimeout},
 		"level":                        {updates: []update{{5, 5, 5}}},
 		"ahead":                        {updates: []update{{6, 5, 5}}, after: time.Hour},
@@ -27,6 +28,8 @@ func TestReadiness(t *testing.T) {
 		"behind, then caught up":       {updates: []update{{5, 6, 6}, {6, 6, 6}, {6, 7, 7}}, after: lagGracePeriod},
 		"behind, never caught up":      {updates: []update{{5, 6, 6}, {6, 7, 7}}, after: lagGracePeriod + 1, want: "catching up"},
 		"far behind, confirmed":        {updates: []update{{5, 5 + maxLag + 1, 5 + maxLag + 1}}, want: "catching up"},
+		"at the greatest lag":          {updates: []update{{5, 5 + maxLag, 5 + maxLag}}},
+		"level for long":               {updates: []update{{5, 5, 5}}, after: time.Hour},
 		"far behind, announced":        {updates: []update{{5, 1 << 40, 5}}},
 		"announced for long":           {updates: []update{{5, 1 << 40, 5}}, after: lagGracePeriod + 1, want: "catching up"},
 		"the announcement was refuted": {updates: []update{{5, 1 << 40, 5}, {5, 5, 5}}, after: time.Hour},
@@ -58,4 +61,17 @@ func TestReadyAfterCommit(t *testing.T) {
 	if r.SetHead(5000); r.CheckLag() != nil {
 		t.Error(r.CheckLag())
 	}
+}
+
+// A node that gets blocks, but never all of them, is not ready either.
+func TestNewReportsDoNotRestartTheGracePeriod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := NewReadiness(NewTracker(clock.System{}), false)
+		r.SetHeights(5, Heights{6, 6})
+		time.Sleep(lagGracePeriod + 1)
+
+		if r.SetHeights(6, Heights{7, 7}); r.Check() == nil {
+			t.Error("the node is ready")
+		}
+	})
 }

@@ -82,6 +82,16 @@ func TestStatus(t *testing.T) {
 	}
 }
 
+func TestStatusOfUnreadyNode(t *testing.T) {
+	f := newFixture(t, testchain.TransferChain(1, 1))
+	f.config.CheckReady = func() error { return errors.New("it is catching up") }
+
+	s, err := f.Status(t.Context())
+	if err != nil || s.Ready || s.NotReadyReason != "it is catching up" || f.Ready() == nil {
+		t.Errorf("got %+v, %v", s, err)
+	}
+}
+
 func TestRecord(t *testing.T) {
 	blocks := testchain.New(testchain.Genesis(map[string]uint64{"v": 1}, "alice"))
 	committed := []*types.Record{blocks.Transfer("alice", "bob", 1), blocks.Transfer("alice", "bob", 2)}

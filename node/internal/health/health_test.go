@@ -92,3 +92,35 @@ func TestSlowClockIsLoggedOnce(t *testing.T) {
 		}
 	})
 }
+
+// Only a node that has failed needs a restart.
+func TestProbes(t *testing.T) {
+	for name, c := range map[string]struct {
+		change       func(*parttest.Node, *Monitor)
+		alive, ready bool
+	}{
+		"healthy": {func(*parttest.Node, *Monitor) {}, true, true},
+		"failed":  {func(_ *parttest.Node, m *Monitor) { m.Err = func() error { return errors.New("failed") } }, false, false},
+		"it may have lost blocks": {
+			func(_ *parttest.Node, m *Monitor) { m.MayHaveLostChain = func() bool { return true } }, true, false,
+		},
+		"far behind": {
+			func(n *parttest.Node, _ *Monitor) {
+				for _, name := range []string{"bob", "carol"} {
+					n.Peers.Connect(parttest.Key(name))
+					n.Peers.Report(parttest.Key(name), &peers.Status{Height: 10_000})
+				}
+			}, true, false,
+		},
+	} {
+		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+			m := newMonitor(n, "alice")
+			c.change(n, m)
+			m.Update()
+
+			if (m.Alive() == nil) != c.alive || (m.CheckReady() == nil) != c.ready {
+				t.Errorf("%s: alive: %v; ready: %v", name, m.Alive(), m.CheckReady())
+			}
+		})
+	}
+}

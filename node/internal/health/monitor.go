@@ -2,7 +2,6 @@
 package health
 
 import (
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -11,18 +10,6 @@ import (
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
-)
-
-const (
-	// StuckUnreadyAfter is how long one call may block the main loop before the node is not ready:
-	// many times the commit of the largest block.
-	StuckUnreadyAfter = 10 * time.Second
-	// StuckDeadAfter is when the node needs a restart. It leaves time to install a large snapshot,
-	// and for a network disk to fail over.
-	StuckDeadAfter = 2 * time.Minute
-	// isolationGracePeriod is how long a full node stays ready without a validator: two dials at the
-	// longest backoff.
-	isolationGracePeriod = 5 * time.Second
 )
 
 var (
@@ -82,11 +69,7 @@ func (m *Monitor) checkMainLoop(limit time.Duration) error {
 		return err
 	}
 
-	if stuck := m.Uptime() - time.Duration(m.heartbeat.Load()); stuck > limit {
-		return errdefs.Unavailable.Errorf("the node has been stuck for %v: check its disk, and use another node",
-			stuck.Round(time.Second))
-	}
-	return nil
+	return checkHeartbeat(m.Uptime(), time.Duration(m.heartbeat.Load()), limit)
 }
 
 // CheckReady returns an error if the node is not ready to serve clients.
@@ -113,21 +96,8 @@ func (m *Monitor) Update() {
 	m.Readiness.SetHeights(head, m.Peers.Heights(head, m.Chain.Next().Validators))
 
 	now := m.Clock.Now()
-	if m.reachesValidator() {
+	if reachesValidator(m.Self, m.Chain.Next().Validators, m.Peers.Connected) {
 		m.validatorSeenAt = now
 	}
-	m.isolated.Store(now.Sub(m.validatorSeenAt) >= isolationGracePeriod)
-}
-
-// reachesValidator reports whether this node, one of its peers, or one of their peers is a validator. A
-// validator without peers stays ready: it may be the last node that serves a halted chain.
-func (m *Monitor) reachesValidator() bool {
-	isValidator := func(key types.PublicKey) bool {
-		_, ok := m.Chain.Next().Validators.Find(key)
-		return ok
-	}
-
-	return isValidator(m.Self) || slices.ContainsFunc(m.Peers.Connected(), func(p peers.Peer) bool {
-		return isValidator(p.Key) || slices.ContainsFunc(p.Info.Connected, isValidator)
-	})
+	m.isolated.Store(isIsolated(m.validatorSeenAt, now))
 }
