@@ -26,15 +26,16 @@ func TestCheckKeys(t *testing.T) {
 		keys      config.Keys
 		want      string
 	}{
-		"of the genesis":              {"alice", types.PublicKey{}, alice, ""},
-		"of the genesis and config":   {"alice", alice.Sign.Public(), alice, ""},
-		"new":                         {"alice", fresh.Sign.Public(), fresh, ""},
-		"of a newcomer":               {"bob", fresh.Sign.Public(), fresh, ""},
-		"not of the config":           {"alice", alice.Sign.Public(), fresh, "the config file names for validator alice"},
-		"not of a newcomer":           {"bob", fresh.Sign.Public(), alice, "the config file names for validator bob"},
-		"not of the genesis":          {"alice", types.PublicKey{}, fresh, "the genesis file names for validator alice"},
-		"with another's VRF key":      {"alice", alice.Sign.Public(), of("alice", "other"), "the genesis file names for validator alice"},
-		"with the VRF key and no own": {"alice", types.PublicKey{}, of("other", "vrf"), "the genesis file names for validator alice"},
+		"of the genesis":               {"alice", types.PublicKey{}, alice, ""},
+		"of the genesis and config":    {"alice", alice.Sign.Public(), alice, ""},
+		"new":                          {"alice", fresh.Sign.Public(), fresh, ""},
+		"of a newcomer":                {"bob", fresh.Sign.Public(), fresh, ""},
+		"of a newcomer without config": {"bob", types.PublicKey{}, fresh, ""},
+		"not of the config":            {"alice", alice.Sign.Public(), fresh, "the config file names for validator alice"},
+		"not of a newcomer":            {"bob", fresh.Sign.Public(), alice, "the config file names for validator bob"},
+		"not of the genesis":           {"alice", types.PublicKey{}, fresh, "the genesis file names for validator alice"},
+		"with another's VRF key":       {"alice", alice.Sign.Public(), of("alice", "other"), "the genesis file names for validator alice"},
+		"with the VRF key and no own":  {"alice", types.PublicKey{}, of("other", "vrf"), "the genesis file names for validator alice"},
 	} {
 		c := &config.Config{
 			Name: tt.validator, Key: tt.config, Listen: config.Listen{API: ":0", P2P: ":0"},

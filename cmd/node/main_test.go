@@ -1,0 +1,27 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// main turns the error of the command into exit code 1.
+func TestCommandFails(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing.json")
+
+	for name, c := range map[string]struct {
+		args []string
+		want string
+	}{
+		"without keys":        {[]string{"--genesis", missing, "--config", missing}, `"keys" not set`},
+		"with a missing file": {[]string{"--genesis", missing, "--config", missing, "--keys", missing}, "missing.json"},
+	} {
+		cmd := command()
+		cmd.SetArgs(c.args)
+
+		if err := cmd.ExecuteContext(t.Context()); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", name, err, c.want)
+		}
+	}
+}
