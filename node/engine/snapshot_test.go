@@ -113,6 +113,17 @@ func TestEmptyNodeStateSyncs(t *testing.T) {
 	})
 }
 
+// A peer that downloads the older snapshot needs the blocks above it.
+func TestBlocksOfServedSnapshotsAreKept(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := newPruningCluster(t, 3*testSnapshotInterval+5, 0, map[int]uint64{0: 3})
+
+		if earliest, want := w.nodes[0].EarliestHeight(), uint64(2*testSnapshotInterval); earliest != want {
+			t.Errorf("the earliest block is %d, and the older snapshot has height %d", earliest, want)
+		}
+	})
+}
+
 // An empty node that keeps all blocks fetches them, and uses a snapshot only if no peer has them.
 func TestArchiveNode(t *testing.T) {
 	for name, keeps := range map[string]map[int]uint64{"a peer has all": {2: 0, 3: 0}, "no peer has all": {3: 0}} {
