@@ -33,14 +33,20 @@ func (r *testEnv) backUp() []unstructured.Unstructured {
 	return objects
 }
 
-// restore creates an object as Velero does: with a new UID, and without owners and status.
-func (r *testEnv) restore(saved *unstructured.Unstructured, name string) {
-	r.t.Helper()
+// newCopy returns an object as Velero creates it: without UID, owners and status.
+func (r *testEnv) newCopy(saved *unstructured.Unstructured, name string) *unstructured.Unstructured {
 	o := saved.DeepCopy()
 	delete(o.Object, "status")
 	o.Object["metadata"] = map[string]any{"namespace": r.namespace, "name": name}
 	o.SetLabels(saved.GetLabels())
 	o.SetAnnotations(saved.GetAnnotations())
+	return o
+}
+
+// restore creates a copy of an object. A claim gets the content of its volume back.
+func (r *testEnv) restore(saved *unstructured.Unstructured, name string) {
+	r.t.Helper()
+	o := r.newCopy(saved, name)
 	r.create(o)
 
 	if o.GetKind() == "PersistentVolumeClaim" {

@@ -19,10 +19,10 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// testedReleases returns the latest release, after the two that nodes treat as legacy clients. The third release
-// cannot decode the field "excused", while 0.2.0 needs it to verify a block.
+// testedReleases returns the latest release, after those whose clients differ from it. The third release cannot decode
+// the field "excused", while 0.2.0 needs it to verify a block. 0.3.0 takes the time of a record from its own clock.
 func testedReleases() (releases []release) {
-	commits := []string{releasetest.Third, releasetest.V020, releasetest.Latest().Commit}
+	commits := []string{releasetest.Third, releasetest.V020, releasetest.V030, releasetest.Latest().Commit}
 
 	for _, r := range releasetest.All() {
 		if slices.Contains(commits, r.Commit) {

@@ -35,6 +35,9 @@ const (
 	stakingKind = "staking"
 	waitingKind = "waiting"
 	faultKind   = "fault"
+	archiveKind = "archive"
+	editedKind  = "edited"
+	hostsKind   = "hosts" // package controllers tests it
 )
 
 // firstWithKind has the first release with each kind of fixture. All later releases must have that kind, too.
@@ -43,7 +46,10 @@ var firstWithKind = map[string]string{
 	dataKind:    Third,
 	stakingKind: Third,
 	waitingKind: V020,
-	faultKind:   "c921f190",
+	faultKind:   V030,
+	archiveKind: "b91c5de4",
+	editedKind:  "b91c5de4",
+	hostsKind:   "b91c5de4",
 }
 
 func releasesWithKind(kind string) []Release {

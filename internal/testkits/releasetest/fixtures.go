@@ -8,13 +8,31 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
 //go:embed testdata/*.tar.gz
 var archives embed.FS
+
+// Fixtures returns the names of all releases' fixtures of a kind, such as "hosts".
+func Fixtures(t testing.TB, kind string) (names []string) {
+	t.Helper()
+
+	files, err := fs.Glob(archives, "testdata/*-"+kind+".tar.gz")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("there is no fixture of the kind %q (error: %v)", kind, err)
+	}
+
+	for _, file := range files {
+		names = append(names, strings.TrimSuffix(filepath.Base(file), ".tar.gz"))
+	}
+
+	return names
+}
 
 // Unpack writes a fixture, such as "f1d728b" or "5d71f238-data", to a temporary directory and returns its path.
 func Unpack(t testing.TB, release string) string {

@@ -1,12 +1,12 @@
 // Package releasetest lists the releases, and provides their source and their fixtures for tests of upgrades.
 //
 // A fixture has the files that the programs of a release have written. write-fixture.sh creates it, and it never
-// changes. Each one contains:
+// changes. Each one, except RELEASE-hosts, contains:
 //
 //	network.yaml     the manifest
 //	.posnet/stored   the directory of the stopped network
 //	reported/        what the release reported about the chain
-//	proof.json       a proof of a record, except in RELEASE-fault
+//	proof.json       a proof of a record, except in RELEASE-fault and RELEASE-edited
 //
 // The basic fixture has the name of its release. In its network, alice is a quorum without bob. From f1d728b on,
 // it also contains:
@@ -28,6 +28,15 @@
 //
 // From c921f190 on, nodes have fault files. In RELEASE-fault, posnet up was killed during a partition of carol and a
 // delay of bob. Its quorum needs alice and bob, and carol lacks the last block.
+//
+// From b91c5de4 on, there are three more kinds:
+//
+//   - In RELEASE-archive, alice has pruned the first blocks. The archive "early" has only those, and is stranded. The
+//     archive "late" began at a snapshot.
+//   - In RELEASE-edited, posnet set has changed the stake of bob and added carol, whom the quorum needs. The built-in
+//     network in .posnet/dev has a genesis from posnet set --reset.
+//   - RELEASE-hosts has only objects.json: the objects of the network alpha in a cluster, without its pods. Its status
+//     has alice and bob on one host, and carol and dave on another.
 package releasetest
 
 // Release is a commit whose interfaces and stored data must keep working.
@@ -43,6 +52,7 @@ const (
 	Second = "f1d728b"  // the last one without staking
 	Third  = "5d71f238" // the only one whose staking has protocol version 2
 	V020   = "2f694022" // the last one whose nodes neither mine, report a halt, nor read a fault file
+	V030   = "c921f190" // the last one whose nodes report neither absences nor their time
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -52,7 +62,8 @@ func All() []Release {
 		{Commit: Second, Version: "0.1.0", ProtocolVersion: 1},
 		{Commit: Third, Version: "0.1.0", ProtocolVersion: 2},
 		{Commit: V020, Version: "0.2.0", ProtocolVersion: 3},
-		{Commit: "c921f190", Version: "0.3.0", ProtocolVersion: 3},
+		{Commit: V030, Version: "0.3.0", ProtocolVersion: 3},
+		{Commit: "b91c5de4", Version: "0.4.0", ProtocolVersion: 3},
 	}
 }
 

@@ -31,6 +31,9 @@ run() { "$posnet" "$@" --url "$url"; }
 
 holds() { call "$1" "${3:-}" | jq -e "$2"; }
 
+# at INDEX COMMAND runs a function of this script against another node.
+at() { url=127.0.0.1:$((port + $1)) "${@:2}"; }
+
 await() {
   for _ in {1..600}; do
     if "$@" >/dev/null 2>&1; then return; fi
@@ -93,8 +96,10 @@ cd "$work/fixture"
 # shellcheck source=/dev/null
 . "$package/writers/$kind.sh"
 
-"$posnet" verify .posnet/stored -o json >reported/verify.json
-jq -e --slurpfile status reported/status.json '.chains[0].headHash == $status[0].headHash' reported/verify.json
+if [ -d .posnet ]; then
+  "$posnet" verify .posnet/stored -o json >reported/verify.json
+  jq -e --slurpfile status reported/status.json '.chains[0].headHash == $status[0].headHash' reported/verify.json
+fi
 
 find . \( -name node.log -o -name network.log \) -delete
 if grep -rlF "$work" .; then

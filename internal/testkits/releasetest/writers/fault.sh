@@ -18,9 +18,6 @@ spec:
     devAccounts: {count: 2, balance: 1000}
 EOF
 
-# at INDEX COMMAND runs a function of write-fixture.sh against another validator.
-at() { url=127.0.0.1:$((port + $1)) "${@:2}"; }
-
 up -f network.yaml
 await holds status '.voting and .peers == 2'
 run send --from dev0 --to dev1 50
