@@ -238,10 +238,10 @@ func addReconciler(m manager.Manager, o Options) error {
 		r.podAddress = podAddress
 	}
 	r.tests = newTestRunner(r)
-	if err := m.Add(r.monitor); err != nil {
+	if err := m.Add(monitor); err != nil {
 		return err
 	}
-	b := ctrl.NewControllerManagedBy(m).Named("posnetwork").WatchesRawSource(monitorSource(r.monitor)).
+	b := ctrl.NewControllerManagedBy(m).Named("posnetwork").WatchesRawSource(monitorSource(monitor)).
 		WatchesRawSource(source.Func(r.heartbeats.start)).
 		For(stored.Kind(v1alpha1.Kind), builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 		Watches(stored.Kind(v1alpha1.Kind), handler.Funcs{UpdateFunc: checkStatusLater}).
@@ -255,7 +255,7 @@ func addReconciler(m manager.Manager, o Options) error {
 		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(mapToNetwork))
 		b = b.WatchesRawSource(cacheindex.Source(m.GetCache(), kind))
 	}
-	if err := snapshots.Add(m, r.monitor); err != nil {
+	if err := snapshots.Add(m, monitor); err != nil {
 		return err
 	}
 	return b.Complete(r)

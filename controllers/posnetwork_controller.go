@@ -29,7 +29,7 @@ type Reconciler struct {
 	apiReader       client.Reader
 	applier         *apply.Applier
 	eventLookup     *eventLookup
-	monitor         *nodemonitor.Monitor
+	monitor         networkMonitor
 	heartbeats      *heartbeatSchedule
 	tests           *nettest.Runner
 	podAddress      func(*corev1.Pod) string // see Options.PodAddress
@@ -47,6 +47,13 @@ type Reconciler struct {
 	mu        sync.Mutex
 	histories map[apitypes.NamespacedName]*networkHistory
 	upgrades  rollout.UpgradeLimiter
+}
+
+// networkMonitor is a nodemonitor.Monitor. Tests replace it with one that needs no nodes.
+type networkMonitor interface {
+	Track(apitypes.NamespacedName, nodemonitor.Network)
+	Snapshot(apitypes.NamespacedName) *nodemonitor.Snapshot
+	Forget(apitypes.NamespacedName)
 }
 
 // networkHistory is what the operator remembers of a network between reconciles.
