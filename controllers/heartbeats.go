@@ -20,8 +20,6 @@ const (
 	heartbeatDelay = converge.HeartbeatInterval - time.Second
 	// heartbeatRetry lets a second attempt succeed before the plugin gives up.
 	heartbeatRetry = 2 * time.Second
-	// maxPollAge is the age up to which a poll confirms a status. It covers the pause between two polls, and their timeouts.
-	maxPollAge = 15 * time.Second
 )
 
 // heartbeatSchedule triggers a reconcile when the heartbeat of a network is due. RequeueAfter cannot do that: it has no

@@ -69,7 +69,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desir
 	if needsHeartbeat {
 		defer func() { r.heartbeats.planAfter(client.ObjectKeyFromObject(s.network), h.lastHeartbeat, now) }()
 	}
-	isConfirmed := len(d.topology.Nodes) == 0 || now.Sub(s.nodes.Time) <= maxPollAge
+	isConfirmed := len(d.topology.Nodes) == 0 || now.Sub(s.nodes.Time) <= converge.MaxPollAge
 	isHeartbeatDue := needsHeartbeat && isConfirmed && now.Sub(h.lastHeartbeat) >= heartbeatDelay
 
 	switch wait := h.lastStatusWrite.Add(r.statusInterval).Sub(now); {

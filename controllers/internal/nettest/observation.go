@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	// maxPollAge of the poll with which a test begins. The monitor keeps that of an idle network until a test
+	// maxStartPollAge of the poll with which a test begins. The monitor keeps that of an idle network until a test
 	// makes it report one per second.
-	maxPollAge = 2 * time.Second
+	maxStartPollAge = 2 * time.Second
 	// evidenceDelay is how long a test waits after an earlier one has ordered equivocation. Evidence that is
 	// still on its way would fail it.
 	evidenceDelay = 5 * time.Second
@@ -78,7 +78,7 @@ func (r *Runner) observe(n *Network, h *History) testrun.Observation {
 // testTime returns the time of the last poll. If polls are overdue, it returns the current time, so that the
 // test reaches its time limits.
 func (n *Network) testTime() time.Time {
-	isOverdue := n.Now.Sub(n.Polled.Time) > maxPollAge
+	isOverdue := n.Now.Sub(n.Polled.Time) > maxStartPollAge
 	if hasBegun(n.Test.PosTest) {
 		isOverdue = n.Now.Sub(n.Test.Status.Network.Time.Time) > message.MaxFaultDuration
 	}
@@ -92,7 +92,7 @@ func (n *Network) testTime() time.Time {
 // findUnsettled returns why a test must not begin on a ready network; empty: it may. An earlier test that failed
 // or was deleted has not waited for the recovery from its faults.
 func (n *Network) findUnsettled(h *History) string {
-	if n.Now.Sub(n.Polled.Time) > maxPollAge {
+	if n.Now.Sub(n.Polled.Time) > maxStartPollAge {
 		return "its nodes have not been polled yet"
 	}
 	if len(n.Offline) > 0 {

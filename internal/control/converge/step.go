@@ -12,9 +12,9 @@ import (
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 )
 
-// maxPollAge is the age above which a poll says nothing about the nodes. The operator polls every five seconds, and
+// MaxPollAge is the age above which a poll says nothing about the nodes. The operator polls every five seconds, and
 // a node that hangs delays a poll by two.
-const maxPollAge = 15 * time.Second
+const MaxPollAge = 15 * time.Second
 
 // Memory is what the loop remembers of a network between steps. The zero value is ready for use. Losing it, as in a
 // restart of the operator, is safe.
@@ -142,7 +142,7 @@ func Step(s State, m *Memory, p Policy) Actions {
 	}
 
 	reportStartAndStop(&s, &a)
-	if s.Time.Sub(s.PollTime) > maxPollAge { // after the budget, which must not change just because polls are late
+	if s.Time.Sub(s.PollTime) > MaxPollAge { // after the budget, which must not change just because polls are late
 		forgetPoll(&s)
 	}
 
