@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
@@ -201,5 +202,5 @@ func (s *observedState) leavingOverrides() map[string]v1alpha1.Validator {
 // isReadyFullNode reports whether a Service that selects full nodes forwards to the pod of a node.
 func (s *observedState) isReadyFullNode(name string) bool {
 	pod := s.cluster.Pods[name]
-	return isPodReady(pod) && pod.DeletionTimestamp.IsZero() && pod.Labels[resources.LabelRole] == resources.RoleFullNode
+	return health.IsServing(pod) && pod.Labels[resources.LabelRole] == resources.RoleFullNode
 }

@@ -10,14 +10,12 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/controllers/internal/health"
 )
 
 const (
 	// heartbeatTick is the interval at which due heartbeats are queued.
 	heartbeatTick = 500 * time.Millisecond
-	// heartbeatDelay is the time after which a heartbeat is due. It leaves a second for the tick and the reconcile.
-	heartbeatDelay = converge.HeartbeatInterval - time.Second
 	// heartbeatRetry lets a second attempt succeed before the plugin gives up.
 	heartbeatRetry = 2 * time.Second
 )
@@ -38,7 +36,7 @@ func newHeartbeatSchedule(c clock.PassiveClock) *heartbeatSchedule {
 // planAfter schedules one reconcile for the heartbeat after the last one. If that heartbeat is overdue, polls are late
 // or writes fail, and the next attempt follows after heartbeatRetry.
 func (s *heartbeatSchedule) planAfter(network apitypes.NamespacedName, last, now time.Time) {
-	due := last.Add(heartbeatDelay)
+	due := last.Add(health.HeartbeatDelay)
 	if due.Before(now) {
 		due = now.Add(heartbeatRetry)
 	}

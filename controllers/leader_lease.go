@@ -8,6 +8,8 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"sigs.k8s.io/controller-runtime/pkg/leaderelection"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"github.com/posnet/posnet/controllers/internal/health"
 )
 
 const (
@@ -17,9 +19,6 @@ const (
 	defaultLeaseDuration = 35 * time.Second
 	// leaseMargin is how much earlier than the end of its lease a leader gives up.
 	leaseMargin = 5 * time.Second
-	// expiredLeaseSeconds is how long a candidate watches a lease that has expired by its own clock. If that clock is
-	// wrong, the leader renews the lease three times meanwhile, and keeps it.
-	expiredLeaseSeconds = 7
 )
 
 // leaderLease shortens the wait for a lease that has already expired. client-go ignores the time of the last renewal.
@@ -51,8 +50,6 @@ func (l *leaderLease) Get(ctx context.Context) (*resourcelock.LeaderElectionReco
 		return nil, nil, err
 	}
 
-	if time.Since(record.RenewTime.Time) > time.Duration(record.LeaseDurationSeconds)*time.Second {
-		record.LeaseDurationSeconds = min(record.LeaseDurationSeconds, expiredLeaseSeconds)
-	}
+	record.LeaseDurationSeconds = health.LeaseWaitSeconds(record.RenewTime.Time, record.LeaseDurationSeconds, time.Now())
 	return record, raw, nil
 }

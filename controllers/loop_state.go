@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
@@ -68,7 +69,7 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 		v.IsPodHeld = live != nil && !hasNewestRevision(pod, live)
 		v.Unknown = polled.Unknown || polled.Name == ""
 		v.PodRunning = isAlive && pod.Status.Phase == corev1.PodRunning
-		v.PodReady = isAlive && isPodReady(pod)
+		v.PodReady = health.IsServing(pod)
 	}
 	if pod != nil && pod.DeletionTimestamp.IsZero() {
 		v = v.WithStanding(polled.Standing)
@@ -107,10 +108,6 @@ func (s *observedState) cannotRestart(validator string) string {
 	}
 	return fmt.Sprintf("Secret %s is missing or has other keys. Restore it from a backup, or remove the validator "+
 		"from the manifest while the chain runs", resources.KeysName(s.network.Name, validator))
-}
-
-func isPodReady(pod *corev1.Pod) bool {
-	return pod != nil && conditions.IsPodTrue(pod, corev1.PodReady)
 }
 
 // isApplied reports whether a StatefulSet runs the desired template, or is about to. One that is held does not if

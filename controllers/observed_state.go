@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
@@ -162,23 +163,8 @@ func (s *observedState) networkID() types.Hash {
 	return id
 }
 
-// nodeOf returns the polled state of a node. It is empty if the last poll was for another pod or
-// key.
 func (s *observedState) nodeOf(n topology.Node) nodemonitor.Node {
-	pod := s.cluster.Pods[n.Name]
-	i := slices.IndexFunc(s.nodes.Nodes, func(polled nodemonitor.Node) bool {
-		return polled.Name == n.Name && polled.Key == n.Keys.Sign && pod != nil && polled.Pod == string(pod.UID)
-	})
-	if i < 0 {
-		return nodemonitor.Node{}
-	}
-	return s.nodes.Nodes[i]
-}
-
-// isOnline reports whether the current pod of a validator responds, has caught up, votes, and is
-// not being deleted.
-func (s *observedState) isOnline(n topology.Node) bool {
-	return s.nodeOf(n).Online && s.cluster.Pods[n.Name].DeletionTimestamp.IsZero()
+	return health.Polled(s.nodes, n, s.cluster.Pods[n.Name])
 }
 
 // podAddress returns the address of a pod's client API; empty: it has no address yet.

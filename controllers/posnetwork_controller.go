@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/miner"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
@@ -58,10 +59,9 @@ type networkMonitor interface {
 
 // networkHistory is what the operator remembers of a network between reconciles.
 type networkHistory struct {
-	uid             apitypes.UID
-	lastStatusWrite time.Time // zero: none yet
-	lastHeartbeat   time.Time // zero: none yet
-	diagnosis       *podDiagnosis
+	uid       apitypes.UID
+	status    health.StatusHistory
+	diagnosis *podDiagnosis
 	// initialGeneration is the generation that was rolled out when this process started; 0: none.
 	// If its pods change, the cause is a new operator release.
 	initialGeneration int64

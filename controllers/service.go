@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
@@ -60,7 +61,7 @@ func (r *Reconciler) forwardFailure(ctx context.Context, n *v1alpha1.PosNetwork)
 
 func (s *clusterState) hasReadyPod() bool {
 	for _, pod := range s.Pods {
-		if isPodReady(pod) && pod.DeletionTimestamp.IsZero() {
+		if health.IsServing(pod) {
 			return true
 		}
 	}

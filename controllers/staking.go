@@ -30,28 +30,6 @@ func (s *observedState) members() *message.Validators {
 	return &members
 }
 
-// clearStakingProgress removes what rewards and delegations change with each block or epoch.
-func clearStakingProgress(s *v1alpha1.PosNetworkStatus) {
-	s.Staking = &v1alpha1.StakingStatus{Burned: s.Staking.Burned}
-	s.TotalStake = 0
-	s.OnlineStake = 0
-	s.FaultMargin = 0
-
-	for i := range s.ValidatorStatuses {
-		v := &s.ValidatorStatuses[i]
-		v.EffectiveStake = min(v.EffectiveStake, 1)
-		v.Staking.OwnStake = 0
-		v.Staking.DelegatedStake = 0
-		v.Staking.Rewards = 0
-		v.Staking.CountedBlocks = 0
-		v.Staking.SignedBlocks = 0
-	}
-
-	for i := range s.Conditions { // their messages contain stakes
-		s.Conditions[i].Message = ""
-	}
-}
-
 // recordPenalties reports what has happened to a validator between two statuses.
 func (r *Reconciler) recordPenalties(ctx context.Context, n *v1alpha1.PosNetwork, old, now v1alpha1.ValidatorStatus) {
 	record := func(eventType, reason, format string, args ...any) {

@@ -1,10 +1,8 @@
 package controllers
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -20,12 +18,12 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/miner"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // requeueInterval is the delay before the next reconcile of a network with an issue or a change in
@@ -45,43 +43,25 @@ func (r *Reconciler) updateStatus(ctx context.Context, s *observedState, d *desi
 }
 
 func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desiredState, h *networkHistory) (ctrl.Result, error) {
-	now, old := r.clock.Now(), s.network.Status
-	status := conditions.Status(s.observation(d, now), old)
-	status.Faults = s.faults.Status()
-	status.Mining = s.mining
-	status.LastHeartbeatTime = old.LastHeartbeatTime
-	if s.isRetentionPending { // users wait for the generation before they delete the network
-		status.ObservedGeneration = old.ObservedGeneration
-	}
+	now := r.clock.Now()
+	status := s.newStatus(d, now)
+	plan := h.status.Plan(health.StatusUpdate{
+		Now: now, Network: s.network, Status: status, IsStored: stored.HasStatus(s.storedNetwork, status),
+		Nodes: d.topology.Nodes, PollTime: s.nodes.Time, Interval: r.statusInterval,
+	})
 
-	var result ctrl.Result
-	if s.needsRequeue(d) || s.test != nil || len(status.Faults) > 0 { // tests and faults have time limits
-		result.RequeueAfter = requeueInterval
+	result := s.requeue(d, status)
+	if plan.Delay > 0 {
+		result.RequeueAfter = min(plan.Delay, cmp.Or(result.RequeueAfter, plan.Delay))
 	}
-	if s.mining != nil && s.mining.State == v1alpha1.MiningRunning {
-		result.RequeueAfter = miner.SyncInterval
+	if plan.NeedsHeartbeat {
+		defer func() { r.heartbeats.planAfter(client.ObjectKeyFromObject(s.network), h.status.LastHeartbeat, now) }()
 	}
-	if len(d.topology.Nodes) > 0 && s.nodes.Time.IsZero() { // the first snapshot triggers another reconcile
+	if !plan.Write {
 		return result, nil
 	}
 
-	needsHeartbeat := converge.NeedsHeartbeat(&s.network.Spec, status.Phase)
-	if needsHeartbeat {
-		defer func() { r.heartbeats.planAfter(client.ObjectKeyFromObject(s.network), h.lastHeartbeat, now) }()
-	}
-	isConfirmed := len(d.topology.Nodes) == 0 || now.Sub(s.nodes.Time) <= converge.MaxPollAge
-	isHeartbeatDue := needsHeartbeat && isConfirmed && now.Sub(h.lastHeartbeat) >= heartbeatDelay
-
-	switch wait := h.lastStatusWrite.Add(r.statusInterval).Sub(now); {
-	case isHeartbeatDue:
-	case stored.HasStatus(s.storedNetwork, status):
-		return result, nil
-	case wait > 0 && statusEqual(withoutChainProgress(old), withoutChainProgress(status)):
-		result.RequeueAfter = min(wait, cmp.Or(result.RequeueAfter, wait))
-		return result, nil
-	}
-
-	if isConfirmed {
+	if plan.IsConfirmed {
 		status.LastHeartbeatTime = &metav1.Time{Time: now}
 	}
 	updated := s.network.DeepCopy()
@@ -95,43 +75,34 @@ func (r *Reconciler) writeStatus(ctx context.Context, s *observedState, d *desir
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 
-	h.lastStatusWrite = now
-	if isConfirmed {
-		h.lastHeartbeat = now
-	}
+	h.status.RecordWrite(plan, now)
 	setMetrics(updated)
 	r.recordStatusEvents(ctx, s, updated)
 	return result, nil
 }
 
-// statusEqual compares the JSON of two statuses, which has times in seconds.
-func statusEqual(a, b v1alpha1.PosNetworkStatus) bool {
-	x, err := json.Marshal(a)
-	y, err2 := json.Marshal(b)
-	return err == nil && err2 == nil && bytes.Equal(x, y)
+// newStatus returns the current status, with the heartbeat of the stored one.
+func (s *observedState) newStatus(d *desiredState, now time.Time) v1alpha1.PosNetworkStatus {
+	old := s.network.Status
+	status := conditions.Status(s.observation(d, now), old)
+	status.Faults = s.faults.Status()
+	status.Mining = s.mining
+	status.LastHeartbeatTime = old.LastHeartbeatTime
+	if s.isRetentionPending { // users wait for the generation before they delete the network
+		status.ObservedGeneration = old.ObservedGeneration
+	}
+
+	return status
 }
 
-// withoutChainProgress returns a status without the fields that change with each block.
-func withoutChainProgress(s v1alpha1.PosNetworkStatus) v1alpha1.PosNetworkStatus {
-	s = *s.DeepCopy()
-	if s.Staking != nil {
-		clearStakingProgress(&s)
+func (s *observedState) requeue(d *desiredState, status v1alpha1.PosNetworkStatus) ctrl.Result {
+	switch {
+	case s.mining != nil && s.mining.State == v1alpha1.MiningRunning:
+		return ctrl.Result{RequeueAfter: miner.SyncInterval}
+	case s.needsRequeue(d), s.test != nil, len(status.Faults) > 0: // tests and faults have time limits
+		return ctrl.Result{RequeueAfter: requeueInterval}
 	}
-	s.Height = min(s.Height, 1) // the first block is reported at once
-	s.HeadHash, s.HeadTime, s.Winners, s.Fairness = "", nil, nil, nil
-	for i := range s.ValidatorStatuses {
-		v := &s.ValidatorStatuses[i]
-		v.Height, v.Drawn, v.Won, v.Missed = 0, 0, 0, 0
-	}
-	for i := range s.Conditions {
-		c := &s.Conditions[i]
-		c.LastTransitionTime = metav1.Time{}
-		switch c.Type { // their messages contain heights, numbers of draws, or free space
-		case v1alpha1.ConditionLotteryFair, v1alpha1.ConditionDegraded, v1alpha1.ConditionReady, v1alpha1.ConditionStorageLow:
-			c.Message = ""
-		}
-	}
-	return s
+	return ctrl.Result{}
 }
 
 // needsRequeue reports whether something can change without an event that triggers a reconcile.
@@ -263,7 +234,7 @@ func (s *observedState) isStarting() bool {
 func (s *observedState) offlineValidators(d *desiredState) []string {
 	var out []string
 	for _, n := range d.topology.Nodes {
-		if !s.isOnline(n) {
+		if !health.IsOnline(s.nodes, n, s.cluster.Pods[n.Name]) {
 			out = append(out, n.Name)
 		}
 	}
