@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/snapshots"
 	"github.com/posnet/posnet/controllers/topology"
@@ -72,12 +73,6 @@ func (r *Reconciler) loadOrCreateKeys(ctx context.Context, n *v1alpha1.PosNetwor
 	}
 	l.checkRetainedChain()
 	return l.networkKeys, l.createGenesis(ctx)
-}
-
-// deleteRetainedCommand returns the command that deletes the data of a deleted network.
-func deleteRetainedCommand(namespace, network string) string {
-	return fmt.Sprintf("kubectl delete --namespace %s secret,configmap,persistentvolumeclaim --selector %s=%s",
-		namespace, resources.LabelNetwork, network)
 }
 
 // keyLoader is the state of one loadOrCreateKeys.
@@ -225,7 +220,7 @@ func (l *keyLoader) checkRetainedChain() {
 	if quorum.IsBlockedBy(lost, total) {
 		l.addIssue(conditions.ReasonKeysLost, "the chain of an earlier network of this name cannot continue, because the keys of %s are missing, with %d of a total stake of %d. "+
 			"Restore the Secrets from a backup, or start a new chain: delete the network, run \"%s\", and create it again",
-			strings.Join(names, ", "), lost, total, deleteRetainedCommand(l.network.Namespace, l.network.Name))
+			strings.Join(names, ", "), lost, total, statustext.DeleteRetainedCommand(l.network.Namespace, l.network.Name))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/resources"
 )
@@ -16,7 +17,7 @@ func newTestRunner(r *Reconciler) *nettest.Runner {
 	return &nettest.Runner{
 		Clock: r.clock, Client: r.client, APIReader: r.apiReader, Applier: r.applier,
 		Events: r.events, Verdicts: testVerdicts, ForbiddenLabels: r.forbiddenLabels,
-		LoadObjects: r.loadObjects, PodAddress: r.podAddress, PodIssue: statusIssue, JobFailure: r.eventLookup.jobFailure,
+		LoadObjects: r.loadObjects, PodAddress: r.podAddress, PodIssue: health.StatusIssue, JobFailure: r.eventLookup.jobFailure,
 	}
 }
 

@@ -190,6 +190,7 @@ func TestMissingPods(t *testing.T) {
 
 func TestUnschedulablePods(t *testing.T) {
 	const elsewhere = "2 node(s) had volume node affinity conflict"
+	const unbound = "pod has unbound immediate PersistentVolumeClaims"
 	for _, tt := range []struct {
 		message   string
 		claim     corev1.PersistentVolumeClaimPhase
@@ -199,8 +200,8 @@ func TestUnschedulablePods(t *testing.T) {
 	}{
 		{"1 Insufficient cpu", corev1.ClaimPending, 5 * time.Minute, "Unschedulable", true},
 		{"1 Insufficient cpu", corev1.ClaimPending, time.Hour, "Unschedulable", false},
-		{"pod has " + unboundClaims, corev1.ClaimPending, 5 * time.Minute, "Unschedulable", true},
-		{"pod has " + unboundClaims, corev1.ClaimPending, time.Hour, "VolumeUnavailable", false},
+		{unbound, corev1.ClaimPending, 5 * time.Minute, "Unschedulable", true},
+		{unbound, corev1.ClaimPending, time.Hour, "VolumeUnavailable", false},
 		{elsewhere, corev1.ClaimBound, 5 * time.Minute, "Unschedulable", true},
 		{elsewhere, corev1.ClaimBound, time.Hour, "NodeLost", false},
 		{"1 node(s) were unschedulable, " + elsewhere, corev1.ClaimBound, time.Hour, "Unschedulable", false},

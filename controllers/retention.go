@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 )
@@ -169,7 +170,7 @@ func (r *Reconciler) recordDataRetained(ctx context.Context, n *v1alpha1.PosNetw
 		}
 	}
 
-	switch command := deleteRetainedCommand(n.Namespace, n.Name); {
+	switch command := statustext.DeleteRetainedCommand(n.Namespace, n.Name); {
 	case retained.IsSuperset(required):
 		r.recordEvent(ctx, n, "", corev1.EventTypeNormal, eventDataRetained,
 			"the volumes, keys and genesis of the deleted network are retained: "+

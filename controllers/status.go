@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/miner"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
@@ -209,7 +210,7 @@ func (s *observedState) immutableChanges() string {
 		return ""
 	}
 	return fmt.Sprintf("the network continues the chain of an earlier one, but %s. Revert that, or start a new chain: delete this network, run \"%s\", and create it again",
-		changes, deleteRetainedCommand(s.network.Namespace, s.network.Name))
+		changes, statustext.DeleteRetainedCommand(s.network.Namespace, s.network.Name))
 }
 
 // progressMessage returns the changes that are being made, or would be if the network were not

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/basics/printable"
 )
 
@@ -34,3 +35,9 @@ func DescribeExit(t *corev1.ContainerStateTerminated) string {
 
 // EventNote truncates the text of an Event.
 func EventNote(text string) string { return printable.Truncate(text, maxEventNoteBytes-len("…")) }
+
+// DeleteRetainedCommand returns the command that deletes the data of a deleted network.
+func DeleteRetainedCommand(namespace, network string) string {
+	return fmt.Sprintf("kubectl delete --namespace %s secret,configmap,persistentvolumeclaim --selector %s=%s",
+		namespace, resources.LabelNetwork, network)
+}

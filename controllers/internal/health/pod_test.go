@@ -1,0 +1,152 @@
+package health
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/node/genesis"
+)
+
+func ago(d time.Duration) metav1.Time { return metav1.NewTime(now.Add(-d)) }
+
+func reasonOf(issue *conditions.Issue) string {
+	if issue == nil {
+		return "none"
+	}
+	return issue.Reason
+}
+
+func scheduling(age time.Duration, c corev1.PodCondition) *corev1.Pod {
+	c.Type = corev1.PodScheduled
+	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: ago(age)}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{c}}}
+}
+
+func TestStatusIssue(t *testing.T) {
+	unbound := corev1.PodCondition{Status: corev1.ConditionFalse, Message: unboundClaims}
+	waiting := func(reason string) *corev1.Pod {
+		state := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}
+		return &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{}, {State: state}}}}
+	}
+	crashed := func(message string) *corev1.Pod {
+		p := waiting("CrashLoopBackOff")
+		p.Status.ContainerStatuses[1].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Message: message}
+		return p
+	}
+
+	for name, tt := range map[string]struct {
+		pod  *corev1.Pod
+		want string
+	}{
+		"scheduled":             {scheduling(0, corev1.PodCondition{Status: corev1.ConditionTrue}), "none"},
+		"no room":               {scheduling(0, corev1.PodCondition{Status: corev1.ConditionFalse}), conditions.ReasonUnschedulable},
+		"its volume is new":     {scheduling(ProvisioningTime-1, unbound), "none"},
+		"its volume is overdue": {scheduling(ProvisioningTime, unbound), conditions.ReasonUnschedulable},
+		"failed":                {&corev1.Pod{Status: corev1.PodStatus{Phase: corev1.PodFailed}}, conditions.ReasonCrashing},
+		"starting":              {waiting("ContainerCreating"), "none"},
+		"no image":              {waiting("ImagePullBackOff"), conditions.ReasonImageUnavailable},
+		"no Secret":             {waiting("CreateContainerConfigError"), conditions.ReasonCannotStart},
+		"in backoff":            {waiting("CrashLoopBackOff"), conditions.ReasonCrashing},
+		"a full disk":           {crashed("no space left"), conditions.ReasonCrashing},
+		"release f1d728b":       {crashed("has protocol version 2, but this program implements version 1"), conditions.ReasonUnsupportedProtocol},
+		"release 5d71f238":      {crashed(olderThanVersion3), conditions.ReasonUnsupportedProtocol},
+		"other rules":           {crashed(genesis.ErrProtocolVersion.Error()), conditions.ReasonUnsupportedProtocol},
+	} {
+		if got := reasonOf(StatusIssue(tt.pod, now)); got != tt.want {
+			t.Errorf("%s: got %s, want %s", name, got, tt.want)
+		}
+	}
+}
+
+func TestCrashLoopIssue(t *testing.T) {
+	type container = corev1.ContainerStatus
+
+	for name, tt := range map[string]struct {
+		change func(*container)
+		want   string
+	}{
+		"between two crashes": {func(*container) {}, conditions.ReasonCrashing},
+		"not running":         {func(c *container) { c.State.Running = nil }, conditions.ReasonCrashing},
+		"stable":              {func(c *container) { c.State.Running.StartedAt = ago(time.Minute) }, "none"},
+		"one crash":           {func(c *container) { c.RestartCount = 1 }, "none"},
+		"a clean exit":        {func(c *container) { c.LastTerminationState.Terminated.ExitCode = 0 }, "none"},
+		"an unknown exit":     {func(c *container) { c.LastTerminationState.Terminated = nil }, "none"},
+	} {
+		c := container{RestartCount: 2}
+		c.State.Running = &corev1.ContainerStateRunning{StartedAt: ago(time.Minute - 1)}
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1}
+
+		tt.change(&c)
+		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []container{c}}}
+		if got := reasonOf(CrashLoopIssue(pod, now)); got != tt.want {
+			t.Errorf("%s: got %s, want %s", name, got, tt.want)
+		}
+	}
+}
+
+func TestVolumeWait(t *testing.T) {
+	for name, tt := range map[string]struct {
+		scheduled corev1.PodCondition
+		want      time.Duration
+	}{
+		"the scheduler waits":     {corev1.PodCondition{}, time.Hour},
+		"its wait has timed out":  {corev1.PodCondition{Status: corev1.ConditionFalse, Reason: corev1.PodReasonSchedulerError}, time.Hour},
+		"the claim is unbound":    {corev1.PodCondition{Status: corev1.ConditionFalse, Message: unboundClaims}, time.Hour},
+		"the volume awaits a pod": {corev1.PodCondition{Status: corev1.ConditionFalse, Message: "Insufficient cpu"}, 0},
+	} {
+		if got := VolumeWait(scheduling(time.Hour, tt.scheduled), now); got != tt.want {
+			t.Errorf("%s: got %v, want %v", name, got, tt.want)
+		}
+	}
+}
+
+func TestImageWithoutVersion2(t *testing.T) {
+	for release, exit := range map[string]string{
+		"f1d728b": "genesis: unsupported protocol version: the network has protocol version 2, " +
+			"but this program implements version 1: use another version of posnet, or fork the network",
+		"8bc7d42": `genesis: unknown field "protocolVersion"`,
+	} {
+		c := corev1.ContainerStatus{Image: release}
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
+
+		issue := newCrashLoopIssue(&corev1.Pod{}, c)
+		if issue.Reason != conditions.ReasonUnsupportedProtocol || !strings.Contains(issue.Message, release+" is too old") {
+			t.Errorf("%s: %s", issue.Reason, issue.Message)
+		}
+	}
+}
+
+func TestImageWithoutVersion3(t *testing.T) {
+	const exit = "genesis: unsupported protocol version: the network has protocol version 3, but this program " +
+		"implements %s: use another version of posnet, or fork the network"
+
+	for versions, helpsVersion2 := range map[string]bool{"versions up to 2": true, "version 1": false} {
+		var c corev1.ContainerStatus
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Message: fmt.Sprintf(exit, versions)}
+
+		issue := newCrashLoopIssue(&corev1.Pod{}, c)
+		isTooOld := issue.Reason == conditions.ReasonUnsupportedProtocol && strings.Contains(issue.Message, "is too old")
+		if !isTooOld || strings.Contains(issue.Message, "spec.protocolVersion: 2") != helpsVersion2 {
+			t.Errorf("%s: %s: %s", versions, issue.Reason, issue.Message)
+		}
+	}
+}
+
+func TestImageWithoutPprof(t *testing.T) {
+	for field, isTooOld := range map[string]bool{"pprof": true, "other": false} {
+		exit := fmt.Sprintf("Error: config: unknown field %q (in /etc/posnet/config.json)", field)
+		c := corev1.ContainerStatus{Image: "posnet:0.1.0"}
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
+
+		issue := newCrashLoopIssue(&corev1.Pod{}, c)
+		isExplained := strings.Contains(issue.Message, "image posnet:0.1.0 is too old for spec.pprof")
+		if issue.Reason != conditions.ReasonCrashing || isExplained != isTooOld {
+			t.Errorf("%s: %s: %s", field, issue.Reason, issue.Message)
+		}
+	}
+}
