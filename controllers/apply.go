@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -34,6 +33,18 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 
 	r.monitorNodes(s, d)
 	s.mining = h.miner.Sync(ctx, s.network, r.miningNetwork(s, d))
+}
+
+// resetNetwork deletes the objects that depend on the genesis, so that they are created again.
+func (r *Reconciler) resetNetwork(ctx context.Context, s *observedState) {
+	s.keys.Issues = nil
+	s.progress = append(s.progress, "the chain has no block yet: starting again with the validators of the spec")
+
+	objects, isLast := s.cluster.view().ResetStep()
+	if isLast {
+		r.monitor.Forget(client.ObjectKeyFromObject(s.network)) // its validators had other keys
+	}
+	r.deleteAll(ctx, s, objects)
 }
 
 func (r *Reconciler) applyTest(ctx context.Context, s *observedState, d *desiredState) {
@@ -73,7 +84,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *observedState, d *desi
 			s.recordError(r.applier.Delete(ctx, pod))
 		}
 	}
-	r.prune(ctx, s, d)
+	r.deleteAll(ctx, s, s.cluster.view().Obsolete(d.objects.All(), d.topology.Nodes, s.chain()))
 	r.inheritMetadata(ctx, s, d)
 }
 
@@ -113,10 +124,12 @@ func (r *Reconciler) replaceBudgets(ctx context.Context, s *observedState, d *de
 		}
 	}
 
-	for _, o := range s.cluster.except(d.budgets) {
-		if isBudget(o) && metav1.IsControlledBy(o, s.network) {
-			s.recordError(r.applier.Delete(ctx, o))
-		}
+	r.deleteAll(ctx, s, s.cluster.view().ObsoleteBudgets(d.budgets))
+}
+
+func (r *Reconciler) deleteAll(ctx context.Context, s *observedState, objects []resources.Object) {
+	for _, o := range objects {
+		s.recordError(r.applier.Delete(ctx, o))
 	}
 }
 

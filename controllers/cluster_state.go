@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"reflect"
-	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/cacheindex"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -41,7 +40,7 @@ type clusterState struct {
 	network   *v1alpha1.PosNetwork
 	objects   map[objectRef]client.Object // except pods
 	unlabeled map[objectRef]unlabeledObject
-	leftovers []client.Object // that the garbage collector deletes with an earlier network of the same name
+	leftovers []resources.Object // that the garbage collector deletes with an earlier network of the same name
 
 	// By validator.
 	StatefulSets map[string]*appsv1.StatefulSet
@@ -96,7 +95,7 @@ func (s *clusterState) add(validator string, object client.Object) {
 	if _, isPod := object.(*corev1.Pod); !isPod {
 		s.objects[newObjectRef(object)] = object
 	}
-	if !isValidatorName(s.network.Name, validator, object) {
+	if !lifecycle.IsValidatorName(s.network.Name, validator, object) {
 		return
 	}
 
@@ -110,30 +109,6 @@ func (s *clusterState) add(validator string, object client.Object) {
 	}
 }
 
-// predecessor returns an object of an earlier network that keeps the nodes of a new one from starting; nil: there is none.
-func (s *clusterState) predecessor() client.Object {
-	objects := slices.Clone(s.leftovers)
-	for _, claim := range s.Claims {
-		if isDeletedClaim(claim) {
-			objects = append(objects, claim)
-		}
-	}
-
-	objects = slices.DeleteFunc(objects, func(o client.Object) bool {
-		switch o.(type) {
-		case *corev1.Secret, *corev1.ConfigMap, *corev1.PersistentVolumeClaim, *appsv1.StatefulSet:
-			return !hasExpectedName(s.network.Name, o)
-		}
-		return true
-	})
-	if len(objects) == 0 {
-		return nil
-	}
-	return slices.MinFunc(objects, compareNames)
-}
-
-func compareNames(a, b client.Object) int { return strings.Compare(a.GetName(), b.GetName()) }
-
 // live returns the existing object with the type and name of a desired one; nil: there is none.
 func (s *clusterState) live(desired client.Object) client.Object {
 	return s.objects[newObjectRef(desired)]
@@ -146,17 +121,12 @@ func find[T client.Object](s *clusterState, name string) T {
 	return o
 }
 
-// except returns the objects that are not among the given ones. Pods and copies are not included.
-func (s *clusterState) except(objects []resources.Object) []client.Object {
-	excluded := map[objectRef]bool{}
-	for _, o := range objects {
-		excluded[newObjectRef(o)] = true
+// view returns the input of package lifecycle.
+func (s *clusterState) view() lifecycle.Cluster {
+	c := lifecycle.Cluster{Network: s.network, StatefulSets: s.StatefulSets, Pods: s.Pods, Claims: s.Claims}
+	for _, o := range s.objects {
+		c.Objects = append(c.Objects, o)
 	}
-	var out []client.Object
-	for ref, o := range s.objects {
-		if !excluded[ref] && hasExpectedName(s.network.Name, o) {
-			out = append(out, o)
-		}
-	}
-	return out
+
+	return c
 }

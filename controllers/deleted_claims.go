@@ -6,16 +6,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
 // deletedClaim returns the claim of a validator if it only remains because of its pod; nil: it has no such claim.
 func (s *observedState) deletedClaim(validator string) *corev1.PersistentVolumeClaim {
-	claim, pod := s.cluster.Claims[validator], s.cluster.Pods[validator]
-	if claim == nil || claim.DeletionTimestamp.IsZero() || claim.Status.Phase != corev1.ClaimBound {
-		return nil
-	}
-	if pod == nil || pod.Spec.NodeName == "" || !pod.DeletionTimestamp.IsZero() || claim.DeletionTimestamp.Before(&pod.CreationTimestamp) {
+	claim := s.cluster.Claims[validator]
+	if !lifecycle.ClaimEndsWithPod(claim, s.cluster.Pods[validator]) {
 		return nil
 	}
 

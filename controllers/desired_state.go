@@ -31,7 +31,7 @@ func newDesiredState() *desiredState { return &desiredState{topology: &topology.
 
 // plan runs the control loop, and turns its actions into objects.
 func (r *Reconciler) plan(s *observedState, h *networkHistory) *desiredState {
-	if h.isChainEmpty && s.needsReset() {
+	if h.chain.NeedsReset(s.cluster.view(), s.keys.Genesis, s.specErrors, s.nodes) {
 		d := newDesiredState()
 		d.isReset = true
 		return d

@@ -17,7 +17,7 @@ import (
 // inheritMetadata updates spec.inheritedMetadata on the objects that the applier does not write: pods, and those that
 // remain of earlier validators and revisions. Their other entries take precedence, such as those of a pod template.
 func (r *Reconciler) inheritMetadata(ctx context.Context, s *observedState, d *desiredState) {
-	objects := s.cluster.except(d.objects.All())
+	objects := s.cluster.view().Except(d.objects.All())
 	for _, pod := range s.cluster.Pods {
 		objects = append(objects, pod)
 	}

@@ -6,19 +6,18 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/snapshots"
@@ -106,15 +105,14 @@ func (l *keyLoader) loadGenesis() error {
 	var err error
 	switch {
 	case secret != nil:
-		l.HasBlocks = l.network.Status.Height > 0 || secret.Annotations[resources.AnnotationStarted] != "" ||
-			!isCreatedFor(secret, l.network)
+		l.HasBlocks = lifecycle.AuthorityShowsBlocks(l.network, secret)
 		l.Authority, l.Genesis, err = resources.ReadAuthority(secret)
 		switch {
 		case errors.Is(err, genesis.ErrProtocolVersion):
 			return unsupportedProtocol(err)
 		case err != nil:
 			l.addIssue(conditions.ReasonAuthorityLost, "%v: restore it from a backup. Until then, no stake can change", err)
-		case l.runsOtherNetwork():
+		case l.state.view().AllRunOtherGenesis(l.Genesis.Network()):
 			l.addIssue(conditions.ReasonAuthorityLost, "Secret %s has the genesis %s, which the nodes do not run: "+
 				"restore it from a backup of this network. Until then, no stake can change", secretName, l.Genesis.Network())
 			l.Authority, l.Genesis = types.PrivateKey{}, nil
@@ -132,32 +130,20 @@ func (l *keyLoader) loadGenesis() error {
 	return nil
 }
 
-// runsOtherNetwork reports whether all StatefulSets were made for another genesis, as after a restore from the backup of
-// an earlier network.
-func (l *keyLoader) runsOtherNetwork() bool {
-	id := l.Genesis.Network().String()
-	for _, set := range l.state.StatefulSets {
-		if made := set.Annotations[resources.AnnotationNetworkID]; made == "" || made == id || !metav1.IsControlledBy(set, l.network) {
-			return false
-		}
-	}
-	return len(l.state.StatefulSets) > 0
-}
-
 // handleMissingGenesis decides whether the genesis is lost, or the network is new. A new one waits for the deletion of
 // its predecessor, so that its nodes start together and find no old objects. The error is an apply.OwnerError.
 func (l *keyLoader) handleMissingGenesis(secretName, configMapName string) error {
-	isKept := func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp.IsZero() }
-	hasExisted := len(l.state.StatefulSets) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(l.state.Claims)), isKept)
+	cluster := l.state.view()
+	hasExisted := cluster.HasHadGenesis()
 	unlabeled := cmp.Or(l.state.missingLabels("Secret", secretName), l.state.missingLabels("ConfigMap", configMapName))
 
-	switch predecessor := l.state.predecessor(); {
+	switch predecessor, hasPredecessor := cluster.Predecessor(l.state.leftovers); {
 	case unlabeled != "" && (hasExisted || l.state.hasUnlabeledGenesis()):
 		l.addIssue(conditions.ReasonGenesisLost, "%s. Otherwise delete it. Until then, no pod can restart", unlabeled)
 	case hasExisted:
 		l.addIssue(conditions.ReasonGenesisLost, "Secret %s and ConfigMap %s are missing: restore them from a backup, or, to start a new chain, "+
 			"delete the network and its volume claims. Until then, no pod can restart", secretName, configMapName)
-	case predecessor != nil:
+	case hasPredecessor:
 		return &apply.OwnerError{Kind: kindOf(predecessor), Name: predecessor.GetName(), IsTerminating: true}
 	default:
 		l.needsGenesis = true
@@ -180,7 +166,7 @@ func (l *keyLoader) compareGenesis(configMap *corev1.ConfigMap) error {
 	case err != nil:
 		l.addIssue(conditions.ReasonGenesisInvalid, "%v: delete it, and the operator restores it", err)
 		l.Genesis = nil
-	case l.Genesis == nil && l.hasOtherNetworkID(g):
+	case l.Genesis == nil && l.state.view().AnyRunsOtherGenesis(g.Network()):
 		l.addIssue(conditions.ReasonGenesisInvalid, "ConfigMap %s has another genesis than the network: restore it from a backup", configMap.Name)
 	case l.Genesis == nil:
 		l.Genesis = g
@@ -189,17 +175,6 @@ func (l *keyLoader) compareGenesis(configMap *corev1.ConfigMap) error {
 		l.Genesis = nil
 	}
 	return nil
-}
-
-// hasOtherNetworkID reports whether a StatefulSet of the network was made for another genesis.
-func (l *keyLoader) hasOtherNetworkID(g *genesis.Genesis) bool {
-	want := g.Network().String()
-	for _, set := range l.state.StatefulSets {
-		if id := set.Annotations[resources.AnnotationNetworkID]; id != "" && id != want {
-			return true
-		}
-	}
-	return false
 }
 
 // checkRetainedChain reports a chain of an earlier network that cannot continue, because the keys
@@ -360,7 +335,7 @@ func (l *keyLoader) handleMissingKeys(ctx context.Context, name string, expected
 func (l *keyLoader) createSecret(ctx context.Context, secret *corev1.Secret) (*corev1.Secret, error) {
 	err := l.apiReader.Get(ctx, client.ObjectKeyFromObject(secret), &corev1.Secret{})
 	if apierrors.IsNotFound(err) { // CreateOnce would also annotate a Secret that was just restored
-		secret.Annotations[annotationCreatedFor] = string(l.network.UID)
+		secret.Annotations[lifecycle.AnnotationCreatedFor] = string(l.network.UID)
 	} else if err != nil {
 		return nil, fmt.Errorf("read Secret %s: %w", secret.Name, err)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/health"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
@@ -54,13 +55,11 @@ type observedState struct {
 func (r *Reconciler) observe(ctx context.Context, s *observedState, h *networkHistory) error {
 	setMetrics(s.network)
 	if err := r.readState(ctx, s, h); err != nil {
-		h.isChainEmpty = false
-		h.started = startedValidators{} // pods may run unobserved
+		h.chain = lifecycle.ChainHistory{} // pods may run unobserved
 		return err
 	}
 
-	h.started.record(s.keys.Genesis, s.cluster)
-	h.isChainEmpty = s.isChainEmpty(&h.started)
+	h.chain.Observe(s.cluster.view(), s.keys.Genesis, s.keys.HasBlocks)
 	r.recordCreationEvents(ctx, s)
 
 	return nil
@@ -101,7 +100,7 @@ func (r *Reconciler) readState(ctx context.Context, s *observedState, h *network
 		return nil
 	}
 	s.keys = keys
-	keys.HasBlocks = keys.HasBlocks || hasBlocks(s.nodes)
+	keys.HasBlocks = keys.HasBlocks || lifecycle.PollShowsBlocks(s.nodes)
 	return nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/internal/health"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/miner"
 	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
@@ -66,8 +67,7 @@ type networkHistory struct {
 	// If its pods change, the cause is a new operator release.
 	initialGeneration int64
 	postponingTest    apitypes.UID // the last test for which an Event has reported that an upgrade waits
-	isChainEmpty      bool         // the chain is known to have no block, so that its data may be deleted
-	started           startedValidators
+	chain             lifecycle.ChainHistory
 	unusedKeys        unusedKeys
 	loop              converge.Memory
 	budget            rollout.Budget // of the last step of the loop

@@ -10,11 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	apitypes "k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 
-	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 )
@@ -57,7 +56,7 @@ func (v *volumeClaims) apply(
 	}
 
 	size := *desired.Spec.Resources.Requests.Storage()
-	if v.needsReplacement(n, desired, live) {
+	if lifecycle.ClaimNeedsReplacement(n, desired, live, v.replaced) {
 		v.replace(ctx, a, s, live)
 		return false
 	}
@@ -76,26 +75,6 @@ func (v *volumeClaims) apply(
 	_, err = a.CreateOnce(ctx, n, desired, live) // sets the owner alone, so that the volume is deleted with its keys
 	s.recordError(err)
 	return true
-}
-
-// needsReplacement reports whether a claim has another size or class and never had a volume. Kubernetes resizes only
-// bound claims. A claim is replaced once, because an admission policy may change each new one.
-func (v *volumeClaims) needsReplacement(n *v1alpha1.PosNetwork, desired, claim *corev1.PersistentVolumeClaim) bool {
-	if uid, isReplaced := v.replaced[claim.Name]; isReplaced && uid != claim.UID {
-		return false
-	}
-
-	spec := &claim.Spec
-	isUnbound := claim.Status.Phase == corev1.ClaimPending && spec.VolumeName == ""
-	// A restore creates a claim before its network, or names the source of its data.
-	awaitsData := claim.CreationTimestamp.Before(&n.CreationTimestamp) ||
-		spec.DataSource != nil || spec.DataSourceRef != nil || spec.Selector != nil
-
-	hasOtherSize := !spec.Resources.Requests.Storage().Equal(*desired.Spec.Resources.Requests.Storage())
-	// Without a class in the spec, that of the claim may be the default of the cluster.
-	hasOtherClass := desired.Spec.StorageClassName != nil && !ptr.Equal(spec.StorageClassName, desired.Spec.StorageClassName)
-
-	return isUnbound && !awaitsData && (hasOtherSize || hasOtherClass)
 }
 
 // replace deletes a claim, unless it has been bound meanwhile. A later reconcile creates the new one. The pod does

@@ -1,4 +1,4 @@
-package controllers
+package lifecycle
 
 import (
 	"regexp"
@@ -8,19 +8,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/resources"
 )
 
 // hasExpectedName reports whether the operator gives this name to an object with this kind and these labels. A copy
 // has the labels of its original, and often its owner, so only the name distinguishes them.
-func hasExpectedName(network string, o client.Object) bool {
-	return isNetworkName(network, o) || isValidatorName(network, o.GetLabels()[resources.LabelValidator], o)
+func hasExpectedName(network string, o resources.Object) bool {
+	return isNetworkName(network, o) || IsValidatorName(network, o.GetLabels()[resources.LabelValidator], o)
 }
 
 // isNetworkName reports whether an object has the name of one that all validators share.
-func isNetworkName(network string, o client.Object) bool {
+func isNetworkName(network string, o resources.Object) bool {
 	name := o.GetName()
 	switch o.(type) {
 	case *corev1.Secret:
@@ -40,8 +39,8 @@ func isNetworkName(network string, o client.Object) bool {
 // configSuffix follows the name of a StatefulSet in those of its ConfigMaps. Release 8bc7d42 added no hash.
 var configSuffix = regexp.MustCompile(`^-config(-[0-9a-f]{10})?$`)
 
-// isValidatorName reports whether an object has the name of one of a validator's.
-func isValidatorName(network, validator string, o client.Object) bool {
+// IsValidatorName reports whether an object has the name of one of a validator's.
+func IsValidatorName(network, validator string, o resources.Object) bool {
 	name, set := o.GetName(), resources.StatefulSetName(network, validator)
 	switch o.(type) {
 	case *corev1.Secret:
