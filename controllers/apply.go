@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -74,7 +75,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *observedState, d *desi
 		return
 	}
 
-	for _, v := range d.largestFirst() {
+	for _, v := range lifecycle.LargestFirst(d.objects.Validators, d.topology.Nodes) {
 		if r.applyValidator(ctx, s, d, v, peersRevision) && slices.Contains(d.actions.Release, v.Name) {
 			r.recordRelease(ctx, s, d, v.Name)
 		}

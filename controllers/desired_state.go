@@ -1,7 +1,6 @@
 package controllers
 
 import (
-	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/health"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
@@ -128,19 +128,6 @@ func (d *desiredState) setRevisionsAndReplicas(state converge.State) {
 	}
 }
 
-// largestFirst returns the validators in the order in which the scheduler should get their pods: the small ones then
-// fill the gaps.
-func (d *desiredState) largestFirst() []resources.Validator {
-	stakes := map[string]uint64{}
-	for _, n := range d.topology.Nodes {
-		stakes[n.Name] = n.Stake
-	}
-
-	return slices.SortedStableFunc(slices.Values(d.objects.Validators), func(a, b resources.Validator) int {
-		return cmp.Compare(stakes[b.Name], stakes[a.Name])
-	})
-}
-
 // isDisabled reports whether the options of the operator exclude an object.
 func (r *Reconciler) isDisabled(o resources.Object) bool {
 	_, isPolicy := o.(*networkingv1.NetworkPolicy)
@@ -153,8 +140,8 @@ func existingNodes(s *observedState) []topology.Node {
 	var out []topology.Node
 	add := func(name string, stake uint64) {
 		if set := s.cluster.StatefulSets[name]; set != nil {
-			if keys := publicKeys(set); keys != nil {
-				out = append(out, topology.Node{Name: name, Stake: stake, Keys: *keys})
+			if keys, ok := lifecycle.PublicKeys(set); ok {
+				out = append(out, topology.Node{Name: name, Stake: stake, Keys: keys})
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package controllers
 import (
 	"context"
 	"maps"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,9 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
@@ -39,11 +38,11 @@ func (u *unusedKeys) add(validator string, key types.PublicKey) {
 // with a lock instead of being applied, so that an outdated cache neither restores a key nor removes one that a user
 // has added.
 func (r *Reconciler) applyFirstStart(ctx context.Context, s *observedState, d *desiredState) bool {
-	unused := r.historyOf(s.network).unusedKeys
-	isUnused := func(n topology.Node) bool {
-		return unused[n.Name] == n.Keys.Sign && s.cluster.StatefulSets[n.Name] == nil
+	list := lifecycle.FirstStart{
+		Cluster: s.cluster.view(), Nodes: d.topology.Nodes, Poll: s.nodes,
+		Unused: r.historyOf(s.network).unusedKeys, IsWiped: s.test.Wipes,
 	}
-	hasUnused := slices.ContainsFunc(d.topology.Nodes, isUnused)
+	hasUnused := list.HasUnused()
 
 	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: resources.PeersName(s.network.Name)}}
 	cached := find[*corev1.ConfigMap](s.cluster, live.Name)
@@ -59,13 +58,7 @@ func (r *Reconciler) applyFirstStart(ctx context.Context, s *observedState, d *d
 		return false
 	}
 
-	var next config.FirstStart
-	for _, n := range d.topology.Nodes {
-		if isUnused(n) || slices.Contains(listed.Keys, n.Keys.Sign) && !s.mayHaveSigned(n) {
-			next.Keys = append(next.Keys, n.Keys.Sign)
-		}
-	}
-	return s.recordError(r.writeFirstStart(ctx, live, next))
+	return s.recordError(r.writeFirstStart(ctx, live, list.Next(listed)))
 }
 
 // readFirstStart returns the list in the ConfigMap of the peers. The error is a conditions.Issue.
@@ -94,7 +87,7 @@ func (r *Reconciler) clearRestoredFirstStart(ctx context.Context, s *observedSta
 	if err := r.apiReader.Get(ctx, key, live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	if metav1.GetControllerOf(live) != nil || live.Labels[resources.LabelNetwork] != s.network.Name {
+	if !lifecycle.IsRestored(s.network, live) {
 		return nil
 	}
 
@@ -115,16 +108,6 @@ func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap
 		return nil
 	}
 	return r.applier.Patch(ctx, updated, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}))
-}
-
-// mayHaveSigned reports whether a node votes, or loses a volume with which it may have voted unobserved.
-func (s *observedState) mayHaveSigned(n topology.Node) bool {
-	if status := s.nodeOf(n).Status; status != nil && status.Voting || s.test.Wipes(n.Name) {
-		return true
-	}
-
-	claim := s.cluster.Claims[n.Name]
-	return claim == nil || !claim.DeletionTimestamp.IsZero()
 }
 
 // votingIssues reports validators that wait for their peers, because they have lost their double-sign state.

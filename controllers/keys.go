@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -58,7 +57,7 @@ func (r *Reconciler) loadOrCreateKeys(ctx context.Context, n *v1alpha1.PosNetwor
 	}
 
 	n.Spec = *topology.WithReplicaNames(&n.Spec, l.Genesis) // for this reconcile; the stored spec stays
-	l.findLeaving()
+	l.Leaving = s.view().Leaving(l.Genesis, chain)
 	for _, name := range append(topology.ValidatorNames(&n.Spec), l.Leaving...) {
 		if err := s.readUncachedValidator(ctx, r.apiReader, name); err != nil {
 			return nil, err
@@ -199,118 +198,55 @@ func (l *keyLoader) checkRetainedChain() {
 	}
 }
 
-// findLeaving finds the validators that must run until they have left the chain. For the chain of
-// an earlier network, these are the validators of its genesis that have keys: without them there
-// may be no quorum.
-func (l *keyLoader) findLeaving() {
-	desired := topology.ValidatorNames(&l.network.Spec)
-	add := func(name string) {
-		if !slices.Contains(desired, name) && !slices.Contains(l.Leaving, name) {
-			l.Leaving = append(l.Leaving, name)
-		}
-	}
-	for name := range l.state.StatefulSets {
-		add(name)
-	}
-	var names []string
-	if l.chain != nil {
-		for _, v := range l.chain.Validators {
-			names = append(names, v.Name)
-		}
-	} else if l.Genesis != nil && len(l.state.StatefulSets) == 0 {
-		for _, v := range l.Genesis.Validators {
-			names = append(names, v.Name)
-		}
-	}
-	for _, name := range names {
-		if l.keysSecret(name) != nil {
-			add(name)
-		}
-	}
-	slices.Sort(l.Leaving)
-}
-
 // loadKeys reads the keys of a validator, or creates them if it never had any.
 func (l *keyLoader) loadKeys(ctx context.Context, name string) error {
-	expected := l.expectedKeys(name)
 	secret := l.keysSecret(name)
-	if secret == nil {
-		return l.handleMissingKeys(ctx, name, expected)
-	}
-	keys, err := resources.ReadKeys(secret)
-	public := topology.Keys{Sign: keys.Sign.Public(), VRF: keys.VRF.Public()}
-	switch {
-	case err != nil && expected == nil:
-		l.addIssue(conditions.ReasonKeysLost, "%v: delete it, and validator %s gets new keys", err, name)
-	case err != nil:
-		l.addIssue(conditions.ReasonKeysLost, "%v: restore the keys of validator %s, whose public key is %s", err, name, expected.Sign)
-		l.PublicKeys[name] = *expected
-	case expected != nil && expected.Sign != public.Sign:
+	check := lifecycle.Identity{
+		Name: name, Secret: secret, StatefulSet: l.state.StatefulSets[name],
+		Spec: &l.network.Spec, Genesis: l.Genesis, NeedsGenesis: l.needsGenesis, Chain: l.chain, Leaving: l.Leaving,
+	}.Check()
+
+	switch expected := check.Expected; check.State {
+	case lifecycle.KeysNew:
+		return l.generateKeys(ctx, name)
+	case lifecycle.KeysPending:
+		l.PendingKeys = append(l.PendingKeys, name)
+	case lifecycle.KeysValid:
+		l.useKeys(name, check.Stored)
+	case lifecycle.KeysInvalid:
+		l.addIssue(conditions.ReasonKeysLost, "%v: delete it, and validator %s gets new keys", check.Err, name)
+	case lifecycle.KeysUnreadable:
+		l.PublicKeys[name] = expected
+		l.addIssue(conditions.ReasonKeysLost, "%v: restore the keys of validator %s, whose public key is %s", check.Err, name, expected.Sign)
+	case lifecycle.KeysMismatch:
+		l.PublicKeys[name] = expected
 		l.addIssue(conditions.ReasonKeysMismatch, "Secret %s has the key %s, but validator %s signs with %s: restore that key. To replace the keys of a validator, "+
-			"remove it from the manifest, wait until it has left, delete the Secret, and add the validator again", secret.Name, public.Sign, name, expected.Sign)
-		l.PublicKeys[name] = *expected
-	default:
-		l.Keys[name], l.PublicKeys[name] = keys, public
+			"remove it from the manifest, wait until it has left, delete the Secret, and add the validator again", secret.Name, check.Stored.Sign.Public(), name, expected.Sign)
+	case lifecycle.KeysMissing:
+		l.PublicKeys[name] = expected
+		l.reportMissingKeys(name, expected.Sign)
+	case lifecycle.KeysRetired:
+		l.PublicKeys[name] = expected
 	}
 	return nil
 }
 
-// expectedKeys returns the public keys of a validator according to the chain; if that is unknown,
-// to its StatefulSet; without one, to the genesis. nil: it has no keys yet.
-func (l *keyLoader) expectedKeys(name string) *topology.Keys {
-	if l.chain != nil {
-		for _, v := range l.chain.Validators {
-			if v.Name == name {
-				return &topology.Keys{Sign: v.Key, VRF: v.VRFKey}
-			}
-		}
-	}
-	if s := l.state.StatefulSets[name]; s != nil {
-		return publicKeys(s)
-	}
-	if l.chain == nil && l.Genesis != nil && l.keysSecret(name) == nil {
-		for _, v := range l.Genesis.Validators {
-			if v.Name == name {
-				return &topology.Keys{Sign: v.Key, VRF: v.VRFKey}
-			}
-		}
-	}
-	return nil
+func (l *keyLoader) useKeys(name string, keys config.Keys) {
+	l.Keys[name] = keys
+	l.PublicKeys[name] = topology.Keys{Sign: keys.Sign.Public(), VRF: keys.VRF.Public()}
 }
 
-// publicKeys returns the public keys in the annotations of a StatefulSet; nil: there are none.
-func publicKeys(s *appsv1.StatefulSet) *topology.Keys {
-	var keys topology.Keys
-	if keys.Sign.UnmarshalText([]byte(s.Annotations[resources.AnnotationKey])) != nil || keys.VRF.UnmarshalText([]byte(s.Annotations[resources.AnnotationVRFKey])) != nil {
-		return nil
+func (l *keyLoader) reportMissingKeys(name string, expected types.PublicKey) {
+	if unlabeled := l.unlabeledKeys(name); unlabeled != "" {
+		l.addIssue(conditions.ReasonKeysLost, "%s. It must have the keys of validator %s, whose public key is %s", unlabeled, name, expected)
+		return
 	}
-	return &keys
+
+	l.addIssue(conditions.ReasonKeysLost, "Secret %s is missing, with the keys of validator %s, whose public key is %s: restore it from a backup, or remove the validator "+
+		"from the manifest, wait until it has left, and add it again. Until then, its pod cannot restart", resources.KeysName(l.network.Name, name), name, expected)
 }
 
-func (l *keyLoader) handleMissingKeys(ctx context.Context, name string, expected *topology.Keys) error {
-	isMember := func(v message.Validator) bool { return v.Name == name }
-	hasLeft := slices.Contains(l.Leaving, name) && l.chain != nil && !slices.ContainsFunc(l.chain.Validators, isMember)
-
-	switch {
-	case expected != nil && hasLeft: // the operator may have deleted the Secret before the StatefulSet
-		l.PublicKeys[name] = *expected
-		return nil
-	case expected != nil && l.unlabeledKeys(name) != "":
-		l.PublicKeys[name] = *expected
-		l.addIssue(conditions.ReasonKeysLost, "%s. It must have the keys of validator %s, whose public key is %s",
-			l.unlabeledKeys(name), name, expected.Sign)
-		return nil
-	case expected != nil:
-		l.PublicKeys[name] = *expected
-		l.addIssue(conditions.ReasonKeysLost, "Secret %s is missing, with the keys of validator %s, whose public key is %s: restore it from a backup, or remove the validator "+
-			"from the manifest, wait until it has left, and add it again. Until then, its pod cannot restart", resources.KeysName(l.network.Name, name), name, expected.Sign)
-		return nil
-	case l.network.Spec.Paused, l.Genesis == nil && !l.needsGenesis, slices.Contains(l.Leaving, name):
-		return nil
-	case l.chain == nil && !l.needsGenesis:
-		l.PendingKeys = append(l.PendingKeys, name) // the chain may have a validator with this name and another key
-		return nil
-	}
+func (l *keyLoader) generateKeys(ctx context.Context, name string) error {
 	generated := config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
 	secret := resources.KeysSecret(l.network, name, generated)
 	created, err := l.createSecret(ctx, secret)
@@ -321,7 +257,7 @@ func (l *keyLoader) handleMissingKeys(ctx context.Context, name string, expected
 	if err != nil {
 		return err
 	}
-	l.Keys[name], l.PublicKeys[name] = keys, topology.Keys{Sign: keys.Sign.Public(), VRF: keys.VRF.Public()}
+	l.useKeys(name, keys)
 	if keys.Sign.Public() == generated.Sign.Public() {
 		l.historyOf(l.network).unusedKeys.add(name, keys.Sign.Public())
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/health"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
@@ -56,7 +57,9 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 		IsStopped:  s.test.Stops(n.Name) || s.faults.Stops(n.Name),
 		IsStranded: polled.Status != nil && polled.Status.Archive.IsStranded(),
 
-		Pod: podState(desired, live, pod), Applied: isApplied(desired, live, pod), IsReleased: live != nil && !resources.IsHeld(live),
+		Pod: lifecycle.PodState(desired, live, pod), Applied: lifecycle.IsApplied(desired, live, pod),
+		IsReleased: live != nil && !resources.IsHeld(live),
+
 		Failure: s.podIssues[n.Name], FailureMayEnd: s.awaitsScheduler(n.Name), CannotRestart: s.cannotRestart(n.Name),
 	}
 	v.VolumeLoss, v.VolumeDeletedAt = s.volumeLoss(n.Name)
@@ -66,7 +69,7 @@ func (s *observedState) loopValidator(n topology.Node, desired *appsv1.StatefulS
 		v.Instance = string(pod.UID)
 		v.Host = cmp.Or(pod.Spec.NodeName, awaitedHost)
 		v.AwaitsHost = awaitedHost != ""
-		v.IsPodHeld = live != nil && !hasNewestRevision(pod, live)
+		v.IsPodHeld = live != nil && !lifecycle.HasNewestRevision(pod, live)
 		v.Unknown = polled.Unknown || polled.Name == ""
 		v.PodRunning = isAlive && pod.Status.Phase == corev1.PodRunning
 		v.PodReady = health.IsServing(pod)
@@ -108,38 +111,4 @@ func (s *observedState) cannotRestart(validator string) string {
 	}
 	return fmt.Sprintf("Secret %s is missing or has other keys. Restore it from a backup, or remove the validator "+
 		"from the manifest while the chain runs", resources.KeysName(s.network.Name, validator))
-}
-
-// isApplied reports whether a StatefulSet runs the desired template, or is about to. One that is held does not if
-// another program has changed its template.
-func isApplied(desired, live *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	switch {
-	case desired == nil || live == nil || !resources.HasTemplate(live, desired):
-		return false
-	case !resources.IsHeld(live):
-		return true
-	case pod != nil && pod.DeletionTimestamp.IsZero():
-		return hasNewestRevision(pod, live)
-	}
-
-	return live.Status.CurrentRevision == live.Status.UpdateRevision
-}
-
-func hasNewestRevision(pod *corev1.Pod, set *appsv1.StatefulSet) bool {
-	return pod.Labels[appsv1.ControllerRevisionHashLabelKey] == set.Status.UpdateRevision
-}
-
-// podState waits only for the first status of a StatefulSet that is held, because that replaces no pod.
-func podState(desired, live *appsv1.StatefulSet, pod *corev1.Pod) converge.PodState {
-	switch {
-	case pod == nil:
-		return converge.PodNone
-	case desired == nil, live == nil, live.Status.ObservedGeneration < live.Generation && !resources.IsHeld(live):
-		return converge.PodUnknown
-	case live.Status.ObservedGeneration == 0: // a restored StatefulSet is held, and gets its pod before its first status
-		return converge.PodUnknown
-	case !resources.HasTemplate(live, desired), !pod.DeletionTimestamp.IsZero(), !hasNewestRevision(pod, live):
-		return converge.PodOld
-	}
-	return converge.PodCurrent
 }

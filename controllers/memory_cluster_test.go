@@ -29,6 +29,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
@@ -275,7 +276,7 @@ func (c *memoryCluster) poll(height uint64, silent ...string) {
 		c.lastPoll.Nodes = append(c.lastPoll.Nodes, node)
 
 		if isFirst {
-			keys := publicKeys(cluster.StatefulSets[target.Name])
+			keys, _ := lifecycle.PublicKeys(cluster.StatefulSets[target.Name])
 			c.chain = append(c.chain, message.Validator{
 				Name: target.Name, Key: keys.Sign, VRFKey: keys.VRF, Stake: target.Stake, EffectiveStake: target.Stake,
 			})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/node/config"
@@ -47,7 +48,7 @@ func (c *memoryCluster) wantFirstStart(want ...string) {
 	list, err := readFirstStart(get(c, "alpha-peers", &corev1.ConfigMap{}))
 	c.check(err)
 	isListed := func(set *appsv1.StatefulSet) bool {
-		keys := publicKeys(set)
+		keys, _ := lifecycle.PublicKeys(set)
 		return slices.Contains(list.Keys, keys.Sign)
 	}
 	c.wantValidators("listed for a first start", isListed, want...)

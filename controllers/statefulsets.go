@@ -5,11 +5,10 @@ import (
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apitypes "k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -40,15 +39,14 @@ func (r *Reconciler) applyStatefulSet(ctx context.Context, s *observedState, v r
 // stopStatefulSet is for a validator whose other objects cannot be written. Its pod may stop, but no new one may start.
 func (r *Reconciler) stopStatefulSet(ctx context.Context, s *observedState, v resources.Validator) {
 	live := s.cluster.StatefulSets[v.Name]
-	if live != nil && (*v.StatefulSet.Spec.Replicas == 0 || resources.IsHeld(v.StatefulSet)) {
-		r.scale(ctx, s, live, min(*v.StatefulSet.Spec.Replicas, ptr.Deref(live.Spec.Replicas, 1)))
+	if replicas, ok := lifecycle.ReplicasWithoutObjects(v.StatefulSet, live); ok {
+		r.scale(ctx, s, live, replicas)
 	}
 }
 
 // scale sets the replicas of a StatefulSet, and holds its pod. It leaves the template, which the API server may reject.
 func (r *Reconciler) scale(ctx context.Context, s *observedState, live *appsv1.StatefulSet, replicas int32) {
-	isDone := ptr.Deref(live.Spec.Replicas, 1) == replicas && resources.IsHeld(live)
-	if isDone || !metav1.IsControlledBy(live, s.network) || len(live.Spec.VolumeClaimTemplates) > 0 { // see replaceClaimTemplates
+	if !lifecycle.NeedsScaling(s.network, live, replicas) {
 		return
 	}
 
