@@ -51,17 +51,6 @@ func (r *Runner) pruneLoads(ctx context.Context, network client.ObjectKey, curre
 	return errs
 }
 
-// ownsLoad reports whether an object belongs to this test, and not to an earlier one with the same name. The
-// objects of an older operator have no UID.
-func (t *Test) ownsLoad(o client.Object) bool {
-	if t == nil || o.GetLabels()[resources.LabelTest] != t.Name {
-		return false
-	}
-
-	uid := o.GetLabels()[resources.LabelTestUID]
-	return uid == string(t.UID) || uid == "" && hasBegun(t.PosTest)
-}
-
 // createLoad creates the load generator of a test that was checked against its network, and waits for the load.
 func (r *Runner) createLoad(ctx context.Context, n *Network) error {
 	t := n.Test
@@ -83,22 +72,6 @@ func (r *Runner) createLoad(ctx context.Context, n *Network) error {
 		return fmt.Errorf("the pod of Job %s cannot be created: %s", job.Name, cause)
 	}
 	return err
-}
-
-// findLoadFailure returns why the load generator has ended for good; empty: it has not. After the first step
-// has begun, no other one can replace it, because its transfers are in its memory.
-func (t *Test) findLoadFailure() string {
-	if t.loadPod == nil || isDisrupted(t.loadPod) {
-		if t.orders.Load && hasBegun(t.PosTest) {
-			return "the pod of the load generator was evicted or deleted: run the test again"
-		}
-		return ""
-	}
-
-	if exit := containerStatus(t.loadPod, loadContainer).State.Terminated; exit != nil {
-		return "the load generator exited: " + statustext.DescribeExit(exit)
-	}
-	return ""
 }
 
 // observeLoad returns the state of the load generator, or why there is none.

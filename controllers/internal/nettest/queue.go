@@ -150,25 +150,6 @@ func (r *Runner) enqueueTest(ctx context.Context, t *v1alpha1.PosTest, current s
 	return r.writeTestStatus(ctx, t, status)
 }
 
-// findRevocation returns why the orders of a running test must no longer be followed; empty: they must.
-func findRevocation(t *v1alpha1.PosTest, orders testrun.Orders, n *v1alpha1.PosNetwork) string {
-	isDestructive := len(orders.Wipe) > 0
-	for _, f := range orders.Faults {
-		isDestructive = isDestructive || f.Equivocate
-	}
-
-	switch {
-	case n == nil || !hasBegun(t):
-	case t.Status.Network == nil || t.Status.Network.UID != n.UID:
-		return fmt.Sprintf("network %s was deleted during the test", n.Name)
-	case n.Spec.Paused:
-		return fmt.Sprintf("network %s was paused during the test", n.Name)
-	case isDestructive && !n.Spec.Disruption.AllowDestructiveTests:
-		return fmt.Sprintf("spec.disruption.allowDestructiveTests of network %s was turned off during the test", n.Name)
-	}
-	return ""
-}
-
 // abortTest finishes a test with the verdict Error.
 func (r *Runner) abortTest(ctx context.Context, t *v1alpha1.PosTest, reason string) error {
 	status := newTestStatus(t)

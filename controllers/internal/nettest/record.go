@@ -112,17 +112,7 @@ func (r *Runner) finishRestored(ctx context.Context, t *v1alpha1.PosTest, record
 		return err
 	}
 
-	verdict := v1alpha1.VerdictError
-	outcome := "did not run to its end"
-	if record.Verdict == v1alpha1.VerdictPassed || record.Verdict == v1alpha1.VerdictFailed {
-		outcome = "had the verdict " + string(record.Verdict)
-		if id.IsZero() || id != record.Network {
-			outcome += " on a chain that is not in this namespace"
-		} else {
-			verdict = record.Verdict
-		}
-	}
-
+	verdict, outcome := restoredVerdict(record, id)
 	status := newTestStatus(t)
 	testrun.Restore(status, r.Clock.Now(), verdict, fmt.Sprintf(
 		"this is a restored copy of a test that %s. To run it again, create it without the annotation %s",

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -108,18 +107,11 @@ func (r *Runner) Monitor(t *Test, n *nodemonitor.Network) {
 // Apply runs the load generator of the test, and kills the pods of stopped validators.
 func (r *Runner) Apply(ctx context.Context, n *Network) error {
 	errs := r.pruneLoads(ctx, client.ObjectKeyFromObject(n.PosNetwork), n.Test)
-	stopped := n.FaultStops
 	if n.Test != nil {
 		n.Test.loadError = r.createLoad(ctx, n)
-		stopped = slices.Concat(stopped, n.Test.orders.Stop)
 	}
 
-	for _, name := range stopped {
-		pod := n.Pods[name]
-		if pod == nil || pod.DeletionGracePeriodSeconds != nil && *pod.DeletionGracePeriodSeconds <= killGracePeriod {
-			continue
-		}
-
+	for _, pod := range n.podsToKill() {
 		grace := client.GracePeriodSeconds(killGracePeriod)
 		err := r.Client.Delete(ctx, pod, grace, client.Preconditions{UID: &pod.UID})
 		errs = errors.Join(errs, ignoreOutdated(err))

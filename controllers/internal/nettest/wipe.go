@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -66,11 +65,4 @@ func (n *Network) findUnsafeWipe() string {
 		}
 	}
 	return ""
-}
-
-// isScaledDown reports whether a validator has no pod, and its StatefulSet will not create one.
-func (n *Network) isScaledDown(validator string) bool {
-	set := n.StatefulSets[validator]
-	return set != nil && ptr.Deref(set.Spec.Replicas, 1) == 0 && set.Status.ObservedGeneration == set.Generation &&
-		n.Pods[validator] == nil
 }
