@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
@@ -107,10 +106,10 @@ func (r *Reconciler) findOrSave(ctx context.Context, s *v1alpha1.PosSnapshot) (*
 		return content, r.adopt(ctx, s, c)
 	case !apierrors.IsNotFound(err):
 		return nil, err
-	case s.Status.Hash != "":
-		return nil, newIssue(reasonDeleted, "ConfigMap %s was deleted: restore it, or create another snapshot", v1alpha1.SnapshotConfigMap(s.Name))
-	case readyReason(s) == reasonTooLarge:
-		return nil, newIssue(reasonTooLarge, "%s", meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady).Message)
+	}
+
+	if err := checkSaveAllowed(s); err != nil {
+		return nil, err
 	}
 	from, err := r.findSource(ctx, s)
 	if err != nil {
@@ -246,15 +245,8 @@ func Read(ctx context.Context, cache, apiReader client.Reader, namespace, name s
 	if err != nil {
 		return nil, err
 	}
-	if ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady); ready == nil || ready.Status != metav1.ConditionTrue {
-		issue := conditions.Issue{Reason: conditions.ReasonWaitingForSnapshot, Message: "waiting for PosSnapshot " + name}
-		if ready != nil {
-			issue.Message += ": " + ready.Message
-		}
-		if meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionStalled) {
-			issue.Reason = conditions.ReasonSnapshotStalled
-		}
-		return nil, issue
+	if err := checkReady(s); err != nil {
+		return nil, err
 	}
 	if err := apiReader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: v1alpha1.SnapshotConfigMap(name)}, c); err != nil {
 		return nil, err

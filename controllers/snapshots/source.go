@@ -81,11 +81,11 @@ func fetch(ctx context.Context, from stateSource) (*genesis.Snapshot, error) {
 		ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 		content, _, err := light.FetchSnapshot(ctx, address, light.SnapshotOptions{Network: from.network, MaxBytes: maxStateBytes, Limits: responseLimits})
 		cancel()
-		if err == nil && content.Height+1 >= from.height {
-			return content, nil
+		if err == nil {
+			err = checkHeight(content, from.height)
 		}
 		if err == nil {
-			err = fmt.Errorf("its state of height %d is older than block %d of the network", content.Height, from.height)
+			return content, nil
 		}
 		failures = append(failures, fmt.Sprintf("node %s: %v", address, err))
 		if errors.Is(err, stateproof.ErrTooLarge) {

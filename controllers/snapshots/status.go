@@ -87,6 +87,43 @@ func readyReason(s *v1alpha1.PosSnapshot) string {
 	return ""
 }
 
+// checkSaveAllowed is for a snapshot without a ConfigMap. One that was saved never gets the state of another height. The
+// error is a conditions.Issue.
+func checkSaveAllowed(s *v1alpha1.PosSnapshot) error {
+	switch {
+	case s.Status.Hash != "":
+		return newIssue(reasonDeleted, "ConfigMap %s was deleted: restore it, or create another snapshot", v1alpha1.SnapshotConfigMap(s.Name))
+	case readyReason(s) == reasonTooLarge:
+		return newIssue(reasonTooLarge, "%s", meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady).Message)
+	}
+	return nil
+}
+
+// checkHeight rejects a state that is more than one block older than the confirmed height of its network.
+func checkHeight(content *genesis.Snapshot, confirmed uint64) error {
+	if content.Height+1 < confirmed {
+		return fmt.Errorf("its state of height %d is older than block %d of the network", content.Height, confirmed)
+	}
+	return nil
+}
+
+// checkReady returns a conditions.Issue for a new network that must wait for a snapshot.
+func checkReady(s *v1alpha1.PosSnapshot) error {
+	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
+	if ready != nil && ready.Status == metav1.ConditionTrue {
+		return nil
+	}
+
+	issue := conditions.Issue{Reason: conditions.ReasonWaitingForSnapshot, Message: "waiting for PosSnapshot " + s.Name}
+	if ready != nil {
+		issue.Message += ": " + ready.Message
+	}
+	if meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionStalled) {
+		issue.Reason = conditions.ReasonSnapshotStalled
+	}
+	return issue
+}
+
 // checkContent returns the snapshot in a ConfigMap. The error is a conditions.Issue.
 func checkContent(s *v1alpha1.PosSnapshot, c *corev1.ConfigMap) (*genesis.Snapshot, error) {
 	if owner := metav1.GetControllerOf(c); owner != nil && owner.UID != s.UID {

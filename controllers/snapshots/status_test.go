@@ -140,3 +140,40 @@ func TestRetriesReachAllNodes(t *testing.T) {
 	}
 	t.Error("the last node is never tried")
 }
+
+func TestSaveAllowedAndReady(t *testing.T) {
+	reasonOf := func(err error) string {
+		issue := conditions.Issue{Reason: "none"}
+		errors.As(err, &issue)
+		return issue.Reason
+	}
+
+	for name, tt := range map[string]struct {
+		content     *genesis.Snapshot
+		reason      string
+		save, start string // why saving is refused, and why a network waits
+	}{
+		"saving":    {nil, reasonSaving, "none", conditions.ReasonWaitingForSnapshot},
+		"diverged":  {nil, reasonDiverged, "none", conditions.ReasonSnapshotStalled},
+		"too large": {nil, reasonTooLarge, reasonTooLarge, conditions.ReasonSnapshotStalled},
+		"saved":     {content("alpha", 1), "", reasonDeleted, "none"},
+	} {
+		s := posSnapshot("one")
+		s.Status = *newStatus(s, tt.content, conditions.Issue{Reason: tt.reason})
+		if save, start := reasonOf(checkSaveAllowed(s)), reasonOf(checkReady(s)); save != tt.save || start != tt.start {
+			t.Errorf("%s: got %s and %s, want %s and %s", name, save, start, tt.save, tt.start)
+		}
+	}
+
+	if checkReady(posSnapshot("new")) == nil {
+		t.Error("a snapshot without a status is ready")
+	}
+}
+
+func TestCheckHeight(t *testing.T) {
+	for confirmed, isAccepted := range map[uint64]bool{0: true, 7: true, 8: true, 9: false} {
+		if err := checkHeight(content("alpha", 1), confirmed); (err == nil) != isAccepted {
+			t.Errorf("the state of block 7 at height %d: %v", confirmed, err)
+		}
+	}
+}
