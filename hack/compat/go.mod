@@ -2,20 +2,17 @@ module github.com/posnet/posnet/hack/compat
 
 go 1.26.0
 
-// The version of the main module, so that both share the build cache.
-replace golang.org/x/net => golang.org/x/net v0.59.0
-
 require (
 	github.com/gorilla/websocket v1.5.4-0.20250319132907-e064f32e3674
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
 	golang.org/x/exp v0.0.0-20260410095643-746e56fc9e2f
-	golang.org/x/tools v0.52.0
+	golang.org/x/tools v0.53.0
 	sigs.k8s.io/yaml v1.6.0
 )
 
 require (
 	github.com/inconshreveable/mousetrap v1.1.0 // indirect
 	go.yaml.in/yaml/v2 v2.4.5 // indirect
-	golang.org/x/net v0.61.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
 )

@@ -9,14 +9,6 @@ tool (
 	sigs.k8s.io/kustomize/kustomize/v5
 )
 
-// The versions of the main module, so that controller-gen shares its build cache.
-replace (
-	github.com/go-logr/logr => github.com/go-logr/logr v1.4.4
-	github.com/google/gnostic-models => github.com/google/gnostic-models v0.7.0
-	golang.org/x/net => golang.org/x/net v0.65.0
-	golang.org/x/text => golang.org/x/text v0.45.0
-)
-
 require (
 	4d63.com/gocheckcompilerdirectives v1.4.0 // indirect
 	4d63.com/gochecknoglobals v0.2.2 // indirect
@@ -150,7 +142,7 @@ require (
 	github.com/golangci/swaggoswag v0.0.0-20250504205917-77f2aca3143e // indirect
 	github.com/golangci/unconvert v0.0.0-20250410112200-a129a6e6413e // indirect
 	github.com/google/btree v1.1.3 // indirect
-	github.com/google/gnostic-models v0.7.1 // indirect
+	github.com/google/gnostic-models v0.7.0 // indirect
 	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/gordonklaus/ineffassign v0.2.0 // indirect
@@ -292,7 +284,7 @@ require (
 	golang.org/x/crypto v0.61.0 // indirect
 	golang.org/x/exp/typeparams v0.0.0-20260811152304-ee035b5b010f // indirect
 	golang.org/x/mod v0.43.0 // indirect
-	golang.org/x/net v0.64.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/oauth2 v0.36.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
 	golang.org/x/sys v0.51.0 // indirect
@@ -337,3 +329,6 @@ require (
 	sigs.k8s.io/structured-merge-diff/v6 v6.4.2 // indirect
 	sigs.k8s.io/yaml v1.6.0 // indirect
 )
+
+// The main module has the version before it, and controller-gen shares its build cache only with the same one.
+exclude github.com/google/gnostic-models v0.7.1
