@@ -49,7 +49,8 @@ type memoryCluster struct {
 	recorder.EventRecorder // nil, because the reconciler calls only Eventf
 
 	t          *testing.T
-	client     client.Client
+	client     client.WithWatch
+	outage     outage // of the operator's client
 	clock      *clocktesting.FakePassiveClock
 	reconciler *Reconciler
 
@@ -111,11 +112,13 @@ func newRunningCluster(t *testing.T, policy v1alpha1.DeletionPolicy) *memoryClus
 }
 
 func (c *memoryCluster) restartOperator() {
+	operator := c.outage.wrap(c.client)
+
 	c.lastPoll = nil
 	c.reconciler = &Reconciler{
-		clock: c.clock, client: c.client, apiReader: c.client, monitor: c, events: c,
-		applier:     apply.New(c.client, c.client, countWrite),
-		eventLookup: newEventLookup(c.client, c.clock), heartbeats: newHeartbeatSchedule(c.clock),
+		clock: c.clock, client: operator, apiReader: operator, monitor: c, events: c,
+		applier:     apply.New(operator, operator, countWrite),
+		eventLookup: newEventLookup(operator, c.clock), heartbeats: newHeartbeatSchedule(c.clock),
 		podAddress: podAddress, image: "posnet.example/node:v1", statusInterval: 10 * time.Second,
 		histories: map[apitypes.NamespacedName]*networkHistory{},
 	}
