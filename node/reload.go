@@ -71,6 +71,15 @@ func firstStartReader(o Options) func() bool {
 	}
 }
 
+// initialConfig returns the configuration of the engine, with what the list of first starts says about this validator.
+func initialConfig(o Options, isFirstStart bool) *config.Config {
+	c := *o.Config
+	c.FirstStart = isFirstStart
+	c.ListsFirstStarts = listsFirstStarts(o)
+
+	return &c
+}
+
 // listsFirstStarts reports whether the user keeps a list of first starts, even an empty or invalid one.
 func listsFirstStarts(o Options) bool {
 	if o.Config.ListsFirstStarts || o.ConfigFile == nil {
