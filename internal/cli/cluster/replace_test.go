@@ -173,6 +173,16 @@ func TestReplace(t *testing.T) {
 			prepare: func(m *memoryCluster) { twoOnH4(m); m.validator("carol").Staking.State = v1alpha1.ValidatorBanned },
 			code:    usage.ExitFailed, seconds: 2, text: "carol is banned", writes: deletions("1s", "dave"),
 		},
+		"a skipped validator is reported after the last step": {
+			args: "replace net --host h4",
+			prepare: func(m *memoryCluster) {
+				twoOnH4(m)
+				m.place("bob", "h4")
+				m.validator("alice").EffectiveStake = 9
+				m.validator("bob").Staking.State = v1alpha1.ValidatorBanned
+			},
+			code: usage.ExitFailed, seconds: 4, text: "bob is banned", writes: append(deletions("1s", "carol"), deletions("3s", "dave")...),
+		},
 		"a host without nodes": {
 			args: "replace net --host h4", prepare: func(m *memoryCluster) { m.place("dave", "h1") },
 			seconds: 1, text: "network net has no node on host h4",
