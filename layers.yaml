@@ -66,11 +66,15 @@ rules:
       - &pure node/consensus node/ledger node/lottery node/replay node/validation internal/protocol/liveness
         internal/protocol/staking internal/manifests/stakeplan internal/networktests internal/control/converge
         controllers/conditions controllers/resources controllers/rollout controllers/testrun controllers/topology
+        internal/control/freshness internal/control/replace
+      - &safetyRules controllers/internal/health controllers/internal/lifecycle
+        devnet/internal/lifecycle devnet/internal/readiness devnet/internal/testverdict
     deny: net os io/ioutil syscall sync context math/rand crypto/rand log golang.org/x/sys golang.org/x/sync k8s.io/klog
       github.com/gorilla github.com/cockroachdb github.com/go-logr github.com/prometheus node/failpoint
   - why: the simulator runs this package; use the time of the event or node/clock, and a logger
     in:
       - *pure
+      - *safetyRules
       - node/admission node/blockbuilder node/blocksync node/chain node/doublesign node/engine node/fairness node/guests
         node/internal !node/internal/index !node/internal/parttest node/peers node/pool node/query node/recordfetch
         node/statesync node/types internal/protocol internal/control/authority internal/control/poll
