@@ -2,12 +2,9 @@
 
 package e2e
 
-import (
-	"sync"
-	"testing"
-)
+import "testing"
 
-// TestCluster runs all tests on one cluster.
+// TestCluster runs all tests on one cluster, one at a time, so that none takes the processors from another.
 func TestCluster(t *testing.T) {
 	w := newSuite(t, clusterOptions{name: clusterName})
 
@@ -15,33 +12,28 @@ func TestCluster(t *testing.T) {
 	if !w.run(t, "install", testInstall) {
 		t.Fatal("all other tests need the operator")
 	}
-	w.run(t, "quickstart", testQuickstart) // alone, because it logs latencies
+	w.run(t, "quickstart", testQuickstart)
+	w.run(t, "kubectl", testKubectl)
+	w.run(t, "records", testRecords)
+	w.run(t, "rule", testRule)
+	w.run(t, "pod", testPod)
+	w.run(t, "stakes", testStakes)
+	w.run(t, "rollout", testRollout)
+	w.run(t, "stuck", testStuckRollout)
+	w.run(t, "hibernate", testHibernate)
+	w.run(t, "delete", testDelete)
+	w.run(t, "isolation", testNetworkIsolation)
+	w.run(t, "nodeport", testNodePort)
+	w.run(t, "fork", testFork)
 
-	// These tests change only their own namespace. The groups take about the same time. A third one would leave too little
-	// of two cores for the deadlines of the samples.
-	samples := w.withNamespace(t, "samples")
-	var groups sync.WaitGroup
-	groups.Go(func() {
-		w.run(t, "kubectl", testKubectl)
-		w.run(t, "records", testRecords)
-		w.run(t, "rule", testRule)
-		w.run(t, "pod", testPod)
-		w.run(t, "stakes", testStakes)
-		w.run(t, "rollout", testRollout)
-		w.run(t, "stuck", testStuckRollout)
-		w.run(t, "hibernate", testHibernate)
-		w.run(t, "delete", testDelete)
-		w.run(t, "isolation", testNetworkIsolation)
-		w.run(t, "nodeport", testNodePort)
-		w.run(t, "fork", testFork)
-	})
-	groups.Go(func() {
+	// These run the samples of network tests, whose steps wait for minutes and have deadlines in real time.
+	if !testing.Short() {
+		samples := w.withNamespace(t, "samples")
 		samples.run(t, "tests", testNetworkTests)
 		samples.run(t, "penalties", testPenalties)
 		samples.run(t, "byzantine", testByzantine)
-	})
-	groups.Wait()
-	samples.run(t, "conformance", testConformance) // alone, because its steps have short deadlines
+		samples.run(t, "conformance", testConformance)
+	}
 
 	// These tests cordon the node or stop the operator.
 	w.run(t, "eviction", testEviction)

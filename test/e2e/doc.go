@@ -1,10 +1,10 @@
 // Package e2e contains the end-to-end tests. "make e2e" creates a kind cluster, installs the chart
-// and runs the tests of TestCluster, some concurrently. They need Docker and the build tag e2e.
+// and runs the tests of TestCluster. They need Docker and the build tag e2e.
 // The cluster resolves no outside names, so a test must load each image that it uses.
 //
 // KIND_NODE_IMAGE selects the node image. E2E_KEEP=1 keeps the cluster (posnet-e2e) and prints the
 // path of its kubeconfig. -run 'TestCluster/(install|rollout)' selects tests; install is always
-// required.
+// required. -short, or "make e2e SHORT=1", omits the samples of network tests.
 //
 // -run TestCluster/upgrade -upgrade-from f1d728b tests the upgrade from that release instead of the newest one.
 //
