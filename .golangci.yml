@@ -3,7 +3,7 @@ version: "2"
 
 run:
   relative-path-mode: gomod
-  build-tags: [apiserver, e2e, failpoints] # test-only code follows the same rules
+  build-tags: [apiserver, e2e] # test-only code follows the same rules
 
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck, unused

@@ -112,16 +112,26 @@ verify: ## Check that the generated files are up to date.
 fmt: ## Format the code.
 	$(GO) fmt ./...
 
+# The checks that need no compiled packages are first, so that their findings come early.
 .PHONY: lint
-lint: $(if $(WITH_JS),lint-js,no-js) try-lint-python verify compat lint-go ## Run the linters, and check generated files and compatibility.
+lint: lint-format try-lint-python $(if $(WITH_JS),lint-js,no-js) lint-go verify compat ## Run the linters, and check generated files and compatibility.
 
-.PHONY: lint-go
-lint-go: ## Check the format of Go, and run golangci-lint with go vet.
+.PHONY: lint-format
+lint-format:
 	@unformatted=$$(find . -name node_modules -prune -o -name '*.go' -exec gofmt -l {} +) && test -z "$$unformatted" || \
 	{ echo "not formatted, run make fmt:" "$$unformatted" >&2; exit 1; }
+
+# With the tag failpoints, all packages of the node would be compiled a second time.
+.PHONY: lint-go
+lint-go: lint-format ## Check the format of Go, and run golangci-lint with go vet.
 	$(GO) run ./hack/layers
 	$(call tool,golangci-lint) run ./...
+	$(call tool,golangci-lint) run --build-tags failpoints ./node/failpoint
 	cd hack/suite && $(call tool,golangci-lint) run ./...
+
+# This is a part of "make test-long", because it compiles CometBFT, and posnet once more as a library.
+.PHONY: lint-bench
+lint-bench: ## Check the benchmarks with go vet.
 	$(GO) vet -C bench ./...
 
 .PHONY: lint-js
@@ -156,10 +166,14 @@ baseline: $(NODE_MODULES) ## Record the interfaces of a release for "make compat
 
 SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
-# The seed of all random tests: fixed, but new in each run of the second tier and of the long tests.
-unit test-jitter race cover: SEED ?= 1
-test-full crash random-user careless-user cluster-model linear mutants: SEED ?= $(NEW_SEED)
+# The seed of the random tests. It is fixed for the first targets, and new in each run of the others.
+unit test-jitter race cover sim: SEED ?= 1
+sim-operator: SEED ?= 0
+test-full test-long crash random-user careless-user cluster-model linear mutants: SEED ?= $(NEW_SEED)
 NEW_SEED := $(shell date +%s)
+
+# The time limit of a long target, such as 1h. With 0, it runs until its seeds or rounds are done.
+TIMEOUT ?= 0
 
 # The steps of a test print in order, and the summary is last.
 .NOTPARALLEL:
@@ -188,12 +202,18 @@ test-windows: ## Install the Windows wheel under Wine, and play "Getting started
 	bash hack/windows.sh
 
 .PHONY: test-busy
-test-busy: ## Run the first tier in five random orders next to busy processes, and each test of an API server alone (slow).
-	bash hack/busy.sh
+test-busy: BUSY ?= 8
+test-busy: ORDERS ?= 5
+test-busy: ## Run the first tier in random orders next to busy processes, and each test of an API server alone (BUSY=8 ORDERS=5; slow).
+	BUSY=$(BUSY) ORDERS=$(ORDERS) bash hack/busy.sh
 
 .PHONY: test-full
-test-full: $(SECOND_TIER_PROGRAMS) ## Run both tiers, with a new seed and the race detector (SEED=… PART=simulators or rest; needs a C compiler).
+test-full: $(SECOND_TIER_PROGRAMS) ## Run both tiers, with a new seed and the race detector (SEED=… PART=operator; needs a C compiler).
 	@$(SUITE) both -seed $(SEED) -part '$(PART)' -- $(TEST_FLAGS)
+
+.PHONY: test-long
+test-long: ## Look for old defects: both tiers with a new seed, and a short run of each long target (PART=crash SEED=…; takes hours).
+	@$(SUITE) long -seed $(SEED) -part '$(PART)'
 
 # Tests get the following programs themselves, but a build takes longer than a test may.
 .PHONY: api-server
@@ -229,7 +249,7 @@ cover: $(SECOND_TIER_PROGRAMS) ## Run both tiers and print the coverage, includi
 
 .PHONY: mutants
 mutants: SAMPLE ?= 40
-mutants: ## Measure how many mutants the quick tests of a package catch (DIR=node/ledger SAMPLE=40 SEED=…).
+mutants: ## Measure how many mutants the quick tests of a package catch (DIR=node/ledger or safety, SAMPLE=40 SEED=…).
 	@$(SUITE) mutants -seed $(SEED) -sample $(SAMPLE) $(DIR)
 
 .PHONY: fuzz
@@ -243,27 +263,28 @@ fuzz: ## Run each fuzz target RUNS times (RUNS=1000000 DIR=./node/p2p).
 SEEDS ?= 1000
 
 .PHONY: sim
-sim: ## Run random networks in the simulator (SEEDS=10000).
-	$(GO) test ./node/sim -count=1 -timeout 0 -v -run 'TestSeeds|TestEngineSeeds|TestStakingSeeds|TestGrowth|TestLiveness$$' \
+sim: ## Run random networks in the simulator (SEEDS=10000 SEED=…).
+	POSNET_TEST_SEED=$(SEED) $(GO) test ./node/sim -count=1 -timeout $(TIMEOUT) -v -run 'TestSeeds|TestEngineSeeds|TestStakingSeeds|TestGrowth|TestLiveness$$' \
 	-seeds $(SEEDS) -engine-seeds $(SEEDS) -staking-seeds $(SEEDS) -liveness-seeds $(SEEDS) -growth-seeds $(SEEDS)
 
 .PHONY: sim-operator
-sim-operator: ## Run the control loop against random operations (SEEDS=10000).
-	$(GO) test ./internal/control/converge -count=1 -timeout 0 -run TestRandomOperations -seed 0 -seeds $(SEEDS)
+sim-operator: ## Run the control loop against random operations (SEEDS=10000 SEED=…).
+	$(GO) test ./internal/control/converge -count=1 -timeout $(TIMEOUT) -run TestRandomOperations -seed $(SEED) -seeds $(SEEDS)
 
 .PHONY: sim-twins
-sim-twins: ## Run all Twins scenarios of up to four rounds (takes an hour).
-	POSNET_TEST_FULL=1 $(GO) test ./node/sim -count=1 -timeout 0 -v -run TestTwins -twin-rounds 4
+sim-twins: TWIN_ROUNDS ?= 4
+sim-twins: ## Run all Twins scenarios of up to four rounds (TWIN_ROUNDS=4; takes an hour).
+	POSNET_TEST_FULL=1 $(GO) test ./node/sim -count=1 -timeout $(TIMEOUT) -v -run TestTwins -twin-rounds $(TWIN_ROUNDS)
 
 ROUNDS ?= 300
 .PHONY: crash
 crash: ## Crash nodes under load (ROUNDS=300 SEED=…).
-	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestCrashes -rounds $(ROUNDS) -seed $(SEED)
+	$(GO) test ./test/faults -count=1 -timeout $(TIMEOUT) -v -run TestCrashes -rounds $(ROUNDS) -seed $(SEED)
 
 .PHONY: random-user
 random-user: SEEDS = 200
 random-user: ## Use the real program at random, and check all that it says (SEEDS=200 SEED=…).
-	$(GO) test ./test/faults -count=1 -timeout 24h -v -run TestRandomUser -seeds $(SEEDS) -seed $(SEED) -users 6
+	$(GO) test ./test/faults -count=1 -timeout $(TIMEOUT) -v -run TestRandomUser -seeds $(SEEDS) -seed $(SEED) -users 6
 
 .PHONY: lab-mutants
 lab-mutants: ## Check mechanical mutants of the lab's solution.
@@ -272,24 +293,24 @@ lab-mutants: ## Check mechanical mutants of the lab's solution.
 .PHONY: careless-user
 careless-user: SEEDS = 100
 careless-user: ## Damage the objects of networks at random, and check the operator (SEEDS=100 SEED=…).
-	POSNET_TEST_FULL=1 $(GO) test ./controllers -count=1 -timeout 24h -v -run TestCarelessUser -seeds $(SEEDS) -seed $(SEED)
+	POSNET_TEST_FULL=1 $(GO) test ./controllers -count=1 -timeout $(TIMEOUT) -v -run TestCarelessUser -seeds $(SEEDS) -seed $(SEED)
 
 .PHONY: cluster-model
 cluster-model: SEEDS = 40
 cluster-model: control-plane ## Compare the model of a cluster with Kubernetes' own controllers (SEEDS=40 SEED=…).
-	POSNET_TEST_FULL=1 $(GO) test ./internal/testkits/convergetest -count=1 -timeout 24h -v -run TestModelAgreesWithKubernetes \
+	POSNET_TEST_FULL=1 $(GO) test ./internal/testkits/convergetest -count=1 -timeout $(TIMEOUT) -v -run TestModelAgreesWithKubernetes \
 	-seeds $(SEEDS) -seed $(SEED)
 
 .PHONY: defects
 defects: RUNS ?= 5
 defects: STOCK_RUNS ?= 20
 defects: ## Measure which broken nodes and applications posnet test finds (RUNS=5 STOCK_RUNS=20).
-	$(GO) test ./test/brokennode -count=1 -timeout 24h -v -parallel 4 -all -runs $(RUNS) -stock-runs $(STOCK_RUNS)
+	$(GO) test ./test/brokennode -count=1 -timeout $(TIMEOUT) -v -parallel 4 -all -runs $(RUNS) -stock-runs $(STOCK_RUNS)
 	$(GO) test ./test/brokenapp -count=1 -v
 
 .PHONY: linear
 linear: ## Check linearizability during crashes and partitions (ROUNDS=300 SEED=…).
-	$(GO) test ./test/linearizability -count=1 -timeout 24h -v -run TestLinearizable -rounds $(ROUNDS) -seed $(SEED)
+	$(GO) test ./test/linearizability -count=1 -timeout $(TIMEOUT) -v -run TestLinearizable -rounds $(ROUNDS) -seed $(SEED)
 
 # Which benchmarks run, how often each, and the node program.
 BENCH ?= Latency|Throughput|ManySenders|Overload|Restart|CatchUp
@@ -429,8 +450,8 @@ kind-down: ## Delete the kind cluster.
 	$(GO) run ./hack/kind down
 
 .PHONY: e2e
-e2e: ## Run the end-to-end tests on a kind cluster (needs Docker).
-	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e
+e2e: ## Run the end-to-end tests on a kind cluster (SHORT=1 omits the samples of network tests; needs Docker).
+	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e $(if $(SHORT),-short)
 
 .PHONY: e2e-hosts
 e2e-hosts: ## Drain and lose hosts of a kind cluster with three workers (needs Docker, kubectl and Linux).

@@ -18,7 +18,8 @@ type job struct {
 	setup      []string // a command that must succeed first
 }
 
-// suite is a sequence of stages. The jobs of a stage run concurrently. No result depends on this order.
+// suite is a sequence of stages. Up to secondTierConcurrency jobs of a stage run at a time.
+// No result depends on this order.
 type suite struct {
 	stages  [][]job
 	omitted []string // what only the second tier runs, if this is the first
@@ -31,7 +32,7 @@ func nestedModule(dir string) job {
 }
 
 func mainModule(packages ...string) job {
-	return job{dir: ".", flags: []string{"-p=" + strconv.Itoa(concurrency)}, packages: packages}
+	return job{dir: ".", flags: []string{"-p=" + strconv.Itoa(firstTierConcurrency)}, packages: packages}
 }
 
 // withJobs returns a copy of the suite in which each job is changed.
@@ -56,11 +57,16 @@ func (s suite) withFlags(flags ...string) suite {
 	return s.withJobs(func(j *job) { j.flags = slices.Concat(j.flags, flags) })
 }
 
-// defaultSeed is the seed of the first tier.
-const defaultSeed = "1"
+const (
+	// defaultSeed is the seed of the first tier, and of the merge check.
+	defaultSeed = "1"
+
+	seedVariable      = "POSNET_TEST_SEED"
+	rapidSeedVariable = "RAPID_SEED"
+)
 
 func seedVariables(seed string) []string {
-	return []string{"POSNET_TEST_SEED=" + seed, "RAPID_SEED=" + seed}
+	return []string{seedVariable + "=" + seed, rapidSeedVariable + "=" + seed}
 }
 
 // withSeed sets the seed of all random tests.

@@ -2,9 +2,10 @@
 //
 //	go run -C hack/suite . first [-seed N] [-- FLAGS]                            # flags for "go test"
 //	go run -C hack/suite . both [-seed N] [-cover DIR] [-part NAME] [-- FLAGS]   # seed and flags of the second tier
+//	go run -C hack/suite . long [-seed N] [-part NAMES]
 //	go run -C hack/suite . race [-seed N]
 //	go run -C hack/suite . jitter [-seed N] [ARGUMENTS]                          # packages and flags for "go test"
-//	go run -C hack/suite . mutants [-seed N] [-sample N] [DIRECTORIES]           # of packages
+//	go run -C hack/suite . mutants [-seed N] [-sample N] [PATHS]                 # of packages or files
 package main
 
 import (
@@ -14,7 +15,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"slices"
 	"syscall"
 )
 
@@ -32,21 +32,16 @@ func main() {
 
 func run(args []string) error {
 	if len(args) == 0 {
-		return errors.New("a command is required: first, both, race, jitter or mutants")
+		return errors.New("a command is required: first, both, long, race, jitter or mutants")
 	}
 
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
 	seed := flags.String("seed", defaultSeed, "seed of the random tests")
 	coverDir := flags.String("cover", "", "write coverage data, also of child processes, to this `directory`")
-	partName := flags.String("part", "", "run only the simulators, or only the rest")
+	partName := flags.String("part", "", "run only this part of the second tier, or these parts of the long tests")
 	sample := flags.Int("sample", 40, "number of mutants per package")
 	if err := flags.Parse(args[1:]); err != nil {
 		return err
-	}
-
-	selected := part(*partName)
-	if !slices.Contains([]part{wholeTier, onlySimulators, noSimulators}, selected) {
-		return fmt.Errorf("unknown part %q: use %s or %s", selected, onlySimulators, noSimulators)
 	}
 
 	if err := os.Chdir(root); err != nil {
@@ -65,15 +60,22 @@ func run(args []string) error {
 	case "first":
 		_, err = runSuite(ctx, os.Stdout, t.firstSuite().withSeed(*seed).withFlags(flags.Args()...))
 	case "both":
-		err = runBothTiers(ctx, t.of(selected), *seed, *coverDir, flags.Args())
+		if t, err = t.of(*partName); err == nil {
+			err = runBothTiers(ctx, t, *seed, *coverDir, flags.Args())
+		}
+	case "long":
+		var parts []longPart
+		if parts, err = selectParts(longParts(), *partName); err == nil {
+			err = runLong(ctx, os.Stdout, parts, *seed)
+		}
 	case "race":
-		_, err = runSuite(ctx, os.Stdout, suite{stages: [][]job{{raceJob}}}.withSeed(*seed))
+		_, err = runSuite(ctx, os.Stdout, suite{stages: [][]job{raceJobs()}}.withSeed(*seed))
 	case "jitter":
 		err = runWithJitter(ctx, t, *seed, flags.Args())
 	case "mutants":
 		err = runMutants(ctx, *seed, *sample, flags.Args())
 	default:
-		err = fmt.Errorf("unknown command %q: use first, both, race, jitter or mutants", args[0])
+		err = fmt.Errorf("unknown command %q: use first, both, long, race, jitter or mutants", args[0])
 	}
 	return err
 }
@@ -81,13 +83,16 @@ func run(args []string) error {
 // runBothTiers begins with the first tier, whose output names the tests that continue in the second. After
 // "make test", that output comes from the test cache.
 func runBothTiers(ctx context.Context, t tiers, seed, coverDir string, testFlags []string) error {
-	deferred, err := runSuite(ctx, os.Stdout, t.firstSuite().withSeed(defaultSeed).withCoverage(coverDir))
-	if err != nil {
-		return err
+	var deferred deferredTests
+	if len(t.first) > 0 {
+		var err error
+		if deferred, err = runSuite(ctx, os.Stdout, t.firstSuite().withSeed(defaultSeed).withCoverage(coverDir)); err != nil {
+			return err
+		}
 	}
 
-	fmt.Printf("\nThe second tier has the seed %s. Replay with: make test-full SEED=%[1]s\n", seed)
-	_, err = runSuite(ctx, os.Stdout, t.secondSuite(deferred).withSeed(seed).withCoverage(coverDir).withFlags(testFlags...))
+	fmt.Printf("\nThe second tier has the seed %s.\n", seed)
+	_, err := runSuite(ctx, os.Stdout, t.secondSuite(deferred).withSeed(seed).withCoverage(coverDir).withFlags(testFlags...))
 	return err
 }
 

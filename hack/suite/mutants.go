@@ -55,18 +55,18 @@ func (m mutant) apply(source []byte) (changed []byte, description string, err er
 	}
 }
 
-// listMutants returns the mutants that Gremlins finds in the packages, by directory. Gremlins does not run them, because
-// it cannot draw a sample, and counts a mutant that does not compile as caught.
+// listMutants returns the mutants that Gremlins finds in packages or files, by directory. Gremlins does not run them,
+// because it cannot draw a sample, and counts a mutant that does not compile as caught.
 //
 // It sees a copy of the sources below testdata. There it neither measures their coverage, nor copies the repository.
-func listMutants(ctx context.Context, gremlins string, packages []string) (map[string][]mutant, error) {
+func listMutants(ctx context.Context, gremlins string, paths []string) (map[string][]mutant, error) {
 	dir, err := os.MkdirTemp("", "posnet-gremlins-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a leftover temporary directory does not fail the run
 
-	if err := copySources(packages, dir); err != nil {
+	if err := copySources(paths, dir); err != nil {
 		return nil, err
 	}
 
@@ -83,21 +83,19 @@ func listMutants(ctx context.Context, gremlins string, packages []string) (map[s
 	return readMutants(report)
 }
 
-// copySources writes an empty module to dir, with the packages below its testdata.
-func copySources(packages []string, dir string) error {
+// copySources writes an empty module to dir, with the packages or files below its testdata.
+func copySources(paths []string, dir string) error {
 	files := map[string][]byte{"go.mod": []byte("module sources\n"), "doc.go": []byte("package sources\n")}
-	for _, path := range packages {
-		p, err := build.ImportDir(path, 0)
+	for _, path := range paths {
+		names, err := sourceFiles(path)
 		if err != nil {
-			return fmt.Errorf("%w: name the directory of a package, such as node/ledger", err)
+			return fmt.Errorf("%w: name a package or one of its files, such as node/ledger", err)
 		}
 
-		for _, name := range p.GoFiles {
-			source, err := os.ReadFile(filepath.Join(path, name))
-			if err != nil {
+		for _, name := range names {
+			if files[filepath.Join("testdata", name)], err = os.ReadFile(name); err != nil {
 				return err
 			}
-			files[filepath.Join("testdata", path, name)] = source
 		}
 	}
 
@@ -111,6 +109,30 @@ func copySources(packages []string, dir string) error {
 		}
 	}
 	return nil
+}
+
+// sourceFiles returns the files of a package, or the one file that the path names.
+func sourceFiles(path string) (names []string, err error) {
+	if packageOf(path) != path {
+		return []string{path}, nil
+	}
+
+	p, err := build.ImportDir(path, 0)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range p.GoFiles {
+		names = append(names, filepath.Join(path, name))
+	}
+	return names, nil
+}
+
+// packageOf returns the directory of a source file. It returns a directory unchanged.
+func packageOf(path string) string {
+	if filepath.Ext(path) == ".go" {
+		return filepath.Dir(path)
+	}
+	return path
 }
 
 // readMutants reads the report of Gremlins.

@@ -138,18 +138,35 @@ func (m mutationTest) shuffle(mutants []mutant) []mutant {
 	return mutants
 }
 
-// runMutants tests the given packages, or else mutatedPackages.
-func runMutants(ctx context.Context, seed string, sample int, packages []string) error {
+// mutatedPaths resolves the arguments of the command. Without any, it returns all packages and files with a goal.
+func mutatedPaths(args []string) (paths []string) {
+	if len(args) == 0 {
+		return slices.Concat(mutatedPackages, safetyRules)
+	}
+
+	for _, arg := range args {
+		if arg == safetyRulesName {
+			paths = append(paths, safetyRules...)
+		} else {
+			paths = append(paths, filepath.Clean(arg))
+		}
+	}
+	return paths
+}
+
+// runMutants tests packages or single files. The files of one package have one score.
+func runMutants(ctx context.Context, seed string, sample int, args []string) error {
 	number, err := strconv.ParseUint(seed, 10, 64)
 	if err != nil || sample < 1 {
 		return fmt.Errorf("the seed is %q and the sample %d: set both to positive integers", seed, sample)
 	}
 
-	if len(packages) == 0 {
-		packages = mutatedPackages
-	}
-	for i, dir := range packages {
-		packages[i] = filepath.Clean(dir)
+	paths := mutatedPaths(args)
+	var packages []string
+	for _, path := range paths {
+		if dir := packageOf(path); !slices.Contains(packages, dir) {
+			packages = append(packages, dir)
+		}
 	}
 
 	tool := job{dir: "."}.command(ctx, "bash", "hack/tool.sh", "gremlins")
@@ -159,7 +176,7 @@ func runMutants(ctx context.Context, seed string, sample int, packages []string)
 		return err
 	}
 
-	mutants, err := listMutants(ctx, strings.TrimSpace(string(gremlins)), packages)
+	mutants, err := listMutants(ctx, strings.TrimSpace(string(gremlins)), paths)
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -112,9 +113,26 @@ func TestMutatedPackagesAreInTheFirstTier(t *testing.T) {
 	both, err := listTiers(t.Context())
 	check(t, err)
 
-	for _, dir := range mutatedPackages {
-		if !slices.Contains(both.first, module+dir) {
-			t.Errorf("%s has no tests in the first tier", dir)
+	for _, path := range mutatedPaths(nil) {
+		if !slices.Contains(both.first, module+packageOf(path)) {
+			t.Errorf("%s has no tests in the first tier", path)
 		}
+	}
+}
+
+func TestOnlyNamedFilesAreMutated(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"a/driver.go", "a/rule.go", "b/all.go", "b/all_test.go"} {
+		writeFile(t, name, "package "+name[:1]+"\n")
+	}
+
+	check(t, copySources([]string{"a/rule.go", "b"}, "copy"))
+	got, err := fs.Glob(os.DirFS("copy/testdata"), "*/*")
+	if want := []string{"a/rule.go", "b/all.go"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q and %v, want %q", got, err, want)
+	}
+
+	if err := copySources([]string{"a/absent.go"}, "copy"); err == nil {
+		t.Error("a file that does not exist is accepted")
 	}
 }

@@ -42,6 +42,7 @@ func runSuite(ctx context.Context, out io.Writer, s suite) (deferredTests, error
 	}
 	printSkipped(out, execution, s.omitted)
 	testjson.PrintSummary(out, execution, testjson.SummarizeAll&^testjson.SummarizeSkipped)
+	printReplays(out, execution, s)
 
 	switch {
 	case len(execution.Failed()) > 0:
@@ -59,7 +60,7 @@ func runStages(ctx context.Context, out *io.PipeWriter, stages [][]job) error {
 	var all error
 	for _, jobs := range stages {
 		errs := make([]error, len(jobs))
-		running := make(chan struct{}, concurrency)
+		running := make(chan struct{}, secondTierConcurrency)
 		var wg sync.WaitGroup
 		for i, j := range jobs {
 			running <- struct{}{}

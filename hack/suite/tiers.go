@@ -7,12 +7,11 @@ import (
 	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 )
 
-// secondTierPackages are not even compiled for the first tier. The longest are first, so that no processor is idle
-// at the end.
+// secondTierPackages are not even compiled for the first tier. The longest are first, so that no processor of a large
+// host is idle at the end.
 var secondTierPackages = []string{
 	"./test/page", "./test/...", // crashes, the browser, whole networks, the programs of earlier releases
 	"./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", // networks of processes
@@ -32,30 +31,34 @@ var startOrder = []string{"./internal/basics/...", "./node/sim", "./node/engine"
 // must download or build it.
 var apiServerPackages = []string{module + "controllers", module + "controllers/apply", module + "controllers/webhook"}
 
-// simulatorPackages compute for a long time in the second tier, and have no deadline in real time. So CI can give them
-// only the processor time that other tests leave.
-var simulatorPackages = []string{
-	"node/sim", "devnet/simulation", "internal/testkits/scenarios", "internal/control/converge",
-	"node/ledger", "internal/protocol/staking",
+// firstTierConcurrency is the number of packages that run at a time. Their tests have virtual time or small networks.
+var firstTierConcurrency = runtime.NumCPU() + 2
+
+// secondTierConcurrency gives each package four processors, or the whole host. Its nodes, browsers and API servers have
+// deadlines in real time, which they would miss next to those of another package, or next to the compiler.
+var secondTierConcurrency = max(1, runtime.NumCPU()/4)
+
+// racePackages are those in which goroutines share data. They run in the sizes of the first tier.
+var racePackages = []string{
+	"./client/...", "./internal/protocol/staking", "./test/linearizability",
+	"./devnet", "./devnet/control", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
+	"./devnet/testdriver", "./devnet/watch",
+	"./node", "./node/admission", "./node/console", "./node/engine", "./node/internal/...", "./node/p2p",
+	"./node/pool", "./node/rpc/...", "./node/store",
 }
 
-// concurrency is the number of packages that run at a time. Many tests wait for blocks or processes.
-var concurrency = runtime.NumCPU() + 2
-
-// raceJob has the packages in which goroutines share data. It runs them in the sizes of the first tier.
-// The race detector needs cgo. Without the tag, Pebble would then compile a C library that no release contains.
-var raceJob = job{
-	dir:        ".",
-	buildFlags: []string{"-race"},
-	flags:      []string{"-p=" + strconv.Itoa(runtime.NumCPU()+1), "-tags=pebblegozstd"},
-	packages: []string{
-		"./client/...", "./internal/protocol/staking", "./test/linearizability",
-		"./devnet", "./devnet/control", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
-		"./devnet/testdriver", "./devnet/watch",
-		"./node", "./node/admission", "./node/console", "./node/engine", "./node/internal/...", "./node/p2p",
-		"./node/pool", "./node/rpc/...", "./node/store",
-	},
-	env: []string{"CGO_ENABLED=1", fullVariable + "="},
+// raceJobs need cgo. Without the tag, Pebble would then compile a C library that no release contains.
+func raceJobs() (jobs []job) {
+	for _, pattern := range racePackages {
+		jobs = append(jobs, job{
+			dir:        ".",
+			buildFlags: []string{"-race"},
+			flags:      []string{"-tags=pebblegozstd"},
+			packages:   []string{pattern},
+			env:        []string{"CGO_ENABLED=1", fullVariable + "="},
+		})
+	}
+	return jobs
 }
 
 // taggedJobs run the tests that need a build tag.
@@ -86,7 +89,7 @@ func listTiers(ctx context.Context) (tiers, error) {
 
 	first := slices.DeleteFunc(all, func(path string) bool { return slices.Contains(second, path) })
 
-	otherBuilds := append([]job{raceJob}, taggedJobs...)
+	otherBuilds := append(raceJobs(), taggedJobs...)
 	for _, dir := range nestedModules {
 		otherBuilds = append(otherBuilds, nestedModule(dir))
 	}
@@ -137,52 +140,19 @@ func (t tiers) firstSuite() suite {
 	return s.withEnv(fullVariable + "=")
 }
 
-// part selects tests of the second tier.
-type part string
-
-const (
-	wholeTier      part = ""
-	onlySimulators part = "simulators"
-	noSimulators   part = "rest"
-)
-
-// of returns the packages that belong to a part.
-func (t tiers) of(p part) tiers {
-	if p == wholeTier {
-		return t
-	}
-
-	isOutside := func(path string) bool {
-		isSimulator := slices.Contains(simulatorPackages, strings.TrimPrefix(path, module))
-		return isSimulator != (p == onlySimulators)
-	}
-	t.first = slices.DeleteFunc(slices.Clone(t.first), isOutside)
-	t.second = slices.DeleteFunc(slices.Clone(t.second), isOutside)
-	if p == onlySimulators {
-		t.otherBuilds = nil
-	}
-	return t
-}
-
-// secondSuite runs what the first tier has left. Its stages are separate because the many nodes of the lessons and
-// the crashes would starve the operator's API server, and minutes of compiling would starve these nodes.
+// secondSuite runs what the first tier has left, with a job for each package.
 func (t tiers) secondSuite(deferred deferredTests) suite {
-	var rest []job
+	var jobs []job
 	for _, path := range t.first {
-		tests := deferred[strings.TrimPrefix(path, module)]
-		if len(tests) == 0 {
-			continue
-		}
-
-		j := mainModule(path)
-		j.flags = append(j.flags, "-run=^("+strings.Join(slices.Sorted(maps.Keys(tests)), "|")+")$")
-		if slices.Contains(apiServerPackages, path) {
-			rest = slices.Insert(rest, 0, j) // the operator's tests are the longest
-		} else {
-			rest = append(rest, j)
+		if tests := deferred[strings.TrimPrefix(path, module)]; len(tests) > 0 {
+			selection := "-run=^(" + strings.Join(slices.Sorted(maps.Keys(tests)), "|") + ")$"
+			jobs = append(jobs, job{dir: ".", flags: []string{selection}, packages: []string{path}})
 		}
 	}
+	for _, path := range t.second {
+		jobs = append(jobs, job{dir: ".", packages: []string{path}})
+	}
 
-	s := suite{stages: [][]job{rest, {mainModule(t.second...)}, t.otherBuilds}, slowest: 20}
+	s := suite{stages: [][]job{append(jobs, t.otherBuilds...)}, slowest: 20}
 	return s.withEnv(fullVariable + "=1")
 }

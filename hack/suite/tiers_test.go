@@ -44,6 +44,12 @@ func check(t *testing.T, err error) {
 	}
 }
 
+func writeFile(t *testing.T, path, text string) {
+	t.Helper()
+	check(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	check(t, os.WriteFile(path, []byte(text), 0o700))
+}
+
 func goOutput(t *testing.T, dir string, args ...string) string {
 	t.Helper()
 
@@ -120,27 +126,57 @@ func TestNamedPackageKeepsItsPosition(t *testing.T) {
 	}
 }
 
+// contents returns the packages and the other builds of some parts.
+func contents(t *testing.T, both tiers, parts ...string) (names []string) {
+	for _, name := range parts {
+		selected, err := both.of(name)
+		check(t, err)
+
+		names = slices.Concat(names, selected.first, selected.second)
+		for _, j := range selected.otherBuilds {
+			names = append(names, j.label()+j.dir+" "+j.packages[0])
+		}
+	}
+	return slices.Sorted(slices.Values(names))
+}
+
 func TestPartsHaveEachTestOnce(t *testing.T) {
 	t.Chdir(root)
 	both, err := listTiers(t.Context())
 	check(t, err)
 
-	contents := func(parts ...part) (names []string) {
-		for _, p := range parts {
-			selected := both.of(p)
-			names = slices.Concat(names, selected.first, selected.second)
-			for _, j := range selected.otherBuilds {
-				names = append(names, j.label()+j.dir)
-			}
+	want := contents(t, both, "")
+	for _, parts := range [][]string{secondTierPartNames(), {simulatorsName, restName}} {
+		if got := contents(t, both, parts...); !slices.Equal(got, want) {
+			t.Errorf("the parts %q have %q, want %q", parts, got, want)
 		}
-		return slices.Sorted(slices.Values(names))
 	}
 
-	if got, want := contents(onlySimulators, noSimulators), contents(wholeTier); !slices.Equal(got, want) {
-		t.Errorf("the parts have %q, want %q", got, want)
+	if _, err := both.of("simulator"); err == nil || !strings.Contains(err.Error(), simulatorsName) {
+		t.Errorf("an unknown part gives %v, want an error that lists the parts", err)
 	}
-	if got := contents(onlySimulators); len(got) != len(simulatorPackages) {
-		t.Errorf("the simulators are %q, want %q", got, simulatorPackages)
+}
+
+// After a package is renamed, an old pattern would silently take its tests out of the merge check.
+func TestEachPatternMatchesTests(t *testing.T) {
+	t.Chdir(root)
+	both, err := listTiers(t.Context())
+	check(t, err)
+
+	var paths []string
+	for _, path := range slices.Concat(both.first, both.second) {
+		paths = append(paths, strings.TrimPrefix(path, module))
+	}
+	for _, j := range both.otherBuilds {
+		paths = append(paths, j.subject())
+	}
+
+	for _, p := range append(slices.Clone(secondTierParts), mergePart) {
+		for _, pattern := range p.patterns {
+			if !slices.ContainsFunc(paths, part{patterns: []string{pattern}}.has) {
+				t.Errorf("the pattern %s of the part %s matches no tests", pattern, p.name)
+			}
+		}
 	}
 }
 
@@ -163,10 +199,11 @@ func TestOnlyUsersOfTheAPIServerWaitForIt(t *testing.T) {
 	}
 }
 
-// With another version of one library, all packages that import it are compiled twice.
+// With another version of one library, all packages that import it are compiled twice. A replacement does not help,
+// because the build cache knows a module by the version that is required.
 func TestToolsShareTheBuildCache(t *testing.T) {
 	versions := func(dir string, args ...string) map[string]string {
-		const format = `{{with .Module}}{{.Path}} {{(or .Replace .).Version}}{{end}}`
+		const format = `{{with .Module}}{{.Path}} {{.Version}}{{end}}`
 
 		found := map[string]string{}
 		for line := range strings.Lines(goOutput(t, dir, append([]string{"list", "-deps", "-f", format}, args...)...)) {
@@ -179,11 +216,12 @@ func TestToolsShareTheBuildCache(t *testing.T) {
 	product := versions(root, "./cmd/...")
 	for dir, tool := range map[string]map[string]string{
 		"hack/tools":      versions(root, "-modfile=hack/tools/go.mod", "sigs.k8s.io/controller-tools/cmd/controller-gen"),
+		"hack/compat":     versions(root+"/hack/compat", "."),
 		"test/prometheus": versions(root+"/test/prometheus", "-test", "."),
 	} {
 		for path, version := range tool {
-			if want, isShared := product[path]; isShared && version != want {
-				t.Errorf("%s/go.mod has %s %s: require or replace it with %s, as in the main module", dir, path, version, want)
+			if want := product[path]; want != "" && version != want {
+				t.Errorf("%s/go.mod has %s %s: require %s, as the main module does, and exclude later versions", dir, path, version, want)
 			}
 		}
 	}

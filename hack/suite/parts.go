@@ -1,0 +1,109 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A part is a selection of packages for the second tier. Its patterns are directories, and "/..." includes those below.
+type part struct {
+	name     string
+	patterns []string
+}
+
+// racePattern stands for the jobs of the race detector.
+const racePattern = "-race"
+
+// secondTierParts divide the second tier. A package belongs to the first part that matches it.
+var secondTierParts = []part{
+	{simulatorsName, []string{
+		"node/sim", "devnet/simulation", "internal/testkits/scenarios", "internal/control/converge",
+		"node/ledger", "internal/protocol/staking",
+	}},
+	{"releases", []string{"internal/testkits/releasetest", "test/releases"}},
+	{"operator", []string{"controllers/...", "config/...", "internal/testkits/convergetest", "hack/chart", "test/prometheus"}},
+	{"laptop", []string{"cmd/posnet", "devnet/...", "internal/cli/...", "test/orphans"}},
+	{"node", []string{"node/...", "test/badinput", "test/events", "test/network", "test/recordkinds"}},
+	{"faults", []string{"test/faults", "test/linearizability", "test/brokennode", "test/brokenapp"}},
+	{"clients", []string{"posnettest", "examples/...", "test/clients", "test/javascript", "test/python", "test/install"}},
+	{"page", []string{"test/page"}},
+	{"lab", []string{"test/lab"}},
+	{"manual", []string{"test/manual"}},
+	{"race", []string{racePattern}},
+	{"other", []string{"..."}},
+}
+
+// mergePart is what .ci/run takes from the second tier, with a fixed seed. Each of its packages is also in one of
+// secondTierParts. None compiles an earlier release.
+var mergePart = part{"merge", []string{
+	// The stored data and the manifests of all releases, and the operator with Kubernetes' own controllers.
+	"internal/testkits/releasetest", "controllers", "controllers/apply", "controllers/topology",
+
+	// These use the programs as users do, so that most changes of behavior reach one of them.
+	"cmd/posnet", "devnet", "test/manual", "test/clients", "test/network",
+
+	// These take seconds, and notice a list or a file that a change has forgotten.
+	"config/crd", "hack/apischema", "hack/layers", "internal/basics/release", "test/events", "test/recordkinds",
+}}
+
+const (
+	simulatorsName = "simulators"
+	restName       = "rest" // all parts but the simulators
+)
+
+func (p part) has(path string) bool {
+	return slices.ContainsFunc(p.patterns, func(pattern string) bool {
+		dir, hasWildcard := strings.CutSuffix(pattern, "...")
+		return path == pattern || (hasWildcard && strings.HasPrefix(path+"/", dir))
+	})
+}
+
+func secondTierPartNames() (names []string) {
+	for _, p := range secondTierParts {
+		names = append(names, p.name)
+	}
+	return names
+}
+
+// partOf returns the name of the part of a package.
+func partOf(path string) string {
+	i := slices.IndexFunc(secondTierParts, func(p part) bool { return p.has(path) })
+
+	return secondTierParts[i].name // the last one matches all
+}
+
+// of returns the tests of a part, or all tests if the name is empty.
+func (t tiers) of(name string) (tiers, error) {
+	var isSelected func(path string) bool
+	switch {
+	case name == "":
+		return t, nil
+	case name == mergePart.name:
+		isSelected = mergePart.has
+	case name == restName:
+		isSelected = func(path string) bool { return partOf(path) != simulatorsName }
+	case slices.Contains(secondTierPartNames(), name):
+		isSelected = func(path string) bool { return partOf(path) == name }
+	default:
+		return tiers{}, fmt.Errorf("unknown part %q: use %s, %s or %s", name, strings.Join(secondTierPartNames(), ", "), mergePart.name, restName)
+	}
+
+	isOutside := func(importPath string) bool { return !isSelected(strings.TrimPrefix(importPath, module)) }
+	return tiers{
+		first:       slices.DeleteFunc(slices.Clone(t.first), isOutside),
+		second:      slices.DeleteFunc(slices.Clone(t.second), isOutside),
+		otherBuilds: slices.DeleteFunc(slices.Clone(t.otherBuilds), func(j job) bool { return !isSelected(j.subject()) }),
+	}, nil
+}
+
+// subject returns what the patterns of a part must match for a job with other flags, or in another module.
+func (j job) subject() string {
+	switch {
+	case slices.Contains(j.buildFlags, "-race"):
+		return racePattern
+	case j.dir != ".":
+		return j.dir
+	}
+	return strings.TrimPrefix(j.packages[0], "./")
+}

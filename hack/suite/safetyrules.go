@@ -1,0 +1,70 @@
+package main
+
+// safetyRulesName selects safetyRules in "make mutants DIR=…".
+const safetyRulesName = "safety"
+
+// safetyRules lists the decisions of drivers that delete data, stop or force a pod, start a process with a key, or report
+// health. Each is a pure function in one of these packages or files. The decisions of the cores are in mutatedPackages.
+//
+// The operator's conclusions about hosts, in controllers/host_issues.go, are not yet among them.
+var safetyRules = []string{
+	// The operator deletes the objects of a validator that has left, an unbound claim, and the data of a chain without
+	// blocks. It keeps retained data, scales StatefulSets, generates keys, and lets a key vote with an empty volume.
+	"controllers/internal/lifecycle",
+	// It renews the heartbeat, takes over a lease, counts a poll for a pod, and reports a crash loop.
+	"controllers/internal/health",
+	// A test begins, kills a pod, wipes a volume, loses its consent, keeps a restored verdict, or has lost its load.
+	"controllers/internal/nettest/rules.go",
+	"controllers/internal/nettest/command.go",
+	// A snapshot is saved only once, is recent, and is ready.
+	"controllers/snapshots/status.go",
+
+	// kubectl posnet replace deletes a volume, forces a pod, refuses, or is complete.
+	"internal/control/replace",
+	// A command relies on the status of a network.
+	"internal/control/freshness",
+	// Status, restart, fork, fault, test and mine have succeeded in a cluster.
+	"internal/cli/cluster/status_rules.go",
+	// A wipe is admitted, and its nodes are restored.
+	"internal/control/livefault/wipe.go",
+
+	// Reset and down select a network, fork overwrites files, and a tethered network deletes its directory.
+	"internal/cli/network/guards.go",
+	"internal/localnet/selection.go",
+	// A test or the user's command has passed, and the logs are deleted.
+	"internal/cli/test/verdict.go",
+	// A chain is ready, fair and valid.
+	"internal/cli/chain/health.go",
+
+	// On a laptop, a validator's process starts, stops or restarts, its data is wiped, and its lost keys are given up.
+	"devnet/internal/lifecycle",
+	// A changed configuration needs a restart.
+	"devnet/internal/plan/rollout.go",
+	// A network or a node is ready, or has reached the height of --until.
+	"devnet/internal/readiness",
+	"devnet/watch/start.go",
+	// A crash, a taken port or a slow host changes the verdict of a test.
+	"devnet/internal/testverdict",
+	// An exit is a clean stop, a crash or a failed start.
+	"devnet/validator/exit.go",
+	// A directory belongs to posnet, and a reset deletes a file in it.
+	"devnet/state/entries.go",
+
+	// A node replaces its blocks with a snapshot, or waits as a stranded archive.
+	"node/statesync/localchain.go",
+	// It prunes a block, prunes for space, reports a full volume, and deletes files to open its database.
+	"node/chain/retention.go",
+	"node/internal/pruning/spaceplan.go",
+	"node/store/pebble_recovery.go",
+	// It starts with a key, and signs again after it has lost its double-sign state or its blocks.
+	"node/keys.go",
+	"node/doublesign/observation.go",
+	"node/internal/rejoin",
+	"node/internal/voting/lostdata.go",
+	// It is alive and ready.
+	"node/internal/health/probes.go",
+	"node/peers/readiness.go",
+	// A status shows a halt, or an archive at risk.
+	"internal/protocol/nodestatus",
+	"internal/protocol/archive",
+}
