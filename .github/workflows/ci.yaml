@@ -30,13 +30,7 @@ jobs:
           node-version: 20 # the oldest that the client supports
           cache: npm
           cache-dependency-path: hack/page/package-lock.json
-      - uses: goreleaser/goreleaser-action@v6 # test/install needs it, and hack/tool.sh would compile it
-        with:
-          version: v2.11.2
-          install-only: true
       - run: .ci/run
-        env:
-          GORELEASER: goreleaser
 
   # This is not part of .ci/run, because its result changes with the database of vulnerabilities.
   govulncheck:

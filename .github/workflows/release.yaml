@@ -9,7 +9,13 @@ permissions:
   packages: write # the image and the chart
 
 jobs:
+  long:
+    uses: ./.github/workflows/long.yaml
+    permissions:
+      contents: read
+
   release:
+    needs: long
     runs-on: ubuntu-24.04 # has gh, Helm and Skopeo
     timeout-minutes: 120
     steps:

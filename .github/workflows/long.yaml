@@ -1,0 +1,37 @@
+# Looks for old defects with new seeds. The log ends with a table of the parts, and the commands that replay each failure.
+name: Long tests
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+  workflow_call: # before each release
+
+permissions:
+  contents: read
+
+jobs:
+  test-long:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # some tests build earlier releases
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+          cache-dependency-path: "**/go.sum"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+          cache-dependency-path: hack/page/package-lock.json
+      - uses: goreleaser/goreleaser-action@v6 # test/install needs it, and hack/tool.sh would compile it
+        with:
+          version: v2.11.2
+          install-only: true
+      - run: .ci/long
+        env:
+          GORELEASER: goreleaser
