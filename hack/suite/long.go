@@ -20,6 +20,10 @@ const maxReplays = 10
 // replayLine matches the command that a suite or a seeded test prints for a failure.
 var replayLine = regexp.MustCompile(`(?m)^\s*(?:\S+\.go:\d+: )?replay(?: with)?: (.*\bgo test .*)$`)
 
+// outerVariables come from "make test-long" and must not reach the make of a part, or it would differ from its printed
+// command. The benchmarks, for example, keep a GOGC that they find in the environment.
+var outerVariables = []string{"MAKEFLAGS", "MAKELEVEL", "PART", "GOGC"}
+
 // longPart is one make command of "make test-long".
 type longPart struct {
 	name  string
@@ -120,9 +124,12 @@ func runPart(ctx context.Context, out io.Writer, p longPart, seed string) partRe
 		return partResult{name: p.name, verdict: skipped, remark: "needs " + program}
 	}
 
-	// The variables of "make test-long" must not reach this make, or the printed command would be another one.
 	words := p.command(seed)
-	cmd := job{dir: ".", env: []string{"MAKEFLAGS=", "MAKELEVEL=", "PART="}}.command(ctx, words[0], words[1:]...)
+	cmd := job{dir: "."}.command(ctx, words[0], words[1:]...)
+	cmd.Env = slices.DeleteFunc(cmd.Env, func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return slices.Contains(outerVariables, name)
+	})
 
 	var output bytes.Buffer
 	cmd.Stdout = io.MultiWriter(out, &output)

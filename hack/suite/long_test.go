@@ -12,7 +12,7 @@ import (
 
 const exampleMakefile = `
 good:
-	@echo "good has the seed $(SEED) and the part '$(PART)'"
+	@echo "good has the seed $(SEED) and the part '$(PART)', and GOGC is $(origin GOGC)"
 bad:
 	@echo '    sim_test.go:69: seed 5: two blocks at one height'
 	@echo '        replay with: go test ./node/sim -seed=5'
@@ -35,6 +35,7 @@ func runExample(t *testing.T, selection string) (output string, err error) {
 	// As below "make test-long PART=…".
 	t.Setenv("MAKEFLAGS", " -- PART=outer")
 	t.Setenv("PART", "outer")
+	t.Setenv("GOGC", "400")
 
 	parts, err := selectParts(exampleParts, selection)
 	if err != nil {
@@ -49,7 +50,7 @@ func runExample(t *testing.T, selection string) (output string, err error) {
 func TestLongRunContinuesAndEndsWithItsTable(t *testing.T) {
 	out, err := runExample(t, "")
 
-	want := regexp.MustCompile(`(?s)good has the seed 7 and the part ''.*good has the seed 1 .*
+	want := regexp.MustCompile(`(?s)good has the seed 7 and the part '', and GOGC is undefined.*good has the seed 1 .*
 === Parts
 first +FAILED +\w+ +make bad SEED=7
 second +passed +\w+ +make good SEED=7
