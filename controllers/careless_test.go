@@ -122,7 +122,7 @@ func newCarelessUser(t *testing.T, seed uint64) *carelessUser {
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the actions of seed %d:\n%s", seed, strings.Join(u.history, "\n"))
-			t.Logf("to repeat them: POSNET_TEST_FULL=1 go test ./controllers -run TestCarelessUser -seeds 1 -seed %d", seed)
+			t.Logf("replay: POSNET_TEST_FULL=1 go test ./controllers -run TestCarelessUser -seeds 1 -seed %d", seed)
 		}
 	})
 

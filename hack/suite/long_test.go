@@ -88,6 +88,29 @@ func TestLongRunWithoutAPartFails(t *testing.T) {
 	}
 }
 
+func TestSummaryFindsEachReplayOfASeed(t *testing.T) {
+	paths, err := goFiles(root)
+	check(t, err)
+
+	message := regexp.MustCompile(`\.(?:Log|Error|Fatal)f\("(.*\bgo test .*-(?:\w+-)?seed.*?)",`)
+	found := 0
+	for _, path := range paths {
+		source, err := os.ReadFile(path)
+		check(t, err)
+
+		for _, match := range message.FindAllSubmatch(source, -1) {
+			found++
+			if text := strings.ReplaceAll(string(match[1]), `\n`, "\n"); !replayLine.MatchString(text) {
+				t.Errorf("%s: begin the line with %q, or make test-long does not list it: %s", path, replayPrefix, text)
+			}
+		}
+	}
+
+	if found == 0 {
+		t.Error("no test prints a command with a seed")
+	}
+}
+
 // otherTargets run "go test" or the suite, and are in neither check.
 var otherTargets = map[string]string{
 	"unit":           "a step of make test",

@@ -84,7 +84,7 @@ func TestChaos(t *testing.T) {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			defer func() {
 				if t.Failed() {
-					t.Logf("play it again with: go test ./node/engine -run TestChaos -chaos-seed=%d", n)
+					t.Logf("replay: go test ./node/engine -run TestChaos -chaos-seed=%d", n)
 				}
 			}()
 			runSynctest(t, func(t *testing.T) { runChaos(t, rand.New(rand.NewPCG(n, 1))) })

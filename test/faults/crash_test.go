@@ -34,7 +34,7 @@ func TestCrashes(t *testing.T) {
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("to repeat these faults: go test ./test/faults -run TestCrashes -v -rounds %d -seed %d -fault %q", count, *seed, *faultFilter)
+			t.Logf("replay: go test ./test/faults -run TestCrashes -v -rounds %d -seed %d -fault %q", count, *seed, *faultFilter)
 		}
 	})
 	a := startTestbed(t, random)

@@ -183,7 +183,7 @@ func (u *user) logFailure(seed uint64) {
 	}
 
 	u.t.Logf("the actions, for sh in an empty directory:\n%s\nposnet down", strings.Join(u.shell.script, "\n"))
-	u.t.Logf("to repeat them and keep the logs: go test ./test/faults -run TestRandomUser -artifacts -seeds 1 -seed %d", seed)
+	u.t.Logf("replay: go test ./test/faults -run TestRandomUser -artifacts -seeds 1 -seed %d", seed)
 }
 
 // installProgram puts posnet in a directory of the PATH, and returns that.

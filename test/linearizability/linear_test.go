@@ -90,7 +90,7 @@ func TestLinearizable(t *testing.T) {
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("to repeat these faults: go test ./test/linearizability -run TestLinearizable -v -rounds %d -seed %d", *rounds, *seed)
+			t.Logf("replay: go test ./test/linearizability -run TestLinearizable -v -rounds %d -seed %d", *rounds, *seed)
 		}
 	})
 	n := startNetwork(t, rand.New(rand.NewPCG(*seed, 0)))
