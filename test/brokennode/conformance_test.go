@@ -63,6 +63,7 @@ func TestStockNodes(t *testing.T) {
 	if *wholeTable {
 		trees["current"] = root(t) // otherwise the test of the manual covers it
 		trees[releasetest.V020] = releasetest.Source(t, releasetest.V020)
+		trees[releasetest.V030] = releasetest.Source(t, releasetest.V030)
 	}
 
 	for name, tree := range trees {

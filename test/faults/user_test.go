@@ -39,8 +39,8 @@ const (
 // TestRandomUser does what the manual offers, in random order. A seed determines the manifest and the choices, but
 // neither the keys nor the timing.
 //
-// A quarter of the networks include a node of the latest release, and another quarter one of 0.2.0. The checker knows
-// only the client API, the output of commands, and its own actions. It requires:
+// Half of the networks include a node of 0.2.0, 0.3.0 or the latest release. The checker knows only the client API,
+// the output of commands, and its own actions. It requires:
 //
 //   - All nodes report the same hash for a height, and no honest validator is accused.
 //   - A confirmed payment is in exactly one block.
@@ -59,6 +59,7 @@ func TestRandomUser(t *testing.T) {
 
 	programs := installProgram(t)
 	installNode(t, programs, releasetest.V020)
+	installNode(t, programs, releasetest.V030)
 	installNode(t, programs, releasetest.Latest().Commit)
 
 	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
@@ -130,8 +131,8 @@ func newUser(t *testing.T, seed uint64) *user {
 	m := &monitor{t: t, shell: sh, model: newModel(randomManifest(random)), reader: &reader{}}
 	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, volumes: map[string]string{}}
 
-	// The releases take turns, so that even a run of few seeds has both.
-	releases := []string{"", releasetest.V020, releasetest.Latest().Commit, ""}
+	// The releases take turns, so that even a run of few seeds has all.
+	releases := []string{"", releasetest.V020, releasetest.Latest().Commit, "", releasetest.V030, ""}
 	u.release = releases[seed%uint64(len(releases))]
 
 	t.Cleanup(func() {
