@@ -19,7 +19,7 @@ var replayedVariables = []string{"CGO_ENABLED", fullVariable, seedVariable, rapi
 func printReplays(out io.Writer, execution *testjson.Execution, s suite) {
 	var commands []string
 	for _, failed := range execution.Failed() {
-		if j, path, ok := s.findJob(failed.Package); ok {
+		if j, path, ok := s.findJob(failed.Package); ok && !j.isDisturbed() {
 			test, _ := failed.Test.Split()
 			commands = append(commands, j.replayCommand(path, test))
 		}
@@ -33,6 +33,14 @@ func printReplays(out io.Writer, execution *testjson.Execution, s suite) {
 	for _, command := range slices.Compact(commands) {
 		fmt.Fprintln(out, replayPrefix+command)
 	}
+}
+
+// isDisturbed reports whether the tests run with random pauses or through hack/busy.sh. A plain "go test" has neither,
+// so it would pass.
+func (j job) isDisturbed() bool {
+	return slices.ContainsFunc(slices.Concat(j.flags, j.env), func(setting string) bool {
+		return strings.HasPrefix(setting, "-exec=") || strings.Contains(setting, " -overlay=")
+	})
 }
 
 // findJob takes the name of a package in the output, such as "[-race] node/p2p". It returns a job with the module and

@@ -57,6 +57,27 @@ func TestRare(t *testing.T) {
 	}
 }
 
+func TestNoCommandOmitsTheDisturbance(t *testing.T) {
+	t.Chdir(newModule(t, passing).dir)
+	writeFile(t, "go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.26\n")
+	writeFile(t, "b/b_test.go", "package b\n\nimport \"testing\"\n\nfunc TestFails(t *testing.T) { t.Fail() }\n")
+
+	overlay, err := writeOverlay(t.TempDir(), nil)
+	check(t, err)
+
+	for name, s := range map[string]suite{
+		"pauses":         jitterSuite(mainModule("./b"), overlay),
+		"busy processes": suite{stages: [][]job{{mainModule("./b")}}}.withFlags("-exec=env"),
+	} {
+		var out strings.Builder
+		_, err := runSuite(t.Context(), &out, s)
+
+		if err == nil || !strings.Contains(out.String(), "TestFails") || len(replayLines(out.String())) > 0 {
+			t.Errorf("%s: got %v, want a failure without a command in:\n%s", name, err, &out)
+		}
+	}
+}
+
 func TestReplayCommands(t *testing.T) {
 	jobs := []job{mainModule("./..."), raceJobs()[0], nestedModule("hack/suite")}
 
