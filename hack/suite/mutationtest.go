@@ -181,6 +181,6 @@ func runMutants(ctx context.Context, seed string, sample int, args []string) err
 		return err
 	}
 
-	fmt.Printf("Replay with: make mutants SEED=%s SAMPLE=%d\n", seed, sample)
+	fmt.Printf("Replay with: make mutants SEED=%s SAMPLE=%d DIR='%s'\n", seed, sample, strings.Join(args, " "))
 	return mutationTest{seed: number, sample: sample}.run(ctx, os.Stdout, packages, mutants)
 }
