@@ -30,6 +30,7 @@ prepare_linters() {
   has make || missing+=(make)
   has node || missing+=(nodejs)
   has npm || missing+=(npm)
+  has python3 || missing+=(python3)
   has micromamba || /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
   install_packages "${missing[@]}"
 
