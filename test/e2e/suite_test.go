@@ -96,7 +96,7 @@ func (w *suite) connect(t *testing.T) {
 	must(t, err)
 	w.rest, err = clientcmd.RESTConfigFromKubeConfig([]byte(text))
 	must(t, err)
-	w.rest.QPS = -1 // no limit, because concurrent tests share the clients
+	w.rest.QPS = -1 // no limit, because the tests poll
 	w.kube = newClient(t, w.rest)
 	w.clientset, err = kubernetes.NewForConfig(w.rest)
 	must(t, err)
