@@ -1,4 +1,4 @@
-# Looks for old defects with new seeds. The log ends with a table of the parts, and the commands that replay each failure.
+# Looks for old defects with new seeds. The log of each job ends with a table of its parts, and the commands that replay each failure.
 name: Long tests
 
 on:
@@ -12,6 +12,10 @@ permissions:
 
 jobs:
   test-long:
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [second-tier, searches, conditions, kind]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
@@ -32,6 +36,11 @@ jobs:
         with:
           version: v2.11.2
           install-only: true
-      - run: .ci/long
+      - run: .ci/long PART=${{ matrix.group }}
         env:
           GORELEASER: goreleaser
+      - uses: actions/upload-artifact@v4 # no seed replays the input that a fuzzer has found
+        if: failure() && matrix.group == 'searches'
+        with:
+          name: fuzz-inputs
+          path: "**/testdata/fuzz"

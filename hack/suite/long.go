@@ -64,21 +64,35 @@ type partResult struct {
 	replays []string // of single tests
 }
 
-// selectParts takes names that are separated by commas or spaces. Without any, it returns all parts.
-func selectParts(all []longPart, list string) ([]longPart, error) {
+// selectParts takes names of parts and groups, separated by commas or spaces. Without any, it returns all parts.
+// A part that the list names itself must be able to run.
+func selectParts(groups []longGroup, list string) ([]longPart, error) {
+	var all []longPart
+	var known []string
+	byGroup := map[string][]longPart{}
+	for _, g := range groups {
+		all = append(all, g.parts...)
+		byGroup[g.name] = g.parts
+
+		known = append(known, g.name)
+		for _, p := range g.parts {
+			known = append(known, p.name)
+		}
+	}
+
 	names := strings.Fields(strings.ReplaceAll(list, ",", " "))
 	if len(names) == 0 {
 		return all, nil
 	}
 
-	var known []string
-	for _, p := range all {
-		known = append(known, p.name)
-	}
-
 	var selected []longPart
 	for _, name := range names {
-		i := slices.Index(known, name)
+		if parts, isGroup := byGroup[name]; isGroup {
+			selected = append(selected, parts...)
+			continue
+		}
+
+		i := slices.IndexFunc(all, func(p longPart) bool { return p.name == name })
 		if i < 0 {
 			return nil, fmt.Errorf("unknown part %q: use %s", name, strings.Join(known, ", "))
 		}

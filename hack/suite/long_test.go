@@ -37,7 +37,7 @@ func runExample(t *testing.T, selection string) (output string, err error) {
 	t.Setenv("PART", "outer")
 	t.Setenv("GOGC", "400")
 
-	parts, err := selectParts(exampleParts, selection)
+	parts, err := selectParts([]longGroup{{"front", exampleParts[:1]}, {"back", exampleParts[1:]}}, selection)
 	if err != nil {
 		return "", err
 	}
@@ -72,8 +72,12 @@ func TestSelectedLongParts(t *testing.T) {
 		t.Errorf("got %v and:\n%s", err, out)
 	}
 
+	if out, err := runExample(t, "back"); err != nil || strings.Contains(out, "first") || !strings.Contains(out, "needs absent-program") {
+		t.Errorf("a group: got %v and:\n%s", err, out)
+	}
+
 	for selection, want := range map[string]string{
-		"second fourth": `unknown part "fourth": use first, second, third, fixed`,
+		"second fourth": `unknown part "fourth": use front, first, back, second, third, fixed`,
 		"second third":  "the part third needs absent-program: install it",
 	} {
 		if out, err := runExample(t, selection); err == nil || err.Error() != want || out != "" {
@@ -128,7 +132,7 @@ func TestLongRunHasEachTargetThatTests(t *testing.T) {
 	check(t, err)
 
 	rule := regexp.MustCompile(`(?m)^([a-z0-9-]+):.*## .*\n((?:\t.*\n)+)`)
-	runsTests := regexp.MustCompile(`\$\(GO\) test|\$\(SUITE\)|\$\(GO_BENCH\)|bash hack/(busy|elsewhere|windows)`)
+	runsTests := regexp.MustCompile(`\$\(GO\) (test|vet -C bench)|\$\(SUITE\)|\$\(GO_BENCH\)|bash hack/(busy|elsewhere|windows)`)
 
 	var targets []string
 	for _, match := range rule.FindAllStringSubmatch(string(makefile), -1) {
@@ -137,8 +141,11 @@ func TestLongRunHasEachTargetThatTests(t *testing.T) {
 		}
 	}
 
+	parts, err := selectParts(longGroups(), "")
+	check(t, err)
+
 	var called []string
-	for _, p := range longParts() {
+	for _, p := range parts {
 		called = append(called, strings.Fields(p.args)[0])
 
 		// A variable that the Makefile lacks would turn a short run into a long one.
@@ -154,5 +161,19 @@ func TestLongRunHasEachTargetThatTests(t *testing.T) {
 	slices.Sort(called)
 	if called = slices.Compact(called); !slices.Equal(called, targets) {
 		t.Errorf("make test-long calls\n%q\nbut these targets run tests:\n%q", called, targets)
+	}
+}
+
+func TestWorkflowRunsEachGroup(t *testing.T) {
+	workflow, err := os.ReadFile(filepath.Join(root, ".github/workflows/long.yaml"))
+	check(t, err)
+
+	var names []string
+	for _, g := range longGroups() {
+		names = append(names, g.name)
+	}
+
+	if want := "group: [" + strings.Join(names, ", ") + "]"; !strings.Contains(string(workflow), want) {
+		t.Errorf("the matrix of long.yaml must have %q", want)
 	}
 }

@@ -1,10 +1,34 @@
 package main
 
-// longTimeout ends a part that hangs, so that the others still run. Each takes much less on two cores.
+// longTimeout ends a part that hangs, so that the others still run.
 const longTimeout = " TIMEOUT=1h"
 
-// shortRuns has a short run of each long target of the Makefile.
-var shortRuns = []longPart{
+// fixedSeed is for a part that would fail by chance with a new seed.
+const fixedSeed = " SEED=" + defaultSeed
+
+// A longGroup is a job of the workflow, which must end within GitHub's six hours.
+type longGroup struct {
+	name  string
+	parts []longPart
+}
+
+// longGroups returns the parts of "make test-long": the whole second tier, and a short run of each target of the
+// Makefile that runs other tests.
+func longGroups() []longGroup {
+	var secondTier []longPart
+	for _, name := range secondTierPartNames() {
+		secondTier = append(secondTier, longPart{name: name, args: "test-full PART=" + name})
+	}
+
+	return []longGroup{
+		{"second-tier", secondTier},
+		{"searches", searchParts},
+		{"conditions", conditionParts},
+		{"kind", kindParts},
+	}
+}
+
+var searchParts = []longPart{
 	{name: "sim", args: "sim SEEDS=200" + longTimeout},
 	{name: "sim-operator", args: "sim-operator SEEDS=1000" + longTimeout},
 	{name: "sim-twins", args: "sim-twins TWIN_ROUNDS=3" + longTimeout},
@@ -17,28 +41,23 @@ var shortRuns = []longPart{
 	{name: "defects", args: "defects RUNS=1 STOCK_RUNS=1" + longTimeout},
 	{name: "lab-mutants", args: "lab-mutants"},
 	{name: "fuzz", args: "fuzz RUNS=10000"},
+	{name: "mutants", args: "mutants DIR=" + safetyRulesName + fixedSeed}, // its goal is a share of a sample
+}
 
-	// The goal is a share of a sample, so a new seed would fail some package by chance.
-	{name: "mutants", args: "mutants DIR=" + safetyRulesName + " SEED=" + defaultSeed},
+var conditionParts = []longPart{
+	// These run the first tier, whose samples are too small to reach every case with any seed.
+	{name: "test-jitter", args: "test-jitter" + fixedSeed},
+	{name: "test-busy", args: "test-busy BUSY=2 ORDERS=1" + fixedSeed},
+	{name: "test-elsewhere", args: "test-elsewhere" + fixedSeed, needs: []string{"unshare", "setpriv", "ip"}},
 
-	{name: "test-jitter", args: "test-jitter"},
-	{name: "test-busy", args: "test-busy BUSY=2 ORDERS=1"},
-	{name: "test-elsewhere", args: "test-elsewhere", needs: []string{"unshare", "setpriv", "ip"}},
 	{name: "test-windows", args: "test-windows", needs: []string{"wine", "micromamba"}},
-
-	{name: "bench", args: "bench lint-bench BENCH=Latency"},
+	{name: "lint-bench", args: "lint-bench"},
+	{name: "bench", args: "bench BENCH=Latency"},
 	{name: "soak", args: "soak TIME=30m"}, // in a shorter run, memory still grows toward its limit
+}
 
+var kindParts = []longPart{
 	{name: "e2e", args: "e2e", needs: []string{"docker"}},
 	{name: "e2e-hosts", args: "e2e-hosts", needs: []string{"docker", "kubectl"}},
 	{name: "scenarios-kind", args: "scenarios-kind", needs: []string{"docker"}},
-}
-
-// longParts returns the parts of "make test-long": the whole second tier, and then the short runs.
-func longParts() []longPart {
-	var parts []longPart
-	for _, name := range secondTierPartNames() {
-		parts = append(parts, longPart{name: name, args: "test-full PART=" + name})
-	}
-	return append(parts, shortRuns...)
 }

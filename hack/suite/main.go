@@ -65,7 +65,7 @@ func run(args []string) error {
 		}
 	case "long":
 		var parts []longPart
-		if parts, err = selectParts(longParts(), *partName); err == nil {
+		if parts, err = selectParts(longGroups(), *partName); err == nil {
 			err = runLong(ctx, os.Stdout, parts, *seed)
 		}
 	case "race":
