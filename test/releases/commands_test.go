@@ -175,6 +175,44 @@ func (u *user) testFault(t *testing.T) {
 	wantEqual(t, "faults of alice", u.network.status(t).Faults, nil)
 }
 
+func (u *user) testBlock(t *testing.T) {
+	if !slices.Contains(u.commands(t), "block") {
+		return
+	}
+
+	sent := u.submit(t, "send --from %s --to dev50 4817", u.key)
+	block, err := u.network.client.Block(t.Context(), int64(sent.Height), client.BlockArgs{})
+	check(t, err)
+
+	u.posnet(t, "block %d", sent.Height).want(t, "dev50")
+	u.posnet(t, "block %d -o json", sent.Height).want(t, block.Hash.String(), "4817")
+}
+
+// testSet adds only one token of stake, so that the same validators have a quorum.
+func (u *user) testSet(t *testing.T) {
+	if !slices.Contains(u.commands(t), "set") {
+		return
+	}
+
+	firstValidator := func() message.Validator {
+		set, err := u.network.client.Validators(t.Context(), 0)
+		check(t, err)
+
+		return set.Validators[0]
+	}
+
+	before := firstValidator()
+	u.posnet(t, `set {"validators":[{"name":%q,"stake":%d}]}`, before.Name, before.Stake+1).want(t)
+
+	// The command can have seen the change on another node.
+	await.NoError(t, "the new stake", func() error {
+		if stake := firstValidator().Stake; stake != before.Stake+1 {
+			return fmt.Errorf("%s has the stake %d, and had %d", before.Name, stake, before.Stake)
+		}
+		return nil
+	})
+}
+
 // testControl stops and starts nodes. It ends the network.
 func (u *user) testControl(t *testing.T) {
 	n := u.network

@@ -49,6 +49,8 @@ func testDevSample(t *testing.T, r *release) {
 	u.testVerification(t, n.blocks(t)[0])
 	u.testMining(t)
 	u.testFault(t)
+	u.testBlock(t)
+	u.testSet(t)
 	u.testControl(t)
 }
 
