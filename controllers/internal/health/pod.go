@@ -116,7 +116,10 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 	}
 	if strings.Contains(cause, genesis.ErrProtocolVersion.Error()) {
 		network := p.Labels[resources.LabelNetwork]
-		return newIssue(conditions.ReasonUnsupportedProtocol, "pod %s cannot run network %s: %s. To move to the rules of this image, upgrade the operator to the same release, and fork the network: kubectl posnet fork -n %s %s NEW --image %s",
+		return newIssue(conditions.ReasonUnsupportedProtocol,
+			"pod %s cannot run network %s: %s. "+
+				"To move to the rules of this image, upgrade the operator to the same release, "+
+				"and fork the network: kubectl posnet fork -n %s %s NEW --image %s",
 			p.Name, network, cause, p.Namespace, network, c.Image)
 	}
 	if release.LacksPprof(cause) {

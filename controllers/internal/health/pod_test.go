@@ -24,7 +24,10 @@ func reasonOf(issue *conditions.Issue) string {
 
 func scheduling(age time.Duration, c corev1.PodCondition) *corev1.Pod {
 	c.Type = corev1.PodScheduled
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: ago(age)}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{c}}}
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{CreationTimestamp: ago(age)},
+		Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{c}},
+	}
 }
 
 func TestStatusIssue(t *testing.T) {

@@ -19,10 +19,16 @@ func TestStatusPlan(t *testing.T) {
 	}
 	heartbeatAge := func(in *input, age time.Duration) { in.history.LastHeartbeat = now.Add(-age) }
 	pollAge := func(age time.Duration) func(*input) {
-		return func(in *input) { heartbeatAge(in, time.Hour); in.PollTime = now.Add(-age) }
+		return func(in *input) {
+			heartbeatAge(in, time.Hour)
+			in.PollTime = now.Add(-age)
+		}
 	}
 	changed := func(change func(*v1alpha1.PosNetworkStatus)) func(*input) {
-		return func(in *input) { in.IsStored = false; change(&in.Status) }
+		return func(in *input) {
+			in.IsStored = false
+			change(&in.Status)
+		}
 	}
 	newBlock := changed(func(s *v1alpha1.PosNetworkStatus) {
 		s.Height++
@@ -45,25 +51,43 @@ func TestStatusPlan(t *testing.T) {
 		change func(*input)
 		want   StatusPlan
 	}{
-		"nothing has changed":          {func(*input) {}, idle},
-		"the heartbeat is almost due":  {func(in *input) { heartbeatAge(in, 14*time.Second-1) }, idle},
-		"the heartbeat is due":         {func(in *input) { heartbeatAge(in, 14*time.Second) }, write},
-		"the oldest poll that counts":  {pollAge(15 * time.Second), write},
-		"an older poll":                {pollAge(15*time.Second + 1), StatusPlan{NeedsHeartbeat: true}},
-		"a change after an older poll": {func(in *input) { pollAge(time.Minute)(in); degraded(in) }, StatusPlan{Write: true, NeedsHeartbeat: true}},
-		"before the first poll":        {func(in *input) { in.PollTime = time.Time{}; degraded(in) }, StatusPlan{}},
-		"there is no node to poll":     {func(in *input) { heartbeatAge(in, time.Hour); in.PollTime, in.Nodes = time.Time{}, nil }, write},
+		"nothing has changed":         {func(*input) {}, idle},
+		"the heartbeat is almost due": {func(in *input) { heartbeatAge(in, 14*time.Second-1) }, idle},
+		"the heartbeat is due":        {func(in *input) { heartbeatAge(in, 14*time.Second) }, write},
+		"the oldest poll that counts": {pollAge(15 * time.Second), write},
+		"an older poll":               {pollAge(15*time.Second + 1), StatusPlan{NeedsHeartbeat: true}},
+		"a change after an older poll": {func(in *input) {
+			pollAge(time.Minute)(in)
+			degraded(in)
+		}, StatusPlan{Write: true, NeedsHeartbeat: true}},
+		"before the first poll": {func(in *input) {
+			in.PollTime = time.Time{}
+			degraded(in)
+		}, StatusPlan{}},
+		"there is no node to poll": {func(in *input) {
+			heartbeatAge(in, time.Hour)
+			in.PollTime, in.Nodes = time.Time{}, nil
+		}, write},
 		"hibernated": {func(in *input) {
 			heartbeatAge(in, time.Hour)
 			in.Network.Spec.Hibernate, in.Status.Phase = true, v1alpha1.PhaseHibernated
 		}, StatusPlan{IsConfirmed: true}},
 
-		"a condition changes":        {degraded, write},
-		"a block":                    {newBlock, delayed},
-		"a block after the interval": {func(in *input) { newBlock(in); in.Interval = time.Second }, write},
-		"the first block":            {func(in *input) { newBlock(in); in.Network.Status.Height = 0 }, write},
-		"a stake changes":            {changed(func(s *v1alpha1.PosNetworkStatus) { s.TotalStake++ }), write},
-		"rewards change a stake":     {withStaking(func(s *v1alpha1.PosNetworkStatus) { s.TotalStake++; s.ValidatorStatuses[0].EffectiveStake++ }), delayed},
+		"a condition changes": {degraded, write},
+		"a block":             {newBlock, delayed},
+		"a block after the interval": {func(in *input) {
+			newBlock(in)
+			in.Interval = time.Second
+		}, write},
+		"the first block": {func(in *input) {
+			newBlock(in)
+			in.Network.Status.Height = 0
+		}, write},
+		"a stake changes": {changed(func(s *v1alpha1.PosNetworkStatus) { s.TotalStake++ }), write},
+		"rewards change a stake": {withStaking(func(s *v1alpha1.PosNetworkStatus) {
+			s.TotalStake++
+			s.ValidatorStatuses[0].EffectiveStake++
+		}), delayed},
 		"a validator loses its vote": {withStaking(func(s *v1alpha1.PosNetworkStatus) { s.ValidatorStatuses[0].EffectiveStake = 0 }), write},
 	} {
 		old := v1alpha1.PosNetworkStatus{

@@ -18,8 +18,11 @@ func TestStatefulSetsToReplace(t *testing.T) {
 		cannotRestart map[string]string
 		want, remedy  string
 	}{
-		"the quorum may be lost":   {change: unchanged, want: "a b"},
-		"the network hibernates":   {change: func(f *fixture) { forbidQuorumLoss(f); f.Network.Spec.Hibernate = true }, want: "a b"},
+		"the quorum may be lost": {change: unchanged, want: "a b"},
+		"the network hibernates": {change: func(f *fixture) {
+			forbidQuorumLoss(f)
+			f.Network.Spec.Hibernate = true
+		}, want: "a b"},
 		"one is foreign":           {change: func(f *fixture) { f.orphan("alpha-a") }, want: "b"},
 		"a new one lacks its keys": {change: unchanged, cannotRestart: map[string]string{"c": "no keys"}, want: "a b"},
 		"the quorum must be kept":  {change: forbidQuorumLoss, remedy: "allowQuorumLoss to true"},

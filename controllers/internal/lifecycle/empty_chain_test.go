@@ -20,8 +20,11 @@ func TestAuthorityShowsBlocks(t *testing.T) {
 		change func(*fixture)
 		want   bool
 	}{
-		"new":                    {unchanged, false},
-		"new, without an owner":  {func(f *fixture) { f.orphan(secret); f.createdFor(secret, "current") }, false},
+		"new": {unchanged, false},
+		"new, without an owner": {func(f *fixture) {
+			f.orphan(secret)
+			f.createdFor(secret, "current")
+		}, false},
 		"a height in the status": {func(f *fixture) { f.Network.Status.Height = 1 }, true},
 		"marked as started": {func(f *fixture) {
 			f.object(secret).SetAnnotations(map[string]string{resources.AnnotationStarted: "true"})
@@ -60,15 +63,31 @@ func TestChainIsEmpty(t *testing.T) {
 		"a quorum runs":              {unchanged, func(f *fixture) { f.run("a", "b", "c") }, false},
 		"the last one has exited":    {unchanged, withC(corev1.ContainerStatus{State: exited}), false},
 		"the last one is in backoff": {unchanged, withC(corev1.ContainerStatus{LastTerminationState: exited}), false},
-		"a quorum has run in turns":  {func(f *fixture) { f.run("a", "b") }, func(f *fixture) { f.run("c"); delete(f.Pods, "a") }, false},
-		"a new genesis follows":      {func(f *fixture) { f.run("a", "b", "c") }, func(f *fixture) { clear(f.Pods); f.genesis.Nonce[0]++ }, true},
-		"volumes existed before":     {bind, unchanged, false},
-		"volumes are bound later":    {unchanged, bind, true},
-		"keys are restored":          {unchanged, func(f *fixture) { f.createdFor("alpha-b-keys", "earlier") }, false},
+		"a quorum has run in turns": {func(f *fixture) { f.run("a", "b") }, func(f *fixture) {
+			f.run("c")
+			delete(f.Pods, "a")
+		}, false},
+		"a new genesis follows": {func(f *fixture) { f.run("a", "b", "c") }, func(f *fixture) {
+			clear(f.Pods)
+			f.genesis.Nonce[0]++
+		}, true},
+		"volumes existed before":  {bind, unchanged, false},
+		"volumes are bound later": {unchanged, bind, true},
+		"keys are restored":       {unchanged, func(f *fixture) { f.createdFor("alpha-b-keys", "earlier") }, false},
 
-		"only volumes remain":         {unchanged, func(f *fixture) { f.genesis = nil; f.remove("alpha-genesis") }, false},
-		"the genesis is unreadable":   {unchanged, func(f *fixture) { f.genesis = nil; f.remove("data-") }, false},
-		"the genesis is not made yet": {func(f *fixture) { f.genesis = nil; f.remove("data-", "alpha-genesis"); f.run("a") }, unchanged, true},
+		"only volumes remain": {unchanged, func(f *fixture) {
+			f.genesis = nil
+			f.remove("alpha-genesis")
+		}, false},
+		"the genesis is unreadable": {unchanged, func(f *fixture) {
+			f.genesis = nil
+			f.remove("data-")
+		}, false},
+		"the genesis is not made yet": {func(f *fixture) {
+			f.genesis = nil
+			f.remove("data-", "alpha-genesis")
+			f.run("a")
+		}, unchanged, true},
 	} {
 		f := newFixture()
 		var h ChainHistory
@@ -97,18 +116,35 @@ func TestNeedsReset(t *testing.T) {
 		change func(*input)
 		want   bool
 	}{
-		"no pod has run":           {func(*input) {}, true},
-		"there are no pods":        {func(in *input) { clear(in.Pods) }, true},
-		"two thirds respond":       {func(in *input) { in.run("a", "b"); in.respond("a"); in.respond("b") }, true},
-		"a quorum responds":        {func(in *input) { in.respond("a"); in.respond("b"); in.respond("c") }, false},
-		"another node responds":    {func(in *input) { in.run("a"); in.respond("a").Name = "b" }, false},
-		"an earlier pod responded": {func(in *input) { in.run("a"); in.respond("a").Pod = "earlier" }, false},
-		"a node is silent":         {func(in *input) { in.run("a"); in.respond("a").Status = nil }, false},
-		"no validator is removed":  {func(in *input) { in.genesis.Validators = in.genesis.Validators[:2] }, false},
-		"there may be a block":     {func(in *input) { in.history = ChainHistory{} }, false},
-		"there is no genesis":      {func(in *input) { in.genesis = nil }, false},
-		"the network is paused":    {func(in *input) { in.Network.Spec.Paused = true }, false},
-		"the spec is invalid":      {func(in *input) { in.specErrors = field.ErrorList{{}} }, false},
+		"no pod has run":    {func(*input) {}, true},
+		"there are no pods": {func(in *input) { clear(in.Pods) }, true},
+		"two thirds respond": {func(in *input) {
+			in.run("a", "b")
+			in.respond("a")
+			in.respond("b")
+		}, true},
+		"a quorum responds": {func(in *input) {
+			in.respond("a")
+			in.respond("b")
+			in.respond("c")
+		}, false},
+		"another node responds": {func(in *input) {
+			in.run("a")
+			in.respond("a").Name = "b"
+		}, false},
+		"an earlier pod responded": {func(in *input) {
+			in.run("a")
+			in.respond("a").Pod = "earlier"
+		}, false},
+		"a node is silent": {func(in *input) {
+			in.run("a")
+			in.respond("a").Status = nil
+		}, false},
+		"no validator is removed": {func(in *input) { in.genesis.Validators = in.genesis.Validators[:2] }, false},
+		"there may be a block":    {func(in *input) { in.history = ChainHistory{} }, false},
+		"there is no genesis":     {func(in *input) { in.genesis = nil }, false},
+		"the network is paused":   {func(in *input) { in.Network.Spec.Paused = true }, false},
+		"the spec is invalid":     {func(in *input) { in.specErrors = field.ErrorList{{}} }, false},
 	} {
 		in := input{fixture: newFixture()}
 		in.history.Observe(in.Cluster, in.genesis, false)
@@ -161,12 +197,24 @@ func TestAfterDeletion(t *testing.T) {
 		change func(*fixture)
 		want   outcome
 	}{
-		"StatefulSets remain":       {unchanged, outcome{}},
-		"they are gone":             {(*fixture).removeStatefulSets, outcome{deleted: 8}},
-		"there was no poll":         {func(f *fixture) { f.removeStatefulSets(); f.poll = nil }, outcome{deleted: 8}},
-		"a claim is terminating":    {func(f *fixture) { f.remove("alpha-", "data-alpha-b", "data-alpha-c"); f.terminate("data-alpha-a-0") }, outcome{isDone: true}},
-		"a Secret is terminating":   {func(f *fixture) { f.removeStatefulSets(); f.terminate("alpha-a-keys") }, outcome{deleted: 8}},
-		"nodes have no block":       {func(f *fixture) { f.respond("a"); f.respond("b").Status = nil }, outcome{}},
+		"StatefulSets remain": {unchanged, outcome{}},
+		"they are gone":       {(*fixture).removeStatefulSets, outcome{deleted: 8}},
+		"there was no poll": {func(f *fixture) {
+			f.removeStatefulSets()
+			f.poll = nil
+		}, outcome{deleted: 8}},
+		"a claim is terminating": {func(f *fixture) {
+			f.remove("alpha-", "data-alpha-b", "data-alpha-c")
+			f.terminate("data-alpha-a-0")
+		}, outcome{isDone: true}},
+		"a Secret is terminating": {func(f *fixture) {
+			f.removeStatefulSets()
+			f.terminate("alpha-a-keys")
+		}, outcome{deleted: 8}},
+		"nodes have no block": {func(f *fixture) {
+			f.respond("a")
+			f.respond("b").Status = nil
+		}, outcome{}},
 		"a node has a block":        {func(f *fixture) { f.respond("a").Status.Height = 1 }, kept},
 		"a quorum has just started": {func(f *fixture) { f.run("a", "b", "c") }, kept},
 		"a StatefulSet is orphaned": {func(f *fixture) { f.orphan("alpha-b") }, kept},

@@ -28,8 +28,14 @@ func TestFirstStart(t *testing.T) {
 		change         func(*input)
 		isAdded, stays bool
 	}{
-		"a new key":               {func(in *input) { in.remove(""); in.unused = key }, true, true},
-		"another key was new":     {func(in *input) { in.remove(""); in.unused = publicKeys(2).Sign }, false, false},
+		"a new key": {func(in *input) {
+			in.remove("")
+			in.unused = key
+		}, true, true},
+		"another key was new": {func(in *input) {
+			in.remove("")
+			in.unused = publicKeys(2).Sign
+		}, false, false},
 		"it has a StatefulSet":    {func(in *input) { in.unused = key }, false, true},
 		"it does not vote yet":    {func(in *input) { respond(in, false) }, false, true},
 		"it votes":                {func(in *input) { respond(in, true) }, false, false},

@@ -22,13 +22,16 @@ func TestMissingGenesis(t *testing.T) {
 		isLost      bool
 		predecessor string
 	}{
-		"a new network":          {change: nothing},
-		"StatefulSets remain":    {change: func(f *fixture) { f.remove("data-") }, isLost: true},
-		"a claim remains":        {change: onlyClaim, isLost: true},
-		"a claim is terminating": {change: func(f *fixture) { onlyClaim(f); f.terminate("data-alpha-a-0") }, predecessor: "data-alpha-a-0"},
-		"an earlier ConfigMap":   {change: nothing, leftovers: leftover(&corev1.ConfigMap{}, "alpha-peers"), predecessor: "alpha-peers"},
-		"a copy of it":           {change: nothing, leftovers: leftover(&corev1.ConfigMap{}, "alpha-peers-copy")},
-		"an earlier Service":     {change: nothing, leftovers: leftover(&corev1.Service{}, "alpha-api")},
+		"a new network":       {change: nothing},
+		"StatefulSets remain": {change: func(f *fixture) { f.remove("data-") }, isLost: true},
+		"a claim remains":     {change: onlyClaim, isLost: true},
+		"a claim is terminating": {change: func(f *fixture) {
+			onlyClaim(f)
+			f.terminate("data-alpha-a-0")
+		}, predecessor: "data-alpha-a-0"},
+		"an earlier ConfigMap": {change: nothing, leftovers: leftover(&corev1.ConfigMap{}, "alpha-peers"), predecessor: "alpha-peers"},
+		"a copy of it":         {change: nothing, leftovers: leftover(&corev1.ConfigMap{}, "alpha-peers-copy")},
+		"an earlier Service":   {change: nothing, leftovers: leftover(&corev1.Service{}, "alpha-api")},
 	} {
 		f := newFixture()
 		tt.change(f)
@@ -51,12 +54,15 @@ func TestOtherGenesis(t *testing.T) {
 		change   func(*fixture)
 		all, any bool
 	}{
-		"all run another":    {unchanged, true, true},
-		"one runs this":      {madeFor(id.String()), false, true},
-		"one has no id":      {madeFor(""), false, true},
-		"one is foreign":     {func(f *fixture) { f.orphan("alpha-a") }, false, true},
-		"the only runs this": {func(f *fixture) { madeFor(id.String())(f); f.remove("alpha-b", "alpha-c") }, false, false},
-		"there are none":     {(*fixture).removeStatefulSets, false, false},
+		"all run another": {unchanged, true, true},
+		"one runs this":   {madeFor(id.String()), false, true},
+		"one has no id":   {madeFor(""), false, true},
+		"one is foreign":  {func(f *fixture) { f.orphan("alpha-a") }, false, true},
+		"the only runs this": {func(f *fixture) {
+			madeFor(id.String())(f)
+			f.remove("alpha-b", "alpha-c")
+		}, false, false},
+		"there are none": {(*fixture).removeStatefulSets, false, false},
 	} {
 		f := newFixture()
 		for _, set := range f.StatefulSets {

@@ -125,7 +125,10 @@ func TestLeaving(t *testing.T) {
 		"it has no keys":                   {func(f *fixture) { f.remove("alpha-b", "alpha-c") }, chain, ""},
 		"a retained chain":                 {(*fixture).removeStatefulSets, nil, "b c"},
 		"the genesis counts only at first": {func(f *fixture) { delete(f.StatefulSets, "b") }, nil, "c"},
-		"nothing is known":                 {func(f *fixture) { f.removeStatefulSets(); f.genesis = nil }, nil, ""},
+		"nothing is known": {func(f *fixture) {
+			f.removeStatefulSets()
+			f.genesis = nil
+		}, nil, ""},
 	} {
 		f := newFixture()
 		f.Network.Spec.Validators = f.Network.Spec.Validators[:1]

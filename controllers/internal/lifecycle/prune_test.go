@@ -59,14 +59,17 @@ func TestObsoleteConfiguration(t *testing.T) {
 		change func(*fixture)
 		want   string
 	}{
-		"nothing mounts it":         {unchanged, old},
-		"the pod mounts another":    {func(f *fixture) { f.Pods["a"].Spec.Volumes = mount("other") }, old},
-		"no pod and no StatefulSet": {func(f *fixture) { clear(f.Pods); clear(f.StatefulSets) }, old},
-		"the pod mounts it":         {func(f *fixture) { f.Pods["a"].Spec.Volumes = mount(old) }, ""},
-		"the template mounts it":    {func(f *fixture) { f.StatefulSets["a"].Spec.Template.Spec.Volumes = mount(old) }, ""},
-		"the status is outdated":    {func(f *fixture) { f.StatefulSets["a"].Generation++ }, ""},
-		"a rollout is incomplete":   {func(f *fixture) { f.StatefulSets["a"].Status.UpdateRevision = "new" }, ""},
-		"it is foreign":             {func(f *fixture) { f.orphan(old) }, ""},
+		"nothing mounts it":      {unchanged, old},
+		"the pod mounts another": {func(f *fixture) { f.Pods["a"].Spec.Volumes = mount("other") }, old},
+		"no pod and no StatefulSet": {func(f *fixture) {
+			clear(f.Pods)
+			clear(f.StatefulSets)
+		}, old},
+		"the pod mounts it":       {func(f *fixture) { f.Pods["a"].Spec.Volumes = mount(old) }, ""},
+		"the template mounts it":  {func(f *fixture) { f.StatefulSets["a"].Spec.Template.Spec.Volumes = mount(old) }, ""},
+		"the status is outdated":  {func(f *fixture) { f.StatefulSets["a"].Generation++ }, ""},
+		"a rollout is incomplete": {func(f *fixture) { f.StatefulSets["a"].Status.UpdateRevision = "new" }, ""},
+		"it is foreign":           {func(f *fixture) { f.orphan(old) }, ""},
 	} {
 		f := newFixture()
 		desired := slices.Clone(f.Objects)

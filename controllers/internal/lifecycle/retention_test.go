@@ -35,11 +35,14 @@ func TestRetained(t *testing.T) {
 		retained int
 		missing  string
 	}{
-		"all":                    {unchanged, 8, ""},
-		"a claim is deleted":     {func(f *fixture) { f.terminate("data-alpha-a-0") }, 7, "data-alpha-a-0"},
-		"keys are gone":          {func(f *fixture) { f.remove("alpha-b-keys") }, 7, "alpha-b-keys"},
-		"the ConfigMap is gone":  {func(f *fixture) { f.remove("alpha-genesis") }, 7, ""},
-		"the authority is owned": {func(f *fixture) { f.remove("alpha-authority"); add(f, &corev1.Secret{}, "alpha-authority", "") }, 7, "alpha-authority"},
+		"all":                   {unchanged, 8, ""},
+		"a claim is deleted":    {func(f *fixture) { f.terminate("data-alpha-a-0") }, 7, "data-alpha-a-0"},
+		"keys are gone":         {func(f *fixture) { f.remove("alpha-b-keys") }, 7, "alpha-b-keys"},
+		"the ConfigMap is gone": {func(f *fixture) { f.remove("alpha-genesis") }, 7, ""},
+		"the authority is owned": {func(f *fixture) {
+			f.remove("alpha-authority")
+			add(f, &corev1.Secret{}, "alpha-authority", "")
+		}, 7, "alpha-authority"},
 	} {
 		f := newFixture()
 		for _, o := range f.Objects {

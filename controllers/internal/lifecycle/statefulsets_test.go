@@ -91,20 +91,32 @@ func TestPodRevision(t *testing.T) {
 		state     converge.PodState
 		isApplied bool
 	}{
-		"current":                      {func(*input) {}, converge.PodCurrent, true},
-		"the spec cannot be applied":   {func(in *input) { in.desired = nil }, converge.PodUnknown, false},
-		"no StatefulSet":               {func(in *input) { in.live = nil }, converge.PodUnknown, false},
-		"another template is desired":  {func(in *input) { in.desired.Annotations = map[string]string{resources.AnnotationTemplate: "new"} }, converge.PodOld, false},
-		"held at an earlier revision":  {edit, converge.PodOld, false},
-		"about to be replaced":         {func(in *input) { edit(in); release(in) }, converge.PodOld, true},
-		"released":                     {release, converge.PodCurrent, true},
-		"released, not observed":       {func(in *input) { release(in); in.live.Generation++ }, converge.PodUnknown, true},
-		"held, not observed":           {func(in *input) { in.live.Generation++ }, converge.PodCurrent, true},
-		"never observed":               {func(in *input) { in.live.Status.ObservedGeneration = 0 }, converge.PodUnknown, true},
-		"being deleted":                {deletePod, converge.PodOld, true},
-		"deleted, and the next is old": {func(in *input) { deletePod(in); in.live.Status.CurrentRevision = "0" }, converge.PodOld, false},
-		"no pod":                       {func(in *input) { in.pod = nil }, converge.PodNone, true},
-		"no pod, and the next is old":  {func(in *input) { in.pod = nil; edit(in) }, converge.PodNone, false},
+		"current":                     {func(*input) {}, converge.PodCurrent, true},
+		"the spec cannot be applied":  {func(in *input) { in.desired = nil }, converge.PodUnknown, false},
+		"no StatefulSet":              {func(in *input) { in.live = nil }, converge.PodUnknown, false},
+		"another template is desired": {func(in *input) { in.desired.Annotations = map[string]string{resources.AnnotationTemplate: "new"} }, converge.PodOld, false},
+		"held at an earlier revision": {edit, converge.PodOld, false},
+		"about to be replaced": {func(in *input) {
+			edit(in)
+			release(in)
+		}, converge.PodOld, true},
+		"released": {release, converge.PodCurrent, true},
+		"released, not observed": {func(in *input) {
+			release(in)
+			in.live.Generation++
+		}, converge.PodUnknown, true},
+		"held, not observed": {func(in *input) { in.live.Generation++ }, converge.PodCurrent, true},
+		"never observed":     {func(in *input) { in.live.Status.ObservedGeneration = 0 }, converge.PodUnknown, true},
+		"being deleted":      {deletePod, converge.PodOld, true},
+		"deleted, and the next is old": {func(in *input) {
+			deletePod(in)
+			in.live.Status.CurrentRevision = "0"
+		}, converge.PodOld, false},
+		"no pod": {func(in *input) { in.pod = nil }, converge.PodNone, true},
+		"no pod, and the next is old": {func(in *input) {
+			in.pod = nil
+			edit(in)
+		}, converge.PodNone, false},
 	} {
 		in := input{newStatefulSet(1, held), newStatefulSet(1, held), &corev1.Pod{}}
 		in.live.Generation = 1

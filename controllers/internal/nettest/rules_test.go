@@ -56,13 +56,19 @@ func TestFindRevocation(t *testing.T) {
 		change func(*Network)
 		want   string
 	}{
-		"no orders":           {unchanged, ""},
-		"a harmless fault":    {order(message.Faults{Withhold: true}), ""},
-		"equivocation":        {order(message.Faults{Equivocate: true}), "turned off"},
-		"a wipe":              {wipe, "turned off"},
-		"an allowed wipe":     {func(n *Network) { wipe(n); n.PosNetwork.Spec.Disruption.AllowDestructiveTests = true }, ""},
-		"paused":              {func(n *Network) { n.PosNetwork.Spec.Paused = true }, "paused"},
-		"paused before":       {func(n *Network) { notBegun(n); n.PosNetwork.Spec.Paused = true }, ""},
+		"no orders":        {unchanged, ""},
+		"a harmless fault": {order(message.Faults{Withhold: true}), ""},
+		"equivocation":     {order(message.Faults{Equivocate: true}), "turned off"},
+		"a wipe":           {wipe, "turned off"},
+		"an allowed wipe": {func(n *Network) {
+			wipe(n)
+			n.PosNetwork.Spec.Disruption.AllowDestructiveTests = true
+		}, ""},
+		"paused": {func(n *Network) { n.PosNetwork.Spec.Paused = true }, "paused"},
+		"paused before": {func(n *Network) {
+			notBegun(n)
+			n.PosNetwork.Spec.Paused = true
+		}, ""},
 		"another network":     {func(n *Network) { n.PosNetwork.UID = "new" }, "deleted"},
 		"an unknown network":  {func(n *Network) { n.Test.Status.Network = nil }, "deleted"},
 		"there is no network": {func(n *Network) { n.PosNetwork = nil }, ""},
@@ -76,7 +82,10 @@ func TestFindRevocation(t *testing.T) {
 func TestPodsToKill(t *testing.T) {
 	stop := func(n *Network) { n.Test.orders.Stop = []string{"a", "b"} }
 	endsWithin := func(seconds int64) func(*Network) {
-		return func(n *Network) { stop(n); n.Pods["b"].DeletionGracePeriodSeconds = &seconds }
+		return func(n *Network) {
+			stop(n)
+			n.Pods["b"].DeletionGracePeriodSeconds = &seconds
+		}
 	}
 
 	for name, tt := range map[string]struct {
@@ -144,11 +153,14 @@ func TestFindLoadFailure(t *testing.T) {
 		change func(*Network)
 		want   string
 	}{
-		"running":         {unchanged, ""},
-		"gone":            {func(n *Network) { n.Test.loadPod = nil }, "evicted"},
-		"being deleted":   {func(n *Network) { n.Test.loadPod.DeletionTimestamp = &metav1.Time{Time: now} }, "evicted"},
-		"not created yet": {func(n *Network) { notBegun(n); n.Test.loadPod = nil }, ""},
-		"not needed":      {func(n *Network) { n.Test.orders.Load, n.Test.loadPod = false, nil }, ""},
+		"running":       {unchanged, ""},
+		"gone":          {func(n *Network) { n.Test.loadPod = nil }, "evicted"},
+		"being deleted": {func(n *Network) { n.Test.loadPod.DeletionTimestamp = &metav1.Time{Time: now} }, "evicted"},
+		"not created yet": {func(n *Network) {
+			notBegun(n)
+			n.Test.loadPod = nil
+		}, ""},
+		"not needed": {func(n *Network) { n.Test.orders.Load, n.Test.loadPod = false, nil }, ""},
 		"exited": {func(n *Network) {
 			exited := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
 			n.Test.loadPod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: loadContainer, State: exited}}

@@ -40,11 +40,11 @@ func TestNextProgress(t *testing.T) {
 		isOnline                bool
 		current, progress, want string
 	}{
-		"a change begins":           {true, "", "new", "new"},
-		"a change ends":             {true, "old", "", ""},
-		"offline, a change goes on": {false, "old", "new", "new"},
-		"offline, none begins":      {false, "", "new", ""},
-		"offline, none ends":        {false, "old", "", "old"},
+		"a change begins":             {true, "", "new", "new"},
+		"a change ends":               {true, "old", "", ""},
+		"offline, a change continues": {false, "old", "new", "new"},
+		"offline, none begins":        {false, "", "new", ""},
+		"offline, none ends":          {false, "old", "", "old"},
 	} {
 		s := idleStep()
 		s.Polled.Nodes[0].Online = tt.isOnline
