@@ -188,16 +188,6 @@ func (n *Network) Reset(ctx context.Context, snapshotFile string) error {
 	return n.change(ctx, "/reset?"+url.Values{"snapshot": {snapshotFile}}.Encode())
 }
 
-// Set changes the spec of the network, and returns when the change is in effect.
-func (n *Network) Set(ctx context.Context, s Settings) error {
-	text, err := json.Marshal(s)
-	if err != nil {
-		return err
-	}
-
-	return n.change(ctx, "/set?"+url.Values{"settings": {string(text)}}.Encode())
-}
-
 var errUnsupported = errors.New("the posnet that runs it does not support this command: stop it with Ctrl-C")
 
 func (n *Network) change(ctx context.Context, path string) error {

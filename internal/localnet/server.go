@@ -69,12 +69,6 @@ type Node struct {
 	LastHeight uint64 `json:"lastHeight,omitempty"` // of a stopped archive, if it is known
 }
 
-// Settings are a change of a running network.
-type Settings struct {
-	Edits []json.RawMessage `json:"edits"` // parts of a spec, which are merged in this order
-	Reset bool              `json:"reset"` // start a new chain with them
-}
-
 // Handlers are the operations of a running network.
 type Handlers struct {
 	Stop  func(validator string) error
