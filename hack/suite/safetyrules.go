@@ -56,6 +56,9 @@ var safetyRules = []string{
 	"node/chain/retention.go",
 	"node/internal/pruning/spaceplan.go",
 	"node/store/pebble_recovery.go",
+	// It deletes the index and the events of pruned blocks.
+	"node/internal/index/retention.go",
+	"node/internal/eventlog/retention.go",
 	// It starts with a key, and signs again after it has lost its double-sign state or its blocks.
 	"node/keys.go",
 	"node/doublesign/observation.go",

@@ -130,21 +130,9 @@ func (l *Log) deleteOrphans() (bool, error) {
 		return false, err
 	}
 
-	var deletions []store.Change
-	for _, entry := range oldest {
-		id, err := idOf(chunkPrefix, entry.Key)
-		if err != nil {
-			return false, err
-		}
-		if id.position(0).height() >= l.store.EarliestHeight() {
-			break
-		}
-
-		changes, err := chunkDeletions(id, entry.Value)
-		if err != nil {
-			return false, err
-		}
-		deletions = append(deletions, changes...)
+	deletions, err := orphanDeletions(oldest, l.store.EarliestHeight())
+	if err != nil {
+		return false, err
 	}
 
 	l.hasOrphans = len(deletions) > 0

@@ -195,7 +195,7 @@ func (x *Index) addOlder(ctx context.Context, earliest uint64) error {
 
 // prune deletes the oldest segment if all its blocks are pruned, and reports whether it did.
 func (x *Index) prune(earliest uint64) (bool, error) {
-	if earliest == 1 || earliest <= x.keepUntil {
+	if !isSegmentPruned(x.keepUntil, earliest) {
 		return false, nil
 	}
 
@@ -206,7 +206,7 @@ func (x *Index) prune(earliest uint64) (bool, error) {
 
 	oldest := storedSegment(entries[0])
 	x.keepUntil, err = oldest.last()
-	if err != nil || earliest <= x.keepUntil {
+	if err != nil || !isSegmentPruned(x.keepUntil, earliest) {
 		return false, err
 	}
 
