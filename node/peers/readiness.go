@@ -68,7 +68,7 @@ func (r *Readiness) update(head uint64, network Heights) {
 
 // Check returns an error if the node is not ready to serve clients.
 func (r *Readiness) Check() error {
-	if !r.startedAt.IsZero() && r.clock.Now().Sub(r.startedAt) < firstReportTimeout && !r.tracker.HasReports() {
+	if isStarting(r.startedAt, r.clock.Now()) && !r.tracker.HasReports() {
 		return errdefs.Unavailable.Errorf("the node has just started and no peer has reported its height yet: retry in %v", firstReportTimeout)
 	}
 	return r.CheckLag()
@@ -78,8 +78,22 @@ func (r *Readiness) Check() error {
 func (r *Readiness) CheckLag() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.network.Confirmed > r.head+maxLag || !r.behindSince.IsZero() && r.clock.Now().Sub(r.behindSince) > lagGracePeriod {
+	if isLagging(r.head, r.network, r.behindSince, r.clock.Now()) {
 		return errdefs.Unavailable.Errorf("the node is catching up: it has block %d, its peers have block %d: retry later or use another node", r.head, r.network.Announced)
 	}
 	return nil
+}
+
+// isStarting reports whether the first report of a peer may still be on its way.
+func isStarting(startedAt, now time.Time) bool {
+	hasPeers := !startedAt.IsZero()
+	return hasPeers && now.Sub(startedAt) < firstReportTimeout
+}
+
+// isLagging reports whether a node is too far behind the network, or has been behind for too long.
+func isLagging(head uint64, network Heights, behindSince, now time.Time) bool {
+	isFarBehind := network.Confirmed > head+maxLag
+	isLongBehind := !behindSince.IsZero() && now.Sub(behindSince) > lagGracePeriod
+
+	return isFarBehind || isLongBehind
 }
