@@ -47,6 +47,11 @@ type cluster struct {
 
 	pluginVersion string
 	statuses      freshness.Log
+	outputOf      func(*exec.Cmd) ([]byte, error) // runs a kubectl command
+}
+
+func newCluster(pluginVersion string) *cluster {
+	return &cluster{pluginVersion: pluginVersion, statuses: freshness.Log{}, outputOf: (*exec.Cmd).Output}
 }
 
 // command returns a kubectl command. It ends with ctx.
@@ -73,16 +78,13 @@ func (c *cluster) output(ctx context.Context, args ...string) ([]byte, error) {
 	return c.run(ctx, nil, args...)
 }
 
-// outputOf runs a command. Tests replace it with a cluster in memory.
-var outputOf = (*exec.Cmd).Output
-
 // run is like output, with a standard input.
 func (c *cluster) run(ctx context.Context, in io.Reader, args ...string) ([]byte, error) {
 	var errs bytes.Buffer
 	cmd := c.command(ctx, args...)
 	cmd.Stdin, cmd.Stderr = in, &errs
 	cmd.WaitDelay = 5 * time.Second // credential plugins can keep the standard error open
-	out, err := outputOf(cmd)
+	out, err := c.outputOf(cmd)
 	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 		return out, kubectlError(args[0], errs.String(), err)
 	}

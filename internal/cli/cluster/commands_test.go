@@ -156,7 +156,7 @@ func TestAwaitVerdict(t *testing.T) {
 			m.tests = []v1alpha1.PosTest{test}
 			m.events[5] = func() { tt.change(&m.tests[0]) }
 
-			err := new(cluster).awaitVerdict(t.Context(), &test, func() error { return nil })
+			err := m.connect().awaitVerdict(t.Context(), &test, func() error { return nil })
 			if test.Status.Verdict != tt.verdict || !matches(err, tt.err) {
 				t.Errorf("%s: got %q, %v", name, test.Status.Verdict, err)
 			}

@@ -11,7 +11,8 @@ import (
 func TestInterruptedForward(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	c := cluster{network: "alpha"}
+	c := newCluster("test")
+	c.network = "alpha"
 	if _, _, err := c.forward(ctx, 0, io.Discard); err == nil { // it must not wait for kubectl, which never starts
 		t.Error("a port was forwarded")
 	}

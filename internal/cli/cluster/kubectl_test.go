@@ -187,17 +187,17 @@ func (m *memoryCluster) write(args []string) ([]byte, error) {
 	return nil, nil
 }
 
+// connect returns a cluster whose kubectl commands go to m.
+func (m *memoryCluster) connect() *cluster {
+	c := newCluster("test")
+	c.outputOf = m.output
+	return c
+}
+
 // inMemory runs a function in virtual time, with a memoryCluster instead of kubectl.
 func inMemory(t *testing.T, run func(*testing.T, *memoryCluster)) {
 	t.Setenv("PATH", "") // no mistake may reach the user's cluster
-	original := outputOf
-	defer func() { outputOf = original }()
-
-	synctest.Test(t, func(t *testing.T) {
-		m := newMemoryCluster()
-		outputOf = m.output
-		run(t, m)
-	})
+	synctest.Test(t, func(t *testing.T) { run(t, newMemoryCluster()) })
 }
 
 // commandCase is one run of kubectl posnet.
@@ -223,7 +223,7 @@ func (tt commandCase) check(t *testing.T, m *memoryCluster) {
 	}
 
 	var out bytes.Buffer
-	root := NewRoot("kubectl-posnet", "test")
+	root := newRoot("kubectl-posnet", m.connect())
 	root.SetOut(&out)
 	root.SetErr(&out)
 	root.SetArgs(strings.Fields(tt.args))

@@ -17,7 +17,7 @@ func TestFinishedTestIsNotDeleted(t *testing.T) {
 			m.tests = []v1alpha1.PosTest{testOf("net", "")}
 			m.events[5] = func() { m.tests[0].Status.Verdict = verdict }
 
-			f := &testCommand{cluster: &cluster{}}
+			f := &testCommand{cluster: m.connect()}
 			r := f.newRun(new(testOf("net", "")))
 			p := testreport.NewProgress(io.Discard, true)
 			w := &follower{flags: f, run: r, limit: time.Minute, command: f.NewCommandCheck(r, p), errs: io.Discard}

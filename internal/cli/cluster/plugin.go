@@ -13,12 +13,14 @@ import (
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
-	"github.com/posnet/posnet/internal/control/freshness"
 )
 
 // NewRoot returns the root command of the kubectl plugin.
 func NewRoot(name, version string) *cobra.Command {
-	c := &cluster{pluginVersion: version, statuses: freshness.Log{}}
+	return newRoot(name, newCluster(version))
+}
+
+func newRoot(name string, c *cluster) *cobra.Command {
 	root := usage.NewGroup(name, "Use the proof-of-stake networks of a cluster")
 	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl posnet"}
 	root.Long = `kubectl posnet works with the networks in a Kubernetes cluster. It uses the same
