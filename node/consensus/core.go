@@ -57,6 +57,7 @@ type heightState struct {
 
 	highestRounds   []int64 // highest round of each validator's messages
 	ownHighestRound int64   // highest round in which this node signed a message
+	isWaiting       []bool  // by validator, see noteWaiting
 
 	candidates         []*types.Candidate // by validator
 	candidateReady     bool               // last CandidateReady
@@ -108,7 +109,7 @@ func (c *Core) dispatch(event Event) {
 
 // advance applies the rules until none applies. Each returns whether it changed something.
 func (c *Core) advance() {
-	for c.tryDecide() || c.tryStartHeight() || c.trySkipRound() || c.tryEndRestartDelay() ||
+	for c.tryDecide() || c.tryEndBlockInterval() || c.tryStartHeight() || c.trySkipRound() || c.tryEndRestartDelay() ||
 		c.tryReleaseReturnedLock() || c.tryPrevote() || c.tryPrecommit() || c.tryValidBlock() || c.tryNextRound() {
 	}
 	c.tryAnnounce()

@@ -195,6 +195,7 @@ func (c *Core) onRoundStatus(e RoundStatusReceived) {
 	case s.Height < c.height:
 		c.emit(SendTo{To: e.From, Message: c.RoundStatus()}) // lets the peer detect that it is behind
 	default:
+		c.noteWaiting(e.From, &s)
 		c.sendMissingMessages(e.From, &s)
 	}
 }

@@ -9,6 +9,7 @@ func (c *Core) onNewHeight(e NewHeight) {
 		lockedRound: types.NoRound, validRound: types.NoRound, polRound: types.NoRound,
 		ownHighestRound: types.NoRound, lastTimedOutRound: types.NoRound,
 		rounds: map[int64]*round{}, highestRounds: make([]int64, n), candidates: make([]*types.Candidate, n),
+		isWaiting: make([]bool, n),
 	}
 	if i, ok := e.Validators.Find(c.self); ok {
 		c.selfIndex = i
@@ -36,12 +37,6 @@ func (c *Core) beginHeight(e NewHeight) {
 	c.lockReturned = false // a restored lock is from this node's disk
 	for _, early := range c.nextHeightMessages.take(e.Height) {
 		c.onMessage(early)
-	}
-}
-
-func (c *Core) onTimeoutBlockInterval() {
-	if c.step == StepBlockInterval {
-		c.step = StepIdle
 	}
 }
 

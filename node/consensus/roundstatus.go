@@ -19,7 +19,7 @@ func (b *Bitmap) Has(index int) bool { return b[index/8]>>(index%8)&1 == 1 }
 
 // RoundStatus describes what a node has of the current height, so that peers can send what is
 // missing. It is not signed, because a false status affects only the messages that its sender
-// receives.
+// receives, and when its sender is reported as silent.
 type RoundStatus struct {
 	Height       uint64
 	Round        uint32

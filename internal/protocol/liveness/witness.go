@@ -48,6 +48,8 @@ type Sighting struct {
 	Height      uint64 // that it has reported
 	VoteHeight  uint64 // the newest with its prevote and its precommit for a block
 	HasAnswered bool   // with Sample.AwaitsVotes: its vote has arrived
+
+	MayAwaitInterval bool // its minimum block interval may be longer than that of this node, so that no vote is due
 }
 
 // Witness decides which of the validators that are connected to one node do not count. The zero value is ready for use.
@@ -167,7 +169,7 @@ func (w *Witness) excusesBlocks(r *record) bool {
 // awaits reports whether the round waits for the vote of a validator. Without a quorum, the validators may be in
 // different rounds.
 func (w *Witness) awaits(v Sighting) bool {
-	if !w.last.AwaitsVotes || v.HasAnswered {
+	if !w.last.AwaitsVotes || v.HasAnswered || v.MayAwaitInterval {
 		return false
 	}
 

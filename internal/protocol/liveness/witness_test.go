@@ -49,6 +49,11 @@ func TestWitnessDoesNotFlap(t *testing.T) {
 			v.Height = second / 4 * 4 / 3
 			v.VoteHeight = s.Head
 		}, 0},
+		"no answer during a longer interval": {func(_ uint64, s *Sample, v *Sighting) {
+			s.AwaitsVotes = true
+			v.Stake = 3
+			v.MayAwaitInterval = true
+		}, 0},
 		"no answer while there is no quorum": {func(_ uint64, s *Sample, _ *Sighting) { s.AwaitsVotes = true }, 0},
 	} {
 		var w Witness

@@ -78,6 +78,7 @@ func (v *Voters) sight(validator types.Validator) liveness.Sighting {
 		Name: validator.Name, Stake: validator.Stake,
 		IsConnected: peer.Connected, IsSuspended: peer.Voting == peers.VotingSuspended, Height: peer.Height,
 		VoteHeight: voteHeight(validator.Key), HasAnswered: v.Core.HasAnswered(validator.Key),
+		MayAwaitInterval: v.Core.MayAwaitInterval(validator.Key),
 	}
 }
 
