@@ -12,8 +12,8 @@ func TestRemovalWaitsForRecordsOfEarlierOperator(t *testing.T) {
 	suitetest.FullOnly(t, "nodes and a restart of the operator")
 	t.Parallel()
 	r := newTestEnv(t)
-	r.apply("alpha", singleValidator+idleBuilder)
-	r.awaitReady("alpha")
+	r.apply("alpha", singleValidator+"  builder: {when: height == 1}\n  consensus: {minBlockInterval: 1h}\n")
+	r.await("alpha", "the interval holds back the second block", func(n *v1alpha1.PosNetwork) bool { return isReady(n) && n.Status.Height == 1 })
 
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) {
 		s.Validators = append(s.Validators, v1alpha1.Validator{Name: "bob", Stake: 1})

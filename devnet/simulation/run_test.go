@@ -160,7 +160,8 @@ func TestEdits(t *testing.T) {
 	}
 }
 
-// A new stake needs blocks to take effect, and their absence is not the fault of an idle network.
+// A new stake needs blocks to take effect, and an idle network makes them. The rule manual holds back the second one,
+// which is not the fault of the network.
 func TestStakeEditOfIdleChain(t *testing.T) {
 	t.Parallel()
 
@@ -172,9 +173,15 @@ func TestStakeEditOfIdleChain(t *testing.T) {
 		test := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Network: n.Name, Steps: []v1alpha1.TestStep{s}}}
 		test.Name = "idle"
 
-		verdict, message := simulate(t, n, test, 1)
-		if verdict != v1alpha1.VerdictError || !strings.Contains(message, "add a load") {
+		verdict, message := simulate(t, n, test.DeepCopy(), 1)
+		if verdict != v1alpha1.VerdictPassed || !strings.HasSuffix(message, "up to height 2") {
 			t.Errorf("until %q: %s: %s", until, verdict, message)
+		}
+
+		manual := n.DeepCopy()
+		manual.Spec.Builder.When = "manual"
+		if verdict, message := simulate(t, manual, test, 1); verdict != v1alpha1.VerdictError {
+			t.Errorf("until %q, with the rule manual: %s: %s", until, verdict, message)
 		}
 	}
 }

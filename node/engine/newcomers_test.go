@@ -95,8 +95,8 @@ func TestBuilderRuleAppliesAgainOnceAllAreDrawn(t *testing.T) {
 
 		w.mint(1, openAccount(t, 1), 1)
 		w.expectIdle()
-		if head := w.nodes[1].Head(); head != 16 {
-			t.Errorf("the chain rests at height %d, want 16", head)
+		if head := w.nodes[1].Head(); head != 17 { // the last stake record is in block 2
+			t.Errorf("the chain rests at height %d, want 17", head)
 		}
 	})
 }

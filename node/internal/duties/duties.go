@@ -1,6 +1,6 @@
 // Package duties does what staking asks of a node besides consensus: it lists the signers of the previous block,
 // brings evidence into blocks, ends the jail term of its validator, and asks for the blocks that epochs, jail terms
-// and unbondings count. With and without staking, it asks for blocks until new validators are in the draw.
+// and unbondings count. With and without staking, it asks for blocks until an edit of the validators is in effect.
 package duties
 
 import (

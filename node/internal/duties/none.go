@@ -14,20 +14,31 @@ import (
 
 var errNoStaking = errors.New("this network has no staking")
 
-// None returns the duties of a network without staking. They only ask for the blocks that new validators wait for, and
-// reject the messages of staking.
+// None returns the duties of a network without staking. They only ask for the blocks that edits of the validators wait
+// for, and reject the messages of staking.
 func None(c Config) Duties { return none{&pacer{Config: &c}} }
 
 type none struct{ *pacer }
 
-// NeedsBlock is false for a validator that cannot propose. Proposers of earlier releases would pass on its candidate, and
-// the rounds of that height would never end.
 func (n none) NeedsBlock() bool {
-	state := n.Chain.State()
-	return state.HasNewcomers() && state.IsDrawn(n.Self)
+	next := n.Chain.Next()
+	hasDelayedWeights := next.Validators.Hash() != next.NextValidators.Hash()
+
+	return (hasDelayedWeights || n.Chain.State().HasNewcomers()) && n.canPropose()
 }
 
-func (n none) IsBlockDue() bool { return !n.IsManual && n.NeedsBlock() && n.isPaced() }
+func (n none) HasValidatorRecords() bool { return n.Pool.HasValidatorRecords() && n.canPropose() }
+
+// canPropose is required for each reason to build. Proposers of earlier releases would pass on the candidate of any other
+// validator, and the rounds of that height would never end.
+func (n none) canPropose() bool { return n.Chain.State().IsDrawn(n.Self) }
+
+// IsBlockDue gives a stake record its block even under the rule manual, as a network with staking does.
+func (n none) IsBlockDue() bool {
+	hasReason := n.HasValidatorRecords() || (!n.IsManual && n.NeedsBlock())
+
+	return hasReason && n.isPaced()
+}
 
 func (none) StartHeight()                                 {}
 func (none) OnCommit(chain.DecidedBlock) error            { return nil }
@@ -43,8 +54,7 @@ func (none) Observe(types.PublicKey, types.SignedMessage)    {}
 func (none) Receive(types.PublicKey, p2p.Kind, []byte) error { return errNoStaking }
 func (none) HasPool(*ledger.State, types.PublicKey) bool     { return false }
 
-func (none) HasValidatorRecords() bool { return false }
-func (none) MustNotPass() bool         { return false }
+func (none) MustNotPass() bool { return false }
 
 func (none) LeaveRoom(limits blockbuilder.Limits) blockbuilder.Limits   { return limits }
 func (none) BeginBlock(*ledger.BlockExecution) ([]*types.Record, error) { return nil, nil }
