@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/nodemonitor"
@@ -13,6 +14,13 @@ import (
 // RunsControlLoop reports whether the control loop may restart and remove the validators of a network.
 func RunsControlLoop(spec *v1alpha1.PosNetworkSpec, validators int) bool {
 	return !spec.Paused && !spec.Hibernate && validators > 0
+}
+
+// HasLiveFaults reports whether a node knows of a fault that posnet fault clear ends. Those of a test do not count.
+func HasLiveFaults(polled *nodemonitor.Snapshot) bool {
+	return slices.ContainsFunc(polled.Nodes, func(n nodemonitor.Node) bool {
+		return n.Status != nil && n.Status.Faults != nil && len(n.Status.Faults.Active) > 0
+	})
 }
 
 // Step is one step of the control loop.

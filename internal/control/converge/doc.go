@@ -31,6 +31,7 @@
 //	trial.go           how a restarted validator shows that its template works
 //	maintenance.go     excused absences, and hibernation
 //	stake_records.go   what the authority submits
+//	remedy.go          what the user can do about a wait
 //	replacement.go     a new volume for a validator
 //	events.go          what a change of the status means
 package converge

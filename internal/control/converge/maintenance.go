@@ -71,6 +71,7 @@ func (m *maintenanceMemory) excuse(s *State, step *RolloutStep, a *Actions) stak
 		m.wait = stakeplan.Wait{}
 	} else if m.mayWait(s, next.Name) {
 		step.wait("waiting for the chain to excuse the absence of " + next.Name)
+		step.need = needsBlock
 	}
 
 	return excused

@@ -30,11 +30,10 @@ type RolloutStep struct {
 	Waiting       string // what the next restart waits for, if that needs no intervention
 	BlockedReason string // why the rollout does not continue, and what to do
 
-	restart     Validator // the one in Release whose turn it is; zero: none
-	rewrite     string    // the validator that gets the template without its release; empty: none
-	causes      []string  // the issues of validators that BlockedReason covers
-	awaitsNodes bool      // Waiting is about validators that are offline
-	awaitsVotes bool      // Waiting is about the first votes of new pods
+	restart Validator // the one in Release whose turn it is; zero: none
+	rewrite string    // the validator that gets the template without its release; empty: none
+	causes  []string  // the issues of validators that BlockedReason covers
+	need    need      // what the next restart waits for
 }
 
 // Next returns the next step. Some pods are released at once: see needsNoTurn.
@@ -78,6 +77,9 @@ func (r Rollout) Next() RolloutStep {
 		step.Progress += r.describeMinReady(updating)
 		step.awaitVotes(names(updating, Validator.owesFirstVote))
 		step.BlockedReason = r.failureMessage(updating)
+		if slices.ContainsFunc(updating, Validator.isUnderFault) {
+			step.need = needsFaultEnd
+		}
 	case len(step.Release) > 0, slices.ContainsFunc(pending, func(v Validator) bool { return v.Pod == PodUnknown }):
 	default:
 		next := r.nextCandidate(pending)
@@ -208,12 +210,14 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 		step.BlockedReason = v.Name + " has a third of the stake or more: restarting it would pause the chain. " +
 			"To allow this, set spec.disruption.allowQuorumLoss to true"
 	case r.Forecast.shortfall(isOther) != nil:
+		step.need = needsWeights
 		step.Waiting = "restarting " + v.Name + " could pause the chain. " +
 			"Waiting for jail terms to end and for changes of stake to take effect"
 	case left == nil:
+		step.need = needsWeights
 		step.Waiting = "restarting " + v.Name + " could pause the chain. Waiting until the new validators can propose"
 	default:
-		step.awaitsNodes = true
+		step.need = needsNodes
 		step.Waiting = fmt.Sprintf("restarting %s would leave %d of a total stake of %d online; more than two thirds "+
 			"are required. Waiting for more validators to be online", v.Name, left.online, left.total)
 	}
@@ -226,8 +230,8 @@ func (s *RolloutStep) release(v Validator) {
 
 func (s *RolloutStep) awaitVotes(validators []string) {
 	if len(validators) > 0 {
-		s.awaitsVotes = true
-		s.Waiting = "no vote of " + strings.Join(validators, ", ") + " has arrived yet: if the chain is idle, send a transfer"
+		s.need = needsBlock
+		s.Waiting = "no vote of " + strings.Join(validators, ", ") + " has arrived yet"
 	}
 }
 

@@ -16,15 +16,17 @@ type quorumTimer struct {
 	since time.Time // zero: it does not wait
 }
 
-func (t *quorumTimer) limit(step *RolloutStep, now time.Time) {
+func (t *quorumTimer) limit(step *RolloutStep, now time.Time, isIntervalLong bool) {
+	lacksVotes := step.need == needsBlock && !isIntervalLong // an interval ends by itself, if only after an hour
+
 	switch {
-	case !step.awaitsNodes && !step.awaitsVotes:
+	case step.need != needsNodes && !lacksVotes:
 		t.since = time.Time{}
 	case t.since.IsZero():
 		t.since = now
 	case now.Sub(t.since) < quorumTimeout:
-	case step.awaitsVotes:
-		step.BlockedReason = step.Waiting
+	case lacksVotes:
+		step.BlockedReason = step.Waiting + ": if the chain is idle, send a transfer"
 	default:
 		step.BlockedReason = step.Waiting + ". To restart all at once, set spec.hibernate to true and back to false"
 	}

@@ -2,13 +2,11 @@ package converge
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -120,6 +118,7 @@ func (m *recordMemory) submit(s *State, excused stakeplan.Maintenance, a *Action
 	if len(send) == 0 && !s.Spec.Hibernate { // a chain that hibernates changes after it has resumed
 		for _, name := range names(s.Validators, func(v Validator) bool { return v.IsLeaving }) {
 			a.report(name + " is leaving")
+			a.await(needOfWeights(s))
 		}
 	}
 	if !s.HasAuthority || s.Spec.Paused {
@@ -135,16 +134,6 @@ func (m *recordMemory) submit(s *State, excused stakeplan.Maintenance, a *Action
 		a.Records = retry
 	}
 	m.addInFlight(a.Records, s.Time)
-}
-
-// explainIdleChain says how to get the blocks that changes wait for. With staking, the nodes make them. Without it,
-// they would pack the users' records against the builder rule.
-func explainIdleChain(s *State, p Policy, a *Actions) {
-	isChanging := len(a.Records) > 0 || slices.ContainsFunc(s.Validators, func(v Validator) bool { return v.IsLeaving })
-	if isChanging && s.Chain.Staking == nil && s.hasQuorum() {
-		a.report(fmt.Sprintf("this waits for blocks, but the builder rule makes none: send transfers, or run \"%s mine %d\"",
-			p.Command, quorum.WeightDelay))
-	}
 }
 
 // afterEarlierChanges withholds changes of stake while others are on their way. Their order is safe only for the
@@ -199,6 +188,7 @@ func (m *recordMemory) plan(s *State, a *Actions) (send, retry []topology.StakeC
 	a.report(topology.FormatChanges(changes.Send))
 	a.report(changes.Waiting)
 	a.report(changes.BlockedReason) // by a jail term, or by nodes whose pods report it if they stay offline
+	a.await(needOfChanges(s, changes, open))
 
 	retry = stakes.order(rejected).Send
 

@@ -231,11 +231,11 @@ func TestMiningIsAdvisedOnlyIfItHelps(t *testing.T) {
 			takeDown(l.node("a"))
 			takeDown(l.node("b"))
 		}, false},
-		"with staking, the nodes make blocks": {func(l *loop) {
+		"with staking, the rule manual holds back the epoch": {func(l *loop) {
 			l.setStake("d", 0)
 			l.Chain.Staking = fourValidators().Chain.Staking
 			l.pool("d").ConfiguredStake, l.pool("d").NextStake = 0, 0
-		}, false},
+		}, true},
 	} {
 		l := fourValidators()
 		l.Chain.Staking = nil

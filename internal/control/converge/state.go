@@ -15,7 +15,8 @@ import (
 // Policy has the intended differences between the places where a network runs.
 type Policy struct {
 	// QuickRestarts says that a restart takes a moment, and that a node is offline because the user has stopped it.
-	// A restart then waits neither for such nodes, nor for stakes to settle if the chain may pause.
+	// A restart then waits neither for such nodes, nor for stakes to settle if the chain may pause. Nor does it wait
+	// out a long block interval for a first vote, because an edit brings no other program.
 	QuickRestarts bool
 	// RestartTimeout is how long the next restart waits for the previous node to be online, with QuickRestarts.
 	RestartTimeout time.Duration
@@ -46,6 +47,10 @@ type State struct {
 	IsStarting   bool // there was no quorum since the network was created or resumed
 	Jails        bool // the genesis punishes absences
 	HasAuthority bool // the key that signs stake records is available
+	HasFaults    bool // posnet fault has ordered one that is still active
+
+	// AwaitsChain says that the driver cannot report a change as complete, because no node that is online has reported Chain.
+	AwaitsChain bool
 
 	PollTime    time.Time        // when the last poll ended; zero: there was none
 	Chain       *stakeplan.Chain // nil: no node has reported it
@@ -87,6 +92,8 @@ type Validator struct {
 	IsUnheard  bool           // its peers await its first vote
 	IsStranded bool           // it is an archive that no template can make ready
 
+	AwaitsInterval bool // see liveness.Standing
+
 	// Applied is true if the StatefulSet has the desired template and does not hold its pod at an earlier revision.
 	Applied    bool
 	IsReleased bool // its StatefulSet replaces the pod after any change of the template
@@ -114,6 +121,7 @@ func (v Validator) WithStanding(s liveness.Standing) Validator {
 	v.Online = s.Counts
 	v.IsUnheard = s.IsUnheard
 	v.State = s.State
+	v.AwaitsInterval = s.AwaitsInterval
 
 	return v
 }
@@ -123,6 +131,9 @@ func (v Validator) neverVotes() bool { return v.IsUnheard && v.State == liveness
 
 // owesFirstVote reports whether the pod is online, but has yet to show that it votes.
 func (v Validator) owesFirstVote() bool { return v.IsUnheard && v.Online }
+
+// isUnderFault reports whether the node is kept from voting on purpose.
+func (v Validator) isUnderFault() bool { return v.IsStopped || v.State.IsFault() }
 
 // isDispensable reports whether stopping the node is certain to take no votes from the chain.
 func (v Validator) isDispensable() bool { return !v.mayVote() || v.State.IsAbsence() }

@@ -25,6 +25,7 @@ type Memory struct {
 	maintenance maintenanceMemory
 	records     recordMemory
 	idle        idleTimer
+	waits       waitMemory
 }
 
 // Actions are what a driver does after a step. Each step repeats those that are still needed.
@@ -59,6 +60,7 @@ type Actions struct {
 
 	restarting []string // validators that are about to be offline, whatever the poll shows
 	causes     []string // the issues of validators that Blockers cover, as State has them
+	need       need     // of the changes in Progress
 	rewrite    string   // see RolloutStep
 	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
 }
@@ -157,9 +159,6 @@ func Step(s State, m *Memory, p Policy) Actions {
 		excused := rollOut(&s, m, p, forecast, &a)
 		continueTrials(&s, &a)
 		m.records.submit(&s, excused, &a)
-		if isIdle {
-			explainIdleChain(&s, p, &a)
-		}
 		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() })
 	}
 
@@ -168,6 +167,11 @@ func Step(s State, m *Memory, p Policy) Actions {
 	}
 	reportFailures(&s, &a)
 	reportVolumeLosses(&s, &a)
+	if s.AwaitsChain && len(a.Progress) == 0 {
+		a.report("waiting for a node that is online to confirm the stakes")
+		a.await(needsNodes)
+	}
+	m.waits.addRemedy(&s, p, &a)
 
 	return a
 }
@@ -182,6 +186,11 @@ func forgetPoll(s *State) {
 
 // rollOut plans the next restart, and returns whose absences must not count.
 func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stakeplan.Maintenance {
+	isIntervalLong := m.waits.isIntervalLong(s)
+	if isIntervalLong && p.QuickRestarts {
+		waiveFirstVotes(s)
+	}
+
 	step := Rollout{
 		Validators: s.Validators, Forecast: forecast, AllowQuorumLoss: s.allowsQuorumLoss(), MinReady: s.minReady(), Policy: p,
 		previous: m.restart.pending(s), ending: m.endingPods,
@@ -189,9 +198,9 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stake
 
 	if s.Chain == nil && step.restart.mayVote() && !p.QuickRestarts { // the forecast is a guess
 		step.wait("waiting for a node to report the stakes")
-		step.awaitsNodes = true
+		step.need = needsNodes
 	}
-	m.quorumTimer.limit(&step, s.Time)
+	m.quorumTimer.limit(&step, s.Time, isIntervalLong)
 	s.requireAuthority(&step)
 	if step.restart.mayVote() && s.Postpone != nil {
 		if reason := s.Postpone(); reason != "" {
@@ -218,9 +227,19 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, a *Actions) stake
 	if step.BlockedReason == "" {
 		a.report(step.Progress)
 		a.report(step.Waiting)
+		a.await(step.need)
 	}
 
 	return excused
+}
+
+// waiveFirstVotes lets a rollout continue as on an idle chain. A validator that is known to be silent still holds it up.
+func waiveFirstVotes(s *State) {
+	for i, v := range s.Validators {
+		if v.owesFirstVote() {
+			s.Validators[i].IsUnheard = false
+		}
+	}
 }
 
 func reportStartAndStop(s *State, a *Actions) {

@@ -169,7 +169,7 @@ func TestIdleChainIsExplained(t *testing.T) {
 		var memory converge.Memory
 		for elapsed := time.Duration(0); elapsed < time.Minute; elapsed += 5 * time.Second {
 			progress := strings.Join(converge.Step(*s, &memory, policy).Progress, "; ")
-			if strings.Contains(progress, `run "`+policy.Command+` mine 2"`) != (elapsed > 30*time.Second) {
+			if strings.Contains(progress, `run "`+policy.Command+` mine 2"`) != (elapsed >= 5*time.Second) {
 				t.Errorf("after %v, the status says %q", elapsed, progress)
 			}
 

@@ -32,6 +32,9 @@ const (
 // IsAbsence reports whether a node seems to run without faults, but its peers do not count it.
 func (s State) IsAbsence() bool { return s == Behind || s == Silent }
 
+// IsFault reports whether an ordered fault keeps a running node from voting.
+func (s State) IsFault() bool { return s == Withholding || s == cutOff }
+
 // Node is a validator or a full node at the next height.
 type Node struct {
 	Name       string

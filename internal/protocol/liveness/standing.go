@@ -24,6 +24,8 @@ type Standing struct {
 	Counts bool
 	// IsUnheard says that the first vote of its process is due, and has not arrived.
 	IsUnheard bool
+	// AwaitsInterval says that the node waits for the end of its minimum block interval.
+	AwaitsInterval bool
 }
 
 // Assess is the rule for who can vote. A node's own report can only speak against it; its peers decide the rest. It
@@ -55,6 +57,8 @@ func Assess(list *message.Validators, reports []Report) ([]Standing, Network) {
 			State:     state,
 			Counts:    state == Voting && r.isCurrent() && r.Status.Voting,
 			IsUnheard: votes.convinces(votes.unheard[r.Name], r.Name),
+
+			AwaitsInterval: r.Status != nil && r.Status.Step == "wait",
 		}
 	}
 	return standings, n
