@@ -90,6 +90,12 @@ func (n *network) edit(edit []byte) error {
 	if err != nil {
 		return err
 	}
+
+	return n.apply(m)
+}
+
+// apply makes a manifest the current one, and starts its new nodes.
+func (n *network) apply(m *v1alpha1.PosNetwork) error {
 	changes, err := topology.ImmutableChanges(n.genesis, m.Name, &m.Spec)
 	if err != nil {
 		return err

@@ -71,3 +71,10 @@ type orderedMessage struct {
 	slot    signSlot
 	content types.Hash
 }
+
+// Mine replaces a node's order to mine. It has no effect on a node that does not run.
+func (n *Network) Mine(node int, order message.Mining) {
+	if p := n.engine(node); p != nil {
+		p.do(func() { p.engine.Mine(order) })
+	}
+}
