@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/posnet/posnet/internal/manifests/document"
@@ -16,6 +17,8 @@ func ParseEdit(text string) (edit []byte, warnings []string, err error) {
 
 	objects, err := document.Parse([]byte(text))
 	switch {
+	case len(objects) != 1 && assignment.MatchString(text):
+		return nil, nil, fmt.Errorf("it must be YAML: write %.200q", assignmentToYAML(text))
 	case err != nil && strings.Contains(text, ": "):
 		return nil, nil, fmt.Errorf("%w: %s", err, hint)
 	case len(objects) != 1:
@@ -40,6 +43,15 @@ func ParseEdit(text string) (edit []byte, warnings []string, err error) {
 
 	edit, err = json.Marshal(objects[0].Fields)
 	return edit, warnings, err
+}
+
+// assignment matches the form that helm --set takes, such as builder.when=manual.
+var assignment = regexp.MustCompile(`^[a-zA-Z]+(\.[a-zA-Z]+)*=.+$`)
+
+func assignmentToYAML(text string) string {
+	path, value, _ := strings.Cut(strings.TrimPrefix(text, "spec."), "=")
+
+	return strings.ReplaceAll(path, ".", ": {") + ": " + value + strings.Repeat("}", strings.Count(path, "."))
 }
 
 // withoutLine describes a problem of a text that is not a file.

@@ -37,7 +37,7 @@ func (e *Error) Error() string {
 			fmt.Fprintf(&b, "\n  and %d more", len(e.Problems)-i)
 			break
 		}
-		b.WriteString("\n  " + e.Source + p.String())
+		b.WriteString("\n  " + strings.TrimPrefix(e.Source+p.String(), ": ")) // an edit has no source
 	}
 	return b.String()
 }
