@@ -8,12 +8,10 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 
@@ -22,7 +20,6 @@ import (
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -170,46 +167,6 @@ func (c *controls) resetTo(spec *v1alpha1.PosNetworkSpec, snapshot *genesis.Snap
 	}
 
 	return c.awaitReady(c.ctx, "", readyTimeout)
-}
-
-// Set merges settings into the spec of the network, and waits until they are in effect. It changes no file.
-func (c *controls) Set(s localnet.Settings) error {
-	if err := c.mergeSettings(s); err != nil {
-		return err
-	}
-
-	return c.awaitApplied(c.ctx)
-}
-
-func (c *controls) mergeSettings(s localnet.Settings) (err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	m := c.Manifest()
-	for _, edit := range s.Edits {
-		if m, err = manifest.Merge(m, edit); err != nil {
-			return fmt.Errorf("invalid settings: %s", strings.TrimPrefix(err.Error(), ": "))
-		}
-	}
-	if _, err := blockbuilder.Compile(m.Spec.Builder.When); err != nil {
-		return fmt.Errorf("invalid settings: spec.builder.when: %w", err)
-	}
-
-	if s.Reset {
-		return c.resetTo(&m.Spec, nil, "new chain with the settings of posnet set")
-	}
-
-	onlyPaused := c.Manifest().Spec
-	onlyPaused.Paused = true
-	if m.Spec.Paused && !equality.Semantic.DeepEqual(m.Spec, onlyPaused) {
-		return errors.New(`the network is paused, and would not apply the settings: add "paused: false"`)
-	}
-	if err := c.Apply(&m.Spec); err != nil {
-		return err
-	}
-	c.report(c.Name(), "applied the settings of posnet set")
-
-	return nil
 }
 
 // readInput returns the manifest and the snapshots for a new chain.

@@ -70,6 +70,7 @@ type Network struct {
 	log         *slog.Logger // of changes by the user, and of exits
 	faultFiles  faultFiles
 	relays      *relays
+	noticeLog   noticeLog
 
 	// change serializes the methods that change the network. While one of them runs, the
 	// reconciler is stopped.
@@ -88,6 +89,7 @@ type Network struct {
 	setup      *networkSetup
 	validators []*validatorProcess // in the order of the manifest, then those that are leaving
 	progress   string              // the change that is being made; empty: none
+	isBlocked  bool                // waiting does not complete that change
 }
 
 // Start starts the processes of all validators, and does not wait: see WaitReady. In the
@@ -236,6 +238,7 @@ func (n *Network) report(name, text string) {
 // notice logs and shows a warning.
 func (n *Network) notice(name, text string) {
 	n.log.Warn(text, "name", name)
+	n.noticeLog.add(name + ": " + text)
 	n.options.Warn(logs.Warning{Node: name, Time: time.Now(), Text: text})
 }
 

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/wait"
-
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/internal/readiness"
 )
@@ -40,13 +38,17 @@ func (n *Network) WaitReady(ctx context.Context) error {
 
 // awaitReady waits until clients can use the node with a name. Without a name, it waits for all nodes that are
 // not stopped, and for a quorum. It fails at once if such a node exits. It does not wait for changes of stake,
-// because the builder rule can delay their block until clients send records.
+// because their blocks can take until the user mines them.
 func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Duration) error {
+	return n.await(ctx, readiness.NewWait(name), timeout, func(error) {})
+}
+
+// await polls the nodes until a wait ends. After each other poll, it reports why the wait continues.
+func (n *Network) await(ctx context.Context, w *readiness.Wait, timeout time.Duration, report func(reason error)) error {
 	poller := nodemonitor.NewPoller(nodemonitor.Options{Trusted: true})
 	defer poller.Close()
 
 	deadline := time.After(timeout)
-	w := readiness.NewWait(name)
 
 	for {
 		if err := w.CheckProcesses(n.processStates()); err != nil {
@@ -64,33 +66,17 @@ func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Dura
 		if state != readiness.Pending {
 			return reason
 		}
+		report(reason)
 
 		select {
 		case <-ctx.Done():
 			return errClosed
 		case <-deadline:
 			return fmt.Errorf("%s is not ready after %v: %w%s: see posnet logs",
-				cmp.Or(name, n.Name()), timeout, reason, n.programNote())
+				cmp.Or(w.Name(), n.Name()), timeout, reason, n.programNote())
 		case <-time.After(startPollInterval(len(targets.Nodes))):
 		}
 	}
-}
-
-// awaitApplied waits until the network is as in its manifest, and the nodes that were restarted for that are ready.
-func (n *Network) awaitApplied(ctx context.Context) error {
-	isApplied := func(context.Context) (bool, error) { return n.Targets().Progress == "", nil }
-
-	err := wait.PollUntilContextTimeout(ctx, reconcileInterval, readyTimeout, true, isApplied)
-	switch {
-	case ctx.Err() != nil:
-		return errClosed
-	case err != nil:
-		return fmt.Errorf("the change is not complete after %v, and continues: %s", readyTimeout, n.Targets().Progress)
-	case n.Manifest().Spec.Hibernate:
-		return nil
-	}
-
-	return n.awaitReady(ctx, "", readyTimeout)
 }
 
 func (n *Network) processStates() (processes []readiness.Process) {

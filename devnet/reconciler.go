@@ -45,6 +45,8 @@ type reconciler struct {
 
 // startReconciler starts the reconciler in the background, and sets stopReconciler.
 func (n *Network) startReconciler() {
+	n.setProgress(n.progress, false) // the last change may have removed a blocker
+
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	n.stopReconciler = func() {
@@ -61,7 +63,7 @@ func (n *Network) startReconciler() {
 func (n *Network) reconcile(ctx context.Context) {
 	spec := &n.setup.manifest.Spec
 	if !lifecycle.RunsControlLoop(spec, len(n.validators)) {
-		n.setProgress("")
+		n.setProgress("", false)
 		return
 	}
 	if n.loop == nil {
@@ -100,7 +102,7 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 	a := converge.Step(r.observe(polled), &r.loop.memory, converge.Local)
 	step := lifecycle.Step{Polled: polled, Progress: plan.Progress(a), Records: a.Records}
 
-	r.setProgress(step.NextProgress(r.progress))
+	r.setProgress(step.NextProgress(r.progress), len(a.Blockers) > 0)
 	for _, w := range a.Warnings {
 		r.notice(w.Validator, w.Message)
 	}
@@ -138,6 +140,7 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 		Time: polled.Time, Spec: &r.setup.manifest.Spec, Desired: r.setup.topology.Genesis.Validators,
 		Jails: r.setup.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: true,
 		PollTime: polled.Time, Submissions: r.loop.submissions,
+		HasFaults: lifecycle.HasLiveFaults(polled), AwaitsChain: !lifecycle.Step{Polled: polled}.IsChainKnown(),
 	}
 	if polled.Validators != nil {
 		s.Chain = &stakeplan.Chain{Set: *polled.Validators, Staking: polled.Staking}
@@ -185,10 +188,19 @@ func (r *reconciler) submit(ctx context.Context, polled *nodemonitor.Snapshot, a
 	return err
 }
 
-func (n *Network) setProgress(text string) {
+func (n *Network) setProgress(text string, isBlocked bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.progress = text
+	n.isBlocked = isBlocked
+}
+
+// currentChange returns the arguments of setProgress.
+func (n *Network) currentChange() (progress string, isBlocked bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	return n.progress, n.isBlocked
 }
 
 func (r *reconciler) warnOnce(err error) {

@@ -74,7 +74,7 @@ type Handlers struct {
 	Stop  func(validator string) error
 	Start func(validator string) error
 	Reset func(snapshotFile string) error // empty: with the accounts of the manifest
-	Set   func(Settings) error            // nil: not supported
+	Set   SetFunc                         // nil: not supported
 	Info  func() Info                     // nil: clients learn only the name
 	Down  func()                          // begins the shutdown; nil: not supported
 
@@ -162,13 +162,8 @@ func (h Handlers) routes() http.Handler {
 	handle("POST /reset", func(r *http.Request) error { return h.Reset(r.FormValue("snapshot")) })
 
 	if h.Set != nil {
-		handle("POST /set", func(r *http.Request) error {
-			var s Settings
-			if err := json.Unmarshal([]byte(r.FormValue("settings")), &s); err != nil {
-				return fmt.Errorf("invalid settings: %w", err)
-			}
-			return h.Set(s)
-		})
+		mux.Handle("POST /edit", serveProgress(h.Set.serve))
+		handle("POST /set", func(r *http.Request) error { return h.Set.serve(r, func(SetProgress) {}) }) // for release 0.4.0
 	}
 	if h.Down != nil {
 		handle("POST /down", func(*http.Request) error {

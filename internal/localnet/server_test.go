@@ -18,7 +18,9 @@ func TestCommandsReachTheirHandlers(t *testing.T) {
 		Stop:  func(name string) error { return errors.New("stop " + name) },
 		Start: func(name string) error { return errors.New("start " + name) },
 		Reset: func(file string) error { return errors.New("reset " + file) },
-		Set:   func(s Settings) error { return fmt.Errorf("set with reset %v", s.Reset) },
+		Set: func(_ context.Context, s Settings, _ func(SetProgress)) error {
+			return fmt.Errorf("set with reset %v", s.Reset)
+		},
 	})
 	n, err := Find(t.Context(), dir, "")
 	if err != nil {
@@ -29,8 +31,8 @@ func TestCommandsReachTheirHandlers(t *testing.T) {
 		"stop a":               n.Stop(t.Context(), "a"),
 		"start b":              n.Start(t.Context(), "b"),
 		"reset saved.yaml":     n.Reset(t.Context(), "saved.yaml"),
-		"set with reset false": n.Set(t.Context(), Settings{}),
-		"set with reset true":  n.Set(t.Context(), Settings{Reset: true}),
+		"set with reset false": n.Set(t.Context(), Settings{}, nil),
+		"set with reset true":  n.Set(t.Context(), Settings{Reset: true}, nil),
 	} {
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)

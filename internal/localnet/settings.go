@@ -3,21 +3,56 @@ package localnet
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
 	"net/url"
 )
 
 // Settings are a change of a running network.
 type Settings struct {
-	Edits []json.RawMessage `json:"edits"` // parts of a spec, which are merged in this order
-	Reset bool              `json:"reset"` // start a new chain with them
+	Edits  []json.RawMessage `json:"edits"`            // parts of a spec, which are merged in this order
+	Remove []string          `json:"remove,omitempty"` // names in spec.validators, which are removed after the edits
+	Reset  bool              `json:"reset"`            // start a new chain with them
+	NoWait bool              `json:"noWait,omitempty"` // return when the network has accepted them
 }
 
-// Set changes the spec of the network, and returns when the change is in effect.
-func (n *Network) Set(ctx context.Context, s Settings) error {
+// SetProgress is a report on settings that the network has accepted.
+type SetProgress struct {
+	State   string   `json:"state"`             // what the change waits for
+	Notices []string `json:"notices,omitempty"` // since the last report
+}
+
+// SetFunc changes the spec of a network, and returns when the change is in effect. After the first report, the change
+// continues even if ctx ends.
+type SetFunc func(ctx context.Context, s Settings, report func(SetProgress)) error
+
+// serve handles a request to /edit or /set.
+func (f SetFunc) serve(r *http.Request, report func(SetProgress)) error {
+	var s Settings
+	if err := json.Unmarshal([]byte(r.FormValue("settings")), &s); err != nil {
+		return fmt.Errorf("invalid settings: %w", err)
+	}
+
+	return f(r.Context(), s, report)
+}
+
+// Set is a SetFunc.
+func (n *Network) Set(ctx context.Context, s Settings, report func(SetProgress)) error {
 	text, err := json.Marshal(s)
 	if err != nil {
 		return err
 	}
+	query := url.Values{"settings": {string(text)}}.Encode()
 
-	return n.change(ctx, "/set?"+url.Values{"settings": {string(text)}}.Encode())
+	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	defer cancel()
+
+	err = follow(ctx, n, "/edit?"+query, report)
+
+	// Release 0.4.0 has only /set, and would ignore the newer fields.
+	if errors.Is(err, errUnsupported) && len(s.Remove) == 0 && !s.NoWait {
+		return n.change(ctx, "/set?"+query)
+	}
+	return err
 }

@@ -34,12 +34,20 @@ type Wait struct {
 	name   string // of the node; empty: all that are not stopped
 	height uint64 // the first one that was observed; a fixed goal, because the chain can grow all the time
 
+	acceptsHalt    bool      // see NewEditWait
 	staleHaltSince time.Time // zero: no node has reported one
 }
 
 // NewWait begins a wait for the node with a name. Without a name, it is for all nodes that are not stopped, and for a
 // quorum.
 func NewWait(name string) *Wait { return &Wait{name: name} }
+
+// NewEditWait begins the wait after an edit. It is for all nodes that are not stopped, and for a quorum if they can be one.
+// An edit can be complete on a halted chain.
+func NewEditWait() *Wait { return &Wait{acceptsHalt: true} }
+
+// Name returns the argument of NewWait.
+func (w *Wait) Name() string { return w.name }
 
 func (w *Wait) awaits(node watch.Node) bool {
 	return node.Name == w.name || (w.name == "" && !node.Stopped)
@@ -76,6 +84,9 @@ func (w *Wait) CheckProcesses(processes []Process) error {
 func (w *Wait) Check(nodes []watch.Node, s *nodemonitor.Snapshot, now time.Time) (state State, reason error) {
 	if err := w.checkNodes(nodes, s); err != nil {
 		return Pending, err
+	}
+	if w.acceptsHalt && staysHalted(s) {
+		return Ready, nil
 	}
 	if err := w.strandedError(s); err != nil {
 		return Futile, err
@@ -175,6 +186,16 @@ func checkQuorum(s *nodemonitor.Snapshot) error {
 	}
 
 	return nil
+}
+
+// staysHalted reports whether the chain lacks a quorum for a lasting cause, such as stopped validators or a fault.
+func staysHalted(s *nodemonitor.Snapshot) bool {
+	state := func(v message.Validator) liveness.State {
+		mayVote := func(n nodemonitor.Node) bool { return n.Key == v.Key && n.Standing.State == liveness.Voting }
+		return liveness.VotingIf(slices.ContainsFunc(s.Nodes, mayVote))
+	}
+
+	return s.Validators != nil && liveness.FromValidators(*s.Validators, state).Halt() != nil
 }
 
 // checkHalts returns the halt that a node still reports although a quorum votes. A node learns a moment later that its

@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -48,7 +49,7 @@ func (n *network) status(i int) *message.Status { return n.Nodes[i].Status }
 
 func (n *network) silence(i int) {
 	n.Nodes[i].Status = nil
-	n.Nodes[i].Standing.Counts = false
+	n.Nodes[i].Standing = liveness.Standing{State: liveness.Offline}
 	n.Nodes[i].Issue = n.Nodes[i].Name + " does not respond"
 }
 
@@ -242,6 +243,30 @@ func TestReadinessWaitsUntilNoNodeReportsAHalt(t *testing.T) {
 		}
 		if reason := r.checkHalts(s, start.Add(staleHaltTimeout)); reason != nil {
 			t.Errorf("%s: it still waits because of %v", name, reason)
+		}
+	}
+}
+
+func TestEditWait(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*network)
+		want   State
+	}{
+		"a halt by the user": {func(n *network) { n.stop(carol, dave) }, Ready},
+		"a quorum without a vote": {func(n *network) {
+			n.stop(dave)
+			n.Nodes[carol].Standing.Counts = false
+		}, Pending},
+		"a halt, and a node that has yet to start": {func(n *network) {
+			n.stop(carol, dave)
+			n.silence(bob)
+		}, Pending},
+	} {
+		n := newNetwork()
+		tt.change(n)
+
+		if state, reason := NewEditWait().Check(n.targets, n.Snapshot, start); state != tt.want {
+			t.Errorf("%s: got the state %d, want %d: %v", name, state, tt.want, reason)
 		}
 	}
 }

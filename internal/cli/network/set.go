@@ -1,7 +1,9 @@
 package network
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +16,8 @@ import (
 type setFlags struct {
 	faultFlags
 	reset  bool
+	wait   bool
+	remove []string
 	format output.Format[localnet.Info]
 }
 
@@ -28,14 +32,22 @@ effect. They are written in YAML or JSON, as for "posnet init --spec". Invalid
 settings change nothing. A new stake is on the chain when the command returns,
 and counts two blocks later, or from the next epoch with staking.
 
+Validators are merged by name, so an unknown name adds one. --remove takes one
+out of the network.
+
+If the change waits for blocks or for stopped validators, the command says what
+to run. Ctrl-C ends only the wait: the change stays pending.
+
 The manifest stays as it is. It applies again when you save it, reset the
-network, or restart "posnet up".
+network, or restart "posnet up". The built-in network has no manifest, and
+keeps the settings until a reset.
 
 The settings for the ledger, the faucet, staking and guests are fixed when a
 chain begins. To change them, add --reset. Such a chain continues after a
 restart of "posnet up" only if you add these settings to the manifest.`,
 		Example: `  posnet set "builder: {when: idle >= duration('2s')}"
   posnet set "validators: [{name: dave, stake: 60}]"
+  posnet set --remove dave
   posnet set --reset "ledger: {blockReward: 10}"`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              f.run,
@@ -44,16 +56,29 @@ restart of "posnet up" only if you add these settings to the manifest.`,
 	f.AddFlags(cmd)
 	f.format.AddFlag(cmd)
 	cmd.Flags().BoolVar(&f.reset, "reset", false, "delete the chain, and start a new one with the settings")
+	cmd.Flags().StringSliceVar(&f.remove, "remove", nil, "`names` of validators or full nodes that leave the network")
+	cmd.Flags().BoolVar(&f.wait, "wait", true, "wait until the settings are in effect")
+	usage.CompleteFlag(cmd, "remove", usage.Complete(f.Validators))
+	cmd.SetFlagErrorFunc(explainDocumentMarker)
 
 	return cmd
 }
 
+// explainDocumentMarker is for YAML that begins with ---, which looks like a flag.
+func explainDocumentMarker(cmd *cobra.Command, err error) error {
+	if strings.HasPrefix(err.Error(), "bad flag syntax: ---") {
+		return usage.Errorf("settings that begin with --- look like a flag: put the argument -- before them")
+	}
+
+	return cmd.Parent().FlagErrorFunc()(cmd, err)
+}
+
 func (f *setFlags) run(cmd *cobra.Command, args []string) error {
-	if len(args) == 0 {
+	if len(args)+len(f.remove) == 0 {
 		return usage.Errorf(`%s requires settings, such as "console: {guestsClosed: true}"`, cmd.CommandPath())
 	}
 
-	settings := localnet.Settings{Reset: f.reset}
+	settings := localnet.Settings{Remove: f.remove, Reset: f.reset, NoWait: !f.wait}
 	for _, text := range args {
 		edit, warnings, err := manifest.ParseEdit(text)
 		if err != nil {
@@ -67,23 +92,43 @@ func (f *setFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if !f.reset && n.URL != "" { // a network without nodes may hibernate
-		if reason := findHalt(cmd.Context(), n.Info); reason != "" {
-			return fmt.Errorf("the settings could not take effect, because the chain is halted: %s", reason)
-		}
-	}
 
-	if err := n.Set(cmd.Context(), settings); err != nil {
+	if err := applySettings(cmd, n, settings); err != nil {
 		return err
 	}
 	if err := n.Refresh(cmd.Context()); err != nil {
 		return err
 	}
 
-	result := "network %s has the new settings"
-	if f.reset {
-		result = "network %s has a new chain with the new settings"
+	if f.wait && n.URL != "" { // a network without nodes hibernates
+		warnOfHalt(cmd, n.Info)
+	}
+	return f.format.Print(cmd, n.Info, "network "+n.Name+" "+f.result())
+}
+
+func (f *setFlags) result() string {
+	switch {
+	case f.reset:
+		return "has a new chain with the new settings"
+	case f.wait:
+		return "has the new settings"
+	}
+	return "has accepted the new settings, and applies them in the background"
+}
+
+func applySettings(cmd *cobra.Command, n *localnet.Network, settings localnet.Settings) error {
+	view := newSetView(cmd)
+	defer view.line.Clear()
+
+	err := n.Set(cmd.Context(), settings, view.show)
+	switch isInterrupted := err != nil && cmd.Context().Err() != nil; {
+	case isInterrupted && view.isAccepted:
+		return fmt.Errorf("interrupted, but the change continues: %s", view.state)
+	case isInterrupted:
+		return errors.New("interrupted: the network may still apply the settings")
+	case err != nil:
+		return errors.New(view.withSelection(err.Error()))
 	}
 
-	return f.format.Print(cmd, n.Info, fmt.Sprintf(result, n.Name))
+	return nil
 }

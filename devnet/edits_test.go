@@ -1,0 +1,107 @@
+package devnet
+
+import (
+	"encoding/json"
+	"strconv"
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/control/mining"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/testkits/edittest"
+)
+
+// TestEditsComplete makes each edit like posnet set, and reverts it like a saved manifest. The simulator checks the times.
+func TestEditsComplete(t *testing.T) {
+	t.Parallel()
+
+	for _, tt := range edittest.Sample(t,
+		"consensus.minBlockInterval=50s/busy/plain", "builder.when=manual/halted/plain",
+		"validators.name=erin/manual/staking", "validators.stake=25/halted/plain",
+		"hibernate=true/busy/staking", "hibernate=true/halted/plain",
+	) {
+		t.Run(tt.String(), func(t *testing.T) {
+			t.Parallel()
+
+			before, after := tt.Manifests(t)
+			edit, _, err := manifest.ParseEdit(tt.Settings())
+			e := startEditor(t, before)
+			e.must(err)
+
+			for _, name := range tt.Chain.Stopped {
+				e.must(e.Stop(name))
+			}
+			e.set(after, edit)
+
+			e.must(e.apply(before))
+			e.set(before)
+		})
+	}
+}
+
+// editor is a user who follows the advice of posnet set.
+type editor struct {
+	*controls
+	t *testing.T
+}
+
+func startEditor(t *testing.T, m *v1alpha1.PosNetwork) editor {
+	c, err := startControls(t.Context(), startNetwork(t, t.TempDir(), m), RunOptions{}, func() {})
+	e := editor{controls: c, t: t}
+	e.must(err)
+	t.Cleanup(func() { e.must(c.close()) })
+
+	e.must(c.WaitReady(t.Context()))
+	return e
+}
+
+func (e editor) must(err error) {
+	e.t.Helper()
+
+	if err != nil {
+		e.t.Fatal(err)
+	}
+}
+
+// set applies edits, and compares processes and chain with a manifest.
+func (e editor) set(want *v1alpha1.PosNetwork, edits ...json.RawMessage) {
+	e.must(e.Set(e.t.Context(), localnet.Settings{Edits: edits}, e.followAdvice))
+
+	e.must(e.exclusive(func() error {
+		if len(e.validators) != len(want.Spec.Validators) {
+			e.t.Fatalf("there are %d validators, want %d", len(e.validators), len(want.Spec.Validators))
+		}
+
+		for _, v := range e.validators {
+			state := e.stateOf(v)
+			mustRun := !want.Spec.Hibernate && !state.Stopped
+			if state.IsSupervised != mustRun || v.isOutdated() {
+				e.t.Errorf("%s is %+v, with the configuration %+v", state.Name, state, v.config)
+			}
+		}
+		return nil
+	}))
+
+	stakes := loadStakes(e.dir, e.setup.genesis, e.setup.id).Upcoming
+	for _, v := range want.Spec.Validators {
+		if want.Spec.Staking == nil && stakes[v.Name] != uint64(v.Stake) {
+			e.t.Errorf("%s has a stake of %d on the chain, want %d", v.Name, stakes[v.Name], v.Stake)
+		}
+	}
+}
+
+func (e editor) followAdvice(p localnet.SetProgress) {
+	for _, args := range edittest.AdvisedCommands(p.State) {
+		e.t.Log(p.State)
+
+		switch args[0] {
+		case "start":
+			e.must(e.Start(args[1]))
+		case "mine":
+			blocks, err := strconv.ParseUint(args[1], 10, 64)
+			e.must(err)
+			e.must(newMiner(e.ctx, e.Network).mine(e.ctx, blocks, func(mining.Progress) {}))
+		}
+	}
+}
