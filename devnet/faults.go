@@ -15,13 +15,8 @@ import (
 	"github.com/posnet/posnet/internal/control/livefault"
 )
 
-const (
-	// confirmInterval is the time between two polls while a command waits for the nodes.
-	confirmInterval = 20 * time.Millisecond
-	// silenceTimeout is how long the end of a fault waits for a node that runs, but does not respond. By then, a node
-	// reads the fault file again before it sends or reports anything.
-	silenceTimeout = 2 * time.Second
-)
+// confirmInterval is the time between two polls while a command waits for the nodes.
+const confirmInterval = 20 * time.Millisecond
 
 // faultDriver applies the faults of posnet fault to a network. It implements livefault.Target, and is safe for
 // concurrent use.
@@ -30,14 +25,10 @@ type faultDriver struct {
 
 	command sync.Mutex // held by Add and Clear, so that the limits apply to one fault after the other
 
-	mu       sync.Mutex // guards the fields below, and is held during a poll
-	watcher  *watch.Watcher
-	isBusy   bool // nodes may have orders, or be stopped
-	requests []livefault.Request
-	stopped  []string             // validators that a fault has stopped, and that must start again
-	last     *v1alpha1.PosNetwork // with the status of the last poll; nil: there was none
-
-	hasSilentNode bool // a process runs, but has not responded to the last poll
+	mu      sync.Mutex // guards the fields below, and is held during a poll
+	watcher *watch.Watcher
+	state   lifecycle.FaultState
+	last    *v1alpha1.PosNetwork // with the status of the last poll; nil: there was none
 }
 
 func newFaultDriver(n *Network) *faultDriver {
@@ -48,7 +39,7 @@ func newFaultDriver(n *Network) *faultDriver {
 func (d *faultDriver) run(ctx context.Context) {
 	for pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
 		d.mu.Lock()
-		isBusy := d.isBusy
+		isBusy := d.state.IsBusy
 		d.mu.Unlock()
 
 		if !isBusy {
@@ -79,7 +70,7 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 		network.Status = d.last.Status
 	}
 	d.expire(time.Now())
-	plan := network.Plan(d.requests, time.Now())
+	plan := network.Plan(d.state.Requests, time.Now())
 
 	plan.File.Binding = true // the nodes end with this process
 	if err := d.network.faultFiles.set(plan.File.Encode(targets.ID)); err != nil {
@@ -91,7 +82,7 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 
 	targets.Faults = plan.Orders
 	targets.ConfirmedFaults = plan.Confirmed
-	targets.EndsOtherFaults = d.isBusy
+	targets.EndsOtherFaults = d.state.IsBusy
 	s := d.watcher.Poll(ctx, targets)
 	if s == nil {
 		return network, ctx.Err()
@@ -101,17 +92,14 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	network.Status = s.Status
 	network.Status.Faults = plan.Status(s.Polled.Statuses(), s.Polled.MissedFaults)
 	d.last = network.PosNetwork
-
-	// A frozen node may still have an order when it continues.
-	d.hasSilentNode = lifecycle.HasSilentNode(d.network.Validators(), s.Polled)
-	d.isBusy = len(network.Status.Faults)+len(d.stopped) > 0 || d.isBusy && d.hasSilentNode
+	d.state.Observe(network.Status.Faults, lifecycle.HasSilentNode(d.network.Validators(), s.Polled))
 
 	return network, nil
 }
 
 func (d *faultDriver) expire(now time.Time) {
-	lasting := livefault.Unexpired(d.requests, now)
-	for _, r := range d.requests {
+	lasting := livefault.Unexpired(d.state.Requests, now)
+	for _, r := range d.state.Requests {
 		switch {
 		case slices.Contains(lasting, r):
 		case d.last != nil && livefault.LacksEvidence(r.Find(d.last.Status.Faults)):
@@ -120,18 +108,18 @@ func (d *faultDriver) expire(now time.Time) {
 			d.network.report(d.network.Name(), "fault ended: "+r.Fault)
 		}
 	}
-	d.requests = lasting
+	d.state.Requests = lasting
 }
 
 // stopAndStart leaves alone the validators that the user had stopped before.
 func (d *faultDriver) stopAndStart(nodes []watch.Node, stop []string) error {
-	changes, stopped := lifecycle.FollowFaults(&d.network.Targets().Manifest.Spec, nodes, stop, d.stopped)
+	changes, stopped := lifecycle.FollowFaults(&d.network.Targets().Manifest.Spec, nodes, stop, d.state.Held)
 
 	var errs []error
 	for _, change := range changes {
 		errs = append(errs, change.Apply(d.network))
 	}
-	d.stopped = stopped
+	d.state.Held = stopped
 
 	return errors.Join(errs...)
 }
@@ -141,7 +129,7 @@ func (d *faultDriver) keepStopped(name string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	d.stopped = slices.DeleteFunc(d.stopped, func(other string) bool { return other == name })
+	d.state.KeepStopped(name)
 }
 
 // checkStart returns an error if a fault would stop a validator again.
@@ -149,10 +137,7 @@ func (d *faultDriver) checkStart(name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if slices.Contains(livefault.Stopped(d.requests, time.Now()), name) {
-		return fmt.Errorf("a fault stops %s: end it with posnet fault clear", name)
-	}
-	return nil
+	return d.state.CheckStart(name, time.Now())
 }
 
 // change replaces the requests by the result of f.
@@ -160,8 +145,7 @@ func (d *faultDriver) change(f func([]livefault.Request) []livefault.Request) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	d.requests = f(d.requests)
-	d.isBusy = true
+	d.state.Request(f(d.state.Requests))
 }
 
 // forgetDuring ends all faults if a reset succeeds. Meanwhile, none is applied to the old or the new chain.
@@ -174,8 +158,7 @@ func (d *faultDriver) forgetDuring(reset func() error) error {
 	chain := d.network.Targets().ID
 	err := reset()
 	if d.network.Targets().ID != chain {
-		d.requests = nil
-		d.stopped = nil
+		d.state.Forget()
 		d.last = nil
 	}
 	return err
@@ -193,7 +176,7 @@ func (d *faultDriver) admit(ctx context.Context, fault string, duration time.Dur
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	return network.Admit(d.requests, livefault.NewRequest(fault, time.Now(), duration), time.Now())
+	return network.Admit(d.state.Requests, livefault.NewRequest(fault, time.Now(), duration), time.Now())
 }
 
 func (d *faultDriver) Check(ctx context.Context, fault string) (harm string, err error) {
@@ -301,17 +284,17 @@ func (d *faultDriver) Clear(ctx context.Context, faults livefault.Selection) err
 
 // awaitEnd also waits for the nodes that start or are busy. They may have read the faults from the file.
 func (d *faultDriver) awaitEnd(ctx context.Context, faults livefault.Selection) error {
-	deadline := time.Now().Add(silenceTimeout)
+	start := time.Now()
 	for {
 		if err := faults.AwaitEnd(ctx, confirmInterval, d.List); err != nil {
 			return err
 		}
 
 		d.mu.Lock()
-		hasSilentNode := d.hasSilentNode
+		mustWait := d.state.AwaitsSilentNode(time.Since(start))
 		d.mu.Unlock()
 
-		if !hasSilentNode || time.Now().After(deadline) {
+		if !mustWait {
 			return nil
 		}
 		if !pause.For(ctx, confirmInterval) {
@@ -325,11 +308,5 @@ func (d *faultDriver) withdraw(faults livefault.Selection) ([]string, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	remaining, started, err := faults.Remove(d.requests, time.Now())
-	if err != nil {
-		return nil, err
-	}
-	d.requests = remaining
-
-	return slices.DeleteFunc(started, func(name string) bool { return !slices.Contains(d.stopped, name) }), nil
+	return d.state.Withdraw(faults, time.Now())
 }

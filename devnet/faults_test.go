@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 )
 
 // A node reads the fault file before it responds to polls, so a starting one can have a fault that no poll has shown.
@@ -35,7 +36,7 @@ func TestClearWaitsForStartingNode(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if isConfirmed := d.last.Status.ValidatorStatuses[3].Online; !isConfirmed && time.Since(start) < silenceTimeout {
+	if isConfirmed := d.last.Status.ValidatorStatuses[3].Online; !isConfirmed && time.Since(start) < lifecycle.SilenceTimeout {
 		t.Error("the faults count as ended, although d runs and has not responded")
 	}
 }
