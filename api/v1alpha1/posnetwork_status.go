@@ -274,6 +274,10 @@ type ValidatorStatus struct {
 	// +optional
 	Height int64 `json:"height"`
 
+	// oldestBlock is the height of the oldest block that it stores. It is 1 if the node has the whole chain.
+	// +optional
+	OldestBlock int64 `json:"oldestBlock,omitempty"`
+
 	// drawn is the number of heights at which the validator was drawn first.
 	// +optional
 	Drawn int64 `json:"drawn"`

@@ -86,6 +86,9 @@ func (w faultWatch) findUnapplied() string {
 	}
 
 	if left := without(current.Wipe, slices.Concat(s.Wiped, spared(w.status))); len(left) > 0 {
+		if reason, isPostponed := postponedWipe(w.status); isPostponed {
+			return reason
+		}
 		return "the data of " + left[0] + " was not deleted"
 	}
 	return w.findWipedDown()
@@ -176,6 +179,9 @@ func (w faultWatch) findEffect(current *step, s *v1alpha1.TestStepStatus, f test
 			if issue := w.findNodeIssue(name); issue != "" {
 				return issue, false
 			}
+		}
+		if issue, isFound := wipeGuard(w).findShortened(); isFound {
+			return issue, false
 		}
 		return testfault.ListNames(f.Validators) + " started without data and caught up", true
 	case f.Field == testfault.Equivocate && w.Network.Spec.Staking != nil:

@@ -31,7 +31,7 @@ func (t *Test) Orders(status *v1alpha1.PosTestStatus, network *v1alpha1.PosNetwo
 		o.Edit = current.Apply.Raw
 	}
 
-	o.Wipe = without(current.Wipe, slices.Concat(s.Wiped, spared(status)))
+	o.Wipe = without(current.Wipe, slices.Concat(s.Wiped, t.exempted(status)))
 
 	validators := topology.ValidatorNames(&network.Spec)
 	faulty := t.faultyNetwork(status, validators)

@@ -136,7 +136,7 @@ func (t *Test) stopped(status *v1alpha1.PosTestStatus) []string {
 	if status.Steps[last].StartTime != nil {
 		return t.steps[last].Stop
 	}
-	return without(testfault.Killed(&t.steps[last].TestStep), spared(status))
+	return without(testfault.Killed(&t.steps[last].TestStep), t.exempted(status))
 }
 
 func without(names, others []string) []string {

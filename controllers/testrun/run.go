@@ -127,6 +127,7 @@ func (r *run) beginStep() {
 	})
 	r.status.SkippedSteps = r.test.stepNames(len(r.status.Steps))
 	outageGuard{r.view}.begin()
+	wipeGuard{r.view}.decide()
 	inputLog{r.view}.beginStep()
 
 	if seen.Load != nil {
@@ -180,6 +181,7 @@ func (r *run) updateStep() {
 	j.finish()
 
 	if o.verdict == "" {
+		wipeGuard{r.view}.review()
 		outageGuard{r.view}.release()
 		o = r.continueStep(j)
 	}

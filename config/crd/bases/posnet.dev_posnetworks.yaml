@@ -4167,6 +4167,11 @@ spec:
                     name:
                       description: name of the validator or replica.
                       type: string
+                    oldestBlock:
+                      description: oldestBlock is the height of the oldest block that
+                        it stores. It is 1 if the node has the whole chain.
+                      format: int64
+                      type: integer
                     online:
                       description: online is true if the node responds.
                       type: boolean

@@ -34,6 +34,9 @@ type Admission struct {
 	height   int64 // of the chain
 	added    Request
 	replaced []Request // the one with the same fault, if there was one
+
+	archives          []testfault.WipedArchive
+	lacksOldestBlocks bool // the status is that of an older operator
 }
 
 // Revert returns the requests without the admitted one, and with the one that it has replaced.
@@ -68,6 +71,7 @@ func (n Network) Admit(requests []Request, added Request, now time.Time) (Admiss
 	if fault.Field == testfault.Wipe {
 		a.Wipe = fault.Validators
 		a.Requests = others
+		return n.admitArchives(a, all)
 	}
 	return a, nil
 }

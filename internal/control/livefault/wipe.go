@@ -8,14 +8,65 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // comparedBlocks is how many of the newest blocks of each node the condition Diverged compares with the others.
 const comparedBlocks = v1alpha1.MaxWinners
 
+// admitArchives completes the admission of a wipe, unless that may delete the last copy of a block.
+func (n Network) admitArchives(a Admission, faults []testfault.Fault) (Admission, error) {
+	a.archives = testfault.WipedArchives(faults, n.storedBlocks(), uint64(n.Status.Height))
+	if err := testfault.CheckBlocks(a.archives); err != nil {
+		return Admission{}, err
+	}
+
+	a.lacksOldestBlocks = slices.ContainsFunc(n.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
+		return v.Online && v.Height > 0 && v.OldestBlock == 0
+	})
+	if names := a.shortenedArchives(); len(names) > 0 {
+		a.Harm += ", and only other archives will have the earlier blocks of " + testfault.ListNames(names)
+	}
+	return a, nil
+}
+
+// storedBlocks returns the nodes of the spec with their blocks. An older operator reports no oldest block. A node then
+// counts as having all that its spec lets it keep.
+func (n Network) storedBlocks() (nodes []archive.Node) {
+	for _, planned := range topology.Validators(&n.Spec) {
+		node := archive.Node{Name: planned.Name, IsArchive: planned.KeepBlocks == 0}
+		if v := n.status(planned.Name); v.Online {
+			node.Status = &message.Status{EarliestHeight: uint64(v.OldestBlock), Height: uint64(v.Height), KeepBlocks: planned.KeepBlocks}
+		}
+		nodes = append(nodes, node)
+	}
+	return nodes
+}
+
+// shortenedArchives returns the wiped archives that must begin at a snapshot.
+func (a Admission) shortenedArchives() (names []string) {
+	for _, w := range a.archives {
+		if !w.IsComplete {
+			names = append(names, w.Name)
+		}
+	}
+	return names
+}
+
 // WipeStatus returns the result of a wipe for which CheckRestored has succeeded.
 func (a Admission) WipeStatus() v1alpha1.FaultStatus {
-	text := "restarted without data, and restored by the others"
+	text := "restarted without data, and "
+	switch names := a.shortenedArchives(); {
+	case len(names) > 0:
+		text += "caught up; only other archives have the earlier blocks of " + testfault.ListNames(names)
+	case len(a.archives) > 0 && a.lacksOldestBlocks:
+		text += "caught up; this operator does not report the oldest block of an archive"
+	default:
+		text += "restored by the others"
+	}
 
 	return v1alpha1.FaultStatus{Fault: a.added.label(), State: v1alpha1.FaultActive, Message: text}
 }
@@ -51,5 +102,16 @@ func (a Admission) CheckRestored(later *v1alpha1.PosNetwork) (waiting string, er
 		}
 	}
 
-	return "", nil
+	return "", a.checkOldestBlocks(Network{PosNetwork: later})
+}
+
+// checkOldestBlocks returns an error if an archive has caught up through a snapshot, although its peers had all blocks.
+func (a Admission) checkOldestBlocks(later Network) error {
+	for _, w := range a.archives {
+		if oldest := later.status(w.Name).OldestBlock; w.IsComplete && oldest > 1 {
+			return fmt.Errorf("the data is deleted, and %s has not got blocks 1 to %d back: "+
+				"wipe it again while it reaches an archive that has them", w.Name, oldest-1)
+		}
+	}
+	return nil
 }

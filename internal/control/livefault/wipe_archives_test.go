@@ -1,0 +1,110 @@
+package livefault_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/livefault"
+)
+
+const archiveHead = 3000
+
+// holding is the blocks of an archive.
+type holding struct {
+	first, last int64
+	isOffline   bool
+}
+
+var allBlocks = holding{first: 1, last: archiveHead}
+
+// withArchives returns a network whose validator a has just begun at a snapshot. The full nodes b, c and d are archives.
+func withArchives(b, c, d holding) livefault.Network {
+	n := newNetwork(1, 0, 0, 0)
+	n.Spec.Storage.KeepBlocks = new(int64(1000))
+	n.Status.Height = archiveHead
+	n.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDiverged, Status: metav1.ConditionFalse}}
+
+	for i, h := range []holding{{first: archiveHead + 1, last: archiveHead}, b, c, d} {
+		n.Spec.Validators[i].Storage = &v1alpha1.StorageOverride{Archive: i > 0}
+
+		v := &n.Status.ValidatorStatuses[i]
+		v.OldestBlock = h.first
+		v.Height = h.last
+		v.Online = !h.isOffline
+	}
+	return n
+}
+
+// isOnOthers looks for each block of a wiped archive on some others. It needs only the heights at which holdings differ.
+func isOnOthers(wiped holding, others []holding) bool {
+	for _, height := range []int64{1, 1000, 1001, 1002, archiveHead} {
+		serves := func(h holding) bool { return !h.isOffline && h.first <= height && height <= h.last }
+		if mayHave := wiped.isOffline || serves(wiped); mayHave && !slices.ContainsFunc(others, serves) {
+			return false
+		}
+	}
+	return true
+}
+
+// A wipe is admitted exactly if each of its blocks remains within reach, in all combinations of blocks, absences and faults.
+func TestWipeLosesNoBlock(t *testing.T) {
+	holdings := []holding{
+		allBlocks, {1, archiveHead, true}, {1, 0, false}, {1, 1000, false}, {1001, archiveHead, false}, {1002, archiveHead, false},
+	}
+	reachedByD := map[string]string{
+		"delay 1s": "bc", "cut b:c": "bc", "stop b": "c", "disconnect c": "b", "cut b:d": "c", "cut d:c": "b", "partition b,c": "",
+	}
+
+	count := len(holdings)
+	for i := range count * count * count {
+		nodes := map[rune]holding{'b': holdings[i%count], 'c': holdings[i/count%count], 'd': holdings[i/count/count]}
+		n := withArchives(nodes['b'], nodes['c'], nodes['d'])
+
+		for fault, reached := range reachedByD {
+			var others []holding
+			for _, name := range reached {
+				others = append(others, nodes[name])
+			}
+
+			_, err := n.Admit([]livefault.Request{request(fault)}, request("wipe d"), start)
+			if (err == nil) != isOnOthers(nodes['d'], others) {
+				t.Fatalf("wipe d after %s, with %+v: got %v", fault, nodes, err)
+			}
+		}
+
+		onlyB := []holding{nodes['b']}
+		isSafe := isOnOthers(nodes['c'], onlyB) && isOnOthers(nodes['d'], onlyB)
+		if _, err := n.Admit(nil, request("wipe c,d"), start); (err == nil) != isSafe {
+			t.Fatalf("wipe c,d with %+v: got %v", nodes, err)
+		}
+	}
+}
+
+func TestRestoredArchiveHasItsOldestBlock(t *testing.T) {
+	for name, tt := range map[string]struct {
+		before, after   int64 // the oldest block of all archives, and then that of the wiped one
+		result, failure string
+	}{
+		"it is back":                      {1, 1, "restored by the others", ""},
+		"it is not":                       {1, 2, "", "d has not got blocks 1 to 1 back"},
+		"no node had the first block":     {500, 3001, "only other archives have the earlier blocks of d", ""},
+		"the operator does not report it": {0, 0, "does not report the oldest block", ""},
+	} {
+		blocks := holding{first: tt.before, last: archiveHead}
+		n := withArchives(blocks, blocks, blocks)
+		a, err := n.Admit(nil, request("wipe d"), start)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+
+		n.Status.ValidatorStatuses[3].OldestBlock = tt.after
+		waiting, err := a.CheckRestored(n.PosNetwork)
+		if result := a.WipeStatus().Message; waiting != "" || !matches(err, tt.failure) || !strings.Contains(result, tt.result) {
+			t.Errorf("%s: got %q, %v, and the result %q", name, waiting, err, result)
+		}
+	}
+}
