@@ -1,10 +1,8 @@
 package controllers
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -96,83 +94,32 @@ func (l *keyLoader) unlabeledKeys(validator string) string {
 	return l.state.missingLabels("Secret", resources.KeysName(l.network.Name, validator))
 }
 
-// loadGenesis reads the genesis and the authority's key. The genesis exists twice: in the Secret of
-// the key, and in a ConfigMap for the nodes. The error is a conditions.Issue or an apply.OwnerError.
+// loadGenesis reads the genesis and the authority's key. A new network waits for the deletion of its predecessor, so that
+// its nodes start together and find no old objects. The error is a conditions.Issue or an apply.OwnerError.
 func (l *keyLoader) loadGenesis() error {
-	secretName, configMapName := resources.AuthorityName(l.network.Name), resources.GenesisName(l.network.Name)
-	secret, configMap := find[*corev1.Secret](l.state, secretName), find[*corev1.ConfigMap](l.state, configMapName)
-	var err error
-	switch {
-	case secret != nil:
-		l.HasBlocks = lifecycle.AuthorityShowsBlocks(l.network, secret)
-		l.Authority, l.Genesis, err = resources.ReadAuthority(secret)
-		switch {
-		case errors.Is(err, genesis.ErrProtocolVersion):
-			return unsupportedProtocol(err)
-		case err != nil:
-			l.addIssue(conditions.ReasonAuthorityLost, "%v: restore it from a backup. Until then, no stake can change", err)
-		case l.state.view().AllRunOtherGenesis(l.Genesis.Network()):
-			l.addIssue(conditions.ReasonAuthorityLost, "Secret %s has the genesis %s, which the nodes do not run: "+
-				"restore it from a backup of this network. Until then, no stake can change", secretName, l.Genesis.Network())
-			l.Authority, l.Genesis = types.PrivateKey{}, nil
-		}
-	case configMap != nil:
-		l.HasBlocks = true // possibly: nothing may be deleted
-		message := cmp.Or(l.state.missingLabels("Secret", secretName), "Secret "+secretName+" is missing: restore it from a backup")
-		l.addIssue(conditions.ReasonAuthorityLost, "%s. Until then, no stake can change", message)
-	default:
-		return l.handleMissingGenesis(secretName, configMapName)
-	}
-	if configMap != nil {
-		return l.compareGenesis(configMap)
-	}
-	return nil
-}
-
-// handleMissingGenesis decides whether the genesis is lost, or the network is new. A new one waits for the deletion of
-// its predecessor, so that its nodes start together and find no old objects. The error is an apply.OwnerError.
-func (l *keyLoader) handleMissingGenesis(secretName, configMapName string) error {
 	cluster := l.state.view()
-	hasExisted := cluster.HasHadGenesis()
-	unlabeled := cmp.Or(l.state.missingLabels("Secret", secretName), l.state.missingLabels("ConfigMap", configMapName))
-
-	switch predecessor, hasPredecessor := cluster.Predecessor(l.state.leftovers); {
-	case unlabeled != "" && (hasExisted || l.state.hasUnlabeledGenesis()):
-		l.addIssue(conditions.ReasonGenesisLost, "%s. Otherwise delete it. Until then, no pod can restart", unlabeled)
-	case hasExisted:
-		l.addIssue(conditions.ReasonGenesisLost, "Secret %s and ConfigMap %s are missing: restore them from a backup, or, to start a new chain, "+
-			"delete the network and its volume claims. Until then, no pod can restart", secretName, configMapName)
-	case hasPredecessor:
-		return &apply.OwnerError{Kind: kindOf(predecessor), Name: predecessor.GetName(), IsTerminating: true}
-	default:
-		l.needsGenesis = true
+	check, err := lifecycle.GenesisCopies{
+		Cluster:             cluster,
+		Secret:              find[*corev1.Secret](l.state, resources.AuthorityName(l.network.Name)),
+		ConfigMap:           find[*corev1.ConfigMap](l.state, resources.GenesisName(l.network.Name)),
+		MissingLabels:       l.state.missingLabels,
+		HasUnlabeledGenesis: l.state.hasUnlabeledGenesis(),
+	}.Check()
+	if err != nil {
+		return err
 	}
-	return nil
-}
 
-// unsupportedProtocol reports a network that a later release of the operator has created.
-func unsupportedProtocol(err error) error {
-	return conditions.Issue{Reason: conditions.ReasonUnsupportedProtocol, Message: fmt.Sprintf("%v. Upgrade the operator: until then, it does not change the network", err)}
-}
-
-// compareGenesis compares the genesis of the nodes with that of the Secret, and uses it if the
-// latter is lost. An edited genesis counts as lost, so that no node starts with it. The error is a conditions.Issue.
-func (l *keyLoader) compareGenesis(configMap *corev1.ConfigMap) error {
-	g, err := resources.ReadGenesis(configMap)
-	switch {
-	case errors.Is(err, genesis.ErrProtocolVersion):
-		return unsupportedProtocol(err)
-	case err != nil:
-		l.addIssue(conditions.ReasonGenesisInvalid, "%v: delete it, and the operator restores it", err)
-		l.Genesis = nil
-	case l.Genesis == nil && l.state.view().AnyRunsOtherGenesis(g.Network()):
-		l.addIssue(conditions.ReasonGenesisInvalid, "ConfigMap %s has another genesis than the network: restore it from a backup", configMap.Name)
-	case l.Genesis == nil:
-		l.Genesis = g
-	case l.Genesis.Network() != g.Network():
-		l.addIssue(conditions.ReasonGenesisInvalid, "ConfigMap %s has another genesis than the network: delete it, and the operator restores it", configMap.Name)
-		l.Genesis = nil
+	if check.NeedsGenesis {
+		if predecessor, exists := cluster.Predecessor(l.state.leftovers); exists {
+			return &apply.OwnerError{Kind: kindOf(predecessor), Name: predecessor.GetName(), IsTerminating: true}
+		}
 	}
+
+	l.Genesis = check.Genesis
+	l.Authority = check.Authority
+	l.HasBlocks = check.HasBlocks
+	l.needsGenesis = check.NeedsGenesis
+	l.Issues = append(l.Issues, check.Issues...)
 	return nil
 }
 
