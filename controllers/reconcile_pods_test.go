@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
@@ -84,6 +85,28 @@ func TestReconcileStartsNoPodWithoutItsObjects(t *testing.T) {
 			c.wantRunning(want...)
 		})
 	}
+}
+
+func TestReconcileResumesNoPodWithoutItsConfiguration(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+
+	var configs corev1.ConfigMapList
+	c.check(c.client.List(t.Context(), &configs, client.MatchingLabels{resources.LabelValidator: "d"}))
+	c.rejected = configs.Items[0].Name
+	c.remove(c.rejected, &corev1.ConfigMap{})
+
+	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Hibernate = true })
+	c.reconcile()
+	c.wantRunning()
+	update(c, "alpha-d", &appsv1.StatefulSet{}, func(set *appsv1.StatefulSet) { set.Generation++ }) // as an API server does
+
+	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Hibernate = false })
+	c.reconcile()
+	c.wantRunning("a", "b", "c")
+
+	c.rejected = ""
+	c.reconcile()
+	c.wantRunning("a", "b", "c", "d")
 }
 
 func TestReconcileListsFirstStart(t *testing.T) {
