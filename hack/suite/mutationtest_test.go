@@ -83,6 +83,29 @@ func Test(t *testing.T) {
 	}
 }
 
+func TestTestsNextToAMutantRunFirst(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "go.mod", "module example\n")
+	writeFile(t, "a/rule.go", mutatedSource)
+	writeFile(t, "a/rule_test.go", `package a
+import "testing"
+func TestRule(t *testing.T) { if !IsAdult(30) { t.Fail() } }`)
+	writeFile(t, "a/driver_test.go", `package a
+import ("os"; "testing")
+func TestRuleInDriver(t *testing.T) { os.Mkdir("ran", 0o700); if !IsAdult(18) { t.Fail() } }`)
+
+	tests := quickTests{dir: "a", work: t.TempDir()}
+	for kind, needsDriver := range map[string]bool{"CONDITIONALS_NEGATION": false, "CONDITIONALS_BOUNDARY": true} {
+		_, result, err := tests.try(t.Context(), mutant{Path: "a/rule.go", Line: 3, Column: 41, Kind: kind})
+		check(t, err)
+
+		hasRun := os.Remove("a/ran") == nil
+		if result != caught || hasRun != needsDriver {
+			t.Errorf("%s: caught: %t, the other test has run: %t", kind, result == caught, hasRun)
+		}
+	}
+}
+
 func TestSeedDeterminesTheSample(t *testing.T) {
 	var mutants []mutant
 	for line := range 20 {

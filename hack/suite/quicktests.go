@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -80,10 +81,32 @@ func (q quickTests) try(ctx context.Context, m mutant) (description string, resu
 		return "", 0, fmt.Errorf("build %s: %w", description, err)
 	}
 
+	// The tables next to a rule catch most of its mutants in milliseconds. The other tests of a package can take seconds.
+	if names := testsNextTo(m.Path); len(names) > 0 {
+		if _, err := q.run(ctx, "-test.run=^("+strings.Join(names, "|")+")$"); err != nil {
+			return description, caught, nil
+		}
+	}
+
 	if _, err := q.run(ctx); err != nil {
 		return description, caught, nil
 	}
 	return description, missed, nil
+}
+
+var testDeclaration = regexp.MustCompile(`(?m)^func (Test\w*)\(`)
+
+// testsNextTo returns the names of the tests in rule_test.go for the path rule.go.
+func testsNextTo(path string) (names []string) {
+	source, err := os.ReadFile(strings.TrimSuffix(path, ".go") + "_test.go")
+	if err != nil {
+		return nil // not every file has tests of its own
+	}
+
+	for _, match := range testDeclaration.FindAllSubmatch(source, -1) {
+		names = append(names, string(match[1]))
+	}
+	return names
 }
 
 func (q quickTests) compile(ctx context.Context, flags ...string) error {
@@ -94,7 +117,7 @@ func (q quickTests) compile(ctx context.Context, flags ...string) error {
 	return nil
 }
 
-func (q quickTests) run(ctx context.Context) (processorTime time.Duration, err error) {
+func (q quickTests) run(ctx context.Context, flags ...string) (processorTime time.Duration, err error) {
 	if _, err := os.Stat(q.program()); errors.Is(err, os.ErrNotExist) {
 		return 0, nil // the package has no tests
 	}
@@ -110,6 +133,7 @@ func (q quickTests) run(ctx context.Context) (processorTime time.Duration, err e
 
 	cmd := job{dir: q.dir, env: env}.command(ctx, "sh", "-c", limited, "sh",
 		q.program(), "-test.failfast", "-test.timeout="+q.realTimeLimit.String())
+	cmd.Args = append(cmd.Args, flags...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("%w: %s", err, out)
 	}
