@@ -2,15 +2,10 @@ package devnet
 
 import (
 	"context"
-	"time"
 
-	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
-	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/internal/localnet"
 )
-
-// lastHeightTimeout keeps a frozen archive from delaying its stop.
-const lastHeightTimeout = time.Second
 
 // recordLastHeight records the height of an archive before it stops, so that posnet status can warn before the other
 // nodes prune its next block.
@@ -19,14 +14,7 @@ func (n *Network) recordLastHeight(v *validatorProcess) {
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(context.Background(), lastHeightTimeout)
-	defer cancel()
-
-	var status message.Status
-	if c, err := client.Dial(ctx, v.node.Address, client.Options{}); err == nil {
-		status, _ = c.Status(ctx) // the height stays unknown
-		c.Close()
-	}
+	status, _ := localnet.LastStatus(context.Background(), v.node.Address) // the height stays unknown
 	n.setLastHeight(v, status.Height)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/validator"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -212,6 +213,9 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 // runAll starts the validators that should run, and updates the peers of the others.
 func (n *Network) runAll(isFirstStart bool) error {
 	if n.setup.manifest.Spec.Hibernate {
+		if records := n.countPending(); records > 0 {
+			n.notice(n.Name(), localnet.DescribeDropped("hibernation", records))
+		}
 		interruptAll(n.validators, nil)
 	}
 

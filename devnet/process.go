@@ -214,6 +214,8 @@ func (n *Network) halt(v *validatorProcess, cause error) error {
 
 // restart replaces the process by one with the planned configuration.
 func (n *Network) restart(v *validatorProcess) error {
+	n.noticeUnsharedRecords(v)
+
 	return errors.Join(n.halt(v, nil), n.run(v, false))
 }
 
