@@ -182,6 +182,8 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 	isFirstStart := len(n.validators) == 0
 	n.hosts = setup.hosts
 	n.closeLost(setup)
+	n.storeDeclaredRetention(setup.manifest)
+	n.noticePruning(setup)
 
 	var validators, added []*validatorProcess
 	for _, planned := range setup.topology.Nodes {

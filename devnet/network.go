@@ -30,6 +30,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
@@ -82,6 +83,8 @@ type Network struct {
 	// hosts are the addresses of the validators, which they keep.
 	hosts    map[string]topology.HostConfig
 	reserved portReservations // of the free ports in hosts
+	// declared is the retention of the user's manifest, without the settings of posnet set and --spec.
+	declared lifecycle.Retention
 
 	// mu guards the fields below. Only the reconciler and methods that hold change modify them,
 	// and may read them without mu.
@@ -132,16 +135,12 @@ func Start(o Options) (*Network, error) {
 		n.notice(n.Name(), fmt.Sprintf("git does not ignore the private keys: %v", err))
 	}
 
-	if o.Reset {
-		err = n.replaceChain(o.Manifest, nil)
-	} else {
-		err = n.update(o.Manifest)
-	}
-	if err != nil {
+	if err := n.startChain(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
 
 	n.noticeUnusedSnapshot(o.Snapshots)
+	n.noticeKeptSettings()
 	n.startReconciler()
 
 	return n, nil

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
+	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/localnet"
@@ -52,6 +53,33 @@ func devManifest(dir string, reset bool) (*v1alpha1.PosNetwork, error) {
 	m.Spec.Hibernate = false
 
 	return m, nil
+}
+
+// noticeKeptSettings names the settings with which the built-in network differs from a new one. No file shows them.
+func (n *Network) noticeKeptSettings() {
+	if n.options.Source != builtinSource {
+		return
+	}
+	builtin, err := builtinManifest()
+	if err != nil {
+		return
+	}
+
+	spec := &n.setup.manifest.Spec
+	builtin, _ = forExistingChain(n.options.Dir, builtin) // the genesis of an older release is no edit
+	builtin.Spec.API = spec.API
+
+	differences, err := plan.Differences(&builtin.Spec, spec)
+	if err != nil || len(differences) == 0 {
+		return
+	}
+
+	advice := fmt.Sprintf("to undo them, run %s, and then %s", n.command("down dev"), n.command("up --sample dev"))
+	if changes, err := topology.ImmutableChanges(n.setup.genesis, builtin.Name, &builtin.Spec); err != nil || changes != "" {
+		advice = "to undo them and delete the chain, run " + n.command("reset dev")
+	}
+	n.notice(n.Name(), fmt.Sprintf("the built-in network keeps the settings of its last run (%s): %s",
+		strings.Join(differences, ", "), advice))
 }
 
 func loadLastManifest(d *state.NetworkDir) (*v1alpha1.PosNetwork, error) {

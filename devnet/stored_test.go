@@ -1,6 +1,7 @@
 package devnet
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -94,4 +95,28 @@ func TestLostValidatorCountsWithEffectiveStake(t *testing.T) {
 
 	must(os.RemoveAll(home))
 	must(startNetwork(t, dir, m).Close())
+}
+
+// The first built-in network allowed no data in transfers.
+func TestOlderBuiltinNetworkIsNotEdited(t *testing.T) {
+	for rule, isEdited := range map[string]bool{"pool.size >= 1": false, "manual": true} {
+		old, err := builtinManifest()
+		if err != nil {
+			t.Fatal(err)
+		}
+		old.Spec.Ledger.MaxDataBytes = nil
+		old.Spec.Builder.When = rule
+
+		var said strings.Builder
+		r := testRunOptions(t, t.TempDir(), old, 0)
+		r.Use = func(context.Context, string) error { return nil }
+		mustRun(t, r)
+		r.Manifest = nil
+		r.Err = &said
+		mustRun(t, r)
+
+		if text := said.String(); strings.Contains(text, "to undo them, run") != isEdited || strings.Contains(text, "maxDataBytes") {
+			t.Errorf("with the rule %s, the start says %q", rule, text)
+		}
+	}
 }
