@@ -65,6 +65,16 @@ func TestRemedies(t *testing.T) {
 			l.stopNodes("a", "b")
 			l.policy = converge.Cluster
 		}, `"kubectl posnet status"`},
+		"a second edit before the first vote": {func(l *loop) {
+			l.policy = converge.Cluster
+			l.restartFirst(liveness.Standing{Counts: true, IsUnheard: true})
+			outdate(l.State)
+			l.setStake("b", 8)
+			l.pool("b").ConfiguredStake = 8
+			l.pool("b").OwnStake = 8
+			l.pool("b").EffectiveStake = 8
+			l.pool("b").NextStake = 8 // so that b is the next one
+		}, `"kubectl posnet mine 2"`},
 		"a restarted validator under a fault": {func(l *loop) {
 			l.restartFirst(liveness.Standing{State: liveness.Withholding})
 			l.HasFaults = true

@@ -216,6 +216,8 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 	case left == nil:
 		step.need = needsWeights
 		step.Waiting = "restarting " + v.Name + " could pause the chain. Waiting until the new validators can propose"
+	case slices.Contains(names(r.Validators, Validator.owesFirstVote), r.previous): // it is online, but does not count yet
+		step.awaitVotes([]string{r.previous})
 	default:
 		step.need = needsNodes
 		step.Waiting = fmt.Sprintf("restarting %s would leave %d of a total stake of %d online; more than two thirds "+
