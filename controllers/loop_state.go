@@ -6,6 +6,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
@@ -19,7 +20,7 @@ func (s *observedState) loopState(d *desiredState) converge.State {
 		Time: s.now, Spec: &s.network.Spec, IsFrozen: d.objects == nil, IsStarting: s.isStarting(),
 		HasAuthority: !s.keys.Authority.Public().IsZero(), PollTime: s.nodes.Time, Chain: s.chain(),
 		Submissions: stakeplan.Submissions{Pending: sync.Pending, Committed: sync.Committed, MayLackEarlier: s.nodes.MayHaveEarlierRecords},
-		SubmitError: s.nodes.StakeSyncError,
+		SubmitError: s.nodes.StakeSyncError, HasFaults: slices.ContainsFunc(s.faults.Status(), isActiveFault),
 	}
 	for _, r := range sync.Rejected {
 		state.Submissions.Rejected = append(state.Submissions.Rejected, stakeplan.Rejection(r))
@@ -68,3 +69,5 @@ func (s *observedState) cannotRestart(validator string) string {
 		Issues: s.keys.Issues, MissingLabels: s.cluster.missingLabels,
 	}.CannotRestart(validator)
 }
+
+func isActiveFault(f v1alpha1.FaultStatus) bool { return f.State == v1alpha1.FaultActive }

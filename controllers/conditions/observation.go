@@ -30,6 +30,8 @@ type Observation struct {
 	ProtocolVersion uint32
 	// NetworkID is the hash of the genesis; zero: there is none yet.
 	NetworkID types.Hash
+	// Command is the program that messages advise, such as "kubectl posnet". The default is "posnet".
+	Command string
 
 	InvalidSpec *Issue  // why nothing of the spec is applied; nil: it is
 	Blockers    []Issue // reasons why the network does not match its spec, most severe first

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -134,10 +135,19 @@ func (e *evaluation) inMaintenance() (back, away []string) {
 
 // addStakingProgress keeps a change in progress until its stakes are confirmed, and its maintenance has ended.
 func (e *evaluation) addStakingProgress() {
+	isLoopBusy := e.Progress != "" // the control loop names its own remedies
+
 	if unconfirmed := nodestatus.ExplainUnconfirmed(e.Staking); unconfirmed != "" && !e.Hibernated {
 		e.Progress = strings.TrimPrefix(e.Progress+"; "+unconfirmed, "; ")
 	}
 	e.Progress = cmp.Or(e.Progress, e.maintenanceProgress())
+
+	// The rule manual and a long interval hold back the blocks for both.
+	awaitsOfflineNode := slices.ContainsFunc(e.awaited(), func(name string) bool { return slices.Contains(e.offline, name) })
+	needsOnlyBlocks := e.isQuorum(e.onlineStake) && !awaitsOfflineNode && !e.Paused
+	if e.Progress != "" && !isLoopBusy && needsOnlyBlocks {
+		e.Progress += fmt.Sprintf(`; if no block comes, run "%s mine %d"`, cmp.Or(e.Command, "posnet"), quorum.WeightDelay)
+	}
 }
 
 // maintenanceProgress names the validators that are back, but still excused; empty: there are none. A change is

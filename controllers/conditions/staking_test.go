@@ -89,7 +89,7 @@ func TestReadyAwaitsEndOfMaintenance(t *testing.T) {
 		change          func(*observation)
 		condition, want string
 	}{
-		"back":       {active, func(*observation) {}, "Ready", "False Reconciling: ending the maintenance of d$"},
+		"back":       {active, func(*observation) {}, "Ready", "False Reconciling: ending the maintenance of d; .*posnet mine 2"},
 		"paused":     {active, func(o *observation) { o.Paused = true }, "Ready", "False Paused: .*maintenance of d$"},
 		"restarting": {active, func(o *observation) { o.Progress = "a step" }, "Progressing", "True Reconciling: a step$"},
 		"offline":    {active, func(o *observation) { o.Nodes[3].Status = nil }, "Ready", "False ValidatorsOffline"},

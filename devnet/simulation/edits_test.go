@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -210,11 +211,18 @@ func (e *editor) awaitEdit() {
 	remedies := 0
 	deadline := e.Now() + maxEditTime
 
-	for since := e.Now(); e.progress != ""; e.wait(editPollInterval) {
-		commands := edittest.AdvisedCommands(e.progress)
-		if !slices.Contains(seen, e.progress) {
-			e.t.Logf("%v, height %d: %s", e.Now(), e.manifest.Status.Height, e.progress)
-			seen = append(seen, e.progress)
+	for since := e.Now(); ; {
+		e.wait(editPollInterval)
+		progressing := meta.FindStatusCondition(e.manifest.Status.Conditions, v1alpha1.ConditionProgressing)
+		if progressing.Status == metav1.ConditionFalse && e.progress == "" {
+			return
+		}
+
+		progress := progressing.Message
+		commands := edittest.AdvisedCommands(progress)
+		if !slices.Contains(seen, progress) {
+			e.t.Logf("%v, height %d: %s", e.Now(), e.manifest.Status.Height, progress)
+			seen = append(seen, progress)
 			if len(commands) == 0 {
 				since = e.Now()
 			}
@@ -222,13 +230,13 @@ func (e *editor) awaitEdit() {
 
 		switch {
 		case e.Now() > deadline:
-			e.t.Fatalf("the edit does not end: %s", e.progress)
+			e.t.Fatalf("the edit does not end: %s", progress)
 		case e.Now()-since < maxUnexplainedWait+e.restartPause:
 			continue
 		case len(commands) == 0:
-			e.t.Fatalf("the edit waits without a remedy: %s", e.progress)
+			e.t.Fatalf("the edit waits without a remedy: %s", progress)
 		case remedies == e.maxRemedies:
-			e.t.Fatalf("the edit still waits after %d remedies: %s", remedies, e.progress)
+			e.t.Fatalf("the edit still waits after %d remedies: %s", remedies, progress)
 		}
 
 		for _, args := range commands {
