@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -32,6 +33,7 @@ type report struct {
 	Fairness   message.Fairness   `json:"fairness"`
 	Peers      []message.Peer     `json:"peers"`
 	Staking    *message.Staking   `json:"staking,omitempty"`
+	URL        string             `json:"url"` // of the node that has reported, without credentials
 }
 
 // NewStatus returns the command status.
@@ -82,7 +84,7 @@ func fetchReport(ctx context.Context, node endpoint.Endpoint) (*report, error) {
 	}
 	defer c.Close()
 
-	r := &report{Status: nodestatus.Complete(ctx, c, c.Node)}
+	r := &report{Status: nodestatus.Complete(ctx, c, c.Node), URL: nodeurl.Redact(c.URL)}
 	var errs [5]error
 	r.Peers, errs[0] = c.Peers(ctx) // before the validators, whose heights are then at least as new
 	r.Validators, errs[1] = c.Validators(ctx, 0)
@@ -200,6 +202,7 @@ func (r *report) print(out io.Writer, now time.Time) error {
 		fmt.Fprintf(w, "%d\t%s\t%d\t%d\t%s\t%s\n", b.Height, screen.FormatWinner(conditions.WinnerName(b)),
 			b.Round, b.Records, b.Hash.Short(), output.Age(b.Time, now))
 	}
+	fmt.Fprintf(w, "\nreported by %s at %s\n", s.Name, r.URL)
 	return w.Flush()
 }
 
