@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet"
@@ -16,9 +17,12 @@ func ServeMining(ctx context.Context, n *Network) (stop func() error, err error)
 		return fmt.Errorf("network %s belongs to a test: only its steps change it", n.Name())
 	}
 	info := func() localnet.Info {
-		info := localnet.Info{Name: n.Name(), ID: n.Targets().ID, Dir: n.Dir()}
+		info := localnet.Info{Name: n.Name(), ID: n.Targets().ID, Dir: n.Dir(), PID: os.Getpid()}
 		for _, v := range n.Validators() {
 			info.Nodes = append(info.Nodes, localnet.Node{Name: v.Name, URL: v.URL(), Running: v.PID != 0})
+			if v.PID != 0 && info.URL == "" {
+				info.URL = v.URL()
+			}
 		}
 		return info
 	}

@@ -37,6 +37,8 @@ type RunOptions struct {
 	AllowedHosts []string
 	// Notices are shown as warnings at the start, see manifest.Input.
 	Notices []string
+	// OnStart, if set, is called before other processes can change the network. An error ends the run.
+	OnStart func(*Network) error
 	// Use is called with the URL of the client API when all nodes are ready and a quorum votes. Its return
 	// ends the run. It must return when ctx ends. nil: not needed.
 	Use func(ctx context.Context, url string) error
@@ -74,6 +76,12 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 	}
 	for _, text := range o.Notices {
 		network.notice(network.Name(), text)
+	}
+
+	if o.OnStart != nil {
+		if err := o.OnStart(network); err != nil {
+			return nil, errors.Join(err, network.Close())
+		}
 	}
 
 	controls, err := startControls(ctx, network, o, cancel)

@@ -32,7 +32,7 @@ func isForeign(path string) bool {
 	case path == "." || slices.Contains([]string{preparingDir, deletingDir, installingDir, trashDir}, parts[0]):
 		return false
 	case len(parts) == 1:
-		own := append([]string{markerFile, lockFile, networkLog, ControlFile}, chainFiles...)
+		own := append([]string{markerFile, lockFile, networkLog, ControlFile, startFile}, chainFiles...)
 		return !slices.Contains(own, name) && types.CheckName(name) != nil
 	case len(parts) == 2:
 		return !slices.Contains(nodeFiles, name)

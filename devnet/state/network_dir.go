@@ -7,6 +7,7 @@
 //	authority.json  the private key that signs stake changes
 //	members.json    the validators whose nodes run
 //	manifest.json   a copy of the manifest of the last run
+//	start.json      the arguments of the last posnet up, for advice
 //	stakes.json     the stakes of the chain, if they differ from the genesis
 //	reset.STEP/     the new network, during a reset
 //	genesis.json    written last when the network is created
@@ -38,6 +39,7 @@ const (
 	markerFile    = layout.Marker
 	lockFile      = layout.Lock
 	networkLog    = layout.NetworkLog
+	startFile     = layout.Start
 	authorityFile = "authority.json"
 	membersFile   = "members.json"
 	genesisFile   = layout.Genesis

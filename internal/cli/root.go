@@ -80,7 +80,7 @@ func execute(ctx context.Context, root *cobra.Command) error {
 	}
 
 	if err := root.ExecuteContext(ctx); err != nil {
-		return err
+		return network.Advise(err)
 	}
 
 	return out.Err()

@@ -98,7 +98,25 @@ func (n *Network) readEndpoint() bool {
 }
 
 // NotRunningError means that the requested network does not run.
-type NotRunningError struct{ error }
+type NotRunningError struct {
+	Dir    string
+	Name   string // as the user gave it, if at all
+	Cause  error
+	Advice string // which the command line replaces if Dir has a stopped network
+}
+
+func (e NotRunningError) Error() string { return e.Cause.Error() + ": " + e.Advice }
+func (e NotRunningError) Unwrap() error { return e.Cause }
+
+// StartAdvice is the advice for a directory without networks.
+const StartAdvice = "start one with posnet up, or set --dir"
+
+// Lookup returns a network in dir if it responds.
+func Lookup(ctx context.Context, dir, name string) (_ *Network, isRunning bool) {
+	n := &Network{Info: Info{Name: name, Dir: filepath.Join(dir, name)}}
+
+	return n, n.readEndpoint() && n.Refresh(ctx) == nil
+}
 
 // Find returns the running network with a name in dir. Without a name, exactly one network must be running.
 func Find(ctx context.Context, dir, name string) (*Network, error) {
@@ -125,17 +143,20 @@ func Find(ctx context.Context, dir, name string) (*Network, error) {
 		}
 	}
 
+	stopped := NotRunningError{Dir: dir, Name: name}
 	switch list := strings.Join(names, ", "); {
 	case len(running) == 0:
-		err = fmt.Errorf("no network is running in %s: start one with posnet up, or set --dir", dir)
+		stopped.Cause = fmt.Errorf("no network is running in %s", dir)
+		stopped.Advice = StartAdvice
 	case name != "":
-		err = fmt.Errorf("network %s is not running in %s: running networks are %s", name, dir, list)
+		stopped.Cause = fmt.Errorf("network %s is not running in %s", name, dir)
+		stopped.Advice = "running networks are " + list
 	default:
 		return nil, fmt.Errorf("several networks are running in %s: name one of %s, "+
 			"as in reset NETWORK, stop NETWORK/VALIDATOR or fault list --network NETWORK", dir, list)
 	}
 
-	return nil, NotRunningError{err}
+	return nil, stopped
 }
 
 // isSilent reports whether a network that does not respond has a process. Without an endpoint it is not tested,

@@ -26,6 +26,9 @@ const (
 // Stored returns the sorted names of the networks in dir, running or not.
 func Stored(dir string) []string { return dirsWith(dir, layout.Marker, layout.Genesis) }
 
+// Started is like Stored, without the directories that a failed start has left.
+func Started(dir string) []string { return dirsWith(dir, layout.Start, layout.Genesis) }
+
 // NodesWithLogs returns the sorted names of the nodes that have a log in the directory of a network.
 func NodesWithLogs(path string) []string { return dirsWith(path, layout.NodeLog) }
 

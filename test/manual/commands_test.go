@@ -152,8 +152,11 @@ func (s *shell) execute(line string) string {
 		args = slices.Insert(args, end, flags...)
 	}
 
-	return s.run(args...)
+	return addedFlags.ReplaceAllString(s.run(args...), "")
 }
+
+// addedFlags matches the flags that execute adds to posnet up, where advice repeats them.
+var addedFlags = regexp.MustCompile(` --host 127\.0\.0\.1( --\w+-port 0)+`)
 
 // run returns what posnet prints on the terminal. The arguments may end with "> FILE".
 func (s *shell) run(args ...string) string {

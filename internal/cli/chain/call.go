@@ -108,7 +108,7 @@ func (c *caller) run(cmd *cobra.Command, args []string) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%s does not respond: increase --timeout, which is %v", nodeurl.Redact(c.url), c.timeout)
 	}
-	return endpoint.WithHint(err)
+	return endpoint.WithHint(&c.node, err)
 }
 
 // send sends the requests over HTTP, or over the websocket of a server that has nothing else.

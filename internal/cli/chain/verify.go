@@ -143,7 +143,7 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 		if err != nil {
 			return nil, err
 		}
-		return openNode(ctx, url, errs)
+		return f.openNode(ctx, url, errs)
 	}
 
 	from := f.node.URL
@@ -154,7 +154,7 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 		if len(args) == 1 && !strings.Contains(from, ":") {
 			return nil, fmt.Errorf("%s is neither a directory nor HOST:PORT", from)
 		}
-		return openNode(ctx, from, errs)
+		return f.openNode(ctx, from, errs)
 	}
 
 	dirs, err := source.FindDataDirs(from)
@@ -173,10 +173,10 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 	return sources, nil
 }
 
-func openNode(ctx context.Context, url string, errs io.Writer) ([]source.Source, error) {
+func (f *verifyFlags) openNode(ctx context.Context, url string, errs io.Writer) ([]source.Source, error) {
 	n, err := source.OpenNode(ctx, url)
 	if err != nil {
-		return nil, endpoint.WithHint(err)
+		return nil, endpoint.WithHint(&f.node, err)
 	}
 
 	if c, err := endpoint.Connect(ctx, &endpoint.Flags{URL: url}); err == nil {

@@ -22,7 +22,7 @@ func (e *Flags) WarnOfArchives(ctx context.Context, w io.Writer, connected messa
 	if local == nil && e.HasURL() {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
-		running, _ := localnet.Running(ctx, e.localDir()) // the node need not be local
+		running, _ := localnet.Running(ctx, e.locate().Dir) // the node need not be local
 		local = networkAt(running, e.URL)
 	}
 	if local != nil && slices.ContainsFunc(local.Nodes, func(n localnet.Node) bool { return n.Archive }) {

@@ -32,11 +32,15 @@ type Endpoint interface {
 const connectHint = "start a network with posnet up, or set --url"
 
 // WithHint adds what to do to an error, if nothing accepts connections at the address.
-func WithHint(err error) error {
-	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" && !failed.Timeout() {
-		return fmt.Errorf("%w: %s", err, connectHint)
+func WithHint(e Endpoint, err error) error {
+	if failed, ok := errors.AsType[*net.OpError](err); !ok || failed.Op != "dial" || failed.Timeout() {
+		return err
 	}
-	return err
+
+	if flags, ok := e.(*Flags); ok && flags.isFallback {
+		return flags.notRunningError(err)
+	}
+	return fmt.Errorf("%w: %s", err, connectHint)
 }
 
 // IsRejected reports whether a node rejected a request, and would reject it again.
@@ -81,7 +85,7 @@ func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
 	}
 	if err := c.dialNetwork(ctx); err != nil {
 		closeEndpoint()
-		return nil, WithHint(err)
+		return nil, WithHint(e, err)
 	}
 
 	return c, nil

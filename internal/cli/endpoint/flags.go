@@ -12,14 +12,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/types"
 )
 
-// Flags selects a node by the first of these that is set: --url, --dir, POSNET_URL, POSNET_DIR, a network
-// that runs in the default directory, and the default URL.
+// Flags selects a node by the first of these that is set: --url, --dir, POSNET_URL, a network that runs in the
+// directory of localnet.Locate, and the default URL.
 type Flags struct {
 	URL     string
 	Network string
@@ -27,6 +28,10 @@ type Flags struct {
 	dir   string
 	cmd   *cobra.Command    // nil: the caller sets the fields
 	local *localnet.Network // selected by Open; nil: a single address
+
+	scope      localnet.Scope // set by Open, unless the user has named a node
+	isFallback bool           // Open has returned the default URL, because no network runs in the scope
+	hasWarned  bool
 }
 
 // NetworkHelp describes --network.
@@ -52,7 +57,7 @@ func (e *Flags) AddFlags(cmd *cobra.Command) {
 // completeRunning offers properties of each local network that runs.
 func (e *Flags) completeRunning(properties func(*localnet.Network) []string) cobra.CompletionFunc {
 	return usage.Complete(func(cmd *cobra.Command, _ []string) (values []string) {
-		running, _ := localnet.Running(cmd.Context(), e.localDir())
+		running, _ := localnet.Running(cmd.Context(), e.locate().Dir)
 		for _, n := range running {
 			if n.PID != 0 { // an older release reports only the name
 				values = append(values, properties(n)...)
@@ -116,35 +121,47 @@ func (e *Flags) HasURL() bool {
 	return e.cmd.Flags().Changed("url")
 }
 
-func (e *Flags) hasDir() bool { return e.dir != "" || os.Getenv("POSNET_DIR") != "" }
+func (e *Flags) locate() localnet.Scope { return localnet.Locate(e.dir, e.dir != "") }
 
-func (e *Flags) localDir() string { return cmp.Or(e.dir, os.Getenv("POSNET_DIR"), localnet.DefaultDir) }
-
-// resolve returns the address to try first, and sets e.local.
+// resolve returns the address to try first, and sets e.scope and e.local.
 func (e *Flags) resolve(ctx context.Context) (string, error) {
 	if e.HasURL() {
 		return e.URL, checkURL("URL", e.URL)
 	}
 
-	running, suspended, err := localnet.Scan(ctx, e.localDir())
+	e.scope = e.locate()
+	running, suspended, err := localnet.Scan(ctx, e.scope.Dir)
+	running = slices.DeleteFunc(running, func(n *localnet.Network) bool { return e.scope.Hides(n.Name) })
+	suspended = slices.DeleteFunc(suspended, e.scope.Hides)
+
 	if url := os.Getenv("POSNET_URL"); url != "" && e.dir == "" {
-		e.local = networkAt(running, url)
+		if e.scope.Origin != localnet.FromTest { // a test has chosen this node for its faults
+			e.local = networkAt(running, url)
+		}
 		return url, checkURL("POSNET_URL", url)
+	}
+
+	if len(running)+len(suspended) > 0 && e.prefersDefaultURL(ctx, running) {
+		e.warnOfParent()
+		return client.DefaultURL, nil
 	}
 
 	// The user may mean a suspended network, so no other one must take its place.
 	if len(suspended) > 0 && !e.selectsOneOf(running) {
-		if !e.hasDir() && slices.Contains(suspended, defaultNetworkName(ctx)) { // only posnet up is suspended
+		if e.scope.AllowsDefaultURL() && slices.Contains(suspended, defaultNetworkName(ctx)) { // only posnet up is suspended
 			return client.DefaultURL, nil
 		}
 		return "", localnet.SilentError(suspended[0])
 	}
 
 	if len(running) == 0 {
-		if !e.hasDir() {
+		if e.scope.AllowsDefaultURL() {
+			e.isFallback = true
 			return client.DefaultURL, nil
 		}
-		return "", cmp.Or(err, fmt.Errorf("no network is running in %s: %s", e.localDir(), connectHint))
+
+		_, scopeErr := e.scope.Narrow("")
+		return "", cmp.Or(err, scopeErr, e.notRunningError(fmt.Errorf("no network is running in %s", e.scope.Dir)))
 	}
 
 	// An older release does not report its nodes.
@@ -157,6 +174,45 @@ func (e *Flags) resolve(ctx context.Context) (string, error) {
 		return "", err
 	}
 	return e.local.URL, nil
+}
+
+func (e *Flags) notRunningError(cause error) error {
+	wanted, _ := usage.ParseNetwork(e.Network) // without a name, the advice covers all networks
+
+	return localnet.NotRunningError{Dir: e.scope.Dir, Name: wanted.Name, Cause: cause, Advice: connectHint}
+}
+
+// prefersDefaultURL reports whether a node at the default port takes precedence over the networks of a parent
+// directory. Scripts rely on that port in any directory without networks. A node that is slow counts, so that the
+// load of the host does not choose the network of a payment.
+func (e *Flags) prefersDefaultURL(ctx context.Context, running []*localnet.Network) bool {
+	isInSubdirectory := e.scope.Origin == localnet.FromParent && e.scope.AllowsDefaultURL()
+	if !isInSubdirectory || networkAt(running, client.DefaultURL) != nil {
+		return false
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, refusalTimeout)
+	defer cancel()
+
+	c, err := Connect(ctx, &Flags{URL: client.DefaultURL, Network: e.Network})
+	if err != nil {
+		deadline, _ := ctx.Deadline()
+		return !time.Now().Before(deadline)
+	}
+	c.Close()
+
+	return true
+}
+
+// refusalTimeout exceeds the two seconds that Windows can take to refuse a connection.
+const refusalTimeout = 4 * time.Second
+
+func (e *Flags) warnOfParent() {
+	if e.cmd != nil && !e.hasWarned {
+		e.hasWarned = true
+		fmt.Fprintf(e.cmd.ErrOrStderr(), "Warning: using the node at %s: for the network of this project, set --dir %s\n",
+			client.DefaultURL, output.ShellWords(e.scope.Dir))
+	}
 }
 
 // selectsOneOf reports whether one of the networks is chosen however many others run.
@@ -203,10 +259,10 @@ func (e *Flags) choose(running []*localnet.Network) (*localnet.Network, error) {
 
 	if e.Network != "" {
 		return nil, usage.Errorf("network %s is not running in %s: use %s",
-			e.Network, e.localDir(), strings.Join(choices, ", or "))
+			e.Network, e.scope.Dir, strings.Join(choices, ", or "))
 	}
 	return nil, usage.Errorf("several networks are running in %s: set --url or POSNET_URL to %s",
-		e.localDir(), strings.Join(choices, ", or "))
+		e.scope.Dir, strings.Join(choices, ", or "))
 }
 
 // networkAt returns the network that has a node at an address, or nil.
@@ -232,7 +288,7 @@ func (e *Flags) nodes(ctx context.Context, preferred string) ([]string, error) {
 		return []string{preferred}, nil
 	}
 
-	network, err := localnet.Find(ctx, e.localDir(), e.local.Name)
+	network, err := localnet.Find(ctx, e.scope.Dir, e.local.Name)
 	if err != nil {
 		return nil, err
 	}

@@ -151,15 +151,15 @@ func NewDown() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "down [NETWORK]",
 		Short: "Stop a network, and keep its chain",
-		Long: `Stop a local network, and wait until its validators have exited. The next
-"posnet up" continues the chain. The command also succeeds if the network is
-already stopped.`,
+		Long: `Stop a local network, and wait until its validators have exited. The command
+prints the "posnet up" that continues the chain. It also succeeds if the network
+is already stopped.`,
 		Example: `  posnet down`,
 		Args:    usage.Args("[NETWORK]"),
 	}
 	var f networkFlags
 	f.add(cmd)
-	cmd.ValidArgsFunction = completeNetworks(&f.dir)
+	cmd.ValidArgsFunction = completeArg(f.stored)
 	var format output.Format[downResult]
 	format.AddFlag(cmd)
 
@@ -182,7 +182,7 @@ already stopped.`,
 		}
 
 		return format.Print(cmd, downResult{Network: &localnet.Info{Name: name, Dir: path}},
-			fmt.Sprintf("network %s is stopped: the next posnet up continues its chain", name))
+			fmt.Sprintf("network %s is stopped: the next %s continues its chain", name, upCommand(f.dir, name)))
 	}
 
 	return cmd

@@ -13,16 +13,21 @@ import (
 func NewFault() *cobra.Command { return fault.New("posnet", &faultFlags{}) }
 
 // faultFlags select a network that posnet up runs.
-type faultFlags struct{ dir, network string }
+type faultFlags struct{ networkFlags }
 
 func (f *faultFlags) AddFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.dir, "dir", defaultDir(), dirHelp)
+	f.addDir(cmd)
 	cmd.Flags().StringVar(&f.network, "network", "",
 		"name or id of the network; needed only if several networks are running")
 	usage.CompleteFlag(cmd, "network", usage.Complete(f.networks))
 
 	// The check of --output occupies PreRunE.
-	cmd.PersistentPreRun = func(*cobra.Command, []string) { f.network = networkName(f.dir, f.network) }
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) (err error) {
+		f.locate(cmd)
+		f.network, err = f.admit(networkName(f.dir, f.network))
+
+		return err
+	}
 }
 
 func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
@@ -34,6 +39,7 @@ func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
 }
 
 func (f *faultFlags) Validators(cmd *cobra.Command, _ []string) (names []string) {
+	f.locate(cmd)
 	n, err := localnet.Find(cmd.Context(), f.dir, networkName(f.dir, f.network))
 	if err != nil {
 		return nil
@@ -46,6 +52,7 @@ func (f *faultFlags) Validators(cmd *cobra.Command, _ []string) (names []string)
 }
 
 func (f *faultFlags) networks(cmd *cobra.Command, _ []string) (names []string) {
+	f.locate(cmd)
 	running, _ := localnet.Running(cmd.Context(), f.dir)
 	for _, n := range running {
 		names = append(names, n.Name)

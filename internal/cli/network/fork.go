@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -97,6 +98,9 @@ func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
 
 	snapshot, network, err := f.copyNetwork(cmd, node)
 	if err != nil {
+		return err
+	}
+	if err := localnet.CheckStart(f.dir, cmd.Flags().Changed("dir"), network.Name); err != nil {
 		return err
 	}
 	if f.files, err = f.writeFiles(network, snapshot); err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -44,7 +45,16 @@ func selectDefault(dir string, stored, running []string) (string, error) {
 }
 
 func noNetworkError(dir string) error {
-	return fmt.Errorf("there is no network in %s: start one with posnet up, or set --dir", dir)
+	return localnet.NotRunningError{Dir: dir, Cause: fmt.Errorf("there is no network in %s", dir), Advice: localnet.StartAdvice}
+}
+
+// checkReset returns an error if a reset would delete a chain above the working directory that the user has not named.
+// A script may reset before each posnet up, which starts its network in the working directory.
+func checkReset(scope localnet.Scope, name string, isNamed bool) error {
+	if scope.Origin == localnet.FromParent && !isNamed {
+		return fmt.Errorf("network %s is in %s, above the working directory: to delete its chain, run posnet reset %[1]s", name, scope.Dir)
+	}
+	return nil
 }
 
 // isDisposable reports whether the directory that a variable names may be deleted. A variable can be inherited by

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
 )
@@ -289,6 +290,22 @@ func TestCopyUntilReady(t *testing.T) {
 	for messages, want := range map[string]bool{"warning\n" + readyLine: true, "error\n": false, "ready\n": false, "": false} {
 		if got := copyUntilReady(io.Discard, strings.NewReader(messages)); got != want {
 			t.Errorf("%q: got %v", messages, got)
+		}
+	}
+}
+
+func TestCheckReset(t *testing.T) {
+	for name, tt := range map[string]struct {
+		origin  localnet.Origin
+		isNamed bool
+		err     string
+	}{
+		"in the project":    {localnet.FromWorkingDir, false, ""},
+		"below it":          {localnet.FromParent, false, "run posnet reset dev"},
+		"below it, by name": {localnet.FromParent, true, ""},
+	} {
+		if err := checkReset(localnet.Scope{Origin: tt.origin}, "dev", tt.isNamed); !matches(err, tt.err) {
+			t.Errorf("%s: got %v", name, err)
 		}
 	}
 }

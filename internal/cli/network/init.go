@@ -62,7 +62,7 @@ Samples (default dev):` + list.String(),
 		if err != nil {
 			return err
 		}
-		s.text = fitToDirectory(s, defaultDir())
+		s.text = fitToDirectory(s, localnet.StartDir())
 		if s, err = s.withSpecs(*specs, cmd.ErrOrStderr()); err != nil {
 			return err
 		}

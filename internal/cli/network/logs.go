@@ -34,7 +34,7 @@ func (r logRecord) MarshalJSON() ([]byte, error) { return []byte(r.line.JSON()),
 
 // NewLogs returns the command logs.
 func NewLogs() *cobra.Command {
-	var f logsFlags
+	f := logsFlags{networkFlags: networkFlags{allowsTest: true}}
 	cmd := &cobra.Command{
 		Use:   "logs [NETWORK | [NETWORK/]VALIDATOR]",
 		Short: "Print the logs of a network or of one validator",
@@ -55,8 +55,8 @@ show when a changed manifest was applied, and when a validator exited.`,
 	return cmd
 }
 
-func (f *logsFlags) names(*cobra.Command) (names []string) {
-	networks := localnet.Stored(f.dir)
+func (f *logsFlags) names(cmd *cobra.Command) (names []string) {
+	networks := f.stored(cmd)
 	if selected := networkName(f.dir, f.network); slices.Contains(networks, selected) {
 		return localnet.NodesWithLogs(filepath.Join(f.dir, selected))
 	}
@@ -104,6 +104,8 @@ func (f *logsFlags) run(cmd *cobra.Command, args []string) error {
 }
 
 func (f *logsFlags) newReader(cmd *cobra.Command, args []string) (*localnet.LogReader, error) {
+	f.locate(cmd)
+
 	node := ""
 	if len(args) > 0 && !f.isNetwork(args[0]) {
 		network, validator, err := splitValidator(args[0])

@@ -20,7 +20,12 @@ import (
 const identifyTimeout = 3 * time.Second
 
 // NewMine returns the command mine.
-func NewMine() *cobra.Command { return mine.New("posnet", &mineFlags{}) }
+func NewMine() *cobra.Command {
+	var f mineFlags
+	f.allowsTest = true
+
+	return mine.New("posnet", &f)
+}
 
 // mineFlags select a network as for a fault. Without them, POSNET_URL does, so that a script mines on the chain that
 // its other commands use.
@@ -30,8 +35,9 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 	var n *localnet.Network
 	var err error
 
-	if url := os.Getenv("POSNET_URL"); url != "" && f.network == "" && !cmd.Flags().Changed("dir") {
-		n, err = findByURL(cmd.Context(), url, f.dir)
+	isNamed := cmd.Flags().Changed("network") && f.network != ""
+	if url := os.Getenv("POSNET_URL"); url != "" && !isNamed && f.scope.Origin != localnet.FromFlag {
+		n, err = findByURL(cmd.Context(), url, f.scope)
 	} else {
 		n, err = localnet.Find(cmd.Context(), f.dir, f.network)
 	}
@@ -39,16 +45,23 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 		return nil, err
 	}
 
+	// The first halt of the built-in test lasts until its command has connected to a node.
+	if _, isInTest := localnet.TestDir(); isInTest {
+		identify(cmd.Context(), n.URL)
+	}
+
 	return n.Mine, nil
 }
 
-// findByURL returns the network of a node, among those in dir and that of a surrounding test.
-func findByURL(ctx context.Context, url, dir string) (*localnet.Network, error) {
-	running, err := localnet.Running(ctx, dir)
+// findByURL returns the network of a node, among those in a scope and that of a surrounding test.
+func findByURL(ctx context.Context, url string, scope localnet.Scope) (*localnet.Network, error) {
+	running, err := localnet.Running(ctx, scope.Dir)
 	if err != nil {
 		return nil, err
 	}
-	if testDir := os.Getenv(localnet.TestDirEnv); testDir != "" {
+	running = slices.DeleteFunc(running, func(n *localnet.Network) bool { return scope.Hides(n.Name) })
+
+	if testDir, isInTest := localnet.TestDir(); isInTest && testDir != scope.Dir {
 		tested, err := localnet.Running(ctx, testDir)
 		if err != nil {
 			return nil, err
@@ -63,7 +76,7 @@ func findByURL(ctx context.Context, url, dir string) (*localnet.Network, error) 
 	}
 	if i < 0 {
 		return nil, fmt.Errorf("POSNET_URL is not a node of a network that runs in %s: "+
-			"set --dir, or use kubectl posnet mine for a network in a cluster", dir)
+			"set --dir, or use kubectl posnet mine for a network in a cluster", scope.Dir)
 	}
 
 	return running[i], nil

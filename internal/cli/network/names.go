@@ -2,7 +2,6 @@ package network
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,37 +14,60 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 )
 
-const (
-	dirEnv  = "POSNET_DIR"
-	dirHelp = "directory in which local networks are stored"
-)
-
-func defaultDir() string { return cmp.Or(os.Getenv(dirEnv), localnet.DefaultDir) }
-
-// networkFlags select a local network for a command whose argument can name it, too.
-type networkFlags struct{ dir, network string }
-
-func (f *networkFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.dir, "dir", defaultDir(), dirHelp)
-	cmd.Flags().StringVar(&f.network, "network", "", "name or id of the network; needed only if there are several")
-	usage.CompleteFlag(cmd, "network", usage.Complete(func(*cobra.Command, []string) []string {
-		return localnet.Stored(f.dir)
-	}))
+// networkFlags select a local network.
+type networkFlags struct {
+	dir, network string
+	allowsTest   bool           // the command may use the network of a surrounding test
+	scope        localnet.Scope // set by locate
 }
 
-// merge returns the name of the network that an argument or --network selects; empty: neither does.
+func (f *networkFlags) addDir(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.dir, "dir", localnet.StartDir(), "directory in which local networks are stored")
+}
+
+// add is for a command whose argument can name the network, too.
+func (f *networkFlags) add(cmd *cobra.Command) {
+	f.addDir(cmd)
+	cmd.Flags().StringVar(&f.network, "network", "", "name or id of the network; needed only if there are several")
+	usage.CompleteFlag(cmd, "network", usage.Complete(func(cmd *cobra.Command, _ []string) []string { return f.stored(cmd) }))
+}
+
+// locate replaces the default of --dir with the directory that the command uses.
+func (f *networkFlags) locate(cmd *cobra.Command) {
+	f.scope = localnet.Locate(f.dir, cmd.Flags().Changed("dir"))
+	f.dir = f.scope.Dir
+}
+
+func (f *networkFlags) stored(cmd *cobra.Command) []string {
+	f.locate(cmd)
+
+	return localnet.Stored(f.dir)
+}
+
+// admit returns the name with which the command may search the located directory.
+func (f *networkFlags) admit(name string) (string, error) {
+	if err := f.scope.CheckChange(); err != nil && !f.allowsTest {
+		return "", err
+	}
+	return f.scope.Narrow(name)
+}
+
+// merge locates the directory, and returns the name of the network that an argument or --network selects; empty: neither does.
 func (f *networkFlags) merge(cmd *cobra.Command, argument string) (string, error) {
 	if err := usage.CheckNetworkFlag(cmd); err != nil {
 		return "", err
 	}
 
+	f.locate(cmd)
 	argument = networkName(f.dir, argument)
 	flag := networkName(f.dir, f.network)
-	if argument == "" || flag == "" {
-		return cmp.Or(argument, flag), nil
+	if argument != "" && flag != "" {
+		if err := usage.CheckSameNetwork(argument, flag); err != nil {
+			return "", err
+		}
 	}
 
-	return flag, usage.CheckSameNetwork(argument, flag)
+	return f.admit(cmp.Or(argument, flag))
 }
 
 // selectStored is like selectNetwork, for the optional argument NETWORK and --network.
@@ -121,13 +143,10 @@ func completeArg(list func(*cobra.Command) []string) cobra.CompletionFunc {
 	})
 }
 
-func completeNetworks(dir *string) cobra.CompletionFunc {
-	return completeArg(func(*cobra.Command) []string { return localnet.Stored(*dir) })
-}
-
 // completeValidators completes the validators that run, or those that do not.
 func (f *networkFlags) completeValidators(running bool) cobra.CompletionFunc {
 	return completeArg(func(cmd *cobra.Command) (names []string) {
+		f.locate(cmd)
 		networks, _ := localnet.Running(cmd.Context(), f.dir) // the command reports the error
 		if name := networkName(f.dir, f.network); name != "" {
 			networks = slices.DeleteFunc(networks, func(n *localnet.Network) bool { return n.Name != name })

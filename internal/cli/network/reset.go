@@ -35,7 +35,8 @@ the same addresses. The command returns when that chain is ready. You can change
 any field of the manifest this way. If the manifest is invalid, nothing is
 deleted.
 
-If the network is stopped, the next "posnet up" starts the new chain.`,
+If the network is stopped, the command prints the "posnet up" that starts the
+new chain. In a subdirectory of the project, you must name the network.`,
 		Example: `  posnet reset
 
   # return to saved accounts
@@ -49,7 +50,7 @@ If the network is stopped, the next "posnet up" starts the new chain.`,
 	f.format.AddFlag(cmd)
 	cmd.Flags().StringVar(&f.snapshot, "snapshot", "",
 		"file with the accounts of the new chain, from posnet snapshot save; - for standard input")
-	cmd.ValidArgsFunction = completeNetworks(&f.dir)
+	cmd.ValidArgsFunction = completeArg(f.stored)
 
 	return cmd
 }
@@ -61,6 +62,9 @@ func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
 
 	name, err := f.selectStored(cmd, args)
 	if err != nil {
+		return err
+	}
+	if err := checkReset(f.scope, name, len(args) > 0 || f.network != ""); err != nil {
 		return err
 	}
 
@@ -93,7 +97,7 @@ func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
 
 func (f *resetFlags) resetStopped(cmd *cobra.Command, name string) error {
 	if f.snapshot != "" {
-		return fmt.Errorf("--snapshot requires a running network: start %s with posnet up", name)
+		return fmt.Errorf("--snapshot requires a running network: start %s with %s", name, upCommand(f.dir, name))
 	}
 
 	dir, err := state.Open(f.dir, name)
@@ -107,7 +111,7 @@ func (f *resetFlags) resetStopped(cmd *cobra.Command, name string) error {
 	}
 
 	return f.format.Print(cmd, localnet.Info{Name: name, Dir: dir.Path()},
-		fmt.Sprintf("deleted the chain of network %s: the next posnet up starts a new one", name))
+		fmt.Sprintf("deleted the chain of network %s: the next %s starts a new one", name, upCommand(f.dir, name)))
 }
 
 // copySnapshot writes a snapshot to a new file in dir, and returns its absolute path. The process of the network

@@ -107,7 +107,7 @@ func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	f.ports = devnet.DefaultPorts()
 
-	flags.StringVar(&f.dir, "dir", defaultDir(), "directory in which local networks are stored")
+	flags.StringVar(&f.dir, "dir", localnet.StartDir(), "directory in which local networks are stored")
 	flags.BoolVar(&f.reset, "reset", false, "delete the chain and the keys of the network first")
 	flags.StringVar(&f.until, "until", "", "stop once all running nodes have reached a height, such as height=10")
 	flags.DurationVar(&f.timeout, "timeout", 0,
@@ -137,6 +137,9 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 	if err := f.readNetwork(&o); err != nil {
 		return err
 	}
+	if err := f.prepareStart(cmd, &o); err != nil {
+		return err
+	}
 
 	if f.detach {
 		return runDetached(cmd.Context(), o)
@@ -161,19 +164,19 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 			err = printErr
 		}
 	} else if err == nil {
-		_, err = fmt.Fprintln(cmd.OutOrStdout(), exitMessage(network))
+		_, err = fmt.Fprintln(cmd.OutOrStdout(), exitMessage(network, upCommand(f.dir, network.Name)))
 	}
 	return err
 }
 
-func exitMessage(n *v1alpha1.PosNetwork) string {
+func exitMessage(n *v1alpha1.PosNetwork, up string) string {
 	if n.Status.Phase == v1alpha1.PhaseHibernated {
 		return fmt.Sprintf("network %s is hibernated: set spec.hibernate to false to run it", n.Name)
 	}
 	if n.Status.Height == 0 { // the chain has no block, or no validator had started
-		return fmt.Sprintf("network %s stopped: the next posnet up continues its chain", n.Name)
+		return fmt.Sprintf("network %s stopped: the next %s continues its chain", n.Name, up)
 	}
-	return fmt.Sprintf("network %s stopped at height %d: the next posnet up continues from there", n.Name, n.Status.Height)
+	return fmt.Sprintf("network %s stopped at height %d: the next %s continues from there", n.Name, n.Status.Height, up)
 }
 
 // runOptions checks the flags. It reads no files.
@@ -255,7 +258,7 @@ func (f *upFlags) builtinNotices() (notices []string) {
 func showNotices(o *devnet.RunOptions, notices []string) {
 	printWarnings(o.Err, notices)
 	if o.Screen {
-		o.Notices = notices
+		o.Notices = append(o.Notices, notices...)
 	}
 }
 

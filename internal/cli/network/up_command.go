@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/usercommand"
+	"github.com/posnet/posnet/internal/localnet"
 )
 
 // Exit codes of shells.
@@ -63,7 +64,7 @@ func runWithCommand(ctx context.Context, o devnet.RunOptions, args []string) err
 		}
 
 		command := exec.Command(args[0], args[1:]...)
-		command.Env = append(os.Environ(), dirEnv+"="+dir,
+		command.Env = append(os.Environ(), localnet.DirEnv+"="+dir,
 			"POSNET_URL="+url, "POSNET_URLS="+strings.Join(n.URLs(), ","), "POSNET_VALIDATORS="+strings.Join(n.Names(), ","))
 		command.Stdin = os.Stdin
 		command.Stdout = os.Stdout

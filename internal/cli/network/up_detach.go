@@ -16,7 +16,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/devnet"
-	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/usercommand"
 	"github.com/posnet/posnet/internal/localnet"
@@ -85,15 +84,7 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 		return err
 	}
 
-	down := "posnet down"
-	if running > 1 {
-		down += " " + n.Name
-	}
-	if f.dir != defaultDir() {
-		down += " --dir " + output.ShellWords(f.dir)
-	}
-
-	text := fmt.Sprintf("network %s is ready at %s: stop it with %s", n.Name, n.URL, down)
+	text := fmt.Sprintf("network %s is ready at %s: stop it with %s", n.Name, n.URL, downCommand(f.dir, n.Name, running > 1))
 
 	return f.output.Print(cmd, UpResult{Running: &n.Info}, text)
 }

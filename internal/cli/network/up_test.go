@@ -10,7 +10,7 @@ import (
 // If the user stops a network before its validators have started, its height is unknown.
 func TestExitMessageWithoutHeight(t *testing.T) {
 	n := &v1alpha1.PosNetwork{}
-	if got := exitMessage(n); strings.Contains(got, "height") {
+	if got := exitMessage(n, "posnet up"); strings.Contains(got, "height") {
 		t.Errorf("the message is %q", got)
 	}
 }

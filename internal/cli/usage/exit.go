@@ -27,6 +27,14 @@ type unknownError struct{ error }
 // Unknown marks err as the reason why the result of a command is unknown.
 func Unknown(err error) error { return unknownError{err} }
 
+// Reason returns the error that Unknown has marked, and any other error unchanged.
+func Reason(err error) error {
+	if unknown, ok := errors.AsType[unknownError](err); ok {
+		return unknown.error
+	}
+	return err
+}
+
 // ExitError ends the program with the exit code of a child process, which has printed its own error.
 type ExitError struct{ Code int }
 

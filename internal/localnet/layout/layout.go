@@ -9,6 +9,7 @@ const (
 	Genesis    = "genesis.json"
 	Manifest   = "manifest.json"
 	Stakes     = "stakes.json"
+	Start      = "start.json"
 	NetworkLog = "network.log"
 	NodeLog    = "node.log" // in the directory of a validator
 

@@ -1,0 +1,126 @@
+package network
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/devnet"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/layout"
+)
+
+// prepareStart compares the network with the stored ones, and makes the run record how it was started.
+func (f *upFlags) prepareStart(cmd *cobra.Command, o *devnet.RunOptions) error {
+	name := devName
+	if o.Manifest != nil {
+		if o.Manifest.Spec.Hibernate { // nothing starts
+			return nil
+		}
+		name = o.Manifest.Name
+	}
+
+	hasDir := cmd.Flags().Changed("dir")
+	if err := localnet.CheckStart(f.dir, hasDir, name); err != nil {
+		return err
+	}
+	if n, isRunning := localnet.Lookup(cmd.Context(), f.dir, name); isRunning && n.URL != "" {
+		return fmt.Errorf("network %s is already running at %s: stop it with %s, or set --dir and other ports for a second network",
+			name, n.URL, downCommand(f.dir, name, true))
+	}
+
+	if scope := localnet.Locate(f.dir, hasDir); scope.Origin == localnet.FromParent && !f.tethered {
+		showNotices(o, parentNotices(cmd.Context(), scope.Dir))
+	}
+	if !f.sample.isSet() && len(f.files) == 0 {
+		showNotices(o, siblingNotices(cmd.Context(), f.dir, name))
+	}
+
+	start := f.describeSource()
+	start.Flags = append(start.Flags, f.nodeArgs(cmd, o.Programs)...)
+	start.ByTest = localnet.StartsForTest(f.dir, name)
+	o.OnStart = func(n *devnet.Network) error { return start.Write(n.Dir()) }
+
+	return nil
+}
+
+// describeSource follows the choice of readNetwork.
+func (f *upFlags) describeSource() localnet.Start {
+	switch {
+	case f.sample.isSet():
+		flags := []string{"--sample", cmp.Or(f.sample.name, devName)}
+		for _, spec := range f.sample.specs {
+			flags = append(flags, "--spec", spec)
+		}
+		return localnet.Start{Source: localnet.SourceSample, Flags: flags}
+	case slices.ContainsFunc(f.files, isTransient):
+		return localnet.Start{Source: localnet.SourceStream}
+	case len(f.files) > 0:
+		return localnet.Start{Source: localnet.SourceFiles, Files: f.files}
+	case hasDefaultManifest():
+		return localnet.Start{Source: localnet.SourceFiles, Files: []string{localnet.DefaultManifest}}
+	}
+
+	return localnet.Start{Source: localnet.SourceBuiltIn}
+}
+
+// nodeArgs returns the arguments that give the nodes the same addresses and programs again.
+func (f *upFlags) nodeArgs(cmd *cobra.Command, programs map[string]string) (args []string) {
+	for _, name := range []string{"host", "api-port", "p2p-port", "console-port", "metrics-port"} {
+		if flag := cmd.Flag(name); flag.Changed {
+			args = append(args, "--"+name, flag.Value.String())
+		}
+	}
+	for _, host := range f.allowedHosts {
+		args = append(args, "--allowed-hosts", host)
+	}
+	for _, name := range slices.Sorted(maps.Keys(programs)) {
+		args = append(args, "--node", name+"="+programs[name])
+	}
+
+	return args
+}
+
+// parentNotices names the networks of a project, for a user who starts another one in a subdirectory.
+func parentNotices(ctx context.Context, dir string) (notices []string) {
+	for _, name := range localnet.Started(dir) {
+		state := "is stopped: start it with " + upCommand(dir, name)
+		if _, isRunning := localnet.Lookup(ctx, dir, name); isRunning {
+			state = "is running"
+		}
+		notices = append(notices, fmt.Sprintf("this starts a new network in %s, and network %s in %s %s", localnet.DefaultDir, name, dir, state))
+	}
+
+	return notices
+}
+
+// siblingNotices names the stopped networks that ran later than the one that starts. The user may expect one of them.
+func siblingNotices(ctx context.Context, dir, starting string) (notices []string) {
+	for _, name := range localnet.Started(dir) {
+		if !lastRun(dir, name).After(lastRun(dir, starting)) {
+			continue
+		}
+		if _, isRunning := localnet.Lookup(ctx, dir, name); !isRunning {
+			notices = append(notices,
+				fmt.Sprintf("this starts network %s, and network %s stays stopped: start it with %s", starting, name, upCommand(dir, name)))
+		}
+	}
+
+	return notices
+}
+
+// lastRun returns when a network was last started or edited. A network without a chain is older than all others.
+func lastRun(dir, name string) time.Time {
+	info, err := os.Stat(filepath.Join(dir, name, layout.Manifest))
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
+}
