@@ -5,18 +5,20 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/manifests/document"
 )
 
-// The test for a command without a file is a sample, so that users can edit it, and run it in a cluster.
+// The test for a command without a PosTest is a sample, so that users can edit it, and run it in a cluster.
 const (
 	builtInFile   = "tests/application.yaml"
 	builtInSource = "the built-in test"
@@ -28,6 +30,8 @@ const builtInTimeout = 30 * time.Minute
 
 // applyDefaults selects the tests if no file is named: those in the default manifest, or else the built-in one.
 func (f *testFlags) applyDefaults(cmd *cobra.Command) {
+	f.hasRepeatFlag = cmd.Flags().Changed("repeat")
+
 	if len(f.Files) > 0 {
 		return
 	}
@@ -36,10 +40,44 @@ func (f *testFlags) applyDefaults(cmd *cobra.Command) {
 		return
 	}
 
+	f.selectBuiltIn()
+}
+
+// selectBuiltIn is called if the user has given no test. A command then gets the built-in faults.
+func (f *testFlags) selectBuiltIn() {
 	f.isBuiltIn = len(f.Command) > 0 && !f.conformance && !f.random
-	if f.isBuiltIn && !cmd.Flags().Changed("repeat") {
+	if f.isBuiltIn && !f.hasRepeatFlag {
 		f.Repeat = true
 	}
+}
+
+// adaptBuiltInTest returns the built-in test for a network of the user.
+func adaptBuiltInTest(sample *v1alpha1.PosTest, n *v1alpha1.PosNetwork) testCase {
+	c := testCase{test: sample.DeepCopy(), network: withSpareFirstNode(n)}
+	c.test.Name = n.Name
+	c.test.Namespace = n.Namespace
+	c.test.Spec.Network = n.Name
+	c.test.Spec.Steps = adaptSteps(c.test.Spec.Steps, &c.network.Spec)
+
+	return c
+}
+
+// useBuiltInTest replaces the test of a case, and says if that changes its network.
+func (c *testCase) useBuiltInTest(errs io.Writer) error {
+	sample, err := readBuiltInTest()
+	if err != nil {
+		return fmt.Errorf("%s: %w", builtInSource, err)
+	}
+
+	adapted := adaptBuiltInTest(sample.test, c.network)
+	if adapted.network != c.network {
+		Warn(errs, fmt.Sprintf("a halt must stop %s, so the first node of this test is %s",
+			c.network.Spec.Validators[0].Name, adapted.network.Spec.Validators[0].Name))
+	}
+	c.test = adapted.test
+	c.network = adapted.network
+
+	return nil
 }
 
 // builtInCases returns the built-in test.

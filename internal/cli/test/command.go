@@ -118,6 +118,10 @@ func (c *CommandCheck) Observe() {
 	if start := c.run.Test.Status.StartTime; start != nil && c.begin.IsZero() {
 		c.begin = start.Time
 	}
+	if isClosed(c.done) && c.isPointless(!c.contacts.isEmpty()) {
+		c.record.HasEndedTest = true
+		testrun.Abort(&c.run.Test.Status, c.clock.convert(time.Now()), "the command ended before it connected")
+	}
 	c.show()
 
 	isStarting := c.done != nil && !isClosed(c.done) && c.contacts.isEmpty()
@@ -322,7 +326,12 @@ func (c *CommandCheck) Finish() {
 	status := &c.run.Test.Status
 	c.record.NetworkVerdict = status.Verdict
 	testrun.AddCheck(status, c.clock.convert(time.Now()), c.check)
-	if c.done != nil && status.Verdict != c.record.NetworkVerdict {
+	if c.record.HasEndedTest {
+		testrun.Restore(status, c.clock.convert(time.Now()), earlyVerdict(c.check.Result), c.check.Name+": "+c.check.Evidence)
+	}
+
+	isDecisive := c.record.HasEndedTest || status.Verdict != c.record.NetworkVerdict
+	if c.done != nil && isDecisive {
 		status.Cause = c.run.Headline()
 	}
 }
@@ -344,6 +353,7 @@ func (c *CommandCheck) judge() {
 	t := c.run.Test
 	steps := slices.Concat(c.earlierSteps, t.Status.Steps)
 	seen := activity{period{c.record.Start, c.record.End}, c.contacts.read(&c.clock)}
+	c.record.HasNoFaults = len(seen.groupSteps(t.Spec.Steps, steps)) == 0
 	hasSucceeded := c.check.Result == v1alpha1.CheckHeld
 	seen.qualify(&c.check, t.Spec.Steps, steps)
 	if hasSucceeded && c.check.Result != v1alpha1.CheckHeld {

@@ -22,7 +22,7 @@ type Flags struct {
 	Repeat  bool
 
 	conformance    bool // only on a laptop; it needs no files
-	isBuiltIn      bool // only on a laptop: a command without files gets the built-in test
+	isBuiltIn      bool // only on a laptop: a command without a PosTest gets the built-in test
 	junit, html    string
 	commandTimeout time.Duration // 0: it follows from the steps
 	readyText      string

@@ -4,14 +4,14 @@ const testHelp = `Run network tests on this host, each on a new network. The tes
 their networks (PosNetwork) and any snapshots come from ./posnet.yaml, or from
 the files that you name with -f.
 
-With a COMMAND and no file, posnet runs a built-in test on a network with the
-accounts dev0 to dev9. It halts the chain twice, kills nodes and slows the
-links. That takes about 40 seconds from the first connection of COMMAND, and
-repeats until COMMAND exits, unless you set --repeat=false. To edit this test,
-write it to a file with "posnet init application".
+With a COMMAND and no PosTest, posnet runs a built-in test on your network, or
+else on one with the accounts dev0 to dev9. It halts the chain twice, kills
+nodes and slows the links. That takes about 40 seconds from the first connection
+of COMMAND, and repeats until COMMAND exits, unless you set --repeat=false. To
+edit this test, write it to a file with "posnet init application".
 
-If a network has no test, posnet checks that it commits blocks. If it has a
-faucet, posnet also sends transfers and checks that they are committed.
+Otherwise, if a network has no test, posnet checks that it commits blocks. If it
+has a faucet, posnet also sends transfers and checks that they are committed.
 
 In addition to its own expectations, every test fails if:
   - two validators have different blocks at the same height

@@ -28,6 +28,7 @@ type testFlags struct {
 	nodes []string
 	simulationFlags
 	portFlags
+	hasRepeatFlag bool
 
 	programs map[string]string // of nodes
 	usedDirs []string          // by the tests so far
@@ -147,7 +148,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 				p.Print("  %s", r.Programs)
 			}
 			if f.isBuiltIn {
-				p.Print("  the chain halts until the command has connected; posnet init %s writes this test", r.Test.Name)
+				p.Print("  the chain halts until the command has connected; posnet init application writes such a test")
 			}
 		},
 		OnUpdate: func(*v1alpha1.PosTestStatus) {

@@ -42,6 +42,9 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 	if f.random {
 		objects.Tests = nil
 	}
+	if len(objects.Tests) == 0 {
+		f.selectBuiltIn()
+	}
 
 	var used []any
 	for _, n := range objects.Networks {
@@ -68,6 +71,12 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 				return nil, fmt.Errorf(
 					"%s: spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f",
 					c.source, name)
+			}
+		}
+
+		if f.isBuiltIn {
+			if err := c.useBuiltInTest(errs); err != nil {
+				return nil, err
 			}
 		}
 

@@ -33,6 +33,22 @@ func (f *testFlags) discardsLogs(verdict v1alpha1.Verdict) bool {
 	return f.dir == "" && verdict == v1alpha1.VerdictPassed
 }
 
+// isPointless reports whether the remaining steps may be skipped after the end of the command. The built-in test is
+// only about the command. One that was interrupted has no result yet.
+func (c *CommandCheck) isPointless(hasConnected bool) bool {
+	isUndecided := c.flags.isBuiltIn && c.run.Test.Status.Verdict == ""
+
+	return isUndecided && !hasConnected && c.check.Result != v1alpha1.CheckUnknown
+}
+
+// earlyVerdict is that of a test whose steps were skipped.
+func earlyVerdict(command v1alpha1.CheckResult) v1alpha1.Verdict {
+	if command == v1alpha1.CheckViolated {
+		return v1alpha1.VerdictFailed
+	}
+	return v1alpha1.VerdictError
+}
+
 // recordExit sets the check of the command from the results of usercommand.RunGroup. cause is why it was stopped.
 func (c *CommandCheck) recordExit(code int, err, cause error) {
 	switch isStopped := errors.Is(err, usercommand.ErrStopped); {

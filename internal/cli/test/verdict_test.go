@@ -207,3 +207,30 @@ func TestExposureTo(t *testing.T) {
 		}
 	}
 }
+
+func TestStepsAreSkippedOnlyWithoutAConnection(t *testing.T) {
+	for name, tt := range map[string]struct {
+		isOwnTest, hasConnected bool
+		command                 v1alpha1.CheckResult
+		network, want           v1alpha1.Verdict
+	}{
+		"failure":            {command: v1alpha1.CheckViolated, want: v1alpha1.VerdictFailed},
+		"exit code 0":        {command: v1alpha1.CheckHeld, want: v1alpha1.VerdictError},
+		"interrupt":          {command: v1alpha1.CheckUnknown},
+		"after a connection": {command: v1alpha1.CheckViolated, hasConnected: true},
+		"the user's test":    {command: v1alpha1.CheckViolated, isOwnTest: true},
+		"a node has crashed": {command: v1alpha1.CheckHeld, network: v1alpha1.VerdictFailed},
+	} {
+		c := CommandCheck{flags: &Flags{isBuiltIn: !tt.isOwnTest}, run: &testreport.Run{Test: &v1alpha1.PosTest{}}}
+		c.run.Test.Status.Verdict = tt.network
+		c.check.Result = tt.command
+
+		var got v1alpha1.Verdict
+		if c.isPointless(tt.hasConnected) {
+			got = earlyVerdict(tt.command)
+		}
+		if got != tt.want {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}

@@ -26,6 +26,8 @@ type Command struct {
 
 	// NetworkVerdict is the verdict of the test without the check of the command.
 	NetworkVerdict v1alpha1.Verdict
+	HasNoFaults    bool // no step of the test has one
+	HasEndedTest   bool // the steps were skipped, because the command ended before it connected
 
 	rounds []v1alpha1.PosTestStatus // the newest of those before the last, the oldest first
 }
@@ -43,12 +45,21 @@ func (r *Run) Headline() string {
 	if c == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s %s. %s", c.Name, c.Outcome, networkSentences[c.NetworkVerdict])
+
+	rest := networkSentences[c.NetworkVerdict]
+	if c.HasEndedTest {
+		rest = "It never reached the network."
+	}
+	if c.HasNoFaults {
+		rest += " No fault was applied."
+	}
+
+	return fmt.Sprintf("%s %s. %s", c.Name, c.Outcome, rest)
 }
 
 // isCommandAtFault reports whether only the command has kept a run from passing.
 func (r *Run) isCommandAtFault() bool {
-	isHealthy := r.Command != nil && r.Command.NetworkVerdict == v1alpha1.VerdictPassed
+	isHealthy := r.Command != nil && (r.Command.NetworkVerdict == v1alpha1.VerdictPassed || r.Command.HasEndedTest)
 	return isHealthy && r.Test.Status.Verdict != v1alpha1.VerdictPassed
 }
 
