@@ -62,3 +62,18 @@ export const { setTimeout, setInterval, clearTimeout, clearInterval, performance
 /** @type {(callback: (...args: unknown[]) => void, ...args: unknown[]) => void} Jest fakes it, and ws uses it. */
 const nextTick = (callback, ...args) => void Promise.resolve().then(() => callback(...args));
 export { nextTick as "process.nextTick" };
+
+/**
+ * Returns the nodes that posnet up and posnet test give to their command, beginning with POSNET_URL. If that is not in
+ * POSNET_URLS, the user has overridden it, and it is the only node.
+ * @returns {string[] | undefined}
+ */
+function addressesOfEnvironment() {
+  const { POSNET_URL: preferred, POSNET_URLS: list = "" } = globalThis.process?.env ?? {};
+  const all = list.split(",").filter(Boolean);
+  if (!preferred) return all.length > 0 ? all : undefined;
+
+  const index = all.indexOf(preferred);
+  return index < 0 ? [preferred] : [...all.slice(index), ...all.slice(0, index)];
+}
+export { addressesOfEnvironment as "import.meta.addresses" };

@@ -21,9 +21,13 @@ func startCommand(t *testing.T) adapter {
 	return func(t *testing.T, r request) []result {
 		if r.Op == "open" {
 			open = r
+			posnet.Env = []string{"POSNET_URL=" + r.Env["POSNET_URL"], "POSNET_URLS=" + r.Env["POSNET_URLS"]}
 		}
 
-		args := append(commandArgs(r), "--output=json", "--url="+strings.Join(open.Addresses, ","))
+		args := append(commandArgs(r), "--output=json")
+		if open.Env == nil {
+			args = append(args, "--url="+strings.Join(open.Addresses, ","))
+		}
 		if r.Op != "open" {
 			args = append(args, "--timeout="+open.timeout().String())
 		}

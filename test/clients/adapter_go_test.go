@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
 	"sync"
 	"testing"
 
@@ -31,6 +32,10 @@ func startGo(*testing.T) adapter {
 			return concurrently(r, func() result { return goResult(sendInGo(t.Context(), network, r)) })
 		}
 
+		if r.Env != nil {
+			r.Addresses = defaultURLs(r.Env)
+		}
+
 		var err error
 		if network, err = client.Connect(t.Context(), r.Addresses, client.NetworkOptions{Timeout: r.timeout()}); err != nil {
 			return []result{{State: failed, Text: err.Error()}}
@@ -39,6 +44,16 @@ func startGo(*testing.T) adapter {
 
 		return []result{{State: opened}}
 	}
+}
+
+// defaultURLs may set the variables in a parallel test, because the other adapters pass an address or both variables.
+func defaultURLs(env map[string]string) []string {
+	for name, value := range env {
+		os.Setenv(name, value)
+		defer os.Unsetenv(name)
+	}
+
+	return client.DefaultURLs()
 }
 
 func sendInGo(ctx context.Context, network *client.Network, r request) (client.Outcome, error) {

@@ -36,6 +36,8 @@ type request struct {
 	// Op is open, transfer, mint or resolve. open replaces the client by one for Addresses, and reads from it.
 	Op        string   `json:"op"`
 	Addresses []string `json:"addresses,omitempty"`
+	// Env, for open without Addresses, has the variables that select the default.
+	Env map[string]string `json:"env,omitempty"`
 	// TimeoutMillis, for open, limits each call of the new client.
 	TimeoutMillis int64 `json:"timeoutMillis,omitempty"`
 

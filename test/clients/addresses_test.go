@@ -101,6 +101,34 @@ func listOfAddresses(f *fixture) {
 	f.expectIncome(1)
 }
 
+// payWithVariables pays with a client that gets no address.
+func (f *fixture) payWithVariables(url string, urls ...string) {
+	f.Helper()
+
+	r := opening(await.Timeout)
+	r.Env = map[string]string{"POSNET_URL": url, "POSNET_URLS": strings.Join(urls, ",")}
+	f.expect(opened, r)
+	f.expect(committed, f.transfer(1))
+}
+
+// A script under posnet up may override only POSNET_URL.
+func defaultAddress(f *fixture) {
+	other := inprocess.Start(f.T, newDesign(f.T, 1), 0).Nodes[0].Addresses().API
+
+	f.payWithVariables(f.address())
+	f.payWithVariables(f.address(), other)
+	f.expectIncome(2)
+}
+
+func defaultAddresses(f *fixture) {
+	g := &gateway{refuse: func(*http.Request) int { return http.StatusBadGateway }}
+	down := g.start(f.T, f.address())
+
+	f.payWithVariables("", down, f.address())
+	f.payWithVariables(down, f.address(), down)
+	f.expectIncome(2)
+}
+
 // Otherwise chance would select the network of a payment.
 func twoNetworks(f *fixture) {
 	other := inprocess.Start(f.T, newDesign(f.T, 1), 0).Nodes[0].Addresses().API

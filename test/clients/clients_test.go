@@ -38,6 +38,8 @@ var situations = []struct {
 	}},
 	{name: "list with a node that is down", run: listOfAddresses, except: differences{command: "--url names one node"}},
 	{name: "list with two networks", run: twoNetworks, except: differences{command: "--url names one node"}},
+	{name: "default from POSNET_URL", run: defaultAddress},
+	{name: "default from POSNET_URLS", run: defaultAddresses, except: differences{command: "it finds the other nodes in their directory"}},
 	{name: "user and password", run: password},
 	{name: "refusals of a gateway", run: gatewayRefusals},
 	{name: "502 during a payment", run: outageOfGateway},

@@ -5,7 +5,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -47,7 +46,7 @@ func TestGoApplications(t *testing.T) {
 
 	dir := t.TempDir()
 	poll := filepath.Join(dir, "poll.go")
-	os.WriteFile(poll, []byte(strings.Replace(program[1], "client.DefaultURL", strconv.Quote(address), 1)), 0o600)
+	os.WriteFile(poll, []byte(program[1]), 0o600)
 	for _, source := range []string{poll, repositoryDir + "examples/notary"} {
 		if out, err := exec.Command("go", "build", "-o", dir, source).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", source, err, out)

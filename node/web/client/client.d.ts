@@ -105,7 +105,7 @@ export interface FollowOptions {
 export class Network {
   /**
    * A string can list addresses with commas. The default is the node that served this module, and in the package
-   * localhost:9000.
+   * POSNET_URLS, POSNET_URL or localhost:9000.
    */
   constructor(addresses?: Address | readonly Address[], options?: NetworkOptions);
 

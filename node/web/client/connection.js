@@ -49,13 +49,19 @@ export function websocketURL(address) {
   return url;
 }
 
+/** @returns {api.Address[]} */
+export function defaultAddresses() {
+  // @ts-expect-error Only the npm package defines it.
+  return import.meta.addresses?.() ?? [new URL("./", import.meta.url)];
+}
+
 /**
  * Connects to a node: by default to that of this module.
  * @param {api.Address} [url]
  * @param {api.WaitOptions} [options]
  * @returns {Promise<api.Client>}
  */
-export function connect(url = new URL("./", import.meta.url), { timeout = 30_000, signal } = {}) {
+export function connect(url = defaultAddresses()[0], { timeout = 30_000, signal } = {}) {
   const address = websocketURL(url);
 
   return new Promise((resolve, reject) => {

@@ -2,7 +2,7 @@
 /** @import * as api from "./client.js" */
 /** @import { SignerQueue } from "./submission.js" */
 import { findValidator, parseAccount, parseKey } from "./accounts.js";
-import { connect, websocketURL } from "./connection.js";
+import { connect, defaultAddresses, websocketURL } from "./connection.js";
 import { ConnectionError, Failover, abortable, backoff, isTemporary, maxDelay, messageOf } from "./failover.js";
 import { explainOldNode, followTopic } from "./follower.js";
 import { GENESIS, isKeyed, recordId } from "./protocol.js";
@@ -47,7 +47,7 @@ export class Network {
    * @param {api.Address | readonly api.Address[]} [addresses]
    * @param {api.NetworkOptions} [options]
    */
-  constructor(addresses = new URL("./", import.meta.url), { networkId, timeout = 60_000 } = {}) {
+  constructor(addresses = defaultAddresses(), { networkId, timeout = 60_000 } = {}) {
     const urls = (typeof addresses === "string" ? addresses.split(",") : [addresses].flat()).map(websocketURL);
     if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
 

@@ -7,7 +7,7 @@ import { Network } from "posnet-client";
 /** @type {Network | undefined} */
 let network;
 
-async function call({ op, addresses, timeoutMillis, key, receiver, amount, noWait, pending }) {
+async function call({ op, addresses, env, timeoutMillis, key, receiver, amount, noWait, pending }) {
   const options = noWait ? { wait: false } : {};
 
   if (op === "transfer") return network.transfer(key, receiver, amount, options);
@@ -15,6 +15,7 @@ async function call({ op, addresses, timeoutMillis, key, receiver, amount, noWai
   if (op === "resolve") return network.resolve(pending, { key });
 
   network?.close();
+  Object.assign(process.env, env);
   network = new Network(addresses, { timeout: timeoutMillis });
   await network.balance("dev0");
   return { state: "opened" };

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import sys
 import traceback
 from concurrent.futures import ThreadPoolExecutor
@@ -23,7 +24,8 @@ class Adapter:
         options = {"wait": False} if request.get("noWait") else {}
 
         if op == "open":
-            addresses = request["addresses"]
+            os.environ.update(request.get("env", {}))
+            addresses = request.get("addresses", [""])
             address = addresses[0] if len(addresses) == 1 else addresses
             self.client = Client(address, timeout=request["timeoutMillis"] / 1000)
             return {"state": "opened"}

@@ -27,9 +27,9 @@ Position = tuple[SupportsIndex, SupportsIndex]
 class Client:
     """A client of a network. All methods block. Threads can share it, and it can be pickled for other processes.
 
-    The default address is POSNET_URL, or else 127.0.0.1:9000. With a list of addresses, the client leaves a node that
-    stops or is cut off. A node must respond now. Later, each call retries for `timeout` seconds. With `network_id`, a
-    node of any other chain is a ResetError.
+    The default is POSNET_URLS, or else POSNET_URL, or else 127.0.0.1:9000. With a list of addresses, the client leaves
+    a node that stops or is cut off. A node must respond now. Later, each call retries for `timeout` seconds. With
+    `network_id`, a node of any other chain is a ResetError.
     """
 
     def __init__(
@@ -382,11 +382,24 @@ class Client:
         return Stream(self._node, topic, query, position, timeout).items()
 
 
+def _default_address() -> str | list[str]:
+    """A list begins with POSNET_URL. If that is not in POSNET_URLS, the user has overridden it, and it stands alone."""
+    preferred = os.environ.get("POSNET_URL", "")
+    urls = [url for url in os.environ.get("POSNET_URLS", "").split(",") if url]
+
+    if preferred in urls:
+        index = urls.index(preferred)
+        return urls[index:] + urls[:index]
+    return preferred or urls or "127.0.0.1:9000"
+
+
 def _create_node(address: str | Sequence[str], network_id: str) -> Node:
     __tracebackhide__ = True
 
     if not isinstance(address, (list, tuple)):
-        return Node(Address(address or os.environ.get("POSNET_URL") or "127.0.0.1:9000"), network_id)
+        if not address:
+            return _create_node(_default_address(), network_id)
+        return Node(Address(address), network_id)
     if not address:
         raise ValueError("the list of addresses is empty: pass at least one")
 
