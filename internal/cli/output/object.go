@@ -2,9 +2,11 @@ package output
 
 import (
 	"bytes"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
+	"regexp"
 	"time"
 
 	"sigs.k8s.io/yaml"
@@ -24,12 +26,31 @@ func printObject(out io.Writer, format string, object any) error {
 	data := buffer.Bytes()
 	if format == "yaml" {
 		var err error
-		if data, err = yaml.JSONToYAML(data); err != nil {
+		if data, err = toYAML(data); err != nil {
 			return err
 		}
 	}
 	_, err := TerminalWriter(out).Write(data)
 	return err
+}
+
+// stringOrFraction matches the strings of a JSON text, and the numbers with a decimal point between them.
+var stringOrFraction = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|-?\d+\.[-+\deE]+`)
+
+// toYAML converts JSON, and keeps the digits of fractions. The library would write the time 1798739532.5 as
+// 1.7987395325e+09, so they pass through it as strings with a random mark.
+func toYAML(text []byte) ([]byte, error) {
+	mark := "number" + rand.Text()
+	text = stringOrFraction.ReplaceAllFunc(text, func(token []byte) []byte {
+		if token[0] == '"' {
+			return token
+		}
+		return fmt.Appendf(nil, `"%s%s"`, mark, token)
+	})
+
+	text, err := yaml.JSONToYAML(text)
+
+	return bytes.ReplaceAll(text, []byte(mark), nil), err
 }
 
 // Age returns the time since t for a table, or "-" if t is zero.
