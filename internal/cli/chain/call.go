@@ -20,8 +20,10 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/cli/wallet"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 type caller struct {
@@ -46,7 +48,8 @@ the node sent it. On a terminal, characters that are not printable are escaped.
 docs/api.md lists all operations.
 
 A REQUEST is a JSON object, or the name of an operation with its arguments as
-NAME=VALUE. A VALUE that is no JSON, or is a hash, is sent as a string. The
+NAME=VALUE. A VALUE that is no JSON, or is a hash, is sent as a string. An
+account can be a name such as dev0, and a list can be written as a,b. The
 shells of Windows can remove the quotes of JSON: use the second form, or -f.
 
 With --url ws://HOST:PORT/ws, it also reaches a server that offers only a
@@ -86,7 +89,9 @@ func (c *caller) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	requests = append(requests, parseRequests(args)...)
+
+	findAccount := func(text string) (types.Account, error) { return wallet.FindAccount(cmd.Context(), &c.node, text) }
+	requests = append(requests, parseRequests(args, findAccount)...)
 
 	if slices.ContainsFunc(args, hasLostQuotes) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "Warning: the shell has removed the quotes of a request: "+

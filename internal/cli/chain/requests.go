@@ -11,6 +11,8 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/protocol/operations"
+	"github.com/posnet/posnet/node/types"
 )
 
 var (
@@ -18,13 +20,16 @@ var (
 	argument      = regexp.MustCompile(`(?s)^([A-Za-z]\w*)=(.*)$`)
 	// hexValue matches hashes and keys, which can look like a number.
 	hexValue = regexp.MustCompile(`^[0-9A-Fa-f]{32,}$`)
+	// wordList matches a,b and [a, b].
+	wordList = regexp.MustCompile(`^\[?[\w-]+(, *[\w-]+)*\]?$`)
+	listItem = regexp.MustCompile(`[\w-]+`)
 	// unquotedObject matches what PowerShell 5.1 and cmd leave of '{"op":"pool"}'.
 	unquotedObject = regexp.MustCompile(`^'?\{\s*\w+\s*:[^"]*$`)
 )
 
 // parseRequests returns the requests of a command line. An operation and the NAME=VALUE words after it become one
 // JSON object. All other words stay as they are, so that users can see how a server responds to invalid input.
-func parseRequests(words []string) (requests []string) {
+func parseRequests(words []string, findAccount accountFinder) (requests []string) {
 	for len(words) > 0 {
 		first := words[0]
 		words = words[1:]
@@ -36,7 +41,7 @@ func parseRequests(words []string) (requests []string) {
 		var fields []string
 		for ; len(words) > 0 && argument.MatchString(words[0]); words = words[1:] {
 			name, value, _ := strings.Cut(words[0], "=")
-			fields = append(fields, jsonString(name)+":"+jsonValue(value))
+			fields = append(fields, jsonString(name)+":"+typedValue(argumentType(first, name), value, findAccount))
 		}
 
 		request := `{"op":` + jsonString(first)
@@ -47,6 +52,40 @@ func parseRequests(words []string) (requests []string) {
 	}
 
 	return requests
+}
+
+// accountFinder returns the account that other commands use for a text, such as dev0.
+type accountFinder func(text string) (types.Account, error)
+
+// argumentType returns the Type of an operations.Field, or nil if the API has no such argument.
+func argumentType(op, name string) any {
+	for _, o := range operations.All {
+		if field := o.Arg(name); string(o.Name) == op && field != nil {
+			return field.Type
+		}
+	}
+	return nil
+}
+
+// typedValue is like jsonValue, and also accepts the names of accounts, and lists of words without quotes.
+func typedValue(argumentType any, text string, findAccount accountFinder) string {
+	if json.Valid([]byte(text)) {
+		return jsonValue(text)
+	}
+
+	switch argumentType.(type) {
+	case types.Account:
+		if account, err := findAccount(text); err == nil { // otherwise the node explains what it needs
+			return jsonString(account.String())
+		}
+	case operations.List:
+		if wordList.MatchString(text) {
+			encoded, _ := json.Marshal(listItem.FindAllString(text, -1)) // it cannot fail for strings
+			return string(encoded)
+		}
+	}
+
+	return jsonValue(text)
 }
 
 func jsonValue(text string) string {

@@ -5,6 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/protocol/operations"
+	"github.com/posnet/posnet/node/types"
 )
 
 func TestParseRequests(t *testing.T) {
@@ -21,8 +25,34 @@ func TestParseRequests(t *testing.T) {
 		`{"op":"pool"} start=1`: `{"op":"pool"} start=1`,
 		"null {op:pool} 7":      "null {op:pool} 7",
 	} {
-		if got := strings.Join(parseRequests(strings.Fields(line)), " "); got != want {
+		if got := strings.Join(parseRequests(strings.Fields(line), client.ParseAccount), " "); got != want {
 			t.Errorf("%s: got %s, want %s", line, got, want)
+		}
+	}
+}
+
+func TestEveryAccountAndListNeedsNoQuotes(t *testing.T) {
+	dev0, err := client.ParseAccount("dev0")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, op := range operations.All {
+		for _, arg := range op.Args {
+			values := map[string]string{"dev0": `"dev0"`, "a,b": `"a,b"`}
+			switch arg.Type.(type) {
+			case types.Account:
+				values = map[string]string{"dev0": jsonString(dev0.String()), `"dev0"`: `"dev0"`, "nobody": `"nobody"`}
+			case operations.List:
+				values = map[string]string{"a": `["a"]`, "a,b": `["a","b"]`, "[a, b]": `["a","b"]`, "[]": "[]", "[{a}]": `"[{a}]"`}
+			}
+
+			for value, want := range values {
+				got := parseRequests([]string{string(op.Name), arg.Name + "=" + value}, client.ParseAccount)[0]
+				if !strings.HasSuffix(got, ":"+want+"}}") {
+					t.Errorf("%s=%s: got %s, want %s", arg.Name, value, got, want)
+				}
+			}
 		}
 	}
 }
@@ -67,14 +97,14 @@ func FuzzParseRequests(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, value string) {
-		requests := parseRequests([]string{"blocks", "start=" + value})
+		requests := parseRequests([]string{"events", "limit=" + value, "kinds=" + value, "account=" + value}, client.ParseAccount)
 
 		var request struct {
 			Op   string
 			Args map[string]json.RawMessage
 		}
 		err := json.Unmarshal([]byte(requests[0]), &request)
-		if err != nil || len(requests) != 1 || request.Op != "blocks" || len(request.Args) != 1 {
+		if err != nil || len(requests) != 1 || request.Op != "events" || len(request.Args) != 3 {
 			t.Errorf("got %q: %v", requests, err)
 		}
 	})

@@ -41,6 +41,25 @@ func queryAccount(
 	return query(ctx, c, account)
 }
 
+// FindAccount returns the account that a query uses for an argument. It connects only for the name of a validator.
+func FindAccount(ctx context.Context, node endpoint.Endpoint, argument string) (types.Account, error) {
+	parsed, err := parseAccountArgument(argument)
+	if err != nil || parsed.validator == "" {
+		return parsed.account, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
+	defer cancel()
+
+	c, err := endpoint.Connect(ctx, node)
+	if err != nil {
+		return types.Account{}, err
+	}
+	defer c.Close()
+
+	return parsed.resolveForQuery(ctx, c)
+}
+
 // formatTable aligns rows whose cells are separated by tabs. The result has no final newline.
 func formatTable(rows []string) string {
 	var text strings.Builder
