@@ -2,7 +2,6 @@ package devnet
 
 import (
 	"fmt"
-	"path/filepath"
 	"strings"
 
 	"github.com/posnet/posnet/internal/localnet"
@@ -10,7 +9,7 @@ import (
 
 // command returns a command line of posnet for the directory of this network. The arguments must be quoted already.
 func (n *Network) command(args string) string {
-	if filepath.Clean(n.options.Dir) == filepath.Clean(localnet.DefaultDir) {
+	if localnet.IsStartDir(n.options.Dir) {
 		return "posnet " + args
 	}
 
