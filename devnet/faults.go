@@ -90,12 +90,6 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 
 	s.Status.Faults = network.Status.Faults // the plan compares them with the poll
 	network.Status = s.Status
-	responses := s.Polled.Statuses()
-	for i, v := range network.Status.ValidatorStatuses {
-		if response := responses[v.Name]; response != nil {
-			network.Status.ValidatorStatuses[i].OldestBlock = int64(response.EarliestHeight)
-		}
-	}
 	network.Status.Faults = plan.Status(s.Polled.Statuses(), s.Polled.MissedFaults)
 	d.last = network.PosNetwork
 	d.state.Observe(network.Status.Faults, lifecycle.HasSilentNode(d.network.Validators(), s.Polled))

@@ -40,3 +40,24 @@ func TestClearWaitsForStartingNode(t *testing.T) {
 		t.Error("the faults count as ended, although d runs and has not responded")
 	}
 }
+
+// The chain is young, so the validator can stand in for the stopped archive.
+func TestWipedArchiveIsRestored(t *testing.T) {
+	t.Parallel()
+
+	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 1}, {name: keeper, stake: 0, replicas: 2, storage: {archive: true}}]", ""))
+	f.awaitStatus("the network runs", isRunning)
+	f.mustDo(f.Stop("keeper-1"))
+
+	d := newFaultDriver(f.Network)
+	t.Cleanup(d.watcher.Close)
+	waitFor(t, func() bool {
+		_, err := d.Check(t.Context(), "wipe keeper")
+		return err == nil
+	}, "the wipe is allowed")
+
+	status, err := d.Add(t.Context(), "wipe keeper", time.Minute)
+	if err != nil || status.Message != "restarted without data, and restored by the others" {
+		t.Errorf("got %q, %v", status.Message, err)
+	}
+}

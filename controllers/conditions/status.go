@@ -159,6 +159,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		v.Staking = e.pools[n.Name]
 		if n.Status != nil {
 			v.Height = toInt64(n.Status.Height)
+			v.OldestBlock = toInt64(n.Status.EarliestHeight)
 			v.Version = printable.Line(n.Status.Version, maxVersionBytes)
 		}
 		if e.Validators != nil {

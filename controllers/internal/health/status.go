@@ -99,6 +99,7 @@ func withoutChainProgress(s v1alpha1.PosNetworkStatus) v1alpha1.PosNetworkStatus
 	for i := range s.ValidatorStatuses {
 		v := &s.ValidatorStatuses[i]
 		v.Height, v.Drawn, v.Won, v.Missed = 0, 0, 0, 0
+		v.OldestBlock = min(v.OldestBlock, 2) // the loss of the first block is reported at once
 	}
 	for i := range s.Conditions {
 		c := &s.Conditions[i]

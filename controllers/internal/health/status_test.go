@@ -43,6 +43,13 @@ func TestStatusPlan(t *testing.T) {
 		}
 	}
 
+	pruned := func(block int64) func(*input) {
+		return func(in *input) {
+			in.Network.Status.ValidatorStatuses[0].OldestBlock = block
+			changed(func(s *v1alpha1.PosNetworkStatus) { s.ValidatorStatuses[0].OldestBlock = block + 1 })(in)
+		}
+	}
+
 	idle := StatusPlan{IsConfirmed: true, NeedsHeartbeat: true}
 	write := StatusPlan{Write: true, IsConfirmed: true, NeedsHeartbeat: true}
 	delayed := StatusPlan{Delay: 9 * time.Second, IsConfirmed: true, NeedsHeartbeat: true}
@@ -52,6 +59,8 @@ func TestStatusPlan(t *testing.T) {
 		want   StatusPlan
 	}{
 		"nothing has changed":         {func(*input) {}, idle},
+		"the first block is pruned":   {pruned(1), write},
+		"a later one is pruned":       {pruned(2), delayed},
 		"the heartbeat is almost due": {func(in *input) { heartbeatAge(in, 14*time.Second-1) }, idle},
 		"the heartbeat is due":        {func(in *input) { heartbeatAge(in, 14*time.Second) }, write},
 		"the oldest poll that counts": {pollAge(15 * time.Second), write},
