@@ -152,7 +152,12 @@ func (c *controls) Reset(file string) error {
 	c.Network.options.Snapshots = in.Snapshots
 	c.change.Unlock()
 
-	return c.resetTo(&c.options.withAllowedHosts(in.Network).Spec, snapshot, what)
+	if err := c.resetTo(&c.options.withAllowedHosts(in.Network).Spec, snapshot, what); err != nil {
+		return err
+	}
+	c.declareRetention(in.Network)
+
+	return nil
 }
 
 // resetTo starts a new chain, reports what it is, and waits until it is ready.
@@ -226,7 +231,7 @@ func (c *controls) checkManifest(context.Context) {
 	in, err := c.options.File.ReloadInput()
 	if in != nil {
 		m, notices := forExistingChain(c.options.Dir, in.Network)
-		err = c.apply(c.options.withAllowedHosts(m))
+		err = c.applySaved(c.options.withAllowedHosts(m))
 		c.noticeUnusedSnapshot(in.Snapshots)
 		for _, text := range slices.Concat(in.Notices, notices) {
 			c.notice(c.Name(), text)
