@@ -2,8 +2,10 @@ package devnet
 
 import (
 	"context"
+	"time"
 
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
+	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/internal/localnet"
 )
 
@@ -29,5 +31,14 @@ func (n *Network) noticeUnsharedRecords(v *validatorProcess) {
 	status, _ := localnet.LastStatus(context.Background(), node.Address) // without a response, no record is known
 	if records := lifecycle.RecordsLostByRestart(status); records > 0 {
 		n.notice(node.Name, localnet.DescribeDropped("the restart of a node without peers", records))
+	}
+}
+
+// warnOfShutdown reports the records that Close is about to drop. By then, notices are no longer shown.
+func (n *Network) warnOfShutdown(v view) {
+	if records := n.countPending(); records > 0 {
+		text := localnet.DescribeDropped("the shutdown", records)
+		n.log.Warn(text, "name", n.Name())
+		v.Warn(logs.Warning{Node: n.Name(), Time: time.Now(), Text: text})
 	}
 }

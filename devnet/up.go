@@ -115,6 +115,8 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 		err = lines.Show(last) // the newest blocks
 	}
 	watcher.Close()
+	network.warnOfShutdown(lines)
+
 	result := last.Manifest.DeepCopy()
 	result.Status = last.Status
 	return result, errors.Join(err, network.Close())

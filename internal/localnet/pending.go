@@ -52,3 +52,16 @@ func DescribeDropped(action string, records int) string {
 
 	return fmt.Sprintf("%s drops %d pending records: send them again afterwards, unless they have reached a block", action, records)
 }
+
+// DownWarnings returns what Down would drop.
+func DownWarnings(ctx context.Context, dir, name string) []string {
+	n, err := Find(ctx, dir, name)
+	if err != nil {
+		return nil
+	}
+
+	if records := CountPending(ctx, n.URLs()); records > 0 {
+		return []string{DescribeDropped("the shutdown", records)}
+	}
+	return nil
+}

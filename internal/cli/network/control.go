@@ -172,6 +172,7 @@ is already stopped.`,
 			return err
 		}
 
+		printWarnings(cmd.ErrOrStderr(), localnet.DownWarnings(cmd.Context(), f.dir, name))
 		if err := localnet.Down(cmd.Context(), f.dir, name); err != nil {
 			return err
 		}
