@@ -14,11 +14,9 @@ import (
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/config"
 )
-
-// retentionFile has the retention that the user's manifest declares. It exists only while another one is in effect.
-const retentionFile = "retention.json"
 
 // sampleSource precedes the name of a sample in Options.Source.
 const sampleSource = "the sample "
@@ -115,7 +113,7 @@ func originalSample(source string) (*v1alpha1.PosNetwork, bool) {
 
 func loadDeclaredRetention(d *state.NetworkDir, last *v1alpha1.PosNetwork) lifecycle.Retention {
 	var stored lifecycle.Retention
-	if data, err := os.ReadFile(filepath.Join(d.Path(), retentionFile)); err == nil && json.Unmarshal(data, &stored) == nil {
+	if data, err := os.ReadFile(filepath.Join(d.Path(), layout.Retention)); err == nil && json.Unmarshal(data, &stored) == nil {
 		return stored
 	}
 
@@ -125,9 +123,9 @@ func loadDeclaredRetention(d *state.NetworkDir, last *v1alpha1.PosNetwork) lifec
 func (n *Network) storeDeclaredRetention(applied *v1alpha1.PosNetwork) {
 	var err error
 	if reflect.DeepEqual(n.declared, lifecycle.RetentionOf(&applied.Spec)) {
-		err = atomicfile.Remove(vfs.Default, filepath.Join(n.Dir(), retentionFile))
+		err = atomicfile.Remove(vfs.Default, filepath.Join(n.Dir(), layout.Retention))
 	} else {
-		err = n.dir.WriteSecret(retentionFile, n.declared)
+		err = n.dir.WriteSecret(layout.Retention, n.declared)
 	}
 
 	if err != nil {

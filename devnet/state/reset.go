@@ -25,7 +25,7 @@ const (
 
 var (
 	// chainFiles are the files of a network that a reset deletes.
-	chainFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes}
+	chainFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes, layout.Retention}
 	// nodeFiles are those of a validator. The last two identify its directory, so that they are deleted last.
 	nodeFiles = []string{logFile, logFile + layout.RotatedSuffix, config.FirstStartFile, faultfile.Name, configFile, dataDir, keysFile}
 )

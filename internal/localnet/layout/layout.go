@@ -10,6 +10,7 @@ const (
 	Manifest   = "manifest.json"
 	Stakes     = "stakes.json"
 	Start      = "start.json"
+	Retention  = "retention.json"
 	NetworkLog = "network.log"
 	NodeLog    = "node.log" // in the directory of a validator
 
