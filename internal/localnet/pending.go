@@ -10,8 +10,8 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// lastStatusTimeout keeps a frozen node from delaying its stop.
-const lastStatusTimeout = time.Second
+// lastStatusTimeout keeps a frozen node from delaying its stop for long. A busy host can need more than a second.
+const lastStatusTimeout = 3 * time.Second
 
 // LastStatus returns the status of a node that is about to stop.
 func LastStatus(ctx context.Context, url string) (message.Status, error) {
