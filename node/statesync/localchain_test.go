@@ -141,6 +141,7 @@ func TestIsStranded(t *testing.T) {
 		want                  bool
 	}{
 		"all configured peers have pruned":    {pruned, pruned, 0, true},
+		"one needs a second to start":         {pruned, withSilent, time.Second, false},
 		"one may be starting":                 {pruned, withSilent, blocksTimeout, false},
 		"it has not started in time":          {pruned, withSilent, blocksTimeout + 1, true},
 		"one has just reported that block":    {pruned, hasNext, 0, false},

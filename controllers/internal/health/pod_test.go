@@ -48,6 +48,7 @@ func TestStatusIssue(t *testing.T) {
 	}{
 		"scheduled":             {scheduling(0, corev1.PodCondition{Status: corev1.ConditionTrue}), "none"},
 		"no room":               {scheduling(0, corev1.PodCondition{Status: corev1.ConditionFalse}), conditions.ReasonUnschedulable},
+		"its volume takes 10 s": {scheduling(10*time.Second, unbound), "none"},
 		"its volume is new":     {scheduling(ProvisioningTime-1, unbound), "none"},
 		"its volume is overdue": {scheduling(ProvisioningTime, unbound), conditions.ReasonUnschedulable},
 		"failed":                {&corev1.Pod{Status: corev1.PodStatus{Phase: corev1.PodFailed}}, conditions.ReasonCrashing},

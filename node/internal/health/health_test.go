@@ -36,7 +36,9 @@ func TestStuckMainLoop(t *testing.T) {
 			}
 		}
 
-		n.Wait(StuckUnreadyAfter + time.Second)
+		n.Wait(time.Second) // the commit of a large block
+		expect(true, true)
+		n.Wait(StuckUnreadyAfter)
 		expect(true, false)
 		n.Wait(StuckDeadAfter)
 		expect(false, false)
