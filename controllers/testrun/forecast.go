@@ -32,7 +32,7 @@ const (
 type forecast struct {
 	isDue      bool          // a rule becomes true with the test's load, or without any
 	delay      time.Duration // after the previous block
-	isPossible bool          // a rule is true for some pool
+	isPossible bool          // a rule is true for some pool, or is manual on a chain that has blocks
 	err        error         // all rules fail, whatever the pool
 	rule       string        // that of the first validator
 }
@@ -73,7 +73,8 @@ func forecastBlock(n *v1alpha1.PosNetwork, load *v1alpha1.TestLoad) forecast {
 
 		f.rule = cmp.Or(f.rule, v.Builder.When)
 		isPossible, err := probeRule(rule, height)
-		f.isPossible = f.isPossible || isPossible
+		isMined := blockbuilder.IsManual(v.Builder.When) && n.Status.Height > 0
+		f.isPossible = f.isPossible || isPossible || isMined
 		if err != nil {
 			failures = append(failures, err)
 		}

@@ -68,6 +68,8 @@ func TestForecastTellsAnIdleChainFromADeadOne(t *testing.T) {
 		{"many bytes", forecastRule("pool.bytes >= 1000000"), "idle"},
 		{"old records", forecastRule("pool.age > duration('1h') && pool.span > duration('1h')"), "idle"},
 		{"a small pool", forecastRule("pool.size == 1"), "idle"},
+		{"blocks on demand", forecastRule("manual"), "idle"},
+		{"none was mined", forecastRule("manual").with(func(f viewFixture) { f.Network.Status.Height = 0 }), "true for none of the pools"},
 		{"one rule of several", forecastRule("false").ownRule(0, "pool.size > 0"), "idle"},
 
 		{"no pool", forecastRule("false"), `the builder rule "false" is true for none of the pools`},
