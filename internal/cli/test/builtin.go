@@ -13,9 +13,11 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
+	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/node/blockbuilder"
 )
 
 // The test for a command without a PosTest is a sample, so that users can edit it, and run it in a cluster.
@@ -58,6 +60,11 @@ func adaptBuiltInTest(sample *v1alpha1.PosTest, n *v1alpha1.PosNetwork) testCase
 	c.test.Namespace = n.Namespace
 	c.test.Spec.Network = n.Name
 	c.test.Spec.Steps = adaptSteps(c.test.Spec.Steps, &c.network.Spec)
+
+	isMinedByCommand := blockbuilder.IsManual(n.Spec.Builder.When)
+	if !isMinedByCommand && !commitsSinglePayment(&n.Spec) {
+		c.test.Spec.Load = testrun.Default(n).Spec.Load
+	}
 
 	return c
 }

@@ -2,10 +2,12 @@ package test
 
 import (
 	"slices"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/node/blockbuilder"
 )
 
 // sampleFirstNode is the first node of the sample. Its steps stop the other nodes only to halt the chain.
@@ -88,6 +90,25 @@ func haltingValidators(spec *v1alpha1.PosNetworkSpec) (names []string) {
 	}
 
 	return names
+}
+
+// maxPaymentDelay is how long a builder rule may hold back a payment. It is below the timeouts that tests usually set.
+const maxPaymentDelay = 3 * time.Second
+
+// commitsSinglePayment reports whether a payment soon gets a block without other records. With the rule
+// "pool.size >= 3", it does not.
+func commitsSinglePayment(spec *v1alpha1.PosNetworkSpec) bool {
+	single := blockbuilder.Inputs{Height: 1, Size: 1, Bytes: 1, Age: maxPaymentDelay, Idle: maxPaymentDelay}
+
+	return slices.ContainsFunc(topology.Validators(spec), func(v topology.Validator) bool {
+		rule, err := blockbuilder.Compile(v.Builder.When)
+		if err != nil || v.Stake == 0 {
+			return false
+		}
+
+		holds, err := rule.Eval(single)
+		return holds && err == nil
+	})
 }
 
 func totalStake(nodes []topology.Validator) (total uint64) {
