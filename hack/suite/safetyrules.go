@@ -32,6 +32,7 @@ var safetyRules = []string{
 	// Reset and down select a network, fork overwrites files, and a tethered network deletes its directory.
 	"internal/cli/network/guards.go",
 	"internal/localnet/selection.go",
+	"internal/localnet/scope.go",
 	// A test or the user's command has passed, and the logs are deleted.
 	"internal/cli/test/verdict.go",
 	// A chain is ready, fair and valid.
