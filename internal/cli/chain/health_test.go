@@ -65,6 +65,16 @@ func TestStatusErrorNamesFaults(t *testing.T) {
 	}
 }
 
+func TestReadyNamesFaults(t *testing.T) {
+	delayed := &message.FaultStatus{Links: []message.LinkFault{{Delay: 1}}}
+
+	for want, faults := range map[string]*message.FaultStatus{"yes": nil, "yes, " + delayed.String(): delayed} {
+		if got := ready(message.Status{Ready: true, Faults: faults}, time.Time{}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestLottery(t *testing.T) {
 	for want, f := range map[string]message.Fairness{
 		"no draws yet":  {Fair: true},
