@@ -30,13 +30,17 @@ func (c *controls) Set(ctx context.Context, s localnet.Settings, report func(loc
 	if err := change.apply(s); err != nil {
 		return err
 	}
+	applied := c.Manifest()
 
 	change.show("applying the settings")
 	if s.NoWait {
 		return nil
 	}
 
-	return change.await(ctx)
+	if err := change.await(ctx); err != nil {
+		return err
+	}
+	return plan.CheckKept(applied, c.Manifest(), s.Edits, s.Remove)
 }
 
 func (s settingsChange) show(state string) {

@@ -34,6 +34,31 @@ func MergeSettings(m *v1alpha1.PosNetwork, edits []json.RawMessage, remove []str
 	return m, nil
 }
 
+// CheckKept returns an error if the wait of posnet set has ended because another edit has undone or paused its settings.
+func CheckKept(applied, now *v1alpha1.PosNetwork, edits []json.RawMessage, remove []string) error {
+	switch {
+	case equality.Semantic.DeepEqual(applied.Spec, now.Spec):
+		return nil
+	case !hasSettings(now, edits, remove):
+		return errors.New("a reset or another edit has replaced the settings: run the command again")
+	case now.Spec.Paused && !applied.Spec.Paused:
+		return errors.New(`the network was paused during the change: to complete it, run "posnet set 'paused: false'"`)
+	}
+	return nil
+}
+
+func hasSettings(m *v1alpha1.PosNetwork, edits []json.RawMessage, remove []string) bool {
+	again, err := MergeSettings(m, edits, nil)
+	if err != nil {
+		return false
+	}
+
+	isRemoved := func(v v1alpha1.Validator) bool { return slices.Contains(remove, v.Name) }
+	again.Spec.Validators = slices.DeleteFunc(again.Spec.Validators, isRemoved)
+
+	return equality.Semantic.DeepEqual(again.Spec, m.Spec)
+}
+
 func withoutValidators(m *v1alpha1.PosNetwork, names []string) (*v1alpha1.PosNetwork, error) {
 	listed := listedNames(&m.Spec)
 	for _, name := range names {

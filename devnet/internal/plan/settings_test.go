@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
 )
 
@@ -26,7 +27,9 @@ func TestMergeSettings(t *testing.T) {
 		{`{}`, "a b full", "cannot remove a, b, full: spec.validators"},
 		{`{"logLevel": "loud", "pprof": 1}`, "", "invalid settings: 2 problems\n  spec."},
 	} {
-		next, err := MergeSettings(current, []json.RawMessage{[]byte(tt.edit)}, strings.Fields(tt.remove))
+		edits := []json.RawMessage{[]byte(tt.edit)}
+		remove := strings.Fields(tt.remove)
+		next, err := MergeSettings(current, edits, remove)
 
 		got := fmt.Sprint(err)
 		if err == nil {
@@ -34,6 +37,26 @@ func TestMergeSettings(t *testing.T) {
 		}
 		if !strings.HasPrefix(got, tt.want) {
 			t.Errorf("%s without %q: got %q, want %q", tt.edit, tt.remove, got, tt.want)
+		}
+
+		if err == nil {
+			checkLaterEdits(t, current, next, edits, remove)
+		}
+	}
+}
+
+// checkLaterEdits changes the manifest while posnet set waits.
+func checkLaterEdits(t *testing.T, before, applied *v1alpha1.PosNetwork, edits []json.RawMessage, remove []string) {
+	t.Helper()
+
+	unrelated := applied.DeepCopy()
+	unrelated.Spec.LogLevel = "warn"
+	paused := applied.DeepCopy()
+	paused.Spec.Paused = true
+
+	for now, want := range map[*v1alpha1.PosNetwork]string{applied: "<nil>", unrelated: "<nil>", paused: "was paused", before: "has replaced"} {
+		if got := fmt.Sprint(CheckKept(applied, now, edits, remove)); !strings.Contains(got, want) {
+			t.Errorf("%s without %q: got %q, want %q", edits, remove, got, want)
 		}
 	}
 }
