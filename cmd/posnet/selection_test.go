@@ -51,12 +51,15 @@ func TestSelectionInAProject(t *testing.T) {
 			s.prints("posnet status -o json", address)
 		}
 
-		id := project.networkID()
-		reset := below.fails("posnet reset", "run (posnet .*)")
-		project.prints("posnet call status", id)
-		below.run(reset)
-		if project.networkID() == id {
-			t.Errorf("%q has kept the chain", reset)
+		for _, reset := range []string{"posnet reset", "posnet set --reset 'logLevel: warn'"} {
+			id := project.networkID()
+			flag := below.fails(reset, "add (--network .*)")
+			project.prints("posnet call status", id)
+
+			below.run(reset + " " + flag)
+			if project.networkID() == id {
+				t.Errorf("%q has kept the chain", reset)
+			}
 		}
 
 		for _, s := range []shell{below, project} {

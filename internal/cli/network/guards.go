@@ -52,7 +52,7 @@ func noNetworkError(dir string) error {
 // A script may reset before each posnet up, which starts its network in the working directory.
 func checkReset(scope localnet.Scope, name string, isNamed bool) error {
 	if scope.Origin == localnet.FromParent && !isNamed {
-		return fmt.Errorf("network %s is in %s, above the working directory: to delete its chain, run posnet reset %[1]s", name, scope.Dir)
+		return fmt.Errorf("network %s is in %s, above the working directory: to delete its chain, add --network %[1]s", name, scope.Dir)
 	}
 	return nil
 }

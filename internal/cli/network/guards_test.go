@@ -301,7 +301,7 @@ func TestCheckReset(t *testing.T) {
 		err     string
 	}{
 		"in the project":    {localnet.FromWorkingDir, false, ""},
-		"below it":          {localnet.FromParent, false, "run posnet reset dev"},
+		"below it":          {localnet.FromParent, false, "add --network dev"},
 		"below it, by name": {localnet.FromParent, true, ""},
 	} {
 		if err := checkReset(localnet.Scope{Origin: tt.origin}, "dev", tt.isNamed); !matches(err, tt.err) {

@@ -35,8 +35,7 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 	var n *localnet.Network
 	var err error
 
-	isNamed := cmd.Flags().Changed("network") && f.network != ""
-	if url := os.Getenv("POSNET_URL"); url != "" && !isNamed && f.scope.Origin != localnet.FromFlag {
+	if url := os.Getenv("POSNET_URL"); url != "" && !f.isNamed(cmd) && f.scope.Origin != localnet.FromFlag {
 		n, err = findByURL(cmd.Context(), url, f.scope)
 	} else {
 		n, err = localnet.Find(cmd.Context(), f.dir, f.network)

@@ -93,6 +93,12 @@ func (f *setFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
+	if f.reset {
+		if err := checkReset(f.scope, n.Name, f.isNamed(cmd)); err != nil {
+			return err
+		}
+	}
+
 	if err := applySettings(cmd, n, settings); err != nil {
 		return err
 	}
@@ -117,7 +123,7 @@ func (f *setFlags) result() string {
 }
 
 func applySettings(cmd *cobra.Command, n *localnet.Network, settings localnet.Settings) error {
-	view := newSetView(cmd)
+	view := newSetView(cmd, n.Info)
 	defer view.line.Clear()
 
 	err := n.Set(cmd.Context(), settings, view.show)

@@ -1,7 +1,9 @@
 package network
 
 import (
+	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,7 +28,7 @@ type setView struct {
 	printedAt           time.Time
 }
 
-func newSetView(cmd *cobra.Command) *setView {
+func newSetView(cmd *cobra.Command, n localnet.Info) *setView {
 	out := cmd.ErrOrStderr()
 	v := &setView{line: output.NewStatusLine(out), isTerminal: output.IsTerminal(out), printedAt: time.Now()}
 
@@ -35,6 +37,14 @@ func newSetView(cmd *cobra.Command) *setView {
 			v.selection += " " + output.ShellWords("--"+name, flag.Value.String())
 		}
 	}
+
+	// Unlike this command, posnet mine follows the variable unless a flag selects the network.
+	url := os.Getenv("POSNET_URL")
+	isElsewhere := url != "" && !slices.Contains(n.URLs(), url)
+	if isElsewhere && v.selection == "" {
+		v.selection = " --network " + n.Name
+	}
+
 	return v
 }
 
