@@ -22,6 +22,7 @@ var actions = []action{
 	{"change stakes", nil, 6, always, changeStakes},
 	{"change the configuration", nil, 3, always, changeConfiguration},
 	{"change the configuration without the manifest", []string{"set"}, 2, isUndisturbed, setConfiguration},
+	{"slow down the chain", []string{"set"}, 2, isUndisturbed, slowDown},
 	{"hibernate", nil, 1, always, hibernate},
 	{"pause", nil, 1, always, pause},
 	{"make blocks until nodes prune", nil, 3, func(m *model) bool { return !m.hasPruned && len(m.stakes) <= 4 }, prune},

@@ -137,6 +137,23 @@ func changeConfiguration(u *user) {
 	maybeRest(u)
 }
 
+// slowDown rolls out a long interval on a busy chain. It ends with a short one, because other actions wait for many blocks.
+func slowDown(u *user) {
+	if u.release != "" { // up to 0.4.0, a node does not vote while its interval is the longest
+		return
+	}
+
+	for _, p := range []pace{onTimer, slowly} {
+		u.awaitRest()
+		rollOut(u, p)
+		u.shell.run("posnet set 'paused: false'") // waits for the rollout
+	}
+
+	u.check()
+	u.await("a slow chain makes a transfer final", u.transferIsFinal)
+	changeConfiguration(u)
+}
+
 // setConfiguration expects the effect at once. The manifest then applies again.
 func setConfiguration(u *user) {
 	u.awaitRest()

@@ -177,9 +177,10 @@ func (c *checker) awaitRest() {
 
 	height := c.reader.history.height()
 	c.await("the network is as in its manifest", func(v view) error {
-		// Without staking, an idle chain makes no block only for a new stake to take effect.
+		// Without staking, nodes up to 0.4.0 make no block only for a new stake to take effect.
 		isPending := func(member message.Validator) bool { return member.Stake != member.EffectiveStake }
-		if !c.model.hasStaking && slices.ContainsFunc(v.validators.Validators, isPending) {
+		needsTransfer := !c.model.hasStaking && c.model.releasedNode != ""
+		if needsTransfer && slices.ContainsFunc(v.validators.Validators, isPending) {
 			return errors.Join(errors.New("a stake has changed"), c.transferIsFinal(v))
 		}
 
