@@ -24,7 +24,7 @@ func newBuilder(n *parttest.Node, when string) *Builder {
 			When: rule, Chain: n.Chain, Pool: n.Pool, Clock: n.Clock, Logger: n.Logger,
 			Idle: func() time.Duration { return 0 },
 		},
-		Demand: duties.None(duties.Config{Chain: n.Chain}), System: duties.None(duties.Config{}),
+		Demand: duties.None(duties.Config{Chain: n.Chain, Pool: n.Pool}), System: duties.None(duties.Config{}),
 		Chain: n.Chain, Pool: n.Pool, Admission: n.Admission, Clock: n.Clock, Logger: n.Logger,
 		Guests: guests.NewManager(guests.Config{Host: n.Self, Chain: n.Chain, Pool: n.Pool, Clock: n.Clock}),
 		Step:   n.Step, Fail: n.Must,
