@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -95,10 +96,35 @@ func TestBuilderRuleAppliesAgainOnceAllAreDrawn(t *testing.T) {
 
 		w.mint(1, openAccount(t, 1), 1)
 		w.expectIdle()
-		if head := w.nodes[1].Head(); head != 17 { // the last stake record is in block 2
-			t.Errorf("the chain rests at height %d, want 17", head)
+
+		// The first record starts a block, which the others may miss.
+		if head, want := w.nodes[1].Head(), w.lastStakeHeight()+15; head != want {
+			t.Errorf("the chain rests at height %d, want %d", head, want)
 		}
 	})
+}
+
+// lastStakeHeight returns the height of the newest block with a stake record.
+func (w *testCluster) lastStakeHeight() uint64 {
+	w.t.Helper()
+
+	for height := w.nodes[0].Head(); height > 0; height-- {
+		raw, _, err := w.nodes[0].data.Store.Block(height)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		block, err := types.DecodeBlock(raw)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+
+		if slices.ContainsFunc(block.Records, func(r *types.Record) bool { return r.Type == types.StakeChange }) {
+			return height
+		}
+	}
+
+	w.t.Fatal("no block has a stake record")
+	return 0
 }
 
 func TestStatusNamesTheMissingProposer(t *testing.T) {
