@@ -13,7 +13,9 @@ func TestRemovalWaitsForRecordsOfEarlierOperator(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", singleValidator+"  builder: {when: height == 1}\n  consensus: {minBlockInterval: 1h}\n")
-	r.await("alpha", "the interval holds back the second block", func(n *v1alpha1.PosNetwork) bool { return isReady(n) && n.Status.Height == 1 })
+	r.await("alpha", "the interval holds back the second block", func(n *v1alpha1.PosNetwork) bool {
+		return isReady(n) && n.Status.Height == 1
+	})
 
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) {
 		s.Validators = append(s.Validators, v1alpha1.Validator{Name: "bob", Stake: 1})

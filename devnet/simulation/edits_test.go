@@ -59,7 +59,12 @@ func TestEditsComplete(t *testing.T) {
 func TestEditsOfIdleChainNeedNoUser(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range edittest.Sample(t, "validators.name=erin/idle/plain", "validators.stake=25/idle/plain", "validators.stake=25/manual/plain") {
+	cases := edittest.Sample(t,
+		"validators.name=erin/idle/plain",
+		"validators.stake=25/idle/plain",
+		"validators.stake=25/manual/plain",
+	)
+	for _, c := range cases {
 		t.Run(c.String(), func(t *testing.T) {
 			e := newEditor(t, c, suitetest.Seed(t))
 			e.maxRemedies = 0

@@ -54,7 +54,12 @@ func checkLaterEdits(t *testing.T, before, applied *v1alpha1.PosNetwork, edits [
 	paused := applied.DeepCopy()
 	paused.Spec.Paused = true
 
-	for now, want := range map[*v1alpha1.PosNetwork]string{applied: "<nil>", unrelated: "<nil>", paused: "was paused", before: "has replaced"} {
+	for now, want := range map[*v1alpha1.PosNetwork]string{
+		applied:   "<nil>",
+		unrelated: "<nil>",
+		paused:    "was paused",
+		before:    "has replaced",
+	} {
 		if got := fmt.Sprint(CheckKept(applied, now, edits, remove)); !strings.Contains(got, want) {
 			t.Errorf("%s without %q: got %q, want %q", edits, remove, got, want)
 		}
