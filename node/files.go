@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"path/filepath"
 
+	"github.com/posnet/posnet/internal/protocol/revertfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 )
@@ -71,6 +72,7 @@ func (f Files) load() (o Options, err error) {
 		return o, err
 	}
 	o.Config = o.ConfigFile.Config()
+	o.reverts, _ = revertfile.Read(filepath.Dir(f.Genesis)) // posnet up reports an error, and elsewhere the file is not ours
 	if o.Keys, err = config.LoadKeys(f.Keys); err != nil {
 		return o, err
 	}

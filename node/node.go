@@ -43,8 +43,9 @@ type Options struct {
 	// Clock gives blocks and records their time; nil: that of the system.
 	Clock clock.Clock
 
-	isDisposable bool // see StartDisposable
-	withoutIndex bool // for the benchmark of its cost
+	reverts      uint32 // see revertfile
+	isDisposable bool   // see StartDisposable
+	withoutIndex bool   // for the benchmark of its cost
 }
 
 // Addresses are the listen addresses of a node, as host:port; empty if a port is disabled.
@@ -159,7 +160,7 @@ func (n *Node) openPorts(
 	n.addCloser(injector.Close)
 	api := rpc.New(backend, rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
-		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter,
+		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter, Reverts: o.reverts,
 	})
 	for _, port := range []struct {
 		name, field string

@@ -107,6 +107,7 @@ func runPeers(q *query) (any, error) {
 
 func runStatus(q *query) (any, error) {
 	status, err := q.server.backend.Status(q.ctx)
+	status.Reverts = q.server.options.Reverts
 	if faults := q.server.options.Faults; faults != nil {
 		status.Faults = faults.Status()
 	}

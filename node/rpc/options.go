@@ -62,6 +62,9 @@ type Options struct {
 	// QueueTimeout is how long a request waits for resources that all connections share, or for the
 	// block of its minHeight. The default is 5 s: a node that is in sync has the block sooner.
 	QueueTimeout time.Duration
+
+	// Reverts is how often the network went back to a checkpoint.
+	Reverts uint32
 }
 
 // Limits of a server. They bound the memory that all clients together can use.

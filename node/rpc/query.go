@@ -117,10 +117,16 @@ func (q *query) waitMinHeight() error {
 	ctx, cancel := context.WithTimeout(q.ctx, timeout)
 	defer cancel()
 	err := backend.WaitBlock(ctx, height)
-	if errors.Is(err, context.DeadlineExceeded) {
-		return message.Errorf(message.StatusServiceUnavailable, "The node has block %d and did not reach %q %d within %v: try again, or use another node", backend.Head(), minHeight, height, timeout)
+	if !errors.Is(err, context.DeadlineExceeded) {
+		return err
 	}
-	return err
+
+	advice := "try again, or use another node"
+	if q.server.options.Reverts > 0 { // the clients of earlier releases do not notice that
+		advice += "; if the height is from before the network was reverted, restart the client"
+	}
+	return message.Errorf(message.StatusServiceUnavailable, "The node has block %d and did not reach %q %d within %v: %s",
+		backend.Head(), minHeight, height, timeout, advice)
 }
 
 // finish returns the response to a request: out, or the error if err is not nil.

@@ -72,6 +72,7 @@ func runSubscribe(q *query) (any, error) {
 
 	out, err := q.server.hub.subscribe(q.conn, s)
 	out.NetworkID = status.NetworkID
+	out.Reverts = q.server.options.Reverts
 	out.Index = index
 
 	return out, err

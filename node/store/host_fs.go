@@ -53,6 +53,9 @@ func (f syncedFile) SyncData() error {
 
 type unsyncedFile struct{ vfs.File }
 
+// Preallocate would only make syncs faster.
+func (unsyncedFile) Preallocate(_, _ int64) error { return nil }
+
 func (unsyncedFile) Sync() error                         { return nil }
 func (unsyncedFile) SyncData() error                     { return nil }
 func (unsyncedFile) SyncTo(int64) (isFull bool, _ error) { return false, nil }

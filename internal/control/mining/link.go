@@ -27,6 +27,7 @@ var responseLimits = client.Limits{Bytes: 32 << 10, Values: 2048}
 type link struct {
 	Node
 	network types.Hash
+	reverts uint32
 
 	client  *client.Client  // nil: not connected
 	status  *message.Status // of the last poll; nil: not connected
@@ -55,7 +56,7 @@ func (l *link) poll(ctx context.Context) {
 		if err != nil {
 			return err
 		}
-		if status.NetworkID != l.network || status.Key != l.Key {
+		if status.NetworkID != l.network || status.Key != l.Key || status.Reverts > l.reverts {
 			return errors.New("another node has the address")
 		}
 		if err := types.CheckHeight(status.Height); err != nil {

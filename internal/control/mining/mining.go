@@ -29,6 +29,7 @@ type Network struct {
 	ID        types.Hash
 	Authority types.PrivateKey
 	Nodes     []Node
+	Reverts   uint32 // how often the network went back to a checkpoint
 }
 
 // Node is a validator or a full node.
@@ -154,13 +155,16 @@ func (r *run) updateLinks() error {
 	if network.ID != r.network.ID {
 		return errors.New("the network was reset")
 	}
+	if network.Reverts != r.network.Reverts {
+		return errors.New("the network was reverted to a checkpoint")
+	}
 	r.network = network
 
 	old := r.links
 	r.links = map[Node]*link{}
 	for _, n := range network.Nodes {
 		if r.links[n] = old[n]; old[n] == nil {
-			r.links[n] = &link{Node: n, network: network.ID}
+			r.links[n] = &link{Node: n, network: network.ID, reverts: network.Reverts}
 		}
 		delete(old, n)
 	}

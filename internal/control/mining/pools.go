@@ -117,6 +117,10 @@ func fillPool(ctx context.Context, n observedNode, records []*types.Record) {
 	}
 	defer c.Close()
 
+	if status, err := c.Status(ctx); err != nil || status.Reverts != n.status.Reverts {
+		return // the records belong to an abandoned history
+	}
+
 	for _, r := range records {
 		_ = c.Merge(ctx, r) // see sharePools
 	}

@@ -95,6 +95,9 @@ type Status struct {
 	Archive *ArchiveStatus `json:"archive,omitempty"`
 	// KeepBlocks is the number of blocks that the node keeps while it has space. It is absent for an archive.
 	KeepBlocks uint64 `json:"keepBlocks,omitempty"`
+
+	// Reverts is how often the network went back to a checkpoint. If it has grown, earlier blocks and records may be gone.
+	Reverts uint32 `json:"reverts,omitempty"`
 }
 
 // Absence is why a connected peer does not count.
@@ -249,6 +252,8 @@ type Topics struct {
 	// NetworkID is present if the request has "from" or the topic records or events. Heights of another
 	// network, as after a reset, are unrelated.
 	NetworkID types.Hash `json:"networkId,omitzero"`
+	// Reverts is as in the status. It accompanies NetworkID.
+	Reverts uint32 `json:"reverts,omitempty"`
 	// Index has the heights whose events the node has. It is present if the request has the topic events.
 	Index *IndexStatus `json:"index,omitempty"`
 }
