@@ -198,6 +198,7 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 				return errors.Join(err, n.closeAll(added))
 			}
 			v.hasNewKeys = slices.Contains(setup.newKeys, planned.Name)
+			v.node.Stopped = slices.Contains(setup.stopped, planned.Name)
 			added = append(added, v)
 		}
 		validators = append(validators, v)

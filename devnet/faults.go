@@ -148,20 +148,27 @@ func (d *faultDriver) change(f func([]livefault.Request) []livefault.Request) {
 	d.state.Request(f(d.state.Requests))
 }
 
-// forgetDuring ends all faults if a reset succeeds. Meanwhile, none is applied to the old or the new chain.
-func (d *faultDriver) forgetDuring(reset func() error) error {
+// holdDuring calls f while no fault begins, ends or is applied.
+func (d *faultDriver) holdDuring(f func(lifecycle.FaultState) error) error {
 	d.command.Lock()
 	defer d.command.Unlock()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	chain := d.network.Targets().ID
-	err := reset()
-	if d.network.Targets().ID != chain {
-		d.state.Forget()
-		d.last = nil
-	}
-	return err
+	return f(d.state)
+}
+
+// forgetDuring ends all faults if a reset or a revert succeeds. Meanwhile, none is applied to the old or the new chain.
+func (d *faultDriver) forgetDuring(replace func() error) error {
+	return d.holdDuring(func(lifecycle.FaultState) error {
+		history := d.network.Targets().History()
+		err := replace()
+		if d.network.Targets().History() != history {
+			d.state.Forget()
+			d.last = nil
+		}
+		return err
+	})
 }
 
 func (d *faultDriver) admit(ctx context.Context, fault string, duration time.Duration) (livefault.Admission, error) {
@@ -199,8 +206,9 @@ func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Durat
 			return v1alpha1.FaultStatus{}, err
 		}
 
+		history := d.network.Targets().History()
 		unlock() // the user may have to end a fault that delays the nodes; the limits count them as absent
-		return a.WipeStatus(), d.awaitRestored(ctx, a)
+		return a.WipeStatus(), d.awaitRestored(ctx, a, history)
 	}
 
 	d.change(func([]livefault.Request) []livefault.Request { return a.Requests })
@@ -231,13 +239,16 @@ func (d *faultDriver) wipe(ctx context.Context, a livefault.Admission) error {
 }
 
 // awaitRestored waits until wiped validators have the chain of the others, and vote.
-func (d *faultDriver) awaitRestored(ctx context.Context, a livefault.Admission) error {
+func (d *faultDriver) awaitRestored(ctx context.Context, a livefault.Admission, history watch.History) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 
 	waiting := "the nodes were not polled"
 	for pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
 		network, err := d.step(ctx)
+		if d.network.Targets().History() != history {
+			return errors.New("the network was reset or reverted during the wipe")
+		}
 		if err != nil {
 			continue
 		}

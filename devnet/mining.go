@@ -70,7 +70,7 @@ func (m *miner) mine(ctx context.Context, blocks uint64, report func(mining.Prog
 func (m *miner) targets() mining.Network {
 	targets := m.network.Targets()
 
-	network := mining.Network{ID: targets.ID, Authority: targets.Authority}
+	network := mining.Network{ID: targets.ID, Authority: targets.Authority, Reverts: targets.Reverts}
 	for _, v := range targets.Nodes {
 		network.Nodes = append(network.Nodes, mining.Node{Name: v.Name, Key: v.Key, Address: v.Address, IsStopped: v.Stopped})
 	}

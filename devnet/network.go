@@ -122,6 +122,10 @@ func Start(o Options) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
+	if o.IsDisposable {
+		dir.OmitSyncs()
+	}
+
 	n := &Network{options: o, dir: dir, startErrors: make(chan error, 1), stopReconciler: func() {}}
 	n.commands = commandLines{dir: o.Dir, network: o.Manifest.Name}
 	n.retention = newRetentionGuard(o, dir, n.commands)
@@ -190,6 +194,7 @@ func (n *Network) Targets() watch.Network {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	w := watch.Network{ID: n.setup.id, Manifest: n.setup.manifest, Authority: n.setup.authority, Progress: n.progress}
+	w.Reverts = n.setup.reverts
 	for _, v := range n.validators {
 		w.Nodes = append(w.Nodes, v.node)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/protocol/revertfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
@@ -28,6 +29,8 @@ type networkSetup struct {
 	leaving   []string // validators that are not in the manifest, but possibly still in the chain
 	newKeys   []string // validators whose keys have never signed on this network
 	hosts     map[string]topology.HostConfig
+	reverts   uint32
+	stopped   []string // validators that do not start with the network
 }
 
 // planNetwork plans the network of a manifest, and creates its missing files in dir except for the configs.
@@ -40,6 +43,10 @@ func (n *Network) planNetwork(
 
 	var err error
 	if s.genesis, err = dir.Genesis(); err != nil {
+		return nil, err
+	}
+
+	if s.reverts, err = revertfile.Read(dir.Path()); err != nil {
 		return nil, err
 	}
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/node/types"
 )
 
 const (
@@ -18,7 +17,7 @@ const (
 
 // history has the blocks and events that a tall screen shows, newest first. It is immutable.
 type history struct {
-	chain  types.Hash
+	chain  watch.History
 	blocks []v1alpha1.Winner // without gaps
 	events []event
 }
@@ -27,14 +26,14 @@ func (m Model) past() history { return ptr.Deref(m.history, history{}) }
 
 func (h history) withBlocks(s *watch.Snapshot) *history {
 	blocks := s.Status.Winners
-	if len(blocks) > 0 && s.ID == h.chain {
+	if len(blocks) > 0 && s.History() == h.chain {
 		previous := blocks[len(blocks)-1].Height - 1
 		if i := slices.IndexFunc(h.blocks, func(b v1alpha1.Winner) bool { return b.Height == previous }); i >= 0 {
 			blocks = slices.Concat(blocks, h.blocks[i:])
 		}
 	}
 
-	h.chain = s.ID
+	h.chain = s.History()
 	h.blocks = blocks[:min(len(blocks), maxBlocks)]
 
 	return &h

@@ -20,9 +20,9 @@ import (
 type LineWriter struct {
 	dir           string // of the network
 	out, err      io.Writer
-	chain         types.Hash // whose addresses were printed
-	lastBlockTime types.Time // of the newest printed block
-	lastProblem   string     // printed last; empty: none
+	chain         watch.History // whose addresses were printed
+	lastBlockTime types.Time    // of the newest printed block
+	lastProblem   string        // printed last; empty: none
 }
 
 // NewLineWriter returns a LineWriter that prints blocks and problems to out, and warnings to err. dir is
@@ -38,8 +38,8 @@ func (l *LineWriter) Show(s *watch.Snapshot) error {
 		return nil
 	}
 	var text strings.Builder
-	if s.ID != l.chain {
-		l.chain, l.lastBlockTime, l.lastProblem = s.ID, 0, ""
+	if s.History() != l.chain {
+		l.chain, l.lastBlockTime, l.lastProblem = s.History(), 0, ""
 		l.writeHeader(&text, s)
 	}
 	for _, b := range s.NewBlocks {

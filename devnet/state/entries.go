@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/basics/clutter"
+	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -29,7 +30,7 @@ func isForeign(path string) bool {
 	name := strings.TrimSuffix(parts[len(parts)-1], tempSuffix)
 
 	switch {
-	case path == "." || slices.Contains([]string{preparingDir, deletingDir, installingDir, trashDir}, parts[0]):
+	case path == "." || slices.Contains([]string{preparingDir, deletingDir, installingDir, trashDir, layout.Checkpoints}, parts[0]):
 		return false
 	case len(parts) == 1:
 		own := append([]string{markerFile, lockFile, networkLog, ControlFile, startFile}, chainFiles...)

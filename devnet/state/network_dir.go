@@ -10,7 +10,9 @@
 //	start.json      the arguments of the last posnet up, for advice
 //	stakes.json     the stakes of the chain, if they differ from the genesis
 //	retention.json  keepBlocks and the archives of the user's manifest
-//	reset.STEP/     the new network, during a reset
+//	reverts.json    how often the network went back to a checkpoint
+//	checkpoints.d/  a copy of the network for each checkpoint
+//	reset.STEP/     the new network, during a reset or a revert
 //	genesis.json    written last when the network is created
 //	NAME/           of each validator: keys.json, config.json, node.log, data/
 //
@@ -153,7 +155,7 @@ func (d *NetworkDir) checkNoChain() error {
 
 // WriteGenesis writes the genesis. It is immutable.
 func (d *NetworkDir) WriteGenesis(g *genesis.Genesis) error {
-	return replaceFile(filepath.Join(d.path, genesisFile), g.Encode(), 0o644)
+	return d.replaceFile(filepath.Join(d.path, genesisFile), g.Encode(), 0o644)
 }
 
 // Members returns the names of the validators in the last run. They include validators that
@@ -226,7 +228,7 @@ func (d *NetworkDir) writeJSON(name string, value any, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	return replaceFile(filepath.Join(d.path, name), append(data, '\n'), mode)
+	return d.replaceFile(filepath.Join(d.path, name), append(data, '\n'), mode)
 }
 
 func corruptError(path string, err error) error {

@@ -36,12 +36,12 @@ func (d *NetworkDir) Keys(name string, create bool) (config.Keys, error) {
 		return config.Keys{}, fmt.Errorf("cannot create the directory of validator %s: %w", name, err)
 	}
 	keys = config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
-	return keys, replaceFile(path, keys.Encode(), 0o600)
+	return keys, d.replaceFile(path, keys.Encode(), 0o600)
 }
 
 // WriteConfig writes the config of a validator.
 func (d *NetworkDir) WriteConfig(c *config.Config) error {
-	return replaceFile(filepath.Join(d.path, c.Name, configFile), c.Encode(), 0o644)
+	return d.replaceFile(filepath.Join(d.path, c.Name, configFile), c.Encode(), 0o644)
 }
 
 // Prunes reports whether a validator has a readable config that lets it delete old blocks.
@@ -71,6 +71,9 @@ func (d *NetworkDir) NetworkLogPath() string { return filepath.Join(d.path, netw
 func (d *NetworkDir) LogPath(name string) string { return filepath.Join(d.path, name, logFile) }
 
 // replaceFile writes a file atomically: after a crash, it has the old or the new content.
-func replaceFile(path string, data []byte, mode fs.FileMode) error {
+func (d *NetworkDir) replaceFile(path string, data []byte, mode fs.FileMode) error {
+	if !d.Syncs() {
+		return atomicfile.WriteUnsynced(path, data, mode)
+	}
 	return atomicfile.Write(path, data, mode)
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
@@ -18,7 +19,7 @@ func writeMarker(path string) error {
 	if hasMarker(path) {
 		return nil
 	}
-	return replaceFile(filepath.Join(path, markerFile), []byte(markerText), 0o644)
+	return atomicfile.Write(filepath.Join(path, markerFile), []byte(markerText), 0o644)
 }
 
 func hasMarker(path string) bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/internal/protocol/revertfile"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -24,8 +25,10 @@ const (
 )
 
 var (
-	// chainFiles are the files of a network that a reset deletes.
-	chainFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes, layout.Retention}
+	// savedFiles are the files of a network that a checkpoint saves, and that a revert therefore replaces.
+	savedFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes}
+	// chainFiles are those that a reset deletes.
+	chainFiles = slices.Concat(savedFiles, []string{layout.Retention, revertfile.Name, layout.Checkpoints})
 	// nodeFiles are those of a validator. The last two identify its directory, so that they are deleted last.
 	nodeFiles = []string{logFile, logFile + layout.RotatedSuffix, config.FirstStartFile, faultfile.Name, configFile, dataDir, keysFile}
 )
@@ -39,6 +42,8 @@ func (d *NetworkDir) Reset() (deleted []string, err error) {
 // Replace is like Reset, and installs the network that prepare writes to an empty directory. prepare must
 // not close it. If that fails, nothing changes. Otherwise stop is called to close the files of the old
 // network. After a crash at any point, Open finds the whole old or the whole new network.
+//
+// If the new network has a count of reverts, it is another state of the same chain. Then checkpoints and logs stay.
 func (d *NetworkDir) Replace(prepare func(next *NetworkDir) error, stop func()) (deleted []string, err error) {
 	if err := d.finishReset(); err != nil {
 		return nil, err
@@ -60,7 +65,7 @@ func (d *NetworkDir) Replace(prepare func(next *NetworkDir) error, stop func()) 
 	}
 
 	isCopy := func(name string) bool {
-		return name == layout.Manifest || name == layout.Stakes || name == layout.Retention
+		return name == layout.Manifest || name == layout.Stakes || name == layout.Retention || name == revertfile.Name
 	}
 
 	return slices.DeleteFunc(deleted, isCopy), nil
@@ -109,11 +114,14 @@ func (d *NetworkDir) deleteChain() error {
 		return err
 	}
 
+	isRevert := exists(d.join(deletingDir, revertfile.Name))
 	for _, name := range entries {
-		if slices.Contains(chainFiles, name) {
+		switch {
+		case !slices.Contains(chainFiles, name):
+			keepsLogs := isRevert && exists(d.join(deletingDir, name))
+			err = d.deleteValidator(name, keepsLogs)
+		case !isRevert || slices.Contains(savedFiles, name):
 			err = d.discard(d.join(name))
-		} else {
-			err = d.deleteValidator(name)
 		}
 		if err != nil {
 			return err
@@ -130,10 +138,14 @@ func (d *NetworkDir) deleteChain() error {
 	return atomicfile.SyncDir(d.disk, d.path)
 }
 
-func (d *NetworkDir) deleteValidator(name string) error {
+func (d *NetworkDir) deleteValidator(name string, keepsLogs bool) error {
 	for _, file := range nodeFiles {
-		// Windows refuses to delete a log that a viewer has open. The new chain appends to it.
 		isLog := file == logFile || file == logFile+layout.RotatedSuffix
+		if isLog && keepsLogs {
+			continue
+		}
+
+		// Windows refuses to delete a log that a viewer has open. The new chain appends to it.
 		if err := d.discard(d.join(name, file)); err != nil && !isLog {
 			return err
 		}
@@ -164,7 +176,7 @@ func (d *NetworkDir) moveFiles(from, to string) error {
 	for _, e := range entries {
 		source := filepath.Join(from, e.Name())
 		target := filepath.Join(to, e.Name())
-		if e.IsDir() {
+		if e.IsDir() && exists(target) {
 			err = d.moveFiles(source, target)
 		} else {
 			err = atomicfile.Rename(d.disk, source, target)
@@ -196,6 +208,21 @@ func (d *NetworkDir) chainEntries() ([]string, error) {
 	}
 
 	return names, nil
+}
+
+// ChainPaths returns the files and directories that a checkpoint saves, also those of former validators. The paths are
+// relative, and have slashes.
+func (d *NetworkDir) ChainPaths() ([]string, error) {
+	entries, err := d.chainEntries()
+
+	paths := slices.Clone(savedFiles)
+	for _, name := range entries {
+		if !slices.Contains(chainFiles, name) {
+			paths = append(paths, name+"/"+keysFile, name+"/"+configFile, name+"/"+dataDir)
+		}
+	}
+
+	return slices.DeleteFunc(paths, func(path string) bool { return !exists(d.join(path)) }), err
 }
 
 func (d *NetworkDir) join(names ...string) string {

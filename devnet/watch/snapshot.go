@@ -25,7 +25,18 @@ type Network struct {
 	EndsOtherFaults bool // also those for which this watcher has seen no confirmation
 	// ConfirmedFaults are those that each node must have already when it is polled.
 	ConfirmedFaults []message.FaultNotice
+
+	Reverts uint32 // how often the network went back to a checkpoint
 }
+
+// History identifies one sequence of blocks. It changes with each reset and each revert.
+type History struct {
+	network types.Hash
+	reverts uint32
+}
+
+// History returns the current one.
+func (n Network) History() History { return History{n.ID, n.Reverts} }
 
 // Node is a node to poll. Its addresses are host:port, and empty if it does not listen.
 type Node struct {

@@ -27,7 +27,7 @@ type Watcher struct {
 	poller *nodemonitor.Poller
 
 	// The fields below are those of one chain.
-	network        types.Hash // ID at the last poll
+	history        History // at the last poll
 	firstPoll      time.Time
 	isStarted      bool // all nodes were online, or startTimeout has passed
 	status         v1alpha1.PosNetworkStatus
@@ -47,12 +47,17 @@ func newPoller() *nodemonitor.Poller {
 // Close closes all connections.
 func (w *Watcher) Close() { w.poller.Close() }
 
-// Poll requests the status of every node. It returns nil if ctx ends meanwhile. If the ID of the
+// Poll requests the status of every node. It returns nil if ctx ends meanwhile. If the history of the
 // network has changed, nothing of the previous one is part of the result.
 func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
-	if n.ID != w.network {
+	if n.History() != w.history {
+		since := w.since
+		if n.ID == w.history.network { // the blocks of a checkpoint are not new
+			since = types.TimeOf(time.Now())
+		}
+
 		w.poller.Close()
-		*w = Watcher{since: w.since, poller: newPoller(), network: n.ID, firstPoll: time.Now()}
+		*w = Watcher{since: since, poller: newPoller(), history: n.History(), firstPoll: time.Now()}
 	}
 	targets := nodemonitor.Network{ID: n.ID, Faults: n.Faults, Authority: n.Authority, IsTested: n.EndsOtherFaults}
 	targets.ConfirmedFaults = n.ConfirmedFaults

@@ -2,29 +2,18 @@ package localnet
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/livefault"
 )
 
-// addFaultRoutes serves the methods of a target. A result is JSON, and an error is text.
+// addFaultRoutes serves the methods of a target.
 func addFaultRoutes(mux *http.ServeMux, target livefault.Target) {
 	handle := func(method string, f func(*http.Request) (any, error)) {
-		mux.HandleFunc("POST /faults/"+method, func(w http.ResponseWriter, r *http.Request) {
-			result, err := f(r)
-			if err != nil {
-				http.Error(w, err.Error(), http.StatusConflict)
-				return
-			}
-			_ = json.NewEncoder(w).Encode(result) // fails only if the client is gone
-		})
+		mux.Handle("POST /faults/"+method, serveCall(f))
 	}
 
 	handle("check", func(r *http.Request) (any, error) { return target.Check(r.Context(), r.FormValue("fault")) })
@@ -71,15 +60,5 @@ func (c faultClient) Clear(ctx context.Context, faults livefault.Selection) erro
 }
 
 func (c faultClient) call(ctx context.Context, method string, args url.Values, result any) error {
-	status, body, err := c.network.request(ctx, http.MethodPost, "/faults/"+method+"?"+args.Encode(), changeTimeout)
-
-	switch {
-	case err != nil:
-		return err
-	case status == http.StatusOK:
-		return json.Unmarshal(body, result)
-	case status == http.StatusMethodNotAllowed:
-		return fmt.Errorf("network %s: %w", c.network.Name, errUnsupported)
-	}
-	return errors.New(strings.TrimSpace(string(body)))
+	return c.network.call(ctx, "/faults/"+method, args, result)
 }

@@ -81,6 +81,8 @@ type Handlers struct {
 
 	Faults livefault.Target // nil: not supported
 	Mine   mining.Func      // nil: not supported
+
+	Checkpoints Checkpoints // nil: not supported
 }
 
 const (
@@ -174,6 +176,9 @@ func (h Handlers) routes() http.Handler {
 	}
 	if h.Faults != nil {
 		addFaultRoutes(mux, h.Faults)
+	}
+	if h.Checkpoints != nil {
+		addCheckpointRoutes(mux, h.Checkpoints)
 	}
 	if h.Mine != nil {
 		mux.Handle("POST /mine", serveMining(h.Mine))

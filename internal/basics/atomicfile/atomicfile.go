@@ -30,14 +30,21 @@ const (
 
 // Write creates or replaces a file. The file is on disk when Write returns. Only one process may
 // write a path at a time.
-func Write(path string, data []byte, mode fs.FileMode) error {
+func Write(path string, data []byte, mode fs.FileMode) error { return write(path, data, mode, true) }
+
+// WriteUnsynced is like Write for a file that must survive the kill of the process, but no power failure.
+func WriteUnsynced(path string, data []byte, mode fs.FileMode) error {
+	return write(path, data, mode, false)
+}
+
+func write(path string, data []byte, mode fs.FileMode, syncs bool) error {
 	temp := path + TempSuffix
 
-	err := create(temp, data, mode)
+	err := create(temp, data, mode, syncs)
 	if err == nil {
 		err = Rename(vfs.Default, temp, path)
 	}
-	if err == nil {
+	if err == nil && syncs {
 		err = SyncDir(vfs.Default, filepath.Dir(path))
 	}
 	if err != nil {
@@ -47,7 +54,7 @@ func Write(path string, data []byte, mode fs.FileMode) error {
 	return nil
 }
 
-func create(path string, data []byte, mode fs.FileMode) error {
+func create(path string, data []byte, mode fs.FileMode, syncs bool) error {
 	// A leftover would keep its mode.
 	if err := Remove(vfs.Default, path); err != nil {
 		return err
@@ -58,7 +65,7 @@ func create(path string, data []byte, mode fs.FileMode) error {
 		return err
 	}
 
-	if _, err = f.Write(data); err == nil {
+	if _, err = f.Write(data); err == nil && syncs {
 		err = f.Sync()
 	}
 

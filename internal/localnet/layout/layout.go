@@ -15,6 +15,9 @@ const (
 	NodeLog    = "node.log"  // in the directory of a validator
 	NodeKeys   = "keys.json" // likewise
 
+	// Checkpoints is a directory. The dot keeps it apart from those of validators.
+	Checkpoints = "checkpoints.d"
+
 	// RotatedSuffix is the suffix of the older part of a log.
 	RotatedSuffix = ".1"
 )

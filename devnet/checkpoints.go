@@ -1,0 +1,203 @@
+package devnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
+	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/devnet/internal/readiness"
+	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/devnet/validator"
+	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/checkpoint"
+)
+
+// checkpointDriver saves and restores the checkpoints of a running network. It implements localnet.Checkpoints, and is
+// safe for concurrent use: each method holds the lock of the controls, as edits and resets do.
+type checkpointDriver struct {
+	controls *controls
+	network  *Network
+	store    checkpoint.Store
+
+	// hosts has the addresses at each checkpoint of this run. Those of an earlier run depend on its flags.
+	hosts map[string]map[string]topology.HostConfig
+}
+
+func newCheckpointDriver(c *controls) *checkpointDriver {
+	return &checkpointDriver{
+		controls: c, network: c.Network, store: checkpoint.NewStore(c.dir), hosts: map[string]map[string]topology.HostConfig{},
+	}
+}
+
+func (d *checkpointDriver) List(context.Context) ([]localnet.Checkpoint, error) {
+	d.controls.mu.Lock()
+	defer d.controls.mu.Unlock()
+
+	return d.store.List()
+}
+
+func (d *checkpointDriver) Delete(_ context.Context, name string) error {
+	d.controls.mu.Lock()
+	defer d.controls.mu.Unlock()
+
+	delete(d.hosts, name)
+	return d.store.Delete(name)
+}
+
+func (d *checkpointDriver) Save(_ context.Context, name string) (saved localnet.CheckpointResult, err error) {
+	d.controls.mu.Lock()
+	defer d.controls.mu.Unlock()
+
+	draft, err := d.store.Begin(name)
+	if err != nil {
+		return saved, err
+	}
+	defer draft.Discard()
+
+	n := d.network
+	var moment lifecycle.CheckpointMoment
+	var hosts map[string]topology.HostConfig
+	err = d.controls.faults.holdDuring(func(faults lifecycle.FaultState) error {
+		moment = lifecycle.CheckpointMoment{Faults: faults, PendingRecords: n.countPending()}
+
+		return n.exclusive(func() (err error) {
+			hosts = maps.Clone(n.hosts)
+			moment.Network = n.Targets()
+			moment.HasRestarted, err = d.copyFiles(draft)
+			return err
+		})
+	})
+	if err == nil && moment.HasRestarted {
+		err = d.awaitReady()
+	}
+	if err != nil {
+		return saved, err
+	}
+
+	saved, err = draft.Commit(checkpoint.Nodes{Network: moment.ID, Stopped: moment.StoppedByUser(), Stock: moment.StockNodes()})
+	if err != nil {
+		return saved, err
+	}
+	d.hosts[saved.Name] = hosts
+	n.report(n.Name(), fmt.Sprintf("saved checkpoint %s at height %d", saved.Name, saved.Height))
+
+	saved.Warnings = append(saved.Warnings, moment.Warnings()...)
+	return saved, nil
+}
+
+// copyFiles stops the nodes only if they never rest, because a restart ends their connections and empties their pools.
+func (d *checkpointDriver) copyFiles(draft *checkpoint.Draft) (hasRestarted bool, err error) {
+	if err := draft.CopyAtRest(); !errors.Is(err, checkpoint.ErrBusy) {
+		return false, err
+	}
+
+	n := d.network
+	interruptAll(n.validators, validator.ErrKill)
+	for _, v := range n.validators {
+		_ = n.halt(v, validator.ErrKill) // a node survives a kill, and also a failure just before it
+	}
+
+	return true, errors.Join(draft.CopyAtRest(), n.runAll(false))
+}
+
+func (d *checkpointDriver) Revert(_ context.Context, name string) (restored localnet.CheckpointResult, err error) {
+	d.controls.mu.Lock()
+	defer d.controls.mu.Unlock()
+
+	n := d.network
+	abandoned := n.Manifest()
+	err = d.controls.faults.forgetDuring(func() error {
+		return n.exclusive(func() (err error) {
+			restored.Checkpoint, err = d.replaceChain(name)
+			return err
+		})
+	})
+	if err != nil {
+		return restored, err
+	}
+
+	n.report(n.Name(), fmt.Sprintf("reverted to checkpoint %s at height %d", name, restored.Height))
+	restored.Warnings = d.describeUndoneEdits(abandoned)
+
+	if err := d.awaitReady(); err != nil {
+		return restored, fmt.Errorf("the network is back at checkpoint %s, but %w", name, err)
+	}
+	return restored, nil
+}
+
+// replaceChain is like that of a reset. The caller runs exclusively.
+func (d *checkpointDriver) replaceChain(name string) (localnet.Checkpoint, error) {
+	n := d.network
+
+	var setup *networkSetup
+	prepare := func(next *state.NetworkDir) (err error) {
+		setup, err = d.plan(next, name)
+		return err
+	}
+	restored, err := d.store.Revert(name, n.setup.id, prepare, n.dropValidators)
+	if err != nil {
+		return restored, err
+	}
+
+	// The file names the same network id, so the new nodes would follow it. Without nodes, this writes nothing.
+	_ = n.faultFiles.set(nil)
+
+	setup.stopped = restored.Stopped
+	return restored, n.adopt(setup)
+}
+
+// plan uses the spec of the checkpoint. With the current one, the control loop would repeat later changes of stake.
+func (d *checkpointDriver) plan(next *state.NetworkDir, name string) (*networkSetup, error) {
+	n := d.network
+
+	saved, err := loadLastManifest(next)
+	if err != nil {
+		return nil, err
+	}
+	m := n.withSpec(&saved.Spec)
+	m.Spec.API.AllowedHosts = n.Manifest().Spec.API.AllowedHosts // like the addresses, they belong to this run
+
+	hosts, isOfThisRun := d.hosts[name]
+	if !isOfThisRun {
+		members, err := next.Members()
+		if err != nil || len(members) == 0 {
+			return nil, errors.Join(fmt.Errorf("checkpoint %s lists no validators", name), err)
+		}
+		hosts = n.inheritHosts(members)
+	}
+
+	return n.planNetwork(next, m, nil, hosts)
+}
+
+// describeUndoneEdits warns if the network no longer matches a manifest that the user may have edited.
+func (d *checkpointDriver) describeUndoneEdits(abandoned *v1alpha1.PosNetwork) []string {
+	differences, err := plan.Differences(&abandoned.Spec, &d.network.Manifest().Spec)
+	if err != nil || len(differences) == 0 {
+		return nil
+	}
+
+	text := fmt.Sprintf("the spec is that of the checkpoint again (%s)", strings.Join(differences, ", "))
+	if o := d.controls.options; o.File != nil {
+		text += fmt.Sprintf(": %s is unchanged, and applies with its next edit or the next start", o.Source)
+	}
+	return []string{text}
+}
+
+// awaitReady accepts a halt, because a checkpoint can have stopped validators.
+func (d *checkpointDriver) awaitReady() error {
+	targets := d.network.Targets()
+	runs := func(node watch.Node) bool { return !node.Stopped }
+	if targets.Manifest.Spec.Hibernate || !slices.ContainsFunc(targets.Nodes, runs) {
+		return nil
+	}
+
+	return d.network.await(d.controls.ctx, readiness.NewEditWait(), readyTimeout, func(error) {})
+}

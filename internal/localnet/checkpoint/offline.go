@@ -1,0 +1,57 @@
+package checkpoint
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/node/types"
+)
+
+// Offline returns the checkpoints of a network that does not run.
+func Offline(dir *state.NetworkDir) localnet.Checkpoints { return offline{NewStore(dir)} }
+
+type offline struct{ store Store }
+
+func (o offline) networkID() (types.Hash, error) {
+	g, err := o.store.dir.Genesis()
+	if err != nil {
+		return types.Hash{}, err
+	}
+	if g == nil {
+		return types.Hash{}, fmt.Errorf("%s has no chain yet: start the network first", o.store.dir.Path())
+	}
+	return g.Network(), nil
+}
+
+func (o offline) Save(_ context.Context, name string) (saved localnet.CheckpointResult, err error) {
+	id, err := o.networkID()
+	if err != nil {
+		return saved, err
+	}
+	draft, err := o.store.Begin(name)
+	if err != nil {
+		return saved, err
+	}
+	defer draft.Discard()
+
+	if err := draft.CopyAtRest(); err != nil {
+		return saved, err
+	}
+	return draft.Commit(Nodes{Network: id}) // the next start decides which programs the nodes run
+}
+
+func (o offline) Revert(_ context.Context, name string) (restored localnet.CheckpointResult, err error) {
+	id, err := o.networkID()
+	if err != nil {
+		return restored, err
+	}
+
+	restored.Checkpoint, err = o.store.Revert(name, id, func(*state.NetworkDir) error { return nil }, func() {})
+	return restored, err
+}
+
+func (o offline) List(context.Context) ([]localnet.Checkpoint, error) { return o.store.List() }
+
+func (o offline) Delete(_ context.Context, name string) error { return o.store.Delete(name) }

@@ -1,0 +1,198 @@
+// Package checkpoint saves and restores the files of all nodes of a local network. A checkpoint is a directory below
+// layout.Checkpoints, with a description and the same files as the network. Each operation takes effect with one rename.
+//
+// The package starts and stops no nodes: see package devnet.
+package checkpoint
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/internal/protocol/revertfile"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/types/jsonfile"
+)
+
+const (
+	descriptionFile = "checkpoint.json"
+	// scratchDir has a checkpoint while it is written or deleted. No name of a checkpoint has a dot.
+	scratchDir = "incomplete.d"
+	// maxDescriptionBytes allows for 200,000 files, which is more than a laptop stores.
+	maxDescriptionBytes = 16 << 20
+)
+
+// description is the content of descriptionFile.
+type description struct {
+	localnet.Checkpoint
+	// Files has the size of each file, by its path with slashes. A revert must not replace a chain by a damaged copy.
+	Files map[string]int64 `json:"files"`
+}
+
+// Store has the checkpoints of one network. It must not be used concurrently.
+type Store struct{ dir *state.NetworkDir }
+
+// NewStore returns the store of a directory.
+func NewStore(dir *state.NetworkDir) Store { return Store{dir} }
+
+func (s Store) path(names ...string) string {
+	return filepath.Join(s.dir.Path(), layout.Checkpoints, filepath.Join(names...))
+}
+
+// CheckName returns an error unless a checkpoint can have a name.
+func CheckName(name string) error {
+	if types.CheckName(name) != nil || name[0] == '-' || !filepath.IsLocal(name) { // Windows reserves names such as nul
+		return fmt.Errorf("the name %.80q of a checkpoint is invalid: use up to %d lower-case letters, digits or hyphens, "+
+			"and begin with no hyphen", name, types.MaxNameBytes)
+	}
+	return nil
+}
+
+// Names returns those of the checkpoints in the directory of a network. It needs no lock.
+func Names(networkDir string) (names []string) {
+	entries, _ := os.ReadDir(filepath.Join(networkDir, layout.Checkpoints)) // it is missing until the first one is saved
+	for _, e := range entries {
+		if e.IsDir() && CheckName(e.Name()) == nil {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+// List returns the checkpoints, the oldest first.
+func (s Store) List() ([]localnet.Checkpoint, error) {
+	all := []localnet.Checkpoint{}
+	for _, name := range Names(s.dir.Path()) {
+		d, err := s.read(name)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, d.Checkpoint)
+	}
+
+	slices.SortStableFunc(all, func(a, b localnet.Checkpoint) int { return a.Time.Compare(b.Time) })
+	return all, nil
+}
+
+func (s Store) checkExists(name string) error {
+	if err := CheckName(name); err != nil {
+		return err
+	}
+	if _, err := os.Lstat(s.path(name)); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf(`there is no checkpoint %s, or a reset has deleted it: see "posnet checkpoint list"`, name)
+	}
+	return nil
+}
+
+func (s Store) read(name string) (d description, err error) {
+	if err := s.checkExists(name); err != nil {
+		return d, err
+	}
+
+	data, err := jsonfile.Read(s.path(name, descriptionFile), maxDescriptionBytes)
+	if err == nil {
+		err = jsonfile.Decode(data, &d)
+	}
+	if err != nil {
+		return d, unusableError(name, fmt.Errorf("%s: %w", descriptionFile, err))
+	}
+
+	d.Name = name // the user may have renamed the directory
+	return d, nil
+}
+
+func unusableError(name string, cause error) error {
+	return fmt.Errorf(`checkpoint %s is unusable (%w): delete it with "posnet checkpoint delete %[1]s"`, name, cause)
+}
+
+// Delete removes a checkpoint, even a damaged one.
+func (s Store) Delete(name string) error {
+	if err := s.checkExists(name); err != nil {
+		return err
+	}
+
+	err := os.RemoveAll(s.path(scratchDir))
+	if err == nil {
+		err = atomicfile.Rename(vfs.Default, s.path(name), s.path(scratchDir))
+	}
+	if err == nil {
+		err = os.RemoveAll(s.path(scratchDir))
+	}
+	if err != nil {
+		return fmt.Errorf("cannot delete checkpoint %s: %w", name, err)
+	}
+	return nil
+}
+
+// Revert replaces the chain of the network with an id by that of a checkpoint, as state.NetworkDir.Replace does. prepare
+// receives the restored files before they are installed.
+func (s Store) Revert(
+	name string, network types.Hash, prepare func(next *state.NetworkDir) error, stop func(),
+) (localnet.Checkpoint, error) {
+	d, err := s.read(name)
+	if err != nil {
+		return localnet.Checkpoint{}, err
+	}
+	if d.NetworkID != network { // the reset of an earlier release leaves checkpoints behind
+		return localnet.Checkpoint{}, unusableError(name, errors.New("it belongs to another chain"))
+	}
+
+	reverts, err := revertfile.Read(s.dir.Path())
+	if err != nil {
+		return localnet.Checkpoint{}, err
+	}
+
+	_, err = s.dir.Replace(func(next *state.NetworkDir) error {
+		if err := s.restore(d, next); err != nil {
+			return err
+		}
+		if err := next.WriteSecret(revertfile.Name, revertfile.Content{Reverts: reverts + 1}); err != nil {
+			return err
+		}
+		return prepare(next)
+	}, stop)
+
+	return d.Checkpoint, err
+}
+
+func (s Store) restore(d description, next *state.NetworkDir) error {
+	found, err := listFiles(s.path(d.Name), ".")
+	if err == nil {
+		err = checkComplete(d.Files, found)
+	}
+	if err != nil {
+		return unusableError(d.Name, err)
+	}
+
+	_, err = mirror(s.path(d.Name), next.Path(), d.Files)
+	if err == nil && s.dir.Syncs() {
+		err = syncTree(next.Path())
+	}
+	if err != nil {
+		return fmt.Errorf("cannot copy checkpoint %s: %w; the network is unchanged", d.Name, err)
+	}
+	return nil
+}
+
+// checkComplete returns an error unless all saved files were found. Further ones, as from a file manager, do no harm.
+func checkComplete(saved, found map[string]int64) error {
+	if _, hasGenesis := saved[layout.Genesis]; !hasGenesis {
+		return errors.New("it has no genesis")
+	}
+
+	for path, size := range saved {
+		if foundSize, exists := found[path]; !exists || foundSize != size {
+			return fmt.Errorf("the file %q is missing or was changed", path)
+		}
+	}
+	return nil
+}
