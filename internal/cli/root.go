@@ -107,6 +107,8 @@ transaction, such as a transfer or a delegation, a record.`
 		network.NewFault(),
 		network.NewMine(),
 		network.NewSet(),
+		network.NewCheckpoint(),
+		network.NewRevert(),
 		network.NewReset(),
 		network.NewSnapshot(&endpoint.Flags{}),
 		network.NewFork(),

@@ -1,0 +1,241 @@
+package network
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/checkpoint"
+)
+
+// NewCheckpoint returns the group checkpoint.
+func NewCheckpoint() *cobra.Command {
+	group := usage.NewGroup("checkpoint", "Save the whole chain, to go back to it later")
+	group.Long = `A checkpoint is a copy of all nodes of a local network. "posnet revert" goes back
+to it, any number of times and in any order. Unlike a snapshot, it keeps the
+network id, the blocks, the history and the delegations.
+
+Checkpoints survive "posnet down". A reset deletes them.`
+	group.AddCommand(newCheckpointSave(), newCheckpointList(), newCheckpointDelete())
+
+	return group
+}
+
+func newCheckpointSave() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "save [NAME]",
+		Short: "Save a checkpoint",
+		Long: `Save the chain and the spec of a network, and which validators you have stopped.
+Faults, and records that wait for a block, are not saved. Without NAME, the
+command chooses a name.
+
+The nodes keep running, unless they make blocks without a pause. Then they
+restart, and drop the records that wait.`,
+		Example:           `  posnet checkpoint save prepared`,
+		Args:              checkpointArgs("[NAME]"),
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	var f checkpointFlags
+	f.add(cmd)
+	var format output.Format[localnet.CheckpointResult]
+	format.AddFlag(cmd)
+
+	cmd.RunE = f.withTarget(func(target checkpointTarget, name string) error {
+		saved, err := target.Save(cmd.Context(), name)
+		if err != nil {
+			return err
+		}
+		printWarnings(cmd.ErrOrStderr(), saved.Warnings)
+
+		text := fmt.Sprintf(`saved checkpoint %s at height %d: go back to it with "posnet revert %[1]s"`, saved.Name, saved.Height)
+		return format.Print(cmd, saved, target.selection.Complete(text))
+	})
+
+	return cmd
+}
+
+type checkpointList struct {
+	Checkpoints []localnet.Checkpoint `json:"checkpoints"`
+}
+
+func newCheckpointList() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:               "list",
+		Short:             "List the checkpoints of a network",
+		Long:              "List the checkpoints of a network, the oldest first.",
+		Example:           `  posnet checkpoint list`,
+		Args:              usage.Args(""),
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	var f checkpointFlags
+	f.add(cmd)
+	var format output.Format[checkpointList]
+	format.AddFlag(cmd)
+
+	cmd.RunE = f.withTarget(func(target checkpointTarget, _ string) error {
+		all, err := target.List(cmd.Context())
+		if err != nil {
+			return err
+		}
+		return format.Print(cmd, checkpointList{all}, formatCheckpoints(target.network, all))
+	})
+
+	return cmd
+}
+
+func formatCheckpoints(network string, all []localnet.Checkpoint) string {
+	if len(all) == 0 {
+		return fmt.Sprintf("network %s has no checkpoints", network)
+	}
+
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "NAME\tHEIGHT\tSAVED")
+	for _, c := range all {
+		fmt.Fprintf(table, "%s\t%d\t%s\n", c.Name, c.Height, c.Time.Local().Format(time.DateTime))
+	}
+	_ = table.Flush() // a builder does not fail
+
+	return strings.TrimSpace(text.String())
+}
+
+type deletedCheckpoint struct {
+	Name string `json:"name"`
+}
+
+func newCheckpointDelete() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "delete NAME",
+		Short:   "Delete a checkpoint",
+		Long:    "Delete a checkpoint. The chain and the other checkpoints stay as they are.",
+		Example: `  posnet checkpoint delete prepared`,
+		Args:    checkpointArgs("NAME"),
+	}
+	var f checkpointFlags
+	f.add(cmd)
+	cmd.ValidArgsFunction = completeArg(f.names)
+	var format output.Format[deletedCheckpoint]
+	format.AddFlag(cmd)
+
+	cmd.RunE = f.withTarget(func(target checkpointTarget, name string) error {
+		if err := target.Delete(cmd.Context(), name); err != nil {
+			return err
+		}
+		return format.Print(cmd, deletedCheckpoint{name}, "deleted checkpoint "+name)
+	})
+
+	return cmd
+}
+
+// NewRevert returns the command revert.
+func NewRevert() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "revert NAME",
+		Short: "Go back to a checkpoint",
+		Long: `Take all nodes back to a checkpoint from "posnet checkpoint save". The network
+keeps its id and its addresses. The command returns when the nodes are ready.
+
+Later blocks, later edits of the spec, all faults, and all records that wait for
+a block are discarded. Your manifest, the logs and all checkpoints stay.`,
+		Example: `  posnet revert prepared`,
+		Args:    checkpointArgs("NAME"),
+	}
+	var f checkpointFlags
+	f.add(cmd)
+	cmd.ValidArgsFunction = completeArg(f.names)
+	var format output.Format[localnet.CheckpointResult]
+	format.AddFlag(cmd)
+
+	cmd.RunE = f.withTarget(func(target checkpointTarget, name string) error {
+		restored, err := target.Revert(cmd.Context(), name)
+		if err != nil {
+			return err
+		}
+		printWarnings(cmd.ErrOrStderr(), restored.Warnings)
+
+		text := fmt.Sprintf("network %s is back at height %d", target.network, restored.Height)
+		if !target.isRunning {
+			text += fmt.Sprintf(": the next %s continues from there", upCommand(f.dir, target.network))
+		} else if len(restored.Stopped) > 0 {
+			text += ", with " + strings.Join(restored.Stopped, ", ") + " stopped"
+		}
+		return format.Print(cmd, restored, text)
+	})
+
+	return cmd
+}
+
+// checkpointArgs accepts the name of a checkpoint, as in usage.Args.
+func checkpointArgs(names string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if err := usage.Args(names)(cmd, args); err != nil || len(args) == 0 {
+			return err
+		}
+		if err := checkpoint.CheckName(args[0]); err != nil {
+			return usage.Invalid(err)
+		}
+		return nil
+	}
+}
+
+// checkpointFlags select a network, which may be running or stopped.
+type checkpointFlags struct{ networkFlags }
+
+// checkpointTarget is the selected network.
+type checkpointTarget struct {
+	localnet.Checkpoints
+	network   string
+	isRunning bool
+	selection localnet.Selection
+}
+
+// withTarget returns the RunE of a command. run receives the argument NAME, if the command has one.
+func (f *checkpointFlags) withTarget(run func(target checkpointTarget, name string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		network, err := f.selectStored(cmd, nil)
+		if err != nil {
+			return err
+		}
+
+		target := checkpointTarget{network: network}
+		switch n, err := localnet.Find(cmd.Context(), f.dir, network); {
+		case err == nil:
+			target.Checkpoints = n.Checkpoints()
+			target.isRunning = true
+			target.selection = f.scope.Select(n.Info)
+		case errors.As(err, new(localnet.NotRunningError)):
+			dir, err := state.Open(f.dir, network)
+			if err != nil {
+				return err
+			}
+			defer dir.Close()
+
+			target.Checkpoints = checkpoint.Offline(dir)
+			target.selection = f.scope.Select(localnet.Info{Name: network})
+		default:
+			return err
+		}
+
+		if err := run(target, strings.Join(args, "")); err != nil {
+			return advisedError{err, target.selection.Complete(err.Error())}
+		}
+		return nil
+	}
+}
+
+func (f *checkpointFlags) names(cmd *cobra.Command) []string {
+	network, err := f.selectStored(cmd, nil)
+	if err != nil { // the command reports it
+		return nil
+	}
+	return checkpoint.Names(filepath.Join(f.dir, network))
+}
