@@ -54,7 +54,7 @@ func startControls(ctx context.Context, n *Network, o RunOptions, down func()) (
 	var err error
 	handlers := localnet.Handlers{
 		Stop: c.Stop, Start: c.Start, Reset: c.Reset, Set: c.Set, Info: c.info, Down: down, Faults: c.faults,
-		Mine: newMiner(c.ctx, n).mine, Checkpoints: newCheckpointDriver(c),
+		Mine: newMiner(c.ctx, n).mine, Checkpoints: newCheckpointDriver(c), Command: o.RunCommand,
 	}
 	if c.stopServer, err = localnet.Serve(ctx, n.dir, handlers); err != nil {
 		c.cancel()

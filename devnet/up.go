@@ -43,6 +43,8 @@ type RunOptions struct {
 	// Use is called with the URL of the client API when all nodes are ready and a quorum votes. Its return
 	// ends the run. It must return when ctx ends. nil: not needed.
 	Use func(ctx context.Context, url string) error
+	// RunCommand, if set, is offered to the processes that can change the network.
+	RunCommand localnet.CommandFunc
 }
 
 // warningBufferSize limits the warnings that wait to be shown. Others are only in the logs.

@@ -17,10 +17,7 @@ func (n *Network) Mine(blocks int) uint64 {
 	n.t.Helper()
 
 	var result struct{ Height uint64 }
-	out := n.run("mine", "--output=json", "--", strconv.Itoa(blocks))
-	if err := json.Unmarshal([]byte(out), &result); err != nil {
-		n.t.Fatalf("posnettest: cannot read the result of posnet mine: %v: %s", err, out)
-	}
+	n.decode("mine", n.run("mine", "--output=json", "--", strconv.Itoa(blocks)), &result)
 
 	n.WaitHeight(result.Height) // the node of Client may be cut off
 	return result.Height

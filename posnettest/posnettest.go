@@ -15,6 +15,8 @@ package posnettest
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -109,6 +111,10 @@ func (n *Network) start(o options) error {
 		return err
 	}
 
+	if n.posnet.host, err = findHost(n.process.info); err != nil {
+		return errors.Join(err, n.process.stop())
+	}
+
 	for _, node := range n.process.info.Nodes {
 		n.URLs = append(n.URLs, node.URL)
 		n.Validators = append(n.Validators, node.Name)
@@ -156,6 +162,14 @@ func (n *Network) run(args ...string) string {
 		n.t.Fatalf("posnettest: %v", err)
 	}
 	return out
+}
+
+func (n *Network) decode(command, out string, result any) {
+	n.t.Helper()
+
+	if err := json.Unmarshal([]byte(out), result); err != nil {
+		n.t.Fatalf("posnettest: cannot read the result of posnet %s: %v: %s", command, err, out)
+	}
 }
 
 // change runs a command that only the owner of a network may use.

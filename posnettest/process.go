@@ -57,6 +57,7 @@ var defaultProgram = sync.OnceValues(func() (string, error) {
 type commandLine struct {
 	program string // for findProgram
 	dir     string // of the test's own network; empty: the environment selects the network
+	host    commandHost
 }
 
 // command runs in the directory of the network, so that no posnet.yaml or POSNET_DIR of the user has an effect.
@@ -76,22 +77,33 @@ func (c commandLine) command(args ...string) (*exec.Cmd, error) {
 
 // run returns the output of a command. That includes its warnings, unless it is JSON.
 func (c commandLine) run(args ...string) (string, error) {
-	cmd, err := c.command(args...)
-	if err != nil {
-		return "", err
-	}
-
 	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stdout
+	warnings := &stdout
 	if slices.Contains(args, "--output=json") {
-		cmd.Stderr = &stderr
+		warnings = &stderr
 	}
 
-	if err := cmd.Run(); err != nil {
+	run := c.spawn
+	if c.host.runs(args[0]) {
+		run = c.host.run
+	}
+
+	if err := run(args, &stdout, warnings); err != nil {
 		text := strings.TrimSpace(stdout.String() + stderr.String())
 		return "", fmt.Errorf("posnet %s: %w: %s", strings.Join(args, " "), err, text)
 	}
 	return strings.TrimSpace(stdout.String()), nil
+}
+
+func (c commandLine) spawn(args []string, stdout, stderr io.Writer) error {
+	cmd, err := c.command(args...)
+	if err != nil {
+		return err
+	}
+
+	cmd.Stdout = stdout
+	cmd.Stderr = stderr
+	return cmd.Run()
 }
 
 // networkInfo is what posnet up --tethered prints.
@@ -100,7 +112,9 @@ type networkInfo struct {
 		Name string `json:"name"`
 		URL  string `json:"url"`
 	} `json:"nodes"`
-	DevAccounts int `json:"devAccounts"`
+	DevAccounts int      `json:"devAccounts"`
+	Dir         string   `json:"dir"`
+	Commands    []string `json:"commands"`
 }
 
 // process is a posnet up that ends with its standard input.

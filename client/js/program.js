@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
+import { CommandHost } from "./host.js";
 import { platformPackage } from "./lookup.js";
 
 const installHint =
@@ -24,6 +25,8 @@ export class Program {
   /** @type {Map<ChildProcess, Promise<string>>} */
   #running = new Map();
   #isClosed = false;
+  /** @type {CommandHost | undefined} An older program, and the network of another process, have none. */
+  host;
 
   /**
    * @param {string} file
@@ -68,12 +71,21 @@ export class Program {
    * @param {string} messages
    */
   #explain(command, messages) {
-    const isTooOld = /unknown flag: --(tethered|spec)|unknown command "mine"/.test(messages);
+    const isTooOld = /unknown flag: --(tethered|spec)|unknown command "(mine|checkpoint)"/.test(messages);
     return new Error(isTooOld ? `${this.#file} is too old: ${installHint}` : `posnet ${command} failed: ${messages}`);
   }
 
   /** @param {string[]} args */
   async run(...args) {
+    if (this.#isClosed) throw new Error("the network is closed");
+
+    if (this.host?.commands.includes(args[0])) {
+      const { stdout, stderr, exitCode: code } = await this.host.run(args);
+      if (code === 0) return stdout.trim();
+
+      throw Object.assign(this.#explain(args[0], stderr.trim()), { code, signal: null, stdout, stderr });
+    }
+
     const { child, output } = this.spawn(args);
     this.#running.set(child, output);
     return output.finally(() => this.#running.delete(child));
@@ -82,6 +94,7 @@ export class Program {
   /** Ends the commands of run, and rejects further ones. */
   async close() {
     this.#isClosed = true;
+    this.host?.close();
     for (const child of this.#running.keys()) child.kill("SIGKILL");
     await Promise.allSettled(this.#running.values());
   }
@@ -137,7 +150,10 @@ export class OwnNodes {
     if (!line) throw new Error("posnet up has ended before the network was ready");
 
     this.#isReady = true;
-    return JSON.parse(line);
+
+    const info = JSON.parse(line);
+    if (info.commands) this.program.host = new CommandHost(info.dir, info.commands);
+    return info;
   }
 
   /** Throws if the network has failed after its start. */

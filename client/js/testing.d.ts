@@ -18,7 +18,7 @@ export interface StartOptions {
   program?: string;
   /**
    * Uses the network of `posnet test -- COMMAND` or `posnet up -- COMMAND`, if POSNET_URLS is set. Then sample, spec,
-   * manifest and files do not apply, the network outlives the test, and fault, stop, start, reset and logs throw.
+   * manifest and files do not apply, the network outlives the test, and only mine and the waits work.
    */
   attach?: boolean;
 }
@@ -31,6 +31,12 @@ export interface WaitLimit {
 export interface AwaitedEvent extends EventFilter, WaitLimit {
   /** The first height. Default: 1. */
   from?: number;
+}
+
+/** A saved state of all nodes. It lasts until `reset`, or the end of the network. */
+export interface Checkpoint {
+  readonly name: string;
+  readonly height: number;
 }
 
 export interface TestNetwork {
@@ -57,6 +63,13 @@ export interface TestNetwork {
   start(validator: string): Promise<void>;
   /** Starts a new chain at the same URLs, without faults and with all validators. */
   reset(): Promise<void>;
+  /** Saves the chain, and which validators are stopped. Faults, and records that wait for a block, are not saved. */
+  checkpoint(): Promise<Checkpoint>;
+  /**
+   * Goes back to a checkpoint, which stays available. It ends all faults and waits, and drops the records that wait.
+   * `client` continues, but its running loops and payments end as after a reset.
+   */
+  revert(checkpoint: Checkpoint): Promise<void>;
   /** Returns the last lines of all logs. */
   logs(): Promise<string>;
   /** Stops and deletes the network. */

@@ -64,6 +64,15 @@ class Fixture {
     this.#connections.clear();
   }
 
+  endWaits() {
+    for (const connection of this.#connections) {
+      if (!(connection instanceof Wait)) continue;
+
+      connection.close();
+      this.#connections.delete(connection);
+    }
+  }
+
   close() {
     this.disconnect();
     this.#closing ??= this.nodes.close().finally(() => unowned.delete(this));
@@ -166,6 +175,24 @@ class TestNetwork {
 
     await this.#control("reset");
     this.client = this.#fixture.add(new Network(this.urls));
+  }
+
+  async checkpoint() {
+    const { name, height, warnings = [] } = JSON.parse(await this.#control("checkpoint", "save", "--output=json"));
+    for (const warning of warnings) console.warn(`posnet: ${warning}`);
+
+    return { name, height };
+  }
+
+  /** @param {api.Checkpoint} checkpoint */
+  async revert(checkpoint) {
+    this.#checkOwn("revert");
+    if (typeof checkpoint?.name !== "string") {
+      throw new TypeError(`the checkpoint is ${checkpoint}: it must be the result of await network.checkpoint()`);
+    }
+
+    this.#fixture.endWaits();
+    await this.#control("revert", "--", checkpoint.name);
   }
 
   logs() {

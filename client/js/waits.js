@@ -86,7 +86,7 @@ export class Wait {
    * @returns {Promise<never>}
    */
   async #fail(subject, cause) {
-    if (this.#isClosed) throw new Error(`no ${subject}: the network was closed or reset`);
+    if (this.#isClosed) throw new Error(`no ${subject}: the network was closed or reset, or reverted`);
     if (!(cause instanceof ConnectionError)) throw cause;
 
     this.#client.close(); // its node may still hold the request

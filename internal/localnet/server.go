@@ -42,6 +42,8 @@ type Info struct {
 
 	DevAccounts  int  `json:"devAccounts,omitempty"` // how many of dev0, dev1, … have tokens in the genesis
 	IsHibernated bool `json:"hibernated,omitempty"`
+
+	Commands []string `json:"commands,omitempty"` // that posnet up --tethered runs for the helpers of tests
 }
 
 // URLs returns those of all nodes.
@@ -83,6 +85,7 @@ type Handlers struct {
 	Mine   mining.Func      // nil: not supported
 
 	Checkpoints Checkpoints // nil: not supported
+	Command     CommandFunc // nil: not supported
 }
 
 const (
@@ -179,6 +182,9 @@ func (h Handlers) routes() http.Handler {
 	}
 	if h.Checkpoints != nil {
 		addCheckpointRoutes(mux, h.Checkpoints)
+	}
+	if h.Command != nil {
+		mux.Handle("POST /run", serveCall(h.Command.serve))
 	}
 	if h.Mine != nil {
 		mux.Handle("POST /mine", serveMining(h.Mine))

@@ -63,6 +63,15 @@ func IsLocked(dir, name string) (bool, error) {
 		return false, nil
 	}
 
+	// Locks are per path and process. Under another path, the process of the network would release its own lock here.
+	path, err := filepath.Abs(path)
+	if err == nil {
+		path, err = filepath.EvalSymlinks(path)
+	}
+	if err != nil {
+		return false, fmt.Errorf("cannot find out whether network %s runs: %w", name, err)
+	}
+
 	lock, err := store.Lock(vfs.Default, path)
 	if errors.Is(err, store.ErrLocked) {
 		return true, nil

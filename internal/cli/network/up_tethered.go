@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/posnet/posnet/devnet"
+	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 // runTethered runs the network of another program, until that closes the standard input or ends.
@@ -29,11 +30,15 @@ func (f *upFlags) runTethered(ctx context.Context, o devnet.RunOptions, out io.W
 	}()
 
 	o.IsDisposable = isInDisposableDir(o.Dir)
+	usage.OmitFlagCompletion()
+	o.RunCommand = runHosted
 	o.Use = func(ctx context.Context, _ string) error {
 		n, _, err := findByPID(ctx, o.Dir, os.Getpid())
 		if err != nil {
 			return err
 		}
+
+		n.Commands = hostedCommandNames()
 		if err := f.output.PrintLine(out, UpResult{Running: &n.Info}); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -40,8 +41,15 @@ func CompleteCommonFlags(root *cobra.Command) {
 
 // CompleteFlag sets the completion of a flag, unless it has one.
 func CompleteFlag(cmd *cobra.Command, name string, complete cobra.CompletionFunc) {
-	_ = cmd.RegisterFlagCompletionFunc(name, complete) // the first completion stays
+	if !omitsFlagCompletion.Load() {
+		_ = cmd.RegisterFlagCompletionFunc(name, complete) // the first completion stays
+	}
 }
+
+var omitsFlagCompletion atomic.Bool
+
+// OmitFlagCompletion is for a process that keeps creating commands. Cobra never releases the completions of their flags.
+func OmitFlagCompletion() { omitsFlagCompletion.Store(true) }
 
 // CompleteArgs returns a completion that has one function for each position of an argument.
 func CompleteArgs(positions ...cobra.CompletionFunc) cobra.CompletionFunc {

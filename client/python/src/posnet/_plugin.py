@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterator
 from typing import Any
+from weakref import WeakKeyDictionary
 
 import pytest
 
 from ._errors import PosnetError
-from .testing import Network, _open_networks
+from .testing import Checkpoint, Network, _open_networks
+
+# The state of each prepared_network before its first test.
+_prepared_states: WeakKeyDictionary[Network, Checkpoint] = WeakKeyDictionary()
 
 
 @pytest.fixture
@@ -22,6 +26,23 @@ def start_network(request: pytest.FixtureRequest) -> Callable[..., Network]:
         return network
 
     return start
+
+
+@pytest.fixture(scope="session")
+def prepared_network() -> Iterator[Network]:
+    """The network of reverting_network. Override it to choose another one, or to prepare a state once for all tests."""
+    with Network() as network:
+        yield network
+
+
+@pytest.fixture
+def reverting_network(prepared_network: Network) -> Iterator[Network]:
+    """The prepared_network. After the test, it goes back to the state that it had before its first test."""
+    if prepared_network not in _prepared_states:
+        _prepared_states[prepared_network] = prepared_network.checkpoint()
+
+    yield prepared_network
+    prepared_network.revert(_prepared_states[prepared_network])
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -9,15 +9,16 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from subprocess import DEVNULL, PIPE
+from subprocess import DEVNULL, PIPE, CompletedProcess
 from typing import Any
 
 from ._bundled import find_bundled_program
 from ._clock import monotonic
 from ._errors import PosnetError
+from ._host import CommandHost
 from ._results import JSON
 
 # Seconds that posnet up gets to stop its validators before it is killed. They end with it.
@@ -48,20 +49,27 @@ class Program:
 
         self._path = os.path.abspath(found) if found else name
         self._directory = directory or Path.cwd()
+        self._host: CommandHost | None = None  # an older program, and the network of another process, have none
         self._env = dict(os.environ)
         if directory:
             self._env.update(POSNET_DIR="", POSNET_URL="", POSNET_DISPOSABLE_DIR=str(directory))
 
     def run(self, *args: str) -> str:
+        run = self._host.run if self._host and args[0] in self._host.commands else self._run_process
+
+        result = run(args)
+        if result.returncode:
+            raise self._failure(args[0], result.stderr)
+        return result.stdout.strip()
+
+    def _run_process(self, args: Sequence[str]) -> CompletedProcess[str]:
         with self._spawn(list(args), stdin=DEVNULL, stderr=PIPE) as process:
             try:
                 output, messages = process.communicate()
             finally:
                 process.kill()  # the test can be interrupted
 
-        if process.returncode:
-            raise self._failure(args[0], messages)
-        return output.strip()
+        return CompletedProcess(args, process.returncode, output, messages)
 
     @contextmanager
     def up(self, files: list[Path], timeout: float) -> Iterator[JSON]:
@@ -77,7 +85,10 @@ class Program:
         try:
             line = _read_line(process, timeout)
             if line:
-                yield json.loads(line)
+                description = json.loads(line)
+                if "commands" in description:
+                    self._host = CommandHost(Path(description["dir"]), description["commands"])
+                yield description
         finally:
             if process in _running:  # not in a forked child
                 _running.remove(process)
@@ -104,7 +115,7 @@ class Program:
 
     def _failure(self, command: str, messages: str) -> PosnetError:
         signs_of_age = ("unknown flag", "unknown shorthand flag", "unknown command")
-        if command in ("init", "up", "mine") and any(sign in messages for sign in signs_of_age):
+        if command in ("init", "up", "mine", "checkpoint") and any(sign in messages for sign in signs_of_age):
             messages = f"{self._path} is too old: {_INSTALL_HINT}"
 
         return PosnetError("CommandFailed", f"posnet {command} failed: {messages.strip()}")

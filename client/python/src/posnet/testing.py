@@ -7,8 +7,10 @@ import json
 import operator
 import os
 import shutil
+import warnings
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import SupportsIndex
@@ -21,7 +23,7 @@ from ._node import HealthyNode, encode_json, retry
 from ._program import Program
 from ._results import JSON, Event
 
-__all__ = ["Network"]
+__all__ = ["Checkpoint", "Network"]
 
 # Limits what a failed test prints of the logs.
 _MAX_LOG_LINES = 200
@@ -31,6 +33,14 @@ _MAX_DEV_ACCOUNTS = 100
 
 # The networks that are not closed yet. The pytest plugin prints their logs, whichever fixture has started them.
 _open_networks: list[Network] = []
+
+
+@dataclass(frozen=True)
+class Checkpoint:
+    """A saved state of all nodes. It lasts until a reset, or the end of the network."""
+
+    name: str
+    height: int
 
 
 class Network:
@@ -169,6 +179,24 @@ class Network:
         """Starts a new chain at the same URLs, and replaces the client."""
         self._control("reset")
         self._connect(DEFAULT_TIMEOUT)
+
+    def checkpoint(self) -> Checkpoint:
+        """Saves the chain, and which validators are stopped. It warns of faults and waiting records, which it lacks."""
+        saved = json.loads(self._control("checkpoint", "save", "-o", "json"))
+        for warning in saved.get("warnings", []):
+            warnings.warn(warning, stacklevel=2)
+
+        return Checkpoint(saved["name"], saved["height"])
+
+    def revert(self, checkpoint: Checkpoint) -> None:
+        """Goes back to a checkpoint, which stays available. It ends all faults, and drops the records that wait.
+
+        The client continues, but its running loops and payments end as after a reset.
+        """
+        if not isinstance(checkpoint, Checkpoint):
+            raise TypeError(f"checkpoint is {checkpoint!r}: it must be a result of Network.checkpoint")
+
+        self._control("revert", "--", checkpoint.name)
 
     def logs(self) -> str:
         """Returns the last lines of the nodes' logs."""

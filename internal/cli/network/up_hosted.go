@@ -1,0 +1,52 @@
+package network
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/localnet"
+)
+
+// hostedCommands are those that a tethered posnet up runs for its owner. They share its working directory and its variables.
+var hostedCommands = map[string]func() *cobra.Command{
+	"checkpoint": NewCheckpoint,
+	"fault":      NewFault,
+	"mine":       NewMine,
+	"reset":      NewReset,
+	"revert":     NewRevert,
+	"start":      NewStart,
+	"stop":       NewStop,
+}
+
+func hostedCommandNames() []string { return slices.Sorted(maps.Keys(hostedCommands)) }
+
+// runHosted is a localnet.CommandFunc.
+func runHosted(ctx context.Context, args []string) (result localnet.CommandResult) {
+	root := usage.NewGroup("posnet", "")
+	if len(args) > 0 && hostedCommands[args[0]] != nil {
+		root.AddCommand(hostedCommands[args[0]]())
+	}
+	root.CompletionOptions.DisableDefaultCmd = true
+
+	var stdout, stderr strings.Builder
+	root.SetArgs(append([]string{}, args...)) // nil would stand for those of this process
+	root.SetIn(strings.NewReader(""))
+	root.SetOut(&stdout)
+	root.SetErr(&stderr)
+
+	if err := root.ExecuteContext(ctx); err != nil {
+		fmt.Fprintln(output.Escaping(&stderr), "Error:", Advise(err))
+		result.ExitCode = usage.ExitCode(err)
+	}
+
+	result.Stdout = stdout.String()
+	result.Stderr = stderr.String()
+	return result
+}
