@@ -1,7 +1,7 @@
 // What the page knows of the network. Events are shown once per frame.
 import { batch, computed, signal } from "./vendor.js";
 import { Network, RejectedError, ResetError } from "./client.js";
-import { messageOf } from "./failover.js";
+import { messageOf, revertsOf } from "./failover.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
 
@@ -37,6 +37,14 @@ export const lastBlockAt = signal(0);
 export const updatedAt = signal(0);
 /** Whether this tab showed another chain before. */
 export const wasReset = signal(false);
+/** Whether that was another history of the same network. */
+export const wasReverted = signal(false);
+
+/**
+ * Returns a text that changes with each reset and each revert.
+ * @param {{ networkId: string, reverts?: number }} source
+ */
+export const historyOf = ({ networkId, reverts }) => (reverts ? `${networkId}/${reverts}` : networkId);
 
 const lastNetwork = stored("sessionStorage", `network${location.pathname}`, "");
 const missedRefreshes = signal(0);
@@ -111,8 +119,9 @@ async function load(client) {
 
   return () => {
     if (!status.value) {
-      wasReset.value = lastNetwork.value !== "" && lastNetwork.value !== s.networkId;
-      lastNetwork.value = s.networkId;
+      wasReset.value = lastNetwork.value !== "" && lastNetwork.value !== historyOf(s);
+      wasReverted.value = lastNetwork.value.startsWith(s.networkId);
+      lastNetwork.value = historyOf(s);
     }
 
     missedRefreshes.value = 0;
@@ -216,10 +225,15 @@ export function start() {
  * @param {Network} network
  */
 async function follow(network) {
+  let reverts;
+
   for (;;) {
     let client;
     try {
       client = await network.client({ timeout: Infinity });
+      reverts ??= revertsOf(client);
+      if (revertsOf(client) > reverts) return location.reload();
+
       client.onevent = onevent;
       await catchUp(client);
       await client.closed;

@@ -1,6 +1,6 @@
 // What the page says when it does not know the state of the network.
 import { effect } from "./vendor.js";
-import { node, now, problem, staking, stale, status, updatedAt, wasReset } from "./live.js";
+import { node, now, problem, staking, stale, status, updatedAt, wasReset, wasReverted } from "./live.js";
 import { clean, duration, t } from "./text.js";
 import { explain, failedLoads, html } from "./ui.js";
 
@@ -22,7 +22,7 @@ export function ConnectionNotice() {
 
   return wasReset.value && html`
     <aside class="notice connection">
-      <span role="status">${t("wasReset")}</span>
+      <span role="status">${wasReverted.value ? t("wasReverted") : t("wasReset")}</span>
       <button type="button" class="button" onClick=${() => (wasReset.value = false)}>${t("dismiss")}</button>
     </aside>`;
 }

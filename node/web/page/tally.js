@@ -1,6 +1,6 @@
 // The result of a class. A node forgets the guests of a draw when the next one begins, so the browser stores them.
 import { computed } from "./vendor.js";
-import { fairness, status } from "./live.js";
+import { fairness, historyOf, status } from "./live.js";
 import { stored } from "./storage.js";
 import { sum } from "./ui.js";
 
@@ -8,7 +8,7 @@ import { sum } from "./ui.js";
 
 /**
  * @typedef {object} Tally
- * @property {string} network its id
+ * @property {string} network see historyOf
  * @property {number} height of the last draw that counts
  * @property {GuestStats[]} guests in the order of their entry
  * @property {number} peak the most guests that were in the draw together
@@ -26,7 +26,9 @@ const minDepartedShare = 1 / 3;
 const empty = { network: "", height: 0, guests: [], peak: 0, isKept: false };
 const saved = stored("localStorage", `tally${location.pathname}`, empty);
 
-export const tally = computed(() => (saved.value.network === status.value?.networkId ? saved.value : empty));
+const history = computed(() => status.value && historyOf(status.value));
+
+export const tally = computed(() => (saved.value.network === history.value ? saved.value : empty));
 
 /**
  * Returns the guests that took part in the most draws, in their order. Many short visits cannot displace a class.
@@ -84,5 +86,5 @@ fairness.subscribe((report) => {
   if (!report || !status.value) return;
 
   const next = addReport(tally.value, report);
-  if (next !== tally.value) saved.value = { ...next, network: status.value.networkId };
+  if (next !== tally.value) saved.value = { ...next, network: historyOf(status.value) };
 });
