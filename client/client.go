@@ -109,6 +109,7 @@ type Client struct {
 	eventStream atomic.Pointer[chan *message.BlockEvents]  // likewise, of Network.FollowEvents
 
 	heightTracker  *HeightTracker // nil: none
+	reverts        atomic.Uint32  // set by a Network; a node restarts for a revert, so a connection sees only one history
 	limits         atomic.Pointer[Limits]
 	maxReusedBytes int // larger receive buffers are not reused
 }

@@ -32,7 +32,7 @@ const streamBuffer = 4
 // Follow returns the committed records, each once and in order, and waits for new ones. It reconnects to any node
 // for as long as it takes. The loop may be slow, and may use the Network.
 //
-// The sequence ends with an error: that of ctx or OnHeight, ErrClosed, ErrOtherNetwork after a reset, or an *Error.
+// The sequence ends with an error: that of ctx or OnHeight, ErrClosed, ErrOtherNetwork after a reset, ErrReverted, or an *Error.
 // Its status is 404 if all responding nodes have pruned the next block.
 //
 // It waits for a position beyond the newest block. That skips records if the position is from before a reset, which
@@ -93,6 +93,8 @@ type follower[Item, Frame any] struct {
 	// The position of the first item that was not delivered.
 	from  uint64
 	index uint32
+
+	reverts uint32 // of the network at the first connection
 }
 
 func (f *follower[Item, Frame]) follow(ctx context.Context) {
@@ -117,6 +119,14 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 		if err != nil {
 			f.reportFailure(ctx, errUnreachable, err)
 			continue
+		}
+
+		if isFirst := lastURL == ""; isFirst {
+			f.reverts = c.reverts.Load()
+		}
+		if c.reverts.Load() > f.reverts {
+			c.Close()
+			return ErrReverted
 		}
 
 		lastURL = c.url
@@ -208,7 +218,7 @@ func (f *follower[Item, Frame]) deliver(ctx context.Context, frame Frame) error 
 	if height < f.from {
 		return nil
 	}
-	f.network.heights.Observe(height) // reads in the loop include the item
+	f.network.heights.observeAfter(f.reverts, height) // reads in the loop include the item
 
 	for _, item := range items {
 		index := f.topic.IndexOf(item)

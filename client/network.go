@@ -65,6 +65,7 @@ func Connect(ctx context.Context, urls []string, o NetworkOptions) (*Network, er
 		dialing:  make(semaphore, 1),
 		newBlock: make(chan struct{}),
 	}
+	n.nodes.heights = &n.heights
 	if o.ID.IsZero() {
 		if err := n.nodes.identify(ctx); err != nil {
 			return nil, err

@@ -14,6 +14,15 @@ import (
 // ErrOtherNetwork reports nodes with another network id than the expected one, as after a reset.
 var ErrOtherNetwork = errors.New("the network was reset, or a URL belongs to another network")
 
+// ErrReverted ends the loops and the payments that were running when the network went back to a checkpoint. Later calls use
+// the new history. The error also matches ErrOtherNetwork, because what a program has seen may be gone, as after a reset.
+var ErrReverted error = revertedError{}
+
+type revertedError struct{}
+
+func (revertedError) Error() string { return "the network was reverted to a checkpoint" }
+func (revertedError) Unwrap() error { return ErrOtherNetwork }
+
 const (
 	// requestTimeout is the time for a few requests, after which the node is given up. They take milliseconds.
 	requestTimeout = failover.RequestTimeout
@@ -39,8 +48,9 @@ func (c *connection) isStalled(s message.Status) bool {
 
 // nodeSet opens connections to the nodes of one network. It is safe for concurrent use.
 type nodeSet struct {
-	dialer *failover.Dialer[*Client, Options]
-	urls   func(context.Context) ([]string, error)
+	dialer  *failover.Dialer[*Client, Options]
+	urls    func(context.Context) ([]string, error)
+	heights *HeightTracker
 }
 
 // dialOptions select a node.
@@ -61,6 +71,7 @@ func (s *nodeSet) dial(ctx context.Context, o dialOptions) (*connection, error) 
 	if err != nil {
 		return nil, explainDialError(err)
 	}
+	n.Client.reverts.Store(s.heights.observeReverts(n.Status.Reverts))
 
 	return &connection{
 		Client: n.Client, url: n.URL, status: n.Status, opened: time.Now(), hasAlternative: len(urls) > 1,

@@ -55,7 +55,7 @@ func (s *submission) recoverUnsigned(ctx context.Context, c *connection, found m
 	}
 
 	if types.Time(status.HeadTime).Std().Sub(s.pending.Record.Time.Std()) > ledger.UnsignedMaxAge {
-		s.network.heights.Observe(status.Height)
+		c.observeHeight(status.Height)
 		return s.settle(ctx, c, fmt.Errorf("it has expired after %v", ledger.UnsignedMaxAge))
 	}
 
@@ -138,6 +138,9 @@ func (s *submission) settleElsewhere(ctx context.Context, cause error) error {
 	}
 	defer c.Close()
 
+	if s.isAbandoned(c) {
+		return ErrReverted
+	}
 	if oldest := c.status.EarliestHeight; oldest > first {
 		return fmt.Errorf("it may be in the pruned blocks %d to %d: use a node that keeps them", first, oldest-1)
 	}

@@ -43,6 +43,7 @@ type Pending struct {
 	NetworkID types.Hash    `json:"networkId"`
 	Height    uint64        `json:"height"` // no block up to this height has the record, or uses its nonce
 	Record    *types.Record `json:"record"`
+	Reverts   uint32        `json:"reverts,omitempty"` // of the network when the record was made
 }
 
 // SendOptions are the options of Send, Submit and Resolve. The functions run in the caller's goroutine.

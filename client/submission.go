@@ -147,6 +147,10 @@ func (s *submission) submit(ctx context.Context, c *connection) error {
 		}
 	}
 
+	if s.isAbandoned(c) {
+		return ErrReverted
+	}
+
 	// A node that stops responds with 503 even if it has forwarded the record.
 	err := c.Merge(ctx, s.pending.Record)
 	s.isExposed = statusOf(err)/100 != 4
@@ -212,7 +216,7 @@ func (s *submission) sign(ctx context.Context, c *connection) error {
 		record.Finalize()
 	}
 
-	pending := Pending{NetworkID: s.network.ID(), Height: balance.Head, Record: record}
+	pending := Pending{NetworkID: s.network.ID(), Height: balance.Head, Record: record, Reverts: c.reverts.Load()}
 	if s.options.OnPending != nil {
 		if err := s.options.OnPending(pending); err != nil {
 			s.outcome, s.err = unsent(err)
@@ -232,6 +236,8 @@ func (s *submission) check(ctx context.Context, c *connection) error {
 		return err
 	case found.State == message.Committed:
 		return s.commit(c, found)
+	case s.isAbandoned(c):
+		return fmt.Errorf("%w that lacks the record, so it is not sent again", ErrReverted)
 	case found.State == message.Pooled && s.endsInPool:
 		s.reportPooled()
 		return nil
@@ -244,6 +250,9 @@ func (s *submission) check(ctx context.Context, c *connection) error {
 
 	return s.recoverUnsigned(ctx, c, found)
 }
+
+// isAbandoned reports whether the record is from before a revert. To send it would repeat a part of the discarded history.
+func (s *submission) isAbandoned(c *connection) bool { return c.reverts.Load() > s.pending.Reverts }
 
 // lookUp returns what a node knows about the record. The state is empty if it knows nothing.
 func (s *submission) lookUp(ctx context.Context, c *connection) (message.Record, error) {

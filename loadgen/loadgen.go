@@ -104,9 +104,9 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 		return nil, err
 	}
 	defer first.Client.Close()
-	dialer.Network = first.Status.NetworkID
 
 	nodes := o.allNodes()
+	dialer.KeepHistory(first.Status)
 	pipeline := transfers.NewPipeline(transfers.PipelineOptions{
 		Network: dialer.Network, Keys: o.Keys, Senders: len(o.Nodes), Nodes: len(nodes),
 		Rate: o.Rate, InFlight: o.InFlight, TotalInFlight: o.TotalInFlight, BatchSize: o.BatchSize,

@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"os"
 	"sync"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // concurrently returns the results of a call and its copies.
@@ -26,12 +28,25 @@ func concurrently(r request, call func() result) []result {
 
 func startGo(*testing.T) adapter {
 	var network *client.Network
+	var next func() (message.CommittedRecord, error, bool)
 
 	return func(t *testing.T, r request) []result {
+		if r.Op == "next" {
+			if next == nil {
+				next = followInGo(t, network, r.Receiver)
+			}
+
+			record, err, _ := next()
+			if err != nil {
+				return []result{{State: failed, Text: err.Error()}}
+			}
+			return []result{{State: committed, ID: record.ID.String()}}
+		}
 		if r.Op != "open" {
 			return concurrently(r, func() result { return goResult(sendInGo(t.Context(), network, r)) })
 		}
 
+		next = nil
 		if r.Env != nil {
 			r.Addresses = defaultURLs(r.Env)
 		}
@@ -44,6 +59,15 @@ func startGo(*testing.T) adapter {
 
 		return []result{{State: opened}}
 	}
+}
+
+func followInGo(t *testing.T, network *client.Network, name string) func() (message.CommittedRecord, error, bool) {
+	account, err := client.ParseAccount(name)
+	check(t, err)
+
+	next, stop := iter.Pull2(network.Follow(t.Context(), client.FollowOptions{Account: account}))
+	t.Cleanup(stop)
+	return next
 }
 
 // defaultURLs may set the variables in a parallel test, because the other adapters pass an address or both variables.

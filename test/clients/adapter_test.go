@@ -33,7 +33,8 @@ type adapter func(*testing.T, request) []result
 
 // request describes a call of a client.
 type request struct {
-	// Op is open, transfer, mint or resolve. open replaces the client by one for Addresses, and reads from it.
+	// Op is open, transfer, mint, resolve or next. open replaces the client by one for Addresses, and reads from it.
+	// next returns one more record of Receiver, from a loop that begins at height 1 and lasts as long as the client.
 	Op        string   `json:"op"`
 	Addresses []string `json:"addresses,omitempty"`
 	// Env, for open without Addresses, has the variables that select the default.

@@ -51,6 +51,11 @@ var situations = []struct {
 	{name: "equal payments at once", run: equalPayments},
 	{name: "overdraft at once", run: concurrentOverdraft},
 
+	{name: "revert under a client", run: revertUnderClient, except: oneCall},
+	{name: "revert during a payment", run: revertDuringPayment},
+	{name: "revert before resolve", run: resolveAcrossRevert, except: alwaysWaits},
+	{name: "revert under a follower", run: revertUnderFollower, except: oneCall},
+
 	{name: "clock behind", run: wrongClock{shift: 8 * time.Hour}.run},
 	{name: "clock ahead", run: wrongClock{shift: -8 * time.Hour}.run},
 	{name: "clock behind, older node", run: wrongClock{shift: 8 * time.Hour, isOlder: true}.run},

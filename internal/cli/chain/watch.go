@@ -98,6 +98,8 @@ func (w *watcher) run(ctx context.Context) error {
 
 // follow prints blocks until an error that a new connection does not resolve.
 func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
+	var reverts uint32
+
 	for {
 		err := w.stream(ctx, c.Client)
 		c.Client.Close()
@@ -110,6 +112,7 @@ func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
 
 		fmt.Fprintf(w.errs, "%v: connecting again\n", err)
 		network := c.Node.NetworkID
+		reverts = max(reverts, c.Node.Reverts)
 		if err := c.Reconnect(ctx); err != nil {
 			return err
 		}
@@ -120,6 +123,11 @@ func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
 			if w.height <= winnersPerPage { // the blocks since a reset, but not the history of an old network
 				w.height = 0
 			}
+			w.lastTime = 0
+			reverts = 0
+		} else if c.Node.Reverts > reverts {
+			fmt.Fprintf(w.errs, "the network was reverted to a checkpoint: continuing after block %d\n", c.Node.Height)
+			w.height = c.Node.Height
 			w.lastTime = 0
 		}
 	}

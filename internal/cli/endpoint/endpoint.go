@@ -91,8 +91,8 @@ func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
 	return c, nil
 }
 
-// KeepNetwork makes Reconnect fail on another network than the current one, even if none is required.
-func (c *Connection) KeepNetwork() { c.dialer.Network = c.Node.NetworkID }
+// KeepNetwork makes Reconnect fail on another network than the current one, even if none is required, and after a revert.
+func (c *Connection) KeepNetwork() { c.dialer.KeepHistory(c.Node) }
 
 // Reconnect waits for RetryDelay, and replaces the connection if it has ended. It fails when ctx ends, or
 // if it finds another network than the expected one.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -28,12 +29,15 @@ var errNoURL = errors.New("no URL of a node: pass one, such as client.DefaultURL
 
 // OtherNetworkError reports a node with another network id than the expected one.
 type OtherNetworkError struct {
-	URL             string // can contain credentials
-	Found, Expected types.Hash
+	URL             string     // can contain credentials
+	Found, Expected types.Hash // equal after a revert, see KeepHistory
 }
 
 // Error names both networks.
 func (e *OtherNetworkError) Error() string {
+	if e.Found == e.Expected {
+		return "the network was reverted to a checkpoint"
+	}
 	return fmt.Sprintf("the node belongs to network %s, expected %s", e.Found, e.Expected)
 }
 
@@ -59,13 +63,20 @@ type Dialer[C Client, O any] struct {
 	Network types.Hash    // required id; zero: any
 	Timeout time.Duration // for a node to respond if there is no other one to use
 
-	dial    func(context.Context, string, O) (C, error)
-	members sync.Map // the URLs at which the network has responded
+	dial       func(context.Context, string, O) (C, error)
+	maxReverts uint32   // see KeepHistory
+	members    sync.Map // the URLs at which the network has responded
 }
 
 // New returns a dialer for a network. dial is client.Dial.
 func New[C Client, O any](dial func(context.Context, string, O) (C, error), network types.Hash) *Dialer[C, O] {
-	return &Dialer[C, O]{Network: network, Timeout: RequestTimeout, dial: dial}
+	return &Dialer[C, O]{Network: network, Timeout: RequestTimeout, dial: dial, maxReverts: math.MaxUint32}
+}
+
+// KeepHistory requires the network of a status. After a revert to a checkpoint, that counts as another one.
+func (d *Dialer[C, O]) KeepHistory(s message.Status) {
+	d.Network = s.NetworkID
+	d.maxReverts = s.Reverts
 }
 
 // Preference selects among nodes. Of those that are equally good, the first one is used.
@@ -192,7 +203,9 @@ func (d *Dialer[C, O]) dialOnce(ctx context.Context, url string, o O) (*Node[C],
 		c.Close()
 		return nil, fmt.Errorf("status of %s: %w", nodeurl.Redact(url), err)
 	}
-	if !d.Network.IsZero() && status.NetworkID != d.Network {
+
+	hasOtherID := !d.Network.IsZero() && status.NetworkID != d.Network
+	if hasOtherID || status.Reverts > d.maxReverts {
 		c.Close()
 		return nil, &OtherNetworkError{URL: url, Found: status.NetworkID, Expected: d.Network}
 	}

@@ -61,6 +61,8 @@ export interface Pending {
   record: ChainRecord;
   /** The account whose nonce the record has. */
   signer?: string;
+  /** How often the network had been reverted when the record was made. */
+  reverts?: number;
 }
 
 export interface Progress {
@@ -226,7 +228,10 @@ export class RejectedError extends Error {
 /** A request got no response. */
 export class ConnectionError extends Error {}
 
-/** The nodes have another network id. To use the new chain, make a new Network. */
+/**
+ * The nodes have another network id. To use the new chain, make a new Network. It also ends the loops that run during a
+ * revert to a checkpoint. Then the same Network continues.
+ */
 export class ResetError extends Error {
   constructor(expected: string, found: string);
 }

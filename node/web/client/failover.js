@@ -1,5 +1,6 @@
 // A connection that moves to another node when its node fails, and the errors that tell failures apart.
 /** @import { Client, connect } from "./client.js" */
+import { NewBlocks } from "./newblocks.js";
 import { isQuorum } from "./protocol.js";
 
 /** Milliseconds between two checks of the node. */
@@ -32,7 +33,7 @@ export class ConnectionError extends Error {
   name = "ConnectionError";
 }
 
-/** The error for a node with another chain than expected. */
+/** The error for a node with another chain than expected. After a revert, both have the same id. */
 export class ResetError extends Error {
   name = "ResetError";
 
@@ -42,6 +43,7 @@ export class ResetError extends Error {
    */
   constructor(expected, found) {
     super(`the network was reset, or the node belongs to another: its id is ${found}, not ${expected}`);
+    if (found === expected) this.message = "the network was reverted to a checkpoint";
   }
 }
 
@@ -108,17 +110,39 @@ export function isHeldByNonce({ reason = "", reasonCode }) {
 }
 
 /**
- * What the connections of a Network share: the URLs at which it has responded, its id, and the greatest height that a
- * response has shown. isPinned: the caller has named the id.
+ * What the connections of a Network share: the URLs at which it has responded, its id, the greatest height that a
+ * response has shown, and the number of reverts before that height. isPinned: the caller has named the id.
  * connect is passed in, because its module imports this one.
  * @typedef {{
  *   urls: URL[], members: Set<URL>, networkId?: string, isPinned: boolean, height: number, connect: typeof connect,
+ *   reverts: number,
  * }} Chain
  */
+
+/** @type {WeakMap<Client, number>} A node restarts for a revert, so a connection sees only one history. */
+const histories = new WeakMap();
+
+/**
+ * Returns how often the network was reverted before a connection of a Failover.
+ * @param {Client} client
+ */
+export const revertsOf = (client) => histories.get(client) ?? 0;
+
+/**
+ * Makes later reads include a block, unless its history was abandoned meanwhile.
+ * @param {Chain} chain
+ * @param {Client} client which has seen the block
+ * @param {number} height
+ */
+export function observeHeight(chain, client, height) {
+  if (revertsOf(client) === chain.reverts) chain.height = Math.max(chain.height, height);
+}
 
 export class Failover {
   /** @type {Promise<Client> | undefined} */
   #client;
+  /** @type {NewBlocks | undefined} Of the node of the connection. */
+  newBlocks;
   #attempts = 0;
   #closed = new AbortController();
 
@@ -189,21 +213,30 @@ export class Failover {
 
   /** @param {URL} url */
   async #connect(url) {
-    const client = await this.chain.connect(url, { timeout: responseTimeout, signal: this.#closed.signal });
+    const connect = () => this.chain.connect(url, { timeout: responseTimeout, signal: this.#closed.signal });
+    const client = await connect();
 
     try {
-      const { networkId } = await readStatus(client);
+      const { networkId, reverts = 0 } = await readStatus(client);
       this.chain.networkId ??= networkId;
       if (networkId !== this.chain.networkId) throw new ResetError(this.chain.networkId, networkId);
       this.chain.members.add(url);
+
+      // A lower number means nothing: nodes of earlier releases report none, although they go back with the others.
+      if (reverts > this.chain.reverts) Object.assign(this.chain, { reverts, height: 0 });
+      histories.set(client, this.chain.reverts);
     } catch (error) {
       client.close();
       throw error;
     }
 
+    const newBlocks = new NewBlocks(connect);
+    this.newBlocks = newBlocks;
+
     const timer = setInterval(() => this.#check(client), checkInterval);
     client.closed.then(() => {
       clearInterval(timer);
+      newBlocks.close();
       this.#client = undefined;
     });
     return client;

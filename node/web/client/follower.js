@@ -2,7 +2,10 @@
 /** @import * as api from "./client.js" */
 /** @import { Chain } from "./failover.js" */
 import { parseAccount } from "./accounts.js";
-import { ConnectionError, Failover, abortable, backoff, hasStatus, isTemporary, messageOf } from "./failover.js";
+import {
+  ConnectionError, Failover, ResetError, abortable, backoff, hasStatus, isTemporary, messageOf, observeHeight,
+  revertsOf,
+} from "./failover.js";
 
 /** @typedef {{ records: api.CommittedRecord, events: api.ChainEvent }} Items by topic */
 /** @typedef {{ height: number, more?: boolean } & { [T in keyof Items]?: Items[T][] }} Frame */
@@ -85,7 +88,8 @@ function reportOnce(onwait) {
 /** @typedef {{ required: number, report: (reason?: string) => void }} Waits */
 
 /**
- * Throws if the position seems to belong to another chain. With a pinned id it cannot, so the nodes merely lag.
+ * Throws if the position seems to belong to another chain. With a pinned id and without reverts it cannot, so the nodes
+ * merely lag.
  * @param {Failover} failover
  * @param {Waits} waits
  * @param {AbortSignal} signal
@@ -103,6 +107,7 @@ async function checkPosition(failover, { required, report }, signal) {
 
     if (performance.now() > deadline) {
       const reason = `the position is beyond the newest block: it requires block ${required}, the nodes have ${head}`;
+      if (chain.reverts > 0) throw new RangeError(`${reason}; after a revert, start again at height 1`);
       if (chain.isPinned) return report(reason);
       throw new RangeError(`${reason}; after a reset, start again at height 1; to wait, set networkId`);
     }
@@ -123,11 +128,15 @@ async function* followBlocks(chain, topic, { from, ...filter }, waits, signal) {
   signal.addEventListener("abort", () => failover.close());
 
   let refusals = 0;
+  let reverts;
   for (let attempt = 0; !signal.aborted; attempt++) {
     let client;
     try {
       if (attempt > 0) await backoff(attempt, signal);
       client = await abortable(failover.client(), signal);
+
+      reverts ??= revertsOf(client);
+      if (revertsOf(client) > reverts) throw new ResetError(String(chain.networkId), String(chain.networkId));
 
       const blocks = bufferBlocks(client, topic);
       if (topic === "events") await client.call(topic, { limit: 1 }).catch(explainOldNode);
@@ -148,7 +157,7 @@ async function* followBlocks(chain, topic, { from, ...filter }, waits, signal) {
         if (next.value.height < from) continue;
 
         from = next.value.height + (next.value.more ? 0 : 1);
-        chain.height = Math.max(chain.height, next.value.height);
+        observeHeight(chain, client, next.value.height);
         yield next.value;
       }
     } catch (error) {

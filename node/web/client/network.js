@@ -3,7 +3,9 @@
 /** @import { SignerQueue } from "./submission.js" */
 import { findValidator, parseAccount, parseKey } from "./accounts.js";
 import { connect, defaultAddresses, websocketURL } from "./connection.js";
-import { ConnectionError, Failover, abortable, backoff, isTemporary, maxDelay, messageOf } from "./failover.js";
+import {
+  ConnectionError, Failover, abortable, backoff, isTemporary, maxDelay, messageOf, observeHeight,
+} from "./failover.js";
 import { explainOldNode, followTopic } from "./follower.js";
 import { GENESIS, isKeyed, recordId } from "./protocol.js";
 import { Submission } from "./submission.js";
@@ -51,7 +53,9 @@ export class Network {
     const urls = (typeof addresses === "string" ? addresses.split(",") : [addresses].flat()).map(websocketURL);
     if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
 
-    this.#failover = new Failover({ urls, members: new Set(), networkId, isPinned: !!networkId, height: 0, connect });
+    this.#failover = new Failover({
+      urls, members: new Set(), networkId, isPinned: !!networkId, height: 0, reverts: 0, connect,
+    });
     this.#timeout = timeout;
   }
 
@@ -71,16 +75,19 @@ export class Network {
     if (writes.includes(op)) throw new TypeError(`call only reads: for ${op}, use send, follow or connect`);
 
     const { chain } = this.#failover;
-    const all = { ...(readsWithMinHeight.includes(op) && { minHeight: chain.height }), ...args };
-    if ("account" in all && all.account !== undefined) {
+    const all = /** @type {{ account?: unknown }} */ ({ ...args });
+    if (all.account !== undefined) {
       all.account = await this.#account(String(all.account), options); // a key must not reach the node
     }
 
-    const rest = /** @type {api.Arguments<typeof op>} */ (/** @type {unknown} */ ([all]));
-    const response = await this.#retry((client) => client.call(op, ...rest), options);
+    return this.#retry(async (client) => {
+      const request = { ...(readsWithMinHeight.includes(op) && { minHeight: chain.height }), ...all };
+      const rest = /** @type {api.Arguments<typeof op>} */ (/** @type {unknown} */ ([request]));
+      const response = await client.call(op, ...rest);
 
-    if ("head" in response) chain.height = Math.max(chain.height, response.head);
-    return response;
+      if ("head" in response) observeHeight(chain, client, response.head);
+      return response;
+    }, options);
   }
 
   /** @type {api.Network["balance"]} */

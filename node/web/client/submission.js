@@ -4,7 +4,9 @@
 // its nonce, the same bytes are sent again. It is not signed again, and not reported as dropped.
 /** @import * as api from "./client.js" */
 /** @import { Failover } from "./failover.js" */
-import { ResetError, abortable, backoff, hasStatus, isHeldByNonce, isTemporary, messageOf } from "./failover.js";
+import {
+  ResetError, abortable, backoff, hasStatus, isHeldByNonce, isTemporary, messageOf, observeHeight, revertsOf,
+} from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
 import { TimeSearch, signedTime } from "./recordtime.js";
 
@@ -13,6 +15,16 @@ const unsignedMaxAge = 2 * 60 * 60;
 
 /** How many records of a pool are searched for those of a sender: all that a node returns. */
 const maxPoolRecords = 10_000;
+
+/** A new block ends this many pauses early. A record that takes longer only polls, to spare a busy node. */
+const maxWakeUps = 4;
+
+/**
+ * Reports whether a record is from before a revert. To send it would repeat a part of the discarded history.
+ * @param {api.Pending} pending
+ * @param {number} reverts of the network
+ */
+const isAbandoned = (pending, reverts) => reverts > (pending.reverts ?? 0);
 
 /**
  * Uses up a nonce with a reading, which moves no token and is valid without a balance.
@@ -94,6 +106,8 @@ export class Submission {
   #lastProgress = "";
   #times = new TimeSearch();
   #prunedNodes = 0;
+  /** @type {Promise<void> | undefined} The first block after the last request for the record. */
+  #nextBlock;
 
   /**
    * @param {Failover} failover
@@ -129,7 +143,10 @@ export class Submission {
         if (outcome) return outcome;
 
         // Many records that poll would leave no time to send the others.
-        await backoff(attempt, signal, 20 + 2 * this.#queue.open.size);
+        const pause = backoff(attempt, signal, 20 + 2 * this.#queue.open.size);
+        const wakesUp = this.#nextBlock && this.#sent && attempt < maxWakeUps;
+        await (wakesUp ? Promise.race([pause, this.#nextBlock]) : pause);
+        this.#nextBlock = undefined;
       }
     } catch (error) {
       const pending = this.#pending;
@@ -195,7 +212,10 @@ export class Submission {
       head = status.height;
     }
 
+    /** @type {api.Pending} */
     const pending = { id: recordId(record), networkId, height: head, record, ...(key && { signer: key.account }) };
+    if (revertsOf(client) > 0) pending.reverts = revertsOf(client);
+
     signal.throwIfAborted();
     await onpending?.(JSON.parse(JSON.stringify(pending)));
 
@@ -249,8 +269,11 @@ export class Submission {
     // After an abort, the caller has been told that nothing was sent.
     this.#options.signal.throwIfAborted();
 
+    if (isAbandoned(pending, revertsOf(client))) throw new ResetError(pending.networkId, pending.networkId);
+
     const wasSent = this.#sent;
     this.#sent = true;
+    this.#expectBlock();
 
     try {
       await client.call("merge", { pool: [pending.record], details: false });
@@ -304,11 +327,13 @@ export class Submission {
     const { id, networkId } = pending;
     if (networkId !== chain.networkId) throw new ResetError(networkId, String(chain.networkId));
 
+    this.#expectBlock();
     const found = await lookUp(client, id);
     if (found?.state === "committed") {
-      chain.height = Math.max(chain.height, found.height);
+      observeHeight(chain, client, found.height);
       return this.#accepted(pending) ?? { state: "committed", id, height: found.height, index: found.index };
     }
+    if (isAbandoned(pending, revertsOf(client))) throw new ResetError(networkId, networkId);
 
     const isHeldUp = found?.state === "pooled" && found.reason && this.#options.wait !== false;
     if (found?.state !== "pooled" || isHeldUp) return this.#recover(client, pending);
@@ -379,7 +404,12 @@ export class Submission {
 
   /** Returns the other records of the signer that are on their way. */
   #others() {
-    return [...this.#queue.open].flatMap((s) => (s !== this && s.#pending && !s.#refusal ? [s.#pending.record] : []));
+    const open = [...this.#queue.open].flatMap((s) => (s !== this && s.#pending && !s.#refusal ? [s.#pending] : []));
+    return open.filter((pending) => !isAbandoned(pending, this.#failover.chain.reverts)).map(({ record }) => record);
+  }
+
+  #expectBlock() {
+    if (this.#options.wait !== false) this.#nextBlock = this.#failover.newBlocks?.next();
   }
 
   /**

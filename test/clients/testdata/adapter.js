@@ -6,6 +6,7 @@ import { Network } from "posnet-client";
 
 /** @type {Network | undefined} */
 let network;
+let records;
 
 async function call({ op, addresses, env, timeoutMillis, key, receiver, amount, noWait, pending }) {
   const options = noWait ? { wait: false } : {};
@@ -13,7 +14,12 @@ async function call({ op, addresses, env, timeoutMillis, key, receiver, amount, 
   if (op === "transfer") return network.transfer(key, receiver, amount, options);
   if (op === "mint") return network.mint(receiver, amount, options);
   if (op === "resolve") return network.resolve(pending, { key });
+  if (op === "next") {
+    records ??= network.follow({ account: receiver, from: 1 });
+    return { state: "committed", id: (await records.next()).value.id };
+  }
 
+  records = undefined;
   network?.close();
   Object.assign(process.env, env);
   network = new Network(addresses, { timeout: timeoutMillis });

@@ -18,6 +18,7 @@ JSON = dict[str, Any]
 
 class Adapter:
     client: Client
+    records: Any
 
     def call(self, request: JSON) -> JSON:
         op = request["op"]
@@ -28,7 +29,12 @@ class Adapter:
             addresses = request.get("addresses", [""])
             address = addresses[0] if len(addresses) == 1 else addresses
             self.client = Client(address, timeout=request["timeoutMillis"] / 1000)
+            self.records = None
             return {"state": "opened"}
+
+        if op == "next":
+            self.records = self.records or self.client.follow_records(request["receiver"], start=1)
+            return {"state": "committed", "id": next(self.records).id}
 
         if op == "transfer":
             sent = self.client.transfer(request["key"], request["receiver"], request["amount"], **options)

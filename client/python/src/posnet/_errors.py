@@ -31,7 +31,7 @@ class UnreachableError(PosnetError):
 
 
 class ResetError(PosnetError):
-    """The address now belongs to another chain."""
+    """The address now belongs to another chain, or a loop has met a revert to a checkpoint."""
 
 
 class DroppedError(PosnetError):
@@ -47,6 +47,9 @@ class UnknownOutcomeError(PosnetError):
         self.pending = pending
 
     def __str__(self) -> str:
+        if self.reason == "Reverted":
+            return f"record {self.id} is not sent again: {super().__str__()} that lacks it"
+
         return (
             f"the result of record {self.id} is unknown: {super().__str__()}; "
             "do not pay again: call client.resolve(error.pending), or look it up with client.record(id)"

@@ -26,6 +26,9 @@ REQUEST_TIMEOUT = 10
 # Seconds that a new client waits for each node of a list. A slower one is checked when the client selects it.
 _PROBE_TIMEOUT = 2
 
+# Seconds for which a new record expects its block. Afterwards it polls, so that it notices a failure of its node.
+_BLOCK_TIMEOUT = 0.1
+
 # Seconds between attempts. The delay doubles, because most blocks take milliseconds, and an outage takes long.
 _MIN_DELAY = 0.005
 MAX_DELAY = 0.2
@@ -40,6 +43,8 @@ T = TypeVar("T")
 class Node:
     """The address of a node, and what the client has seen there: the id of the network, and its highest block."""
 
+    reverts = 0  # before that block; also for a client that an earlier release has pickled
+
     def __init__(self, address: Address, network_id: str = "") -> None:
         self.address = address
         self.network_id = network_id.lower()
@@ -53,9 +58,12 @@ class Node:
 
     def status(self) -> JSON:
         """Returns the status, unless the node has another chain. Each attempt of a call begins with it."""
+        known = self.reverts
         status = self.request("status")
         self.check_network(status["networkId"])
-        self.observe(status["height"])
+
+        # A lower number means nothing: nodes of earlier releases report none, although they go back with the others.
+        self.observe_after(max(known, status.get("reverts", 0)), status["height"])
 
         return status
 
@@ -70,16 +78,33 @@ class Node:
 
     def observe(self, height: int) -> None:
         """Makes all later reads see this block, also if a load balancer sends them to another node."""
+        self.observe_after(self.reverts, height)
+
+    def observe_after(self, reverts: int, height: int) -> None:
+        """Is like observe for a block after a number of reverts. The blocks of earlier histories no longer count."""
         with _height_lock.get():
-            self.height = max(self.height, height)
+            self.reverts, self.height = max((self.reverts, self.height), (reverts, height))
+
+    def check_history(self, reverts: int) -> None:
+        """Fails if the network was reverted more often than this."""
+        if self.reverts > reverts:
+            raise ResetError("Reverted", "the network was reverted to a checkpoint")
 
     def request(self, op: str, /, **args: Any) -> JSON:
         """Sends one request, once."""
         if op in _TAKES_MIN_HEIGHT and self.height:
             args.setdefault("minHeight", self.height)
 
-        response = self._post(self.address, encode_request(op, args))
-        self.observe(response.get("head", 0))
+        return self._request(op, args, REQUEST_TIMEOUT)
+
+    def request_after_block(self, op: str, /, **args: Any) -> JSON:
+        """Is like request, but the node responds when it has a new block. If that takes long, it is unreachable."""
+        return self._request(op, {**args, "minHeight": self.height + 1}, _BLOCK_TIMEOUT)
+
+    def _request(self, op: str, args: JSON, timeout: float) -> JSON:
+        reverts = self.reverts
+        response = self._post(self.address, encode_request(op, args), timeout)
+        self.observe_after(reverts, response.get("head", 0))
 
         return response
 

@@ -43,6 +43,7 @@ class Stream:
         self._position = position
         self._timeout = math.inf if timeout is None else float(timeout)
         self._deadline = math.inf
+        self._reverts: int | None = None  # of the network at the first connection
 
     def items(self) -> Generator[JSON, None, None]:
         self._deadline = monotonic() + self._timeout
@@ -58,6 +59,10 @@ class Stream:
 
     def _subscribe(self) -> Iterator[JSON]:
         self._node.status()
+        if self._reverts is None:
+            self._reverts = self._node.reverts
+        self._node.check_history(self._reverts)
+
         address, pid = self._node.address, os.getpid()
         args = {"topics": [self._topic], "from": self._position[0], **self._query}
         socket = None
@@ -65,7 +70,10 @@ class Stream:
         try:
             socket = _connect(address)
             socket.send(encode_request("subscribe", args))
-            self._node.check_network(parse_response(address, socket.recv(REQUEST_TIMEOUT))["networkId"])
+            subscription = parse_response(address, socket.recv(REQUEST_TIMEOUT))
+            self._node.check_network(subscription["networkId"])
+            if subscription.get("reverts", 0) > self._reverts:
+                return  # the next attempt reports it
 
             # The client can select another node, and a forked child needs a connection of its own.
             while self._node.address is address and os.getpid() == pid:
@@ -98,7 +106,7 @@ class Stream:
             body = frame[self._topic]
             height, items = body["height"], {item["index"]: item for item in body[self._topic]}
 
-        self._node.observe(height)
+        self._node.observe_after(self._reverts or 0, height)
         for index, item in items.items():
             if (height, index) >= self._position:
                 self._position = (height, index + 1)

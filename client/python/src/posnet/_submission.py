@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable
+from contextlib import suppress
 from typing import TypeVar
 
 from ._accounts import Key
@@ -81,10 +82,12 @@ class Submission:
 
     def _step_to_block(self) -> Record:
         self._status = self._node.status()
-        if not self._pending:
+        if self._pending:
+            found = self._look_up()
+        else:
             self._submit(reserves_tokens=False)
+            found = self._await_block()
 
-        found = self._look_up()
         if found["state"] == "committed":
             return complete_record(self._node.request, found)
 
@@ -148,6 +151,8 @@ class Submission:
     def _merge_new(self, record: JSON, height: int) -> None:
         """Sends a record for the first time. No block up to the height can have its nonce."""
         pending = {"networkId": self._node.network_id, "height": height, "record": record}
+        if self._node.reverts:
+            pending["reverts"] = self._node.reverts
         if self._on_pending:
             self._on_pending(copy.deepcopy(pending))
 
@@ -162,6 +167,12 @@ class Submission:
                 raise NotYetError(error.reason, str(error)) from None
             raise
 
+    def _await_block(self) -> JSON:
+        with suppress(PosnetError):
+            return self._node.request_after_block("record", id=record_id(self._record), times=True)
+
+        raise NotYetError("NotYet", f"it waits for a block: {describe_progress(self._status)}")
+
     def _look_up(self) -> JSON:
         try:
             return self._node.request("record", id=record_id(self._record), times=True)
@@ -169,6 +180,11 @@ class Submission:
             return {"state": "missing"}
 
     def _recover(self, found: JSON) -> None:
+        # To send a record from before a revert would repeat a part of the discarded history. The node can have
+        # restarted since the beginning of this step.
+        self._node.status()
+        self._node.check_history(self._pending.get("reverts", 0))
+
         if "nonce" in self._record:
             self._recover_signed(found)
         else:

@@ -1,0 +1,120 @@
+package clients_test
+
+import (
+	"strings"
+	"sync"
+
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/posnettest"
+)
+
+// startRevertible returns a network of posnet up with a builder rule.
+func (f *fixture) startRevertible(rule string) *posnettest.Network {
+	program, err := programtest.Build(f.TempDir())
+	check(f.T, err)
+	f.payer = "dev0"
+
+	return posnettest.Start(f.T, posnettest.Program(program), posnettest.Spec(`builder: {when: "`+rule+`"}`))
+}
+
+// expectMinedIncome checks the balance of the shop after a block has taken all that waits.
+func (f *fixture) expectMinedIncome(network *posnettest.Network, want uint64) {
+	f.Helper()
+
+	network.Mine(1)
+	if got, err := network.Client.Balance(f.Context(), f.shop); err != nil || got.Balance != want {
+		f.Errorf("the shop has %d tokens, want %d: %v", got.Balance, want, err)
+	}
+}
+
+func (f *fixture) expectReverted(got result) {
+	f.Helper()
+
+	if !strings.Contains(got.Text, "reverted to a checkpoint") {
+		f.Errorf("the result does not mention the revert: %s", got.Text)
+	}
+}
+
+// The client has seen a height and nonces that are gone.
+func revertUnderClient(f *fixture) {
+	network := f.startRevertible("pool.size >= 1")
+	f.open(network.URLs...)
+	f.expect(committed, f.transfer(1))
+	saved := network.Checkpoint()
+
+	for range 2 {
+		network.Mine(20)
+		f.expect(committed, f.transfer(10).times(3))
+		network.Revert(saved)
+
+		if got := f.expect(committed, f.transfer(100))[0]; got.Height != saved.Height+1 {
+			f.Errorf("the payment is in block %d, want %d", got.Height, saved.Height+1)
+		}
+	}
+	f.expectMinedIncome(network, 101)
+}
+
+// After a restart, the client would send its record again.
+func revertDuringPayment(f *fixture) {
+	network := f.startRevertible("manual")
+	saved := network.Checkpoint()
+
+	for _, payment := range []request{f.transfer(7), f.mint(7)} {
+		var revert sync.Once
+		g := &gateway{edit: func(response []byte) []byte {
+			if isAcceptance(response) {
+				revert.Do(func() { network.Revert(saved) })
+			}
+			return response
+		}}
+		f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
+
+		abandoned := f.expect(unknown, payment)[0]
+		f.expectReverted(abandoned)
+
+		f.open(network.URLs[1])
+		f.expectReverted(f.expect(unknown, request{Op: "resolve", Pending: abandoned.Pending})[0])
+		f.expectMinedIncome(network, 0)
+	}
+}
+
+// Only the records of the abandoned future are lost.
+func resolveAcrossRevert(f *fixture) {
+	network := f.startRevertible("manual")
+	f.open(network.URLs...)
+
+	before := f.expect(pooled, f.transfer(1).withoutWaiting())[0]
+	network.Mine(1)
+	saved := network.Checkpoint()
+	abandoned := f.expect(pooled, f.transfer(10).withoutWaiting())[0]
+	network.Mine(1)
+
+	network.Revert(saved)
+	f.expect(committed, f.resolve(before))
+	f.expectReverted(f.expect(unknown, f.resolve(abandoned))[0])
+
+	after := f.expect(pooled, f.transfer(100).withoutWaiting())[0]
+	f.expectMinedIncome(network, 101)
+	f.expect(committed, f.resolve(after))
+}
+
+// The other history is longer, so no height reveals it.
+func revertUnderFollower(f *fixture) {
+	network := f.startRevertible("pool.size >= 1")
+	saved := network.Checkpoint()
+	next := request{Op: "next", Receiver: f.shop.String()}
+
+	f.open(network.URLs...)
+	f.expect(committed, f.transfer(1))
+	f.expect(committed, next)
+
+	network.Revert(saved)
+	network.Mine(5)
+	paid := f.expect(committed, f.transfer(2))[0]
+	f.expectReverted(f.expect(failed, next)[0])
+
+	f.open(network.URLs...)
+	if got := f.expect(committed, next)[0]; got.ID != paid.ID {
+		f.Errorf("a new follower begins with record %s, want %s", got.ID, paid.ID)
+	}
+}
