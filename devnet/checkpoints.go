@@ -142,7 +142,13 @@ func (d *checkpointDriver) replaceChain(name string) (localnet.Checkpoint, error
 		setup, err = d.plan(next, name)
 		return err
 	}
-	restored, err := d.store.Revert(name, n.setup.id, prepare, n.dropValidators)
+	park := func() {
+		interruptAll(n.validators, validator.ErrPark)
+		n.dropValidators()
+	}
+	defer d.killUnusedProcesses()
+
+	restored, err := d.store.Revert(name, n.setup.id, prepare, park)
 	if err != nil {
 		return restored, err
 	}
@@ -152,6 +158,19 @@ func (d *checkpointDriver) replaceChain(name string) (localnet.Checkpoint, error
 
 	setup.stopped = restored.Stopped
 	return restored, n.adopt(setup)
+}
+
+// killUnusedProcesses ends the parked processes of validators that the checkpoint lacks, or has stopped.
+func (d *checkpointDriver) killUnusedProcesses() {
+	n := d.network
+
+	var used []string
+	for _, v := range n.validators {
+		if current := n.stateOf(v); current.IsSupervised {
+			used = append(used, n.dir.NodeDir(current.Name))
+		}
+	}
+	n.runner.KillParked(used...)
 }
 
 // plan uses the spec of the checkpoint. With the current one, the control loop would repeat later changes of stake.

@@ -73,6 +73,7 @@ type Network struct {
 	log         *slog.Logger // of changes by the user, and of exits
 	faultFiles  faultFiles
 	relays      *relays
+	runner      validator.Runner
 	noticeLog   noticeLog
 	commands    commandLines
 
@@ -129,6 +130,7 @@ func Start(o Options) (*Network, error) {
 	n := &Network{options: o, dir: dir, startErrors: make(chan error, 1), stopReconciler: func() {}}
 	n.commands = commandLines{dir: o.Dir, network: o.Manifest.Name}
 	n.retention = newRetentionGuard(o, dir, n.commands)
+	n.runner.IsDisposable = o.IsDisposable
 	n.reserved = portReservations{}
 	n.relays = newRelays(o.OnConnect)
 	if ip := net.ParseIP(strings.Trim(o.Ports.Host, "[]")); ip.IsUnspecified() {
@@ -241,6 +243,7 @@ func (n *Network) Close() error {
 	n.closed = true
 	n.stopReconciler()
 	n.closeError = errors.Join(n.closeAll(n.validators), n.logFile.Close(), n.dir.Close())
+	n.runner.KillParked()
 	n.reserved.releaseExcept(nil)
 	n.relays.reserved.releaseExcept(nil)
 	return n.closeError

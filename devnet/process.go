@@ -186,11 +186,8 @@ func (n *Network) runProcess(ctx context.Context, v *validatorProcess, name stri
 	defer n.setPID(v, 0)
 
 	path := n.options.Programs[name]
-	if path == "" && n.options.IsDisposable {
-		return true, validator.RunDisposable(ctx, n.dir.NodeDir(name), stderr, onStart)
-	}
 	if path == "" {
-		return true, validator.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
+		return true, n.runner.Run(ctx, n.dir.NodeDir(name), stderr, onStart)
 	}
 
 	hasResponded, stopProbe := n.startProbe(ctx, v)

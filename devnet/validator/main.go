@@ -2,7 +2,7 @@
 // running program again, or another build of cmd/node.
 //
 // In the first case, the parent process holds the write end of the child's standard input.
-// A byte requests a graceful shutdown. At the end of the file, the parent is gone, even after
+// Each byte is a request, such as for a graceful shutdown. At the end of the file, the parent is gone, even after
 // SIGKILL, and the child exits.
 package validator
 
@@ -24,8 +24,18 @@ import (
 // childArgument is the first argument of a child process. The second one is its directory.
 const childArgument = "validator"
 
-// disposableFlag can follow the directory. See RunDisposable.
+// disposableFlag can follow the directory. See Runner.
 const disposableFlag = "--disposable"
+
+// The requests of the parent.
+const (
+	stopRequest   = '\n'
+	parkRequest   = 'p' // close the node, write parkedReply, and wait
+	resumeRequest = 'r' // start a node again
+)
+
+// parkedReply is a control character, which no line of a log contains.
+const parkedReply = '\x06'
 
 // Exit codes of a child process.
 const (
@@ -63,41 +73,86 @@ func run(dir, version string, isDisposable bool, stdin io.Reader, stderr io.Writ
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGHUP)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	var started atomic.Bool
-	go watchParent(stdin, func() {
-		if !started.Load() {
+
+	host := nodeHost{dir: dir, version: version, isDisposable: isDisposable, stderr: stderr, requests: make(chan byte, 1)}
+	go watchParent(stdin, func(request byte) {
+		switch {
+		case request != resumeRequest && !host.hasNode.Load():
 			os.Exit(0) // a start can take long, and can be interrupted
+		case request == parkRequest || request == resumeRequest:
+			host.requests <- request
+		default:
+			stop()
 		}
-		stop()
 	})
 
-	start := node.StartFromFiles
-	if isDisposable {
-		start = node.StartDisposable
+	for {
+		if code, err := host.runNode(ctx); err != nil {
+			fmt.Fprintln(stderr, "Error:", err)
+			return code
+		}
+		if ctx.Err() != nil || !host.park(ctx) {
+			return 0
+		}
 	}
-	n, err := start(ctx, state.NodeFiles(dir), version, stderr)
-	started.Store(true)
-
-	code := exitNotReady
-	switch {
-	case err == nil:
-		code, err = exitFailed, n.Wait(ctx)
-	case oserror.IsAddressInUse(err):
-		code = exitPortTaken
-	}
-	if err == nil {
-		return 0
-	}
-	fmt.Fprintln(stderr, "Error:", err)
-	return code
 }
 
-// watchParent calls stop when the parent requests it, and exits when the parent is gone.
-func watchParent(stdin io.Reader, stop func()) {
+// nodeHost runs one node after the other in a child process.
+type nodeHost struct {
+	dir, version string
+	isDisposable bool
+	stderr       io.Writer
+
+	requests chan byte // to park and to resume, which alternate
+	hasNode  atomic.Bool
+}
+
+// runNode returns when ctx ends, after a request to park, or with an error and its exit code.
+func (h *nodeHost) runNode(ctx context.Context) (exitCode int, err error) {
+	start := node.StartFromFiles
+	if h.isDisposable {
+		start = node.StartDisposable
+	}
+	n, err := start(ctx, state.NodeFiles(h.dir), h.version, h.stderr)
+	h.hasNode.Store(true)
+
+	if oserror.IsAddressInUse(err) {
+		return exitPortTaken, err
+	}
+	if err != nil {
+		return exitNotReady, err
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		<-h.requests
+		cancel()
+	}()
+
+	return exitFailed, n.Wait(ctx)
+}
+
+// park reports whether the parent wants another node.
+func (h *nodeHost) park(ctx context.Context) bool {
+	h.hasNode.Store(false)
+	_, _ = h.stderr.Write([]byte{parkedReply}) // without it, the parent kills this process
+
+	select {
+	case <-h.requests:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// watchParent passes on the requests of the parent, and exits when the parent is gone.
+func watchParent(stdin io.Reader, handle func(request byte)) {
+	request := make([]byte, 1)
 	for {
-		n, err := stdin.Read(make([]byte, 1))
+		n, err := stdin.Read(request)
 		if n > 0 {
-			stop()
+			handle(request[0])
 		}
 		if err != nil {
 			os.Exit(exitOrphaned)

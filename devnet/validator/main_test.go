@@ -19,7 +19,7 @@ const watchArgument = "watch-parent"
 func TestMain(m *testing.M) {
 	Main("test")
 	if len(os.Args) == 2 && os.Args[1] == watchArgument {
-		watchParent(os.Stdin, func() { fmt.Print("stop") })
+		watchParent(os.Stdin, func(byte) { fmt.Print("stop") })
 		return
 	}
 	m.Run()

@@ -44,7 +44,7 @@ func (p Program) Run(ctx context.Context, dir string, stderr *logs.StderrWriter,
 	if runtime.GOOS != "windows" {
 		stop = func() { group.Signal(syscall.SIGTERM) }
 	}
-	if wait(ctx, cmd, stderr, stop, func() { group.Signal(os.Kill) }) {
+	if wait(ctx, cmd, watchExit(cmd), stderr, stop, func() { group.Signal(os.Kill) }) {
 		return nil
 	}
 

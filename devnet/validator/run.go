@@ -1,7 +1,6 @@
 package validator
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -33,40 +32,10 @@ func (e StartError) IsPortTaken() bool { return oserror.IsAddressInUse(e.error) 
 // process has started, and returns the reason when it has exited. If ctx ended before, the error is that
 // of a shutdown that failed.
 func Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart func(pid int)) error {
-	return runChild(ctx, dir, stderr, onStart)
-}
+	var r Runner
+	defer r.KillParked()
 
-// RunDisposable is like Run, with node.StartDisposable.
-func RunDisposable(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart func(pid int)) error {
-	return runChild(ctx, dir, stderr, onStart, disposableFlag)
-}
-
-func runChild(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart func(pid int), flags ...string) error {
-	program, err := executable()
-	if err = cmp.Or(CheckMain(), err); err != nil {
-		return StartError{err}
-	}
-
-	cmd := newCommand(stderr, program, childArgument, dir)
-	cmd.Args[0] = os.Args[0]
-	cmd.Args = append(cmd.Args, flags...)
-	stdin, err := cmd.StdinPipe()
-	if err != nil {
-		return StartError{err}
-	}
-	if err := shareOf(dir).start(cmd, cmd.Start); err != nil {
-		return StartError{err}
-	}
-	onStart(cmd.Process.Pid)
-
-	// Both fail only if the process has exited.
-	stop := func() { _, _ = io.WriteString(stdin, "\n") }
-	kill := func() { _ = cmd.Process.Kill() }
-	if wait(ctx, cmd, stderr, stop, kill) {
-		return nil
-	}
-
-	return exitOf(cmd, stderr).explain()
+	return r.Run(ctx, dir, stderr, onStart)
 }
 
 // exitOf describes a process that has exited.
@@ -86,15 +55,20 @@ func newCommand(output io.Writer, program string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// wait waits until a process has exited, and stops it when ctx ends. stop requests a graceful shutdown; nil: there
-// is none. It reports whether the exit was a requested one without an error.
-func wait(ctx context.Context, cmd *exec.Cmd, stderr *logs.StderrWriter, stop, kill func()) bool {
+// watchExit returns a channel that is closed when a process has exited.
+func watchExit(cmd *exec.Cmd) <-chan struct{} {
 	exited := make(chan struct{})
 	go func() {
 		defer close(exited)
 		_ = cmd.Wait() // ProcessState has the result
 	}()
 
+	return exited
+}
+
+// wait waits until a process has exited, and stops it when ctx ends. stop requests a graceful shutdown; nil: there
+// is none. It reports whether the exit was a requested one without an error.
+func wait(ctx context.Context, cmd *exec.Cmd, exited <-chan struct{}, stderr *logs.StderrWriter, stop, kill func()) bool {
 	select {
 	case <-exited:
 		if ctx.Err() == nil {
