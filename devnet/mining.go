@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet"
@@ -33,17 +34,24 @@ func ServeMining(ctx context.Context, n *Network) (stop func() error, err error)
 	return localnet.Serve(ctx, n.dir, localnet.Handlers{Stop: reject, Start: reject, Reset: reject, Info: info, Mine: m.mine})
 }
 
+// minMiningPollInterval is enough for a line of progress. The last block ends the pause early.
+const minMiningPollInterval = 100 * time.Millisecond
+
 // miner mines on a network until its lifetime ends.
 type miner struct {
 	network  *Network
 	lifetime context.Context
 	turn     chan struct{} // concurrent calls take turns, so that each gets its own blocks
 
+	connections   mining.Connections
 	outlastsHalts bool // see mining.Options
 }
 
 func newMiner(lifetime context.Context, n *Network) *miner {
-	return &miner{network: n, lifetime: lifetime, turn: make(chan struct{}, 1)}
+	m := &miner{network: n, lifetime: lifetime, turn: make(chan struct{}, 1)}
+	context.AfterFunc(lifetime, m.connections.Close)
+
+	return m
 }
 
 // mine is a mining.Func.
@@ -60,7 +68,8 @@ func (m *miner) mine(ctx context.Context, blocks uint64, report func(mining.Prog
 		return context.Cause(ctx)
 	}
 
-	o := mining.Options{Network: m.targets, Interval: startPollInterval(len(m.network.Validators())), Report: report}
+	o := mining.Options{Network: m.targets, Report: report, Connections: &m.connections}
+	o.Interval = max(minMiningPollInterval, startPollInterval(len(m.network.Validators())))
 	o.OutlastsHalts = m.outlastsHalts
 	o.AwaitsBlocks = true
 

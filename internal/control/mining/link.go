@@ -26,8 +26,9 @@ var responseLimits = client.Limits{Bytes: 32 << 10, Values: 2048}
 // link is the connection to one node.
 type link struct {
 	Node
-	network types.Hash
-	reverts uint32
+	network     types.Hash
+	reverts     uint32
+	connections *Connections
 
 	client  *client.Client  // nil: not connected
 	status  *message.Status // of the last poll; nil: not connected
@@ -47,7 +48,7 @@ func (l *link) poll(ctx context.Context) {
 
 	_ = l.request(ctx, func(ctx context.Context) (err error) { // after an error, there is no status
 		if l.client == nil {
-			if l.client, err = client.Dial(ctx, l.Address, client.Options{Limits: responseLimits}); err != nil {
+			if l.client, err = l.connections.get(ctx, l.Address); err != nil {
 				return err
 			}
 		}

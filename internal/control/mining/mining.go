@@ -76,6 +76,8 @@ type Options struct {
 	OutlastsHalts bool
 	// AwaitsBlocks polls at once when the nodes have the last block. That takes a second connection to each.
 	AwaitsBlocks bool
+	// Connections, if set, outlast the run.
+	Connections *Connections
 }
 
 // Run mines p.Blocks blocks, or resumes a run if p has a target. It returns when all online nodes have the blocks.
@@ -86,10 +88,15 @@ func Run(ctx context.Context, p Progress, o Options) error {
 		return err
 	}
 
+	if o.Connections == nil {
+		o.Connections = &Connections{}
+		defer o.Connections.Close()
+	}
+
 	r := &run{Options: o, progress: p, network: o.Network(), links: map[Node]*link{}, advancedAt: time.Now()}
 	defer r.close(context.WithoutCancel(ctx))
 
-	arrived := newArrivals()
+	arrived := newArrivals(o.Connections)
 	watchCtx, stopWatch := context.WithCancel(ctx)
 	defer arrived.wg.Wait()
 	defer stopWatch()
@@ -164,7 +171,7 @@ func (r *run) updateLinks() error {
 	r.links = map[Node]*link{}
 	for _, n := range network.Nodes {
 		if r.links[n] = old[n]; old[n] == nil {
-			r.links[n] = &link{Node: n, network: network.ID, reverts: network.Reverts}
+			r.links[n] = &link{Node: n, network: network.ID, reverts: network.Reverts, connections: r.Connections}
 		}
 		delete(old, n)
 	}
@@ -281,6 +288,8 @@ func (r *run) close(ctx context.Context) {
 			l.poll(ctx) // an interrupt may have closed the connection
 			l.send(ctx, message.Mining{Height: r.progress.Target, Absent: l.order.Absent}, r.network.Authority)
 		}
-		l.close()
+		if l.client != nil {
+			r.Connections.put(l.Address, l.client)
+		}
 	})
 }
