@@ -22,6 +22,7 @@ const confirmInterval = 20 * time.Millisecond
 // concurrent use.
 type faultDriver struct {
 	network *Network
+	changed chan struct{} // receives when the state may have become busy
 
 	command sync.Mutex // held by Add and Clear, so that the limits apply to one fault after the other
 
@@ -32,19 +33,12 @@ type faultDriver struct {
 }
 
 func newFaultDriver(n *Network) *faultDriver {
-	return &faultDriver{network: n, watcher: watch.New(time.Now())}
+	return &faultDriver{network: n, changed: make(chan struct{}, 1), watcher: watch.New(time.Now())}
 }
 
 // run renews and ends faults until ctx ends. Without faults, it does not poll.
 func (d *faultDriver) run(ctx context.Context) {
-	for pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
-		d.mu.Lock()
-		isBusy := d.state.IsBusy
-		d.mu.Unlock()
-
-		if !isBusy {
-			continue
-		}
+	for d.awaitWork(ctx) && pause.For(ctx, watch.PollInterval(len(d.network.Validators()))) {
 		if _, err := d.step(ctx); err != nil && ctx.Err() == nil {
 			d.network.warn(d.network.Name(), fmt.Errorf("cannot apply the faults: %w", err))
 		}
@@ -53,6 +47,32 @@ func (d *faultDriver) run(ctx context.Context) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.watcher.Close()
+}
+
+// awaitWork waits until the driver is busy. It reports false if ctx ends first.
+func (d *faultDriver) awaitWork(ctx context.Context) bool {
+	for {
+		d.mu.Lock()
+		isBusy := d.state.IsBusy
+		d.mu.Unlock()
+
+		if isBusy {
+			return true
+		}
+
+		select {
+		case <-d.changed:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+func (d *faultDriver) signalChange() {
+	select {
+	case d.changed <- struct{}{}:
+	default:
+	}
 }
 
 // step orders the faults, and returns the network with its status.
@@ -93,6 +113,7 @@ func (d *faultDriver) step(ctx context.Context) (livefault.Network, error) {
 	network.Status.Faults = plan.Status(s.Polled.Statuses(), s.Polled.MissedFaults)
 	d.last = network.PosNetwork
 	d.state.Observe(network.Status.Faults, lifecycle.HasSilentNode(d.network.Validators(), s.Polled))
+	d.signalChange()
 
 	return network, nil
 }
@@ -146,6 +167,7 @@ func (d *faultDriver) change(f func([]livefault.Request) []livefault.Request) {
 	defer d.mu.Unlock()
 
 	d.state.Request(f(d.state.Requests))
+	d.signalChange()
 }
 
 // holdDuring calls f while no fault begins, ends or is applied.

@@ -233,6 +233,11 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 					m.network.Name(), m.network.Dir())
 			}
 
+			if !m.needsStatus() {
+				next = time.After(dirCheckInterval)
+				continue
+			}
+
 			s := m.watcher.Poll(ctx, m.network.Targets())
 			if s == nil {
 				return nil
@@ -247,6 +252,17 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 			next = time.After(pollInterval(s))
 		}
 	}
+}
+
+// dirCheckInterval is how soon a network that shows nothing notices that its directory is gone.
+const dirCheckInterval = time.Second
+
+// needsStatus reports whether the results of polls have any use. They cost more than the idle nodes do.
+func (m *networkMonitor) needsStatus() bool {
+	o := &m.options
+	isSilent := !o.Screen && o.Out == io.Discard
+
+	return !isSilent || o.Use == nil || o.UntilHeight > 0
 }
 
 // selection returns the flags that reach the network from another terminal in the working directory.

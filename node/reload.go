@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -18,16 +19,9 @@ const configPollInterval = 2 * time.Second
 
 // watchConfig applies changes of the config file until ctx ends.
 func (n *Node) watchConfig(ctx context.Context, file *config.File, isFirstStart func() bool) {
-	tick := time.NewTicker(configPollInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			n.reload(file)
-			n.engine.SetFirstStart(isFirstStart())
-		}
+	for pause.For(ctx, pause.Aligned(time.Now(), configPollInterval)) {
+		n.reload(file)
+		n.engine.SetFirstStart(isFirstStart())
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/errdefs"
 )
@@ -45,12 +46,34 @@ func (r *runner) stopping() bool { return r.ctx.Err() != nil }
 
 // every repeats a call on the main loop.
 func (r *runner) every(interval time.Duration, call func()) {
+	if _, isSystem := r.clock.(clock.System); isSystem {
+		go r.repeat(interval, call)
+		return
+	}
+
 	r.clock.AfterFunc(interval, func() {
 		r.enqueueCall(func() {
 			r.every(interval, call)
 			call()
 		})
 	})
+}
+
+// maxAlignedInterval leaves out the longer intervals of large networks, which spread their traffic.
+const maxAlignedInterval = time.Second
+
+// repeat is every for the system's clock. It saves wake-ups, and leaves no timer that would keep a closed engine in memory.
+func (r *runner) repeat(interval time.Duration, call func()) {
+	for {
+		wait := interval
+		if interval <= maxAlignedInterval {
+			wait = pause.Aligned(r.clock.Now(), interval)
+		}
+
+		if !pause.For(r.ctx, wait) || r.callAndWait(r.ctx, call) != nil {
+			return
+		}
+	}
 }
 
 // enqueueCall makes a call on the main loop later. The main loop itself must not use it: it might wait

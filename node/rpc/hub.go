@@ -8,6 +8,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -22,7 +23,8 @@ const poolEventInterval = 100 * time.Millisecond
 // hub sends events to subscribers. Each event is encoded once. Subscribers with a position or a filter of their
 // own have a stream instead.
 type hub struct {
-	server *Server
+	server     *Server
+	poolWanted chan struct{} // receives when the topic pool has a new subscriber
 
 	mu          sync.Mutex
 	subscribers map[message.Topic]map[*conn]bool
@@ -30,7 +32,7 @@ type hub struct {
 }
 
 func newHub(s *Server) *hub {
-	h := &hub{server: s, subscribers: map[message.Topic]map[*conn]bool{}}
+	h := &hub{server: s, poolWanted: make(chan struct{}, 1), subscribers: map[message.Topic]map[*conn]bool{}}
 	for _, t := range allTopics {
 		h.subscribers[t] = map[*conn]bool{}
 	}
@@ -127,27 +129,35 @@ func (h *hub) readBlock(height uint64) (message.Block, message.Winner, error) {
 	return block, winner, nil
 }
 
-// watchPool publishes changes of the pool's size until ctx ends.
+// watchPool publishes changes of the pool's size until ctx ends. Without subscribers, it has no timer.
 func (h *hub) watchPool(ctx context.Context) {
-	tick := time.NewTicker(poolEventInterval)
-	defer tick.Stop()
 	for {
 		select {
-		case <-tick.C:
-			h.publishPoolSize()
+		case <-h.poolWanted:
 		case <-ctx.Done():
 			return
+		}
+
+		for isWanted := true; isWanted && pause.For(ctx, poolEventInterval); {
+			isWanted = h.publishPoolSize()
 		}
 	}
 }
 
+func (h *hub) wakePoolWatcher() {
+	select {
+	case h.poolWanted <- struct{}{}:
+	default:
+	}
+}
+
 // publishPoolSize sends the pool's size to the subscribers that have not received it.
-func (h *hub) publishPoolSize() {
+func (h *hub) publishPoolSize() (hasSubscribers bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	subscribers := h.subscribers[message.TopicPool]
 	if len(subscribers) == 0 {
-		return
+		return false
 	}
 	size := h.server.backend.PoolSize()
 	event, _ := encodeEvent(message.Event{Topic: message.TopicPool, Pool: &size}) // of two integers
@@ -157,4 +167,5 @@ func (h *hub) publishPoolSize() {
 			h.send(c, event, nil)
 		}
 	}
+	return true
 }

@@ -107,6 +107,7 @@ func (h *hub) subscribe(c *conn, s subscription) (message.Topics, error) {
 
 		if t == message.TopicPool {
 			c.poolSize = nil
+			h.wakePoolWatcher()
 		}
 	}
 

@@ -103,6 +103,8 @@ func pebbleOptions(disk pebbleFS, mode openMode, logger *slog.Logger) *pebble.Op
 		EventListener:               newEventListener(disk.stop, logger),
 	}
 	o.Experimental.FileCacheShards = 1
+	// The default scheduler wakes up ten times per second, only to see whether more compactions may run. Here, that is fixed.
+	o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	fitToRoom(o, disk.room)
 	for i := range o.Levels {
 		o.Levels[i].FilterPolicy = bloom.FilterPolicy(bloomBitsPerKey)
