@@ -1,7 +1,6 @@
 package manifest
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
@@ -20,27 +19,30 @@ type rule struct {
 	MessageExpression string `json:"messageExpression"`
 	FieldPath         string `json:"fieldPath"`
 
+	compileOnce      sync.Once
 	program, message cel.Program // nil if there is none
 }
 
-// UnmarshalJSON also compiles the expressions.
-func (r *rule) UnmarshalJSON(text []byte) error {
-	type plain rule
-	err := json.Unmarshal(text, (*plain)(r))
-	if err != nil || strings.Contains(r.Rule, "oldSelf") { // compares an object with its update
-		return err
+// compile runs on first use, because most rules are about fields that a manifest omits. An error is a bug, because the CRD
+// is generated and tested.
+func (r *rule) compile() {
+	if strings.Contains(r.Rule, "oldSelf") { // compares an object with its update
+		return
 	}
-	if r.program, err = compileCEL(r.Rule); err != nil || r.MessageExpression == "" {
-		return err
+
+	var err error
+	if r.program, err = compileCEL(r.Rule); err == nil && r.MessageExpression != "" {
+		r.message, err = compileCEL(r.MessageExpression)
 	}
-	r.message, err = compileCEL(r.MessageExpression)
-	return err
+	if err != nil {
+		panic("manifest: invalid rule in the embedded CRD: " + err.Error())
+	}
 }
 
 // check evaluates the rule for a value. It returns an empty string if the value is valid,
 // and the rule's message otherwise.
 func (r *rule) check(value any) string {
-	if r.program == nil {
+	if r.compileOnce.Do(r.compile); r.program == nil {
 		return ""
 	}
 	self := map[string]any{"self": value}

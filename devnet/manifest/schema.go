@@ -99,12 +99,32 @@ func newSchema(text string) *schema {
 		}
 	}
 	metadata := &schema{}
-	if err := errors.Join(sigsyaml.Unmarshal([]byte(text), &definition), sigsyaml.Unmarshal([]byte(metadataSchema), metadata)); err != nil {
+	if err := errors.Join(sigsyaml.Unmarshal(withoutDescriptions(text), &definition), sigsyaml.Unmarshal([]byte(metadataSchema), metadata)); err != nil {
 		panic("manifest: invalid schema in the embedded CRD: " + err.Error())
 	}
 	root := &definition.Spec.Versions[0].Schema.OpenAPIV3Schema
 	root.Properties["metadata"] = metadata
 	return root
+}
+
+// withoutDescriptions removes two thirds of the text of a generated CRD, which each start of a network must parse.
+func withoutDescriptions(text string) (rest []byte) {
+	skipsBelow := math.MaxInt // the indentation of the current description
+
+	for line := range strings.Lines(text) {
+		content := strings.TrimLeft(line, " ")
+		indentation := len(line) - len(content)
+
+		switch {
+		case indentation > skipsBelow || strings.TrimSpace(content) == "":
+		case strings.HasPrefix(content, "description: "):
+			skipsBelow = indentation
+		default:
+			skipsBelow = math.MaxInt
+			rest = append(rest, line...)
+		}
+	}
+	return rest
 }
 
 // child returns the schema of a field, nil if the field is unknown.
