@@ -2,7 +2,7 @@
 /** @import { StartOptions } from "./testing.js" */
 /** @import { ChildProcess, ChildProcessWithoutNullStreams, StdioOptions } from "node:child_process" */
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
@@ -12,9 +12,13 @@ import { platformPackage } from "./lookup.js";
 const installHint =
   `install the file ${platformPackage}-VERSION.tgz of a release, put a current posnet into the PATH, or set program`;
 
-/** Deletes a directory at the end of its input. */
 const cleanupScript =
   'process.stdin.resume().on("close", () => fs.rmSync(process.argv[1], { recursive: true, force: true }))';
+
+/** Deletes a directory at the end of its input. Node takes as much time and memory for that as a validator. */
+const cleanupCommand = process.platform !== "win32" && existsSync("/bin/sh") && existsSync("/bin/rm")
+  ? ["/bin/sh", "-c", 'read -r line; exec /bin/rm -rf -- "$0"']
+  : [process.execPath, "--eval", cleanupScript];
 
 /** @typedef {{ nodes: { name: string, url: string }[], devAccounts?: number }} Info what posnet up --tethered prints */
 
@@ -116,7 +120,7 @@ export class OwnNodes {
     this.program = new Program(file, { cwd: this.#directory, env: { ...env, ...disposable } });
 
     // This process and posnet up both hold the input of the cleaner, so it ends after the last write of a node.
-    this.#cleaner = spawn(process.execPath, ["--eval", cleanupScript, this.#directory], {
+    this.#cleaner = spawn(cleanupCommand[0], [...cleanupCommand.slice(1), this.#directory], {
       env: { ...env, NODE_OPTIONS: "" },
       stdio: ["pipe", "ignore", "ignore"],
       detached: true, // to survive Ctrl+C
