@@ -92,15 +92,20 @@ func openGo(t testing.TB, program string) driver {
 	check(t, err)
 
 	var n *posnettest.Network
+	var saved posnettest.Checkpoint
 	operations := map[string]func(){
 		"start": func() { n = posnettest.Start(t, posnettest.Program(program)) },
 		"transfer": func() {
 			_, err := n.Client.Send(t.Context(), client.Transfer(receiver, 1, nil), client.SendOptions{Key: &key})
 			check(t, err)
 		},
-		"mine1":   func() { n.Mine(1) },
-		"mine200": func() { n.Mine(200) },
-		"rewind":  func() { n.Reset() },
+		"mine1":      func() { n.Mine(1) },
+		"mine200":    func() { n.Mine(200) },
+		"checkpoint": func() { saved = n.Checkpoint() },
+		"revert": func() {
+			n.Revert(saved)
+			n.WaitHeight(saved.Height)
+		},
 	}
 
 	return driver{pid: os.Getpid(), call: func(operation string) result {

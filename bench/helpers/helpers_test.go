@@ -20,7 +20,8 @@ var (
 
 const (
 	// calls is the number of transfers, and of single blocks, in one round.
-	calls = 21
+	calls   = 21
+	reverts = 5
 	// restTime is how long an idle network is measured. Linux counts processor time in hundredths of a second.
 	restTime = 5 * time.Second
 )
@@ -41,7 +42,8 @@ func (s samples) median(unit string) float64 {
 //	start-ms                until the first read has returned
 //	transfer-ms             until it is final
 //	mine1-ms, mine200-ms    until the client can read the blocks
-//	rewind-ms               back to the empty chain
+//	checkpoint-ms           to save the chain of these 242 blocks
+//	revert-ms               back to it, until the client has read from it
 //	MiB                     proportional set size of all processes that the helper has started
 //	rest-millicores         their processor time without requests
 //	UNIT/anvil              the ratio
@@ -96,7 +98,11 @@ func measure(b *testing.B, open func(testing.TB) driver, results samples) {
 	results.add("rest-millicores", 1000*(after.processorSeconds-before.processorSeconds)/restTime.Seconds())
 	results.add("MiB", float64(after.memoryBytes)/(1<<20))
 
-	call("rewind", 0)
+	for range reverts {
+		call("checkpoint", 2*calls+200) // anvil uses each only once
+		d.call("transfer")
+		call("revert", 2*calls+200)
+	}
 }
 
 func report(b *testing.B, results, anvil samples) {

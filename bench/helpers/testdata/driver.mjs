@@ -7,13 +7,15 @@ async function startPosnet(program) {
   const network = await startNetwork(null, { program });
   const height = async () => (await network.client.call("status")).height;
   await height();
+  let saved;
 
   return {
     height,
     transfer: () => network.client.transfer("dev0", "dev1", 1),
     mine1: () => network.mine(1),
     mine200: () => network.mine(200),
-    rewind: () => network.reset(),
+    checkpoint: async () => (saved = await network.checkpoint()),
+    revert: () => network.revert(saved).then(height),
     close: () => network.close(),
   };
 }
@@ -37,14 +39,15 @@ async function startAnvil(program) {
   }
 
   const [from, to] = await call("eth_accounts");
-  const empty = await call("evm_snapshot");
+  let saved;
 
   return {
     height: async () => Number(await call("eth_blockNumber")),
     transfer: () => call("eth_sendTransactionSync", { from, to, value: "0x1" }),
     mine1: () => call("anvil_mine", 1),
     mine200: () => call("anvil_mine", 200),
-    rewind: () => call("evm_revert", empty),
+    checkpoint: async () => (saved = await call("evm_snapshot")),
+    revert: () => call("evm_revert", saved),
     close: () => child.kill(),
   };
 }

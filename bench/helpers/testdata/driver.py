@@ -7,11 +7,14 @@ from contextlib import ExitStack
 
 from posnet.testing import Network
 
+saved = []
+
 OPERATIONS = {
     "transfer": lambda network: network.client.transfer("dev0", "dev1", 1),
     "mine1": lambda network: network.mine(1),
     "mine200": lambda network: network.mine(200),
-    "rewind": lambda network: network.reset(),
+    "checkpoint": lambda network: saved.append(network.checkpoint()),
+    "revert": lambda network: (network.revert(saved[-1]), network.client.height()),
 }
 
 with ExitStack() as stack:
