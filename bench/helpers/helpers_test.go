@@ -22,6 +22,8 @@ const (
 	// calls is the number of transfers, and of single blocks, in one round.
 	calls   = 21
 	reverts = 5
+	// settleTime lets the timeouts of the last blocks expire.
+	settleTime = 3 * time.Second
 	// restTime is how long an idle network is measured. Linux counts processor time in hundredths of a second.
 	restTime = 5 * time.Second
 )
@@ -92,6 +94,7 @@ func measure(b *testing.B, open func(testing.TB) driver, results samples) {
 	}
 	call("mine200", 2*calls+200)
 
+	time.Sleep(settleTime)
 	before := readUsage(b, d.pid)
 	time.Sleep(restTime)
 	after := readUsage(b, d.pid)

@@ -18,6 +18,7 @@ const (
 	readsLogs                   // also of a stopped network
 	controls                    // a test refuses it
 	ends                        // likewise; it also works on a stopped network
+	saves                       // likewise, and it leaves the network running
 	starts                      // a test refuses it for a chain of the developer
 	selectsNone
 )
@@ -65,6 +66,11 @@ var commandRows = map[string]commandRow{
 	"start":            {controls, "unknown", "alice"},
 	"stop":             {controls, "unknown", "alice"},
 
+	"checkpoint delete": {saves, "unknown", "no checkpoint"},
+	"checkpoint list":   {access: saves},
+	"checkpoint save":   {access: saves},
+	"revert":            {saves, "unknown", "no checkpoint"},
+
 	"down":  {access: ends},
 	"reset": {access: ends},
 
@@ -91,10 +97,11 @@ func forCommands(kinds []access, visit func(line string, row commandRow)) {
 
 func TestEveryCommandHasARowForSelection(t *testing.T) {
 	var found []string
-	for _, group := range []string{"", "fault ", "snapshot "} {
+	groups := []string{"", "fault ", "snapshot ", "checkpoint "}
+	for _, group := range groups {
 		args := append(strings.Fields("__complete "+group), "")
 		for line := range strings.Lines(programtest.Program{}.MustRun(t, args...)) {
-			if name, _, isCommand := strings.Cut(line, "\t"); isCommand && name != "fault" && name != "snapshot" {
+			if name, _, isCommand := strings.Cut(line, "\t"); isCommand && !slices.Contains(groups, name+" ") {
 				found = append(found, group+name)
 			}
 		}

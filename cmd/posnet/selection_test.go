@@ -46,7 +46,7 @@ func TestSelectionInAProject(t *testing.T) {
 		project.run("posnet mine")
 		project.fails("posnet up -f own.yaml", "already running at "+address)
 		for _, s := range []shell{project, below} {
-			expectReached(s, "own", usesNode, mines, readsLogs, controls)
+			expectReached(s, "own", usesNode, mines, readsLogs, controls, saves)
 			s.prints("posnet status", address)
 			s.prints("posnet status -o json", address)
 		}
@@ -67,12 +67,12 @@ func TestSelectionInAProject(t *testing.T) {
 			forCommands([]access{usesNode, mines, controls}, func(line string, _ commandRow) {
 				s.fails(line, "start network own with "+regexp.QuoteMeta(up)+"$")
 			})
-			expectReached(s, "own", readsLogs)
+			expectReached(s, "own", readsLogs, saves)
 		}
 
 		project.within("posnet up -f own.yaml"+freePorts, func(s shell) {
 			s.run("posnet mine")
-			expectReached(s.in("../other"), "own", usesNode, mines, readsLogs, controls)
+			expectReached(s.in("../other"), "own", usesNode, mines, readsLogs, controls, saves)
 		})
 	})
 }
@@ -95,7 +95,7 @@ func TestSelectionWithinATest(t *testing.T) {
 
 			s.run("posnet mine")
 			expectReached(s, "tested", usesNode, mines, readsLogs)
-			expectRefusals(s, controls, ends, starts)
+			expectRefusals(s, controls, ends, saves, starts)
 
 			for _, other := range []shell{s.in("src"), s.in("../other"), s.with("POSNET_DIR=.posnet"), s.with("POSNET_URL=")} {
 				other.prints("posnet mine; posnet status", "^tested ")

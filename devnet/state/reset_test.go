@@ -128,3 +128,39 @@ func TestResetChecksBeforeItDeletes(t *testing.T) {
 		d.Close()
 	}
 }
+
+func merged(trees ...tree) tree {
+	all := tree{}
+	for _, files := range trees {
+		maps.Copy(all, files)
+	}
+	return all
+}
+
+func TestRevertSurvivesCrashAtEveryStep(t *testing.T) {
+	kept := tree{"checkpoints.d/one/genesis.json": "saved", "retention.json": "declared", "a/node.log": "old"}
+	before := merged(oldNetwork, kept, tree{"reverts.json": "1", "stakes.json": "old", "b/node.log": "old"})
+	restored := merged(newNetwork, tree{"reverts.json": "2", "a/data/IDENTITY": "new", "a/data/chain/2": "new"})
+
+	for changes, err := 0, errCrashed; err != nil; changes++ {
+		dir := t.TempDir()
+		d := openWith(t, dir, before)
+		d.disk = &crashingDisk{FS: vfs.Default, changes: changes}
+
+		want := before
+		_, err = d.Replace(restored.write, func() { want = merged(restored, kept) })
+		d.Close()
+		if err != nil && !errors.Is(err, errCrashed) {
+			t.Fatal(err)
+		}
+
+		d = openWith(t, dir, nil)
+		if got := readTree(d); !maps.Equal(got, want) {
+			t.Errorf("after %d changes, the files are %v, want %v", changes, got, want)
+		}
+		if _, err := d.Reset(); err != nil || len(readTree(d)) > 0 {
+			t.Errorf("a reset leaves %v: %v", readTree(d), err)
+		}
+		d.Close()
+	}
+}

@@ -41,6 +41,11 @@ var actions = []action{
 	{"suspend", nil, 1, always, suspend},
 	{"down and up", []string{"down", "up"}, 3, always, downAndUp},
 	{"reset", []string{"reset", "snapshot save"}, 1, always, reset},
+	{"save a checkpoint", []string{"checkpoint save"}, 14, always, saveCheckpoint},
+	{"save a checkpoint under a fault", nil, 4, hasRoom, underFault(saveCheckpoint)},
+	{"revert", []string{"revert"}, 24, hasCheckpoints, revert},
+	{"kill posnet during a revert", nil, 6, hasCheckpoints, killDuringRevert},
+	{"delete a checkpoint", []string{"checkpoint delete", "checkpoint list"}, 3, hasCheckpoints, deleteCheckpoint},
 
 	{"disconnect", []string{"fault disconnect"}, 3, hasRoom, addFault("disconnect")},
 	{"partition", []string{"fault partition"}, 3, hasRoom, addFault("partition")},

@@ -24,6 +24,8 @@ type model struct {
 	full      map[string]bool       // the volumes of these nodes
 	archived  map[string]blockRange // what each archive has served since the user last deleted its data
 	hasPruned bool
+
+	checkpoints []*checkpoint // the oldest first
 }
 
 type blockRange struct{ first, last uint64 }

@@ -74,6 +74,8 @@ func reset(u *user) {
 	u.model.founders = u.model.names()
 	clear(u.model.equivocators)
 	clear(u.model.archived)
+	u.model.checkpoints = nil
+	checkCheckpoints(u)
 	u.checkCaughtUp(out, 0, u.model.names()...)
 }
 

@@ -105,7 +105,7 @@ func (n *fakeNetwork) run(ctx context.Context, p Progress) error {
 
 // link returns a link to a node that has been polled once.
 func (n *fakeNetwork) link(t *testing.T, node int) *link {
-	l := &link{Node: n.view.Nodes[node], network: n.view.ID}
+	l := &link{Node: n.view.Nodes[node], network: n.view.ID, connections: &Connections{}}
 	t.Cleanup(l.close)
 	l.poll(t.Context())
 

@@ -110,7 +110,7 @@ func TestFrozenNodeIsLeftOutForTwoSeconds(t *testing.T) {
 
 	withNetwork(t, []uint64{10}, func(t *testing.T, n *fakeNetwork) {
 		for left, isPolled := range map[time.Duration]bool{1: false, 0: true} {
-			l := &link{Node: n.view.Nodes[0], network: n.view.ID, retryAt: time.Now().Add(left)}
+			l := &link{Node: n.view.Nodes[0], network: n.view.ID, connections: &Connections{}, retryAt: time.Now().Add(left)}
 			l.poll(t.Context())
 			if (l.status != nil) != isPolled {
 				t.Errorf("%v before the retry, the status is %+v", left, l.status)

@@ -43,6 +43,15 @@ sessions:
         effect: test $(posnet balance dev1) = 1000000
       - run: posnet reset --snapshot monday.yaml
         effect: test $(posnet balance dev1) -gt 1000000
+      - run: posnet checkpoint save prepared
+        prints: saved checkpoint prepared
+      - run: posnet checkpoint list
+        prints: "prepared +0 "
+      - setup: posnet mint dev50 1
+        run: posnet revert prepared
+        effect: test $(posnet balance dev50) = 0
+      - run: posnet checkpoint delete prepared
+        effect: "! posnet revert prepared"
       - run: posnet down
         effect: "! posnet status"
       - run: posnet up --sample staking

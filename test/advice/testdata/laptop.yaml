@@ -20,6 +20,14 @@
     - to start the whole network, run
     - is ready at
 
+- test: cmd/posnet/testdata/checkpoint.txtar
+  messages:
+    - go back to it with
+    - or a reset has deleted it
+    - choose another name, or run
+    - is unusable
+    - to copy its accounts
+
 - test: cmd/posnet/testdata/long/set_combinations.txtar
   messages:
     - so its stake and commission cannot change

@@ -53,3 +53,28 @@ test("waits survive the restart of their node, and see a slash", async (t) => {
   while (!(await network.client.events({ kinds: ["slash"] })).events.length) await network.mine(5);
   assert.equal((await slashing).reason, "doubleSign");
 });
+
+test("a revert keeps the client, and ends its loops and waits", async (t) => {
+  const network = await startNetwork(t);
+  const { client } = network;
+  await client.transfer("dev0", "dev1", 1);
+  const prepared = await network.checkpoint();
+  assert.equal(prepared.height, 1);
+
+  await network.mine(5);
+  const records = client.follow({ from: 1 });
+  await records.next();
+  const ended = [
+    assert.rejects(records.next(), { name: "ResetError", message: /reverted/ }),
+    assert.rejects(network.waitHeight(50), /reverted/),
+  ];
+
+  await network.revert(prepared);
+  await Promise.all(ended);
+  assert.equal((await client.balance("dev1")).head, 1);
+  assert.equal(await network.mine(), 2);
+
+  await assert.rejects(network.revert(Promise.resolve(prepared)), /await network.checkpoint/);
+  await network.reset();
+  await assert.rejects(network.revert(prepared), /a reset has deleted it/);
+});

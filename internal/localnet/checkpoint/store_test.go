@@ -1,0 +1,190 @@
+package checkpoint
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/protocol/revertfile"
+	"github.com/posnet/posnet/node/types"
+)
+
+const (
+	table = "a/data/chain/000001.sst"
+	votes = "a/data/signed/votes.0"
+)
+
+var network = types.Hash{1}
+
+type tree map[string]string
+
+var saved = tree{
+	"genesis.json": "genesis", "members.json": `{"members": ["a", "wiped"]}`,
+	"a/keys.json": "key", table: "blocks", votes: "height 1", "wiped/keys.json": "key",
+}
+
+var future = tree{
+	votes: "height 2", "a/data/chain/000002.sst": "more", "wiped/data/IDENTITY": "restored", "new/keys.json": "key", "stakes.json": "{}",
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// write overwrites files in place, as nodes do.
+func (files tree) write(t testing.TB, s Store) {
+	for name, text := range files {
+		path := filepath.Join(s.dir.Path(), name)
+		check(t, errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)))
+	}
+}
+
+func readChainFiles(t testing.TB, s Store) tree {
+	paths, err := s.dir.ChainPaths()
+	check(t, err)
+	sizes, err := listFiles(s.dir.Path(), paths...)
+	check(t, err)
+
+	files := tree{}
+	for name := range sizes {
+		text, err := fs.ReadFile(os.DirFS(s.dir.Path()), name)
+		check(t, err)
+		files[name] = string(text)
+	}
+	return files
+}
+
+// newStore returns a store with the checkpoint one.
+func newStore(t testing.TB) Store {
+	dir, err := state.Open(t.TempDir(), "dev")
+	check(t, err)
+	t.Cleanup(func() { dir.Close() })
+
+	s := NewStore(dir)
+	saved.write(t, s)
+
+	draft, err := s.Begin("one")
+	check(t, err)
+	defer draft.Discard()
+
+	check(t, draft.CopyAtRest())
+	_, err = draft.Commit(Nodes{Network: network})
+	check(t, err)
+
+	return s
+}
+
+func revert(s Store, name string, id types.Hash) error {
+	_, err := s.Revert(name, id, func(*state.NetworkDir) error { return nil }, func() {})
+	return err
+}
+
+func TestRevertWithAndWithoutHardLinks(t *testing.T) {
+	defer func() { link = os.Link }()
+
+	for _, hasLinks := range []bool{true, false} {
+		if !hasLinks {
+			link = func(_, _ string) error { return errors.ErrUnsupported }
+		}
+		s := newStore(t)
+
+		for count := range uint32(3) {
+			future.write(t, s)
+			check(t, revert(s, "one", network))
+
+			if got := readChainFiles(t, s); !maps.Equal(got, saved) {
+				t.Fatalf("the files are %v, want %v", got, saved)
+			}
+			if got, err := revertfile.Read(s.dir.Path()); got != count+1 {
+				t.Fatalf("the count is %d, want %d: %v", got, count+1, err)
+			}
+		}
+
+		inUse, _ := os.Stat(filepath.Join(s.dir.Path(), table))
+		stored, _ := os.Stat(s.path("one", table))
+		if os.SameFile(inUse, stored) != hasLinks {
+			t.Errorf("the table is shared: %v, want %v", !hasLinks, hasLinks)
+		}
+	}
+}
+
+func TestEachChangeNeedsAnotherPass(t *testing.T) {
+	s := newStore(t)
+	draft, err := s.Begin("")
+	check(t, err)
+	check(t, draft.CopyAtRest())
+
+	for name, change := range map[string]func(){
+		"a write in place": func() { tree{votes: "height 2"}.write(t, s) },
+		"a new file":       func() { tree{"a/data/chain/000003.log": ""}.write(t, s) },
+		"a deleted table":  func() { os.Remove(filepath.Join(s.dir.Path(), table)) },
+	} {
+		change()
+
+		for _, want := range []bool{false, true} {
+			if got, err := draft.update(); got != want || err != nil {
+				t.Errorf("after %s, the draft was current: %v, want %v: %v", name, got, want, err)
+			}
+		}
+	}
+}
+
+func TestUnusableCheckpointChangesNothing(t *testing.T) {
+	for name, tt := range map[string]struct {
+		damage     tree
+		checkpoint string
+		id         types.Hash
+		want       string
+	}{
+		"unknown":           {nil, "two", network, "there is no checkpoint two"},
+		"a path":            {nil, "../a", network, "invalid"},
+		"no name":           {nil, "", network, "invalid"},
+		"another chain":     {nil, "one", types.Hash{2}, "another chain"},
+		"a truncated file":  {tree{"checkpoints.d/one/" + votes: ""}, "one", network, "missing or was changed"},
+		"no description":    {tree{"checkpoints.d/one/checkpoint.json": ""}, "one", network, "checkpoint delete one"},
+		"a corrupt counter": {tree{"reverts.json": "x"}, "one", network, "reverts.json is corrupt"},
+	} {
+		s := newStore(t)
+		future.write(t, s)
+		tt.damage.write(t, s)
+		before := readChainFiles(t, s)
+
+		if err := revert(s, tt.checkpoint, tt.id); err == nil || !strings.Contains(err.Error(), tt.want) {
+			t.Errorf("%s: got %v, want %q", name, err, tt.want)
+		}
+		if got := readChainFiles(t, s); !maps.Equal(got, before) {
+			t.Errorf("%s: the files are %v, want %v", name, got, before)
+		}
+
+		check(t, s.Delete("one"))
+		if all, err := s.List(); len(all) > 0 || err != nil {
+			t.Errorf("%s: the list has %v after the deletion: %v", name, all, err)
+		}
+	}
+}
+
+func TestCheckComplete(t *testing.T) {
+	found := map[string]int64{"genesis.json": 5, "empty": 0, ".DS_Store": 1}
+
+	for _, tt := range []struct {
+		saved      map[string]int64
+		isComplete bool
+	}{
+		{map[string]int64{"genesis.json": 5, "empty": 0}, true},
+		{map[string]int64{"genesis.json": 6}, false},
+		{map[string]int64{"genesis.json": 5, "../outside": 0}, false},
+		{nil, false},
+	} {
+		if err := checkComplete(tt.saved, found); (err == nil) != tt.isComplete {
+			t.Errorf("%v: %v", tt.saved, err)
+		}
+	}
+}
