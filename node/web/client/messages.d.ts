@@ -962,6 +962,8 @@ export interface Status {
   };
   /** KeepBlocks is the number of blocks that the node keeps while it has space. It is absent for an archive. */
   keepBlocks?: number;
+  /** Reverts is how often the network went back to a checkpoint. If it has grown, earlier blocks and records may be gone. */
+  reverts?: number;
 }
 
 /** TestResult is the outcome of one statistical test. */
@@ -982,6 +984,8 @@ export interface Topics {
   /** NetworkID is present if the request has "from" or the topic records or events. Heights of another
    * network, as after a reset, are unrelated. */
   networkId?: string;
+  /** Reverts is as in the status. It accompanies NetworkID. */
+  reverts?: number;
   /** Index has the heights whose events the node has. It is present if the request has the topic events. */
   index?: IndexStatus;
 }
