@@ -236,14 +236,14 @@ func (s *submission) check(ctx context.Context, c *connection) error {
 		return err
 	case found.State == message.Committed:
 		return s.commit(c, found)
-	case s.isAbandoned(c):
-		return fmt.Errorf("%w that lacks the record, so it is not sent again", ErrReverted)
 	case found.State == message.Pooled && s.endsInPool:
 		s.reportPooled()
 		return nil
 	case found.State == message.Pooled:
 		// This does not raise pending.Height: just after a state sync, a pool can have committed records.
 		return s.awaitBlock(ctx, c, found.Reason)
+	case s.isAbandoned(c):
+		return fmt.Errorf("%w, so it is not sent again", ErrReverted)
 	case s.isSigned:
 		return s.recoverSigned(ctx, c, found)
 	}
@@ -297,7 +297,7 @@ func (s *submission) verify(c *connection, id types.Hash, height uint64) error {
 
 // awaitBlock handles a record whose fate the next blocks decide. obstacle is why they may not include it, if known.
 func (s *submission) awaitBlock(ctx context.Context, c *connection, obstacle string) error {
-	if obstacle != "" && s.options.Key != nil {
+	if obstacle != "" && s.options.Key != nil && !s.isAbandoned(c) {
 		if err := s.closeGap(ctx, c); err != nil {
 			return err
 		}

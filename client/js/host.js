@@ -44,7 +44,7 @@ export class CommandHost {
         try {
           resolve(JSON.parse(response.slice(response.indexOf("\r\n\r\n"))));
         } catch {
-          resolve({ stdout: "", stderr: `posnet up does not respond: ${failure}`, exitCode: 1 });
+          resolve({ stdout: "", stderr: `the network does not respond: ${failure}`, exitCode: 1 });
         }
       });
     });

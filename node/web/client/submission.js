@@ -333,7 +333,6 @@ export class Submission {
       observeHeight(chain, client, found.height);
       return this.#accepted(pending) ?? { state: "committed", id, height: found.height, index: found.index };
     }
-    if (isAbandoned(pending, revertsOf(client))) throw new ResetError(networkId, networkId);
 
     const isHeldUp = found?.state === "pooled" && found.reason && this.#options.wait !== false;
     if (found?.state !== "pooled" || isHeldUp) return this.#recover(client, pending);
@@ -350,6 +349,7 @@ export class Submission {
    */
   async #recover(client, pending) {
     const { id, signer, networkId, record: { nonce = 0 } } = pending;
+    if (isAbandoned(pending, revertsOf(client))) throw new ResetError(networkId, networkId);
 
     // The order matters: a record that is too late first, and in no block then, never will be in one.
     const account = signer ? await client.call("balance", { account: signer }) : undefined;

@@ -330,7 +330,18 @@ class Client:
     def wait_height(self, height: SupportsIndex, *, timeout: float = DEFAULT_TIMEOUT) -> None:
         """Waits until the chain has this block."""
         wanted = check_integer("height", height, 0)
-        retry(lambda: self._require_height(wanted, self._node.status()), timeout)
+        reverts: int | None = None  # at the first response
+
+        def attempt() -> None:
+            nonlocal reverts
+            status = self._node.status()
+            if reverts is None:
+                reverts = self._node.reverts
+
+            self._node.check_history(reverts)
+            self._require_height(wanted, status)
+
+        retry(attempt, timeout)
 
     def follow_blocks(self, *, start: SupportsIndex = 1, timeout: float | None = None) -> Iterator[Block]:
         """Yields each block since the height `start`, once and in order, also across lost connections.

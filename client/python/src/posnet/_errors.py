@@ -48,7 +48,7 @@ class UnknownOutcomeError(PosnetError):
 
     def __str__(self) -> str:
         if self.reason == "Reverted":
-            return f"record {self.id} is not sent again: {super().__str__()} that lacks it"
+            return f"the result of record {self.id} is unknown: {super().__str__()}, so it is not sent again"
 
         return (
             f"the result of record {self.id} is unknown: {super().__str__()}; "

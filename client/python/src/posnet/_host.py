@@ -26,6 +26,6 @@ class CommandHost:
                 connection.sendall(request.encode())
                 result = json.loads(response.read().partition(b"\r\n\r\n")[2])
         except (OSError, ValueError) as error:
-            return CompletedProcess(args, 1, "", f"posnet up does not respond: {error}")
+            return CompletedProcess(args, 1, "", f"the network does not respond: {error}")
 
         return CompletedProcess(args, result["exitCode"], result["stdout"], result["stderr"])

@@ -165,6 +165,9 @@ class HealthyNode(Node):
         except TEMPORARY:
             return False, -1
 
+        if status["networkId"] == self.network_id:  # the selected node may be too old to report a revert
+            self.observe_after(status.get("reverts", 0), 0)
+
         return status["ready"] and "halt" not in status, status["height"]
 
 
