@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/posnettest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 )
@@ -163,9 +164,14 @@ func testShopRefusesToStart(t *testing.T, dir string) {
 
 	expectFailure(t, "spec.ledger.maxDataBytes is 0", dir, env, "node", "dist/shop.js")
 
+	reverted := posnettest.Start(t)
+	reverted.Revert(reverted.Checkpoint())
+	env = []string{"PORT=0", "POSNET_URLS=" + reverted.URLs[0]}
+
 	for want, books := range map[string]string{
-		"cannot read books.json": `{"networkId":`,
-		"the network was reset":  `{"networkId":"01","account":"dev0","position":{},"orders":[],"payments":[]}`,
+		"the network was reverted": `{"networkId":"` + reverted.Client.ID().String() + `","account":"dev0","position":{},"orders":[],"payments":[]}`,
+		"cannot read books.json":   `{"networkId":`,
+		"the network was reset":    `{"networkId":"01","account":"dev0","position":{},"orders":[],"payments":[]}`,
 	} {
 		write(t, dir, "books.json", books)
 		expectFailure(t, want, dir, env, "node", "dist/shop.js")

@@ -22,6 +22,8 @@ export interface Payment {
 
 export interface Books {
   networkId: string;
+  /** How often the network had gone back to a checkpoint when the books began. */
+  reverts?: number;
   account: string;
   /** All records up to this one are booked. The index -1 is the start of a block. */
   position: { height: number; index: number };

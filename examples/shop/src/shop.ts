@@ -19,12 +19,12 @@ async function newBooks(network: Network): Promise<Books> {
   const account = parseAccount(SHOP_ACCOUNT ?? accountOf("shop"));
   if (!isPublicKey(account)) throw new Error(`SHOP_ACCOUNT is ${account}: it must be a valid public key`);
 
-  const { networkId, height, params: { maxDataBytes = 0 } } = await network.call("status");
+  const { networkId, reverts, height, params: { maxDataBytes = 0 } } = await network.call("status");
   if (maxDataBytes < minDataBytes) {
     throw new Error(`spec.ledger.maxDataBytes is ${maxDataBytes}: references need a network with ${minDataBytes}`);
   }
 
-  return { networkId, account, position: { height: height + 1, index: -1 }, orders: [], payments: [] };
+  return { networkId, reverts, account, position: { height: height + 1, index: -1 }, orders: [], payments: [] };
 }
 
 function respond(books: Books, method = "", target = ""): [status: number, body: object] {
@@ -77,7 +77,10 @@ async function main(): Promise<void> {
 
   // After a reset of the network, the stored id stops the shop: its position means nothing in another chain.
   const network = new Network(POSNET_URLS ?? POSNET_URL, { networkId: stored?.networkId, timeout: 20_000 });
-  await network.client();
+  const { reverts = 0 } = await network.call("status");
+  if (stored && reverts > (stored.reverts ?? 0)) {
+    throw new Error(`the network was reverted, so ${file} may have payments that are gone: delete it`);
+  }
   const books = stored ?? await newBooks(network);
 
   const server = createServer((request, response) => {
