@@ -215,7 +215,7 @@ func (n *Network) adopt(setup *networkSetup) (err error) {
 
 	n.noticeUnusedPrograms()
 
-	return n.runAll(isFirstStart)
+	return n.runAll(isFirstStart && !setup.isRestored)
 }
 
 // runAll starts the validators that should run, and updates the peers of the others.

@@ -75,14 +75,13 @@ func (d *checkpointDriver) Save(_ context.Context, name string) (saved localnet.
 			return err
 		})
 	})
-	if err == nil && moment.HasRestarted {
-		err = d.awaitReady()
-	}
 	if err != nil {
 		return saved, err
 	}
 
-	saved, err = draft.Commit(checkpoint.Nodes{Network: moment.ID, Stopped: moment.StoppedByUser(), Stock: moment.StockNodes()})
+	saved, err = draft.Commit(checkpoint.Nodes{
+		Network: moment.ID, Stopped: moment.StoppedByUser(), Stock: moment.StockNodes(), IsPaused: moment.Manifest.Spec.Paused,
+	})
 	if err != nil {
 		return saved, err
 	}
@@ -90,6 +89,13 @@ func (d *checkpointDriver) Save(_ context.Context, name string) (saved localnet.
 	n.report(n.Name(), fmt.Sprintf("saved checkpoint %s at height %d", saved.Name, saved.Height))
 
 	saved.Warnings = append(saved.Warnings, moment.Warnings()...)
+	if !moment.HasRestarted {
+		return saved, nil
+	}
+
+	if err := d.awaitReady(); err != nil {
+		return saved, fmt.Errorf("checkpoint %s is saved, but %w", saved.Name, err)
+	}
 	return saved, nil
 }
 
@@ -156,7 +162,10 @@ func (d *checkpointDriver) replaceChain(name string) (localnet.Checkpoint, error
 	// The file names the same network id, so the new nodes would follow it. Without nodes, this writes nothing.
 	_ = n.faultFiles.set(nil)
 
+	setup.isRestored = true
 	setup.stopped = restored.Stopped
+	setup.manifest.Spec.Paused = setup.manifest.Spec.Paused || restored.IsPaused // a pause does not store the manifest
+
 	return restored, n.adopt(setup)
 }
 
@@ -210,7 +219,6 @@ func (d *checkpointDriver) describeUndoneEdits(abandoned *v1alpha1.PosNetwork) [
 	return []string{text}
 }
 
-// awaitReady accepts a halt, because a checkpoint can have stopped validators.
 func (d *checkpointDriver) awaitReady() error {
 	targets := d.network.Targets()
 	runs := func(node watch.Node) bool { return !node.Stopped }
@@ -218,5 +226,5 @@ func (d *checkpointDriver) awaitReady() error {
 		return nil
 	}
 
-	return d.network.await(d.controls.ctx, readiness.NewEditWait(), readyTimeout, func(error) {})
+	return d.network.await(d.controls.ctx, readiness.NewCheckpointWait(), readyTimeout, func(error) {})
 }

@@ -30,7 +30,9 @@ type networkSetup struct {
 	newKeys   []string // validators whose keys have never signed on this network
 	hosts     map[string]topology.HostConfig
 	reverts   uint32
-	stopped   []string // validators that do not start with the network
+
+	isRestored bool     // from a checkpoint; a node that cannot start then does not end the run
+	stopped    []string // validators that do not start with the network
 }
 
 // planNetwork plans the network of a manifest, and creates its missing files in dir except for the configs.

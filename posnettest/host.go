@@ -49,7 +49,7 @@ func (h commandHost) run(args []string, stdout, stderr io.Writer) error {
 
 	response, err := direct.Do(request)
 	if err != nil {
-		return fmt.Errorf("posnet up does not respond: %w", err)
+		return fmt.Errorf("the network does not respond: %w", err)
 	}
 	defer response.Body.Close()
 
@@ -58,7 +58,7 @@ func (h commandHost) run(args []string, stdout, stderr io.Writer) error {
 		ExitCode       int
 	}
 	if err := json.NewDecoder(response.Body).Decode(&result); err != nil {
-		return fmt.Errorf("posnet up does not respond: %w", err)
+		return fmt.Errorf("the network does not respond: %w", err)
 	}
 
 	fmt.Fprint(stderr, result.Stderr)

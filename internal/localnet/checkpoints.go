@@ -16,6 +16,7 @@ type Checkpoint struct {
 	Height    uint64     `json:"height"`
 	Time      time.Time  `json:"time"`              // when it was saved
 	Stopped   []string   `json:"stopped,omitempty"` // the validators that the user had stopped
+	IsPaused  bool       `json:"paused,omitempty"`  // the edits that the pause held back are not saved
 }
 
 // CheckpointResult is the result of saving a checkpoint, or of going back to one.

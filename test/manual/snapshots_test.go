@@ -39,7 +39,7 @@ func TestSnapshotCommands(t *testing.T) {
 	}
 
 	const saved, changed = "1000007", "1500007"
-	if want := []string{saved, changed, saved, saved}; !slices.Equal(balances, want) {
-		t.Errorf("after save, send, reset and up, dev1 has %v, want %v", balances, want)
+	if want := []string{saved, saved, saved, saved, changed, saved, saved}; !slices.Equal(balances, want) {
+		t.Errorf("after checkpoint, mine, revert, save, send, reset and up, dev1 has %v, want %v", balances, want)
 	}
 }

@@ -34,17 +34,21 @@ type Wait struct {
 	name   string // of the node; empty: all that are not stopped
 	height uint64 // the first one that was observed; a fixed goal, because the chain can grow all the time
 
-	acceptsHalt    bool      // see NewEditWait
-	staleHaltSince time.Time // zero: no node has reported one
+	acceptsHalt     bool      // see NewEditWait
+	acceptsLostData bool      // a node without its votes may wait for a stopped peer
+	staleHaltSince  time.Time // zero: no node has reported one
 }
 
 // NewWait begins a wait for the node with a name. Without a name, it is for all nodes that are not stopped, and for a
 // quorum.
-func NewWait(name string) *Wait { return &Wait{name: name} }
+func NewWait(name string) *Wait { return &Wait{name: name, acceptsLostData: name != ""} }
 
 // NewEditWait begins the wait after an edit. It is for all nodes that are not stopped, and for a quorum if they can be one.
 // An edit can be complete on a halted chain.
 func NewEditWait() *Wait { return &Wait{acceptsHalt: true} }
+
+// NewCheckpointWait is like NewEditWait for nodes that start from a checkpoint, which can have stopped and wiped validators.
+func NewCheckpointWait() *Wait { return &Wait{acceptsHalt: true, acceptsLostData: true} }
 
 // Name returns the argument of NewWait.
 func (w *Wait) Name() string { return w.name }
@@ -131,7 +135,7 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 		switch status := node.Status; {
 		case !w.awaits(nodes[i]) || !canCatchUp || separated[node.Name]:
 		case isStranded(s, node): // see strandedError
-		case w.name != "" && !status.Voting && status.Height >= w.height && peers+1 < len(nodes):
+		case w.acceptsLostData && !status.Voting && status.Height >= w.height && peers+1 < len(nodes):
 			// It has lost its data, and may wait for a node that the user starts next.
 		case !status.Ready:
 			return fmt.Errorf("%s: %s", node.Name, status.NotReadyReason)

@@ -270,3 +270,16 @@ func TestEditWait(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckpointMayHaveWipedNodeWithoutPeers(t *testing.T) {
+	n := newNetwork()
+	n.sync(dave)
+	if state, _ := NewCheckpointWait().Check(n.targets, n.Snapshot, start); state != Pending {
+		t.Errorf("the state is %v, although dave can recover", state)
+	}
+
+	n.stop(alice, bob)
+	if state, reason := NewCheckpointWait().Check(n.targets, n.Snapshot, start); state != Ready {
+		t.Errorf("the state is %v: %v", state, reason)
+	}
+}

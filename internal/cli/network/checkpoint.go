@@ -164,7 +164,7 @@ a block are discarded. Your manifest, the logs and all checkpoints stay.`,
 
 		text := fmt.Sprintf("network %s is back at height %d", target.network, restored.Height)
 		if !target.isRunning {
-			text += fmt.Sprintf(": the next %s continues from there", upCommand(f.dir, target.network))
+			text += fmt.Sprintf(": the next %s continues that chain", upCommand(f.dir, target.network))
 		} else if len(restored.Stopped) > 0 {
 			text += ", with " + strings.Join(restored.Stopped, ", ") + " stopped"
 		}

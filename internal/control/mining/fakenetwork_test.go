@@ -107,6 +107,7 @@ func (n *fakeNetwork) run(ctx context.Context, p Progress) error {
 func (n *fakeNetwork) link(t *testing.T, node int) *link {
 	l := &link{Node: n.view.Nodes[node], network: n.view.ID, connections: &Connections{}}
 	t.Cleanup(l.close)
+	t.Cleanup(l.connections.Close)
 	l.poll(t.Context())
 
 	return l

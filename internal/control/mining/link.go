@@ -121,6 +121,14 @@ func (l *link) request(ctx context.Context, f func(context.Context) error) error
 	return err
 }
 
+// release leaves the connection to the next run.
+func (l *link) release() {
+	if l.client != nil {
+		l.connections.put(l.Address, l.client)
+		l.client = nil
+	}
+}
+
 func (l *link) close() {
 	if l.client != nil {
 		l.client.Close()

@@ -288,8 +288,6 @@ func (r *run) close(ctx context.Context) {
 			l.poll(ctx) // an interrupt may have closed the connection
 			l.send(ctx, message.Mining{Height: r.progress.Target, Absent: l.order.Absent}, r.network.Authority)
 		}
-		if l.client != nil {
-			r.Connections.put(l.Address, l.client)
-		}
+		l.release()
 	})
 }

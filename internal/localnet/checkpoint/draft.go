@@ -100,15 +100,18 @@ func (d *Draft) update() (wasCurrent bool, err error) {
 
 // Nodes is what the files of a network do not show.
 type Nodes struct {
-	Network types.Hash
-	Stopped []string // by the user
-	Stock   []string // run this program, which may therefore write to their databases
+	Network  types.Hash
+	Stopped  []string // by the user
+	Stock    []string // run this program, which may therefore write to their databases
+	IsPaused bool
 }
 
 // Commit makes the draft a checkpoint.
 func (d *Draft) Commit(nodes Nodes) (localnet.CheckpointResult, error) {
 	var result localnet.CheckpointResult
-	result.Checkpoint = localnet.Checkpoint{Name: d.name, NetworkID: nodes.Network, Time: time.Now().UTC(), Stopped: nodes.Stopped}
+	result.Checkpoint = localnet.Checkpoint{
+		Name: d.name, NetworkID: nodes.Network, Time: time.Now().UTC(), Stopped: nodes.Stopped, IsPaused: nodes.IsPaused,
+	}
 
 	members, err := d.store.dir.Members()
 	if err != nil {
@@ -118,7 +121,7 @@ func (d *Draft) Commit(nodes Nodes) (localnet.CheckpointResult, error) {
 		data := filepath.Join(d.path, name, state.DataDir)
 		owner, height, err := readChain(data)
 		if err != nil {
-			result.Warnings = append(result.Warnings, name+" has no readable chain, and will have none after a revert")
+			result.Warnings = append(result.Warnings, "the checkpoint has no readable chain of "+name)
 			continue
 		}
 		result.Height = max(result.Height, height)

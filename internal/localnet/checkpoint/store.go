@@ -190,7 +190,9 @@ func checkComplete(saved, found map[string]int64) error {
 	}
 
 	for path, size := range saved {
-		if foundSize, exists := found[path]; !exists || foundSize != size {
+		foundSize, exists := found[path]
+		hasGrown := isTable(path) && foundSize > size // a node was still writing it, so the saved database does not use it
+		if isIntact := exists && (foundSize == size || hasGrown); !isIntact {
 			return fmt.Errorf("the file %q is missing or was changed", path)
 		}
 	}

@@ -172,7 +172,7 @@ func TestUnusableCheckpointChangesNothing(t *testing.T) {
 }
 
 func TestCheckComplete(t *testing.T) {
-	found := map[string]int64{"genesis.json": 5, "empty": 0, ".DS_Store": 1}
+	found := map[string]int64{"genesis.json": 5, "empty": 0, ".DS_Store": 1, table: 9}
 
 	for _, tt := range []struct {
 		saved      map[string]int64
@@ -181,6 +181,9 @@ func TestCheckComplete(t *testing.T) {
 		{map[string]int64{"genesis.json": 5, "empty": 0}, true},
 		{map[string]int64{"genesis.json": 6}, false},
 		{map[string]int64{"genesis.json": 5, "../outside": 0}, false},
+		{map[string]int64{"genesis.json": 4}, false},
+		{map[string]int64{"genesis.json": 5, table: 8}, true},
+		{map[string]int64{"genesis.json": 5, table: 10}, false},
 		{nil, false},
 	} {
 		if err := checkComplete(tt.saved, found); (err == nil) != tt.isComplete {

@@ -26,6 +26,7 @@
     - or a reset has deleted it
     - choose another name, or run
     - is unusable
+    - continues that chain
     - to copy its accounts
 
 - test: cmd/posnet/testdata/long/set_combinations.txtar
@@ -178,7 +179,7 @@
     - posnet fault
     - posnet fault %s█
     - cannot listen for posnet stop
-    - cannot read the result of posnet mine
+    - cannot read the result of posnet %s
     - "go tool posnet: %s"
     - "posnet up: %w: %s"
 - mention: It says what a command or flag is for, and asks for nothing.
