@@ -47,10 +47,10 @@ func (e *Engine) wakeMaintenance() {
 	}
 }
 
-// maintain serves a request for a snapshot, audits a draw, derives old events, and prunes a block. It reports
+// maintain serves a request for a snapshot, audits draws, derives old events, and prunes a block. It reports
 // whether there was anything to do. Each call does all of them, so that peers cannot stop the others by requests.
 func (e *Engine) maintain() bool {
-	served, audited := e.snapshotServer.Work(), e.auditor.AuditNext()
+	served, audited := e.snapshotServer.Work(), e.auditBatch()
 	derived, err := e.events.Step()
 	if err != nil {
 		e.fail(err)
@@ -70,6 +70,18 @@ func (e *Engine) maintain() bool {
 		}
 	}
 	return served || audited || derived || pruned
+}
+
+// auditBatchSize is the number of draws per round of maintenance. The pruner's look at the volume costs as much as one.
+const auditBatchSize = 32
+
+// auditBatch reports whether there was a draw to audit.
+func (e *Engine) auditBatch() bool {
+	audited := 0
+	for audited < auditBatchSize && e.auditor.AuditNext() {
+		audited++
+	}
+	return audited > 0
 }
 
 // replaceSnapshot takes a snapshot after the limit in bytes has cost the last one its blocks. The next commit would do

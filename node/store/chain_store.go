@@ -99,6 +99,11 @@ func (c *chainStore) loadHead() error {
 	}
 	c.earliest.Store(earliest)
 	c.head.Store(head)
+
+	// No user edits the files of a test, and the check would make each revert slower as the chain grows.
+	if db, isOnDisk := c.db.(pebbleDatabase); isOnDisk && isDisposable(db.disk) {
+		return nil
+	}
 	return c.checkGap()
 }
 

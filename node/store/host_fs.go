@@ -13,6 +13,16 @@ type hostFS struct {
 	omitsSyncs bool
 }
 
+// isDisposable reports whether a file system is that of OpenDisposable, or wraps it.
+func isDisposable(disk vfs.FS) bool {
+	for ; disk != nil; disk = disk.Unwrap() {
+		if host, isHost := disk.(hostFS); isHost {
+			return host.omitsSyncs
+		}
+	}
+	return false
+}
+
 func (h hostFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	return h.wrap(h.FS.Create(name, category))
 }
