@@ -46,7 +46,7 @@ func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Dura
 
 // await polls the nodes until a wait ends. After each other poll, it reports why the wait continues.
 func (n *Network) await(ctx context.Context, w *readiness.Wait, timeout time.Duration, report func(reason error)) error {
-	poller := nodemonitor.NewPoller(nodemonitor.Options{Trusted: true})
+	poller := newStatePoller()
 	defer poller.Close()
 
 	deadline := time.After(timeout)
@@ -74,6 +74,11 @@ func (n *Network) await(ctx context.Context, w *readiness.Wait, timeout time.Dur
 		case <-time.After(startPollInterval(len(targets.Nodes))):
 		}
 	}
+}
+
+// newStatePoller returns a poller for a caller that shows no blocks. Another one would first fetch a thousand from each node.
+func newStatePoller() *nodemonitor.Poller {
+	return nodemonitor.NewPoller(nodemonitor.Options{Trusted: true, IsBrief: true})
 }
 
 func pollTargets(n watch.Network) nodemonitor.Network {

@@ -69,7 +69,7 @@ func (n *Network) reconcile(ctx context.Context) {
 	if n.loop == nil {
 		n.loop = &loopState{submitter: authority.NewSubmitter(n.setup.authority, n.setup.id)}
 	}
-	r := &reconciler{Network: n, poller: nodemonitor.NewPoller(nodemonitor.Options{Trusted: true})}
+	r := &reconciler{Network: n, poller: newStatePoller()}
 	defer r.poller.Close()
 
 	if spec.Staking == nil {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/internal/readiness"
 	"github.com/posnet/posnet/internal/basics/pause"
@@ -106,7 +105,7 @@ func (s settingsChange) checkBans(current, next *v1alpha1.PosNetwork) error {
 		return nil
 	}
 
-	poller := nodemonitor.NewPoller(nodemonitor.Options{Trusted: true})
+	poller := newStatePoller()
 	defer poller.Close()
 
 	staking := poller.Poll(s.controls.ctx, pollTargets(s.controls.Targets())).Staking

@@ -40,6 +40,8 @@ type Options struct {
 	Trusted bool
 	// OnDisconnect is called when a node closes its connection; nil: not needed.
 	OnDisconnect func()
+	// IsBrief requests no more from trusted nodes than from others.
+	IsBrief bool
 }
 
 // Poller polls the nodes of one network. It keeps one connection to each. It must not be used
@@ -102,7 +104,7 @@ func (p *Poller) PollLedger(ctx context.Context, o testrun.LedgerOrders) (l test
 
 // begin returns the nodes to poll. It keeps the connections of targets that did not change.
 func (p *Poller) begin(n Network) []*poll.Node {
-	network := poll.Network{ID: n.ID, Trusted: p.options.Trusted}
+	network := poll.Network{ID: n.ID, Trusted: p.options.Trusted && !p.options.IsBrief}
 	for _, t := range n.Targets {
 		target := poll.Target{Name: t.Name, Key: t.Key, Stake: t.Stake, Address: t.Address, Instance: t.Pod}
 		network.Targets = append(network.Targets, target)
