@@ -27,7 +27,7 @@ const (
 
 var pausePoints = []pausePoint{betweenCalls, beforeProposal, beforePrevote, beforePrecommit, withinBroadcast, withinCommit}
 
-type pause struct {
+type plannedPause struct {
 	point        pausePoint
 	length       time.Duration
 	wholeProcess bool          // connections, timers and clients wait too
@@ -39,7 +39,7 @@ type pause struct {
 type pausableNode struct {
 	clock.System
 	node        *testNode
-	planned     atomic.Pointer[pause]
+	planned     atomic.Pointer[plannedPause]
 	frozenUntil atomic.Int64 // in Unix nanoseconds
 	connections map[connectionKey]*pausableConnection
 
@@ -114,7 +114,7 @@ func (p *pausableNode) dial(to *pausableNode, link p2p.LinkKind, latency time.Du
 }
 
 // plan makes the node pause when it next reaches the point of the pause.
-func (p *pausableNode) plan(next *pause) {
+func (p *pausableNode) plan(next *plannedPause) {
 	p.planned.Store(next)
 	p.node.enqueueCall(func() { p.reach(betweenCalls) })
 }

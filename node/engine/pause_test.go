@@ -105,7 +105,7 @@ func newPauseTrial(t *testing.T, seed uint64, longInterval time.Duration) *pause
 func (w *pauseTrial) check(pauses int, limit time.Duration) {
 	for _, i := range w.random.Perm(len(pausePoints))[:pauses] {
 		paused := pick(w.random, w.pausable...)
-		p := &pause{
+		p := &plannedPause{
 			point: pausePoints[i], wholeProcess: pick(w.random, false, true), over: make(chan struct{}),
 			length: between(w.random, minPause, pick(w.random, maxPause/5, maxPause)),
 		}
@@ -148,7 +148,7 @@ func (w *pauseTrial) sendFor(d time.Duration) {
 	}
 }
 
-func (w *pauseTrial) sendUntilOver(p *pause) {
+func (w *pauseTrial) sendUntilOver(p *plannedPause) {
 	for start := time.Now(); time.Since(start) < 5*testTimeout; w.sendNext() { // a small validator rarely proposes
 		select {
 		case <-p.over:
