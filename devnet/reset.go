@@ -8,7 +8,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -32,7 +31,7 @@ func (n *Network) replaceChain(m *v1alpha1.PosNetwork, snapshot *genesis.Snapsho
 	return n.adopt(setup)
 }
 
-// dropValidators kills the validators of a chain that is being deleted.
+// dropValidators stops the validators of a chain that is being deleted.
 func (n *Network) dropValidators() {
 	stopped := n.validators
 	n.loop = nil
@@ -41,7 +40,6 @@ func (n *Network) dropValidators() {
 	n.validators = nil
 	n.mu.Unlock()
 
-	interruptAll(stopped, validator.ErrKill)
 	if err := n.closeAll(stopped); err != nil {
 		n.warn(n.Name(), fmt.Errorf("while the old chain stopped: %w", err))
 	}
