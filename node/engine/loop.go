@@ -5,6 +5,7 @@ import (
 
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/internal/pacing"
+	"github.com/posnet/posnet/node/internal/peering"
 )
 
 const (
@@ -103,6 +104,10 @@ func (e *Engine) start() {
 	e.every(time.Second, e.tick)
 	e.every(time.Duration(factor)*nodeInfoInterval, e.peering.BroadcastInfo)
 	e.every(time.Duration(e.options.Config.Builder.Interval), func() { e.builder.Evaluate(true) })
+
+	if e.hasSystemClock() { // its ticks do not count from the start
+		e.clock.AfterFunc(peering.LinkGracePeriod, func() { e.enqueueCall(e.peering.ReportMissingLinks) })
+	}
 }
 
 // tick is called once per second.

@@ -46,7 +46,7 @@ func (r *runner) stopping() bool { return r.ctx.Err() != nil }
 
 // every repeats a call on the main loop.
 func (r *runner) every(interval time.Duration, call func()) {
-	if _, isSystem := r.clock.(clock.System); isSystem {
+	if r.hasSystemClock() {
 		go r.repeat(interval, call)
 		return
 	}
@@ -57,6 +57,11 @@ func (r *runner) every(interval time.Duration, call func()) {
 			call()
 		})
 	})
+}
+
+func (r *runner) hasSystemClock() bool {
+	_, isSystem := r.clock.(clock.System)
+	return isSystem
 }
 
 // maxAlignedInterval leaves out the longer intervals of large networks, which spread their traffic.
