@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
@@ -16,6 +17,7 @@ import (
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/checkpoint"
 )
@@ -37,11 +39,11 @@ func newCheckpointDriver(c *controls) *checkpointDriver {
 	}
 }
 
-func (d *checkpointDriver) List(context.Context) ([]localnet.Checkpoint, error) {
+func (d *checkpointDriver) List(context.Context) (localnet.CheckpointList, error) {
 	d.controls.mu.Lock()
 	defer d.controls.mu.Unlock()
 
-	return d.store.List()
+	return d.store.List(), nil
 }
 
 func (d *checkpointDriver) Delete(_ context.Context, name string) error {
@@ -64,9 +66,11 @@ func (d *checkpointDriver) Save(_ context.Context, name string) (saved localnet.
 
 	n := d.network
 	var moment lifecycle.CheckpointMoment
+	d.awaitVoters(&moment)
+
 	var hosts map[string]topology.HostConfig
 	err = d.controls.faults.holdDuring(func(faults lifecycle.FaultState) error {
-		moment = lifecycle.CheckpointMoment{Faults: faults, PendingRecords: n.countPending()}
+		moment.Faults = faults
 
 		return n.exclusive(func() (err error) {
 			hosts = maps.Clone(n.hosts)
@@ -97,6 +101,24 @@ func (d *checkpointDriver) Save(_ context.Context, name string) (saved localnet.
 		return saved, fmt.Errorf("checkpoint %s is saved, but %w", saved.Name, err)
 	}
 	return saved, nil
+}
+
+// votersTimeout is the time for a validator to begin voting. One that has missed the first block needs under a second.
+const votersTimeout = 2 * time.Second
+
+// awaitVoters observes the nodes until all vote. A network is ready before that, but a validator that is saved in this state
+// takes its votes for lost after each revert.
+func (d *checkpointDriver) awaitVoters(moment *lifecycle.CheckpointMoment) {
+	ctx := d.controls.ctx
+	poller := newStatePoller()
+	defer poller.Close()
+
+	for start := time.Now(); ; {
+		moment.Observe(poller.Poll(ctx, pollTargets(d.network.Targets())).Statuses())
+		if len(moment.NotVoting) == 0 || time.Since(start) >= votersTimeout || !pause.For(ctx, confirmInterval) {
+			return
+		}
+	}
 }
 
 // copyFiles stops the nodes only if they never rest, because a restart ends their connections and empties their pools.

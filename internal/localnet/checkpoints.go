@@ -25,14 +25,19 @@ type CheckpointResult struct {
 	Warnings []string `json:"warnings,omitempty"`
 }
 
+// CheckpointList has the checkpoints of a network, the oldest first.
+type CheckpointList struct {
+	Checkpoints []Checkpoint `json:"checkpoints"`
+	Warnings    []string     `json:"warnings,omitempty"` // about those that cannot be read
+}
+
 // Checkpoints are those of one network, which may be running or stopped.
 type Checkpoints interface {
 	// Save adds a checkpoint. If the name is empty, it chooses one.
 	Save(ctx context.Context, name string) (CheckpointResult, error)
 	// Revert takes all nodes back to a checkpoint, or none.
 	Revert(ctx context.Context, name string) (CheckpointResult, error)
-	// List returns the checkpoints, the oldest first.
-	List(ctx context.Context) ([]Checkpoint, error)
+	List(ctx context.Context) (CheckpointList, error)
 	Delete(ctx context.Context, name string) error
 }
 
@@ -64,7 +69,7 @@ func (c checkpointClient) Revert(ctx context.Context, name string) (restored Che
 	return restored, err
 }
 
-func (c checkpointClient) List(ctx context.Context) (all []Checkpoint, err error) {
+func (c checkpointClient) List(ctx context.Context) (all CheckpointList, err error) {
 	err = c.network.call(ctx, "/checkpoints/list", nil, &all)
 	return all, err
 }

@@ -2,9 +2,11 @@ package lifecycle
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // CheckpointMoment is the state of a running network while its files are copied.
@@ -12,7 +14,22 @@ type CheckpointMoment struct {
 	watch.Network
 	Faults         FaultState
 	PendingRecords int
-	HasRestarted   bool // the nodes were too busy to be copied while they ran
+	NotVoting      []string // sorted
+	HasRestarted   bool     // the nodes were too busy to be copied while they ran
+}
+
+// Observe takes in the statuses of the nodes that respond, by name.
+func (m *CheckpointMoment) Observe(statuses map[string]*message.Status) {
+	m.PendingRecords = 0
+	m.NotVoting = nil
+
+	for _, name := range slices.Sorted(maps.Keys(statuses)) {
+		s := statuses[name]
+		m.PendingRecords = max(m.PendingRecords, s.PoolSize+s.PoolQueued)
+		if !s.Voting {
+			m.NotVoting = append(m.NotVoting, name)
+		}
+	}
 }
 
 // StoppedByUser returns the validators that stay stopped after a revert. Those that a fault has stopped start again,
@@ -45,6 +62,9 @@ func (m CheckpointMoment) Warnings() (warnings []string) {
 	}
 	if len(m.Faults.Requests) > 0 {
 		warnings = append(warnings, "the checkpoint lacks the current faults: a revert ends them")
+	}
+	for _, name := range m.NotVoting {
+		warnings = append(warnings, name+" does not vote yet, and must recover after each revert")
 	}
 	if m.Progress != "" {
 		warnings = append(warnings, "an edit is in progress, and continues after each revert: "+m.Progress)

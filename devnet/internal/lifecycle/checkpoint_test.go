@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 func TestNodesOfCheckpoint(t *testing.T) {
@@ -26,6 +27,15 @@ func TestNodesOfCheckpoint(t *testing.T) {
 	}
 }
 
+func TestMomentHasOnlyTheLastStatuses(t *testing.T) {
+	m := CheckpointMoment{PendingRecords: 9, NotVoting: []string{"alice"}}
+	m.Observe(map[string]*message.Status{"alice": {Voting: true, PoolSize: 2, PoolQueued: 1}, "bob": {PoolSize: 1}})
+
+	if m.PendingRecords != 3 || !slices.Equal(m.NotVoting, []string{"bob"}) {
+		t.Errorf("%d records wait, and %v do not vote", m.PendingRecords, m.NotVoting)
+	}
+}
+
 func TestWarningsOfCheckpoint(t *testing.T) {
 	if got := (CheckpointMoment{}).Warnings(); len(got) > 0 {
 		t.Errorf("a quiet network has the warnings %q", got)
@@ -33,6 +43,7 @@ func TestWarningsOfCheckpoint(t *testing.T) {
 
 	for want, m := range map[string]CheckpointMoment{
 		"wait for a block (1)": {PendingRecords: 1},
+		"bob does not vote":    {NotVoting: []string{"bob"}},
 		"dropped":              {PendingRecords: 1, HasRestarted: true},
 		"faults":               {Faults: FaultState{Requests: make([]livefault.Request, 1)}},
 		"adding erin":          {Network: watch.Network{Progress: "adding erin"}},

@@ -20,9 +20,9 @@ import (
 // NewCheckpoint returns the group checkpoint.
 func NewCheckpoint() *cobra.Command {
 	group := usage.NewGroup("checkpoint", "Save the whole chain, to go back to it later")
-	group.Long = `A checkpoint is a copy of all nodes of a local network. "posnet revert" goes back
-to it, any number of times and in any order. Unlike a snapshot, it keeps the
-network id, the blocks, the history and the delegations.
+	group.Long = `A checkpoint is a copy of all nodes of a local network. You can revert to it any
+number of times and in any order. Unlike a snapshot, it keeps the network id,
+the blocks, the history and the delegations.
 
 Checkpoints survive "posnet down". A reset deletes them.`
 	group.AddCommand(newCheckpointSave(), newCheckpointList(), newCheckpointDelete())
@@ -63,10 +63,6 @@ restart, and drop the records that wait.`,
 	return cmd
 }
 
-type checkpointList struct {
-	Checkpoints []localnet.Checkpoint `json:"checkpoints"`
-}
-
 func newCheckpointList() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:               "list",
@@ -78,7 +74,7 @@ func newCheckpointList() *cobra.Command {
 	}
 	var f checkpointFlags
 	f.add(cmd)
-	var format output.Format[checkpointList]
+	var format output.Format[localnet.CheckpointList]
 	format.AddFlag(cmd)
 
 	cmd.RunE = f.withTarget(func(target checkpointTarget, _ string) error {
@@ -86,7 +82,12 @@ func newCheckpointList() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return format.Print(cmd, checkpointList{all}, formatCheckpoints(target.network, all))
+		for i, warning := range all.Warnings {
+			all.Warnings[i] = target.selection.Complete(warning)
+		}
+		printWarnings(cmd.ErrOrStderr(), all.Warnings)
+
+		return format.Print(cmd, all, formatCheckpoints(target.network, all.Checkpoints))
 	})
 
 	return cmd
@@ -141,7 +142,7 @@ func NewRevert() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revert NAME",
 		Short: "Go back to a checkpoint",
-		Long: `Take all nodes back to a checkpoint from "posnet checkpoint save". The network
+		Long: `Take all nodes back to a checkpoint of "posnet checkpoint list". The network
 keeps its id and its addresses. The command returns when the nodes are ready.
 
 Later blocks, later edits of the spec, all faults, and all records that wait for
@@ -163,10 +164,13 @@ a block are discarded. Your manifest, the logs and all checkpoints stay.`,
 		printWarnings(cmd.ErrOrStderr(), restored.Warnings)
 
 		text := fmt.Sprintf("network %s is back at height %d", target.network, restored.Height)
-		if !target.isRunning {
-			text += fmt.Sprintf(": the next %s continues that chain", upCommand(f.dir, target.network))
+		if target.running == nil {
+			text += fmt.Sprintf(": the next %s continues that chain, with the spec of its own manifest", upCommand(f.dir, target.network))
 		} else if len(restored.Stopped) > 0 {
 			text += ", with " + strings.Join(restored.Stopped, ", ") + " stopped"
+			if target.running.Refresh(cmd.Context()) == nil {
+				warnOfHalt(cmd, target.running.Info)
+			}
 		}
 		return format.Print(cmd, restored, text)
 	})
@@ -194,7 +198,7 @@ type checkpointFlags struct{ networkFlags }
 type checkpointTarget struct {
 	localnet.Checkpoints
 	network   string
-	isRunning bool
+	running   *localnet.Network // nil if it is stopped
 	selection localnet.Selection
 }
 
@@ -210,7 +214,7 @@ func (f *checkpointFlags) withTarget(run func(target checkpointTarget, name stri
 		switch n, err := localnet.Find(cmd.Context(), f.dir, network); {
 		case err == nil:
 			target.Checkpoints = n.Checkpoints()
-			target.isRunning = true
+			target.running = n
 			target.selection = f.scope.Select(n.Info)
 		case errors.As(err, new(localnet.NotRunningError)):
 			dir, err := state.Open(f.dir, network)

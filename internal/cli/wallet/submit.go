@@ -141,6 +141,8 @@ func (s *submitter) submit(record types.Record) (receipt, error) {
 		return r, nil
 	case outcome.State == client.Dropped:
 		return r, s.droppedError(outcome, err)
+	case errors.Is(err, client.ErrReverted): // resolve would only repeat this
+		return r, errors.Join(usage.Unknown(s.unknownError(outcome, err)), s.printForPrograms(r))
 	case record.Type == types.Transfer && errors.Is(err, client.ErrDroppedByNode):
 		// Scripts rely on exit code 1 of send and mint, and on the first words.
 		err = fmt.Errorf("the record was dropped: record %s: %s", outcome.ID, outcome.Reason)
@@ -198,6 +200,8 @@ func (s *submitter) unknownError(outcome client.Outcome, err error) error {
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("record %s is not in a block after %v, and may still be included: %s",
 			outcome.ID, s.timeout, outcome.Reason)
+	case errors.Is(err, client.ErrReverted):
+		return fmt.Errorf("%w: if the next block lacks it, send a new one", err)
 	}
 
 	return err

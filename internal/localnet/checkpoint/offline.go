@@ -52,6 +52,6 @@ func (o offline) Revert(_ context.Context, name string) (restored localnet.Check
 	return restored, err
 }
 
-func (o offline) List(context.Context) ([]localnet.Checkpoint, error) { return o.store.List() }
+func (o offline) List(context.Context) (localnet.CheckpointList, error) { return o.store.List(), nil }
 
 func (o offline) Delete(_ context.Context, name string) error { return o.store.Delete(name) }

@@ -68,19 +68,19 @@ func Names(networkDir string) (names []string) {
 	return names
 }
 
-// List returns the checkpoints, the oldest first.
-func (s Store) List() ([]localnet.Checkpoint, error) {
-	all := []localnet.Checkpoint{}
+// List returns the checkpoints. A damaged one does not hide the others.
+func (s Store) List() localnet.CheckpointList {
+	all := localnet.CheckpointList{Checkpoints: []localnet.Checkpoint{}}
 	for _, name := range Names(s.dir.Path()) {
-		d, err := s.read(name)
-		if err != nil {
-			return nil, err
+		if d, err := s.read(name); err != nil {
+			all.Warnings = append(all.Warnings, err.Error())
+		} else {
+			all.Checkpoints = append(all.Checkpoints, d.Checkpoint)
 		}
-		all = append(all, d.Checkpoint)
 	}
 
-	slices.SortStableFunc(all, func(a, b localnet.Checkpoint) int { return a.Time.Compare(b.Time) })
-	return all, nil
+	slices.SortStableFunc(all.Checkpoints, func(a, b localnet.Checkpoint) int { return a.Time.Compare(b.Time) })
+	return all
 }
 
 func (s Store) checkExists(name string) error {

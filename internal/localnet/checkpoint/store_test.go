@@ -150,6 +150,7 @@ func TestUnusableCheckpointChangesNothing(t *testing.T) {
 		"another chain":     {nil, "one", types.Hash{2}, "another chain"},
 		"a truncated file":  {tree{"checkpoints.d/one/" + votes: ""}, "one", network, "missing or was changed"},
 		"no description":    {tree{"checkpoints.d/one/checkpoint.json": ""}, "one", network, "checkpoint delete one"},
+		"no count":          {tree{"reverts.json": "{}"}, "one", network, "reverts.json is corrupt"},
 		"a corrupt counter": {tree{"reverts.json": "x"}, "one", network, "reverts.json is corrupt"},
 	} {
 		s := newStore(t)
@@ -165,8 +166,8 @@ func TestUnusableCheckpointChangesNothing(t *testing.T) {
 		}
 
 		check(t, s.Delete("one"))
-		if all, err := s.List(); len(all) > 0 || err != nil {
-			t.Errorf("%s: the list has %v after the deletion: %v", name, all, err)
+		if all := s.List(); len(all.Checkpoints)+len(all.Warnings) > 0 {
+			t.Errorf("%s: the list has %v after the deletion", name, all)
 		}
 	}
 }

@@ -37,6 +37,9 @@ func Read(dir string) (uint32, error) {
 	if err == nil {
 		err = jsonfile.Decode(data, &c)
 	}
+	if err == nil && c.Reverts == 0 {
+		err = errors.New(`"reverts" is missing`)
+	}
 	if err != nil {
 		return 0, fmt.Errorf("%s is corrupt (%w): delete it, and restart the clients of the network", path, err)
 	}
