@@ -12,7 +12,7 @@ func TestMiningAndWaits(t *testing.T) {
 	t.Parallel()
 
 	output := mustRun(t, newRunnerDirectory(t), []string{"POSNET_URLS="}, nodeTest.command("mining.test.js")...)
-	nodeTest.expectPassed(t, output, 2)
+	nodeTest.expectPassed(t, output, 3)
 }
 
 func TestReadmeWithJest(t *testing.T) {

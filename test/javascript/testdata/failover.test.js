@@ -14,7 +14,7 @@ test("a lost response does not double a payment or a mint", async (t) => {
     onpending() {
       proxy.onresponse = () => {
         proxy.onresponse = undefined;
-        proxy.target = urls[proxy.connections];
+        proxy.target = urls[urls.indexOf(proxy.target) + 1];
         proxy.cut();
       };
     },

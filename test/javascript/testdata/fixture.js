@@ -54,13 +54,12 @@ export async function control(action, ...nodes) {
 /** Starts a TCP proxy. A test can change its target, and set onresponse to intercept what the node sends. */
 export async function startProxy(t, target) {
   const sockets = [];
-  const proxy = { target, connections: 0, cut: () => sockets.splice(0).forEach((socket) => socket.destroy()) };
+  const proxy = { target, cut: () => sockets.splice(0).forEach((socket) => socket.destroy()) };
 
   const server = net.createServer((client) => {
     const [host, port] = proxy.target.split(":");
     const node = net.connect(port, host);
     sockets.push(client, node);
-    proxy.connections++;
 
     client.on("error", () => node.destroy()).pipe(node);
     node.on("error", () => client.destroy()).on("end", () => client.end());
