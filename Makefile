@@ -170,6 +170,7 @@ baseline: $(NODE_MODULES) ## Record the interfaces of a release for "make compat
 SUITE = GO='$(GO)' $(GO) run -C hack/suite .
 
 # The seed of the random tests. It is fixed for the first targets, and new in each run of the others.
+# TestRandomUser, TestCarelessUser and TestRandomOperations get it only from their own targets, not from test-full.
 unit test-jitter race cover sim: SEED ?= 1
 sim-operator: SEED ?= 0
 test-full test-long crash random-user careless-user cluster-model linear mutants: SEED ?= $(NEW_SEED)
