@@ -65,6 +65,7 @@ archives:
     files:
       - src: LICENSE
         info: &text {owner: root, group: root, mode: 0644, mtime: "{{ .Env.RELEASE_DATE }}"}
+      - {src: "README*.md", info: *text}
       - {src: dist/extra/THIRD-PARTY-LICENSES, strip_parent: true, info: *text}
       - {src: "config/samples/*.yaml", info: *text}
       - {src: "config/samples/*/*.yaml", info: *text}

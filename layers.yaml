@@ -4,7 +4,7 @@
 # A package imports only its own layer and those below. Tests may import all layers.
 layers:
   - test kits and tools: internal/testkits node/internal/parttest test hack
-  - commands: cmd examples internal/cli
+  - commands: cmd docs examples internal/cli
   - drivers: controllers devnet local internal/localnet
   - control: internal/control controllers/conditions controllers/nodemonitor controllers/rollout controllers/stakesync
   - network tests: internal/networktests controllers/testrun loadgen

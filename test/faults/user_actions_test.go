@@ -88,6 +88,7 @@ var exemptCommands = map[string]string{
 	"block":      onlyReads,
 	"completion": noNetwork, "help": noNetwork, "init": noNetwork, "key": noNetwork, "version": noNetwork,
 	"fork": ownNetwork, "test": ownNetwork,
+	"lab init":  noNetwork,
 	"lab check": "it needs the builder rule of the lab; test/lab runs it",
 }
 

@@ -38,8 +38,8 @@ type checkFlags struct {
 
 // New returns the command lab.
 func New() *cobra.Command {
-	cmd := usage.NewGroup("lab", "Check a student's ledger server")
-	cmd.AddCommand(newCheck())
+	cmd := usage.NewGroup("lab", "Start the lab, and check a student's ledger server")
+	cmd.AddCommand(newInit(), newCheck())
 	return cmd
 }
 
@@ -126,13 +126,17 @@ func (f *checkFlags) check(cmd *cobra.Command, args []string) error {
 	case f.timeout > maxDuration:
 		return usage.Errorf("--timeout %v is invalid: must be at most %v", f.timeout, maxDuration)
 	case !isLanguage:
-		return usage.Errorf("--lang %.40q is invalid: must be en or zh", f.language)
+		return invalidLanguage(f.language)
 	case len(command) == 0 || len(own) > 1:
 		if err := usage.Args("URL")(cmd, own); err != nil {
 			return err
 		}
 	}
 	return usage.CheckTimeout(f.timeout)
+}
+
+func invalidLanguage(tag string) error {
+	return usage.Errorf("--lang %.40q is invalid: must be en or zh", tag)
 }
 
 func (f *checkFlags) run(cmd *cobra.Command, args []string) error {

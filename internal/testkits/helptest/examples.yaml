@@ -5,6 +5,11 @@ sessions:
     places: [laptop]
     programs: [python3]
     rows:
+      - run: posnet lab init
+        effect: grep 'The assignment' lab.md && grep 'class Ledger' skeleton.py
+      - setup: rm lab.md skeleton.py
+        run: posnet lab init --lang zh
+        effect: grep 实验要求 lab.md
       - setup: cp "$SOLUTION" server.py
         run: posnet lab check -- python3 server.py
         prints: &allMet ^Passed

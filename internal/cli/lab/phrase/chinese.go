@@ -70,6 +70,7 @@ var chinese = byEnglish([][2]string{
 		"检查用时超过了 %v：请提高服务器的速度，或增大 --timeout",
 	},
 	{"the check has ignored an unsolicited message: %s", "检查忽略了一条未经请求的消息：%s"},
+	{"wrote the assignment to %s, and a server to start from to %s", "已将实验要求写入 %s，将服务器的代码框架写入 %s"},
 	{"the check was interrupted", "检查被中断"},
 	{"the builder took a pool of fewer than three records", "池中不足三条记录，构建器就打包了"},
 	{"the chain has grown, although no block was due", "还不该生成区块，链却变长了"},
