@@ -57,6 +57,7 @@ type checker struct {
 	url     *url.URL
 	command []string
 	options requirements.Options
+	guide   marks.Guide
 	status  *output.StatusLine
 }
 
@@ -89,6 +90,7 @@ func (c *checker) check(ctx context.Context, dir, label string) (outcome, *testr
 	run.Server = nodeurl.Redact(c.url.String())
 	run.Seed = fmt.Sprint(options.Seed)
 	run.Note = strings.Join(checked.Notes, "; ")
+	run.Points = c.guide.Describe(c.guide.Mark(checked.Requirements)) + " points"
 	run.Command = command
 
 	return outcome{

@@ -21,7 +21,6 @@ import (
 // class checks one submission after the other, because all listen at the same port.
 type class struct {
 	checker   *checker
-	guide     marks.Guide
 	sheet     *marks.Sheet // nil: there are no files
 	reportDir string
 	progress  *testreport.Progress
@@ -68,13 +67,10 @@ func (f *checkFlags) checkClass(cmd *cobra.Command, checker *checker, files test
 }
 
 func (f *checkFlags) newClass(cmd *cobra.Command, checker *checker) *class {
-	c := &class{checker: checker, guide: marks.Assignment, progress: testreport.NewProgress(cmd.OutOrStdout(), f.output != "")}
-	if f.span > 0 {
-		c.guide = marks.Homework
-	}
+	c := &class{checker: checker, progress: testreport.NewProgress(cmd.OutOrStdout(), f.output != "")}
 
 	if f.csv != "" {
-		c.sheet = &marks.Sheet{Path: f.csv, Guide: c.guide, Notify: func(text string) { checker.status.Print("%s", text) }}
+		c.sheet = &marks.Sheet{Path: f.csv, Guide: checker.guide, Notify: func(text string) { checker.status.Print("%s", text) }}
 		c.reportDir = filepath.Clean(strings.TrimSuffix(f.csv, filepath.Ext(f.csv)) + "-reports")
 	}
 	return c
@@ -125,10 +121,9 @@ func (c *class) mark(ctx context.Context, s marks.Submission, position string) b
 		return false
 	}
 
-	marked := submission{Student: s.Student, Directory: s.Dir, Points: c.guide.Mark(o.Requirements), outcome: o}
-	points := c.guide.Describe(marked.Points)
+	marked := submission{Student: s.Student, Directory: s.Dir, Points: c.checker.guide.Mark(o.Requirements), outcome: o}
+	points := c.checker.guide.Describe(marked.Points)
 	run.Test.Name = s.Student + ": " + run.Test.Name
-	run.Note = strings.Join(append([]string{points + " points"}, o.Notes...), "; ")
 
 	if c.sheet != nil {
 		marked.Report = filepath.Join(c.reportDir, s.FileName+".html")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/cli/lab/marks"
 	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/lab/requirements"
 	"github.com/posnet/posnet/internal/cli/output"
@@ -193,8 +194,13 @@ func findProgram(command []string) error {
 func (f *checkFlags) newChecker(cmd *cobra.Command, target *url.URL, command []string) *checker {
 	language, _ := phrase.ParseLanguage(f.language) // check has tested it
 
+	guide := marks.Assignment
+	if f.span > 0 {
+		guide = marks.Homework
+	}
+
 	return &checker{
-		url: target, command: command, status: output.NewStatusLine(cmd.ErrOrStderr()),
+		url: target, command: command, guide: guide, status: output.NewStatusLine(cmd.ErrOrStderr()),
 		options: requirements.Options{Seed: f.seed, Language: language, Span: f.span, Timeout: f.timeout, StartTimeout: f.timeout},
 	}
 }

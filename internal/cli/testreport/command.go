@@ -40,8 +40,12 @@ var networkSentences = map[v1alpha1.Verdict]string{
 }
 
 // Headline states the results of the command and of the network; empty: no command has run.
+// For a check of a server, it states the points.
 func (r *Run) Headline() string {
 	c := r.Command
+	if len(r.Requirements) > 0 {
+		return r.Points
+	}
 	if c == nil {
 		return ""
 	}

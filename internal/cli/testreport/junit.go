@@ -109,7 +109,7 @@ func newSuite(r *Run, name string) junitSuite {
 	s := &r.Test.Status
 	text := strings.Join(append(commandLines(r, math.MaxInt), summary(r, true)...), "\n") // the transcript has a limit
 	suite := junitSuite{Name: name, Time: junitTime(r.Duration()), Summary: strings.TrimPrefix(text, "\n"), caseNames: nameSet{}}
-	for _, f := range r.Facts() {
+	for _, f := range r.withPointsInNote().Facts() {
 		suite.Properties = append(suite.Properties, junitProperty{f.Key, f.Value})
 	}
 

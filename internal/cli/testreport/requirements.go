@@ -2,6 +2,7 @@ package testreport
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -102,6 +103,24 @@ func FromRequirements(name string, start time.Time, requirements []Requirement) 
 	testrun.Restore(&r.Test.Status, time.Now(), verdict, message)
 
 	return r
+}
+
+// FailuresFirst returns the requirements in the order of their urgency for the author of the server.
+func (r *Run) FailuresFirst() []Requirement {
+	order := []Result{NotMet, NotChecked, Met}
+
+	return slices.SortedStableFunc(slices.Values(r.Requirements), func(a, b Requirement) int {
+		return slices.Index(order, a.Result) - slices.Index(order, b.Result)
+	})
+}
+
+// withPointsInNote returns a copy for JUnit, where scripts read the points from the property note.
+func (r *Run) withPointsInNote() *Run {
+	noted := *r
+	if r.Points != "" {
+		noted.Note = strings.TrimSuffix(r.Points+"; "+r.Note, "; ")
+	}
+	return &noted
 }
 
 // addRequirement adds a case. An extra that is not met counts as skipped, so that it does not fail a pipeline.

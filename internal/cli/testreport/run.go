@@ -48,6 +48,7 @@ type Run struct {
 
 	// A check of a server has requirements instead of a network and steps.
 	Server       string
+	Points       string // such as "55.0/65 points"
 	Requirements []Requirement
 }
 
