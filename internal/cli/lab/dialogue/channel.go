@@ -40,6 +40,7 @@ type channel struct {
 	// knownDefects has the wrong forms that have turned out to be responses, so that each is waited for only once.
 	knownDefects map[string]bool
 	unsolicited  string // the first such message
+	surplus      surplus
 	transcript   []testreport.Exchange
 }
 
@@ -133,6 +134,8 @@ func (c *channel) linger(ctx context.Context) {
 }
 
 func (c *channel) skip(message []byte) {
+	c.surplus.observe(message)
+
 	if c.unsolicited == "" {
 		c.unsolicited = excerptOf(message, 2*maxValueBytes)
 	}

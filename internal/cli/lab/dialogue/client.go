@@ -84,7 +84,11 @@ func (c *Client) Merge(ctx context.Context, records ...Record) error {
 		list = append(list, r.String())
 	}
 
-	return c.call(ctx, newRequest(opMerge, `{"pool":[`+strings.Join(list, ",")+`]}`, parseMerge)).err()
+	r := c.call(ctx, newRequest(opMerge, `{"pool":[`+strings.Join(list, ",")+`]}`, parseMerge))
+	c.surplus.latestMerge = c.Transcript(1)
+	c.surplus.isBatch = len(records) > 1
+
+	return r.err()
 }
 
 // MergeWithoutPool sends a merge that must get status 500. Empty args are left out.

@@ -71,6 +71,13 @@ var chinese = byEnglish([][2]string{
 	},
 	{"the check has ignored an unsolicited message: %s", "检查忽略了一条未经请求的消息：%s"},
 	{"wrote the assignment to %s, and a server to start from to %s", "已将实验要求写入 %s，将服务器的代码框架写入 %s"},
+	{"a merge of several records got more than one response", "一个包含多条记录的 merge 请求收到了多个响应"},
+	{"Respond once, after the loop over the records.", "请在遍历记录的循环结束之后，只响应一次。"},
+	{"a record that arrived during a build is neither in the pool nor in a block", "打包期间到达的一条记录既不在池中，也不在区块中"},
+	{
+		"Empty the pool when the builder takes the records, not after it has built the block.",
+		"请在构建器取出记录时就清空记录池，而不是等区块生成之后。",
+	},
 	{"the check was interrupted", "检查被中断"},
 	{"the builder took a pool of fewer than three records", "池中不足三条记录，构建器就打包了"},
 	{"the chain has grown, although no block was due", "还不该生成区块，链却变长了"},

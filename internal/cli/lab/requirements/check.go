@@ -80,7 +80,8 @@ func Check(ctx context.Context, o Options) (outcome Outcome) {
 
 	(&session{driver: d}).play(ctx)
 
-	if message := d.client.Unsolicited(); message != "" {
+	_, isReported := d.client.RepeatedResponse()
+	if message := d.client.Unsolicited(); message != "" && !isReported {
 		f.notes = append(f.notes, phrase.Of("the check has ignored an unsolicited message: %s", message))
 	}
 
@@ -121,6 +122,7 @@ func (s *session) play(ctx context.Context) {
 			s.step(ctx, build, newCountRule(s.driver).play)
 		}
 
+		s.checkResponseCount()
 		s.checkTimes()
 		s.checkHashes()
 		s.step(ctx, start, s.checkStart)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/cli/lab/phrase"
 )
 
@@ -28,7 +29,7 @@ type countRule struct {
 func newCountRule(d *driver) *countRule { return &countRule{driver: d, threshold: blockSize} }
 
 func (c *countRule) play(ctx context.Context) error {
-	return runAll(ctx, c.checkThreshold, c.fund, c.playPayments, c.overfill)
+	return runAll(ctx, c.checkThreshold, c.fund, c.playPayments, c.overfill, c.sendDuringBuild)
 }
 
 // checkThreshold builds the first block record by record.
@@ -165,6 +166,51 @@ func (c *countRule) mergeMany(ctx context.Context, size int) error {
 		return errStalled
 	}
 	return c.failToBuild(ctx, trigger)
+}
+
+// sendDuringBuild detects a builder that copies the pool, works, and then clears it with all that has arrived since.
+// It sends only while the full pool is visible, so a builder that takes its records first gets no backlog.
+func (c *countRule) sendDuringBuild(ctx context.Context) error {
+	hasOtherMistake := c.findings.hasFailed(trigger) || c.findings.failedBasis(trigger) != ""
+	if hasOtherMistake || c.isNode {
+		return nil
+	}
+
+	c.subject = pack
+	begin := len(c.ledger.records)
+	for range c.threshold {
+		if err := c.add(ctx, c.sequence.filler()); err != nil {
+			return err
+		}
+	}
+
+	// The last record follows the build, and so starts a builder that looks at its pool only in a merge.
+	first := c.ledger.records[begin]
+	deadline := time.Now().Add(c.effectTimeout())
+	for isBuilding := first.isPooled; isBuilding && time.Now().Before(deadline); {
+		isBuilding = first.isPooled
+		if err := c.send(ctx, c.sequence.filler()); err != nil {
+			return err
+		}
+		if !pause.For(ctx, pollInterval) {
+			return ctx.Err()
+		}
+	}
+
+	sent := c.ledger.records[begin:]
+	if _, err := c.await(ctx, "the records", c.effectTimeout(), func() bool { return !slices.ContainsFunc(sent, isLost) }); err != nil {
+		return err
+	}
+
+	if lost := filter(sent[c.threshold:], isLost); len(lost) > 0 {
+		c.fail(difference{
+			requirement: pack, records: lost[:1],
+			problem: phrase.Of("a record that arrived during a build is neither in the pool nor in a block"),
+			hint:    phrase.Of("Empty the pool when the builder takes the records, not after it has built the block."),
+		})
+		return nil
+	}
+	return c.settle(ctx)
 }
 
 func (c *countRule) hasRoom() bool {

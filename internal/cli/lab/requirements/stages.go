@@ -84,6 +84,17 @@ func (d *driver) sendTogether(ctx context.Context, records []*record) error {
 	return nil
 }
 
+// checkResponseCount runs after the sequence, so that this mistake in batch hides no other requirement.
+func (d *driver) checkResponseCount() {
+	if example, found := d.client.RepeatedResponse(); found {
+		d.findings.fail(batch, finding{
+			problem:   phrase.Of("a merge of several records got more than one response"),
+			hint:      phrase.Of("Respond once, after the loop over the records."),
+			exchanges: example,
+		})
+	}
+}
+
 // replacement returns a record that takes over from a lost one. The lost one can then match no item.
 func (r *record) replacement() *record {
 	next := newRecord(r.Sender, r.Receiver, r.Amount, mustPack, r.subject)

@@ -173,6 +173,12 @@ var freedoms = []variant{
 		}
 	}},
 	{name: "mines for a second", change: miningFor(time.Second)},
+	{name: "mines while the records stay in the pool", rule: countOnly, change: miningInPool(time.Second, keepNewer)},
+	{name: "mines slowly while the records stay in the pool", rule: countOnly, change: miningInPool(5*time.Second, keepNewer)},
+	{name: "announces each record with status 202", change: onRequest("merge", func(_ *student, args object, correct func() []any) []any {
+		records, _ := args["pool"].([]any)
+		return append(correct(), slices.Repeat([]any{`{"status":202,"event":"pooled"}`}, len(records))...)
+	})},
 	{name: "placeholder for the first hash", change: func(s *student) {
 		store := s.store
 		s.store = func(items []object) {
@@ -189,6 +195,29 @@ var freedoms = []variant{
 		s.canPay = func(r object, earlier []object) bool { return r["sender"] != r["receiver"] && correct(r, earlier) }
 	}},
 }
+
+// miningInPool copies the pool, works for a while, and only then replaces the pool by the rest.
+func miningInPool(d time.Duration, rest func(newer []object) []object) func(*student) {
+	return func(s *student) {
+		isDue, store := s.isDue, s.store
+		isMining := false
+
+		s.isDue = func() bool { return !isMining && isDue() }
+		s.take = func() []object { return s.pool }
+		s.store = func(items []object) {
+			isMining = true
+			copied := len(s.pool)
+
+			s.later(d, func() {
+				store(items)
+				s.pool = rest(s.pool[copied:])
+				isMining = false
+			})
+		}
+	}
+}
+
+func keepNewer(newer []object) []object { return newer }
 
 func rejectOverdrafts(s *student) {
 	s.accept = func(records []object) int {
@@ -264,6 +293,10 @@ var poolMistakes = []variant{
 	}},
 	{name: "a set of the merged records", unmet: batch, rule: spanOnly, change: compactMerges},
 	{name: "a set of the merged records", unmet: pack, rule: countOnly, change: compactMerges},
+	{name: "responds to each record", unmet: batch, change: onRequest("merge", func(_ *student, args object, correct func() []any) []any {
+		records, _ := args["pool"].([]any)
+		return slices.Repeat(correct(), max(1, len(records)))
+	})},
 	{name: "first record only", unmet: batch, blocked: trigger, change: keepFirstRecord},
 	{name: "no time", unmet: fields, blocked: items, rule: countOnly,
 		change: func(s *student) { s.now = func() any { return nil } }},
@@ -358,6 +391,8 @@ var blockMistakes = []variant{
 		change: taking(func(pool []object) (_, _ []object) { return pool[:min(3, len(pool))], nil })},
 	{name: "loses the newest", unmet: pack, blocked: "*",
 		change: taking(func(pool []object) (_, _ []object) { return pool[:len(pool)-1], nil })},
+	{name: "clears the pool after mining", unmet: pack, rule: countOnly,
+		change: miningInPool(time.Second, func([]object) []object { return []object{} })},
 	{name: "splits the pool", unmet: pack, change: func(s *student) {
 		store := s.store
 		s.store = func(items []object) {
