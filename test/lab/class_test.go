@@ -125,7 +125,7 @@ func TestTakenPortMarksNobody(t *testing.T) {
 	handIn(t, dir, "a", nil)
 
 	for _, args := range [][]string{classArgs(t, port, patient), {"lab", "check", url, "--", python(t), "handins/a/server.py"}} {
-		if out, errs, code := posnetIn(t, dir, args...); code != 3 || !strings.Contains(out+errs, "another program listens") {
+		if out, errs, code := posnetIn(t, dir, args...); code != 3 || strings.Count(out+errs, "another program listens") != 1 {
 			t.Errorf("exit code %d with\n%s%s", code, out, errs)
 		}
 	}

@@ -60,8 +60,8 @@ func TestPage(t *testing.T) {
 		args := strings.Fields(strings.NewReplacer(`"`, "", "python3", python(t)).Replace(examples[3][1]))[1:]
 		args = slices.Concat(args[:2], []string{"ws://127.0.0.1:" + port + "/ws", patient}, args[2:], []string{"--port=" + port})
 
-		out, _, _ := posnetIn(t, dir, args...)
-		compareOutput(t, out, examples[3][2])
+		out, errs, _ := posnetIn(t, dir, args...)
+		compareOutput(t, errs+out, examples[3][2])
 	})
 }
 

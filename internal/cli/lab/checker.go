@@ -59,6 +59,8 @@ type checker struct {
 	options requirements.Options
 	guide   marks.Guide
 	status  *output.StatusLine
+
+	hidesWaits bool
 }
 
 func (c *checker) newResult(o outcome) result {
@@ -76,7 +78,9 @@ func (c *checker) check(ctx context.Context, dir, label string) (outcome, *testr
 	options := c.options
 	options.Dial = dialogue.NewDialer(c.url.String(), options.Timeout)
 	options.OnWait = func(what string, left time.Duration) {
-		c.status.Update("%s... %s (%v left)", label, what, left.Round(time.Second))
+		if !c.hidesWaits {
+			c.status.Update("%s... %s (%v left)", label, what, left.Round(time.Second))
+		}
 	}
 
 	start := time.Now()

@@ -202,5 +202,8 @@ func (f *checkFlags) newChecker(cmd *cobra.Command, target *url.URL, command []s
 	return &checker{
 		url: target, command: command, guide: guide, status: output.NewStatusLine(cmd.ErrOrStderr()),
 		options: requirements.Options{Seed: f.seed, Language: language, Span: f.span, Timeout: f.timeout, StartTimeout: f.timeout},
+
+		// In the log of a class, the row of each student shows the progress.
+		hidesWaits: len(f.each) > 0 && !output.IsTerminal(cmd.ErrOrStderr()),
 	}
 }

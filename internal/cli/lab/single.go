@@ -3,6 +3,7 @@ package lab
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -39,11 +40,17 @@ func (f *checkFlags) checkOne(cmd *cobra.Command, c *checker, files testreport.F
 	return exit(o.Verdict, errors.Join(printErr, files.Write([]*testreport.Run{run})))
 }
 
+// describeRequirements states an obstacle, such as a taken port, once below the list, because it can affect all rows.
 func describeRequirements(requirements []testreport.Requirement) (lines []string) {
+	var obstacles []string
+
 	for _, r := range requirements {
 		text := r.Description
-		if r.Result == testreport.NotChecked {
+		switch {
+		case r.BlockedBy != "":
 			text = "(" + r.Reason + ")"
+		case r.IsInconclusive() && !slices.Contains(obstacles, r.Reason):
+			obstacles = append(obstacles, r.Reason)
 		}
 		lines = append(lines, fmt.Sprintf("%-11s  %-9s  %s", r.Result, r.Name, text))
 
@@ -53,6 +60,10 @@ func describeRequirements(requirements []testreport.Requirement) (lines []string
 			}
 			lines = append(lines, "    problem: "+r.Reason, "    hint: "+r.Hint)
 		}
+	}
+
+	for _, reason := range obstacles {
+		lines = append(lines, "", "could not check: "+reason)
 	}
 	return lines
 }
