@@ -28,8 +28,9 @@ func TestPageFollowsRevert(t *testing.T) {
 
 	network.Revert(saved)
 	p.awaitText("went back to a checkpoint")
-	p.awaitText(`Height\s+2\s`)
 	p.assertNoText("From the faucet")
+	p.visit("")
+	p.awaitText(`Height\s+2\s`)
 
 	network.Mine(1)
 	p.awaitText(`Height\s+3\s`)
