@@ -435,6 +435,8 @@ release: ## Build the files of a release into dist/release (VERSION=… PLATFORM
 	$(list_modules)
 	$(MAKE) npm wheel $(if $(PLATFORMS),,cluster-files) VERSION=$(VERSION)
 	$(GORELEASER) release --snapshot --clean --timeout 2h $(GORELEASER_FLAGS)
+	node hack/page/pack.mjs $(VERSION) dist/extra universal
+	cd dist/extra && $$(command -v sha256sum || echo shasum -a 256) posnet-universal-*.tgz >>../goreleaser/checksums.txt
 	rm -rf dist/release
 	mkdir dist/release
 	$(if $(PLATFORMS),,bin/artifacts image && cp dist/extra/install.yaml dist/release)

@@ -25,18 +25,21 @@ function findInPath() {
   return directories.map((directory) => path.resolve(directory, fileName)).find(isProgram);
 }
 
-function findInPackage() {
+/** @param {string} directory of the program, beginning with the name of its package */
+function findInPackage(directory) {
   // A user's bundle in the format CommonJS has no import.meta.url.
   const importer = import.meta.url ?? path.resolve("package.json");
 
   try {
-    return createRequire(importer).resolve(`${platformPackage}/${fileName}`);
+    return createRequire(importer).resolve(`${directory}/${fileName}`);
   } catch {
     return undefined; // the package is optional
   }
 }
 
-/** Returns the posnet in the PATH, or else that of the platform package. Without both, spawn reports the bare name. */
+/** Returns the posnet in the PATH, or else that of a package. Without one, spawn reports the bare name. */
 export function defaultProgram() {
-  return findInPath() ?? findInPackage() ?? "posnet";
+  const inUniversal = `posnet-universal/${process.platform}-${process.arch}`;
+
+  return findInPath() ?? findInPackage(platformPackage) ?? findInPackage(inUniversal) ?? "posnet";
 }

@@ -2,6 +2,7 @@
 //
 //   pack.mjs VERSION DIRECTORY                   the client of node/web/client
 //   pack.mjs VERSION DIRECTORY OS/ARCH PROGRAM   the posnet program for one platform; "make release" runs this
+//   pack.mjs VERSION DIRECTORY universal         the programs of all such packages in DIRECTORY
 //
 // The client's libraries are bundled, and no package depends on another. So each installs without a registry.
 import { execFileSync } from "node:child_process";
@@ -147,7 +148,44 @@ function writeProgram(directory, version, platform, program) {
 
   copyFileSync(program, path.join(directory, command));
   chmodSync(path.join(directory, command), 0o755);
+  copyLicenses(directory);
+}
 
+/**
+ * A team cannot list the packages of several platforms, because they all claim the command posnet. npm 10 then links
+ * none, and pnpm and Yarn link the last one. client/js/lookup.js relies on the names here, too.
+ * @param {string} directory
+ * @param {string} version
+ * @param {string} source has the packages of writeProgram
+ */
+function writeUniversal(directory, version, source) {
+  for (const file of readdirSync(source)) {
+    const [, platform, fileVersion] = file.match(/^posnet-(\w+-(?:x64|arm64))-(.+)\.tgz$/) ?? [];
+    if (fileVersion !== version) continue;
+
+    const target = path.join(directory, platform);
+    const program = platform.startsWith("win32") ? "package/posnet.exe" : "package/posnet";
+    mkdirSync(target);
+    execFileSync("tar", ["-xzf", path.resolve(source, file), "--strip-components=1", program], { cwd: target });
+  }
+
+  const platforms = readdirSync(directory);
+  if (platforms.length === 0) throw new Error(`${source} has no package of a platform with the version ${version}`);
+
+  writeManifest(directory, {
+    name: "posnet-universal",
+    version,
+    description: `The posnet command for ${platforms.join(", ")}`,
+    license: clientManifest.license,
+    bin: { posnet: "launcher.mjs" },
+    preferUnplugged: true,
+  });
+  copyFileSync(path.join(here, "launcher.mjs"), path.join(directory, "launcher.mjs"));
+  copyLicenses(directory);
+}
+
+/** @param {string} directory */
+function copyLicenses(directory) {
   for (const file of ["LICENSE", "dist/extra/THIRD-PARTY-LICENSES"]) {
     copyFileSync(path.join(root, file), path.join(directory, path.basename(file)));
   }
@@ -156,8 +194,9 @@ function writeProgram(directory, version, platform, program) {
 const [tag, destination, platform, program] = process.argv.slice(2);
 const hasVersion = /^v?\d+\.\d+\.\d+([-+].+)?$/.test(tag);
 const hasProgram = Boolean(program) && /^(linux|darwin|windows)\/(amd64|arm64)$/.test(platform);
-if (!hasVersion || !destination || (platform && !hasProgram)) {
-  console.error("usage: pack.mjs VERSION DIRECTORY [OS/ARCH PROGRAM], with values such as 1.2.3 and windows/amd64");
+const isKnownKind = !platform || platform === "universal" || hasProgram;
+if (!hasVersion || !destination || !isKnownKind) {
+  console.error("usage: pack.mjs VERSION DIRECTORY [OS/ARCH PROGRAM | universal], such as 1.2.3 and windows/amd64");
   process.exit(2);
 }
 
@@ -165,6 +204,7 @@ const content = mkdtempSync(path.join(tmpdir(), "posnet-package-"));
 try {
   const version = tag.replace(/^v/, "");
   if (hasProgram) writeProgram(content, version, platform, program);
+  else if (platform === "universal") writeUniversal(content, version, destination);
   else await writeClient(content, version);
 
   mkdirSync(destination, { recursive: true });

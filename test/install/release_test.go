@@ -20,6 +20,7 @@ const (
 	hostPlatform = runtime.GOOS + "/" + runtime.GOARCH
 	pureWheel    = "posnet_client-" + release.Version + "-py3-none-any.whl"
 	npmClient    = "posnet-client-" + release.Version + ".tgz"
+	npmUniversal = "posnet-universal-" + release.Version + ".tgz"
 	archiveDir   = "posnet_" + release.Version + "_" + runtime.GOOS + "_" + runtime.GOARCH
 )
 
@@ -59,7 +60,10 @@ func TestRelease(t *testing.T) {
 	t.Run("archive", c.testArchive)
 	t.Run("wheel", c.testWheel)
 	t.Run("npm", c.testNPM)
-	t.Run("other platforms", c.testOtherPlatforms)
+	t.Run("other platforms", func(t *testing.T) {
+		c.testOtherPlatforms(t)
+		c.testUniversal(t)
+	})
 
 	t.Run("unknown platform", func(t *testing.T) {
 		c.mustFail(t, `unknown platform "windows"`, "make", "platform-wheels", "PLATFORMS=windows")
@@ -116,7 +120,7 @@ func (c checkout) released(name string) string { return filepath.Join(c.dir, "di
 func (c checkout) testFiles(t *testing.T) {
 	host := platforms[hostPlatform]
 	want := []string{
-		archiveDir + ".tar.gz", host.wheel(), host.npmPackage(), pureWheel, npmClient,
+		archiveDir + ".tar.gz", host.wheel(), host.npmPackage(), pureWheel, npmClient, npmUniversal,
 		"posnet_" + release.Version + ".sbom.json",
 	}
 
@@ -143,4 +147,8 @@ func (c checkout) testArchive(t *testing.T) {
 
 	user.mustRun(t, "tar", "-xzf", c.released(archiveDir+".tar.gz"))
 	user.withPath(filepath.Join(user.dir, archiveDir)).sendTransfer(t, "posnet")
+
+	if readFile(t, filepath.Join(user.dir, archiveDir, "README.md")) != readFile(t, filepath.Join(c.dir, "README.md")) {
+		t.Error("the archive has another README")
+	}
 }
