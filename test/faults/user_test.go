@@ -88,6 +88,10 @@ func playSeed(t *testing.T, seed uint64) {
 		addValidators(u)
 	}
 
+	if u.random.IntN(2) == 0 { // or few seeds would reach a revert
+		saveCheckpoint(u)
+	}
+
 	habits := chooseHabits(u.random)
 	for step := range uint64(actionsPerSeed) {
 		// With a generator for each step, an action that depends on the timing hardly changes the later ones.
