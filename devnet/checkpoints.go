@@ -103,10 +103,10 @@ func (d *checkpointDriver) Save(_ context.Context, name string) (saved localnet.
 	return saved, nil
 }
 
-// votersTimeout is the time for a validator to begin voting. One that has missed the first block needs under a second.
+// votersTimeout is the time for a validator to begin voting. One that has just joined needs under a second.
 const votersTimeout = 2 * time.Second
 
-// awaitVoters observes the nodes until all vote. A network is ready before that, but a validator that is saved in this state
+// awaitVoters observes the nodes until all vote. After a wipe or an edit, one may not yet. A validator that is saved in this state
 // takes its votes for lost after each revert.
 func (d *checkpointDriver) awaitVoters(moment *lifecycle.CheckpointMoment) {
 	ctx := d.controls.ctx

@@ -19,6 +19,10 @@ import (
 // example while it only fetches the blocks of a fast chain.
 const staleHaltTimeout = 10 * time.Second
 
+// lateVoterTimeout limits the wait for a ready node that does not vote. One that has missed the first block of a new chain
+// needs under a second. One that has lost its data can need more blocks than the chain makes.
+const lateVoterTimeout = 3 * time.Second
+
 // State is the result of a poll for a wait.
 type State int
 
@@ -37,6 +41,7 @@ type Wait struct {
 	acceptsHalt     bool      // see NewEditWait
 	acceptsLostData bool      // a node without its votes may wait for a stopped peer
 	staleHaltSince  time.Time // zero: no node has reported one
+	lateVoterSince  time.Time // when checkVoters first found one
 }
 
 // NewWait begins a wait for the node with a name. Without a name, it is for all nodes that are not stopped, and for a
@@ -102,8 +107,27 @@ func (w *Wait) Check(nodes []watch.Node, s *nodemonitor.Snapshot, now time.Time)
 	if err := w.checkHalts(s, now); err != nil {
 		return Pending, err
 	}
+	if err := w.checkVoters(s, now); err != nil {
+		return Pending, err
+	}
 
 	return Ready, nil
+}
+
+// checkVoters lets the start of a network wait for more than a quorum. If a validator is restarted before it votes for the
+// first time, it takes its votes for lost.
+func (w *Wait) checkVoters(s *nodemonitor.Snapshot, now time.Time) error {
+	isLate := func(n nodemonitor.Node) bool { return n.Status != nil && n.Status.Ready && !n.Status.Voting }
+	late := slices.IndexFunc(s.Nodes, isLate)
+	if isStart := w.name == "" && !w.acceptsHalt; !isStart || late < 0 {
+		return nil
+	}
+
+	w.lateVoterSince = cmp.Or(w.lateVoterSince, now)
+	if now.Sub(w.lateVoterSince) >= lateVoterTimeout {
+		return nil
+	}
+	return fmt.Errorf("%s does not vote yet", s.Nodes[late].Name)
 }
 
 // checkNodes returns the reason why an awaited node is not ready.

@@ -283,3 +283,24 @@ func TestCheckpointMayHaveWipedNodeWithoutPeers(t *testing.T) {
 		t.Errorf("the state is %v: %v", state, reason)
 	}
 }
+
+func TestStartWaitsForLateVoter(t *testing.T) {
+	n := newNetwork()
+	n.status(dave).Voting = false
+
+	w := NewWait("")
+	for _, step := range []struct {
+		after time.Duration
+		want  State
+	}{{0, Pending}, {lateVoterTimeout - 1, Pending}, {lateVoterTimeout, Ready}} {
+		if state, reason := w.Check(n.targets, n.Snapshot, start.Add(step.after)); state != step.want {
+			t.Errorf("after %v, the state is %v, want %v: %v", step.after, state, step.want, reason)
+		}
+	}
+
+	for _, other := range []*Wait{NewWait("alice"), NewCheckpointWait()} {
+		if state, reason := other.Check(n.targets, n.Snapshot, start); state != Ready {
+			t.Errorf("%+v waits: %v", other, reason)
+		}
+	}
+}
