@@ -99,7 +99,9 @@ func newSchema(text string) *schema {
 		}
 	}
 	metadata := &schema{}
-	if err := errors.Join(sigsyaml.Unmarshal(withoutDescriptions(text), &definition), sigsyaml.Unmarshal([]byte(metadataSchema), metadata)); err != nil {
+	definitionErr := sigsyaml.Unmarshal(withoutDescriptions(text), &definition)
+	metadataErr := sigsyaml.Unmarshal([]byte(metadataSchema), metadata)
+	if err := errors.Join(definitionErr, metadataErr); err != nil {
 		panic("manifest: invalid schema in the embedded CRD: " + err.Error())
 	}
 	root := &definition.Spec.Versions[0].Schema.OpenAPIV3Schema
@@ -107,7 +109,7 @@ func newSchema(text string) *schema {
 	return root
 }
 
-// withoutDescriptions removes two thirds of the text of a generated CRD, which each start of a network must parse.
+// withoutDescriptions shortens a generated CRD, which each start of a network must parse.
 func withoutDescriptions(text string) (rest []byte) {
 	skipsBelow := math.MaxInt // the indentation of the current description
 

@@ -168,8 +168,9 @@ func testShopRefusesToStart(t *testing.T, dir string) {
 	reverted.Revert(reverted.Checkpoint())
 	env = []string{"PORT=0", "POSNET_URLS=" + reverted.URLs[0]}
 
+	id := reverted.Client.ID().String()
 	for want, books := range map[string]string{
-		"the network was reverted": `{"networkId":"` + reverted.Client.ID().String() + `","account":"dev0","position":{},"orders":[],"payments":[]}`,
+		"the network was reverted": `{"networkId":"` + id + `","account":"dev0","position":{},"orders":[],"payments":[]}`,
 		"cannot read books.json":   `{"networkId":`,
 		"the network was reset":    `{"networkId":"01","account":"dev0","position":{},"orders":[],"payments":[]}`,
 	} {
