@@ -31,23 +31,31 @@ export const parseKey = (key) => (typeof key === "string" ? devKey(key) : key);
 export const isLabel = (text) => /^label:./s.test(text);
 
 /**
- * Returns the account of a dev name or a label, and any other text unchanged.
- * @param {string} text
+ * Returns only the account of a key, because its secret must not reach a node or a message.
+ * @param {api.AccountOrKey} value
  */
-export function expandName(text) {
+export const accountText = (value) => String(/** @type {api.Key} */ (value)?.account ?? value);
+
+/**
+ * Returns the account of a key, a dev name or a label, and any other text unchanged.
+ * @param {api.AccountOrKey} value
+ */
+export function expandName(value) {
+  const text = accountText(value);
   if (isLabel(text)) return accountOf(text.slice("label:".length));
   return devNames.includes(text) ? devKey(text).account : text;
 }
 
 /** @type {typeof api.parseAccount} */
-export const parseAccount = (text) => {
+export const parseAccount = (accountOrKey) => {
+  const text = accountText(accountOrKey);
   if (isLabel(text)) return expandName(text); // with its exact spelling
 
-  const name = String(text).trim().toLowerCase();
+  const name = text.trim().toLowerCase();
   const account = devNames.includes(name) ? devKey(name).account : name;
   if (isAccount(account)) return account;
 
-  const value = JSON.stringify(String(text).slice(0, 80));
+  const value = JSON.stringify(text.slice(0, 80));
   throw new TypeError(`${value} is not an account: use 64 hex digits, a UUID, dev0 to dev99, or label:TEXT`);
 };
 

@@ -194,7 +194,7 @@ export class Client {
 
   /**
    * @param {api.Signer} key
-   * @param {string} receiver
+   * @param {api.AccountOrKey} receiver
    * @param {number} amount
    * @param {api.TransferData} [options]
    */
@@ -205,7 +205,7 @@ export class Client {
 
   /**
    * Gets tokens from the faucet.
-   * @param {string} receiver
+   * @param {api.AccountOrKey} receiver
    * @param {number} amount
    */
   async mint(receiver, amount) {

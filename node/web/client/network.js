@@ -1,7 +1,7 @@
 // The client for applications. client.d.ts documents its methods.
 /** @import * as api from "./client.js" */
 /** @import { SignerQueue } from "./submission.js" */
-import { findValidator, parseAccount, parseKey } from "./accounts.js";
+import { accountText, findValidator, parseAccount, parseKey } from "./accounts.js";
 import { connect, defaultAddresses, websocketURL } from "./connection.js";
 import {
   ConnectionError, Failover, abortable, backoff, isTemporary, maxDelay, messageOf, observeHeight,
@@ -75,9 +75,9 @@ export class Network {
     if (writes.includes(op)) throw new TypeError(`call only reads: for ${op}, use send, follow or connect`);
 
     const { chain } = this.#failover;
-    const all = /** @type {{ account?: unknown }} */ ({ ...args });
+    const all = /** @type {{ account?: api.AccountOrKey }} */ ({ ...args });
     if (all.account !== undefined) {
-      all.account = await this.#account(String(all.account), options); // a key must not reach the node
+      all.account = await this.#account(all.account, options);
     }
 
     return this.#retry(async (client) => {
@@ -92,17 +92,17 @@ export class Network {
 
   /** @type {api.Network["balance"]} */
   balance(account) {
-    return this.call("balance", { account });
+    return this.call("balance", { account: accountText(account) });
   }
 
   /** @type {api.Network["history"]} */
   history(account, page) {
-    return this.call("history", { account, ...page });
+    return this.call("history", { account: accountText(account), ...page });
   }
 
   /** @type {api.Network["delegations"]} */
   delegations(account) {
-    return this.call("delegations", { account });
+    return this.call("delegations", { account: accountText(account) });
   }
 
   /** @param {api.FollowOptions} [options] */
@@ -146,12 +146,13 @@ export class Network {
 
     const { data, ...rest } = options;
     const { account } = parseKey(key);
-    return this.send(newTransfer(account, receiver, amount, data), isKeyed(account) ? key : undefined, rest);
+    const record = newTransfer(account, accountText(receiver), amount, data);
+    return this.send(record, isKeyed(account) ? key : undefined, rest);
   }
 
   /** @type {api.Network["mint"]} */
   async mint(receiver, amount, options) {
-    return this.send(newTransfer(GENESIS, receiver, amount), undefined, options);
+    return this.send(newTransfer(GENESIS, accountText(receiver), amount), undefined, options);
   }
 
   /** @type {api.Network["delegate"]} */
@@ -169,10 +170,12 @@ export class Network {
 
   /**
    * Is like parseAccount, but asks a node if the text could be the name of a validator.
-   * @param {string} text
+   * @param {api.AccountOrKey} value
    * @param {api.WaitOptions} [options]
    */
-  async #account(text, options) {
+  async #account(value, options) {
+    const text = accountText(value);
+
     try {
       return parseAccount(text);
     } catch (error) {

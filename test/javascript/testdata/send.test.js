@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { GENESIS, Network, accountOf, connect, dataText, recordId, signRecord } from "posnet-client";
+import { GENESIS, Network, accountOf, connect, createKey, dataText, recordId, signRecord } from "posnet-client";
 import { expect, fundedKey, open, otherURL, storedTransfer, tokens, urls } from "./fixture.js";
 
 test("an address can be a URL object, but must not be empty", async (t) => {
@@ -23,11 +23,12 @@ test("data arrives unchanged, and only plain text counts as text", async (t) => 
   await assert.rejects(network.history("dev1", { cursor: first.next }), { status: 400 });
 });
 
-test("names work wherever an account does", async (t) => {
+test("names and keys work wherever an account does", async (t) => {
   const network = open(t);
   const { key } = await network.call("status");
+  const own = createKey();
 
-  for (const [name, account] of [["Alice", key], ["label:Shop", accountOf("Shop")]]) {
+  for (const [name, account] of [["Alice", key], ["label:Shop", accountOf("Shop")], [own, own.account]]) {
     const { id, height } = expect(await network.transfer("dev3", name, 1), "committed");
     assert.equal((await network.history(account)).records[0].record.id, id);
     assert.equal((await network.history(name)).account, account);
@@ -40,6 +41,18 @@ test("names work wherever an account does", async (t) => {
   }
 
   for (const name of ["zoe", "label:", "Label:Shop"]) await assert.rejects(network.balance(name), /not an account/);
+});
+
+test("a single connection takes a key as the receiver", async (t) => {
+  const client = await connect(urls[0]);
+  t.after(() => client.close());
+  const receiver = createKey();
+
+  const id = await client.mint(receiver, 1);
+  for await (const { record } of open(t).follow({ account: receiver.account, from: 1 })) {
+    assert.equal(record.id, id);
+    break;
+  }
 });
 
 test("bad input moves no token and uses no nonce", async (t) => {
@@ -57,7 +70,7 @@ test("bad input moves no token and uses no nonce", async (t) => {
   await assert.rejects(network.transfer(key, "dev1", 1, { wait: "false" }), /wait is the string false/);
   await assert.rejects(network.mint(key.account, 1, { data: "invoice" }), /options/);
   await assert.rejects(network.transfer(key, "dev1", 1, { data: "x".repeat(4097) }), /ledger.maxDataBytes/);
-  await assert.rejects(network.balance(key), /is not an account/);
+  await assert.rejects(network.balance({ ...key, account: undefined }), /"\[object Object]" is not an account/);
 
   const transfer = { sender: key.account, receiver: "dev1", amount: 1 };
   for (const data of ["invoice", "AB", Uint8Array.of(10)]) {
