@@ -12,6 +12,8 @@ import { platformPackage } from "./lookup.js";
 const installHint =
   `install the file ${platformPackage}-VERSION.tgz of a release, put a current posnet into the PATH, or set program`;
 
+const permissionHint = "make that file executable with chmod +x";
+
 const cleanupScript =
   'process.stdin.resume().on("close", () => fs.rmSync(process.argv[1], { recursive: true, force: true }))';
 
@@ -57,8 +59,9 @@ export class Program {
 
     /** @type {Promise<string>} */
     const output = new Promise((resolve, reject) => {
-      child.on("error", ({ message }) => {
-        reject(new Error(`cannot run the posnet program: ${message}: ${installHint}`));
+      child.on("error", (/** @type {NodeJS.ErrnoException} */ { code, message }) => {
+        const hint = code === "EACCES" ? permissionHint : installHint;
+        reject(new Error(`cannot run the posnet program: ${message}: ${hint}`));
       });
       child.on("close", (code, signal) => {
         if (code === 0) return resolve(stdout.trim());

@@ -103,6 +103,11 @@ func (s shell) checkPrecedence(t *testing.T, start ...string) {
 	withOther.mustFail(t, "the posnet in the PATH ran", start...)
 	withOther.mustFail(t, "the explicit posnet ran", slices.Concat(start, []string{explicit})...)
 	s.mustFail(t, "cannot run the posnet program", slices.Concat(start, []string{"no-such-posnet"})...)
+
+	check(t, os.Chmod(explicit, 0o644))
+	s.mustFail(t, "make that file executable", slices.Concat(start, []string{explicit})...)
+	check(t, os.Chmod(explicit, 0o755))
+	s.mustFail(t, "the explicit posnet ran", slices.Concat(start, []string{explicit})...)
 }
 
 // otherPosnet returns the path of a program named posnet that fails with a message.

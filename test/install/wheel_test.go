@@ -1,6 +1,7 @@
 package install_test
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -17,7 +18,9 @@ func (c checkout) testWheel(t *testing.T) {
 	// The pure wheel has no program.
 	user.mustRun(t, python, "-m", "pip", "install", c.released(pureWheel))
 	user.mustFail(t, "install the wheel for your platform", python, "start.py")
-	user.mustFail(t, "install the wheel for your platform", python, "-m", "posnet", "up")
+	user.mustFail(t, "with pip install --force-reinstall", python, "-m", "posnet", "up")
+	user.mustRun(t, python, "-m", "pip", "install", "--force-reinstall", "--no-deps", wheel) // the test is offline
+	user.mustRun(t, python, "-m", "posnet", "--version")
 	user.mustRun(t, python, "-m", "pip", "uninstall", "--yes", "posnet-client")
 
 	// "pip install --target" records a wrong path for the program.
@@ -34,6 +37,10 @@ func (c checkout) testWheel(t *testing.T) {
 	user.sendTransfer(t, python, "-m", "posnet")
 	user.mustRun(t, python, "-m", "pytest", "test_transfer.py")
 	user.checkPrecedence(t, python, "start.py")
+
+	check(t, os.Chmod(filepath.Join(filepath.Dir(python), "posnet"), 0o644))
+	user.mustFail(t, "make that file executable", python, "start.py")
+	user.mustFail(t, "make that file executable", python, "-m", "posnet", "up")
 }
 
 // newEnvironment creates a virtual environment in a user's directory, and returns the path of its interpreter.

@@ -229,3 +229,6 @@
   messages: ["posnet proof --check ${file}"]
 - unfollowed: cmd/posnet/testdata/fork_staking.txtar makes such a fork, but the commands reject the record before a node does.
   messages: [fork it with spec.staking]
+
+- test: test/install/wheel_test.go
+  messages: [with pip install --force-reinstall]

@@ -7,13 +7,15 @@ import signal
 import subprocess
 import sys
 
-from ._bundled import find_bundled_program
+from ._bundled import PERMISSION_HINT, WHEEL_HINT, find_bundled_program
 
 
 def _main() -> None:
     program = find_bundled_program()
     if not program:
-        sys.exit("this installation of posnet-client lacks the posnet program: install the wheel for your platform")
+        sys.exit(f"this installation of posnet-client lacks the posnet program: {WHEEL_HINT}")
+    if not os.access(program, os.X_OK):
+        sys.exit(f"cannot run {program}: {PERMISSION_HINT}")
 
     command = [program, *sys.argv[1:]]
     if os.name == "posix":

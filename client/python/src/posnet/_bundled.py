@@ -8,6 +8,11 @@ from pathlib import Path
 
 _FILE_NAME = "posnet.exe" if os.name == "nt" else "posnet"
 
+# Without the flag, pip keeps the pure wheel, which has the same version.
+WHEEL_HINT = "install the wheel for your platform with pip install --force-reinstall"
+
+PERMISSION_HINT = "make that file executable with chmod +x"
+
 
 def find_bundled_program() -> str | None:
     """Returns the path of the program, or None after an installation of the pure wheel or of the source."""

@@ -15,7 +15,7 @@ from pathlib import Path
 from subprocess import DEVNULL, PIPE, CompletedProcess
 from typing import Any
 
-from ._bundled import find_bundled_program
+from ._bundled import PERMISSION_HINT, WHEEL_HINT, find_bundled_program
 from ._clock import monotonic
 from ._errors import PosnetError
 from ._host import CommandHost
@@ -27,7 +27,7 @@ _STOP_TIMEOUT = 15
 # Seconds between two checks whether it has ended.
 _POLL_INTERVAL = 0.01
 
-_INSTALL_HINT = "install the wheel for your platform, put a current posnet into the PATH, or set program"
+_INSTALL_HINT = f"{WHEEL_HINT}, put a current posnet into the PATH, or set program"
 
 # A notebook or a terminal interrupts the whole process group. Python can survive that, so its network must, too.
 if sys.platform == "win32":
@@ -111,7 +111,9 @@ class Program:
                 **options,
             )
         except OSError as error:
-            raise PosnetError("CommandFailed", f"cannot run the posnet program: {error}: {_INSTALL_HINT}") from None
+            lacks_run_bit = isinstance(error, PermissionError) and os.name == "posix"
+            hint = PERMISSION_HINT if lacks_run_bit else _INSTALL_HINT
+            raise PosnetError("CommandFailed", f"cannot run the posnet program: {error}: {hint}") from None
 
     def _failure(self, command: str, messages: str) -> PosnetError:
         signs_of_age = ("unknown flag", "unknown shorthand flag", "unknown command")
