@@ -20,11 +20,6 @@ var historyPages = []string{
 	docsDir + "reference/posnetwork.md", // a field states the oldest node that supports it
 }
 
-// historyExceptions are the only mentions that other pages may have.
-var historyExceptions = map[string][]string{
-	docsDir + "protocol.md": {"Releases up to 0.2.0 send a block hash"}, // other implementations must accept that
-}
-
 var (
 	// dottedNumber matches a version, and also a whole IP address, so that no part of one counts as a version.
 	dottedNumber = regexp.MustCompile(`\d+(?:\.\d+){2,}`)
@@ -70,10 +65,6 @@ func TestPagesDescribeToday(t *testing.T) {
 		}
 
 		text := strings.Join(strings.Fields(readText(t, page)), " ")
-		for _, exception := range historyExceptions[page] {
-			text = strings.Replace(text, exception, "", 1)
-		}
-
 		if mentions := historyMentions(text, versions); len(mentions) > 0 {
 			t.Errorf("%s names %q: describe the present, and move the limits of old nodes to %s", page, mentions, releasesPage)
 		}

@@ -26,32 +26,36 @@ var vectorBlock = regexp.MustCompile("<!-- vector: ([a-z]+) -->\n(?:\n?```text\n
 
 func TestProtocolVectors(t *testing.T) {
 	vectors := protocolVectors(t)
-	raw, err := os.ReadFile(docsDir + "protocol.md")
-	if err != nil {
-		t.Fatal(err)
+
+	found := checkVectors(t, docsDir+"protocol.md", vectors) + checkVectors(t, repositoryDir+"node/faults/README.md", vectors)
+	if found != len(vectors) {
+		t.Errorf("the pages have %d vectors, want %d", found, len(vectors))
 	}
-	found := 0
-	updated := vectorBlock.ReplaceAllStringFunc(string(raw), func(block string) string {
+}
+
+// checkVectors compares or updates the vectors of a page, and returns their number.
+func checkVectors(t *testing.T, page string, vectors map[string]string) (found int) {
+	text := readText(t, page)
+	updated := vectorBlock.ReplaceAllStringFunc(text, func(block string) string {
 		name := vectorBlock.FindStringSubmatch(block)[1]
 		v, ok := vectors[name]
 		if !ok {
-			t.Errorf("protocol.md has an unknown vector %q", name)
+			t.Errorf("%s has an unknown vector %q", page, name)
 		}
 		found++
 		return fmt.Sprintf("<!-- vector: %s -->\n\n```text\n%s```\n", name, v)
 	})
-	if found != len(vectors) {
-		t.Errorf("protocol.md has %d vectors, want %d", found, len(vectors))
+	if updated == text {
+		return found
 	}
-	if updated == string(raw) {
-		return
-	}
+
 	if !*update {
-		t.Fatal("the vectors in protocol.md are out of date: if the change of the protocol is intended, run go test ./test/manual -update")
+		t.Fatalf("the vectors in %s are out of date: if the change of the protocol is intended, run go test ./test/manual -update", page)
 	}
-	if err := os.WriteFile(docsDir+"protocol.md", []byte(updated), 0o644); err != nil {
+	if err := os.WriteFile(page, []byte(updated), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	return found
 }
 
 // lines formats names and values, and wraps long values.

@@ -103,7 +103,7 @@ const (
 	noticeDomain = "posnet/faults/v4"
 )
 
-// SignBytes returns what the authority signs, as docs/protocol.md specifies.
+// SignBytes returns what the authority signs, as node/faults/README.md specifies.
 func (o *FaultOrder) SignBytes() []byte {
 	domain := faultsDomain
 	switch {

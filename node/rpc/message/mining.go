@@ -44,7 +44,7 @@ func (o *MiningOrder) IsSignedBy(authority types.PublicKey) bool {
 	return types.VerifySignature(authority, o.SignBytes(), o.Signature)
 }
 
-// SignBytes returns what the authority signs, as docs/protocol.md specifies.
+// SignBytes returns what the authority signs, as node/faults/README.md specifies.
 func (o *MiningOrder) SignBytes() []byte {
 	e := types.NewEncoder(miningDomain, 256)
 	e.Fixed(o.Network[:])
