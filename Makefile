@@ -280,7 +280,8 @@ sim-twins: TWIN_ROUNDS ?= 4
 sim-twins: ## Run all Twins scenarios of up to four rounds (TWIN_ROUNDS=4; takes an hour).
 	POSNET_TEST_FULL=1 $(GO) test ./node/sim -count=1 -timeout $(TIMEOUT) -v -run TestTwins -twin-rounds $(TWIN_ROUNDS)
 
-ROUNDS ?= 300
+crash linear: ROUNDS ?= 300
+
 .PHONY: crash
 crash: ## Crash nodes under load (ROUNDS=300 SEED=…).
 	$(GO) test ./test/faults -count=1 -timeout $(TIMEOUT) -v -run TestCrashes -rounds $(ROUNDS) -seed $(SEED)
