@@ -96,7 +96,7 @@ func (r *Reconciler) move(ctx context.Context, s *observedState, out *outcome, n
 	}
 
 	r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventVolumeReplaced,
-		"%s gets an empty volume, because node %s is being drained", name, s.cluster.Placements[name].Host.Name)
+		"%s gets an empty volume, because host %s is being drained", name, s.cluster.Placements[name].Host.Name)
 	out.recordError(r.applier.Delete(ctx, s.cluster.Pods[name]))
 }
 

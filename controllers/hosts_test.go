@@ -86,8 +86,8 @@ func TestAdviceOnLostHost(t *testing.T) {
 
 	host.PowerOff()
 	host.NoticeLoss()
-	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True PodStuck: The operator may not read nodes: set readNodes in the chart")
-	r.assertContains(s.followStatus("alpha", `is stuck on node \S+ see "(.*?)"`), "Unknown")
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True PodStuck: The operator may not read Node objects: set readNodes in the chart")
+	r.assertContains(s.followStatus("alpha", `is stuck on host \S+ see "(.*?)"`), "Unknown")
 
 	r.stop()
 	r.startOperatorWithHosts()

@@ -85,11 +85,11 @@ func TestPodDiagnosis(t *testing.T) {
 		"running between two crashes": {newPod(withCrash(2, 1, running(20))), crashing},
 		"recovered":                   {newPod(withCrash(2, 1, running(60))), ""},
 		"restarted once":              {newPod(withCrash(1, 137, running(5))), ""},
-		"unresponsive node":           {newPod(notReady), "PodStuck: pod alpha-a-0 is stuck on node worker2"},
+		"unresponsive node":           {newPod(notReady), "PodStuck: pod alpha-a-0 is stuck on host worker2"},
 		"never ready on a lost node": {newPod(func(p *corev1.Pod) {
 			p.Status = corev1.PodStatus{Phase: corev1.PodPending}
 			p.DeletionTimestamp = new(metav1.NewTime(now.Add(-2 * time.Minute)))
-		}), "PodStuck: pod alpha-a-0 is stuck on node worker2"},
+		}), "PodStuck: pod alpha-a-0 is stuck on host worker2"},
 		"volume on an unknown node": {newPod(func(p *corev1.Pod) {
 			p.Spec.NodeName, p.Status = "", corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{{
 				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes are available: 2 node(s) didn't match PersistentVolume's node affinity",

@@ -31,7 +31,7 @@ const (
 	// ConditionStorageLow is true if the volume of a validator is nearly full.
 	ConditionStorageLow = "StorageLow"
 
-	// ConditionStakeConcentrated is true if one node of the cluster runs validators with a
+	// ConditionStakeConcentrated is true if one host of the cluster runs validators with a
 	// third of the stake or more: the chain pauses if it fails.
 	ConditionStakeConcentrated = "StakeConcentrated"
 

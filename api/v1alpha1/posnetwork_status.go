@@ -225,7 +225,7 @@ type ValidatorStatus struct {
 	// +optional
 	Address string `json:"address,omitempty"`
 
-	// host is the Kubernetes node on which the node runs, or has last run. A local volume stays there.
+	// host is the machine (a Node of Kubernetes) on which the node runs, or has last run. A local volume stays there.
 	// +optional
 	Host string `json:"host,omitempty"`
 

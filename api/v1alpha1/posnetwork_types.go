@@ -416,7 +416,7 @@ type Disruption struct {
 	// +kubebuilder:validation:Maximum=86400
 	MinReadySeconds int32 `json:"minReadySeconds,omitempty"`
 
-	// replaceOnDrain lets the operator move nodes with local volumes off a Kubernetes node that is cordoned or drained.
+	// replaceOnDrain lets the operator move nodes with local volumes off a host that is cordoned or drained.
 	// They get empty volumes, one at a time, and fetch the chain. The default is that of the operator, normally false.
 	// It has no effect on a laptop.
 	// +optional

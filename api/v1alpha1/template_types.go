@@ -40,7 +40,7 @@ type NodeTemplate struct {
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 
-	// topologySpreadConstraints of the pods. By default, the stake is distributed over the nodes of
+	// topologySpreadConstraints of the pods. By default, the stake is distributed over the hosts of
 	// the cluster if possible.
 	// +optional
 	// +listType=atomic

@@ -27,7 +27,7 @@ leaderElection:
 watchNamespaces: []
 
 # With watchNamespaces, add a ClusterRole to read Nodes and PersistentVolumes. Without it, the
-# operator sees no drains, lost nodes or zones. An operator for all namespaces always has it.
+# operator sees no drains, lost hosts or zones. An operator for all namespaces always has it.
 readNodes: false
 
 # Pod labels that networks must not set (spec.template.labels), such as

@@ -62,30 +62,30 @@ func (e *evaluation) spreadBy(placeOf func(*Node) string) spread {
 }
 
 // moveAdvice names first the move that keeps the volume.
-const moveAdvice = `To move a validator to an emptier node, delete its pod. With a local volume, run "kubectl posnet replace" instead`
+const moveAdvice = `To move a validator to an emptier host, delete its pod. With a local volume, run "kubectl posnet replace" instead`
 
-// stakeConcentrated is true if the failure of one Kubernetes node, or of one zone, costs the quorum.
+// stakeConcentrated is true if the failure of one host, or of one zone, costs the quorum.
 func stakeConcentrated(e *evaluation) metav1.Condition {
 	hosts := e.spreadBy(func(n *Node) string { return e.hosts[n.Name] })
 	zones := e.spreadBy(func(n *Node) string { return n.Zone })
 
 	switch {
 	case hosts.places == 0:
-		return conditionUnknown("NoPods", "no validator runs on a Kubernetes node")
+		return conditionUnknown("NoPods", "no validator runs on a host")
 	case len(hosts.critical) > 0 && e.hasOneHost():
-		return conditionTrue(ReasonSingleNode, "all validators run on one Kubernetes node: %s. "+
+		return conditionTrue(ReasonSingleNode, "all validators run on one host: %s. "+
 			"If its drain waits, suspend the network with spec.hibernate", hosts.critical[0])
 	case len(hosts.critical) > 0:
-		return conditionTrue("ThirdOnOneNode", "the chain pauses if one Kubernetes node fails: %s. "+
-			"Its drain waits if spec.disruption.allowQuorumLoss is false. %s. Of three nodes, one always has a third",
+		return conditionTrue("ThirdOnOneNode", "the chain pauses if one host fails: %s. "+
+			"Its drain waits if spec.disruption.allowQuorumLoss is false. %s. Of three hosts, one always has a third",
 			strings.Join(hosts.critical, "; "), moveAdvice)
 	case len(hosts.unplaced) > 0:
-		return conditionUnknown("NoPods", "not on a Kubernetes node yet: %s", strings.Join(hosts.unplaced, ", "))
+		return conditionUnknown("NoPods", "not on a host yet: %s", strings.Join(hosts.unplaced, ", "))
 	case len(zones.critical) > 0:
-		return conditionTrue(ReasonThirdInOneZone, "the chain survives the loss of any Kubernetes node, but pauses if one zone fails: %s. "+
+		return conditionTrue(ReasonThirdInOneZone, "the chain survives the loss of any host, but pauses if one zone fails: %s. "+
 			"Avoiding that takes four zones", strings.Join(zones.critical, "; "))
 	}
-	return conditionFalse("StakeDistributed", "the chain survives the loss of any Kubernetes node: each has less than a third of the stake")
+	return conditionFalse("StakeDistributed", "the chain survives the loss of any host: each has less than a third of the stake")
 }
 
 func (e *evaluation) hasOneHost() bool {

@@ -14,11 +14,11 @@ func TestStakeConcentrated(t *testing.T) {
 		want  string
 	}{
 		"no cluster":       {"....", "Unknown NoPods: "},
-		"one node":         {"xxxx", "True SingleNode: all validators run on one Kubernetes node: x with 100 of 100 stake (a, b, c, d)"},
-		"a third":          {"xyzx", "True ThirdOnOneNode: the chain pauses if one Kubernetes node fails: x with 50 of 100 stake (a, d). "},
-		"two nodes":        {"xxyy", "True ThirdOnOneNode: the chain pauses if one Kubernetes node fails: x with 60 of 100 stake (a, b); y with 40 of 100 stake (c, d). "},
+		"one node":         {"xxxx", "True SingleNode: all validators run on one host: x with 100 of 100 stake (a, b, c, d)"},
+		"a third":          {"xyzx", "True ThirdOnOneNode: the chain pauses if one host fails: x with 50 of 100 stake (a, d). "},
+		"two nodes":        {"xxyy", "True ThirdOnOneNode: the chain pauses if one host fails: x with 60 of 100 stake (a, b); y with 40 of 100 stake (c, d). "},
 		"less than that":   {"xyzw", "False StakeDistributed: "},
-		"one is not there": {"xyz.", "Unknown NoPods: not on a Kubernetes node yet: d"},
+		"one is not there": {"xyz.", "Unknown NoPods: not on a host yet: d"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := healthyObservation(3, 30, 30, 20, 20)
@@ -38,7 +38,7 @@ func TestStakeConcentratedWithFullNode(t *testing.T) {
 	for i := range o.Nodes {
 		o.Nodes[i].Host = "x"
 	}
-	const want = "True SingleNode: all validators run on one Kubernetes node: x with 160 of 160 stake (a, b, c). " +
+	const want = "True SingleNode: all validators run on one host: x with 160 of 160 stake (a, b, c). " +
 		"If its drain waits, suspend the network with spec.hibernate"
 	if got := formatConditions(conditions.Status(o, v1alpha1.PosNetworkStatus{}))[v1alpha1.ConditionStakeConcentrated]; got != want {
 		t.Errorf("got %s\nwant %s", got, want)

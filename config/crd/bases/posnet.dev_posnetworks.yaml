@@ -458,10 +458,10 @@ spec:
                     type: boolean
                   replaceOnDrain:
                     description: replaceOnDrain lets the operator move nodes with
-                      local volumes off a Kubernetes node that is cordoned or drained.
-                      They get empty volumes, one at a time, and fetch the chain.
-                      The default is that of the operator, normally false. It has
-                      no effect on a laptop.
+                      local volumes off a host that is cordoned or drained. They get
+                      empty volumes, one at a time, and fetch the chain. The default
+                      is that of the operator, normally false. It has no effect on
+                      a laptop.
                     type: boolean
                 type: object
               faucet:
@@ -2071,7 +2071,7 @@ spec:
                     x-kubernetes-list-type: atomic
                   topologySpreadConstraints:
                     description: topologySpreadConstraints of the pods. By default,
-                      the stake is distributed over the nodes of the cluster if possible.
+                      the stake is distributed over the hosts of the cluster if possible.
                     items:
                       description: TopologySpreadConstraint specifies how to spread
                         matching pods among the given topology.
@@ -3641,7 +3641,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         topologySpreadConstraints:
                           description: topologySpreadConstraints of the pods. By default,
-                            the stake is distributed over the nodes of the cluster
+                            the stake is distributed over the hosts of the cluster
                             if possible.
                           items:
                             description: TopologySpreadConstraint specifies how to
@@ -4167,8 +4167,8 @@ spec:
                       format: int64
                       type: integer
                     host:
-                      description: host is the Kubernetes node on which the node runs,
-                        or has last run. A local volume stays there.
+                      description: host is the machine (a Node of Kubernetes) on which
+                        the node runs, or has last run. A local volume stays there.
                       type: string
                     image:
                       description: image of the node's current pod.

@@ -1,4 +1,4 @@
-# A network whose API, page and console have a port on each node of the cluster. To see the ports:
+# A network whose API, page and console have a port on each host of the cluster. To see the ports:
 #
 #   kubectl get service nodeport-api
 #

@@ -66,7 +66,7 @@ func (s *Source) WaitForSync(ctx context.Context) error {
 	}
 
 	if err := ctx.Err(); errors.Is(err, context.DeadlineExceeded) { // a shutdown is no error
-		return fmt.Errorf("list nodes: %w", err)
+		return fmt.Errorf("list hosts: %w", err)
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func (s *Source) run(ctx context.Context) {
 			s.onForbidden(ctx, err)
 			pause.For(ctx, forbiddenDelay)
 		} else {
-			s.Log.V(1).Info("watch of nodes ended", "error", err)
+			s.Log.V(1).Info("watch of hosts ended", "error", err)
 			pause.For(ctx, retryDelay)
 		}
 	}
@@ -156,7 +156,7 @@ func (s *Source) onForbidden(ctx context.Context, err error) {
 	}
 
 	s.isForbidden = true
-	s.Log.Info("the operator may not read nodes, so it sees no drains, lost nodes or zones: set readNodes in the chart", "error", err)
+	s.Log.Info("the operator may not read Node objects, so it sees no drains, lost hosts or zones: set readNodes in the chart", "error", err)
 	s.onNewKnowledge(ctx)
 }
 

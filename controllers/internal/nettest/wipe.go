@@ -60,7 +60,7 @@ func (n *Network) findUnsafeWipe() string {
 	for _, name := range names {
 		pod := n.Pods[name]
 		if pod != nil && (conditions.IsNodeLost(pod) || converge.IsDeletionOverdue(pod.DeletionTimestamp, n.Now)) {
-			return fmt.Sprintf("the data of %s was not deleted: node %s does not respond, and %[1]s may still run and vote there",
+			return fmt.Sprintf("the data of %s was not deleted: host %s does not respond, and %[1]s may still run and vote there",
 				name, pod.Spec.NodeName)
 		}
 	}

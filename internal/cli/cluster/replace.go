@@ -71,7 +71,7 @@ func newReplace(c *cluster) *cobra.Command {
 	flags := cmd.Flags()
 	flags.BoolVar(&r.request.AcceptRisk, "accept-risk", false,
 		"confirm that an unreachable host is shut down, and that the validator may sign conflicting votes")
-	flags.StringVar(&r.request.Host, "host", "", "replace all validators and full nodes of this Kubernetes node")
+	flags.StringVar(&r.request.Host, "host", "", "replace all validators and full nodes of this host (a Node of Kubernetes)")
 	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods")
 	usage.CompleteFlag(cmd, "host", usage.Complete(c.names("get", "nodes")))
 	return cmd
@@ -82,7 +82,7 @@ func (r *replacer) checkArgs(cmd *cobra.Command, args []string) error {
 	case !cmd.Flags().Changed("host"):
 		return usage.Args("NETWORK VALIDATOR")(cmd, args)
 	case !isHostName(r.request.Host):
-		return usage.Errorf("--host %.80q is invalid: must be the name of a Kubernetes node", r.request.Host)
+		return usage.Errorf("--host %.80q is invalid: must be the name of a host", r.request.Host)
 	case len(args) > 1:
 		return usage.Errorf("--host excludes VALIDATOR: received %.80q", args[1])
 	}

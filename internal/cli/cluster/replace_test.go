@@ -21,12 +21,12 @@ const forcesDave = ` delete --raw=/api/v1/namespaces/default/pods/net-dave-0 ` +
 	`{"apiVersion":"v1","kind":"DeleteOptions","gracePeriodSeconds":0,"preconditions":{"uid":"old"}}`
 
 func TestReplaceDeletesNothingAfterRefusal(t *testing.T) {
-	const args, mayStillRun = "replace net dave", "node h4 does not respond, and dave may still run"
+	const args, mayStillRun = "replace net dave", "host h4 does not respond, and dave may still run"
 
 	checkCommands(t, map[string]commandCase{
 		"a lost host": {
 			args: args, prepare: func(m *memoryCluster) { m.loseHost("h4") },
-			code: usage.ExitFailed, text: "shut the node down first. --accept-risk replaces it",
+			code: usage.ExitFailed, text: "shut the host down first. --accept-risk replaces it",
 		},
 		"a deleted Node": {
 			args: args, prepare: func(m *memoryCluster) { delete(m.nodes, "h4") },

@@ -11,7 +11,7 @@ import (
 func TestAdviceOnDrainOfOnlyHost(t *testing.T) {
 	l := newLoop(9, 9)
 	l.drain("xx", "a")
-	outcome{progress: "no other node runs a validator: suspend the network with spec.hibernate"}.check(t, l.step())
+	outcome{progress: "no other host runs a validator: suspend the network with spec.hibernate"}.check(t, l.step())
 
 	l.Spec.Hibernate = true
 	outcome{stop: "a b"}.check(t, l.step())

@@ -24,7 +24,7 @@ func planDrains(s *State, f Forecast, a *Actions) {
 
 	for _, d := range findDrains(s, f, a.Budget) {
 		if obstacle := d.obstacle(); obstacle != "" {
-			a.report(fmt.Sprintf("a drain of node %s waits for %s, because %s", d.host, strings.Join(d.remaining, ", "), obstacle))
+			a.report(fmt.Sprintf("a drain of host %s waits for %s, because %s", d.host, strings.Join(d.remaining, ", "), obstacle))
 			continue
 		}
 
@@ -67,13 +67,13 @@ func (d drain) obstacle() string {
 
 	switch {
 	case !slices.ContainsFunc(d.state.Validators, d.isElsewhere):
-		return "no other node runs a validator: suspend the network with spec.hibernate"
+		return "no other host runs a validator: suspend the network with spec.hibernate"
 	case d.keepsQuorum(d.staysOnline):
 		return ""
 	case !d.state.allowsQuorumLoss() && !d.keepsQuorum(d.isElsewhere):
 		return "the chain would pause: to allow this, set spec.disruption.allowQuorumLoss to true"
 	case len(offline) > 0:
-		return "validators of other nodes are offline: bring back " + strings.Join(offline, ", ")
+		return "validators of other hosts are offline: bring back " + strings.Join(offline, ", ")
 	}
 
 	return ""

@@ -59,7 +59,7 @@ func TestDrains(t *testing.T) {
 		}
 
 		progress := strings.Join(a.Progress, "; ")
-		if strings.Contains(progress, "node x waits for b") != (tt.wantCause != "") || !strings.Contains(progress, tt.wantCause) {
+		if strings.Contains(progress, "host x waits for b") != (tt.wantCause != "") || !strings.Contains(progress, tt.wantCause) {
 			t.Errorf("%s: the status says %q", name, progress)
 		}
 	}
@@ -123,9 +123,9 @@ func TestWhichDrainContinues(t *testing.T) {
 		"its full node needs no budget":   {hosts: "xuxxvwzx", evicted: []string{"d"}, drained: "a c"},
 		"a full node starts no drain":     {hosts: "xuxxvwzx", evicted: []string{"h"}},
 		"an empty host does not hold up":  {hosts: "xuyyvwzz", evicted: []string{"a", "c"}, drained: "d"},
-		"one that waits does not hold up": {hosts: "xxyyvwzz", evicted: []string{"a", "c"}, drained: "d", waits: "node x waits for b,"},
+		"one that waits does not hold up": {hosts: "xxyyvwzz", evicted: []string{"a", "c"}, drained: "d", waits: "host x waits for b,"},
 		"only one host at a time":         {hosts: "xuxyywzz", evicted: []string{"a", "d"}, drained: "c"},
-		"a host is reported once":         {hosts: "xxxyvwzz", evicted: []string{"a", "c"}, waits: "node x waits for b,"},
+		"a host is reported once":         {hosts: "xxxyvwzz", evicted: []string{"a", "c"}, waits: "host x waits for b,"},
 		"none with a closed budget": {
 			hosts: "xuxxvwzy", evicted: []string{"d"}, change: func(l *loop) { l.node("a").CannotRestart = "no key" },
 		},
@@ -183,7 +183,7 @@ func TestRolloutSparesClosedHosts(t *testing.T) {
 
 	stepCases{
 		"the others come first": {noChange, outcome{release: "b"}},
-		"the last one waits":    {onlyAIsLeft, outcome{progress: `its node x is cordoned: run "kubectl uncordon x"`}},
+		"the last one waits":    {onlyAIsLeft, outcome{progress: `its host x is cordoned: run "kubectl uncordon x"`}},
 		"a long wait is a blocker": {func(l *loop) {
 			onlyAIsLeft(l)
 			l.step()

@@ -58,7 +58,7 @@ func planMoves(s *State, f Forecast, a *Actions) *moves {
 		fate, reason := m.judge(v)
 		m.add(v, fate)
 		if fate != isMoved {
-			a.report(fmt.Sprintf("%s is not moved off node %s, because %s", v.Name, v.host(), reason))
+			a.report(fmt.Sprintf("%s is not moved off host %s, because %s", v.Name, v.host(), reason))
 		}
 	}
 
@@ -128,7 +128,7 @@ func (m *moves) judge(v Validator) (fate, string) {
 	case len(lost) > 0:
 		return isKept, fmt.Sprintf("no other archive that responds has %s: start one, %s", lost[0], remedy)
 	case p.Host.Health != hosts.Ready:
-		return isEvicted, "the node is not ready"
+		return isEvicted, "the host is not ready"
 	case m.state.Spec.Paused, m.state.IsFrozen:
 		return isEvicted, "the network is paused, or its spec cannot be applied"
 	case v.IsLeaving: // the spec no longer says whether it is an archive
@@ -138,7 +138,7 @@ func (m *moves) judge(v Validator) (fate, string) {
 	case p.Host.Admits(p.Pod.Tolerations):
 		return isEvicted, "its pod tolerates the drain"
 	case !p.HasOtherHost:
-		return isEvicted, "no other node takes its pod"
+		return isEvicted, "no other host takes its pod"
 	case !m.forecast.keepsQuorum(m.state.Validators, canRun):
 		return isEvicted, "the chain needs its votes"
 	}
@@ -197,7 +197,7 @@ type moveMemory struct {
 // schedule adds the next move to a step that stops no other pod.
 func (memory *moveMemory) schedule(m *moves, isUp func(Validator) bool, step *RolloutStep, a *Actions) {
 	for _, v := range m.queue {
-		subject := fmt.Sprintf("moving %s off node %s, with an empty volume", v.Name, v.host())
+		subject := fmt.Sprintf("moving %s off host %s, with an empty volume", v.Name, v.host())
 
 		awaited, mustWait := m.obstacle(v, isUp)
 		if len(step.Release) > 0 {

@@ -65,7 +65,7 @@ func TestMoves(t *testing.T) {
 		change func(*loop)
 		want   result
 	}{
-		"a cordon":        {four, noChange, result{moved: "a", progress: "moving a off node host-a"}},
+		"a cordon":        {four, noChange, result{moved: "a", progress: "moving a off host host-a"}},
 		"a full node":     {[]uint64{0, 9}, noChange, result{moved: "a"}},
 		"no drain":        {four, func(l *loop) { a(l).Host.Taints = nil }, result{}},
 		"another taint":   {four, func(l *loop) { taint(l.node("a"), "reserved") }, result{}},
@@ -86,7 +86,7 @@ func TestMoves(t *testing.T) {
 		"an unknown volume":    {four, func(l *loop) { a(l).Volume = hosts.UnknownVolume }, result{progress: "cannot be read"}},
 		"one network disk":     {four, func(l *loop) { a(l).Volume = hosts.MovableVolume }, result{evictable: "a", progress: "not local"}},
 		"a silent host":        {four, func(l *loop) { a(l).Host.Health = hosts.Silent }, result{evictable: "a", progress: "not ready"}},
-		"no other host":        {four, func(l *loop) { a(l).HasOtherHost = false }, result{evictable: "a", progress: "no other node"}},
+		"no other host":        {four, func(l *loop) { a(l).HasOtherHost = false }, result{evictable: "a", progress: "no other host"}},
 		"it is leaving":        {four, func(l *loop) { l.node("a").IsLeaving = true }, result{evictable: "a", progress: "leaving"}},
 		"a ban": {four, func(l *loop) {
 			l.stored("a").Staking.State = v1alpha1.ValidatorBanned

@@ -209,11 +209,11 @@ func (r Replacement) HostRisk(podHost string, states map[string]HostState) strin
 	for _, host := range r.Hosts(podHost) {
 		switch state := states[host]; {
 		case state == HostLost:
-			return fmt.Sprintf("node %s does not respond, and %s may still run and vote there: shut the node down first",
+			return fmt.Sprintf("host %s does not respond, and %s may still run and vote there: shut the host down first",
 				host, r.validator.Name)
 		case state == HostUnknown && host != podHost:
-			return fmt.Sprintf("%s may still run and vote on node %s, whose heartbeat cannot be read: "+
-				"make sure that the node is ready, or shut down", r.validator.Name, host)
+			return fmt.Sprintf("%s may still run and vote on host %s, whose heartbeat cannot be read: "+
+				"make sure that the host is ready, or shut down", r.validator.Name, host)
 		}
 	}
 

@@ -247,12 +247,12 @@ func TestRiskOfASecondProcess(t *testing.T) {
 	}{
 		"it has never had a host":         {},
 		"its host is alive":               {"x", "x", states{"x": alive}, "x", ""},
-		"its host is lost":                {"x", "x", states{"x": lost}, "x", "node x does not respond, and a may still run"},
+		"its host is lost":                {"x", "x", states{"x": lost}, "x", "host x does not respond, and a may still run"},
 		"its pod waits for the process":   {"x", "x", nil, "x", ""},
-		"no pod waits for it":             {"x", "", nil, "x", "a may still run and vote on node x, whose heartbeat cannot be read"},
+		"no pod waits for it":             {"x", "", nil, "x", "a may still run and vote on host x, whose heartbeat cannot be read"},
 		"it has left a host that lives":   {"x", "y", states{"x": alive}, "x y", ""},
-		"it has left a host that is lost": {"x", "y", states{"x": lost, "y": alive}, "x y", "node x does not respond"},
-		"its new host is lost":            {"x", "y", states{"x": alive, "y": lost}, "x y", "node y does not respond"},
+		"it has left a host that is lost": {"x", "y", states{"x": lost, "y": alive}, "x y", "host x does not respond"},
+		"its new host is lost":            {"x", "y", states{"x": alive, "y": lost}, "x y", "host y does not respond"},
 	} {
 		n := newVotingNetwork(4)
 		n.node("a").Host = tt.lastHost

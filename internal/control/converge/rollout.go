@@ -246,7 +246,7 @@ func (s *RolloutStep) awaitHost(v Validator) {
 	closure, _ := v.Placement.Closure()
 
 	s.need = needsHost
-	s.Waiting = fmt.Sprintf("%s is not restarted, because its node %s %s: %s. With a network disk, you can drain the node instead",
+	s.Waiting = fmt.Sprintf("%s is not restarted, because its host %s %s: %s. With a network disk, you can drain the host instead",
 		v.Name, v.host(), closure.State, closure.Remedy)
 }
 

@@ -80,7 +80,7 @@ func (h Host) IsDraining() bool {
 
 // Closure says why a host takes no new pod.
 type Closure struct {
-	State  string // completes "the node …"
+	State  string // completes "the host …"
 	Remedy string
 }
 
@@ -88,11 +88,11 @@ type Closure struct {
 func (h Host) Closure(tolerations []corev1.Toleration) (c Closure, isClosed bool) {
 	switch h.Health {
 	case Gone:
-		return Closure{"does not exist", "bring the node back"}, true
+		return Closure{"does not exist", "bring the host back"}, true
 	case Silent:
-		return Closure{"does not respond", "bring the node back"}, true
+		return Closure{"does not respond", "bring the host back"}, true
 	case NotReady:
-		return Closure{"is not ready", "repair the node"}, true
+		return Closure{"is not ready", "repair the host"}, true
 	case Unknown, Ready:
 	}
 

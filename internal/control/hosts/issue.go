@@ -18,15 +18,15 @@ func (p Placement) Issue() (issue conditions.Issue, exists bool) {
 	case isOnDeletedHost && !needsVolumeThere:
 		return conditions.Issue{}, false // Kubernetes removes the pod within a minute, and nothing else is needed
 	case p.isOnLostHost() && p.Pod.IsStopping:
-		return newIssue(conditions.ReasonNodeLost, "pod %s cannot stop, because node %s %s. %s", pod, host, closure.State, p.lossRemedy())
+		return newIssue(conditions.ReasonNodeLost, "pod %s cannot stop, because host %s %s. %s", pod, host, closure.State, p.lossRemedy())
 	case p.isOnLostHost():
-		return newIssue(conditions.ReasonNodeLost, "pod %s is on node %s, which %s. %s", pod, host, closure.State, p.lossRemedy())
+		return newIssue(conditions.ReasonNodeLost, "pod %s is on host %s, which %s. %s", pod, host, closure.State, p.lossRemedy())
 	case p.Pod.IsStuck:
-		return newIssue(conditions.ReasonPodStuck, `pod %s is stuck on node %s: see "kubectl describe node %[2]s"%s`, pod, host, p.blindNote())
+		return newIssue(conditions.ReasonPodStuck, `pod %s is stuck on host %s: see "kubectl describe node %[2]s"%s`, pod, host, p.blindNote())
 	case p.Pod.IsScheduled, p.Pod.IsStopping:
 		return conditions.Issue{}, false
 	case p.hasVolumeOnLostHost():
-		return newIssue(conditions.ReasonNodeLost, "the volume of pod %s is on node %s, which %s. %s", pod, host, closure.State, p.lossRemedy())
+		return newIssue(conditions.ReasonNodeLost, "the volume of pod %s is on host %s, which %s. %s", pod, host, closure.State, p.lossRemedy())
 	}
 
 	return p.schedulingIssue()
@@ -42,16 +42,16 @@ func (p Placement) schedulingIssue() (issue conditions.Issue, exists bool) {
 	case !p.Pod.IsUnschedulable, p.Volume == NoVolume, host == "":
 		return conditions.Issue{}, false
 	case p.Host.Health == Unknown:
-		return newIssue(reason, "pod %s cannot be scheduled: %s. If your template is the cause, revert it. It has last run on node %s. "+
-			"If a drain of that node waits for other validators, delete their pods, which can pause the chain%s", pod, cause, host, p.blindNote())
+		return newIssue(reason, "pod %s cannot be scheduled: %s. If your template is the cause, revert it. It has last run on host %s. "+
+			"If a drain of that host waits for other validators, delete their pods, which can pause the chain%s", pod, cause, host, p.blindNote())
 	case p.Volume == LocalVolume && isClosed:
-		return newIssue(reason, "pod %s waits for node %s, which has its volume and %s (%s): %s. If the node will not return, %s",
+		return newIssue(reason, "pod %s waits for host %s, which has its volume and %s (%s): %s. If the host will not return, %s",
 			pod, host, closure.State, cause, closure.Remedy, p.replacement())
 	case p.Volume == LocalVolume:
-		return newIssue(reason, "pod %s waits for node %s, which has its volume and is ready (%s). If your template excludes the node, "+
-			"or does not fit on it, correct or revert that. Otherwise make room on the node", pod, host, cause)
+		return newIssue(reason, "pod %s waits for host %s, which has its volume and is ready (%s). If your template excludes the host, "+
+			"or does not fit on it, correct or revert that. Otherwise make room on the host", pod, host, cause)
 	case isClosed:
-		return newIssue(reason, "pod %s cannot be scheduled: %s. Its last node %s %s: add a node that can mount its volume, or %s",
+		return newIssue(reason, "pod %s cannot be scheduled: %s. Its last host %s %s: add a host that can mount its volume, or %s",
 			pod, cause, host, closure.State, closure.Remedy)
 	}
 
@@ -64,11 +64,11 @@ func (p Placement) blindNote() string {
 		return ""
 	}
 
-	return ". The operator may not read nodes: set readNodes in the chart. " + p.lossRemedy()
+	return ". The operator may not read Node objects: set readNodes in the chart. " + p.lossRemedy()
 }
 
 func (p Placement) lossRemedy() string {
-	const lead = "If the node cannot be brought back, make sure that it is shut down. "
+	const lead = "If the host cannot be brought back, make sure that it is shut down. "
 	taint := fmt.Sprintf("kubectl taint node %s node.kubernetes.io/out-of-service=nodeshutdown:NoExecute", p.Host.Name)
 
 	switch {

@@ -117,7 +117,7 @@ func (g *Guard) judge(waited time.Duration) (Decision, error) {
 	case awaitsHeartbeat:
 		return waitFor("waiting for a heartbeat of the operator"), nil
 	case needsHosts && hasPendingHost:
-		return waitFor("waiting for a heartbeat of node " + pendingHost), nil
+		return waitFor("waiting for a heartbeat of host " + pendingHost), nil
 	}
 	return Decision{Action: Proceed}, nil
 }

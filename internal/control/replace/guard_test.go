@@ -18,7 +18,7 @@ import (
 // Parts of outcomes.
 const (
 	replacesDave = "replace [dave], then [], skip 0"
-	mayStillRun  = "not replaced: node h4 does not respond, and dave may still run and vote there"
+	mayStillRun  = "not replaced: host h4 does not respond, and dave may still run and vote there"
 	lacksQuorum  = "not replaced: the chain cannot continue without dave"
 	unconfirmed  = "not replaced: the status of net may be outdated: the operator last confirmed it"
 	outdated     = "not replaced: the status of net may be outdated: it is old"
@@ -69,7 +69,7 @@ func TestGuardNeedsOldProcessToEnd(t *testing.T) {
 	longAgo := second(-3600)
 
 	checkGuard(t, map[string]guardCase{
-		"Kubernetes has lost the host":       {dave, hostIsLost, 0, mayStillRun + ": shut the node down first. Accept the risk"},
+		"Kubernetes has lost the host":       {dave, hostIsLost, 0, mayStillRun + ": shut the host down first. Accept the risk"},
 		"the user has shut it down":          {daveAtRisk, hostIsLost, 1, replacesDave},
 		"its Node is deleted":                {dave, hostIsDeleted, 0, mayStillRun},
 		"an outdated status hides no loss":   {dave, all(hostIsLost, statusIsStale), 0, mayStillRun},
@@ -90,7 +90,7 @@ func TestGuardNeedsOldProcessToEnd(t *testing.T) {
 		"no pod, but a heartbeat":          {dave, podIsGone("dave"), 1, replacesDave},
 		"no pod on a lost host":            {dave, all(podIsGone("dave"), hostIsLost), 0, mayStillRun},
 		"the pod has left a lost host":     {dave, all(hasMoved, hostIsLost), 0, mayStillRun},
-		"the pod is lost on its new host":  {dave, all(hasMoved, podIsLost("dave")), 0, "node h1 does not respond"},
+		"the pod is lost on its new host":  {dave, all(hasMoved, podIsLost("dave")), 0, "host h1 does not respond"},
 
 		"a heartbeat from before the removal of the pod": {
 			dave, all(during(0, 5, operatorIsSilent), during(2, 99, leaseIsFrozen), during(5, 99, podIsGone("dave"))), 36, mayStillRun,
@@ -109,7 +109,7 @@ func TestGuardNeedsQuorumOfOthers(t *testing.T) {
 		"another is offline":           {dave, isOffline("bob"), 0, lacksQuorum},
 		"the user accepts that":        {daveAtRisk, isOffline("bob"), 1, replacesDave},
 		"only a pod shows it":          {dave, podIsGone("bob"), 0, lacksQuorum},
-		"the host is pending":          {dave, isOffline("bob"), 0, "; if node h4 does not respond, shut it down first. Accept"},
+		"the host is pending":          {dave, isOffline("bob"), 0, "; if host h4 does not respond, shut it down first. Accept"},
 		"the host is settled":          {dave, during(1, 99, isOffline("bob")), 1, "more than two thirds are required. Accept"},
 		"dave is offline":              {dave, isOffline("dave"), 1, replacesDave},
 		"a late voter returns":         {dave, during(0, 20, isLate("bob")), 20, replacesDave},
@@ -137,7 +137,7 @@ func TestGuardVacatesHost(t *testing.T) {
 	checkGuard(t, map[string]guardCase{
 		"a cordoned host":                   {h4, hostIsCordoned, 1, replacesDave},
 		"a host that Karpenter drains":      {h4, hostIsDisrupted, 1, replacesDave},
-		"a host that accepts pods":          {h4AtRisk, healthy, 1, "node h4 could get the new pods"},
+		"a host that accepts pods":          {h4AtRisk, healthy, 1, "host h4 could get the new pods"},
 		"an outdated status delays that":    {h4AtRisk, during(0, 10, statusIsStale), 10, "could get the new pods"},
 		"the user may not read the Node":    {h4, hostIsUnreadable, 1, replacesDave},
 		"a lost host":                       {h4, hostIsLost, 0, mayStillRun},
@@ -159,7 +159,7 @@ func TestGuardVacatesHost(t *testing.T) {
 func TestGuardNamesWhatItAwaits(t *testing.T) {
 	for want, cluster := range map[string]change{
 		"waiting for a heartbeat of the operator": healthy,
-		"waiting for a heartbeat of node h4":      operatorIsOld,
+		"waiting for a heartbeat of host h4":      operatorIsOld,
 		"waiting until bob votes":                 isLate("bob"),
 		"the status of net may be outdated":       all(statusIsStale, isLate("bob")),
 	} {

@@ -103,7 +103,7 @@ func (p *Plan) findRefusal() error {
 
 	if risks := p.risks(trustsStatus); len(risks) > 0 && !p.request.AcceptRisk {
 		if host, isPending := p.pendingHost(); isPending {
-			risks = append(risks, "if node "+host+" does not respond, shut it down first")
+			risks = append(risks, "if host "+host+" does not respond, shut it down first")
 		}
 		return fmt.Errorf("not replaced: %s. %s", strings.Join(risks, "; "), p.request.RiskHint)
 	}
@@ -164,7 +164,7 @@ func (p *Plan) checkHost(name string) error {
 	}
 
 	if host.attractsPods() {
-		return fmt.Errorf("not replaced: node %s could get the new pods: run %s", name, p.request.advisedCommand("cordon", name))
+		return fmt.Errorf("not replaced: host %s could get the new pods: run %s", name, p.request.advisedCommand("cordon", name))
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (s Step) DecidePod(name string, pod *corev1.Pod, host Host, now time.Time) 
 	case s.isOldPod(name, pod):
 		return s.decideOldPod(name, pod, host, now)
 	case pod.Spec.NodeName == s.Plan.request.Host:
-		return Decision{}, fmt.Errorf("the new pod of %s is on node %s again: run %s, and repeat this command",
+		return Decision{}, fmt.Errorf("the new pod of %s is on host %s again: run %s, and repeat this command",
 			name, pod.Spec.NodeName, s.Plan.request.advisedCommand("cordon", pod.Spec.NodeName))
 	case pod.DeletionTimestamp != nil || !conditions.IsPodTrue(pod, corev1.PodReady):
 		return waitFor("waiting until the new pod is ready"), nil
@@ -67,15 +67,15 @@ func (s Step) decideOldPod(name string, pod *corev1.Pod, host Host, now time.Tim
 	isOverdue := converge.IsDeletionOverdue(&metav1.Time{Time: s.DeletedAt.Add(grace)}, now)
 	isNoticed := s.showsLoss(name, pod, now) || host.IsLost()
 
-	awaited := fmt.Sprintf("waiting until the old process on node %s has ended", pod.Spec.NodeName)
+	awaited := fmt.Sprintf("waiting until the old process on host %s has ended", pod.Spec.NodeName)
 	if !isNoticed && !isOverdue {
 		return waitFor(awaited), nil
 	}
 
 	// A host that does not respond can still run the process. Only the user can know that it is shut down.
 	if request := s.Plan.request; !request.AcceptRisk {
-		return Decision{}, fmt.Errorf("the volume claim is deleted, but node %s does not respond, and %s may still run and vote there: "+
-			"do not delete its pod by force, but shut the node down first. %s", pod.Spec.NodeName, name, request.RiskHint)
+		return Decision{}, fmt.Errorf("the volume claim is deleted, but host %s does not respond, and %s may still run and vote there: "+
+			"do not delete its pod by force, but shut the host down first. %s", pod.Spec.NodeName, name, request.RiskHint)
 	}
 	return Decision{Action: ForceDeletion, Awaited: awaited}, nil
 }

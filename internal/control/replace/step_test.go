@@ -47,11 +47,11 @@ func TestDecideOldPod(t *testing.T) {
 			if got.Action != replace.Wait || (err != nil) != tt.isLost {
 				t.Errorf("without consent: got %+v, %v", got, err)
 			}
-			if err != nil && !strings.HasSuffix(err.Error(), "shut the node down first. Accept the risk") {
+			if err != nil && !strings.HasSuffix(err.Error(), "shut the host down first. Accept the risk") {
 				t.Errorf("the refusal is %q", err)
 			}
 
-			want := replace.Decision{Action: replace.Wait, Awaited: "waiting until the old process on node h4 has ended"}
+			want := replace.Decision{Action: replace.Wait, Awaited: "waiting until the old process on host h4 has ended"}
 			if tt.isLost {
 				want.Action = replace.ForceDeletion
 			}
@@ -100,7 +100,7 @@ func TestDecideOtherPods(t *testing.T) {
 		"ready on the same host":     {daveAtRisk, hostIsLost, newPod("h4"), proceeds, ""},
 		"the plan had no pod":        {daveAtRisk, podIsGone("dave"), newPod("h4"), proceeds, ""},
 		"it has left a vacated host": {h4AtRisk, hostIsLost, newPod("h1"), proceeds, ""},
-		"back on a vacated host":     {h4AtRisk, hostIsLost, newPod("h4"), replace.Decision{}, "the new pod of dave is on node h4 again"},
+		"back on a vacated host":     {h4AtRisk, hostIsLost, newPod("h4"), replace.Decision{}, "the new pod of dave is on host h4 again"},
 	} {
 		step := replace.Step{Plan: runGuard(t, tt.request, tt.cluster).plan, DeletedAt: start}
 

@@ -27,11 +27,11 @@
   messages: [lists the hosts, could get the new pods, "again: run"]
 - test: controllers/hosts_test.go
   messages:
-    - "read nodes: set readNodes in the chart"
+    - "read Node objects: set readNodes in the chart"
     - or set spec.disruption.replaceOnDrain to false
     - after its maintenance
     - or add it to template.tolerations
-    - is stuck on node
+    - is stuck on host
     - Set template.resources to values
 - test: controllers/internal/hostcache/source_test.go
   messages: ["or zones: set readNodes"]
@@ -49,7 +49,7 @@
   messages: ["to allow this, set spec.disruption.allowDestructiveTests"]
 - test: internal/control/converge/advice_test.go
   messages:
-    - no other node runs a validator
+    - no other host runs a validator
     - "the chain would pause: to allow this"
     - the new validators cannot propose yet
     - To restart all at once
@@ -89,7 +89,7 @@
 - unfollowed: >-
     controllers/pod_issues_test.go and controllers/conditions/hosts_test.go provoke them. TestReplaceLostHost and TestHosts in
     test/e2e repair a host, but do not take the command from the message.
-  messages: [To move a validator to an emptier node, all validators run on one Kubernetes node, move its validators to others]
+  messages: [To move a validator to an emptier host, all validators run on one host, move its validators to others]
 - unfollowed: No test expects this text, and the control plane of the tests does not delete the pods of a deleted Node.
   messages: [kubectl delete node]
 - unfollowed: No test runs the line that replays a failed test in a cluster.

@@ -1,0 +1,18 @@
+package advice
+
+import (
+	"regexp"
+	"testing"
+)
+
+// hostCalledNode matches what can only be said of a machine. A node is a validator or a full node.
+var hostCalledNode = regexp.MustCompile(`Kubernetes node|\b(on|off|drain|drain of|heartbeat of|shut) (the |that )?node( %| down| instead|$)` +
+	`|\bnodes? [^.:]*(is being drained|may still run|has its volume|takes its pod|runs a validator)|(read|lost|emptier) nodes?\b`)
+
+func TestMessagesCallAMachineAHost(t *testing.T) {
+	for _, m := range productMessages(t) {
+		if phrase := hostCalledNode.FindString(m.text); phrase != "" {
+			t.Errorf(`%s: %q: write "host" for a machine of the cluster`, m.place, phrase)
+		}
+	}
+}
