@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -25,6 +26,9 @@ const poolEventInterval = 100 * time.Millisecond
 type hub struct {
 	server     *Server
 	poolWanted chan struct{} // receives when the topic pool has a new subscriber
+
+	// poolSubscribers is up to poolEventInterval old. A status must not wait for mu, which is held while blocks are read.
+	poolSubscribers atomic.Int64
 
 	mu          sync.Mutex
 	subscribers map[message.Topic]map[*conn]bool
@@ -156,6 +160,7 @@ func (h *hub) publishPoolSize() (hasSubscribers bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	subscribers := h.subscribers[message.TopicPool]
+	h.poolSubscribers.Store(int64(len(subscribers)))
 	if len(subscribers) == 0 {
 		return false
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/test/await"
 )
 
 func (s testClient) event() message.Event {
@@ -52,6 +53,36 @@ func TestSubscribe(t *testing.T) {
 			t.Fatalf("height %d: got %+v", height, e)
 		}
 	}
+}
+
+func TestStatusCountsPoolSubscribers(t *testing.T) {
+	address := serve(t, newFakeBackend(), rpc.Options{})
+	first, second, observer := connect(t, address), connect(t, address), connect(t, address)
+	awaitCount := func(want int) {
+		t.Helper()
+
+		await.NoError(t, fmt.Sprint(want, " subscribers"), func() error {
+			var status struct{ Response message.Status }
+			if err := json.Unmarshal([]byte(observer.request(`{"op":"status"}`)), &status); err != nil {
+				return err
+			}
+			if got := status.Response.PoolSubscribers; got != want {
+				return fmt.Errorf("got %d", got)
+			}
+			return nil
+		})
+	}
+
+	observer.request(`{"op":"subscribe","args":{"topics":["winners"]}}`)
+	first.request(`{"op":"subscribe","args":{"topics":["pool"]}}`)
+	second.request(`{"op":"subscribe","args":{"topics":["pool"]}}`)
+	awaitCount(2)
+
+	first.request(`{"op":"unsubscribe","args":{"topics":["pool"]}}`)
+	awaitCount(1)
+
+	second.request(`{"op":"unsubscribe","args":{"topics":["pool"]}}`)
+	awaitCount(0)
 }
 
 func TestEventFrames(t *testing.T) {

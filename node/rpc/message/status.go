@@ -98,6 +98,9 @@ type Status struct {
 
 	// Reverts is how often the network went back to a checkpoint. If it has grown, earlier blocks and records may be gone.
 	Reverts uint32 `json:"reverts,omitempty"`
+
+	// PoolSubscribers counts the connections to this node that follow the topic pool, as each open web page does.
+	PoolSubscribers int `json:"poolSubscribers,omitempty"`
 }
 
 // Absence is why a connected peer does not count.

@@ -964,6 +964,8 @@ export interface Status {
   keepBlocks?: number;
   /** Reverts is how often the network went back to a checkpoint. If it has grown, earlier blocks and records may be gone. */
   reverts?: number;
+  /** PoolSubscribers counts the connections to this node that follow the topic pool, as each open web page does. */
+  poolSubscribers?: number;
 }
 
 /** TestResult is the outcome of one statistical test. */
