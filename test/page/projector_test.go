@@ -3,7 +3,7 @@ package page_test
 import "fmt"
 
 // projectors are the common resolutions, with the smallest type in pixels that the back row can read on them.
-var projectors = []struct{ width, height, minType int }{{1280, 720, 12}, {1920, 1080, 18}}
+var projectors = []struct{ width, height, minType int }{{1024, 768, 12}, {1280, 720, 12}, {1920, 1080, 18}}
 
 // checkProjectors checks that the live view fills each projector, and needs no scrolling.
 func (p *tab) checkProjectors(view string) {
@@ -45,6 +45,42 @@ func (p *tab) checkProjectors(view string) {
 	}
 
 	p.resize(screens[0]) // a large window costs processor time
+}
+
+// checkLargeCode checks that the last row can scan the code and read the address.
+func (p *tab) checkLargeCode(view string) {
+	p.t.Helper()
+
+	for _, s := range projectors {
+		p.setViewport(s.width, s.height)
+
+		var found struct{ Code, Type int }
+		p.must(`
+			const code = document.querySelector(".invitation img");
+			await code.decode();
+			return {
+				code: Math.min(code.offsetWidth, code.offsetHeight),
+				type: parseInt(getComputedStyle(document.querySelector(".invitation strong")).fontSize),
+			};`, &found)
+		if found.Code < s.height/2 || found.Type < s.height/25 {
+			p.t.Errorf("%s at %d×%d: the code has %d pixels, and the address %d", view, s.width, s.height, found.Code, found.Type)
+		}
+	}
+
+	p.checkProjectors(view)
+}
+
+// checkProjectorWidths is for the views of a lesson that may scroll.
+func (p *tab) checkProjectorWidths(view string) {
+	p.t.Helper()
+
+	for _, s := range projectors {
+		p.setViewport(s.width, s.height)
+		p.assert(view+" fits the width", `document.documentElement.scrollWidth <= innerWidth`)
+		p.keepPicture(fmt.Sprintf("%s-%d", view, s.width))
+	}
+
+	p.resize(screens[0])
 }
 
 // checkLabels checks that no label of a chart covers data or another label.

@@ -40,6 +40,7 @@ func TestFirstLesson(t *testing.T) {
 
 	c.prepare()
 	c.makeBlock()
+	c.inviteLatecomers()
 	c.changeBlock()
 	c.enterDraw()
 	c.findGuest()
@@ -58,12 +59,32 @@ func (c *class) prepare() {
 	c.edit("posnet.yaml", lessonPace, testPace)
 	c.next("up")
 
-	c.says("It shows a QR code and the address for phones.")
+	c.says("it shows a large QR code and the address for phones, and counts the devices that have joined")
+	c.projector.resize(screens[0])
 	c.open(c.projector, devices[0])
-	c.projector.awaitText(`There is no block yet.*Open this on your phone\s+projector\.test:\d+`)
-	c.projector.must(`await document.querySelector(".invitation img").decode()`, nil)
+	c.projector.awaitText(`Open this on your phone.*projector\.test:\d+\s+0 devices have joined`)
+	c.projector.check("welcome")
+	c.projector.resize(screens[0])
 
 	c.open(c.phone, devices[1])
+	c.projector.awaitText(`1 device has joined.*There is no block yet.*A block is made when.*0 of 3 records`)
+	c.projector.checkLargeCode("welcome")
+
+	// This must not keep the first block off the projector.
+	c.projector.click("−")
+	c.projector.awaitText("Quorum")
+	c.projector.click("+")
+}
+
+func (c *class) inviteLatecomers() {
+	c.says("**+** enlarges the code again")
+	c.projector.click("+")
+	c.projector.awaitText("1 device has joined")
+	c.projector.assertNoText("There is no block yet")
+	c.projector.checkLargeCode("latecomers")
+
+	c.projector.click("−")
+	c.projector.awaitText(`Height\s+1\s`)
 }
 
 // getTokens is the tap of a student without a browser.
@@ -93,6 +114,7 @@ func (c *class) makeBlock() {
 	// One draw supports no verdict.
 	c.projector.awaitText("Too few draws for a verdict: 1 of")
 	c.projector.assertNoText("looks fair")
+	c.projector.checkProjectors("first-block")
 }
 
 func (c *class) changeBlock() {
@@ -114,6 +136,11 @@ func (c *class) changeBlock() {
 	c.phone.click("Undo")
 	c.phone.awaitChecks("✓✓✓✓-✓")
 	c.projector.awaitText(`Height\s+2\s.*Records\s+6\s.*0 of 3 records`) // nothing was sent
+
+	c.projector.visit("change/1")
+	c.projector.awaitChecks("✓✓✓✓-✓")
+	c.projector.checkProjectorWidths("change")
+	c.projector.click("Live")
 }
 
 // joinArgs returns the request of a student without a browser, from 1 on.
@@ -249,6 +276,7 @@ func (c *class) examineDraw() {
 	c.projector.awaitText(`14 guests with 10\s+100 each\s+48\.3%.*With these`)
 	c.projector.click("Draw 10,000 times")
 	c.projector.awaitText(`with 10\s+100 each\s+(4[5-9]|5[01])\.\d%.*Drawn 10,000 times`)
+	c.projector.checkProjectorWidths("draw")
 
 	c.projector.visit("block/%d", height)
 	c.projector.awaitText(`(?i)heart rate of ` + name + `\D+(61|1[0-2]\d)`)
@@ -360,6 +388,7 @@ func (c *class) stopValidators() {
 	c.says("the last known height of the stopped ones")
 	c.projector.click("Validators")
 	c.projector.awaitText(`halted.*bob\s+○ offline.*\s[1-9][\d,]* last known.*carol.*No block can be made`)
+	c.projector.checkProjectorWidths("validators")
 
 	c.says("`posnet start bob` lets the book continue.")
 	c.run("start bob")

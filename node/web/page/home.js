@@ -1,7 +1,9 @@
+import { useState } from "./vendor.js";
 import { milliseconds } from "./faults.js";
 import { Feed } from "./feed.js";
-import { Invitation } from "./invitation.js";
+import { Invitation, useInvitation } from "./invitation.js";
 import { head, lastBlockAt, now, pool, rate, since, staking, stale, status } from "./live.js";
+import { isProjector } from "./projector.js";
 import { Quorum } from "./quorum.js";
 import { LatestRecords } from "./records.js";
 import { StakeShares } from "./shares.js";
@@ -9,13 +11,33 @@ import { Strip } from "./strip.js";
 import { tally } from "./tally.js";
 import { duration, number, t } from "./text.js";
 import { Card, html } from "./ui.js";
+import { ResizeButton, Welcome } from "./welcome.js";
 import { GuestWins, Winners } from "./winners.js";
 
 /** The names of more guests take the room of the latest records. */
 const fewGuests = 8;
 
-/** The three columns fill a projector. The lists get the rows that the other cards leave. */
+/** A class gets a large QR code until its first block. The teacher can also switch, for students who come late. */
 export function Home() {
+  const { params } = status.value;
+  const invitation = useInvitation();
+  const isClassArriving = Boolean(params.guests) && head.value === 0;
+
+  // A choice from before the first block ends with that block.
+  const [choice, choose] = useState(null);
+  const wantsLarge = choice?.isClassArriving === isClassArriving ? choice.isLarge : isClassArriving;
+  const canBeLarge = isProjector.value && Boolean(invitation.link);
+  const isLarge = canBeLarge && wantsLarge;
+
+  const resize = () => choose({ isClassArriving, isLarge: !isLarge });
+  const button = canBeLarge && html`<${ResizeButton} isLarge=${isLarge} onClick=${resize} />`;
+  const card = html`<${Invitation} invitation=${invitation} optional=${!params.guests} action=${button} />`;
+
+  return isLarge ? html`<${Welcome} invitation=${card}><${NextBlock} /><//>` : html`<${Board} invitation=${card} />`;
+}
+
+/** The three columns fill a projector. The lists get the rows that the other cards leave. */
+function Board({ invitation }) {
   const { params } = status.value;
   const guests = tally.value.guests.length;
   const hasChart = guests > 0 || Boolean(params.staking);
@@ -38,7 +60,7 @@ export function Home() {
         ${isRuleCentral ? rule : html`<${Winners} />`}<${Quorum} />
       </div>
       <div>
-        <${Invitation} optional=${!params.guests} />
+        ${invitation}
         ${isRuleAside && rule}
         <${Feed} limit=${isRuleAside ? 1 : 3} />
       </div>
@@ -104,7 +126,7 @@ export function NextBlock() {
     height: head.value + 1,
   };
   return html`
-    <${Card} title=${t("nextBlock")} lead=${t("nextBlockLead", { name: status.value.name })}>
+    <${Card} title=${t("nextBlock")} lead=${t("nextBlockLead")}>
       ${conditions.map((a, i) => html`
         <div class="condition" key=${a.code}>
           ${i > 0 && html`<small class="or">${t("or")}</small>`}

@@ -18,21 +18,29 @@ function load() {
  */
 const partsOf = (url) => url.replace(/^http:\/\/|\/?(\?.*)?$/g, "").split(/(?=:\d)/);
 
-/** @param {{ optional?: boolean }} props if optional, the card is left out when there is no address */
-export function Invitation({ optional }) {
+/** Returns the addresses of this page, and the one that the user has chosen. */
+export function useInvitation() {
   const { data } = useNode(load, Math.floor(second.value / refreshSeconds));
   const [choice, choose] = useState(0);
-  const link = data?.links[choice % data.links.length];
+
+  return { data, link: data?.links[choice % data.links.length], chooseNext: () => choose(choice + 1) };
+}
+
+/**
+ * @param {{ invitation: ReturnType<typeof useInvitation>, optional?: boolean, action?: unknown }} props
+ *   If optional, the card is left out when there is no address.
+ */
+export function Invitation({ invitation: { data, link, chooseNext }, optional, action }) {
   if (!data || (optional && !link)) return null;
 
   return html`
     <div class="invitation">
-      <${Card} title=${t("invitation")} kind=${link && "growing"}>
+      <${Card} title=${t("invitation")} kind=${link && "growing"} action=${action}>
         ${link && html`
           <img src=${`data:image/png;base64,${link.qr}`} alt=${t("qrCode")} />
           <strong>${partsOf(link.url).map((part) => html`<wbr />${part}`)}</strong>`}
         ${data.links.length > 1 && html`
-          <button type="button" class="button" onClick=${() => choose(choice + 1)}>${t("otherAddress")}</button>`}
+          <button type="button" class="button" onClick=${chooseNext}>${t("otherAddress")}</button>`}
         ${!link && html`<p>${t(data.loopbackOnly ? "loopbackOnly" : "noAddress")}</p>`}
         ${data.loopbackOnly && html`<code>posnet up --host 0.0.0.0</code>`}
       <//>

@@ -6,6 +6,7 @@ import { NextBlock } from "./home.js";
 import { staking, stale, status } from "./live.js";
 import { Message } from "./notice.js";
 import { ensureKey, key, message, pay, payments, signing } from "./payments.js";
+import { isProjector } from "./projector.js";
 import { Delegations, StakeForm } from "./delegations.js";
 import { clean, number, short, t } from "./text.js";
 import { multilineText } from "./transfers.js";
@@ -16,9 +17,6 @@ import { Card, Copy, Progress, accountName, explain, findAccount, html, useNode 
 const gift = 1000; // tokens of one request, if the faucet gives so many
 
 const hintDuration = 5000; // milliseconds
-
-/** Has the width at which projector.css begins. */
-const projector = matchMedia("(min-width: 72rem)");
 
 function openWallet() {
   location.hash = "#/wallet";
@@ -38,7 +36,7 @@ export function GetTokens({ view }) {
 
   const request = async () => {
     const amount = Math.min(gift, status.value?.params.faucetMax ?? gift);
-    const stays = !view && projector.matches;
+    const stays = !view && isProjector.value;
     if (stays) setClickedAt(Date.now());
     else openWallet();
 
