@@ -6,6 +6,8 @@
 #
 # On a machine that also runs other programs, absolute figures say little. Programs that
 # take turns see the same disturbances. The results are kept in dist/bench.
+# Discard a run whose metric other-cores is 0.15 or more. A shared host drifts by more than most
+# optimizations gain, so tune by the counts that main_test.go lists, and then confirm by time.
 # Benchmarks of posnet up use the program posnet in the directory of each node program.
 set -euo pipefail
 
