@@ -45,6 +45,7 @@ var mergePart = part{"merge", []string{
 
 	// These take seconds, and notice a list or a file that a change has forgotten.
 	"config/crd", "hack/apischema", "hack/layers", "internal/basics/release", "test/events", "test/recordkinds",
+	"internal/testkits/suitetest",
 }}
 
 const (

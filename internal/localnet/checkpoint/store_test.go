@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/protocol/revertfile"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/types"
 )
 
