@@ -32,13 +32,13 @@ export const isLabel = (text) => /^label:./s.test(text);
 
 /**
  * Returns only the account of a key, because its secret must not reach a node or a message.
- * @param {api.AccountOrKey} value
+ * @param {string | api.Key} value
  */
 export const accountText = (value) => String(/** @type {api.Key} */ (value)?.account ?? value);
 
 /**
  * Returns the account of a key, a dev name or a label, and any other text unchanged.
- * @param {api.AccountOrKey} value
+ * @param {string | api.Key} value
  */
 export function expandName(value) {
   const text = accountText(value);

@@ -15,9 +15,6 @@ export type Address = string | URL;
 /** A key, or the name of a dev account. */
 export type Signer = Key | `dev${number}`;
 
-/** An account or one of its names. A key stands for its account. */
-export type AccountOrKey = string | Key;
-
 export type Op = keyof Requests;
 export type ReadOp = Exclude<Op, "merge" | "subscribe" | "unsubscribe" | "join" | "leave" | "faults" | "mine">;
 
@@ -121,10 +118,10 @@ export class Network {
 
   /** Reads from any node. Operations with minHeight include the records that this client has seen committed. */
   call<O extends ReadOp>(op: O, ...rest: Arguments<O, WaitOptions>): Promise<Responses[O]>;
-  balance(account: AccountOrKey): Promise<Balance>;
+  balance(account: string | Key): Promise<Balance>;
   /** Returns a page of records, the newest first. Its field next is the cursor of the next page. */
-  history(account: AccountOrKey, page?: { limit?: number; cursor?: string }): Promise<History>;
-  delegations(account: AccountOrKey): Promise<Delegations>;
+  history(account: string | Key, page?: { limit?: number; cursor?: string }): Promise<History>;
+  delegations(account: string | Key): Promise<Delegations>;
   /**
    * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. It waits
    * for a position beyond the newest block. With after or onwait, and without a networkId, it throws RangeError if no
@@ -144,11 +141,11 @@ export class Network {
     record: RecordBody, key?: Signer, options?: SendOptions<Wait>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   transfer<Wait extends boolean = true>(
-    key: Signer, receiver: AccountOrKey, amount: number, options?: SendOptions<Wait> & TransferData,
+    key: Signer, receiver: string | Key, amount: number, options?: SendOptions<Wait> & TransferData,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /** Gets tokens from the faucet. */
   mint<Wait extends boolean = true>(
-    receiver: AccountOrKey, amount: number, options?: SendOptions<Wait>,
+    receiver: string | Key, amount: number, options?: SendOptions<Wait>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /** validator is a name or a key. */
   delegate<Wait extends boolean = true>(
@@ -201,8 +198,8 @@ export class Client {
 
   /** Returns the id of the record once it is in the pool. */
   send(record: ChainRecord, key?: Signer): Promise<string>;
-  transfer(key: Signer, receiver: AccountOrKey, amount: number, options?: TransferData): Promise<string>;
-  mint(receiver: AccountOrKey, amount: number): Promise<string>;
+  transfer(key: Signer, receiver: string | Key, amount: number, options?: TransferData): Promise<string>;
+  mint(receiver: string | Key, amount: number): Promise<string>;
   /** Throws if this node has dropped the record, or still has it in its pool after the timeout. */
   committed(id: string, options?: { timeout?: number }): Promise<RecordState & { state: "committed" }>;
 
@@ -243,7 +240,7 @@ export class ResetError extends Error {
 export function devKey(name: string): Key;
 export function devName(account: string): string | undefined;
 /** Returns the account of a key, a dev name, "label:TEXT", 64 hex digits or a UUID. Throws for any other text. */
-export function parseAccount(text: AccountOrKey): string;
+export function parseAccount(text: string | Key): string;
 /** Derives a valid account whose key is unknown: its tokens cannot be spent. */
 export function accountOf(label: string): string;
 /** Reports whether 64 hex digits can receive tokens. About half of all values can. */

@@ -194,7 +194,7 @@ export class Client {
 
   /**
    * @param {api.Signer} key
-   * @param {api.AccountOrKey} receiver
+   * @param {string | api.Key} receiver
    * @param {number} amount
    * @param {api.TransferData} [options]
    */
@@ -205,7 +205,7 @@ export class Client {
 
   /**
    * Gets tokens from the faucet.
-   * @param {api.AccountOrKey} receiver
+   * @param {string | api.Key} receiver
    * @param {number} amount
    */
   async mint(receiver, amount) {

@@ -75,7 +75,7 @@ export class Network {
     if (writes.includes(op)) throw new TypeError(`call only reads: for ${op}, use send, follow or connect`);
 
     const { chain } = this.#failover;
-    const all = /** @type {{ account?: api.AccountOrKey }} */ ({ ...args });
+    const all = /** @type {{ account?: string | api.Key }} */ ({ ...args });
     if (all.account !== undefined) {
       all.account = await this.#account(all.account, options);
     }
@@ -170,7 +170,7 @@ export class Network {
 
   /**
    * Is like parseAccount, but asks a node if the text could be the name of a validator.
-   * @param {api.AccountOrKey} value
+   * @param {string | api.Key} value
    * @param {api.WaitOptions} [options]
    */
   async #account(value, options) {
