@@ -89,6 +89,10 @@ func newlyTrue(old, now *v1alpha1.PosNetwork, condition string) *metav1.Conditio
 // isExpected reports whether a condition needs no Event: the network is starting or being changed, the
 // cluster has one node, or Stalled has the same reason. Full nodes may start after the validators.
 func isExpected(previous, s v1alpha1.PosNetworkStatus, c *metav1.Condition) bool {
+	if c.Reason == conditions.ReasonValidatorsDisconnected && wasRestarting(previous) {
+		return true
+	}
+
 	switch c.Reason {
 	case conditions.ReasonValidatorsBehind, conditions.ReasonSingleNode, conditions.ReasonThirdInOneZone:
 		return true
@@ -103,6 +107,14 @@ func isExpected(previous, s v1alpha1.PosNetworkStatus, c *metav1.Condition) bool
 	}
 	stalled := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled)
 	return c.Type != stalled.Type && stalled.Status == metav1.ConditionTrue && stalled.Reason == c.Reason
+}
+
+// wasRestarting reports whether a validator may just have started. It then responds before it reaches its peers.
+func wasRestarting(previous v1alpha1.PosNetworkStatus) bool {
+	degraded := meta.FindStatusCondition(previous.Conditions, v1alpha1.ConditionDegraded)
+	wasOffline := degraded != nil && degraded.Reason == conditions.ReasonValidatorsOffline
+
+	return wasOffline || meta.IsStatusConditionTrue(previous.Conditions, v1alpha1.ConditionProgressing)
 }
 
 func (r *Reconciler) recordChainEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {

@@ -30,3 +30,24 @@ func TestExpectedFullNodeDegradation(t *testing.T) {
 		}
 	}
 }
+
+// A restarted validator responds a moment before it reaches its peers. For the last one, the rollout is over by then.
+func TestReturningValidatorCausesNoWarning(t *testing.T) {
+	degraded := func(reason string) metav1.Condition {
+		return metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: reason}
+	}
+	disconnected := degraded(conditions.ReasonValidatorsDisconnected)
+	now := v1alpha1.PosNetworkStatus{Phase: v1alpha1.PhaseRunning, Conditions: []metav1.Condition{disconnected}}
+
+	for before, want := range map[metav1.Condition]bool{
+		degraded(conditions.ReasonValidatorsOffline):                         true,
+		{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}:  true,
+		{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionFalse}: false,
+		degraded(conditions.ReasonFullNodesNotReady):                         false,
+	} {
+		previous := v1alpha1.PosNetworkStatus{Conditions: []metav1.Condition{before}}
+		if got := isExpected(previous, now, &disconnected); got != want {
+			t.Errorf("after %s=%s %s: expected is %v, want %v", before.Type, before.Status, before.Reason, got, want)
+		}
+	}
+}
