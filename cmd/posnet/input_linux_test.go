@@ -90,7 +90,7 @@ func TestUserCommandHasInput(t *testing.T) {
 			t.Run(name+"/"+input, func(t *testing.T) {
 				s := newProject(t)
 				s.writeNetwork("posnet.yaml", "net", "true")
-				s.write("debugger.sh", `while printf '(debug) '; read sum; do echo "is $(($sum))"; done; echo end of input; exit 1`)
+				s.write("debugger.sh", `echo $$ >pid; while printf '(debug) '; read sum; do echo "is $(($sum))"; done; echo end of input; exit 1`)
 				test(s)
 			})
 		}
@@ -105,7 +105,13 @@ func TestUserCommandHasInput(t *testing.T) {
 		})
 
 		run("Ctrl-Z and Ctrl-D", func(s shell) {
-			term := s.inTerminal(line + `; bg; echo shell reads; read word; echo "shell got $word"; fg; echo has ended`)
+			// Under up, the command reads the terminal itself. If bg came before it has stopped, that read would continue.
+			suspended := line
+			if name == "up" {
+				suspended += `; until grep -q stopped /proc/$(cat pid)/status; do sleep 0.1; done`
+			}
+
+			term := s.inTerminal(suspended + `; bg; echo shell reads; read word; echo "shell got $word"; fg; echo has ended`)
 			term.answer("(debug) ", ctrlZ)
 			term.answer("shell reads", "this\n")
 			term.answer("shell got this", "40+2\n")
