@@ -13,10 +13,11 @@ func TestStakeConcentrated(t *testing.T) {
 		hosts string // of the validators, one letter each; ".": none
 		want  string
 	}{
-		"no cluster":       {"....", "Unknown NoPods: "},
-		"one node":         {"xxxx", "True SingleNode: all validators run on one host: x with 100 of 100 stake (a, b, c, d)"},
-		"a third":          {"xyzx", "True ThirdOnOneNode: the chain pauses if one host fails: x with 50 of 100 stake (a, d). "},
-		"two nodes":        {"xxyy", "True ThirdOnOneNode: the chain pauses if one host fails: x with 60 of 100 stake (a, b); y with 40 of 100 stake (c, d). "},
+		"no cluster": {"....", "Unknown NoPods: "},
+		"one node":   {"xxxx", "True SingleNode: all validators run on one host: x with 100 of 100 stake (a, b, c, d)"},
+		"a third":    {"xyzx", "True ThirdOnOneNode: the chain pauses if one host fails: x with 50 of 100 stake (a, d). "},
+		"two nodes": {"xxyy", "True ThirdOnOneNode: the chain pauses if one host fails: " +
+			"x with 60 of 100 stake (a, b); y with 40 of 100 stake (c, d). "},
 		"less than that":   {"xyzw", "False StakeDistributed: "},
 		"one is not there": {"xyz.", "Unknown NoPods: not on a host yet: d"},
 	} {

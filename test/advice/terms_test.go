@@ -2,12 +2,17 @@ package advice
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 )
 
 // hostCalledNode matches what can only be said of a machine. A node is a validator or a full node.
-var hostCalledNode = regexp.MustCompile(`Kubernetes node|\b(on|off|drain|drain of|heartbeat of|shut) (the |that )?node( %| down| instead|$)` +
-	`|\bnodes? [^.:]*(is being drained|may still run|has its volume|takes its pod|runs a validator)|(read|lost|emptier) nodes?\b`)
+var hostCalledNode = regexp.MustCompile(strings.Join([]string{
+	`Kubernetes node`,
+	`\b(on|off|drain|drain of|heartbeat of|shut) (the |that )?node( %| down| instead|$)`,
+	`\bnodes? [^.:]*(is being drained|may still run|has its volume|takes its pod|runs a validator)`,
+	`(read|lost|emptier) nodes?\b`,
+}, "|"))
 
 func TestMessagesCallAMachineAHost(t *testing.T) {
 	for _, m := range productMessages(t) {
