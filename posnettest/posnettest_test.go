@@ -138,6 +138,7 @@ func TestFailures(t *testing.T) {
 
 	for want, test := range map[string]func(testing.TB){
 		"go get -tool":         func(t testing.TB) { posnettest.Start(t, posnettest.Program("no-such-posnet")) },
+		"chmod +x":             func(t testing.TB) { posnettest.Start(t, posnettest.Program("./process.go")) },
 		"missing.yaml":         func(t testing.TB) { posnettest.Start(t, posnettest.File("missing.yaml")) },
 		"stak":                 func(t testing.TB) { posnettest.Start(t, posnettest.Manifest(solo+"  stak: 1\n")) },
 		"has no validator bob": func(t testing.TB) { start(t).Fault("censor bob") },

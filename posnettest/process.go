@@ -26,6 +26,10 @@ func findProgram(path string) (string, error) {
 	} else {
 		path, err = exec.LookPath(path)
 	}
+
+	if errors.Is(err, os.ErrPermission) {
+		return "", fmt.Errorf("cannot run the posnet program: %w: make that file executable with chmod +x", err)
+	}
 	if err != nil {
 		return "", fmt.Errorf("cannot find the posnet program: %w: %s", err, installHint)
 	}

@@ -8,15 +8,21 @@ const fileName = process.platform === "win32" ? "posnet.exe" : "posnet";
 /** The package that contains the program for this host. hack/page/pack.mjs gives it this name. */
 export const platformPackage = `posnet-${process.platform}-${process.arch}`;
 
-/** @param {string} file */
-function isProgram(file) {
+/**
+ * @param {string} file
+ * @param {number} mode the access that it must allow
+ */
+export function isFile(file, mode = constants.F_OK) {
   try {
-    accessSync(file, constants.X_OK);
+    accessSync(file, mode);
     return statSync(file).isFile();
   } catch {
     return false;
   }
 }
+
+/** @param {string} file */
+const isProgram = (file) => isFile(file, constants.X_OK);
 
 function findInPath() {
   // Windows spells it Path, and the variables of a worker thread are case-sensitive.

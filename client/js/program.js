@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { CommandHost } from "./host.js";
-import { platformPackage } from "./lookup.js";
+import { isFile, platformPackage } from "./lookup.js";
 
 const installHint =
   `install the file ${platformPackage}-VERSION.tgz of a release, put a current posnet into the PATH, or set program`;
@@ -60,7 +60,8 @@ export class Program {
     /** @type {Promise<string>} */
     const output = new Promise((resolve, reject) => {
       child.on("error", (/** @type {NodeJS.ErrnoException} */ { code, message }) => {
-        const hint = code === "EACCES" ? permissionHint : installHint;
+        const lacksRunBit = code === "EACCES" && path.isAbsolute(this.#file) && isFile(this.#file);
+        const hint = lacksRunBit ? permissionHint : installHint;
         reject(new Error(`cannot run the posnet program: ${message}: ${hint}`));
       });
       child.on("close", (code, signal) => {

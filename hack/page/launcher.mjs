@@ -19,7 +19,10 @@ function fail(message) {
 if (!existsSync(program)) fail(`this posnet-universal has no program for ${platform}: use a release that includes it`);
 
 const child = spawn(program, process.argv.slice(2), { stdio: "inherit" });
-child.on("error", (error) => fail(`cannot run ${program}: ${error.message}`));
+child.on("error", (/** @type {NodeJS.ErrnoException} */ { code }) => {
+  const hint = code === "EACCES" ? "make that file executable with chmod +x" : "install posnet-universal again";
+  fail(`cannot run ${program}: ${code}: ${hint}`);
+});
 child.on("exit", (code, signal) => process.exit(signal ? 128 + constants.signals[signal] : code));
 
 // A terminal sends Ctrl-C to the program, too, and a second signal would end its shutdown early.

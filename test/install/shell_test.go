@@ -104,6 +104,12 @@ func (s shell) checkPrecedence(t *testing.T, start ...string) {
 	withOther.mustFail(t, "the explicit posnet ran", slices.Concat(start, []string{explicit})...)
 	s.mustFail(t, "cannot run the posnet program", slices.Concat(start, []string{"no-such-posnet"})...)
 
+	// The system denies these as it denies a file without its run bit, but chmod would not help.
+	directory := filepath.Dir(explicit)
+	withDirectory := s.withPath(filepath.Dir(directory))
+	s.mustFail(t, "or set program", slices.Concat(start, []string{directory})...)
+	withDirectory.mustFail(t, "or set program", slices.Concat(start, []string{filepath.Base(directory)})...)
+
 	check(t, os.Chmod(explicit, 0o644))
 	s.mustFail(t, "make that file executable", slices.Concat(start, []string{explicit})...)
 	check(t, os.Chmod(explicit, 0o755))

@@ -1,6 +1,7 @@
 package install_test
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -48,7 +49,22 @@ func (c checkout) testUniversal(t *testing.T) {
 			user.mustRun(t, manager(m.runsNode+" start.cjs")...)
 			if m.name != "yarn" { // only Yarn can resolve its packages
 				user.mustRun(t, "node", "start.cjs")
+				user.checkLostRunBit(t, manager("exec -- posnet --version")...)
 			}
 		})
 	}
+}
+
+// checkLostRunBit damages the programs of posnet-universal, as some archives of a CI cache do.
+func (s shell) checkLostRunBit(t *testing.T, command ...string) {
+	t.Helper()
+
+	programs, err := filepath.Glob(filepath.Join(s.dir, "node_modules/posnet-universal/*/posnet"))
+	check(t, err)
+	for _, program := range programs {
+		check(t, os.Chmod(program, 0o644))
+	}
+
+	s.mustFail(t, "make that file executable", command...)
+	s.mustFail(t, "make that file executable", "node", "start.cjs")
 }

@@ -111,7 +111,7 @@ class Program:
                 **options,
             )
         except OSError as error:
-            lacks_run_bit = isinstance(error, PermissionError) and os.name == "posix"
+            lacks_run_bit = isinstance(error, PermissionError) and os.name == "posix" and os.path.isfile(self._path)
             hint = PERMISSION_HINT if lacks_run_bit else _INSTALL_HINT
             raise PosnetError("CommandFailed", f"cannot run the posnet program: {error}: {hint}") from None
 
