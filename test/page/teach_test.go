@@ -54,6 +54,10 @@ func TestFirstLesson(t *testing.T) {
 	c.stopValidators()
 }
 
+const watchForBoard = `
+	new MutationObserver(() => (window.sawBoard ||= Boolean(document.querySelector(".board:not(.welcome)"))))
+		.observe(document, { childList: true, subtree: true });`
+
 func (c *class) prepare() {
 	c.next("init")
 	c.edit("posnet.yaml", lessonPace, testPace)
@@ -61,8 +65,10 @@ func (c *class) prepare() {
 
 	c.says("it shows a large QR code and the address for phones, and counts the devices that have joined")
 	c.projector.resize(screens[0])
+	c.projector.call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": watchForBoard}, nil)
 	c.open(c.projector, devices[0])
 	c.projector.awaitText(`Open this on your phone.*projector\.test:\d+\s+0 devices have joined`)
+	c.projector.assert("the board has not flashed up first", `window.sawBoard === false`)
 	c.projector.check("welcome")
 	c.projector.resize(screens[0])
 

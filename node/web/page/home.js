@@ -29,6 +29,9 @@ export function Home() {
   const canBeLarge = isProjector.value && Boolean(invitation.link);
   const isLarge = canBeLarge && wantsLarge;
 
+  const isLayoutUnknown = isProjector.value && wantsLarge && invitation.isLoading && !stale.value;
+  if (isLayoutUnknown) return null;
+
   const resize = () => choose({ isClassArriving, isLarge: !isLarge });
   const button = canBeLarge && html`<${ResizeButton} isLarge=${isLarge} onClick=${resize} />`;
   const card = html`<${Invitation} invitation=${invitation} optional=${!params.guests} action=${button} />`;

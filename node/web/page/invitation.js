@@ -1,10 +1,11 @@
 // How phones get to this page.
-import { useState } from "./vendor.js";
+import { computed, useState } from "./vendor.js";
 import { fetchJSON, second } from "./live.js";
 import { t } from "./text.js";
 import { Card, html, useNode } from "./ui.js";
 
 const refreshSeconds = 10; // the computer may join another network
+const refreshes = computed(() => Math.floor(second.value / refreshSeconds));
 
 /** @returns {Promise<{ links: { url: string, qr: string }[], loopbackOnly: boolean }>} */
 function load() {
@@ -20,10 +21,15 @@ const partsOf = (url) => url.replace(/^http:\/\/|\/?(\?.*)?$/g, "").split(/(?=:\
 
 /** Returns the addresses of this page, and the one that the user has chosen. */
 export function useInvitation() {
-  const { data } = useNode(load, Math.floor(second.value / refreshSeconds));
+  const { data, error } = useNode(load, refreshes.value);
   const [choice, choose] = useState(0);
 
-  return { data, link: data?.links[choice % data.links.length], chooseNext: () => choose(choice + 1) };
+  return {
+    data,
+    isLoading: !data && !error,
+    link: data?.links[choice % data.links.length],
+    chooseNext: () => choose(choice + 1),
+  };
 }
 
 /**
