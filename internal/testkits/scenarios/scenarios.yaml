@@ -318,7 +318,7 @@ scenarios:
     verdict: Error
     reason: rule
     network: {builder: {when: "height <= 8"}}
-    steps: [{name: a, stop: [dave], for: 6s}]
+    steps: [{name: a, stop: [dave], for: 6s}, {name: b, until: "height == 8"}]
 
   # Causes
   - name: isolated-equivocator
@@ -557,7 +557,8 @@ scenarios:
   - name: cause-is-the-changed-input
     verdict: Failed
     reason: "stake.dave = 0; stake.dave changed from 2000 to 0 [^;]*; [^;]*banned for double signing: dave[^;]*$"
-    network: *staking
+    # If an epoch ended while dave waits to leave the set, the slash would be a change of its own.
+    network: {validators: *bonds, ledger: *funds, staking: {epochBlocks: 1000, unbondingBlocks: 2000}}
     steps: [{name: a, equivocate: [dave], always: "3 * stake.alice < stake.alice + stake.bob + stake.carol + stake.dave"}]
   - name: cause-is-the-awaited-signer
     verdict: Failed
