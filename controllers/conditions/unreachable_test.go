@@ -1,6 +1,7 @@
 package conditions_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -36,6 +37,18 @@ func TestUnreachablePods(t *testing.T) {
 	failedHost := unreachable(2, true, long)
 	failedHost.Nodes[3].Status.OnlineStake = 50
 
+	lastTwo := unreachable(2, true, long)
+	slices.Reverse(lastTwo.Nodes)
+
+	// The first validator cannot complete a quorum, because the others are down.
+	alone := func(readyFor time.Duration) conditions.Observation {
+		o := unreachable(4, false, readyFor)
+		o.Nodes[0].IsPodReady = true
+		return o
+	}
+	unknownStakes := alone(long)
+	unknownStakes.Validators = nil
+
 	for name, tt := range map[string]struct {
 		before     v1alpha1.PosNetworkStatus
 		now        conditions.Observation
@@ -47,6 +60,11 @@ func TestUnreachablePods(t *testing.T) {
 		"half":                   {running, unreachable(2, true, long), "Unknown Unreachable", "Unknown", true},
 		"one":                    {running, unreachable(1, true, long), "False", "Degraded", true},
 		"new pods":               {running, unreachable(4, true, short), "Unknown Unreachable", "Unknown", false},
+		"the last two":           {running, lastTwo, "Unknown Unreachable", "Unknown", true},
+		"two new pods":           {running, unreachable(2, true, short), "Unknown Unreachable", "Unknown", false},
+		"too little stake":       {running, alone(long), "True", "Halted", false},
+		"too little new stake":   {running, alone(short), "True", "Halted", false},
+		"the stakes are unknown": {running, unknownStakes, "Unknown Unreachable", "Unknown", true},
 		"they are not ready":     {running, unreachable(2, false, 0), "True", "Halted", false},
 		"a peer misses them":     {running, failedHost, "True", "Halted", false},
 		"a start":                {created, unreachable(4, true, short), "False Starting", "Pending", false},
