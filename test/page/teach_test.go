@@ -257,6 +257,7 @@ func (c *class) compareGroups() {
 	c.t.Logf("wins by balance after %d blocks: %v", end-start, wins)
 
 	c.phone.awaitText(`Blocks won\s+([2-9]|\d\d+) of`)
+	c.projector.checkProjectors("lottery")
 }
 
 func (c *class) examineDraw() {
