@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// starvedTimeout is how long a ready network must have had no block before its rules are blamed. They are only sampled.
+	// starvedTimeout is how long a ready network must have had no block before its rules are blamed.
 	starvedTimeout = time.Minute
 	// hugePool has more records than a node admits.
 	hugePool = 1_000_000
@@ -20,7 +20,8 @@ const (
 // sampledAges end with a huge one, because a chain may have been idle long before the test.
 var sampledAges = []time.Duration{0, starvedTimeout, startTimeout / 2, startTimeout, 365 * 24 * time.Hour}
 
-// isStarved reports whether a ready network has long been idle, and neither more records nor more time would change that.
+// isStarved reports whether a network has long been idle, and no rule holds for a sample of larger and older pools.
+// The network must have a true condition Ready.
 func isStarved(o *Observation, lastBlock time.Time) bool {
 	ready := meta.FindStatusCondition(o.Network.Status.Conditions, v1alpha1.ConditionReady)
 	pause := min(o.Time.Sub(lastBlock), o.Time.Sub(ready.LastTransitionTime.Time))
