@@ -119,7 +119,7 @@ func ruleDelay(rule *blockbuilder.Rule, height uint64, rate int32) (time.Duratio
 func probeRule(rule *blockbuilder.Rule, heights ...uint64) (isPossible bool, err error) {
 	hasValue := false
 	for _, height := range heights {
-		for _, size := range []int{0, 1, 7, 1000, hugePool} {
+		for _, size := range []int{0, 1, 7, 1000, 1_000_000} {
 			age := time.Duration(size) * time.Second
 			isTrue, failure := rule.Eval(blockbuilder.Inputs{
 				Height: height, Size: size, Bytes: size * transferBytes,

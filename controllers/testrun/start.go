@@ -74,7 +74,7 @@ func (s start) await() outcome {
 	}
 
 	s.progress = s.findIssue()
-	if s.progress == "" || s.isWorthWaiting() {
+	if s.progress == "" || s.Time.Sub(s.status.StartTime.Time) <= startTimeout && !isDamaged(s.Network, s.Time) {
 		return outcome{}
 	}
 
@@ -87,15 +87,6 @@ func (s start) await() outcome {
 		}
 	}
 	return outcome{verdict: v1alpha1.VerdictError, message: message}
-}
-
-func (s start) isWorthWaiting() bool {
-	if s.Time.Sub(s.status.StartTime.Time) > startTimeout || isDamaged(s.Network, s.Time) {
-		return false
-	}
-
-	awaitsLoad := s.test.load != nil && s.Load == nil && s.test.findNetworkIssue(s.Network) == ""
-	return !awaitsLoad || !isStarved(&s.Observation, s.status.Network.BlockTime.Time)
 }
 
 // findIssue returns why the first step cannot begin.

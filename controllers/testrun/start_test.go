@@ -237,3 +237,31 @@ func TestStartFailsAtAViolation(t *testing.T) {
 		t.Errorf("the cause is %q, after %d steps", p.result.Cause, len(p.result.Steps))
 	}
 }
+
+// No rule proves that the load cannot start: someone may mine a block, or edit the rule.
+func TestLoadHasFiveMinutesUnderEveryRule(t *testing.T) {
+	for _, rule := range []string{
+		"false",
+		"manual",
+		"pool.size == 5000",
+		"pool.size >= 10000",
+		"pool.size >= 1 && pool.size < 10",
+		"pool.age >= duration('200s') && pool.age < duration('210s')",
+	} {
+		t.Run(rule, func(t *testing.T) {
+			p := newPollFixture(t, "load: {rate: 1}\nsteps: [{name: a}]")
+			p.change = func(n *network, o *testrun.Observation) {
+				halted(rule)(n, o)
+				o.Load = nil
+				for _, node := range o.Nodes {
+					node.Status.PoolSize = 50
+				}
+			}
+
+			p.poll(pollInterval)
+			p.Status.Conditions[0].LastTransitionTime = metav1.NewTime(p.now)
+
+			p.wantChangeAfter(p.now.Add(5*time.Minute), "Waiting: the test's own load", "Error: the test's own load has not started")
+		})
+	}
+}

@@ -21,8 +21,16 @@ const testTimeout = 3 * time.Minute
 // for every version, and with nil if the object does not exist.
 func awaitObject[T client.Object](t *testing.T, w *suite, list client.ObjectList, key client.ObjectKey, what string, found func(T) bool) T {
 	t.Helper()
+
+	return awaitObjectWithin(t, w, testTimeout, list, key, what, found)
+}
+
+func awaitObjectWithin[T client.Object](
+	t *testing.T, w *suite, timeout time.Duration, list client.ObjectList, key client.ObjectKey, what string, found func(T) bool,
+) T {
+	t.Helper()
 	var none, last T
-	ctx := withTimeout(t, testTimeout)
+	ctx := withTimeout(t, timeout)
 	for ctx.Err() == nil {
 		watching, err := w.kube.Watch(ctx, list, client.InNamespace(key.Namespace),
 			client.MatchingFieldsSelector{Selector: fields.OneTermEqualSelector("metadata.name", key.Name)})
@@ -58,6 +66,6 @@ func awaitObject[T client.Object](t *testing.T, w *suite, list client.ObjectList
 		watching.Stop()
 	}
 	text, err := json.MarshalIndent(last, "", "  ")
-	t.Fatalf("timeout after %s: %s: want: %s\ngot: %s %v", testTimeout, key, what, text, err)
+	t.Fatalf("timeout after %s: %s: want: %s\ngot: %s %v", timeout, key, what, text, err)
 	return none
 }

@@ -106,7 +106,7 @@ func (r *scenarioRunner) run(t *testing.T, s scenarios.Scenario) {
 		return
 	}
 
-	finished := awaitObject(t, r.suite, &v1alpha1.PosTestList{}, client.ObjectKeyFromObject(test), "a verdict",
+	finished := awaitObjectWithin(t, r.suite, s.Timeout(), &v1alpha1.PosTestList{}, client.ObjectKeyFromObject(test), "a verdict",
 		func(now *v1alpha1.PosTest) bool { return now != nil && now.Status.Verdict != "" })
 	if err := s.Check(&finished.Status); err != nil {
 		t.Errorf("%v\n%s", err, formatTest(finished.Status))

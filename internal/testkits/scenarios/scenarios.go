@@ -11,6 +11,7 @@ import (
 	"maps"
 	"regexp"
 	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/yaml"
@@ -31,6 +32,8 @@ type Scenario struct {
 	Mistake bool `json:"mistake"`
 	// Exclusive says that the test needs a new network. All others can run on one, one after another.
 	Exclusive bool `json:"-"`
+	// NeverStarts says that the test uses up the five minutes in which its network and its load may start.
+	NeverStarts bool `json:"neverStarts"`
 
 	Network map[string]any   `json:"network"` // replaces fields of the common spec
 	Rate    int              `json:"rate"`    // of the load; 0: none
@@ -63,6 +66,15 @@ func All() []Scenario {
 	}
 
 	return all
+}
+
+// Timeout returns how long a driver may take to reach the verdict.
+func (s Scenario) Timeout() time.Duration {
+	if s.NeverStarts {
+		return 6 * time.Minute
+	}
+
+	return 3 * time.Minute
 }
 
 // NetworkJSON returns the manifest of the network.

@@ -334,7 +334,8 @@ scenarios:
     steps: [{name: a, until: "blocks >= 2"}, {name: b, always: "pool < 100"}]
   - name: rule-starves-the-load
     verdict: Error
-    reason: rule
+    neverStarts: true
+    reason: load has not started.*builder rule
     network: {validators: [{name: alice, stake: 1}], builder: {when: "pool.size >= 1 && pool.size < 10"}}
     rate: 4
     steps: [{name: a, until: "blocks >= 6"}]

@@ -58,9 +58,6 @@ func forEach(t *testing.T, run func(*testing.T, scenarios.Scenario, *v1alpha1.Po
 // pollIntervals must all lead to the same verdict. 0 stands for the random one of posnet test.
 var pollIntervals = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millisecond, 3 * time.Second}
 
-// maxDuration is how long the tests on kind wait for a verdict. Here it is virtual time.
-const maxDuration = 3 * time.Minute
-
 // The first tier has one seed, with the random interval.
 func TestSimulator(t *testing.T) {
 	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
@@ -75,8 +72,8 @@ func TestSimulator(t *testing.T) {
 					continue
 				}
 
-				if took := o.Test.Status.CompletionTime.Sub(o.Test.Status.StartTime.Time); took > maxDuration {
-					t.Errorf("seed %d, poll interval %v: the verdict came after %v, want at most %v", seed, interval, took, maxDuration)
+				if took := o.Test.Status.CompletionTime.Sub(o.Test.Status.StartTime.Time); took > s.Timeout() {
+					t.Errorf("seed %d, poll interval %v: the verdict came after %v, want at most %v", seed, interval, took, s.Timeout())
 				}
 			}
 		}
