@@ -115,6 +115,18 @@ func TestStatusPlan(t *testing.T) {
 	}
 }
 
+func TestIsRoutineComparesWholeSeconds(t *testing.T) {
+	withFaultFor := func(d time.Duration) v1alpha1.PosNetworkStatus {
+		return v1alpha1.PosNetworkStatus{Faults: []v1alpha1.FaultStatus{{Until: metav1.NewTime(now.Add(d))}}}
+	}
+
+	for difference, want := range map[time.Duration]bool{time.Second - 1: true, time.Second: false} {
+		if got := IsRoutine(withFaultFor(0), withFaultFor(difference)); got != want {
+			t.Errorf("times that differ by %v: got %t, want %t", difference, got, want)
+		}
+	}
+}
+
 func TestRecordWrite(t *testing.T) {
 	for isConfirmed, want := range map[bool]StatusHistory{false: {LastWrite: now}, true: {LastWrite: now, LastHeartbeat: now}} {
 		var h StatusHistory
