@@ -47,6 +47,16 @@ func TestKeepRetention(t *testing.T) {
 	}
 }
 
+func TestKeepRetentionKeepsEveryArchive(t *testing.T) {
+	manifest := &v1alpha1.PosNetworkSpec{Validators: []v1alpha1.Validator{{Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d"}}}
+	current := Retention{Archives: []string{"b", "d"}}
+
+	spec, _ := KeepRetention(manifest, current, RetentionOf(manifest))
+	if got := RetentionOf(spec); !reflect.DeepEqual(got, current) {
+		t.Errorf("got %+v, want %+v", got, current)
+	}
+}
+
 func TestRemovedArchives(t *testing.T) {
 	empty := &v1alpha1.PosNetworkSpec{}
 	replicated := keeping(1000, true)

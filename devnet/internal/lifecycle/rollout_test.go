@@ -27,6 +27,25 @@ func TestRunsControlLoop(t *testing.T) {
 	}
 }
 
+func TestHasLiveFaults(t *testing.T) {
+	for name, tt := range map[string]struct {
+		status *message.Status
+		want   bool
+	}{
+		"no response":          {nil, false},
+		"no faults":            {&message.Status{}, false},
+		"only those of a test": {&message.Status{Faults: &message.FaultStatus{}}, false},
+		"a live fault":         {&message.Status{Faults: &message.FaultStatus{Active: make([]message.ActiveFault, 1)}}, true},
+	} {
+		polled := &nodemonitor.Snapshot{Nodes: make([]nodemonitor.Node, 2)}
+		polled.Nodes[1].Status = tt.status
+
+		if got := HasLiveFaults(polled); got != tt.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
 // idleStep returns a step of a network that is as in its manifest.
 func idleStep() Step {
 	return Step{Polled: &nodemonitor.Snapshot{

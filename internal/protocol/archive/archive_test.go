@@ -45,6 +45,7 @@ func TestWarningsAboutBlocks(t *testing.T) {
 		"in the older half":                      {nodes{a, peerWith(1, 600, 1000)}, behind("100 to 600", check)},
 		"the peer's earliest block":              {nodes{a, peerWith(100, 1099, 1000)}, behind("100 to 1099", check)},
 		"the peer has pruned it":                 {nodes{a, peerWith(101, 1100, 1000)}, stranded(100, 100)},
+		"the archive is listed last":             {nodes{peerWith(101, 1100, 1000), a}, stranded(100, 100)},
 		"the archive reports the gap":            {nodes{reportsGap}, stranded(100, 150)},
 
 		"the usual lag":                      {nodes{a, peerWith(1, 119, 30)}, nil},

@@ -22,6 +22,8 @@ func TestPlanRecovery(t *testing.T) {
 	}{
 		"another archive has all blocks":     {full, nodes{full}, complete},
 		"it does not respond":                {full, nodes{stopped(3000), pruning}, lost("1 to 3000")},
+		"it follows a silent peer":           {full, nodes{stopped(3000), full}, complete},
+		"two archives have the same part":    {full, nodes{archiveWith(1, 9), archiveWith(1, 9), archiveWith(10, 3000)}, complete},
 		"it lacks the first block":           {full, nodes{archiveWith(2, 3000)}, lost("1 to 1")},
 		"it lags as usual":                   {full, nodes{archiveWith(1, 2980)}, complete},
 		"it lags by more":                    {full, nodes{archiveWith(1, 2979)}, lost("2980 to 3000")},
