@@ -259,8 +259,6 @@ func TestLoadHasFiveMinutesUnderEveryRule(t *testing.T) {
 			}
 
 			p.poll(pollInterval)
-			p.Status.Conditions[0].LastTransitionTime = metav1.NewTime(p.now)
-
 			p.wantChangeAfter(p.now.Add(5*time.Minute), "Waiting: the test's own load", "Error: the test's own load has not started")
 		})
 	}

@@ -68,7 +68,9 @@ func newNetwork(t *testing.T, spec string) *network {
 
 func (n *network) setCondition(name string, status metav1.ConditionStatus, message string) {
 	n.Status.ObservedGeneration = n.Generation
-	meta.SetStatusCondition(&n.Status.Conditions, metav1.Condition{Type: name, Status: status, Reason: "Reconciled", Message: message})
+	meta.SetStatusCondition(&n.Status.Conditions, metav1.Condition{
+		Type: name, Status: status, Reason: "Reconciled", Message: message, LastTransitionTime: metav1.NewTime(n.now),
+	})
 }
 
 // run updates the test every 500 ms until it has a verdict.
