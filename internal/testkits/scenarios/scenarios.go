@@ -68,7 +68,7 @@ func All() []Scenario {
 	return all
 }
 
-// Timeout returns how long a driver may take to reach the verdict.
+// Timeout returns how long the tests on kind wait for the verdict. The simulator checks it in virtual time.
 func (s Scenario) Timeout() time.Duration {
 	if s.NeverStarts {
 		return 6 * time.Minute
