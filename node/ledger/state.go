@@ -35,7 +35,7 @@ type State struct {
 	minted          uint64
 	accounts        map[types.Account]AccountState
 	rate            unsignedRate                 // of the last block, or of genesis
-	appliedUnsigned *unsignedIDs                 // ids of unsigned records for replay protection
+	appliedUnsigned unsignedIDs                  // ids of unsigned records for replay protection
 	validators      *types.ValidatorSet          // of height+1
 	nextValidators  *types.ValidatorSet          // of height+2
 	guests          map[types.PublicKey]Guest    // in the draw now or later

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"time"
 
 	"github.com/RaduBerinde/btreemap"
@@ -31,9 +32,17 @@ type unsignedID struct {
 }
 
 // unsignedIDs is a set in the order in which ids are deleted: by t, then by id.
-type unsignedIDs = btreemap.BTreeMap[unsignedID, struct{}]
+//
+// With the generic type instead of this interface, each package that uses a State would compile the tree again.
+type unsignedIDs interface {
+	Len() int
+	Has(unsignedID) bool
+	ReplaceOrInsert(unsignedID, struct{}) (unsignedID, struct{}, bool)
+	Delete(unsignedID) (unsignedID, struct{}, bool)
+	Ascend(btreemap.LowerBound[unsignedID], btreemap.UpperBound[unsignedID]) iter.Seq2[unsignedID, struct{}]
+}
 
-func newUnsignedIDs() *unsignedIDs {
+func newUnsignedIDs() unsignedIDs {
 	const degree = 32 // nodes of 2.5 kB at most
 	return btreemap.New[unsignedID, struct{}](degree, func(a, b unsignedID) int {
 		return cmp.Or(cmp.Compare(a.time, b.time), bytes.Compare(a.id[:], b.id[:]))

@@ -21,9 +21,7 @@ type queue struct{ table[task, struct{}] }
 func newQueue() queue { return queue{newTable[task, struct{}](compareTasks)} }
 
 func (q *queue) copy() queue {
-	next := queue{q.table.copy()}
-	next.tracked = false // a queue has no entries
-	return next
+	return queue{q.untrackedCopy()} // a queue has no entries
 }
 
 // move reschedules a delegation from one epoch to another. The epoch 0 is outside the queue.
@@ -42,7 +40,7 @@ func (q *queue) move(key pair, from, to uint64) {
 
 // first returns the first delegation and the height at which it is due. That is unscheduled in an empty queue.
 func (q *queue) first(dueHeight func(batchKey) uint64) (key pair, due uint64) {
-	next, _, found := q.tree.Min()
+	next, found := q.firstKey()
 	if !found {
 		return pair{}, unscheduled
 	}
@@ -50,4 +48,4 @@ func (q *queue) first(dueHeight func(batchKey) uint64) (key pair, due uint64) {
 	return next.pair, dueHeight(next.batch())
 }
 
-func (q *queue) isEmpty() bool { return q.tree.Len() == 0 }
+func (q *queue) isEmpty() bool { return q.len() == 0 }

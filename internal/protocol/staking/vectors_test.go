@@ -179,7 +179,7 @@ func oneSettlement(c *chain) string {
 
 	return fmt.Sprintf(
 		"with unbonding of 7, %d owners delegate 1 in block 1, undelegate it in 6, and delegate 1 in 14:\n"+
-			"  block 17 pays %d exits, and leaves %d deposits unsettled", owners, total(c.paid), c.deposits.tree.Len())
+			"  block 17 pays %d exits, and leaves %d deposits unsettled", owners, total(c.paid), c.deposits.len())
 }
 
 func removedPool(c *chain) string {
