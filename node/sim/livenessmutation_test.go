@@ -35,7 +35,7 @@ type sourceEdit struct{ file, old, new string }
 var livenessMutations = map[string]livenessMutation{
 	"weights_need_no_confirmation": {protocol: 2, want: "absent validators take the quorum away", firstSeed: 19},
 	"proposers_wait_for_all_votes": {protocol: 2, want: "outsiders slow the chain", firstSeed: 3},
-	"jail_needs_no_accusers":       {protocol: 2, want: "outsiders have jailed", firstSeed: 224},
+	"jail_needs_no_accusers":       {protocol: 2, want: "outsiders have jailed", firstSeed: 291},
 	"grace_decides_which_blocks_count": {
 		protocol:  2,
 		edit:      sourceEdit{"../internal/duties/waitingpolicy.go", "p.attendance.EndGrace(b.Header.Time.Std())", ""},
