@@ -17,9 +17,9 @@ import (
 
 // TestUpgrade follows docs/upgrading.md with the files of each release.
 func TestUpgrade(t *testing.T) {
-	forEachRelease(t, func(f *fixture) {
-		f.fullOnlyExcept(First, Latest().Commit)
+	needsProgram(t)
 
+	forEachRelease(t, func(f *fixture) {
 		id := f.status.NetworkID.String()
 
 		for _, name := range []string{".DS_Store", "genesis.json~", "alice/Thumbs.db", "alice/data/.DS_Store"} {

@@ -39,6 +39,8 @@ func (f *fixture) setFaultEnd(fromNow time.Duration) {
 
 // The faults of posnet up end with its process, even if a crash has left their files.
 func TestUpEndsStoredFaults(t *testing.T) {
+	needsProgram(t)
+
 	forEachFixture(t, []string{faultKind}, func(f *fixture) {
 		f.setFaultEnd(time.Hour)
 		f.checkStoredChain()

@@ -30,26 +30,32 @@ const networkDir = ".posnet/stored"
 
 // The kinds of fixtures, as the names of the archives end.
 const (
-	basicKind   = ""
-	dataKind    = "data"
-	stakingKind = "staking"
-	waitingKind = "waiting"
-	faultKind   = "fault"
-	archiveKind = "archive"
-	editedKind  = "edited"
-	hostsKind   = "hosts" // package controllers tests it
+	basicKind       = ""
+	dataKind        = "data"
+	stakingKind     = "staking"
+	waitingKind     = "waiting"
+	faultKind       = "fault"
+	archiveKind     = "archive"
+	editedKind      = "edited"
+	checkpointsKind = "checkpoints"
+
+	// Package controllers tests these.
+	hostsKind = "hosts"
+	moveKind  = "move"
 )
 
 // firstWithKind has the first release with each kind of fixture. All later releases must have that kind, too.
 var firstWithKind = map[string]string{
-	basicKind:   First,
-	dataKind:    Third,
-	stakingKind: Third,
-	waitingKind: V020,
-	faultKind:   V030,
-	archiveKind: "b91c5de4",
-	editedKind:  "b91c5de4",
-	hostsKind:   "b91c5de4",
+	basicKind:       First,
+	dataKind:        Third,
+	stakingKind:     Third,
+	waitingKind:     V020,
+	faultKind:       V030,
+	archiveKind:     V040,
+	editedKind:      V040,
+	hostsKind:       V040,
+	checkpointsKind: "9fc12f03",
+	moveKind:        "9fc12f03",
 }
 
 func releasesWithKind(kind string) []Release {
@@ -98,10 +104,11 @@ func forEachFixture(t *testing.T, kinds []string, test func(f *fixture)) {
 				t.Parallel()
 
 				// The first tier does not grow with each release. It has the latest one, and those with older formats.
-				f := &fixture{T: t, release: r.Commit, kind: kind}
-				f.fullOnlyExcept(First, Second, Third, Latest().Commit)
+				if !slices.Contains([]string{First, Second, Third, Latest().Commit}, r.Commit) {
+					suitetest.FullOnly(t, "the data of further releases")
+				}
 
-				f.dir = Unpack(t, name)
+				f := &fixture{T: t, release: r.Commit, kind: kind, dir: Unpack(t, name)}
 				f.load()
 				test(f)
 			})
@@ -109,13 +116,11 @@ func forEachFixture(t *testing.T, kinds []string, test func(f *fixture)) {
 	}
 }
 
-// fullOnlyExcept leaves a test to the second tier, except for the fixtures of some releases.
-func (f *fixture) fullOnlyExcept(commits ...string) {
-	f.Helper()
+// needsProgram leaves a test that runs the posnet command to the second tier.
+func needsProgram(t *testing.T) {
+	t.Helper()
 
-	if !slices.Contains(commits, f.release) {
-		suitetest.FullOnly(f, "the data of further releases")
-	}
+	suitetest.FullOnly(t, "the posnet command with a release's data")
 }
 
 func (f *fixture) load() {

@@ -96,6 +96,11 @@ func writeEntry(dir string, header *tar.Header, content io.Reader) error {
 		return os.MkdirAll(path, mode.Perm())
 	case tar.TypeSymlink: // in the chart of the second release
 		return os.Symlink(header.Linkname, path)
+	case tar.TypeLink: // checkpoints share their tables
+		if !filepath.IsLocal(header.Linkname) {
+			return fmt.Errorf("%q is outside of the archive", header.Linkname)
+		}
+		return os.Link(filepath.Join(dir, header.Linkname), path)
 	case tar.TypeReg:
 		data, err := io.ReadAll(content)
 		if err != nil {

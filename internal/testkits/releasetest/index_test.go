@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -82,9 +81,9 @@ func (f *fixture) deletePostings() {
 }
 
 func TestStoredIndexIsContinued(t *testing.T) {
-	forEachFixture(t, []string{dataKind}, func(f *fixture) {
-		f.fullOnlyExcept(Latest().Commit)
+	needsProgram(t)
 
+	forEachFixture(t, []string{dataKind}, func(f *fixture) {
 		history := f.reportedHistory()
 
 		api, stop := f.up("-f", "network.yaml")
@@ -96,8 +95,8 @@ func TestStoredIndexIsContinued(t *testing.T) {
 		f.checkFails("maxDataBytes", append(send, strings.Repeat("x", int(f.status.Params.MaxDataBytes)+1))...)
 		stop()
 
-		// In the second tier, the node stores the next segment, which has records of both programs.
-		height := suitetest.ByTier(t, sent.Height+1, 2*segmentBlocks+1)
+		// The node stores the next segment, which has records of both programs.
+		const height = 2*segmentBlocks + 1
 		c := f.dial(f.startAlone(fmt.Sprintf("height <= %d", height)), height)
 		f.checkHistory(c, history.Account, slices.Insert(history.Records, 0, sent))
 	})

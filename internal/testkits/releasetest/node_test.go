@@ -33,7 +33,9 @@ func (f *fixture) openData(validator string) *store.Data {
 
 // The operator applies the encoded genesis to immutable objects.
 func TestGenesisKeepsItsEncoding(t *testing.T) {
-	forEachFixture(t, []string{basicKind, dataKind, stakingKind, waitingKind, faultKind, archiveKind, editedKind}, func(f *fixture) {
+	kinds := []string{basicKind, dataKind, stakingKind, waitingKind, faultKind, archiveKind, editedKind, checkpointsKind}
+
+	forEachFixture(t, kinds, func(f *fixture) {
 		if got := f.genesis.Encode(); !bytes.Equal(got, f.read(networkDir+"/genesis.json")) {
 			f.Errorf("the genesis is encoded as %s", got)
 		}

@@ -20,6 +20,8 @@ func (f *fixture) trustedProof() (proof *light.InclusionProof, trustedBlock stri
 }
 
 func TestProofNeedsItsTrustedBlock(t *testing.T) {
+	needsProgram(t)
+
 	forEachFixture(t, []string{stakingKind, waitingKind}, func(f *fixture) {
 		proof, trustedBlock := f.trustedProof()
 		const file = "--check=trusted-proof.json"
@@ -36,6 +38,8 @@ func TestProofNeedsItsTrustedBlock(t *testing.T) {
 }
 
 func TestTamperedProofIsRejected(t *testing.T) {
+	needsProgram(t)
+
 	type proof = light.InclusionProof
 
 	changesByError := map[string]func(p *proof){

@@ -1,12 +1,12 @@
 // Package releasetest lists the releases, and provides their source and their fixtures for tests of upgrades.
 //
 // A fixture has the files that the programs of a release have written. write-fixture.sh creates it, and it never
-// changes. Each one, except RELEASE-hosts, contains:
+// changes. Each one, except RELEASE-hosts and RELEASE-move, contains:
 //
 //	network.yaml     the manifest
 //	.posnet/stored   the directory of the stopped network
 //	reported/        what the release reported about the chain
-//	proof.json       a proof of a record, except in RELEASE-fault and RELEASE-edited
+//	proof.json       a proof of a record, except in RELEASE-fault, RELEASE-edited and RELEASE-checkpoints
 //
 // The basic fixture has the name of its release. In its network, alice is a quorum without bob. From f1d728b on,
 // it also contains:
@@ -37,6 +37,13 @@
 //     network in .posnet/dev has a genesis from posnet set --reset.
 //   - RELEASE-hosts has only objects.json: the objects of the network alpha in a cluster, without its pods. Its status
 //     has alice and bob on one host, and carol and dave on another.
+//
+// From 9fc12f03 on, there are two more:
+//
+//   - RELEASE-checkpoints has staking, and the checkpoints "first" and "second". It was reverted to the first one, and
+//     has other blocks since. Its manifest makes bob an archive and keeps 2000 blocks, which posnet set has raised to 5000.
+//   - RELEASE-move has only objects.json, with pods, volumes and Nodes. The host of dave is cordoned. With
+//     replaceOnDrain, the operator has deleted his claim, but not yet his pod.
 package releasetest
 
 // Release is a commit whose interfaces and stored data must keep working.
@@ -53,6 +60,7 @@ const (
 	Third  = "5d71f238" // the only one whose staking has protocol version 2
 	V020   = "2f694022" // the last one whose nodes neither mine, report a halt, nor read a fault file
 	V030   = "c921f190" // the last one whose nodes report neither absences nor their time
+	V040   = "b91c5de4" // the last one whose nodes and clients do not count reverts
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -63,7 +71,8 @@ func All() []Release {
 		{Commit: Third, Version: "0.1.0", ProtocolVersion: 2},
 		{Commit: V020, Version: "0.2.0", ProtocolVersion: 3},
 		{Commit: V030, Version: "0.3.0", ProtocolVersion: 3},
-		{Commit: "b91c5de4", Version: "0.4.0", ProtocolVersion: 3},
+		{Commit: V040, Version: "0.4.0", ProtocolVersion: 3},
+		{Commit: "9fc12f03", Version: "0.5.0", ProtocolVersion: 3},
 	}
 }
 

@@ -12,11 +12,9 @@ import (
 
 // TestReports compares the output of commands with that of the release, at the same block.
 func TestReports(t *testing.T) {
-	forEachFixture(t, []string{dataKind, stakingKind, waitingKind}, func(f *fixture) {
-		if f.kind != waitingKind { // the third release lacks this kind
-			f.fullOnlyExcept(Third)
-		}
+	needsProgram(t)
 
+	forEachFixture(t, []string{dataKind, stakingKind, waitingKind}, func(f *fixture) {
 		f.checkStoredChain()
 		f.checkReports("offline")
 

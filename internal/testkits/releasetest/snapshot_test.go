@@ -10,9 +10,9 @@ import (
 )
 
 func TestSnapshotWithStakingIsRestored(t *testing.T) {
-	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
-		f.fullOnlyExcept(Third)
+	needsProgram(t)
 
+	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
 		var liquid, restored message.Balance
 		f.decode("reported/node/balance-dev0.json", &liquid)
 		f.decode("reported/restored/balance-dev0.json", &restored)
@@ -35,6 +35,8 @@ func TestSnapshotWithStakingIsRestored(t *testing.T) {
 
 // The checksum covers the accounts and their block.
 func TestSnapshotIsSavedAsByTheRelease(t *testing.T) {
+	needsProgram(t)
+
 	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
 		address := f.startAlone("false")
 		f.dial(address, f.status.Height)
@@ -48,6 +50,8 @@ func TestSnapshotIsSavedAsByTheRelease(t *testing.T) {
 }
 
 func TestTamperedSnapshotIsRejected(t *testing.T) {
+	needsProgram(t)
+
 	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
 		f.replace("snapshot.yaml", `"balance":`, `"balance":1`)
 

@@ -12,9 +12,9 @@ import (
 
 // TestStakingContinues commits blocks until everything that the release had begun is done.
 func TestStakingContinues(t *testing.T) {
-	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
-		f.fullOnlyExcept(Third) // TestWaitingDepositTakesEffect continues version 3
+	needsProgram(t)
 
+	forEachFixture(t, []string{stakingKind}, func(f *fixture) {
 		before := f.reportedStaking()
 
 		// Exits leave their pool at the end of the epoch, and vote for two more blocks.

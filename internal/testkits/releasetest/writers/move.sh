@@ -1,0 +1,8 @@
+# shellcheck shell=bash disable=SC2154
+# A part of write-fixture.sh: the objects of a cluster whose operator has stopped in the middle of a move.
+# The release's own test environment provides the cluster.
+
+cp "$testdata/move_test.go" "$work/source/controllers/write_move_test.go"
+POSNET_TEST_FULL=1 go test -C "$work/source" -trimpath -vet=off -count=1 ./controllers -run '^TestWriteMove$' -objects "$PWD/objects.json"
+
+jq -e '[.[].metadata | select(.deletionTimestamp).name] == ["data-alpha-dave-0"]' objects.json
