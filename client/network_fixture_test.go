@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/gorilla/websocket"
@@ -34,8 +35,7 @@ var (
 	shop         = client.AccountOf("shop")
 )
 
-// startNodes starts a real network, and returns it with its URLs. fields are added to its spec.
-func startNodes(t testing.TB, count int, rule string, fields ...string) (*inprocess.Network, []string) {
+func newDesign(t testing.TB, count int, rule string, fields ...string) *topologytest.Design {
 	t.Helper()
 
 	m, err := manifest.Read("test", strings.NewReader(fmt.Sprintf(`
@@ -52,7 +52,14 @@ spec:
 		t.Fatal(err)
 	}
 
-	nodes := inprocess.Start(t, topologytest.New(m), 0)
+	return topologytest.New(m)
+}
+
+// startNodes starts a real network, and returns it with its URLs. fields are added to its spec.
+func startNodes(t testing.TB, count int, rule string, fields ...string) (*inprocess.Network, []string) {
+	t.Helper()
+
+	nodes := inprocess.Start(t, newDesign(t, count, rule, fields...), 0)
 
 	var urls []string
 	for _, node := range nodes.Nodes {
@@ -123,7 +130,8 @@ func awaitPool(t *testing.T, node *inprocess.Node, size int) {
 
 // relay forwards websockets to a node, and lets a test edit the responses.
 type relay struct {
-	url string
+	url       string
+	minHeight atomic.Uint64 // of the last request that had one
 
 	mu     sync.Mutex
 	target string
@@ -148,6 +156,20 @@ func (r *relay) redirect(target string) {
 	defer r.mu.Unlock()
 
 	r.target = target
+}
+
+func (r *relay) setEdit(edit func(message.Op, *message.Response)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	r.edit = edit
+}
+
+func (r *relay) noteMinHeight(frame []byte) {
+	var request struct{ Args struct{ MinHeight uint64 } }
+	if json.Unmarshal(frame, &request) == nil && request.Args.MinHeight > 0 {
+		r.minHeight.Store(request.Args.MinHeight)
+	}
 }
 
 func (r *relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
@@ -175,6 +197,7 @@ func (r *relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 				return
 			}
 
+			r.noteMinHeight(frame)
 			ops <- parsed.Op
 			node.WriteMessage(websocket.TextMessage, frame)
 		}
