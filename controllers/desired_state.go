@@ -62,6 +62,9 @@ func (r *Reconciler) plan(s *observedState, out *outcome, h *networkHistory) *de
 		}
 		return r.limitUpgrades(s, h)
 	}
+	if r.hooks.editLoopState != nil {
+		r.hooks.editLoopState(&state)
+	}
 
 	policy := converge.Cluster
 	policy.Command = statustext.PluginCommand(s.network.Namespace, s.network.Name)

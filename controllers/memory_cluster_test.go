@@ -43,12 +43,20 @@ var (
 	memoryScheme = NewScheme()
 )
 
+const alphaManifest = `
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: alpha}
+spec:
+  validators: [{name: a, stake: 40}, {name: b, stake: 42}, {name: c, stake: 41}, {name: d, stake: 3}]
+`
+
 // memoryCluster runs the reconciler with an in-memory client, to test that it acts on its decisions. The test plays
 // Kubernetes' controllers and the nodes. There is no garbage collector, and an apply never removes a field.
 type memoryCluster struct {
 	recorder.EventRecorder // nil, because the reconciler calls only Eventf
 
-	t          *testing.T
+	t          testing.TB
 	client     client.WithWatch
 	outage     outage // of the operator's client
 	clock      *clocktesting.FakePassiveClock
@@ -81,13 +89,7 @@ func newMemoryCluster(t *testing.T, policy v1alpha1.DeletionPolicy) *memoryClust
 	c.client = builder.Build()
 	c.restartOperator()
 
-	n, err := manifest.Read("test", strings.NewReader(`
-apiVersion: posnet.dev/v1alpha1
-kind: PosNetwork
-metadata: {name: alpha}
-spec:
-  validators: [{name: a, stake: 40}, {name: b, stake: 42}, {name: c, stake: 41}, {name: d, stake: 3}]
-`))
+	n, err := manifest.Read("test", strings.NewReader(alphaManifest))
 	c.check(err)
 	n.Namespace = alpha.Namespace
 	n.Generation = 1
@@ -294,6 +296,21 @@ func (c *memoryCluster) poll(height uint64, silent ...string) {
 	}
 }
 
+// polledNode returns a node of the last poll, which the test may change.
+func (c *memoryCluster) polledNode(name string) *nodemonitor.Node {
+	i := slices.IndexFunc(c.lastPoll.Nodes, func(n nodemonitor.Node) bool { return n.Name == name })
+	return &c.lastPoll.Nodes[i]
+}
+
+// reconcileAfter lets time pass, in which all nodes with a pod vote for the next block.
+func (c *memoryCluster) reconcileAfter(d time.Duration) {
+	c.t.Helper()
+
+	c.advance(d)
+	c.poll(c.lastPoll.Validators.Height)
+	c.reconcile()
+}
+
 // wantDeleted compares what the last reconcile has deleted. It ignores the ConfigMaps of nodes and the budgets of
 // validators, which have the name of a StatefulSet.
 func (c *memoryCluster) wantDeleted(want ...string) {
@@ -313,6 +330,26 @@ func (c *memoryCluster) wantCondition(kind, want string) {
 	all := c.network().Status.Conditions
 	if got := meta.FindStatusCondition(all, kind); got == nil || string(got.Status)+" "+got.Reason != want {
 		c.t.Fatalf("%s is not %s: %+v", kind, want, all)
+	}
+}
+
+// wantMention checks that the message of a condition contains facts, such as names and commands.
+func (c *memoryCluster) wantMention(kind string, facts ...string) {
+	c.t.Helper()
+
+	got := meta.FindStatusCondition(c.network().Status.Conditions, kind)
+	for _, fact := range facts {
+		if got == nil || !strings.Contains(got.Message, fact) {
+			c.t.Fatalf("%s does not mention %q: %+v", kind, fact, got)
+		}
+	}
+}
+
+func (c *memoryCluster) wantNotStalled() {
+	c.t.Helper()
+
+	if all := c.network().Status.Conditions; meta.IsStatusConditionTrue(all, v1alpha1.ConditionStalled) {
+		c.t.Fatalf("the network is stalled: %+v", all)
 	}
 }
 

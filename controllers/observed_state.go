@@ -70,6 +70,9 @@ func (r *Reconciler) observe(ctx context.Context, network storedNetwork, h *netw
 
 	s.replacesOnDrain = ptr.Deref(n.Spec.Disruption.ReplaceOnDrain, r.replaceOnDrain)
 	s.cluster.Placements = h.placements.read(ctx, s.cluster, s.now, s.replacesOnDrain)
+	if r.hooks.editPlacements != nil {
+		r.hooks.editPlacements(s.cluster.Placements)
+	}
 	s.podAddress = r.podAddress
 
 	if h.settled.appliesTo(s) {

@@ -23,6 +23,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/hosts"
 )
 
 // Reconciler reconciles PosNetworks.
@@ -54,6 +55,14 @@ type Reconciler struct {
 	mu        sync.Mutex
 	histories map[apitypes.NamespacedName]*networkHistory
 	upgrades  rollout.UpgradeLimiter
+
+	hooks testHooks
+}
+
+// testHooks let a test remove an input of the control loop, to prove that another test would notice. The operator sets none.
+type testHooks struct {
+	editPlacements func(map[string]hosts.Placement)
+	editLoopState  func(*converge.State)
 }
 
 // networkMonitor is a nodemonitor.Monitor. Tests replace it with one that needs no nodes.
