@@ -163,6 +163,24 @@ func (u *user) testMining(t *testing.T) {
 	}
 }
 
+func (u *user) testCheckpoint(t *testing.T) {
+	if !slices.Contains(u.commands(t), "checkpoint") {
+		return
+	}
+
+	u.submit(t, "send --from %s --to label:saved 5", u.key)
+	u.posnet(t, "checkpoint save paid").want(t)
+	u.posnet(t, "checkpoint list").want(t, "paid")
+
+	u.submit(t, "send --from %s --to label:saved 7", u.key)
+	u.posnet(t, "revert paid").want(t)
+	u.network.client = u.network.dial(t) // the nodes have restarted
+
+	account := decode[struct{ Account types.Account }](t, u.posnet(t, "balance label:saved -o json")).Account
+	wantEqual(t, "reverts", u.network.status(t).Reverts, 1)
+	wantEqual(t, "balance after the revert", u.network.balance(t, account).Balance, 5)
+}
+
 func (u *user) testFault(t *testing.T) {
 	if !slices.Contains(u.commands(t), "fault") {
 		return

@@ -50,6 +50,7 @@ func testDevSample(t *testing.T, r *release) {
 	u.testMining(t)
 	u.testFault(t)
 	u.testBlock(t)
+	u.testCheckpoint(t)
 	u.testSet(t)
 	u.testControl(t)
 }
@@ -59,6 +60,7 @@ func testDevSample(t *testing.T, r *release) {
 func testStakingSample(t *testing.T, releases []release) {
 	manifest := replaceOnce(t, releases[0].sample(t, "staking"),
 		"minBlockInterval: 500ms", "minBlockInterval: 50ms",
+		"devAccounts: {count: 5,", fmt.Sprintf("devAccounts: {count: %d,", len(releases)+1),
 		"epochBlocks: 20", "epochBlocks: 5",
 		"unbondingBlocks: 200", "unbondingBlocks: 15",
 		"windowBlocks: 100, minSignedPercent: 50, slashPercent: 0, jailBlocks: 60",
