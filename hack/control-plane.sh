@@ -50,15 +50,22 @@ is_incomplete() {
 lacks() { [[ " ${missing[*]} " == *" $1 "* ]]; }
 log() { echo "control plane: $*" >&2; }
 
+# try COMMAND… keeps the output of a source that fails. It is of interest only if no other source has the programs.
+failures=
+try() {
+  local output
+  output=$("$@" 2>&1) || failures+=$output$'\n'
+}
+
 # envtest's archive has no controller manager.
 if is_incomplete && ! lacks kube-controller-manager; then
   log "downloading ${missing[*]} with envtest (Kubernetes $envtest_version)"
-  "${GO:-go}" run -C "$here" ./envtest -version $envtest_version -dir "$envtest_dir" -index "${ENVTEST_INDEX_URL:-}" >&2 || true
+  try "${GO:-go}" run -C "$here" ./envtest -version $envtest_version -dir "$envtest_dir" -index "${ENVTEST_INDEX_URL:-}"
 fi
 
 if is_incomplete && has_micromamba; then
   log "fetching ${missing[*]} from conda-forge (${packages[*]})"
-  conda_fetch "${packages[@]}" || true
+  try conda_fetch "${packages[@]}"
 fi
 
 if is_incomplete; then
@@ -67,8 +74,9 @@ if is_incomplete; then
     missing+=(kube-apiserver)
   fi
 
-  log "compiling ${missing[*]} (about 6 minutes on 2 cores)"
+  log "no download is available, compiling ${missing[*]} (about 6 minutes on 2 cores)"
   if ! bash "$here/kind-node/build.sh" programs "${missing[@]}" >&2; then
+    printf '%s' "$failures" >&2
     log "cannot download or build ${missing[*]}: see the errors above, or set KUBEBUILDER_ASSETS to a directory that has them"
     exit 1
   fi

@@ -160,10 +160,27 @@ func TestFailedDownloadFallsBack(t *testing.T) {
 
 			path, messages, err := newHost(t, server.URL).findAPIServer(t)
 
-			order := regexp.MustCompile("(?s)downloading.*" + c.cause + ".*conda-forge did not provide.*building kube-apiserver")
+			order := regexp.MustCompile("(?s)downloading.*conda-forge.*building kube-apiserver.*" + c.cause + ".*conda-forge did not provide")
 			if err == nil || path != "" || !order.MatchString(messages) {
 				t.Errorf("got %q and %v, want an error and %s in:\n%s", path, err, order, messages)
 			}
 		})
+	}
+}
+
+func TestFallbackThatSucceedsShowsNoError(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+
+	const micromamba = `#!/bin/sh
+while [ "$1" != --prefix ]; do shift; done
+mkdir -p "$2/bin" && cp "$0" "$2/bin/kube-apiserver" && cp "$0" "$2/bin/etcd"
+`
+	h := newHost(t, server.URL)
+	check(t, os.WriteFile(filepath.Join(h.home, "bin/micromamba"), []byte(micromamba), 0o755))
+
+	path, messages, err := h.findAPIServer(t)
+	if err != nil || !strings.HasPrefix(path, h.home) || regexp.MustCompile(`404|exit status`).MatchString(messages) {
+		t.Errorf("got %q and %v:\n%s", path, err, messages)
 	}
 }
