@@ -310,8 +310,8 @@ cluster-model: control-plane ## Compare the model of a cluster with Kubernetes' 
 defects: RUNS ?= 5
 defects: STOCK_RUNS ?= 20
 defects: ## Measure which broken nodes and applications posnet test finds (RUNS=5 STOCK_RUNS=20).
-	$(GO) test ./test/brokennode -count=1 -timeout $(TIMEOUT) -v -parallel 4 -all -runs $(RUNS) -stock-runs $(STOCK_RUNS)
-	$(GO) test ./test/brokenapp -count=1 -v
+	$(GO) test ./test/brokennode -count=1 -timeout $(TIMEOUT) -v -run . -parallel 4 -all -runs $(RUNS) -stock-runs $(STOCK_RUNS)
+	$(GO) test ./test/brokenapp -count=1 -v -run .
 
 .PHONY: linear
 linear: ## Check linearizability during crashes and partitions (ROUNDS=300 SEED=…).

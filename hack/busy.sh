@@ -11,7 +11,7 @@ if [ $# -eq 0 ]; then
     while kill -0 $$; do :; done 2>/dev/null &
   done
 
-  make unit TEST_FLAGS="-timeout=3h -exec=\"bash '$PWD/hack/busy.sh'\""
+  make unit TEST_FLAGS="-run=. -timeout=3h -exec=\"bash '$PWD/hack/busy.sh'\""
   exit
 fi
 

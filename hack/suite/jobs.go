@@ -13,6 +13,7 @@ type job struct {
 	buildFlags []string // flags that change what is compiled
 	flags      []string // other flags of "go test"
 	packages   []string
+	tests      []string // if it has any, only these tests or subtests of its one package run
 	binaryArgs []string // for the test binaries
 	env        []string
 	setup      []string // a command that must succeed first
@@ -21,9 +22,9 @@ type job struct {
 // suite is a sequence of stages. Up to secondTierConcurrency jobs of a stage run at a time.
 // No result depends on this order.
 type suite struct {
-	stages  [][]job
-	omitted []string // what only the second tier runs, if this is the first
-	slowest int      // how many of the slowest tests the summary lists
+	stages          [][]job
+	omittedPackages int // those of the second tier, if this is the first
+	slowest         int // how many of the slowest tests the summary lists
 }
 
 // The test cache ignores files outside the module of a test, and the tests of nested modules read such files.
@@ -84,6 +85,7 @@ func (s suite) withSeed(seed string) suite {
 func jitterSuite(j job, overlay string) suite {
 	goFlags := strings.TrimSpace(os.Getenv("GOFLAGS") + " -count=1 -overlay=" + overlay)
 	j.env = slices.Concat(j.env, []string{"GOFLAGS=" + goFlags})
+	j.flags = slices.Concat(j.flags, []string{selectAll}) // a later -run overrides it
 	return suite{stages: [][]job{{j}}}
 }
 
@@ -117,5 +119,18 @@ func (j job) label() string {
 // testArgs returns the arguments of the go command. The linters include go vet.
 func (j job) testArgs() []string {
 	common := []string{"test", "-json", "-vet=off", "-timeout=45m"}
-	return slices.Concat(common, j.buildFlags, j.flags, j.packages, j.binaryArgs)
+	return slices.Concat(common, j.buildFlags, j.selection(), j.flags, j.packages, j.binaryArgs)
+}
+
+// selection returns the flag that selects the job's tests. "go test" matches each level of a name separately.
+func (j job) selection() []string {
+	if len(j.tests) == 0 {
+		return nil
+	}
+
+	var patterns []string
+	for _, name := range j.tests {
+		patterns = append(patterns, "^"+strings.ReplaceAll(name, "/", "$/^")+"$")
+	}
+	return []string{"-run=" + strings.Join(patterns, "|")}
 }

@@ -151,6 +151,10 @@ func runPart(ctx context.Context, out io.Writer, p longPart, seed string) partRe
 
 	start := time.Now()
 	err := cmd.Run()
+	if err == nil && strings.Contains(output.String(), skippedPackagePrefix) {
+		err = errPackageSkipped
+	}
+
 	result := partResult{name: p.name, verdict: passed, elapsed: time.Since(start), remark: strings.Join(words, " ")}
 	if err == nil {
 		return result

@@ -80,13 +80,16 @@ func run(args []string) error {
 	return err
 }
 
-// runBothTiers begins with the first tier, whose output names the tests that continue in the second. After
-// "make test", that output comes from the test cache.
+// runBothTiers begins with the first tier and its long tests, whose output names the tests that continue in the second.
+// In .ci/run, that output comes from the test cache.
 func runBothTiers(ctx context.Context, t tiers, seed, coverDir string, testFlags []string) error {
 	var deferred deferredTests
 	if len(t.first) > 0 {
+		first := t.firstSuite().withFlags(selectAll).withSeed(defaultSeed).withCoverage(coverDir)
+		first.omittedPackages = 0
+
 		var err error
-		if deferred, err = runSuite(ctx, os.Stdout, t.firstSuite().withSeed(defaultSeed).withCoverage(coverDir)); err != nil {
+		if deferred, err = runSuite(ctx, os.Stdout, first); err != nil {
 			return err
 		}
 	}

@@ -43,10 +43,23 @@ var mergePart = part{"merge", []string{
 	// These use the programs as users do, so that most changes of behavior reach one of them.
 	"cmd/posnet", "devnet", "test/manual", "test/clients", "test/network",
 
+	// Users get these, too. Of the last three, only mergeSamples run.
+	"posnettest", "hack/chart", "test/javascript", "test/python", "test/page",
+
 	// These take seconds, and notice a list or a file that a change has forgotten.
 	"config/crd", "hack/apischema", "hack/layers", "internal/basics/release", "test/events", "test/recordkinds",
 	"internal/testkits/suitetest",
 }}
+
+// mergeSamples are the quickest tests of those packages of mergePart that take minutes as a whole.
+var mergeSamples = map[string][]string{
+	"test/javascript": {"TestManual", "TestReadmeWithJest"},
+	"test/python":     {"TestPackage/examples"},
+	"test/page":       {"TestPageFollowsRevert", "TestReleasedFilesAreServed", "TestReleasedModulesRun"},
+}
+
+// mergeSimulators are the slow packages that .ci/run takes in the sizes of the first tier.
+var mergeSimulators = []string{"./node/sim", "./devnet/simulation", "./internal/testkits/scenarios", "./internal/cli/shrink"}
 
 const (
 	simulatorsName = "simulators"
@@ -91,11 +104,19 @@ func (t tiers) of(name string) (tiers, error) {
 	}
 
 	isOutside := func(importPath string) bool { return !isSelected(strings.TrimPrefix(importPath, module)) }
-	return tiers{
-		first:       slices.DeleteFunc(slices.Clone(t.first), isOutside),
-		second:      slices.DeleteFunc(slices.Clone(t.second), isOutside),
-		otherBuilds: slices.DeleteFunc(slices.Clone(t.otherBuilds), func(j job) bool { return !isSelected(j.subject()) }),
-	}, nil
+	t.first = slices.DeleteFunc(slices.Clone(t.first), isOutside)
+	t.second = slices.DeleteFunc(slices.Clone(t.second), isOutside)
+	t.otherBuilds = slices.DeleteFunc(slices.Clone(t.otherBuilds), func(j job) bool { return !isSelected(j.subject()) })
+
+	if name == mergePart.name {
+		simulators := mainModule(mergeSimulators...)
+		simulators.flags = append(simulators.flags, selectAll)
+		simulators.env = []string{fullVariable + "="}
+
+		t.otherBuilds = append(t.otherBuilds, simulators)
+		t.samples = mergeSamples
+	}
+	return t, nil
 }
 
 // subject returns what the patterns of a part must match for a job with other flags, or in another module.

@@ -33,7 +33,7 @@ const (
 	missed
 )
 
-// quickTests are the tests of one package in the first tier.
+// quickTests are the tests of one package in the first tier, with the long ones.
 type quickTests struct {
 	dir, work                     string
 	processorLimit, realTimeLimit time.Duration // 0: none
@@ -132,7 +132,7 @@ func (q quickTests) run(ctx context.Context, flags ...string) (processorTime tim
 	env := append(seedVariables(defaultSeed), fullVariable+"=", "RAPID_SHRINKTIME=0s", "RAPID_NOFAILFILE=true")
 
 	cmd := job{dir: q.dir, env: env}.command(ctx, "sh", "-c", limited, "sh",
-		q.program(), "-test.failfast", "-test.timeout="+q.realTimeLimit.String())
+		q.program(), "-test.failfast", "-test.run=.", "-test.timeout="+q.realTimeLimit.String())
 	cmd.Args = append(cmd.Args, flags...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("%w: %s", err, out)

@@ -55,8 +55,11 @@ func (s suite) findJob(name string) (found job, path string, ok bool) {
 		if rest, isNested := strings.CutPrefix(inRepository+"/", j.dir+"/"); isNested {
 			return j, "./" + strings.TrimSuffix(rest, "/"), true
 		}
-		if j.dir == "." {
-			found, path, ok = j, "./"+inRepository, true // unless a nested module follows
+		if j.dir == "." && slices.Contains(j.packages, "./"+inRepository) {
+			return j, "./" + inRepository, true
+		}
+		if j.dir == "." && !ok {
+			found, path, ok = j, "./"+inRepository, true // unless a later job is more specific
 		}
 	}
 	return found, path, ok

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 
@@ -26,11 +27,11 @@ func runSuite(ctx context.Context, out io.Writer, s suite) (deferredTests, error
 		jobsErr = runStages(ctx, writer, s.stages)
 	}()
 
-	deferred := deferredTests{}
 	formatter := testjson.NewEventFormatter(out, "pkgname-and-test-fails", testjson.FormatOptions{HideEmptyPackages: true})
+	handler := &progress{formatter: formatter, out: out, deferred: deferredTests{}}
 	execution, err := testjson.ScanTestOutput(testjson.ScanConfig{
 		Stdout:                   reader,
-		Handler:                  progress{formatter, out, deferred},
+		Handler:                  handler,
 		IgnoreNonJSONOutputLines: true,
 	})
 	if err != nil {
@@ -40,7 +41,7 @@ func runSuite(ctx context.Context, out io.Writer, s suite) (deferredTests, error
 	if s.slowest > 0 {
 		printSlowest(out, execution, s.slowest)
 	}
-	printSkipped(out, execution, s.omitted)
+	printSkipped(out, execution, s.omittedPackages)
 	testjson.PrintSummary(out, execution, testjson.SummarizeAll&^testjson.SummarizeSkipped)
 	printReplays(out, execution, s)
 
@@ -51,8 +52,30 @@ func runSuite(ctx context.Context, out io.Writer, s suite) (deferredTests, error
 		return nil, jobsErr
 	case execution.Total() == len(execution.Skipped()):
 		return nil, errors.New("no test ran")
+	case len(handler.skippedPackages) > 0:
+		return nil, fmt.Errorf("%s: %w", strings.Join(handler.skippedPackages, ", "), errPackageSkipped)
 	}
-	return deferred, nil
+	return handler.deferred, checkSelections(execution, s)
+}
+
+// checkSelections fails if a job names a test that has not run, as after a rename. "go test" would pass.
+func checkSelections(execution *testjson.Execution, s suite) error {
+	isUsersSelection := func(flag string) bool { return strings.HasPrefix(flag, "-run") || strings.HasPrefix(flag, "-skip") }
+
+	for _, j := range slices.Concat(s.stages...) {
+		if len(j.tests) == 0 || slices.ContainsFunc(j.flags, isUsersSelection) {
+			continue
+		}
+
+		path := strings.TrimPrefix(j.packages[0], module)
+		cases := execution.Package(path).TestCases()
+		for _, name := range j.tests {
+			if !slices.ContainsFunc(cases, func(c testjson.TestCase) bool { return c.Test.Name() == name }) {
+				return fmt.Errorf("%s has no test %s: correct the name in hack/suite", path, name)
+			}
+		}
+	}
+	return nil
 }
 
 // runStages writes the output of all jobs to out, in whole lines. A failed job does not prevent the others.
@@ -122,15 +145,21 @@ func (w *lineWriter) Write(data []byte) (int, error) {
 type progress struct {
 	formatter testjson.EventFormatter
 	out       io.Writer
-	deferred  deferredTests
+
+	deferred        deferredTests
+	skippedPackages []string
 }
 
-func (p progress) Event(event testjson.TestEvent, execution *testjson.Execution) error {
+func (p *progress) Event(event testjson.TestEvent, execution *testjson.Execution) error {
 	p.deferred.observe(event)
+	if event.PackageEvent() && strings.HasPrefix(event.Output, skippedPackagePrefix) {
+		p.skippedPackages = append(p.skippedPackages, event.Package)
+	}
+
 	return p.formatter.Format(event, execution)
 }
 
-func (p progress) Err(text string) error {
+func (p *progress) Err(text string) error {
 	_, err := fmt.Fprintln(p.out, text)
 	return err
 }

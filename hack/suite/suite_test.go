@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -101,29 +102,49 @@ func TestSuiteWithoutATestFails(t *testing.T) {
 func TestSummary(t *testing.T) {
 	j := newModule(t, passing+`
 func TestA(t *testing.T) { t.Log("started"); t.Skip("install a browser") }
-func TestB(t *testing.T) { t.Skip("install a browser") }`)
+func TestB(t *testing.T) { t.Skip("install a browser") }
+func TestC(t *testing.T) { t.Skip("`+fullPrefix+`lessons") }
+func TestD(t *testing.T) { t.Skip("`+fullPrefix+`crashes") }`)
 
 	var out strings.Builder
-	if _, err := runSuite(t.Context(), &out, suite{stages: [][]job{{j}}, omitted: []string{"lessons"}}); err != nil {
+	if _, err := runSuite(t.Context(), &out, suite{stages: [][]job{{j}}, omittedPackages: 7}); err != nil {
 		t.Fatal(err)
 	}
 
-	want := `(?s)=== Skipped\ninstall a browser \(2 in example\)\nruns in make test-full: lessons\n\nDONE 3 tests, 2 skipped in \S+\n$`
+	want := `=== Skipped\ninstall a browser \(2 in example\)\n\nmake test-full .* 2 .* 7 .*\n\nDONE 5 tests, 4 skipped in \S+\n$`
 	if !regexp.MustCompile(want).MatchString(out.String()) {
 		t.Errorf("the output does not match %s:\n%s", want, &out)
 	}
 }
 
-// A module that is in no tier would lose its tests unnoticed.
-func TestEveryModuleWithTestsIsInATier(t *testing.T) {
+// A file in another module, or with another build tag, would lose its tests unnoticed.
+func TestEveryFileWithTestsIsInACheck(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("both checks run on Linux")
+	}
+
 	t.Chdir(root)
 	both, err := listTiers(t.Context())
 	check(t, err)
 
-	jobs := slices.Concat(both.secondSuite(nil).stages...)
-	testFunction := regexp.MustCompile(`(?m)^func Test\w*\(\w+ \*testing\.T\)`)
+	endToEnd := job{dir: ".", buildFlags: []string{"-tags=e2e"}, packages: []string{"./test/e2e"}}
+	jobs := slices.Concat(slices.Concat(both.firstSuite().stages, both.secondSuite(nil).stages, [][]job{{endToEnd}})...)
 
-	err = filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+	var compiled []string
+	for _, j := range jobs {
+		const format = `{{range .TestGoFiles}}{{$.Dir}}/{{.}}|{{end}}{{range .XTestGoFiles}}{{$.Dir}}/{{.}}|{{end}}`
+
+		if !slices.Contains(j.buildFlags, "-race") {
+			out := goOutput(t, j.dir, slices.Concat([]string{"list", "-find", "-f", format}, j.buildFlags, j.packages)...)
+			compiled = append(compiled, strings.Split(strings.ReplaceAll(out, "\n", ""), "|")...)
+		}
+	}
+
+	top, err := os.Getwd()
+	check(t, err)
+	testFunction := regexp.MustCompile(`(?m)^func (Test|Fuzz)\w*\(\w+ \*testing\.[TF]\)`)
+
+	check(t, filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -135,21 +156,9 @@ func TestEveryModuleWithTestsIsInATier(t *testing.T) {
 		}
 
 		source, err := os.ReadFile(path)
-		dir := moduleOf(path)
-		if testFunction.Match(source) && !slices.ContainsFunc(jobs, func(j job) bool { return j.dir == dir }) {
-			t.Errorf("%s has tests, but no job runs the module %s", path, dir)
+		if testFunction.Match(source) && !slices.Contains(compiled, filepath.Join(top, path)) {
+			t.Errorf("%s has tests, but no job compiles it", path)
 		}
 		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func moduleOf(path string) string {
-	dir := filepath.Dir(path)
-	if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil || dir == "." {
-		return filepath.ToSlash(dir)
-	}
-	return moduleOf(dir)
+	}))
 }

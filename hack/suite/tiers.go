@@ -10,26 +10,30 @@ import (
 	"strings"
 )
 
-// secondTierPackages are not even compiled for the first tier. The longest are first, so that no processor of a large
-// host is idle at the end.
-var secondTierPackages = []string{
-	"./test/page", "./test/...", // crashes, the browser, whole networks, the programs of earlier releases
-	"./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", // networks of processes
-	"./test/manual", "./examples/...", "./internal/basics/release", // the manual
-	"./hack/...", "./internal/testkits/controlplane", "./internal/testkits/suitetest", // tools
-	"./config/crd", "./internal/testkits/convergetest", // comparisons with Kubernetes' own code
-}
+// The imports of a package's tests decide when they run.
+const (
+	// secondTierImport marks a package that is not even compiled for the first tier.
+	secondTierImport = module + "internal/testkits/secondtier"
+
+	// apiServerImport starts an API server. Its users run last in the first tier, because the first run must fetch one.
+	apiServerImport = module + "test/kubetest"
+)
+
+// selectAll runs long tests and slow packages without fullVariable, and so in the sizes of the first tier.
+const selectAll = "-run=."
 
 // nestedModules belong to the second tier.
 var nestedModules = []string{"hack/artifacts", "hack/compat", "hack/suite", "test/prometheus"}
 
-// startOrder is the order of the first tier. It begins with small packages that "make posnet" has compiled, for an
-// early result. The longest follow, and those that need further libraries of Kubernetes come late.
-var startOrder = []string{"./internal/basics/...", "./node/sim", "./node/engine", "./node/...", "./internal/...", "./..."}
+// startOrder is the order of the packages within their tier.
+var startOrder = []string{
+	// The longest of the second tier are first, so that no processor of a large host is idle at the end.
+	"./node/sim", "./test/page", "./test/...", "./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", "./test/manual",
 
-// apiServerPackages are the packages of the first tier that start an API server. They run last, because the first run
-// must download or build it.
-var apiServerPackages = []string{module + "controllers", module + "controllers/apply", module + "controllers/webhook"}
+	// The first tier begins with small packages that "make posnet" has compiled, for an early result. The longest follow,
+	// and those that need further libraries of Kubernetes come late.
+	"./internal/basics/...", "./node/engine", "./node/...", "./internal/...", "./...",
+}
 
 // firstTierConcurrency is the number of packages that run at a time. Their tests have virtual time or small networks.
 var firstTierConcurrency = runtime.NumCPU() + 2
@@ -53,7 +57,7 @@ func raceJobs() (jobs []job) {
 		jobs = append(jobs, job{
 			dir:        ".",
 			buildFlags: []string{"-race"},
-			flags:      []string{"-tags=pebblegozstd"},
+			flags:      []string{"-tags=pebblegozstd", selectAll},
 			packages:   []string{pattern},
 			env:        []string{"CGO_ENABLED=1", fullVariable + "="},
 		})
@@ -72,52 +76,69 @@ const fullVariable = "POSNET_TEST_FULL"
 
 // tiers has all tests.
 type tiers struct {
-	first, second []string // the import paths of the main module's packages
-	otherBuilds   []job    // of the second tier, with other flags or in other modules
+	first, second  []string // the import paths of the main module's packages
+	otherBuilds    []job    // of the second tier, with other flags or in other modules
+	apiServerUsers []string
+	samples        map[string][]string // by package of the second tier: the only tests to run
 }
 
 func listTiers(ctx context.Context) (tiers, error) {
-	all, err := listTested(ctx, startOrder)
+	packages, err := listTested(ctx, startOrder)
 	if err != nil {
 		return tiers{}, err
 	}
 
-	second, err := listTested(ctx, secondTierPackages)
-	if err != nil {
-		return tiers{}, err
-	}
-
-	first := slices.DeleteFunc(all, func(path string) bool { return slices.Contains(second, path) })
-
-	otherBuilds := append(raceJobs(), taggedJobs...)
+	t := sortIntoTiers(packages)
+	t.otherBuilds = append(raceJobs(), taggedJobs...)
 	for _, dir := range nestedModules {
-		otherBuilds = append(otherBuilds, nestedModule(dir))
+		t.otherBuilds = append(t.otherBuilds, nestedModule(dir))
 	}
-	return tiers{first, second, otherBuilds}, nil
+	return t, nil
+}
+
+func sortIntoTiers(packages []testedPackage) (t tiers) {
+	for _, p := range packages {
+		if slices.Contains(p.imports, secondTierImport) {
+			t.second = append(t.second, p.path)
+		} else {
+			t.first = append(t.first, p.path)
+		}
+
+		if slices.Contains(p.imports, apiServerImport) {
+			t.apiServerUsers = append(t.apiServerUsers, p.path)
+		}
+	}
+	return t
+}
+
+type testedPackage struct {
+	path    string
+	imports []string // of its tests
 }
 
 // listTested returns the packages that match the patterns and have tests, in the order of the patterns.
 // A package that a pattern names has the position of that pattern, even if an earlier wildcard matches it.
-func listTested(ctx context.Context, patterns []string) ([]string, error) {
-	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{range .Match}} {{.}}{{end}}{{end}}"
+func listTested(ctx context.Context, patterns []string) ([]testedPackage, error) {
+	const format = `{{if or .TestGoFiles .XTestGoFiles}}` +
+		`{{.ImportPath}} {{index .Match 0}} {{join .TestImports " "}} {{join .XTestImports " "}}{{end}}`
 
-	list := job{dir: "."}.goCommand(ctx, append([]string{"list", "-find", "-f", format}, patterns...)...)
+	list := job{dir: "."}.goCommand(ctx, append([]string{"list", "-e", "-f", format}, patterns...)...)
 	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list %s: %w", strings.Join(patterns, " "), err)
 	}
 
-	byPattern := make([][]string, len(patterns))
+	byPattern := make([][]testedPackage, len(patterns))
 	for line := range strings.Lines(string(out)) {
 		fields := strings.Fields(line)
-		path, matches := fields[0], fields[1:]
+		path, firstMatch, imports := fields[0], fields[1], fields[2:]
 
 		position := slices.Index(patterns, "./"+strings.TrimPrefix(path, module))
 		if position < 0 {
-			position = slices.Index(patterns, matches[0])
+			position = slices.Index(patterns, firstMatch)
 		}
-		byPattern[position] = append(byPattern[position], path)
+		byPattern[position] = append(byPattern[position], testedPackage{path, imports})
 	}
 	return slices.Concat(byPattern...), nil
 }
@@ -126,17 +147,14 @@ func (t tiers) firstSuite() suite {
 	plain, withAPIServer := mainModule(), mainModule()
 	withAPIServer.setup = []string{"bash", "hack/control-plane.sh", "kube-apiserver", "etcd"}
 	for _, path := range t.first {
-		if slices.Contains(apiServerPackages, path) {
+		if slices.Contains(t.apiServerUsers, path) {
 			withAPIServer.packages = append(withAPIServer.packages, path)
 		} else {
 			plain.packages = append(plain.packages, path)
 		}
 	}
 
-	s := suite{
-		stages:  [][]job{{plain}, {withAPIServer}},
-		omitted: []string{fmt.Sprintf("%d more packages", len(t.second)), "the nested modules", "the race detector"},
-	}
+	s := suite{stages: [][]job{{plain}, {withAPIServer}}, omittedPackages: len(t.second)}
 	return s.withEnv(fullVariable + "=")
 }
 
@@ -145,12 +163,11 @@ func (t tiers) secondSuite(deferred deferredTests) suite {
 	var jobs []job
 	for _, path := range t.first {
 		if tests := deferred[strings.TrimPrefix(path, module)]; len(tests) > 0 {
-			selection := "-run=^(" + strings.Join(slices.Sorted(maps.Keys(tests)), "|") + ")$"
-			jobs = append(jobs, job{dir: ".", flags: []string{selection}, packages: []string{path}})
+			jobs = append(jobs, job{dir: ".", packages: []string{path}, tests: slices.Sorted(maps.Keys(tests))})
 		}
 	}
 	for _, path := range t.second {
-		jobs = append(jobs, job{dir: ".", packages: []string{path}})
+		jobs = append(jobs, job{dir: ".", packages: []string{path}, tests: t.samples[strings.TrimPrefix(path, module)]})
 	}
 
 	s := suite{stages: [][]job{append(jobs, t.otherBuilds...)}, slowest: 20}

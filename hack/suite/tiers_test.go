@@ -28,6 +28,7 @@ func record(t *testing.T, value any) {
 
 func TestSlowNot(t *testing.T) { t.Parallel(); record(t, "once") }
 func TestSlow(t *testing.T)    { t.Parallel(); suitetest.FullOnly(t, "slow"); record(t, "once") }
+func TestLong(t *testing.T)    { t.Parallel(); suitetest.Long(t); record(t, suitetest.ByTier(t, "small", "large")) }
 func TestSize(t *testing.T)    { t.Parallel(); record(t, suitetest.ByTier(t, "small", "large")) }
 func TestSeed(t *testing.T)    { t.Parallel(); record(t, suitetest.Seed(t)) }
 func TestRapid(t *testing.T)   { rapid.Check(t, func(*rapid.T) {}); record(t, os.Getenv("RAPID_SEED")) }
@@ -81,11 +82,15 @@ func TestSecondTierRunsWhatTheFirstHasLeft(t *testing.T) {
 	_, err = runSuite(t.Context(), t.Output(), both.secondSuite(deferred).withSeed("3"))
 	check(t, err)
 
+	// The merge check adds the long tests to the first tier.
+	_, err = runSuite(t.Context(), t.Output(), both.firstSuite().withFlags(selectAll, "-skip=Slow|Size|Seed|Rapid"))
+	check(t, err)
+
 	runs, err := os.ReadFile("runs")
 	check(t, err)
 	got := slices.Sorted(strings.SplitSeq(strings.TrimSpace(string(runs)), "\n"))
 	want := []string{
-		"TestCases/slow once", "TestRapid 2", "TestRapid 3", "TestSeed 2", "TestSeed 3",
+		"TestCases/slow once", "TestLong large", "TestLong small", "TestRapid 2", "TestRapid 3", "TestSeed 2", "TestSeed 3",
 		"TestSize large", "TestSize small", "TestSlow once", "TestSlowNot once",
 	}
 	if !slices.Equal(got, want) {
@@ -117,8 +122,9 @@ func TestEveryPackageIsInOneTier(t *testing.T) {
 func TestNamedPackageKeepsItsPosition(t *testing.T) {
 	t.Chdir(root)
 
-	got, err := listTested(t.Context(), []string{"./test/page", "./test/...", "./devnet", "./test/manual"})
+	packages, err := listTested(t.Context(), []string{"./test/page", "./test/...", "./devnet", "./test/manual"})
 	check(t, err)
+	got := sortIntoTiers(packages).second
 
 	first, last := []string{module + "test/page"}, []string{module + "devnet", module + "test/manual"}
 	if len(got) < 4 || !slices.Equal(got[:1], first) || !slices.Equal(got[len(got)-2:], last) {
@@ -193,7 +199,7 @@ func TestOnlyUsersOfTheAPIServerWaitForIt(t *testing.T) {
 		waits = waits || len(j.setup) > 0
 		for _, path := range j.packages {
 			if isUser := slices.Contains(users, path+".test"); isUser != waits {
-				t.Errorf("%s: uses the API server: %v, waits for it: %v; update apiServerPackages", path, isUser, waits)
+				t.Errorf("%s: uses the API server: %v, waits for it: %v; import kubetest in one of its tests", path, isUser, waits)
 			}
 		}
 	}

@@ -64,6 +64,7 @@ func TestStockNodes(t *testing.T) {
 		trees["current"] = root(t) // otherwise the test of the manual covers it
 		trees[releasetest.V020] = releasetest.Source(t, releasetest.V020)
 		trees[releasetest.V030] = releasetest.Source(t, releasetest.V030)
+		trees[releasetest.V040] = releasetest.Source(t, releasetest.V040)
 	}
 
 	for name, tree := range trees {

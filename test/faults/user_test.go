@@ -39,7 +39,7 @@ const (
 // TestRandomUser does what the manual offers, in random order. A seed determines the manifest and the choices, but
 // neither the keys nor the timing.
 //
-// Half of the networks include a node of 0.2.0, 0.3.0 or the latest release. The checker knows only the client API,
+// Half of the networks include a node of a release from 0.2.0 on. The checker knows only the client API,
 // the output of commands, and its own actions. It requires:
 //
 //   - All nodes report the same hash for a height, and no honest validator is accused.
@@ -60,6 +60,7 @@ func TestRandomUser(t *testing.T) {
 	programs := installProgram(t)
 	installNode(t, programs, releasetest.V020)
 	installNode(t, programs, releasetest.V030)
+	installNode(t, programs, releasetest.V040)
 	installNode(t, programs, releasetest.Latest().Commit)
 
 	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
@@ -136,7 +137,7 @@ func newUser(t *testing.T, seed uint64) *user {
 	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, volumes: map[string]string{}}
 
 	// The releases take turns, so that even a run of few seeds has all.
-	releases := []string{"", releasetest.V020, releasetest.Latest().Commit, "", releasetest.V030, ""}
+	releases := []string{"", releasetest.V020, releasetest.Latest().Commit, "", releasetest.V030, "", releasetest.V040, ""}
 	u.release = releases[seed%uint64(len(releases))]
 
 	t.Cleanup(func() {

@@ -9,6 +9,7 @@
 package suitetest
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"testing"
@@ -27,13 +28,22 @@ func isFull() bool {
 	return os.Getenv(FullVariable) != ""
 }
 
-// FullOnly skips a test unless the second tier runs. The summary of the suite groups skipped tests by their reason,
-// so tests of one kind use the same one.
+// FullOnly skips a test unless the second tier runs. For a whole package, see secondtier.
 func FullOnly(t testing.TB, reason string) {
 	t.Helper()
 
 	if !isFull() {
 		t.Skip(fullPrefix + reason)
+	}
+}
+
+// Long leaves a test to the merge check, which runs it with the sizes and the seed of the first tier. Use it for a
+// simulation or a search that takes half a processor second or more. Any -run that matches the test runs it, too.
+func Long(t testing.TB) {
+	t.Helper()
+
+	if isSelected := flag.Lookup("test.run").Value.String() != ""; !isSelected {
+		FullOnly(t, "a long test, which -run also selects")
 	}
 }
 

@@ -1,0 +1,3 @@
+package devnet
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"

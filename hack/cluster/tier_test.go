@@ -1,0 +1,3 @@
+package cluster
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"

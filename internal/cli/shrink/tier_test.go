@@ -1,0 +1,3 @@
+package shrink
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"

@@ -1,0 +1,3 @@
+package convergetest
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"

@@ -1,0 +1,3 @@
+package sim
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"

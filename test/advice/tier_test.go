@@ -1,0 +1,3 @@
+package advice
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"
