@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -35,6 +36,8 @@ func recordInPool(arrival message.Timestamp) disturbance {
 }
 
 func TestFinalCheckOutlastsCommand(t *testing.T) {
+	suitetest.Long(t)
+
 	const end = time.Hour
 	var (
 		beforeExit = recordInPool(message.Timestamp(types.TimeOf(start.Add(commandExit - time.Second))))

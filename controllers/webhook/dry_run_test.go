@@ -78,6 +78,7 @@ func (r *testServer) compareWithAPIServer(count int, change func(filler, *v1alph
 }
 
 func TestTemplatesMatchAPIServer(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()
@@ -106,6 +107,7 @@ func TestTemplatesMatchAPIServer(t *testing.T) {
 }
 
 func TestPeersMatchAPIServer(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()

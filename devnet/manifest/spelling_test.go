@@ -14,6 +14,7 @@ import (
 	sigsyaml "sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 const (
@@ -93,6 +94,8 @@ var deliberateSyntax = regexp.MustCompile(
 	`^(|~|null|(&\S+ +)?!!null|(&\S+ +)?[|>]-?( *#.*)?)$|(^|\s)#(\s|$|#)|\s\s#|,$`)
 
 func TestStringsAreReadAsWritten(t *testing.T) {
+	suitetest.Long(t)
+
 	texts := genText(
 		"!", "! ", "!!", "!fair", "&x", "&x ", " && ", "*x", " #", "#", " #2", ": ", ":", " ? ", ", ", ",", " ", "-",
 		"- ", "|", ">", "%", "@", "[a]", "{a}", "(height > 0)", "fair", "x == 'a #b'", "é", "no", "on", "null", "~",

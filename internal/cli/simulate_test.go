@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func simulate(t *testing.T, args ...string) (test v1alpha1.PosTest) {
@@ -26,6 +27,8 @@ func simulate(t *testing.T, args ...string) (test v1alpha1.PosTest) {
 
 // The virtual time of a test depends on the schedule. The sum shows that each schedule was run.
 func TestSimulatedSchedules(t *testing.T) {
+	suitetest.Long(t)
+
 	const seeds = 6
 	command := []string{"test", "--filename", "../../config/samples/tests/no-quorum.yaml", "--simulate"}
 	var sum time.Duration
@@ -41,6 +44,8 @@ func TestSimulatedSchedules(t *testing.T) {
 
 // A random test has its own steps for each seed. The status must belong to the printed one.
 func TestStatusOfRandomTest(t *testing.T) {
+	suitetest.Long(t)
+
 	test := simulate(t, "test", "--filename", "../../config/samples/quickstart.yaml", "--simulate", "--random", "--seeds", "6")
 	for _, step := range test.Spec.Steps {
 		if !slices.ContainsFunc(test.Status.Steps, func(s v1alpha1.TestStepStatus) bool { return s.Name == step.Name }) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/internal/workcount"
 	"github.com/posnet/posnet/node/types"
 )
@@ -44,6 +45,8 @@ func forge(r *types.Record) *types.Record {
 }
 
 func TestForgerSpoilsNoOtherBatch(t *testing.T) {
+	suitetest.Long(t)
+
 	const each = 100
 
 	for name, c := range map[string]struct {

@@ -46,6 +46,8 @@ func encodeBlocks(blocks ...[2][]byte) []byte {
 // A peer that announces blocks but does not deliver valid ones delays a node only briefly, and
 // gets few requests.
 func TestBlockSyncFromFaultyPeers(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, respond := range map[string]func(*scriptedPeer) []byte{
 		"no response": nil,
 		"a block of another chain": func(s *scriptedPeer) []byte {
@@ -187,6 +189,8 @@ func TestDivergedNodeFails(t *testing.T) {
 
 // A node catches up with thousands of blocks while others are committed.
 func TestBlockSyncDuringCommits(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{25, 25, 25, 25}, func(_ *genesis.Genesis, configs []*config.Config) {
 			for _, c := range configs {

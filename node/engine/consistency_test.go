@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -16,6 +17,8 @@ import (
 
 // All responses show a new block at once: after one response has shown a block, all later ones do.
 func TestReadsAreConsistent(t *testing.T) {
+	suitetest.Long(t)
+
 	const payments, readers = 150, 3
 	w := prepareTestCluster(t, []uint64{1}, func(g *genesis.Genesis, _ []*config.Config) {
 		g.Accounts = append(g.Accounts, genesis.Account{Account: testchain.Account("alice"), Balance: 1 << 20})

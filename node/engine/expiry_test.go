@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -21,6 +22,8 @@ func withSlowRule(rule string) func(*genesis.Genesis, []*config.Config) {
 
 // A record that was included stays included once when its id has left the state.
 func TestUnsignedRecordIsNotReplayed(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{25, 25, 25, 25}, withSlowRule("pool.size >= 1"))
 		r := openTransfer(types.Genesis, openAccount(t, 1), 5)

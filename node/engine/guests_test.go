@@ -33,6 +33,8 @@ func (n *testNode) storedSessions(t *testing.T) int {
 }
 
 func TestGuestsWinInProportion(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{4, 3, 3}, func(g *genesis.Genesis, configs []*config.Config) {
 			withRule(neverRule)(g, configs)
@@ -78,6 +80,8 @@ func TestGuestsWinInProportion(t *testing.T) {
 
 // Each reading is in at most one block, and the newest is in one.
 func TestReadingsAreIncludedOnce(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{4, 3, 3}, withRule(neverRule))
 		w.enterGuest(0, "guest", 1000, 61)
@@ -218,6 +222,8 @@ func (w *testCluster) commitGuestBlocks(t *testing.T) {
 
 // The key of an entry that was never committed is deleted eventually.
 func TestOrphanedGuestsExpire(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{4, 3, 3}, withRule(neverRule))
 		key := testKey("ghost")

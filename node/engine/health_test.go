@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/internal/health"
 	"github.com/posnet/posnet/node/store"
 )
@@ -115,6 +116,8 @@ func TestProbesWithFullVolume(t *testing.T) {
 }
 
 func TestProbesOfHaltedChain(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newClusterWithFullNodes(t, []uint64{50, 50}, 1)
 		w.commitBlocks(1, 0, 1, 2)

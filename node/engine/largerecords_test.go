@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
@@ -61,6 +62,8 @@ func TestRecordLargerThanBuilderLimit(t *testing.T) {
 
 // The largest block passes through record fetch, the lock and block sync. The links check the size of each message.
 func TestFullBlockOfLargeRecords(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newDataCluster(t, "pool.size >= 2000", types.MaxBlockBytes)
 		w.stop(2)

@@ -75,6 +75,8 @@ var (
 // TestChaos stops, starts and disconnects nodes and drops messages at random. No two nodes commit
 // different blocks, and afterwards the chain continues.
 func TestChaos(t *testing.T) {
+	suitetest.Long(t)
+
 	first := suitetest.Seed(t)
 	for i := range uint64(*chaosSeeds) {
 		n := first + i

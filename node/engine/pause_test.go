@@ -25,6 +25,8 @@ const (
 //
 // A seed determines everything but the order of goroutines within one instant.
 func TestPauseDoesNotStallTheChain(t *testing.T) {
+	suitetest.Long(t)
+
 	runPauseSeeds(t, suitetest.ByTier[uint64](t, 12, 24), 0)
 }
 

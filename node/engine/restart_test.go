@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/p2p"
@@ -14,6 +15,8 @@ import (
 )
 
 func TestStoppedNodeCatchesUp(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{25, 25, 25, 25}, nil)
 		w.commitBlocks(1, 0, 1, 2, 3)
@@ -37,6 +40,8 @@ func TestRestartAtGenesis(t *testing.T) {
 }
 
 func TestWholeNetworkRestarts(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{40, 30, 20, 10}, nil)
 		all := []int{0, 1, 2, 3}

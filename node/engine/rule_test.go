@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
@@ -51,6 +52,8 @@ func TestRuleHoldsAfterDroppedRecord(t *testing.T) {
 
 // An idle chain commits no blocks, and its validators sign nothing.
 func TestIdleChainSignsNothing(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{25, 25, 25, 25}, nil)
 		w.commitBlocks(3, 0, 1, 2, 3)

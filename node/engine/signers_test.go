@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/internal/attendance"
 	"github.com/posnet/posnet/node/internal/duties"
@@ -56,6 +57,8 @@ func TestSlowValidatorSignsBlocksOfLaterRounds(t *testing.T) {
 
 // The validator starts late, so it has to catch up with a fast chain over its slow links.
 func TestSlowValidatorCatchesUp(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := prepareStakingCluster(t, threeAndTiny, always)
 		w.nodes[3].links.delay = 300 * time.Millisecond
@@ -134,6 +137,8 @@ func TestForgedPrecommitIsNotCounted(t *testing.T) {
 }
 
 func TestGraceAfterStartAndHalt(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, stopped := range map[string][]int{"hibernation": {3, 2, 1, 0}, "halt": {3, 2}} {
 		t.Run(name, func(t *testing.T) {
 			runSynctest(t, func(t *testing.T) {

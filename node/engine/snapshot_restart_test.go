@@ -1,6 +1,10 @@
 package engine
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+)
 
 // After a restart of all nodes, a node that lost its disk gets a snapshot although no new block was
 // committed.
@@ -33,6 +37,8 @@ func (w *testCluster) restart(nodes ...int) {
 // without them no block can be committed. The other nodes can still serve a snapshot, and no
 // validator equivocates.
 func TestHalfOfStakeLosesDisks(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, again := range map[string]func(w *testCluster){
 		"at one height": func(*testCluster) {},
 		"at two heights": func(w *testCluster) {

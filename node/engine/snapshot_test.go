@@ -126,6 +126,8 @@ func TestBlocksOfServedSnapshotsAreKept(t *testing.T) {
 
 // An empty node that keeps all blocks fetches them, and uses a snapshot only if no peer has them.
 func TestArchiveNode(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, keeps := range map[string]map[int]uint64{"a peer has all": {2: 0, 3: 0}, "no peer has all": {3: 0}} {
 		t.Run(name, func(t *testing.T) {
 			runSynctest(t, func(t *testing.T) {
@@ -217,6 +219,8 @@ func TestQueriesToPrunedNode(t *testing.T) {
 
 // A node that is stopped during a state sync still has its old state.
 func TestRestartDuringStateSync(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newPruningCluster(t, 45, 30_000, nil)
 		stopAt := uint64(0)

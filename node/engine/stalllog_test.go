@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/admission"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
@@ -79,6 +80,8 @@ func TestIdleWithClockSetBack(t *testing.T) {
 
 // A stall is reported once, and then at growing intervals.
 func TestStallIsReported(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{25, 25, 25, 25}, withSlowRule("pool.size >= 1"))
 		w.commitBlocks(1, 0, 1, 2, 3)

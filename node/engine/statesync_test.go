@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
@@ -44,6 +45,8 @@ func TestOfferDoesNotPreventBlockSync(t *testing.T) {
 
 // A node that keeps all blocks waits for a slow peer, and for one that is not connected.
 func TestArchiveNodeWaitsForBlocks(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, away := range map[string]bool{"slow": false, "not connected": true} {
 		t.Run(name, func(t *testing.T) {
 			runSynctest(t, func(t *testing.T) {
@@ -77,6 +80,8 @@ func TestArchiveNodeWaitsForBlocks(t *testing.T) {
 
 // An archive whose next block no peer has keeps its blocks and says so, until the user applies one of the remedies.
 func TestStrandedArchive(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, test := range map[string]struct {
 		remedy   func(*testCluster)
 		earliest uint64

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -48,6 +49,8 @@ func groupByChunk(c *ChunkIndex, entries []Change) [][]Change {
 // The root of the manifest is the digest of the state. Each chunk contains the right entries
 // and respects the size limit.
 func TestChunkIndex(t *testing.T) {
+	suitetest.Long(t)
+
 	rapid.Check(t, func(t *rapid.T) {
 		entries := genEntries(t)
 		index, err := NewChunkIndex(iterateEntries(entries))

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
@@ -75,6 +76,8 @@ func drawStakingBlock(t *rapid.T, c *testchain.Chain, e *ledger.BlockExecution) 
 // and only rewards, stake records and slashes may change the tokens that have an owner. Its events must
 // explain each change of the state.
 func TestStakingConservesTokens(t *testing.T) {
+	suitetest.Long(t)
+
 	rapid.Check(t, func(t *rapid.T) {
 		g := testchain.StakingGenesisOf(rapid.Uint32Range(2, 3).Draw(t, "version"))
 		g.Params.Staking.EpochBlocks = rapid.Uint64Range(1, 3).Draw(t, "epoch")

@@ -21,6 +21,8 @@ var urnRuns = flag.Int("urn.runs", 0, "chains per case of TestPolyaUrn; 20000 gi
 //
 //	POSNET_TEST_FULL=1 go test ./node/ledger -run PolyaUrn -v -urn.runs 20000
 func TestPolyaUrn(t *testing.T) {
+	suitetest.Long(t)
+
 	for _, c := range []struct {
 		reward, blocks uint64
 		variance       float64

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/types"
 )
@@ -197,6 +198,8 @@ func TestSetPeersDoesNotBlock(t *testing.T) {
 // TestRandomPeerLists: after any sequence of concurrent changes, exactly those nodes are connected
 // that list each other.
 func TestRandomPeerLists(t *testing.T) {
+	suitetest.Long(t)
+
 	const size = 3
 	times := longTimeouts
 	times.heartbeatInterval = 20 * time.Millisecond

@@ -12,6 +12,7 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc"
@@ -138,6 +139,8 @@ func TestResubscribeGetsNoEventOfPreviousStream(t *testing.T) {
 }
 
 func TestStreamStopsForSubscriberThatDoesNotRead(t *testing.T) {
+	suitetest.Long(t)
+
 	virtualtest.Test(t, func(t *testing.T) {
 		const blocks = 1000 // of 0.9 MB in JSON: far more than the buffers of a socket
 

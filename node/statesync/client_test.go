@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/store"
@@ -32,6 +33,8 @@ func TestStateSync(t *testing.T) {
 
 // The next peer continues where the last one stopped.
 func TestContinueDownload(t *testing.T) {
+	suitetest.Long(t)
+
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 30_000, 5)
 		first, c := n.addPeer(), n.clients[0]
@@ -59,6 +62,8 @@ func TestContinueDownload(t *testing.T) {
 
 // A peer that responds just in time, but sends little each time, is replaced.
 func TestSlowPeer(t *testing.T) {
+	suitetest.Long(t)
+
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 30_000, 5)
 		slow, c := n.addPeer(), n.clients[0]
@@ -84,6 +89,8 @@ func TestSlowPeer(t *testing.T) {
 
 // If block sync reaches the height of the snapshot first, the staged chunks are deleted.
 func TestBlockSyncIsFaster(t *testing.T) {
+	suitetest.Long(t)
+
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 30_000, 5)
 		p, c := n.addPeer(), n.clients[0]

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/p2p"
@@ -76,6 +77,8 @@ func (p *testPeer) checkChunk(client types.PublicKey, index int) {
 
 // Two clients at the same chunk cost no more than one.
 func TestConcurrentClients(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, c := range map[string]struct{ lead, reads int }{"same chunk": {0, 1}, "one is ahead": {5, 2}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -101,6 +104,8 @@ func TestConcurrentClients(t *testing.T) {
 
 // Further clients get no offer until one of the others has finished or stopped its download.
 func TestServedPeersLimit(t *testing.T) {
+	suitetest.Long(t)
+
 	synctest.Test(t, func(t *testing.T) {
 		p, db, chunks := newCountingServer(t)
 		client := func(i int) types.PublicKey { return types.PublicKey{byte(i + 1)} }
@@ -146,6 +151,8 @@ func TestServedPeersLimit(t *testing.T) {
 
 // All of many clients get the state from one peer before long.
 func TestManyClients(t *testing.T) {
+	suitetest.Long(t)
+
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 15_000, 5)
 		for range maxDownloads + 1 {

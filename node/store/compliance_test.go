@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
@@ -64,6 +65,8 @@ func (d *pebbleDisk) crash(keepUnsynced bool) {
 
 // TestMemoryAndPebbleAgree does the same random operations on both.
 func TestMemoryAndPebbleAgree(t *testing.T) {
+	suitetest.Long(t)
+
 	key := rapid.SliceOfN(rapid.ByteRange(0, 3), 0, 3)
 	change := rapid.Custom(func(t *rapid.T) store.Change {
 		c := store.Change{Key: key.Draw(t, "key")}

@@ -196,6 +196,8 @@ func TestPowerCutAtEveryWrite(t *testing.T) {
 // process. The process must exit with a message, and all acknowledged data must exist afterwards.
 // The second case has a log to replay while opening the database.
 func TestDiskFailureEndsTheProcess(t *testing.T) {
+	suitetest.Long(t)
+
 	for _, tt := range []struct {
 		name   string
 		errno  syscall.Errno

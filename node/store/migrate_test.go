@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/windowsfstest"
 	"github.com/posnet/posnet/node/types"
 )
@@ -70,6 +71,8 @@ func openAndDescribe(disk vfs.FS, dir string, id Identity) (string, error) {
 // The migration is interrupted before each change of the disk: by a kill, which preserves all unsynced
 // data, and by power failures. It follows the rules of Windows.
 func TestMigrationSurvivesEveryCrash(t *testing.T) {
+	suitetest.Long(t)
+
 	old := newFormat4Dir(t, "alice")
 
 	disk := vfs.NewCrashableMem()

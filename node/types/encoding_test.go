@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func TestEncodingRoundTrip(t *testing.T) {
@@ -48,6 +50,8 @@ func TestDecodedFields(t *testing.T) {
 // Each value has exactly one encoding: truncated or modified input either fails to
 // decode or is the canonical encoding of another value.
 func TestEncodingIsCanonical(t *testing.T) {
+	suitetest.Long(t)
+
 	forEachCodec(t, func(t *rapid.T, e codecCase) {
 		raw := e.generate(t)
 		for cut := range raw {

@@ -28,6 +28,7 @@ var (
 )
 
 func TestRandomOperations(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 
 	first := *firstSeed
@@ -52,6 +53,7 @@ func TestRandomOperations(t *testing.T) {
 }
 
 func TestSeedReplaysARun(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 
 	neverReady := convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) { s.Conditions = s.Conditions[1:] }}

@@ -5,12 +5,15 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/lottery"
 )
 
 // TestPValuesOfFairLotteries computes one p-value of each test for many lotteries. Small p-values must
 // not be more frequent than they say.
 func TestPValuesOfFairLotteries(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, stakes := range map[string]func() func(int) []lottery.Participant{
 		"constant": func() func(int) []lottery.Participant { return constantStakes(100, 50, 30, 20) },
 		"one":      func() func(int) []lottery.Participant { return constantStakes(2, 1) },
@@ -76,6 +79,8 @@ func TestGuestsDoNotBiasAudit(t *testing.T) {
 
 // TestFalsePositiveRate checks the result after every height, as the status of a network does.
 func TestFalsePositiveRate(t *testing.T) {
+	suitetest.Long(t)
+
 	const chains, heights, level = 400, 500, 0.05
 	crossed, unfair := 0, 0
 	for chain := range chains {

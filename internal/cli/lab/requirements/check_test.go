@@ -52,6 +52,8 @@ func find(o Outcome, name string) testreport.Requirement {
 
 // TestVariants runs each variant with both rules, and with both kinds of builder. The name of a subtest replays it.
 func TestVariants(t *testing.T) {
+	suitetest.Long(t)
+
 	intervals := []time.Duration{0, builderInterval}
 	intervalsOfMistakes := suitetest.ByTier(t, intervals[:1], intervals)
 
@@ -118,6 +120,8 @@ func TestDuration(t *testing.T) {
 }
 
 func TestSpansThatAreAFifthOff(t *testing.T) {
+	suitetest.Long(t)
+
 	for _, span := range []time.Duration{recommendedSpan, 3 * time.Minute} {
 		for share, want := range map[float64]string{0.8: wait, 1.2: build} {
 			synctest.Test(t, func(t *testing.T) {
