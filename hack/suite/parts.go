@@ -59,7 +59,7 @@ var mergeSamples = map[string][]string{
 }
 
 // mergeSimulators are the slow packages that .ci/run takes in the sizes of the first tier.
-var mergeSimulators = []string{"./node/sim", "./devnet/simulation", "./internal/testkits/scenarios", "./internal/cli/shrink"}
+var mergeSimulators = []string{"./node/sim", "./devnet/simulation", "./internal/testkits/scenarios"}
 
 const (
 	simulatorsName = "simulators"

@@ -78,8 +78,8 @@ func TestNoCheckPassesBySkippingAPackage(t *testing.T) {
 		t.Errorf("a job without %s gives %v", fullVariable, err)
 	}
 
-	writeFile(t, "Makefile", "slow:\n\tgo test -v ./slow\n")
-	if err := runLong(t.Context(), &strings.Builder{}, []longPart{{name: "slow", args: "slow"}}, "7"); err == nil {
+	writeFile(t, "Makefile", "part:\n\tgo test -v ./slow\n")
+	if err := runLong(t.Context(), &strings.Builder{}, []longPart{{name: "slow", args: "part"}}, "7"); err == nil {
 		t.Error("a long part has passed without a test")
 	}
 }

@@ -1,3 +1,0 @@
-package shrink
-
-import _ "github.com/posnet/posnet/internal/testkits/secondtier"
