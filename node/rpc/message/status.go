@@ -101,6 +101,9 @@ type Status struct {
 
 	// PoolSubscribers counts the connections to this node that follow the topic pool, as each open web page does.
 	PoolSubscribers int `json:"poolSubscribers,omitempty"`
+
+	// Backfill is absent up to release 0.5.0, whose nodes never fetch the blocks below a snapshot.
+	Backfill *Backfill `json:"backfill,omitempty"`
 }
 
 // Absence is why a connected peer does not count.

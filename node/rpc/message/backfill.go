@@ -1,0 +1,25 @@
+package message
+
+// Backfill is how far a node has fetched the blocks below the snapshot from which it started.
+type Backfill struct {
+	// Active is true while the node lacks older blocks that it should keep and that a connected peer offers. It is
+	// fetching them, and its oldest block falls.
+	Active bool `json:"active"`
+	// Remaining is the number of these blocks. It also counts them while there is an obstacle.
+	Remaining uint64 `json:"remaining,omitempty"`
+	// Obstacle is why the node does not get the remaining blocks. Active is false meanwhile.
+	Obstacle string `json:"obstacle,omitempty"`
+	// ExecutedFrom is the height of the oldest block that is not backfilled. Older ones lack their draws and events.
+	ExecutedFrom uint64 `json:"executedFrom"`
+}
+
+// IsActive reports whether the node is fetching older blocks. The receiver can be nil.
+func (b *Backfill) IsActive() bool { return b != nil && b.Active }
+
+// FirstExecutedHeight returns the height of the oldest block that the node has with its draw, for any release.
+func (s *Status) FirstExecutedHeight() uint64 {
+	if s.Backfill == nil {
+		return s.EarliestHeight
+	}
+	return max(s.EarliestHeight, s.Backfill.ExecutedFrom)
+}
