@@ -40,6 +40,9 @@ func clearCommand(n *v1alpha1.PosNetwork) string {
 // AreApplied reports whether the nodes must have any.
 func (f Faults) AreApplied() bool { return !f.plan.IsEmpty() }
 
+// VotingGroups is that of livefault.Plan.
+func (f Faults) VotingGroups(without string) map[string]int { return f.plan.VotingGroups(without) }
+
 // Stops reports whether a validator must not run.
 func (f Faults) Stops(validator string) bool { return slices.Contains(f.plan.Stop, validator) }
 

@@ -96,6 +96,16 @@ func (p Plan) check(r Request, now time.Time) (testfault.Fault, error) {
 	return f, p.network.checkLimits(append(slices.Clone(p.faults), f))
 }
 
+// VotingGroups numbers, from 1, the groups of nodes that can vote together while one node is down. It leaves out the
+// nodes on whose votes a chain cannot rely.
+func (p Plan) VotingGroups(without string) map[string]int {
+	absent := slices.Concat(testfault.Listed(p.faults, testfault.Withhold), testfault.Listed(p.faults, testfault.Equivocate))
+	names := slices.DeleteFunc(p.network.names(), func(name string) bool { return name == without || slices.Contains(absent, name) })
+
+	// A slower proposal misses its round.
+	return testfault.Apply(p.faults, names).GroupsWithin(p.network.Spec.Consensus.ProposeTimeout.Duration)
+}
+
 // IsEmpty reports whether the plan applies no fault.
 func (p Plan) IsEmpty() bool { return len(p.faults) == 0 }
 

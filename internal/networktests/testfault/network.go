@@ -2,7 +2,9 @@ package testfault
 
 import (
 	"maps"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -123,7 +125,11 @@ func (n Network) CountLinks(f *LinkFault) (count int) {
 // Groups numbers the groups of running nodes that can agree on a block, from 1. A node asks its peers for missing
 // messages, also for those of others. So a group is connected by links that work in both directions.
 // With cut links, a chain can also continue without such a group.
-func (n Network) Groups() map[string]int {
+func (n Network) Groups() map[string]int { return n.GroupsWithin(math.MaxInt64) }
+
+// GroupsWithin is like Groups, but does not use the links with a longer delay.
+func (n Network) GroupsWithin(maxDelay time.Duration) map[string]int {
+	works := func(from, to string) bool { return n.carries(from, to) && n.Link(from, to).Delay <= maxDelay }
 	groups := map[string]int{}
 	last := 0
 
@@ -136,7 +142,7 @@ func (n Network) Groups() map[string]int {
 
 		for queue := []string{first}; len(queue) > 0; queue = queue[1:] {
 			for _, other := range n.running {
-				if groups[other] == 0 && n.carries(queue[0], other) && n.carries(other, queue[0]) {
+				if groups[other] == 0 && works(queue[0], other) && works(other, queue[0]) {
 					groups[other] = last
 					queue = append(queue, other)
 				}
