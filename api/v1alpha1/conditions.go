@@ -35,6 +35,10 @@ const (
 	// third of the stake or more: the chain pauses if it fails.
 	ConditionStakeConcentrated = "StakeConcentrated"
 
+	// ConditionDrainBlocked is true while the network holds up the drain of a host, and no move brings its end closer.
+	// Without spec.disruption.replaceOnDrain, it is absent until that first happens.
+	ConditionDrainBlocked = "DrainBlocked"
+
 	// ConditionLotteryFair is true if the draws so far match the stakes.
 	ConditionLotteryFair = "LotteryFair"
 
@@ -74,6 +78,6 @@ const (
 	// PhasePaused: spec.paused is true, and the operator does not change the network.
 	PhasePaused Phase = "Paused"
 
-	// PhaseHibernated: spec.hibernate is true. No node runs, and all data is kept.
+	// PhaseHibernated: spec.hibernate is true. No node runs, and posnet deletes no data.
 	PhaseHibernated Phase = "Hibernated"
 )

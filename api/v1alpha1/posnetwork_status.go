@@ -12,7 +12,7 @@ type PosNetworkStatus struct {
 	Phase Phase `json:"phase,omitempty"`
 
 	// conditions lists Ready, Progressing, Stalled, Degraded, QuorumLost, Diverged, StorageLow, StakeConcentrated
-	// and LotteryFair. Staking adds ValidatorJailed and ValidatorBanned.
+	// and LotteryFair. Staking adds ValidatorJailed and ValidatorBanned, and replaceOnDrain or a blocked drain adds DrainBlocked.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -148,6 +148,7 @@ type PosNetworkSpec struct {
 	Disruption Disruption `json:"disruption,omitzero"`
 
 	// hibernate stops all nodes and keeps their data. The chain continues when it is false again.
+	// Meanwhile, no pod keeps a cluster upgrade from destroying local volumes.
 	// +optional
 	// +kubebuilder:default=false
 	Hibernate bool `json:"hibernate,omitempty"`
@@ -417,8 +418,8 @@ type Disruption struct {
 	MinReadySeconds int32 `json:"minReadySeconds,omitempty"`
 
 	// replaceOnDrain lets the operator move nodes with local volumes off a host that is cordoned or drained.
-	// They get empty volumes, one at a time, and fetch the chain. The default is that of the operator, normally false.
-	// It has no effect on a laptop.
+	// They get empty volumes, one at a time, and fetch the chain. The drain waits for that.
+	// The default is that of the operator, normally false. It has no effect on a laptop.
 	// +optional
 	ReplaceOnDrain *bool `json:"replaceOnDrain,omitempty"`
 

@@ -64,8 +64,10 @@ func ready(e *evaluation) metav1.Condition {
 		return conditionFalse(unhealthy.Reason, "%s", unhealthy.Message)
 	case staking != nil:
 		return conditionFalse(staking.Reason, "%s", staking.Message)
+	case e.Hibernated && e.ReplacesOnDrain:
+		return conditionTrue("Hibernated", "the network is suspended: no node runs, so no drain waits for its volumes")
 	case e.Hibernated:
-		return conditionTrue("Hibernated", "the network is suspended: no node runs, and all data is kept")
+		return conditionTrue("Hibernated", "the network is suspended: no node runs, and posnet deletes no data")
 	}
 	return conditionTrue("AllReady", "%s, and their chains match%s", e.onlineStakeMessage(), e.delayedStakesClause())
 }
@@ -86,6 +88,9 @@ func (e *evaluation) delayedStakesClause() string {
 }
 
 func (e *evaluation) progressReason() string {
+	if len(e.BlockedDrains) > 0 {
+		return ReasonDrainBlocked
+	}
 	if slices.ContainsFunc(e.Issues, func(i Issue) bool { return i.Reason == ReasonUnschedulable }) {
 		return ReasonUnschedulable
 	}

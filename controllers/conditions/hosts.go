@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -69,16 +70,21 @@ func stakeConcentrated(e *evaluation) metav1.Condition {
 	hosts := e.spreadBy(func(n *Node) string { return e.hosts[n.Name] })
 	zones := e.spreadBy(func(n *Node) string { return n.Zone })
 
+	// With replaceOnDrain, the condition DrainBlocked says what a drain waits for.
+	singleHostDrain := ". If its drain waits, and the host keeps its disks, suspend the network with spec.hibernate"
+	criticalHostDrain := ". Its drain waits if spec.disruption.allowQuorumLoss is false"
+	if e.ReplacesOnDrain {
+		singleHostDrain, criticalHostDrain = "", ""
+	}
+
 	switch {
 	case hosts.places == 0:
 		return conditionUnknown("NoPods", "no validator runs on a host")
 	case len(hosts.critical) > 0 && e.hasOneHost():
-		return conditionTrue(ReasonSingleNode, "all validators run on one host: %s. "+
-			"If its drain waits, suspend the network with spec.hibernate", hosts.critical[0])
+		return conditionTrue(ReasonSingleNode, "all validators run on one host: %s%s", hosts.critical[0], singleHostDrain)
 	case len(hosts.critical) > 0:
-		return conditionTrue("ThirdOnOneNode", "the chain pauses if one host fails: %s. "+
-			"Its drain waits if spec.disruption.allowQuorumLoss is false. %s. Of three hosts, one always has a third",
-			strings.Join(hosts.critical, "; "), moveAdvice)
+		return conditionTrue("ThirdOnOneNode", "the chain pauses if one host fails: %s%s. %s. Of three hosts, one always has a third",
+			strings.Join(hosts.critical, "; "), criticalHostDrain, moveAdvice)
 	case len(hosts.unplaced) > 0:
 		return conditionUnknown("NoPods", "not on a host yet: %s", strings.Join(hosts.unplaced, ", "))
 	case len(zones.critical) > 0:
@@ -96,4 +102,18 @@ func (e *evaluation) hasOneHost() bool {
 	delete(hosts, "")
 
 	return len(hosts) == 1
+}
+
+var drainChecks = []conditionCheck{{v1alpha1.ConditionDrainBlocked, drainBlocked}}
+
+// reportsDrains keeps a condition that has appeared, so that its metric returns to 0.
+func (e *evaluation) reportsDrains(previous []metav1.Condition) bool {
+	return e.ReplacesOnDrain || len(e.BlockedDrains) > 0 || meta.FindStatusCondition(previous, v1alpha1.ConditionDrainBlocked) != nil
+}
+
+func drainBlocked(e *evaluation) metav1.Condition {
+	if len(e.BlockedDrains) > 0 {
+		return conditionTrue(ReasonDrainBlocked, "%s", joinMessages(e.BlockedDrains))
+	}
+	return conditionFalse("NotBlocked", "no drain is blocked")
 }

@@ -47,6 +47,9 @@ type Observation struct {
 
 	ProposalEvidence []message.ProposalEvidence // like Evidence, which is that of votes
 	Staking          *message.Staking           // like Validators; also nil on a network without staking
+
+	ReplacesOnDrain bool    // by the spec, or by the default of the operator
+	BlockedDrains   []Issue // why drains wait for longer than a move takes
 }
 
 // Issue is a problem that the user must know of.

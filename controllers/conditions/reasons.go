@@ -18,6 +18,8 @@ const (
 	ReasonVolumeExpansionFailed = "VolumeExpansionFailed" // a volume stays smaller than the spec; its pod runs
 	ReasonVolumeDeleted         = "VolumeDeleted"         // a claim remains only until its pod ends
 
+	ReasonDrainBlocked = "DrainBlocked" // at first, only the condition of this name is true
+
 	// These blockers do not make Stalled true, because waiting helps.
 	ReasonAPIServerError     = "APIServerError"
 	ReasonWaitingForSnapshot = "WaitingForSnapshot" // of spec.ledger.snapshot
@@ -41,6 +43,7 @@ const (
 	ReasonKeysMismatch   = "KeysMismatch" // the Secret has other keys than the validator signs with
 
 	// Degraded is true.
+	ReasonVolumeAtRisk           = "VolumeAtRisk"  // it is on a draining host, and nothing holds up that drain
 	ReasonWrongIdentity          = "WrongIdentity" // another node responds at the address of a pod
 	ReasonUnreachable            = "Unreachable"   // pods are ready, but do not respond to the operator
 	ReasonChainStalled           = "ChainStalled"

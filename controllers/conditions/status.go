@@ -55,6 +55,9 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 	if s.Staking != nil {
 		s.Conditions = append(s.Conditions, e.conditions(stakingChecks, previous.Conditions)...)
 	}
+	if e.reportsDrains(previous.Conditions) {
+		s.Conditions = append(s.Conditions, e.conditions(drainChecks, previous.Conditions)...)
+	}
 	s.Phase = e.phase(s.Conditions)
 	return s
 }

@@ -23,6 +23,13 @@ groups:
         annotations:
           summary: "The network {{ $labels.namespace }}/{{ $labels.network }} cannot match its spec without intervention."
           runbook_url: https://github.com/posnet/posnet/blob/main/docs/alerts.md#posnetstalled
+      - alert: PosnetDrainBlocked # early, because the upgrade of a managed cluster has a deadline
+        expr: max by (namespace, network) (posnet_network_condition{condition="DrainBlocked"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The network {{ $labels.namespace }}/{{ $labels.network }} holds up the drain of a host."
+          runbook_url: https://github.com/posnet/posnet/blob/main/docs/alerts.md#posnetdrainblocked
       - alert: PosnetDegraded # unless another alert reports the cause
         expr: |
           max by (namespace, network) (posnet_network_condition{condition="Degraded"}) == 1

@@ -459,9 +459,9 @@ spec:
                   replaceOnDrain:
                     description: replaceOnDrain lets the operator move nodes with
                       local volumes off a host that is cordoned or drained. They get
-                      empty volumes, one at a time, and fetch the chain. The default
-                      is that of the operator, normally false. It has no effect on
-                      a laptop.
+                      empty volumes, one at a time, and fetch the chain. The drain
+                      waits for that. The default is that of the operator, normally
+                      false. It has no effect on a laptop.
                     type: boolean
                 type: object
               faucet:
@@ -490,7 +490,8 @@ spec:
               hibernate:
                 default: false
                 description: hibernate stops all nodes and keeps their data. The chain
-                  continues when it is false again. The default is false.
+                  continues when it is false again. Meanwhile, no pod keeps a cluster
+                  upgrade from destroying local volumes. The default is false.
                 type: boolean
               image:
                 description: image of the nodes. The default is the image of the operator.
@@ -3858,7 +3859,8 @@ spec:
               conditions:
                 description: conditions lists Ready, Progressing, Stalled, Degraded,
                   QuorumLost, Diverged, StorageLow, StakeConcentrated and LotteryFair.
-                  Staking adds ValidatorJailed and ValidatorBanned.
+                  Staking adds ValidatorJailed and ValidatorBanned, and replaceOnDrain
+                  or a blocked drain adds DrainBlocked.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
