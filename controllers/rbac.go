@@ -26,9 +26,11 @@ package controllers
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 //
-// Nodes show drains and losses, and a volume shows whether it is local. Both are cluster-scoped, and optional.
+// Nodes show drains and losses, and a volume shows whether it is local. Classes and free volumes show whether a node
+// can get a new one. All are cluster-scoped, and optional.
 // +kubebuilder:rbac:groups="",resources=nodes,roleName=posnet-operator-hosts,verbs=list;watch
-// +kubebuilder:rbac:groups="",resources=persistentvolumes,roleName=posnet-operator-hosts,verbs=get
+// +kubebuilder:rbac:groups="",resources=persistentvolumes,roleName=posnet-operator-hosts,verbs=get;list
+// +kubebuilder:rbac:groups=storage.k8s.io,resources=storageclasses,roleName=posnet-operator-hosts,verbs=list
 //
 // Leader election, in the operator's namespace:
 // +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,namespace=posnet-system,verbs=get;create;update

@@ -26,7 +26,7 @@ leaderElection:
 # operator for other namespaces, set crd.install to false for it.
 watchNamespaces: []
 
-# With watchNamespaces, add a ClusterRole to read Nodes and PersistentVolumes. Without it, the
+# With watchNamespaces, add a ClusterRole to read Nodes, PersistentVolumes and StorageClasses. Without it, the
 # operator sees no drains, lost hosts or zones. An operator for all namespaces always has it.
 readNodes: false
 

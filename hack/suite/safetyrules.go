@@ -14,6 +14,7 @@ var safetyRules = []string{
 	"controllers/internal/health",
 	// It takes a host as drained or lost, a volume as local, and a quorum as unknown.
 	"internal/control/hosts",
+	"controllers/internal/successor",
 	"controllers/conditions/unreachable.go",
 	// A test begins, kills a pod, wipes a volume, loses its consent, keeps a restored verdict, or has lost its load.
 	"controllers/internal/nettest/rules.go",

@@ -30,6 +30,7 @@ type Host struct {
 	Zone   string
 	Health Health
 	Taints []corev1.Taint // those that keep new pods away, without their times
+	Labels map[string]string
 }
 
 // drainTaints are set before a drainer evicts pods. The autoscaler also marks its candidates, but may keep them.
@@ -42,7 +43,7 @@ var drainTaints = []string{
 
 // FromNode returns the host of a Node.
 func FromNode(n *corev1.Node) Host {
-	h := Host{Name: n.Name, Zone: n.Labels[corev1.LabelTopologyZone], Health: healthOf(n)}
+	h := Host{Name: n.Name, Zone: n.Labels[corev1.LabelTopologyZone], Health: healthOf(n), Labels: n.Labels}
 
 	// The taint of a cordon follows the field with a delay.
 	if n.Spec.Unschedulable {
