@@ -45,6 +45,9 @@ type Options struct {
 	Port          int
 	Service       string // name of the Service; empty: posnet-webhook
 	Secret        string // name of the Secret; empty: posnet-webhook-cert
+
+	// The operator's settings of these names, on which warnings depend.
+	ReplaceOnDrain, NoDisruptionBudgets bool
 }
 
 // Server returns the webhook server for the options of the manager.
@@ -77,7 +80,7 @@ func Add(m manager.Manager, o Options, forbiddenPodLabels []string) error {
 		case <-ctx.Done():
 			return nil
 		case <-ready:
-			return register(m, forbiddenPodLabels)
+			return register(m, networkValidator{forbiddenPodLabels, o})
 		}
 	}))
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/validation"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // If no operator responds, objects are accepted unchecked.
@@ -32,8 +33,7 @@ import (
 // +kubebuilder:webhook:path=/validate-posnet-dev-v1alpha1-postest,mutating=false,failurePolicy=ignore,sideEffects=None,timeoutSeconds=5,groups=posnet.dev,resources=postests,verbs=create;update,versions=v1alpha1,name=postests.posnet.dev,admissionReviewVersions=v1
 
 // register adds the validators to the webhook server of a manager, which starts it.
-func register(m manager.Manager, forbiddenPodLabels []string) error {
-	networks := networkValidator{forbiddenPodLabels}
+func register(m manager.Manager, networks networkValidator) error {
 	return errors.Join(
 		builder.WebhookManagedBy(m, stored.Kind(v1alpha1.Kind)).WithValidator(networks).Complete(),
 		builder.WebhookManagedBy(m, stored.Kind(v1alpha1.TestKind)).WithValidator(testValidator{}).Complete(),
@@ -51,7 +51,10 @@ func rejection(o object, errs field.ErrorList) error {
 }
 
 // networkValidator is the admission.Validator of networks.
-type networkValidator struct{ forbiddenPodLabels []string }
+type networkValidator struct {
+	forbiddenPodLabels []string
+	options            Options
+}
 
 // ValidateCreate rejects a network with an invalid spec.
 func (v networkValidator) ValidateCreate(_ context.Context, o object) (admission.Warnings, error) {
@@ -60,7 +63,7 @@ func (v networkValidator) ValidateCreate(_ context.Context, o object) (admission
 		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), objectErrors(&n.Spec))
 	}
 
-	return nil, rejection(o, errs)
+	return v.drainWarnings(&n.Spec), rejection(o, errs)
 }
 
 // ValidateUpdate accepts every update that does not change the spec, such as the removal of a finalizer. It ignores
@@ -77,7 +80,7 @@ func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object)
 	}
 
 	isAccount := func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") }
-	return classWarnings(was, n), rejection(updated, slices.DeleteFunc(errs, isAccount))
+	return append(classWarnings(was, n), v.drainWarnings(&n.Spec)...), rejection(updated, slices.DeleteFunc(errs, isAccount))
 }
 
 // ValidateDelete accepts every deletion.
@@ -129,6 +132,15 @@ func classWarnings(old, updated *v1alpha1.PosNetwork) admission.Warnings {
 
 	return admission.Warnings{"existing volumes keep their storage class: move one validator at a time with " +
 		"kubectl posnet replace -n " + updated.Namespace + " " + updated.Name + " VALIDATOR"}
+}
+
+func (v networkValidator) drainWarnings(spec *v1alpha1.PosNetworkSpec) admission.Warnings {
+	if !ptr.Deref(spec.Disruption.ReplaceOnDrain, v.options.ReplaceOnDrain) {
+		return nil
+	}
+
+	hasBudgets := !v.options.NoDisruptionBudgets && ptr.Deref(spec.Disruption.PodDisruptionBudgets, true)
+	return converge.ReplaceOnDrainWarnings(spec, hasBudgets)
 }
 
 // testValidator is the admission.Validator of tests.

@@ -364,4 +364,12 @@ func TestNewStorageClassWarns(t *testing.T) {
 	if err := c.Update(t.Context(), n); err != nil || !strings.Contains(warnings.String(), "kubectl posnet replace") {
 		t.Errorf("got the warnings %q and the error %v", warnings.String(), err)
 	}
+
+	n.Spec.Hibernate = true
+	for _, isOn := range []bool{false, true} {
+		n.Spec.Disruption.ReplaceOnDrain = &isOn
+		if err := c.Update(t.Context(), n); err != nil || strings.Contains(warnings.String(), "suspended") != isOn {
+			t.Errorf("with replaceOnDrain %t, got the warnings %q and the error %v", isOn, warnings.String(), err)
+		}
+	}
 }
