@@ -22,6 +22,7 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 	}
 
 	r.reportPostponedUpgrade(ctx, s, h)
+	r.reportUnseenHosts(ctx, s, h)
 	for _, w := range d.actions.Warnings {
 		r.recordEvent(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
 	}
@@ -83,21 +84,10 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *observedState, d *desi
 		}
 	}
 	for _, name := range d.actions.Move {
-		r.move(ctx, s, out, name)
+		r.move(ctx, s, out, name, d.actions.LostBlocks)
 	}
 	r.deleteAll(ctx, out, s.cluster.view().Obsolete(d.objects.All(), d.topology.Nodes, s.chain()))
 	r.inheritMetadata(ctx, s, d, out)
-}
-
-// move deletes the claim first. Kubernetes keeps it until the kubelet has ended the pod, so no second process can start.
-func (r *Reconciler) move(ctx context.Context, s *observedState, out *outcome, name string) {
-	if out.hasBudgetFailed || !out.recordError(r.applier.Delete(ctx, s.cluster.Claims[name])) {
-		return
-	}
-
-	r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventVolumeReplaced,
-		"%s gets an empty volume, because host %s is being drained", name, s.cluster.Placements[name].Host.Name)
-	out.recordError(r.applier.Delete(ctx, s.cluster.Pods[name]))
 }
 
 // applyShared writes the objects of the whole network, and reports whether nodes may start.
@@ -164,8 +154,9 @@ func (r *Reconciler) applyObject(ctx context.Context, s *observedState, out *out
 // StatefulSet is last, because its pod must not mount objects that do not belong to the network.
 func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, out *outcome, v resources.Validator) bool {
 	volumes := &r.historyOf(s.network).volumes
+	leavesClaim := s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || slices.Contains(d.actions.DelayClaim, v.Name)
 	hasObjects := (v.Keys == nil || r.createOnce(ctx, s, out, v.Keys)) && r.applyObject(ctx, s, out, v.Config) &&
-		(s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || volumes.apply(ctx, r.applier, s, out, v.Claim, s.cluster.Claims[v.Name]))
+		(leavesClaim || volumes.apply(ctx, r.applier, s, out, v.Claim, s.cluster.Claims[v.Name]))
 	if !hasObjects {
 		r.stopStatefulSet(ctx, s, out, v)
 		return false
@@ -175,7 +166,7 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 	hasTemplate := r.applyStatefulSet(ctx, s, out, v, slices.Contains(d.held, v.Name))
 	if pod := s.cluster.Pods[v.Name]; pod != nil && pod.DeletionTimestamp.IsZero() {
 		out.recordError(r.applier.SetPodMetadata(ctx, pod, map[string]string{resources.LabelRole: v.Role},
-			map[string]string{resources.AnnotationPeers: d.peersRevision}))
+			s.podAnnotations(v.Name, d.peersRevision)))
 	}
 
 	return hasTemplate

@@ -48,7 +48,7 @@ type clusterState struct {
 	StatefulSets map[string]*appsv1.StatefulSet
 	Pods         map[string]*corev1.Pod
 	Claims       map[string]*corev1.PersistentVolumeClaim
-	Placements   map[string]hosts.Placement // of Pods; set by observe, not by readCluster
+	Placements   map[string]hosts.Placement // set by observe, not by readCluster
 }
 
 type objectRef struct{ kind, name string }

@@ -36,6 +36,7 @@ const (
 
 	eventMaintenanceEnding = "MaintenanceEnding"
 	eventUpgradePostponed  = "UpgradePostponed"
+	eventHostsUnknown      = "HostsUnknown"
 )
 
 // recordEvent records and logs an Event. An Event about a validator has its StatefulSet as the
@@ -62,11 +63,16 @@ func (r *Reconciler) recordCreationEvents(ctx context.Context, s *observedState)
 }
 
 // recordStatusEvents reports the differences between the previous status and the one that was just
-// written.
-func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
+// written. Moves concentrate the stake until the last new host has joined, which is no reason for a Warning.
+func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork, isMoving bool) {
 	r.recordChainEvents(ctx, s, now)
 	r.recordValidatorEvents(ctx, s.network, now)
-	for _, condition := range []string{v1alpha1.ConditionStalled, v1alpha1.ConditionDegraded, v1alpha1.ConditionStakeConcentrated} {
+
+	watched := []string{v1alpha1.ConditionStalled, v1alpha1.ConditionDegraded, v1alpha1.ConditionDrainBlocked}
+	if !isMoving {
+		watched = append(watched, v1alpha1.ConditionStakeConcentrated)
+	}
+	for _, condition := range watched {
 		if c := newlyTrue(s.network, now, condition); c != nil && !isExpected(s.network.Status, now.Status, c) {
 			r.recordEvent(ctx, now, "", corev1.EventTypeWarning, c.Reason, "%s", c.Message)
 		}

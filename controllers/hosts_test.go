@@ -6,8 +6,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/test/await"
@@ -16,6 +18,11 @@ import (
 
 // startOperatorWithHosts starts an operator that has the rights of readNodes in the chart.
 func (r *testEnv) startOperatorWithHosts() {
+	r.grantHostRights()
+	r.startOperator()
+}
+
+func (r *testEnv) grantHostRights() {
 	user := []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: "operator-of-" + r.namespace}}
 	r.create(&rbacv1.RoleBinding{ObjectMeta: r.objectMeta("with-hosts"), Subjects: user, RoleRef: roleRef("ClusterRole")})
 	r.create(&rbacv1.ClusterRoleBinding{
@@ -29,7 +36,6 @@ func (r *testEnv) startOperatorWithHosts() {
 	})
 
 	r.config = testkube.Shared().AddUser(r.t, user[0].Name)
-	r.startOperator()
 }
 
 func TestAdviceOnHosts(t *testing.T) {
@@ -68,11 +74,70 @@ func TestAdviceOnHosts(t *testing.T) {
 	t.Log("the only copy of the chain holds up a drain")
 	defer r.keepClaims()()
 	host.Cordon()
-	s.awaitAdvice("alpha", `alice is not moved .*(or set spec.disruption.replaceOnDrain to false)`)
+	s.awaitAdvice("alpha", `waits for alice, .*(set spec.disruption.replaceOnDrain to false)`)
 	r.assertNotEvictable("alpha-alice-0")
 
 	r.edit("alpha", func(spec *v1alpha1.PosNetworkSpec) { spec.Disruption.ReplaceOnDrain = new(false) })
 	await.NoError(t, "alice can be evicted", func() error { return r.evict("alpha-alice-0") })
+}
+
+// provisionLocalVolume plays the provisioner. The fake kubelet binds claims without a volume.
+func (r *testEnv) provisionLocalVolume(validator, host string) {
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta("data-alpha-" + validator + "-0")}
+	if !r.exists(claim) {
+		r.t.Fatalf("%s has no claim", validator)
+	}
+
+	onHost := corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
+		{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{host}},
+	}}
+	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: r.namespace + "-" + validator}}
+	volume.Spec.AccessModes = claim.Spec.AccessModes
+	volume.Spec.Capacity = claim.Spec.Resources.Requests
+	volume.Spec.Local = &corev1.LocalVolumeSource{Path: "/mnt/disk"}
+	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{
+		Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{onHost}},
+	}
+	r.create(volume)
+
+	patch := client.MergeFrom(claim.DeepCopy())
+	claim.Spec.VolumeName = volume.Name
+	if err := r.client.Patch(r.t.Context(), claim, patch); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// The operator moves dave by itself. It cannot do that for alice, who has more than a third of the stake.
+func TestAdviceOnReplaceOnDrain(t *testing.T) {
+	t.Parallel()
+	r := pluginEnv{testEnv: newEnvWithoutOperator(t)}
+	host := r.kubelet.AddHost("worker", "alpha-alice-0", "alpha-dave-0")
+	r.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: r.namespace}, Provisioner: "example.com/local"})
+
+	r.startRealTimeOperator()
+	r.apply("alpha", "  validators: [{name: alice, stake: 40}, {name: bob, stake: 40}, {name: dave, stake: 10}]\n"+activeBuilder+
+		"  disruption: {replaceOnDrain: true}\n  storage: {storageClassName: "+r.namespace+"}\n")
+	r.awaitReady("alpha")
+	r.awaitEvent("alpha", "Warning HostsUnknown: replaceOnDrain protects no volume")
+
+	r.stop()
+	r.provisionLocalVolume("alice", host.Name)
+	r.provisionLocalVolume("dave", host.Name)
+	r.grantHostRights()
+	r.startRealTimeOperator()
+
+	host.Cordon()
+	r.awaitEvent("alpha", "Warning VolumeAtRisk: the volume of alice")
+	r.awaitEvent("alpha", "Normal VolumeReplaced: dave")
+	r.awaitCondition("alpha", v1alpha1.ConditionReady, "False VolumeAtRisk")
+
+	r.newShell().followStatus("alpha", `give it less than a third of the stake, or run "(.*?)"`)
+	r.awaitReady("alpha")
+	for name, pod := range r.pods("alpha") {
+		if pod.Spec.NodeName == host.Name {
+			t.Errorf("%s is still on the cordoned host", name)
+		}
+	}
 }
 
 func TestAdviceOnLostHost(t *testing.T) {

@@ -20,7 +20,10 @@ func (s *observedState) loopState(d *desiredState) converge.State {
 		HasAuthority: !s.keys.Authority.Public().IsZero(), PollTime: s.nodes.Time, Chain: s.chain(),
 		Submissions: stakeplan.Submissions{Pending: sync.Pending, Committed: sync.Committed, MayLackEarlier: s.nodes.MayHaveEarlierRecords},
 		SubmitError: s.nodes.StakeSyncError, HasFaults: slices.ContainsFunc(s.faults.Status(), isActiveFault),
-		ReplacesOnDrain: s.replacesOnDrain, Stored: s.network, HasTest: s.test.IsUnderWay(),
+		ReplacesOnDrain: s.replacesOnDrain, Stored: s.network, HasTest: s.test.IsUnderWay(), LacksBudgets: !s.hasBudgets,
+	}
+	if s.faults.AreApplied() {
+		state.VotingGroups = s.faults.VotingGroups
 	}
 	for _, r := range sync.Rejected {
 		state.Submissions.Rejected = append(state.Submissions.Rejected, stakeplan.Rejection(r))
@@ -38,7 +41,12 @@ func (s *observedState) loopState(d *desiredState) converge.State {
 		} else if d.objects != nil {
 			desired = d.objects.Validators[i].StatefulSet
 		}
-		state.Validators = append(state.Validators, s.loopValidator(cluster, node, desired))
+
+		v := s.loopValidator(cluster, node, desired)
+		if d.objects != nil {
+			v.Successor = s.successor(d.objects.Validators[i])
+		}
+		state.Validators = append(state.Validators, v)
 	}
 
 	return state

@@ -167,7 +167,11 @@ func NewManager(cluster *rest.Config, o Options) (manager.Manager, error) {
 	if o.Webhook == nil {
 		return m, m.AddReadyzCheck("process", healthz.Ping)
 	}
-	return m, webhook.Add(m, *o.Webhook, o.ForbiddenPodLabels)
+
+	admission := *o.Webhook
+	admission.ReplaceOnDrain = o.ReplaceOnDrain
+	admission.NoDisruptionBudgets = o.NoDisruptionBudgets
+	return m, webhook.Add(m, admission, o.ForbiddenPodLabels)
 }
 
 // cacheOptions restricts the cache to objects of the operator, so that its memory does not depend
@@ -256,6 +260,7 @@ func addReconciler(m manager.Manager, o Options) error {
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 		})
 	b = b.Watches(stored.Kind(v1alpha1.TestKind), handler.EnqueueRequestsFromMapFunc(nettest.MapToNetwork))
+	b = b.Watches(&corev1.Pod{}, r.podEvents())
 	for kind := range objectKinds() {
 		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(mapToNetwork))
 		b = b.WatchesRawSource(cacheindex.Source(m.GetCache(), kind))
@@ -265,7 +270,7 @@ func addReconciler(m manager.Manager, o Options) error {
 	if err != nil {
 		return err
 	}
-	b = b.WatchesRawSource(&hostcache.Source{Cache: &r.hosts, Nodes: core.Nodes(), Pods: m.GetClient(), Log: m.GetLogger()})
+	b = b.WatchesRawSource(&hostcache.Source{Cache: &r.hosts, Nodes: core.Nodes(), Objects: m.GetClient(), Log: m.GetLogger()})
 
 	if err := snapshots.Add(m, monitor); err != nil {
 		return err

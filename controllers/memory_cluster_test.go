@@ -62,14 +62,16 @@ type memoryCluster struct {
 	clock      *clocktesting.FakePassiveClock
 	reconciler *Reconciler
 
-	tracked  nodemonitor.Network
-	lastPoll *nodemonitor.Snapshot
-	chain    []message.Validator
+	tracked    nodemonitor.Network
+	lastPoll   *nodemonitor.Snapshot
+	chain      []message.Validator
+	editStatus func(node string, s *message.Status) // optional, for each poll
 
 	rejected         string // the name of an object that the API server does not create or apply
 	uids             int
 	created, deleted []string // the names of objects, during the last reconcile
 	events           []string
+	lastNote         string // of an Event
 }
 
 // newMemoryCluster returns a cluster with the network alpha, which is not reconciled yet. A quorum needs 85 of its
@@ -170,7 +172,8 @@ func (c *memoryCluster) delete(ctx context.Context, next client.WithWatch, o cli
 	return next.Delete(ctx, o, options...)
 }
 
-func (c *memoryCluster) Eventf(_, _ runtime.Object, eventType, reason, _, _ string, _ ...any) {
+func (c *memoryCluster) Eventf(_, _ runtime.Object, eventType, reason, _, note string, args ...any) {
+	c.lastNote = fmt.Sprintf(note, args...)
 	c.events = append(c.events, eventType+" "+reason)
 }
 
@@ -277,6 +280,9 @@ func (c *memoryCluster) poll(height uint64, silent ...string) {
 				node.Online = true
 				node.Standing = liveness.Standing{State: liveness.Voting, Counts: true}
 			}
+		}
+		if node.Status != nil && c.editStatus != nil {
+			c.editStatus(node.Name, node.Status)
 		}
 		c.lastPoll.Nodes = append(c.lastPoll.Nodes, node)
 

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/nettest"
+	"github.com/posnet/posnet/controllers/internal/successor"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
@@ -40,8 +41,10 @@ type observedState struct {
 	openTests     []*unstructured.Unstructured
 	readErrors    []error // of the lookups without which the reconcile continues
 
-	replacesOnDrain bool                     // by the spec, or else by the default of the operator
-	podAddress      func(*corev1.Pod) string // see Options.PodAddress
+	replacesOnDrain bool // by the spec, or else by the default of the operator
+	hasBudgets      bool
+	destinations    map[string]successor.Cluster // of the nodes that must leave their hosts
+	podAddress      func(*corev1.Pod) string     // see Options.PodAddress
 
 	settled *settledNetwork // set only if it still applies
 
@@ -73,6 +76,8 @@ func (r *Reconciler) observe(ctx context.Context, network storedNetwork, h *netw
 	if r.hooks.editPlacements != nil {
 		r.hooks.editPlacements(s.cluster.Placements)
 	}
+	s.hasBudgets = r.createsBudgets(n)
+	s.destinations = r.readDestinations(ctx, s)
 	s.podAddress = r.podAddress
 
 	if h.settled.appliesTo(s) {

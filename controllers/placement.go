@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -16,6 +17,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/hostcache"
 	"github.com/posnet/posnet/controllers/internal/statustext"
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/hosts"
 )
@@ -31,42 +33,63 @@ type placementReader struct {
 	hosts     *hostcache.Cache
 	apiReader client.Reader
 
-	volumes map[apitypes.UID]hosts.Volume // by claim; the kind of a volume never changes
-	aliveAt map[apitypes.UID]time.Time    // by pod: when it was last seen without a deletion
+	volumes map[apitypes.UID]volumePlace // by claim; the place of a volume never changes
+	aliveAt map[apitypes.UID]time.Time   // by pod: when it was last seen without a deletion
+	exits   podExits
 }
 
-// read returns the placements by validator. Unless all volumes are needed, it reads only those of pods that lack a
-// working host, so that a healthy network costs no request.
+type volumePlace struct {
+	kind hosts.Volume
+	pin  hosts.Pin
+}
+
+// read returns the placements of the validators that have a pod or a StatefulSet. Unless all volumes are needed, it
+// reads only those without a pod on a working host, so that a healthy network costs no request.
 func (r *placementReader) read(ctx context.Context, c *clusterState, now time.Time, needsAllVolumes bool) map[string]hosts.Placement {
 	placements := map[string]hosts.Placement{}
-	volumes := map[apitypes.UID]hosts.Volume{}
+	volumes := map[apitypes.UID]volumePlace{}
 	r.noteAlive(c.Pods, now)
 
-	for name, pod := range c.Pods {
+	for name := range sets.KeySet(c.Pods).Union(sets.KeySet(c.StatefulSets)) {
+		pod, claim := c.Pods[name], c.Claims[name]
 		p := hosts.Placement{Pod: c.placedPod(name, now), Volume: hosts.NoVolume}
-		p.Pod.IsStuck = conditions.IsNodeLost(pod) || r.isDeletionOverdue(pod, now)
-		p.Host = r.hosts.Get(cmp.Or(pod.Spec.NodeName, c.lastHost(name)))
-
-		if claim := c.Claims[name]; hasVolume(claim, pod) {
-			p.Volume = r.volumes[claim.UID]
-			isNeeded := needsAllVolumes || !p.Pod.IsScheduled || p.Host.IsLost()
-			if isNeeded && p.Volume == hosts.UnknownVolume && p.Host.Health != hosts.Unknown {
-				p.Volume = r.readVolume(ctx, claim, p.Host.Name)
-			}
-			volumes[claim.UID] = p.Volume
-
-			// The status has the host of an earlier volume until a pod has run with this one.
-			if p.Volume == hosts.LocalVolume && !p.Pod.IsScheduled {
-				p.Host = r.hosts.Get(cmp.Or(claim.Annotations[annotationNode], p.Host.Name))
-			}
+		p.Pod.IsStuck = pod != nil && (conditions.IsNodeLost(pod) || r.isDeletionOverdue(pod, now))
+		if p.Pod.IsScheduled {
+			p.Host = r.hosts.Get(pod.Spec.NodeName)
+		} else {
+			p.Host = r.hosts.Get(c.lastHost(name))
 		}
 
-		p.HasOtherHost = p.Host.IsDraining() && r.hosts.AnyAdmits(p.Pod.Tolerations)
+		if hasVolume(claim, p.Pod) {
+			volumes[claim.UID] = r.addVolume(ctx, &p, claim, needsAllVolumes)
+		}
+		p.HasExited = r.exits.has(p.Pod.Name, p.Host.Name, pod)
 		placements[name] = p
 	}
 
 	r.volumes = volumes
+	hosts.MarkLastHosts(placements)
 	return placements
+}
+
+func (r *placementReader) addVolume(
+	ctx context.Context, p *hosts.Placement, claim *corev1.PersistentVolumeClaim, isNeeded bool,
+) volumePlace {
+	selected := claim.Annotations[annotationNode]
+	volume := r.volumes[claim.UID]
+
+	isNeeded = isNeeded || !p.Pod.IsScheduled || p.Host.IsLost()
+	if isNeeded && volume.kind == hosts.UnknownVolume && p.Host.Health != hosts.Unknown {
+		volume = r.readVolume(ctx, claim, cmp.Or(selected, p.Host.Name))
+	}
+	p.Volume = volume.kind
+
+	// The status has the host of an earlier volume until a pod has run with this one.
+	if p.Volume == hosts.LocalVolume && !p.Pod.IsScheduled && !volume.pin.Selects(p.Host) {
+		p.Host = r.hosts.Get(cmp.Or(r.hosts.Find(volume.pin), selected, p.Host.Name))
+	}
+
+	return volume
 }
 
 func (r *placementReader) noteAlive(pods map[string]*corev1.Pod, now time.Time) {
@@ -96,38 +119,45 @@ func (r *placementReader) isDeletionOverdue(pod *corev1.Pod, now time.Time) bool
 }
 
 // hasVolume reports whether a pod uses the volume of a claim, or waits for it. The claim can be nil.
-func hasVolume(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) bool {
+func hasVolume(claim *corev1.PersistentVolumeClaim, pod hosts.Pod) bool {
 	if claim == nil || claim.Status.Phase != corev1.ClaimBound {
 		return false
 	}
 
-	return claim.DeletionTimestamp.IsZero() || pod.Spec.NodeName != ""
+	return claim.DeletionTimestamp.IsZero() || pod.IsScheduled
 }
 
-func (r *placementReader) readVolume(ctx context.Context, claim *corev1.PersistentVolumeClaim, host string) hosts.Volume {
+func (r *placementReader) readVolume(ctx context.Context, claim *corev1.PersistentVolumeClaim, host string) volumePlace {
 	var volume corev1.PersistentVolume
 	if err := r.apiReader.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume); err != nil {
 		log.FromContext(ctx).V(1).Info("cannot read volume", "claim", claim.Name, "error", err)
-		return hosts.UnknownVolume
+		return volumePlace{kind: hosts.UnknownVolume}
 	}
 
-	return hosts.VolumeOf(&volume, host)
+	kind, pin := hosts.VolumeOf(&volume, host)
+	return volumePlace{kind, pin}
 }
 
 func (c *clusterState) placedPod(validator string, now time.Time) hosts.Pod {
 	pod, set := c.Pods[validator], c.StatefulSets[validator]
-	scheduled := conditions.PodCondition(pod, corev1.PodScheduled)
-
-	return hosts.Pod{
-		Name: pod.Name, Namespace: pod.Namespace, Network: c.network.Name,
-		Age: now.Sub(pod.CreationTimestamp.Time), Tolerations: pod.Spec.Tolerations,
-		IsScheduled: pod.Spec.NodeName != "", IsReady: conditions.IsPodTrue(pod, corev1.PodReady),
-
-		IsUnschedulable:  scheduled.Status == corev1.ConditionFalse,
-		SchedulerMessage: statustext.Normalize(laterSentences.ReplaceAllString(scheduled.Message, "")),
-
+	p := hosts.Pod{
+		Name: resources.PodName(c.network.Name, validator), Namespace: c.network.Namespace, Network: c.network.Name,
 		IsStopping: set != nil && ptr.Deref(set.Spec.Replicas, 1) == 0,
 	}
+	if pod == nil {
+		return p
+	}
+
+	p.Age = now.Sub(pod.CreationTimestamp.Time)
+	p.Tolerations = pod.Spec.Tolerations
+	p.IsScheduled = pod.Spec.NodeName != ""
+	p.IsReady = conditions.IsPodTrue(pod, corev1.PodReady)
+
+	scheduled := conditions.PodCondition(pod, corev1.PodScheduled)
+	p.IsUnschedulable = scheduled.Status == corev1.ConditionFalse
+	p.SchedulerMessage = statustext.Normalize(laterSentences.ReplaceAllString(scheduled.Message, ""))
+
+	return p
 }
 
 // lastHost returns where a validator has last run; empty: unknown. The status lacks it if the volume was retained.

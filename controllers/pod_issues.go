@@ -24,6 +24,10 @@ const (
 	gracePeriod = 10 * time.Second
 )
 
+// newVolumeRemedy is for the pod that follows a move or a replacement.
+const newVolumeRemedy = "It needs a host with room for its template, and a new volume there. " +
+	"If the storage class has no provisioner, add a PersistentVolume: one that is Released is not used again"
+
 // resourceRule matches the refusals of a LimitRange, and those of a quota on requests or limits. It only adds advice.
 var resourceRule = regexp.MustCompile(`(usage|ratio) per (Container|Pod) is|must specify |requested: (requests\.|limits\.)?(cpu|memory)`)
 
@@ -87,6 +91,10 @@ func (d *podDiagnosis) podIssue(ctx context.Context, s *clusterState, validator 
 		}
 	}
 	if issue := health.StatusIssue(p, now); issue != nil {
+		placed := s.Placements[validator]
+		if hadVolume := placed.Volume == hosts.NoVolume && placed.Host.Name != ""; hadVolume && placed.Pod.IsUnschedulable {
+			return newIssue(issue.Reason, "pod %s cannot be scheduled: %s. %s", p.Name, placed.Pod.SchedulerMessage, newVolumeRemedy), nil
+		}
 		return issue, nil
 	}
 	if c := conditions.PodCondition(p, corev1.PodScheduled); p.Status.Phase == corev1.PodPending && c.Status != "" && now.Sub(c.LastTransitionTime.Time) > gracePeriod {

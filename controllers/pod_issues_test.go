@@ -101,7 +101,7 @@ func TestPodDiagnosis(t *testing.T) {
 			claim := &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound}}
 			claim.Annotations = map[string]string{"volume.kubernetes.io/selected-node": "worker2"}
 			c := &clusterState{
-				network:      &v1alpha1.PosNetwork{},
+				network:      &v1alpha1.PosNetwork{ObjectMeta: metav1.ObjectMeta{Name: "alpha"}},
 				StatefulSets: map[string]*appsv1.StatefulSet{"a": {}}, Pods: map[string]*corev1.Pod{"a": tt.pod},
 				Claims: map[string]*corev1.PersistentVolumeClaim{"a": claim},
 			}
@@ -202,7 +202,7 @@ func TestUnschedulablePods(t *testing.T) {
 		claim := &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: tt.claim}}
 		claim.Annotations = map[string]string{annotationNode: "worker2"}
 		cluster := &clusterState{
-			network:      &v1alpha1.PosNetwork{},
+			network:      &v1alpha1.PosNetwork{ObjectMeta: metav1.ObjectMeta{Name: "alpha"}},
 			StatefulSets: map[string]*appsv1.StatefulSet{"a": {}},
 			Pods:         map[string]*corev1.Pod{"a": pod},
 			Claims:       map[string]*corev1.PersistentVolumeClaim{"a": claim},
@@ -234,7 +234,7 @@ func TestSlowVolume(t *testing.T) {
 		pod.CreationTimestamp = timeAt(-tt.seconds)
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data", CreationTimestamp: pod.CreationTimestamp}}
 		cluster := &clusterState{
-			network:      &v1alpha1.PosNetwork{},
+			network:      &v1alpha1.PosNetwork{ObjectMeta: metav1.ObjectMeta{Name: "alpha"}},
 			StatefulSets: map[string]*appsv1.StatefulSet{"a": {}},
 			Pods:         map[string]*corev1.Pod{"a": pod},
 			Claims:       map[string]*corev1.PersistentVolumeClaim{"a": claim},

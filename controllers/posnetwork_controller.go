@@ -49,6 +49,7 @@ type Reconciler struct {
 	pullSecrets []string // see Options.ImagePullSecrets
 
 	hosts               hostcache.Cache
+	storage             storageLists
 	replaceOnDrain      bool // see Options.ReplaceOnDrain
 	noDisruptionBudgets bool // see Options.NoDisruptionBudgets
 
@@ -81,13 +82,14 @@ type networkHistory struct {
 	placements placementReader
 	// initialGeneration is the generation that was rolled out when this process started; 0: none.
 	// If its pods change, the cause is a new operator release.
-	initialGeneration int64
-	postponingTest    apitypes.UID // the last test for which an Event has reported that an upgrade waits
-	chain             lifecycle.ChainHistory
-	unusedKeys        unusedKeys
-	loop              converge.Memory
-	budget            rollout.Budget  // of the last step of the loop
-	settled           *settledNetwork // unless the last reconcile has left something to do
+	initialGeneration   int64
+	postponingTest      apitypes.UID // the last test for which an Event has reported that an upgrade waits
+	isBlindnessReported bool         // see reportUnseenHosts
+	chain               lifecycle.ChainHistory
+	unusedKeys          unusedKeys
+	loop                converge.Memory
+	budget              rollout.Budget  // of the last step of the loop
+	settled             *settledNetwork // unless the last reconcile has left something to do
 
 	tests   nettest.History
 	volumes volumeClaims

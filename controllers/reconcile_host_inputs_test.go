@@ -31,13 +31,19 @@ var hostScenarios = []inputScenario{
 	{
 		name:  "a move needs a host whose taints the pod tolerates",
 		start: newHostedCluster,
-		needs: []string{placementField + "HasOtherHost"},
+		needs: []string{
+			"Validators.Successor", "Validators.Successor.Obstacle", "Validators.Successor.Remedy", "Validators.Successor.FitsWithDesiredTemplate",
+		},
 		run: func(c *memoryCluster) {
 			c.dedicate("host-a", "host-b", "host-c")
 			c.drainD()
 			c.wantNoMove()
+			c.wantMention(v1alpha1.ConditionProgressing, "host-d", "tainted", "add a host")
 
-			update(c, "alpha-d-0", &corev1.Pod{}, func(p *corev1.Pod) { p.Spec.Tolerations = dedicatedTolerations })
+			c.edit(func(spec *v1alpha1.PosNetworkSpec) {
+				spec.Validators[3].Template = &v1alpha1.NodeTemplate{Tolerations: dedicatedTolerations}
+			})
+			c.reconcile()
 			c.wantMoveOfD()
 		},
 	},

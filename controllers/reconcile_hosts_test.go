@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/hostcache"
@@ -22,23 +23,37 @@ func newHostedCluster(t *testing.T) *memoryCluster {
 		host := "host-" + name
 		all = append(all, hosts.Host{Name: host, Health: hosts.Ready})
 
-		onHost := corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
-			{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{host}},
-		}}
-		var volume corev1.PersistentVolume
-		volume.Name = name
-		volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{
-			Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{onHost}},
-		}
-		c.check(c.client.Create(t.Context(), &volume))
-
+		c.addVolume(name, host, corev1.VolumeBound)
 		update(c, resources.ClaimName(alpha.Name, name), &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
 			claim.Spec.VolumeName = name
 		})
 	}
 	c.reconciler.hosts.Replace(all)
+	c.addProvisioner()
 
 	return c
+}
+
+// addVolume adds a local volume without a class.
+func (c *memoryCluster) addVolume(name, host string, phase corev1.PersistentVolumePhase) {
+	onHost := corev1.NodeSelectorTerm{MatchFields: []corev1.NodeSelectorRequirement{
+		{Key: "metadata.name", Operator: corev1.NodeSelectorOpIn, Values: []string{host}},
+	}}
+
+	var volume corev1.PersistentVolume
+	volume.Name = name
+	volume.Status.Phase = phase
+	volume.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
+	volume.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: c.network().Spec.Storage.Size}
+	volume.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{onHost}}}
+	c.check(c.client.Create(c.t.Context(), &volume))
+}
+
+func (c *memoryCluster) addProvisioner() {
+	class := &storagev1.StorageClass{Provisioner: "example.com/local"}
+	class.Name = "standard"
+	class.Annotations = map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}
+	c.check(c.client.Create(c.t.Context(), class))
 }
 
 func (c *memoryCluster) cordon(host string) {

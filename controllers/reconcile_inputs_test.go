@@ -25,11 +25,13 @@ type inputScenario struct {
 	needs []string // the fields without which it fails, such as "Validators.Online"; one scenario for a field suffices
 }
 
-var inputScenarios = slices.Concat(hostScenarios, podScenarios, stakeScenarios)
+var inputScenarios = slices.Concat(hostScenarios, moveScenarios, podScenarios, stakeScenarios)
 
-// laptopInputs are the fields that the operator does not set, with the reasons.
-var laptopInputs = map[string]string{
+// unusedInputs are the fields without an effect in a cluster, with the reasons.
+var unusedInputs = map[string]string{
 	"AwaitsChain": "a laptop reports an edit as complete when the loop has no progress left; in a cluster, the conditions do that",
+
+	placementField + "Host.Labels": "only the labels of other hosts matter, through Validators.Successor",
 }
 
 // placementField is the prefix of the fields of hosts.Placement.
@@ -44,7 +46,7 @@ func TestReconcileActsOnLoopInputs(t *testing.T) {
 func TestEachLoopInputHasAScenario(t *testing.T) {
 	fields := inputFields(reflect.TypeFor[converge.State]())
 
-	listed := slices.Collect(maps.Keys(laptopInputs))
+	listed := slices.Collect(maps.Keys(unusedInputs))
 	for _, s := range inputScenarios {
 		listed = append(listed, s.needs...)
 	}

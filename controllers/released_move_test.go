@@ -87,6 +87,7 @@ func newReleasedCluster(t *testing.T, fixture string) *memoryCluster {
 	c.client = builder.Build()
 	c.restartOperator()
 	c.reconciler.hosts.Replace(all)
+	c.addProvisioner()
 
 	return c
 }

@@ -81,7 +81,7 @@ func (in objectInputs) equal(other objectInputs) bool {
 func (n *settledNetwork) appliesTo(s *observedState) bool {
 	isCurrent := n != nil && n.version == s.network.ResourceVersion && s.now.Before(n.expiresAt)
 
-	return isCurrent && len(s.openTests) == 0 && n.inputs.equal(readObjectInputs(s))
+	return isCurrent && len(s.openTests)+len(s.destinations) == 0 && n.inputs.equal(readObjectInputs(s))
 }
 
 // settle returns what the next reconciles may reuse, or nil if this one has left something to do.

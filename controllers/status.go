@@ -98,7 +98,7 @@ func (r *Reconciler) writeStatus(
 
 	h.status.RecordWrite(plan, now)
 	setMetrics(updated)
-	r.recordStatusEvents(ctx, s, updated)
+	r.recordStatusEvents(ctx, s, updated, d.actions.IsMoving())
 	return result, nil
 }
 
@@ -120,6 +120,8 @@ func (s *observedState) requeue(d *desiredState, out *outcome, status v1alpha1.P
 	switch {
 	case out.mining != nil && out.mining.State == v1alpha1.MiningRunning:
 		return ctrl.Result{RequeueAfter: miner.SyncInterval}
+	case len(d.actions.DelayClaim) > 0: // a validator is down meanwhile
+		return ctrl.Result{RequeueAfter: time.Second}
 	case s.needsRequeue(d, out), s.test != nil, len(status.Faults) > 0: // tests and faults have time limits
 		return ctrl.Result{RequeueAfter: requeueInterval}
 	}
@@ -130,7 +132,7 @@ func (s *observedState) requeue(d *desiredState, out *outcome, status v1alpha1.P
 func (s *observedState) needsRequeue(d *desiredState, out *outcome) bool {
 	isWorking := slices.ContainsFunc(s.nodes.Nodes, func(n nodemonitor.Node) bool { return !n.WorkingSince.IsZero() })
 	return isWorking || len(s.podIssues)+len(s.keyIssues(d))+len(out.blockers)+len(out.progress) > 0 ||
-		d.actions.Recheck || len(d.actions.Blockers)+len(d.actions.Progress) > 0 ||
+		d.actions.Recheck || len(d.actions.Blockers)+len(d.actions.Progress)+len(d.actions.Risks) > 0 ||
 		s.network.Spec.API.ForwardTo != "" || !s.network.Spec.Hibernate && len(s.offlineValidators(d)) > 0
 }
 
@@ -144,6 +146,7 @@ func (s *observedState) observation(d *desiredState, out *outcome, now time.Time
 		Blockers: s.allBlockers(d, out), Issues: s.validatorIssues(d), Progress: s.progressMessage(d, out),
 		Nodes: s.conditionNodes(d), Validators: s.nodes.Validators, Fairness: s.nodes.Fairness, Evidence: s.nodes.Evidence,
 		ProposalEvidence: s.nodes.ProposalEvidence, Staking: s.nodes.Staking,
+		ReplacesOnDrain: s.replacesOnDrain, BlockedDrains: d.actions.BlockedDrains,
 	}
 	if g := s.keys.Genesis; g != nil {
 		o.ProtocolVersion = g.Version()
@@ -191,12 +194,14 @@ func (s *observedState) conditionNodes(d *desiredState) []conditions.Node {
 }
 
 // sortedPodIssues returns the issues of pods that have failed, and of those that wait for the scheduler.
-func (s *observedState) sortedPodIssues() (failed, waiting []conditions.Issue) {
+func (s *observedState) sortedPodIssues(d *desiredState) (failed, waiting []conditions.Issue) {
 	for _, name := range slices.Sorted(maps.Keys(s.podIssues)) {
-		if s.awaitsScheduler(name) {
-			waiting = append(waiting, s.podIssues[name])
-		} else {
-			failed = append(failed, s.podIssues[name])
+		switch issue := s.podIssues[name]; {
+		case d.actions.Expects(name, issue):
+		case s.awaitsScheduler(name):
+			waiting = append(waiting, issue)
+		default:
+			failed = append(failed, issue)
 		}
 	}
 	return failed, waiting
@@ -212,8 +217,8 @@ func (s *observedState) keyIssues(d *desiredState) []conditions.Issue {
 
 // validatorIssues returns what prevents validators from running, now or after a restart.
 func (s *observedState) validatorIssues(d *desiredState) []conditions.Issue {
-	failed, waiting := s.sortedPodIssues()
-	out := slices.Concat(s.keyIssues(d), failed, waiting, s.serviceIssues, s.votingIssues())
+	failed, waiting := s.sortedPodIssues(d)
+	out := slices.Concat(d.actions.Risks, s.keyIssues(d), failed, waiting, s.serviceIssues, s.votingIssues())
 	for _, n := range s.nodes.Nodes {
 		if n.WrongIdentity {
 			out = append(out, conditions.Issue{Reason: conditions.ReasonWrongIdentity, Message: n.Issue})

@@ -43,6 +43,9 @@ func DisruptionBudgets(n *v1alpha1.PosNetwork, budget rollout.Budget) []Object {
 	if budget.NonCritical > 0 {
 		b := disruptionBudget(shared, budget.NonCritical-budget.MaxUnavailable)
 		b.Spec.Selector = selectorWithout(n, unshared)
+		if budget.HoldsUnready {
+			b.Spec.UnhealthyPodEvictionPolicy = ptr.To(policyv1.IfHealthyBudget)
+		}
 		out = append(out, b)
 	}
 	return out

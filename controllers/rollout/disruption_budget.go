@@ -21,6 +21,8 @@ type Budget struct {
 	Drained []string
 	// CoversFullNodes counts the full nodes as non-critical, because they have the only other copies of the chain.
 	CoversFullNodes bool
+	// HoldsUnready also limits the evictions of pods that run but are not ready, for the sake of their volumes.
+	HoldsUnready bool
 }
 
 // NewBudget returns the budget for validators with these stakes.

@@ -132,3 +132,14 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 func newIssue(reason, format string, args ...any) *conditions.Issue {
 	return &conditions.Issue{Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
+
+// HasExited reports whether the kubelet has stated that all processes of a pod have ended for good.
+//
+// Kubernetes' garbage collector also marks the pods of a deleted Node as failed, but knows nothing about their processes.
+func HasExited(p *corev1.Pod) bool {
+	isFinal := p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
+	isCollected := conditions.PodCondition(p, corev1.DisruptionTarget).Reason == "DeletionByPodGC"
+	mayRun := func(c corev1.ContainerStatus) bool { return c.State.Terminated == nil }
+
+	return isFinal && !isCollected && len(p.Status.ContainerStatuses) > 0 && !slices.ContainsFunc(p.Status.ContainerStatuses, mayRun)
+}

@@ -5,10 +5,10 @@
 package hostcache
 
 import (
+	"maps"
 	"reflect"
+	"slices"
 	"sync"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/internal/control/hosts"
 )
@@ -34,17 +34,25 @@ func (c *Cache) Get(name string) hosts.Host {
 	return hosts.Host{Name: name, Health: hosts.Unknown}
 }
 
-// AnyAdmits reports whether some host takes a pod with these tolerations.
-func (c *Cache) AnyAdmits(tolerations []corev1.Toleration) bool {
+// All returns the hosts, in no particular order.
+func (c *Cache) All() []hosts.Host {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+
+	return slices.Collect(maps.Values(c.hosts))
+}
+
+// Find returns the name of the host with a local volume, or "" if there is none.
+func (c *Cache) Find(pin hosts.Pin) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 
 	for _, h := range c.hosts {
-		if h.Admits(tolerations) {
-			return true
+		if pin.Selects(h) {
+			return h.Name
 		}
 	}
-	return false
+	return ""
 }
 
 // Replace sets all hosts of the cluster.

@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -33,12 +35,13 @@ const (
 )
 
 // Source fills a cache, and triggers a reconcile of the networks that have a pod on a changed host. A network whose pod
-// waits for a host is reconciled at intervals anyway. It implements source.SyncingSource.
+// waits for a host is reconciled at intervals anyway. A suspended one can have a volume on any host that is drained or
+// deleted. Source implements source.SyncingSource.
 type Source struct {
-	Cache *Cache
-	Nodes corev1client.NodeInterface
-	Pods  client.Reader // of all networks
-	Log   logr.Logger
+	Cache   *Cache
+	Nodes   corev1client.NodeInterface
+	Objects client.Reader // of all networks
+	Log     logr.Logger
 
 	queue       workqueue.TypedInterface[reconcile.Request]
 	synced      chan struct{}
@@ -129,8 +132,13 @@ func (s *Source) watch(ctx context.Context, version string) (string, error) {
 		}
 
 		version = node.ResourceVersion
-		if s.apply(event.Type, node) {
-			s.enqueue(ctx, func(host string) bool { return host == node.Name })
+		if !s.apply(event.Type, node) {
+			continue
+		}
+
+		s.enqueue(ctx, func(host string) bool { return host == node.Name })
+		if event.Type == watch.Deleted || s.Cache.Get(node.Name).IsDraining() {
+			s.enqueueStopped(ctx)
 		}
 	}
 
@@ -164,6 +172,7 @@ func (s *Source) onForbidden(ctx context.Context, err error) {
 func (s *Source) onNewKnowledge(ctx context.Context) {
 	if s.isSynced {
 		s.enqueue(ctx, func(string) bool { return true })
+		s.enqueueStopped(ctx)
 		return
 	}
 
@@ -173,14 +182,32 @@ func (s *Source) onNewKnowledge(ctx context.Context) {
 
 func (s *Source) enqueue(ctx context.Context, isChanged func(host string) bool) {
 	var pods corev1.PodList
-	if err := s.Pods.List(ctx, &pods, client.UnsafeDisableDeepCopy); err != nil {
+	if err := s.Objects.List(ctx, &pods, client.UnsafeDisableDeepCopy); err != nil {
 		return // a cache fails only before its start and after its end
 	}
 
 	for i := range pods.Items {
-		pod := &pods.Items[i]
-		if network := pod.Labels[resources.LabelNetwork]; network != "" && isChanged(pod.Spec.NodeName) {
-			s.queue.Add(reconcile.Request{NamespacedName: client.ObjectKey{Namespace: pod.Namespace, Name: network}})
+		if pod := &pods.Items[i]; isChanged(pod.Spec.NodeName) {
+			s.enqueueOwner(pod)
 		}
+	}
+}
+
+func (s *Source) enqueueStopped(ctx context.Context) {
+	var sets appsv1.StatefulSetList
+	if err := s.Objects.List(ctx, &sets, client.UnsafeDisableDeepCopy); err != nil {
+		return // as for pods
+	}
+
+	for i := range sets.Items {
+		if set := &sets.Items[i]; ptr.Deref(set.Spec.Replicas, 1) == 0 {
+			s.enqueueOwner(set)
+		}
+	}
+}
+
+func (s *Source) enqueueOwner(o client.Object) {
+	if network := o.GetLabels()[resources.LabelNetwork]; network != "" {
+		s.queue.Add(reconcile.Request{NamespacedName: client.ObjectKey{Namespace: o.GetNamespace(), Name: network}})
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr/funcr"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -60,10 +61,19 @@ func (a *nodeAPI) Watch(ctx context.Context, _ metav1.ListOptions) (watch.Interf
 	return a.watcher, a.err
 }
 
-// podReader has a pod of the network "on-N" on each host N.
+// podReader has a pod of the network "on-N" on each host N. The network "stopped" has no pods.
 type podReader struct{ client.Reader }
 
 func (podReader) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
+	if sets, ok := list.(*appsv1.StatefulSetList); ok {
+		sets.Items = make([]appsv1.StatefulSet, 2)
+		for replicas, network := range []string{"stopped", "on-0"} {
+			sets.Items[replicas].Spec.Replicas = new(int32(replicas))
+			sets.Items[replicas].Labels = map[string]string{resources.LabelNetwork: network}
+		}
+		return nil
+	}
+
 	pods := make([]corev1.Pod, 2)
 	for i := range pods {
 		pods[i].Spec.NodeName = strconv.Itoa(i)
@@ -95,11 +105,12 @@ func TestSource(t *testing.T) {
 
 		var logged atomic.Int64
 		count := func(_, line string) { logged.Add(int64(strings.Count(line, "or zones: set readNodes"))) }
-		s := &Source{Cache: &Cache{}, Nodes: api, Pods: podReader{}, Log: funcr.New(count, funcr.Options{})}
+		s := &Source{Cache: &Cache{}, Nodes: api, Objects: podReader{}, Log: funcr.New(count, funcr.Options{})}
 		if s.Start(t.Context(), queue) != nil || s.WaitForSync(t.Context()) != nil {
 			t.Fatal("the source does not start without the right")
 		}
 
+		expired := apierrors.NewResourceExpired("")
 		cordoned := readyNode("1")
 		cordoned.Spec.Unschedulable = true
 		fail := func(err error) {
@@ -115,14 +126,14 @@ func TestSource(t *testing.T) {
 			logged     int64
 		}{
 			{"no right", func() {}, hosts.Unknown, "", 1},
-			{"the right is granted", func() { api.err = nil }, hosts.Ready, "on-0 on-1", 0},
+			{"the right is granted", func() { api.err = nil }, hosts.Ready, "on-0 on-1 stopped", 0},
 			{"a heartbeat", func() { api.watcher.Modify(readyNode("1")) }, hosts.Ready, "", 0},
-			{"a cordon", func() { api.watcher.Modify(cordoned) }, hosts.Ready, "on-1", 0},
-			{"a deletion", func() { api.watcher.Delete(cordoned) }, hosts.Gone, "on-1", 0},
+			{"a cordon", func() { api.watcher.Modify(cordoned) }, hosts.Ready, "on-1 stopped", 0},
+			{"a deletion", func() { api.watcher.Delete(cordoned) }, hosts.Gone, "on-1 stopped", 0},
 			{"the watch ends", func() { api.watcher.Stop() }, hosts.Gone, "", 0},
-			{"the watch expires", func() { api.watcher.Error(&apierrors.NewResourceExpired("").ErrStatus) }, hosts.Ready, "on-0 on-1", 0},
+			{"the watch expires", func() { api.watcher.Error(&expired.ErrStatus) }, hosts.Ready, "on-0 on-1 stopped", 0},
 			{"an outage", func() { fail(apierrors.NewServiceUnavailable("")) }, hosts.Ready, "", 0},
-			{"the right is revoked", func() { fail(forbidden) }, hosts.Unknown, "on-0 on-1", 1},
+			{"the right is revoked", func() { fail(forbidden) }, hosts.Unknown, "on-0 on-1 stopped", 1},
 		} {
 			api.mu.Lock()
 			step.change()

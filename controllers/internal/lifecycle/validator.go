@@ -51,7 +51,12 @@ func (c Cluster) Validator(n topology.Node, desired *appsv1.StatefulSet, poll *n
 		if stored.Name == n.Name {
 			v.LastWeight = uint64(stored.EffectiveStake)
 			v.HasRun = v.HasRun || stored.Online || stored.Height > 0
+			v.OldestBlock = uint64(stored.OldestBlock)
 		}
+	}
+	if polled.Status != nil {
+		v.OldestBlock = polled.Status.EarliestHeight
+		v.Backfill = polled.Status.Backfill
 	}
 
 	return v

@@ -11,7 +11,7 @@ import (
 func TestAdviceOnDrainOfOnlyHost(t *testing.T) {
 	l := newLoop(9, 9)
 	l.drain("xx", "a")
-	outcome{progress: "no other host runs a validator: suspend the network with spec.hibernate"}.check(t, l.step())
+	outcome{progress: "if the host keeps its disks, suspend the network with spec.hibernate"}.check(t, l.step())
 
 	l.Spec.Hibernate = true
 	outcome{stop: "a b"}.check(t, l.step())
@@ -61,4 +61,20 @@ func TestAdviceOnRolloutWithoutQuorum(t *testing.T) {
 	}
 	l.Spec.Hibernate = false
 	outcome{}.check(t, l.step())
+}
+
+func TestAdviceOnVolumesAtRisk(t *testing.T) {
+	for advice, field := range map[string]func(*loop) *bool{
+		"and set spec.hibernate to false": func(l *loop) *bool { return &l.Spec.Hibernate },
+		"set spec.paused to false":        func(l *loop) *bool { return &l.Spec.Paused },
+	} {
+		l := movingLoop(four...)
+		*field(l) = true
+		if risks := l.step().Risks; len(risks) != 1 || !matches(risks[0].Message, advice) {
+			t.Fatalf("the risks %v lack %q", risks, advice)
+		}
+
+		*field(l) = false
+		movesA.check(t, l)
+	}
 }

@@ -20,6 +20,8 @@ type Budget struct {
 	Drained []string
 	// CoversFullNodes counts the full nodes as non-critical, because they have the only other copies of the chain.
 	CoversFullNodes bool
+	// HoldsUnready also limits the evictions of pods that run but are not ready, for the sake of their volumes.
+	HoldsUnready bool
 }
 
 // protects reports whether evictions of a node are limited.
@@ -62,14 +64,14 @@ func (b *Budget) admits(name string, available []string, allowsQuorumLoss bool) 
 	return len(shared) > b.NonCritical-b.MaxUnavailable
 }
 
-// holdAllBut puts all other nodes in one budget, which admits no eviction of a ready pod.
+// holdAllBut puts all other nodes in one budget, which admits no eviction of a running pod.
 func (b *Budget) holdAllBut(exempt []string) {
 	nodes := b.NonCritical + len(b.Critical) + len(b.Drained)
 	if !b.CoversFullNodes {
 		nodes += len(b.FullNodes)
 	}
 
-	*b = Budget{NonCritical: nodes - len(exempt), FullNodes: b.FullNodes, CoversFullNodes: true, Drained: exempt}
+	*b = Budget{NonCritical: nodes - len(exempt), FullNodes: b.FullNodes, CoversFullNodes: true, Drained: exempt, HoldsUnready: true}
 }
 
 // Budget returns the budget that keeps the quorum with all stakes of the forecast.

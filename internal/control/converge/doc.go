@@ -2,7 +2,7 @@
 // stakes change, how many pods may be evicted, and what prevents the network from matching its spec. Operator, laptop
 // and simulator observe a State, call Step, and carry out the Actions. Their differences are a Policy.
 //
-// The package is pure. Its rules uphold nine invariants, which package convergetest checks with random operations:
+// The package is pure. Its rules uphold ten invariants, which package convergetest checks with random operations:
 //
 //  1. No restart, eviction or stake change loses the quorum or its last proposer, unless the spec allows it and
 //     waiting would not help.
@@ -14,6 +14,7 @@
 //  7. No second process gets a key whose first one may be alive, unless the user accepts that risk.
 //  8. Draining each host in turn ends, or the status names the host and the remedy.
 //  9. A new pod prefers a host, and then a zone, that has no validator.
+//  10. With replaceOnDrain, a drain does not end while its host has a volume that the network needs.
 //
 // Less knowledge never permits more: a node whose state is unknown is not restarted, and does not count for the
 // restart of another.
@@ -33,6 +34,11 @@
 //	stake_records.go   what the authority submits
 //	remedy.go          what the user can do about a wait
 //	replacement.go     a new volume for a validator
-//	move.go            the same for each validator of a draining host
+//	move.go            which nodes of a draining host get a new volume
+//	move_check.go      what such a move waits for
+//	move_blocks.go     the blocks that only one node has
+//	move_memory.go     when a move begins and ends
+//	move_warnings.go   the specs that moves do not protect
+//	drain_report.go    when a waiting drain counts as blocked
 //	events.go          what a change of the status means
 package converge

@@ -1,7 +1,6 @@
 package converge
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -18,13 +17,15 @@ type drain struct {
 
 // planDrains lets at most one drain continue, and reports what the others wait for.
 func planDrains(s *State, f Forecast, a *Actions) {
-	if a.Budget.IsClosed || s.Chain == nil || s.isHibernating() {
+	if a.Budget.IsClosed || s.LacksBudgets || s.Chain == nil || s.isHibernating() {
 		return
 	}
 
 	for _, d := range findDrains(s, f, a.Budget) {
-		if obstacle := d.obstacle(); obstacle != "" {
-			a.report(fmt.Sprintf("a drain of host %s waits for %s, because %s", d.host, strings.Join(d.remaining, ", "), obstacle))
+		if o := d.obstacle(); o != nil {
+			for _, v := range s.find(d.remaining) {
+				a.holdDrain(s, v, *o)
+			}
 			continue
 		}
 
@@ -39,7 +40,7 @@ func planDrains(s *State, f Forecast, a *Actions) {
 func findDrains(s *State, f Forecast, b *Budget) (drains []drain) {
 	for _, waiting := range s.Validators {
 		isKnown := slices.ContainsFunc(drains, func(d drain) bool { return d.host == waiting.host() })
-		isEvicted := waiting.Placement.AwaitsHost() && waiting.Placement.Host.IsDraining()
+		isEvicted := waiting.Pod != PodNone && waiting.Placement.AwaitsHost() && waiting.Placement.Host.IsDraining()
 		if !isEvicted || !b.protects(waiting.Name) || isKnown {
 			continue
 		}
@@ -61,20 +62,26 @@ func (d drain) keepsQuorum(counts func(Validator) bool) bool {
 	return d.forecast.keepsQuorum(d.state.Validators, counts)
 }
 
-// obstacle returns why the remaining validators must stay, and what to do; empty: they may be evicted.
-func (d drain) obstacle() string {
+var chainWouldPause = obstacle{cause: "the chain would pause", remedy: "to allow this, set spec.disruption.allowQuorumLoss to true"}
+
+// obstacle returns why the remaining validators must stay, or nil if they may be evicted.
+func (d drain) obstacle() *obstacle {
+	const lastHost = "no other host runs a validator"
+	isLastHost := !slices.ContainsFunc(d.state.Validators, d.isElsewhere)
 	offline := names(d.state.Validators, func(v Validator) bool { return d.isElsewhere(v) && !d.staysOnline(v) })
 
 	switch {
-	case !slices.ContainsFunc(d.state.Validators, d.isElsewhere):
-		return "no other host runs a validator: suspend the network with spec.hibernate"
+	case isLastHost && d.state.ReplacesOnDrain: // the disks are not expected to return
+		return &obstacle{cause: lastHost, remedy: "move the one that is down, or " + adviseUncordon(d.host)}
+	case isLastHost:
+		return &obstacle{cause: lastHost, remedy: "if the host keeps its disks, suspend the network with spec.hibernate"}
 	case d.keepsQuorum(d.staysOnline):
-		return ""
+		return nil
 	case !d.state.allowsQuorumLoss() && !d.keepsQuorum(d.isElsewhere):
-		return "the chain would pause: to allow this, set spec.disruption.allowQuorumLoss to true"
+		return &chainWouldPause
 	case len(offline) > 0:
-		return "validators of other hosts are offline: bring back " + strings.Join(offline, ", ")
+		return routine("validators of other hosts are offline: bring back "+strings.Join(offline, ", "), "")
 	}
 
-	return ""
+	return nil
 }

@@ -42,7 +42,7 @@ func ChainEvents(before, after v1alpha1.PosNetworkStatus) (events []Event) {
 
 	switch wasHibernated := before.Phase == v1alpha1.PhaseHibernated; {
 	case after.Phase == v1alpha1.PhaseHibernated && !wasHibernated:
-		events = append(events, Event{Reason: EventHibernated, Message: "all nodes are stopped; volumes and keys are retained"})
+		events = append(events, Event{Reason: EventHibernated, Message: "all nodes are stopped; posnet deletes neither volumes nor keys"})
 	case wasHibernated && after.Phase != v1alpha1.PhaseHibernated:
 		events = append(events, Event{Reason: EventResumed, Message: "the nodes are starting"})
 	}

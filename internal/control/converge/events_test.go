@@ -26,7 +26,7 @@ func TestEventsOfQuorumAndHibernation(t *testing.T) {
 	pending := statusWith(v1alpha1.PhasePending, metav1.ConditionTrue, conditions.ReasonValidatorsOffline)
 	hibernated := statusWith(v1alpha1.PhaseHibernated, metav1.ConditionFalse, "Hibernated")
 
-	hibernation := events{{Reason: converge.EventHibernated, Message: "all nodes are stopped; volumes and keys are retained"}}
+	hibernation := events{{Reason: converge.EventHibernated, Message: "all nodes are stopped; posnet deletes neither volumes nor keys"}}
 
 	for name, tt := range map[string]struct {
 		before, after v1alpha1.PosNetworkStatus

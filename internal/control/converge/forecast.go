@@ -16,6 +16,8 @@ type Forecast struct {
 	// sets are alternatives. Within one, the stakes vary independently. The end of an epoch changes all stakes at
 	// once, so that the times before and after it are two sets.
 	sets [][]StakeRange
+	// settled is the one of sets in which all terms are served, and all changes are in effect.
+	settled []StakeRange
 	// critical marks the validators that the quorum needs even if all others are online, and for which waiting does
 	// not change that. Only these can ever be stopped at the price of a pause.
 	critical []bool
@@ -25,12 +27,17 @@ type Forecast struct {
 
 // NewForecast returns the forecast of one set, whose ranges are to last.
 func NewForecast(set []StakeRange) Forecast {
-	f := Forecast{sets: [][]StakeRange{set}}
+	f := Forecast{sets: [][]StakeRange{set}, settled: set}
 	for i := range set {
 		f.critical = append(f.critical, isCritical(set, i))
 	}
 
 	return f
+}
+
+// staysCritical reports whether a validator is critical, and no block would change that. An idle chain can get blocks.
+func (f Forecast) staysCritical(validator int) bool {
+	return f.critical[validator] && isCritical(f.settled, validator)
 }
 
 // hasStake reports whether a validator can have a vote.
@@ -89,7 +96,7 @@ func newForecast(s *State, records *recordMemory, isIdle bool) Forecast {
 		isSettledKnown = countVoters(effective) <= 1
 	}
 
-	f := Forecast{sets: [][]StakeRange{effective, next, settled}}
+	f := Forecast{sets: [][]StakeRange{effective, next, settled}, settled: settled}
 	for _, o := range outlooks {
 		f.drawWaits = append(f.drawWaits, o.drawWait)
 	}

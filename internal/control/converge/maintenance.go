@@ -36,11 +36,14 @@ func (m *maintenanceMemory) mayWait(s *State, subject string) bool {
 
 // requireAuthority blocks a restart that needs maintenance, if none can begin.
 func (s *State) requireAuthority(step *RolloutStep) {
-	next := step.restart
-	if s.Jails && !s.HasAuthority && next.mayVote() && !next.IsStopped && s.couldBeJailed(next.Key) {
+	if next := step.restart; s.lacksAuthorityToStop(next) {
 		step.wait("")
 		step.BlockedReason = next.Name + " is not restarted: " + noAuthority
 	}
+}
+
+func (s *State) lacksAuthorityToStop(v Validator) bool {
+	return s.Jails && !s.HasAuthority && v.mayVote() && !v.IsStopped && s.couldBeJailed(v.Key)
 }
 
 // excuse holds back the restart of a healthy validator until the chain no longer counts its absences. It returns

@@ -1,220 +1,186 @@
 package converge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/posnet/posnet/internal/control/hosts"
 )
 
-// With spec.disruption.replaceOnDrain, the operator moves each validator off a draining host, and gives it an empty volume.
+// With spec.disruption.replaceOnDrain, a drain does not end while its host has a volume that the network needs.
 //
-// The budget then admits no eviction, also before a drain begins. A drainer cordons and evicts within milliseconds, and
-// destroys the disk as soon as the pods are gone. That can be long before the operator acts, because the same drain may
-// have evicted it. A validator that cannot be moved is let out of the budget, as soon as the usual one would admit that.
+// A drainer cordons and evicts within milliseconds, and destroys the disks as soon as the pods are gone. That can be long
+// before the operator acts, because the same drain may have evicted it. So the budget holds all pods at all times, also
+// those that are not ready. A pod leaves a draining host only by a move, which gives its node an empty volume elsewhere.
+// Whatever prevents that move makes the drain wait: see move_check.go.
+//
+// The rule has two gaps, and the status warns of both:
+//
+//   - No budget holds a pod that is pending, ending or missing. Its node is moved all the same, even after the deletion
+//     of its host, if the old process is known to have ended.
+//   - No wait makes the move of a validator with a third of the stake safe, and a paused network is not changed. Those
+//     pods are evicted with their volumes, after all moves, and only if they have no last copy.
 
-const (
-	// moveDelay is how long a move must have been possible before it begins. Meanwhile the budget takes effect, and two
-	// polls show the evictions and faults that have come before it.
-	moveDelay = 10 * time.Second
-	// NewVolumeTime is how long a node with a new volume may take to vote, before the next move stops waiting for it.
-	NewVolumeTime = hosts.SchedulingTimeout
-)
-
-// fate is what becomes of a node on a draining host.
-type fate int
-
-const (
-	isMoved   fate = iota // when its turn has come
-	isEvicted             // under the usual budget, and with its volume
-	isKept                // the drain waits, because blocks would be lost with the disk
-)
-
-// moves is the plan for the nodes on draining hosts.
+// moves is the plan for the nodes on draining hosts. Its lists are in the order in which the nodes leave.
 type moves struct {
-	state    *State
-	forecast Forecast
-	queue    []Validator // those that are moved; the ones that are down come first
-	evicted  []Validator // those with that fate which still run
-
+	state     *State
 	isEnabled bool
-	keepsPod  bool // a node with the fate isKept still runs
+
+	queue      []string    // those that leave only by a move
+	lastCopies []string    // those of the queue that have blocks which no other node has
+	evictable  []Validator // those that run, and leave with their volumes under the usual budget
 }
 
 func planMoves(s *State, f Forecast, a *Actions) *moves {
-	m := &moves{state: s, forecast: f}
-	if !s.ReplacesOnDrain || s.isHibernating() || !slices.ContainsFunc(s.Validators, Validator.mayHaveLocalVolume) {
+	m := &moves{state: s}
+	if !s.ReplacesOnDrain || !slices.ContainsFunc(s.Validators, Validator.mayHaveLocalVolume) {
 		return m
 	}
 
-	m.isEnabled = true
-	for _, v := range s.Validators {
-		if !v.isOnDrainingHost() {
-			continue
-		}
-
-		fate, reason := m.judge(v)
-		m.add(v, fate)
-		if fate != isMoved {
-			a.report(fmt.Sprintf("%s is not moved off host %s, because %s", v.Name, v.host(), reason))
-		}
+	m.isEnabled = !s.isHibernating()
+	for _, v := range leavingOrder(s.Validators) {
+		m.add(v, f, a)
 	}
 
 	return m
 }
 
-func (m *moves) add(v Validator, f fate) {
-	hasBegun := !v.mayVote() || v.VolumeLoss != ""
-
-	switch {
-	case f == isMoved && hasBegun:
-		m.queue = slices.Insert(m.queue, 0, v)
-	case f == isMoved:
-		m.queue = append(m.queue, v)
-	case f == isEvicted && v.PodReady:
-		m.evicted = append(m.evicted, v)
-	case f == isKept && v.PodRunning:
-		m.keepsPod = true
+// leavingOrder returns the nodes that must leave their hosts. Those that are down come first, since that costs no vote.
+func leavingOrder(validators []Validator) []Validator {
+	rank := func(v Validator) int {
+		switch {
+		case v.VolumeLoss != "": // its move was interrupted
+			return 0
+		case !v.mayVote():
+			return 1
+		}
+		return 2
 	}
+
+	leaving := slices.DeleteFunc(slices.Clone(validators), func(v Validator) bool { return !v.Placement.MustLeave() })
+	slices.SortFunc(leaving, func(a, b Validator) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Stake, b.Stake), strings.Compare(a.Name, b.Name))
+	})
+
+	return leaving
 }
 
-// holdsDrain reports whether a drain has to wait anyway. An eviction could then pause the chain for nothing.
-func (m *moves) holdsDrain() bool { return len(m.queue) > 0 || m.keepsPod }
-
-// restrictBudget makes the usual budget admit no eviction, except that of one node which cannot be moved.
-func (m *moves) restrictBudget(a *Actions) {
-	if !m.isEnabled || a.Budget.IsClosed {
+func (m *moves) add(v Validator, f Forecast, a *Actions) {
+	s := m.state
+	if !v.mayHaveLocalVolume() {
+		m.allowEviction(v)
 		return
 	}
 
-	available := names(m.state.Validators, func(v Validator) bool { return v.PodReady && !slices.Contains(a.restarting, v.Name) })
-	admitted := names(m.evicted, func(v Validator) bool {
-		return !m.holdsDrain() && a.Budget.admits(v.Name, available, m.state.allowsQuorumLoss())
-	})
+	hasThird := f.staysCritical(slices.IndexFunc(s.Validators, func(other Validator) bool { return other.Name == v.Name }))
+	if s.LacksBudgets {
+		a.warnOfVolume(v, obstacle{cause: "the network has no disruption budget", remedy: "drain the host only after the node has left it"})
+	}
 
-	a.Budget.holdAllBut(admitted[:min(len(admitted), 1)])
-	a.Budget.IsClosed = m.keepsPod // otherwise one failed probe would let the pod go
+	switch {
+	case s.isHibernating():
+		a.warnOfVolume(v, obstacle{cause: "the network is suspended", remedy: adviseUncordon(v.host()) + ", and set spec.hibernate to false"})
+	case newBlockCopies(s, v, isOnline).obstacle() != nil:
+		m.queue = append(m.queue, v.Name)
+		m.lastCopies = append(m.lastCopies, v.Name)
+	case s.Spec.Paused:
+		a.warnOfVolume(v, pausedNetwork)
+		m.allowEviction(v)
+	case hasThird && v.PodRunning && !s.allowsQuorumLoss():
+		a.holdDrain(s, v, neededVotes(v))
+	case hasThird:
+		a.warnOfVolume(v, neededVotes(v))
+		m.allowEviction(v)
+	default:
+		m.queue = append(m.queue, v.Name)
+	}
 }
+
+var pausedNetwork = obstacle{cause: "the network is paused", remedy: "set spec.paused to false"}
+
+func neededVotes(v Validator) obstacle {
+	pod := v.Placement.Pod
+
+	return obstacle{
+		cause: "the chain needs its votes",
+		remedy: fmt.Sprintf(`give it less than a third of the stake, or run "kubectl posnet replace -n %s %s %s --accept-risk"`,
+			pod.Namespace, pod.Network, v.Name),
+	}
+}
+
+func (m *moves) allowEviction(v Validator) {
+	if v.PodRunning {
+		m.evictable = append(m.evictable, v)
+	}
+}
+
+// arePending reports whether some node has yet to move. An eviction could take the quorum that the move needs.
+func (m *moves) arePending() bool { return len(m.queue) > 0 }
+
+// holders returns the nodes whose pods must not restart. The next pod would not be scheduled, and the drain would end.
+func (m *moves) holders() []string {
+	return names(m.state.Validators, func(v Validator) bool { return v.PodRunning && slices.Contains(m.queue, v.Name) })
+}
+
+// guardsLastCopy reports whether only its pod keeps a drain from destroying some blocks.
+func (m *moves) guardsLastCopy(v Validator) bool {
+	return v.PodRunning && slices.Contains(m.lastCopies, v.Name)
+}
+
+// restrictBudget replaces the usual budget with one that holds all pods, except for at most one that is evictable.
+func (m *moves) restrictBudget(p Policy, a *Actions) {
+	if !m.isEnabled {
+		return
+	}
+
+	var exempt []Validator
+	for _, v := range m.evictable {
+		if o := m.evictionObstacle(v, exempt, p, a); o != nil {
+			a.holdDrain(m.state, v, *o)
+		} else {
+			exempt = append(exempt, v)
+		}
+	}
+
+	if !a.Budget.IsClosed {
+		a.Budget.holdAllBut(names(exempt, func(Validator) bool { return true }))
+	}
+}
+
+// evictionObstacle returns why an evictable pod must stay for now, or nil.
+func (m *moves) evictionObstacle(v Validator, exempt []Validator, p Policy, a *Actions) *obstacle {
+	s := m.state
+	available := names(s.Validators, func(other Validator) bool {
+		return other.Name == v.Name || (other.PodReady && !slices.Contains(a.restarting, other.Name))
+	})
+	costsNothing := !v.PodReady && !v.mayHaveLocalVolume()
+	isAdmitted := costsNothing || a.Budget.admits(v.Name, available, s.allowsQuorumLoss())
+
+	switch {
+	case m.arePending():
+		return routine("other nodes must move first", "")
+	case !isAdmitted && slices.Contains(a.Budget.Critical, v.Name):
+		return &chainWouldPause
+	case !isAdmitted, a.Budget.IsClosed:
+		return routine("the network cannot spare another node", adviseOnNodes(s, p))
+	case len(exempt) == 0:
+		return nil
+	case exempt[0].host() == v.host():
+		return routine(exempt[0].Name+" is evicted first", "")
+	}
+
+	// Nothing shows which of several cordoned hosts is being drained, and the budget can spare only one pod.
+	first := exempt[0].host()
+	return &obstacle{cause: "host " + first + " is cordoned, too", remedy: "drain that one first, or " + adviseUncordon(first)}
+}
+
+func adviseUncordon(host string) string { return `run "kubectl uncordon ` + host + `"` }
 
 func (v Validator) mayHaveLocalVolume() bool {
 	p := v.Placement
 	isUnread := p.Volume == hosts.UnknownVolume && p.Host.Health != hosts.Unknown
 
 	return p.Volume == hosts.LocalVolume || isUnread
-}
-
-func (v Validator) isOnDrainingHost() bool {
-	return v.Placement.Host.IsDraining() && (v.Placement.Pod.IsScheduled || v.Placement.AwaitsHost())
-}
-
-// judge returns the fate of a node, and the reason if it is not moved.
-func (m *moves) judge(v Validator) (fate, string) {
-	const remedy = "or set spec.disruption.replaceOnDrain to false"
-
-	p := v.Placement
-	r := m.replacement(v, isOnline)
-	lost := r.LostBlocks()
-	canRun := func(other Validator) bool { return other.Name != v.Name && !other.Placement.AwaitsHost() }
-
-	switch {
-	case p.Volume == hosts.UnknownVolume:
-		return isKept, "its PersistentVolume cannot be read: let the operator get it, " + remedy
-	case p.Volume != hosts.LocalVolume:
-		return isEvicted, "its volume is not local"
-	case !r.LeavesCopy():
-		return isKept, "no other node that responds has the chain: start one, " + remedy
-	case len(lost) > 0:
-		return isKept, fmt.Sprintf("no other archive that responds has %s: start one, %s", lost[0], remedy)
-	case p.Host.Health != hosts.Ready:
-		return isEvicted, "the host is not ready"
-	case m.state.Spec.Paused, m.state.IsFrozen:
-		return isEvicted, "the network is paused, or its spec cannot be applied"
-	case v.IsLeaving: // the spec no longer says whether it is an archive
-		return isEvicted, "it is leaving the network"
-	case r.checkNode() != nil:
-		return isEvicted, r.checkNode().Error()
-	case p.Host.Admits(p.Pod.Tolerations):
-		return isEvicted, "its pod tolerates the drain"
-	case !p.HasOtherHost:
-		return isEvicted, "no other host takes its pod"
-	case !m.forecast.keepsQuorum(m.state.Validators, canRun):
-		return isEvicted, "the chain needs its votes"
-	}
-
-	return isMoved, ""
-}
-
-// replacement returns the rules of kubectl posnet replace. The stored status can be older than the poll.
-func (m *moves) replacement(v Validator, isUp func(Validator) bool) Replacement {
-	r, _ := NewReplacement(m.state.Stored, v.Name)
-	r.down = names(m.state.Validators, func(other Validator) bool { return !isUp(other) })
-
-	return r
-}
-
-// obstacle returns what the move of a node waits for. isUp reports the nodes that vote, and are not about to stop.
-func (m *moves) obstacle(v Validator, isUp func(Validator) bool) (awaited string, exists bool) {
-	s := m.state
-	r := m.replacement(v, isUp)
-
-	isLeft := func(other Validator) bool { return other.Name != v.Name && isUp(other) }
-	isMissing := func(other Validator) bool { return other.Name != v.Name && !isUp(other) }
-	isRestoring := func(other Validator) bool { return isMissing(other) && other.HasNewVolume && !other.isOnDrainingHost() }
-	isDamaged := func(other Validator) bool { return other.Name != v.Name && other.isIrreplaceable() }
-	list := func(holds func(Validator) bool) string { return strings.Join(names(s.Validators, holds), ", ") }
-
-	hasStatus := r.Name() == v.Name && r.Check() == nil && !IsStale(s.Stored, s.Time)
-	keepsBlocks := r.LeavesCopy() && len(r.LostBlocks()) == 0
-	keepsQuorum := m.forecast.keepsQuorum(s.Validators, isLeft) && r.Risk() == ""
-
-	switch {
-	case s.HasFaults, s.HasTest:
-		return "the end of the test or the faults", true
-	case v.CannotRestart != "", slices.ContainsFunc(s.Validators, isDamaged):
-		return "the repair of " + list(Validator.isIrreplaceable), true
-	case !v.Placement.IsKubeletAlive():
-		return "a sign that its last process has ended", true
-	case slices.ContainsFunc(s.Validators, isRestoring):
-		return list(isRestoring) + " to catch up with a new volume", true
-	case v.Placement.Pod.IsScheduled && !v.Online:
-		return "its pod to be online, or gone", true
-	case s.Chain == nil, !hasStatus:
-		return "a current status", true
-	case !keepsBlocks, !keepsQuorum:
-		return strings.TrimSuffix("more nodes to be online: "+list(isMissing), ": "), true
-	}
-
-	return "", false
-}
-
-// moveMemory measures moveDelay.
-type moveMemory struct {
-	pod changeTimer[string]
-}
-
-// schedule adds the next move to a step that stops no other pod.
-func (memory *moveMemory) schedule(m *moves, isUp func(Validator) bool, step *RolloutStep, a *Actions) {
-	for _, v := range m.queue {
-		subject := fmt.Sprintf("moving %s off host %s, with an empty volume", v.Name, v.host())
-
-		awaited, mustWait := m.obstacle(v, isUp)
-		if len(step.Release) > 0 {
-			awaited, mustWait = "the restart of "+strings.Join(step.Release, ", "), true
-		}
-		if mustWait {
-			a.report(subject + ": waiting for " + awaited)
-			continue
-		}
-
-		a.report(subject)
-		if memory.pod.update(podID(v), m.state.Time) >= moveDelay {
-			step.restart = v
-			step.move = []string{v.Name}
-		}
-		return
-	}
-
-	*memory = moveMemory{}
 }

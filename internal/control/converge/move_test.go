@@ -1,6 +1,8 @@
 package converge_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // movingLoop returns a network with replaceOnDrain. Each node has a host of its own, and that of a is cordoned.
@@ -20,12 +23,15 @@ func movingLoop(stakes ...uint64) *loop {
 	l.Spec.Disruption.AllowQuorumLoss = new(true)
 	l.Stored = &v1alpha1.PosNetwork{}
 	l.Stored.Spec.Storage.KeepBlocks = new(int64(1000))
+	l.Spec.Storage = l.Stored.Spec.Storage
 	l.Stored.Status.Height = 5000
 
 	for i := range l.Validators {
 		v := &l.Validators[i]
 		place(v, "host-"+v.Name)
-		v.Placement.HasOtherHost = true
+		v.Successor = hosts.Successor{Fits: true, FitsWithDesiredTemplate: true}
+		v.Height, v.OldestBlock = 5000, 4001
+		v.Backfill = &message.Backfill{}
 
 		stake := int64(v.Stake)
 		l.Stored.Spec.Validators = append(l.Stored.Spec.Validators, v1alpha1.Validator{Name: v.Name, Stake: stake})
@@ -55,120 +61,249 @@ func evictable(b *converge.Budget) string {
 	return strings.Join(b.Drained, " ")
 }
 
-func TestMoves(t *testing.T) {
-	four, seven, critical := []uint64{9, 9, 9, 9}, []uint64{9, 9, 9, 9, 9, 9, 9}, []uint64{20, 9, 9, 9}
-	a := func(l *loop) *hosts.Placement { return &l.node("a").Placement }
-	type result struct{ moved, evictable, progress string }
+var four, seven, critical = []uint64{9, 9, 9, 9}, []uint64{9, 9, 9, 9, 9, 9, 9}, []uint64{20, 9, 9, 9}
 
-	for name, tt := range map[string]struct {
-		stakes []uint64
-		change func(*loop)
-		want   result
-	}{
-		"a cordon":        {four, noChange, result{moved: "a", progress: "moving a off host host-a"}},
-		"a full node":     {[]uint64{0, 9}, noChange, result{moved: "a"}},
-		"no drain":        {four, func(l *loop) { a(l).Host.Taints = nil }, result{}},
-		"another taint":   {four, func(l *loop) { taint(l.node("a"), "reserved") }, result{}},
-		"no opt-in":       {four, func(l *loop) { l.ReplacesOnDrain = false }, result{evictable: "usual"}},
-		"a pause":         {four, func(l *loop) { l.Spec.Paused = true }, result{evictable: "a"}},
-		"an invalid spec": {four, func(l *loop) { l.IsFrozen = true }, result{evictable: "a"}},
+var noHost = hosts.Successor{Obstacle: "no other host", Remedy: "add one"}
+
+func (l *loop) placeOf(name string) *hosts.Placement { return &l.node(name).Placement }
+
+// beginOthersAt sets the oldest block of all nodes but a.
+func (l *loop) beginOthersAt(oldest uint64, backfill *message.Backfill) {
+	for i := 1; i < len(l.Validators); i++ {
+		l.Validators[i].OldestBlock = oldest
+		l.Validators[i].Backfill = backfill
+	}
+}
+
+// partition orders a fault with groups such as "abc" and "d".
+func (l *loop) partition(groups ...string) {
+	l.VotingGroups = func(without string) map[string]int {
+		numbers := map[string]int{}
+		for i, group := range groups {
+			for _, name := range group {
+				numbers[string(name)] = i + 1
+			}
+		}
+		delete(numbers, without)
+		return numbers
+	}
+}
+
+func (l *loop) leaveBehind(name string, hasExited bool) {
+	evict(l.node(name))
+	l.placeOf(name).Host = hosts.Host{Name: "host-" + name, Health: hosts.Gone}
+	l.placeOf(name).HasExited = hasExited
+}
+
+// moveResult is what a step does when a move could begin. report is a part of its progress or its risks.
+type moveResult struct {
+	moved, evictable, report string
+	isAtRisk                 bool
+}
+
+type moveCases map[string]struct {
+	stakes []uint64
+	change func(*loop)
+	want   moveResult
+}
+
+// run checks each case with the validators in both orders.
+func (cases moveCases) run(t *testing.T) {
+	for name, tt := range cases {
+		for _, isReversed := range []bool{false, true} {
+			l := movingLoop(tt.stakes...)
+			tt.change(l)
+			if isReversed {
+				slices.Reverse(l.Validators)
+			}
+			t.Run(name, func(t *testing.T) { tt.want.check(t, l) })
+		}
+	}
+}
+
+func (want moveResult) check(t *testing.T, l *loop) {
+	l.step()
+	if early := l.stepAfter(10*time.Second - 1); early.Move != nil {
+		t.Errorf("%v moves before the budget is known to be in force", early.Move)
+	}
+
+	a := l.stepAfter(1)
+	got := moveResult{strings.Join(a.Move, " "), evictable(a.Budget), fmt.Sprint(a.Progress, a.Risks), len(a.Risks) > 0}
+	if strings.Contains(got.report, want.report) {
+		got.report = want.report
+	}
+	if got != want {
+		t.Errorf("\n got %+v\nwant %+v", got, want)
+	}
+
+	b := a.Budget
+	if holdsAll := b.HoldsUnready || b.IsClosed; b.NonCritical+len(b.Drained) != len(l.Validators) || holdsAll == (want.evictable == "usual") {
+		t.Errorf("the budget %+v does not hold each node", b)
+	}
+	if len(a.Move) > 0 && len(a.Release) > 0 {
+		t.Errorf("%v restarts during the move", a.Release)
+	}
+	if a.WithholdStakeChanges(); a.Move != nil {
+		t.Errorf("%v moves without a budget", a.Move)
+	}
+}
+
+var movesA = moveResult{moved: "a"}
+
+func waitsFor(report string) moveResult { return moveResult{report: report} }
+
+func TestWhoLeavesADrainingHost(t *testing.T) {
+	moveCases{
+		"a cordon":          {four, noChange, moveResult{moved: "a", report: "moving a off host host-a"}},
+		"a full node":       {[]uint64{0, 9}, noChange, movesA},
+		"a failed probe":    {four, func(l *loop) { l.node("a").Online, l.node("a").PodReady = false, false }, movesA},
+		"a ban":             {four, func(l *loop) { l.stored("a").Staking.State = v1alpha1.ValidatorBanned }, movesA},
+		"a rollout":         {seven, func(l *loop) { outdate(l.State) }, movesA},
+		"the smaller stake": {[]uint64{9, 8, 9, 9}, func(l *loop) { cordon(l.node("b")) }, moveResult{moved: "b"}},
+		"no drain":          {four, func(l *loop) { l.placeOf("a").Host.Taints = nil }, moveResult{}},
+		"another taint":     {four, func(l *loop) { taint(l.node("a"), "reserved") }, moveResult{}},
+		"no opt-in":         {four, func(l *loop) { l.ReplacesOnDrain = false }, moveResult{evictable: "usual"}},
+		"one network disk":  {four, func(l *loop) { l.placeOf("a").Volume = hosts.MovableVolume }, moveResult{evictable: "a"}},
 		"only network disks": {four, func(l *loop) {
 			for i := range l.Validators {
 				l.Validators[i].Placement.Volume = hosts.MovableVolume
 			}
-		}, result{evictable: "usual"}},
+		}, moveResult{evictable: "usual"}},
 
-		"a third of the stake": {critical, noChange, result{evictable: "a", progress: "needs its votes"}},
-		"and no pause":         {critical, func(l *loop) { l.Spec.Disruption.AllowQuorumLoss = new(false) }, result{}},
-		"and another is down":  {critical, func(l *loop) { takeDown(l.node("b")) }, result{}},
-		"and another can move": {critical, func(l *loop) { cordon(l.node("b")) }, result{moved: "b"}},
-		"two of them":          {[]uint64{9, 9, 9}, func(l *loop) { cordon(l.node("b")) }, result{evictable: "a"}},
-		"an unknown volume":    {four, func(l *loop) { a(l).Volume = hosts.UnknownVolume }, result{progress: "cannot be read"}},
-		"one network disk":     {four, func(l *loop) { a(l).Volume = hosts.MovableVolume }, result{evictable: "a", progress: "not local"}},
-		"a silent host":        {four, func(l *loop) { a(l).Host.Health = hosts.Silent }, result{evictable: "a", progress: "not ready"}},
-		"no other host":        {four, func(l *loop) { a(l).HasOtherHost = false }, result{evictable: "a", progress: "no other host"}},
-		"it is leaving":        {four, func(l *loop) { l.node("a").IsLeaving = true }, result{evictable: "a", progress: "leaving"}},
-		"a ban": {four, func(l *loop) {
-			l.stored("a").Staking.State = v1alpha1.ValidatorBanned
-		}, result{evictable: "a", progress: "banned"}},
+		"a pause":      {four, func(l *loop) { l.Spec.Paused = true }, moveResult{evictable: "a", report: "spec.paused", isAtRisk: true}},
+		"a suspension": {four, func(l *loop) { l.Spec.Hibernate = true }, moveResult{evictable: "usual", report: "host-a", isAtRisk: true}},
+		"no budgets":   {four, func(l *loop) { l.LacksBudgets = true }, moveResult{moved: "a", isAtRisk: true}},
+
+		"a third of the stake": {critical, noChange, moveResult{evictable: "a", report: "a --accept-risk", isAtRisk: true}},
+		"and no pause":         {critical, func(l *loop) { l.Spec.Disruption.AllowQuorumLoss = new(false) }, waitsFor("a --accept-risk")},
+		"and another is down":  {critical, func(l *loop) { takeDown(l.node("b")) }, moveResult{isAtRisk: true}},
+		"and another can move": {critical, func(l *loop) { cordon(l.node("b")) }, moveResult{moved: "b", isAtRisk: true}},
+		"two of them": {
+			[]uint64{9, 9, 9}, func(l *loop) { cordon(l.node("b")) }, moveResult{evictable: "a", report: "uncordon host-a", isAtRisk: true},
+		},
+		"a third during a jail term": {four, func(l *loop) { jailLast(l.State) }, waitsFor("settled")},
+	}.run(t)
+}
+
+func TestWhatAMoveWaitsFor(t *testing.T) {
+	moveCases{
+		"an invalid spec":   {four, func(l *loop) { l.IsFrozen = true }, waitsFor("cannot be applied")},
+		"an unknown volume": {four, func(l *loop) { l.placeOf("a").Volume = hosts.UnknownVolume }, waitsFor("cannot be read")},
+		"no other host":     {four, func(l *loop) { l.node("a").Successor = noHost }, waitsFor("no other host: add one")},
+		"a new selector":    {four, func(l *loop) { l.node("a").Successor.Fits = false }, movesA},
+		"that has yet to work": {seven, func(l *loop) {
+			l.node("a").Successor.Fits = false
+			takeDown(l.node("b"))
+			l.node("b").IsReleased = true
+		}, moveResult{}},
+		"it is leaving": {four, func(l *loop) { l.node("a").IsLeaving = true }, waitsFor("leaving")},
 		"its pod would return": {four, func(l *loop) {
-			a(l).Pod.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
-		}, result{evictable: "a", progress: "tolerates"}},
+			l.placeOf("a").Pod.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+		}, waitsFor("tolerates")},
 
-		"the only node":    {[]uint64{9}, noChange, result{progress: "has the chain"}},
-		"the only archive": {four, func(l *loop) { l.makeArchive("a", 1) }, result{progress: "has blocks 1 to 5000"}},
+		"the quorum needs it for now": {four, func(l *loop) { takeDown(l.node("b")) }, waitsFor("too few")},
+		"the quorum does not":         {seven, func(l *loop) { takeDown(l.node("b")) }, movesA},
+		"another is about to stop":    {four, func(l *loop) { l.node("b").IsStopped = true }, waitsFor("too few")},
+		"replace would see a risk":    {four, func(l *loop) { l.stored("b").Voting = false }, waitsFor("too few")},
+		"the last move is under way": {seven, func(l *loop) {
+			takeDown(l.node("b"))
+			l.node("b").HasNewVolume = true
+		}, waitsFor("b must first")},
+		"its node backfills": {seven, func(l *loop) {
+			l.node("b").Backfill.Active = true
+			l.node("b").HasNewVolume = true
+		}, waitsFor("b must first")},
+		"a fault keeps its node away": {seven, func(l *loop) {
+			l.partition("acdefg", "b")
+			l.node("b").Online = false
+			l.node("b").HasNewVolume = true
+		}, movesA},
+
+		"a test":                   {four, func(l *loop) { l.HasTest = true }, waitsFor("PosTest")},
+		"a harmless fault":         {four, func(l *loop) { l.partition("abcd") }, movesA},
+		"a fault of its own":       {four, func(l *loop) { l.partition("a", "bcd") }, movesA},
+		"a fault of another":       {four, func(l *loop) { l.partition("abc", "d") }, waitsFor("fault clear")},
+		"that the quorum can bear": {seven, func(l *loop) { l.partition("abcdef", "g") }, movesA},
+
+		"its key is lost":       {four, func(l *loop) { l.node("a").CannotRestart = "no key" }, waitsFor("no key")},
+		"another key is lost":   {four, func(l *loop) { l.node("b").CannotRestart = "no key" }, waitsFor("b has lost")},
+		"a newer manifest":      {four, func(l *loop) { l.Stored.Generation++ }, waitsFor("a current status")},
+		"an old status":         {four, func(l *loop) { l.Stored.Status.LastHeartbeatTime = &metav1.Time{} }, waitsFor("a current status")},
+		"it could be jailed":    {four, func(l *loop) { l.Jails = true }, waitsFor("excuse the absence of a")},
+		"nothing can excuse it": {four, func(l *loop) { l.Jails, l.HasAuthority = true, false }, waitsFor("authority")},
+	}.run(t)
+}
+
+func TestMoveKeepsACopyOfEachBlock(t *testing.T) {
+	idle := &message.Backfill{}
+
+	moveCases{
+		"the only node":    {[]uint64{9}, noChange, waitsFor("has the blocks")},
+		"the only archive": {four, func(l *loop) { l.makeArchive("a", 1) }, waitsFor("has blocks 1 to 5000")},
 		"a second archive": {four, func(l *loop) {
 			l.makeArchive("a", 1)
 			l.makeArchive("b", 1)
-		}, result{moved: "a"}},
+		}, movesA},
 		"that began later": {four, func(l *loop) {
 			l.makeArchive("a", 1)
 			l.makeArchive("b", 100)
-		}, result{progress: "has blocks 1 to 99"}},
+		}, waitsFor("has blocks 1 to 99")},
 		"that is down": {seven, func(l *loop) {
 			l.makeArchive("a", 1)
 			l.makeArchive("b", 1)
 			takeDown(l.node("b"))
-		}, result{progress: "has blocks 1 to 5000"}},
+		}, waitsFor("has blocks 1 to 5000")},
 
-		"the quorum needs it for now": {four, func(l *loop) { takeDown(l.node("b")) }, result{progress: "to be online: b"}},
-		"the quorum does not":         {seven, func(l *loop) { takeDown(l.node("b")) }, result{moved: "a"}},
-		"replace would see a risk":    {four, func(l *loop) { l.stored("b").Voting = false }, result{progress: "to be online"}},
-		"the last move is under way": {seven, func(l *loop) {
-			takeDown(l.node("b"))
-			l.node("b").HasNewVolume = true
-		}, result{progress: "b to catch up"}},
-		"a test":              {four, func(l *loop) { l.HasTest = true }, result{progress: "the test"}},
-		"a fault":             {four, func(l *loop) { l.HasFaults = true }, result{progress: "the faults"}},
-		"its key is lost":     {four, func(l *loop) { l.node("a").CannotRestart = "no key" }, result{progress: "repair of a"}},
-		"another key is lost": {four, func(l *loop) { l.node("b").CannotRestart = "no key" }, result{progress: "repair of b"}},
-		"it does not respond": {four, func(l *loop) { l.node("a").Online = false }, result{progress: "its pod to be online"}},
-		"a newer manifest":    {four, func(l *loop) { l.Stored.Generation++ }, result{progress: "a current status"}},
-		"an old status":       {four, func(l *loop) { l.Stored.Status.LastHeartbeatTime = &metav1.Time{} }, result{progress: "current status"}},
-		"a rollout":           {seven, func(l *loop) { outdate(l.State) }, result{progress: "the restart of b"}},
-		"it could be jailed":  {four, func(l *loop) { l.Jails = true }, result{progress: "excuse the absence of a"}},
+		"blocks beyond keepBlocks": {four, func(l *loop) { l.node("a").OldestBlock = 3000 }, movesA},
+		"one block within it":      {four, func(l *loop) { l.beginOthersAt(4002, idle) }, waitsFor("has blocks 4001 to 4001")},
+		"and a third of the stake": {critical, func(l *loop) { l.beginOthersAt(4002, idle) }, waitsFor("has blocks 4001 to 4001")},
+		"that no node has": {four, func(l *loop) {
+			l.beginOthersAt(4500, idle)
+			l.node("a").OldestBlock = 4500
+		}, movesA},
+		"the others lack space": {four, func(l *loop) { l.beginOthersAt(4500, &message.Backfill{Obstacle: "no space"}) }, waitsFor("no space")},
+		"older images":          {four, func(l *loop) { l.beginOthersAt(4500, nil) }, movesA},
+	}.run(t)
+}
 
-		"it has just been evicted": {four, func(l *loop) { evict(l.node("a")) }, result{progress: "its last process has ended"}},
+func TestMoveNeedsTheEndOfTheOldProcess(t *testing.T) {
+	moveCases{
+		"a silent host":            {four, func(l *loop) { l.placeOf("a").Host.Health = hosts.Silent }, waitsFor("could outlive")},
+		"it has just been evicted": {four, func(l *loop) { evict(l.node("a")) }, waitsFor("could outlive")},
+		"a deleted Node":           {four, func(l *loop) { l.leaveBehind("a", false) }, moveResult{}},
+		"after a reported exit":    {four, func(l *loop) { l.leaveBehind("a", true) }, movesA},
+		"with a third":             {critical, func(l *loop) { l.leaveBehind("a", true) }, moveResult{}},
 		"one that is down comes first": {seven, func(l *loop) {
 			evict(l.node("b"))
-			l.node("b").Placement.Pod.Age = 2 * time.Minute
-		}, result{moved: "b"}},
+			l.placeOf("b").Pod.Age = 2 * time.Minute
+		}, moveResult{moved: "b"}},
 		"two that are down do not wait for each other": {seven, func(l *loop) {
-			for _, v := range []*converge.Validator{l.node("a"), l.node("b")} {
-				evict(v)
-				v.HasNewVolume = true
-				v.Placement.Pod.Age = 2 * time.Minute
+			for _, name := range []string{"a", "b"} {
+				l.leaveBehind(name, true)
+				l.node(name).HasNewVolume = true
 			}
-		}, result{moved: "b"}},
+		}, movesA},
 		"an interrupted move continues": {four, func(l *loop) {
 			cordon(l.node("b"))
 			l.node("b").VolumeLoss = "deleted"
-		}, result{moved: "b"}},
-	} {
-		l := movingLoop(tt.stakes...)
-		tt.change(l)
+		}, moveResult{moved: "b"}},
+	}.run(t)
+}
 
-		l.step()
-		if early := l.stepAfter(10*time.Second - 1); early.Move != nil {
-			t.Errorf("%s: %v moves before the budget is known to be in force", name, early.Move)
-		}
-
-		actions := l.stepAfter(1)
-		got := result{strings.Join(actions.Move, " "), evictable(actions.Budget), strings.Join(actions.Progress, "; ")}
-		if strings.Contains(got.progress, tt.want.progress) {
-			got.progress = tt.want.progress
-		}
-		if got != tt.want {
-			t.Errorf("%s:\n got %+v\nwant %+v", name, got, tt.want)
-		}
-
-		if b := actions.Budget; b.NonCritical+len(b.Drained) != len(tt.stakes) {
-			t.Errorf("%s: the budget %+v does not count each node", name, b)
-		}
-		if actions.WithholdStakeChanges(); actions.Move != nil {
-			t.Errorf("%s: %v moves without a budget", name, actions.Move)
-		}
-	}
+// Without its pod, nothing would hold up the drain.
+func TestLastCopyKeepsItsPod(t *testing.T) {
+	stepCases{
+		"a fault": {func(l *loop) { l.node("a").IsStopped = true }, outcome{}},
+		"an edit that it tolerates": {func(l *loop) {
+			outdate(l.State)
+			l.placeOf("a").Pod.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+		}, outcome{}},
+		"an edit that repairs it": {func(l *loop) {
+			outdate(l.State)
+			crash(l.node("a"))
+			l.node("a").PodRunning = true
+		}, outcome{}},
+	}.run(t, func() *loop { return movingLoop(9) })
 }
 
 func TestNothingLetsTheOnlyArchiveGo(t *testing.T) {
@@ -183,7 +318,7 @@ func TestNothingLetsTheOnlyArchiveGo(t *testing.T) {
 		l.makeArchive("a", 1)
 		change(l)
 
-		if b := l.step().Budget; !b.IsClosed {
+		if b := l.step().Budget; !b.HoldsUnready || evictable(b) != "" {
 			t.Errorf("%s: the budget is %+v", name, b)
 		}
 	}
@@ -208,12 +343,12 @@ func TestObstacleRestartsTheDelayOfAMove(t *testing.T) {
 	l := movingLoop(9, 9, 9, 9)
 	l.step()
 
-	l.HasFaults = true
+	l.HasTest = true
 	l.stepAfter(time.Minute)
 
-	l.HasFaults = false
+	l.HasTest = false
 	if a := l.stepAfter(time.Second); a.Move != nil {
-		t.Errorf("%v moves right after a fault", a.Move)
+		t.Errorf("%v moves right after a test", a.Move)
 	}
 }
 

@@ -107,11 +107,15 @@ func adviseMining(p Policy, blocks uint64) string {
 	return fmt.Sprintf(`this waits for blocks: to make them now, run "%s mine %d"`, p.Command, min(blocks, message.MaxMiningBlocks))
 }
 
+func adviseOnFaults(p Policy) string {
+	return fmt.Sprintf(`wait for its end, or run "%s fault clear"`, p.Command)
+}
+
 // adviseOnNodes says how to get the nodes that a change needs. A fault comes first, because a node that it has stopped
 // cannot be started.
 func adviseOnNodes(s *State, p Policy) string {
 	if s.HasFaults {
-		return fmt.Sprintf(`a fault is active: wait for its end, or run "%s fault clear"`, p.Command)
+		return "a fault is active: " + adviseOnFaults(p)
 	}
 
 	// The first start may complete the edit, and a validator that has left by then cannot be started.

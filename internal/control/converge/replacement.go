@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -54,7 +55,10 @@ var frozenReasons = []string{
 }
 
 // Check returns an error if the validator would not start again, or a new volume would not help it.
-func (r Replacement) Check() error {
+func (r Replacement) Check() error { return cmp.Or(r.checkNetwork(), r.checkNode()) }
+
+// checkNetwork is the part of Check that concerns all validators.
+func (r Replacement) checkNetwork() error {
 	n, v := r.network, r.validator
 	stalled := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionStalled)
 
@@ -68,7 +72,7 @@ func (r Replacement) Check() error {
 		return fmt.Errorf("%s could not start again: %s", v.Name, stalled.Message)
 	}
 
-	return r.checkNode()
+	return nil
 }
 
 // checkNode is the part of Check that concerns the validator alone.

@@ -18,6 +18,8 @@ type Rollout struct {
 
 	previous string // the validator whose restart may still be under way; empty: none
 	ending   endingPods
+	holders  []string // see moves.holders
+	moving   []string // the validators whose pods a move replaces
 }
 
 // RolloutStep is the next step of a rollout. See Actions for its first three fields.
@@ -100,10 +102,12 @@ func (r Rollout) needsNoTurn(v Validator) bool {
 		return true
 	}
 
-	mayHelp := v.isStuck() && !v.isIrreplaceable() && !v.lacksHost()
+	mayHelp := v.isStuck() && !v.isIrreplaceable() && !v.lacksHost() && !r.holdsDrain(v)
 
 	return mayHelp && (v.IsReleased || !isTemplateInDoubt(r.Validators, r.MinReady))
 }
+
+func (r Rollout) holdsDrain(v Validator) bool { return slices.Contains(r.holders, v.Name) }
 
 func (r Rollout) describeMinReady(updating []Validator) string {
 	if r.Policy.QuickRestarts || slices.ContainsFunc(updating, func(v Validator) bool { return !v.hasPassed(0) }) {
@@ -125,7 +129,9 @@ func (r Rollout) isUpdating(v Validator) bool {
 // restartingMessage names the validators whose pods do not have the applied template yet.
 func (r Rollout) restartingMessage(updating []Validator) string {
 	if !r.Policy.QuickRestarts { // a new pod may have other reasons than a rollout, and Degraded reports it
-		updating = slices.DeleteFunc(updating, func(v Validator) bool { return v.Pod == PodNone || v.Pod == PodCurrent })
+		updating = slices.DeleteFunc(updating, func(v Validator) bool {
+			return v.Pod == PodNone || v.Pod == PodCurrent || slices.Contains(r.moving, v.Name)
+		})
 	}
 	if len(updating) == 0 {
 		return ""
@@ -163,7 +169,7 @@ func (r Rollout) nextCandidate(pending []Validator) Validator {
 			return 7
 		case r.ending.has(v): // an outdated view does not show that it is released
 			return 0
-		case v.mayNotReturn():
+		case v.mayNotReturn(), r.holdsDrain(v):
 			return 6
 		case !v.mayVote() && v.IsReleased: // the cause of its failure may be in the new template too
 			return 1
@@ -199,6 +205,8 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 	case v.isIrreplaceable():
 		refusal, cause := refuseStop(v, "restarted")
 		step.BlockedReason, step.causes = refusal, []string{cause}
+	case r.holdsDrain(v):
+		step.Waiting = v.Name + " gets it after its move"
 	case v.mayNotReturn():
 		step.awaitHost(v)
 	case v.Unknown && v.PodReady:

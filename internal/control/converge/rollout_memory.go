@@ -16,19 +16,22 @@ type quorumTimer struct {
 	since time.Time // zero: it does not wait
 }
 
-func (t *quorumTimer) limit(step *RolloutStep, now time.Time, isIntervalLong bool) {
+func (t *quorumTimer) limit(step *RolloutStep, s *State, isIntervalLong bool) {
 	lacksVotes := step.need == needsBlock && !isIntervalLong // an interval ends by itself, if only after an hour
+	isDraining := slices.ContainsFunc(s.Validators, func(v Validator) bool { return v.Placement.Host.IsDraining() })
 
 	switch {
 	case step.need != needsNodes && step.need != needsHost && !lacksVotes:
 		t.since = time.Time{}
 	case t.since.IsZero():
-		t.since = now
-	case now.Sub(t.since) < quorumTimeout:
+		t.since = s.Time
+	case s.Time.Sub(t.since) < quorumTimeout:
 	case step.need == needsHost:
 		step.BlockedReason = step.Waiting
 	case lacksVotes:
 		step.BlockedReason = step.Waiting + ": if the chain is idle, send a transfer"
+	case isDraining: // a hibernation would end the drain, and some pods would not return
+		step.BlockedReason = step.Waiting
 	default:
 		step.BlockedReason = step.Waiting + ". To restart all at once, set spec.hibernate to true and back to false"
 	}

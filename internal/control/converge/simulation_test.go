@@ -45,6 +45,7 @@ func TestRandomOperations(t *testing.T) {
 		"scale down", "stake record", "rejected record", "settings record", "jail", "return", "ban",
 		"repair of RolloutBlocked", "rollout restart", "lost volume", "disconnection", "crashed container", "Event Hibernated",
 		"drained host", "blocked drain", "silent host", "forced deletion", "replaced host", "preemption", "bad placement", "move",
+		"cordoned pool", "destroyed host", "spared host", "state sync",
 	} {
 		if counts[event] == 0 && seeds >= 100 {
 			t.Errorf("no run has the event %q", event)
@@ -215,6 +216,26 @@ func TestMutations(t *testing.T) {
 		"a rollout ignores cordons": {
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.Placement.Host.Taints = nil })},
 			[]string{"invariant 2", "cannot return"},
+		},
+		"a drain evicts pods that are not ready": {
+			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) {
+				if a.Budget != nil {
+					a.Budget.HoldsUnready = false
+				}
+			}},
+			[]string{"invariant 10", "evicted with its volume"},
+		},
+		"no exit of a process is noticed": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.Placement.HasExited = false })},
+			[]string{"NodeLost", "does not exist"},
+		},
+		"the next pod starts before the drainer has tried again": {
+			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) { a.DelayClaim = nil }},
+			[]string{"invariant 8", "does not end"},
+		},
+		"a move ignores old blocks": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.OldestBlock, v.Backfill = 1, nil })},
+			[]string{"invariant 6", "within keepBlocks"},
 		},
 		"a long wait means a lost host": {
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) {

@@ -50,10 +50,14 @@ type State struct {
 	HasAuthority bool // the key that signs stake records is available
 	HasFaults    bool // posnet fault has ordered one that is still active
 
-	// ReplacesOnDrain enables move.go, which needs the next two fields.
+	// ReplacesOnDrain enables move.go, which needs the next four fields.
 	ReplacesOnDrain bool
 	Stored          *v1alpha1.PosNetwork // with the last status
 	HasTest         bool                 // a PosTest is under way
+	LacksBudgets    bool                 // the driver does not put Actions.Budget in force
+	// VotingGroups is nil unless faults are ordered. It numbers, from 1, the groups of nodes that can vote together
+	// while one node is down. The polls would show that too late.
+	VotingGroups func(without string) map[string]int
 
 	// AwaitsChain says that the driver cannot report a change as complete, because no node that is online has reported Chain.
 	AwaitsChain bool
@@ -94,6 +98,9 @@ type Validator struct {
 	HasRun  bool   // it has responded to any poll
 	Height  uint64 // of its newest block; 0 if it has not responded
 
+	OldestBlock uint64            // by the poll, or else by the stored status; 0 if neither has it
+	Backfill    *message.Backfill // nil if it has not responded, or if its release cannot fetch older blocks
+
 	State      liveness.State // see liveness.Standing
 	IsUnheard  bool           // its peers await its first vote
 	IsStranded bool           // it is an archive that no template can make ready
@@ -111,7 +118,8 @@ type Validator struct {
 	PodReady bool
 	ReadyFor time.Duration // since the pod has last become ready; 0 if it is not
 
-	Placement hosts.Placement // of its pod, in a cluster
+	Placement hosts.Placement // of its pod and its volume, in a cluster
+	Successor hosts.Successor // with ReplacesOnDrain, if it must leave its host
 
 	Failure       conditions.Issue // why the pod does not start; zero: it may still start
 	FailureMayEnd bool             // Failure is likely to end without intervention

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 // MaxPollAge is the age above which a poll says nothing about the nodes. The operator polls every five seconds, and
@@ -27,6 +28,7 @@ type Memory struct {
 	idle        idleTimer
 	waits       waitMemory
 	moves       moveMemory
+	drains      drainTimer
 }
 
 // Actions are what a driver does after a step. Each step repeats those that are still needed.
@@ -47,6 +49,10 @@ type Actions struct {
 	Delete []string
 	// Move has at most one node, whose volume claim must be deleted, and then its pod.
 	Move []string
+	// LostBlocks are within keepBlocks, and end with the volume of Move, because no node can backfill. It is normally nil.
+	LostBlocks *archive.Range
+	// DelayClaim are the nodes whose missing volume claims must not be created yet.
+	DelayClaim []string
 	// Stop are the validators that must have no pod.
 	Stop []string
 	// Remove are the validators that have left spec and chain. Their nodes are not needed any more.
@@ -58,6 +64,9 @@ type Actions struct {
 	Progress []string            // changes that need no intervention, a clause each
 	Warnings []stakeplan.Warning // each is returned once
 
+	BlockedDrains []conditions.Issue // the overdue waits of drains
+	Risks         []conditions.Issue // the volumes that a drain can destroy
+
 	IsRollingOut bool // a pod lacks the desired template
 	Recheck      bool // the next step can differ although nothing else changes
 
@@ -66,6 +75,10 @@ type Actions struct {
 	need       need     // of the changes in Progress
 	rewrite    string   // see RolloutStep
 	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
+
+	drainWaits []drainWait
+	dueMove    string   // the node that nothing keeps from moving; empty: none
+	moving     []string // nodes whose pods lack a host as a normal part of a move
 }
 
 // Holds reports whether the StatefulSet of a validator must keep its template.
@@ -76,7 +89,7 @@ func (a *Actions) Holds(v Validator) bool {
 // IsAtRest reports whether all pods have the desired template, and the step asks for nothing but its budget.
 func (a *Actions) IsAtRest() bool {
 	affected := slices.Concat(a.Release, a.Trial, a.Delete, a.Move, a.Stop, a.Remove)
-	isPending := a.Hold || a.IsRollingOut || len(a.Records)+len(a.Blockers)+len(a.Progress) > 0
+	isPending := a.Hold || a.IsRollingOut || len(a.Records)+len(a.Blockers)+len(a.Progress)+len(a.Risks) > 0
 
 	return len(affected) == 0 && !isPending
 }
@@ -147,7 +160,7 @@ func Step(s State, m *Memory, p Policy) Actions {
 	}
 
 	moves := planMoves(&s, forecast, &a)
-	if a.Budget != nil && !moves.holdsDrain() {
+	if a.Budget != nil && !moves.arePending() {
 		planDrains(&s, forecast, &a)
 	}
 
@@ -158,7 +171,6 @@ func Step(s State, m *Memory, p Policy) Actions {
 	})
 	if len(a.Remove) > 0 {
 		forecast = newForecast(&s, &m.records, isIdle)
-		moves.forecast = forecast
 	}
 
 	reportStartAndStop(&s, &a)
@@ -166,33 +178,45 @@ func Step(s State, m *Memory, p Policy) Actions {
 		forgetPoll(&s)
 	}
 
+	a.moving = m.moves.update(&s, &a)
+	a.reportNames("starting with an empty volume", names(s.find(a.moving), func(v Validator) bool { return !v.Placement.MustLeave() }))
+	check := moveCheck{state: &s, forecast: forecast, policy: p, isUp: m.isUp, underWay: a.moving}
+
 	switch {
 	case s.IsFrozen:
 		a.Hold = true
+		check.reportObstacles(moves.queue, &a)
 	case s.Spec.Hibernate:
 		excused := m.maintenance.hibernate(&s, &a)
 		suspendTrials(&s, &a)
+		check.reportObstacles(moves.queue, &a) // a paused network keeps its pods
 		m.records.submit(&s, excused, &a)
 	default:
-		excused := rollOut(&s, m, p, forecast, moves, &a)
+		excused := rollOut(m, moves, check, &a)
 		continueTrials(&s, &a)
 		m.records.submit(&s, excused, &a)
-		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() })
+		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() && !moves.guardsLastCopy(v) })
 	}
-	moves.restrictBudget(&a)
+	moves.restrictBudget(p, &a)
 
+	completeReport(&s, m, p, &a)
+	return a
+}
+
+// completeReport adds what the decisions of a step leave to say.
+func completeReport(s *State, m *Memory, p Policy, a *Actions) {
 	if s.Spec.Paused { // nothing is attempted, so nothing is blocked
 		a.Blockers, a.causes = nil, nil
 	}
-	reportFailures(&s, &a)
-	reportVolumeLosses(&s, &a)
+
+	m.drains.report(s, a)
+	reportFailures(s, a)
+	reportVolumeLosses(s, a)
 	if s.AwaitsChain && len(a.Progress) == 0 {
 		a.report("waiting for a node that is online to confirm the stakes")
 		a.await(needsNodes)
 	}
-	m.waits.addRemedy(&s, p, &a)
-
-	return a
+	m.waits.addRemedy(s, p, a)
 }
 
 func forgetPoll(s *State) {
@@ -204,15 +228,16 @@ func forgetPoll(s *State) {
 }
 
 // rollOut plans the next restart or move, and returns whose absences must not count.
-func rollOut(s *State, m *Memory, p Policy, forecast Forecast, moves *moves, a *Actions) stakeplan.Maintenance {
+func rollOut(m *Memory, moves *moves, check moveCheck, a *Actions) stakeplan.Maintenance {
+	s, p := check.state, check.policy
 	isIntervalLong := m.waits.isIntervalLong(s)
 	if isIntervalLong && p.QuickRestarts {
 		waiveFirstVotes(s)
 	}
 
 	step := Rollout{
-		Validators: s.Validators, Forecast: forecast, AllowQuorumLoss: s.allowsQuorumLoss(), MinReady: s.minReady(), Policy: p,
-		previous: m.restart.pending(s), ending: m.endingPods,
+		Validators: s.Validators, Forecast: check.forecast, AllowQuorumLoss: s.allowsQuorumLoss(), MinReady: s.minReady(), Policy: p,
+		previous: m.restart.pending(s), ending: m.endingPods, holders: moves.holders(), moving: check.underWay,
 	}.Next()
 
 	if s.Chain == nil && step.restart.mayVote() && !p.QuickRestarts { // the forecast is a guess
@@ -222,7 +247,7 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, moves *moves, a *
 	if awaitsRestart := m.restart.name != "" && step.need == needsNothing; awaitsRestart && s.HasFaults {
 		step.need = needsFaultEnd // a partition can keep the node from catching up
 	}
-	m.quorumTimer.limit(&step, s.Time, isIntervalLong)
+	m.quorumTimer.limit(&step, s, isIntervalLong)
 	s.requireAuthority(&step)
 	if step.restart.mayVote() && s.Postpone != nil {
 		if reason := s.Postpone(); reason != "" {
@@ -230,10 +255,12 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, moves *moves, a *
 		}
 	}
 
-	isUp := func(v Validator) bool { return v.Online && v.PodReady && !m.isEnding(v) && v.Name != m.restart.name }
-	m.moves.schedule(moves, isUp, &step, a)
-	s.requireAuthority(&step) // now for the move
+	canWait := step.restart.mayVote() && !m.endingPods.has(step.restart)
+	m.moves.schedule(check.reportObstacles(moves.queue, a), s, &step, len(step.Release) > 0 && !canWait, a)
 	excused := m.maintenance.excuse(s, &step, m.isEnding, a)
+	if len(step.move) > 0 {
+		m.moves.begin(step.restart, check, a)
+	}
 
 	if step.restart.mayVote() && !s.Spec.Paused {
 		m.restart.record(step.restart, s.Time, p)
@@ -241,7 +268,6 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, moves *moves, a *
 	m.endingPods.update(s, slices.Concat(step.Release, step.Delete), step.move)
 
 	a.restarting = names(s.Validators, m.isEnding)
-	a.Move = step.move
 	a.Release = step.Release
 	a.ChainPausedBy = step.ChainPausedBy
 	a.Delete = step.Delete
@@ -256,6 +282,11 @@ func rollOut(s *State, m *Memory, p Policy, forecast Forecast, moves *moves, a *
 	}
 
 	return excused
+}
+
+// isUp reports whether a validator votes, and is not about to stop.
+func (m *Memory) isUp(v Validator) bool {
+	return v.Online && v.PodReady && !v.IsStopped && !m.isEnding(v) && v.Name != m.restart.name
 }
 
 // isEnding reports whether a validator is about to be offline, whatever the poll shows.
@@ -273,10 +304,6 @@ func waiveFirstVotes(s *State) {
 }
 
 func reportStartAndStop(s *State, a *Actions) {
-	if i := slices.IndexFunc(s.Validators, func(v Validator) bool { return v.FailureMayEnd }); i >= 0 {
-		a.report(s.Validators[i].Failure.Message) // the condition Degraded lists the others
-	}
-
 	if s.Spec.Hibernate {
 		a.reportNames("stopping", names(s.Validators, func(v Validator) bool { return v.Pod != PodNone }))
 	} else if s.IsStarting {
@@ -286,9 +313,16 @@ func reportStartAndStop(s *State, a *Actions) {
 
 // reportFailures adds the pods that do not start, unless a blocker has named the cause.
 func reportFailures(s *State, a *Actions) {
-	for _, v := range s.Validators {
+	failing := slices.DeleteFunc(slices.Clone(s.Validators), func(v Validator) bool {
+		return v.Failure.Message == "" || a.Expects(v.Name, v.Failure)
+	})
+	if i := slices.IndexFunc(failing, func(v Validator) bool { return v.FailureMayEnd }); i >= 0 {
+		a.Progress = slices.Insert(a.Progress, 0, failing[i].Failure.Message) // the condition Degraded lists the others
+	}
+
+	for _, v := range failing {
 		isReplaced := v.isFailureOutdated() && !a.Hold && !s.Spec.Paused
-		if v.Failure.Message != "" && !v.FailureMayEnd && !isReplaced {
+		if !v.FailureMayEnd && !isReplaced {
 			a.blockOnce(v.Failure)
 		}
 	}

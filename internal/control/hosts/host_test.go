@@ -116,7 +116,7 @@ func TestVolumeOf(t *testing.T) {
 			v.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: tt.terms}}
 		}
 
-		if got := VolumeOf(&v, "x"); got != tt.want {
+		if got, _ := VolumeOf(&v, "x"); got != tt.want {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}

@@ -23,6 +23,9 @@ func (p Placement) Issue() (issue conditions.Issue, exists bool) {
 		return newIssue(conditions.ReasonNodeLost, "pod %s is on host %s, which %s. %s", pod, host, closure.State, p.lossRemedy())
 	case p.Pod.IsStuck:
 		return newIssue(conditions.ReasonPodStuck, `pod %s is stuck on host %s: see "kubectl describe node %[2]s"%s`, pod, host, p.blindNote())
+	case p.Pod.IsStopping && !p.Pod.IsScheduled && p.Volume == LocalVolume && p.Host.Health == Gone:
+		return newIssue(conditions.ReasonNodeLost, "pod %s is stopped, and its volume is on host %s, which %s. %s",
+			pod, host, closure.State, p.lossRemedy())
 	case p.Pod.IsScheduled, p.Pod.IsStopping:
 		return conditions.Issue{}, false
 	case p.hasVolumeOnLostHost():
@@ -72,8 +75,10 @@ func (p Placement) lossRemedy() string {
 	taint := fmt.Sprintf("kubectl taint node %s node.kubernetes.io/out-of-service=nodeshutdown:NoExecute", p.Host.Name)
 
 	switch {
-	case p.Pod.IsStopping:
+	case p.Pod.IsStopping && p.Pod.IsScheduled:
 		return lead + "Then run: kubectl delete node " + p.Host.Name
+	case p.Pod.IsStopping && !p.IsLastHost:
+		return lead + "When the network runs again, " + p.replacement()
 	case p.Volume == MovableVolume:
 		return lead + "Then move its validators with their volumes: " + taint
 	case p.Volume == LocalVolume, p.Host.Health == Gone:
@@ -84,6 +89,10 @@ func (p Placement) lossRemedy() string {
 }
 
 func (p Placement) replacement() string {
+	if p.IsLastHost {
+		return "start a new chain, because no other host has this one: delete the network with storage.whenDeleted: Delete, and create it again"
+	}
+
 	return fmt.Sprintf("move its validators to others, with empty volumes: kubectl posnet replace -n %s %s --host %s",
 		p.Pod.Namespace, p.Pod.Network, p.Host.Name)
 }

@@ -18,7 +18,7 @@ const (
 	newNodeTime = 10 * time.Second
 )
 
-// Pod is the part of a validator's pod that concerns its host.
+// Pod is the part of a validator's pod that concerns its host. If there is none, it has only its names and IsStopping.
 type Pod struct {
 	Name, Namespace, Network string
 
@@ -45,8 +45,19 @@ type Placement struct {
 	// an unknown health, if there is no such place.
 	Host Host
 
-	// HasOtherHost says that another host admits the pod. It is needed only if Host is being drained.
-	HasOtherHost bool
+	// HasExited says that the last process on Host is known to have ended. It is false for a scheduled pod.
+	HasExited bool
+	// IsLastHost says that the chain ends with Host, so that no new volume could get it.
+	IsLastHost bool
+}
+
+// MustLeave reports whether a drain removes the pod or the volume from the host, or has removed the host.
+//
+// A deleted Node alone says nothing about its processes. Its validators then stay where they are, until a user decides.
+func (p Placement) MustLeave() bool {
+	isRetired := p.Host.IsDraining() || (p.Host.Health == Gone && p.HasExited)
+
+	return isRetired && (p.Pod.IsScheduled || p.Volume == LocalVolume || p.Volume == UnknownVolume)
 }
 
 // Closure reports whether the host is known to take no new pod of the validator.
@@ -63,12 +74,12 @@ func (p Placement) AwaitsHost() bool {
 	return p.Volume == LocalVolume || (p.Volume != NoVolume && foundNoOther)
 }
 
-// IsKubeletAlive reports whether the kubelet of the host ends, or has ended, the process of the validator.
+// IsProcessEndCertain reports whether the kubelet of the host ends, or has ended, the process of the validator.
 //
 // Kubernetes keeps a scheduled pod until then. The pod before a waiting one may have been deleted by force from a host
-// that had just failed. That is ruled out only if the host is still ready after noticeTime.
-func (p Placement) IsKubeletAlive() bool {
-	return p.Host.Health == Ready && (p.Pod.IsScheduled || p.Pod.Age > noticeTime)
+// that had just failed. That is ruled out if the kubelet has reported the exit, or is still ready after noticeTime.
+func (p Placement) IsProcessEndCertain() bool {
+	return p.HasExited || (p.Host.Health == Ready && (p.Pod.IsScheduled || p.Pod.Age > noticeTime))
 }
 
 func (p Placement) isOnLostHost() bool {
@@ -81,4 +92,25 @@ func (p Placement) hasVolumeOnLostHost() bool {
 	mayReboot := p.Host.IsDraining() && p.Pod.Age < SchedulingTimeout
 
 	return !p.Pod.IsScheduled && p.Volume == LocalVolume && p.Host.IsLost() && !mayReboot
+}
+
+// MarkLastHosts sets IsLastHost in all placements of a network.
+func MarkLastHosts(placements map[string]Placement) {
+	withCopies := map[string]bool{}
+	for _, p := range placements {
+		if mayOutliveHost := p.Volume == MovableVolume || (p.Volume == UnknownVolume && p.Host.IsLost()); mayOutliveHost {
+			return
+		}
+		if p.Volume != NoVolume && p.Host.Health != Gone {
+			withCopies[p.Host.Name] = true
+		}
+	}
+
+	for name, p := range placements {
+		hasAllCopies := len(withCopies) == 1 && withCopies[p.Host.Name]
+		mayHavePeer := !p.Host.IsLost() && len(placements) > 1 // which can pass the chain on before the host ends
+
+		p.IsLastHost = len(withCopies) == 0 || (hasAllCopies && !mayHavePeer)
+		placements[name] = p
+	}
 }

@@ -2,6 +2,7 @@ package hosts
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,7 +57,9 @@ func TestIssues(t *testing.T) {
 		"there is no volume":         {pending(0), NoVolume, gone, none},
 		"it has never run":           {pending(0), UnknownVolume, Host{}, none},
 		"before the scheduler acts":  {Pod{}, local, ready, none},
-		"a waiting pod is stopped":   {Pod{IsStopping: true}, local, gone, none},
+		"a waiting pod is stopped":   {Pod{IsStopping: true}, local, silent, none},
+		"and its Node is deleted":    {Pod{IsStopping: true}, local, gone, "^NodeLost.*runs again.*--host x$"},
+		"but its disk is not local":  {Pod{IsStopping: true}, movable, gone, none},
 	} {
 		issue, exists := Placement{Pod: tt.pod, Volume: tt.volume, Host: tt.host}.Issue()
 		if got := issue.Reason + ": " + issue.Message; !regexp.MustCompile(tt.want).MatchString(got) || exists == (tt.want == none) {
@@ -87,7 +90,7 @@ func TestAwaitsHost(t *testing.T) {
 	}
 }
 
-func TestIsKubeletAlive(t *testing.T) {
+func TestIsProcessEndCertain(t *testing.T) {
 	for _, tt := range []struct {
 		pod  Pod
 		host Host
@@ -99,7 +102,7 @@ func TestIsKubeletAlive(t *testing.T) {
 		{pending(90 * time.Second), ready, false},
 		{pending(91 * time.Second), ready, true},
 	} {
-		if got := (Placement{Pod: tt.pod, Host: tt.host}).IsKubeletAlive(); got != tt.want {
+		if got := (Placement{Pod: tt.pod, Host: tt.host}).IsProcessEndCertain(); got != tt.want {
 			t.Errorf("%+v: got %t", tt, got)
 		}
 	}
@@ -111,5 +114,53 @@ func TestMayEnd(t *testing.T) {
 
 	if !MayEnd(waiting, 15*time.Minute-1) || MayEnd(waiting, 15*time.Minute) || MayEnd(lost, 0) {
 		t.Error("only a wait of less than 15 minutes for the scheduler may end by itself")
+	}
+}
+
+func TestMustLeave(t *testing.T) {
+	for name, tt := range map[string]struct {
+		placement Placement
+		want      bool
+	}{
+		"a pod on a cordoned host":  {Placement{Pod: scheduled, Volume: MovableVolume, Host: cordoned("True")}, true},
+		"only its local volume":     {Placement{Volume: LocalVolume, Host: cordoned("True")}, true},
+		"its volume is unread":      {Placement{Volume: UnknownVolume, Host: cordoned("True")}, true},
+		"it has left":               {Placement{Volume: NoVolume, Host: cordoned("True")}, false},
+		"a deleted Node":            {Placement{Volume: LocalVolume, Host: gone}, false},
+		"after the exit":            {Placement{Volume: LocalVolume, Host: gone, HasExited: true}, true},
+		"a host that may come back": {Placement{Volume: LocalVolume, Host: silent, HasExited: true}, false},
+	} {
+		if got := tt.placement.MustLeave(); got != tt.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
+
+// kubectl posnet replace refuses to delete the last copy of a chain.
+func TestReplacementIsAdvisedOnlyWithAnotherCopy(t *testing.T) {
+	on := func(h Host, v Volume) Placement { return Placement{Pod: pending(time.Hour), Host: h, Volume: v} }
+
+	for name, tt := range map[string]struct {
+		host      Host
+		peers     []Placement
+		isAdvised bool
+	}{
+		"no peer":                  {cordoned("True"), nil, false},
+		"a peer on that host":      {cordoned("True"), []Placement{on(cordoned("True"), LocalVolume)}, true},
+		"which does not respond":   {silent, []Placement{on(silent, LocalVolume)}, false},
+		"a peer elsewhere":         {gone, []Placement{on(Host{Name: "y", Health: Ready}, UnknownVolume)}, true},
+		"without a volume":         {gone, []Placement{on(Host{Name: "y", Health: Ready}, NoVolume)}, false},
+		"all Nodes are deleted":    {gone, []Placement{on(Host{Name: "y", Health: Gone}, LocalVolume)}, false},
+		"but one disk is portable": {gone, []Placement{on(gone, MovableVolume)}, true},
+	} {
+		all := map[string]Placement{"a": on(tt.host, LocalVolume)}
+		for _, peer := range tt.peers {
+			all["b"] = peer
+		}
+		MarkLastHosts(all)
+
+		if issue, exists := all["a"].Issue(); !exists || strings.Contains(issue.Message, "posnet replace") != tt.isAdvised {
+			t.Errorf("%s: got %q", name, issue)
+		}
 	}
 }

@@ -18,11 +18,21 @@ const (
 	MovableVolume               // on the hosts of a zone, or on all
 )
 
-// VolumeOf returns the kind of a volume that was last used on a host.
-func VolumeOf(v *corev1.PersistentVolume, host string) Volume {
+// Pin is the label, or the field with the name, by which a local volume selects its host.
+type Pin struct{ Key, Value string }
+
+// Selects reports whether the volume is on a host.
+func (p Pin) Selects(h Host) bool {
+	value, hasLabel := h.Labels[p.Key]
+
+	return (hasLabel && value == p.Value) || h.Name == p.Value
+}
+
+// VolumeOf returns the kind of a volume that was last used on a host. Only a local one has a pin.
+func VolumeOf(v *corev1.PersistentVolume, host string) (Volume, Pin) {
 	affinity := v.Spec.NodeAffinity
 	if affinity == nil || affinity.Required == nil || len(affinity.Required.NodeSelectorTerms) != 1 {
-		return MovableVolume
+		return MovableVolume, Pin{}
 	}
 
 	// Drivers such as TopoLVM and OpenEBS put the name of the host in a label of their own.
@@ -34,8 +44,10 @@ func VolumeOf(v *corev1.PersistentVolume, host string) Volume {
 	}
 
 	term := affinity.Required.NodeSelectorTerms[0]
-	if slices.ContainsFunc(slices.Concat(term.MatchExpressions, term.MatchFields), namesOneHost) {
-		return LocalVolume
+	for _, r := range slices.Concat(term.MatchExpressions, term.MatchFields) {
+		if namesOneHost(r) {
+			return LocalVolume, Pin{Key: r.Key, Value: r.Values[0]}
+		}
 	}
-	return MovableVolume
+	return MovableVolume, Pin{}
 }

@@ -128,7 +128,7 @@ func (a administrator) repairHosts() {
 	}
 }
 
-// upgrade drains each host in turn. It does not wait for the pods of the previous one.
+// upgrade drains each host in turn, and returns it with its disks. It does not wait for the pods of the previous one.
 func (a administrator) upgrade() {
 	w := a.world
 	for _, h := range w.fleet.hosts {
@@ -137,9 +137,7 @@ func (a administrator) upgrade() {
 			h.closure = pick(w, cordoned, byKarpenter, byAutoscaler)
 			h.closedUntil = forever
 			h.drainedUntil = forever
-			movable := a.findMovable(h)
 			a.drain(h)
-			a.checkMoved(h, movable)
 			h.closedUntil = 0
 			h.drainedUntil = 0
 		}
@@ -173,14 +171,11 @@ func (a administrator) isExplained(h *host) bool {
 			return strings.Contains(w.message(c), h.name) && strings.Contains(w.message(c), remedy)
 		})
 	}
-	stalls := func(reason string) bool { return strings.HasPrefix(w.message(v1alpha1.ConditionStalled), reason+":") }
 
 	switch {
-	case stalls(conditions.ReasonQuotaExceeded), stalls(conditions.ReasonObjectRejected): // a limit in docs/hosts.md
+	case w.isStalledByPolicy():
 		return true
 	case w.operator.isBlind && says("delete their pods"):
-		return true
-	case len(w.manifest.Spec.Validators) == 1 && says("replaceOnDrain to false"):
 		return true
 	case w.stakeOf(w.chain.voters(), isElsewhere) == 0 && says("hibernate"):
 		return true
@@ -190,4 +185,10 @@ func (a administrator) isExplained(h *host) bool {
 	current := decision{manifest: w.manifest}
 	return !allowsPause(current) && says("allowQuorumLoss") &&
 		(!w.canCommit(isElsewhere) || !w.isQuorum(w.safety.settledSet(current, false), isElsewhere))
+}
+
+func (w *world) isStalledByPolicy() bool {
+	reason, _, _ := strings.Cut(w.message(v1alpha1.ConditionStalled), ":")
+
+	return reason == conditions.ReasonQuotaExceeded || reason == conditions.ReasonObjectRejected
 }

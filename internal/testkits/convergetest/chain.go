@@ -55,8 +55,11 @@ func must[T any](value T, err error) T {
 
 // newChain creates the keys and the genesis of the manifest.
 func newChain(w *world) *chain {
+	spec := w.manifest.Spec
+	spec.Storage.KeepBlocks = nil // a real node rejects the small numbers of the model
+
 	in := topology.Input{
-		Name: w.manifest.Name, Spec: &w.manifest.Spec, Authority: authorityKey.Public(),
+		Name: w.manifest.Name, Spec: &spec, Authority: authorityKey.Public(),
 		Keys: map[string]topology.Keys{}, HostConfigs: map[string]topology.HostConfig{},
 		Time: types.TimeOf(startTime), Nonce: types.Hash{1},
 	}

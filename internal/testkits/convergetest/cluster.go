@@ -58,6 +58,7 @@ type member struct {
 	claimDeletedAt second // 0: the claim is not being deleted
 	isMoving       bool   // the operator has deleted the claim
 	claimHost      *host  // of its last pod
+	exitedAt       second // when the kubelet of claimHost has reported the end of its last pod; 0: it has not
 }
 
 func (m member) hasSet() bool { return m.set != statefulSet{} }
@@ -128,6 +129,7 @@ type pod struct {
 	host            *host // nil: it is not scheduled
 	isUnschedulable bool
 	isHostLost      bool
+	followsExit     bool // the operator has noted on it that the last process has ended
 
 	readySince second
 	crashAt    second // of its container; 0: never
@@ -159,6 +161,9 @@ func (w *world) runKubernetes() {
 	for i := range w.cluster.members {
 		m := &w.cluster.members[i]
 		if m.pod.endAt != 0 && w.now >= m.pod.endAt && !m.pod.host.isSilent() {
+			if m.pod.host != nil {
+				m.exitedAt = w.now
+			}
 			m.pod = pod{}
 		}
 		if m.claimDeletedAt != 0 && !m.protectsClaim() {

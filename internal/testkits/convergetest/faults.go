@@ -88,6 +88,7 @@ func newUser(w *world) *user {
 		if w.oneIn(2) {
 			spec.Storage.WhenDeleted = v1alpha1.DeleteVolumes
 		}
+		spec.Storage.KeepBlocks = new(pick[int64](w, 80, 200, 100_000))
 		u.chooseStaking(spec)
 	})
 

@@ -55,8 +55,8 @@ const (
 
 func (c closure) isDrain() bool { return c != open && c != reserved }
 
-// maxHosts are the most first ones, and the successor of a lost one.
-const maxHosts = 7
+// maxHosts are the most first ones, the successor of a lost one, and those of an upgrade.
+const maxHosts = 6 + 1 + 6
 
 // hostObject is the content of a Node.
 type hostObject struct {

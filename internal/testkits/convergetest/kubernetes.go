@@ -69,10 +69,10 @@ func (b budgets) admitsEviction(c *cluster, i int) bool {
 		return true
 	case b.IsClosed:
 		return false
-	case !p.isReady, b.isExempt(name):
+	case b.isExempt(name), !p.isReady && !b.HoldsUnready:
 		return true
 	case slices.Contains(b.Critical, name):
-		return b.allowsCritical
+		return b.allowsCritical || !p.isReady
 	}
 
 	available := 0
@@ -82,5 +82,8 @@ func (b budgets) admitsEviction(c *cluster, i int) bool {
 		}
 	}
 
-	return available > b.NonCritical-b.MaxUnavailable
+	required := b.NonCritical - b.MaxUnavailable
+	isHealthy := available >= required && required > 0
+
+	return available > required || (isHealthy && !c.members[i].pod.isReady)
 }

@@ -153,7 +153,7 @@ func (c *comparison) loseReadiness(i int) {
 }
 
 func (c *comparison) changeBudgets(int) {
-	b := converge.Budget{IsClosed: c.rng.IntN(5) == 0, CoversFullNodes: c.rng.IntN(3) == 0}
+	b := converge.Budget{IsClosed: c.rng.IntN(5) == 0, CoversFullNodes: c.rng.IntN(3) == 0, HoldsUnready: c.rng.IntN(2) == 0}
 	for _, name := range nodeNames[:comparedMembers] {
 		switch c.rng.IntN(6) {
 		case 0:

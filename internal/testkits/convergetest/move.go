@@ -1,16 +1,37 @@
 package convergetest
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/internal/control/converge"
+)
+
+// applyVolume creates a missing claim, and notes on a waiting pod that the old volume is no longer in use.
+func (o *operator) applyVolume(v *view, one converge.Validator, a *converge.Actions) {
+	i := indexOf(one.Name)
+	cached, live := v.cluster.members[i], &o.world.cluster.members[i]
+
+	lacksClaim := !live.hasClaim && !cached.hasClaim && live.keys == cached.keys
+	if lacksClaim && live.pod.endAt == 0 && !slices.Contains(a.DelayClaim, one.Name) {
+		live.hasClaim = true
+		live.claimCreatedAt = o.world.now
+	}
+
+	isSamePod := live.pod.exists() && live.pod.uid == cached.pod.uid
+	if o.replacesOnDrain && isSamePod && one.Placement.AwaitsHost() && one.Placement.IsProcessEndCertain() {
+		live.pod.followsExit = true
+	}
+}
 
 // move deletes the claim and the pod that the operator's cache shows. It checks the invariants 6 and 7.
-func (o *operator) move(v *view, i int, d decision) {
+func (o *operator) move(v *view, i int, isLossReported bool, d decision) {
 	w := o.world
 	cached, m := v.cluster.members[i], &w.cluster.members[i]
 	if !m.hasClaim || m.claimCreatedAt != cached.claimCreatedAt {
 		return
 	}
 
-	o.checkMove(v, i, d)
+	o.checkMove(v, i, isLossReported, d)
 	m.isMoving = true
 	if m.claimDeletedAt == 0 {
 		m.claimDeletedAt = w.now
@@ -28,7 +49,7 @@ func (o *operator) move(v *view, i int, d decision) {
 	}
 }
 
-func (o *operator) checkMove(v *view, i int, d decision) {
+func (o *operator) checkMove(v *view, i int, isLossReported bool, d decision) {
 	w, name := o.world, nodeNames[i]
 	h := v.cluster.members[i].claimHost
 	object := v.hosts[h.index]
@@ -36,42 +57,19 @@ func (o *operator) checkMove(v *view, i int, d decision) {
 	isOtherMoving := slices.ContainsFunc(v.cluster.members[:], func(m member) bool { return m.isMoving && m != v.cluster.members[i] })
 
 	switch {
-	case !o.replacesOnDrain, o.isBlind, !w.fleet.hasLocalVolumes, !object.closure.isDrain():
+	case !o.movesVolumes(), object.exists && !object.closure.isDrain():
 		w.violate(6, "the volume of %s is deleted without need", name)
-	case object.isSilent, !object.exists, orphan.host != nil && orphan.since < d.viewed:
+	case (object.isSilent || !object.exists) && v.cluster.members[i].pod.host != nil, orphan.host != nil && orphan.since < d.viewed:
 		w.violate(7, "%s is moved while its process may run on %s", name, h)
 	case isOtherMoving:
 		w.violate(6, "%s is moved at the same time as another node", name)
 	case w.hasLastCopy(i) && w.safety.knew(d, moved):
 		w.violate(6, "%s is moved with the last copy of the chain", name)
+	case w.history.hasLastCopy(i) && w.safety.knew(d, moved) && (w.history.canBackfill || !isLossReported):
+		w.violate(6, "%s is moved with the last copy of a block within keepBlocks", name)
 	}
 }
 
-// findMovable returns the nodes that the drain of a host must not leave with their volumes there.
-func (a administrator) findMovable(h *host) (members []int) {
-	w := a.world
-	isEnabled := w.operator.replacesOnDrain && !w.operator.isBlind && w.fleet.hasLocalVolumes
-	isHealthy := w.audit.findDifference(w.manifest) == "" && w.cluster.rejected == ""
-	if !isEnabled || !isHealthy || !slices.ContainsFunc(w.fleet.hosts, w.fleet.takesPods) {
-		return nil
-	}
-
-	settled := w.safety.settledSet(decision{manifest: w.manifest}, false)
-	for _, i := range a.podsOn(h) {
-		isOther := func(k int) bool { return k != i }
-		if w.canCommit(isOther) && w.isQuorum(settled, isOther) {
-			members = append(members, i)
-		}
-	}
-
-	return members
-}
-
-// checkMoved checks that a drain which has ended may destroy the disks of some nodes.
-func (a administrator) checkMoved(h *host, members []int) {
-	for _, i := range members {
-		if len(a.podsOn(h)) == 0 && a.world.cluster.members[i].claimHost == h {
-			a.world.violate(8, "the drain of %s has ended, but the volume of %s is still there", h, nodeNames[i])
-		}
-	}
+func (o *operator) movesVolumes() bool {
+	return o.replacesOnDrain && !o.isBlind && o.world.fleet.hasLocalVolumes
 }

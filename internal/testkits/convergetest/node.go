@@ -22,7 +22,8 @@ const (
 // node is the process of a validator, with its volume.
 type node struct {
 	height  uint64
-	isWiped bool // it has lost its double-sign state, and does not vote
+	oldest  uint64 // of its blocks
+	isWiped bool   // it has lost its double-sign state, and does not vote
 
 	isRunning  bool
 	readyAt    second // when it has started and caught up
@@ -34,7 +35,7 @@ type node struct {
 }
 
 func (n *node) start(readyAt second) {
-	*n = node{height: n.height, isWiped: n.isWiped, isRunning: true, readyAt: readyAt, isolatedUntil: n.isolatedUntil}
+	*n = node{height: n.height, oldest: n.oldest, isWiped: n.isWiped, isRunning: true, readyAt: readyAt, isolatedUntil: n.isolatedUntil}
 }
 
 func (w *world) responds(i int) bool { return w.nodes[i].isRunning && w.now >= w.nodes[i].hangsUntil }
@@ -73,7 +74,7 @@ func (w *world) runNodes() {
 			n.isolatedUntil = 0
 		}
 		if w.isReady(i) && !w.isIsolated(i) {
-			n.height = newest
+			w.history.catchUp(i, newest)
 			w.recoverVote(i)
 		}
 
@@ -131,6 +132,7 @@ func (c client) Status(context.Context) (message.Status, error) {
 		Height: c.height(), Ready: w.isReady(c.index), Voting: !w.nodes[c.index].isWiped, Params: w.chain.genesis.Params,
 	}
 	binary.BigEndian.PutUint64(s.HeadHash[1:], s.Height+1)
+	w.history.report(c.index, &s)
 
 	set := w.chain.sets[s.Height+1]
 	s.TotalStake = set.Total()

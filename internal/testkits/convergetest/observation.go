@@ -100,8 +100,11 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 	if m.pod.endAt == 0 {
 		one.Failure = m.pod.failure
 	}
-	if m.pod.exists() {
+	if m.pod.exists() || m.hasSet() {
 		one.Placement = o.observePlacement(v, i)
+		if o.replacesOnDrain && one.Placement.MustLeave() {
+			one.Successor = o.observeSuccessor(v, i)
+		}
 		if issue, exists := one.Placement.Issue(); exists {
 			one.Failure = issue
 		}
@@ -121,7 +124,12 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 		if status.Name == name {
 			one.LastWeight = uint64(status.EffectiveStake)
 			one.HasRun = one.HasRun || status.Online || status.Height > 0
+			one.OldestBlock = uint64(status.OldestBlock)
 		}
+	}
+	if polled.Status != nil {
+		one.OldestBlock = polled.Status.EarliestHeight
+		one.Backfill = polled.Status.Backfill
 	}
 
 	return one

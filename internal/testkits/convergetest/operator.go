@@ -276,6 +276,7 @@ func (o *operator) apply(v *view, s converge.State, a *converge.Actions, d decis
 	for _, one := range s.Validators {
 		desired := statefulSet{isHeld: !slices.Contains(a.Trial, one.Name), isScaledUp: !slices.Contains(a.Stop, one.Name), decision: d}
 		o.applyValidator(v, indexOf(one.Name), desired, a.Holds(one))
+		o.applyVolume(v, one, a)
 	}
 
 	for _, name := range a.Delete {
@@ -284,7 +285,7 @@ func (o *operator) apply(v *view, s converge.State, a *converge.Actions, d decis
 		}
 	}
 	for _, name := range a.Move {
-		o.move(v, indexOf(name), d)
+		o.move(v, indexOf(name), a.LostBlocks != nil, d)
 	}
 	for _, name := range a.Remove {
 		o.remove(indexOf(name), d)
@@ -296,10 +297,6 @@ func (o *operator) applyValidator(v *view, i int, desired statefulSet, keepsTemp
 	cached, live := v.cluster.members[i], &o.world.cluster.members[i]
 	if live.keys != cached.keys { // the cache has a validator that is removed
 		return
-	}
-	if !live.hasClaim && !cached.hasClaim && live.pod.endAt == 0 {
-		live.hasClaim = true
-		live.claimCreatedAt = o.world.now
 	}
 
 	desired.template = v.cluster.revisionOf(&v.manifest.Spec, i)
@@ -398,6 +395,7 @@ func (o *operator) writeStatus(v *view, s converge.State, a converge.Actions) {
 		Hibernated: a.Hibernates(s.Spec, w.status.Phase, v.cluster.hasPods()),
 		Blockers:   slices.Concat(o.rejections, a.Blockers), Progress: strings.Join(a.Progress, "; "),
 		Validators: o.polled.Validators, Staking: o.polled.Staking,
+		ReplacesOnDrain: s.ReplacesOnDrain, BlockedDrains: a.BlockedDrains, Issues: a.Risks,
 	}
 	report := func(reason, message string) {
 		observation.Issues = append(observation.Issues, conditions.Issue{Reason: reason, Message: message})
@@ -424,7 +422,7 @@ func (o *operator) writeStatus(v *view, s converge.State, a converge.Actions) {
 		if one.CannotRestart != "" {
 			report(conditions.ReasonKeysLost, one.CannotRestart)
 		}
-		if one.Failure.Message != "" {
+		if one.Failure.Message != "" && !a.Expects(one.Name, one.Failure) {
 			report(one.Failure.Reason, one.Failure.Message)
 		}
 	}

@@ -10,13 +10,12 @@ import (
 	"github.com/posnet/posnet/internal/control/hosts"
 )
 
-// observePlacement returns the input of package hosts for a member that has a pod.
+// observePlacement returns the input of package hosts for a member.
 func (o *operator) observePlacement(v *view, i int) hosts.Placement {
 	w, m := o.world, v.cluster.members[i]
 	p := hosts.Placement{
 		Pod: hosts.Pod{
-			Name: nodeNames[i], Age: w.now.time().Sub(m.pod.createdAt.time()),
-			IsScheduled: m.pod.host != nil, IsReady: m.pod.isReady,
+			Name: nodeNames[i], IsScheduled: m.pod.host != nil, IsReady: m.pod.isReady,
 			IsUnschedulable: m.pod.isUnschedulable, SchedulerMessage: "no host fits",
 			IsStuck: m.pod.isHostLost, IsStopping: !m.set.isScaledUp,
 		},
@@ -24,12 +23,13 @@ func (o *operator) observePlacement(v *view, i int) hosts.Placement {
 	if h := cmp.Or(m.pod.host, m.claimHost); h != nil {
 		p.Host = o.observeHost(v, h)
 	}
-	if p.Host.IsDraining() {
-		p.HasOtherHost = slices.ContainsFunc(w.fleet.hosts, func(h *host) bool { return o.observeHost(v, h).Admits(nil) })
+	if m.pod.exists() {
+		p.Pod.Age = w.now.time().Sub(m.pod.createdAt.time())
 	}
+	p.HasExited = m.pod.host == nil && (m.exitedAt > o.startedAt || m.pod.followsExit)
 
 	switch {
-	case m.claimHost == nil:
+	case m.claimHost == nil, m.claimDeletedAt != 0 && m.pod.host == nil:
 		p.Volume = hosts.NoVolume
 	case o.isBlind:
 		p.Volume = hosts.UnknownVolume
@@ -40,6 +40,16 @@ func (o *operator) observePlacement(v *view, i int) hosts.Placement {
 	}
 
 	return p
+}
+
+func (o *operator) observeSuccessor(v *view, i int) hosts.Successor {
+	hasHost := slices.ContainsFunc(o.world.fleet.hosts, func(h *host) bool { return o.observeHost(v, h).Admits(nil) })
+
+	return hosts.Successor{
+		Fits:                    hasHost && !isUnplaceable(v.cluster.members[i].set.template.image),
+		FitsWithDesiredTemplate: hasHost && !isUnplaceable(v.cluster.revisionOf(&v.manifest.Spec, i).image),
+		Obstacle:                "no host fits",
+	}
 }
 
 func (o *operator) observeHost(v *view, h *host) hosts.Host {

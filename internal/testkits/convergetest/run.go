@@ -5,6 +5,7 @@
 //
 //	chain.go          a block is committed each second in which a quorum runs
 //	node.go           the process of a validator, and its client API
+//	history.go        pruning, state sync and backfill
 //	cluster.go        pods, Secrets and volumes
 //	hosts.go          hosts and zones, whose pods can outlive their objects
 //	scheduler.go      the placement of pods, with local or movable volumes
@@ -13,6 +14,7 @@
 //	faults.go         what users and machines do
 //	careless.go       what users and other controllers do to the objects
 //	administrator.go  drains, and the loss of hosts
+//	cloud.go          an upgrade that deletes and adds hosts
 //	replacement.go    kubectl posnet replace
 //	placement.go      what the operator reads of Nodes and volumes
 //	move.go           spec.disruption.replaceOnDrain
@@ -30,6 +32,7 @@
 //   - A template that fails reaches no further validator.
 //   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
 //   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
+//   - With replaceOnDrain, an upgrade that destroys all hosts needs no repair, and loses no block within keepBlocks.
 //   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
 //
 // A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
@@ -117,6 +120,7 @@ type world struct {
 	scheduler *scheduler
 	nodes     [maxNodes]node
 	chain     *chain
+	history   *history
 	operator  *operator
 	user      *user
 	safety    *safety
@@ -137,6 +141,7 @@ func Run(o Options) *Violation {
 	w.templates = &templateAudit{world: w}
 	w.user = newUser(w)
 	w.chain = newChain(w)
+	w.history = newHistory(w)
 	w.fleet = newFleet(w)
 	w.scheduler = newScheduler(w)
 	w.operator = newOperator(w)
@@ -149,7 +154,13 @@ func Run(o Options) *Violation {
 	w.user.endFaults()
 	w.repairUntilReady()
 	hasSpareNames := w.user.usedNames+len(w.manifest.Spec.Validators) <= maxNodes
-	if w.oneIn(3) && hasSpareNames {
+	switch {
+	case !hasSpareNames, !w.continues():
+	case w.operator.movesVolumes():
+		w.user.liftPolicy()
+		(&cloud{world: w}).upgrade()
+		w.repairUntilReady()
+	case w.oneIn(3):
 		administrator{w}.upgrade()
 		w.repairUntilReady()
 	}

@@ -47,6 +47,7 @@ func (s *scheduler) place(i int) {
 	w.log("placement", nodeNames[i], best)
 
 	m.claimHost = best
+	m.exitedAt = 0
 	m.pod.host = best
 	m.pod.isUnschedulable = false
 	m.pod.failure = conditions.Issue{}

@@ -188,6 +188,8 @@ func (a *statusAudit) findDifference(n *v1alpha1.PosNetwork) string {
 			return name + " has lost its keys"
 		case (m.pod.isHostLost || w.fleet.isNoticed(m.pod.host)) && m.hasSet():
 			return name + " is on a lost host"
+		case w.fleet.hasLocalVolumes && !w.operator.isBlind && m.claimHost != nil && m.claimHost.isDeleted && m.hasSet() && m.pod.host == nil:
+			return name + " has its volume on a deleted host"
 		case m.claimDeletedAt != 0 && m.hasSet():
 			return name + " has a deleted claim"
 		case n.Spec.Hibernate && m.pod.isAlive(), !n.Spec.Hibernate && !isDesired && m.hasSet():

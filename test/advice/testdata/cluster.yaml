@@ -2,7 +2,7 @@
 - test: controllers/advice_test.go
   messages:
     - to make them now, run
-    - "a fault is active: wait for its end"
+    - wait for its end, or run "
     - to see why nodes are missing
     - "the network has faults: wait"
     - remove it with
@@ -27,8 +27,10 @@
   messages: [lists the hosts, could get the new pods, "again: run"]
 - test: controllers/hosts_test.go
   messages:
-    - "read Node objects: set readNodes in the chart"
-    - or set spec.disruption.replaceOnDrain to false
+    - "The operator may not read Node objects: set readNodes in the chart"
+    - set spec.disruption.replaceOnDrain to false
+    - give it less than a third of the stake
+    - replaceOnDrain protects no volume
     - after its maintenance
     - or add it to template.tolerations
     - is stuck on host
@@ -49,8 +51,9 @@
   messages: ["to allow this, set spec.disruption.allowDestructiveTests"]
 - test: internal/control/converge/advice_test.go
   messages:
-    - no other host runs a validator
-    - "the chain would pause: to allow this"
+    - and set spec.hibernate to false
+    - set spec.paused to false
+    - to allow this, set spec.disruption.allowQuorumLoss to true
     - the new validators cannot propose yet
     - To restart all at once
 - test: controllers/internal/lifecycle/claim_templates_test.go
@@ -81,6 +84,7 @@
     - kubectl posnet
     - kubectl posnet -n %s --network %s
     - "%s fault clear"
+    - run "kubectl uncordon %s"
     - '"%s start %s"'
     - "kubectl get: %w"
     - "kubectl apply: %w"
@@ -89,7 +93,7 @@
 - unfollowed: >-
     controllers/pod_issues_test.go and controllers/conditions/hosts_test.go provoke them. TestReplaceLostHost and TestHosts in
     test/e2e repair a host, but do not take the command from the message.
-  messages: [To move a validator to an emptier host, all validators run on one host, move its validators to others]
+  messages: [To move a validator to an emptier host, move its validators to others, make sure that it has ended]
 - unfollowed: No test expects this text, and the control plane of the tests does not delete the pods of a deleted Node.
   messages: [kubectl delete node]
 - unfollowed: No test runs the line that replays a failed test in a cluster.

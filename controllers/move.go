@@ -1,0 +1,48 @@
+package controllers
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/internal/protocol/archive"
+)
+
+// move deletes the claim first. Kubernetes keeps it until the kubelet has ended the pod, so no second process can start.
+func (r *Reconciler) move(ctx context.Context, s *observedState, out *outcome, name string, lost *archive.Range) {
+	claim, pod := s.cluster.Claims[name], s.cluster.Pods[name]
+	if out.hasBudgetFailed || !out.recordError(r.applier.Delete(ctx, claim)) {
+		return
+	}
+
+	if claim.DeletionTimestamp.IsZero() {
+		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventVolumeReplaced,
+			"%s leaves host %s, and gets an empty volume", name, s.cluster.Placements[name].Host.Name)
+		if lost != nil {
+			r.recordEvent(ctx, s.network, name, corev1.EventTypeWarning, converge.EventBlocksLost,
+				"%s end with the volume of %s: no other node that is online has them, and images before 0.6.0 cannot fetch them", lost, name)
+		}
+	}
+
+	if pod != nil {
+		out.recordError(r.applier.Delete(ctx, pod))
+	}
+}
+
+// reportUnseenHosts warns once if replaceOnDrain has no effect. Such an operator could not warn at a cordon.
+func (r *Reconciler) reportUnseenHosts(ctx context.Context, s *observedState, h *networkHistory) {
+	if !s.replacesOnDrain || h.isBlindnessReported {
+		return
+	}
+
+	for _, p := range s.cluster.Placements {
+		if p.Pod.IsScheduled && p.Host.Health == hosts.Unknown {
+			h.isBlindnessReported = true
+			r.recordEvent(ctx, s.network, "", corev1.EventTypeWarning, eventHostsUnknown,
+				"replaceOnDrain protects no volume, because the operator may not read Node objects: set readNodes in the chart")
+			return
+		}
+	}
+}

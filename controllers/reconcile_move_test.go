@@ -1,0 +1,308 @@
+package controllers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+const claimOfD, podOfD = "data-alpha-d-0", "alpha-d-0"
+
+var moveScenarios = []inputScenario{
+	{
+		name:  "a move waits only for a fault that endangers the quorum",
+		start: newHostedCluster,
+		needs: []string{"VotingGroups"},
+		run: func(c *memoryCluster) {
+			c.drainD()
+			for _, fault := range []string{"disconnect a", "withhold a", "delay 5s a"} {
+				c.orderFault(fault)
+				c.wantNoMove()
+			}
+
+			c.orderFault("delay 10ms a")
+			c.wantMoveOfD()
+		},
+	},
+	{
+		name:  "a move does not wait for an edit that no host matches",
+		start: newHostedCluster,
+		needs: []string{"Validators.Successor.Fits"},
+		run: func(c *memoryCluster) {
+			c.drainD()
+			c.edit(func(spec *v1alpha1.PosNetworkSpec) {
+				spec.Validators[3].Template = &v1alpha1.NodeTemplate{NodeSelector: map[string]string{"pool": "none"}}
+			})
+			c.reconcile()
+			c.wantMoveOfD()
+		},
+	},
+	{
+		name:  "a move keeps the last copy of a block, unless no node could fetch it",
+		start: newHostedCluster,
+		needs: []string{"Validators.OldestBlock", "Validators.Backfill"},
+		run: func(c *memoryCluster) {
+			backfill := &message.Backfill{}
+			c.editStatus = func(node string, s *message.Status) {
+				s.EarliestHeight, s.Backfill = 61, backfill
+				if node == "d" {
+					s.EarliestHeight = 21
+				}
+			}
+			c.poll(100)
+			c.drainD()
+			c.wantNoMove()
+
+			backfill = nil
+			c.poll(102)
+			c.wantMoveOfD()
+			c.wantWarning("BlocksLost", "blocks 21 to 60")
+		},
+	},
+	{
+		name:  "a validator that was between two pods moves after the deletion of its host",
+		start: newHostedCluster,
+		needs: []string{placementField + "HasExited"},
+		run: func(c *memoryCluster) {
+			c.drainD()
+			c.events = nil
+			c.endPodOfD(reportExit)
+			c.deleteHost("host-d")
+
+			c.wantMoveOfD()
+			c.wantNoWarning()
+		},
+	},
+	{
+		name:  "a cordon warns if no budget holds up the drain",
+		start: newHostedCluster,
+		needs: []string{"LacksBudgets"},
+		run: func(c *memoryCluster) {
+			c.reconciler.noDisruptionBudgets = true
+			c.drainD()
+			c.reconcile()
+			c.wantWarning("VolumeAtRisk", "host-d")
+		},
+	},
+	{
+		name:  "a suspended network reports the hosts of its volumes",
+		start: newHostedCluster,
+		needs: []string{placementField + "IsLastHost"},
+		run: func(c *memoryCluster) {
+			names := []string{"a", "b", "c", "d"}
+			c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Hibernate = true })
+			c.reconcile()
+			for _, name := range names {
+				c.remove("alpha-"+name+"-0", &corev1.Pod{})
+			}
+			c.poll(1)
+			c.reconcile()
+			c.wantCondition(v1alpha1.ConditionReady, "True Hibernated")
+
+			c.drainD()
+			c.reconcile()
+			c.wantCondition(v1alpha1.ConditionReady, "False VolumeAtRisk")
+			c.wantWarning("VolumeAtRisk", "host-d")
+
+			c.reconciler.hosts.Replace(nil)
+			c.reconcile()
+			c.wantDeleted()
+			c.wantCondition(v1alpha1.ConditionStalled, "True NodeLost")
+			c.wantMention(v1alpha1.ConditionStalled, "start a new chain")
+		},
+	},
+}
+
+func (c *memoryCluster) deleteHost(name string) {
+	c.reconciler.hosts.Replace(slices.DeleteFunc(c.reconciler.hosts.All(), func(h hosts.Host) bool { return h.Name == name }))
+}
+
+// restartOperatorInPlace keeps the hosts, the default and the height.
+func (c *memoryCluster) restartOperatorInPlace() {
+	old, height := c.reconciler, c.lastPoll.Validators.Height
+	c.restartOperator()
+	c.reconciler.hosts.Replace(old.hosts.All())
+	c.reconciler.replaceOnDrain = old.replaceOnDrain
+	c.poll(height)
+}
+
+func reportExit(e *event.DeleteEvent) {
+	e.Object.(*corev1.Pod).Status = corev1.PodStatus{
+		Phase:             corev1.PodSucceeded,
+		ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}},
+	}
+}
+
+// endPodOfD deletes the pod with some last event, and creates one that finds no host.
+func (c *memoryCluster) endPodOfD(change func(*event.DeleteEvent)) {
+	old := get(c, podOfD, &corev1.Pod{})
+	c.remove(podOfD, &corev1.Pod{})
+
+	deletion := event.DeleteEvent{Object: old.DeepCopy()}
+	change(&deletion)
+	c.reconciler.podEvents().Delete(c.t.Context(), deletion, nil)
+	c.createPendingPod(old)
+}
+
+func (c *memoryCluster) createPendingPod(old *corev1.Pod) {
+	pod := old.DeepCopy()
+	pod.ResourceVersion = ""
+	pod.Spec.NodeName = ""
+	pod.Status = corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
+		{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/4 nodes are available"},
+	}}
+
+	c.check(c.client.Create(c.t.Context(), pod))
+	c.reconciler.podEvents().Create(c.t.Context(), event.CreateEvent{Object: pod}, nil)
+}
+
+// wantWarning checks the last Event.
+func (c *memoryCluster) wantWarning(reason, fact string) {
+	c.t.Helper()
+
+	if !strings.HasSuffix(strings.Join(c.events, ", "), "Warning "+reason) || !strings.Contains(c.lastNote, fact) {
+		c.t.Fatalf("the Events are %v, the last with %q; want %s with %q", c.events, c.lastNote, reason, fact)
+	}
+}
+
+func (c *memoryCluster) wantNoWarning() {
+	c.t.Helper()
+
+	if strings.Contains(strings.Join(c.events, ", "), "Warning") {
+		c.t.Fatalf("the Events are %v, the last with %q", c.events, c.lastNote)
+	}
+}
+
+func TestDeletedHostNeedsAReportedExit(t *testing.T) {
+	afterExit := func(change func(*event.DeleteEvent, *corev1.PodStatus)) func(*memoryCluster) {
+		return func(c *memoryCluster) {
+			c.endPodOfD(func(e *event.DeleteEvent) {
+				reportExit(e)
+				change(e, &e.Object.(*corev1.Pod).Status)
+			})
+		}
+	}
+
+	for name, endPod := range map[string]func(*memoryCluster){
+		"a forced deletion":         func(c *memoryCluster) { c.endPodOfD(func(*event.DeleteEvent) {}) },
+		"a gap in the watch":        afterExit(func(e *event.DeleteEvent, _ *corev1.PodStatus) { e.DeleteStateUnknown = true }),
+		"a container that restarts": afterExit(func(_ *event.DeleteEvent, s *corev1.PodStatus) { s.Phase = corev1.PodRunning }),
+		"no report of a kubelet":    afterExit(func(_ *event.DeleteEvent, s *corev1.PodStatus) { s.ContainerStatuses = nil }),
+		"a container that runs":     afterExit(func(_ *event.DeleteEvent, s *corev1.PodStatus) { s.ContainerStatuses[0].State.Terminated = nil }),
+		"the garbage collector": afterExit(func(_ *event.DeleteEvent, s *corev1.PodStatus) {
+			s.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Reason: "DeletionByPodGC"}}
+		}),
+		"a later pod, with a copy of the annotation": func(c *memoryCluster) {
+			c.endPodOfD(reportExit)
+			c.reconcile()
+			update(c, podOfD, &corev1.Pod{}, func(p *corev1.Pod) { p.Spec.NodeName = "host-d" })
+			c.endPodOfD(func(*event.DeleteEvent) {})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newHostedCluster(t)
+			c.drainD()
+			endPod(c)
+			c.deleteHost("host-d")
+
+			c.wantNoMove()
+			c.wantCondition(v1alpha1.ConditionStalled, "True NodeLost")
+		})
+	}
+}
+
+func TestReportedExitOutlastsTheOperator(t *testing.T) {
+	c := newHostedCluster(t)
+	c.drainD()
+	c.endPodOfD(reportExit)
+	c.reconcile()
+
+	c.restartOperatorInPlace()
+	c.deleteHost("host-d")
+	c.wantMoveOfD()
+}
+
+func TestDrainIsBlockedUntilAVolumeIsFree(t *testing.T) {
+	c := newHostedCluster(t)
+	c.check(c.client.DeleteAllOf(t.Context(), &storagev1.StorageClass{}))
+	c.addVolume("on-the-old-host", "host-d", corev1.VolumeAvailable)
+	c.drainD()
+	c.wantNoMove()
+
+	budget := get(c, alpha.Name, &policyv1.PodDisruptionBudget{}).Spec
+	if budget.MinAvailable.IntValue() != 4 || *budget.UnhealthyPodEvictionPolicy != policyv1.IfHealthyBudget {
+		t.Errorf("the budget does not hold each pod: %+v", budget)
+	}
+
+	c.reconcileAfter(5 * time.Second)
+	c.wantCondition(v1alpha1.ConditionDrainBlocked, "True DrainBlocked")
+	c.wantCondition(v1alpha1.ConditionReady, "False DrainBlocked")
+	c.wantWarning("DrainBlocked", "add a PersistentVolume")
+
+	c.reconcileAfter(14 * time.Minute)
+	c.wantNotStalled()
+	c.restartOperatorInPlace()
+	c.reconcileAfter(time.Minute)
+	c.wantCondition(v1alpha1.ConditionStalled, "True DrainBlocked")
+
+	c.addVolume("spare", "host-a", corev1.VolumeAvailable)
+	c.advance(storageListAge)
+	c.wantMoveOfD()
+	c.wantCondition(v1alpha1.ConditionDrainBlocked, "False NotBlocked")
+	c.wantNotStalled()
+}
+
+func TestPodAfterAMove(t *testing.T) {
+	c := newHostedCluster(t)
+	old := get(c, podOfD, &corev1.Pod{})
+	c.events = nil
+	c.drainD()
+	c.wantMoveOfD()
+	c.createPendingPod(old)
+
+	reconcileWithoutD := func(d time.Duration) (hasCreatedClaim bool) {
+		c.advance(d)
+		c.poll(c.lastPoll.Validators.Height, "d")
+		c.reconcile()
+		return slices.Contains(c.created, claimOfD)
+	}
+	if reconcileWithoutD(5*time.Second) || !reconcileWithoutD(time.Second) {
+		t.Error("the pod must stay pending for one retry of kubectl drain, and no longer")
+	}
+
+	c.restartOperatorInPlace()
+	reconcileWithoutD(time.Second)
+	c.wantNoWarning()
+
+	reconcileWithoutD(2 * time.Minute)
+	c.wantWarning("Unschedulable", "add a PersistentVolume")
+
+	// The status still has the old host.
+	c.addVolume("spare", "host-a", corev1.VolumeBound)
+	update(c, claimOfD, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
+		claim.Spec.VolumeName = "spare"
+		claim.Status.Phase = corev1.ClaimBound
+	})
+	c.wantNoMove()
+}
+
+func TestOperatorWithoutNodesWarnsOnce(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.DeleteVolumes)
+	c.reconciler.replaceOnDrain = true
+	c.reconcile()
+	c.wantWarning("HostsUnknown", "readNodes")
+
+	c.events = nil
+	c.reconcileAfter(time.Second)
+	c.wantNoWarning()
+}

@@ -1,0 +1,84 @@
+package convergetest
+
+import "github.com/posnet/posnet/node/rpc/message"
+
+// snapshotBlocks is the distance of two snapshots. It is shorter than on a real chain, so that runs prune.
+const snapshotBlocks = 50
+
+// history moves the oldest block of each node: by pruning, by state sync and by backfill.
+type history struct {
+	world        *world
+	canBackfill  bool   // the images are newer than release 0.5.0
+	backfillRate uint64 // in blocks a second
+}
+
+func newHistory(w *world) *history {
+	h := &history{world: w, canBackfill: !w.oneIn(5), backfillRate: pick[uint64](w, 1, 5, 100)}
+	w.log("history", "keepBlocks", *w.manifest.Spec.Storage.KeepBlocks, "backfill", h.canBackfill, "rate", h.backfillRate)
+
+	return h
+}
+
+// floor returns the oldest block within keepBlocks of a height.
+func (h *history) floor(height uint64) uint64 {
+	return height - min(height, uint64(*h.world.manifest.Spec.Storage.KeepBlocks)) + 1
+}
+
+func firstAfterSnapshot(height uint64) uint64 { return height - height%snapshotBlocks + 1 }
+
+// oldestOf returns the oldest block of some nodes, or else the next one of the chain.
+func (h *history) oldestOf(counts func(int) bool) uint64 {
+	oldest := h.world.chain.height() + 1
+	for k, n := range h.world.nodes[:h.world.user.usedNames] {
+		if n.height > 0 && counts(k) {
+			oldest = min(oldest, n.oldest)
+		}
+	}
+
+	return oldest
+}
+
+func (h *history) offeredTo(i int) uint64 {
+	return h.oldestOf(func(k int) bool { return k != i && h.world.isConnected(k) && h.world.isConnected(i) })
+}
+
+// wantedBy returns the oldest block that a node could get, and would keep.
+func (h *history) wantedBy(i int) uint64 {
+	return max(h.floor(h.world.nodes[i].height), h.offeredTo(i))
+}
+
+// catchUp is a second in which a node follows its peers.
+func (h *history) catchUp(i int, newest uint64) {
+	n := &h.world.nodes[i]
+	if needsSnapshot := n.height < newest && n.height+1 < h.offeredTo(i); needsSnapshot {
+		h.world.log("state sync", nodeNames[i])
+		n.oldest = firstAfterSnapshot(newest)
+	}
+
+	n.height = newest
+	n.oldest = max(n.oldest, firstAfterSnapshot(h.floor(newest)-1))
+	if h.isBackfilling(i) {
+		n.oldest -= min(h.backfillRate, n.oldest-h.wantedBy(i))
+	}
+}
+
+func (h *history) isBackfilling(i int) bool {
+	n := h.world.nodes[i]
+
+	return h.canBackfill && n.oldest > h.floor(n.height) && n.oldest > h.offeredTo(i)
+}
+
+func (h *history) report(i int, s *message.Status) {
+	s.EarliestHeight = max(1, h.world.nodes[i].oldest)
+	if h.canBackfill {
+		s.Backfill = &message.Backfill{Active: h.isBackfilling(i)}
+	}
+}
+
+// hasLastCopy reports whether only one node has some block within keepBlocks.
+func (h *history) hasLastCopy(i int) bool {
+	w := h.world
+	first := max(w.nodes[i].oldest, h.floor(w.chain.height()))
+
+	return first <= w.nodes[i].height && first < h.oldestOf(func(k int) bool { return k != i && w.cluster.members[k].hasSet() })
+}
