@@ -1,4 +1,4 @@
-"""These tests need the installed package, and the posnet program in the PATH. "go test -run . ./test/python" has both."""
+"""These tests need the installed package, and posnet in the PATH. "go test -run . ./test/python" provides both."""
 
 import os
 import random
