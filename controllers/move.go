@@ -2,8 +2,11 @@ package controllers
 
 import (
 	"context"
+	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apitypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/hosts"
@@ -13,7 +16,11 @@ import (
 // move deletes the claim first. Kubernetes keeps it until the kubelet has ended the pod, so no second process can start.
 func (r *Reconciler) move(ctx context.Context, s *observedState, out *outcome, name string, lost *archive.Range) {
 	claim, pod := s.cluster.Claims[name], s.cluster.Pods[name]
-	if out.hasBudgetFailed || !out.recordError(r.applier.Delete(ctx, claim)) {
+	needsTurn := s.destinations[name].Supply.NeedsVolumes()
+	if out.hasBudgetFailed || (needsTurn && !r.freeVolumeTurn.take(claim.UID, s.now)) {
+		return
+	}
+	if !out.recordError(r.applier.Delete(ctx, claim)) {
 		return
 	}
 
@@ -29,6 +36,28 @@ func (r *Reconciler) move(ctx context.Context, s *observedState, out *outcome, n
 	if pod != nil {
 		out.recordError(r.applier.Delete(ctx, pod))
 	}
+}
+
+// bindingTime is enough for a moved node to bind its next volume, and for the list of free volumes to show that.
+const bindingTime = 30 * time.Second
+
+// freeVolumeTurn keeps two networks from moving for the same free volume. The zero value is ready for concurrent use.
+type freeVolumeTurn struct {
+	mu     sync.Mutex
+	claim  apitypes.UID
+	endsAt time.Time
+}
+
+// take reports whether a claim may be deleted now.
+func (t *freeVolumeTurn) take(claim apitypes.UID, now time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if !now.Before(t.endsAt) {
+		t.claim = claim
+		t.endsAt = now.Add(bindingTime)
+	}
+	return t.claim == claim
 }
 
 // reportUnseenHosts warns once if replaceOnDrain has no effect. Such an operator could not warn at a cordon.

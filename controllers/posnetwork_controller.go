@@ -50,6 +50,7 @@ type Reconciler struct {
 
 	hosts               hostcache.Cache
 	storage             storageLists
+	freeVolumeTurn      freeVolumeTurn
 	replaceOnDrain      bool // see Options.ReplaceOnDrain
 	noDisruptionBudgets bool // see Options.NoDisruptionBudgets
 

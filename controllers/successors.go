@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/successor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/hosts"
@@ -65,9 +66,15 @@ func (s *observedState) successor(desired resources.Validator) hosts.Successor {
 	}
 
 	next := &desired.StatefulSet.Spec.Template.Spec
-	current := next
-	if live := s.cluster.StatefulSets[desired.Name]; live != nil {
-		current = &live.Spec.Template.Spec
+	live, pod := s.cluster.StatefulSets[desired.Name], s.cluster.Pods[desired.Name]
+	if live == nil {
+		return destination.Check(next, next, &desired.Claim.Spec)
+	}
+
+	current := &live.Spec.Template.Spec
+	if pod != nil && lifecycle.HasNewestRevision(pod, live) {
+		next = successor.WithAdmission(next, current, &pod.Spec)
+		current = successor.WithAdmission(current, current, &pod.Spec)
 	}
 	return destination.Check(current, next, &desired.Claim.Spec)
 }

@@ -5,12 +5,14 @@
 package successor
 
 import (
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/internal/control/hosts"
 )
@@ -30,10 +32,33 @@ type Member struct {
 
 // Check judges the current and the desired template of a pod, which needs a volume for a new claim.
 func (c Cluster) Check(current, desired *corev1.PodSpec, claim *corev1.PersistentVolumeClaimSpec) hosts.Successor {
-	s := c.check(current, claim)
-	s.FitsWithDesiredTemplate = c.check(desired, claim).Fits
+	s, next := c.check(current, claim), c.check(desired, claim)
+	s.FitsWithDesiredTemplate = next.Fits
+	if !next.Fits {
+		s.Obstacle, s.Remedy = next.Obstacle, next.Remedy
+	}
 
 	return s
+}
+
+// WithAdmission returns a template with the tolerations and the selector that admission has added to an earlier one.
+func WithAdmission(template, earlier, admitted *corev1.PodSpec) *corev1.PodSpec {
+	out := new(*template)
+	out.Tolerations = slices.Clone(template.Tolerations)
+	out.NodeSelector = labels.Merge(template.NodeSelector, nil)
+
+	for _, t := range admitted.Tolerations {
+		if !slices.ContainsFunc(earlier.Tolerations, func(own corev1.Toleration) bool { return own.MatchToleration(&t) }) {
+			out.Tolerations = append(out.Tolerations, t)
+		}
+	}
+	for key, value := range admitted.NodeSelector {
+		if _, isOwn := earlier.NodeSelector[key]; !isOwn {
+			out.NodeSelector[key] = value
+		}
+	}
+
+	return out
 }
 
 func (c Cluster) check(pod *corev1.PodSpec, claim *corev1.PersistentVolumeClaimSpec) hosts.Successor {
@@ -42,14 +67,16 @@ func (c Cluster) check(pod *corev1.PodSpec, claim *corev1.PersistentVolumeClaimS
 		return hosts.Successor{Obstacle: "all other hosts are cordoned, tainted or not ready", Remedy: "add a host, or uncordon one"}
 	}
 
-	affinity := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *pod})
-	candidates = slices.DeleteFunc(candidates, func(h hosts.Host) bool {
-		isSelected, _ := affinity.Match(asNode(h)) // an invalid term selects nothing
-		return !isSelected || c.repels(pod, h)
-	})
+	isSelected := selectionOf(pod)
+	candidates = slices.DeleteFunc(candidates, func(h hosts.Host) bool { return !isSelected(h) || c.repels(pod, h) })
+	for _, constraint := range pod.TopologySpreadConstraints {
+		if constraint.WhenUnsatisfiable == corev1.DoNotSchedule {
+			candidates = slices.DeleteFunc(candidates, c.skewedBy(constraint, pod))
+		}
+	}
 	if len(candidates) == 0 {
 		return hosts.Successor{
-			Obstacle: "no other host matches the nodeSelector and the affinity of the template",
+			Obstacle: "no other host satisfies the nodeSelector, affinity and topologySpreadConstraints of the template",
 			Remedy:   "add such a host, or change the template",
 		}
 	}
@@ -58,6 +85,46 @@ func (c Cluster) check(pod *corev1.PodSpec, claim *corev1.PersistentVolumeClaimS
 		return c.Supply.explain(claim)
 	}
 	return hosts.Successor{Fits: true}
+}
+
+func selectionOf(pod *corev1.PodSpec) (isSelected func(hosts.Host) bool) {
+	affinity := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *pod})
+
+	return func(h hosts.Host) bool {
+		matches, _ := affinity.Match(asNode(h)) // an invalid term selects nothing
+		return matches
+	}
+}
+
+// skewedBy returns whether one more pod on a host would violate a constraint. By default, the cordoned host remains a
+// domain. With one pod on each host and a maxSkew of 1, only an empty host then takes the pod.
+func (c Cluster) skewedBy(constraint corev1.TopologySpreadConstraint, pod *corev1.PodSpec) func(hosts.Host) bool {
+	key, isSelected := constraint.TopologyKey, selectionOf(pod)
+	ignoresAffinity := ptr.Deref(constraint.NodeAffinityPolicy, "") == corev1.NodeInclusionPolicyIgnore
+	ignoresTaints := ptr.Deref(constraint.NodeTaintsPolicy, "") != corev1.NodeInclusionPolicyHonor
+	isCounted := func(h hosts.Host) bool {
+		_, hasKey := h.Labels[key]
+		return hasKey && (ignoresAffinity || isSelected(h)) && (ignoresTaints || h.Admits(pod.Tolerations))
+	}
+
+	pods := map[string]int32{} // by domain
+	for _, h := range c.Hosts {
+		if isCounted(h) {
+			pods[h.Labels[key]] = 0
+		}
+	}
+	selector, err := metav1.LabelSelectorAsSelector(constraint.LabelSelector)
+	for _, m := range c.Members {
+		if err == nil && isCounted(m.Host) && selector.Matches(labels.Set(m.Labels)) {
+			pods[m.Host.Labels[key]]++
+		}
+	}
+
+	var fewest int32
+	if len(pods) >= int(max(1, ptr.Deref(constraint.MinDomains, 1))) {
+		fewest = slices.Min(slices.Collect(maps.Values(pods)))
+	}
+	return func(h hosts.Host) bool { return !isCounted(h) || pods[h.Labels[key]]+1-fewest > constraint.MaxSkew }
 }
 
 // repels reports whether the required anti-affinity of a pod excludes a host, because of another member.

@@ -78,8 +78,21 @@ func (s *setting) avoid(role, pool string) {
 	s.members = []successor.Member{{Labels: map[string]string{"role": role}, Host: hosts.Host{Labels: map[string]string{"pool": pool}}}}
 }
 
+// spread adds a member to the other host, and limits the difference between the pools.
+func (s *setting) spread(maxSkew int32) *corev1.TopologySpreadConstraint {
+	s.members = []successor.Member{{Host: s.host}}
+	s.pod.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{
+		{TopologyKey: "pool", MaxSkew: maxSkew, WhenUnsatisfiable: corev1.DoNotSchedule, LabelSelector: &metav1.LabelSelector{}},
+	}
+
+	return &s.pod.TopologySpreadConstraints[0]
+}
+
 func (s *setting) check(supply successor.Supply) hosts.Successor {
-	return successor.Cluster{Hosts: []hosts.Host{s.host}, Supply: supply, Members: s.members}.Check(&s.pod, &s.pod, &s.claim)
+	old := hosts.Host{Health: hosts.Ready, Labels: map[string]string{"pool": "old"}}
+	old.Taints = []corev1.Taint{{Key: corev1.TaintNodeUnschedulable}}
+
+	return successor.Cluster{Hosts: []hosts.Host{old, s.host}, Supply: supply, Members: s.members}.Check(&s.pod, &s.pod, &s.claim)
 }
 
 func TestCheck(t *testing.T) {
@@ -100,6 +113,27 @@ func TestCheck(t *testing.T) {
 		"it avoids a neighbor": {func(s *setting) { s.avoid("validator", "new") }, false},
 		"that is elsewhere":    {func(s *setting) { s.avoid("validator", "old") }, true},
 		"that has other label": {func(s *setting) { s.avoid("full", "new") }, true},
+
+		"a strict spread":         {func(s *setting) { s.spread(1) }, false},
+		"a wider one":             {func(s *setting) { s.spread(2) }, true},
+		"a preferred one":         {func(s *setting) { s.spread(1).WhenUnsatisfiable = corev1.ScheduleAnyway }, true},
+		"one that omits a cordon": {func(s *setting) { s.spread(1).NodeTaintsPolicy = new(corev1.NodeInclusionPolicyHonor) }, true},
+		"one by a missing label":  {func(s *setting) { s.spread(2).TopologyKey = "rack" }, false},
+		"an injected toleration": {func(s *setting) {
+			s.taint("gpu", true)
+			s.pod = *successor.WithAdmission(&corev1.PodSpec{}, &corev1.PodSpec{}, &s.pod)
+		}, true},
+		"a removed toleration": {func(s *setting) {
+			s.taint("gpu", true)
+			s.pod = *successor.WithAdmission(&corev1.PodSpec{}, &s.pod, &s.pod)
+		}, false},
+		"an injected selector": {func(s *setting) {
+			s.pod = *successor.WithAdmission(&s.pod, &s.pod, &corev1.PodSpec{NodeSelector: map[string]string{"pool": "old"}})
+		}, false},
+		"a removed selector": {func(s *setting) {
+			old := &corev1.PodSpec{NodeSelector: map[string]string{"pool": "old"}}
+			s.pod = *successor.WithAdmission(&s.pod, old, old)
+		}, true},
 
 		"a released volume":      {func(s *setting) { s.volume.Status.Phase = corev1.VolumeReleased }, false},
 		"a reserved one":         {func(s *setting) { s.volume.Spec.ClaimRef = &corev1.ObjectReference{} }, false},
