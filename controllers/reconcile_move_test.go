@@ -35,15 +35,20 @@ var moveScenarios = []inputScenario{
 		},
 	},
 	{
-		name:  "a move does not wait for an edit that no host matches",
+		name:  "a move needs a host for both templates while the new one is in doubt",
 		start: newHostedCluster,
 		needs: []string{"Validators.Successor.Fits"},
 		run: func(c *memoryCluster) {
 			c.drainD()
 			c.edit(func(spec *v1alpha1.PosNetworkSpec) {
-				spec.Validators[3].Template = &v1alpha1.NodeTemplate{NodeSelector: map[string]string{"pool": "none"}}
+				spec.Disruption.MinReadySeconds = 86400
+				spec.Validators[3].Template = &v1alpha1.NodeTemplate{NodeSelector: map[string]string{"pool": "new"}}
 			})
 			c.reconcile()
+			c.wantNoMove()
+
+			update(c, "alpha-a-0", &corev1.Pod{}, func(p *corev1.Pod) { readyCondition(p).LastTransitionTime.Time = c.clock.Now() })
+			c.reconciler.hosts.Set(hosts.Host{Name: "host-e", Health: hosts.Ready, Labels: map[string]string{"pool": "new"}})
 			c.wantMoveOfD()
 		},
 	},
@@ -257,7 +262,11 @@ func TestDrainIsBlockedUntilAVolumeIsFree(t *testing.T) {
 
 	c.addVolume("spare", "host-a", corev1.VolumeAvailable)
 	c.advance(storageListAge)
-	c.wantMoveOfD()
+	c.reconciler.freeVolumeTurn.take("of another network", c.clock.Now())
+	c.wantNoMove()
+
+	c.reconcileAfter(bindingTime)
+	c.wantDeleted(claimOfD, podOfD)
 	c.wantCondition(v1alpha1.ConditionDrainBlocked, "False NotBlocked")
 	c.wantNotStalled()
 }

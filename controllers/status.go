@@ -120,7 +120,7 @@ func (s *observedState) requeue(d *desiredState, out *outcome, status v1alpha1.P
 	switch {
 	case out.mining != nil && out.mining.State == v1alpha1.MiningRunning:
 		return ctrl.Result{RequeueAfter: miner.SyncInterval}
-	case len(d.actions.DelayClaim) > 0: // a validator is down meanwhile
+	case len(d.actions.DelayClaim) > 0 && d.actions.IsMoving(): // a validator is down meanwhile
 		return ctrl.Result{RequeueAfter: time.Second}
 	case s.needsRequeue(d, out), s.test != nil, len(status.Faults) > 0: // tests and faults have time limits
 		return ctrl.Result{RequeueAfter: requeueInterval}

@@ -18,7 +18,7 @@ import (
 const (
 	// obstacleTime makes a wait for the user overdue. It lets a slow poll or a short cordon pass.
 	obstacleTime = 15 * time.Second
-	// routineTime makes any wait overdue, unless some node leaves meanwhile. It covers a restart and a long backfill.
+	// routineTime makes any wait overdue, unless some node leaves or fetches blocks meanwhile. It covers a slow restart.
 	routineTime = 5 * time.Minute
 	// drainTimeout makes the network stalled. The upgrade of an EKS node group fails after the same time.
 	drainTimeout = 15 * time.Minute
@@ -88,27 +88,49 @@ func (a *Actions) warnOfVolume(v Validator, o obstacle) {
 // drainTimer measures how long drains have waited.
 type drainTimer struct {
 	waiting   []string
-	since     time.Time // when the first node began to wait, or the last one stopped
+	since     time.Time // when the first node began to wait, or some node last got further
+	fetched   uint64    // see fetchPosition
 	needsUser changeTimer[bool]
 }
 
 // update returns for how long no node has got further, and whether an obstacle has needed the user for obstacleTime.
 func (t *drainTimer) update(s *State, a *Actions) (waited time.Duration, needsUser bool) {
 	waiting := a.waitingNodes()
+	if a.dueMove != "" {
+		waiting = append(waiting, a.dueMove)
+	}
+
+	hasObstacle := slices.ContainsFunc(a.drainWaits, func(w drainWait) bool { return !w.isRoutine })
+	hasNodeLeft := slices.ContainsFunc(t.waiting, func(name string) bool { return !slices.Contains(waiting, name) })
+	fetched := fetchPosition(s.Validators)
 	blockedAt, wasBlocked := s.blockedAt()
 
 	switch {
 	case t.since.IsZero() && wasBlocked: // the operator has restarted
 		t.since = blockedAt
-	case len(t.waiting) == 0, slices.ContainsFunc(t.waiting, func(name string) bool { return !slices.Contains(waiting, name) }):
+	case len(t.waiting) == 0, hasNodeLeft, fetched != t.fetched && !hasObstacle:
 		t.since = s.Time
 	}
 	t.waiting = waiting
+	t.fetched = fetched
 
-	hasObstacle := slices.ContainsFunc(a.drainWaits, func(w drainWait) bool { return !w.isRoutine })
 	hasLasted := t.needsUser.update(hasObstacle, s.Time) >= obstacleTime
 
 	return s.Time.Sub(t.since), hasObstacle && (hasLasted || wasBlocked)
+}
+
+// fetchPosition returns a number that changes while nodes backfill, or fill their new volumes.
+func fetchPosition(validators []Validator) (position uint64) {
+	for _, v := range validators {
+		if v.Backfill.IsActive() {
+			position += v.OldestBlock
+		}
+		if v.HasNewVolume && !v.Online {
+			position += v.Height
+		}
+	}
+
+	return position
 }
 
 func (s *State) blockedAt() (at time.Time, isBlocked bool) {
@@ -128,7 +150,8 @@ func (t *drainTimer) report(s *State, a *Actions) {
 	waited, needsUser := t.update(s, a)
 
 	for _, w := range a.drainWaits {
-		isOverdue := waited >= routineTime || (needsUser && !w.isRoutine)
+		staysWithoutPod := !w.isHeld && slices.ContainsFunc(w.nodes, func(v Validator) bool { return v.IsStopped })
+		isOverdue := waited >= routineTime || (needsUser && !w.isRoutine) || staysWithoutPod
 
 		switch {
 		case !isOverdue:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/hosts"
 )
 
 // drainState sums up how a step reports a waiting drain.
@@ -30,8 +31,14 @@ func TestWaitingDrainIsReported(t *testing.T) {
 		change func(*loop)
 		want   string
 	}{
-		"no host":             {func(l *loop) { l.node("a").Successor = noHost }, needsUser},
-		"a validator is down": {func(l *loop) { takeDown(l.node("b")) }, isRoutine},
+		"no host":                {func(l *loop) { l.node("a").Successor = noHost }, needsUser},
+		"a validator is down":    {func(l *loop) { takeDown(l.node("b")) }, isRoutine},
+		"the move has no effect": {noChange, isRoutine},
+		"a network disk that the quorum needs": {func(l *loop) {
+			*l = *movingLoop(9)
+			l.placeOf("a").Volume = hosts.MovableVolume
+			l.Spec.Disruption.AllowQuorumLoss = new(false)
+		}, needsUser},
 		"a paused archive": {func(l *loop) {
 			l.makeArchive("a", 1)
 			l.Spec.Paused = true
@@ -58,6 +65,31 @@ func TestWaitingDrainIsReported(t *testing.T) {
 		}
 		if strings.Join(got, " ") != tt.want {
 			t.Errorf("%s: got %v, want %s", name, got, tt.want)
+		}
+	}
+}
+
+func TestOnlyProgressPostponesTheReport(t *testing.T) {
+	for want, eachMinute := range map[string]func(*loop){
+		"stalled": func(l *loop) {
+			l.node("b").Online = true
+			l.step()
+			l.node("b").Online = false
+		},
+		"waits": func(l *loop) {
+			l.node("b").HasNewVolume = true
+			l.node("b").Backfill.Active = true
+			l.node("b").OldestBlock--
+		},
+	} {
+		l := movingLoop(four...)
+		for range 20 {
+			eachMinute(l)
+			l.stepAfter(time.Minute)
+		}
+
+		if a := l.step(); drainState(a) != want {
+			t.Errorf("the drain is %s, want %s: %v", drainState(a), want, a.Progress)
 		}
 	}
 }

@@ -28,18 +28,17 @@ type moves struct {
 	state     *State
 	isEnabled bool
 
-	queue      []string    // those that leave only by a move
-	lastCopies []string    // those of the queue that have blocks which no other node has
-	evictable  []Validator // those that run, and leave with their volumes under the usual budget
+	queue     []string    // those that leave only by a move
+	evictable []Validator // those that run, and leave with their volumes under the usual budget
 }
 
 func planMoves(s *State, f Forecast, a *Actions) *moves {
 	m := &moves{state: s}
-	if !s.ReplacesOnDrain || !slices.ContainsFunc(s.Validators, Validator.mayHaveLocalVolume) {
+	if !s.ReplacesOnDrain {
 		return m
 	}
 
-	m.isEnabled = !s.isHibernating()
+	m.isEnabled = !s.isHibernating() && slices.ContainsFunc(s.Validators, Validator.mayHaveLocalVolume)
 	for _, v := range leavingOrder(s.Validators) {
 		m.add(v, f, a)
 	}
@@ -70,7 +69,7 @@ func leavingOrder(validators []Validator) []Validator {
 func (m *moves) add(v Validator, f Forecast, a *Actions) {
 	s := m.state
 	if !v.mayHaveLocalVolume() {
-		m.allowEviction(v)
+		m.addMovable(v, a)
 		return
 	}
 
@@ -82,9 +81,8 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 	switch {
 	case s.isHibernating():
 		a.warnOfVolume(v, obstacle{cause: "the network is suspended", remedy: adviseUncordon(v.host()) + ", and set spec.hibernate to false"})
-	case newBlockCopies(s, v, isOnline).obstacle() != nil:
+	case newBlockCopies(s, v, func(other Validator) bool { return other.Online && !other.IsStopped }).obstacle() != nil:
 		m.queue = append(m.queue, v.Name)
-		m.lastCopies = append(m.lastCopies, v.Name)
 	case s.Spec.Paused:
 		a.warnOfVolume(v, pausedNetwork)
 		m.allowEviction(v)
@@ -95,6 +93,16 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 		m.allowEviction(v)
 	default:
 		m.queue = append(m.queue, v.Name)
+	}
+}
+
+// addMovable is for a node that takes its volume along.
+func (m *moves) addMovable(v Validator, a *Actions) {
+	s := m.state
+	if v.PodReady && slices.Contains(a.Budget.Critical, v.Name) && !s.allowsQuorumLoss() && !s.LacksBudgets {
+		a.holdDrain(s, v, chainWouldPause)
+	} else {
+		m.allowEviction(v)
 	}
 }
 
@@ -119,14 +127,19 @@ func (m *moves) allowEviction(v Validator) {
 // arePending reports whether some node has yet to move. An eviction could take the quorum that the move needs.
 func (m *moves) arePending() bool { return len(m.queue) > 0 }
 
-// holders returns the nodes whose pods must not restart. The next pod would not be scheduled, and the drain would end.
+// holders returns the nodes whose pods must neither restart nor stop, because the drain would end with them.
 func (m *moves) holders() []string {
 	return names(m.state.Validators, func(v Validator) bool { return v.PodRunning && slices.Contains(m.queue, v.Name) })
 }
 
-// guardsLastCopy reports whether only its pod keeps a drain from destroying some blocks.
-func (m *moves) guardsLastCopy(v Validator) bool {
-	return v.PodRunning && slices.Contains(m.lastCopies, v.Name)
+// restrictStops makes a test or a fault wait for the move of each holder.
+func (m *moves) restrictStops(a *Actions) {
+	for _, name := range m.holders() {
+		if i := slices.Index(a.Stop, name); i >= 0 {
+			a.Stop = slices.Delete(a.Stop, i, i+1)
+			a.report(name + " is not stopped while its pod holds up a drain")
+		}
+	}
 }
 
 // restrictBudget replaces the usual budget with one that holds all pods, except for at most one that is evictable.

@@ -26,18 +26,24 @@ func newBlockCopies(s *State, v Validator, isUp func(Validator) bool) blockCopie
 
 // obstacle returns which blocks only this node has, or nil if its volume may go.
 func (c blockCopies) obstacle() *obstacle {
-	const giveUp = ". If they may be lost with the disk, set spec.disruption.replaceOnDrain to false"
 	r := c.state.replacement(c.node, c.isUp)
 
 	// A peer that restarts or moves is back soon.
 	mayReturn := len(c.others) < len(c.state.Validators)-1
 
+	if len(c.state.Validators) == 1 {
+		const remedy = "add a node. If the chain may be lost with the disk, set spec.disruption.replaceOnDrain to false"
+		return &obstacle{cause: "no other node has the chain", remedy: remedy}
+	}
 	if !r.LeavesCopy() {
-		return &obstacle{cause: "no other node that is online has the blocks", remedy: "start or add a node" + giveUp, isRoutine: mayReturn}
+		return routine("no other node that is online has the chain", adviseOnRepair)
 	}
 	if lost := r.LostBlocks(); len(lost) > 0 {
-		cause := fmt.Sprintf("no other archive that is online has %s", lost[0])
-		return &obstacle{cause: cause, remedy: "start or add an archive" + giveUp, isRoutine: mayReturn || c.isBackfilling()}
+		return &obstacle{
+			cause:     fmt.Sprintf("no other archive that is online has %s", lost[0]),
+			remedy:    "let another archive fetch them, or give them up by turning its storage.archive off",
+			isRoutine: mayReturn || c.isBackfilling(),
+		}
 	}
 
 	// Nodes of release 0.5.0 never fetch older blocks, so no wait would help.

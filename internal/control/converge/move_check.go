@@ -13,6 +13,9 @@ import (
 // NewVolumeTime is how long a node with a new volume may take to vote and to backfill, before the next move stops waiting.
 const NewVolumeTime = hosts.SchedulingTimeout
 
+// adviseOnRepair resolves the case in which a rollout would repair the nodes that a move needs, but waits for their moves.
+const adviseOnRepair = "if a node needs a restart, end the drain and uncordon its host first"
+
 // moveCheck decides whether the volume of a node may be deleted now.
 type moveCheck struct {
 	state    *State
@@ -91,8 +94,8 @@ func (c moveCheck) checkStatus(v Validator) *obstacle {
 func (c moveCheck) checkSuccessor(v Validator) *obstacle {
 	s, p := c.state, v.Placement
 
-	// A pod that is not scheduled gets the desired template at once: see Rollout.needsNoTurn.
-	getsTemplate := v.Successor.FitsWithDesiredTemplate && !isTemplateInDoubt(s.Validators, s.minReady())
+	// A pod that is not scheduled gets the desired template at once, unless that is in doubt: see Rollout.needsNoTurn.
+	keepsTemplate := isTemplateInDoubt(s.Validators, s.minReady())
 
 	switch {
 	case p.Volume == hosts.UnknownVolume:
@@ -102,7 +105,7 @@ func (c moveCheck) checkSuccessor(v Validator) *obstacle {
 			cause:  "its pod tolerates the drain, and could return to the host",
 			remedy: adviseUncordon(v.host()) + ", and remove that toleration before the next drain",
 		}
-	case !v.Successor.Fits && !getsTemplate:
+	case !v.Successor.FitsWithDesiredTemplate, keepsTemplate && !v.Successor.Fits:
 		return &obstacle{cause: v.Successor.Obstacle, remedy: v.Successor.Remedy, isRoutine: v.Successor.FitsWithDesiredTemplate}
 	}
 
@@ -160,7 +163,7 @@ func (c moveCheck) checkQuorum(v Validator) *obstacle {
 	case !c.keepsQuorumUnderFaults(v, isOther):
 		return &obstacle{cause: "a fault leaves no quorum without it", remedy: adviseOnFaults(c.policy)}
 	case !c.keepsQuorumUnderFaults(v, isLeft), s.replacement(v, c.isUp).Risk() != "":
-		return routine("too few other validators are online", adviseOnNodes(s, c.policy))
+		return routine("too few other validators are online", adviseOnNodes(s, c.policy)+"; "+adviseOnRepair)
 	}
 
 	return nil

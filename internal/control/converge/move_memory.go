@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/control/hosts"
 )
 
@@ -22,13 +23,43 @@ const (
 
 // moveMemory has the move that is due, and those that have begun.
 type moveMemory struct {
-	due   changeTimer[string]
+	due   changeTimer[dueMove]
 	begun map[string]begunMove // by node, until its new pod is up
+}
+
+type dueMove struct {
+	pod   string
+	delay time.Duration
 }
 
 type begunMove struct {
 	at     time.Time
 	oldPod string // see podID; empty if an earlier operator has ended it
+
+	lostHost   string // of the old pod, if that was still there when the host was lost
+	waitingPod string // the first one after that
+}
+
+// awaitsUser reports whether the old process may have outlived its pod. Kubernetes removes the pods of a deleted Node
+// without their kubelet, and the claim goes with them. The user confirms the end of that process by deleting the next pod.
+func (move *begunMove) awaitsUser(v Validator) bool {
+	p := v.Placement
+
+	switch {
+	case podID(v) == move.oldPod && p.Pod.IsScheduled:
+		move.lostHost = ""
+		if p.Host.IsLost() {
+			move.lostHost = v.host()
+		}
+		return false
+	case move.lostHost == "", p.IsProcessEndCertain():
+		move.lostHost = ""
+		return false
+	case move.waitingPod == "" && v.Pod != PodNone:
+		move.waitingPod = podID(v)
+	}
+
+	return move.waitingPod == "" || move.waitingPod == podID(v)
 }
 
 // update returns the nodes whose moves have begun, and are on time.
@@ -48,20 +79,31 @@ func (memory *moveMemory) update(s *State, a *Actions) (underWay []string) {
 
 		isComplete := podID(v) != move.oldPod && v.Online && v.PodReady
 		isCalledOff := podID(v) == move.oldPod && v.PodRunning && !v.Placement.MustLeave()
-		if !hasBegun || isComplete || isCalledOff || v.IsStopped {
+		if !hasBegun || isComplete || isCalledOff {
 			continue
 		}
 
-		memory.begun[v.Name] = move
-		if s.Time.Sub(move.at) < claimDelay {
-			a.DelayClaim = append(a.DelayClaim, v.Name)
-		}
-		if s.Time.Sub(move.at) < moveTime {
+		if move.advance(v, s.Time, a) {
 			underWay = append(underWay, v.Name)
 		}
+		memory.begun[v.Name] = move
 	}
 
 	return underWay
+}
+
+// advance withholds the new claim for as long as that is needed, and reports whether the move is on time.
+func (move *begunMove) advance(v Validator, now time.Time, a *Actions) bool {
+	awaitsUser := move.awaitsUser(v)
+	if awaitsUser {
+		a.block(conditions.ReasonNodeLost, fmt.Sprintf("host %s was lost during the move of %s, whose old process may still vote. "+
+			"Make sure that the host is shut down, and then delete the pending pod %s", move.lostHost, v.Name, v.Placement.Pod.Name))
+	}
+	if awaitsUser || now.Sub(move.at) < claimDelay {
+		a.DelayClaim = append(a.DelayClaim, v.Name)
+	}
+
+	return now.Sub(move.at) < moveTime && move.lostHost == "" && !v.IsStopped
 }
 
 func (v Validator) hasLeftHost() bool {
@@ -75,7 +117,7 @@ func (v Validator) hasLeftHost() bool {
 // A move goes before a rollout, because a drain has a deadline. It waits only for a restart that cannot be withdrawn.
 func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutStep, isRestarting bool, a *Actions) {
 	if isRestarting || len(movable) == 0 {
-		memory.due = changeTimer[string]{}
+		memory.due = changeTimer[dueMove]{}
 		for _, v := range movable {
 			a.holdDrain(s, v, *routine(strings.Join(step.Release, ", ")+" is restarting", ""))
 		}
@@ -92,7 +134,18 @@ func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutS
 	if len(step.Release) > 0 {
 		step.wait("the next restart waits for that move")
 	}
-	if memory.due.update(podID(due), s.Time) >= moveDelay {
+
+	// A node that does not respond may be on a host that has just failed, and still looks ready.
+	delay := moveDelay
+	if due.Placement.Pod.IsScheduled && !due.Online && due.Height == 0 {
+		delay = hosts.NoticeTime
+	}
+
+	waited := memory.due.update(dueMove{podID(due), delay}, s.Time)
+	if waited >= routineTime {
+		a.holdDrain(s, due, *routine("its move does not take effect", "check that the operator may write budgets and delete volume claims"))
+	}
+	if waited >= delay {
 		step.restart = due
 		step.move = []string{due.Name}
 	}

@@ -187,10 +187,11 @@ func TestWhoLeavesADrainingHost(t *testing.T) {
 
 func TestWhatAMoveWaitsFor(t *testing.T) {
 	moveCases{
-		"an invalid spec":   {four, func(l *loop) { l.IsFrozen = true }, waitsFor("cannot be applied")},
-		"an unknown volume": {four, func(l *loop) { l.placeOf("a").Volume = hosts.UnknownVolume }, waitsFor("cannot be read")},
-		"no other host":     {four, func(l *loop) { l.node("a").Successor = noHost }, waitsFor("no other host: add one")},
-		"a new selector":    {four, func(l *loop) { l.node("a").Successor.Fits = false }, movesA},
+		"an invalid spec":      {four, func(l *loop) { l.IsFrozen = true }, waitsFor("cannot be applied")},
+		"an unknown volume":    {four, func(l *loop) { l.placeOf("a").Volume = hosts.UnknownVolume }, waitsFor("cannot be read")},
+		"no other host":        {four, func(l *loop) { l.node("a").Successor = noHost }, waitsFor("no other host: add one")},
+		"a new selector":       {four, func(l *loop) { l.node("a").Successor.Fits = false }, movesA},
+		"that matches no host": {four, func(l *loop) { l.node("a").Successor.FitsWithDesiredTemplate = false }, moveResult{}},
 		"that has yet to work": {seven, func(l *loop) {
 			l.node("a").Successor.Fits = false
 			takeDown(l.node("b"))
@@ -219,7 +220,11 @@ func TestWhatAMoveWaitsFor(t *testing.T) {
 			l.node("b").HasNewVolume = true
 		}, movesA},
 
-		"a test":                   {four, func(l *loop) { l.HasTest = true }, waitsFor("PosTest")},
+		"a test": {four, func(l *loop) { l.HasTest = true }, waitsFor("PosTest")},
+		"that has stopped it": {four, func(l *loop) {
+			evict(l.node("a"))
+			l.HasTest, l.node("a").IsStopped = true, true
+		}, moveResult{isAtRisk: true}},
 		"a harmless fault":         {four, func(l *loop) { l.partition("abcd") }, movesA},
 		"a fault of its own":       {four, func(l *loop) { l.partition("a", "bcd") }, movesA},
 		"a fault of another":       {four, func(l *loop) { l.partition("abc", "d") }, waitsFor("fault clear")},
@@ -238,7 +243,7 @@ func TestMoveKeepsACopyOfEachBlock(t *testing.T) {
 	idle := &message.Backfill{}
 
 	moveCases{
-		"the only node":    {[]uint64{9}, noChange, waitsFor("has the blocks")},
+		"the only node":    {[]uint64{9}, noChange, waitsFor("has the chain")},
 		"the only archive": {four, func(l *loop) { l.makeArchive("a", 1) }, waitsFor("has blocks 1 to 5000")},
 		"a second archive": {four, func(l *loop) {
 			l.makeArchive("a", 1)
@@ -290,8 +295,56 @@ func TestMoveNeedsTheEndOfTheOldProcess(t *testing.T) {
 	}.run(t)
 }
 
+func TestStopsOfATestEndNoDrain(t *testing.T) {
+	l := movingLoop(four...)
+	l.HasTest = true
+	for _, name := range []string{"a", "b"} {
+		l.node(name).IsStopped = true
+	}
+
+	outcome{stop: "b", progress: "a is not stopped"}.check(t, l.step())
+}
+
+func TestSilentNodeMovesOnlyIfItsHostStaysReady(t *testing.T) {
+	l := movingLoop(four...)
+	l.node("a").Online, l.node("a").Height = false, 0
+	l.step()
+
+	if early, due := l.stepAfter(hosts.NoticeTime-1), l.stepAfter(1); len(early.Move) > 0 || len(due.Move) != 1 {
+		t.Errorf("first %v moves, and then %v", early.Move, due.Move)
+	}
+}
+
+func TestHostIsLostDuringAMove(t *testing.T) {
+	for name, confirm := range map[string]func(*converge.Validator){
+		"the user deletes the pod":     update,
+		"the kubelet reports the exit": func(v *converge.Validator) { v.Placement.HasExited = true },
+	} {
+		l := movingLoop(four...)
+		movesA.check(t, l)
+
+		v := l.node("a")
+		takeDown(v)
+		v.Placement.Host = hosts.Host{Name: "host-a", Health: hosts.Gone}
+		l.stepAfter(time.Minute)
+
+		update(v)
+		v.Placement.Pod.IsScheduled = false
+		v.Placement.Volume = hosts.NoVolume
+		l.step()
+		if a := l.stepAfter(time.Hour); len(a.DelayClaim) != 1 || len(a.Blockers) != 1 {
+			t.Fatalf("a second process can start, and the blockers are %v", a.Blockers)
+		}
+
+		confirm(v)
+		if a := l.step(); len(a.DelayClaim)+len(a.Blockers) > 0 {
+			t.Errorf("%s, but the move does not continue: %v", name, a.Blockers)
+		}
+	}
+}
+
 // Without its pod, nothing would hold up the drain.
-func TestLastCopyKeepsItsPod(t *testing.T) {
+func TestHolderKeepsItsPod(t *testing.T) {
 	stepCases{
 		"a fault": {func(l *loop) { l.node("a").IsStopped = true }, outcome{}},
 		"an edit that it tolerates": {func(l *loop) {

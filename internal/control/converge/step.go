@@ -195,7 +195,8 @@ func Step(s State, m *Memory, p Policy) Actions {
 		excused := rollOut(m, moves, check, &a)
 		continueTrials(&s, &a)
 		m.records.submit(&s, excused, &a)
-		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() && !moves.guardsLastCopy(v) })
+		a.Stop = names(s.Validators, func(v Validator) bool { return v.IsStopped && !v.isIrreplaceable() })
+		moves.restrictStops(&a)
 	}
 	moves.restrictBudget(p, &a)
 

@@ -12,8 +12,8 @@ const (
 	SchedulingTimeout = 15 * time.Minute
 	// autoscalerTime is how long a pod with a movable volume looks for another host, before it counts as waiting for its own.
 	autoscalerTime = 5 * time.Minute
-	// noticeTime is longer than Kubernetes takes to notice a silent kubelet, by default 50 seconds.
-	noticeTime = 90 * time.Second
+	// NoticeTime is longer than Kubernetes takes to notice a silent kubelet, by default 50 seconds.
+	NoticeTime = 90 * time.Second
 	// newNodeTime is how long a driver may see a pod before it sees the new Node of that pod.
 	newNodeTime = 10 * time.Second
 )
@@ -77,9 +77,9 @@ func (p Placement) AwaitsHost() bool {
 // IsProcessEndCertain reports whether the kubelet of the host ends, or has ended, the process of the validator.
 //
 // Kubernetes keeps a scheduled pod until then. The pod before a waiting one may have been deleted by force from a host
-// that had just failed. That is ruled out if the kubelet has reported the exit, or is still ready after noticeTime.
+// that had just failed. That is ruled out if the kubelet has reported the exit, or is still ready after NoticeTime.
 func (p Placement) IsProcessEndCertain() bool {
-	return p.HasExited || (p.Host.Health == Ready && (p.Pod.IsScheduled || p.Pod.Age > noticeTime))
+	return p.HasExited || (p.Host.Health == Ready && (p.Pod.IsScheduled || p.Pod.Age > NoticeTime))
 }
 
 func (p Placement) isOnLostHost() bool {

@@ -22,6 +22,7 @@ var remedies = []remedy{
 	{"authority is lost", (*user).hasLostSecret, (*user).restoreSecrets},
 	{"no host fits", (*user).hasBrokenImage, (*user).correctImages},
 	{"cannot be brought back", (*user).hasSilentHost, func(u *user) { administrator{u.world}.repairHosts() }},
+	{"delete the pending pod", (*user).hasPodWithoutClaim, (*user).deletePodsWithoutClaims},
 	{"lacks its image", (*user).hasBrokenImage, (*user).correctImages},
 	{"keeps crashing", (*user).hasBrokenImage, (*user).correctImages},
 	{"template is invalid", (*user).hasBrokenImage, (*user).correctImages},
@@ -84,6 +85,18 @@ func (u *user) hasDeletedClaim() bool {
 func (u *user) deletePodsOfDeletedClaims() {
 	for i, m := range u.world.cluster.members {
 		if m.claimDeletedAt != 0 {
+			u.world.stop(i, crashed, decision{})
+		}
+	}
+}
+
+func (u *user) hasPodWithoutClaim() bool {
+	return slices.ContainsFunc(u.world.cluster.members[:], func(m member) bool { return m.hasSet() && !m.hasClaim })
+}
+
+func (u *user) deletePodsWithoutClaims() {
+	for i, m := range u.world.cluster.members {
+		if !m.hasClaim {
 			u.world.stop(i, crashed, decision{})
 		}
 	}
