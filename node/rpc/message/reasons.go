@@ -25,7 +25,8 @@ const (
 	ReasonTimeOutOfRange ErrorReason = "TimeOutOfRange"
 	// ReasonUnknownOperation (404) means that the node does not have the operation. It may be too old.
 	ReasonUnknownOperation ErrorReason = "UnknownOperation"
-	// ReasonPruned (404) means that the node has deleted the requested blocks. Another node may have them.
+	// ReasonPruned (404) means that the node has deleted the requested blocks, or lacks their draws and events.
+	// Another node may have them.
 	ReasonPruned ErrorReason = "Pruned"
 	// ReasonMissingArgument (500) means that the request lacks a required argument.
 	ReasonMissingArgument ErrorReason = "MissingArgument"

@@ -966,6 +966,18 @@ export interface Status {
   reverts?: number;
   /** PoolSubscribers counts the connections to this node that follow the topic pool, as each open web page does. */
   poolSubscribers?: number;
+  /** Backfill is absent up to release 0.5.0, whose nodes never fetch the blocks below a snapshot. */
+  backfill?: {
+    /** Active is true while the node lacks older blocks that it should keep and that a connected peer offers. It is
+     * fetching them, and its oldest block falls. */
+    active: boolean;
+    /** Remaining is the number of these blocks. It also counts them while there is an obstacle. */
+    remaining?: number;
+    /** Obstacle is why the node does not get the remaining blocks. Active is false meanwhile. */
+    obstacle?: string;
+    /** ExecutedFrom is the height of the oldest block that is not backfilled. Older ones lack their draws and events. */
+    executedFrom: number;
+  };
 }
 
 /** TestResult is the outcome of one statistical test. */
