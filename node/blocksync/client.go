@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/internal/blockwire"
 	"github.com/posnet/posnet/node/internal/pacing"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
@@ -192,7 +193,7 @@ func (c *Client) choosePeer() (types.PublicKey, bool) {
 
 func (c *Client) request(peer types.PublicKey, from uint64) {
 	c.expected.Store(peer, true)
-	if c.Links.Send(peer, p2p.KindBlocksRequest, encodeRequest(from)) {
+	if c.Links.Send(peer, p2p.KindBlocksRequest, blockwire.EncodeRequest(from)) {
 		c.peer, c.requestedAt, c.requestHead = peer, c.Clock.Now(), c.Chain.Height()
 
 		sentAt := c.requestedAt

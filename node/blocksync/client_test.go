@@ -10,6 +10,7 @@ import (
 
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/internal/blockwire"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
@@ -73,7 +74,7 @@ func (f *fixture) Apply(_ types.PublicKey, blocks []Block) {
 }
 
 func (f *fixture) Send(to types.PublicKey, kind p2p.Kind, payload []byte) bool {
-	from, err := decodeRequest(payload)
+	from, err := blockwire.DecodeRequest(payload)
 	if kind != p2p.KindBlocksRequest || err != nil {
 		f.t.Errorf("a request of kind %v: %v", kind, err)
 	}
@@ -111,12 +112,12 @@ func (f *fixture) wait(d time.Duration) {
 
 // response is a response with the blocks of some heights.
 func (f *fixture) response(heights ...int) []byte {
-	var blocks []rawBlock
+	var blocks []blockwire.Block
 	for _, height := range heights {
 		b := f.source.Blocks[height-1]
-		blocks = append(blocks, rawBlock{b.Encode(), b.Certificate.Encode()})
+		blocks = append(blocks, blockwire.Block{Block: b.Encode(), Certificate: b.Certificate.Encode()})
 	}
-	return encodeResponse(blocks)
+	return blockwire.EncodeResponse(blocks)
 }
 
 func (f *fixture) respond(from int, payload []byte) {
@@ -278,14 +279,14 @@ func TestUselessResponses(t *testing.T) {
 		"a forged certificate": func(f *fixture) []byte {
 			b := f.source.Blocks[0].Clone()
 			b.Certificate.Signatures[0].Signature[0]++
-			return encodeResponse([]rawBlock{{b.Encode(), b.Certificate.Encode()}})
+			return blockwire.EncodeResponse([]blockwire.Block{{Block: b.Encode(), Certificate: b.Certificate.Encode()}})
 		},
 		"a forged record": func(f *fixture) []byte {
 			b := f.source.Blocks[0].Clone()
 			b.Records[0] = &types.Record{Type: types.Reading, Sender: testchain.Account("alice"), BPM: 70}
 			b.Records[0].Sign(types.Hash{1}, testchain.Key("alice")) // of another network
 			b.Recertify()
-			return encodeResponse([]rawBlock{{b.Encode(), b.Certificate.Encode()}})
+			return blockwire.EncodeResponse([]blockwire.Block{{Block: b.Encode(), Certificate: b.Certificate.Encode()}})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -320,9 +321,9 @@ func TestValidPrefix(t *testing.T) {
 		blocks := f.source.Blocks
 		wrong := blocks[2].Clone()
 		wrong.Certificate.Signatures[0].Signature[0]++
-		err := f.HandleResponse(peer(1), encodeResponse([]rawBlock{
-			{blocks[0].Encode(), blocks[0].Certificate.Encode()}, {blocks[1].Encode(), blocks[1].Certificate.Encode()},
-			{wrong.Encode(), wrong.Certificate.Encode()}, {blocks[3].Encode(), blocks[3].Certificate.Encode()},
+		err := f.HandleResponse(peer(1), blockwire.EncodeResponse([]blockwire.Block{
+			{Block: blocks[0].Encode(), Certificate: blocks[0].Certificate.Encode()}, {Block: blocks[1].Encode(), Certificate: blocks[1].Certificate.Encode()},
+			{Block: wrong.Encode(), Certificate: wrong.Certificate.Encode()}, {Block: blocks[3].Encode(), Certificate: blocks[3].Certificate.Encode()},
 		}))
 		if f.wait(0); err == nil || f.height != 2 {
 			t.Errorf("the chain has height %d: %v", f.height, err)

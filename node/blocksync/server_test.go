@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/posnet/posnet/node/internal/blockwire"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/fuzzcheck"
@@ -44,14 +45,14 @@ func TestServe(t *testing.T) {
 		"the newest":       {blockList{1, make([]int, 5)}, 5, 1},
 		"not there yet":    {blockList{1, make([]int, 5)}, 6, 0},
 		"pruned":           {blockList{4, make([]int, 5)}, 3, 0},
-		"too many":         {blockList{1, make([]int, 2*maxResponseBlocks)}, 1, maxResponseBlocks},
-		"too large":        {blockList{1, []int{maxResponseBytes - 1, 1, 1}}, 1, 2},
-		"one large block":  {blockList{1, []int{maxResponseBytes + 1, 1}}, 1, 1},
-		"a large one next": {blockList{1, []int{1, maxResponseBytes}}, 1, 1},
+		"too many":         {blockList{1, make([]int, 2*blockwire.MaxResponseBlocks)}, 1, blockwire.MaxResponseBlocks},
+		"too large":        {blockList{1, []int{blockwire.MaxResponseBytes - 1, 1, 1}}, 1, 2},
+		"one large block":  {blockList{1, []int{blockwire.MaxResponseBytes + 1, 1}}, 1, 1},
+		"a large one next": {blockList{1, []int{1, blockwire.MaxResponseBytes}}, 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			links := countingLinks{blocks: 1 << 31}
-			if err := Serve(c.blocks, &links, peer(1), encodeRequest(c.from)); err != nil || links.blocks != c.want {
+			if err := Serve(c.blocks, &links, peer(1), blockwire.EncodeRequest(c.from)); err != nil || links.blocks != c.want {
 				t.Errorf("%d blocks, want %d: %v", links.blocks, c.want, err)
 			}
 		})
@@ -62,12 +63,13 @@ func TestServe(t *testing.T) {
 }
 
 func FuzzResponse(f *testing.F) {
-	var blocks []rawBlock
+	var blocks []blockwire.Block
 	for _, b := range testchain.TransferChain(2, 2).Blocks {
-		blocks = append(blocks, rawBlock{b.Encode(), b.Certificate.Encode()})
+		blocks = append(blocks, blockwire.Block{Block: b.Encode(), Certificate: b.Certificate.Encode()})
 	}
-	valid := encodeResponse(blocks)
-	for _, raw := range [][]byte{valid, valid[:len(valid)/2], append(bytes.Clone(valid), 0), bytes.Repeat([]byte{0xff}, 64), encodeResponse(nil)} {
+	valid := blockwire.EncodeResponse(blocks)
+	empty := blockwire.EncodeResponse(nil)
+	for _, raw := range [][]byte{valid, valid[:len(valid)/2], append(bytes.Clone(valid), 0), bytes.Repeat([]byte{0xff}, 64), empty} {
 		f.Add(raw)
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {
@@ -78,11 +80,11 @@ func FuzzResponse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		var again []rawBlock
+		var again []blockwire.Block
 		for _, b := range list {
-			again = append(again, rawBlock{b.Block.Encode(), b.Certificate.Encode()})
+			again = append(again, blockwire.Block{Block: b.Block.Encode(), Certificate: b.Certificate.Encode()})
 		}
-		if !bytes.Equal(encodeResponse(again), raw) {
+		if !bytes.Equal(blockwire.EncodeResponse(again), raw) {
 			t.Errorf("%x has a second encoding", raw)
 		}
 	})
