@@ -22,6 +22,9 @@ const (
 	// under the other one.
 	statePrefix    = 's'
 	altStatePrefix = 't'
+
+	backfilledBlockPrefix  = 'c' // like blockPrefix
+	backfilledRecordPrefix = 'l' // like recordPrefix
 )
 
 // database is an ordered key-value store: Pebble on disk, or a tree in memory.
@@ -65,6 +68,8 @@ type chainStore struct {
 	earliest    atomic.Uint64 // height of the oldest block
 	activeState atomic.Uint32 // prefix of the state
 
+	firstExecuted atomic.Uint64 // the blocks below this height are backfilled
+
 	writeMu sync.Mutex // held during writes
 	closed  bool
 }
@@ -88,23 +93,37 @@ func (c *chainStore) loadHead() error {
 	}
 	c.head.Store(base)
 	c.earliest.Store(base + 1)
-	first, last, err := c.db.bounds(blockPrefix)
-	if err != nil || first == nil {
-		return c.wrapError("read", err)
+	c.firstExecuted.Store(base + 1)
+
+	earliest, head, ok, err := c.heightBounds(blockPrefix)
+	if !ok {
+		return err
 	}
-	earliest, firstErr := blockHeight(first)
-	head, lastErr := blockHeight(last)
-	if err := cmp.Or(firstErr, lastErr); err != nil {
-		return c.wrapError("read", err)
-	}
-	c.earliest.Store(earliest)
 	c.head.Store(head)
+	c.earliest.Store(earliest)
+	c.firstExecuted.Store(earliest)
+	if err := c.loadBackfilled(); err != nil {
+		return err
+	}
 
 	// No user edits the files of a test, and the check would make each revert slower as the chain grows.
 	if db, isOnDisk := c.db.(pebbleDatabase); isOnDisk && isDisposable(db.disk) {
 		return nil
 	}
 	return c.checkGap()
+}
+
+// heightBounds returns the heights of the first and the last block with a prefix, if there are any.
+func (c *chainStore) heightBounds(prefix byte) (first, last uint64, ok bool, err error) {
+	firstKey, lastKey, err := c.db.bounds(prefix)
+	if err != nil || firstKey == nil {
+		return 0, 0, false, c.wrapError("read", err)
+	}
+
+	first, firstErr := blockHeight(firstKey)
+	last, lastErr := blockHeight(lastKey)
+	err = cmp.Or(firstErr, lastErr)
+	return first, last, err == nil, c.wrapError("read", err)
 }
 
 // loadBase finds the prefix of the state and returns the height of the last installed snapshot, or
@@ -133,7 +152,7 @@ const gapCheckBytes = 4 * memTableBytes
 // deleted log file, after which the state would be wrong too.
 func (c *chainStore) checkGap() error {
 	for height, size := c.Head(), 0; height >= c.EarliestHeight() && size < gapCheckBytes; height-- {
-		value, ok, err := c.db.get(blockKey(height))
+		value, ok, err := c.readBlock(height)
 		if err == nil && !ok {
 			return fmt.Errorf("storage: the chain in %s is corrupt: block %d is missing, but block %d exists: %s", c.dir, height, height+1, repairHint)
 		}
@@ -161,7 +180,7 @@ func (c *chainStore) Head() uint64 { return c.head.Load() }
 func (c *chainStore) EarliestHeight() uint64 { return c.earliest.Load() }
 
 func (c *chainStore) Block(height uint64) (block, certificate []byte, err error) {
-	value, ok, err := c.db.get(blockKey(height))
+	value, ok, err := c.readBlock(height)
 	if err != nil {
 		return nil, nil, c.wrapError("read", err)
 	}
@@ -171,23 +190,41 @@ func (c *chainStore) Block(height uint64) (block, certificate []byte, err error)
 	return decodeStoredBlock(height, value)
 }
 
+func (c *chainStore) readBlock(height uint64) (value []byte, ok bool, err error) {
+	prefix, _ := c.prefixesOf(height)
+	return c.db.get(heightKey(prefix, height))
+}
+
 func (c *chainStore) Blocks(from uint64, yield func(height uint64, block, certificate []byte) bool) error {
 	head := c.Head()
+	wantsMore := true
 	var invalid error
-	err := c.db.scan([]byte{blockPrefix}, blockKey(from)[1:], func(key, value []byte) bool {
+	visit := func(key, value []byte) bool {
 		height, err := blockHeight(key)
 		var block, certificate []byte
 		if err == nil {
 			block, certificate, err = decodeStoredBlock(height, append([]byte{}, value...))
 		}
 		invalid = err
-		return err == nil && height <= head && yield(height, block, certificate)
-	})
+		wantsMore = err == nil && height <= head && yield(height, block, certificate)
+		return wantsMore
+	}
+
+	var err error
+	start := blockKey(from)[1:]
+	if c.hasBackfilled() {
+		err = c.db.scan([]byte{backfilledBlockPrefix}, start, visit)
+	}
+	if err == nil && wantsMore {
+		err = c.db.scan([]byte{blockPrefix}, start, visit)
+	}
 	return c.wrapError("read", cmp.Or(err, invalid))
 }
 
-func blockKey(height uint64) []byte {
-	return binary.BigEndian.AppendUint64([]byte{blockPrefix}, height)
+func blockKey(height uint64) []byte { return heightKey(blockPrefix, height) }
+
+func heightKey(prefix byte, height uint64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{prefix}, height)
 }
 
 func blockHeight(key []byte) (uint64, error) {
@@ -208,8 +245,18 @@ func decodeStoredBlock(height uint64, value []byte) (block, certificate []byte, 
 }
 
 func (c *chainStore) RecordLocation(id types.Hash) (height uint64, index uint32, ok bool, err error) {
+	height, index, ok, err = c.readLocation(recordPrefix, id)
+	if ok || err != nil || !c.hasBackfilled() {
+		return height, index, ok, err
+	}
+
+	height, index, ok, err = c.readLocation(backfilledRecordPrefix, id)
+	return height, index, ok && c.isBackfilled(height), err
+}
+
+func (c *chainStore) readLocation(prefix byte, id types.Hash) (height uint64, index uint32, ok bool, err error) {
 	var key [1 + len(id)]byte
-	value, ok, err := c.db.get(recordKey(key[:0], id))
+	value, ok, err := c.db.get(recordKey(key[:0], prefix, id))
 	if err == nil && ok {
 		d := types.NewDecoder(value)
 		height, index = d.Uint64(), d.Uint32()
@@ -221,8 +268,8 @@ func (c *chainStore) RecordLocation(id types.Hash) (height uint64, index uint32,
 	return height, index, ok && height <= c.Head(), nil
 }
 
-func recordKey(b []byte, id types.Hash) []byte {
-	return append(append(b, recordPrefix), id[:]...)
+func recordKey(b []byte, prefix byte, id types.Hash) []byte {
+	return append(append(b, prefix), id[:]...)
 }
 
 func (c *chainStore) State(yield func(key, value []byte) error) error {

@@ -45,7 +45,8 @@ func (c *chainStore) Commit(heights ...Commit) error {
 	}
 	err := c.write(true, func(batch *pebble.Batch) error {
 		for _, com := range heights {
-			err := errors.Join(addBlock(batch, com), addRecords(batch, com), addChanges(batch, byte(c.activeState.Load()), com.State), addChanges(batch, metaPrefix, com.Meta))
+			err := errors.Join(addBlock(batch, blockPrefix, com), addRecords(batch, recordPrefix, com),
+				addChanges(batch, byte(c.activeState.Load()), com.State), addChanges(batch, metaPrefix, com.Meta))
 			if err != nil {
 				return fmt.Errorf("height %d: %w", com.Height, err)
 			}
@@ -58,12 +59,12 @@ func (c *chainStore) Commit(heights ...Commit) error {
 	return err
 }
 
-func addBlock(batch *pebble.Batch, com Commit) error {
+func addBlock(batch *pebble.Batch, prefix byte, com Commit) error {
 	if com.Height == 0 {
 		return nil
 	}
 	op := batch.SetDeferred(1+8, 4+len(com.Block)+len(com.Certificate))
-	op.Key[0] = blockPrefix
+	op.Key[0] = prefix
 	binary.BigEndian.PutUint64(op.Key[1:], com.Height)
 	binary.BigEndian.PutUint32(op.Value, uint32(len(com.Block)))
 	copy(op.Value[4:], com.Block)
@@ -72,7 +73,7 @@ func addBlock(batch *pebble.Batch, com Commit) error {
 }
 
 // addRecords adds the location of each record, sorted by id. Pebble inserts sorted keys faster.
-func addRecords(batch *pebble.Batch, com Commit) error {
+func addRecords(batch *pebble.Batch, prefix byte, com Commit) error {
 	order := make([]int, len(com.Records))
 	for i := range order {
 		order[i] = i
@@ -81,7 +82,7 @@ func addRecords(batch *pebble.Batch, com Commit) error {
 	for _, i := range order {
 		id := com.Records[i]
 		op := batch.SetDeferred(1+len(id), 8+4)
-		recordKey(op.Key[:0], id)
+		recordKey(op.Key[:0], prefix, id)
 		binary.BigEndian.PutUint64(op.Value, com.Height)
 		binary.BigEndian.PutUint32(op.Value[8:], uint32(i))
 		if err := op.Finish(); err != nil {
@@ -121,11 +122,15 @@ func (c *chainStore) Prune(p PrunedBlock) error {
 	if earliest, head := c.EarliestHeight(), c.Head(); p.Height != earliest || earliest >= head {
 		return fmt.Errorf("storage: cannot prune block %d: %w, and not the newest (blocks %d to %d)", p.Height, ErrNotEarliest, earliest, head)
 	}
+
+	block, records := c.prefixesOf(p.Height)
 	c.earliest.Store(p.Height + 1) // first, so that a concurrent reader that misses the block knows the reason
+	c.firstExecuted.Store(max(c.FirstExecutedHeight(), p.Height+1))
+
 	return c.write(false, func(batch *pebble.Batch) error {
-		err := errors.Join(batch.Delete(blockKey(p.Height), nil), addChanges(batch, metaPrefix, p.Meta))
+		err := errors.Join(batch.Delete(heightKey(block, p.Height), nil), addChanges(batch, metaPrefix, p.Meta))
 		for _, id := range p.Records {
-			err = errors.Join(err, batch.Delete(recordKey(nil, id), nil))
+			err = errors.Join(err, batch.Delete(recordKey(nil, records, id), nil))
 		}
 		return err
 	})
@@ -174,7 +179,7 @@ func (c *chainStore) InstallSnapshot(i InstalledSnapshot) error {
 			err = errors.Join(err, deletePrefix(batch, append([]byte{metaPrefix}, prefix...)))
 		}
 		base := append(binary.BigEndian.AppendUint64(nil, i.Height), prefix)
-		return errors.Join(err, addChanges(batch, metaPrefix, i.Meta), batch.Set([]byte{basePrefix}, base, nil))
+		return errors.Join(err, deleteBackfilled(batch), addChanges(batch, metaPrefix, i.Meta), batch.Set([]byte{basePrefix}, base, nil))
 	})
 	if err != nil {
 		c.earliest.Store(earliest)
@@ -182,6 +187,7 @@ func (c *chainStore) InstallSnapshot(i InstalledSnapshot) error {
 	}
 
 	c.activeState.Store(uint32(prefix))
+	c.firstExecuted.Store(i.Height + 1)
 	c.head.Store(i.Height)
 	return nil
 }

@@ -23,7 +23,8 @@ func FuzzEntry(f *testing.F) {
 	for _, seed := range [][2][]byte{
 		{{basePrefix}, {0, 0, 0, 0, 0, 0, 0, 2, statePrefix}}, {{basePrefix}, {0, 0, 0, 0, 0, 0, 0, 9, altStatePrefix}}, {{basePrefix}, {0, 0, 0, 0, 0, 0, 0, 0, 'x'}}, {{basePrefix}, {1}},
 		{block, {0xff, 0xff, 0xff, 0xff}}, {block[:8], {}}, {append(block[:8:8], 7), {0, 0, 0, 1, 'b', 'c'}}, {append([]byte{blockPrefix}, make([]byte, 8)...), {0, 0, 0, 0}},
-		{recordKey(nil, record), {0, 0, 0, 0, 0, 0, 0, 3}}, {recordKey(nil, record), make([]byte, 13)}, {{statePrefix}, {}}, {{metaPrefix}, {1}}, {{'z'}, {1}},
+		{recordKey(nil, recordPrefix, record), {0, 0, 0, 0, 0, 0, 0, 3}}, {recordKey(nil, recordPrefix, record), make([]byte, 13)},
+		{{statePrefix}, {}}, {{metaPrefix}, {1}}, {{'z'}, {1}},
 	} {
 		f.Add(seed[0], seed[1])
 	}

@@ -261,6 +261,13 @@ func openPebble(disk vfs.FS, dir string, mode openMode, stop *failStop, logger *
 		}
 
 		c, err = openChainStore(pebbleDatabase{db, files, stop, healthChecks}, dir)
+		if err != nil || mode == modeReadOnly {
+			return err
+		}
+
+		if err = c.deleteDetached(); err != nil {
+			_ = c.Close() // the first error says more
+		}
 		return err
 	})
 	if failure := stop.err(); failure != nil {

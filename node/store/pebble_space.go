@@ -74,8 +74,8 @@ func separateBlocks(start []byte) (policy pebble.SpanPolicy, end []byte, err err
 	switch {
 	case len(start) == 0 || start[0] < blockPrefix:
 		end = []byte{blockPrefix}
-	case start[0] == blockPrefix:
-		end = []byte{blockPrefix + 1}
+	case start[0] == blockPrefix || start[0] == backfilledBlockPrefix:
+		end = []byte{start[0] + 1}
 	}
 
 	return policy, end, nil
@@ -120,13 +120,23 @@ func (c *chainStore) Usage() (diskspace.Usage, error) {
 		u.Obsolete = metrics.Table.Local.ObsoleteSize
 
 		earliest := c.EarliestHeight()
-		var blocksErr, prunedErr error
-		u.Blocks, blocksErr = db.EstimateDiskUsage(blockKey(earliest), blockKey(math.MaxUint64))
-		u.Pruned, prunedErr = db.EstimateDiskUsage(blockKey(0), blockKey(earliest-1))
+		var tables []pebble.SSTableInfo
+		for _, prefix := range []byte{backfilledBlockPrefix, blockPrefix} { // the oldest blocks first
+			start, end := heightKey(prefix, 0), heightKey(prefix, math.MaxUint64)
+			kept, keptErr := db.EstimateDiskUsage(heightKey(prefix, earliest), end)
+			pruned, prunedErr := db.EstimateDiskUsage(start, heightKey(prefix, earliest-1))
+			levels, tablesErr := db.SSTables(pebble.WithKeyRangeFilter(start, end))
+			if err := errors.Join(keptErr, prunedErr, tablesErr); err != nil {
+				return err
+			}
 
-		levels, tablesErr := db.SSTables(pebble.WithKeyRangeFilter(blockKey(0), blockKey(math.MaxUint64)))
-		u.ShrinksAt = c.shrinkingHeight(slices.Concat(levels...))
-		return errors.Join(blocksErr, prunedErr, tablesErr)
+			u.Blocks += kept
+			u.Pruned += pruned
+			tables = append(tables, tablesEndingIn(prefix, levels)...)
+		}
+
+		u.ShrinksAt = c.shrinkingHeight(tables)
+		return nil
 	})
 	if err != nil {
 		return diskspace.Usage{}, c.wrapError("measure", err)
@@ -134,15 +144,21 @@ func (c *chainStore) Usage() (diskspace.Usage, error) {
 	return u, nil
 }
 
+// tablesEndingIn returns the tables whose last key has a prefix, in the order of that key.
+func tablesEndingIn(prefix byte, levels [][]pebble.SSTableInfo) []pebble.SSTableInfo {
+	tables := slices.DeleteFunc(slices.Concat(levels...), func(t pebble.SSTableInfo) bool { return t.Largest.UserKey[0] != prefix })
+	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return bytes.Compare(a.Largest.UserKey, b.Largest.UserKey) })
+
+	return tables
+}
+
 // shrinkingHeight returns diskspace.Usage.ShrinksAt. A table takes its space until all its blocks are pruned, and the
 // newest block is never pruned.
 func (c *chainStore) shrinkingHeight(tables []pebble.SSTableInfo) uint64 {
-	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return bytes.Compare(a.Largest.UserKey, b.Largest.UserKey) })
-
 	var freed uint64
 	for _, table := range tables {
 		last, err := blockHeight(table.Largest.UserKey)
-		if err != nil || bytes.Compare(table.Largest.UserKey, blockKey(c.Head())) >= 0 {
+		if err != nil || last >= c.Head() {
 			continue
 		}
 
@@ -154,7 +170,7 @@ func (c *chainStore) shrinkingHeight(tables []pebble.SSTableInfo) uint64 {
 }
 
 // Reclaim implements diskspace.Store. A deletion frees nothing until a compaction, and even then not while an older
-// snapshot is open. Excise ignores snapshots, of which only the state is read.
+// snapshot is open. Excise ignores snapshots, of which only the state is read. It must not run concurrently with Prepend.
 func (c *chainStore) Reclaim() error {
 	db, ok := c.db.(pebbleDatabase)
 	if !ok {
@@ -162,7 +178,8 @@ func (c *chainStore) Reclaim() error {
 	}
 
 	c.writeMu.Lock() // so that the deletions below this height are written
-	pruned := pebble.KeyRange{Start: blockKey(0), End: blockKey(c.EarliestHeight())}
+	pruned := pebble.KeyRange{Start: blockKey(0), End: blockKey(c.FirstExecutedHeight())}
+	backfilled := pebble.KeyRange{Start: heightKey(backfilledBlockPrefix, 0), End: heightKey(backfilledBlockPrefix, c.EarliestHeight())}
 	c.writeMu.Unlock()
 
 	return c.wrapError("shrink", db.stop.run(func() error {
@@ -170,6 +187,13 @@ func (c *chainStore) Reclaim() error {
 		if err := db.Flush(); err != nil {
 			return err
 		}
-		return db.Excise(context.Background(), pruned)
+		if err := db.Excise(context.Background(), pruned); err != nil {
+			return err
+		}
+
+		if size, err := db.EstimateDiskUsage(backfilled.Start, backfilled.End); err != nil || size == 0 {
+			return err
+		}
+		return db.Excise(context.Background(), backfilled)
 	}))
 }

@@ -70,7 +70,7 @@ type Store interface {
 	Head() uint64
 
 	// EarliestHeight returns the height of the oldest block, or Head+1 if there is none. It is 1
-	// until the first Prune or InstallSnapshot.
+	// until the first Prune or InstallSnapshot. Only Backfiller.Prepend lowers it.
 	EarliestHeight() uint64
 
 	// Block returns the encoded block and certificate. It returns ErrNotFound for heights outside
