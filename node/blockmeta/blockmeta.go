@@ -31,7 +31,7 @@ type BlockMeta struct {
 	TotalRecords uint64 // records in all blocks up to this one
 }
 
-// Key prefixes. The index of accounts uses 'x', and the events use 'y'.
+// Key prefixes. The index of accounts uses 'x', the events use 'y', and summaries 'o'.
 const (
 	KeyBlockMeta          = 'h' // + height: BlockMeta
 	KeyValidatorSet       = 'v' // + hash: validator set
@@ -47,6 +47,12 @@ const (
 // BlockMetaKey returns the key of the BlockMeta of a height.
 func BlockMetaKey(height uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{KeyBlockMeta}, height)
+}
+
+// SummaryKey returns the key of the summary of a backfilled block, which has no entry at BlockMetaKey. A summary is a
+// BlockMeta without Seed, Participants and TotalRecords, because only executing the chain yields those.
+func SummaryKey(height uint64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{store.BackfillMetaPrefix}, height)
 }
 
 // BlockMetaDeletions returns the changes that delete the entries of a pruned block.
@@ -224,4 +230,26 @@ func LoadValidatorSet(s store.Store, hash types.Hash) (*types.ValidatorSet, erro
 		return nil, fmt.Errorf("validator set %s: %w: %w", hash.Short(), err, ErrCorrupt)
 	}
 	return set, nil
+}
+
+// LastValidatorSetChange returns the newest stored change from one height to another, or nil. from must be at least 1.
+func LastValidatorSetChange(db store.Store, from, to uint64) (*ValidatorSetChange, error) {
+	var last *ValidatorSetChange
+
+	for from <= to {
+		middle := from + (to-from)/2
+		changes, err := LoadValidatorSetChanges(db, middle, 1)
+		if err != nil {
+			return nil, err
+		}
+
+		if len(changes) == 0 || changes[0].Header.Height > to {
+			to = middle - 1
+			continue
+		}
+		last = &changes[0]
+		from = last.Header.Height + 1
+	}
+
+	return last, nil
 }

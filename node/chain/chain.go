@@ -78,7 +78,10 @@ func Open(g *genesis.Genesis, db store.Store) (*Chain, error) {
 		return nil, err
 	}
 	c := &Chain{History: History{db}, genesis: g, recent: newRecentBlocks(t.next.Head.Height), tip: t}
-	return c, c.checkComplete()
+	if err := c.checkComplete(); err != nil {
+		return c, err
+	}
+	return c, c.pruneUnproven()
 }
 
 // Head returns the newest block, which may not be on disk yet.

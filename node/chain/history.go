@@ -28,8 +28,11 @@ func (h History) EarliestHeight() uint64 { return h.store.EarliestHeight() }
 
 // Block returns a committed block and its certificate.
 func (h History) Block(height uint64) (*types.Block, *types.Certificate, error) {
+	earliest := h.EarliestHeight()
 	raw, rawCertificate, err := h.store.Block(height)
-	if earliest := h.EarliestHeight(); errors.Is(err, store.ErrNotFound) && height > 0 && height < earliest {
+	earliest = max(earliest, h.EarliestHeight()) // it can have moved either way
+
+	if errors.Is(err, store.ErrNotFound) && height > 0 && height < earliest {
 		return nil, nil, prunedError(height, earliest)
 	}
 	if errors.Is(err, store.ErrNotFound) {
@@ -59,10 +62,15 @@ func (h History) Header(height uint64) (*types.Header, error) {
 
 	// The earliest height is read last, because pruning and state sync raise it before they replace the header.
 	header, err := h.installedHeader(height)
-	if earliest := h.EarliestHeight(); err != nil && height+1 < earliest {
+	if err == nil {
+		return header, nil
+	}
+
+	isBelowBackfilled, _ := h.isBackfilled(height + 1) // no header is kept below those blocks
+	if earliest := h.EarliestHeight(); isBelowBackfilled || height+1 < earliest {
 		return nil, prunedError(height, earliest)
 	}
-	return header, err
+	return nil, err
 }
 
 // installedHeader returns the header of the block that was pruned, or whose state was installed,
@@ -81,25 +89,6 @@ func (h History) installedHeader(height uint64) (*types.Header, error) {
 
 // StateSnapshot returns a snapshot of the state on disk.
 func (h History) StateSnapshot() (store.StateSnapshot, error) { return h.store.StateSnapshot() }
-
-// BlockMeta returns the draw and the winner of a committed height.
-func (h History) BlockMeta(height uint64) (blockmeta.BlockMeta, error) {
-	raw, ok, err := h.store.Meta(blockmeta.BlockMetaKey(height))
-	if err != nil {
-		return blockmeta.BlockMeta{}, err
-	}
-	if earliest := h.EarliestHeight(); !ok && height < earliest {
-		return blockmeta.BlockMeta{}, prunedError(height, earliest)
-	}
-	if !ok {
-		return blockmeta.BlockMeta{}, fmt.Errorf("the metadata of height %d is missing: %w", height, blockmeta.ErrCorrupt)
-	}
-	meta, err := blockmeta.DecodeBlockMeta(raw)
-	if err != nil {
-		return blockmeta.BlockMeta{}, fmt.Errorf("cannot read the metadata of height %d: %w: %w", height, err, blockmeta.ErrCorrupt)
-	}
-	return meta, nil
-}
 
 func prunedError(height, earliest uint64) error {
 	return errdefs.Pruned.Errorf("this node has pruned block %d: its oldest is block %d; use a node that keeps all blocks", height, earliest)
@@ -140,9 +129,9 @@ func (h History) ValidatorSetChanges(from uint64, limit int) ([]blockmeta.Valida
 // with the first blocks is lost, the rest looks like a pruned chain. But pruning does not
 // delete the participants of a kept block.
 func (h History) checkComplete() error {
-	earliest := h.EarliestHeight()
-	if earliest > h.LatestHeight() {
-		return nil
+	earliest, err := h.FirstDrawHeight()
+	if err != nil || earliest > h.LatestHeight() {
+		return err
 	}
 	meta, err := h.BlockMeta(earliest)
 	if err != nil {
@@ -170,16 +159,30 @@ func (h History) Prune(keepBlocks uint64, neededFrom ...uint64) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	events, err := eventlog.Deletions(h.store, height)
+	meta, err := h.metaAfterPruning(&block.Header)
 	if err != nil {
 		return false, err
 	}
-	// The offer of a snapshot of this height needs the header.
-	header := store.Change{Key: []byte{blockmeta.KeyInstalledHeader}, Value: block.Header.Encode()}
-	meta := append(slices.Concat(blockmeta.BlockMetaDeletions(height), events), header)
 	err = h.store.Prune(store.PrunedBlock{Height: height, Records: block.IDs(), Meta: meta})
 	if errors.Is(err, store.ErrNotEarliest) {
 		err = nil
 	}
 	return true, err
+}
+
+// metaAfterPruning returns the changes of the metadata that go with the deletion of a block.
+func (h History) metaAfterPruning(header *types.Header) ([]store.Change, error) {
+	events, err := eventlog.Deletions(h.store, header.Height)
+	if err != nil {
+		return nil, err
+	}
+
+	isBackfilled, err := h.isBackfilled(header.Height)
+	if isBackfilled {
+		return append(events, store.Change{Key: blockmeta.SummaryKey(header.Height)}), nil
+	}
+
+	// The offer of a snapshot of this height needs the header.
+	kept := store.Change{Key: []byte{blockmeta.KeyInstalledHeader}, Value: header.Encode()}
+	return append(slices.Concat(blockmeta.BlockMetaDeletions(header.Height), events), kept), err
 }

@@ -83,7 +83,7 @@ func (r *recentBlocks) get(height uint64) recentBlock {
 }
 
 // Height returns the height of the newest block that readers see, 0 for genesis, and a
-// channel that is closed when there is another.
+// channel that is closed when there is another block, newer or backfilled.
 func (c *Chain) Height() (uint64, <-chan struct{}) {
 	c.recent.mu.Lock()
 	defer c.recent.mu.Unlock()

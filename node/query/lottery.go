@@ -20,7 +20,7 @@ func (r *Reader) Winners(_ context.Context, height uint64, limit int) ([]message
 		height = r.Head()
 	}
 	for ; height > 0 && len(out) < limit; height-- {
-		meta, err := r.config.Chain.BlockMeta(height)
+		meta, err := r.config.Chain.Summary(height)
 		if len(out) > 0 && errdefs.KindOf(err) == errdefs.Pruned {
 			break
 		}

@@ -96,9 +96,14 @@ func (r *Reader) Block(_ context.Context, height uint64) (*types.Block, *types.C
 
 // WaitBlock waits for the block of a height. The error is that of the context or of a node that stops.
 func (r *Reader) WaitBlock(ctx context.Context, height uint64) error {
+	return r.WaitBlockOrOlder(ctx, height, 1)
+}
+
+// WaitBlockOrOlder is like WaitBlock, but also returns once the node has a block below the height earliest.
+func (r *Reader) WaitBlockOrOlder(ctx context.Context, height, earliest uint64) error {
 	for {
 		head, next := r.config.Chain.Height()
-		if head >= height {
+		if head >= height || r.EarliestHeight() < earliest {
 			return nil
 		}
 		select {

@@ -84,6 +84,7 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 		found.ReasonCode, found.Reason = r.waitReason(view, pooled.Record())
 		return found, nil
 	}
+	earliest := r.EarliestHeight() // backfill can lower it after the lookup
 	height, index, ok, err := view.RecordLocation(id)
 	if err != nil {
 		return message.Record{}, err
@@ -101,7 +102,7 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 		found.ReasonCode, found.Reason = dropReasonCode(cause), cause.Error()
 		return found, nil
 	}
-	if earliest := r.EarliestHeight(); earliest > 1 {
+	if earliest = max(earliest, r.EarliestHeight()); earliest > 1 {
 		return message.Record{}, errdefs.NotFound.Errorf(
 			"record %s is neither in the pool nor in block %d or a newer one, and this node has pruned older blocks: use a node that keeps all blocks", id, earliest)
 	}

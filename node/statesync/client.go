@@ -304,7 +304,7 @@ func (c *Client) handleOffer(content []byte) error {
 	}
 	s.offer = o
 
-	verified, err := lastStoredChange(c.Store, next, o.height())
+	verified, err := blockmeta.LastValidatorSetChange(c.Store, next, o.height())
 	if err != nil {
 		return c.checkStore(err)
 	}

@@ -10,28 +10,6 @@ import (
 // them, also after a restart. Each stored change must follow from the one before it, because the node serves them as
 // a proof. Block sync or another peer can put a change between two stored ones: see unprovenChanges.
 
-// lastStoredChange returns the newest stored change from one height to another, or nil.
-func lastStoredChange(db store.Store, from, to uint64) (*blockmeta.ValidatorSetChange, error) {
-	var last *blockmeta.ValidatorSetChange
-
-	for from <= to {
-		middle := from + (to-from)/2
-		changes, err := blockmeta.LoadValidatorSetChanges(db, middle, 1)
-		if err != nil {
-			return nil, err
-		}
-
-		if len(changes) == 0 || changes[0].Header.Height > to {
-			to = middle - 1
-			continue
-		}
-		last = &changes[0]
-		from = last.Header.Height + 1
-	}
-
-	return last, nil
-}
-
 // unprovenChanges returns the deletions of the stored changes after a tracker, up to the first one that it accepts.
 // There are none, unless a peer has omitted changes that it should have kept.
 func unprovenChanges(db store.Store, tracker validation.ValidatorTracker) ([]store.Change, error) {

@@ -185,7 +185,7 @@ func TestLastStoredChange(t *testing.T) {
 				want = to
 			}
 
-			got, err := lastStoredChange(db, from, to)
+			got, err := blockmeta.LastValidatorSetChange(db, from, to)
 			if err != nil || (got == nil) != (want == 0) || got != nil && got.Header.Height != want {
 				t.Fatalf("from %d to %d: got %+v, %v, want height %d", from, to, got, err, want)
 			}

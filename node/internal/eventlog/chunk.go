@@ -21,6 +21,7 @@ const (
 	postingPrefix = Prefix + "p" // + term + chunk id: empty; an event of the chunk has the term
 	rangeKey      = Prefix + "r" // the first and last of the newest blocks that were stored with their events
 	filledKey     = Prefix + "f" // the blocks up to this height have got their events by re-execution
+	floorKey      = Prefix + "l" // the blocks below this height have come from peers without their events
 	attemptsKey   = Prefix + "a" // the number of consecutive starts that began a re-execution and did not finish it
 )
 

@@ -43,6 +43,11 @@ func Open(c Config) (*Log, error) {
 		return l, err
 	}
 
+	// Fetched blocks get no events. After a rollback, release 0.5.0 would delete them, and leave filledKey as it is.
+	if _, hasFetched, err := c.Store.Meta([]byte(floorKey)); err != nil || hasFetched {
+		return l, err
+	}
+
 	mayBegin, err := countAttempt(c.Store)
 	switch {
 	case err != nil:
@@ -77,7 +82,11 @@ func (l *Log) Status(head uint64) (message.IndexStatus, error) {
 	}
 
 	earliest := l.store.EarliestHeight()
-	from = max(from, earliest)
+	var floor uint64
+	if err == nil { // last, because it is stored before the earliest height falls
+		err = readHeights(l.store, floorKey, &floor)
+	}
+	from = max(from, earliest, floor)
 
 	return message.IndexStatus{From: from, Head: head, Complete: from == 1, Building: isFilling && from > earliest}, err
 }

@@ -108,7 +108,7 @@ func (l *Log) statusWith(head, needed uint64) (message.IndexStatus, error) {
 	}
 
 	return status, errdefs.Pruned.Errorf(
-		"this node lacks the events of block %d: they begin with block %d; use a node that keeps all blocks",
+		"this node lacks the events of block %d: they begin with block %d; use an archive that has executed the older ones",
 		needed, status.From)
 }
 

@@ -35,6 +35,15 @@ func (w *Writer) Add(h *types.Header, events []staking.Event) []store.Change {
 	return append(blockEntries(h, events), heightsEntry(rangeKey, w.first, w.last))
 }
 
+// MarkMissing returns the change that must be stored with blocks that are added below the earliest one. The node may once
+// have had these blocks with their events. Without the mark, they would now seem to have none.
+func MarkMissing(db store.Store, earliest uint64) (store.Change, error) {
+	var floor uint64
+	err := readHeights(db, floorKey, &floor)
+
+	return heightsEntry(floorKey, max(floor, earliest)), err
+}
+
 func heightsEntry(key string, heights ...uint64) store.Change {
 	var value []byte
 	for _, height := range heights {
