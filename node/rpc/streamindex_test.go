@@ -76,3 +76,7 @@ func TestStreamReadsOnlyBlocksOfItsAccount(t *testing.T) {
 		}
 	}
 }
+
+func (f *fakeBackend) WaitBlockOrOlder(ctx context.Context, height, _ uint64) error {
+	return f.WaitBlock(ctx, height)
+}

@@ -21,6 +21,8 @@ type fixture struct {
 	*Index
 	t  testing.TB
 	db store.Store
+
+	made map[uint64]store.Commit // all blocks there ever were
 }
 
 func newFixture(t testing.TB, db store.Store) *fixture {
@@ -49,11 +51,32 @@ func (f *fixture) Block(_ context.Context, height uint64) (*types.Block, *types.
 	return chain.NewHistory(f.db).Block(height)
 }
 
-// WaitBlock ends Run when it has no more work.
-func (f *fixture) WaitBlock(context.Context, uint64) error { return errdefs.ErrStopping }
+// WaitBlockOrOlder ends Run when it has no more work.
+func (f *fixture) WaitBlockOrOlder(context.Context, uint64, uint64) error { return errdefs.ErrStopping }
 
 func (f *fixture) commit(records ...*types.Record) *types.Block {
-	height := f.Head() + 1
+	b := f.makeBlock(f.Head()+1, records...)
+	f.must(f.db.Commit(f.made[b.Header.Height]))
+
+	return b
+}
+
+// prepend backfills up to a number of blocks.
+func (f *fixture) prepend(blocks int) {
+	for range blocks {
+		height := f.db.EarliestHeight() - 1
+		if height == 0 || height == f.Head() {
+			return
+		}
+
+		if _, ok := f.made[height]; !ok {
+			f.makeBlock(height, transfer(0, 1, int(height)))
+		}
+		f.must(f.db.(store.Backfiller).Prepend(f.made[height]))
+	}
+}
+
+func (f *fixture) makeBlock(height uint64, records ...*types.Record) *types.Block {
 	b := &types.Block{Records: records}
 	b.Header = types.Header{
 		Height:      height,
@@ -62,7 +85,10 @@ func (f *fixture) commit(records ...*types.Record) *types.Block {
 		RecordsRoot: types.MerkleRoot(b.IDs()),
 	}
 	certificate := types.Certificate{Height: height, Signatures: make([]types.CertificateSignature, 1)}
-	f.must(f.db.Commit(store.Commit{Height: height, Block: b.Encode(), Certificate: certificate.Encode()}))
+	if f.made == nil {
+		f.made = map[uint64]store.Commit{}
+	}
+	f.made[height] = store.Commit{Height: height, Block: b.Encode(), Certificate: certificate.Encode()}
 
 	return b
 }
@@ -70,6 +96,14 @@ func (f *fixture) commit(records ...*types.Record) *types.Block {
 func (f *fixture) pruneBlock() {
 	_, err := chain.NewHistory(f.db).Prune(1)
 	f.must(err)
+}
+
+// pruneBlocks also lets the index delete their segments.
+func (f *fixture) pruneBlocks(count int) {
+	for range count {
+		f.pruneBlock()
+	}
+	f.catchUp()
 }
 
 func (f *fixture) work() bool {

@@ -39,8 +39,8 @@ func (x *Index) History(account types.Account, cursor string, limit int) (messag
 		return message.History{}, err
 	}
 
-	if earliest := x.store.EarliestHeight(); earliest > status.From { // pruned meanwhile
-		status = message.IndexStatus{From: earliest, Head: status.Head}
+	if from := x.Status().From; from > status.From { // pruned meanwhile
+		status = message.IndexStatus{From: from, Head: status.Head}
 	}
 	if cursor != "" && (len(records) == 0 || found[0] != start) {
 		if start.height() < status.From {

@@ -23,7 +23,7 @@ import (
 type Chain interface {
 	Head() uint64
 	Block(ctx context.Context, height uint64) (*types.Block, *types.Certificate, error)
-	WaitBlock(ctx context.Context, height uint64) error
+	WaitBlockOrOlder(ctx context.Context, height, earliest uint64) error
 }
 
 // Index is the index of a chain. It is safe for concurrent use.
@@ -62,6 +62,10 @@ func Open(network types.Hash, chain Chain, db store.Store) (*Index, error) {
 		return nil, err
 	}
 
+	if first, err = firstCoveredHeight(db, first, last); err != nil {
+		return nil, err
+	}
+
 	return &Index{
 		network:       network,
 		chain:         chain,
@@ -71,6 +75,21 @@ func Open(network types.Hash, chain Chain, db store.Store) (*Index, error) {
 		newest:        newSegment(last + 1),
 		advanced:      make(chan struct{}),
 	}, nil
+}
+
+// firstCoveredHeight corrects the beginning of the stored range, which the deletion of a segment does not update. The
+// blocks of that segment can return through backfill.
+func firstCoveredHeight(db store.Store, first, last uint64) (uint64, error) {
+	entries, err := db.MetaRange([]byte(segmentPrefix), nil, 1)
+	if err != nil || len(entries) == 0 {
+		return last + 1, err
+	}
+
+	oldest := storedSegment(entries[0])
+	if _, err := oldest.last(); err != nil {
+		return 0, err
+	}
+	return max(first, oldest.first()), nil
 }
 
 // maxBackgroundWork is how long Run works on old blocks before it pauses for as long. It thus uses at most half
@@ -84,6 +103,7 @@ func (x *Index) Run(ctx context.Context, log *slog.Logger) {
 
 	for ctx.Err() == nil {
 		head := x.chain.Head()
+		earliest := x.store.EarliestHeight()
 		isCurrent := x.newest.last >= head
 		start := time.Now()
 
@@ -95,7 +115,7 @@ func (x *Index) Run(ctx context.Context, log *slog.Logger) {
 
 		switch {
 		case err != nil || !busy:
-			if x.chain.WaitBlock(ctx, head+1) != nil {
+			if x.chain.WaitBlockOrOlder(ctx, head+1, earliest) != nil {
 				return
 			}
 		case isCurrent:
@@ -120,6 +140,7 @@ func (x *Index) step(ctx context.Context) (busy bool, err error) {
 			x.first = earliest
 			x.newest = newSegment(earliest)
 		})
+		x.backfill = nil
 	case x.newest.isFull(x.segmentBlocks):
 		err = x.storeNewest()
 	case x.newest.last < x.chain.Head():
@@ -171,6 +192,10 @@ func (x *Index) storeNewest() error {
 // addOlder adds a block to the segment below the index, or stores that segment.
 func (x *Index) addOlder(ctx context.Context, earliest uint64) error {
 	if x.backfill == nil {
+		// Segments from before a state sync would overlap the new ones.
+		if deleted, err := x.prune(x.first); deleted || err != nil {
+			return err
+		}
 		x.backfill = newSegment(x.first)
 	}
 	s := x.backfill
@@ -210,6 +235,10 @@ func (x *Index) prune(earliest uint64) (bool, error) {
 		return false, err
 	}
 
+	if x.first <= x.keepUntil { // backfill can bring the blocks back
+		x.advance(func() { x.first = x.keepUntil + 1 })
+		x.backfill = nil
+	}
 	return true, x.store.PutMeta(oldest.deletions()...)
 }
 

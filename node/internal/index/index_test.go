@@ -62,6 +62,8 @@ func TestIndexEqualsScan(t *testing.T) {
 					f.pruneBlock()
 				case n == 45 && seed%3 == 0:
 					f.must(f.db.InstallSnapshot(store.InstalledSnapshot{Height: f.Head() + 1 + random.Uint64N(5)}))
+				case n >= 97 && seed%4 != 0:
+					f.prepend(1 + random.IntN(10))
 				default:
 					f.work()
 				}
@@ -125,6 +127,37 @@ func (f *fixture) compareWithScan(limit int) {
 	got, err := f.NonEmptyBlocks(status.Head, 1000)
 	if (err != nil) != status.Building || err == nil && !slices.Equal(got, nonEmpty) {
 		f.t.Fatalf("blocks with records in %+v: got %v, %v, want %v", status, got, err, nonEmpty)
+	}
+}
+
+func TestBlocksReturnAfterTheirDeletion(t *testing.T) {
+	for name, deleteBlocks := range map[string]func(*fixture){
+		"pruning":               func(f *fixture) { f.pruneBlocks(8) },
+		"pruning and a restart": func(f *fixture) { f.pruneBlocks(8); f.open() },
+		"state sync": func(f *fixture) {
+			f.must(f.db.InstallSnapshot(store.InstalledSnapshot{Height: 14}))
+			f.work() // the old segments remain
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t, store.NewMemory().Store)
+			f.segmentBlocks = modelSegmentBlocks
+			for i := range 10 {
+				f.commit(transfer(0, 1, i))
+			}
+			f.catchUp()
+
+			deleteBlocks(f)
+			f.commit()
+			f.prepend(100)
+			for f.work() {
+				f.compareWithScan(3)
+			}
+
+			if s := f.Status(); !s.Complete {
+				t.Errorf("the index is %+v", s)
+			}
+		})
 	}
 }
 

@@ -84,7 +84,7 @@ func (x *Index) AccountBlocks(account types.Account, from, to uint64) (heights [
 		height = found[0].height() - 1
 	}
 
-	if from < x.store.EarliestHeight() { // pruned meanwhile
+	if from < x.Status().From { // pruned meanwhile
 		return nil, 0, nil
 	}
 	return heights, last, nil

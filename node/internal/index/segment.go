@@ -181,13 +181,14 @@ func (s storedSegment) last() (uint64, error) {
 	return binary.BigEndian.Uint64(s.Key[len(segmentPrefix):]), nil
 }
 
+// first returns the first height of a segment whose last height is valid.
+func (s storedSegment) first() uint64 { return binary.BigEndian.Uint64(s.Value) }
+
 // deletions returns the changes that delete a segment whose last height is valid.
 func (s storedSegment) deletions() []store.Change {
-	first := binary.BigEndian.Uint64(s.Value)
-
 	changes := []store.Change{{Key: s.Key}}
 	for id := range slices.Chunk(s.Value[8:], termIDBytes) {
-		changes = append(changes, store.Change{Key: postingsKey(id, first)})
+		changes = append(changes, store.Change{Key: postingsKey(id, s.first())})
 	}
 	slices.SortFunc(changes, compareKeys)
 
