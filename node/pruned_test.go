@@ -30,6 +30,8 @@ func TestClientsOfPrunedChanges(t *testing.T) {
 	for i := range uint64(blocks) {
 		made.Add(made.Stake(o.Config.Name, 1000+i))
 	}
+	made.AddUntil(oldest - 1 + config.MinKeepBlocks) // the changes within keepBlocks stay for backfill
+
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -25,14 +25,14 @@ type gap struct {
 }
 
 // pruneChanges examines some changes of the validator set below the earliest block, and reports whether none is left.
-// The last of these changes stays, because it has the validators of that block.
-func pruneChanges(db store.Store, first *types.ValidatorSet) (done bool, err error) {
+// The last of these changes stays, because it has the validators of that block. Backfill needs the changes from the floor on.
+func pruneChanges(db store.Store, first *types.ValidatorSet, floor uint64) (done bool, err error) {
 	g, err := loadGap(db, first)
 	if err != nil {
 		return false, err
 	}
 
-	earliest := db.EarliestHeight()
+	earliest := min(db.EarliestHeight(), floor)
 	changes, err := blockmeta.LoadValidatorSetChanges(db, g.next, maxStepEntries)
 	changes = slices.DeleteFunc(changes, func(c blockmeta.ValidatorSetChange) bool { return c.Header.Height >= earliest })
 	if err != nil || len(changes) < 2 {
@@ -83,7 +83,7 @@ func (g *gap) encode() []byte {
 	keys := slices.SortedFunc(maps.Keys(g.minShares), func(a, b types.PublicKey) int { return bytes.Compare(a[:], b[:]) })
 
 	e := types.NewEncoder("", 0)
-	e.Uint64(g.next)
+	e.Uint64(g.next) // chain.History.LastUnprovenHeight reads it, too
 	e.Fixed(g.set[:])
 	e.Uint32(uint32(len(keys)))
 	for _, key := range keys {

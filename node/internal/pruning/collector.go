@@ -23,6 +23,7 @@ const (
 type collector struct {
 	store   *barrierStore
 	genesis *genesis.Genesis
+	floor   *floor
 
 	startedAt uint64  // the earliest height at the start of the last collection
 	phases    []phase // the rest of the collection
@@ -34,6 +35,7 @@ type phase func() (done bool, err error)
 
 // step reports whether there was any work. It does not wait for a write, because each commit wakes the caller.
 func (c *collector) step() (bool, error) {
+	c.startedAt = min(c.startedAt, c.store.EarliestHeight()) // after backfill
 	if len(c.phases) == 0 && !c.isDue() || !c.store.mu.TryLock() {
 		return false, nil
 	}
@@ -80,7 +82,7 @@ func (c *collector) start() error {
 	c.used.add(hash[:])
 
 	c.phases = append(c.phases,
-		func() (bool, error) { return pruneChanges(c.store.Store, first) },
+		func() (bool, error) { return pruneChanges(c.store.Store, first, c.floor.height()) },
 		c.scan(blockmeta.KeyValidatorSetChange, c.markSets),
 		c.scan(blockmeta.KeyValidatorSet, c.sweep))
 	return nil

@@ -23,11 +23,12 @@ type Config struct {
 	Logger  *slog.Logger
 }
 
-// Pruner prunes a store in small steps. Only one goroutine may call Step.
+// Pruner prunes a store in small steps. Only one goroutine may call its methods, except for Store and Floor.
 type Pruner struct {
 	Space *Space
 
 	keepBlocks uint64
+	floor      *floor
 	history    chain.History
 	store      *barrierStore
 	size       *sizeLimit
@@ -37,14 +38,16 @@ type Pruner struct {
 // New returns a pruner.
 func New(c Config) *Pruner {
 	db := &barrierStore{Store: c.Store}
+	lowest := &floor{store: db, keepBlocks: c.Storage.KeepBlocks}
 
 	return &Pruner{
-		Space:      newSpace(c),
+		Space:      newSpace(c, lowest),
+		floor:      lowest,
 		keepBlocks: c.Storage.KeepBlocks,
 		history:    chain.NewHistory(db),
 		store:      db,
 		size:       &sizeLimit{store: db, limit: c.Storage.MaxBytes},
-		collector:  &collector{store: db, genesis: c.Genesis},
+		collector:  &collector{store: db, genesis: c.Genesis, floor: lowest},
 	}
 }
 
@@ -80,5 +83,15 @@ func (p *Pruner) pruneBlock(needed, wanted uint64) (bool, error) {
 		return pruned, err
 	}
 
-	return p.history.Prune(1, needed)
+	return pruneUnfit(p.history, p.floor, needed)
+}
+
+// pruneUnfit deletes the earliest block for lack of room, unless it is needed. Backfill does not fetch it again.
+func pruneUnfit(history chain.History, f *floor, needed uint64) (bool, error) {
+	height := history.EarliestHeight()
+	pruned, err := history.Prune(1, needed)
+	if pruned {
+		f.exclude(height)
+	}
+	return pruned, err
 }

@@ -2,6 +2,7 @@ package pruning
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/store"
@@ -74,6 +75,16 @@ func (l *sizeLimit) add(height, size uint64) {
 	l.total += size
 	l.next = height + 1
 	l.dropPruned()
+}
+
+// addOlder counts the block below the counted ones.
+func (l *sizeLimit) addOlder(height, size uint64) {
+	if len(l.spans) == 0 || l.spans[0].bytes+size > l.limit/spansPerLimit {
+		l.spans = slices.Insert(l.spans, 0, span{last: height})
+	}
+
+	l.spans[0].bytes += size
+	l.total += size
 }
 
 func (l *sizeLimit) dropPruned() {

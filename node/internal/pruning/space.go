@@ -20,6 +20,7 @@ const copiesPerWrite = 2
 type Space struct {
 	disk  diskspace.Store // nil if the volume is unknown
 	store store.Store
+	floor *floor
 	log   *slog.Logger
 	nodes uint64
 
@@ -33,8 +34,8 @@ type Space struct {
 	isLogged bool
 }
 
-func newSpace(c Config) *Space {
-	s := &Space{store: c.Store, log: c.Logger, nodes: uint64(c.Peers) + 1}
+func newSpace(c Config, f *floor) *Space {
+	s := &Space{store: c.Store, floor: f, log: c.Logger, nodes: uint64(c.Peers) + 1}
 	s.planner = planner{keepBlocks: c.Storage.KeepBlocks, reclaimed: 1}
 	s.shortage.Store(new(error))
 
@@ -103,6 +104,7 @@ func (s *Space) step(needed uint64) (bool, error) {
 		return true, s.pruneBlock(needed)
 	}
 	s.planner.roundBytes = 0
+	s.planner.reclaimed = min(s.planner.reclaimed, s.store.EarliestHeight()) // after backfill
 
 	m, err := s.measure()
 	if err != nil {
@@ -174,7 +176,7 @@ func (s *Space) pruneBlock(needed uint64) error {
 	}
 	s.planner.countBlock(s.store.EarliestHeight(), uint64(len(block)+len(certificate)))
 
-	pruned, err := chain.NewHistory(s.store).Prune(1, needed)
+	pruned, err := pruneUnfit(chain.NewHistory(s.store), s.floor, needed)
 	if err != nil || pruned && s.planner.roundBytes > 0 {
 		return err
 	}

@@ -11,6 +11,9 @@ const (
 	rejectDivisor = 2
 	haltDivisor   = 4
 
+	// spareDivisor is the part of the reserve that backfill leaves free in addition to it, for the index of its blocks.
+	spareDivisor = 4
+
 	// roundDivisor is the part of the blocks that one round prunes. Of nodes on one volume, the largest frees most.
 	roundDivisor = 8
 	// minHistoryDivisor is the part of the reserve below which blocks are not worth pruning while the node works.
@@ -102,6 +105,11 @@ func canFlush(v diskspace.Volume, unit uint64) bool {
 // fitsWrite reports whether a write leaves the part of the reserve below which the node stores no blocks.
 func fitsWrite(v diskspace.Volume, reserve, size uint64) bool {
 	return v.Size == 0 || v.Free >= reserve/haltDivisor+size
+}
+
+// fitsBackfill reports whether a write of old blocks stays clear of the reserve, below which the node would prune them.
+func fitsBackfill(v diskspace.Volume, reserve, size uint64) bool {
+	return v.Size == 0 || v.Free >= reserve+reserve/spareDivisor+size
 }
 
 // measurement is the state of the volume, in bytes.
