@@ -37,6 +37,9 @@ func (l localChain) mayInstall(snapshot uint64) bool { return snapshot > l.head 
 
 // sources returns the peers that can be asked for a newer snapshot now. The list is rotated by an offset, so that
 // nodes that start together choose different peers.
+//
+// Peers that have all blocks which the node should keep come first, and then those that have most. A peer can only send
+// the validator sets of its own blocks, and backfill ends where those sets end.
 func (l localChain) sources(connected []peers.Peer, offset int, now time.Time) []peers.Peer {
 	var sources []peers.Peer
 	for i := range connected {
@@ -46,7 +49,17 @@ func (l localChain) sources(connected []peers.Peer, offset int, now time.Time) [
 		}
 	}
 
+	slices.SortStableFunc(sources, func(a, b peers.Peer) int { return cmp.Compare(l.shortfall(a), l.shortfall(b)) })
 	return sources
+}
+
+// shortfall returns how many of the blocks that the node should keep are below the oldest one of a peer.
+func (l localChain) shortfall(p peers.Peer) uint64 {
+	wanted := uint64(1)
+	if !l.isArchive() && p.Height > l.keepBlocks {
+		wanted = p.Height - l.keepBlocks + 1
+	}
+	return p.Earliest - min(p.Earliest, wanted)
 }
 
 // wouldPrune reports whether block sync up to a newer snapshot would fetch more blocks than the node keeps. A snapshot

@@ -82,6 +82,24 @@ func TestSources(t *testing.T) {
 	}
 }
 
+func TestSourcesWithTheWantedBlocksComeFirst(t *testing.T) {
+	connected := []peers.Peer{
+		{Key: types.PublicKey{'a'}, Snapshot: 90, Height: 100, Earliest: 91},
+		{Key: types.PublicKey{'b'}, Snapshot: 90, Height: 100, Earliest: 51},
+		{Key: types.PublicKey{'c'}, Snapshot: 90, Height: 100, Earliest: 1},
+	}
+
+	for keepBlocks, want := range map[uint64]string{10: "abc", 11: "bca", 50: "bca", 51: "cba", 200: "cba", 0: "cba"} {
+		var got []byte
+		for _, p := range (localChain{keepBlocks: keepBlocks}).sources(connected, 0, testTime) {
+			got = append(got, p.Key[0])
+		}
+		if string(got) != want {
+			t.Errorf("keepBlocks %d: got %q, want %q", keepBlocks, got, want)
+		}
+	}
+}
+
 func TestBlocksTimeout(t *testing.T) {
 	hasNext, hasPruned, isLevel := peerWith(11, 20), peerWith(12, 20), peerWith(1, 10)
 	failed := func(p peers.Peer) peers.Peer {
