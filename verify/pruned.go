@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/node/replay"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
+	"github.com/posnet/posnet/verify/source"
 )
 
 // validatorEpoch is a range of heights with the same validators.
@@ -25,7 +26,17 @@ func (v *verification) startAt(ctx context.Context, first *types.Header) error {
 	if err != nil {
 		return err
 	}
-	seed, err := v.source.Seed(ctx, first.Height)
+	seedHeight, err := v.firstSeedHeight(first.Height)
+	if err != nil {
+		return err
+	}
+	if seedHeight > first.Height {
+		v.result.Backfilled = seedHeight - first.Height
+		v.result.Unverified = append(v.result.Unverified, fmt.Sprintf(
+			"beacon proofs and draws of blocks %d to %d: the node has backfilled them, and lacks their seeds", first.Height, seedHeight-1))
+	}
+
+	seed, err := v.source.Seed(ctx, seedHeight)
 	if err != nil {
 		return err
 	}
@@ -33,7 +44,8 @@ func (v *verification) startAt(ctx context.Context, first *types.Header) error {
 		return sort.Search(len(epochs), func(i int) bool { return epochs[i].from > height })
 	}
 	previous := validation.Head{Height: first.Height - 1, Hash: first.Prev}
-	chain, err := replay.NewAt(v.genesis, previous, seed, func(height uint64) *types.ValidatorSet { return epochs[epochAfter(height)-1].set })
+	validatorsAt := func(height uint64) *types.ValidatorSet { return epochs[epochAfter(height)-1].set }
+	chain, err := replay.NewBeforeSeed(v.genesis, previous, seedHeight, seed, validatorsAt)
 	if err != nil {
 		return err
 	}
@@ -43,6 +55,17 @@ func (v *verification) startAt(ctx context.Context, first *types.Header) error {
 		v.result.ProvenBy = fmt.Sprintf("certified validator set changes from the genesis to block %d: %d", first.Height, changes)
 	}
 	return v.checkTrusted()
+}
+
+// firstSeedHeight returns the lowest height from first on whose seed the source has.
+func (v *verification) firstSeedHeight(first uint64) (uint64, error) {
+	backfilled, ok := v.source.(source.Backfilled)
+	if !ok {
+		return first, nil
+	}
+
+	height, err := backfilled.FirstSeedHeight()
+	return max(first, min(height, v.source.Head())), err
 }
 
 // prunedChecks lists what cannot be verified without the blocks before the first one.

@@ -2,6 +2,7 @@ package verify_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -94,6 +95,57 @@ func TestPruned(t *testing.T) {
 			if !strings.Contains(r.ProvenBy, want) {
 				t.Errorf("%s, from block %d: proven by %q, want %q", name, earliest, r.ProvenBy, want)
 			}
+		}
+	}
+}
+
+// backfill adds the blocks from one height to below another to a pruned data directory.
+func backfill(t *testing.T, made *testchain.Chain, dir string, from, below uint64) {
+	t.Helper()
+	var blocks []store.Commit
+	for _, b := range slices.Backward(made.Blocks[from-1 : below-1]) {
+		summary := store.Change{Key: blockmeta.SummaryKey(b.Header.Height), Value: new(blockmeta.BlockMeta).Encode()}
+		blocks = append(blocks, store.Commit{
+			Height: b.Header.Height, Block: b.Encode(), Certificate: b.Certificate.Encode(), Meta: []store.Change{summary},
+		})
+	}
+
+	data, err := store.Open(dir, store.Identity{Network: made.Genesis.Network(), Validator: made.Genesis.Validators[0].Key}, nil)
+	if err == nil {
+		err = errors.Join(data.Store.(store.Backfiller).Prepend(blocks...), data.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Backfilled blocks have no seeds, unless the chain can be executed from the genesis.
+func TestBackfilled(t *testing.T) {
+	const firstExecuted = 20
+	made := testchain.FeatureChainWithoutGuests()
+
+	for from, firstDraw := range map[uint64]uint64{1: 1, 5: firstExecuted} {
+		dir := newPrunedDir(t, made, firstExecuted)
+		backfill(t, made, dir, from, firstExecuted)
+
+		r, err := tryVerifyDir(t, made, dir, nil)
+		if err != nil || !r.Sound || r.Complete != (from == 1) || r.Chains[0].From != from {
+			t.Fatalf("from block %d: %+v, %v", from, r, err)
+		}
+		if f := r.Fairness; f.FromHeight != firstDraw || f.Draws != testchain.FeatureChainBlocks-firstDraw+1 {
+			t.Errorf("from block %d: %d draws from height %d", from, f.Draws, f.FromHeight)
+		}
+	}
+
+	for name, firstExecuted := range map[string]uint64{"a certificate without a quorum": 20, "a certified wrong parent": 20, "the seed": 10} {
+		bad, want := *made, faultCases()[name]
+		bad.Blocks = slices.Clone(made.Blocks)
+		want.change(&bad)
+
+		dir := newPrunedDir(t, &bad, firstExecuted)
+		backfill(t, &bad, dir, 5, firstExecuted)
+		if f := verifyDir(t, &bad, dir, nil).Fault; f == nil || f.Height != want.height || f.Field != want.field {
+			t.Errorf("%s: got %v", name, f)
 		}
 	}
 }

@@ -51,6 +51,8 @@ type Chain struct {
 
 	// SkippedSets reports whether the proof of the validators has skipped sets: see validation.ValidatorTracker.HasSkipped.
 	SkippedSets bool `json:"skippedSets"`
+	// Backfilled is the number of blocks, from the first one on, whose beacon proofs and draws are not verified.
+	Backfilled uint64 `json:"backfilled,omitempty"`
 
 	Fault *validation.ValidationError `json:"fault,omitempty"`
 }

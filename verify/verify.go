@@ -67,7 +67,7 @@ func Run(ctx context.Context, g *genesis.Genesis, sources []source.Source, trust
 		c := v.result
 		if i == 0 {
 			r.Fairness = fairness.ToMessage(v.audit.Report(), func(key types.PublicKey) string { return v.names[key] })
-			r.Fairness.FromHeight = c.From
+			r.Fairness.FromHeight = c.From + c.Backfilled
 			r.distribution = v.audit.Distribution(curvePoints)
 		}
 		if !overlaps && c.Blocks > 0 {

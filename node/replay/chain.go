@@ -19,6 +19,8 @@ type Block struct {
 
 	records []types.VerifiedRecord // set by Chain.Check
 	claim   validation.VRFClaim    // set by Chain.Add
+
+	lacksSeed bool // so the claim cannot be verified; set by Chain.Add
 }
 
 // Chain re-executes a chain. Only Check is safe for concurrent use.
@@ -28,6 +30,10 @@ type Chain struct {
 	state        *ledger.State // nil if unknown
 	validatorsAt ValidatorsAt  // used without a state
 	next         *validation.HeightContext
+
+	// The oldest known seed and its height; used without a state.
+	firstSeed       lottery.Seed
+	firstSeedHeight uint64
 }
 
 // ValidatorsAt returns the validators of a height.
@@ -51,7 +57,16 @@ func NewAfter(state *ledger.State, head validation.Head) (*Chain, error) {
 // NewAt returns a chain after head, with the seed of the next height. The state is unknown, so
 // records are not executed. It fails if no validator can take part in the next draw.
 func NewAt(g *genesis.Genesis, head validation.Head, seed lottery.Seed, sets ValidatorsAt) (*Chain, error) {
-	c := &Chain{verifier: types.RecordVerifier{Network: g.Network(), Authority: g.Authority}, guests: g.Params.Guests, validatorsAt: sets}
+	return NewBeforeSeed(g, head, head.Height+1, seed, sets)
+}
+
+// NewBeforeSeed is like NewAt with the seed of any height above head. The draws and VRF proofs below that height are not
+// checked.
+func NewBeforeSeed(g *genesis.Genesis, head validation.Head, height uint64, seed lottery.Seed, sets ValidatorsAt) (*Chain, error) {
+	c := &Chain{
+		verifier: types.RecordVerifier{Network: g.Network(), Authority: g.Authority}, guests: g.Params.Guests, validatorsAt: sets,
+		firstSeed: seed, firstSeedHeight: height,
+	}
 	return c, c.advance(head, seed)
 }
 
@@ -61,8 +76,14 @@ func (c *Chain) advance(head validation.Head, seed lottery.Seed) (err error) {
 		c.next, err = validation.NewHeightContext(c.state, head)
 		return err
 	}
+
 	height := head.Height + 1
-	c.next, err = validation.NewHeaderContext(c.verifier.Network, head, c.validatorsAt(height), c.validatorsAt(height+1), seed, c.guests)
+	if height == c.firstSeedHeight {
+		seed = c.firstSeed
+	}
+	skipsDraw := c.guests || height < c.firstSeedHeight
+
+	c.next, err = validation.NewHeaderContext(c.verifier.Network, head, c.validatorsAt(height), c.validatorsAt(height+1), seed, skipsDraw)
 	return err
 }
 
@@ -91,6 +112,7 @@ func (c *Chain) Check(b *Block) error {
 // After an error the chain cannot be used.
 func (c *Chain) Add(b *Block) error {
 	b.Context = c.next
+	b.lacksSeed = c.next.Height < c.firstSeedHeight
 	var err error
 	if b.claim, err = c.next.CheckHeader(&b.Header); err != nil {
 		return err
@@ -119,8 +141,10 @@ func (c *Chain) Add(b *Block) error {
 // Verify verifies the VRF proof and the certificate after Chain.Add. It can run concurrently with the
 // methods of the chain.
 func (b *Block) Verify() error {
-	if _, err := b.claim.Verify(); err != nil {
-		return err
+	if !b.lacksSeed {
+		if _, err := b.claim.Verify(); err != nil {
+			return err
+		}
 	}
 	return validation.CheckCertificate(b.Header.Network, b.Header.Height, b.Header.Hash(), b.Context.Validators, b.Certificate)
 }

@@ -58,8 +58,9 @@ func isDataDir(dir string) bool {
 
 // DataDir is the data directory of a stopped node.
 type DataDir struct {
-	dir   string
-	store *store.ReadOnlyData
+	dir      string
+	store    *store.ReadOnlyData
+	earliest uint64
 }
 
 // OpenDataDir opens a data directory read-only. It fails if a node is running on it.
@@ -68,7 +69,10 @@ func OpenDataDir(dir string) (*DataDir, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &DataDir{dir: dir, store: s}, nil
+
+	// The node deletes the blocks up to this height at its next start. After an error, the verification names the fault.
+	unproven, _ := chain.NewHistory(s).LastUnprovenHeight()
+	return &DataDir{dir: dir, store: s, earliest: max(s.EarliestHeight(), unproven+1)}, nil
 }
 
 // Label implements Source.
@@ -95,12 +99,12 @@ func (f *DataDir) Genesis(context.Context) (*genesis.Genesis, string, error) {
 func (f *DataDir) Head() uint64 { return f.store.Head() }
 
 // EarliestHeight implements Source.
-func (f *DataDir) EarliestHeight() uint64 { return f.store.EarliestHeight() }
+func (f *DataDir) EarliestHeight() uint64 { return f.earliest }
 
 // Read implements Source.
 func (f *DataDir) Read(ctx context.Context, yield func(*replay.Block) error) error {
 	next, err := f.EarliestHeight(), error(nil)
-	readErr := f.store.Blocks(0, func(height uint64, rawBlock, rawCertificate []byte) bool {
+	readErr := f.store.Blocks(next, func(height uint64, rawBlock, rawCertificate []byte) bool {
 		if height != next {
 			err = &validation.ValidationError{Height: next, Field: "block", Reason: fmt.Sprintf("it is missing: the next available block is %d", height)}
 			return false
@@ -131,6 +135,11 @@ func decodeStoredBlock(height uint64, rawBlock, rawCertificate []byte) (*replay.
 		return nil, &validation.ValidationError{Height: height, Field: "certificate", Reason: err.Error()}
 	}
 	return &replay.Block{Block: block, Certificate: certificate}, nil
+}
+
+// FirstSeedHeight implements Backfilled.
+func (f *DataDir) FirstSeedHeight() (uint64, error) {
+	return chain.NewHistory(f.store).FirstDrawHeight()
 }
 
 // Seed implements Source.

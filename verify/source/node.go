@@ -119,6 +119,9 @@ func (n *Node) Read(ctx context.Context, yield func(*replay.Block) error) error 
 	return nil
 }
 
+// FirstSeedHeight implements Backfilled.
+func (n *Node) FirstSeedHeight() (uint64, error) { return n.status.FirstExecutedHeight(), nil }
+
 // Seed implements Source.
 func (n *Node) Seed(ctx context.Context, height uint64) (lottery.Seed, error) {
 	draw, err := retryBusy(ctx, func() (message.Draw, error) { return n.client.Draw(ctx, height, 1) })

@@ -40,3 +40,9 @@ type Source interface {
 	// Close releases the resources of the source.
 	Close() error
 }
+
+// Backfilled is a Source whose oldest blocks can lack their seeds, because the node has fetched them without executing them.
+type Backfilled interface {
+	// FirstSeedHeight returns the lowest height for Seed.
+	FirstSeedHeight() (uint64, error)
+}
