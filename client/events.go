@@ -62,7 +62,7 @@ type FollowEventsOptions struct {
 func (n *Network) FollowEvents(ctx context.Context, o FollowEventsOptions) iter.Seq2[message.ChainEvent, error] {
 	return func(yield func(message.ChainEvent, error) bool) {
 		f := follower[message.ChainEvent, *message.BlockEvents]{
-			network: n, topic: eventsTopic(o.EventFilter), yield: yield,
+			network: n, topic: eventsTopic(o.EventFilter), needsEvents: true, yield: yield,
 			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
 		}
 		f.follow(ctx)

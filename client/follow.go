@@ -88,6 +88,7 @@ type follower[Item, Frame any] struct {
 	onHeight func(height uint64) error // can be nil
 	waits    waitReporter
 
+	needsEvents        bool // so a node that has only backfilled the next block cannot serve it
 	isPositionAccepted bool // only the first position can need a check: later ones come from the network itself
 
 	// The position of the first item that was not delivered.
@@ -112,7 +113,7 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 	rejections := map[string]uint64{} // the height that a URL has refused
 
 	for ; ctx.Err() == nil; pause(ctx, retryDelay, nil) {
-		c, err := f.network.nodes.dial(ctx, dialOptions{after: lastURL, block: f.from})
+		c, err := f.network.nodes.dial(ctx, dialOptions{after: lastURL, block: f.from, needsEvents: f.needsEvents})
 		if errors.Is(err, ErrOtherNetwork) {
 			return err
 		}

@@ -58,6 +58,8 @@ type dialOptions struct {
 	Options
 	after string // this URL is tried last
 	block uint64 // prefer nodes that have not pruned this height; 0: any
+
+	needsEvents bool // of that block
 }
 
 // dial connects to the best node. The error is ErrOtherNetwork only if the network is gone.
@@ -67,7 +69,7 @@ func (s *nodeSet) dial(ctx context.Context, o dialOptions) (*connection, error) 
 		return nil, err
 	}
 
-	n, err := s.dialer.DialBest(ctx, urls, o.Options, failover.Preference{After: o.after, Block: o.block})
+	n, err := s.dialer.DialBest(ctx, urls, o.Options, failover.Preference{After: o.after, Block: o.block, NeedsEvents: o.needsEvents})
 	if err != nil {
 		return nil, explainDialError(err)
 	}

@@ -104,7 +104,9 @@ func (s *submission) settle(ctx context.Context, c *connection, cause error) err
 	if err != nil {
 		return err
 	}
-	if status.EarliestHeight > first {
+
+	// The status of the connection is older than the lookup. Backfill may have added the block only after the lookup.
+	if max(c.status.EarliestHeight, status.EarliestHeight) > first {
 		return s.settleElsewhere(ctx, cause)
 	}
 

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -243,6 +244,29 @@ func TestStateSyncDoesNotRepeatPayment(t *testing.T) {
 	}).url)
 
 	pay(t.Context(), n, 5).want(t, client.Unknown, "pruned")
+	wantBalance(t, n, shop, 5)
+}
+
+// A node backfills the block of the record between a lookup and the next status.
+func TestBackfillDoesNotRepeatPayment(t *testing.T) {
+	t.Parallel()
+	_, urls := startNodes(t, 1, atOnce)
+
+	var hasMissed, hasBlock atomic.Bool
+	n := connect(t, startRelay(t, urls[0], func(op message.Op, r *message.Response) {
+		switch {
+		case hasBlock.Load():
+		case op == message.OpRecord && bytes.Contains(r.Response, []byte(`"committed"`)):
+			r.Status = message.StatusNotFound
+			hasMissed.Store(true)
+		case op == message.OpStatus && hasMissed.Load():
+			hasBlock.Store(true)
+		default:
+			replaceIn(r, `"oldest":1,`, `"oldest":2,`)
+		}
+	}).url)
+
+	pay(t.Context(), n, 5).want(t, client.Committed, "")
 	wantBalance(t, n, shop, 5)
 }
 

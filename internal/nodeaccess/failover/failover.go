@@ -83,9 +83,12 @@ func (d *Dialer[C, O]) KeepHistory(s message.Status) {
 type Preference struct {
 	After string // this URL is tried last
 	Block uint64 // prefer nodes that have not pruned this height; 0: any
+
+	// NeedsEvents means that a backfilled Block does not count, because it lacks its events.
+	NeedsEvents bool
 }
 
-// Ranks of a node, which are added. Pruned blocks never return, so they weigh most.
+// Ranks of a node, which are added. Missing blocks may never return, so they weigh most.
 const (
 	rankReady = 1 << iota
 	rankHealthy
@@ -101,11 +104,18 @@ func (p Preference) rank(s message.Status) (rank int) {
 	if IsHealthy(s) {
 		rank += rankHealthy
 	}
-	if p.Block == 0 || s.EarliestHeight <= p.Block {
+	if p.Block == 0 || p.firstUsefulHeight(s) <= p.Block {
 		rank += rankHasBlock
 	}
 
 	return rank
+}
+
+func (p Preference) firstUsefulHeight(s message.Status) uint64 {
+	if p.NeedsEvents {
+		return s.FirstExecutedHeight()
+	}
+	return s.EarliestHeight
 }
 
 // DialBest connects to the best node. Nodes of other networks are skipped. The error is an *OtherNetworkError only

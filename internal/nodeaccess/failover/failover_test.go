@@ -27,6 +27,8 @@ var statuses = map[string]message.Status{
 	"syncing": {NetworkID: network},
 	"pruned":  {NetworkID: network, Ready: true, EarliestHeight: 10},
 	"foreign": {NetworkID: types.Hash{2}, Ready: true},
+
+	"backfilled": {NetworkID: network, Ready: true, EarliestHeight: 1, Backfill: &message.Backfill{ExecutedFrom: 10}},
 }
 
 // hosts maps URLs to kinds of nodes, and counts the open connections.
@@ -131,4 +133,16 @@ func TestOnlyTheLastResortGetsTheFullTimeout(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestBackfilledBlockHasNoEvents(t *testing.T) {
+	h := &hosts{kinds: map[string]string{"a": "backfilled", "b": "blocked"}}
+
+	for needsEvents, want := range map[bool]string{false: "a", true: "b"} {
+		preference := failover.Preference{Block: 5, NeedsEvents: needsEvents}
+		n, err := failover.New(dial, network).DialBest(t.Context(), []string{"a", "b"}, h, preference)
+		if err != nil || n.URL != want {
+			t.Errorf("%+v: got %+v, %v, want %s", preference, n, err, want)
+		}
+	}
 }

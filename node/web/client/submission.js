@@ -393,6 +393,9 @@ export class Submission {
       throw new Error(`the node has pruned the blocks before ${oldest}: ask one that has block ${pending.height + 1}`);
     }
 
+    // Backfill may have added the block between the last lookup and the status.
+    if ((await lookUp(client, pending.id))?.state === "committed") return; // the next check reports it
+
     if (!pending.signer) return this.#dropped("the record has expired");
     if (this.#refusal || !this.#body) {
       return this.#dropped(this.#refusal || `another record has used nonce ${pending.record.nonce}`);
