@@ -217,8 +217,21 @@ func (r *report) print(out io.Writer, now time.Time) error {
 			b.Round, b.Records, b.Hash.Short(), output.Age(b.Time, now))
 	}
 	fmt.Fprintf(w, "\nreported by %s at %s\n", s.Name, r.URL)
+	printBackfill(w, s)
 	return w.Flush()
 }
+
+func printBackfill(w io.Writer, s message.Status) {
+	switch b := s.Backfill; {
+	case b.IsActive():
+		fmt.Fprintf(w, "%s is fetching the blocks below %d: %d to go\n", s.Name, s.EarliestHeight, b.Remaining)
+	case b != nil && b.Obstacle != "":
+		fmt.Fprintf(w, "%s cannot fetch the blocks below %d: %s\n", s.Name, s.EarliestHeight, printable.Line(b.Obstacle, maxObstacleBytes))
+	}
+}
+
+// maxObstacleBytes keeps a node from filling the screen.
+const maxObstacleBytes = 200
 
 // onlineStake leaves out the connected validators that do not count.
 func (r *report) onlineStake() uint64 {

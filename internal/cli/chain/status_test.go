@@ -2,6 +2,7 @@ package chain
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,5 +53,23 @@ func TestAwaitPeerHeights(t *testing.T) {
 				t.Errorf("%s: height %d after %v, want %d after %v", name, got, time.Since(start), tt.want, tt.wait)
 			}
 		})
+	}
+}
+
+func TestPrintBackfill(t *testing.T) {
+	for _, tt := range []struct {
+		progress *message.Backfill
+		want     string
+	}{
+		{nil, ""},
+		{&message.Backfill{ExecutedFrom: 90}, ""},
+		{&message.Backfill{Active: true, Remaining: 7}, "bob is fetching the blocks below 50: 7 to go\n"},
+		{&message.Backfill{Remaining: 7, Obstacle: "no space"}, "bob cannot fetch the blocks below 50: no space\n"},
+	} {
+		var out strings.Builder
+		printBackfill(&out, message.Status{Name: "bob", EarliestHeight: 50, Backfill: tt.progress})
+		if out.String() != tt.want {
+			t.Errorf("%+v: got %q, want %q", tt.progress, out.String(), tt.want)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 	"github.com/posnet/posnet/internal/protocol/archive"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -102,16 +103,27 @@ func (a Admission) CheckRestored(later *v1alpha1.PosNetwork) (waiting string, er
 		}
 	}
 
-	return "", a.checkOldestBlocks(Network{PosNetwork: later})
+	return a.checkOldestBlocks(Network{PosNetwork: later})
 }
 
-// checkOldestBlocks returns an error if an archive has caught up through a snapshot, although its peers had all blocks.
-func (a Admission) checkOldestBlocks(later Network) error {
+// checkOldestBlocks finds an archive that has caught up through a snapshot, although its peers had all blocks. That is an
+// error, unless backfill can still bring them back.
+func (a Admission) checkOldestBlocks(later Network) (waiting string, err error) {
 	for _, w := range a.archives {
-		if oldest := later.status(w.Name).OldestBlock; w.IsComplete && oldest > 1 {
-			return fmt.Errorf("the data is deleted, and %s has not got blocks 1 to %d back: "+
-				"wipe it again while it reaches an archive that has them", w.Name, oldest-1)
+		v := later.status(w.Name)
+		if !w.IsComplete || v.OldestBlock <= 1 {
+			continue
 		}
+
+		offersOlder := func(peer v1alpha1.ValidatorStatus) bool {
+			hasOlder := peer.OldestBlock > 0 && peer.OldestBlock < v.OldestBlock
+			return peer.Online && hasOlder && peer.Height+1 >= v.OldestBlock
+		}
+		if !release.CanBackfill(v.Version) || !slices.ContainsFunc(later.Status.ValidatorStatuses, offersOlder) {
+			return "", fmt.Errorf("the data is deleted, and %s has not got blocks 1 to %d back: "+
+				"wipe it again while it reaches an archive that has them", w.Name, v.OldestBlock-1)
+		}
+		waiting = fmt.Sprintf("%s still lacks blocks 1 to %d", w.Name, v.OldestBlock-1)
 	}
-	return nil
+	return waiting, nil
 }

@@ -38,6 +38,10 @@ var errInvalidResponse = errors.New("invalid response")
 
 // readBlocks returns the blocks of the head from a height on, the oldest first.
 func (p *Poller) readBlocks(ctx context.Context, c Client, from uint64) ([]testrun.Block, error) {
+	if b := p.head.Status.Backfill; b != nil {
+		from = max(from, b.ExecutedFrom) // older blocks lack their draws and events
+	}
+
 	winners, err := readWinners(ctx, c, from, p.head.Status.Height)
 	if err != nil || len(winners) == 0 {
 		return nil, err

@@ -120,6 +120,7 @@ func TestProbeComparesOnlyRecentReleasesWithAllBlocks(t *testing.T) {
 	for name, change := range map[string]func(*sweptNetwork){
 		"the node has pruned": func(n *sweptNetwork) { n.node.status.EarliestHeight = 2 },
 		"the peer has pruned": func(n *sweptNetwork) { n.peer.status.EarliestHeight = 2 },
+		"it has backfilled":   func(n *sweptNetwork) { n.node.status.Backfill = &message.Backfill{ExecutedFrom: 2} },
 		"an old release":      func(n *sweptNetwork) { n.node.status.RuleHolds = nil },
 		"no sockets":          func(n *sweptNetwork) { n.transport = n.script },
 	} {

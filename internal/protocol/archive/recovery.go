@@ -14,8 +14,8 @@ func (r Range) String() string { return fmt.Sprintf("blocks %d to %d", r.First, 
 
 // Recovery is what becomes of the blocks of an archive whose data is deleted.
 type Recovery struct {
-	// IsComplete is true if it gets all of them back. A node without data fetches blocks only from block 1 on. If its
-	// peers lack one, it begins at a snapshot.
+	// IsComplete is true if it gets all of them back. A node without data executes blocks only from block 1 on. If its
+	// peers lack one, it begins at a snapshot. Backfill does not count, because it restores neither draws nor events.
 	IsComplete bool
 	// Lost has the blocks that it does not get back, and that no other archive is known to keep.
 	Lost []Range
