@@ -42,6 +42,7 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 
 	s.Evidence += len(b.engine.evidence.Proposals.List())
 	b.engine.addRetention(&s)
+	b.engine.addBackfill(&s)
 	s.VolumeFull = b.engine.pruner.Space.CheckBlocks() != nil
 	s.Equivocators = b.equivocators()
 	s.InvalidProposals = b.invalidProposals()

@@ -25,6 +25,7 @@ import (
 	"github.com/posnet/posnet/node/fairness"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/guests"
+	"github.com/posnet/posnet/node/internal/backfill"
 	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/internal/evidence"
@@ -113,6 +114,7 @@ type Engine struct {
 	peering        *peering.Exchange
 	blockSync      *blocksync.Client
 	stateSync      *statesync.Client
+	backfill       *backfill.Fetcher // see initBackfill
 	snapshotServer *statesync.Server
 	auditor        *fairness.Auditor
 	pruner         *pruning.Pruner

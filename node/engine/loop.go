@@ -114,6 +114,9 @@ func (e *Engine) start() {
 func (e *Engine) tick() {
 	e.blockSync.Poll()
 	e.stateSync.Poll()
+	if e.backfill != nil {
+		e.backfill.Poll()
+	}
 	e.voting.Check()
 	e.voting.Explain()
 	e.peering.ReportMissingLinks()

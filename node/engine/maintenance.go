@@ -16,7 +16,7 @@ func newPruner(o Options) *pruning.Pruner {
 	})
 }
 
-// runMaintenance does work that no block waits for, with at most half a core.
+// runMaintenance does work that no block waits for, with at most half a core. Between blocks, backfill can take two.
 func (e *Engine) runMaintenance() {
 	if e.pruner.Space.IsLimited() {
 		e.every(spaceCheckInterval, e.checkSpace)
@@ -27,14 +27,30 @@ func (e *Engine) runMaintenance() {
 		for busy && e.clock.Now().Sub(start) < maxMaintenance {
 			busy = e.maintain()
 		}
-		next := e.wake
 		if busy {
-			next = make(chan struct{})
-			e.clock.AfterFunc(e.clock.Now().Sub(start), func() { close(next) })
+			e.pauseMaintenance(e.clock.Now().Sub(start))
+			continue
 		}
+
 		select {
-		case <-next:
+		case <-e.wake:
 		case <-e.ctx.Done():
+		}
+	}
+}
+
+// pauseMaintenance waits for a time. During backfill, it waits at most until the validators have decided on their block.
+func (e *Engine) pauseMaintenance(d time.Duration) {
+	over := make(chan struct{})
+	e.clock.AfterFunc(d, func() { close(over) })
+
+	for !e.mayBackfillWithoutPause() {
+		select {
+		case <-e.wake: // as after each commit; no work is missed, because maintain runs after the pause
+		case <-over:
+			return
+		case <-e.ctx.Done():
+			return
 		}
 	}
 }
@@ -47,7 +63,7 @@ func (e *Engine) wakeMaintenance() {
 	}
 }
 
-// maintain serves a request for a snapshot, audits draws, derives old events, and prunes a block. It reports
+// maintain serves a request for a snapshot, audits draws, derives old events, prunes a block, and backfills. It reports
 // whether there was anything to do. Each call does all of them, so that peers cannot stop the others by requests.
 func (e *Engine) maintain() bool {
 	served, audited := e.snapshotServer.Work(), e.auditBatch()
@@ -69,7 +85,9 @@ func (e *Engine) maintain() bool {
 		default: // the main loop may be waiting for the pruner
 		}
 	}
-	return served || audited || derived || pruned
+
+	backfilled := e.stepBackfill()
+	return served || audited || derived || pruned || backfilled
 }
 
 // auditBatchSize is the number of draws per round of maintenance. The pruner's look at the volume costs as much as one.

@@ -17,6 +17,7 @@ type metrics struct {
 	invalidMessages prometheus.Counter
 	failedRounds    prometheus.Counter
 	stateSyncs      prometheus.Counter
+	backfilled      prometheus.Counter
 	commitDuration  prometheus.Histogram
 	withholding     *prometheus.GaugeVec // the validators of consensus.Status.Withholding
 	blockInterval   prometheus.Histogram
@@ -37,6 +38,7 @@ func newMetrics(r prometheus.Registerer, e *Engine) *metrics {
 	}, func() float64 { return float64(e.pool.DroppedTotal()) })
 	gauge("chain_height", "Height of the newest committed block.", func() float64 { return float64(e.backend.Head()) })
 	gauge("chain_earliest_height", "Height of the oldest block that is kept.", func() float64 { return float64(e.chain.EarliestHeight()) })
+	gauge("backfill_remaining_blocks", "Older blocks that the node should keep and that a peer offers.", e.remainingBackfill)
 	gauge("pool_records", "Records that the next block could include.", func() float64 { return float64(e.pool.Stats().Size) })
 	gauge("pool_bytes", "Encoded bytes of the records that the next block could include.", func() float64 { return float64(e.pool.Stats().Bytes) })
 	gauge("pool_queued_records", "Records that wait for a lower nonce of their signer.", func() float64 { return float64(e.pool.Stats().Queued) })
@@ -55,6 +57,7 @@ func newMetrics(r prometheus.Registerer, e *Engine) *metrics {
 		records:         counter("records_committed_total", "Records in the blocks committed by this process."),
 		invalidMessages: counter("p2p_invalid_messages_total", "Invalid messages of peers."),
 		stateSyncs:      counter("statesync_installs_total", "State syncs of this process."),
+		backfilled:      counter("backfill_blocks_total", "Older blocks fetched by this process."),
 		failedRounds:    counter("consensus_failed_rounds_total", "Rounds that ended without a block, at the heights committed by this process."),
 		withholding: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Namespace: "posnet", Name: "withholding",

@@ -64,7 +64,7 @@ func (e *Engine) wire(rule *blockbuilder.Rule) (err error) {
 	e.initBlocks(rule)
 	e.backend = e.newBackend()
 	e.storeConsensusStatus()
-	return nil
+	return e.initBackfill()
 }
 
 // initRecords creates the pool and the parts that fill it.

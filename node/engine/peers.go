@@ -41,6 +41,9 @@ func (e *Engine) LinkDown(peer types.PublicKey) {
 	e.peers.Disconnect(peer)
 	e.voters.OnDisconnect(peer)
 	e.peering.Dropped.OnDisconnect(peer)
+	if e.backfill != nil {
+		e.backfill.OnDisconnect(peer)
+	}
 	e.postEvent(consensus.PeerConnectionChanged{Validator: peer})
 	e.enqueueCall(func() {
 		e.stateSync.OnDisconnect(peer)

@@ -15,7 +15,7 @@ func TestSnapshotAtStart(t *testing.T) {
 		w.start(3)
 		w.waitHeight(45, 3)
 		w.checkSameState(0, 3)
-		if oldest := w.nodes[3].EarliestHeight(); oldest != 45 {
+		if oldest := w.nodes[3].firstExecutedHeight(); oldest != 45 {
 			t.Errorf("its earliest block is %d: the snapshot has height 44", oldest)
 		}
 		w.commitBlocks(2, 0, 1, 2, 3)
@@ -70,7 +70,7 @@ func TestHalfOfStakeLosesDisks(t *testing.T) {
 				}
 				w.waitHeight(head, 0, 1, 2, 3)
 				for i := range w.nodes {
-					if oldest := w.nodes[i].EarliestHeight(); oldest < 2 {
+					if oldest := w.nodes[i].firstExecutedHeight(); oldest < 2 {
 						t.Errorf("the earliest block of node %d is %d", i, oldest)
 					}
 				}

@@ -78,6 +78,17 @@ func (w *testCluster) checkSameState(a, b int) {
 	}
 }
 
+// checkHistory checks at which heights the blocks of a node begin after backfill, and its executed blocks.
+func (w *testCluster) checkHistory(i int, earliest, executedFrom uint64) {
+	w.t.Helper()
+	advanceTime(5 * time.Second)
+
+	s, err := w.nodes[i].Status(w.t.Context())
+	if err != nil || s.EarliestHeight != earliest || s.FirstExecutedHeight() != executedFrom || s.Backfill.IsActive() {
+		w.t.Errorf("node %d begins at block %d with %+v, want %d and %d: %v", i, s.EarliestHeight, s.Backfill, earliest, executedFrom, err)
+	}
+}
+
 // An empty node that prunes blocks starts from a snapshot. It then votes, restarts, and serves
 // snapshots.
 func TestEmptyNodeStateSyncs(t *testing.T) {
@@ -91,9 +102,7 @@ func TestEmptyNodeStateSyncs(t *testing.T) {
 		w.start(3)
 		w.waitHeight(45, 3)
 		w.checkSameState(0, 3)
-		if oldest := w.nodes[3].EarliestHeight(); oldest != 41 {
-			t.Errorf("its earliest block is %d: the snapshot has height 40", oldest)
-		}
+		w.checkHistory(3, 26, 41)
 		w.commitBlocks(1, 3, 0, 1, 2)
 		w.stop(3)
 		w.start(3)
@@ -134,19 +143,15 @@ func TestArchiveNode(t *testing.T) {
 				w := newPruningCluster(t, 45, 0, keeps)
 				w.start(3)
 				w.waitHeight(45, 3)
-				want := uint64(41)
+				earliest, executedFrom := uint64(26), uint64(41)
 				if len(keeps) == 2 {
-					want = 1
+					earliest, executedFrom = 1, 1
 				}
-				if oldest := w.nodes[3].EarliestHeight(); oldest != want {
-					t.Errorf("its earliest block is %d, want %d", oldest, want)
-				}
+				w.checkHistory(3, earliest, executedFrom)
 				w.checkSameState(0, 3)
 				w.commitUntil(80)
 				w.waitHeight(80, 3)
-				if oldest := w.nodes[3].EarliestHeight(); oldest != want {
-					t.Errorf("its earliest block is %d, want %d", oldest, want)
-				}
+				w.checkHistory(3, earliest, executedFrom)
 			})
 		})
 	}
@@ -164,7 +169,8 @@ func TestStateSyncAfterLongDowntime(t *testing.T) {
 		w.start(3)
 		w.waitHeight(45, 3)
 		w.checkSameState(0, 3)
-		if s, err := w.nodes[3].Status(t.Context()); err != nil || s.EarliestHeight != 41 || s.Totals.Records == 0 {
+		w.checkHistory(3, 26, 41)
+		if s, err := w.nodes[3].Status(t.Context()); err != nil || s.Totals.Records == 0 {
 			t.Errorf("its earliest block is %d, it has %d records: %v", s.EarliestHeight, s.Totals.Records, err)
 		}
 		w.commitBlocks(2, 3, 0, 1, 2)
@@ -177,8 +183,10 @@ func TestQueriesToPrunedNode(t *testing.T) {
 		w := newPruningCluster(t, 45, 0, nil)
 		w.start(3)
 		w.waitHeight(45, 3)
-		advanceTime(time.Second)
-		for i, oldest := range map[int]uint64{0: 26, 3: 41} {
+
+		const oldest = 26
+		w.checkHistory(3, oldest, 41)
+		for _, i := range []int{0, 3} {
 			n, ctx := w.nodes[i], t.Context()
 			_, _, blockErr := n.Block(ctx, 7)
 			_, drawErr := n.Draw(ctx, 7, 3)
@@ -189,7 +197,7 @@ func TestQueriesToPrunedNode(t *testing.T) {
 					t.Errorf("node %d, %s of height 7: %v", i, what, err)
 				}
 			}
-			if winners, err := n.Winners(ctx, 0, 500); err != nil || len(winners) != int(45-oldest+1) {
+			if winners, err := n.Winners(ctx, 0, 500); err != nil || len(winners) != 45-oldest+1 {
 				t.Errorf("node %d: %d winners, %v", i, len(winners), err)
 			}
 			if _, err := n.Record(ctx, types.Hash{1}); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("nor in block %d or a newer one", oldest)) {
@@ -208,11 +216,13 @@ func TestQueriesToPrunedNode(t *testing.T) {
 		if f, err := w.nodes[3].Fairness(t.Context()); err != nil || f.FromHeight != 41 || f.Draws != 5 {
 			t.Errorf("fairness from %d over %d draws: %v", f.FromHeight, f.Draws, err)
 		}
-		w.stop(0)
-		w.start(0)
-		advanceTime(time.Second)
-		if f, err := w.nodes[0].Fairness(t.Context()); err != nil || f.FromHeight != 26 || f.Draws != 20 {
-			t.Errorf("after a restart, fairness from %d over %d draws: %v", f.FromHeight, f.Draws, err)
+		for i, from := range map[int]uint64{0: 26, 3: 41} {
+			w.stop(i)
+			w.start(i)
+			advanceTime(time.Second)
+			if f, err := w.nodes[i].Fairness(t.Context()); err != nil || f.FromHeight != from || f.Draws != 45-from+1 {
+				t.Errorf("node %d after a restart: fairness from %d over %d draws: %v", i, f.FromHeight, f.Draws, err)
+			}
 		}
 	})
 }
@@ -242,6 +252,10 @@ func TestRestartDuringStateSync(t *testing.T) {
 		w.waitHeight(45, 3)
 		w.checkSameState(0, 3)
 	})
+}
+
+func (n *testNode) firstExecutedHeight() uint64 {
+	return n.data.Store.(store.Backfiller).FirstExecutedHeight()
 }
 
 // openDisk opens the data directory of a stopped node.
@@ -313,7 +327,7 @@ func TestStateSyncOnDisk(t *testing.T) {
 		restart()
 		w.commitBlocks(2, 0, 1, 3)
 		w.checkSameState(0, 3)
-		if oldest := w.nodes[3].EarliestHeight(); oldest != 3*testSnapshotInterval+1 {
+		if oldest := w.nodes[3].firstExecutedHeight(); oldest != 3*testSnapshotInterval+1 {
 			t.Errorf("its earliest block is %d", oldest)
 		}
 		w.stop(3)

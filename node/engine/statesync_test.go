@@ -83,8 +83,8 @@ func TestStrandedArchive(t *testing.T) {
 	suitetest.Long(t)
 
 	for name, test := range map[string]struct {
-		remedy   func(*testCluster)
-		earliest uint64
+		remedy       func(*testCluster)
+		executedFrom uint64
 	}{
 		"a peer returns": {func(w *testCluster) { w.setDisconnected(3, 2, false) }, 1},
 		"archive is off": {func(w *testCluster) { w.stop(3); w.nodes[3].config.Storage.KeepBlocks = testKeepBlocks; w.start(3) }, 41},
@@ -109,8 +109,8 @@ func TestStrandedArchive(t *testing.T) {
 				test.remedy(w)
 				w.waitHeight(45, 3)
 				w.checkSameState(0, 3)
-				if s, err = w.nodes[3].Status(t.Context()); err != nil || s.Archive.IsStranded() || s.EarliestHeight != test.earliest {
-					t.Errorf("the archive is %+v, and begins at block %d: %v", s.Archive, s.EarliestHeight, err)
+				if s, err = w.nodes[3].Status(t.Context()); err != nil || s.Archive.IsStranded() || s.FirstExecutedHeight() != test.executedFrom {
+					t.Errorf("the archive is %+v, and has executed the blocks from %d: %v", s.Archive, s.FirstExecutedHeight(), err)
 				}
 			})
 		})

@@ -108,7 +108,7 @@ func BenchmarkStateSync(b *testing.B) {
 					b.Fatal(err)
 				}
 				b.StopTimer()
-				if w.nodes[3].EarliestHeight() != 10 {
+				if w.nodes[3].firstExecutedHeight() != 10 {
 					b.Fatal("the node fetched blocks instead of a snapshot")
 				}
 				w.stop(3)

@@ -25,6 +25,8 @@ type engineProcess struct {
 	signState store.SignState // on disk
 	connected map[types.PublicKey]bool
 
+	checkedFrom uint64 // the earliest height at the last call of checkBackfilled
+
 	misbehavior *misbehavior.Validator
 
 	// Replaced by mutations:
@@ -35,6 +37,7 @@ type engineProcess struct {
 // resume starts the engine with the data on disk.
 func (p *engineProcess) resume() {
 	p.data = p.disk.Open()
+	p.checkedFrom = p.firstExecutedHeight()
 	p.signState = p.data.SignState
 	p.data.SignState = signState{p.signState, p.node}
 	own := &p.w.engineNodes[p.index]
@@ -107,6 +110,7 @@ func (p *engineProcess) do(call func()) {
 	call()
 	p.engine.RunPending()
 	p.checkCommits()
+	p.checkBackfilled()
 	if err := p.engine.Err(); err != nil && !p.ignoreFailure {
 		p.exit(err)
 	}
@@ -129,7 +133,7 @@ func (p *engineProcess) merge(records []*types.Record) error {
 
 // checkCommits checks the blocks that the engine has committed since the last call.
 func (p *engineProcess) checkCommits() {
-	before, earliest, head := p.head, p.data.Store.EarliestHeight(), p.data.Store.Head()
+	before, earliest, head := p.head, p.firstExecutedHeight(), p.data.Store.Head()
 	if earliest > before+1 {
 		p.w.counts.StateSyncs++
 	}

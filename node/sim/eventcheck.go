@@ -27,7 +27,7 @@ func (w *Simulation) eventFilters() []message.EventFilter {
 	return filters
 }
 
-// checkEvents checks that the node has events for exactly its blocks, and the same as all nodes had before.
+// checkEvents checks that the node has events for exactly its executed blocks, and the same as all nodes had before.
 func (p *engineProcess) checkEvents() {
 	if p.w.chainEvents == nil {
 		p.w.chainEvents = map[eventQuery][]message.ChainEvent{}
@@ -35,8 +35,8 @@ func (p *engineProcess) checkEvents() {
 
 	for i, filter := range p.w.eventFilters() {
 		events, index, err := p.readEvents(filter)
-		if earliest := p.data.Store.EarliestHeight(); err != nil || index.From != earliest || index.Head != p.head {
-			p.w.fail("%s has the blocks %d to %d, and the events of %+v: %v", p.name, earliest, p.head, index, err)
+		if earliest := p.firstExecutedHeight(); err != nil || index.From != earliest || index.Head != p.head {
+			p.w.fail("%s has executed the blocks %d to %d, and the events of %+v: %v", p.name, earliest, p.head, index, err)
 			return
 		}
 

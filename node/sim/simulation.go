@@ -66,6 +66,7 @@ type Counts struct {
 	Dropped    int // of clients, reported as dropped
 	Invalid    int // of clients, refused as invalid
 	StateSyncs int
+	Backfilled int // blocks, again after each restart
 	LostDisks  int
 
 	// With staking:

@@ -3,8 +3,6 @@ package javascript_test
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strconv"
@@ -12,9 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/dialecttest"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
@@ -36,7 +32,7 @@ func serveControl(t *testing.T, network *inprocess.Network) string {
 	})
 
 	routes.HandleFunc("POST /prune/0", func(w http.ResponseWriter, _ *http.Request) {
-		if err := pruneOldestBlock(network, network.Nodes[0]); err != nil {
+		if err := network.Nodes[0].PruneFirstBlock(); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	})
@@ -68,20 +64,6 @@ func isolateFirstNode(ctx context.Context, network *inprocess.Network) error {
 	}()
 
 	return nil
-}
-
-// pruneOldestBlock changes the data of a stopped node. A running one prunes only after a thousand blocks.
-func pruneOldestBlock(network *inprocess.Network, node *inprocess.Node) error {
-	key := network.Design.Keys[node.Name].Sign.Public()
-	id := store.Identity{Network: network.Genesis.Network(), Validator: key, Name: node.Name}
-
-	data, err := store.Open(node.Config.DataDir, id, slog.New(slog.DiscardHandler))
-	if err != nil {
-		return err
-	}
-
-	_, err = chain.NewHistory(data.Store).Prune(1)
-	return errors.Join(err, data.Close())
 }
 
 // Each script gets a network with data, and another one without. Node must exit by itself.

@@ -20,7 +20,8 @@ import (
 // metricNames are all metrics of posnet. Renaming one breaks dashboards and alerts.
 var metricNames = []string{
 	"posnet_api_connections", "posnet_api_rejected_connections_total", "posnet_api_request_duration_seconds",
-	"posnet_api_requests_total", "posnet_api_slow_client_disconnects_total", "posnet_block_commit_duration_seconds",
+	"posnet_api_requests_total", "posnet_api_slow_client_disconnects_total",
+	"posnet_backfill_blocks_total", "posnet_backfill_remaining_blocks", "posnet_block_commit_duration_seconds",
 	"posnet_block_interval_seconds", "posnet_blocks_committed_total", "posnet_chain_earliest_height",
 	"posnet_chain_height", "posnet_consensus_evidence_count", "posnet_consensus_failed_rounds_total",
 	"posnet_consensus_round", "posnet_disk_syncs_total",

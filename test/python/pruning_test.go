@@ -1,18 +1,13 @@
 package python_test
 
 import (
-	"errors"
-	"log/slog"
 	"path/filepath"
 	"testing"
 
-	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/topologytest"
 )
 
-// testPruning changes the data of a stopped node, because a running one prunes only after thousands of blocks.
 func (in installation) testPruning(t *testing.T) {
 	t.Parallel()
 
@@ -26,11 +21,7 @@ func (in installation) testPruning(t *testing.T) {
 	pending := in.python(t, env, script)
 
 	node.Stop()
-	id := store.Identity{Network: network.Genesis.Network(), Validator: design.Keys[node.Name].Sign.Public(), Name: node.Name}
-	data, err := store.Open(node.Config.DataDir, id, slog.New(slog.DiscardHandler))
-	check(t, err)
-	_, err = chain.NewHistory(data.Store).Prune(1)
-	check(t, errors.Join(err, data.Close()))
+	check(t, node.PruneFirstBlock())
 	node.Start()
 
 	in.python(t, env, script, pending)

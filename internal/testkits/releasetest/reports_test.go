@@ -35,10 +35,29 @@ func (f *fixture) checkReports(group string, more ...string) {
 		args := strings.Split(strings.TrimSpace(string(f.read(file))), "\n")
 		want := f.parseJSON(f.read(strings.TrimSuffix(file, ".args") + ".json"))
 		got := f.parseJSON(f.posnet(append(args, more...)...))
+		if group == "late" {
+			f.allowLongerIndex(got, want)
+		}
 
 		for _, difference := range compareJSON("", got, want) {
 			f.Errorf("posnet %v: %s", args, difference)
 		}
+	}
+}
+
+// allowLongerIndex adapts the expected history of an archive that began at a snapshot, and now backfills older blocks.
+func (f *fixture) allowLongerIndex(got, want any) {
+	indexOf := func(history any) (index map[string]any, from int64) {
+		index = history.(map[string]any)["index"].(map[string]any)
+		from, err := index["from"].(json.Number).Int64()
+		f.must(err)
+		return index, from
+	}
+
+	_, from := indexOf(got)
+	if index, reportedFrom := indexOf(want); from <= reportedFrom {
+		delete(index, "from")
+		delete(index, "building")
 	}
 }
 
