@@ -22,7 +22,8 @@
 //   - Each accepted record is in exactly one block, or reported as dropped with a reason.
 //   - All balances follow from the blocks, and their sum is the number of minted tokens.
 //   - The double-sign state and the state on disk do not grow with the traffic.
-//   - Each node has the events of its blocks, and all nodes report the same ones.
+//   - Each node has the events of the blocks that it has executed, and all nodes report the same ones.
+//   - Each backfilled block is the committed one, has a valid certificate, and has no draw.
 //
 // With staking, clients also delegate and undelegate, and one validator is down for a while. The test fails if its
 // seeds (-staking-seeds) contain no crash, equivocation, ban, unjail, lost disk or state sync. In addition:
@@ -70,6 +71,11 @@
 //   - A wiped node does not vote on an outdated chain, and is not ready with an empty one.
 //
 // The user waits for new validators only while the chain makes the blocks after which they may propose.
+//
+// # History
+//
+// TestHistorySurvivesReplacements (-history-seeds) wipes all honest nodes in turn, next to a peer that falsifies old
+// blocks. Each must get the newest KeepBlocks blocks back, although its power fails meanwhile.
 //
 // # Mutations
 //

@@ -25,12 +25,12 @@ type network struct {
 	client *client.Client
 }
 
-func startNetwork(t *testing.T, manifest string) *network {
+func startNetwork(t *testing.T, manifest string, flags ...string) *network {
 	n := &network{dir: t.TempDir()}
 	n.apply(t, manifest)
 
 	args := strings.Fields("up --tethered -f network.yaml --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0")
-	up := n.program().Command(context.Background(), args...) // the tether ends it
+	up := n.program().Command(context.Background(), append(args, flags...)...) // the tether ends it
 	up.Stderr = t.Output()
 	tether, err := up.StdinPipe()
 	check(t, err)

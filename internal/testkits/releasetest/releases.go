@@ -61,6 +61,7 @@ const (
 	V020   = "2f694022" // the last one whose nodes neither mine, report a halt, nor read a fault file
 	V030   = "c921f190" // the last one whose nodes report neither absences nor their time
 	V040   = "b91c5de4" // the last one whose nodes and clients do not count reverts
+	V050   = "9fc12f03" // the last one whose nodes do not backfill
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
