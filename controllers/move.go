@@ -9,7 +9,6 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
@@ -62,16 +61,9 @@ func (t *freeVolumeTurn) take(claim apitypes.UID, now time.Time) bool {
 
 // reportUnseenHosts warns once if replaceOnDrain has no effect. Such an operator could not warn at a cordon.
 func (r *Reconciler) reportUnseenHosts(ctx context.Context, s *observedState, h *networkHistory) {
-	if !s.replacesOnDrain || h.isBlindnessReported {
-		return
-	}
-
-	for _, p := range s.cluster.Placements {
-		if p.Pod.IsScheduled && p.Host.Health == hosts.Unknown {
-			h.isBlindnessReported = true
-			r.recordEvent(ctx, s.network, "", corev1.EventTypeWarning, eventHostsUnknown,
-				"replaceOnDrain protects no volume, because the operator may not read Node objects: set readNodes in the chart")
-			return
-		}
+	if s.replacesOnDrain && !s.seesHosts && !h.isBlindnessReported {
+		h.isBlindnessReported = true
+		r.recordEvent(ctx, s.network, "", corev1.EventTypeWarning, eventHostsUnknown,
+			"replaceOnDrain protects no volume, because the operator may not read Node objects: set readNodes in the chart")
 	}
 }

@@ -43,6 +43,7 @@ type observedState struct {
 
 	replacesOnDrain bool // by the spec, or else by the default of the operator
 	hasBudgets      bool
+	seesHosts       bool
 	destinations    map[string]successor.Cluster // of the nodes that must leave their hosts
 	podAddress      func(*corev1.Pod) string     // see Options.PodAddress
 
@@ -76,6 +77,7 @@ func (r *Reconciler) observe(ctx context.Context, network storedNetwork, h *netw
 	if r.hooks.editPlacements != nil {
 		r.hooks.editPlacements(s.cluster.Placements)
 	}
+	s.seesHosts = r.hosts.IsKnown()
 	s.hasBudgets = r.createsBudgets(n)
 	s.destinations = r.readDestinations(ctx, s)
 	s.podAddress = r.podAddress

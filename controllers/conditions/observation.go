@@ -48,7 +48,7 @@ type Observation struct {
 	ProposalEvidence []message.ProposalEvidence // like Evidence, which is that of votes
 	Staking          *message.Staking           // like Validators; also nil on a network without staking
 
-	ReplacesOnDrain bool    // by the spec, or by the default of the operator
+	ReplacesOnDrain bool    // it is turned on, and the operator can see drains
 	BlockedDrains   []Issue // why drains wait for longer than a move takes
 }
 

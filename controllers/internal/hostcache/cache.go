@@ -34,6 +34,14 @@ func (c *Cache) Get(name string) hosts.Host {
 	return hosts.Host{Name: name, Health: hosts.Unknown}
 }
 
+// IsKnown reports whether the operator may read Nodes.
+func (c *Cache) IsKnown() bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+
+	return c.isKnown
+}
+
 // All returns the hosts, in no particular order.
 func (c *Cache) All() []hosts.Host {
 	c.mu.RLock()

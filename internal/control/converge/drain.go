@@ -68,10 +68,11 @@ var chainWouldPause = obstacle{cause: "the chain would pause", remedy: "to allow
 func (d drain) obstacle() *obstacle {
 	const lastHost = "no other host runs a validator"
 	isLastHost := !slices.ContainsFunc(d.state.Validators, d.isElsewhere)
+	losesDisks := d.state.ReplacesOnDrain && slices.ContainsFunc(d.state.Validators, Validator.mayHaveLocalVolume)
 	offline := names(d.state.Validators, func(v Validator) bool { return d.isElsewhere(v) && !d.staysOnline(v) })
 
 	switch {
-	case isLastHost && d.state.ReplacesOnDrain: // the disks are not expected to return
+	case isLastHost && losesDisks:
 		return &obstacle{cause: lastHost, remedy: "move the one that is down, or " + adviseUncordon(d.host)}
 	case isLastHost:
 		return &obstacle{cause: lastHost, remedy: "if the host keeps its disks, suspend the network with spec.hibernate"}

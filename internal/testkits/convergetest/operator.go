@@ -395,7 +395,7 @@ func (o *operator) writeStatus(v *view, s converge.State, a converge.Actions) {
 		Hibernated: a.Hibernates(s.Spec, w.status.Phase, v.cluster.hasPods()),
 		Blockers:   slices.Concat(o.rejections, a.Blockers), Progress: strings.Join(a.Progress, "; "),
 		Validators: o.polled.Validators, Staking: o.polled.Staking,
-		ReplacesOnDrain: s.ReplacesOnDrain, BlockedDrains: a.BlockedDrains, Issues: a.Risks,
+		ReplacesOnDrain: s.ReplacesOnDrain && !o.isBlind, BlockedDrains: a.BlockedDrains, Issues: a.Risks,
 	}
 	report := func(reason, message string) {
 		observation.Issues = append(observation.Issues, conditions.Issue{Reason: reason, Message: message})
