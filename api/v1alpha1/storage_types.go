@@ -23,7 +23,7 @@ type Storage struct {
 	// keepBlocks is the minimum number of blocks that each node keeps. Older blocks are pruned. 0
 	// keeps all blocks, which is required to verify the chain from its genesis, but lets volumes
 	// grow without limit. Other values are at least 1000, so that a node can catch up after some
-	// minutes of downtime. An increase does not restore pruned blocks.
+	// minutes of downtime. After an increase, a node fetches the older blocks that its peers still have.
 	// +optional
 	// +kubebuilder:default=100000
 	// +kubebuilder:validation:Minimum=0

@@ -781,8 +781,9 @@ spec:
                       node keeps. Older blocks are pruned. 0 keeps all blocks, which
                       is required to verify the chain from its genesis, but lets volumes
                       grow without limit. Other values are at least 1000, so that
-                      a node can catch up after some minutes of downtime. An increase
-                      does not restore pruned blocks. The default is 100000.
+                      a node can catch up after some minutes of downtime. After an
+                      increase, a node fetches the older blocks that its peers still
+                      have. The default is 100000.
                     format: int64
                     maximum: 9007199254740991
                     minimum: 0
