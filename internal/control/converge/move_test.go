@@ -295,6 +295,18 @@ func TestMoveNeedsTheEndOfTheOldProcess(t *testing.T) {
 	}.run(t)
 }
 
+func TestMoveDoesNotAskForTheEndOfAHarmlessFault(t *testing.T) {
+	l := movingLoop(four...)
+	l.HasFaults = true
+	l.partition("abcd")
+	movesA.check(t, l)
+
+	l.step()
+	if progress := fmt.Sprint(l.stepAfter(10 * time.Second).Progress); strings.Contains(progress, "fault clear") {
+		t.Error(progress)
+	}
+}
+
 func TestStopsOfATestEndNoDrain(t *testing.T) {
 	l := movingLoop(four...)
 	l.HasTest = true

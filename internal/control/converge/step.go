@@ -245,7 +245,8 @@ func rollOut(m *Memory, moves *moves, check moveCheck, a *Actions) stakeplan.Mai
 		step.wait("waiting for a node to report the stakes")
 		step.need = needsNodes
 	}
-	if awaitsRestart := m.restart.name != "" && step.need == needsNothing; awaitsRestart && s.HasFaults {
+	awaitsRestart := m.restart.name != "" && !slices.Contains(check.underWay, m.restart.name) && step.need == needsNothing
+	if awaitsRestart && s.HasFaults {
 		step.need = needsFaultEnd // a partition can keep the node from catching up
 	}
 	m.quorumTimer.limit(&step, s, isIntervalLong)
