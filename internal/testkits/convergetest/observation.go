@@ -120,8 +120,14 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 		one.CannotRestart = name + " lacks its Secret"
 	}
 
+	o.addHistory(&one, polled)
+	return one
+}
+
+// addHistory adds what the stored status knows about a node, and the blocks that it has.
+func (o *operator) addHistory(one *converge.Validator, polled poll.Node) {
 	for _, status := range o.world.status.ValidatorStatuses {
-		if status.Name == name {
+		if status.Name == one.Name {
 			one.LastWeight = uint64(status.EffectiveStake)
 			one.HasRun = one.HasRun || status.Online || status.Height > 0
 			one.OldestBlock = uint64(status.OldestBlock)
@@ -131,8 +137,6 @@ func (o *operator) observeValidator(v *view, i int) converge.Validator {
 		one.OldestBlock = polled.Status.EarliestHeight
 		one.Backfill = polled.Status.Backfill
 	}
-
-	return one
 }
 
 func isApplied(m member, desired revision) bool {
