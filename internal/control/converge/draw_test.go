@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // grownState returns a network of seven equal validators, of which only the first ones can propose.
@@ -102,4 +103,20 @@ func TestLastProposerCanChangeItsStake(t *testing.T) {
 	l.setStake("a", 10)
 
 	outcome{records: "a 10"}.check(t, l.step())
+}
+
+// The banned a stays in the set, because b does not sign. With the signatures of c, it would leave before c may propose.
+func TestJoinKeepsABannedProposer(t *testing.T) {
+	l := newLoop(50, 1, 50)
+	l.Chain.Set.Validators = l.Chain.Set.Validators[:2]
+	l.Chain.Staking.Validators = l.Chain.Staking.Validators[:2]
+	l.pool("a").State, l.pool("a").BannedAt = message.ValidatorBanned, 1
+
+	l.node("b").Online = false
+	if records := l.step().Records; len(records) > 0 {
+		t.Errorf("%v can leave only b in the draw", records)
+	}
+
+	l.node("b").Online = true
+	outcome{records: "c 50"}.check(t, l.step())
 }

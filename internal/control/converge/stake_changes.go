@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
@@ -47,6 +48,11 @@ func (s Stakes) order(all []topology.StakeChange) Changes {
 	if t := effectiveTotals(s); !t.isQuorum() {
 		return Changes{BlockedReason: topology.FormatChanges(all) + ": blocked until a quorum is online, which has to commit these changes"}
 	}
+	if offline := s.missingProposers(); len(offline) > 0 {
+		return Changes{BlockedReason: fmt.Sprintf("%s: blocked, because the last proposer that is online could leave for its penalty. "+
+			"Revert the change, or wait for validators to be online: %s", topology.FormatChanges(all), strings.Join(offline, ", "))}
+	}
+
 	now, later := splitByReadiness(all, s.Online)
 	simulation := newStakeSimulation(s)
 	send, left := simulation.selectSendable(now)
@@ -69,6 +75,38 @@ func (s Stakes) order(all []topology.StakeChange) Changes {
 		out.BlockedReason = simulation.explainBlocked(blocked)
 	}
 	return out
+}
+
+// missingProposers returns the offline validators on which the draw would depend without the jailed and banned ones.
+//
+// Those stay in the set until the others sign with a quorum. New stake can provide that quorum before it may propose.
+func (s Stakes) missingProposers() (offline []string) {
+	var set []StakeRange
+	var waits []uint64
+	hasPenalized := false
+
+	for _, v := range s.Chain.Validators {
+		state := s.chain().Find(v.Key).State
+		isDesired := slices.ContainsFunc(s.Desired, func(d genesis.Validator) bool { return d.Key == v.Key })
+
+		switch {
+		case v.Stake == 0:
+		case state == message.ValidatorBanned, state == message.ValidatorJailed:
+			hasPenalized = hasPenalized || s.Online[v.Key]
+		case isDesired:
+			set = append(set, NewStakeRange(v.Name, v.Stake))
+			waits = append(waits, drawWait(s.Chain, v.Key))
+			if !s.Online[v.Key] {
+				offline = append(offline, v.Name)
+			}
+		}
+	}
+
+	isOnline := func(i int) bool { return !slices.Contains(offline, set[i].Name) }
+	if !hasPenalized || findProposers(set, waits).areOnline(isOnline) {
+		return nil
+	}
+	return offline
 }
 
 // effectiveTotals sums up the stakes that count at the current height.
