@@ -102,12 +102,17 @@ func (c *cloud) drain(h *host) bool {
 	w := c.world
 	w.log("upgrade", h)
 	listed := administrator{w}.podsOn(h)
+	volumes := c.countCordonedVolumes()
 
 	for start, deadline := w.now, w.now+drainTimeout; w.continues(); c.tick() {
-		if before := len(listed); (w.now-start)%evictionRetry == 0 {
-			if listed = slices.DeleteFunc(listed, c.evict); len(listed) < before {
-				deadline = w.now + drainTimeout
-			}
+		if (w.now-start)%evictionRetry == 0 {
+			listed = slices.DeleteFunc(listed, c.evict)
+		}
+
+		// No Node shows which host of a cordoned pool is being drained, so the nodes of other hosts can move first.
+		if left := c.countCordonedVolumes(); left < volumes {
+			volumes = left
+			deadline = w.now + drainTimeout
 		}
 		c.checkAdvice()
 
@@ -123,6 +128,20 @@ func (c *cloud) drain(h *host) bool {
 	}
 
 	return false
+}
+
+func (c *cloud) countCordonedVolumes() (count int) {
+	for _, m := range c.world.cluster.members {
+		if m.hasCordonedVolume() {
+			count++
+		}
+	}
+
+	return count
+}
+
+func (m member) hasCordonedVolume() bool {
+	return m.hasSet() && m.claimHost != nil && m.claimHost.closedUntil == forever
 }
 
 // evict reports whether the drainer is done with a name.
@@ -160,8 +179,7 @@ func (c *cloud) isExplained(h *host) bool {
 	}
 
 	for i, m := range w.cluster.members {
-		isEndangered := m.hasSet() && m.claimHost != nil && m.claimHost.closedUntil == forever
-		if isEndangered && (m.claimHost == h || m.pod.host == nil) && c.hasThird(i) {
+		if m.hasCordonedVolume() && (m.claimHost == h || m.pod.host == nil) && c.hasThird(i) {
 			return true
 		}
 	}

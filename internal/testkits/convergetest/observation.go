@@ -51,7 +51,7 @@ func (o *operator) observe(v *view) converge.State {
 		name := nodeNames[i]
 
 		// The real operator gives a chain without blocks a new genesis. The model lets the first validators hand it over.
-		isOnChain := s.Chain != nil && s.Chain.HasName(name) || s.Chain == nil && w.chain.height() == 0
+		isOnChain := s.Chain != nil && s.Chain.HasName(name) || s.Chain == nil && (w.chain.height() == 0 || o.restartsFounder(v, name))
 		if findSpec(spec, name) == nil && (m.hasSet() || m.hasSecret && isOnChain) {
 			one := o.observeValidator(v, i)
 			one.IsLeaving = true
@@ -60,6 +60,13 @@ func (o *operator) observe(v *view) converge.State {
 	}
 
 	return s
+}
+
+// restartsFounder is the operator's rule for an unknown chain without any StatefulSet: it starts the validators of the genesis.
+func (o *operator) restartsFounder(v *view, name string) bool {
+	isFounder := slices.ContainsFunc(o.world.chain.genesis.Validators, func(g genesis.Validator) bool { return g.Name == name })
+
+	return isFounder && !slices.ContainsFunc(v.cluster.members[:], member.hasSet)
 }
 
 func desiredValidators(spec *v1alpha1.PosNetworkSpec, c *cluster) (desired []genesis.Validator) {

@@ -158,6 +158,7 @@ func Run(o Options) *Violation {
 	case !hasSpareNames, !w.continues():
 	case w.operator.movesVolumes():
 		w.user.liftPolicy()
+		w.repairUntilReady() // the loss of a host can take this long to show
 		(&cloud{world: w}).upgrade()
 		w.repairUntilReady()
 	case w.oneIn(3):
