@@ -64,12 +64,12 @@ func (r *Reconciler) recordCreationEvents(ctx context.Context, s *observedState)
 
 // recordStatusEvents reports the differences between the previous status and the one that was just
 // written. Moves concentrate the stake until the last new host has joined, which is no reason for a Warning.
-func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork, isMoving bool) {
+func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
 	r.recordChainEvents(ctx, s, now)
 	r.recordValidatorEvents(ctx, s.network, now)
 
 	watched := []string{v1alpha1.ConditionStalled, v1alpha1.ConditionDegraded, v1alpha1.ConditionDrainBlocked}
-	if !isMoving {
+	if hasMoved := s.replacesOnDrain && hasChangedHost(s.network.Status, now.Status); !hasMoved {
 		watched = append(watched, v1alpha1.ConditionStakeConcentrated)
 	}
 	for _, condition := range watched {
@@ -80,6 +80,18 @@ func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, n
 	if c := newlyTrue(s.network, now, v1alpha1.ConditionDiverged); c != nil {
 		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, v1alpha1.ConditionDiverged, "%s", c.Message)
 	}
+}
+
+// hasChangedHost reports whether some node has left one host for another between two statuses.
+func hasChangedHost(before, after v1alpha1.PosNetworkStatus) bool {
+	oldHosts := map[string]string{}
+	for _, v := range before.ValidatorStatuses {
+		oldHosts[v.Name] = v.Host
+	}
+
+	return slices.ContainsFunc(after.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
+		return oldHosts[v.Name] != "" && oldHosts[v.Name] != v.Host
+	})
 }
 
 // newlyTrue returns a condition that has become true, or is true for another reason; nil: it is

@@ -254,6 +254,10 @@ func TestDrainIsBlockedUntilAVolumeIsFree(t *testing.T) {
 	c.wantCondition(v1alpha1.ConditionReady, "False DrainBlocked")
 	c.wantWarning("DrainBlocked", "add a PersistentVolume")
 
+	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Disruption.MinReadySeconds++ })
+	c.reconcile()
+	c.wantCondition(v1alpha1.ConditionDrainBlocked, "True DrainBlocked")
+
 	c.reconcileAfter(14 * time.Minute)
 	c.wantNotStalled()
 	c.restartOperatorInPlace()
@@ -303,6 +307,31 @@ func TestPodAfterAMove(t *testing.T) {
 		claim.Status.Phase = corev1.ClaimBound
 	})
 	c.wantNoMove()
+}
+
+// The next drain evicts the operator, and its successor finds the move complete.
+func TestMoveToASharedHostRaisesNoWarning(t *testing.T) {
+	for _, replacesOnDrain := range []bool{true, false} {
+		c := newHostedCluster(t)
+		c.reconciler.replaceOnDrain = replacesOnDrain
+		c.edit(raiseStakeOfD) // so that no single host has a third
+		c.chain[3].Stake++
+		c.chain[3].EffectiveStake++
+		c.reconcileAfter(time.Second)
+		c.wantCondition(v1alpha1.ConditionStakeConcentrated, "False StakeDistributed")
+
+		c.events = nil
+		update(c, podOfD, &corev1.Pod{}, func(p *corev1.Pod) { p.Spec.NodeName = "host-a" })
+		c.restartOperatorInPlace()
+		c.reconcile()
+		c.wantCondition(v1alpha1.ConditionStakeConcentrated, "True ThirdOnOneNode")
+
+		if replacesOnDrain {
+			c.wantNoWarning()
+		} else {
+			c.wantWarning("ThirdOnOneNode", "host-a")
+		}
+	}
 }
 
 func TestOperatorWithoutNodesWarnsOnce(t *testing.T) {

@@ -98,7 +98,7 @@ func (r *Reconciler) writeStatus(
 
 	h.status.RecordWrite(plan, now)
 	setMetrics(updated)
-	r.recordStatusEvents(ctx, s, updated, d.actions.IsMoving())
+	r.recordStatusEvents(ctx, s, updated)
 	return result, nil
 }
 

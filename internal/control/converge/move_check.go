@@ -41,11 +41,16 @@ func (c moveCheck) reportObstacles(queue []string, a *Actions) (movable []Valida
 
 // obstacle returns what prevents the move of a node, or nil. One that needs the user goes before a routine one.
 func (c moveCheck) obstacle(v Validator) *obstacle {
-	if o := cmp.Or(c.checkNetwork(v), c.checkStatus(v)); o != nil {
+	if o := c.checkNetwork(v); o != nil {
 		return o
 	}
+	if c.state.Chain == nil {
+		return c.checkStatus(v)
+	}
 
-	all := []*obstacle{newBlockCopies(c.state, v, c.isUp).obstacle(), c.checkSuccessor(v), c.checkProcess(v), c.checkTurn(v), c.checkQuorum(v)}
+	all := []*obstacle{
+		c.checkStatus(v), newBlockCopies(c.state, v, c.isUp).obstacle(), c.checkSuccessor(v), c.checkProcess(v), c.checkTurn(v), c.checkQuorum(v),
+	}
 	if i := slices.IndexFunc(all, func(o *obstacle) bool { return o != nil && !o.isRoutine }); i >= 0 {
 		return all[i]
 	}
