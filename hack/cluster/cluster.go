@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/kind/pkg/apis/config/v1alpha4"
 	"sigs.k8s.io/kind/pkg/cluster"
+	"sigs.k8s.io/kind/pkg/cluster/nodes"
 	"sigs.k8s.io/kind/pkg/cluster/nodeutils"
 	"sigs.k8s.io/kind/pkg/cmd"
 	"sigs.k8s.io/yaml"
@@ -113,18 +114,26 @@ func (c *Cluster) LoadImage(ctx context.Context, image Image) error {
 		return err
 	}
 	for _, node := range nodes {
-		save := c.host.command(ctx, "docker", "save", image.String())
-		archive, err := save.StdoutPipe()
-		if err != nil {
+		if err := c.loadImageInto(ctx, node, image); err != nil {
 			return err
 		}
-		if err := save.Start(); err != nil {
-			return err
-		}
-		loaded := nodeutils.LoadImageArchive(node, archive)
-		if err := errors.Join(loaded, save.Wait()); err != nil {
-			return fmt.Errorf("load the image %s into %s: %w", image, node, err)
-		}
+	}
+	return nil
+}
+
+func (c *Cluster) loadImageInto(ctx context.Context, node nodes.Node, image Image) error {
+	save := c.host.command(ctx, "docker", "save", image.String())
+	archive, err := save.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	if err := save.Start(); err != nil {
+		return err
+	}
+
+	loaded := nodeutils.LoadImageArchive(node, archive)
+	if err := errors.Join(loaded, save.Wait()); err != nil {
+		return fmt.Errorf("load the image %s into %s: %w", image, node, err)
 	}
 	return nil
 }
