@@ -47,11 +47,15 @@ func (w *suite) checkNodeEgress(t *testing.T, node kindNode) {
 	checkGuardStartsFirst(t, node)
 	w.checkGuardPeers(t, node)
 	w.checkGuardRules(t, node)
+	checkGuardCounters(t, node)
+}
 
+// checkGuardCounters checks that no packet has got past the rules since the node started.
+func checkGuardCounters(t *testing.T, node kindNode) {
 	counters := parseCounters(t, node.run(t, "nft", "--json", "list", "counters", "table", "inet", guard))
-	t.Logf("the node has rejected %d packets", counters["rejected"])
+	t.Logf("%s has rejected %d packets", node.name, counters["rejected"])
 	if missed, ok := counters["missed"]; !ok || missed > 0 {
-		t.Errorf("the counters of the node are %v, want missed:0", counters)
+		t.Errorf("the counters of %s are %v, want missed:0", node.name, counters)
 	}
 }
 
@@ -120,6 +124,14 @@ func checkGuardStartsFirst(t *testing.T, node kindNode) {
 				t.Errorf("%s has %s=%s, without %s", unit, dependency, got, guard)
 			}
 		}
+	}
+}
+
+// requireSameGuard ends the test unless a node has the rules of the control plane. Only their peers may differ.
+func (w *suite) requireSameGuard(t *testing.T, node kindNode) {
+	list := []string{"nft", "--stateless", "--terse", "list", "table", "inet", guard}
+	if got, want := node.run(t, list...), w.controlPlane(t).run(t, list...); got != want {
+		t.Fatalf("the rules of %s are\n%s\nwant\n%s", node.name, got, want)
 	}
 }
 

@@ -3,11 +3,33 @@
 package e2e
 
 import (
+	"slices"
 	"testing"
+	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
+
+// checkWarnings checks that each Warning of the network since a time has one of the allowed reasons.
+func (n *network) checkWarnings(t *testing.T, since time.Time, allowed ...string) {
+	t.Helper()
+
+	var events eventsv1.EventList
+	must(t, n.kube.List(t.Context(), &events, client.InNamespace(n.key.Namespace),
+		client.MatchingFields{"regarding.name": n.key.Name, "regarding.kind": "PosNetwork", "type": corev1.EventTypeWarning}))
+
+	for _, e := range events.Items {
+		last := e.EventTime
+		if e.Series != nil {
+			last = e.Series.LastObservedTime
+		}
+		if last.After(since) && !slices.Contains(allowed, e.Reason) {
+			t.Errorf("%s has the Warning %s at %s: %s", n.key.Name, e.Reason, last.Format(time.TimeOnly), e.Note)
+		}
+	}
+}
 
 // awaitEvent waits for an Event of the network with a reason.
 func (n *network) awaitEvent(t *testing.T, reason string) {

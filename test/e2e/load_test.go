@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"testing"
 	"time"
@@ -34,6 +35,8 @@ type recordLoad struct {
 	wg      sync.WaitGroup
 	testCtx context.Context // limits the wait for the last blocks
 	timeout time.Duration   // for the commit of one record
+
+	accounts []types.Account // of the clients
 
 	mu   sync.Mutex
 	sent map[types.Hash]uint64 // heights by record ID
@@ -67,6 +70,7 @@ func (n *network) startLoadAt(t *testing.T, timeout time.Duration, urls ...strin
 	}
 	for i, p := range clients {
 		p.receiver = clients[(i+1)%clientCount].account.Address()
+		f.accounts = append(f.accounts, p.account.Address())
 		f.wg.Go(func() {
 			if err := p.run(ctx); err != nil {
 				f.mu.Lock()
@@ -98,13 +102,26 @@ func (f *recordLoad) committedCount() int {
 	return len(f.sent)
 }
 
-// finish stops the clients and checks that no record is lost: each is in exactly one block, the
-// same on all nodes.
-func (f *recordLoad) finish(t *testing.T) {
+// committedHeights returns the height of each transfer that is acknowledged so far.
+func (f *recordLoad) committedHeights() map[types.Hash]uint64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return maps.Clone(f.sent)
+}
+
+// stopClients waits for the last transfer of each client, and checks that none has given up.
+func (f *recordLoad) stopClients(t *testing.T) {
 	t.Helper()
 	f.stop()
 	f.wg.Wait()
 	must(t, errors.Join(f.errs...))
+}
+
+// finish stops the clients and checks that no record is lost: each is in exactly one block, the
+// same on all nodes.
+func (f *recordLoad) finish(t *testing.T) {
+	t.Helper()
+	f.stopClients(t)
 	if len(f.sent) < clientCount {
 		t.Errorf("only %d records were sent, want at least one per client", len(f.sent))
 	}

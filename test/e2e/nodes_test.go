@@ -54,7 +54,7 @@ func (w *suite) connectNodes(t *testing.T) {
 	for _, node := range w.nodes(t) {
 		peers := w.peers(t, node)
 		for _, peer := range peers {
-			node.run(t, "sh", "-c", fmt.Sprintf("echo %s %s >>/etc/hosts", peer.address, peer.name))
+			node.addHostName(t, peer)
 		}
 		if node.hasOwnImage(t) {
 			node.routePods(t, peers)
@@ -73,9 +73,23 @@ func (k kindNode) routePods(t *testing.T, peers []kindNode) {
 	k.run(t, "sh", "-c", `jq "$1" "$2" >"$2.new" && mv "$2.new" "$2"`, "edit", edit, config)
 
 	for _, peer := range peers {
-		k.run(t, "ip", "route", "add", peer.podRange, "via", peer.address)
-		k.run(t, "nft", "add", "element", "inet", guard, "peers", "{", peer.address, "}")
+		k.changeRoute(t, "add", peer)
 	}
+}
+
+// changeRoute adds or deletes the route to the pods of a peer, and its exception in the firewall.
+func (k kindNode) changeRoute(t *testing.T, verb string, peer kindNode) {
+	k.run(t, "ip", "route", verb, peer.podRange, "via", peer.address)
+	k.run(t, "nft", verb, "element", "inet", guard, "peers", "{", peer.address, "}")
+}
+
+func (k kindNode) addHostName(t *testing.T, peer kindNode) {
+	k.run(t, "sh", "-c", fmt.Sprintf("echo %s %s >>/etc/hosts", peer.address, peer.name))
+}
+
+// removeResolver keeps the node from finding a registry if a test names a wrong image. The names that it needs are in /etc/hosts.
+func (k kindNode) removeResolver(t *testing.T) {
+	k.run(t, "sh", "-c", "echo nameserver 127.0.0.1 >/etc/resolv.conf")
 }
 
 // hasOwnImage reports whether the node's image is from hack/kind-node.

@@ -44,9 +44,8 @@ func (w *suite) createOfflineCluster(t *testing.T) {
 	}
 	w.reserveCPU(t)
 
-	// Without a resolver, a node finds no registry if a test names a wrong image. The names of the nodes are in /etc/hosts.
 	for _, node := range w.nodes(t) {
-		node.run(t, "sh", "-c", "echo nameserver 127.0.0.1 >/etc/resolv.conf")
+		node.removeResolver(t)
 	}
 
 	for _, args := range [][]string{
@@ -63,7 +62,7 @@ func (w *suite) createOfflineCluster(t *testing.T) {
 	// The workers open last, so that DNS and the volume provisioner run on the control plane, which no test drains or kills.
 	for _, worker := range w.workers(t) {
 		must(t, w.cluster.Kubectl(t.Context(), nil, "--namespace=local-path-storage", "rollout", "status", "deployment", "--timeout=3m"))
-		must(t, w.cluster.Kubectl(t.Context(), nil, "taint", "node", worker.name, dnsTaint+"-"))
+		w.openWorker(t, worker)
 	}
 }
 

@@ -3,139 +3,232 @@
 package e2e
 
 import (
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-const (
-	// movingDrainTimeout is enough to move four validators, one after another.
-	movingDrainTimeout = 4 * testTimeout
-	// moveSampleInterval is much shorter than the start of a pod with a new volume.
-	moveSampleInterval = time.Second
-	// haltTime is how long a chain may lack a block. The rounds of an absent proposer end much sooner, even on a busy host.
-	haltTime = 30 * time.Second
-)
+// movingDrainTimeout is enough to move four validators, one after another.
+const movingDrainTimeout = 4 * testTimeout
 
-// testReplaceOnDrain plays a cluster upgrade that destroys the disks of each worker. It runs no command of posnet, and
-// does not wait for the networks to recover between two workers.
-func testReplaceOnDrain(t *testing.T, w *suite) {
-	staking := w.startMovingNetwork(t, "staking",
-		"validators: [{name: alice, stake: 1000000, replicas: 4}]",
-		"staking: {downtime: "+strictDowntime+"}")
-	archives := w.startMovingNetwork(t, "archives",
-		"validators: [{name: alice, stake: 25, replicas: 2, storage: {archive: true}}, {name: bob, stake: 25, replicas: 2}]")
-	third := w.startMovingNetwork(t, "third",
-		"validators: [{name: alice, stake: 30}, {name: bob, stake: 20, replicas: 3}]")
-
-	staking.checkUnpunished(t)
-	operator := w.operatorPod(t).UID
-	neverHalted := []*movingNetwork{staking, archives}
-	for _, n := range neverHalted {
-		n.beginUpgrade(t)
-	}
+// testThirdKeepsClaim tests the exception of replaceOnDrain. A validator with a third of the stake is evicted with its volume,
+// so its host must come back. Here, each host returns with empty disks.
+func testThirdKeepsClaim(t *testing.T, w *suite) {
+	n := w.startMovingNetwork(t, "third", "validators: [{name: alice, stake: 30}, {name: bob, stake: 20, replicas: 3}]")
+	before := n.podsAndClaims(t)
 
 	for _, worker := range w.workers(t) {
-		began := time.Now()
-
-		// The pods that create and delete volumes have no controller, and need --force.
-		must(t, <-w.startDrain(t, worker, "--force", "--timeout="+movingDrainTimeout.String()))
-		t.Logf("measured: %s to drain %s", time.Since(began).Round(time.Second), worker.name)
+		must(t, <-w.startDocumentedDrain(t, worker))
 		worker.wipeVolumes(t)
-
-		for _, n := range neverHalted {
-			n.load.awaitTransfer(t)
-		}
 		w.cordon(t, false)
 	}
 
-	for _, n := range []*movingNetwork{staking, archives, third} {
-		n.awaitAllVotes(t)
-		n.checkChain(t)
-	}
-	for _, n := range neverHalted {
-		n.checkNeverHalted(t)
-		n.checkKeptClaims(t)
-	}
+	n.awaitEvent(t, "VolumeAtRisk")
+	n.awaitAllVotes(t)
+	n.checkChain(t)
+	n.checkKeptClaims(t, before, "alice")
+}
 
+// testReplaceOnDrain upgrades the cluster twice as a cloud does: each worker is destroyed as soon as its drain ends, and
+// an empty one with another name joins. No command of posnet runs meanwhile.
+func testReplaceOnDrain(t *testing.T, w *suite) {
+	pruning := w.startMovingNetwork(t, "pruning",
+		"validators: [{name: alice, stake: 30}, {name: bob, stake: 27}, {name: carol, stake: 23}, {name: dave, stake: 20}]",
+		"storage: {keepBlocks: 1000}")
+	pruning.pruneFirstBlocks(t)
+
+	// The peers of the archive prune nothing this early. Otherwise, it would have the last copy and hold up the drain.
+	staking := w.startMovingNetwork(t, "staking",
+		"validators: [{name: alice, stake: 1000000, storage: {archive: true}}, {name: bob, stake: 1000000, replicas: 3}]",
+		"staking: {downtime: "+strictDowntime+"}")
 	staking.checkUnpunished(t)
-	archives.checkFirstBlock(t, "alice", "alice-1")
-	third.checkKeptClaims(t, "alice")
-	if w.operatorPod(t).UID == operator {
+
+	u := &clusterUpgrade{suite: w, networks: []*movingNetwork{pruning, staking}, staking: staking}
+	t.Run("one-by-one", func(t *testing.T) { u.check(t, u.replaceOneByOne) })
+	t.Run("pool", func(t *testing.T) { u.check(t, u.replacePool) })
+
+	for _, n := range u.networks {
+		n.load.stopClients(t)
+		n.checkKeptBlocks(t)
+	}
+}
+
+// clusterUpgrade replaces all workers under some networks.
+type clusterUpgrade struct {
+	*suite
+	networks []*movingNetwork
+	staking  *movingNetwork // one of them
+
+	quietSince time.Time // any later Warning fails the test
+}
+
+// check runs an upgrade, and checks that it has cost the networks nothing.
+func (u *clusterUpgrade) check(t *testing.T, replaceWorkers func(*testing.T)) {
+	t.Run("egress", func(t *testing.T) { testEgress(t, u.suite) }) // of the workers that are about to go
+
+	for _, n := range u.networks {
+		n.beginUpgrade(t)
+	}
+	operator, began := u.operatorPod(t).UID, time.Now()
+	u.quietSince = began
+
+	replaceWorkers(t)
+	t.Logf("measured: %s to replace all workers", time.Since(began).Round(time.Second))
+
+	u.awaitOperator(t, u.image)
+	if u.operatorPod(t).UID == operator {
 		t.Error("no drain has evicted the operator")
 	}
-}
 
-// movingNetwork is a network with replaceOnDrain.
-type movingNetwork struct {
-	*hostedNetwork
-	firstUIDs map[string]types.UID // of pods and claims, by name
-
-	// beginUpgrade sets these.
-	beforeUpgrade *v1alpha1.PosNetwork
-	sampler       *sampler
-}
-
-// startMovingNetwork creates a network that makes at most one block a second, and waits for its first transfers.
-func (w *suite) startMovingNetwork(t *testing.T, name string, spec ...string) *movingNetwork {
-	spec = append(spec,
-		"disruption: {replaceOnDrain: true}",
-		`builder: {when: "true"}`,
-		"consensus: {minBlockInterval: 1s}",
-		"faucet: {enabled: true}",
-		"api: {service: {type: NodePort}}")
-	n := &hostedNetwork{network: w.create(t, name, specLines(spec...))}
-	n.earlyBlock = n.awaitRunning(t).Status.Winners[0]
-
-	// A chain that halts does so until the other networks have left the host, too.
-	n.load = n.startLoadAt(t, movingDrainTimeout, n.nodePort(t, "api"))
-	n.load.awaitTransfer(t)
-
-	return &movingNetwork{hostedNetwork: n, firstUIDs: n.podsAndClaims(t)}
-}
-
-// beginUpgrade begins the time that checkNeverHalted covers.
-func (n *movingNetwork) beginUpgrade(t *testing.T) {
-	n.beforeUpgrade = n.awaitRunning(t)
-	n.sampler = n.startSamplerEvery(t, moveSampleInterval)
-}
-
-// checkNeverHalted judges by the nodes and their blocks, because the operator is down for a part of the upgrade.
-func (n *movingNetwork) checkNeverHalted(t *testing.T) {
-	t.Helper()
-
-	n.sampler.checkQuorumKept(t)
-	if pause := longestBlockInterval(n.blocks(t, "alice"), uint64(n.beforeUpgrade.Status.Height)); pause > haltTime {
-		t.Errorf("%s has made no block for %s, want at most %s", n.key.Name, pause, haltTime)
+	for _, n := range u.networks {
+		n.checkUpgrade(t)
 	}
-	n.checkConditionUnchanged(t, v1alpha1.ConditionQuorumLost, n.beforeUpgrade)
+	u.staking.checkUnpunished(t)
+	u.checkWarnings(t)
 }
 
-// checkKeptClaims checks that exactly these validators still have their first volume claim.
-func (n *movingNetwork) checkKeptClaims(t *testing.T, want ...string) {
-	t.Helper()
+// replaceOneByOne adds each new worker after an old one is gone. The first drain begins just as a rollout restarts
+// a validator on that host.
+func (u *clusterUpgrade) replaceOneByOne(t *testing.T) {
+	old := u.drainOrder(t)
+	validator := u.staking.validatorsOn(t, old[0])[0]
+	running := u.staking.pod(t, validator).UID
 
-	now := n.podsAndClaims(t)
-	kept := slices.DeleteFunc(n.validators(t), func(validator string) bool {
-		claim := "data-" + n.podKey(validator).Name
-		return now[claim] != n.firstUIDs[claim]
+	for _, n := range u.networks {
+		n.startRollout(t)
+	}
+	u.staking.awaitPod(t, validator, "the rollout stops it", func(pod *corev1.Pod) bool {
+		return pod == nil || pod.UID != running || pod.DeletionTimestamp != nil
 	})
-	if !slices.Equal(kept, want) {
-		t.Errorf("in %s, %v have kept their claims, want %v", n.key.Name, kept, want)
+
+	for i, worker := range old {
+		// No budget holds a drain between two pods. The operator repairs that only if it has seen the old pod end, so the
+		// drain that evicts the operator must not meet a restart.
+		if hasOperator := i == len(old)-1; hasOperator {
+			for _, n := range u.networks {
+				n.awaitRollout(t)
+			}
+		}
+
+		must(t, <-u.startDocumentedDrain(t, worker))
+		u.destroyWorker(t, worker)
+		u.openWorker(t, u.addWorker(t))
+		u.awaitTransfers(t)
 	}
 }
 
-// checkFirstBlock checks that these validators serve the chain from block 1.
-func (n *movingNetwork) checkFirstBlock(t *testing.T, validators ...string) {
+// replacePool cordons all workers, and begins the first drain and a rollout before any new worker exists.
+func (u *clusterUpgrade) replacePool(t *testing.T) {
+	old := u.drainOrder(t)
+	must(t, u.cluster.Kubectl(t.Context(), nil, "cordon", "--selector=!node-role.kubernetes.io/control-plane"))
+	firstDrain := u.startDocumentedDrain(t, old[0])
+
+	for _, n := range u.networks {
+		n.awaitCondition(t, v1alpha1.ConditionDrainBlocked, metav1.ConditionTrue)
+		n.awaitEvent(t, v1alpha1.ConditionDrainBlocked)
+		n.startRollout(t)
+	}
+	u.staking.awaitMessage(t, old[0].name)
+
+	var pool []kindNode
+	for range old {
+		pool = append(pool, u.addWorker(t))
+	}
+	u.awaitTransfers(t)
+
+	select {
+	case err := <-firstDrain:
+		t.Fatalf("the drain has ended with the error %v, want that it waits for another host", err)
+	default:
+	}
+	u.checkWarnings(t, v1alpha1.ConditionDrainBlocked)
+
+	for _, worker := range pool {
+		u.openWorker(t, worker)
+	}
+	must(t, <-firstDrain)
+	u.destroyWorker(t, old[0])
+
+	for _, worker := range old[1:] {
+		must(t, <-u.startDocumentedDrain(t, worker))
+		u.destroyWorker(t, worker)
+	}
+}
+
+// drainOrder returns the workers. The first has a validator with staking, and the last has the operator.
+func (u *clusterUpgrade) drainOrder(t *testing.T) []kindNode {
+	workers, priority := u.workers(t), map[string]int{}
+	for _, worker := range workers {
+		priority[worker.name] = len(u.staking.validatorsOn(t, worker))
+	}
+	priority[u.operatorPod(t).Spec.NodeName] = -1
+
+	slices.SortStableFunc(workers, func(a, b kindNode) int { return priority[b.name] - priority[a.name] })
+	if priority[workers[0].name] == 0 {
+		t.Fatalf("all validators of %s share the operator's host", u.staking.key.Name)
+	}
+	return workers
+}
+
+func (u *clusterUpgrade) awaitTransfers(t *testing.T) {
 	t.Helper()
 
-	for _, validator := range validators {
-		if chain := n.blocks(t, validator); len(chain) == 0 || chain[0].Index != 1 {
-			t.Errorf("%s of %s has %d blocks, without block 1", validator, n.key.Name, len(chain))
-		}
+	for _, n := range u.networks {
+		n.load.awaitTransfer(t)
 	}
+}
+
+// checkWarnings checks the Warnings since its last call, or since the upgrade began.
+func (u *clusterUpgrade) checkWarnings(t *testing.T, allowed ...string) {
+	t.Helper()
+
+	now := time.Now()
+	for _, n := range u.networks {
+		n.checkWarnings(t, u.quietSince, allowed...)
+	}
+	u.quietSince = now
+}
+
+// documentedDrain captures the flags after the name of the host, without a comment.
+var documentedDrain = regexp.MustCompile(`(?m)^kubectl drain \S+([^#\n]*)`)
+
+// startDocumentedDrain is like startDrain, with exactly the flags of the first drain in docs/hosts.md.
+func (w *suite) startDocumentedDrain(t *testing.T, node kindNode) <-chan error {
+	manual, err := os.ReadFile(w.host.SourcePath("docs", "hosts.md"))
+	must(t, err)
+	line := documentedDrain.FindStringSubmatch(string(manual))
+	if line == nil {
+		t.Fatal("docs/hosts.md has no line that begins with kubectl drain")
+	}
+
+	args := append([]string{"drain", node.name}, strings.Fields(line[1])...)
+	drain := exec.CommandContext(withTimeout(t, movingDrainTimeout), "kubectl", args...)
+	drain.Env = append(os.Environ(), "KUBECONFIG="+w.cluster.Kubeconfig)
+	drain.Stdout, drain.Stderr = os.Stderr, os.Stderr
+
+	result, began := make(chan error, 1), time.Now()
+	go func() {
+		defer close(result)
+		if err := drain.Run(); err != nil {
+			result <- fmt.Errorf("%s, with a timeout of %s: %w", drain, movingDrainTimeout, err)
+			return
+		}
+		t.Logf("measured: %s to drain %s", time.Since(began).Round(time.Second), node.name)
+	}()
+
+	t.Cleanup(func() {
+		<-result
+		w.cordon(t, false)
+	})
+	return result
 }
