@@ -46,6 +46,7 @@ func TestHosts(t *testing.T) {
 	w.run(t, "drain", testDrainEachWorker)
 	w.run(t, "blocked", testBlockedDrain)
 	w.run(t, "third", testThirdKeepsClaim)
+	w.run(t, "restart", testDrainDuringRestart)
 	w.run(t, "replace-on-drain", testReplaceOnDrain)
 	w.run(t, "egress", testEgress) // now, because a lost worker takes its counters with it
 	w.run(t, "loss", testHostLoss)

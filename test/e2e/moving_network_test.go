@@ -86,6 +86,17 @@ func (n *movingNetwork) startRollout(t *testing.T) {
 	})
 }
 
+// rollOutUntilStopOn starts a rollout, and returns just as it stops a validator on a host.
+func (n *movingNetwork) rollOutUntilStopOn(t *testing.T, host kindNode) {
+	validator := n.validatorsOn(t, host)[0]
+	running := n.pod(t, validator).UID
+
+	n.startRollout(t)
+	n.awaitPod(t, validator, "the rollout stops it", func(pod *corev1.Pod) bool {
+		return pod == nil || pod.UID != running || pod.DeletionTimestamp != nil
+	})
+}
+
 func (n *movingNetwork) awaitRollout(t *testing.T) {
 	t.Helper()
 
@@ -104,15 +115,16 @@ func (n *movingNetwork) beginUpgrade(t *testing.T) {
 	n.sampler = n.startSamplerEvery(t, moveSampleInterval)
 }
 
-// checkUpgrade checks that all validators vote with a new volume and template, and that the chain has never halted or lost anything.
-func (n *movingNetwork) checkUpgrade(t *testing.T) {
+// checkUpgrade checks that all validators vote with the new template, and that the chain has never halted or lost anything.
+// All but the unmoved validators must have a new volume.
+func (n *movingNetwork) checkUpgrade(t *testing.T, unmoved ...string) {
 	t.Helper()
 
 	n.awaitRollout(t)
 	n.awaitAllVotes(t)
 	n.load.awaitTransfer(t)
 
-	n.checkKeptClaims(t, n.oldUIDs)
+	n.checkKeptClaims(t, n.oldUIDs, unmoved...)
 	n.checkKeptBlocks(t)
 	n.checkNeverHalted(t)
 	if status := n.awaitHeight(t, int64(n.awaitBlocks(t, "alice", 1))).Status; status.Evidence != 0 {

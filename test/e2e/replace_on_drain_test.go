@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -39,6 +38,33 @@ func testThirdKeepsClaim(t *testing.T, w *suite) {
 	n.checkKeptClaims(t, before, "alice")
 }
 
+// testDrainDuringRestart drains a host just as a rollout restarts its only validator. No pod holds up that drain, so the
+// operator must repair the validator after the host is destroyed.
+func testDrainDuringRestart(t *testing.T, w *suite) {
+	n := w.startMovingNetwork(t, "restart", "validators: [{name: alice, stake: 25, replicas: 4}]")
+
+	// The operator must stay up to see the old pod end.
+	workers := slices.DeleteFunc(w.workers(t), func(worker kindNode) bool {
+		return len(n.validatorsOn(t, worker)) != 1 || worker.name == w.operatorPod(t).Spec.NodeName
+	})
+	if len(workers) == 0 {
+		t.Fatal("no worker without the operator has exactly one validator")
+	}
+	worker := workers[0]
+	others := slices.DeleteFunc(n.validators(t), func(validator string) bool { return n.pod(t, validator).Spec.NodeName == worker.name })
+
+	n.beginUpgrade(t)
+	began := time.Now()
+	n.rollOutUntilStopOn(t, worker)
+	must(t, <-w.startDocumentedDrain(t, worker))
+	w.destroyWorker(t, worker)
+	w.openWorker(t, w.addWorker(t))
+
+	n.checkUpgrade(t, others...)
+	n.checkWarnings(t, began)
+	n.load.finish(t)
+}
+
 // testReplaceOnDrain upgrades the cluster twice as a cloud does: each worker is destroyed as soon as its drain ends, and
 // an empty one with another name joins. No command of posnet runs meanwhile.
 func testReplaceOnDrain(t *testing.T, w *suite) {
@@ -53,30 +79,31 @@ func testReplaceOnDrain(t *testing.T, w *suite) {
 		"staking: {downtime: "+strictDowntime+"}")
 	staking.checkUnpunished(t)
 
-	u := &clusterUpgrade{suite: w, networks: []*movingNetwork{pruning, staking}, staking: staking}
+	u := &clusterUpgrade{suite: w, pruning: pruning, staking: staking}
 	t.Run("one-by-one", func(t *testing.T) { u.check(t, u.replaceOneByOne) })
 	t.Run("pool", func(t *testing.T) { u.check(t, u.replacePool) })
 
-	for _, n := range u.networks {
+	for _, n := range u.networks() {
 		n.load.stopClients(t)
 		n.checkKeptBlocks(t)
 	}
 }
 
-// clusterUpgrade replaces all workers under some networks.
+// clusterUpgrade replaces all workers under two networks.
 type clusterUpgrade struct {
 	*suite
-	networks []*movingNetwork
-	staking  *movingNetwork // one of them
+	pruning, staking *movingNetwork
 
 	quietSince time.Time // any later Warning fails the test
 }
+
+func (u *clusterUpgrade) networks() []*movingNetwork { return []*movingNetwork{u.pruning, u.staking} }
 
 // check runs an upgrade, and checks that it has cost the networks nothing.
 func (u *clusterUpgrade) check(t *testing.T, replaceWorkers func(*testing.T)) {
 	t.Run("egress", func(t *testing.T) { testEgress(t, u.suite) }) // of the workers that are about to go
 
-	for _, n := range u.networks {
+	for _, n := range u.networks() {
 		n.beginUpgrade(t)
 	}
 	operator, began := u.operatorPod(t).UID, time.Now()
@@ -90,7 +117,7 @@ func (u *clusterUpgrade) check(t *testing.T, replaceWorkers func(*testing.T)) {
 		t.Error("no drain has evicted the operator")
 	}
 
-	for _, n := range u.networks {
+	for _, n := range u.networks() {
 		n.checkUpgrade(t)
 	}
 	u.staking.checkUnpunished(t)
@@ -101,21 +128,14 @@ func (u *clusterUpgrade) check(t *testing.T, replaceWorkers func(*testing.T)) {
 // a validator on that host.
 func (u *clusterUpgrade) replaceOneByOne(t *testing.T) {
 	old := u.drainOrder(t)
-	validator := u.staking.validatorsOn(t, old[0])[0]
-	running := u.staking.pod(t, validator).UID
-
-	for _, n := range u.networks {
-		n.startRollout(t)
-	}
-	u.staking.awaitPod(t, validator, "the rollout stops it", func(pod *corev1.Pod) bool {
-		return pod == nil || pod.UID != running || pod.DeletionTimestamp != nil
-	})
+	u.pruning.startRollout(t)
+	u.staking.rollOutUntilStopOn(t, old[0])
 
 	for i, worker := range old {
 		// No budget holds a drain between two pods. The operator repairs that only if it has seen the old pod end, so the
 		// drain that evicts the operator must not meet a restart.
 		if hasOperator := i == len(old)-1; hasOperator {
-			for _, n := range u.networks {
+			for _, n := range u.networks() {
 				n.awaitRollout(t)
 			}
 		}
@@ -133,7 +153,7 @@ func (u *clusterUpgrade) replacePool(t *testing.T) {
 	must(t, u.cluster.Kubectl(t.Context(), nil, "cordon", "--selector=!node-role.kubernetes.io/control-plane"))
 	firstDrain := u.startDocumentedDrain(t, old[0])
 
-	for _, n := range u.networks {
+	for _, n := range u.networks() {
 		n.awaitCondition(t, v1alpha1.ConditionDrainBlocked, metav1.ConditionTrue)
 		n.awaitEvent(t, v1alpha1.ConditionDrainBlocked)
 		n.startRollout(t)
@@ -183,7 +203,7 @@ func (u *clusterUpgrade) drainOrder(t *testing.T) []kindNode {
 func (u *clusterUpgrade) awaitTransfers(t *testing.T) {
 	t.Helper()
 
-	for _, n := range u.networks {
+	for _, n := range u.networks() {
 		n.load.awaitTransfer(t)
 	}
 }
@@ -193,7 +213,7 @@ func (u *clusterUpgrade) checkWarnings(t *testing.T, allowed ...string) {
 	t.Helper()
 
 	now := time.Now()
-	for _, n := range u.networks {
+	for _, n := range u.networks() {
 		n.checkWarnings(t, u.quietSince, allowed...)
 	}
 	u.quietSince = now
