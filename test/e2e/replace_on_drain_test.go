@@ -152,13 +152,13 @@ func (u *clusterUpgrade) replacePool(t *testing.T) {
 	old := u.drainOrder(t)
 	must(t, u.cluster.Kubectl(t.Context(), nil, "cordon", "--selector=!node-role.kubernetes.io/control-plane"))
 	firstDrain := u.startDocumentedDrain(t, old[0])
+	u.staking.awaitMessage(t, old[0].name, "add a host")
 
 	for _, n := range u.networks() {
 		n.awaitCondition(t, v1alpha1.ConditionDrainBlocked, metav1.ConditionTrue)
 		n.awaitEvent(t, v1alpha1.ConditionDrainBlocked)
 		n.startRollout(t)
 	}
-	u.staking.awaitMessage(t, old[0].name)
 
 	var pool []kindNode
 	for range old {
