@@ -3,6 +3,7 @@ package controllers
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
@@ -62,6 +63,11 @@ func setMetrics(n *v1alpha1.PosNetwork) {
 	values := map[metav1.ConditionStatus]float64{metav1.ConditionTrue: 1, metav1.ConditionFalse: 0, metav1.ConditionUnknown: -1}
 	for _, c := range s.Conditions {
 		conditionGauge.WithLabelValues(n.Namespace, n.Name, c.Type).Set(values[c.Status])
+	}
+
+	// A dashboard could not tell a missing series from a failed scrape.
+	if len(s.Conditions) > 0 && meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionDrainBlocked) == nil {
+		conditionGauge.WithLabelValues(n.Namespace, n.Name, v1alpha1.ConditionDrainBlocked).Set(0)
 	}
 }
 

@@ -106,7 +106,7 @@ func (e *evaluation) hasOneHost() bool {
 
 var drainChecks = []conditionCheck{{v1alpha1.ConditionDrainBlocked, drainBlocked}}
 
-// reportsDrains keeps a condition that has appeared, so that its metric returns to 0.
+// reportsDrains keeps a condition that has appeared, so that kubectl wait sees it become false.
 func (e *evaluation) reportsDrains(previous []metav1.Condition) bool {
 	return e.ReplacesOnDrain || len(e.BlockedDrains) > 0 || meta.FindStatusCondition(previous, v1alpha1.ConditionDrainBlocked) != nil
 }
