@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
