@@ -57,7 +57,8 @@ func (c *Cluster) bootWorker(ctx context.Context, name string) error {
 	}
 
 	run := []string{"run", "--name=" + name, "--hostname=" + name, "--label=io.x-k8s.kind.cluster=" + c.Name}
-	if _, err := c.host.output(ctx, "docker", slices.Concat(run, strings.Fields(workerFlags), strings.Fields(networkAndImage))...); err != nil {
+	run = slices.Concat(run, strings.Fields(workerFlags), strings.Fields(networkAndImage))
+	if _, err := c.host.output(ctx, "docker", run...); err != nil {
 		return err
 	}
 

@@ -60,7 +60,7 @@ var safetyRules = []string{
 	"node/chain/retention.go",
 	"node/internal/pruning/spaceplan.go",
 	"node/store/pebble_recovery.go",
-	// It stores an old block of a peer, and reports that no more are to come.
+	// It stores an old block of a peer, and reports that backfill has ended.
 	"node/internal/backfill",
 	// It deletes the index and the events of pruned blocks.
 	"node/internal/index/retention.go",

@@ -322,8 +322,10 @@ func TestValidPrefix(t *testing.T) {
 		wrong := blocks[2].Clone()
 		wrong.Certificate.Signatures[0].Signature[0]++
 		err := f.HandleResponse(peer(1), blockwire.EncodeResponse([]blockwire.Block{
-			{Block: blocks[0].Encode(), Certificate: blocks[0].Certificate.Encode()}, {Block: blocks[1].Encode(), Certificate: blocks[1].Certificate.Encode()},
-			{Block: wrong.Encode(), Certificate: wrong.Certificate.Encode()}, {Block: blocks[3].Encode(), Certificate: blocks[3].Certificate.Encode()},
+			{Block: blocks[0].Encode(), Certificate: blocks[0].Certificate.Encode()},
+			{Block: blocks[1].Encode(), Certificate: blocks[1].Certificate.Encode()},
+			{Block: wrong.Encode(), Certificate: wrong.Certificate.Encode()},
+			{Block: blocks[3].Encode(), Certificate: blocks[3].Certificate.Encode()},
 		}))
 		if f.wait(0); err == nil || f.height != 2 {
 			t.Errorf("the chain has height %d: %v", f.height, err)

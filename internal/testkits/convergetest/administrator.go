@@ -11,8 +11,8 @@ import (
 const (
 	// drainTimeout leaves time for the validators of the previous host to return from jail, and for two epochs.
 	drainTimeout second = 600
-	// drainPatience is how long a drain waits before the administrator reads the status.
-	drainPatience second = 40
+	// statusReadDelay is how long a drain waits before the administrator reads the status.
+	statusReadDelay second = 40
 )
 
 // administrator drains, loses and repairs hosts, and checks invariant 8.
@@ -150,7 +150,7 @@ func (a administrator) drain(h *host) {
 		a.evictCordoned()
 
 		switch waited := w.now - start; {
-		case waited > drainPatience && a.isExplained(h):
+		case waited > statusReadDelay && a.isExplained(h):
 			w.log("blocked drain", h)
 			return
 		case waited > drainTimeout:

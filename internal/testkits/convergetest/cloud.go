@@ -119,7 +119,7 @@ func (c *cloud) drain(h *host) bool {
 		switch {
 		case len(listed) == 0 && len(administrator{w}.podsOn(h)) == 0:
 			return true
-		case len(c.arrivals) == 0 && w.now > start+drainPatience && c.isExplained(h):
+		case len(c.arrivals) == 0 && w.now > start+statusReadDelay && c.isExplained(h):
 			w.log("blocked drain", h)
 			return false
 		case w.now > deadline:

@@ -51,7 +51,7 @@ func (f *fixture) Block(_ context.Context, height uint64) (*types.Block, *types.
 	return chain.NewHistory(f.db).Block(height)
 }
 
-// WaitBlockOrOlder ends Run when it has no more work.
+// WaitBlockOrOlder ends Run when it is idle.
 func (f *fixture) WaitBlockOrOlder(context.Context, uint64, uint64) error { return errdefs.ErrStopping }
 
 func (f *fixture) commit(records ...*types.Record) *types.Block {
