@@ -23,6 +23,7 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 
 	r.reportPostponedUpgrade(ctx, s, h)
 	r.reportUnseenHosts(ctx, s, h)
+	out.recordError(unlockKeys(ctx, r.applier, s.cluster)) // also during a pause, because only this process has the evidence
 	for _, w := range d.actions.Warnings {
 		r.recordEvent(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
 	}
@@ -154,7 +155,9 @@ func (r *Reconciler) applyObject(ctx context.Context, s *observedState, out *out
 // StatefulSet is last, because its pod must not mount objects that do not belong to the network.
 func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, out *outcome, v resources.Validator) bool {
 	volumes := &r.historyOf(s.network).volumes
-	leavesClaim := s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || slices.Contains(d.actions.DelayClaim, v.Name)
+	_, isKeyLocked := s.cluster.keyLock(v.Name)
+	isMoving := isKeyLocked || slices.Contains(d.actions.DelayClaim, v.Name)
+	leavesClaim := s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || isMoving
 	hasObjects := (v.Keys == nil || r.createOnce(ctx, s, out, v.Keys)) && r.applyObject(ctx, s, out, v.Config) &&
 		(leavesClaim || volumes.apply(ctx, r.applier, s, out, v.Claim, s.cluster.Claims[v.Name]))
 	if !hasObjects {

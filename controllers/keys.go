@@ -108,10 +108,6 @@ func (l *keyLoader) addIssue(reason, format string, args ...any) {
 	l.Issues = append(l.Issues, conditions.Issue{Reason: reason, Message: fmt.Sprintf(format, args...)})
 }
 
-func (l *keyLoader) keysSecret(validator string) *corev1.Secret {
-	return find[*corev1.Secret](l.state, resources.KeysName(l.network.Name, validator))
-}
-
 // unlabeledKeys returns the message about a validator's Secret that lacks its labels; empty: there is no such Secret.
 func (l *keyLoader) unlabeledKeys(validator string) string {
 	return l.state.missingLabels("Secret", resources.KeysName(l.network.Name, validator))
@@ -156,7 +152,7 @@ func (l *keyLoader) checkRetainedChain() {
 	var names []string
 	for _, v := range l.Genesis.Validators {
 		total += v.Stake
-		if l.keysSecret(v.Name) == nil && l.unlabeledKeys(v.Name) == "" {
+		if l.state.keysSecret(v.Name) == nil && l.unlabeledKeys(v.Name) == "" {
 			lost += v.Stake
 			names = append(names, v.Name)
 		}
@@ -170,7 +166,7 @@ func (l *keyLoader) checkRetainedChain() {
 
 // loadKeys reads the keys of a validator, or creates them if it never had any.
 func (l *keyLoader) loadKeys(ctx context.Context, name string) error {
-	secret := l.keysSecret(name)
+	secret := l.state.keysSecret(name)
 	check := lifecycle.Identity{
 		Name: name, Secret: secret, StatefulSet: l.state.StatefulSets[name],
 		Spec: &l.network.Spec, Genesis: l.Genesis, NeedsGenesis: l.needsGenesis, Chain: l.chain, Leaving: l.Leaving,

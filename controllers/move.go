@@ -12,14 +12,14 @@ import (
 	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
-// move deletes the claim first. Kubernetes keeps it until the kubelet has ended the pod, so no second process can start.
+// move locks the key of a node, and then deletes its claim and its pod.
 func (r *Reconciler) move(ctx context.Context, s *observedState, out *outcome, name string, lost *archive.Range) {
 	claim, pod := s.cluster.Claims[name], s.cluster.Pods[name]
 	needsTurn := s.destinations[name].Supply.NeedsVolumes()
 	if out.hasBudgetFailed || (needsTurn && !r.freeVolumeTurn.take(claim.UID, s.now)) {
 		return
 	}
-	if !out.recordError(r.applier.Delete(ctx, claim)) {
+	if !out.recordError(lockKey(ctx, r.applier, s.cluster, name)) || !out.recordError(r.applier.Delete(ctx, claim)) {
 		return
 	}
 

@@ -52,12 +52,13 @@ func (r *placementReader) read(ctx context.Context, c *clusterState, now time.Ti
 
 	for name := range sets.KeySet(c.Pods).Union(sets.KeySet(c.StatefulSets)) {
 		pod, claim := c.Pods[name], c.Claims[name]
-		p := hosts.Placement{Pod: c.placedPod(name, now), Volume: hosts.NoVolume}
+		lockHost, isLocked := c.keyLock(name)
+		p := hosts.Placement{Pod: c.placedPod(name, now), Volume: hosts.NoVolume, IsKeyLocked: isLocked}
 		p.Pod.IsStuck = pod != nil && (conditions.IsNodeLost(pod) || r.isDeletionOverdue(pod, now))
 		if p.Pod.IsScheduled {
 			p.Host = r.hosts.Get(pod.Spec.NodeName)
 		} else {
-			p.Host = r.hosts.Get(c.lastHost(name))
+			p.Host = r.hosts.Get(cmp.Or(lockHost, c.lastHost(name)))
 		}
 
 		if hasVolume(claim, p.Pod) {
@@ -142,7 +143,7 @@ func (c *clusterState) placedPod(validator string, now time.Time) hosts.Pod {
 	pod, set := c.Pods[validator], c.StatefulSets[validator]
 	p := hosts.Pod{
 		Name: resources.PodName(c.network.Name, validator), Namespace: c.network.Namespace, Network: c.network.Name,
-		IsStopping: set != nil && ptr.Deref(set.Spec.Replicas, 1) == 0,
+		Secret: resources.KeysName(c.network.Name, validator), IsStopping: set != nil && ptr.Deref(set.Spec.Replicas, 1) == 0,
 	}
 	if pod == nil {
 		return p

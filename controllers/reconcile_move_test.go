@@ -89,6 +89,17 @@ var moveScenarios = []inputScenario{
 		},
 	},
 	{
+		name:  "a host that is lost during a move needs the user",
+		start: newHostedCluster,
+		needs: []string{placementField + "IsKeyLocked", placementField + "Pod.Secret"},
+		run: func(c *memoryCluster) {
+			c.loseHostDuringMove()
+			c.reconcileWithoutD(time.Minute)
+			c.wantCondition(v1alpha1.ConditionStalled, "True NodeLost")
+			c.wantMention(v1alpha1.ConditionStalled, "host-d", "secret -n games "+keysOfD+" "+hosts.AnnotationKeyLock+"-")
+		},
+	},
+	{
 		name:  "a cordon warns if no budget holds up the drain",
 		start: newHostedCluster,
 		needs: []string{"LacksBudgets"},
@@ -152,7 +163,10 @@ func reportExit(e *event.DeleteEvent) {
 func (c *memoryCluster) endPodOfD(change func(*event.DeleteEvent)) {
 	old := get(c, podOfD, &corev1.Pod{})
 	c.remove(podOfD, &corev1.Pod{})
+	c.replacePod(old, change)
+}
 
+func (c *memoryCluster) replacePod(old *corev1.Pod, change func(*event.DeleteEvent)) {
 	deletion := event.DeleteEvent{Object: old.DeepCopy()}
 	change(&deletion)
 	c.reconciler.podEvents().Delete(c.t.Context(), deletion, nil)
@@ -281,23 +295,17 @@ func TestPodAfterAMove(t *testing.T) {
 	c.events = nil
 	c.drainD()
 	c.wantMoveOfD()
-	c.createPendingPod(old)
+	c.replacePod(old, reportExit)
 
-	reconcileWithoutD := func(d time.Duration) (hasCreatedClaim bool) {
-		c.advance(d)
-		c.poll(c.lastPoll.Validators.Height, "d")
-		c.reconcile()
-		return slices.Contains(c.created, claimOfD)
-	}
-	if reconcileWithoutD(5*time.Second) || !reconcileWithoutD(time.Second) {
+	if c.reconcileWithoutD(5*time.Second) || !c.reconcileWithoutD(time.Second) {
 		t.Error("the pod must stay pending for one retry of kubectl drain, and no longer")
 	}
 
 	c.restartOperatorInPlace()
-	reconcileWithoutD(time.Second)
+	c.reconcileWithoutD(time.Second)
 	c.wantNoWarning()
 
-	reconcileWithoutD(2 * time.Minute)
+	c.reconcileWithoutD(2 * time.Minute)
 	c.wantWarning("Unschedulable", "add a PersistentVolume")
 
 	// The status still has the old host.

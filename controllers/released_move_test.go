@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
@@ -35,7 +36,10 @@ func TestMoveOfReleaseIsCompleted(t *testing.T) {
 
 			c.reconcile()
 			c.wantDeleted()
+			deletion := event.DeleteEvent{Object: get(c, pod, &corev1.Pod{})}
 			c.wantDeletedSoon(pod)
+			reportExit(&deletion)
+			c.reconciler.podEvents().Delete(t.Context(), deletion, nil)
 
 			// Kubernetes releases the claim of a pod that has ended. The operator must create the next one.
 			unused := get(c, claim, &corev1.PersistentVolumeClaim{})

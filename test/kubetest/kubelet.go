@@ -189,7 +189,7 @@ func (k *FakeKubelet) syncPod(ctx context.Context, p *corev1.Pod) error {
 	case !p.DeletionTimestamp.IsZero() && faults.SlowShutdown:
 		return nil
 	case !p.DeletionTimestamp.IsZero():
-		return k.client.Delete(ctx, p, client.GracePeriodSeconds(0), client.Preconditions{UID: &p.UID})
+		return k.remove(ctx, p)
 	case p.Spec.NodeName == "" && p.Spec.SchedulerName != corev1.DefaultSchedulerName:
 		return nil // another scheduler is responsible
 	case p.Spec.NodeName == "":
@@ -286,4 +286,20 @@ func (k *FakeKubelet) RestoreVolume(from, to types.UID) {
 	if err := os.Rename(filepath.Join(k.dir, string(from)), filepath.Join(k.dir, string(to))); err != nil {
 		k.t.Fatal(err)
 	}
+}
+
+// remove reports the end of a deleted pod's containers, and then completes the deletion.
+func (k *FakeKubelet) remove(ctx context.Context, p *corev1.Pod) error {
+	p.Status.Phase = corev1.PodSucceeded
+	setCondition(p, corev1.PodReady, corev1.ConditionFalse, "PodCompleted", "")
+	for i := range p.Status.ContainerStatuses {
+		if state := &p.Status.ContainerStatuses[i].State; state.Running != nil {
+			*state = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
+		}
+	}
+	if err := k.client.Status().Update(ctx, p); err != nil {
+		return err
+	}
+
+	return k.client.Delete(ctx, p, client.GracePeriodSeconds(0), client.Preconditions{UID: &p.UID})
 }

@@ -32,8 +32,9 @@ type memoryCluster struct {
 	pods     map[string]*corev1.Pod // by validator
 	nodes    map[string]*corev1.Node
 
-	isOperatorDown bool              // the heartbeat stays as it is
-	downHost       string            // its kubelet renews no Lease and removes no pod
+	isOperatorDown bool   // the heartbeat stays as it is
+	downHost       string // its kubelet renews no Lease and removes no pod
+	lockedSecret   string
 	failures       map[string]string // error messages, by the beginning of the command
 	events         map[int]func()    // by second
 
@@ -154,7 +155,7 @@ func (m *memoryCluster) get(resource string, args []string) ([]byte, error) {
 		return json.Marshal(m.snapshot)
 	case resource == "pods":
 		return list(slices.Collect(maps.Values(m.pods)))
-	case resource == "persistentvolumeclaims" && args[0] == "data-net-dave-0":
+	case resource == "persistentvolumeclaims" && args[0] == "data-net-dave-0", resource == "secrets" && args[0] == m.lockedSecret:
 		return []byte("h4"), nil
 	case resource == "nodes" && m.nodes[args[0]] == nil:
 		return nil, nil

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/internal/control/replace"
 )
 
@@ -18,6 +19,12 @@ func (r *replacer) runStep(ctx context.Context, plan *replace.Plan) error {
 	names := plan.Next()
 
 	for _, name := range names {
+		if r.request.AcceptRisk {
+			if err := c.unlockKey(ctx, name); err != nil {
+				return err
+			}
+		}
+
 		// The claim is deleted first, so that the new pod cannot use it. Kubernetes removes it after the old pod.
 		if err := c.startDeletion(ctx, "persistentvolumeclaims", claimName(c.network, name)); err != nil {
 			return err
@@ -76,6 +83,21 @@ func (c *cluster) advancePod(ctx context.Context, step replace.Step, name string
 		err = c.forceDeletion(ctx, pod)
 	}
 	return decision, err
+}
+
+// unlockKey removes the lock of an interrupted move. If the user may not read Secrets, the status names that step.
+func (c *cluster) unlockKey(ctx context.Context, validator string) error {
+	secret := c.network + "-" + validator + "-keys"
+	field := "{.metadata.annotations." + strings.ReplaceAll(hosts.AnnotationKeyLock, ".", `\.`) + "}"
+
+	host, err := c.output(ctx, "get", "secrets", secret, "--output=jsonpath="+field)
+	switch {
+	case err != nil && isUnreadable(err):
+		return nil
+	case err == nil && len(host) > 0:
+		_, err = c.output(ctx, "annotate", "secrets", secret, hosts.AnnotationKeyLock+"-", fieldManager)
+	}
+	return err
 }
 
 func (c *cluster) startDeletion(ctx context.Context, args ...string) error {

@@ -94,6 +94,14 @@ func TestReplaceForcesOnlyWithConsent(t *testing.T) {
 			args: "replace net dave --accept-risk", prepare: func(m *memoryCluster) { m.loseHost("h4") },
 			seconds: 2, writes: append(deletions("1s", "dave"), "1s"+forcesDave),
 		},
+		"a locked key, with consent": {
+			args: "replace net dave --accept-risk", prepare: func(m *memoryCluster) { m.lockedSecret = "net-dave-keys" },
+			seconds: 2, writes: append([]string{"1s annotate secrets net-dave-keys posnet.dev/in-use-on-"}, deletions("1s", "dave")...),
+		},
+		"a locked key, without": {
+			args: "replace net dave", prepare: func(m *memoryCluster) { m.lockedSecret = "net-dave-keys" },
+			seconds: 2, writes: deletions("1s", "dave"),
+		},
 		"a proxy rejects the UID": {
 			args:    "replace net dave --accept-risk",
 			prepare: func(m *memoryCluster) { m.loseHost("h4"); m.failures["delete --raw"] = "(NotFound)" },

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/control/hosts"
 )
 
@@ -35,31 +34,6 @@ type dueMove struct {
 type begunMove struct {
 	at     time.Time
 	oldPod string // see podID; empty if an earlier operator has ended it
-
-	lostHost   string // of the old pod, if that was still there when the host was lost
-	waitingPod string // the first one after that
-}
-
-// awaitsUser reports whether the old process may have outlived its pod. Kubernetes removes the pods of a deleted Node
-// without their kubelet, and the claim goes with them. The user confirms the end of that process by deleting the next pod.
-func (move *begunMove) awaitsUser(v Validator) bool {
-	p := v.Placement
-
-	switch {
-	case podID(v) == move.oldPod && p.Pod.IsScheduled:
-		move.lostHost = ""
-		if p.Host.IsLost() {
-			move.lostHost = v.host()
-		}
-		return false
-	case move.lostHost == "", p.IsProcessEndCertain():
-		move.lostHost = ""
-		return false
-	case move.waitingPod == "" && v.Pod != PodNone:
-		move.waitingPod = podID(v)
-	}
-
-	return move.waitingPod == "" || move.waitingPod == podID(v)
 }
 
 // update returns the nodes whose moves have begun, and are on time.
@@ -92,18 +66,13 @@ func (memory *moveMemory) update(s *State, a *Actions) (underWay []string) {
 	return underWay
 }
 
-// advance withholds the new claim for as long as that is needed, and reports whether the move is on time.
-func (move *begunMove) advance(v Validator, now time.Time, a *Actions) bool {
-	awaitsUser := move.awaitsUser(v)
-	if awaitsUser {
-		a.block(conditions.ReasonNodeLost, fmt.Sprintf("host %s was lost during the move of %s, whose old process may still vote. "+
-			"Make sure that the host is shut down, and then delete the pending pod %s", move.lostHost, v.Name, v.Placement.Pod.Name))
-	}
-	if awaitsUser || now.Sub(move.at) < claimDelay {
+// advance delays the new claim, and reports whether the move is on time.
+func (move begunMove) advance(v Validator, now time.Time, a *Actions) bool {
+	if now.Sub(move.at) < claimDelay {
 		a.DelayClaim = append(a.DelayClaim, v.Name)
 	}
 
-	return now.Sub(move.at) < moveTime && move.lostHost == "" && !v.IsStopped
+	return now.Sub(move.at) < moveTime && !v.Placement.NeedsUnlocking() && !v.IsStopped
 }
 
 func (v Validator) hasLeftHost() bool {

@@ -327,34 +327,6 @@ func TestSilentNodeMovesOnlyIfItsHostStaysReady(t *testing.T) {
 	}
 }
 
-func TestHostIsLostDuringAMove(t *testing.T) {
-	for name, confirm := range map[string]func(*converge.Validator){
-		"the user deletes the pod":     update,
-		"the kubelet reports the exit": func(v *converge.Validator) { v.Placement.HasExited = true },
-	} {
-		l := movingLoop(four...)
-		movesA.check(t, l)
-
-		v := l.node("a")
-		takeDown(v)
-		v.Placement.Host = hosts.Host{Name: "host-a", Health: hosts.Gone}
-		l.stepAfter(time.Minute)
-
-		update(v)
-		v.Placement.Pod.IsScheduled = false
-		v.Placement.Volume = hosts.NoVolume
-		l.step()
-		if a := l.stepAfter(time.Hour); len(a.DelayClaim) != 1 || len(a.Blockers) != 1 {
-			t.Fatalf("a second process can start, and the blockers are %v", a.Blockers)
-		}
-
-		confirm(v)
-		if a := l.step(); len(a.DelayClaim)+len(a.Blockers) > 0 {
-			t.Errorf("%s, but the move does not continue: %v", name, a.Blockers)
-		}
-	}
-}
-
 // Without its pod, nothing would hold up the drain.
 func TestHolderKeepsItsPod(t *testing.T) {
 	stepCases{

@@ -233,6 +233,12 @@ func TestMutations(t *testing.T) {
 			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) { a.DelayClaim = nil }},
 			[]string{"invariant 8", "does not end"},
 		},
+		"a locked key is free once its claim is gone": {
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) {
+				v.Placement.HasExited = v.Placement.HasExited || v.Placement.Volume == hosts.NoVolume
+			})},
+			[]string{"invariant 7", "starts on"},
+		},
 		"a move ignores old blocks": {
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.OldestBlock, v.Backfill = 1, nil })},
 			[]string{"invariant 6", "within keepBlocks"},

@@ -15,6 +15,8 @@ func (p Placement) Issue() (issue conditions.Issue, exists bool) {
 	needsVolumeThere := !p.Pod.IsStopping && p.Volume != MovableVolume
 
 	switch {
+	case p.NeedsUnlocking():
+		return p.lockIssue()
 	case isOnDeletedHost && !needsVolumeThere:
 		return conditions.Issue{}, false // Kubernetes removes the pod within a minute, and nothing else is needed
 	case p.isOnLostHost() && p.Pod.IsStopping:

@@ -21,6 +21,7 @@ const (
 // Pod is the part of a validator's pod that concerns its host. If there is none, it has only its names and IsStopping.
 type Pod struct {
 	Name, Namespace, Network string
+	Secret                   string // has its keys
 
 	Age         time.Duration
 	Tolerations []corev1.Toleration // of this pod and of the next one
@@ -47,6 +48,8 @@ type Placement struct {
 
 	// HasExited says that the last process on Host is known to have ended. It is false for a scheduled pod.
 	HasExited bool
+	// IsKeyLocked says that a move has begun on Host: see key_lock.go.
+	IsKeyLocked bool
 	// IsLastHost says that the chain ends with Host, so that no new volume could get it.
 	IsLastHost bool
 }

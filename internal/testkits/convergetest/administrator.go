@@ -120,6 +120,9 @@ func (a administrator) repairHosts() {
 			w.fleet.forceDelete(i)
 		}
 		w.fleet.orphans[i] = orphan{}
+		if m.lockHost.isSilent() {
+			m.lockHost = nil
+		}
 
 		if w.fleet.hasLocalVolumes && m.claimHost.isSilent() {
 			w.stop(i, crashed, decision{})

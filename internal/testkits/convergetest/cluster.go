@@ -58,6 +58,7 @@ type member struct {
 	claimDeletedAt second // 0: the claim is not being deleted
 	isMoving       bool   // the operator has deleted the claim
 	claimHost      *host  // of its last pod
+	lockHost       *host  // nil unless its key is locked
 	exitedAt       second // when the kubelet of claimHost has reported the end of its last pod; 0: it has not
 }
 
@@ -186,12 +187,12 @@ func (w *world) loseVolume(i int) {
 	m := &w.cluster.members[i]
 	if !m.isMoving {
 		w.safety.surprise()
+		w.fleet.orphans[i] = orphan{} // replaceVolume has checked it, or the user has deleted the claim
 	}
 	m.isMoving = false
 	m.hasClaim = false
 	m.claimDeletedAt = 0
 	m.claimHost = nil
-	w.fleet.orphans[i] = orphan{} // replaceVolume has checked it, or the user has deleted the claim
 	w.nodes[i] = node{isWiped: true}
 }
 
@@ -283,6 +284,8 @@ func (w *world) startPod(i int) {
 		m.pod.failure = conditions.Issue{Reason: conditions.ReasonCannotStart, Message: name + " lacks its Secret"}
 	case isMissing(m.pod.revision.image):
 		m.pod.failure = conditions.Issue{Reason: conditions.ReasonImageUnavailable, Message: name + " lacks its image"}
+	case w.fleet.orphans[i].host != nil:
+		w.violate(7, "%s starts on %s while its process may run on %s", name, m.pod.host, w.fleet.orphans[i].host)
 	default:
 		m.pod.failure = conditions.Issue{}
 		m.pod.isRunning = true

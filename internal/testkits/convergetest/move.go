@@ -1,6 +1,7 @@
 package convergetest
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/internal/control/converge"
@@ -12,9 +13,14 @@ func (o *operator) applyVolume(v *view, one converge.Validator, a *converge.Acti
 	cached, live := v.cluster.members[i], &o.world.cluster.members[i]
 
 	lacksClaim := !live.hasClaim && !cached.hasClaim && live.keys == cached.keys
-	if lacksClaim && live.pod.endAt == 0 && !slices.Contains(a.DelayClaim, one.Name) {
+	isMoving := cached.lockHost != nil || slices.Contains(a.DelayClaim, one.Name)
+	if lacksClaim && live.pod.endAt == 0 && !isMoving {
 		live.hasClaim = true
 		live.claimCreatedAt = o.world.now
+	}
+
+	if one.Placement.MayUnlockKey(cached.hasClaim && cached.claimDeletedAt == 0) {
+		live.lockHost = nil
 	}
 
 	isSamePod := live.pod.exists() && live.pod.uid == cached.pod.uid
@@ -32,6 +38,7 @@ func (o *operator) move(v *view, i int, isLossReported bool, d decision) {
 	}
 
 	o.checkMove(v, i, isLossReported, d)
+	m.lockHost = cmp.Or(cached.pod.host, m.lockHost)
 	m.isMoving = true
 	if m.claimDeletedAt == 0 {
 		m.claimDeletedAt = w.now
@@ -44,6 +51,9 @@ func (o *operator) move(v *view, i int, isLossReported bool, d decision) {
 		w.log("interrupted move", nodeNames[i])
 		w.safety.surprise()
 		o.restart(w.between(1, 10))
+	case w.now < faultDuration && w.oneIn(5):
+		w.stop(i, moved, d)
+		administrator{w}.silence(m.claimHost)
 	default:
 		w.stop(i, moved, d)
 	}

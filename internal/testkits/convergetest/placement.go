@@ -20,12 +20,13 @@ func (o *operator) observePlacement(v *view, i int) hosts.Placement {
 			IsStuck: m.pod.isHostLost, IsStopping: !m.set.isScaledUp,
 		},
 	}
-	if h := cmp.Or(m.pod.host, m.claimHost); h != nil {
+	if h := cmp.Or(m.pod.host, m.claimHost, m.lockHost); h != nil {
 		p.Host = o.observeHost(v, h)
 	}
 	if m.pod.exists() {
 		p.Pod.Age = w.now.time().Sub(m.pod.createdAt.time())
 	}
+	p.IsKeyLocked = m.lockHost != nil
 	p.HasExited = m.pod.host == nil && (m.exitedAt > o.startedAt || m.pod.followsExit)
 
 	switch {

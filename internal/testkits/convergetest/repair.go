@@ -22,7 +22,7 @@ var remedies = []remedy{
 	{"authority is lost", (*user).hasLostSecret, (*user).restoreSecrets},
 	{"no host fits", (*user).hasBrokenImage, (*user).correctImages},
 	{"cannot be brought back", (*user).hasSilentHost, func(u *user) { administrator{u.world}.repairHosts() }},
-	{"delete the pending pod", (*user).hasPodWithoutClaim, (*user).deletePodsWithoutClaims},
+	{"unlock the key", (*user).hasLockedKey, (*user).unlockKeys},
 	{"lacks its image", (*user).hasBrokenImage, (*user).correctImages},
 	{"keeps crashing", (*user).hasBrokenImage, (*user).correctImages},
 	{"template is invalid", (*user).hasBrokenImage, (*user).correctImages},
@@ -90,14 +90,18 @@ func (u *user) deletePodsOfDeletedClaims() {
 	}
 }
 
-func (u *user) hasPodWithoutClaim() bool {
-	return slices.ContainsFunc(u.world.cluster.members[:], func(m member) bool { return m.hasSet() && !m.hasClaim })
+func (u *user) hasLockedKey() bool {
+	return slices.ContainsFunc(u.world.cluster.members[:], func(m member) bool { return m.lockHost != nil })
 }
 
-func (u *user) deletePodsWithoutClaims() {
-	for i, m := range u.world.cluster.members {
-		if !m.hasClaim {
-			u.world.stop(i, crashed, decision{})
+// unlockKeys first shuts the lost hosts down.
+func (u *user) unlockKeys() {
+	w := u.world
+	for i := range w.cluster.members {
+		if m := &w.cluster.members[i]; m.lockHost.isSilent() || (m.lockHost != nil && m.lockHost.isDeleted) {
+			m.lockHost = nil
+			m.pod.isRunning = false
+			w.fleet.orphans[i] = orphan{}
 		}
 	}
 }

@@ -93,7 +93,7 @@
 - unfollowed: >-
     controllers/pod_issues_test.go and controllers/conditions/hosts_test.go provoke them. TestReplaceLostHost and TestHosts in
     test/e2e repair a host, but do not take the command from the message.
-  messages: [To move a validator to an emptier host, move its validators to others, make sure that it has ended]
+  messages: [To move a validator to an emptier host, move its validators to others, make sure that it has ended, Then unlock the key]
 - unfollowed: No test expects this text, and the control plane of the tests does not delete the pods of a deleted Node.
   messages: [kubectl delete node]
 - unfollowed: No test runs the line that replays a failed test in a cluster.

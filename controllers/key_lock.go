@@ -1,0 +1,57 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apitypes "k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/hosts"
+)
+
+// keyLock returns the host on which the key of a validator may still be in use. Package hosts has the rules.
+func (s *clusterState) keyLock(validator string) (host string, isLocked bool) {
+	if secret := s.keysSecret(validator); secret != nil {
+		host, isLocked = secret.Annotations[hosts.AnnotationKeyLock]
+	}
+
+	return host, isLocked
+}
+
+func (s *clusterState) keysSecret(validator string) *corev1.Secret {
+	return find[*corev1.Secret](s, resources.KeysName(s.network.Name, validator))
+}
+
+// lockKey precedes a move. A node without a scheduled pod needs no lock: it moves only after its process has ended.
+func lockKey(ctx context.Context, a *apply.Applier, c *clusterState, validator string) error {
+	p := c.Placements[validator]
+	if !p.Pod.IsScheduled {
+		return nil
+	}
+
+	var secret corev1.Secret
+	secret.Namespace, secret.Name = p.Pod.Namespace, p.Pod.Secret
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, hosts.AnnotationKeyLock, p.Host.Name)
+
+	return a.Patch(ctx, &secret, client.RawPatch(apitypes.MergePatchType, patch))
+}
+
+func unlockKeys(ctx context.Context, a *apply.Applier, c *clusterState) (err error) {
+	for name, p := range c.Placements {
+		if claim := c.Claims[name]; !p.MayUnlockKey(claim != nil && claim.DeletionTimestamp.IsZero()) {
+			continue
+		}
+
+		locked := c.keysSecret(name)
+		unlocked := locked.DeepCopy()
+		delete(unlocked.Annotations, hosts.AnnotationKeyLock)
+		err = errors.Join(err, a.Patch(ctx, unlocked, client.MergeFromWithOptions(locked, client.MergeFromWithOptimisticLock{})))
+	}
+
+	return err
+}

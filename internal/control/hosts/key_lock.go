@@ -1,0 +1,33 @@
+package hosts
+
+import "github.com/posnet/posnet/controllers/conditions"
+
+// Two processes must never share a key. Normally the volume claim ensures that: it admits pods of one host only. A move
+// deletes the claim while the old process still runs. If that host fails just then, and its pod or its Node is deleted,
+// Kubernetes forgets the process. So a move first locks the key, and a locked key gets no new claim.
+//
+// The lock is on the Secret of the key. It outlasts the operator, the pods, a hibernation and each edit of the network.
+
+// AnnotationKeyLock of a validator's Secret names the host on which its key may still be in use.
+const AnnotationKeyLock = "posnet.dev/in-use-on"
+
+// MayUnlockKey reports whether a key is locked without need. hasClaim says that its claim exists, and is not deleted.
+func (p Placement) MayUnlockKey(hasClaim bool) bool {
+	hasEnded := !p.Pod.IsScheduled && p.IsProcessEndCertain()
+	isCalledOff := hasClaim && !p.MustLeave()
+
+	return p.IsKeyLocked && (hasEnded || isCalledOff)
+}
+
+// NeedsUnlocking reports whether only a user can tell that the old process has ended.
+func (p Placement) NeedsUnlocking() bool {
+	hasNoReport := !p.HasExited && (p.Host.IsLost() || p.Host.Health == Unknown)
+
+	return p.IsKeyLocked && hasNoReport
+}
+
+func (p Placement) lockIssue() (conditions.Issue, bool) {
+	return newIssue(conditions.ReasonNodeLost, "pod %s was moving off host %s, where its old process may still vote. "+
+		"Make sure that the host is shut down. Then unlock the key: kubectl annotate secret -n %s %s %s-",
+		p.Pod.Name, p.Host.Name, p.Pod.Namespace, p.Pod.Secret, AnnotationKeyLock)
+}
