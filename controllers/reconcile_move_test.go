@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -279,6 +280,11 @@ func TestDrainIsBlockedUntilAVolumeIsFree(t *testing.T) {
 	c.wantCondition(v1alpha1.ConditionStalled, "True DrainBlocked")
 
 	c.addVolume("spare", "host-a", corev1.VolumeAvailable)
+	c.advance(storageListAge)
+	c.wantNoMove()
+	c.wantMention(v1alpha1.ConditionDrainBlocked, "on-the-old-host")
+
+	c.check(c.client.Delete(t.Context(), &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "on-the-old-host"}}))
 	c.advance(storageListAge)
 	c.reconciler.freeVolumeTurn.take("of another network", c.clock.Now())
 	c.wantNoMove()

@@ -84,6 +84,13 @@ func (c Cluster) check(pod *corev1.PodSpec, claim *corev1.PersistentVolumeClaimS
 	if !slices.ContainsFunc(candidates, func(h hosts.Host) bool { return c.Supply.serves(claim, h) }) {
 		return c.Supply.explain(claim)
 	}
+	if volume, exists := c.Supply.findMisplaced(claim, candidates); exists {
+		return hosts.Successor{
+			Obstacle: "the new claim could bind the free PersistentVolume " + volume + ", whose host cannot take the pod",
+			Remedy:   "delete that volume, or create its storage class with volumeBindingMode: WaitForFirstConsumer",
+		}
+	}
+
 	return hosts.Successor{Fits: true}
 }
 

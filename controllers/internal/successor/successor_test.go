@@ -165,6 +165,31 @@ func TestCheck(t *testing.T) {
 	}
 }
 
+func TestFreeVolumeOnTheOldHost(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*setting)
+		fits   bool
+	}{
+		"immediate binding":   {func(*setting) {}, false},
+		"with a provisioner":  {func(s *setting) { s.addDefaultClass("static", "example.com/lvm") }, false},
+		"no class object":     {func(s *setting) { s.classes, s.claim.StorageClassName = nil, new("static") }, false},
+		"the scheduler binds": {func(s *setting) { s.classes[0].VolumeBindingMode = new(storagev1.VolumeBindingWaitForFirstConsumer) }, true},
+		"it is too small":     {func(s *setting) { s.volume.Spec.Capacity = size("1Mi") }, true},
+	} {
+		s := newSetting()
+		s.volume.Spec.NodeAffinity.Required = inPool("old")
+		tt.change(s)
+
+		supply := successor.NewSupply(s.claim.StorageClassName, s.classes)
+		if supply.NeedsVolumes() {
+			supply.Volumes = []corev1.PersistentVolume{newSetting().volume, s.volume}
+		}
+		if got := s.check(supply); got.Fits != tt.fits {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
 func TestGuessSupply(t *testing.T) {
 	for _, tt := range []struct {
 		provisioner string

@@ -25,6 +25,7 @@ type Supply struct {
 	class          string
 	hasProvisioner bool
 	topologies     []corev1.TopologySelectorTerm // that limit the provisioner, if there are any
+	bindsAtOnce    bool                          // a claim takes any free volume, wherever its pod could run
 	isUnread       bool
 
 	Volumes []corev1.PersistentVolume // of any class; see NeedsVolumes
@@ -39,11 +40,14 @@ func NewSupply(name *string, classes []storagev1.StorageClass) Supply {
 		return c.Annotations[annotationDefault] != "true" && c.Annotations[annotationBetaDefault] != "true"
 	})
 	if len(classes) == 0 { // static volumes need no class object
-		return Supply{class: ptr.Deref(name, "")}
+		return Supply{class: ptr.Deref(name, ""), bindsAtOnce: true}
 	}
 
 	class := slices.MaxFunc(classes, func(a, b storagev1.StorageClass) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	return Supply{class: class.Name, hasProvisioner: class.Provisioner != noProvisioner, topologies: class.AllowedTopologies}
+	return Supply{
+		class: class.Name, hasProvisioner: class.Provisioner != noProvisioner, topologies: class.AllowedTopologies,
+		bindsAtOnce: ptr.Deref(class.VolumeBindingMode, storagev1.VolumeBindingImmediate) == storagev1.VolumeBindingImmediate,
+	}
 }
 
 // GuessSupply is for an operator with the role of release 0.5.0, which lists neither classes nor volumes. It relies on
@@ -56,7 +60,9 @@ func GuessSupply(name *string, old *corev1.PersistentVolumeClaim) Supply {
 }
 
 // NeedsVolumes reports whether Volumes can make a difference.
-func (s Supply) NeedsVolumes() bool { return !s.hasProvisioner || len(s.topologies) > 0 }
+func (s Supply) NeedsVolumes() bool {
+	return !s.hasProvisioner || len(s.topologies) > 0 || s.bindsAtOnce
+}
 
 // IsFree reports whether any claim could get a volume. A released one keeps the data of its last claim.
 func IsFree(v *corev1.PersistentVolume) bool {
@@ -73,9 +79,23 @@ func (s Supply) serves(claim *corev1.PersistentVolumeClaimSpec, h hosts.Host) bo
 		return true
 	}
 
-	return slices.ContainsFunc(s.Volumes, func(v corev1.PersistentVolume) bool {
-		return IsFree(&v) && v.Spec.StorageClassName == s.class && satisfies(&v.Spec, claim) && isReachable(&v.Spec, h)
-	})
+	return slices.ContainsFunc(s.Volumes, func(v corev1.PersistentVolume) bool { return s.mayBind(&v, claim) && isReachable(&v.Spec, h) })
+}
+
+func (s Supply) mayBind(v *corev1.PersistentVolume, claim *corev1.PersistentVolumeClaimSpec) bool {
+	return IsFree(v) && v.Spec.StorageClassName == s.class && satisfies(&v.Spec, claim)
+}
+
+// findMisplaced returns a free volume that the claim could take, although none of the hosts can mount it.
+func (s Supply) findMisplaced(claim *corev1.PersistentVolumeClaimSpec, candidates []hosts.Host) (name string, exists bool) {
+	for _, v := range s.Volumes {
+		canMount := func(h hosts.Host) bool { return isReachable(&v.Spec, h) }
+		if s.bindsAtOnce && s.mayBind(&v, claim) && !slices.ContainsFunc(candidates, canMount) {
+			return v.Name, true
+		}
+	}
+
+	return "", false
 }
 
 func satisfies(v *corev1.PersistentVolumeSpec, claim *corev1.PersistentVolumeClaimSpec) bool {
