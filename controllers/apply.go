@@ -16,8 +16,11 @@ import (
 // apply carries out a plan: first for the objects of the network, then for those of its test, then for the nodes.
 func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredState, out *outcome, h *networkHistory) {
 	if d.isReset {
-		r.resetNetwork(ctx, s, out)
+		if !s.reset.IsCommitted() {
+			r.deleteEmptyChain(ctx, s, out)
+		}
 		r.applyTest(ctx, s, d, out)
+		out.mining = h.miner.Sync(ctx, s.network, r.miningNetwork(s, d))
 		return
 	}
 
@@ -40,8 +43,8 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 	out.mining = h.miner.Sync(ctx, s.network, r.miningNetwork(s, d))
 }
 
-// resetNetwork deletes the objects that depend on the genesis, so that they are created again.
-func (r *Reconciler) resetNetwork(ctx context.Context, s *observedState, out *outcome) {
+// deleteEmptyChain deletes the objects that depend on the genesis, so that they are created again.
+func (r *Reconciler) deleteEmptyChain(ctx context.Context, s *observedState, out *outcome) {
 	out.progress = append(out.progress, "the chain has no block yet: starting again with the validators of the spec")
 
 	objects, isLast := s.cluster.view().ResetStep()

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/utils/ptr"
 
@@ -39,7 +40,8 @@ func newDesiredState() *desiredState { return &desiredState{topology: &topology.
 
 // plan runs the control loop, and turns its actions into objects.
 func (r *Reconciler) plan(s *observedState, out *outcome, h *networkHistory) *desiredState {
-	if h.chain.NeedsReset(s.cluster.view(), s.keys.Genesis, s.specErrors, s.nodes) {
+	replacesEmptyChain := !s.reset.IsRequested() && h.chain.NeedsReset(s.cluster.view(), s.keys.Genesis, s.specErrors, s.nodes)
+	if s.reset.IsCommitted() || replacesEmptyChain {
 		d := newDesiredState()
 		d.isReset = true
 		d.test = s.test
@@ -119,7 +121,7 @@ func (r *Reconciler) build(s *observedState, out *outcome, budget rollout.Budget
 	if !s.networkID().IsZero() {
 		d.topology.Nodes = existingNodes(s)
 	}
-	if s.keys.Genesis == nil {
+	if s.keys.Genesis == nil || s.reset.IsRequested() { // then the spec is that of the next chain
 		return d
 	}
 
@@ -146,6 +148,8 @@ func (r *Reconciler) build(s *observedState, out *outcome, budget rollout.Budget
 	}
 	r.restrictClients(s.network, objects.Shared)
 	s.keepReadable(objects, budget.FullNodes)
+	liveGenesis := find[*corev1.ConfigMap](s.cluster, resources.GenesisName(s.network.Name))
+	s.cluster.view().PinGenesis(objects, s.keys.NetworkID, liveGenesis, len(s.reset.Discarded) > 0)
 	d.objects = objects
 
 	return d

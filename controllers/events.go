@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -36,6 +37,8 @@ const (
 
 	eventMaintenanceEnding = "MaintenanceEnding"
 	eventUpgradePostponed  = "UpgradePostponed"
+	eventReset             = "Reset"
+	eventResetIgnored      = "ResetIgnored"
 	eventHostsUnknown      = "HostsUnknown"
 )
 
@@ -65,6 +68,7 @@ func (r *Reconciler) recordCreationEvents(ctx context.Context, s *observedState)
 // recordStatusEvents reports the differences between the previous status and the one that was just
 // written. Moves concentrate the stake until the last new host has joined, which is no reason for a Warning.
 func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
+	r.recordResetEvent(ctx, s.stored.decoded.Status, now)
 	r.recordChainEvents(ctx, s, now)
 	r.recordValidatorEvents(ctx, s.network, now)
 
@@ -79,6 +83,17 @@ func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, n
 	}
 	if c := newlyTrue(s.network, now, v1alpha1.ConditionDiverged); c != nil {
 		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, v1alpha1.ConditionDiverged, "%s", c.Message)
+	}
+}
+
+func (r *Reconciler) recordResetEvent(ctx context.Context, before v1alpha1.PosNetworkStatus, now *v1alpha1.PosNetwork) {
+	switch request := now.Status.Reset; {
+	case request == nil, ptr.Equal(before.Reset, request):
+	case request.State == v1alpha1.ResetRunning:
+		r.recordEvent(ctx, now, "", corev1.EventTypeNormal, eventReset,
+			"the chain %s ends at height %d, and the new one has the id %s", request.NetworkID, before.Height, now.Status.NetworkID)
+	case request.State == v1alpha1.ResetIgnored:
+		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, eventResetIgnored, "%s", request.Message)
 	}
 }
 

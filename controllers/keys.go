@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,11 +14,10 @@ import (
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
-	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/snapshots"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -159,8 +157,8 @@ func (l *keyLoader) checkRetainedChain() {
 	}
 	if quorum.IsBlockedBy(lost, total) {
 		l.addIssue(conditions.ReasonKeysLost, "the chain of an earlier network of this name cannot continue, because the keys of %s are missing, with %d of a total stake of %d. "+
-			"Restore the Secrets from a backup, or start a new chain: delete the network, run \"%s\", and create it again",
-			strings.Join(names, ", "), lost, total, statustext.DeleteRetainedCommand(l.network.Namespace, l.network.Name))
+			"Restore the Secrets from a backup, or start a new chain: %s",
+			strings.Join(names, ", "), lost, total, reset.Command(l.network.Namespace, l.network.Name))
 	}
 }
 
@@ -263,34 +261,21 @@ func (l *keyLoader) createGenesis(ctx context.Context) error {
 		return nil
 	}
 	authority := types.GenerateKey()
-	in := topology.Input{
-		Name: l.network.Name, Spec: withVersionOfImages(&l.network.Spec, l.image),
-		Keys: l.PublicKeys, HostConfigs: resources.HostConfigs(l.network, l.PublicKeys),
-		Authority: authority.Public(), Time: types.TimeOf(l.clock.Now()),
-	}
-	rand.Read(in.Nonce[:]) // never returns an error
-	if name := l.network.Spec.Ledger.Snapshot; name != "" {
-		snapshot, err := snapshots.Read(ctx, l.client, l.apiReader, l.network.Namespace, name)
-		if err != nil {
-			return err
-		}
-		in.Snapshot = snapshot
-	}
-	t, err := topology.New(in)
+	g, err := l.newGenesisBuilder().build(ctx, l.network, l.PublicKeys, authority.Public())
 	if err != nil {
-		return conditions.Issue{Reason: conditions.ReasonInvalidSpec, Message: err.Error()}
+		return err
 	}
-	created, err := l.createSecret(ctx, resources.AuthoritySecret(l.network, authority, t.Genesis))
+	created, err := l.createSecret(ctx, resources.AuthoritySecret(l.network, authority, g))
 	if err != nil {
 		return err
 	}
 	if l.Authority, l.Genesis, err = resources.ReadAuthority(created); err != nil {
 		return err
 	}
-	l.IsNew = l.Genesis.Network() == t.Genesis.Network()
+	l.IsNew = l.Genesis.Network() == g.Network()
 	if l.IsNew {
-		for _, n := range t.Nodes {
-			l.historyOf(l.network).unusedKeys.add(n.Name, n.Keys.Sign)
+		for name, keys := range l.PublicKeys {
+			l.historyOf(l.network).unusedKeys.add(name, keys.Sign)
 		}
 	}
 	return nil

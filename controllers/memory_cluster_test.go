@@ -68,6 +68,7 @@ type memoryCluster struct {
 	editStatus func(node string, s *message.Status) // optional, for each poll
 
 	rejected         string // the name of an object that the API server does not create or apply
+	mayForce         string // the name of a pod, until it is deleted by force
 	uids             int
 	created, deleted []string // the names of objects, during the last reconcile
 	events           []string
@@ -165,7 +166,10 @@ func (c *memoryCluster) apply(ctx context.Context, next client.WithWatch, desire
 
 func (c *memoryCluster) delete(ctx context.Context, next client.WithWatch, o client.Object, options ...client.DeleteOption) error {
 	if grace := (&client.DeleteOptions{}).ApplyOptions(options).GracePeriodSeconds; grace != nil && *grace == 0 {
-		c.t.Errorf("%s is deleted by force", o.GetName())
+		if o.GetName() != c.mayForce {
+			c.t.Errorf("%s is deleted by force", o.GetName())
+		}
+		c.mayForce = ""
 	}
 
 	c.deleted = append(c.deleted, o.GetName())

@@ -79,3 +79,8 @@ func deleteMetrics(namespace, name string) {
 	statusWrites.DeletePartialMatch(network)
 	testVerdicts.DeletePartialMatch(network)
 }
+
+// deleteConditionMetrics ends the alerts of conditions that the next chain lacks, such as ValidatorBanned without staking.
+func deleteConditionMetrics(namespace, name string) {
+	conditionGauge.DeletePartialMatch(prometheus.Labels{"namespace": namespace, "network": name})
+}

@@ -47,6 +47,7 @@ type observedState struct {
 	destinations    map[string]successor.Cluster // of the nodes that must leave their hosts
 	podAddress      func(*corev1.Pod) string     // see Options.PodAddress
 
+	reset   observedReset   // bootstrap completes it
 	settled *settledNetwork // set only if it still applies
 
 	// Only the result of bootstrap has these.
@@ -69,6 +70,10 @@ func (r *Reconciler) observe(ctx context.Context, network storedNetwork, h *netw
 		return nil, err
 	}
 	if s.openTests, err = r.tests.List(ctx, name); err != nil {
+		return nil, err
+	}
+
+	if s.reset, err = observeReset(ctx, r.apiReader, s.cluster); err != nil {
 		return nil, err
 	}
 
@@ -123,6 +128,18 @@ func (s *observedState) networkID() types.Hash {
 		}
 	}
 	return id
+}
+
+// chainID is like networkID. If nothing but volumes is left of a chain, it keeps the id of the status, which a reset needs.
+func (s *observedState) chainID() string {
+	switch id := s.networkID(); {
+	case !id.IsZero():
+		return id.String()
+	case s.reset.IsCommitted(), s.cluster.view().HasHadGenesis():
+		return s.network.Status.NetworkID
+	}
+
+	return ""
 }
 
 func (s *observedState) nodeOf(n topology.Node) nodemonitor.Node {

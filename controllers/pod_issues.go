@@ -24,7 +24,7 @@ const (
 	gracePeriod = 10 * time.Second
 )
 
-// newVolumeRemedy is for the pod that follows a move or a replacement.
+// newVolumeRemedy is for the pod that follows a move, a replacement or a reset.
 const newVolumeRemedy = "It needs a host with room for its template, and a new volume there. " +
 	"If the storage class has no provisioner, add a PersistentVolume: one that is Released is not used again"
 
@@ -92,7 +92,8 @@ func (d *podDiagnosis) podIssue(ctx context.Context, s *clusterState, validator 
 	}
 	if issue := health.StatusIssue(p, now); issue != nil {
 		placed := s.Placements[validator]
-		if hadVolume := placed.Volume == hosts.NoVolume && placed.Host.Name != ""; hadVolume && placed.Pod.IsUnschedulable {
+		hadVolume := placed.Host.Name != "" || s.network.Status.Reset != nil
+		if hadVolume && placed.Volume == hosts.NoVolume && placed.Pod.IsUnschedulable {
 			return newIssue(issue.Reason, "pod %s cannot be scheduled: %s. %s", p.Name, placed.Pod.SchedulerMessage, newVolumeRemedy), nil
 		}
 		return issue, nil

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -97,6 +98,18 @@ type networkHistory struct {
 	miner   miner.Miner
 
 	routineWrite atomic.Pointer[routineWrite] // the last one; the watch of networks reads it
+}
+
+// forgetChain drops what describes the pods, keys and blocks of a chain that a reset deletes.
+func (h *networkHistory) forgetChain() {
+	h.chain = lifecycle.ChainHistory{}
+	h.loop = converge.Memory{}
+	h.budget = rollout.Budget{}
+	h.tests = nettest.History{}
+	h.volumes = volumeClaims{}
+	clear(h.diagnosis.missingSince)
+	h.placements.exits.hosts.Clear()
+	h.miner.Cancel(errors.New("the network was reset"))
 }
 
 // Reconcile implements reconcile.Reconciler. It observes, bootstraps, plans, applies, and updates the status.

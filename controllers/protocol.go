@@ -13,10 +13,15 @@ import (
 //
 // The name of the image decides, because no node runs before the genesis exists. To replace the genesis after a
 // node has rejected it would delete volumes, on which another image may have committed blocks meanwhile.
-func withVersionOfImages(spec *v1alpha1.PosNetworkSpec, operatorImage string) *v1alpha1.PosNetworkSpec {
+// Before a reset, the nodes have reported the release of an image with any name.
+func withVersionOfImages(spec *v1alpha1.PosNetworkSpec, operatorImage string, nodes ...v1alpha1.ValidatorStatus) *v1alpha1.PosNetworkSpec {
 	isOlder := func(v v1alpha1.Validator) bool {
 		image := cmp.Or(v.Image, spec.Image)
-		return image != operatorImage && release.LacksProtocol3(image) // a build can have any tag
+		hasReportedOlder := slices.ContainsFunc(nodes, func(n v1alpha1.ValidatorStatus) bool {
+			return image != "" && n.Image == image && release.LacksProtocol3("posnet:"+n.Version)
+		})
+
+		return image != operatorImage && (hasReportedOlder || release.LacksProtocol3(image)) // a build can have any tag
 	}
 	if spec.ProtocolVersion != 0 || spec.Staking == nil || !slices.ContainsFunc(spec.Validators, isOlder) {
 		return spec

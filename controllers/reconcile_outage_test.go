@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -21,19 +22,20 @@ import (
 // outage fails one request for a single object. Lists come from the operator's cache, and do not fail.
 type outage struct {
 	isArmed   bool
+	isFatal   bool   // it counts only writes, and all later ones fail, too
 	remaining int    // requests that succeed before it
 	failed    string // the description of the request
 }
 
 func (o *outage) fail(verb string, object any, send func() error) error {
-	if !o.isArmed {
+	if !o.isArmed || (o.isFatal && strings.HasPrefix(verb, "get ")) {
 		return send()
 	}
 	if o.remaining--; o.remaining >= 0 {
 		return send()
 	}
 
-	o.isArmed = false
+	o.isArmed = o.isFatal
 	o.failed = fmt.Sprintf("%s %T", verb, object)
 	return apierrors.NewServiceUnavailable("failed by the test")
 }
@@ -50,6 +52,11 @@ func (o *outage) wrap(c client.WithWatch) client.Client {
 		},
 		Patch: func(ctx context.Context, c next, obj client.Object, patch client.Patch, options ...client.PatchOption) error {
 			return o.fail("patch "+obj.GetName(), obj, func() error { return c.Patch(ctx, obj, patch, options...) })
+		},
+		SubResourcePatch: func(
+			ctx context.Context, c client.Client, name string, obj client.Object, patch client.Patch, options ...client.SubResourcePatchOption,
+		) error {
+			return o.fail("patch "+name, obj, func() error { return c.SubResource(name).Patch(ctx, obj, patch, options...) })
 		},
 		Apply: func(ctx context.Context, c next, obj runtime.ApplyConfiguration, options ...client.ApplyOption) error {
 			return o.fail("apply", obj, func() error { return c.Apply(ctx, obj, options...) })

@@ -25,6 +25,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/reset"
 )
 
 // requeueInterval is the delay before the next reconcile of a network with an issue or a change in
@@ -97,6 +98,9 @@ func (r *Reconciler) writeStatus(
 	}
 
 	h.status.RecordWrite(plan, now)
+	if s.reset.IsCommitted() {
+		deleteConditionMetrics(updated.Namespace, updated.Name)
+	}
 	setMetrics(updated)
 	r.recordStatusEvents(ctx, s, updated)
 	return result, nil
@@ -108,6 +112,8 @@ func (s *observedState) newStatus(d *desiredState, out *outcome, now time.Time) 
 	status := conditions.Status(s.observation(d, out, now), old)
 	status.Faults = s.faults.Status()
 	status.Mining = out.mining
+	status.NetworkID = s.chainID()
+	status.Reset = s.reset.Status()
 	status.LastHeartbeatTime = old.LastHeartbeatTime
 	if out.isRetentionPending { // users wait for the generation before they delete the network
 		status.ObservedGeneration = old.ObservedGeneration
@@ -233,7 +239,7 @@ func (s *observedState) allBlockers(d *desiredState, out *outcome) []conditions.
 	if s.keys.Genesis == nil { // then no object can change
 		blockers = append(blockers, s.keyIssues(d)...)
 	}
-	if changes := s.immutableChanges(); changes != "" && !s.network.Spec.Paused {
+	if changes := s.immutableChanges(); changes != "" && !s.network.Spec.Paused && !s.reset.IsRequested() {
 		blockers = append(blockers, conditions.Issue{Reason: conditions.ReasonGenesisMismatch, Message: changes})
 	}
 	return append(blockers, d.actions.Blockers...)
@@ -249,8 +255,8 @@ func (s *observedState) immutableChanges() string {
 	if err != nil || changes == "" { // specErrors contains the error
 		return ""
 	}
-	return fmt.Sprintf("the network continues the chain of an earlier one, but %s. Revert that, or start a new chain: delete this network, run \"%s\", and create it again",
-		changes, statustext.DeleteRetainedCommand(s.network.Namespace, s.network.Name))
+	return fmt.Sprintf("the spec contradicts the genesis of the existing chain: %s. Revert that, or start a new chain: %s",
+		changes, reset.Command(s.network.Namespace, s.network.Name))
 }
 
 // progressMessage returns the changes that are being made, or would be if the network were not

@@ -73,7 +73,7 @@ func TestInvalidManifests(t *testing.T) {
 func TestImmutableFields(t *testing.T) {
 	t.Parallel()
 	r := newNamespaceEnv(t, testkube.Shared())
-	const immutable = "immutable; create a new network to change it"
+	const immutable = "immutable; to delete the chain"
 	r.apply("alpha", singleValidator)
 	for name, edit := range map[string]func(*v1alpha1.PosNetworkSpec){
 		"open accounts": func(s *v1alpha1.PosNetworkSpec) { s.Ledger.OpenAccounts = true },

@@ -13,7 +13,6 @@ type Console struct {
 	// It requires console.enabled.
 	// +optional
 	// +kubebuilder:default=false
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="guests is part of the genesis and immutable; create a new network to change it"
 	Guests bool `json:"guests,omitempty"`
 
 	// maxGuests limits how many guests take part at the same time.
@@ -21,7 +20,6 @@ type Console struct {
 	// +kubebuilder:default=100
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="maxGuests is part of the genesis and immutable; create a new network to change it"
 	MaxGuests int32 `json:"maxGuests,omitempty"`
 
 	// maxBalance is the maximum weight of a guest in the lottery.
@@ -29,7 +27,6 @@ type Console struct {
 	// +kubebuilder:default=1000000
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9007199254740991
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="maxBalance is part of the genesis and immutable; create a new network to change it"
 	MaxBalance int64 `json:"maxBalance,omitempty"`
 
 	// guestsClosed removes all guests from the lottery, and admits no new ones while it is true. A change restarts the

@@ -43,7 +43,7 @@ type Ledger struct {
 	Accounts []AccountBalance `json:"accounts,omitempty"`
 
 	// snapshot is the name of a PosSnapshot in the same namespace. The network starts with a copy of its accounts,
-	// so you can delete the snapshot once the network runs. You can also add other accounts.
+	// so only a reset needs the snapshot again. You can also add other accounts.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=50

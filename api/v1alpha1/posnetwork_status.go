@@ -114,6 +114,10 @@ type PosNetworkStatus struct {
 	// endpoints are the addresses of the network.
 	// +optional
 	Endpoints Endpoints `json:"endpoints,omitzero"`
+
+	// reset is the state of the request in spec.reset.
+	// +optional
+	Reset *ResetStatus `json:"reset,omitempty"`
 }
 
 // MiningState is how far a request to mine has got.

@@ -6,6 +6,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// Each field of the genesis has a rule that forbids its change. All have the same three exceptions: the edit requests a
+// reset of the current chain, it withdraws such a request, or the spec already contradicts the genesis.
+
 // PosNetwork is one proof-of-stake chain and the validators that run it.
 //
 // The names of networks and validators have at most 24 characters, because the name of a
@@ -24,7 +27,13 @@ import (
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 24 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name: a network's name is a DNS label of at most 24 characters: lower-case letters, digits and '-', beginning with a letter, ending with a letter or digit"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.protocolVersion) || (has(oldSelf.spec.protocolVersion) ? self.spec.protocolVersion == oldSelf.spec.protocolVersion : !has(oldSelf.status) || !has(oldSelf.status.protocolVersion) || self.spec.protocolVersion == oldSelf.status.protocolVersion)",fieldPath=".spec.protocolVersion",message="protocolVersion is part of the genesis and immutable; create a new network to change it"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.protocolVersion) || (has(oldSelf.spec.protocolVersion) ? self.spec.protocolVersion == oldSelf.spec.protocolVersion : !has(oldSelf.status) || !has(oldSelf.status.protocolVersion) || self.spec.protocolVersion == oldSelf.status.protocolVersion) || has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))",fieldPath=".spec.protocolVersion",message="protocolVersion is part of the genesis and immutable; to delete the chain and start a new one, set spec.reset.networkId to the value of status.networkId in the same edit"
+// +kubebuilder:validation:XValidation:rule="has(self.spec.staking) == has(oldSelf.spec.staking) && (!has(self.spec.staking) || self.spec.staking == oldSelf.spec.staking) || has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))",fieldPath=".spec.staking",message="staking is part of the genesis and immutable; to delete the chain and start a new one, set spec.reset.networkId to the value of status.networkId in the same edit"
+// +kubebuilder:validation:XValidation:rule="self.spec.ledger == oldSelf.spec.ledger || has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))",fieldPath=".spec.ledger",message="ledger is part of the genesis and immutable; to delete the chain and start a new one, set spec.reset.networkId to the value of status.networkId in the same edit"
+// +kubebuilder:validation:XValidation:rule="self.spec.faucet == oldSelf.spec.faucet || has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))",fieldPath=".spec.faucet",message="faucet is part of the genesis and immutable; to delete the chain and start a new one, set spec.reset.networkId to the value of status.networkId in the same edit"
+// +kubebuilder:validation:XValidation:rule="self.spec.console.guests == oldSelf.spec.console.guests || has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))",fieldPath=".spec.console.guests",message="guests is part of the genesis and immutable; to delete the chain and start a new one, set spec.reset.networkId to the value of status.networkId in the same edit"
+// +kubebuilder:validation:XValidation:rule="self.spec.console.maxGuests == oldSelf.spec.console.maxGuests || has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))",fieldPath=".spec.console.maxGuests",message="maxGuests is part of the genesis and immutable; to delete the chain and start a new one, set spec.reset.networkId to the value of status.networkId in the same edit"
+// +kubebuilder:validation:XValidation:rule="self.spec.console.maxBalance == oldSelf.spec.console.maxBalance || has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))",fieldPath=".spec.console.maxBalance",message="maxBalance is part of the genesis and immutable; to delete the chain and start a new one, set spec.reset.networkId to the value of status.networkId in the same edit"
 type PosNetwork struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -52,7 +61,6 @@ type PosNetworkList struct {
 
 // PosNetworkSpec is the desired state of a network.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.staking) == has(oldSelf.staking) && (!has(self.staking) || self.staking == oldSelf.staking)",fieldPath=".staking",message="staking is part of the genesis and immutable; create a new network to change it"
 // +kubebuilder:validation:XValidation:rule="!has(self.staking) || !self.console.guests",fieldPath=".staking",message="guests have a weight without a stake; remove staking or console.guests"
 // +kubebuilder:validation:XValidation:rule="has(self.staking) || self.validators.all(v, !has(v.commissionPercent) || v.commissionPercent == 0)",fieldPath=".validators",message="commissionPercent requires staking; remove it, or create a network with 'staking: {}'"
 // +kubebuilder:validation:XValidation:rule="!has(self.staking) || self.validators.map(v, has(v.replicas) ? v.replicas : 1).sum() > 100 || self.validators.map(v, v.stake * (has(v.replicas) ? v.replicas : 1)).sum() + (has(self.ledger.accounts) ? self.ledger.accounts.map(a, a.balance).sum() : 0) + (has(self.ledger.devAccounts) ? self.ledger.devAccounts.count * self.ledger.devAccounts.balance : 0) <= 9007199254740991",fieldPath=".validators",message="with staking, stakes are tokens: stakes and balances together are more than 9007199254740991 (2^53 - 1), which is the most allowed"
@@ -84,26 +92,24 @@ type PosNetworkSpec struct {
 	// +kubebuilder:default={}
 	Consensus Consensus `json:"consensus,omitzero"`
 
-	// ledger sets the accounts and rewards. It is part of the genesis and immutable.
+	// ledger sets the accounts and rewards. It is part of the genesis, so a change needs a reset.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="ledger is part of the genesis and immutable; create a new network to change it"
 	// +kubebuilder:default={}
 	Ledger Ledger `json:"ledger,omitzero"`
 
 	// staking turns stakes into bonded tokens, with delegation, rewards, slashing and jail. Write {} to use the
-	// defaults. It is part of the genesis and immutable, and requires protocol version 2 or later.
+	// defaults. It is part of the genesis, so a change needs a reset. It requires protocol version 2 or later.
 	// +optional
 	Staking *Staking `json:"staking,omitempty"`
 
 	// faucet allows every client to mint tokens with a transfer from the account GENESIS. It is
-	// part of the genesis and immutable.
+	// part of the genesis, so a change needs a reset.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="faucet is part of the genesis and immutable; create a new network to change it"
 	// +kubebuilder:default={}
 	Faucet Faucet `json:"faucet,omitzero"`
 
 	// console is the line console for nc (TCP port 9090). Its fields guests, maxGuests and maxBalance are part of the
-	// genesis and immutable.
+	// genesis, so a change needs a reset.
 	// +optional
 	// +kubebuilder:default={}
 	Console Console `json:"console,omitzero"`
@@ -135,7 +141,7 @@ type PosNetworkSpec struct {
 
 	// protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3 with
 	// staking, 2 with ledger.maxDataBytes, and otherwise 1. In a cluster, a network with staking defaults to 2 if
-	// one of its images is posnet:0.1.0. An existing network keeps its version, and accepts only the value of
+	// one of its images is posnet:0.1.0. Until a reset, a network keeps its version, and accepts only the value of
 	// status.protocolVersion.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
@@ -168,6 +174,11 @@ type PosNetworkSpec struct {
 	// restarts no pod. It has no effect on a laptop.
 	// +optional
 	InheritedMetadata InheritedMetadata `json:"inheritedMetadata,omitzero"`
+
+	// reset deletes the chain that it names, with all volumes and keys, and starts a new one. The same edit may change
+	// the fields of the genesis. The request acts once, so it can stay in the manifest. It has no effect on a laptop.
+	// +optional
+	Reset *Reset `json:"reset,omitempty"`
 }
 
 // InheritedMetadata has at most 16 KiB of keys and values. Keys that begin with posnet.dev/ are reserved.

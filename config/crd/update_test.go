@@ -21,7 +21,8 @@ import (
 // The schema rejects changes of immutable fields. Defaults are applied to both versions, like in an
 // API server.
 func TestImmutableFields(t *testing.T) {
-	const genesis = "part of the genesis and immutable; create a new network to change it"
+	const genesis = "part of the genesis and immutable; to delete the chain and start a new one, " +
+		"set spec.reset.networkId to the value of status.networkId in the same edit"
 	const key = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
 	structural := structuralSchema(t, crd.PosNetworks)
 	rules := cel.NewValidator(structural, true, celconfig.PerCallLimit)
@@ -72,7 +73,36 @@ func TestImmutableFields(t *testing.T) {
 			if fresh, _ := rules.Validate(context.Background(), nil, structural, now, nil, celconfig.RuntimeCELCostBudget); len(fresh) > 0 {
 				t.Errorf("as a new network: %v", fresh)
 			}
+			if tt.want != "" {
+				checkWithReset(t, structural, rules, tt.was, tt.now)
+			}
 		})
+	}
+}
+
+// checkWithReset repeats an edit of the genesis with requests for a reset.
+func checkWithReset(t *testing.T, structural *schema.Structural, rules *cel.Validator, oldSpec, newSpec string) {
+	id := strings.Repeat("a", 64)
+	current, earlier := "\nreset: {networkId: "+id+"}", "\nreset: {networkId: "+strings.Repeat("b", 64)+"}"
+
+	for name, tt := range map[string]struct {
+		was, now, reason string
+		isAccepted       bool
+	}{
+		"a request":             {"", current, "AllReady", true},
+		"its withdrawal":        {current, "", "Paused", true},
+		"a revert after that":   {"", "", "GenesisMismatch", true},
+		"no request":            {"", "", "AllReady", false},
+		"one for another chain": {"", earlier, "AllReady", false},
+		"one that has acted":    {earlier, earlier, "AllReady", false},
+		"the removal of that":   {earlier, "", "AllReady", false},
+	} {
+		was, now := defaultedObject(t, structural, oldSpec+tt.was), defaultedObject(t, structural, newSpec+tt.now)
+		was["status"] = map[string]any{"networkId": id, "conditions": []any{map[string]any{"type": "Ready", "reason": tt.reason}}}
+
+		if errs, _ := rules.Validate(t.Context(), nil, structural, now, was, celconfig.RuntimeCELCostBudget); (len(errs) == 0) != tt.isAccepted {
+			t.Errorf("with %s: %v", name, errs)
+		}
 	}
 }
 

@@ -18,6 +18,8 @@ const (
 	ReasonVolumeExpansionFailed = "VolumeExpansionFailed" // a volume stays smaller than the spec; its pod runs
 	ReasonVolumeDeleted         = "VolumeDeleted"         // a claim remains only until its pod ends
 
+	ReasonResetBlocked = "ResetBlocked" // by an unfinished snapshot, or by an object that does not go away
+
 	ReasonDrainBlocked = "DrainBlocked" // at first, only the condition of this name is true
 
 	// These blockers do not make Stalled true, because waiting helps.

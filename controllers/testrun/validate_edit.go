@@ -34,6 +34,8 @@ func validateEdit(text []byte) error {
 		return fmt.Errorf("not a part of a PosNetwork's spec: %w", err)
 	case edit.Hibernate || edit.Paused:
 		return errors.New("a test cannot continue on a hibernated or paused network: use stop to stop nodes")
+	case edit.Reset != nil:
+		return errors.New("a test cannot reset its network: do that before the test")
 	case edit.Disruption.AllowDestructiveTests:
 		return errors.New("a test cannot set disruption.allowDestructiveTests: set it in the PosNetwork")
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/validate/content"
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
@@ -25,6 +26,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/validation"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/reset"
 )
 
 // If no operator responds, objects are accepted unchecked.
@@ -67,7 +69,7 @@ func (v networkValidator) ValidateCreate(_ context.Context, o object) (admission
 }
 
 // ValidateUpdate accepts every update that does not change the spec, such as the removal of a finalizer. It ignores
-// what an earlier release may have accepted: the accounts, which are immutable, and the objectErrors of the old spec.
+// what an earlier release may have accepted: unchanged accounts, and the objectErrors of the old spec.
 func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object) (admission.Warnings, error) {
 	if old.GetGeneration() == updated.GetGeneration() {
 		return nil, nil
@@ -79,8 +81,10 @@ func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object)
 		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), newErrors(objectErrors(&was.Spec), objectErrors(&n.Spec)))
 	}
 
-	isAccount := func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") }
-	return append(classWarnings(was, n), v.drainWarnings(&n.Spec)...), rejection(updated, slices.DeleteFunc(errs, isAccount))
+	if equality.Semantic.DeepEqual(was.Spec.Ledger, n.Spec.Ledger) {
+		errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") })
+	}
+	return append(classWarnings(was, n), v.drainWarnings(&n.Spec)...), rejection(updated, errs)
 }
 
 // ValidateDelete accepts every deletion.
@@ -126,7 +130,7 @@ func newErrors(old, updated field.ErrorList) (added field.ErrorList) {
 }
 
 func classWarnings(old, updated *v1alpha1.PosNetwork) admission.Warnings {
-	if ptr.Equal(old.Spec.Storage.StorageClassName, updated.Spec.Storage.StorageClassName) {
+	if ptr.Equal(old.Spec.Storage.StorageClassName, updated.Spec.Storage.StorageClassName) || reset.IsUnderWay(updated) {
 		return nil
 	}
 

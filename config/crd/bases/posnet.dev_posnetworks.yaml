@@ -369,8 +369,8 @@ spec:
               console:
                 default: {}
                 description: console is the line console for nc (TCP port 9090). Its
-                  fields guests, maxGuests and maxBalance are part of the genesis
-                  and immutable.
+                  fields guests, maxGuests and maxBalance are part of the genesis,
+                  so a change needs a reset.
                 properties:
                   enabled:
                     default: false
@@ -382,10 +382,6 @@ spec:
                       and the console to take part in the lottery. It requires console.enabled.
                       The default is false.
                     type: boolean
-                    x-kubernetes-validations:
-                    - message: guests is part of the genesis and immutable; create
-                        a new network to change it
-                      rule: self == oldSelf
                   guestsClosed:
                     description: guestsClosed removes all guests from the lottery,
                       and admits no new ones while it is true. A change restarts the
@@ -400,10 +396,6 @@ spec:
                     maximum: 9007199254740991
                     minimum: 1
                     type: integer
-                    x-kubernetes-validations:
-                    - message: maxBalance is part of the genesis and immutable; create
-                        a new network to change it
-                      rule: self == oldSelf
                   maxGuests:
                     default: 100
                     description: maxGuests limits how many guests take part at the
@@ -412,10 +404,6 @@ spec:
                     maximum: 1000
                     minimum: 1
                     type: integer
-                    x-kubernetes-validations:
-                    - message: maxGuests is part of the genesis and immutable; create
-                        a new network to change it
-                      rule: self == oldSelf
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .guests
@@ -467,7 +455,8 @@ spec:
               faucet:
                 default: {}
                 description: faucet allows every client to mint tokens with a transfer
-                  from the account GENESIS. It is part of the genesis and immutable.
+                  from the account GENESIS. It is part of the genesis, so a change
+                  needs a reset.
                 properties:
                   enabled:
                     default: true
@@ -483,10 +472,6 @@ spec:
                     minimum: 1
                     type: integer
                 type: object
-                x-kubernetes-validations:
-                - message: faucet is part of the genesis and immutable; create a new
-                    network to change it
-                  rule: self == oldSelf
               hibernate:
                 default: false
                 description: hibernate stops all nodes and keeps their data. The chain
@@ -522,7 +507,7 @@ spec:
               ledger:
                 default: {}
                 description: ledger sets the accounts and rewards. It is part of the
-                  genesis and immutable.
+                  genesis, so a change needs a reset.
                 properties:
                   accounts:
                     description: accounts lists the initial balances. Their sum is
@@ -622,16 +607,13 @@ spec:
                   snapshot:
                     description: snapshot is the name of a PosSnapshot in the same
                       namespace. The network starts with a copy of its accounts, so
-                      you can delete the snapshot once the network runs. You can also
-                      add other accounts.
+                      only a reset needs the snapshot again. You can also add other
+                      accounts.
                     maxLength: 50
                     minLength: 1
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: ledger is part of the genesis and immutable; create a new
-                    network to change it
-                  rule: self == oldSelf
                 - fieldPath: .accounts
                   message: an open account (a UUID) has no key, and requires ledger.openAccounts;
                     a keyed account is an ed25519 public key of 64 hex digits
@@ -668,17 +650,41 @@ spec:
                 description: protocolVersion selects the rules of a new network, such
                   as 2 for an older image. The default is 3 with staking, 2 with ledger.maxDataBytes,
                   and otherwise 1. In a cluster, a network with staking defaults to
-                  2 if one of its images is posnet:0.1.0. An existing network keeps
-                  its version, and accepts only the value of status.protocolVersion.
+                  2 if one of its images is posnet:0.1.0. Until a reset, a network
+                  keeps its version, and accepts only the value of status.protocolVersion.
                 format: int32
                 maximum: 3
                 minimum: 1
                 type: integer
+              reset:
+                description: reset deletes the chain that it names, with all volumes
+                  and keys, and starts a new one. The same edit may change the fields
+                  of the genesis. The request acts once, so it can stay in the manifest.
+                  It has no effect on a laptop.
+                properties:
+                  networkId:
+                    description: networkId is the id of the chain to delete. Copy
+                      it from status.networkId. Any other value deletes nothing.
+                    maxLength: 64
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'networkId must be 64 hex digits: copy it from status.networkId'
+                      rule: self.matches('^[0-9a-f]{64}$')
+                  snapshot:
+                    description: snapshot is the name of a PosSnapshot in the same
+                      namespace. The new chain starts with exactly its accounts, instead
+                      of those of ledger.
+                    maxLength: 50
+                    minLength: 1
+                    type: string
+                required:
+                - networkId
+                type: object
               staking:
                 description: staking turns stakes into bonded tokens, with delegation,
                   rewards, slashing and jail. Write {} to use the defaults. It is
-                  part of the genesis and immutable, and requires protocol version
-                  2 or later.
+                  part of the genesis, so a change needs a reset. It requires protocol
+                  version 2 or later.
                 properties:
                   doubleSign:
                     default: {}
@@ -3814,11 +3820,6 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .staking
-              message: staking is part of the genesis and immutable; create a new
-                network to change it
-              rule: has(self.staking) == has(oldSelf.staking) && (!has(self.staking)
-                || self.staking == oldSelf.staking)
-            - fieldPath: .staking
               message: guests have a weight without a stake; remove staking or console.guests
               rule: '!has(self.staking) || !self.console.guests'
             - fieldPath: .validators
@@ -4094,6 +4095,32 @@ spec:
                   online and have caught up, and are neither jailed nor banned.
                 format: int32
                 type: integer
+              reset:
+                description: reset is the state of the request in spec.reset.
+                properties:
+                  message:
+                    description: message explains the state. The condition Progressing
+                      says what a reset waits for.
+                    type: string
+                  networkId:
+                    description: networkId is the id in the request.
+                    maxLength: 64
+                    type: string
+                  state:
+                    description: state is Waiting while nothing is deleted, and you
+                      can still remove the request. It is Running while the operator
+                      deletes the chain, and then Complete. Ignored means that the
+                      id is not one of this network.
+                    enum:
+                    - Waiting
+                    - Running
+                    - Complete
+                    - Ignored
+                    type: string
+                required:
+                - networkId
+                - state
+                type: object
               staking:
                 description: staking sums up the tokens of all validators on a network
                   with staking.
@@ -4326,12 +4353,72 @@ spec:
             ending with a letter or digit'
           rule: size(self.metadata.name) <= 24 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
         - fieldPath: .spec.protocolVersion
-          message: protocolVersion is part of the genesis and immutable; create a
-            new network to change it
+          message: protocolVersion is part of the genesis and immutable; to delete
+            the chain and start a new one, set spec.reset.networkId to the value of
+            status.networkId in the same edit
           rule: '!has(self.spec.protocolVersion) || (has(oldSelf.spec.protocolVersion)
             ? self.spec.protocolVersion == oldSelf.spec.protocolVersion : !has(oldSelf.status)
             || !has(oldSelf.status.protocolVersion) || self.spec.protocolVersion ==
-            oldSelf.status.protocolVersion)'
+            oldSelf.status.protocolVersion) || has(oldSelf.status) && (has(oldSelf.status.networkId)
+            && (has(self.spec.reset) && self.spec.reset.networkId == oldSelf.status.networkId
+            || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId == oldSelf.status.networkId)
+            || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
+            c.reason == ''GenesisMismatch''))'
+        - fieldPath: .spec.staking
+          message: staking is part of the genesis and immutable; to delete the chain
+            and start a new one, set spec.reset.networkId to the value of status.networkId
+            in the same edit
+          rule: has(self.spec.staking) == has(oldSelf.spec.staking) && (!has(self.spec.staking)
+            || self.spec.staking == oldSelf.spec.staking) || has(oldSelf.status) &&
+            (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId
+            == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId
+            == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
+            c.reason == 'GenesisMismatch'))
+        - fieldPath: .spec.ledger
+          message: ledger is part of the genesis and immutable; to delete the chain
+            and start a new one, set spec.reset.networkId to the value of status.networkId
+            in the same edit
+          rule: self.spec.ledger == oldSelf.spec.ledger || has(oldSelf.status) &&
+            (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId
+            == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId
+            == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
+            c.reason == 'GenesisMismatch'))
+        - fieldPath: .spec.faucet
+          message: faucet is part of the genesis and immutable; to delete the chain
+            and start a new one, set spec.reset.networkId to the value of status.networkId
+            in the same edit
+          rule: self.spec.faucet == oldSelf.spec.faucet || has(oldSelf.status) &&
+            (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId
+            == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId
+            == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
+            c.reason == 'GenesisMismatch'))
+        - fieldPath: .spec.console.guests
+          message: guests is part of the genesis and immutable; to delete the chain
+            and start a new one, set spec.reset.networkId to the value of status.networkId
+            in the same edit
+          rule: self.spec.console.guests == oldSelf.spec.console.guests || has(oldSelf.status)
+            && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId
+            == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId
+            == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
+            c.reason == 'GenesisMismatch'))
+        - fieldPath: .spec.console.maxGuests
+          message: maxGuests is part of the genesis and immutable; to delete the chain
+            and start a new one, set spec.reset.networkId to the value of status.networkId
+            in the same edit
+          rule: self.spec.console.maxGuests == oldSelf.spec.console.maxGuests || has(oldSelf.status)
+            && (has(oldSelf.status.networkId) && (has(self.spec.reset) && self.spec.reset.networkId
+            == oldSelf.status.networkId || has(oldSelf.spec.reset) && oldSelf.spec.reset.networkId
+            == oldSelf.status.networkId) || has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,
+            c.reason == 'GenesisMismatch'))
+        - fieldPath: .spec.console.maxBalance
+          message: maxBalance is part of the genesis and immutable; to delete the
+            chain and start a new one, set spec.reset.networkId to the value of status.networkId
+            in the same edit
+          rule: self.spec.console.maxBalance == oldSelf.spec.console.maxBalance ||
+            has(oldSelf.status) && (has(oldSelf.status.networkId) && (has(self.spec.reset)
+            && self.spec.reset.networkId == oldSelf.status.networkId || has(oldSelf.spec.reset)
+            && oldSelf.spec.reset.networkId == oldSelf.status.networkId) || has(oldSelf.status.conditions)
+            && oldSelf.status.conditions.exists(c, c.reason == 'GenesisMismatch'))
     served: true
     storage: true
     subresources:

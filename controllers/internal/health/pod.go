@@ -87,6 +87,9 @@ var olderThanGenesis = regexp.MustCompile(`has protocol version [23], but this p
 // olderThanVersion3 is in the error of release 5d71f238 about a genesis of protocol version 3.
 const olderThanVersion3 = "has protocol version 3, but this program implements versions up to 2"
 
+// otherKeys is in the error of a node whose Secret is that of an earlier chain.
+const otherKeys = "keys: they are not those that the config file names"
+
 // version2Issue explains how to keep an image that lacks the default version of a network with staking.
 func version2Issue(p *corev1.Pod, image string) *conditions.Issue {
 	network := p.Labels[resources.LabelNetwork]
@@ -95,8 +98,8 @@ func version2Issue(p *corev1.Pod, image string) *conditions.Issue {
 		"pod %s cannot run network %s, because image %s is too old for protocol version 3. "+
 			"Remove it from the manifest, or set a newer release. "+
 			"This image needs a new chain with spec.protocolVersion: 2. "+
-			"To start one, which loses all blocks, delete the network, run \"%s\", and create it again with that field",
-		p.Name, network, image, statustext.DeleteRetainedCommand(p.Namespace, network))
+			"To start one, which loses all blocks, set that field and spec.reset.networkId in one edit",
+		p.Name, network, image)
 }
 
 func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issue {
@@ -106,6 +109,10 @@ func newCrashLoopIssue(p *corev1.Pod, c corev1.ContainerStatus) *conditions.Issu
 	}
 	if strings.Contains(cause, olderThanVersion3) {
 		return version2Issue(p, c.Image)
+	}
+	if strings.Contains(cause, otherKeys) {
+		return newIssue(conditions.ReasonCrashing, "pod %s has got other keys than those of its chain. A kubelet keeps serving a deleted "+
+			"Secret while any pod mounts it: delete such pods of yours on host %s, and then this one", p.Name, p.Spec.NodeName)
 	}
 	if olderThanGenesis.MatchString(cause) {
 		return newIssue(conditions.ReasonUnsupportedProtocol,

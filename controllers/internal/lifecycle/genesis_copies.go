@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -67,14 +68,18 @@ func (c GenesisCopies) withoutConfigMap(ofSecret conditions.Issue) conditions.Is
 
 // checkMissing decides whether the genesis is lost, or the network is new.
 func (c GenesisCopies) checkMissing() (check GenesisCheck) {
-	secretName := resources.AuthorityName(c.Cluster.Network.Name)
-	configMapName := resources.GenesisName(c.Cluster.Network.Name)
+	n := c.Cluster.Network
+	secretName := resources.AuthorityName(n.Name)
+	configMapName := resources.GenesisName(n.Name)
 	unlabeled := cmp.Or(c.MissingLabels("Secret", secretName), c.MissingLabels("ConfigMap", configMapName))
 	hasExisted := c.Cluster.HasHadGenesis()
 
 	switch {
 	case unlabeled != "" && (hasExisted || c.HasUnlabeledGenesis):
 		check.addIssue(conditions.ReasonGenesisLost, "%s. Otherwise delete it. Until then, no pod can restart", unlabeled)
+	case hasExisted && n.Status.NetworkID != "":
+		check.addIssue(conditions.ReasonGenesisLost, "Secret %s and ConfigMap %s are missing, so no pod can restart: "+
+			"restore them from a backup, or start a new chain: %s", secretName, configMapName, reset.Command(n.Namespace, n.Name))
 	case hasExisted:
 		check.addIssue(conditions.ReasonGenesisLost, "Secret %s and ConfigMap %s are missing: restore them from a backup, "+
 			"or, to start a new chain, delete the network and its volume claims. Until then, no pod can restart", secretName, configMapName)

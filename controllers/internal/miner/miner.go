@@ -36,9 +36,7 @@ func (m *Miner) Sync(ctx context.Context, n *v1alpha1.PosNetwork, nodes mining.N
 	if m.job != nil && m.job.request.ID == request.ID {
 		return m.job.update(request, nodes)
 	}
-	if m.job != nil {
-		m.job.cancel(errors.New("the request was withdrawn"))
-	}
+	m.Cancel(errors.New("the request was withdrawn"))
 
 	status := v1alpha1.MiningStatus{ID: request.ID, State: v1alpha1.MiningRunning}
 	if stored := n.Status.Mining; stored != nil && stored.ID == request.ID {
@@ -60,6 +58,13 @@ func (m *Miner) Sync(ctx context.Context, n *v1alpha1.PosNetwork, nodes mining.N
 		m.job.start(ctx)
 	}
 	return &status
+}
+
+// Cancel ends the request that runs, if there is one. It does not wait.
+func (m *Miner) Cancel(cause error) {
+	if m.job != nil {
+		m.job.cancel(cause)
+	}
 }
 
 func finish(s *v1alpha1.MiningStatus, err error) {

@@ -70,5 +70,8 @@ func (f Faults) Status() []v1alpha1.FaultStatus {
 	if f.invalid != nil {
 		return []v1alpha1.FaultStatus{{Fault: "invalid", State: v1alpha1.FaultRejected, Message: f.invalid.Error()}}
 	}
+	if f.polled == nil {
+		return nil
+	}
 	return f.plan.Status(f.polled.Statuses(), f.polled.MissedFaults)
 }

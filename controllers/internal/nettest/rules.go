@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -28,6 +29,8 @@ func findRevocation(t *v1alpha1.PosTest, orders testrun.Orders, n *v1alpha1.PosN
 	case n == nil || !hasBegun(t):
 	case t.Status.Network == nil || t.Status.Network.UID != n.UID:
 		return fmt.Sprintf("network %s was deleted during the test", n.Name)
+	case reset.IsUnderWay(n):
+		return fmt.Sprintf("a reset of network %s was requested during the test", n.Name)
 	case n.Spec.Paused:
 		return fmt.Sprintf("network %s was paused during the test", n.Name)
 	case isDestructive && !n.Spec.Disruption.AllowDestructiveTests:

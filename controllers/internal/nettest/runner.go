@@ -29,6 +29,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/control/reset"
 )
 
 const (
@@ -106,6 +107,10 @@ func (r *Runner) Monitor(t *Test, n *nodemonitor.Network) {
 
 // Apply runs the load generator of the test, and kills the pods of stopped validators.
 func (r *Runner) Apply(ctx context.Context, n *Network) error {
+	if reset.IsRunning(n.PosNetwork) { // a test that was about to begin needs a generator that knows only the next chain
+		return r.pruneLoads(ctx, client.ObjectKeyFromObject(n.PosNetwork), nil)
+	}
+
 	errs := r.pruneLoads(ctx, client.ObjectKeyFromObject(n.PosNetwork), n.Test)
 	if n.Test != nil {
 		n.Test.loadError = r.createLoad(ctx, n)

@@ -92,7 +92,7 @@ func (p Placement) lossRemedy() string {
 
 func (p Placement) replacement() string {
 	if p.IsLastHost {
-		return "start a new chain, because no other host has this one: delete the network with storage.whenDeleted: Delete, and create it again"
+		return fmt.Sprintf("start a new chain, because no other host has this one: kubectl posnet reset -n %s %s", p.Pod.Namespace, p.Pod.Network)
 	}
 
 	return fmt.Sprintf("move its validators to others, with empty volumes: kubectl posnet replace -n %s %s --host %s",

@@ -1,0 +1,46 @@
+package v1alpha1
+
+// Reset requests a new chain.
+type Reset struct {
+	// networkId is the id of the chain to delete. Copy it from status.networkId. Any other value deletes nothing.
+	// +required
+	// +kubebuilder:validation:MaxLength=64
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9a-f]{64}$')",message="networkId must be 64 hex digits: copy it from status.networkId"
+	NetworkID string `json:"networkId"`
+
+	// snapshot is the name of a PosSnapshot in the same namespace. The new chain starts with exactly its accounts,
+	// instead of those of ledger.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=50
+	Snapshot string `json:"snapshot,omitempty"`
+}
+
+// ResetState is how far a reset has got.
+// +kubebuilder:validation:Enum=Waiting;Running;Complete;Ignored
+type ResetState string
+
+// The states of a reset.
+const (
+	ResetWaiting  ResetState = "Waiting"
+	ResetRunning  ResetState = "Running"
+	ResetComplete ResetState = "Complete"
+	ResetIgnored  ResetState = "Ignored"
+)
+
+// ResetStatus is the state of the request in spec.reset.
+type ResetStatus struct {
+	// networkId is the id in the request.
+	// +required
+	// +kubebuilder:validation:MaxLength=64
+	NetworkID string `json:"networkId"`
+
+	// state is Waiting while nothing is deleted, and you can still remove the request. It is Running while the operator
+	// deletes the chain, and then Complete. Ignored means that the id is not one of this network.
+	// +required
+	State ResetState `json:"state"`
+
+	// message explains the state. The condition Progressing says what a reset waits for.
+	// +optional
+	Message string `json:"message,omitempty"`
+}

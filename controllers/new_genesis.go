@@ -1,0 +1,63 @@
+package controllers
+
+import (
+	"context"
+	"crypto/rand"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/controllers/snapshots"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/reset"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/types"
+)
+
+// genesisBuilder makes the genesis of a new network, or of the chain after a reset. It writes nothing.
+type genesisBuilder struct {
+	cache, apiReader client.Reader
+	image            string // of the operator
+	now              time.Time
+}
+
+func (r *Reconciler) newGenesisBuilder() genesisBuilder {
+	return genesisBuilder{cache: r.client, apiReader: r.apiReader, image: r.image, now: r.clock.Now()}
+}
+
+// build returns a conditions.Issue if the spec is invalid, or its snapshot is not ready.
+func (b genesisBuilder) build(
+	ctx context.Context, n *v1alpha1.PosNetwork, keys map[string]topology.Keys, authority types.PublicKey,
+) (*genesis.Genesis, error) {
+	in := topology.Input{
+		Name: n.Name, Spec: withVersionOfImages(&n.Spec, b.image, n.Status.ValidatorStatuses...),
+		Keys: keys, HostConfigs: resources.HostConfigs(n, keys), Authority: authority, Time: types.TimeOf(b.now),
+	}
+	rand.Read(in.Nonce[:]) // never returns an error
+
+	// The snapshot of a reset also counts if the operator replaces the next chain before its first block. That of a
+	// copied manifest does not.
+	name := n.Spec.Ledger.Snapshot
+	isOwnRequest := reset.IsUnderWay(n) || reset.HasState(n, v1alpha1.ResetComplete)
+	if request := n.Spec.Reset; isOwnRequest && request != nil && request.Snapshot != "" {
+		name = request.Snapshot
+		in.Restore = true
+	}
+
+	if name != "" {
+		snapshot, err := snapshots.Read(ctx, b.cache, b.apiReader, n.Namespace, name)
+		if err != nil {
+			return nil, err
+		}
+		in.Snapshot = snapshot
+	}
+
+	t, err := topology.New(in)
+	if err != nil {
+		return nil, conditions.Issue{Reason: conditions.ReasonInvalidSpec, Message: err.Error()}
+	}
+	return t.Genesis, nil
+}

@@ -1,0 +1,250 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apitypes "k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
+	"github.com/posnet/posnet/controllers/internal/podcheck"
+	"github.com/posnet/posnet/controllers/internal/stored"
+	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/control/reset"
+	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/types"
+)
+
+// observedReset is the state of a network's reset. Package reset explains the steps.
+type observedReset struct {
+	reset.Facts
+	secret *corev1.Secret      // with IsPrepared
+	next   lifecycle.NextChain // its content
+}
+
+// observeReset reads the prepared chain. That takes no request unless the status or the cache points to one.
+func observeReset(ctx context.Context, apiReader client.Reader, c *clusterState) (observedReset, error) {
+	o := observedReset{Facts: reset.Facts{Network: c.network}}
+
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: lifecycle.NextChainName(c.network.Name)}}
+	if !reset.IsUnderWay(c.network) && c.live(secret) == nil {
+		return o, nil
+	}
+
+	exists, err := c.get(ctx, apiReader, secret)
+	if isOwn := metav1.IsControlledBy(secret, c.network) || hasLabels(secret, requiredLabels(c.network.Name)); exists && isOwn {
+		o.setPrepared(secret)
+	}
+	return o, err
+}
+
+// setPrepared gives an unreadable chain no id, so that it is abandoned.
+func (o *observedReset) setPrepared(secret *corev1.Secret) {
+	o.IsPrepared = true
+	o.secret = secret
+
+	if next, err := lifecycle.ReadNextChain(secret); err == nil {
+		o.next = next
+		o.PreparedID = next.Genesis.Network().String()
+	}
+}
+
+// resetter carries out the step of a reset that is due in one reconcile.
+type resetter struct {
+	*observedReset
+
+	client    client.Client
+	apiReader client.Reader
+	applier   *apply.Applier
+	genesis   genesisBuilder
+
+	state  *observedState
+	unused *unusedKeys
+}
+
+func (r resetter) run(ctx context.Context) error {
+	if r.IsCommitted() {
+		if err := r.findOldObjects(ctx); err != nil {
+			return err
+		}
+	}
+
+	switch r.Step() {
+	case reset.Abandon:
+		return r.applier.Delete(ctx, r.secret)
+	case reset.Prepare:
+		return r.prepare(ctx)
+	case reset.Delete:
+		return r.deleteOldChain(ctx)
+	case reset.Install:
+		return r.install(ctx)
+	case reset.None, reset.Wait:
+	}
+	return nil
+}
+
+// prepare stores the next chain. The status that this reconcile writes commits it.
+func (r resetter) prepare(ctx context.Context) error {
+	n := r.Network
+	if len(r.state.specErrors) > 0 || n.Status.NetworkID != r.ChainID {
+		return nil // the status reports the errors, or gets the id first
+	}
+	if err := r.checkObstacles(ctx); err != nil {
+		return err
+	}
+
+	next := lifecycle.NextChain{Authority: types.GenerateKey(), Keys: map[string]config.Keys{}, Discarded: r.NextDiscarded()}
+	public := map[string]topology.Keys{}
+	for _, name := range topology.ValidatorNames(&n.Spec) {
+		keys := config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
+		next.Keys[name] = keys
+		public[name] = topology.Keys{Sign: keys.Sign.Public(), VRF: keys.VRF.Public()}
+	}
+
+	var err error
+	if next.Genesis, err = r.genesis.build(ctx, n, public, next.Authority.Public()); err != nil {
+		return err
+	}
+	created, err := r.applier.CreateOnce(ctx, n, next.Secret(n), nil)
+	if err != nil {
+		return err
+	}
+
+	r.setPrepared(created.(*corev1.Secret))
+	committed := new(*n)
+	committed.Status = r.Committed(r.PreparedID)
+	r.Network = committed
+
+	return nil
+}
+
+// checkObstacles returns what would keep the next chain from starting, or still needs the old one.
+func (r resetter) checkObstacles(ctx context.Context) error {
+	if errs := podcheck.Spec(&r.Network.Spec); len(errs) > 0 { // the webhook may be off
+		return conditions.Issue{Reason: conditions.ReasonInvalidSpec, Message: errs.ToAggregate().Error()}
+	}
+	if err := r.readUncached(ctx); err != nil {
+		return err
+	}
+
+	var list v1alpha1.PosSnapshotList // from the API server, because one apply can create a snapshot and request the reset
+	if err := r.apiReader.List(ctx, &list, client.InNamespace(r.Network.Namespace)); err != nil {
+		return fmt.Errorf("list snapshots: %w", err)
+	}
+	return reset.CheckSnapshots(r.Network.Name, list.Items, r.state.now)
+}
+
+// readUncached adds the objects that the cache lacks. One that may be foreign is an error: it can be neither deleted nor reused.
+func (r resetter) readUncached(ctx context.Context) error {
+	c := r.state.cluster
+	err := c.readUncachedGenesis(ctx, r.apiReader)
+	err = errors.Join(err, c.readUncached(ctx, r.apiReader, "", resources.PeersName(r.Network.Name), &corev1.ConfigMap{}))
+	for name := range sets.KeySet(r.next.Keys).Insert(topology.ValidatorNames(&r.Network.Spec)...) {
+		err = errors.Join(err, c.readUncachedValidator(ctx, r.apiReader, name))
+	}
+
+	var conflicts []string
+	for ref := range c.unlabeled {
+		conflicts = append(conflicts, c.missingLabels(ref.kind, ref.name))
+	}
+	if err != nil || len(conflicts) == 0 {
+		return err
+	}
+	return *newIssue(conditions.ReasonNameConflict, "%s. Otherwise delete it", slices.Min(conflicts))
+}
+
+// findOldObjects requires of both the cache and the API server that the old chain is gone.
+func (r resetter) findOldObjects(ctx context.Context) (err error) {
+	if len(r.oldObjects()) == 0 {
+		err = r.readUncached(ctx)
+	}
+	r.HasOldObjects = len(r.oldObjects()) > 0
+
+	return err
+}
+
+func (r resetter) oldObjects() []resources.Object {
+	c := r.state.cluster
+	objects := c.view().OldObjects(r.next)
+	for _, name := range slices.Sorted(maps.Keys(c.Pods)) {
+		objects = append(objects, c.Pods[name])
+	}
+
+	return objects
+}
+
+func (r resetter) deleteOldChain(ctx context.Context) (err error) {
+	old := r.oldObjects()
+	for _, o := range old {
+		err = errors.Join(err, r.applier.Delete(ctx, o))
+	}
+
+	c := r.state.cluster
+	for name, pod := range c.Pods {
+		if isForced := ptr.Equal(pod.DeletionGracePeriodSeconds, new(int64(0))); !isForced && reset.MustForce(c.Placements[name]) {
+			err = errors.Join(err, r.forceDeletion(ctx, pod))
+		}
+	}
+
+	// Pods are last, and can hold up the claims. One may have been stuck long before the reset.
+	last := old[len(old)-1]
+	isOverdue := func(since *metav1.Time) bool { return since != nil && r.state.now.Sub(since.Time) >= reset.StallTime }
+	if err != nil || !isOverdue(last.GetDeletionTimestamp()) || !isOverdue(&r.secret.CreationTimestamp) {
+		return err
+	}
+	return *newIssue(conditions.ReasonResetBlocked, "the reset waits for the deletion of %s %s, which has the finalizers [%s]: "+
+		"delete any pod of yours that uses it, and check the controllers of these finalizers",
+		kindOf(last), last.GetName(), strings.Join(last.GetFinalizers(), ", "))
+}
+
+func (r resetter) forceDeletion(ctx context.Context, pod *corev1.Pod) error {
+	err := r.client.Delete(ctx, pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID})
+	if apierrors.IsConflict(err) { // another pod has the name
+		return nil
+	}
+
+	return client.IgnoreNotFound(err)
+}
+
+func (r resetter) install(ctx context.Context) error {
+	if err := r.removeAnnotations(ctx); err != nil {
+		return err
+	}
+
+	for _, secret := range r.next.Secrets(r.Network) {
+		if _, err := r.applier.CreateOnce(ctx, r.Network, secret, nil); err != nil {
+			return err
+		}
+	}
+
+	for name, keys := range r.next.Keys { // no pod starts while the prepared Secret exists
+		r.unused.add(name, keys.Sign.Public())
+	}
+	return r.applier.Delete(ctx, r.secret)
+}
+
+// removeAnnotations ends the faults of the old chain. Its acknowledged height would hide a divergence of the next one.
+func (r resetter) removeAnnotations(ctx context.Context) error {
+	const faults, acknowledged = livefault.Annotation, conditions.AnnotationAcknowledged
+	if !sets.KeySet(r.Network.Annotations).HasAny(faults, acknowledged) {
+		return nil
+	}
+
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:null,%q:null}}}`, faults, acknowledged)
+	return r.applier.Patch(ctx, stored.Reference(v1alpha1.Kind, r.Network), client.RawPatch(apitypes.MergePatchType, patch))
+}

@@ -1,0 +1,35 @@
+package reset
+
+import (
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+)
+
+// CheckSnapshots returns a conditions.Issue while a PosSnapshot has yet to save the chain of a network. After the reset, it
+// would save the next chain instead, and its owner could not tell.
+func CheckSnapshots(network string, all []v1alpha1.PosSnapshot, now time.Time) error {
+	for _, s := range all {
+		if isOpen := s.Status.Hash == "" && s.DeletionTimestamp.IsZero(); !isOpen || s.Spec.Network != network {
+			continue
+		}
+
+		issue := conditions.Issue{Reason: conditions.ReasonWaitingForSnapshot, Message: "the reset waits for PosSnapshot " + s.Name}
+		if ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
+			issue.Message += fmt.Sprintf(" (%s)", ready.Message)
+		}
+
+		isOverdue := now.Sub(s.CreationTimestamp.Time) > StallTime
+		if isOverdue || meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.ConditionStalled) {
+			issue.Reason = conditions.ReasonResetBlocked
+			issue.Message += ": delete that snapshot if you do not need these accounts"
+		}
+		return issue
+	}
+
+	return nil
+}
