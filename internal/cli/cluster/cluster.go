@@ -27,9 +27,10 @@ import (
 )
 
 const (
-	// networkResource and testResource are full names of kinds, which other kinds cannot hide.
-	networkResource = "posnetworks.posnet.dev"
-	testResource    = "postests.posnet.dev"
+	// These are the full names of kinds, which other kinds cannot hide.
+	networkResource  = "posnetworks.posnet.dev"
+	testResource     = "postests.posnet.dev"
+	snapshotResource = "possnapshots.posnet.dev"
 	// networkLabel is on all objects of a network.
 	networkLabel = "posnet.dev/network="
 

@@ -197,6 +197,7 @@ func (f *clusterForkFlags) forkHere(cmd *cobra.Command) error {
 func (f *clusterForkFlags) forkSpec(spec map[string]any, snapshot string) map[string]any {
 	delete(spec, "paused")
 	delete(spec, "hibernate")
+	delete(spec, "reset")
 	if api, ok := spec["api"].(map[string]any); ok {
 		delete(api, "forwardTo")
 		delete(api, "service")
@@ -273,7 +274,7 @@ func (f *clusterForkFlags) createSnapshot(ctx context.Context, progress func(str
 	s := &v1alpha1.PosSnapshot{}
 	return s, poll(ctx, func(state string) { progress(fmt.Sprintf("snapshot %s: %s", name, state)) }, func() (string, error) {
 		*s = v1alpha1.PosSnapshot{}
-		if err := f.get(ctx, s, "possnapshots.posnet.dev", name); err != nil {
+		if err := f.get(ctx, s, snapshotResource, name); err != nil {
 			return "", err
 		}
 		return pendingReason("snapshot "+name, s.Generation, s.Status.ObservedGeneration, s.Status.Conditions)

@@ -34,6 +34,7 @@ type memoryCluster struct {
 
 	isOperatorDown bool   // the heartbeat stays as it is
 	downHost       string // its kubelet renews no Lease and removes no pod
+	hasOlderCRD    bool   // which drops spec.reset
 	lockedSecret   string
 	failures       map[string]string // error messages, by the beginning of the command
 	events         map[int]func()    // by second
@@ -177,6 +178,12 @@ func (m *memoryCluster) write(args []string) ([]byte, error) {
 		m.others = append(m.others, created)
 	case args[0] == "create":
 		return []byte("possnapshot/saved"), nil
+	case args[0] == "patch" && strings.Contains(args[3], `"reset"`):
+		m.network.Generation++
+		if err := json.Unmarshal([]byte(strings.TrimPrefix(args[3], "--patch=")), &m.network); err != nil || m.hasOlderCRD {
+			m.network.Spec.Reset = nil
+		}
+		return json.Marshal(m.network)
 	case args[0] != "delete":
 	case strings.HasPrefix(args[1], "--raw="):
 		m.recreatePod(args[1][strings.LastIndex(args[1], "/")+1:])
@@ -204,6 +211,7 @@ func inMemory(t *testing.T, run func(*testing.T, *memoryCluster)) {
 // commandCase is one run of kubectl posnet.
 type commandCase struct {
 	args    string
+	input   string
 	prepare func(*memoryCluster)
 
 	code    int
@@ -225,6 +233,7 @@ func (tt commandCase) check(t *testing.T, m *memoryCluster) {
 
 	var out bytes.Buffer
 	root := newRoot("kubectl-posnet", m.connect())
+	root.SetIn(strings.NewReader(tt.input))
 	root.SetOut(&out)
 	root.SetErr(&out)
 	root.SetArgs(strings.Fields(tt.args))

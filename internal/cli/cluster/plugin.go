@@ -44,7 +44,7 @@ Exit codes:
 		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), wallet.NewResolve(c),
 		wallet.NewBlock(c), chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
 		newClusterTest(c), fault.New("kubectl posnet", c), mine.New("kubectl posnet", c),
-		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReplace(c), newReport(c))
+		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReset(c), newReplace(c), newReport(c))
 	refuseCheckpoints(root)
 	c.addCompletions(root)
 

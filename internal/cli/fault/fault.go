@@ -2,7 +2,6 @@
 package fault
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -144,19 +143,8 @@ func confirm(cmd *cobra.Command, target livefault.Target, fault string) error {
 		return err
 	}
 
-	fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "%s. Continue? [y/N] ", harm)
-	answers := make(chan string, 1)
-	go func() {
-		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // an error is no consent
-		answers <- strings.ToLower(strings.TrimSpace(line))
-	}()
-
-	select {
-	case answer := <-answers:
-		if answer == "y" || answer == "yes" {
-			return nil
-		}
-	case <-cmd.Context().Done():
+	if output.Confirm(cmd, harm+". Continue?") {
+		return nil
 	}
 	return errors.New("the fault was not applied")
 }

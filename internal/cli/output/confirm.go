@@ -1,0 +1,33 @@
+package output
+
+import (
+	"bufio"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// Confirm asks a question, and reports whether the user has answered yes. An error or an interrupt is no consent.
+func Confirm(cmd *cobra.Command, question string) bool {
+	out := Escaping(cmd.ErrOrStderr())
+	fmt.Fprintf(out, "%s [y/N] ", question)
+
+	lines := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
+		lines <- line
+	}()
+
+	var line string
+	select {
+	case line = <-lines:
+	case <-cmd.Context().Done():
+	}
+	if !strings.HasSuffix(line, "\n") { // no terminal has ended the line of the question
+		fmt.Fprintln(out)
+	}
+
+	answer := strings.ToLower(strings.TrimSpace(line))
+	return answer == "y" || answer == "yes"
+}
