@@ -1,0 +1,67 @@
+# Give the network quickstart a new chain each night. Apply this file in the namespace of the network.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: quickstart-reset
+spec:
+  schedule: "0 3 * * *"
+  timeZone: Etc/UTC
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 3600 # a missed reset must not happen during the day
+  jobTemplate:
+    spec:
+      backoffLimit: 0 # a second attempt would delete the new chain
+      activeDeadlineSeconds: 900
+      template:
+        spec:
+          serviceAccountName: quickstart-reset
+          restartPolicy: Never
+          securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
+
+          # The image has no shell, so each command is a container. The first one copies the current id into the request.
+          initContainers:
+            - name: request
+              image: &image registry.k8s.io/kubectl:v1.34.3
+              securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+              args:
+                - patch
+                - posnet/quickstart
+                - --field-manager=posnet
+                - --type=json
+                - >-
+                  --patch=[{"op": "add", "path": "/spec/reset", "value": {}},
+                  {"op": "copy", "from": "/status/networkId", "path": "/spec/reset/networkId"}]
+            - name: wait
+              image: *image
+              securityContext: *restricted
+              args: [wait, posnet/quickstart, --for=condition=Ready, --timeout=10m]
+
+          # This fails if the operator or its CRD is too old, and has ignored the request.
+          containers:
+            - name: check
+              image: *image
+              securityContext: *restricted
+              args: [wait, posnet/quickstart, "--for=jsonpath={.status.reset.state}=Complete", --timeout=10s]
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: quickstart-reset
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: quickstart-reset
+rules:
+  - apiGroups: [posnet.dev]
+    resources: [posnetworks]
+    resourceNames: [quickstart]
+    verbs: [get, list, watch, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: quickstart-reset
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: quickstart-reset}
+subjects:
+  - {kind: ServiceAccount, name: quickstart-reset}
