@@ -120,7 +120,7 @@ func newlyTrue(old, now *v1alpha1.PosNetwork, condition string) *metav1.Conditio
 }
 
 // isExpected reports whether a condition needs no Event: the network is starting or being changed, the
-// cluster has one node, or Stalled has the same reason. Full nodes may start after the validators.
+// cluster is too small, or Stalled has the same reason. Full nodes may start after the validators.
 func isExpected(previous, s v1alpha1.PosNetworkStatus, c *metav1.Condition) bool {
 	if c.Reason == conditions.ReasonValidatorsDisconnected && wasRestarting(previous) {
 		return true
@@ -129,6 +129,8 @@ func isExpected(previous, s v1alpha1.PosNetworkStatus, c *metav1.Condition) bool
 	switch c.Reason {
 	case conditions.ReasonValidatorsBehind, conditions.ReasonSingleNode, conditions.ReasonThirdInOneZone:
 		return true
+	case conditions.ReasonThirdOnOneNode:
+		return !conditions.AdvisesMove(c)
 	case conditions.ReasonFullNodesNotReady:
 		if meta.IsStatusConditionTrue(previous.Conditions, c.Type) {
 			return true

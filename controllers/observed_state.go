@@ -44,6 +44,7 @@ type observedState struct {
 	replacesOnDrain bool // by the spec, or else by the default of the operator
 	hasBudgets      bool
 	seesHosts       bool
+	hasHosts        func(count int) bool         // see conditions.Observation
 	destinations    map[string]successor.Cluster // of the nodes that must leave their hosts
 	podAddress      func(*corev1.Pod) string     // see Options.PodAddress
 
@@ -83,6 +84,7 @@ func (r *Reconciler) observe(ctx context.Context, network storedNetwork, h *netw
 		r.hooks.editPlacements(s.cluster.Placements)
 	}
 	s.seesHosts = r.hosts.IsKnown()
+	s.hasHosts = func(count int) bool { return r.hosts.Has(count, successor.Accepting(&n.Spec.Template)) }
 	s.hasBudgets = r.createsBudgets(n)
 	s.destinations = r.readDestinations(ctx, s)
 	s.podAddress = r.podAddress

@@ -323,28 +323,38 @@ func TestPodAfterAMove(t *testing.T) {
 	c.wantNoMove()
 }
 
-// The next drain evicts the operator, and its successor finds the move complete.
-func TestMoveToASharedHostRaisesNoWarning(t *testing.T) {
-	for _, replacesOnDrain := range []bool{true, false} {
-		c := newHostedCluster(t)
-		c.reconciler.replaceOnDrain = replacesOnDrain
-		c.edit(raiseStakeOfD) // so that no single host has a third
-		c.chain[3].Stake++
-		c.chain[3].EffectiveStake++
-		c.reconcileAfter(time.Second)
-		c.wantCondition(v1alpha1.ConditionStakeConcentrated, "False StakeDistributed")
+// After a move, the next drain evicts the operator, and its successor finds the move complete.
+func TestSharedHostWarnsOnlyIfAMoveHelps(t *testing.T) {
+	for name, tt := range map[string]struct {
+		prepare func(*memoryCluster)
+		warns   bool
+	}{
+		"a host is free":   {func(*memoryCluster) {}, true},
+		"after a move":     {func(c *memoryCluster) { c.reconciler.replaceOnDrain = true }, false},
+		"three hosts":      {func(c *memoryCluster) { c.deleteHost("host-d") }, false},
+		"a tainted fourth": {func(c *memoryCluster) { c.cordon("host-d") }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newHostedCluster(t)
+			c.edit(raiseStakeOfD) // so that no single host has a third
+			c.chain[3].Stake++
+			c.chain[3].EffectiveStake++
+			c.reconcileAfter(time.Second)
+			c.wantCondition(v1alpha1.ConditionStakeConcentrated, "False StakeDistributed")
 
-		c.events = nil
-		update(c, podOfD, &corev1.Pod{}, func(p *corev1.Pod) { p.Spec.NodeName = "host-a" })
-		c.restartOperatorInPlace()
-		c.reconcile()
-		c.wantCondition(v1alpha1.ConditionStakeConcentrated, "True ThirdOnOneNode")
+			c.events = nil
+			tt.prepare(c)
+			update(c, podOfD, &corev1.Pod{}, func(p *corev1.Pod) { p.Spec.NodeName = "host-a" })
+			c.restartOperatorInPlace()
+			c.reconcile()
+			c.wantCondition(v1alpha1.ConditionStakeConcentrated, "True ThirdOnOneNode")
 
-		if replacesOnDrain {
-			c.wantNoWarning()
-		} else {
-			c.wantWarning("ThirdOnOneNode", "host-a")
-		}
+			if tt.warns {
+				c.wantWarning("ThirdOnOneNode", "host-a")
+			} else {
+				c.wantNoWarning()
+			}
+		})
 	}
 }
 

@@ -108,9 +108,8 @@ func TestResetActsOnce(t *testing.T) {
 
 	c.requestReset()
 	c.wantNewChain(c.chainObjects())
-	warnings := slices.DeleteFunc(c.events, func(e string) bool { return e == "Warning ThirdOnOneNode" }) // b has a third
-	if !slices.Equal(warnings, []string{"Normal Reset", "Normal Reset"}) || get(c, "alpha-api", &corev1.Service{}).UID != service {
-		t.Errorf("the Service is replaced, or the Events are wrong: %v", warnings)
+	if !slices.Equal(c.events, []string{"Normal Reset", "Normal Reset"}) || get(c, "alpha-api", &corev1.Service{}).UID != service {
+		t.Errorf("the Service is replaced, or the Events are wrong: %v", c.events)
 	}
 
 	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Reset = nil })

@@ -152,7 +152,7 @@ func (s *observedState) observation(d *desiredState, out *outcome, now time.Time
 		Blockers: s.allBlockers(d, out), Issues: s.validatorIssues(d), Progress: s.progressMessage(d, out),
 		Nodes: s.conditionNodes(d), Validators: s.nodes.Validators, Fairness: s.nodes.Fairness, Evidence: s.nodes.Evidence,
 		ProposalEvidence: s.nodes.ProposalEvidence, Staking: s.nodes.Staking,
-		ReplacesOnDrain: s.replacesOnDrain && s.seesHosts, BlockedDrains: d.actions.BlockedDrains,
+		ReplacesOnDrain: s.replacesOnDrain && s.seesHosts, BlockedDrains: d.actions.BlockedDrains, HasHosts: s.hasHosts,
 	}
 	if g := s.keys.Genesis; g != nil {
 		o.ProtocolVersion = g.Version()

@@ -15,6 +15,9 @@ import (
 // ReasonSingleNode means that all validators run on one Kubernetes node, as in a cluster for development.
 const ReasonSingleNode = "SingleNode"
 
+// ReasonThirdOnOneNode means that the validators run on several hosts, and the chain pauses if a certain one fails.
+const ReasonThirdOnOneNode = "ThirdOnOneNode"
+
 // ReasonThirdInOneZone means that the chain survives the loss of any Kubernetes node, but not that of a zone.
 const ReasonThirdInOneZone = "ThirdInOneZone"
 
@@ -65,6 +68,25 @@ func (e *evaluation) spreadBy(placeOf func(*Node) string) spread {
 // moveAdvice names first the move that keeps the volume.
 const moveAdvice = `To move a validator to an emptier host, delete its pod. With a local volume, run "kubectl posnet replace" instead`
 
+// minHosts is the least number of hosts of which each can have less than a third of the stake.
+const minHosts = 4
+
+// spreadAdvice suggests a move only if moves can make the chain survive the loss of any host.
+func (e *evaluation) spreadAdvice(hosts spread) string {
+	validators := e.spreadBy(func(n *Node) string { return n.Name })
+
+	switch {
+	case len(validators.critical) > 0:
+		return "No placement avoids that while one validator has a third of the stake"
+	case hosts.places >= minHosts, e.HasHosts != nil && e.HasHosts(minHosts):
+		return moveAdvice
+	}
+	return "Avoiding that takes four hosts"
+}
+
+// AdvisesMove reports whether the condition StakeConcentrated has a remedy within the cluster, and so deserves a warning.
+func AdvisesMove(c *metav1.Condition) bool { return strings.Contains(c.Message, moveAdvice) }
+
 // stakeConcentrated is true if the failure of one host, or of one zone, costs the quorum.
 func stakeConcentrated(e *evaluation) metav1.Condition {
 	hosts := e.spreadBy(func(n *Node) string { return e.hosts[n.Name] })
@@ -83,8 +105,8 @@ func stakeConcentrated(e *evaluation) metav1.Condition {
 	case len(hosts.critical) > 0 && e.hasOneHost():
 		return conditionTrue(ReasonSingleNode, "all validators run on one host: %s%s", hosts.critical[0], singleHostDrain)
 	case len(hosts.critical) > 0:
-		return conditionTrue("ThirdOnOneNode", "the chain pauses if one host fails: %s%s. %s. Of three hosts, one always has a third",
-			strings.Join(hosts.critical, "; "), criticalHostDrain, moveAdvice)
+		return conditionTrue(ReasonThirdOnOneNode, "the chain pauses if one host fails: %s%s. %s",
+			strings.Join(hosts.critical, "; "), criticalHostDrain, e.spreadAdvice(hosts))
 	case len(hosts.unplaced) > 0:
 		return conditionUnknown("NoPods", "not on a host yet: %s", strings.Join(hosts.unplaced, ", "))
 	case len(zones.critical) > 0:

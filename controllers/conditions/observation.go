@@ -50,6 +50,9 @@ type Observation struct {
 
 	ReplacesOnDrain bool    // it is turned on, and the operator can see drains
 	BlockedDrains   []Issue // why drains wait for longer than a move takes
+
+	// HasHosts reports whether the cluster has at least that many hosts for the network. Without it, only those in use count.
+	HasHosts func(count int) bool
 }
 
 // Issue is a problem that the user must know of.

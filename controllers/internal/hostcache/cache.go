@@ -50,6 +50,22 @@ func (c *Cache) All() []hosts.Host {
 	return slices.Collect(maps.Values(c.hosts))
 }
 
+// Has reports whether at least some number of hosts match.
+func (c *Cache) Has(count int, matches func(hosts.Host) bool) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+
+	for _, h := range c.hosts {
+		if matches(h) {
+			count--
+		}
+		if count <= 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // Find returns the name of the host with a local volume, or "" if there is none.
 func (c *Cache) Find(pin hosts.Pin) string {
 	c.mu.RLock()

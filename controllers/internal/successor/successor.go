@@ -14,6 +14,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/hosts"
 )
 
@@ -92,6 +93,13 @@ func (c Cluster) check(pod *corev1.PodSpec, claim *corev1.PersistentVolumeClaimS
 	}
 
 	return hosts.Successor{Fits: true}
+}
+
+// Accepting returns a test for the hosts whose labels and taints accept the pods of a template.
+func Accepting(t *v1alpha1.NodeTemplate) func(hosts.Host) bool {
+	isSelected := selectionOf(&corev1.PodSpec{NodeSelector: t.NodeSelector, Affinity: t.Affinity})
+
+	return func(h hosts.Host) bool { return h.Admits(t.Tolerations) && isSelected(h) }
 }
 
 func selectionOf(pod *corev1.PodSpec) (isSelected func(hosts.Host) bool) {
