@@ -47,6 +47,8 @@ type cluster struct {
 	network  string        // empty: the only one in the namespace
 	required usage.Network // has the id, if the user has selected the network by it
 
+	allNamespaces bool // only for status, without a network
+
 	pluginVersion string
 	statuses      freshness.Log
 	outputOf      func(*exec.Cmd) ([]byte, error) // runs a kubectl command
@@ -126,6 +128,23 @@ func (c *cluster) get(ctx context.Context, into any, args ...string) error {
 	return nil
 }
 
+func (c *cluster) list(ctx context.Context, into any, args ...string) error {
+	if c.allNamespaces {
+		args = append(args, "--all-namespaces")
+	}
+
+	return c.get(ctx, into, args...)
+}
+
+// title returns the name of a network in messages, which is unique among those of one command.
+func (c *cluster) title(n *v1alpha1.PosNetwork) string {
+	if c.allNamespaces {
+		return n.Namespace + "/" + n.Name
+	}
+
+	return n.Name
+}
+
 // patch changes the fields of a network that are in a JSON object.
 func (c *cluster) patch(ctx context.Context, network, fields string) error {
 	_, err := c.output(ctx, "patch", networkResource, network, fieldManager, "--type=merge", "--patch="+fields)
@@ -169,7 +188,7 @@ func (c *cluster) pods(ctx context.Context) (map[string]*corev1.Pod, error) {
 // listPods returns the pods of the selected network, or of all networks of the namespace.
 func (c *cluster) listPods(ctx context.Context) ([]corev1.Pod, error) {
 	var list corev1.PodList
-	err := c.get(ctx, &list, "pods", "--selector="+strings.TrimSuffix(networkLabel+c.network, "="))
+	err := c.list(ctx, &list, "pods", "--selector="+strings.TrimSuffix(networkLabel+c.network, "="))
 	return list.Items, err
 }
 
@@ -199,8 +218,11 @@ func (c *cluster) networks(ctx context.Context) ([]v1alpha1.PosNetwork, error) {
 	var list struct {
 		Items []storedNetwork `json:"items"`
 	}
-	if err := c.get(ctx, &list, networkResource); err != nil {
+	if err := c.list(ctx, &list, networkResource); err != nil {
 		return nil, err
+	}
+	if len(list.Items) == 0 && c.allNamespaces {
+		return nil, usage.Unknown(errors.New("the cluster has no network"))
 	}
 	if len(list.Items) == 0 {
 		return nil, usage.Unknown(errors.New("the namespace has no network: set --namespace"))

@@ -49,7 +49,7 @@ func TestStatus(t *testing.T) {
 func TestUnreadableSpecIsNotReady(t *testing.T) {
 	stored := storedNetwork{PosNetwork: *networkWith(readyConditions()...), Spec: []byte(`{"validators":1}`)}
 
-	if err := readinessError([]v1alpha1.PosNetwork{stored.decode()}); !matches(err, "cannot read the spec") {
+	if err := readinessError([]v1alpha1.PosNetwork{stored.decode()}, new(cluster).title); !matches(err, "cannot read the spec") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -175,4 +175,31 @@ func TestReportKeepsExistingFile(t *testing.T) {
 	if data, err := os.ReadFile(path); string(data) != "mine" {
 		t.Errorf("the file has %q, %v", data, err)
 	}
+}
+
+func TestStatusOfAllNamespaces(t *testing.T) {
+	// The namesake has no pods, so that its status is wrong unless the operator renews it.
+	withNamesake := func(change func(*v1alpha1.PosNetworkStatus)) func(*memoryCluster) {
+		return func(m *memoryCluster) {
+			m.network.Namespace = "default"
+			other := m.network.DeepCopy()
+			other.Namespace = "team"
+			change(&other.Status)
+			m.others = append(m.others, *other)
+		}
+	}
+	withoutNodes := func(s *v1alpha1.PosNetworkStatus) { s.ValidatorStatuses = nil }
+
+	checkCommands(t, map[string]commandCase{
+		"all are ready": {args: "status -A", prepare: withNamesake(withoutNodes), text: "\nteam  "},
+		"one is not": {
+			args: "status -A", code: usage.ExitFailed, text: "not ready: team/net",
+			prepare: withNamesake(func(s *v1alpha1.PosNetworkStatus) { s.ValidatorStatuses, s.Conditions = nil, unreadyConditions() }),
+		},
+		"one is outdated": {
+			args: "status -A", prepare: withNamesake(func(*v1alpha1.PosNetworkStatus) {}),
+			code: usage.ExitUnknown, seconds: 21, text: "Running   0/0     0        -            0/0\nteam        net       Unknown",
+		},
+		"a name": {args: "status -A net", code: usage.ExitUsage},
+	})
 }

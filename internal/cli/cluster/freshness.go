@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -24,15 +25,26 @@ type staleError struct{ freshness.StaleError }
 // Unwrap gives the error the exit code of an unknown result.
 func (e staleError) Unwrap() error { return usage.Unknown(e.StaleError) }
 
-// findStale returns the networks whose status may be outdated. They are in one namespace, and have just been read.
+// findStale returns the networks whose status may be outdated, by their titles. They have just been read.
 func (c *cluster) findStale(ctx context.Context, networks ...v1alpha1.PosNetwork) freshness.StaleError {
 	listPods := sync.OnceValues(func() ([]corev1.Pod, error) { return c.listPods(ctx) })
-	podsOf := func(network string) (map[string]*corev1.Pod, bool) {
-		pods, err := listPods()
-		return podsByValidator(pods, network), err == nil // most commands do not require the right to list pods
+	stale, now := freshness.StaleError{}, time.Now()
+
+	for _, n := range networks {
+		podsOf := func(network string) (map[string]*corev1.Pod, bool) {
+			pods, err := listPods()
+			if c.allNamespaces {
+				pods = slices.DeleteFunc(slices.Clone(pods), func(p corev1.Pod) bool { return p.Namespace != n.Namespace })
+			}
+			return podsByValidator(pods, network), err == nil // most commands do not require the right to list pods
+		}
+
+		if reason, isStale := c.statuses.Observe(now, podsOf, n)[n.Name]; isStale {
+			stale[c.title(&n)] = reason
+		}
 	}
 
-	return c.statuses.Observe(time.Now(), podsOf, networks...)
+	return stale
 }
 
 // currentNetworks is like networks, but waits for the renewal of each status that may be outdated. If one is not

@@ -144,7 +144,7 @@ func (m *memoryCluster) get(resource string, args []string) ([]byte, error) {
 	networks := append([]v1alpha1.PosNetwork{m.network}, m.others...)
 
 	switch {
-	case resource == networkResource && len(args) == 0:
+	case resource == networkResource && (len(args) == 0 || args[0] == "--all-namespaces"):
 		return list(networks)
 	case resource == networkResource:
 		return json.Marshal(networks[slices.IndexFunc(networks, func(n v1alpha1.PosNetwork) bool { return n.Name == args[0] })])

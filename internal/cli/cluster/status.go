@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -39,35 +40,47 @@ up to 20 seconds for a new one. Without one, the result is unknown.`,
 				return err
 			}
 
+			if c.allNamespaces && c.network != "" {
+				return usage.Errorf("--all-namespaces excludes the network %s: set --namespace instead", c.network)
+			}
+
 			networks, err := c.currentNetworks(cmd.Context())
 			stale, isStale := errors.AsType[staleError](err)
 			if err != nil && !isStale {
 				return err
 			}
-			result := cmp.Or(err, readinessError(networks))
-			markUnknown(networks, stale.StaleError)
+			result := cmp.Or(err, readinessError(networks, c.title))
+			markUnknown(networks, stale.StaleError, c.title)
 
 			if format != "" {
 				list := v1alpha1.PosNetworkList{Items: networks}
 				list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind + "List"))
 				err = format.PrintObject(cmd.OutOrStdout(), list)
 			} else {
-				err = printNetworks(output.Escaping(cmd.OutOrStdout()), networks, time.Now())
+				err = printNetworks(output.Escaping(cmd.OutOrStdout()), networks, c.allNamespaces, time.Now())
 				warnOfConcentration(output.Escaping(cmd.ErrOrStderr()), networks)
 			}
 			return errors.Join(err, result)
 		},
 	}
 	cmd.Flags().VarP(&format, "output", "o", "print all data: json or yaml")
+	cmd.Flags().BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "list the networks of all namespaces")
 	return cmd
 }
 
 // printNetworks writes a table of the networks, and another one of the validators if there is only
 // one network.
-func printNetworks(out io.Writer, networks []v1alpha1.PosNetwork, now time.Time) error {
+func printNetworks(out io.Writer, networks []v1alpha1.PosNetwork, withNamespaces bool, now time.Time) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	if withNamespaces {
+		fmt.Fprint(w, "NAMESPACE\t")
+	}
 	fmt.Fprintln(w, "NETWORK\tPHASE\tREADY\tHEIGHT\tLAST BLOCK\tONLINE STAKE")
 	for _, n := range networks {
+		if withNamespaces {
+			fmt.Fprint(w, n.Namespace, "\t")
+		}
+
 		s := n.Status
 		if s.Phase == phaseUnknown {
 			fmt.Fprintf(w, "%s\t%s\t?/%d\t?\t?\t?/%d\n", n.Name, s.Phase, s.Validators, s.TotalStake)
@@ -98,7 +111,7 @@ func printDetails(w io.Writer, status *v1alpha1.PosNetworkStatus, now time.Time)
 
 func warnOfConcentration(w io.Writer, networks []v1alpha1.PosNetwork) {
 	c := meta.FindStatusCondition(networks[0].Status.Conditions, v1alpha1.ConditionStakeConcentrated)
-	if len(networks) == 1 && c != nil && c.Reason == "ThirdOnOneNode" {
+	if len(networks) == 1 && c != nil && conditions.AdvisesMove(c) {
 		fmt.Fprintf(w, "\nWarning: %s\n", c.Message)
 	}
 }

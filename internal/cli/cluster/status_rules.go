@@ -40,11 +40,14 @@ func networkPendingReason(n *v1alpha1.PosNetwork) (string, error) {
 	return pendingReason("network "+n.Name, n.Generation, n.Status.ObservedGeneration, n.Status.Conditions)
 }
 
-func readinessError(networks []v1alpha1.PosNetwork) error {
+// titleFunc is cluster.title.
+type titleFunc func(*v1alpha1.PosNetwork) string
+
+func readinessError(networks []v1alpha1.PosNetwork, title titleFunc) error {
 	var reasons []string
 	for _, n := range networks {
 		if reason, _ := networkPendingReason(&n); reason != "" {
-			reasons = append(reasons, n.Name+": "+reason)
+			reasons = append(reasons, title(&n)+": "+reason)
 		}
 	}
 	if len(reasons) == 0 {
@@ -57,9 +60,9 @@ func readinessError(networks []v1alpha1.PosNetwork) error {
 const phaseUnknown v1alpha1.Phase = "Unknown"
 
 // markUnknown changes the phase and the conditions of stale networks, so that no format reports them as healthy.
-func markUnknown(networks []v1alpha1.PosNetwork, stale freshness.StaleError) {
+func markUnknown(networks []v1alpha1.PosNetwork, stale freshness.StaleError, title titleFunc) {
 	for i := range networks {
-		reason, isStale := stale[networks[i].Name]
+		reason, isStale := stale[title(&networks[i])]
 		if !isStale {
 			continue
 		}

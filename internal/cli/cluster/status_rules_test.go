@@ -57,7 +57,7 @@ func TestReadiness(t *testing.T) {
 		if reason, err := networkPendingReason(tt.network); reason != tt.reason || !matches(err, tt.err) {
 			t.Errorf("%s: got %q, %v", name, reason, err)
 		}
-		if err := readinessError([]v1alpha1.PosNetwork{*networkWith(ready), *tt.network}); !matches(err, tt.reason) {
+		if err := readinessError([]v1alpha1.PosNetwork{*networkWith(ready), *tt.network}, new(cluster).title); !matches(err, tt.reason) {
 			t.Errorf("%s: next to a ready network, got %v", name, err)
 		}
 	}
@@ -66,7 +66,7 @@ func TestReadiness(t *testing.T) {
 func TestMarkUnknown(t *testing.T) {
 	networks := []v1alpha1.PosNetwork{*networkWith(readyConditions()...), *networkWith(readyConditions()...)}
 	networks[1].Name = "old"
-	markUnknown(networks, freshness.StaleError{"old": "no heartbeat"})
+	markUnknown(networks, freshness.StaleError{"old": "no heartbeat"}, new(cluster).title)
 
 	for i, want := range []bool{false, true} {
 		status := networks[i].Status
