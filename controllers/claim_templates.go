@@ -56,6 +56,6 @@ func (r *Reconciler) deleteWithoutClaim(ctx context.Context, s *observedState, v
 	}
 
 	r.recordEvent(ctx, s.network, validator, corev1.EventTypeNormal, eventChainPaused,
-		"restarting %s together with all other nodes of release 8bc7d42", validator)
+		"restarting %s together with all other nodes of posnet's first release", validator)
 	return r.applier.Delete(ctx, s.cluster.StatefulSets[validator])
 }

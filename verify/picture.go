@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/lottery/audit"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -66,7 +67,8 @@ func (r *Report) rows() []message.ParticipantStats {
 
 func (r *Report) drawCounts(s *svg, rows []message.ParticipantStats) {
 	f, verdict := &r.Fairness, lotteryVerdict(r.Fairness)
-	s.text(pictureWidth/2, 22, "middle", 15, fmt.Sprintf("%s: %d draws, %s (p = %.3g)", r.Network.Name, f.Draws, verdict, f.PValue))
+	draws := printable.Count(f.Draws, "draw")
+	s.text(pictureWidth/2, 22, "middle", 15, fmt.Sprintf("%s: %s, %s (p = %.3g)", r.Network.Name, draws, verdict, f.PValue))
 	s.text(pictureWidth/2, 42, "middle", 12, fmt.Sprintf("fit p = %.3g, uniformity p = %.3g, serial correlation p = %.3g", f.GoodnessOfFit.PValue, f.Uniformity.PValue, f.Serial.PValue))
 	c := &chart{svg: s, top: rowsTop, height: float64(rowHeight * max(len(rows), 1)), xMax: 1, yMin: float64(max(len(rows), 1))}
 	longest := 0

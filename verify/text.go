@@ -8,6 +8,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/validation"
@@ -108,8 +109,8 @@ func (r *Report) lottery(w io.Writer) {
 	if f.FromHeight > 1 {
 		since = fmt.Sprintf(" from height %d on", f.FromHeight)
 	}
-	fmt.Fprintf(w, "\nlottery\t%s over %d draws%s: p = %.3g, valid for any number of tests (unfair below %g)\n",
-		lotteryVerdict(*f), f.Draws, since, f.PValue, f.Significance)
+	fmt.Fprintf(w, "\nlottery\t%s over %s%s: p = %.3g, valid for any number of tests (unfair below %g)\n",
+		lotteryVerdict(*f), printable.Count(f.Draws, "draw"), since, f.PValue, f.Significance)
 	fmt.Fprintf(w, "fit\tp = %.3g: observed and expected draws, chi-square %.2f of %d degrees\n", f.GoodnessOfFit.PValue, f.GoodnessOfFit.Statistic, f.GoodnessOfFit.DegreesOfFreedom)
 	fmt.Fprintf(w, "uniform\tp = %.3g: Kolmogorov-Smirnov distance %.4f\n", f.Uniformity.PValue, f.Uniformity.Statistic)
 	fmt.Fprintf(w, "serial\tp = %.3g: correlation of each draw with the next %.4f\n", f.Serial.PValue, f.Serial.Statistic)

@@ -262,6 +262,8 @@ func lotteryFair(e *evaluation) metav1.Condition {
 	switch a := e.Fairness; {
 	case a == nil || a.Draws == 0:
 		return conditionUnknown("NoDraws", "no draw has been audited yet")
+	case a.Draws == 1 && a.Fair:
+		return conditionTrue("MatchesStakes", "1 draw does not contradict the stakes, and is not enough for a goodness-of-fit test")
 	case !a.Fair:
 		return conditionFalse("Unfair", "%d draws do not match the stakes: the probability of such a result in a fair lottery is %.3g at most", a.Draws, a.PValue)
 	case a.GoodnessOfFit.DegreesOfFreedom == 0:

@@ -33,7 +33,7 @@ func (c Cluster) StatefulSetsToReplace(cannotRestart func(validator string) stri
 		set := c.StatefulSets[name]
 		if remedy := cmp.Or(cannotRestart(name), replacementBlocker(&c.Network.Spec, set)); remedy != "" {
 			return nil, conditions.Issue{Reason: conditions.ReasonRolloutBlocked, Message: fmt.Sprintf(
-				"StatefulSet %s is from release 8bc7d42, so all nodes must restart at once with a new image: %s", set.Name, remedy)}
+				"StatefulSet %s is from posnet's first release, so all nodes must restart at once with a new image: %s", set.Name, remedy)}
 		}
 	}
 	return validators, nil

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
@@ -96,7 +97,7 @@ func (f *sendFlags) run(cmd *cobra.Command, args []string) (err error) {
 
 	content := formatTokens(record.Amount)
 	if record.Data != nil {
-		content += " and " + formatCount(uint64(len(record.Data)), "byte") + " of data"
+		content += " and " + printable.Count(uint64(len(record.Data)), "byte") + " of data"
 	}
 
 	summary := fmt.Sprintf("sent %s from %s to %s", content, cleanName(f.from), usage.Clean(f.to))
@@ -162,11 +163,4 @@ func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, to accou
 	return s.print(r, summary)
 }
 
-func formatTokens(amount uint64) string { return formatCount(amount, "token") }
-
-func formatCount(count uint64, unit string) string {
-	if count == 1 {
-		return "1 " + unit
-	}
-	return fmt.Sprintf("%d %ss", count, unit)
-}
+func formatTokens(amount uint64) string { return printable.Count(amount, "token") }
