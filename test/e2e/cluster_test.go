@@ -21,6 +21,7 @@ func TestCluster(t *testing.T) {
 	w.run(t, "rollout", testRollout)
 	w.run(t, "stuck", testStuckRollout)
 	w.run(t, "hibernate", testHibernate)
+	w.run(t, "reset", testReset)
 	w.run(t, "delete", testDelete)
 	w.run(t, "isolation", testNetworkIsolation)
 	w.run(t, "nodeport", testNodePort)
