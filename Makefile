@@ -471,6 +471,11 @@ e2e: ## Run the end-to-end tests on a kind cluster (SHORT=1 omits the samples of
 e2e-hosts: ## Drain and lose hosts of a kind cluster with three workers (needs Docker, kubectl and Linux).
 	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e -run TestHosts -hosts
 
+.PHONY: bench-start
+bench-start: ROUNDS ?= 5
+bench-start: ## Compare the start and the reset of a network on kind with plain StatefulSets (ROUNDS=5; needs Docker).
+	$(GO) test -vet=off -tags e2e -count=1 -timeout 75m -v ./test/e2e -run TestStartTime -start-rounds $(ROUNDS)
+
 .PHONY: scenarios
 scenarios: scenarios-local scenarios-kind ## Check that simulator, processes and kind reach the known verdicts (needs Docker).
 

@@ -123,6 +123,7 @@ var otherTargets = map[string]string{
 	"test-race":      "the part race is its short run",
 	"cover":          "a measurement",
 	"bench-operator": "a measurement",
+	"bench-start":    "a measurement",
 	"bench-helpers":  "a measurement",
 	"scale":          "a measurement",
 	"pgo":            "a measurement",
