@@ -158,8 +158,8 @@ func (r *Reconciler) applyObject(ctx context.Context, s *observedState, out *out
 // StatefulSet is last, because its pod must not mount objects that do not belong to the network.
 func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, out *outcome, v resources.Validator) bool {
 	volumes := &r.historyOf(s.network).volumes
-	_, isKeyLocked := s.cluster.keyLock(v.Name)
-	isMoving := isKeyLocked || slices.Contains(d.actions.DelayClaim, v.Name)
+	isLocked, err := isKeyLocked(ctx, r.apiReader, s.cluster, v.Name)
+	isMoving := !out.recordError(err) || isLocked || slices.Contains(d.actions.DelayClaim, v.Name)
 	leavesClaim := s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || isMoving
 	hasObjects := (v.Keys == nil || r.createOnce(ctx, s, out, v.Keys)) && r.applyObject(ctx, s, out, v.Config) &&
 		(leavesClaim || volumes.apply(ctx, r.applier, s, out, v.Claim, s.cluster.Claims[v.Name]))

@@ -23,6 +23,21 @@ func (s *clusterState) keyLock(validator string) (host string, isLocked bool) {
 	return host, isLocked
 }
 
+// isKeyLocked asks the API server if a node lacks its claim, because the cache can show the deletion before the lock.
+func isKeyLocked(ctx context.Context, apiReader client.Reader, c *clusterState, validator string) (bool, error) {
+	_, isLocked := c.keyLock(validator)
+	if isLocked || c.Claims[validator] != nil || c.StatefulSets[validator] == nil {
+		return isLocked, nil
+	}
+
+	var live corev1.Secret
+	live.Name = resources.KeysName(c.network.Name, validator)
+	_, err := c.get(ctx, apiReader, &live)
+	_, isLocked = live.Annotations[hosts.AnnotationKeyLock]
+
+	return isLocked, err
+}
+
 func (s *clusterState) keysSecret(validator string) *corev1.Secret {
 	return find[*corev1.Secret](s, resources.KeysName(s.network.Name, validator))
 }
