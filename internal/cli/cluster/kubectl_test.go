@@ -180,6 +180,7 @@ func (m *memoryCluster) write(args []string) ([]byte, error) {
 		return []byte("possnapshot/saved"), nil
 	case args[0] == "patch" && strings.Contains(args[3], `"reset"`):
 		m.network.Generation++
+		m.network.Spec.Reset = nil
 		if err := json.Unmarshal([]byte(strings.TrimPrefix(args[3], "--patch=")), &m.network); err != nil || m.hasOlderCRD {
 			m.network.Spec.Reset = nil
 		}

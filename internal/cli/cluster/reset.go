@@ -18,6 +18,8 @@ import (
 // withdrawalTimeout limits the cleanup after an error or an interrupt.
 const withdrawalTimeout = 10 * time.Second
 
+var errOtherChain = errors.New("not reset: the network has got another chain meanwhile")
+
 type resetFlags struct {
 	*cluster
 	snapshot string
@@ -71,6 +73,10 @@ func (f *resetFlags) run(cmd *cobra.Command) error {
 	if f.timeout <= 0 {
 		return usage.Errorf("--timeout %v is invalid: must be positive", f.timeout)
 	}
+	if f.snapshot == "-" && !f.yes {
+		return usage.Errorf("--snapshot - leaves no input for the confirmation: add --yes")
+	}
+
 	snapshot, err := readResetSnapshot(f.snapshot, cmd.Flags().Changed("snapshot"))
 	if err != nil {
 		return err
@@ -96,6 +102,9 @@ func (f *resetFlags) run(cmd *cobra.Command) error {
 
 	request := v1alpha1.Reset{NetworkID: old.Status.NetworkID, Snapshot: snapshot.name}
 	n, err := f.reset(ctx, request, progress(cmd))
+	if errors.Is(err, errOtherChain) {
+		return err
+	}
 	if err != nil {
 		return f.withdraw(ctx, old, request, err)
 	}
@@ -144,7 +153,7 @@ func (f *resetFlags) confirm(cmd *cobra.Command, n *v1alpha1.PosNetwork, warning
 
 // reset returns the network once its new chain is ready.
 func (f *resetFlags) reset(ctx context.Context, request v1alpha1.Reset, progress func(string)) (last *v1alpha1.PosNetwork, err error) {
-	patched, err := f.setRequest(ctx, &request, map[string]any{})
+	patched, err := f.submit(ctx, request)
 	if err != nil {
 		return nil, err
 	}
@@ -154,14 +163,40 @@ func (f *resetFlags) reset(ctx context.Context, request v1alpha1.Reset, progress
 
 	start := time.Now()
 	err = f.pollNetwork(ctx, progress, func(n *v1alpha1.PosNetwork) (string, error) {
-		last = n
+		if last = n; hasUsedSnapshot(n, request) {
+			return "deleting the old chain", f.removeSnapshot(ctx, n)
+		}
 		return resetPendingReason(patched, n, time.Since(start))
 	})
 	return last, err
 }
 
-// setRequest replaces spec.reset, or removes it for nil. It returns the network as the API server has stored it.
-func (f *resetFlags) setRequest(ctx context.Context, request *v1alpha1.Reset, metadata map[string]any) (*v1alpha1.PosNetwork, error) {
+// submit stores a request, unless its chain has ended while the user was reading the question.
+func (f *resetFlags) submit(ctx context.Context, request v1alpha1.Reset) (*v1alpha1.PosNetwork, error) {
+	for {
+		n, err := f.getNetwork(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if n.Status.NetworkID != request.NetworkID {
+			return nil, errOtherChain
+		}
+
+		if n, err = f.setRequest(ctx, n, &request); !isConflict(err) {
+			return n, err
+		}
+	}
+}
+
+// removeSnapshot keeps the snapshot of a committed request out of the next one: kubectl apply would merge them.
+func (f *resetFlags) removeSnapshot(ctx context.Context, n *v1alpha1.PosNetwork) error {
+	_, err := f.setRequest(ctx, n, &v1alpha1.Reset{NetworkID: n.Spec.Reset.NetworkID})
+	return err
+}
+
+// setRequest replaces spec.reset, or removes it for nil, unless the network has changed since it was read. It returns the
+// network as the API server has stored it.
+func (f *resetFlags) setRequest(ctx context.Context, read *v1alpha1.PosNetwork, request *v1alpha1.Reset) (*v1alpha1.PosNetwork, error) {
 	var fields map[string]any
 	if request != nil {
 		fields = map[string]any{"networkId": request.NetworkID, "snapshot": nil} // null removes that of an earlier request
@@ -170,6 +205,7 @@ func (f *resetFlags) setRequest(ctx context.Context, request *v1alpha1.Reset, me
 		}
 	}
 
+	metadata := map[string]any{"resourceVersion": read.ResourceVersion}
 	patch, err := json.Marshal(map[string]any{"metadata": metadata, "spec": map[string]any{"reset": fields}})
 	if err != nil {
 		return nil, err
@@ -191,12 +227,15 @@ func (f *resetFlags) withdraw(ctx context.Context, old *v1alpha1.PosNetwork, req
 
 	for {
 		n, err := f.getNetwork(ctx)
+		if err == nil && hasUsedSnapshot(n, request) {
+			cause = errors.Join(cause, f.removeSnapshot(ctx, n))
+		}
 		if err == nil && n.Status.NetworkID != request.NetworkID {
 			return fmt.Errorf("the old chain is given up, but the new one is not ready: %w", cause)
 		}
 
-		if err == nil && hasResetRequest(n, request) { // the version fails if the operator commits meanwhile
-			n, err = f.setRequest(ctx, old.Spec.Reset, map[string]any{"resourceVersion": n.ResourceVersion})
+		if err == nil && hasResetRequest(n, request) { // this fails if the operator commits meanwhile
+			n, err = f.setRequest(ctx, n, old.Spec.Reset)
 		}
 
 		switch {

@@ -24,6 +24,8 @@ func checkReset(n *v1alpha1.PosNetwork, selected types.Hash) error {
 		return fmt.Errorf("not reset: network %s has another chain by now, id %s", n.Name, id)
 	case n.Spec.Paused:
 		return fmt.Errorf("not reset: network %s is paused: set spec.paused to false", n.Name)
+	case reset.IsRunning(n):
+		return fmt.Errorf("not reset again: network %s is still deleting its last chain, and then starts the one with id %s", n.Name, id)
 	case reset.HasState(n, v1alpha1.ResetComplete) && n.Spec.Reset.NetworkID == id:
 		return errors.New("not reset: " + n.Status.Reset.Message)
 	}
@@ -51,6 +53,11 @@ func resetWarnings(n *v1alpha1.PosNetwork, tests []v1alpha1.PosTest) (warnings [
 
 func hasResetRequest(n *v1alpha1.PosNetwork, request v1alpha1.Reset) bool {
 	return n.Spec.Reset != nil && *n.Spec.Reset == request
+}
+
+// hasUsedSnapshot reports whether the spec still names the snapshot of a request that the operator has committed.
+func hasUsedSnapshot(n *v1alpha1.PosNetwork, request v1alpha1.Reset) bool {
+	return request.Snapshot != "" && hasResetRequest(n, request) && n.Status.NetworkID != request.NetworkID
 }
 
 // resetPendingReason is like pendingReason, for a network that was read some time after it got a request.

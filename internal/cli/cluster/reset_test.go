@@ -11,11 +11,11 @@ import (
 )
 
 func TestReset(t *testing.T) {
-	const args, patch = "reset net --yes", " patch " + networkResource + ` net --patch={"metadata":{`
+	const args, patch = "reset net --yes", " patch " + networkResource + ` net --patch={"metadata":{"resourceVersion":"7"`
 	oldID, newID := strings.Repeat("a", 64), strings.Repeat("b", 64)
 	request := []string{"0s" + patch + `},"spec":{"reset":{"networkId":"` + oldID + `","snapshot":null}}}`}
 	withdrawn := func(at string) []string {
-		return []string{request[0], at + patch + `"resourceVersion":"7"},"spec":{"reset":null}}`}
+		return []string{request[0], at + patch + `},"spec":{"reset":null}}`}
 	}
 
 	before := func(change func(*memoryCluster)) func(*memoryCluster) {
@@ -56,6 +56,15 @@ func TestReset(t *testing.T) {
 			prepare: before(func(m *memoryCluster) { m.failures["get "+snapshotResource] = "(NotFound)" }),
 		},
 		"a pause": {args: args, prepare: before(func(m *memoryCluster) { m.network.Spec.Paused = true }), code: usage.ExitFailed},
+		"its snapshot does not stay in the spec": {
+			args: args + " --snapshot=possnapshot/x", seconds: 3,
+			prepare: func(m *memoryCluster) { succeeds(m); m.events[3] = m.events[2] },
+			writes:  []string{strings.Replace(request[0], "null", `"x"`, 1), strings.Replace(request[0], "0s", "2s", 1)},
+		},
+		"one is running": {
+			args: args, code: usage.ExitFailed,
+			prepare: before(func(m *memoryCluster) { m.network.Status.Reset = &v1alpha1.ResetStatus{State: v1alpha1.ResetRunning} }),
+		},
 		"an older CRD": {
 			args: args, prepare: before(func(m *memoryCluster) { m.hasOlderCRD = true }), code: usage.ExitFailed, text: "CRD", writes: request,
 		},
@@ -79,5 +88,16 @@ func TestReset(t *testing.T) {
 			args: args, prepare: before(func(m *memoryCluster) { m.events[1] = func() { m.network.Spec.Reset = nil } }),
 			code: usage.ExitFailed, seconds: 1, text: "another client", writes: request,
 		},
+	})
+}
+
+func TestResetSparesTheChainAfterTheConfirmedOne(t *testing.T) {
+	inMemory(t, func(t *testing.T, m *memoryCluster) {
+		m.network.Status.NetworkID = "next"
+
+		f := resetFlags{cluster: m.connect()}
+		if _, err := f.reset(t.Context(), v1alpha1.Reset{NetworkID: "confirmed"}, func(string) {}); err == nil || len(m.writes) > 0 {
+			t.Errorf("got %v after %q", err, m.writes)
+		}
 	})
 }
