@@ -64,10 +64,11 @@ func (r *Reconciler) advanceReset(ctx context.Context, s *observedState, out *ou
 
 	s.reset.ChainID = s.chainID()
 	s.reset.Discarded = lifecycle.Discarded(find[*corev1.Secret](s.cluster, resources.AuthorityName(s.network.Name)))
-	out.recordError(resetter{
+	err := resetter{
 		observedReset: &s.reset, client: r.client, apiReader: r.apiReader, applier: r.applier, genesis: r.newGenesisBuilder(),
 		state: s, unused: &h.unusedKeys,
-	}.run(ctx))
+	}.run(ctx)
+	out.recordError(h.snapshotWait.Limit(err, s.now))
 
 	switch {
 	case s.reset.IsCommitted():

@@ -42,6 +42,7 @@ type clusterState struct {
 	network   *v1alpha1.PosNetwork
 	objects   map[objectRef]client.Object // except pods
 	unlabeled map[objectRef]unlabeledObject
+	foreign   []objectRef        // with a needed name, which another network owns
 	leftovers []resources.Object // that the garbage collector deletes with an earlier network of the same name
 
 	// By validator.

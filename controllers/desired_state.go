@@ -40,7 +40,9 @@ func newDesiredState() *desiredState { return &desiredState{topology: &topology.
 
 // plan runs the control loop, and turns its actions into objects.
 func (r *Reconciler) plan(s *observedState, out *outcome, h *networkHistory) *desiredState {
-	replacesEmptyChain := !s.reset.IsRequested() && h.chain.NeedsReset(s.cluster.view(), s.keys.Genesis, s.specErrors, s.nodes)
+	// The genesis after a reset can have the only copy of a snapshot's accounts, so only the next request replaces it.
+	isFirstChain := !s.reset.IsRequested() && len(s.reset.Discarded) == 0
+	replacesEmptyChain := isFirstChain && h.chain.NeedsReset(s.cluster.view(), s.keys.Genesis, s.specErrors, s.nodes)
 	if s.reset.IsCommitted() || replacesEmptyChain {
 		d := newDesiredState()
 		d.isReset = true

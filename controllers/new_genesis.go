@@ -38,11 +38,8 @@ func (b genesisBuilder) build(
 	}
 	rand.Read(in.Nonce[:]) // never returns an error
 
-	// The snapshot of a reset also counts if the operator replaces the next chain before its first block. That of a
-	// copied manifest does not.
 	name := n.Spec.Ledger.Snapshot
-	isOwnRequest := reset.IsUnderWay(n) || reset.HasState(n, v1alpha1.ResetComplete)
-	if request := n.Spec.Reset; isOwnRequest && request != nil && request.Snapshot != "" {
+	if request := n.Spec.Reset; reset.IsUnderWay(n) && request != nil && request.Snapshot != "" { // not that of a copied manifest
 		name = request.Snapshot
 		in.Restore = true
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/internal/control/reset"
 )
 
 // Reconciler reconciles PosNetworks.
@@ -93,9 +94,10 @@ type networkHistory struct {
 	budget              rollout.Budget  // of the last step of the loop
 	settled             *settledNetwork // unless the last reconcile has left something to do
 
-	tests   nettest.History
-	volumes volumeClaims
-	miner   miner.Miner
+	tests        nettest.History
+	volumes      volumeClaims
+	miner        miner.Miner
+	snapshotWait reset.SnapshotWait
 
 	routineWrite atomic.Pointer[routineWrite] // the last one; the watch of networks reads it
 }

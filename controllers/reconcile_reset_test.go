@@ -9,6 +9,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	apitypes "k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/node/config"
 )
 
 const nextChainOfAlpha = "alpha-next-chain"
@@ -144,6 +146,12 @@ func TestResetDeletesNothingUnlessItCanSucceed(t *testing.T) {
 		"a claim without labels": {func(c *memoryCluster) {
 			update(c, claimOfD, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) { claim.Labels = nil })
 		}, "NameConflict"},
+		"a name of another network": {func(c *memoryCluster) {
+			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Validators = append(s.Validators, v1alpha1.Validator{Name: "x-y"}) })
+			other := c.network()
+			other.Name, other.UID, other.Spec.Storage.WhenDeleted = "alpha-x", "other", v1alpha1.DeleteVolumes
+			c.check(c.client.Create(c.t.Context(), resources.KeysSecret(other, "y", config.Keys{})))
+		}, "NameConflict"},
 		"a snapshot is being taken": {func(c *memoryCluster) {
 			s := &v1alpha1.PosSnapshot{Spec: v1alpha1.PosSnapshotSpec{Network: alpha.Name}}
 			s.Namespace, s.Name = alpha.Namespace, "x"
@@ -161,6 +169,11 @@ func TestResetDeletesNothingUnlessItCanSucceed(t *testing.T) {
 			c.wantCondition(v1alpha1.ConditionReady, "False "+tt.reason)
 			if len(c.tracked.StakeChanges) > 0 {
 				t.Errorf("the old chain gets %v", c.tracked.StakeChanges)
+			}
+
+			c.reconcileAfter(reset.StallTime + time.Second)
+			if n := c.network(); meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionStalled) == n.Spec.Paused {
+				t.Errorf("only a pause may hold up a reset without a stall: %v", n.Status.Conditions)
 			}
 		})
 	}
@@ -237,6 +250,16 @@ func TestResetWaitsForEachDeletion(t *testing.T) {
 
 	setFinalizers()
 	c.wantNewChain(old)
+}
+
+func TestEditKeepsAnEmptyChainAfterAReset(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+	c.requestReset()
+	c.reconcileOften()
+	c.poll(0)
+
+	c.edit(removeD)
+	c.wantChainKept()
 }
 
 func TestPreparedChainAloneDeletesNothing(t *testing.T) {

@@ -86,7 +86,7 @@ func (r resetter) run(ctx context.Context) error {
 
 	switch r.Step() {
 	case reset.Abandon:
-		return r.applier.Delete(ctx, r.secret)
+		return r.abandon(ctx)
 	case reset.Prepare:
 		return r.prepare(ctx)
 	case reset.Delete:
@@ -96,6 +96,19 @@ func (r resetter) run(ctx context.Context) error {
 	case reset.None, reset.Wait:
 	}
 	return nil
+}
+
+// abandon first confirms the status: the commit may have succeeded although its response was lost.
+func (r resetter) abandon(ctx context.Context) error {
+	live := stored.Metadata(v1alpha1.Kind)
+	if err := r.apiReader.Get(ctx, client.ObjectKeyFromObject(r.Network), live); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	if live.ResourceVersion != r.Network.ResourceVersion {
+		return nil // a later reconcile has the current status
+	}
+
+	return r.applier.Delete(ctx, r.secret)
 }
 
 // prepare stores the next chain. The status that this reconcile writes commits it.
@@ -160,12 +173,15 @@ func (r resetter) readUncached(ctx context.Context) error {
 
 	var conflicts []string
 	for ref := range c.unlabeled {
-		conflicts = append(conflicts, c.missingLabels(ref.kind, ref.name))
+		conflicts = append(conflicts, c.missingLabels(ref.kind, ref.name)+". Otherwise delete it")
+	}
+	for _, ref := range c.foreign {
+		conflicts = append(conflicts, fmt.Sprintf("%s %s belongs to another network: choose another name for the validator", ref.kind, ref.name))
 	}
 	if err != nil || len(conflicts) == 0 {
 		return err
 	}
-	return *newIssue(conditions.ReasonNameConflict, "%s. Otherwise delete it", slices.Min(conflicts))
+	return conditions.Issue{Reason: conditions.ReasonNameConflict, Message: slices.Min(conflicts)}
 }
 
 // findOldObjects requires of both the cache and the API server that the old chain is gone.

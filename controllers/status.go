@@ -240,7 +240,8 @@ func (s *observedState) allBlockers(d *desiredState, out *outcome) []conditions.
 		blockers = append(blockers, s.keyIssues(d)...)
 	}
 	if changes := s.immutableChanges(); changes != "" && !s.network.Spec.Paused && !s.reset.IsRequested() {
-		blockers = append(blockers, conditions.Issue{Reason: conditions.ReasonGenesisMismatch, Message: changes})
+		// It goes first, because the schema admits the revert only while a condition has this reason.
+		blockers = slices.Insert(blockers, 0, conditions.Issue{Reason: conditions.ReasonGenesisMismatch, Message: changes})
 	}
 	return append(blockers, d.actions.Blockers...)
 }

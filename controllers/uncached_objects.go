@@ -59,6 +59,7 @@ func (s *clusterState) readUncached(ctx context.Context, apiReader client.Reader
 
 	switch required := requiredLabels(s.network.Name); {
 	case s.hasOtherNetwork(o):
+		s.foreign = append(s.foreign, newObjectRef(o))
 	case metav1.IsControlledBy(o, s.network), hasLabels(o, required):
 		s.add(validator, o)
 	default:

@@ -138,7 +138,8 @@ func (f Facts) Status() *v1alpha1.ResetStatus {
 	case n.Spec.Reset == nil:
 		return nil
 	case f.IsRequested():
-		return report(v1alpha1.ResetWaiting, "nothing is deleted yet: see the condition Progressing. To keep this chain, remove spec.reset")
+		return report(v1alpha1.ResetWaiting, "nothing is deleted yet: see the condition Progressing. "+
+			"To keep this chain, revert the whole edit that has set spec.reset")
 	case n.Spec.Reset.NetworkID == f.ChainID:
 		return report(v1alpha1.ResetComplete, "this chain was restored after its reset: to delete it again, first remove spec.reset")
 	case slices.Contains(f.Discarded, n.Spec.Reset.NetworkID), HasState(n, v1alpha1.ResetRunning, v1alpha1.ResetComplete):

@@ -1,6 +1,7 @@
 package reset
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -32,4 +33,28 @@ func CheckSnapshots(network string, all []v1alpha1.PosSnapshot, now time.Time) e
 	}
 
 	return nil
+}
+
+// SnapshotWait limits how long a reset waits for a snapshot without an alert, because no edit applies meanwhile. The zero
+// value is ready for use.
+type SnapshotWait struct {
+	since *time.Time
+}
+
+// Limit takes the result of each step, and returns it. After StallTime, it turns a wait for a snapshot into a stall.
+func (w *SnapshotWait) Limit(err error, now time.Time) error {
+	issue, _ := errors.AsType[conditions.Issue](err)
+
+	switch {
+	case issue.Reason != conditions.ReasonWaitingForSnapshot:
+		w.since = nil
+	case w.since == nil:
+		w.since = &now
+	case now.Sub(*w.since) >= StallTime:
+		issue.Reason = conditions.ReasonResetBlocked
+		issue.Message += ": provide that snapshot, or revert the edit that has set spec.reset"
+		return issue
+	}
+
+	return err
 }
