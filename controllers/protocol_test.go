@@ -41,3 +41,26 @@ func TestVersionOfImages(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionOfReportedImages(t *testing.T) {
+	const pinned, operator = "own/node:stable", "own/node:operator"
+
+	for _, tt := range []struct {
+		next, running, reported string
+		want                    int32
+	}{
+		{next: pinned, running: pinned, reported: "0.1.0", want: 2},
+		{next: pinned, running: pinned, reported: "0.2.0"},
+		{next: pinned, running: pinned},
+		{next: "own/node:next", running: pinned, reported: "0.1.0"},
+		{next: operator, running: operator, reported: "0.1.0"},
+		{running: pinned, reported: "0.1.0"},
+		{reported: "0.1.0"},
+	} {
+		spec := &v1alpha1.PosNetworkSpec{Image: tt.next, Validators: []v1alpha1.Validator{{}}, Staking: &v1alpha1.Staking{}}
+		node := v1alpha1.ValidatorStatus{Image: tt.running, Version: tt.reported}
+		if got := withVersionOfImages(spec, operator, node).ProtocolVersion; got != tt.want {
+			t.Errorf("%+v: got version %d", tt, got)
+		}
+	}
+}

@@ -48,6 +48,7 @@ var mistakes = map[string]string{
 	`apply: {paused: true}`:                                      "paused",
 	`apply: {disruption: {allowDestructiveTests: true}}`:         "set it in the PosNetwork",
 
+	`apply: {reset: {networkId: abc}}`:                 "cannot reset",
 	`apply: {hibernate: true}`:                         "hibernated",
 	`apply: {validators: [{stake: 1}]}`:                "validators[0] has no name",
 	`apply: {validators: [{name: bob, stake: -1}]}`:    "must not be negative",

@@ -208,8 +208,10 @@ func TestAdmissionOfTests(t *testing.T) {
 		test := &v1alpha1.PosTest{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, GenerateName: "test-"}, Spec: v1alpha1.PosTestSpec{Network: "alpha", Steps: steps}}
 		return test, r.client.Create(t.Context(), test)
 	}
+	reset := &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"reset":{"networkId":%q}}`, strings.Repeat("a", 64))}
 	for want, step := range map[string]v1alpha1.TestStep{
 		`spec.steps[0].until: Invalid value: expression "block > 1": column 1: undeclared reference to 'block'`: {Name: "one", Until: "block > 1"},
+		"cannot reset":                                  {Name: "one", Apply: reset},
 		"load.sent requires spec.load":                  {Name: "one", Always: "load.sent > 1"},
 		"list it in stop or in disconnect, not in both": {Name: "one", Stop: []string{"a", "b"}, Disconnect: []string{"b"}},
 	} {
@@ -306,6 +308,22 @@ func TestUpdateOfInvalidNetwork(t *testing.T) {
 	}
 	if err := r.client.Patch(t.Context(), u, merge(`{"spec":{"hibernate":true}}`)); err != nil {
 		t.Errorf("a valid edit: %v", err)
+	}
+
+	// A reset can change the accounts, which must then be valid.
+	id := strings.Repeat("a", 64)
+	if err := r.client.Status().Patch(t.Context(), u, merge(`{"status":{"networkId":"`+id+`"}}`)); err != nil {
+		t.Fatal(err)
+	}
+	resetTo := func(accounts string) error {
+		return r.client.Patch(t.Context(), u, merge(`{"spec":{"reset":{"networkId":"`+id+`"},"ledger":{"accounts":`+accounts+`}}}`))
+	}
+	err := resetTo(`[{"account":"` + strings.Repeat("0", 64) + `","balance":2}]`)
+	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "spec.ledger.accounts[0].account") {
+		t.Errorf("a reset with an invalid account: %v", err)
+	}
+	if err := resetTo("null"); err != nil {
+		t.Errorf("a reset without that account: %v", err)
 	}
 }
 

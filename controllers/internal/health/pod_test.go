@@ -141,6 +141,17 @@ func TestImageWithoutVersion3(t *testing.T) {
 	}
 }
 
+func TestKeysOfEarlierChain(t *testing.T) {
+	const exit = "Error: keys: they are not those that the config file names for validator alice: use its key file"
+	var c corev1.ContainerStatus
+	c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Message: exit}
+
+	issue := newCrashLoopIssue(&corev1.Pod{Spec: corev1.PodSpec{NodeName: "worker2"}}, c)
+	if issue.Reason != conditions.ReasonCrashing || !strings.Contains(issue.Message, "worker2") {
+		t.Errorf("the issue does not name the host with the old Secret: %s: %s", issue.Reason, issue.Message)
+	}
+}
+
 func TestImageWithoutPprof(t *testing.T) {
 	for field, isTooOld := range map[string]bool{"pprof": true, "other": false} {
 		exit := fmt.Sprintf("Error: config: unknown field %q (in /etc/posnet/config.json)", field)
