@@ -88,6 +88,25 @@ func (h *Host) PowerOff() {
 	}
 }
 
+// AbandonProcesses stops the kubelet, and lets the processes outlive their pods until the test ends. They still reach
+// their peers. A later pod of the same name gets another address.
+func (h *Host) AbandonProcesses() {
+	h.StopKubelet()
+
+	k := h.kubelet
+	k.mu.Lock()
+	defer k.mu.Unlock()
+
+	for _, pod := range h.pods {
+		if running := k.processes[pod]; running != nil {
+			k.processes[h.Name+"/"+pod] = running
+			k.p2pAddresses[h.Name+"/"+pod] = k.p2pAddresses[pod]
+			delete(k.processes, pod)
+			delete(k.p2pAddresses, pod)
+		}
+	}
+}
+
 // Cordon marks the host as unschedulable.
 func (h *Host) Cordon() {
 	h.check(h.kubelet.client.Patch(h.kubelet.t.Context(), h.Node(), mergePatch(`{"spec":{"unschedulable":true}}`)))
