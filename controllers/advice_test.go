@@ -123,7 +123,7 @@ func TestAdviceOnRetainedData(t *testing.T) {
 	r.awaitCondition("part", v1alpha1.ConditionStalled, "True KeysLost")
 
 	for _, tt := range []struct{ network, event, advice string }{
-		{"whole", "Normal DataRetained", `To delete them, run: (.*)`},
+		{"whole", "Normal DataRetained", `To delete them, run: (kubectl delete --namespace .*)`},
 		{"part", "Warning DataRetained", `To delete it, run: (.*)\. Missing`},
 	} {
 		r.delete(r.get(tt.network))

@@ -340,7 +340,7 @@ func TestMissingGenesis(t *testing.T) {
 	})
 	r.delete(configMap)
 	isReported := func(n *v1alpha1.PosNetwork) bool {
-		const lost = "GenesisLost: Secret alpha-authority and ConfigMap alpha-genesis are missing: restore them from a backup"
+		const lost = "GenesisLost: Secret alpha-authority and ConfigMap alpha-genesis are missing, so no pod can restart: restore"
 		return hasCondition(n, v1alpha1.ConditionDegraded, "True "+lost) && hasCondition(n, v1alpha1.ConditionStalled, "True "+lost) && n.Status.Phase == v1alpha1.PhaseDegraded
 	}
 	r.await("alpha", "the missing genesis is reported", isReported)

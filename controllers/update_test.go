@@ -210,7 +210,8 @@ func TestDeleteAndRecreate(t *testing.T) {
 // The validators of an earlier network run until new ones have replaced them.
 func TestRecreateWithNewValidators(t *testing.T) {
 	t.Parallel()
-	r := newTestEnv(t)
+	r := pluginEnv{testEnv: newEnvWithoutOperator(t)}
+	r.startRealTimeOperator()
 	r.apply("demo", singleValidator+activeBuilder)
 	n := r.await("demo", "there are blocks", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > 2 })
 	r.awaitReady("demo")
@@ -235,25 +236,13 @@ func TestRecreateWithNewValidators(t *testing.T) {
 	}
 	r.apply("demo", "  validators: [{name: dan, stake: 1}]\n"+activeBuilder)
 	r.awaitCondition("demo", v1alpha1.ConditionDegraded, "True KeysLost")
-	startNewChain := func(pattern, spec string) {
-		s := r.newShell()
-		command := s.awaitAdvice("demo", pattern)
-		old := r.get("demo")
-
-		r.delete(old)
-		s.run(command)
-		r.apply("demo", spec)
-		r.await("demo", "a new chain has blocks", func(n *v1alpha1.PosNetwork) bool {
-			return isReady(n) && n.Status.Height > 2 && n.Status.NetworkID != old.Status.NetworkID
-		})
-	}
-	startNewChain(`new chain: delete the network, run "(kubectl delete --namespace .*?)"`, singleValidator+activeBuilder)
+	r.newShell().followReset("demo", "Restore the Secrets from a backup, or start a new chain")
 
 	// Nor can it continue with other rules.
 	const otherRules = singleValidator + activeBuilder + "  ledger: {blockReward: 77}\n"
 	r.delete(r.get("demo"))
 	r.apply("demo", otherRules)
-	startNewChain(`delete this network, run "(.*?)"`, otherRules)
+	r.newShell().followReset("demo", "Revert that, or start a new chain")
 }
 
 // Until a quorum has run, the genesis can change, and a deleted network retains nothing.

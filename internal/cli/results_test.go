@@ -36,6 +36,7 @@ func TestOnlyFormatEncodesResults(t *testing.T) {
 		"cluster/fork.go":          "a request",
 		"cluster/mine.go":          "a request",
 		"cluster/nettest_apply.go": "a request",
+		"cluster/reset.go":         "a request",
 		"network/snapshot.go":      "MarshalJSON of a declared result",
 		"shrink/changes.go":        "a manifest",
 		"shrink/fields.go":         "a manifest",

@@ -69,7 +69,7 @@ func objects(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var out []string
+	out := []string{"Secret N-next-chain"} // exists only during a reset; TestResetIsInterrupted in controllers checks the name
 	for _, o := range made.All() {
 		name := strings.NewReplacer("nnn", "N", "vvv", "V", "www", "V").Replace(contentHash.ReplaceAllString(o.GetName(), "-HASH"))
 		out = append(out, o.GetObjectKind().GroupVersionKind().Kind+" "+name)

@@ -289,6 +289,19 @@ sessions:
         with: {worker2: $HOST_OF_DAVE}
         effect: *hasNewClaim
 
+  - name: reset
+    places: [cluster]
+    rows:
+      - setup: kubectl get pvc data-quickstart-dave-0 -o jsonpath={.metadata.uid} >old
+        run: kubectl posnet reset quickstart
+        with: {kubectl: echo y | kubectl}
+        effect: *hasNewClaim
+      - setup: >- # the kubelet forwards no port, so the accounts are those of a local network
+          posnet up --api-port 0 --p2p-port 0 --console-port 0 --metrics-port 0 --
+          sh -ec 'posnet mint dev50 87654; posnet snapshot save monday > monday.yaml'
+        run: kubectl posnet reset quickstart --snapshot monday.yaml --yes
+        effect: kubectl get configmap quickstart-genesis -o yaml | grep -w 87654
+
   - name: copies
     places: [cluster]
     rows:

@@ -15,6 +15,7 @@
     - "has no chain yet: see"
     - To delete them, run
     - To delete it, run
+    - kubectl delete --namespace
     - "has no network: set --namespace"
     - set --namespace, or use a name
     - "is paused or suspended: set"
@@ -40,7 +41,17 @@
 - test: controllers/copies_test.go
   messages: [kubectl label --overwrite, If it belongs to the network, keep it and run]
 - test: controllers/update_test.go
-  messages: [kubectl delete --namespace, "new chain: delete the network, run", "delete this network, run"]
+  messages: ["Restore the Secrets from a backup, or start a new chain", "Revert that, or start a new chain"]
+- test: controllers/reset_test.go
+  messages: ["To keep this chain, remove spec.reset", or copy its networkId]
+- test: controllers/plugin_reset_test.go
+  messages:
+    - kubectl posnet reset -n %s %s
+    - restore them from a backup, or start a new chain
+    - because no other host has this one
+    - answer y, or add --yes
+    - "not reset: network %s is paused"
+    - create it, or set another --snapshot
 - test: controllers/volume_test.go
   messages: [needs a restart of the pod, Set a smaller storage.size]
 - test: controllers/upgrade_test.go
