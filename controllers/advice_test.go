@@ -51,6 +51,8 @@ func TestAdviceOnFaults(t *testing.T) {
 		r.assertContains(s.run(command+" --namespace "+r.namespace+" || test $? = 1"), "alpha")
 	}
 	selectNamespace("kubectl posnet status", "has no network: set --namespace")
+	r.assertContains(s.run("! kubectl posnet status alpha -A 2>&1"), "set --namespace instead")
+	r.run("status alpha", 0, "alpha")
 	other.addSleeper()
 	selectNamespace("kubectl posnet status "+r.get("alpha").Status.NetworkID, "set --namespace, or use a name")
 

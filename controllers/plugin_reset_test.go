@@ -78,6 +78,7 @@ func TestResetAsInTheManual(t *testing.T) {
 
 	assertReset(strings.Replace(page.snapshot, "kubectl posnet snapshot save", "posnet snapshot save"+url, 1), 11)
 	assertReset("kubectl posnet reset --yes --snapshot possnapshot/saved", 9)
+	r.assertContains(s.run("! kubectl posnet reset --snapshot - <monday.yaml 2>&1"), "leaves no input for the confirmation")
 	assertReset("kubectl posnet reset --yes --snapshot - <monday.yaml", 11)
 	s.run("kubectl delete possnapshots --all")
 	assertReset("kubectl posnet reset --yes", 5)

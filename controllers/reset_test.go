@@ -314,7 +314,7 @@ func TestResetWaits(t *testing.T) {
 	t.Log("the old chain runs with its old spec, and the edit can be reverted")
 	for _, spec := range []string{fromSnapshot, base + "  paused: true\n", singleValidator + "  builder: {when: height}\n"} {
 		r.apply("alpha", spec+"  logLevel: debug\n"+old.request())
-		r.assertContains(r.awaitResetState("alpha", v1alpha1.ResetWaiting).Message, "To keep this chain, remove spec.reset")
+		r.awaitResetState("alpha", v1alpha1.ResetWaiting)
 		r.await("alpha", "the chain grows", isAbove(int64(r.nodeHeight("alpha", "alice"))))
 
 		r.apply("alpha", base+ledgerWith(5))

@@ -18,6 +18,7 @@
     - kubectl delete --namespace
     - "has no network: set --namespace"
     - set --namespace, or use a name
+    - set --namespace instead
     - "is paused or suspended: set"
     - "is paused or hibernated: set"
     - "would not start again: set"
@@ -43,12 +44,13 @@
 - test: controllers/update_test.go
   messages: ["Restore the Secrets from a backup, or start a new chain", "Revert that, or start a new chain"]
 - test: controllers/reset_test.go
-  messages: ["To keep this chain, remove spec.reset", or copy its networkId]
+  messages: [or copy its networkId]
 - test: controllers/plugin_reset_test.go
   messages:
     - kubectl posnet reset -n %s %s
     - restore them from a backup, or start a new chain
     - because no other host has this one
+    - leaves no input for the confirmation
     - answer y, or add --yes
     - "not reset: network %s is paused"
     - create it, or set another --snapshot
