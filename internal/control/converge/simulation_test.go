@@ -23,8 +23,8 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 0, "first seed of TestRandomOperations")
-	seedCount = flag.Uint64("seeds", 0, "number of seeds of TestRandomOperations; 0: that of the tier")
+	firstSeed = flag.Uint64("seed", 0, "first seed of the random tests")
+	seedCount = flag.Uint64("seeds", 0, "number of seeds of the random tests; 0: that of the tier")
 )
 
 func TestRandomOperations(t *testing.T) {
@@ -48,6 +48,29 @@ func TestRandomOperations(t *testing.T) {
 		"cordoned pool", "destroyed host", "spared host", "state sync",
 	} {
 		if counts[event] == 0 && seeds >= 100 {
+			t.Errorf("no run has the event %q", event)
+		}
+	}
+}
+
+func TestRandomResets(t *testing.T) {
+	suitetest.Long(t)
+	t.Parallel()
+
+	first := *firstSeed
+	seeds := cmp.Or(*seedCount, suitetest.ByTier[uint64](t, 30, 200))
+	counts := map[string]int{}
+	for seed := first; seed < first+seeds; seed++ {
+		if v := convergetest.Run(convergetest.Options{Seed: seed, Resets: true, Counts: counts}); v != nil {
+			t.Fatalf("%v\nreplay: go test ./internal/control/converge -run TestRandomResets -seed %d -seeds 1", v, seed)
+		}
+	}
+
+	for _, event := range []string{
+		"clean start", "interrupted reset", "abandoned reset", "forced reset", "restored next chain",
+		"reset during a move", "reset after lost blocks",
+	} {
+		if counts[event] == 0 && seeds >= 200 {
 			t.Errorf("no run has the event %q", event)
 		}
 	}

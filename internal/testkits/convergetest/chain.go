@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/protocol/staking"
@@ -54,8 +55,9 @@ func must[T any](value T, err error) T {
 }
 
 // newChain creates the keys and the genesis of the manifest.
-func newChain(w *world) *chain {
-	spec := w.manifest.Spec
+func newChain(w *world) *chain { return buildChain(w, w.manifest.Spec, w.createKeys) }
+
+func buildChain(w *world, spec v1alpha1.PosNetworkSpec, createKeys func(int) keyPair) *chain {
 	spec.Storage.KeepBlocks = nil // a real node rejects the small numbers of the model
 
 	in := topology.Input{
@@ -63,8 +65,8 @@ func newChain(w *world) *chain {
 		Keys: map[string]topology.Keys{}, HostConfigs: map[string]topology.HostConfig{},
 		Time: types.TimeOf(startTime), Nonce: types.Hash{1},
 	}
-	for _, v := range w.manifest.Spec.Validators {
-		keys := w.createKeys(indexOf(v.Name))
+	for _, v := range spec.Validators {
+		keys := createKeys(indexOf(v.Name))
 		in.Keys[v.Name] = topology.Keys{Sign: keys.sign, VRF: keys.vrf}
 
 		host := topology.HostConfig{DialAddress: v.Name + ":1"}
@@ -89,11 +91,16 @@ func newChain(w *world) *chain {
 
 func (w *world) createKeys(i int) keyPair {
 	m := &w.cluster.members[i]
-	w.cluster.serial++
-	m.keys = deriveKeys(w.cluster.serial)
+	m.keys = w.generateKeys()
 	m.hasSecret = true
 
 	return m.keys
+}
+
+func (w *world) generateKeys() keyPair {
+	w.cluster.serial++
+
+	return deriveKeys(w.cluster.serial)
 }
 
 func (c *chain) height() uint64 { return uint64(len(c.sets) - 3) }

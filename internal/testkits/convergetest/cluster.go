@@ -13,8 +13,9 @@ import (
 type cluster struct {
 	members         [maxNodes]member
 	isAuthorityLost bool
-	rejected        requests // by a policy; empty: none
-	serial          int      // of the last pod or key
+	installed       *nextChain // by the last reset, whose Secret of the authority lists the deleted chains
+	rejected        requests   // by a policy; empty: none
+	serial          int        // of the last pod or key
 }
 
 func (c *cluster) hasPods() bool {
@@ -224,7 +225,7 @@ func (w *world) createPod(i int) {
 	w.templates.checkPod(i)
 	m.set.lastImage = m.pod.revision.image
 
-	if w.now < faultDuration && w.oneIn(8) {
+	if w.now < w.faultsEnd && w.oneIn(8) {
 		m.pod.startAt += w.between(20, 90)
 		m.pod.failure = conditions.Issue{
 			Reason: conditions.ReasonUnschedulable, Message: "the pod of " + nodeNames[i] + " cannot be scheduled",
@@ -305,6 +306,7 @@ const (
 	replaced   cause = "replacement"
 	moved      cause = "move"
 	crashed    cause = "crash"
+	discarded  cause = "end of chain"
 )
 
 // stop deletes a pod. Its process ends at once.

@@ -47,11 +47,11 @@ func (o *operator) move(v *view, i int, isLossReported bool, d decision) {
 	switch {
 	case m.pod.uid != cached.pod.uid:
 		w.safety.surprise()
-	case w.now < faultDuration && w.oneIn(10):
+	case w.now < w.faultsEnd && w.oneIn(10):
 		w.log("interrupted move", nodeNames[i])
 		w.safety.surprise()
 		o.restart(w.between(1, 10))
-	case w.now < faultDuration && w.oneIn(5):
+	case w.now < w.faultsEnd && w.oneIn(5):
 		w.stop(i, moved, d)
 		administrator{w}.silence(m.claimHost)
 	default:

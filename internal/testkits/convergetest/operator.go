@@ -126,7 +126,7 @@ func (o *operator) tick() {
 	if *v != o.lastView || o.pollTime == w.now || w.now-o.reconciled >= requeueInterval {
 		o.lastView = *v
 		o.reconciled = w.now
-		o.reconcile(v)
+		w.resetter.reconcile(v)
 	}
 }
 

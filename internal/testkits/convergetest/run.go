@@ -18,6 +18,8 @@
 //	replacement.go    kubectl posnet replace
 //	placement.go      what the operator reads of Nodes and volumes
 //	move.go           spec.disruption.replaceOnDrain
+//	reset.go          the steps of spec.reset
+//	reset_scenario.go a user who resets the network, and the invariant about that
 //	repair.go         a user who follows the messages of the status
 //	safety.go         the invariants about stops and stake changes
 //	templates.go      the invariant about failing templates
@@ -33,6 +35,7 @@
 //   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
 //   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
 //   - With replaceOnDrain, an upgrade that destroys all hosts needs no repair, and loses no block within keepBlocks.
+//   - A reset deletes only the chain that it names, and once. The next chain inherits no damage, and raises no alarm.
 //   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
 //
 // A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
@@ -89,6 +92,8 @@ type Mutation struct {
 type Options struct {
 	Seed     uint64
 	Mutation Mutation
+	// Resets ends the faults of the seed at a random time, and resets the network instead of repairing it.
+	Resets bool
 	// Health returns what Argo CD shows for a network; nil: it is not checked.
 	Health func(*v1alpha1.PosNetwork) string
 	// Counts receives how often each kind of event has happened; nil: not needed.
@@ -110,8 +115,9 @@ func (v *Violation) Error() string {
 // world is the true state of a run.
 type world struct {
 	Options
-	rng *rand.Rand
-	now second
+	rng       *rand.Rand
+	now       second
+	faultsEnd second
 
 	manifest  *v1alpha1.PosNetwork // replaced by each edit, so that views can share it; without its status
 	status    v1alpha1.PosNetworkStatus
@@ -126,6 +132,8 @@ type world struct {
 	safety    *safety
 	audit     *statusAudit
 	templates *templateAudit
+	resetter  *resetter
+	resets    *resetScenario
 
 	hasLostBlocks bool // no volume has the newest block; the model cannot continue such a chain
 
@@ -135,7 +143,7 @@ type world struct {
 
 // Run returns the first violation of a run; nil: there is none. The same options have the same result.
 func Run(o Options) *Violation {
-	w := &world{Options: o, rng: rand.New(rand.NewPCG(o.Seed, 0))}
+	w := &world{Options: o, rng: rand.New(rand.NewPCG(o.Seed, 0)), faultsEnd: faultDuration}
 	w.safety = &safety{world: w}
 	w.audit = &statusAudit{world: w}
 	w.templates = &templateAudit{world: w}
@@ -145,6 +153,13 @@ func Run(o Options) *Violation {
 	w.fleet = newFleet(w)
 	w.scheduler = newScheduler(w)
 	w.operator = newOperator(w)
+	w.resetter = &resetter{world: w}
+	w.resets = &resetScenario{world: w}
+
+	if o.Resets {
+		w.resets.play()
+		return w.violation
+	}
 
 	for w.now < faultDuration && w.continues() {
 		w.user.act()
@@ -273,7 +288,8 @@ func (w *world) log(kind string, details ...any) {
 }
 
 func (w *world) violate(invariant int, format string, args ...any) {
-	if w.continues() || w.violation == nil && invariant == 6 {
+	outlastsBlocks := invariant == 6 || invariant == 11
+	if w.continues() || (w.violation == nil && outlastsBlocks) {
 		message := fmt.Sprintf("at %d s, ", w.now) + fmt.Sprintf(format, args...)
 		w.violation = &Violation{Invariant: invariant, Message: message, Trace: w.trace}
 	}

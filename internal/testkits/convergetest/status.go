@@ -61,6 +61,7 @@ func (a *statusAudit) checkChange(before v1alpha1.PosNetworkStatus, d decision) 
 
 	for _, e := range converge.ChainEvents(before, w.status) {
 		w.log("Event "+e.Reason, e.Message)
+		w.resets.checkEvent(e)
 		a.checkEvent(e, known)
 	}
 	a.checkHeight(before.Height)
