@@ -95,6 +95,9 @@ func restoreObject(u *carelessUser) {
 
 func (u *carelessUser) replace(o *object) {
 	u.damage(func() error {
+		if live := u.find(o.GetKind(), o.GetName()); live != nil { // a reset may have created it since the last backup
+			u.saveKey(live)
+		}
 		if err := u.client.Delete(u.t.Context(), o.DeepCopy()); client.IgnoreNotFound(err) != nil {
 			return err
 		}

@@ -20,6 +20,7 @@ import (
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 )
@@ -67,7 +68,7 @@ func (u *carelessUser) stillRuns(p *corev1.Pod) bool {
 }
 
 var (
-	calledMissing = regexp.MustCompile(`(Secret|ConfigMap) (\S+) (?:is missing|are missing|and ConfigMap)`)
+	calledMissing = regexp.MustCompile(`(Secret|ConfigMap) (\S+) (?:is missing|are missing|and ConfigMap)( or has other keys)?`)
 	omitsIssues   = regexp.MustCompile(`; and \d+ more`)
 )
 
@@ -84,11 +85,24 @@ func (u *carelessUser) checkStatus() {
 
 func (u *carelessUser) checkMessages(n *v1alpha1.PosNetwork) error {
 	for _, groups := range calledMissing.FindAllStringSubmatch(messagesOf(n), -1) {
-		if u.find(groups[1], groups[2]) != nil {
+		o := u.find(groups[1], groups[2])
+		if o == nil {
+			continue
+		}
+		if isMismatch := groups[3] != "" && u.hasHadOtherKeys(o); !isMismatch {
 			return fmt.Errorf("%s %s exists, but is called missing", groups[1], groups[2])
 		}
 	}
 	return nil
+}
+
+func (u *carelessUser) hasHadOtherKeys(secret *object) bool {
+	for key, saved := range u.secrets {
+		if saved.GetName() == secret.GetName() && key != secret.GetAnnotations()[resources.AnnotationKey] {
+			return true
+		}
+	}
+	return false
 }
 
 func (u *carelessUser) checkPods(n *v1alpha1.PosNetwork) error {
@@ -115,6 +129,7 @@ func (u *carelessUser) checkHeight(n *v1alpha1.PosNetwork) error {
 		return err
 	}
 
+	u.followReset(n)
 	if n.Status.Height < u.height {
 		if slices.ContainsFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool { return u.chainClaims[c.UID] }) {
 			return nil
@@ -138,6 +153,10 @@ func (u *carelessUser) checkHeight(n *v1alpha1.PosNetwork) error {
 func (u *carelessUser) expectNoLossOfData() func() {
 	u.checkStatus() // then the operator knows of these claims
 	n := u.get(carelessNetwork)
+	if reset.IsUnderWay(n) {
+		return u.rest // the user has given up the data
+	}
+
 	last := slices.DeleteFunc(u.runningPods(), func(p corev1.Pod) bool {
 		return p.Name == "net-eve-0" || !u.hasDeletedClaim(&p) || !reportsDeletedClaim(n, &p) || !u.isAtRest(&p)
 	})

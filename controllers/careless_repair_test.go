@@ -30,6 +30,7 @@ var remedies = []struct {
 	{regexp.MustCompile(`pod (\S+) keeps crashing: .*belongs to network`), replaceVolume},
 	{regexp.MustCompile(`set spec.disruption.allowQuorumLoss to true`), allowQuorumLoss},
 	{regexp.MustCompile(`waits for the chain of eve:.*?([0-9a-f]{64})`), listAsFirstStart},
+	{regexp.MustCompile(`kubectl posnet reset`), startOver},
 }
 
 // repair ends the policies and the hibernation, and follows the messages until the network is ready.

@@ -16,6 +16,7 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
@@ -43,6 +44,8 @@ const (
 // StatefulSets, and rejects writes. The operator must not write to a copy, must not end a pod whose claim is deleted,
 // and must report only what is true. After the repairs, the network must commit a transfer.
 //
+// Between these actions, the user sometimes requests, interrupts or repeats a reset. Only a chain that was named may end.
+//
 // Advice of a new kind needs a remedy in careless_repair_test.go.
 func TestCarelessUser(t *testing.T) {
 	t.Parallel()
@@ -65,6 +68,7 @@ type carelessUser struct {
 	secrets  map[string]*object        // those of all networks so far, by their public key
 	history  []string                  // the actions
 
+	chainID     string                // in the last status
 	height      int64                 // the highest that the status has reported for the chain
 	chainClaims map[apitypes.UID]bool // the claims at that height
 
@@ -75,11 +79,15 @@ type carelessUser struct {
 	rejected   string          // the resource that a policy keeps the operator from writing; empty: none
 	isPristine bool            // the user has damaged nothing since the network was created
 	hasSet     map[string]bool // the operator has written the StatefulSet with this name since then
+
+	limit       writeLimit
+	namedChains []string // the ids whose reset the user has requested
 }
 
 // carelessManifest has the settings that a seed chooses or edits.
 type carelessManifest struct {
 	founders                       int
+	resetID                        string
 	whenDeleted, logLevel          string
 	hasEve, hasStaking, isBusy     bool
 	isHibernated, allowsQuorumLoss bool
@@ -99,6 +107,9 @@ func (m carelessManifest) String() string {
 		strings.Join(validators, ", "), m.whenDeleted, m.logLevel, m.isHibernated, m.allowsQuorumLoss)
 	if m.hasStaking {
 		spec += "  staking: {epochBlocks: 2, unbondingBlocks: 20, downtime: {minSignedPercent: 0}}\n"
+	}
+	if m.resetID != "" {
+		spec += fmt.Sprintf("  reset: {networkId: %q}\n", m.resetID)
 	}
 	if m.isBusy {
 		return spec + activeBuilder
@@ -137,12 +148,9 @@ func (u *carelessUser) play(seed uint64) {
 	for step := range uint64(actionsPerSeed) {
 		// With a generator for each step, an action that depends on the timing hardly changes the later ones.
 		u.random = rand.New(rand.NewPCG(seed, step+1))
-		u.saveObjects()
-		pick(u, carelessActions...)(u)
-
-		if !u.oneIn(5) { // else the next action overtakes the operator
-			u.rest()
-			u.checkStatus()
+		u.act(carelessActions)
+		if u.oneIn(4) {
+			u.act(resetActions)
 		}
 	}
 
@@ -150,6 +158,16 @@ func (u *carelessUser) play(seed uint64) {
 	u.repair()
 	u.checkStatus()
 	u.checkTransfer()
+}
+
+func (u *carelessUser) act(actions []func(*carelessUser)) {
+	u.saveObjects()
+	pick(u, actions...)(u)
+
+	if !u.oneIn(5) { // else the next action overtakes the operator
+		u.rest()
+		u.checkStatus()
+	}
 }
 
 func pick[T any](u *carelessUser, choices ...T) T { return choices[u.random.IntN(len(choices))] }
@@ -176,8 +194,12 @@ func (u *carelessUser) admit(q *http.Request) int {
 	if q.Method == http.MethodPatch && strings.Contains(q.URL.Path, "/statefulsets/") {
 		u.checkFirstStart(name)
 	}
+	u.checkDeletion(q)
 	if u.rejected != "" && strings.Contains(q.URL.Path, "/"+u.rejected) {
 		return http.StatusForbidden
+	}
+	if !u.limit.take() {
+		return http.StatusServiceUnavailable
 	}
 
 	u.writes.Add(1)
@@ -233,9 +255,15 @@ func (u *carelessUser) saveObjects() []*object {
 		}
 
 		u.backup[describe(o)] = o
-		if o.GetKind() == "Secret" {
-			u.secrets[o.GetAnnotations()[resources.AnnotationKey]] = o
-		}
+		u.saveKey(o)
 	}
 	return objects
+}
+
+// saveKey backs up an intact Secret. It skips that of a prepared chain, which has the same public key as its authority.
+func (u *carelessUser) saveKey(o *object) {
+	isKey := o.GetKind() == "Secret" && o.GetName() != lifecycle.NextChainName(carelessNetwork)
+	if isKey && o.GetAnnotations()[annotationDamaged] == "" {
+		u.secrets[o.GetAnnotations()[resources.AnnotationKey]] = o
+	}
 }
