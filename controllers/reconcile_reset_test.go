@@ -146,6 +146,10 @@ func TestResetDeletesNothingUnlessItCanSucceed(t *testing.T) {
 		"a claim without labels": {func(c *memoryCluster) {
 			update(c, claimOfD, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) { claim.Labels = nil })
 		}, "NameConflict"},
+		"a pod without labels and StatefulSet": {func(c *memoryCluster) {
+			update(c, podOfD, &corev1.Pod{}, func(p *corev1.Pod) { p.Labels = nil })
+			c.remove("alpha-d", &appsv1.StatefulSet{})
+		}, "NameConflict"},
 		"a name of another network": {func(c *memoryCluster) {
 			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Validators = append(s.Validators, v1alpha1.Validator{Name: "x-y"}) })
 			other := c.network()

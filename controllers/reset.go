@@ -168,7 +168,7 @@ func (r resetter) readUncached(ctx context.Context) error {
 	err := c.readUncachedGenesis(ctx, r.apiReader)
 	err = errors.Join(err, c.readUncached(ctx, r.apiReader, "", resources.PeersName(r.Network.Name), &corev1.ConfigMap{}))
 	for name := range sets.KeySet(r.next.Keys).Insert(topology.ValidatorNames(&r.Network.Spec)...) {
-		err = errors.Join(err, c.readUncachedValidator(ctx, r.apiReader, name))
+		err = errors.Join(err, c.readUncachedValidator(ctx, r.apiReader, name), r.readUnlabeledPod(ctx, name))
 	}
 
 	var conflicts []string
@@ -184,9 +184,29 @@ func (r resetter) readUncached(ctx context.Context) error {
 	return conditions.Issue{Reason: conditions.ReasonNameConflict, Message: slices.Min(conflicts)}
 }
 
-// findOldObjects requires of both the cache and the API server that the old chain is gone.
+// readUnlabeledPod finds a pod that holds up the deletion of a claim, even if its StatefulSet is stopped or gone.
+func (r resetter) readUnlabeledPod(ctx context.Context, validator string) error {
+	c := r.state.cluster
+	if c.Pods[validator] != nil {
+		return nil
+	}
+
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: resources.PodName(r.Network.Name, validator)}}
+	exists, err := c.get(ctx, r.apiReader, pod)
+	if required := resources.ValidatorLabels(r.Network.Name, validator); exists && !hasLabels(pod, required) {
+		c.unlabeled[newObjectRef(pod)] = unlabeledObject{pod, required}
+	}
+	return err
+}
+
+// findOldObjects requires of both the cache and the API server that the old chain is gone. It also asks the latter if
+// only deleted claims remain for long, because that takes several requests for each node.
 func (r resetter) findOldObjects(ctx context.Context) (err error) {
-	if len(r.oldObjects()) == 0 {
+	old := r.oldObjects()
+	isActive := func(o resources.Object) bool { return o.GetDeletionTimestamp() == nil || kindOf(o) == "Pod" }
+	isSlow := !slices.ContainsFunc(old, isActive) && r.state.now.Sub(r.secret.CreationTimestamp.Time) > gracePeriod
+
+	if len(old) == 0 || isSlow {
 		err = r.readUncached(ctx)
 	}
 	r.HasOldObjects = len(r.oldObjects()) > 0
@@ -243,8 +263,12 @@ func (r resetter) install(ctx context.Context) error {
 	}
 
 	for _, secret := range r.next.Secrets(r.Network) {
-		if _, err := r.applier.CreateOnce(ctx, r.Network, secret, nil); err != nil {
+		live, err := r.applier.CreateOnce(ctx, r.Network, secret, nil)
+		if err != nil {
 			return err
+		}
+		if live.GetAnnotations()[resources.AnnotationKey] != secret.Annotations[resources.AnnotationKey] {
+			return nil // an old one has just been restored, and the next step deletes it again
 		}
 	}
 
