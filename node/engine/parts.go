@@ -190,4 +190,9 @@ func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
 			e.voteAudit.AddForged(&block.Header, flaw, e.chain.Next().Validators)
 		},
 	}}
+
+	// A laptop starts all processes at once. There, a missing validator is one that the user has stopped.
+	if isInCluster := o.Config.PeersFile != ""; isInCluster {
+		e.builder.Founders = &proposer.Founders{Self: e.self, Chain: e.chain, Peers: e.peers, Uptime: e.health.Uptime}
+	}
 }

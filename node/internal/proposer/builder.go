@@ -22,7 +22,7 @@ import (
 	"github.com/posnet/posnet/node/validation"
 )
 
-// Config is the configuration of a Builder. All fields are required but Censor, Forge and KeepForged.
+// Config is the configuration of a Builder. All fields are required but Founders, Censor, Forge and KeepForged.
 type Config struct {
 	Self   types.PublicKey
 	VRFKey types.PrivateKey
@@ -30,6 +30,7 @@ type Config struct {
 	Limits blockbuilder.Limits // as configured
 
 	Rule      *Rule
+	Founders  *Founders
 	Demand    duties.Demand
 	System    duties.SystemRecords
 	Chain     *chain.Chain
