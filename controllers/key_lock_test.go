@@ -75,7 +75,7 @@ func TestKeyIsUnlockedIfItsHostReturns(t *testing.T) {
 	c.loseHostDuringMove()
 	c.cordon("host-d")
 
-	if c.reconcileWithoutD(time.Minute) || c.reconcileWithoutD(time.Minute) || !c.reconcileWithoutD(time.Second) {
+	if c.reconcileWithoutD(time.Minute) || c.reconcileWithoutD(31*time.Second) || !c.reconcileWithoutD(time.Second) {
 		t.Error("the claim must wait until a silent kubelet would have been noticed, and no longer")
 	}
 }
