@@ -131,6 +131,7 @@ type pod struct {
 	host            *host // nil: it is not scheduled
 	isUnschedulable bool
 	isHostLost      bool
+	isReplaced      bool // by kubectl posnet replace
 	followsExit     bool // the operator has noted on it that the last process has ended
 
 	readySince second

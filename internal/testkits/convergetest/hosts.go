@@ -162,7 +162,9 @@ func (f *fleet) forceDelete(i int) {
 	w.safety.surprise()
 
 	p := &w.cluster.members[i].pod
-	if p.isRunning {
+
+	// If the pod of a replacement does not end, that command fails, and tells the user to shut the host down first.
+	if p.isRunning && !p.isReplaced {
 		f.orphans[i] = orphan{host: p.host, since: w.now}
 	}
 	*p = pod{}

@@ -49,6 +49,7 @@ func (u *user) replaceVolume() {
 	}
 	w.safety.checkReplacement(i, w.audit.lastWrite)
 	w.stop(i, replaced, w.audit.lastWrite)
+	m.pod.isReplaced = m.pod.exists()
 	w.loseVolume(i)
 }
 
