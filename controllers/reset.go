@@ -187,7 +187,7 @@ func (r resetter) readUncached(ctx context.Context) error {
 // readUnlabeledPod finds a pod that holds up the deletion of a claim, even if its StatefulSet is stopped or gone.
 func (r resetter) readUnlabeledPod(ctx context.Context, validator string) error {
 	c := r.state.cluster
-	if c.Pods[validator] != nil {
+	if c.Pods[validator] != nil || c.Claims[validator] == nil {
 		return nil
 	}
 
@@ -226,7 +226,7 @@ func (r resetter) oldObjects() []resources.Object {
 
 func (r resetter) deleteOldChain(ctx context.Context) (err error) {
 	old := r.oldObjects()
-	for _, o := range old {
+	for _, o := range lifecycle.WorkloadsFirst(old) {
 		err = errors.Join(err, r.applier.Delete(ctx, o))
 	}
 

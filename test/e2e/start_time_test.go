@@ -88,12 +88,13 @@ func median(runs []startTimes, stage string) (seconds float64) {
 func (n *network) timeStart(t *testing.T, name string, begin func()) startTimes {
 	began := time.Now()
 	times := n.timeStages(t, begin, stagePodsReady, stageReady)
+	t.Logf("%s: %v", name, times)
 
-	var missed int64
 	for _, v := range n.awaitHeight(t, 3).Status.ValidatorStatuses {
-		missed += v.Missed
+		if v.Missed > 0 {
+			t.Errorf("%s has missed %d proposals", v.Name, v.Missed)
+		}
 	}
-	t.Logf("%s: %v, missed proposals: %d", name, times, missed)
 	n.checkWarnings(t, began)
 
 	return times

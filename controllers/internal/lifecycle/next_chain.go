@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -100,4 +101,21 @@ func (c Cluster) OldObjects(next NextChain) []resources.Object {
 
 		return isInstalled || !dependsOnGenesis(o)
 	})
+}
+
+// WorkloadsFirst returns objects in the order of their deletion. The pods then end while the other requests are made.
+func WorkloadsFirst(objects []resources.Object) []resources.Object {
+	var sets, pods, others []resources.Object
+	for _, o := range objects {
+		switch o.(type) {
+		case *appsv1.StatefulSet:
+			sets = append(sets, o)
+		case *corev1.Pod:
+			pods = append(pods, o)
+		default:
+			others = append(others, o)
+		}
+	}
+
+	return slices.Concat(sets, pods, others)
 }
