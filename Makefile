@@ -273,7 +273,7 @@ sim: ## Run random networks in the simulator (SEEDS=10000 SEED=…).
 
 .PHONY: sim-operator
 sim-operator: ## Run the control loop against random operations (SEEDS=10000 SEED=…).
-	$(GO) test ./internal/control/converge -count=1 -timeout $(TIMEOUT) -run TestRandomOperations -seed $(SEED) -seeds $(SEEDS)
+	$(GO) test ./internal/control/converge -count=1 -timeout $(TIMEOUT) -run 'TestRandomOperations|TestRandomResets' -seed $(SEED) -seeds $(SEEDS)
 
 .PHONY: sim-twins
 sim-twins: TWIN_ROUNDS ?= 4
