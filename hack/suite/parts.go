@@ -58,6 +58,9 @@ var mergeSamples = map[string][]string{
 	"test/page":       {"TestPageFollowsRevert", "TestReleasedFilesAreServed", "TestReleasedModulesRun"},
 }
 
+// mergeOmitted are the tests of packages of the first tier that compile an earlier release.
+var mergeOmitted = map[string][]string{"controllers": {"TestResetAndRollback"}}
+
 // mergeSimulators are the slow packages that .ci/run takes in the sizes of the first tier.
 var mergeSimulators = []string{"./node/sim", "./devnet/simulation", "./internal/testkits/scenarios"}
 
@@ -115,6 +118,7 @@ func (t tiers) of(name string) (tiers, error) {
 
 		t.otherBuilds = append(t.otherBuilds, simulators)
 		t.samples = mergeSamples
+		t.omitted = mergeOmitted
 	}
 	return t, nil
 }

@@ -79,6 +79,7 @@ type tiers struct {
 	first, second  []string // the import paths of the main module's packages
 	otherBuilds    []job    // of the second tier, with other flags or in other modules
 	apiServerUsers []string
+	omitted        map[string][]string // by package of the first tier: deferred tests that do not run
 	samples        map[string][]string // by package of the second tier: the only tests to run
 }
 
@@ -162,8 +163,10 @@ func (t tiers) firstSuite() suite {
 func (t tiers) secondSuite(deferred deferredTests) suite {
 	var jobs []job
 	for _, path := range t.first {
-		if tests := deferred[strings.TrimPrefix(path, module)]; len(tests) > 0 {
-			jobs = append(jobs, job{dir: ".", packages: []string{path}, tests: slices.Sorted(maps.Keys(tests))})
+		dir := strings.TrimPrefix(path, module)
+		isOmitted := func(test string) bool { return slices.Contains(t.omitted[dir], test) }
+		if tests := slices.DeleteFunc(slices.Sorted(maps.Keys(deferred[dir])), isOmitted); len(tests) > 0 {
+			jobs = append(jobs, job{dir: ".", packages: []string{path}, tests: tests})
 		}
 	}
 	for _, path := range t.second {
