@@ -3,6 +3,8 @@
 package e2e
 
 import (
+	"bufio"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -36,9 +38,35 @@ func testReset(t *testing.T, w *suite) {
 		t.Skip("kubectl is not installed")
 	}
 	must(t, w.cluster.Kubectl(t.Context(), nil, "delete", "--namespace", w.namespace, "secret", "again-alice-keys", "again-authority"))
-	printed := newPlugin(t, w).run(t, "reset", "again", "--yes")
+	p := newPlugin(t, w)
+	awaitWatched := p.watch(t, "again")
+	awaitWatched(`"height"`)
+
+	printed := p.run(t, "reset", "again", "--yes")
 	if id := n.awaitNewChain(t, second).Status.NetworkID; !strings.Contains(printed, id) {
 		t.Errorf("the id is %s, and the plugin has printed: %s", id, printed)
+	}
+	awaitWatched(n.get(t).Status.HeadHash)
+}
+
+// watch runs kubectl posnet watch until the test ends. The result waits for a line with some text.
+func (p *plugin) watch(t *testing.T, network string) (awaitLine func(text string)) {
+	cmd := p.command(withTimeout(t, commandTimeout), "watch", "--network", network, "-o", "json")
+	cmd.Stderr = t.Output()
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it ends its forwarded port
+	stdout, err := cmd.StdoutPipe()
+	must(t, err)
+	must(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait() })
+
+	lines := bufio.NewScanner(stdout)
+	return func(text string) {
+		for lines.Scan() {
+			if strings.Contains(lines.Text(), text) {
+				return
+			}
+		}
+		t.Fatalf("watch has ended without %s", text)
 	}
 }
 

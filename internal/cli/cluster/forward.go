@@ -96,7 +96,7 @@ func (c *cluster) forward(ctx context.Context, port int, errs io.Writer) (addres
 	onReady := sync.OnceFunc(func() { close(ready) })
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		for broken := ""; ; {
+		for broken, reported := "", ""; ; {
 			var err error
 			broken, err = c.forwardToAny(ctx, c.forwardTargets(ctx, broken), address, onReady)
 			select {
@@ -108,7 +108,10 @@ func (c *cluster) forward(ctx context.Context, port int, errs io.Writer) (addres
 			if ctx.Err() != nil {
 				return
 			}
-			fmt.Fprintf(output.Escaping(errs), "%v: connecting again\n", err)
+			if hasWorked := broken != ""; hasWorked || err.Error() != reported {
+				reported = err.Error()
+				fmt.Fprintf(output.Escaping(errs), "%v: connecting again\n", err)
+			}
 			endpoint.Sleep(ctx, endpoint.RetryDelay)
 		}
 	})

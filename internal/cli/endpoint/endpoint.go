@@ -65,6 +65,7 @@ type Connection struct {
 
 	endpoint      Endpoint
 	closeEndpoint func()
+	keepsNetwork  bool
 	dialer        *failover.Dialer[*client.Client, client.Options] // for Network, or the id at KeepNetwork
 }
 
@@ -92,7 +93,10 @@ func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
 }
 
 // KeepNetwork makes Reconnect fail on another network than the current one, even if none is required, and after a revert.
-func (c *Connection) KeepNetwork() { c.dialer.KeepHistory(c.Node) }
+func (c *Connection) KeepNetwork() {
+	c.keepsNetwork = true
+	c.dialer.KeepHistory(c.Node)
+}
 
 // Reconnect waits for RetryDelay, and replaces the connection if it has ended. It fails when ctx ends, or
 // if it finds another network than the expected one.
@@ -104,12 +108,32 @@ func (c *Connection) Reconnect(ctx context.Context) error {
 		}
 
 		err = c.dialNetwork(ctx)
-		if err == nil || errors.As(err, new(*failover.OtherNetworkError)) || errors.As(err, new(otherNameError)) {
+		isOtherNetwork := errors.As(err, new(*failover.OtherNetworkError))
+		if isOtherNetwork && c.followReset(ctx) {
+			continue
+		}
+		if err == nil || isOtherNetwork || errors.As(err, new(otherNameError)) {
 			return err
 		}
 	}
 
 	return cmp.Or(err, ctx.Err())
+}
+
+// followReset reports whether the endpoint requires another id by now, as a cluster does after a reset, and adopts that id.
+func (c *Connection) followReset(ctx context.Context) bool {
+	if c.keepsNetwork {
+		return false
+	}
+
+	id, err := c.endpoint.NetworkID(ctx)
+	if err != nil || id == c.Network {
+		return false
+	}
+
+	c.Network = id
+	c.dialer = failover.New(client.Dial, id)
+	return true
 }
 
 // otherNameError means that the network of a node does not have the name of --network.
