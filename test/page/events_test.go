@@ -11,7 +11,9 @@ import (
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/testchain"
+	"github.com/posnet/posnet/test/topologytest"
 )
 
 // wealth is what an account has according to the state of a node, without its events.
@@ -211,6 +213,30 @@ func TestHaltKeepsTheLastKnownHeights(t *testing.T) {
 
 	n.Nodes[1].Start()
 	p.awaitText(`Events\s+The chain halted: no quorum\.\s+Block 3\s+over`)
+}
+
+func TestSlowStartLeavesNoEvent(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	design, err := topologytest.Sample("quickstart")
+	if err != nil {
+		t.Fatal(err)
+	}
+	design.Spec.Builder.When = "pool.size >= 1"
+
+	n := inprocess.Start(t, design, 0)
+	n.Nodes[1].Stop()
+	n.Nodes[2].Stop()
+	p.open("http://" + n.Nodes[0].Addresses().API + "/")
+	p.awaitText(`The chain halted`)
+
+	n.Nodes[1].Start()
+	n.Nodes[2].Start()
+	mint(t, n.Nodes[0].Dial())
+	if text := p.awaitText(`.*Height\s+1\s.*100 of 100 stake online.*`)[0]; strings.Contains(text, "halted") {
+		t.Errorf("the page reports a halt: %s", text)
+	}
 }
 
 // A node also warns about its own validator, which is no halt.

@@ -115,6 +115,12 @@ export const quorumText = (stake, total) =>
 /** The newest first. */
 const disruptions = signal(/** @type {Incident[]} */ ([]));
 
+/**
+ * The pods of a new chain start one after another. Once they have a quorum, that wait is no event.
+ * @param {Incident} d
+ */
+const wasStart = (d) => d.kind === "halt" && d.height === 0 && !d.isActive;
+
 let lastReport = 0;
 
 status.subscribe((current) => {
@@ -134,7 +140,7 @@ status.subscribe((current) => {
   });
 
   const fresh = [...reported.values()].map((d) => ({ ...d, beganEarlier: wasAway && d.kind === "fault" }));
-  disruptions.value = [...fresh, ...known].slice(0, keptDisruptions);
+  disruptions.value = [...fresh, ...known].filter((d) => !wasStart(d)).slice(0, keptDisruptions);
 });
 
 /** All events, the newest first. A slash is a part of its ban or jail term. */
