@@ -131,7 +131,7 @@ func (r resetter) prepare(ctx context.Context) error {
 
 	var err error
 	if next.Genesis, err = r.genesis.build(ctx, n, public, next.Authority.Public()); err != nil {
-		return err
+		return namingReset(err)
 	}
 	created, err := r.applier.CreateOnce(ctx, n, next.Secret(n), nil)
 	if err != nil {
@@ -144,6 +144,17 @@ func (r resetter) prepare(ctx context.Context) error {
 	r.Network = committed
 
 	return nil
+}
+
+// namingReset keeps a reader of the status from resolving an issue without knowing that this deletes the chain.
+func namingReset(err error) error {
+	issue, isIssue := errors.AsType[conditions.Issue](err)
+	if !isIssue {
+		return err
+	}
+
+	issue.Message = "the requested reset has not deleted this chain yet: " + issue.Message
+	return issue
 }
 
 // checkObstacles returns what would keep the next chain from starting, or still needs the old one.

@@ -84,7 +84,7 @@ func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object)
 	if equality.Semantic.DeepEqual(was.Spec.Ledger, n.Spec.Ledger) {
 		errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") })
 	}
-	return append(classWarnings(was, n), v.drainWarnings(&n.Spec)...), rejection(updated, errs)
+	return slices.Concat(resetWarnings(was, n), classWarnings(was, n), v.drainWarnings(&n.Spec)), rejection(updated, errs)
 }
 
 // ValidateDelete accepts every deletion.
@@ -127,6 +127,17 @@ func newErrors(old, updated field.ErrorList) (added field.ErrorList) {
 	}
 
 	return added
+}
+
+// resetWarnings reports a new request that names another chain.
+func resetWarnings(old, updated *v1alpha1.PosNetwork) admission.Warnings {
+	request, id := updated.Spec.Reset, old.Status.NetworkID
+	isNew := request != nil && (old.Spec.Reset == nil || old.Spec.Reset.NetworkID != request.NetworkID)
+	if !isNew || id == "" || request.NetworkID == id {
+		return nil
+	}
+
+	return admission.Warnings{"spec.reset deletes nothing, because the current chain has the id " + id}
 }
 
 func classWarnings(old, updated *v1alpha1.PosNetwork) admission.Warnings {

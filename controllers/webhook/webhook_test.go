@@ -390,4 +390,16 @@ func TestNewStorageClassWarns(t *testing.T) {
 			t.Errorf("with replaceOnDrain %t, got the warnings %q and the error %v", isOn, warnings.String(), err)
 		}
 	}
+
+	current := strings.Repeat("a", 64)
+	n.Status.NetworkID = current
+	if err := c.Status().Update(t.Context(), n); err != nil {
+		t.Fatal(err)
+	}
+	for _, id := range []string{current, strings.Repeat("b", 64)} {
+		n.Spec.Reset = &v1alpha1.Reset{NetworkID: id}
+		if err := c.Update(t.Context(), n); err != nil || strings.Contains(warnings.String(), current) == (id == current) {
+			t.Errorf("a reset of %s has the warnings %q and the error %v", id, warnings.String(), err)
+		}
+	}
 }

@@ -35,6 +35,7 @@ type resetResult struct {
 	ID           string   `json:"networkId"`
 	PreviousID   string   `json:"previousNetworkId"`
 	URL          string   `json:"url,omitempty"`
+	Snapshot     string   `json:"snapshot,omitempty"` // the PosSnapshot of --snapshot
 	IsHibernated bool     `json:"hibernated,omitempty"`
 	Warnings     []string `json:"warnings,omitempty"`
 }
@@ -111,7 +112,7 @@ func (f *resetFlags) run(cmd *cobra.Command) error {
 
 	result := resetResult{
 		Name: n.Name, Namespace: n.Namespace, ID: n.Status.NetworkID, PreviousID: request.NetworkID,
-		URL: n.Status.Endpoints.API, IsHibernated: n.Spec.Hibernate, Warnings: warnings,
+		URL: n.Status.Endpoints.API, Snapshot: snapshot.name, IsHibernated: n.Spec.Hibernate, Warnings: warnings,
 	}
 	return f.format.Print(cmd, result, fmt.Sprintf("network %s has a new chain, id %s", n.Name, n.Status.NetworkID))
 }
@@ -164,7 +165,7 @@ func (f *resetFlags) reset(ctx context.Context, request v1alpha1.Reset, progress
 	start := time.Now()
 	err = f.pollNetwork(ctx, progress, func(n *v1alpha1.PosNetwork) (string, error) {
 		if last = n; hasUsedSnapshot(n, request) {
-			return "deleting the old chain", f.removeSnapshot(ctx, n)
+			return "the new chain has the accounts of PosSnapshot " + request.Snapshot, f.removeSnapshot(ctx, n)
 		}
 		return resetPendingReason(patched, n, time.Since(start))
 	})
@@ -231,7 +232,7 @@ func (f *resetFlags) withdraw(ctx context.Context, old *v1alpha1.PosNetwork, req
 			cause = errors.Join(cause, f.removeSnapshot(ctx, n))
 		}
 		if err == nil && n.Status.NetworkID != request.NetworkID {
-			return fmt.Errorf("the old chain is given up, but the new one is not ready: %w", cause)
+			return fmt.Errorf("the reset has begun and cannot be undone, but the new chain is not ready yet: %w", cause)
 		}
 
 		if err == nil && hasResetRequest(n, request) { // this fails if the operator commits meanwhile

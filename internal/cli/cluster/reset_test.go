@@ -61,6 +61,13 @@ func TestReset(t *testing.T) {
 			prepare: func(m *memoryCluster) { succeeds(m); m.events[3] = m.events[2] },
 			writes:  []string{strings.Replace(request[0], "null", `"x"`, 1), strings.Replace(request[0], "0s", "2s", 1)},
 		},
+		"status shows an ignored request": {
+			args: "status", text: "the cause",
+			prepare: before(func(m *memoryCluster) {
+				m.network.Spec.Reset = &v1alpha1.Reset{NetworkID: newID}
+				m.network.Status.Reset = &v1alpha1.ResetStatus{NetworkID: newID, State: v1alpha1.ResetIgnored, Message: "the cause"}
+			}),
+		},
 		"one is running": {
 			args: args, code: usage.ExitFailed,
 			prepare: before(func(m *memoryCluster) { m.network.Status.Reset = &v1alpha1.ResetStatus{State: v1alpha1.ResetRunning} }),

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -59,6 +60,7 @@ up to 20 seconds for a new one. Without one, the result is unknown.`,
 			} else {
 				err = printNetworks(output.Escaping(cmd.OutOrStdout()), networks, c.allNamespaces, time.Now())
 				warnOfConcentration(output.Escaping(cmd.ErrOrStderr()), networks)
+				warnOfResets(output.Escaping(cmd.ErrOrStderr()), networks, c.title)
 			}
 			return errors.Join(err, result)
 		},
@@ -113,6 +115,15 @@ func warnOfConcentration(w io.Writer, networks []v1alpha1.PosNetwork) {
 	c := meta.FindStatusCondition(networks[0].Status.Conditions, v1alpha1.ConditionStakeConcentrated)
 	if len(networks) == 1 && c != nil && conditions.AdvisesMove(c) {
 		fmt.Fprintf(w, "\nWarning: %s\n", c.Message)
+	}
+}
+
+// warnOfResets reports the requests that have not acted. No condition shows one that is ignored.
+func warnOfResets(w io.Writer, networks []v1alpha1.PosNetwork, title titleFunc) {
+	for _, n := range networks {
+		if reset.HasState(&n, v1alpha1.ResetWaiting, v1alpha1.ResetIgnored) {
+			fmt.Fprintf(w, "\nWarning: %s: %s\n", title(&n), n.Status.Reset.Message)
+		}
 	}
 }
 

@@ -114,7 +114,7 @@ func (f Facts) Committed(preparedID string) v1alpha1.PosNetworkStatus {
 	return v1alpha1.PosNetworkStatus{
 		ObservedGeneration: f.Network.Status.ObservedGeneration,
 		NetworkID:          preparedID,
-		Reset:              &v1alpha1.ResetStatus{NetworkID: f.ChainID, State: v1alpha1.ResetRunning, Message: "this chain is being deleted"},
+		Reset:              &v1alpha1.ResetStatus{NetworkID: f.ChainID, State: v1alpha1.ResetRunning, Message: "the old chain is being deleted"},
 	}
 }
 
@@ -138,12 +138,12 @@ func (f Facts) Status() *v1alpha1.ResetStatus {
 	case n.Spec.Reset == nil:
 		return nil
 	case f.IsRequested():
-		return report(v1alpha1.ResetWaiting, "nothing is deleted yet: see the condition Progressing. "+
+		return report(v1alpha1.ResetWaiting, "a reset deletes this chain as soon as it can: see the condition Progressing. "+
 			"To keep this chain, revert the whole edit that has set spec.reset")
 	case n.Spec.Reset.NetworkID == f.ChainID:
 		return report(v1alpha1.ResetComplete, "this chain was restored after its reset: to delete it again, first remove spec.reset")
 	case slices.Contains(f.Discarded, n.Spec.Reset.NetworkID), HasState(n, v1alpha1.ResetRunning, v1alpha1.ResetComplete):
-		return report(v1alpha1.ResetComplete, "this chain is deleted")
+		return report(v1alpha1.ResetComplete, "the old chain is deleted")
 	}
 
 	return report(v1alpha1.ResetIgnored, fmt.Sprintf("spec.reset deletes nothing, because it names neither the chain of this network "+
