@@ -176,7 +176,7 @@ func TestPluginWithoutOperator(t *testing.T) {
 	defer r.keepClaims()()
 	const remedy = "check that the operator runs"
 
-	r.run("status", 0, "Running", "HOST\n", r.host.Name+"\n", "Warning: ")
+	r.run("status", 0, "Running", "HOST\n", r.host.Name+"\n")
 	viewer.run("status alpha", 0, "Running")
 
 	t.Log("a recent status is not enough to delete data")

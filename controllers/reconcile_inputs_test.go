@@ -86,6 +86,7 @@ func TestScenariosFailWithoutTheirLoopInputs(t *testing.T) {
 type panickingTest struct{ testing.TB }
 
 func (panickingTest) Fatalf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
+func (panickingTest) Fatal(args ...any)                 { panic(fmt.Sprint(args...)) }
 
 // inputFields returns the paths of the fields of a type. It enters the structs that the operator fills field by field,
 // but not those that it passes on as a whole, such as the spec and the responses of nodes.

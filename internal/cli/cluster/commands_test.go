@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/livefault"
 )
@@ -202,4 +204,19 @@ func TestStatusOfAllNamespaces(t *testing.T) {
 		},
 		"a name": {args: "status -A net", code: usage.ExitUsage},
 	})
+}
+
+func TestStatusWarnsOnlyIfAMoveHelps(t *testing.T) {
+	for _, hasFreeHost := range []bool{false, true} {
+		o := conditions.Observation{HasHosts: func(int) bool { return hasFreeHost }}
+		for name, host := range map[string]string{"alice": "h1", "bob": "h2", "carol": "h3", "dave": "h3"} {
+			o.Nodes = append(o.Nodes, conditions.Node{Name: name, Stake: 1, Host: host})
+		}
+
+		var out strings.Builder
+		warnOfConcentration(&out, []v1alpha1.PosNetwork{{Status: conditions.Status(o, v1alpha1.PosNetworkStatus{})}})
+		if strings.Contains(out.String(), "h3") != hasFreeHost {
+			t.Errorf("a host is free: %t, and the warning is %q", hasFreeHost, &out)
+		}
+	}
 }

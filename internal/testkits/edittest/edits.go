@@ -92,6 +92,7 @@ var clusterEdits = []Edit{
 	{"image", Initial, "posnet.example/node"},
 	{"template", Initial, "{labels: {team: a}}"},
 	{"inheritedMetadata", Initial, "{labels: {team: a}}"},
+	{"reset", Initial, "{networkId: abababababababababababababababababababababababababababababababab}"}, // of another chain
 	{"storage.size", "1Gi", "2Gi"},
 	{"storage.size", "1Gi", "100Gi"},
 	{"storage.storageClassName", Initial, "fast"},
