@@ -36,6 +36,8 @@ type Network struct {
 	heights HeightTracker
 	signers signerTable
 
+	payments paymentTable
+
 	lifetime context.Context // ends with Close
 	stop     context.CancelFunc
 
@@ -143,6 +145,10 @@ func (n *Network) attempt(ctx context.Context, f func(context.Context, *connecti
 	c, err := n.connection(ctx)
 	if err != nil {
 		return !errors.Is(err, ErrOtherNetwork) && !errors.Is(err, ErrClosed), err
+	}
+
+	if ctx.Err() != nil { // the connection can be younger than the end of the call, and have another history
+		return true, ctx.Err()
 	}
 
 	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -270,6 +276,15 @@ func (s semaphore) acquire(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
+	}
+}
+
+func (s semaphore) tryAcquire() bool {
+	select {
+	case s <- struct{}{}:
+		return true
+	default:
+		return false
 	}
 }
 

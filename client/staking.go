@@ -44,6 +44,10 @@ func (n *Network) Validator(ctx context.Context, nameOrKey string) (message.Stak
 		return message.StakingValidator{}, err
 	}
 
+	return findValidator(staking, nameOrKey)
+}
+
+func findValidator(staking message.Staking, nameOrKey string) (message.StakingValidator, error) {
 	var found message.StakingValidator
 	var names []string
 	for _, v := range staking.Validators {
@@ -86,14 +90,28 @@ func (n *Network) UndelegateAll(ctx context.Context, key types.PrivateKey, valid
 func (n *Network) sendDelegation(
 	ctx context.Context, key types.PrivateKey, validator string, record *types.Record,
 ) (Outcome, error) {
+	ctx, end := n.payments.begin(ctx)
+	defer end()
 	ctx, cancel := n.withTimeout(ctx)
 	defer cancel()
 
-	v, err := n.Validator(ctx, validator)
+	s := &submission{network: n, options: SendOptions{Key: &key}}
+	staking, err := readValue(ctx, n, func(c *Client, ctx context.Context) (message.Staking, error) {
+		staking, err := c.Staking(ctx)
+		if err == nil {
+			s.origin.confirm(c)
+		}
+		return staking, err
+	})
+	if err != nil {
+		return unsent(err)
+	}
+
+	v, err := findValidator(staking, validator)
 	if err != nil {
 		return unsent(err)
 	}
 
 	record.Validator = v.Key
-	return n.Send(ctx, record, SendOptions{Key: &key})
+	return s.send(ctx, record)
 }

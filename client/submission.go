@@ -32,6 +32,7 @@ type submission struct {
 	signer   types.PublicKey
 	isSigned bool
 	shared   *signerState
+	origin   origin
 	call     context.Context // of the whole call: a proof on a long chain takes longer than one attempt may
 
 	endsInPool bool // the call does not wait for a block
@@ -71,6 +72,8 @@ func (s *submission) setSigner(r *types.Record) error {
 
 // run repeats step until the outcome is final, an error is permanent, or the time is up.
 func (s *submission) run(ctx context.Context) (Outcome, error) {
+	ctx, end := s.network.payments.begin(ctx)
+	defer end()
 	ctx, cancel := s.network.withTimeout(ctx)
 	defer cancel()
 
@@ -131,24 +134,38 @@ func (s *submission) step(ctx context.Context) (retry bool, err error) {
 	}
 
 	// The node assigns the nonces, so the next record of the key must wait until the node has this one.
-	if err := s.shared.turn.acquire(ctx); err != nil {
-		return false, err
+	if retry, err := s.takeTurn(ctx); err != nil {
+		return retry, err
 	}
 	defer s.shared.turn.release()
 
 	return s.network.attempt(ctx, s.submit)
 }
 
+// takeTurn learns the history before it waits, because a revert can come before the turn.
+func (s *submission) takeTurn(ctx context.Context) (retry bool, err error) {
+	if s.shared.turn.tryAcquire() {
+		return false, nil
+	}
+
+	if !s.origin.isKnown {
+		if retry, err := s.network.attempt(ctx, s.origin.probe); err != nil {
+			return retry, err
+		}
+	}
+	return false, s.shared.turn.acquire(ctx)
+}
+
 // submit sends a record that no node has accepted.
 func (s *submission) submit(ctx context.Context, c *connection) error {
+	if s.origin.isAbandoned(c.Client) {
+		return fmt.Errorf("nothing was sent: %w", ErrReverted)
+	}
+
 	if s.pending.Record == nil {
 		if err := s.sign(ctx, c); err != nil {
 			return err
 		}
-	}
-
-	if s.isAbandoned(c) {
-		return ErrReverted
 	}
 
 	// A node that stops responds with 503 even if it has forwarded the record.
@@ -198,6 +215,9 @@ func (s *submission) sign(ctx context.Context, c *connection) error {
 	}
 
 	balance, err := s.shared.checkFunds(ctx, c.Client, account, requiredTokens(record), s.endsInPool)
+	if hasResponded := err == nil || statusOf(err) != 0; hasResponded {
+		s.origin.confirm(c.Client)
+	}
 	if err != nil {
 		return err
 	}

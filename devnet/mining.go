@@ -61,6 +61,7 @@ func (m *miner) mine(ctx context.Context, blocks uint64, report func(mining.Prog
 	stop := context.AfterFunc(m.lifetime, func() { cancel(errors.New("the network was stopped")) })
 	defer stop()
 
+	origin := m.targets()
 	select {
 	case m.turn <- struct{}{}:
 		defer func() { <-m.turn }()
@@ -72,6 +73,7 @@ func (m *miner) mine(ctx context.Context, blocks uint64, report func(mining.Prog
 	o.Interval = max(minMiningPollInterval, startPollInterval(len(m.network.Validators())))
 	o.OutlastsHalts = m.outlastsHalts
 	o.AwaitsBlocks = true
+	o.Origin = &origin
 
 	return mining.Run(ctx, mining.Progress{Blocks: blocks}, o)
 }

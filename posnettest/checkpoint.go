@@ -1,5 +1,7 @@
 package posnettest
 
+import "github.com/posnet/posnet/client"
+
 // Checkpoint is a saved state of all nodes. It lasts until Reset, or the end of the network.
 type Checkpoint struct {
 	Name   string `json:"name"`
@@ -27,5 +29,7 @@ func (n *Network) Checkpoint() Checkpoint {
 // Client continues, but its running loops and payments end with client.ErrReverted.
 func (n *Network) Revert(to Checkpoint) {
 	n.t.Helper()
+
+	n.Client.EndPayments(client.ErrReverted)
 	n.change("revert", "--", to.Name)
 }

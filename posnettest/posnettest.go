@@ -227,6 +227,7 @@ func (n *Network) Start(validator string) {
 func (n *Network) Reset() {
 	n.t.Helper()
 
+	n.Client.EndPayments(fmt.Errorf("%w: %w", client.ErrClosed, client.ErrOtherNetwork))
 	n.Client.Close()
 	n.change("reset")
 	n.connect()

@@ -23,15 +23,17 @@ export class CommandHost {
   /**
    * It speaks HTTP 1.0 on a plain socket, because tests often replace fetch and node:http.
    * @param {string[]} args
+   * @param {AbortSignal} [signal] ends the command early; the result still waits for its end
    * @returns {Promise<CommandResult>}
    */
-  run(args) {
+  run(args, signal) {
     const [host, port] = this.#endpoint.address.split(":");
     const query = new URLSearchParams(args.map((arg) => ["arg", arg]));
 
     const socket = connect(Number(port), host).setEncoding("utf8");
     this.#sockets.add(socket);
     socket.write(`POST /run?${query} HTTP/1.0\r\nAuthorization: Bearer ${this.#endpoint.token}\r\n\r\n`);
+    signal?.addEventListener("abort", () => socket.end());
 
     return new Promise((resolve) => {
       let response = "";

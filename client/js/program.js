@@ -84,17 +84,26 @@ export class Program {
   }
 
   /** @param {string[]} args */
-  async run(...args) {
+  run(...args) {
+    return this.runUntil(undefined, args);
+  }
+
+  /**
+   * @param {AbortSignal | undefined} signal ends the command early
+   * @param {string[]} args
+   */
+  async runUntil(signal, args) {
     if (this.#isClosed) throw new Error("the network is closed");
 
     if (this.host?.commands.includes(args[0])) {
-      const { stdout, stderr, exitCode: code } = await this.host.run(args);
+      const { stdout, stderr, exitCode: code } = await this.host.run(args, signal);
       if (code === 0) return stdout.trim();
 
       throw Object.assign(this.#explain(args[0], stderr.trim()), { code, signal: null, stdout, stderr });
     }
 
     const { child, output } = this.spawn(args);
+    signal?.addEventListener("abort", () => child.kill("SIGKILL"));
     this.#running.set(child, output);
     return output.finally(() => this.#running.delete(child));
   }

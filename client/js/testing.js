@@ -1,7 +1,7 @@
 // Starts a network for a test. It runs the posnet program, and needs Node.
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
-import { Network, devKey, isKeyed } from "posnet-client";
+import { Network, ResetError, devKey, isKeyed } from "posnet-client";
 import { defaultProgram } from "./lookup.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import { Wait, reachHeight } from "./waits.js";
@@ -84,6 +84,8 @@ class Fixture {
 class TestNetwork {
   #fixture;
   #devAccounts;
+  /** @type {Map<AbortController, Promise<unknown>>} */
+  #commands = new Map();
 
   /**
    * @param {Fixture} fixture
@@ -110,10 +112,15 @@ class TestNetwork {
   async mine(blocks = 1) {
     checkInteger("blocks", blocks, 1);
 
-    /** @type {{ height: number }} */
-    const { height } = JSON.parse(await this.#fixture.nodes.program.run("mine", String(blocks), "--output=json"));
-    await reachHeight(this.client, height);
-    return height;
+    return this.#track(async (signal) => {
+      const output = await this.#fixture.nodes.program.runUntil(signal, ["mine", String(blocks), "--output=json"]);
+
+      /** @type {{ height: number }} */
+      const { height } = JSON.parse(output);
+      signal.throwIfAborted();
+      await reachHeight(this.client, height, undefined, signal);
+      return height;
+    });
   }
 
   /** @type {api.TestNetwork["waitHeight"]} */
@@ -171,8 +178,10 @@ class TestNetwork {
 
   async reset() {
     this.#checkOwn("reset");
+    const ended = this.#endCalls("the network was reset");
     this.#fixture.disconnect();
 
+    await ended;
     await this.#control("reset");
     this.client = this.#fixture.add(new Network(this.urls));
   }
@@ -192,6 +201,7 @@ class TestNetwork {
     }
 
     this.#fixture.endWaits();
+    await this.#endCalls("the network was reverted to a checkpoint");
     await this.#control("revert", "--", checkpoint.name);
   }
 
@@ -206,7 +216,37 @@ class TestNetwork {
   /** @param {string[]} args */
   async #control(...args) {
     this.#checkOwn(args[0]);
-    return this.#fixture.nodes.program.run(...args);
+    return this.#track(() => this.#fixture.nodes.program.run(...args));
+  }
+
+  /**
+   * @template T
+   * @param {(signal: AbortSignal) => Promise<T>} command
+   */
+  async #track(command) {
+    const controller = new AbortController();
+    const result = command(controller.signal);
+    this.#commands.set(controller, result);
+
+    try {
+      return await result;
+    } catch (error) {
+      throw controller.signal.reason ?? error;
+    } finally {
+      this.#commands.delete(controller);
+    }
+  }
+
+  /**
+   * Ends payments and mining, and waits for all commands. One that is still on its way would reach the next chain.
+   * @param {string} message
+   */
+  async #endCalls(message) {
+    const reason = Object.assign(Reflect.construct(ResetError, []), { message });
+    Reflect.get(this.client, Symbol.for("posnet.endPayments"))?.call(this.client, reason);
+
+    for (const controller of this.#commands.keys()) controller.abort(reason);
+    await Promise.allSettled(this.#commands.values());
   }
 
   /** @param {string} method */

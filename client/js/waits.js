@@ -13,9 +13,10 @@ const now = () => 1000 * process.uptime();
  * @param {Network} client
  * @param {number} minHeight
  * @param {number} [timeout]
+ * @param {AbortSignal} [signal]
  */
-export async function reachHeight(client, minHeight, timeout) {
-  await client.call("balance", { account: "dev0", minHeight }, { timeout });
+export async function reachHeight(client, minHeight, timeout, signal) {
+  await client.call("balance", { account: "dev0", minHeight }, { timeout, signal });
 }
 
 /** One wait. It has its own connection, because a request that a node holds delays the next ones. */

@@ -53,6 +53,7 @@ var situations = []struct {
 
 	{name: "revert under a client", run: revertUnderClient, except: oneCall},
 	{name: "revert during a payment", run: revertDuringPayment},
+	{name: "revert with queued payments", run: revertWithQueue, except: oneCall},
 	{name: "revert before resolve", run: resolveAcrossRevert, except: alwaysWaits},
 	{name: "revert under a follower", run: revertUnderFollower, except: oneCall},
 

@@ -3,6 +3,7 @@ package clients_test
 import (
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/posnettest"
@@ -76,6 +77,32 @@ func revertDuringPayment(f *fixture) {
 		f.expectReverted(f.expect(unknown, request{Op: "resolve", Pending: abandoned.Pending})[0])
 		f.expectMinedIncome(network, 0)
 	}
+}
+
+// Half of the payments still wait for their nonce. The client learns of the revert only from the nodes.
+func revertWithQueue(f *fixture) {
+	const payments = 60
+
+	network := f.startRevertible("manual")
+	saved := network.Checkpoint()
+
+	var accepted atomic.Int32
+	g := &gateway{edit: func(response []byte) []byte {
+		if isAcceptance(response) && accepted.Add(1) == payments/2 {
+			network.Revert(saved)
+		}
+		return response
+	}}
+	f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
+
+	for _, got := range f.call(f.transfer(1).withoutWaiting().times(payments)) {
+		if got.State != pooled {
+			f.expectReverted(got)
+		}
+	}
+
+	f.expect(pooled, f.transfer(100).withoutWaiting())
+	f.expectMinedIncome(network, 100)
 }
 
 // Only the records of the abandoned future are lost.

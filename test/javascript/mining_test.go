@@ -43,3 +43,10 @@ spec:
 	command := append([]string{"posnet", "test", "-f", "test.yaml", "--"}, nodeTest.command("attach.test.js")...)
 	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 2)
 }
+
+func TestIsolation(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with many tools and networks")
+	t.Parallel()
+
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("isolation.test.js")...), 1)
+}

@@ -68,6 +68,9 @@ func CheckBlocks(blocks uint64) error {
 
 // Options configure a run.
 type Options struct {
+	// Origin, if set, is the network when the caller began to wait for its turn. A reset or a revert since then is an error.
+	Origin *Network
+
 	Network  func() Network // called for each poll
 	Interval time.Duration  // between two polls
 	Report   func(Progress) // called after each change
@@ -94,6 +97,9 @@ func Run(ctx context.Context, p Progress, o Options) error {
 	}
 
 	r := &run{Options: o, progress: p, network: o.Network(), links: map[Node]*link{}, advancedAt: time.Now()}
+	if o.Origin != nil {
+		r.network = *o.Origin
+	}
 	defer r.close(context.WithoutCancel(ctx))
 
 	arrived := newArrivals(o.Connections)

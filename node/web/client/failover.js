@@ -138,6 +138,30 @@ export function observeHeight(chain, client, height) {
   if (revertsOf(client) === chain.reverts) chain.height = Math.max(chain.height, height);
 }
 
+/**
+ * Ties a call to the history on which it began. reverts comes from the first response to a request after its start:
+ * until then, the client may have missed a revert. signal aborts when a test replaces the chain.
+ * @typedef {{ reverts?: number, signal: AbortSignal }} Origin
+ */
+
+/** @type {WeakMap<Client, Promise<number>>} Requests that are not sent yet, so further calls can share them. */
+const probes = new WeakMap();
+
+/**
+ * Is like revertsOf, but fails if the node has closed the connection.
+ * @param {Client} client
+ */
+export function confirmReverts(client) {
+  const probe = probes.get(client) ?? Promise.resolve().then(async () => {
+    probes.delete(client);
+    await client.call("status");
+    return revertsOf(client);
+  });
+
+  probes.set(client, probe);
+  return probe;
+}
+
 export class Failover {
   /** @type {Promise<Client> | undefined} */
   #client;

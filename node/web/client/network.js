@@ -1,5 +1,6 @@
 // The client for applications. client.d.ts documents its methods.
 /** @import * as api from "./client.js" */
+/** @import { Origin } from "./failover.js" */
 /** @import { SignerQueue } from "./submission.js" */
 import { accountText, findValidator, parseAccount, parseKey } from "./accounts.js";
 import { connect, defaultAddresses, websocketURL } from "./connection.js";
@@ -40,8 +41,9 @@ export class Network {
   #timeout;
   /** @type {Map<string | undefined, SignerQueue>} */
   #queues = new Map();
-  /** @type {Set<AbortController>} */
-  #running = new Set();
+  /** @type {Map<AbortController, Origin | undefined>} Only payments have an origin. */
+  #running = new Map();
+  #history = new AbortController();
   /** @type {Error | undefined} */
   #closed;
 
@@ -61,8 +63,26 @@ export class Network {
 
   close() {
     this.#closed = new Error("the client is closed");
-    for (const controller of this.#running) controller.abort(this.#closed);
+    for (const controller of this.#running.keys()) controller.abort(this.#closed);
     this.#failover.close();
+  }
+
+  /**
+   * Ends the running payments. posnet-client/testing calls it before a revert or a reset.
+   * @param {Error} reason
+   */
+  [Symbol.for("posnet.endPayments")](reason) {
+    this.#history.abort(reason);
+    this.#history = new AbortController();
+
+    for (const [controller, origin] of this.#running) {
+      if (origin) controller.abort(reason);
+    }
+  }
+
+  /** @returns {Origin} */
+  #newOrigin() {
+    return { signal: this.#history.signal };
   }
 
   /** @type {api.Network["client"]} */
@@ -157,23 +177,26 @@ export class Network {
 
   /** @type {api.Network["delegate"]} */
   async delegate(key, validator, amount, options) {
-    const parties = await this.#parties(key, validator, options);
-    return this.send({ type: "delegate", ...parties, amount }, key, options);
+    const origin = this.#newOrigin();
+    const parties = await this.#parties(origin, key, validator, options);
+    return this.#send(origin, { type: "delegate", ...parties, amount }, key, options);
   }
 
   /** @type {api.Network["undelegate"]} */
   async undelegate(key, validator, amount, options) {
-    const parties = await this.#parties(key, validator, options);
+    const origin = this.#newOrigin();
+    const parties = await this.#parties(origin, key, validator, options);
     const part = amount === "all" ? { all: true } : { amount };
-    return this.send({ type: "undelegate", ...parties, ...part }, key, options);
+    return this.#send(origin, { type: "undelegate", ...parties, ...part }, key, options);
   }
 
   /**
    * Is like parseAccount, but asks a node if the text could be the name of a validator.
    * @param {string | api.Key} value
    * @param {api.WaitOptions} [options]
+   * @param {Origin} [origin]
    */
-  async #account(value, options) {
+  async #account(value, options, origin) {
     const text = accountText(value);
 
     try {
@@ -182,6 +205,8 @@ export class Network {
       if (!validName.test(text)) throw error;
 
       const { params } = await this.call("status", {}, options);
+      if (origin) origin.reverts ??= this.#failover.chain.reverts;
+
       const { validators } = await this.call(params.staking ? "staking" : "validators", {}, options);
       const found = findValidator(/** @type {{name: string, key: string}[]} */ (validators), text);
       if (!found) throw error;
@@ -192,15 +217,18 @@ export class Network {
 
   /**
    * Returns the sender and the validator of a staking record.
+   * @param {Origin} origin
    * @param {api.Signer} key
    * @param {string} name
    * @param {api.WaitOptions} [options]
    */
-  async #parties(key, name, options) {
+  async #parties(origin, key, name, options) {
     const sender = parseKey(key).account;
     if (isKeyed(name)) return { sender, validator: name };
 
     const { validators } = await this.call("staking", {}, options);
+    origin.reverts ??= this.#failover.chain.reverts;
+
     const found = findValidator(validators, name);
     if (found) return { sender, validator: found.key };
 
@@ -209,6 +237,17 @@ export class Network {
 
   /** @type {api.Network["send"]} */
   async send(record, key, options = {}) {
+    return this.#send(this.#newOrigin(), record, key, options);
+  }
+
+  /**
+   * @template {boolean} Wait
+   * @param {Origin} origin
+   * @param {Parameters<api.Network["send"]>[0]} record
+   * @param {api.Signer} [key]
+   * @param {api.SendOptions<Wait>} [options]
+   */
+  async #send(origin, record, key, options = {}) {
     checkOptions(options, sendOptions);
 
     const reserved = ["t", "time", "nonce", "signature"].find((field) => field in record);
@@ -217,7 +256,7 @@ export class Network {
     const body = { ...record };
     if ("amount" in body) checkAmount(/** @type {number} */ (body.amount));
     if ("sender" in body) body.sender = parseAccount(body.sender);
-    if ("receiver" in body) body.receiver = await this.#account(body.receiver, options);
+    if ("receiver" in body) body.receiver = await this.#account(body.receiver, options, origin);
     if ("author" in body) body.author = parseAccount(body.author);
 
     const { data = "", author, sender = author } = /** @type {Record<string, unknown>} */ (body);
@@ -228,7 +267,7 @@ export class Network {
     const signer = key && parseKey(key);
     if (signer && sender && sender !== signer.account) throw new TypeError(`the key must be that of ${sender}`);
 
-    return this.#submit(signer?.account, { ...options, key: signer }, (submission) => submission.send(body));
+    return this.#submit(signer?.account, { ...options, key: signer, origin }, (submission) => submission.send(body));
   }
 
   /** @type {api.Network["resolve"]} */
@@ -243,20 +282,21 @@ export class Network {
       throw new TypeError(`the key must be that of ${pending.signer}`);
     }
 
-    return this.#submit(pending.signer, { ...options, key }, (submission) => submission.resolve(pending));
+    const origin = this.#newOrigin();
+    return this.#submit(pending.signer, { ...options, key, origin }, (submission) => submission.resolve(pending));
   }
 
   /**
    * @template {boolean} Wait
    * @param {string | undefined} signer
-   * @param {api.SendOptions<Wait> & { key?: api.Key }} options
+   * @param {api.SendOptions<Wait> & { key?: api.Key, origin: Origin }} options
    * @param {(submission: Submission) => Promise<api.Outcome | api.Pooled>} run
    */
   async #submit(signer, options, run) {
     const { wait = true } = options;
     if (typeof wait !== "boolean") throw new TypeError(`wait is the ${typeof wait} ${wait}: it must be true or false`);
 
-    const { signal, end } = this.#begin(options);
+    const { signal, end } = this.#begin(options, options.origin);
     const queue = this.#queues.get(signer) ?? { open: new Set(), turn: Promise.resolve() };
     const submission = new Submission(this.#failover, queue, { ...options, signal });
 
@@ -301,8 +341,9 @@ export class Network {
   /**
    * Returns a signal that aborts with the caller's, at the timeout, on close, and when end is called.
    * @param {api.WaitOptions} [options]
+   * @param {Origin} [origin]
    */
-  #begin({ timeout = this.#timeout, signal } = {}) {
+  #begin({ timeout = this.#timeout, signal } = {}, origin) {
     if (!(timeout > 0)) throw new TypeError(`timeout is ${timeout}: it must be a positive number of milliseconds`);
 
     const controller = new AbortController();
@@ -310,7 +351,8 @@ export class Network {
     const expire = () => controller.abort(new Error(`timeout after ${timeout} ms`));
     const timer = timeout <= maxDelay ? setTimeout(expire, timeout) : undefined;
 
-    this.#running.add(controller);
+    this.#running.set(controller, origin);
+    if (origin?.signal.aborted) controller.abort(origin.signal.reason);
     signal?.addEventListener("abort", abort);
     if (this.#closed || signal?.aborted) abort();
 

@@ -3,12 +3,14 @@
 // A record that a node may have received can be in any pool, so only a block settles it. Until a block has used
 // its nonce, the same bytes are sent again. It is not signed again, and not reported as dropped.
 /** @import * as api from "./client.js" */
-/** @import { Failover } from "./failover.js" */
+/** @import { Failover, Origin } from "./failover.js" */
 import {
-  ResetError, abortable, backoff, hasStatus, isHeldByNonce, isTemporary, messageOf, observeHeight, revertsOf,
+  ResetError, abortable, backoff, confirmReverts, hasStatus, isHeldByNonce, isTemporary, messageOf, observeHeight,
+  revertsOf,
 } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
 import { TimeSearch, signedTime } from "./recordtime.js";
+import { costOf, isFrom, pays, totalCost } from "./transfers.js";
 
 /** Seconds after its time t in which a block can include an unsigned record. */
 const unsignedMaxAge = 2 * 60 * 60;
@@ -42,18 +44,6 @@ export async function fillNonce(client, key, nonce, networkId) {
     if (!hasStatus(error, 400)) throw error; // otherwise another record has the nonce by now
   }
 }
-
-/** @param {api.RecordBody} record */
-const costOf = (record) => ("receiver" in record || record.type === "delegate" ? record.amount : 0);
-
-/** @param {api.ChainRecord[]} records */
-const totalCost = (records) => records.reduce((sum, record) => sum + costOf(record), 0);
-
-/** @type {(record: api.ChainRecord, account: string) => boolean} */
-const pays = (record, account) => "receiver" in record && record.receiver === account;
-
-/** @type {(record: api.ChainRecord, account: string) => boolean} */
-const isFrom = (record, account) => "sender" in record && record.sender === account;
 
 /** @param {api.Client} client */
 async function readPool(client) {
@@ -112,7 +102,7 @@ export class Submission {
   /**
    * @param {Failover} failover
    * @param {SignerQueue} queue
-   * @param {api.SendOptions<boolean> & { key?: api.Key, signal: AbortSignal }} options
+   * @param {api.SendOptions<boolean> & { key?: api.Key, signal: AbortSignal, origin: Origin }} options
    */
   constructor(failover, queue, options) {
     this.#failover = failover;
@@ -135,7 +125,7 @@ export class Submission {
 
   /** @returns {Promise<Result>} */
   async #run() {
-    const { signal } = this.#options;
+    const { signal, origin } = this.#options;
 
     try {
       for (let attempt = 0; ; attempt++) {
@@ -152,6 +142,7 @@ export class Submission {
       const pending = this.#pending;
       const reason = messageOf(error) + (signal.aborted ? `: ${this.#refusal || this.#reason}` : "");
 
+      if (!pending && origin.signal.aborted) return this.#dropped(`nothing was sent: ${messageOf(error)}`);
       if (!pending) throw signal.aborted ? new Error(`nothing was sent: ${reason}`, { cause: error }) : error;
       if (!this.#sent) return this.#dropped(reason);
       return { state: "unknown", id: pending.id, reason, pending, ...(error instanceof ResetError && { reset: true }) };
@@ -163,6 +154,13 @@ export class Submission {
       const client = await this.#failover.client();
       if (this.#pending && this.#sent) return await this.#check(client, this.#pending);
       if (this.#pending) return await this.#merge(client, this.#pending);
+
+      // A revert can come before the turn. If the probe fails, so do the requests of the turn.
+      const { origin } = this.#options;
+      const isQueued = this.#queue.open.size > 1;
+      if (isQueued && origin.reverts === undefined) {
+        confirmReverts(client).then((n) => (origin.reverts ??= n), () => {});
+      }
 
       const turn = this.#queue.turn.then(() => abortable(this.#start(client), this.#options.signal));
       this.#queue.turn = turn.catch(() => {});
@@ -179,9 +177,12 @@ export class Submission {
    * @returns {Promise<Result | undefined>}
    */
   async #start(client) {
-    const { key, onpending, signal } = this.#options;
+    const { key, onpending, signal, origin } = this.#options;
     const { networkId = "" } = this.#failover.chain;
     const body = /** @type {api.RecordBody} */ (this.#body);
+
+    const isReverted = revertsOf(client) > (origin.reverts ?? Infinity);
+    if (isReverted) return this.#dropped("nothing was sent: the network was reverted to a checkpoint");
 
     /** @type {api.ChainRecord} */
     let record;
@@ -208,6 +209,7 @@ export class Submission {
       head = account.head;
     } else {
       const status = await client.call("status");
+      origin.reverts ??= revertsOf(client);
       record = { ...body, t: this.#times.next(status) };
       head = status.height;
     }
@@ -234,6 +236,8 @@ export class Submission {
    */
   async #readFunds(client, key, cost) {
     const account = await client.call("balance", { account: key.account, minHeight: this.#failover.chain.height });
+    this.#options.origin.reverts ??= revertsOf(client);
+
     const others = this.#others().filter(({ nonce = 0 }) => nonce >= account.nonce);
 
     const earlier = [...others, ...(await this.#unattended(client, account, others))];

@@ -43,3 +43,15 @@ export const dataText = (data) => {
   const text = multilineText(data);
   return text && /[\t\n\r]/.test(text) ? undefined : text;
 };
+
+/** @param {api.RecordBody} record */
+export const costOf = (record) => ("receiver" in record || record.type === "delegate" ? record.amount : 0);
+
+/** @param {api.ChainRecord[]} records */
+export const totalCost = (records) => records.reduce((sum, record) => sum + costOf(record), 0);
+
+/** @type {(record: api.ChainRecord, account: string) => boolean} */
+export const pays = (record, account) => "receiver" in record && record.receiver === account;
+
+/** @type {(record: api.ChainRecord, account: string) => boolean} */
+export const isFrom = (record, account) => "sender" in record && record.sender === account;

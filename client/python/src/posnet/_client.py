@@ -12,6 +12,7 @@ from ._accounts import GENESIS, Key, parse_account, parse_key
 from ._address import Address
 from ._errors import NotFoundError, NotYetError, RejectedError
 from ._node import HealthyNode, Node, describe_progress, retry
+from ._origin import Origin
 from ._pages import complete_record, read_events, read_history
 from ._records import MAX_INTEGER
 from ._results import JSON, Block, Delegation, Event, Record, parse_block, parse_delegation, parse_event, parse_record
@@ -85,6 +86,7 @@ class Client:
 
         With `wait=False`, it returns the pending record once the node has it. Pass that to resolve to wait later.
         """
+        origin = Origin(self._node)
         if not isinstance(data, (str, bytes, bytearray)):
             raise TypeError(f"data is {data!r}: it must be a string or bytes")
 
@@ -93,7 +95,7 @@ class Client:
         if data:
             record["data"] = (data.encode() if isinstance(data, str) else data).hex()
 
-        return self._send(parse_key(key), record, on_pending, wait)
+        return self._send(origin, parse_key(key), record, on_pending, wait)
 
     @overload
     def mint(
@@ -112,8 +114,9 @@ class Client:
         self, receiver: Key | str, amount: SupportsIndex, *, on_pending: OnPending | None = None, wait: bool = True
     ) -> Record | JSON:
         """Requests tokens from the faucet, and waits as transfer does."""
+        origin = Origin(self._node)
         record = {"receiver": parse_account(receiver), "amount": check_integer("amount", amount)}
-        return self._send(None, record, on_pending, wait)
+        return self._send(origin, None, record, on_pending, wait)
 
     @overload
     def delegate(
@@ -145,10 +148,11 @@ class Client:
         wait: bool = True,
     ) -> Record | JSON:
         """Bonds tokens to the validator with this name or key at the end of the epoch. It waits as transfer does."""
+        origin = Origin(self._node)
         record = {"type": "delegate", "amount": check_integer("amount", amount)}
-        record["validator"] = self.validator(validator)["key"]
+        record["validator"] = self._find_validator(origin, validator)["key"]
 
-        return self._send(parse_key(key), record, on_pending, wait)
+        return self._send(origin, parse_key(key), record, on_pending, wait)
 
     @overload
     def undelegate(
@@ -180,11 +184,12 @@ class Client:
         wait: bool = True,
     ) -> Record | JSON:
         """Starts to unbond tokens. It waits for the record as transfer does, but not for the payout."""
+        origin = Origin(self._node)
         is_all = isinstance(amount, str) and amount == "all"  # numpy compares its numbers with strings in other ways
         share = {"all": True} if is_all else {"amount": check_integer("amount", amount)}
-        record = {"type": "undelegate", "validator": self.validator(validator)["key"], **share}
+        record = {"type": "undelegate", "validator": self._find_validator(origin, validator)["key"], **share}
 
-        return self._send(parse_key(key), record, on_pending, wait)
+        return self._send(origin, parse_key(key), record, on_pending, wait)
 
     def resolve(self, pending: JSON, key: Key | str | None = None) -> Record:
         """Waits until a pending record is final, and sends it if the node lacks it.
@@ -197,11 +202,13 @@ class Client:
                 "UnknownOutcomeError.pending, or the argument of on_pending"
             )
 
-        return Submission(self._node, parse_key(key) if key else None).resolve(pending, self.timeout)
+        return Submission(Origin(self._node), parse_key(key) if key else None).resolve(pending, self.timeout)
 
-    def _send(self, key: Key | None, record: JSON, on_pending: OnPending | None, wait: bool) -> Record | JSON:
+    def _send(
+        self, origin: Origin, key: Key | None, record: JSON, on_pending: OnPending | None, wait: bool
+    ) -> Record | JSON:
         template = {"sender": key.account if key else GENESIS, **record}
-        submission = Submission(self._node, key, on_pending)
+        submission = Submission(origin, key, on_pending)
 
         return submission.send(template, self.timeout) if wait else submission.submit(template, self.timeout)
 
@@ -263,7 +270,10 @@ class Client:
 
     def validator(self, name_or_key: str) -> JSON:
         """Returns a validator's entry in the operation staking, or without staking in validators."""
-        op = "staking" if "staking" in self.status()["params"] else "validators"
+        return self._find_validator(self._node, name_or_key)
+
+    def _find_validator(self, source: Node | Origin, name_or_key: str) -> JSON:
+        op = "staking" if "staking" in retry(source.status, self.timeout)["params"] else "validators"
         validators: list[JSON] = self.call(op)["validators"]
 
         matches = [v for v in validators if v["name"] == name_or_key or v["key"] == name_or_key.lower()]

@@ -5,9 +5,12 @@ from __future__ import annotations
 import json
 import socket
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from subprocess import CompletedProcess
 from urllib.parse import urlencode
+
+from ._origin import Origin
 
 
 class CommandHost:
@@ -15,7 +18,7 @@ class CommandHost:
         self.commands = commands
         self._endpoint = json.loads((directory / "control.json").read_text("utf-8"))
 
-    def run(self, args: Sequence[str]) -> CompletedProcess[str]:
+    def run(self, args: Sequence[str], origin: Origin | None = None) -> CompletedProcess[str]:
         """Speaks HTTP 1.0 on a plain socket, because tests often replace or record http.client."""
         host, port = self._endpoint["address"].split(":")
         query = urlencode([("arg", arg) for arg in args])
@@ -24,8 +27,16 @@ class CommandHost:
         try:
             with socket.create_connection((host, int(port)), None) as connection, connection.makefile("rb") as response:
                 connection.sendall(request.encode())
+                if origin:
+                    origin.on_end(lambda: _interrupt(connection))
                 result = json.loads(response.read().partition(b"\r\n\r\n")[2])
         except (OSError, ValueError) as error:
             return CompletedProcess(args, 1, "", f"the network does not respond: {error}")
 
         return CompletedProcess(args, result["exitCode"], result["stdout"], result["stderr"])
+
+
+def _interrupt(connection: socket.socket) -> None:
+    """Ends a command early. Its response still arrives."""
+    with suppress(OSError):  # it has ended already
+        connection.shutdown(socket.SHUT_WR)

@@ -19,6 +19,7 @@ from ._bundled import PERMISSION_HINT, WHEEL_HINT, find_bundled_program
 from ._clock import monotonic
 from ._errors import PosnetError
 from ._host import CommandHost
+from ._origin import Origin
 from ._results import JSON
 
 # Seconds that posnet up gets to stop its validators before it is killed. They end with it.
@@ -54,17 +55,20 @@ class Program:
         if directory:
             self._env.update(POSNET_DIR="", POSNET_URL="", POSNET_DISPOSABLE_DIR=str(directory))
 
-    def run(self, *args: str) -> str:
+    def run(self, *args: str, origin: Origin | None = None) -> str:
+        """With an origin, the command ends early when that does."""
         run = self._host.run if self._host and args[0] in self._host.commands else self._run_process
 
-        result = run(args)
+        result = run(args, origin)
         if result.returncode:
             raise self._failure(args[0], result.stderr)
         return result.stdout.strip()
 
-    def _run_process(self, args: Sequence[str]) -> CompletedProcess[str]:
+    def _run_process(self, args: Sequence[str], origin: Origin | None = None) -> CompletedProcess[str]:
         with self._spawn(list(args), stdin=DEVNULL, stderr=PIPE) as process:
             try:
+                if origin:
+                    origin.on_end(process.kill)
                 output, messages = process.communicate()
             finally:
                 process.kill()  # the test can be interrupted

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from ._errors import NotYetError
@@ -32,17 +32,20 @@ _senders: ProcessLocal[dict[tuple[str, str, str], Sender]] = ProcessLocal(dict)
 
 
 @contextmanager
-def lock_sender(node: Node, account: str) -> Iterator[Sender]:
+def lock_sender(node: Node, account: str, after_wait: Callable[[], None]) -> Iterator[Sender]:
     """Lets one thread at a time read the next nonce from a node and use it, also with different clients."""
     senders = _senders.get()
     if len(senders) > _MAX_SENDERS:
         senders.clear()
 
     sender = senders.setdefault((node.address.http_url, node.network_id, account), Sender())
-    if not sender.lock.acquire(timeout=REQUEST_TIMEOUT):
+    is_queued = not sender.lock.acquire(blocking=False)
+    if is_queued and not sender.lock.acquire(timeout=REQUEST_TIMEOUT):
         raise NotYetError("NotYet", f"other threads are still sending records of the account {account}")
 
     try:
+        if is_queued:
+            after_wait()
         yield sender
     finally:
         sender.lock.release()

@@ -11,7 +11,8 @@ from ._accounts import Key
 from ._clock import RecordClock, monotonic
 from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
 from ._funds import check_funds
-from ._node import Node, describe_progress, retry
+from ._node import describe_progress, retry
+from ._origin import Origin
 from ._pages import complete_record, read_history
 from ._records import record_id, sign
 from ._results import JSON, Record
@@ -35,8 +36,9 @@ class Submission:
     another only if the node has refused the first attempt, or a block has another record with the same nonce.
     """
 
-    def __init__(self, node: Node, key: Key | None, on_pending: OnPending | None = None) -> None:
-        self._node = node
+    def __init__(self, origin: Origin, key: Key | None, on_pending: OnPending | None = None) -> None:
+        self._origin = origin
+        self._node = origin.node
         self._key = key
         self._on_pending = on_pending
 
@@ -81,7 +83,7 @@ class Submission:
             raise UnknownOutcomeError(error.reason, str(error), record_id(self._record), self._pending) from error
 
     def _step_to_block(self) -> Record:
-        self._status = self._node.status()
+        self._status = self._origin.status()
         if self._pending:
             found = self._look_up()
         else:
@@ -101,7 +103,7 @@ class Submission:
         raise NotYetError("NotYet", found.get("reason") or f"it waits for a block: {describe_progress(self._status)}")
 
     def _step_to_pool(self) -> JSON:
-        self._status = self._node.status()
+        self._status = self._origin.status()
         if not self._pending:
             self._submit(reserves_tokens=True)
             return self._pending
@@ -113,7 +115,13 @@ class Submission:
         self._recover(found)
         raise NotYetError("NotYet", found.get("reason") or "the node has not confirmed it")
 
+    def _confirm_history(self) -> None:
+        """Follows a wait of any length. With HTTP, no closed connection reveals a revert."""
+        self._status = self._origin.status()
+        self._origin.check()
+
     def _submit(self, *, reserves_tokens: bool) -> None:
+        self._origin.check()
         if self._key:
             self._submit_signed(self._key, reserves_tokens)
         else:
@@ -122,7 +130,7 @@ class Submission:
     def _submit_signed(self, key: Key, reserves_tokens: bool) -> None:
         cost = 0 if self._template.get("type") == "undelegate" else self._template["amount"]
 
-        with lock_sender(self._node, key.account) as sender:
+        with lock_sender(self._node, key.account, self._confirm_history) as sender:
             height = self._node.height  # before the nonce is read, so no block up to it has used that nonce
             account = check_funds(self._node, sender, key.account, cost, counts_income=reserves_tokens)
 
@@ -146,7 +154,7 @@ class Submission:
                     raise
 
             self._clock.refusals += 1
-            self._status = self._node.status()
+            self._status = self._origin.status()
 
     def _merge_new(self, record: JSON, height: int) -> None:
         """Sends a record for the first time. No block up to the height can have its nonce."""
@@ -155,17 +163,28 @@ class Submission:
             pending["reverts"] = self._node.reverts
         if self._on_pending:
             self._on_pending(copy.deepcopy(pending))
+            self._confirm_history()
 
+        with self._origin.writing():
+            self._expose(pending)
+
+    def _expose(self, pending: JSON) -> None:
         # Only a refusal shows that no node has the record. A node that stops can forward it and then report an error.
         self._pending = pending
         try:
-            self._node.request("merge", pool=[record])
+            self._node.request("merge", pool=[pending["record"]])
         except PosnetError as error:
             if isinstance(error, RejectedError) or error.reason == "TooManyRequests":
                 self._pending = {}
             if error.reason == "NonceConflict":
                 raise NotYetError(error.reason, str(error)) from None
             raise
+
+    def _merge(self, record: JSON) -> None:
+        """Sends the pending record again, or another on its behalf."""
+        self._node.check_history(self._pending.get("reverts", 0))
+        with self._origin.writing():
+            self._node.request("merge", pool=[record])
 
     def _await_block(self) -> JSON:
         with suppress(PosnetError):
@@ -182,7 +201,7 @@ class Submission:
     def _recover(self, found: JSON) -> None:
         # To send a record from before a revert would repeat a part of the discarded history. The node can have
         # restarted since the beginning of this step.
-        self._node.status()
+        self._origin.status()
         self._node.check_history(self._pending.get("reverts", 0))
 
         if "nonce" in self._record:
@@ -196,7 +215,7 @@ class Submission:
             raise DroppedError(found.get("reasonCode", "Rejected"), found["reason"])
 
         try:
-            self._node.request("merge", pool=[self._record])
+            self._merge(self._record)
         except RejectedError as error:
             if error.reason != "NonceConflict":
                 raise DroppedError(error.reason, str(error)) from None
@@ -253,7 +272,7 @@ class Submission:
             "t": self._clock.next_time(self._status),
         }
         try:
-            self._node.request("merge", pool=[sign(reading, key, self._node.network_id)])
+            self._merge(sign(reading, key, self._node.network_id))
         except RejectedError as error:
             if error.reason != "NonceConflict":  # another record serves the purpose
                 raise

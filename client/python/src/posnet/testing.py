@@ -20,6 +20,7 @@ from ._address import Address
 from ._client import DEFAULT_TIMEOUT, Client, check_integer
 from ._errors import PosnetError
 from ._node import HealthyNode, encode_json, retry
+from ._origin import Origin
 from ._program import Program
 from ._results import JSON, Event
 
@@ -30,6 +31,12 @@ _MAX_LOG_LINES = 200
 
 # The accounts dev0 to dev99.
 _MAX_DEV_ACCOUNTS = 100
+
+# The commands that replace the chain, with the error of the calls that began earlier.
+_ENDINGS = {
+    "reset": ("Reset", "the network was reset"),
+    "revert": ("Reverted", "the network was reverted to a checkpoint"),
+}
 
 # The networks that are not closed yet. The pytest plugin prints their logs, whichever fixture has started them.
 _open_networks: list[Network] = []
@@ -136,10 +143,12 @@ class Network:
 
     def mine(self, blocks: SupportsIndex) -> int:
         """Makes blocks at once, and returns the height when all online nodes have them."""
+        origin = Origin(self._node)
         blocks = check_integer("blocks", blocks)
 
-        height: int = json.loads(self._run("mine", "-o", "json", "--", str(blocks)))["height"]
-        self._node.observe(height)
+        with origin.writing():
+            height: int = json.loads(self._run("mine", "-o", "json", "--", str(blocks), origin=origin))["height"]
+            self._node.observe(height)
 
         return height
 
@@ -206,13 +215,17 @@ class Network:
         if self.is_attached:
             raise PosnetError("Attached", f"cannot run {args[0]}: the network in POSNET_URLS is not the test's own")
 
-        return self._run(*args)
+        if args[0] in _ENDINGS:
+            Origin.end_calls(self._node, *_ENDINGS[args[0]])
 
-    def _run(self, *args: str) -> str:
+        with Origin(self._node).writing():
+            return self._run(*args)
+
+    def _run(self, *args: str, origin: Origin | None = None) -> str:
         if self.is_closed:
             raise ValueError(f"cannot run {args[0]}: the network is closed")
 
-        return self._program.run(*args)
+        return self._program.run(*args, origin=origin)
 
     def close(self) -> None:
         """Stops the network and deletes its files, unless it is attached or another process has started it."""

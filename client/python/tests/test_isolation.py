@@ -1,0 +1,75 @@
+"""Nothing that began before a revert or a reset changes the chain afterwards."""
+
+from __future__ import annotations
+
+import os
+import random
+import threading
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from posnet import Client, PosnetError, ResetError
+from posnet.testing import Network
+
+
+class Amount:
+    """Reports that a call has begun, when that reads its argument."""
+
+    def __init__(self, value: int) -> None:
+        self.value = value
+        self.was_read = threading.Event()
+
+    def __index__(self) -> int:
+        self.was_read.set()
+        return self.value
+
+
+def test_random_calls_end_with_a_revert(start_network: Callable[..., Network]) -> None:
+    seed = int(os.environ.get("POSNET_TEST_SEED", "1"))
+    print(f"to replay, set POSNET_TEST_SEED={seed}")
+    choices = random.Random(seed)
+
+    network = start_network(sample="staking", spec={"builder": {"when": "manual"}})
+    client = network.client
+    saved = network.checkpoint()
+    calls: list[Callable[[Amount], object]] = [
+        lambda amount: client.transfer("dev0", "label:shop", amount, wait=False),
+        lambda amount: client.mint("label:shop", amount, wait=False),
+        lambda amount: client.delegate("dev1", "alice", amount, wait=False),
+        network.mine,
+    ]
+
+    for turn in range(4):
+        is_offline = turn % 2 == 1
+        for validator in network.validators if is_offline else []:
+            network.stop(validator)
+
+        with ThreadPoolExecutor(30) as threads:
+            running = []
+            for call in choices.choices(calls[:-1] if is_offline else calls, k=30):
+                amount = Amount(choices.randint(100, 200))
+                running.append(threads.submit(call, amount))
+                amount.was_read.wait()
+            network.revert(saved)
+
+        assert network.mine(1) == saved.height + 1
+        assert not client.block(saved.height + 1).records
+        for error in (future.exception() for future in running):
+            assert error is None or (isinstance(error, PosnetError) and error.reason == "Reverted")
+
+
+@pytest.mark.parametrize("reason", ["Reverted", "Reset"])
+def test_chain_is_replaced_during_on_pending(start_network: Callable[..., Network], reason: str) -> None:
+    network = start_network()
+    saved = network.checkpoint()
+    replace = network.reset if reason == "Reset" else lambda: network.revert(saved)
+
+    for connect in [lambda: network.client, lambda: Client(network.urls)]:
+        with pytest.raises(ResetError) as raised:
+            connect().mint("label:shop", 5, on_pending=lambda _: replace())
+
+        assert raised.value.reason == reason
+        network.mine(1)
+        assert network.client.balance("label:shop") == 0
