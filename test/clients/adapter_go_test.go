@@ -31,6 +31,10 @@ func startGo(*testing.T) adapter {
 	var next func() (message.CommittedRecord, error, bool)
 
 	return func(t *testing.T, r request) []result {
+		if r.Op == "follow" {
+			next = followInGo(t, network, r.Receiver)
+			return []result{{State: opened}}
+		}
 		if r.Op == "next" {
 			if next == nil {
 				next = followInGo(t, network, r.Receiver)

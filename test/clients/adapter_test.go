@@ -33,8 +33,9 @@ type adapter func(*testing.T, request) []result
 
 // request describes a call of a client.
 type request struct {
-	// Op is open, transfer, mint, resolve or next. open replaces the client by one for Addresses, and reads from it.
+	// Op is open, transfer, mint, resolve, follow or next. open replaces the client by one for Addresses, and reads from it.
 	// next returns one more record of Receiver, from a loop that begins at height 1 and lasts as long as the client.
+	// follow begins that loop earlier, at the default position of the client.
 	Op        string   `json:"op"`
 	Addresses []string `json:"addresses,omitempty"`
 	// Env, for open without Addresses, has the variables that select the default.

@@ -50,6 +50,7 @@ var situations = []struct {
 	{name: "rejections", run: rejections},
 	{name: "equal payments at once", run: equalPayments},
 	{name: "overdraft at once", run: concurrentOverdraft},
+	{name: "payment before a loop has connected", run: paymentAfterLoopBegan, except: oneCall},
 
 	{name: "revert under a client", run: revertUnderClient, except: oneCall},
 	{name: "revert during a payment", run: revertDuringPayment},

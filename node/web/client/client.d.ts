@@ -91,7 +91,7 @@ export type PooledUnless<Wait extends boolean> = [Wait] extends [false] ? Pooled
 export interface FollowOptions {
   /** Only the records of this account. */
   account?: string;
-  /** The first height, from 1. By default, that of the next block once the loop has connected. */
+  /** The first height, from 1. By default, the next one: the loop sees all that this client sends after it began. */
   from?: number;
   /** Instead of from: the last record that was processed. */
   after?: { height: number; index: number };

@@ -115,9 +115,25 @@ export function isHeldByNonce({ reason = "", reasonCode }) {
  * connect is passed in, because its module imports this one.
  * @typedef {{
  *   urls: URL[], members: Set<URL>, networkId?: string, isPinned: boolean, height: number, connect: typeof connect,
- *   reverts: number,
+ *   reverts: number, starts: Set<Start>,
  * }} Chain
  */
+
+/** @typedef {{ height?: number, reverts?: number }} Start The block before a loop. A Chain has the unknown ones. */
+
+/**
+ * Sets the start of the loops that are still connecting. A record could otherwise be final before they subscribe.
+ * @param {Chain} chain
+ * @param {Client} client
+ */
+export async function markStarts(chain, client) {
+  const starts = [...chain.starts];
+  const { height } = await client.call("status");
+
+  for (const start of starts) {
+    if (chain.starts.delete(start)) Object.assign(start, { height, reverts: revertsOf(client) });
+  }
+}
 
 /** @type {WeakMap<Client, number>} A node restarts for a revert, so a connection sees only one history. */
 const histories = new WeakMap();

@@ -1,6 +1,6 @@
 // The streams of committed records and of events.
 /** @import * as api from "./client.js" */
-/** @import { Chain } from "./failover.js" */
+/** @import { Chain, Start } from "./failover.js" */
 import { parseAccount } from "./accounts.js";
 import {
   ConnectionError, Failover, ResetError, abortable, backoff, hasStatus, isTemporary, messageOf, observeHeight,
@@ -34,12 +34,12 @@ export function explainOldNode(error) {
  * @template {keyof Items} T
  * @param {Chain} chain
  * @param {T} topic
- * @param {api.FollowOptions & api.EventFilter} options
+ * @param {api.FollowOptions & api.EventFilter & { start: Start }} options
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<Items[T], void, undefined>}
  */
 export async function* followTopic(chain, topic, options, signal) {
-  const { account, validator, kinds, from, onheight, onwait } = options;
+  const { account, validator, kinds, from, start, onheight, onwait } = options;
   let { after } = options;
   if (after && (from !== undefined || ![after.height, after.index].every(Number.isInteger))) {
     throw new TypeError("after must have a height and an index, and excludes from");
@@ -50,6 +50,7 @@ export async function* followTopic(chain, topic, options, signal) {
     from: after?.height ?? from ?? undefined, // null is what an empty storage returns
     validator,
     kinds,
+    start,
   };
 
   // The caller has seen the blocks below the first one, and with an index also a part of that.
@@ -118,12 +119,12 @@ async function checkPosition(failover, { required, report }, signal) {
 /**
  * @param {Chain} chain
  * @param {keyof Items} topic
- * @param {api.EventFilter & { from?: number }} filter
+ * @param {api.EventFilter & { from?: number, start: Start }} filter
  * @param {Waits} waits
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<Frame>}
  */
-async function* followBlocks(chain, topic, { from, ...filter }, waits, signal) {
+async function* followBlocks(chain, topic, { from, start, ...filter }, waits, signal) {
   const failover = new Failover(chain, waits.report);
   signal.addEventListener("abort", () => failover.close());
 
@@ -135,20 +136,26 @@ async function* followBlocks(chain, topic, { from, ...filter }, waits, signal) {
       if (attempt > 0) await backoff(attempt, signal);
       client = await abortable(failover.client(), signal);
 
-      reverts ??= revertsOf(client);
+      reverts ??= start.reverts ?? revertsOf(client);
       if (revertsOf(client) > reverts) throw new ResetError(String(chain.networkId), String(chain.networkId));
 
       const blocks = bufferBlocks(client, topic);
       if (topic === "events") await client.call(topic, { limit: 1 }).catch(explainOldNode);
-      const { height, head = 0 } = await client.call("subscribe", { topics: [topic], ...filter, from });
+      const marked = start.height;
+      const first = from ?? (marked === undefined ? undefined : marked + 1);
+      const { height, head = 0 } = await client.call("subscribe", { topics: [topic], ...filter, from: first });
       refusals = 0;
+
+      chain.starts.delete(start);
+      const wasOvertaken = first === undefined && height > (start.height ?? height);
+      if (wasOvertaken) continue;
 
       if (head < waits.required) await checkPosition(failover, waits, signal);
       waits.required = 0; // later positions come from the network itself
 
       if (from === undefined) {
-        from = height + 1;
-        yield { height };
+        from = first ?? height + 1;
+        yield { height: from - 1 };
       }
 
       for (let next = await blocks.read(); !next.done && !signal.aborted; next = await blocks.read()) {

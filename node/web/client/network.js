@@ -56,7 +56,7 @@ export class Network {
     if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
 
     this.#failover = new Failover({
-      urls, members: new Set(), networkId, isPinned: !!networkId, height: 0, reverts: 0, connect,
+      urls, members: new Set(), networkId, isPinned: !!networkId, height: 0, reverts: 0, starts: new Set(), connect,
     });
     this.#timeout = timeout;
   }
@@ -150,12 +150,18 @@ export class Network {
     checkOptions(options, ["account", ...filters, "from", "after", "onheight", "onwait", "signal"]);
 
     const { signal, end } = this.#begin({ signal: options.signal, timeout: Infinity });
+    const { chain } = this.#failover;
+    const start = {};
+    const hasPosition = options.after || typeof options.from === "number";
+    if (!hasPosition) chain.starts.add(start);
+
     try {
       const account = options.account && (await this.#account(options.account, { signal, timeout: Infinity }));
-      yield* followTopic(this.#failover.chain, topic, { ...options, account }, signal);
+      yield* followTopic(chain, topic, { ...options, account, start }, signal);
     } catch (error) {
       if (!(signal.aborted && error instanceof ConnectionError)) throw error; // an abort also ends the lookup
     } finally {
+      chain.starts.delete(start);
       end();
     }
   }

@@ -5,8 +5,8 @@
 /** @import * as api from "./client.js" */
 /** @import { Failover, Origin } from "./failover.js" */
 import {
-  ResetError, abortable, backoff, confirmReverts, hasStatus, isHeldByNonce, isTemporary, messageOf, observeHeight,
-  revertsOf,
+  ResetError, abortable, backoff, confirmReverts, hasStatus, isHeldByNonce, isTemporary, markStarts, messageOf,
+  observeHeight, revertsOf,
 } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
 import { TimeSearch, signedTime } from "./recordtime.js";
@@ -178,7 +178,8 @@ export class Submission {
    */
   async #start(client) {
     const { key, onpending, signal, origin } = this.#options;
-    const { networkId = "" } = this.#failover.chain;
+    const { chain } = this.#failover;
+    const { networkId = "" } = chain;
     const body = /** @type {api.RecordBody} */ (this.#body);
 
     const isReverted = revertsOf(client) > (origin.reverts ?? Infinity);
@@ -218,6 +219,7 @@ export class Submission {
     const pending = { id: recordId(record), networkId, height: head, record, ...(key && { signer: key.account }) };
     if (revertsOf(client) > 0) pending.reverts = revertsOf(client);
 
+    if (chain.starts.size > 0) await markStarts(chain, client); // now, so that the merge follows onpending at once
     signal.throwIfAborted();
     await onpending?.(JSON.parse(JSON.stringify(pending)));
 
@@ -270,6 +272,9 @@ export class Submission {
    * @param {api.Pending} pending
    */
   async #merge(client, pending) {
+    const { chain } = this.#failover;
+    while (chain.starts.size > 0) await markStarts(chain, client);
+
     // After an abort, the caller has been told that nothing was sent.
     this.#options.signal.throwIfAborted();
 

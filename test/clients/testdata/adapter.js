@@ -7,6 +7,8 @@ import { Network } from "posnet-client";
 /** @type {Network | undefined} */
 let network;
 let records;
+/** @type {Promise<unknown>[]} A loop begins with the request for its first record. */
+const requested = [];
 
 async function call({ op, addresses, env, timeoutMillis, key, receiver, amount, noWait, pending }) {
   const options = noWait ? { wait: false } : {};
@@ -14,9 +16,14 @@ async function call({ op, addresses, env, timeoutMillis, key, receiver, amount, 
   if (op === "transfer") return network.transfer(key, receiver, amount, options);
   if (op === "mint") return network.mint(receiver, amount, options);
   if (op === "resolve") return network.resolve(pending, { key });
+  if (op === "follow") {
+    records = network.follow({ account: receiver, signal: AbortSignal.timeout(60_000) });
+    requested.push(records.next());
+    return { state: "opened" };
+  }
   if (op === "next") {
     records ??= network.follow({ account: receiver, from: 1 });
-    return { state: "committed", id: (await records.next()).value.id };
+    return { state: "committed", id: (await (requested.pop() ?? records.next())).value.id };
   }
 
   records = undefined;

@@ -32,6 +32,10 @@ class Adapter:
             self.records = None
             return {"state": "opened"}
 
+        if op == "follow":
+            self.records = self.client.follow_records(request["receiver"])
+            return {"state": "opened"}
+
         if op == "next":
             self.records = self.records or self.client.follow_records(request["receiver"], start=1)
             return {"state": "committed", "id": next(self.records).id}
