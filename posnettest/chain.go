@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strconv"
+	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -49,7 +51,7 @@ func (n *Network) WaitHeight(height uint64) {
 	}
 
 	if head < height {
-		n.failWait("block "+strconv.FormatUint(height, 10), head, err)
+		n.failWait("block "+strconv.FormatUint(height, 10), Event{}, head, err)
 	}
 }
 
@@ -90,17 +92,54 @@ func (n *Network) WaitEvent(want Event) message.ChainEvent {
 
 	if err != nil {
 		filter, _ := json.Marshal(o.EventFilter) // has only texts
-		n.failWait("the event "+string(filter), head, err)
+		n.failWait("the event "+string(filter), want, head, err)
 	}
 	return event
 }
 
-func (n *Network) failWait(subject string, height uint64, err error) {
+func (n *Network) failWait(subject string, want Event, height uint64, err error) {
 	n.t.Helper()
 
 	if errors.Is(err, context.DeadlineExceeded) {
-		n.t.Fatalf("posnettest: %s did not come within %v, and the chain is at height %d: an idle chain needs Mine",
-			subject, n.timeout, height)
+		n.t.Fatalf("posnettest: %s did not come within %v, and the chain is at height %d: %s",
+			subject, n.timeout, height, n.explainTimeout(want))
 	}
 	n.t.Fatalf("posnettest: cannot wait for %s: %v", subject, err)
+}
+
+// statusTimeout is the time after a failed wait in which a node can report its state for the error.
+const statusTimeout = 10 * time.Second
+
+func (e Event) needsStaking() bool {
+	withoutStaking := []message.EventKind{"", message.EventJoin, message.EventRemoval, message.EventWeights}
+	return e.Account.Kind != types.NoAccount || !slices.Contains(withoutStaking, e.Kind)
+}
+
+// explainTimeout advises mining only if a block can end the wait.
+func (n *Network) explainTimeout(want Event) string {
+	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
+	defer cancel()
+
+	var status message.Status
+	err := n.Client.Read(ctx, func(ctx context.Context, c *client.Client) (err error) {
+		status, err = c.Status(ctx)
+		return err
+	})
+
+	var note string
+	if want.Account.Kind != types.NoAccount {
+		note = "; payments are no events: use Client.Follow or Client.History"
+	}
+
+	switch {
+	case err != nil:
+		return "no node responds"
+	case want.needsStaking() && !status.Params.Staking.Enabled():
+		return "such events need a network with staking" + note
+	case status.Halt != nil:
+		return status.Halt.Message + note
+	case !status.Ready:
+		return status.NotReadyReason + note
+	}
+	return "an idle chain needs Mine" + note
 }

@@ -18,6 +18,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -52,6 +53,9 @@ type Account struct {
 	Key     types.PrivateKey
 	Address types.Account
 }
+
+// LogValue returns only the address, because a log in JSON would include the key.
+func (a Account) LogValue() slog.Value { return slog.StringValue(a.Address.String()) }
 
 // Start returns a network that is ready. At the end of the test it is stopped and deleted, and if the test has
 // failed, its logs are printed. It also goes away if the test program is killed.

@@ -150,7 +150,8 @@ func TestFailures(t *testing.T) {
 		"Sample excludes":          func(t testing.TB) { posnettest.Start(t, posnettest.Sample("dev"), posnettest.File("a")) },
 		"payot":                    func(t testing.TB) { start(t).WaitEvent(posnettest.Event{Kind: "payot"}) },
 		"block 1 did not come":     func(t testing.TB) { impatient(t).WaitHeight(1) },
-		"an idle chain needs Mine": func(t testing.TB) { impatient(t).WaitEvent(posnettest.Event{Kind: "jail"}) },
+		"an idle chain needs Mine": func(t testing.TB) { impatient(t).WaitEvent(posnettest.Event{Kind: "join"}) },
+		"with staking":             func(t testing.TB) { impatient(t).WaitEvent(posnettest.Event{Kind: "jail"}) },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

@@ -1,5 +1,5 @@
 // The waits of testing.js. They need no timers, which a test may have faked: a node holds a request with minHeight.
-/** @import { EventFilter } from "posnet-client" */
+/** @import { EventFilter, Status } from "posnet-client" */
 import { ConnectionError, Network } from "posnet-client";
 
 /** Milliseconds after a timeout in which a node can report its height for the error. */
@@ -17,6 +17,21 @@ const now = () => 1000 * process.uptime();
  */
 export async function reachHeight(client, minHeight, timeout, signal) {
   await client.call("balance", { account: "dev0", minHeight }, { timeout, signal });
+}
+
+const kindsWithoutStaking = ["join", "removal", "weights"];
+
+/**
+ * Advises mining only if a block can end the wait.
+ * @param {Status} status
+ * @param {EventFilter} filter
+ */
+function explainTimeout({ params, halt, notReady }, { account, kinds }) {
+  const note = account ? "; payments are no events: use follow or history" : "";
+  const needsStaking = account || (kinds?.length && !kinds.some((kind) => kindsWithoutStaking.includes(kind)));
+  if (needsStaking && !params.staking) return `such events need a network with staking${note}`;
+
+  return (halt?.message || notReady || "an idle chain makes no blocks, so call mine") + note;
 }
 
 /** One wait. It has its own connection, because a request that a node holds delays the next ones. */
@@ -69,7 +84,8 @@ export class Wait {
         if (!cursor) next = Math.max(next, page.index.head + 1);
       }
     } catch (error) {
-      return this.#fail(`event ${JSON.stringify({ ...filter, from })}${note}`, error);
+      const text = JSON.stringify({ ...filter, from }, (_, value) => (value?.secret ? value.account : value));
+      return this.#fail(`event ${text}${note}`, error, filter);
     }
   }
 
@@ -84,16 +100,17 @@ export class Wait {
   /**
    * @param {string} subject
    * @param {unknown} cause
+   * @param {EventFilter} [filter]
    * @returns {Promise<never>}
    */
-  async #fail(subject, cause) {
+  async #fail(subject, cause, filter = {}) {
     if (this.#isClosed) throw new Error(`no ${subject}: the network was closed or reset, or reverted`);
     if (!(cause instanceof ConnectionError)) throw cause;
 
     this.#client.close(); // its node may still hold the request
     this.#client = new Network(this.#urls, { timeout: statusTimeout });
     const state = await this.#client.call("status").then(
-      ({ height }) => `the chain is at height ${height}; an idle chain makes no blocks, so call mine`,
+      (status) => `the chain is at height ${status.height}; ${explainTimeout(status, filter)}`,
       () => "no node responds",
     );
 

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync/atomic"
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
@@ -22,15 +23,17 @@ type Signature [64]byte
 
 // PrivateKey is an ed25519 private key, represented by its 32-byte seed (RFC 8032).
 type PrivateKey struct {
-	seed [32]byte
-	full voi.PrivateKey
+	_ [0]func() // forbids ==, which would compare addresses
+
+	// fmt does not call String for a key in an unexported field. It then follows one pointer at most, so two hide the secret.
+	full **voi.PrivateKey
 	pub  PublicKey
 }
 
 // NewPrivateKey derives a private key from a 32-byte seed.
 func NewPrivateKey(seed [32]byte) PrivateKey {
 	full := voi.NewKeyFromSeed(seed[:])
-	return PrivateKey{seed: seed, full: full, pub: PublicKey(full[32:])}
+	return PrivateKey{full: new(&full), pub: PublicKey(full[32:])}
 }
 
 // GenerateKey returns a random key.
@@ -46,18 +49,26 @@ func GenerateKey() PrivateKey {
 func (k PrivateKey) Public() PublicKey { return k.pub }
 
 // Seed returns the 32-byte seed, which is the secret itself.
-func (k PrivateKey) Seed() [32]byte { return k.seed }
+func (k PrivateKey) Seed() [32]byte {
+	if k.full == nil {
+		return [32]byte{}
+	}
+	return [32]byte(**k.full)
+}
 
 // Sign signs message. The message must start with a domain of this package, so that the
 // signature is valid for one purpose only.
 func (k PrivateKey) Sign(message []byte) Signature {
-	signature := voi.Sign(k.full, message)
+	signature := voi.Sign(**k.full, message)
 	signaturecache.Add(k.pub, message, signature)
 	return Signature(signature)
 }
 
 // MarshalText returns the seed as 64 hex digits. Use it for key files only.
-func (k PrivateKey) MarshalText() ([]byte, error) { return hexText(k.seed[:]), nil }
+func (k PrivateKey) MarshalText() ([]byte, error) {
+	seed := k.Seed()
+	return hexText(seed[:]), nil
+}
 
 // UnmarshalText parses 64 hex digits. Errors never include the input, which is a secret.
 func (k *PrivateKey) UnmarshalText(b []byte) error {
@@ -71,6 +82,9 @@ func (k *PrivateKey) UnmarshalText(b []byte) error {
 
 // String returns the public key only, so that logging a private key does not leak it.
 func (k PrivateKey) String() string { return "private key of " + k.pub.String() }
+
+// LogValue is like String. Without it, slog would use MarshalText.
+func (k PrivateKey) LogValue() slog.Value { return slog.StringValue(k.String()) }
 
 // GoString is like String.
 func (k PrivateKey) GoString() string { return k.String() }

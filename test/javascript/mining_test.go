@@ -50,3 +50,10 @@ func TestIsolation(t *testing.T) {
 
 	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("isolation.test.js")...), 1)
 }
+
+func TestSecrets(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with many tools and networks")
+	t.Parallel()
+
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("secrets.test.js")...), 1)
+}

@@ -52,6 +52,10 @@ def test_waits_do_not_mine(solo):
         with pytest.raises(NotYetError, match="height 3; an idle chain needs mine"):
             wait()
 
+    for query in [{"kinds": "payout"}, {"account": "dev1"}]:
+        with pytest.raises(NotYetError, match=r"^(?!.*mine).*staking"):
+            solo.wait_event(**query, timeout=0.1)
+
 
 def test_zero_is_an_invalid_argument(solo):
     for call in [lambda: solo.mine(0), lambda: solo.client.transfer("dev0", "dev1", 0)]:

@@ -18,7 +18,7 @@ export const devKey = (name) => {
 
   const key = devKeys.get(name) ?? keyOf(hex(hash(`posnet/dev/${devNames.indexOf(name)}`)));
   devKeys.set(name, key);
-  return { ...key };
+  return Object.create(Object.prototype, Object.getOwnPropertyDescriptors(key));
 };
 
 /** @type {typeof api.devName} */

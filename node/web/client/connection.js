@@ -23,6 +23,9 @@ const check = (holds, message) => {
   if (!holds) throw new VerificationError(message);
 };
 
+/** @type {(name: string, value: unknown) => unknown} A key in a wrong argument must not reach a node. */
+const withoutSecret = (name, value) => (name === "secret" ? undefined : value);
+
 /** Matches the characters that can surround a pasted address. */
 const delimiters = /^[\s\p{Cf}\p{Quotation_Mark}<>]+|[\s\p{Cf}\p{Quotation_Mark}<>]+$/gu;
 
@@ -155,7 +158,7 @@ export class Client {
       if (this.#socket.readyState !== WebSocket.OPEN) return reject(new ConnectionError("the connection has ended"));
       if (args?.account) args = { ...args, account: expandName(args.account) };
       this.#waiting.set(id, { resolve, reject, raw });
-      this.#socket.send(JSON.stringify({ op, args, id }));
+      this.#socket.send(JSON.stringify({ op, args, id }, withoutSecret));
     });
   }
 

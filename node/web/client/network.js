@@ -238,7 +238,8 @@ export class Network {
     const found = findValidator(validators, name);
     if (found) return { sender, validator: found.key };
 
-    throw new Error(`there is no validator ${JSON.stringify(name)}: use ${validators.map((v) => v.name).join(", ")}`);
+    const names = validators.map((v) => v.name).join(", ");
+    throw new Error(`there is no validator ${JSON.stringify(accountText(name))}: use ${names}`);
   }
 
   /** @type {api.Network["send"]} */

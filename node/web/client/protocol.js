@@ -18,7 +18,9 @@ export const hex = (bytes) => Array.from(viewOf(bytes), (b) => b.toString(16).pa
 
 /** Reads hexadecimal text. It throws if the text has another length than expected, in bytes. */
 export function unhex(text, length = text.length / 2) {
-  if (text.length !== 2 * length || !/^([0-9a-f]{2})*$/.test(text)) throw new Error(`not ${length} bytes of hexadecimal text: ${text.slice(0, 80)}`);
+  if (text.length !== 2 * length || !/^([0-9a-f]{2})*$/.test(text)) {
+    throw new Error(`not ${length} bytes of hexadecimal text in lower case: ${text.length} characters`); // it can be a secret
+  }
   return Uint8Array.from({ length }, (_, i) => parseInt(text.substr(2 * i, 2), 16));
 }
 
@@ -58,8 +60,11 @@ export function nanoseconds(time) {
 /** Returns a new key: secret (hexadecimal, to be kept) and account. */
 export const createKey = () => keyOf(hex(crypto.getRandomValues(new Uint8Array(32))));
 
-/** Returns the key of a secret. */
-export const keyOf = (secret) => ({ secret, account: hex(getPublicKey(unhex(secret, 32))) });
+/** Returns the key of a secret. JSON includes the secret, but Node does not print it. */
+export function keyOf(secret) {
+  const account = hex(getPublicKey(unhex(secret, 32)));
+  return Object.defineProperty({ secret, account }, Symbol.for("nodejs.util.inspect.custom"), { value: () => ({ account }) });
+}
 
 export const isKeyed = (account) => /^[0-9a-f]{64}$/.test(account);
 export const isAccount = (text) => isKeyed(text) || /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);

@@ -8,7 +8,10 @@ test("a test decides when blocks are made", async (t) => {
   const third = network.waitHeight(3);
   assert.equal(await network.mine(2), 2);
   await assert.rejects(network.waitHeight(3, { timeout: 50 }), /no block 3 after 50 ms: .* height 2; .* call mine/);
-  await assert.rejects(network.waitEvent({ kinds: ["jail"], timeout: 50 }), /no event .*jail.* height 2; .* call mine/);
+  await assert.rejects(network.waitEvent({ kinds: ["join"], timeout: 50 }), /no event .*join.* height 2; .* call mine/);
+  for (const filter of [{ kinds: ["jail"] }, { account: "dev1" }]) {
+    await assert.rejects(network.waitEvent({ ...filter, timeout: 50 }), /^(?!.*mine).*staking/);
+  }
   assert.equal(await network.mine(), 3);
   await third;
 

@@ -25,6 +25,8 @@ class Key:
     """A private key. Others pay to its `account`. Keep `secret` to get the key again with Key(secret)."""
 
     def __init__(self, secret: str) -> None:
+        __tracebackhide__ = True  # pytest would print the argument
+
         if not _HEX_KEY.fullmatch(secret):
             raise ValueError("the secret of a key must be 64 hex digits")
 
@@ -72,7 +74,8 @@ def parse_account(account: Key | str) -> str:
     if isinstance(account, Key):
         return account.account
     if not isinstance(account, str):
-        raise TypeError(f"the account is {account!r}: it must be a Key or a string")
+        shown = _HEX_KEY.sub("...", repr(account))  # the content of a key file has a secret
+        raise TypeError(f"the account is {shown}: it must be a Key or a string")
 
     if _DEV_NAME.fullmatch(account):
         return Key.dev(account).account

@@ -29,6 +29,8 @@ _CHECK_INTERVAL = 1
 # Seconds to wait for the node's confirmation of a close, which can be behind many unread frames.
 _CLOSE_TIMEOUT = 0.1
 
+_KINDS_WITHOUT_STAKING = {"join", "removal", "weights"}
+
 # The library would log the password, and a traceback for a lost connection that the stream then restores.
 _SILENT_LOGGER = logging.Logger("posnet.websocket", logging.CRITICAL)
 
@@ -95,8 +97,21 @@ class Stream:
             yield from self._advance(frame)
 
         if monotonic() >= self._deadline:
-            progress = describe_progress(self._node.status())
+            progress = self._explain_timeout(self._node.status())
             raise NotYetError("NotYet", f"no matching {self._topic} within {self._timeout:g} s: {progress}")
+
+    def _explain_timeout(self, status: JSON) -> str:
+        """Advises mining only if a block can end the wait."""
+        if self._topic != "events":
+            return describe_progress(status)
+
+        account, kinds = self._query.get("account"), self._query.get("kinds")
+        note = "; payments are no events: use follow_records or history" if account else ""
+        needs_staking = account or (kinds and _KINDS_WITHOUT_STAKING.isdisjoint(kinds))
+        if needs_staking and "staking" not in status["params"]:
+            return f"such events need a network with staking{note}"
+
+        return describe_progress(status) + note
 
     def _advance(self, frame: JSON) -> Iterator[JSON]:
         if self._topic == "blocks":
