@@ -3,9 +3,13 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/leaderelection"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
@@ -22,15 +26,19 @@ const (
 )
 
 // leaderLease shortens the wait for a lease that has already expired. client-go ignores the time of the last renewal.
-// The pod that replaces the operator of a lost host would wait for the whole duration again.
+// The pod that replaces the operator of a lost host would wait for the whole duration again. So would the operator of a
+// new installation: helm uninstall removes the rights of the last leader before that can release its lease.
 type leaderLease struct {
 	resourcelock.Interface // nil before connect
+
+	pods client.Reader
 }
 
 // connect creates the lock, which records its Events through the manager.
 func (l *leaderLease) connect(m manager.Manager, o manager.Options) (err error) {
 	config := *m.GetConfig() // the lock changes its timeout
 
+	l.pods = m.GetAPIReader()
 	l.Interface, err = leaderelection.NewResourceLock(&config, m, leaderelection.Options{
 		LeaderElection:          true,
 		LeaderElectionID:        o.LeaderElectionID,
@@ -51,5 +59,19 @@ func (l *leaderLease) Get(ctx context.Context) (*resourcelock.LeaderElectionReco
 	}
 
 	record.LeaseDurationSeconds = health.LeaseWaitSeconds(record.RenewTime.Time, record.LeaseDurationSeconds, time.Now())
+	if l.isDeletedPod(ctx, record.HolderIdentity) {
+		record.LeaseDurationSeconds = health.AbandonedLeaseSeconds(record.LeaseDurationSeconds)
+	}
 	return record, raw, nil
+}
+
+// isDeletedPod reports whether another holder was a pod of the operator that is known to be gone.
+func (l *leaderLease) isDeletedPod(ctx context.Context, holder string) bool {
+	host, _, _ := strings.Cut(holder, "_") // a UUID follows
+	if isPod := strings.Contains(host, "-operator-"); !isPod || holder == l.Identity() {
+		return false
+	}
+
+	namespace, _, _ := strings.Cut(l.Describe(), "/")
+	return apierrors.IsNotFound(l.pods.Get(ctx, client.ObjectKey{Namespace: namespace, Name: host}, &corev1.Pod{}))
 }

@@ -101,7 +101,7 @@ func (l renewedLease) Get(context.Context) (*resourcelock.LeaderElectionRecord, 
 func TestLeaderLeaseIsShortenedAfterExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for age, want := range map[time.Duration]int{35 * time.Second: 35, 36 * time.Second: 7} {
-			lease := leaderLease{renewedLease{at: time.Now().Add(-age)}}
+			lease := leaderLease{Interface: renewedLease{at: time.Now().Add(-age)}}
 			if record, _, err := lease.Get(t.Context()); err != nil || record.LeaseDurationSeconds != want {
 				t.Errorf("after %v, the lease is %+v, %v, want %d seconds", age, record, err, want)
 			}
