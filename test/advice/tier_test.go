@@ -1,3 +1,0 @@
-package advice
-
-import _ "github.com/posnet/posnet/internal/testkits/secondtier"
