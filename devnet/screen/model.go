@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/localnet/checkpoint"
 )
 
 // Control changes the running network. Its methods can take seconds.
@@ -39,6 +40,7 @@ type Model struct {
 	history  *history        // nil: empty
 	pager    pager
 	asking   bool         // whether to delete the chain
+	askText  string       // while asking
 	prompt   *faultPrompt // nil: closed
 	selected string       // validator; empty: none
 	scroll   int          // index of the first visible row of the table
@@ -97,6 +99,7 @@ func laterTime(a, b time.Time) time.Time {
 func (m Model) handleKey(key string) (tea.Model, tea.Cmd) {
 	if m.asking && key != "ctrl+c" {
 		m.asking = false
+		m.askText = ""
 		if key == "y" || key == "Y" {
 			return m, run(m.network, m.control.Restore)
 		}
@@ -131,6 +134,7 @@ func (m Model) handleKey(key string) (tea.Model, tea.Cmd) {
 		return m, run(m.network, m.control.Save)
 	case "R": // upper case, because it deletes the chain
 		m.asking = true
+		m.askText = restoreQuestion(m.dir)
 	}
 	return m, nil
 }
@@ -172,4 +176,12 @@ func (m Model) participants() int {
 // hasOtherParticipants reports whether guests or former validators took part in the lottery.
 func (m Model) hasOtherParticipants() bool {
 	return m.snap.Head.Guests > 0 || m.snap.Others.Expected > 0
+}
+
+// restoreQuestion names all that Control.Restore deletes in the directory of a network.
+func restoreQuestion(dir string) string {
+	if loss, hasAny := checkpoint.Describe(dir); hasAny {
+		return "Delete this chain and " + loss + ", and start a new chain with the saved accounts? [y/N]"
+	}
+	return "Delete this chain, and start a new one with the saved accounts? [y/N]"
 }

@@ -2,11 +2,16 @@ package screen
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/posnet/posnet/devnet/logs"
+	"github.com/posnet/posnet/internal/localnet/layout"
 )
 
 // fakeControl records the last request.
@@ -92,5 +97,18 @@ func TestSelectionStaysVisible(t *testing.T) {
 	m = sendMessages(m, manyValidators(3), keyPress("j"), keyPress("j"), keyPress("j"), keyPress("j"))
 	if m.selectedIndex() != 2 {
 		t.Errorf("row %d is selected, want the last one", m.selectedIndex())
+	}
+}
+
+func TestRestoreNamesTheCheckpoints(t *testing.T) {
+	dir := t.TempDir()
+	m := New("dev", dir, &fakeControl{}, time.Now())
+	if err := os.MkdirAll(filepath.Join(dir, layout.Checkpoints, "prepared"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	asking, _ := m.Update(keyPress("R"))
+	if view := asking.View().Content; !strings.Contains(view, "prepared") {
+		t.Errorf("the question omits the checkpoint:\n%s", view)
 	}
 }

@@ -223,7 +223,7 @@ func (m Model) question() []string {
 		return m.promptLines()
 	}
 	if m.asking {
-		return m.wrapMessage(errorStyle, "Delete this chain, and start a new one with the saved accounts? [y/N]")
+		return m.wrapMessage(errorStyle, m.askText)
 	}
 
 	return nil

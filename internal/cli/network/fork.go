@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -114,6 +115,7 @@ func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
 	}
 
 	if f.binary != "" {
+		WarnOfCheckpoints(cmd.ErrOrStderr(), filepath.Join(f.dir, network.Name)) // only --reset gets here with a chain
 		return f.runBinary(cmd)
 	}
 	return f.run(cmd)

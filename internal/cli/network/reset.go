@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/checkpoint"
 )
 
 type resetFlags struct {
@@ -28,7 +29,7 @@ func NewReset() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reset [NETWORK]",
 		Short: "Delete the chain of a network, and start a new one",
-		Long: `Delete the chain, the keys and the logs of a network.
+		Long: `Delete the chain, the checkpoints, the keys and the logs of a network.
 
 If the network is running, it reads its manifest again and starts a new chain at
 the same addresses. The command returns when that chain is ready. You can change
@@ -84,6 +85,7 @@ func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
 		defer func() { _ = os.Remove(file) }() // a leftover is ignored
 	}
 
+	WarnOfCheckpoints(cmd.ErrOrStderr(), n.Dir)
 	if err := n.Reset(cmd.Context(), file); err != nil {
 		return err
 	}
@@ -106,6 +108,7 @@ func (f *resetFlags) resetStopped(cmd *cobra.Command, name string) error {
 	}
 	defer dir.Close()
 
+	WarnOfCheckpoints(cmd.ErrOrStderr(), dir.Path())
 	if _, err := dir.Reset(); err != nil {
 		return err
 	}
@@ -139,4 +142,12 @@ func copySnapshot(source, dir string, warnings io.Writer) (string, error) {
 	}
 
 	return filepath.Abs(file.Name())
+}
+
+// WarnOfCheckpoints names the checkpoints that a reset of the network at path is about to delete. It asks no question,
+// because scripts reset networks.
+func WarnOfCheckpoints(out io.Writer, path string) {
+	if loss, hasAny := checkpoint.Describe(path); hasAny {
+		printWarnings(out, []string{"a new chain deletes " + loss})
+	}
 }

@@ -55,7 +55,7 @@ restart of "posnet up" only if you add these settings to the manifest.`,
 
 	f.AddFlags(cmd)
 	f.format.AddFlag(cmd)
-	cmd.Flags().BoolVar(&f.reset, "reset", false, "delete the chain, and start a new one with the settings")
+	cmd.Flags().BoolVar(&f.reset, "reset", false, "delete the chain and the checkpoints, and start a new chain with the settings")
 	cmd.Flags().StringSliceVar(&f.remove, "remove", nil, "`names` of validators or full nodes that leave the network")
 	cmd.Flags().BoolVar(&f.wait, "wait", true, "wait until the settings are in effect")
 	usage.CompleteFlag(cmd, "remove", usage.Complete(f.Validators))
@@ -101,6 +101,7 @@ func (f *setFlags) run(cmd *cobra.Command, args []string) error {
 		if err := checkReset(f.scope, n.Name, f.isNamed(cmd)); err != nil {
 			return err
 		}
+		WarnOfCheckpoints(cmd.ErrOrStderr(), n.Dir)
 	}
 
 	if err := f.apply(cmd, n, settings); err != nil {

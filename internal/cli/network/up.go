@@ -110,7 +110,7 @@ func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	f.ports = devnet.DefaultPorts()
 
 	flags.StringVar(&f.dir, "dir", localnet.StartDir(), "directory in which local networks are stored")
-	flags.BoolVar(&f.reset, "reset", false, "delete the chain and the keys of the network first")
+	flags.BoolVar(&f.reset, "reset", false, "delete the chain, the checkpoints and the keys of the network first")
 	flags.StringVar(&f.until, "until", "", "stop once all running nodes have reached a height, such as height=10")
 	flags.DurationVar(&f.timeout, "timeout", 0,
 		"how long to wait for --until (default: no limit); with --detach or a COMMAND, how long the start may "+

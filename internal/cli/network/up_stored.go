@@ -43,6 +43,10 @@ func (f *upFlags) prepareStart(cmd *cobra.Command, o *devnet.RunOptions) error {
 		showNotices(o, siblingNotices(cmd.Context(), f.dir, name))
 	}
 
+	if f.reset {
+		WarnOfCheckpoints(o.Err, filepath.Join(f.dir, name))
+	}
+
 	start := f.describeSource(name)
 	start.Flags = append(start.Flags, f.nodeArgs(cmd, o.Programs)...)
 	start.ByTest = localnet.StartsForTest(f.dir, name)

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -66,6 +67,23 @@ func Names(networkDir string) (names []string) {
 		}
 	}
 	return names
+}
+
+// maxDescribed keeps a description within a line. A test suite can leave hundreds of checkpoints.
+const maxDescribed = 3
+
+// Describe names the checkpoints in the directory of a network for a sentence, as in "the checkpoints a, b".
+func Describe(networkDir string) (text string, hasAny bool) {
+	switch names := Names(networkDir); {
+	case len(names) == 0:
+		return "", false
+	case len(names) == 1:
+		return "the checkpoint " + names[0], true
+	case len(names) <= maxDescribed:
+		return "the checkpoints " + strings.Join(names, ", "), true
+	default:
+		return fmt.Sprintf("all %d checkpoints", len(names)), true
+	}
 }
 
 // List returns the checkpoints. A damaged one does not hide the others.
