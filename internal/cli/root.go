@@ -50,7 +50,7 @@ func Run(version string) int {
 		return 0
 	}
 	if !errors.As(err, new(usage.ExitError)) {
-		fmt.Fprintln(output.Escaping(os.Stderr), "Error:", err) // errors can quote a node
+		fmt.Fprintln(output.Escaping(os.Stderr), "Error:", usage.Abbreviate(root, args, err)) // errors can quote a node
 	}
 
 	return usage.ExitCode(err)

@@ -29,6 +29,7 @@ type submitFlags struct {
 }
 
 func (f *submitFlags) add(cmd *cobra.Command) {
+	usage.KeepErrors(cmd)
 	f.node.AddFlags(cmd)
 	cmd.Flags().DurationVar(&f.timeout, "timeout", time.Minute, "time to wait for the block")
 	f.format.AddFlag(cmd)
