@@ -37,7 +37,7 @@ func ParseEdit(text string) (edit []byte, warnings []string, err error) {
 
 	for name, value := range objects[0].Fields {
 		if value == nil { // "staking:" would leave staking off
-			return nil, nil, fmt.Errorf("%.64q has no value: write {} for the defaults", name)
+			return nil, nil, fmt.Errorf("%.64q has no value: write the new one; {} only adds a missing section, such as staking", name)
 		}
 	}
 

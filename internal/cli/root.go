@@ -107,6 +107,8 @@ transaction, such as a transfer or a delegation, a record.`
 		network.NewFault(),
 		network.NewMine(),
 		network.NewSet(),
+	)
+	addGroup(root, "state", "Save, restore and copy a chain:",
 		network.NewCheckpoint(),
 		network.NewRevert(),
 		network.NewReset(),

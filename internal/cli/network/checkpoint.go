@@ -20,9 +20,9 @@ import (
 // NewCheckpoint returns the group checkpoint.
 func NewCheckpoint() *cobra.Command {
 	group := usage.NewGroup("checkpoint", "Save the whole chain, to go back to it later")
-	group.Long = `A checkpoint is a copy of all nodes of a local network. You can revert to it any
-number of times and in any order. Unlike a snapshot, it keeps the network id,
-the blocks, the history and the delegations.
+	group.Long = `A checkpoint is a copy of all nodes of a local network. The command
+posnet revert goes back to it, any number of times and in any order. Unlike a
+snapshot, it keeps the network id, the blocks, the history and the delegations.
 
 Checkpoints survive "posnet down". A reset deletes them.`
 	group.AddCommand(newCheckpointSave(), newCheckpointList(), newCheckpointDelete())

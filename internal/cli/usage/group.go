@@ -17,6 +17,9 @@ func NewGroup(name, short string) *cobra.Command {
 		SuggestionsMinimumDistance: 2,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
+				if outer, _, err := cmd.Root().Find(args[:1]); err == nil && outer.HasParent() { // as for "checkpoint revert"
+					return Errorf("unknown command %q: did you mean %s?", args[0], outer.CommandPath())
+				}
 				if similar := cmd.SuggestionsFor(args[0]); len(similar) > 0 {
 					return Errorf("unknown command %q: did you mean %s?", args[0], strings.Join(similar, " or "))
 				}
