@@ -118,9 +118,10 @@ func (c *CommandCheck) Observe() {
 	if start := c.run.Test.Status.StartTime; start != nil && c.begin.IsZero() {
 		c.begin = start.Time
 	}
-	if isClosed(c.done) && c.isPointless(!c.contacts.isEmpty()) {
+	if isClosed(c.done) && c.isPointless(c.contacts.first()) {
+		c.record.HasConnected = !c.contacts.isEmpty()
 		c.record.HasEndedTest = true
-		testrun.Abort(&c.run.Test.Status, c.clock.convert(time.Now()), "the command ended before it connected")
+		testrun.Abort(&c.run.Test.Status, c.clock.convert(time.Now()), "the command ended early")
 	}
 	c.show()
 

@@ -59,6 +59,20 @@ func (l *contactLog) isEmpty() bool {
 	return len(l.periods) == 0
 }
 
+// first returns the time of the first connection.
+func (l *contactLog) first() (start time.Time, hasConnected bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for _, list := range l.periods {
+		if !hasConnected || list[0].start.Before(start) {
+			start = list[0].start
+			hasConnected = true
+		}
+	}
+	return start, hasConnected
+}
+
 // seal makes the log ignore further changes. The command must have ended.
 func (l *contactLog) seal() {
 	l.mu.Lock()

@@ -33,12 +33,20 @@ func (f *testFlags) discardsLogs(verdict v1alpha1.Verdict) bool {
 	return f.dir == "" && verdict == v1alpha1.VerdictPassed
 }
 
+// quickFailure is the time after its first connection within which the failure of a command ends the built-in test.
+// After a later failure the steps continue, so that the report shows what became of the command's payments.
+const quickFailure = 2 * time.Second
+
 // isPointless reports whether the remaining steps may be skipped after the end of the command. The built-in test is
 // only about the command. One that was interrupted has no result yet.
-func (c *CommandCheck) isPointless(hasConnected bool) bool {
-	isUndecided := c.flags.isBuiltIn && c.run.Test.Status.Verdict == ""
-
-	return isUndecided && !hasConnected && c.check.Result != v1alpha1.CheckUnknown
+func (c *CommandCheck) isPointless(firstContact time.Time, hasConnected bool) bool {
+	if isUndecided := c.flags.isBuiltIn && c.run.Test.Status.Verdict == ""; !isUndecided {
+		return false
+	}
+	if hasConnected {
+		return c.check.Result == v1alpha1.CheckViolated && c.record.End.Sub(firstContact) < quickFailure
+	}
+	return c.check.Result != v1alpha1.CheckUnknown
 }
 
 // earlyVerdict is that of a test whose steps were skipped.

@@ -208,16 +208,19 @@ func TestExposureTo(t *testing.T) {
 	}
 }
 
-func TestStepsAreSkippedOnlyWithoutAConnection(t *testing.T) {
+func TestStepsAreSkippedOnlyAfterAnEarlyEnd(t *testing.T) {
 	for name, tt := range map[string]struct {
 		isOwnTest, hasConnected bool
+		connectedFor            time.Duration
 		command                 v1alpha1.CheckResult
 		network, want           v1alpha1.Verdict
 	}{
 		"failure":            {command: v1alpha1.CheckViolated, want: v1alpha1.VerdictFailed},
 		"exit code 0":        {command: v1alpha1.CheckHeld, want: v1alpha1.VerdictError},
 		"interrupt":          {command: v1alpha1.CheckUnknown},
-		"after a connection": {command: v1alpha1.CheckViolated, hasConnected: true},
+		"after a connection": {command: v1alpha1.CheckViolated, hasConnected: true, connectedFor: quickFailure},
+		"a quick failure":    {command: v1alpha1.CheckViolated, hasConnected: true, want: v1alpha1.VerdictFailed},
+		"a quick success":    {command: v1alpha1.CheckHeld, hasConnected: true},
 		"the user's test":    {command: v1alpha1.CheckViolated, isOwnTest: true},
 		"a node has crashed": {command: v1alpha1.CheckHeld, network: v1alpha1.VerdictFailed},
 	} {
@@ -226,7 +229,7 @@ func TestStepsAreSkippedOnlyWithoutAConnection(t *testing.T) {
 		c.check.Result = tt.command
 
 		var got v1alpha1.Verdict
-		if c.isPointless(tt.hasConnected) {
+		if c.isPointless(c.record.End.Add(-tt.connectedFor), tt.hasConnected) {
 			got = earlyVerdict(tt.command)
 		}
 		if got != tt.want {

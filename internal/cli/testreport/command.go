@@ -27,7 +27,8 @@ type Command struct {
 	// NetworkVerdict is the verdict of the test without the check of the command.
 	NetworkVerdict v1alpha1.Verdict
 	HasNoFaults    bool // no step of the test has one
-	HasEndedTest   bool // the steps were skipped, because the command ended before it connected
+	HasEndedTest   bool // the steps were skipped, because the command ended before it connected, or failed right afterwards
+	HasConnected   bool // when it ended the test
 
 	rounds []v1alpha1.PosTestStatus // the newest of those before the last, the oldest first
 }
@@ -51,7 +52,9 @@ func (r *Run) Headline() string {
 	}
 
 	rest := networkSentences[c.NetworkVerdict]
-	if c.HasEndedTest {
+	if c.HasEndedTest && c.HasConnected {
+		rest = "It failed as soon as it had connected, so the remaining faults were skipped."
+	} else if c.HasEndedTest {
 		rest = "It never reached the network."
 	}
 	if c.HasNoFaults {
