@@ -20,6 +20,10 @@ func StartDir() string { return cmp.Or(os.Getenv(DirEnv), DefaultDir) }
 // Locate returns the scope of a command that uses an existing network. flag is the value of --dir.
 func Locate(flag string, hasFlag bool) Scope {
 	usual := chooseDir(surroundings{flag: flag, hasFlag: hasFlag, variable: os.Getenv(DirEnv), path: readPath()})
+	if parent, name, isNetwork := splitNetworkDir(usual.Dir); isNetwork {
+		usual.Dir = parent
+		usual.only = name
+	}
 
 	testDir, isInTest := TestDir()
 	if !isInTest {
@@ -42,6 +46,24 @@ func ParentDir() (dir string, isFound bool) {
 	parent, isFound := findParent(readPath())
 
 	return parent.dir, isFound
+}
+
+// ProjectManifest returns the path of the posnet.yaml in the working directory, or in the project that contains it.
+func ProjectManifest() (path string, isFound bool) {
+	project, isFound := findManifest(readPath())
+
+	return filepath.Join(filepath.Dir(project.dir), DefaultManifest), isFound
+}
+
+// splitNetworkDir recognizes the directory of one network, which commands print, and returns its parent. If the user
+// has started further networks inside it, it counts as their parent instead.
+func splitNetworkDir(path string) (parent, name string, isNetwork bool) {
+	if !isRegular(filepath.Join(path, layout.Marker)) || len(dirsWith(path, layout.Marker)) > 0 {
+		return "", "", false
+	}
+
+	path = realPath(path)
+	return ShortPath(filepath.Dir(path)), filepath.Base(path), true
 }
 
 // CheckStart returns an error if the command of a test would continue or replace a chain of the developer.
@@ -70,11 +92,12 @@ func readPath() (path []level) {
 	for dir := realPath("."); ; dir = filepath.Dir(dir) {
 		networks := filepath.Join(dir, DefaultDir)
 		l := level{
-			dir:       ShortPath(networks),
-			isProject: exists(filepath.Join(dir, DefaultManifest)) || exists(filepath.Join(dir, ".git")),
-			isShared:  isShared(dir),
-			isForeign: belongsToOtherUser(dir) || belongsToOtherUser(networks),
+			dir:         ShortPath(networks),
+			hasManifest: exists(filepath.Join(dir, DefaultManifest)),
+			isShared:    isShared(dir),
+			isForeign:   belongsToOtherUser(dir) || belongsToOtherUser(networks),
 		}
+		l.isProject = l.hasManifest || exists(filepath.Join(dir, ".git"))
 		l.hasNetworks = !l.isForeign && len(Started(networks)) > 0
 
 		path = append(path, l)

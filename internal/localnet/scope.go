@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/posnet/posnet/internal/basics/shell"
 )
 
 // This file decides where a command looks for networks. It reads no files and no variables: locate.go gathers the facts.
@@ -25,6 +27,8 @@ type Scope struct {
 	Dir    string // empty for a test in a cluster
 	Origin Origin
 
+	only string // see Only
+
 	// Within a test, these divide the networks in Dir: its command has started the first, and must not reach the others.
 	own, protected []string
 }
@@ -41,6 +45,7 @@ type surroundings struct {
 type level struct {
 	dir         string // its .posnet
 	hasNetworks bool
+	hasManifest bool
 	isProject   bool // it has a posnet.yaml or a .git
 	isShared    bool // unrelated projects are below it, as in the home directory and /tmp
 	isForeign   bool // it or its .posnet belongs to another user
@@ -72,6 +77,20 @@ func findParent(path []level) (_ level, isFound bool) {
 			return l, i > 0
 		case l.isProject, l.isShared:
 			return level{}, false
+		}
+	}
+	return level{}, false
+}
+
+// findManifest returns the level with the posnet.yaml of the project that contains the working directory.
+func findManifest(path []level) (_ level, isFound bool) {
+	for i, l := range path {
+		isOutside := i > 0 && (l.isForeign || l.isShared)
+		if isOutside {
+			break
+		}
+		if l.isProject {
+			return l, l.hasManifest
 		}
 	}
 	return level{}, false
@@ -109,7 +128,14 @@ func confine(usual Scope, stored []storedNetwork, testDir string) Scope {
 }
 
 // Hides reports whether a command must ignore a network in Dir.
-func (s Scope) Hides(name string) bool { return slices.Contains(s.protected, name) }
+func (s Scope) Hides(name string) bool {
+	only, isSingle := s.Only()
+
+	return slices.Contains(s.protected, name) || (isSingle && name != only)
+}
+
+// Only returns the network whose own directory the user has named, as with --dir .posnet/dev.
+func (s Scope) Only() (name string, isSingle bool) { return s.only, s.only != "" }
 
 // AllowsDefaultURL reports whether a command may try the default port, because nothing has named a directory.
 func (s Scope) AllowsDefaultURL() bool {
@@ -119,6 +145,13 @@ func (s Scope) AllowsDefaultURL() bool {
 // Narrow returns the name with which a command may search Dir. Like the name that the user gave, it is empty if any
 // network there may be chosen.
 func (s Scope) Narrow(name string) (string, error) {
+	if only, isSingle := s.Only(); isSingle {
+		if name != "" && name != only {
+			return "", fmt.Errorf("the directory is that of network %s: for network %.80q, set --dir %s", only, name, shell.Words(s.Dir))
+		}
+		name = only
+	}
+
 	switch {
 	case s.Origin == FromTest && s.Dir == "":
 		return "", errors.New("the network of this test is in a cluster: use kubectl posnet, or set --dir for a local network")

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
@@ -28,6 +29,16 @@ func Stored(dir string) []string { return dirsWith(dir, layout.Marker, layout.Ge
 
 // Started is like Stored, without the directories that a failed start has left.
 func Started(dir string) []string { return dirsWith(dir, layout.Start, layout.Genesis) }
+
+// NameOf returns the name of the network in dir that has an id.
+func NameOf(dir string, id types.Hash) (name string, isFound bool) {
+	for _, name := range dirsWith(dir, layout.Genesis) {
+		if g, err := genesis.Load(filepath.Join(dir, name, layout.Genesis)); err == nil && g.Network() == id {
+			return name, true
+		}
+	}
+	return "", false
+}
 
 // NodesWithLogs returns the sorted names of the nodes that have a log in the directory of a network.
 func NodesWithLogs(path string) []string { return dirsWith(path, layout.NodeLog) }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/verify"
 	"github.com/posnet/posnet/verify/source"
@@ -159,6 +161,9 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 	}
 
 	dirs, err := source.FindDataDirs(from)
+	if networks := localnet.Started(from); err != nil && len(networks) == 1 { // a directory as for --dir
+		dirs, err = source.FindDataDirs(filepath.Join(from, networks[0]))
+	}
 	if err != nil {
 		return nil, err
 	}

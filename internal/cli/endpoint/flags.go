@@ -178,8 +178,9 @@ func (e *Flags) resolve(ctx context.Context) (string, error) {
 
 func (e *Flags) notRunningError(cause error) error {
 	wanted, _ := usage.ParseNetwork(e.Network) // without a name, the advice covers all networks
+	only, _ := e.scope.Only()
 
-	return localnet.NotRunningError{Dir: e.scope.Dir, Name: wanted.Name, Cause: cause, Advice: connectHint}
+	return localnet.NotRunningError{Dir: e.scope.Dir, Name: cmp.Or(wanted.Name, only), Cause: cause, Advice: connectHint}
 }
 
 // prefersDefaultURL reports whether a node at the default port takes precedence over the networks of a parent

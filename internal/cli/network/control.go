@@ -1,6 +1,7 @@
 package network
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,10 +51,11 @@ func NewStart() *cobra.Command {
 func validatorArgs(advise func(dir, name string) string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {
-			dir := localnet.Locate(cmd.Flag("dir").Value.String(), cmd.Flags().Changed("dir")).Dir
-			name := networkName(dir, cmd.Flag("network").Value.String())
+			scope := localnet.Locate(cmd.Flag("dir").Value.String(), cmd.Flags().Changed("dir"))
+			only, _ := scope.Only()
+			name := cmp.Or(networkName(scope.Dir, cmd.Flag("network").Value.String()), only)
 
-			return usage.Errorf("%s requires the argument VALIDATOR: %s", cmd.CommandPath(), advise(dir, name))
+			return usage.Errorf("%s requires the argument VALIDATOR: %s", cmd.CommandPath(), advise(scope.Dir, name))
 		}
 
 		return usage.Args("VALIDATOR")(cmd, args)
@@ -98,7 +100,7 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 			return err
 		}
 
-		validator = validatorName(n.Dir, validator)
+		validator = readNodeNames(n.Dir).resolve(validator)
 		if err := change(n, cmd.Context(), validator); err != nil {
 			return advisedError{err, f.scope.Select(n.Info).Complete(err.Error())}
 		}

@@ -54,7 +54,7 @@ func (f *faultFlags) WithNames(cmd *cobra.Command, text string) string {
 	if err != nil { // FaultTarget reports it
 		return text
 	}
-	return faultWord.ReplaceAllStringFunc(text, func(word string) string { return validatorName(n.Dir, word) })
+	return faultWord.ReplaceAllStringFunc(text, readNodeNames(n.Dir).resolve)
 }
 
 func (f *faultFlags) Validators(cmd *cobra.Command, _ []string) (names []string) {

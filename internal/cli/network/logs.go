@@ -122,7 +122,7 @@ func (f *logsFlags) newReader(cmd *cobra.Command, args []string) (*localnet.LogR
 	}
 
 	path := filepath.Join(f.dir, name)
-	node = validatorName(path, node)
+	node = readNodeNames(path).resolve(node)
 	if nodes := localnet.NodesWithLogs(path); node != "" && !slices.Contains(nodes, node) {
 		names := strings.Join(append(nodes, name), ", ")
 		return nil, fmt.Errorf("network %s has no log of %q: must be one of %s", name, node, names)

@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/genesis"
 )
 
 // networkFlags select a local network.
@@ -21,6 +20,7 @@ type networkFlags struct {
 	dir, network string
 	allowsTest   bool           // the command may use the network of a surrounding test
 	scope        localnet.Scope // set by locate
+	isLocated    bool
 }
 
 func (f *networkFlags) addDir(cmd *cobra.Command) {
@@ -36,6 +36,11 @@ func (f *networkFlags) add(cmd *cobra.Command) {
 
 // locate replaces the default of --dir with the directory that the command uses.
 func (f *networkFlags) locate(cmd *cobra.Command) {
+	if f.isLocated {
+		return
+	}
+
+	f.isLocated = true
 	f.scope = localnet.Locate(f.dir, cmd.Flags().Changed("dir"))
 	f.dir = f.scope.Dir
 }
@@ -98,18 +103,24 @@ func splitValidator(arg string) (network, validator string, err error) {
 	return parts[0], parts[1], nil
 }
 
-// validatorName returns the name of the node in the directory of a network that a name or a key means. It reads
-// files, because no node may be running. It returns any other text unchanged.
-func validatorName(path, nameOrKey string) string {
-	wanted := wallet.CleanValidator(nameOrKey)
+// nodeNames has the name of each node of a network, by that name and by its public key.
+type nodeNames map[string]string
 
+// readNodeNames reads the directory of a network, because no node may be running.
+func readNodeNames(path string) nodeNames {
+	names := nodeNames{}
 	for _, name := range localnet.NodesWithLogs(path) {
-		keys, err := config.LoadKeys(filepath.Join(path, name, layout.NodeKeys))
-		if name == wanted || (err == nil && keys.Sign.Public().String() == wanted) {
-			return name
+		names[name] = name
+		if keys, err := config.LoadKeys(filepath.Join(path, name, layout.NodeKeys)); err == nil {
+			names[keys.Sign.Public().String()] = name
 		}
 	}
-	return nameOrKey
+	return names
+}
+
+// resolve returns the name of the node that a name or a key means. It returns any other text unchanged.
+func (n nodeNames) resolve(nameOrKey string) string {
+	return cmp.Or(n[wallet.CleanValidator(nameOrKey)], nameOrKey)
 }
 
 // networkName replaces the id of a network in dir with its name. It returns an unknown id or an invalid name unchanged.
@@ -122,10 +133,8 @@ func networkName(dir, nameOrID string) string {
 		return wanted.Name
 	}
 
-	for _, name := range localnet.Stored(dir) {
-		if g, err := genesis.Load(filepath.Join(dir, name, layout.Genesis)); err == nil && g.Network() == wanted.ID {
-			return name
-		}
+	if name, isFound := localnet.NameOf(dir, wanted.ID); isFound {
+		return name
 	}
 	return nameOrID
 }

@@ -93,8 +93,9 @@ func (f *setFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
+	names := readNodeNames(n.Dir)
 	for _, name := range f.remove {
-		settings.Remove = append(settings.Remove, validatorName(n.Dir, name))
+		settings.Remove = append(settings.Remove, names.resolve(name))
 	}
 
 	if f.reset {

@@ -36,7 +36,12 @@ func (f *upFlags) prepareStart(cmd *cobra.Command, o *devnet.RunOptions) error {
 			name, n.URL, downCommand(f.dir, name, true))
 	}
 
-	if scope := localnet.Locate(f.dir, hasDir); scope.Origin == localnet.FromParent && !f.tethered {
+	scope := localnet.Locate(f.dir, hasDir)
+	if outer, isInside := scope.Only(); isInside {
+		showNotices(o, []string{fmt.Sprintf("this starts a new network inside the directory of network %s: to continue that one, run %s",
+			outer, upCommand(scope.Dir, outer))})
+	}
+	if scope.Origin == localnet.FromParent && !f.tethered {
 		showNotices(o, parentNotices(cmd.Context(), scope.Dir))
 	}
 	if !f.sample.isSet() && len(f.files) == 0 {
