@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
@@ -249,12 +250,22 @@ func hasDefaultManifest() bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-func (f *upFlags) builtinNotices() (notices []string) {
+// UnusedManifests names the files that the user may expect a command to read, if there is no ./posnet.yaml.
+func UnusedManifests() (notices []string) {
+	if path, isFound := localnet.ProjectManifest(); isFound {
+		notices = append(notices, "the manifest of this project is not used in a subdirectory: to use it, add -f "+shell.Words(path))
+	}
 	for _, name := range []string{"posnet.yml", "posnet.json"} {
 		if _, err := os.Stat(name); err == nil {
 			notices = append(notices, name+" is not used: rename it to posnet.yaml, or name it with -f")
 		}
 	}
+
+	return notices
+}
+
+func (f *upFlags) builtinNotices() []string {
+	notices := UnusedManifests()
 	if f.until != "" {
 		notices = append(notices, "--until waits for records, because the network dev builds no empty blocks")
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/manifests/document"
 	"github.com/posnet/posnet/node/blockbuilder"
@@ -42,6 +43,7 @@ func (f *testFlags) applyDefaults(cmd *cobra.Command) {
 		return
 	}
 
+	Warn(f.errs, network.UnusedManifests()...)
 	f.selectBuiltIn()
 }
 
@@ -106,16 +108,36 @@ func readBuiltInTest() (testCase, error) {
 	}
 
 	networkText, testText, _ := bytes.Cut(text, []byte("\n---"))
-	network, networkErr := manifest.Read(builtInSource, bytes.NewReader(networkText))
+	n, networkErr := manifest.Read(builtInSource, bytes.NewReader(networkText))
 	tests, testErr := document.Parse(testText)
 	if err := cmp.Or(networkErr, testErr); err != nil {
 		return testCase{}, err
 	}
 
-	c := testCase{network: network, source: builtInSource}
+	c := testCase{network: n, source: builtInSource}
 	test, err := json.Marshal(tests[0].Fields)
 	if err == nil {
 		err = json.Unmarshal(test, &c.test)
 	}
 	return c, err
+}
+
+// The network that posnet up runs without a manifest.
+const (
+	devNetwork = "dev"
+	devSource  = "the built-in network"
+)
+
+func onDevNetwork(t *v1alpha1.PosTest) (testCase, error) {
+	text, err := samples.Files.ReadFile(devNetwork + ".yaml")
+	if err != nil {
+		return testCase{}, err
+	}
+
+	n, networkErr := manifest.Read(devSource, bytes.NewReader(text))
+	objects, parseErr := document.Parse(text)
+	if err := cmp.Or(networkErr, parseErr); err != nil {
+		return testCase{}, err
+	}
+	return testCase{test: t, network: n, source: devSource, objects: []map[string]any{objects[0].Fields}}, nil
 }

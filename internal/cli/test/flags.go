@@ -73,7 +73,7 @@ func (f *Flags) parseArgs(cmd *cobra.Command, args []string) error {
 func (f *Flags) Check(cmd *cobra.Command) error {
 	switch hasTimeout := cmd.Flags().Changed("command-timeout"); {
 	case len(f.Files) == 0 && !f.conformance && !f.isBuiltIn:
-		return usage.Errorf("--filename (-f) is required")
+		return usage.Errorf("--filename (-f) is required: name a file with a network or a test; posnet init writes one")
 	case hasTimeout && f.commandTimeout <= 0:
 		return usage.Errorf("--command-timeout %v is invalid: must be greater than 0, such as 10m", f.commandTimeout)
 	case hasTimeout && len(f.Command) == 0:

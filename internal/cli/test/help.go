@@ -2,7 +2,8 @@ package test
 
 const testHelp = `Run network tests on this host, each on a new network. The tests (PosTest),
 their networks (PosNetwork) and any snapshots come from ./posnet.yaml, or from
-the files that you name with -f.
+the files that you name with -f. If those have no network, a test uses that of
+posnet.yaml, or the built-in network dev.
 
 With a COMMAND and no PosTest, posnet runs a built-in test on your network, or
 else on one with the accounts dev0 to dev9. It halts the chain twice, kills

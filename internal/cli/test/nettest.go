@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,8 +18,10 @@ import (
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/testdriver"
+	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
 
@@ -30,6 +33,7 @@ type testFlags struct {
 	portFlags
 	hasRepeatFlag bool
 
+	errs     io.Writer
 	programs map[string]string // of nodes
 	usedDirs []string          // by the tests so far
 }
@@ -44,6 +48,7 @@ func NewTest() *cobra.Command {
 		Example:           testExamples,
 		ValidArgsFunction: usage.CompleteCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			f.errs = cmd.ErrOrStderr()
 			f.applyDefaults(cmd)
 			return f.Run(cmd, f.runTests)
 		},
@@ -61,6 +66,11 @@ func NewTest() *cobra.Command {
 }
 
 func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
+	if len(f.Files)+len(f.Command) == 0 && !f.conformance {
+		return nil, usage.Errorf("there is no %s here: write one with posnet init, name a file with -f, or give a command after --",
+			localnet.DefaultManifest)
+	}
+
 	err := cmp.Or(
 		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkPorts(), f.parsePrograms(), f.FindCommand())
 	if err != nil {
@@ -132,7 +142,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	n := c.network
 	command := f.NewCommandCheck(r, p)
 
-	var network *devnet.Network
+	var running *devnet.Network
 	o := testdriver.Options{
 		Network: devnet.Options{
 			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot},
@@ -140,7 +150,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 		},
 		Test: r.Test, AllowsSlowHost: f.conformance,
 		OnStart: func(started *devnet.Network) {
-			network = started
+			running = started
 			command.networkDir = filepath.Dir(started.Dir())
 			all := started.Validators()
 			p.Print("test %s: network %s with %d validators, http://%s", r.Test.Name, n.Name, len(all), all[0].API)
@@ -154,7 +164,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 		OnUpdate: func(*v1alpha1.PosTestStatus) {
 			command.Observe()
 			if command.IsDue() {
-				command.Start(ctx, nodesOf(network))
+				command.Start(ctx, nodesOf(running))
 			}
 		},
 		Command:  command.State,
@@ -168,7 +178,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	}
 	if f.HasReadyLine() {
 		o.OnReady = func() {
-			command.Start(ctx, nodesOf(network))
+			command.Start(ctx, nodesOf(running))
 			command.AwaitReady()
 		}
 	}
@@ -177,6 +187,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	return f.inTestDir(r, func(dir string) error {
 		o.Network.Dir = dir
 		r.Logs = filepath.Join(dir, n.Name)
+		network.WarnOfCheckpoints(f.errs, r.Logs)
 
 		err := testdriver.Run(ctx, o)
 		if err != nil {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -12,6 +14,7 @@ import (
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/devnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -62,18 +65,7 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 
 	for i := range cases {
 		c := &cases[i]
-		name := c.network.Spec.Ledger.Snapshot
 		c.programs = f.programs
-		c.objects = objects.Unstructured
-		c.source = objects.Source(c.network)
-		if name != "" {
-			if c.snapshot = objects.Snapshots[name]; c.snapshot == nil {
-				return nil, fmt.Errorf(
-					"%s: spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f",
-					c.source, name)
-			}
-		}
-
 		if f.isBuiltIn {
 			if err := c.useBuiltInTest(errs); err != nil {
 				return nil, err
@@ -94,11 +86,11 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 func (f *testFlags) pairTests(objects *manifest.Objects) ([]testCase, error) {
 	var cases []testCase
 	for _, t := range objects.Tests {
-		n, err := networkOf(t, objects.Networks)
+		c, err := f.caseOf(t, objects)
 		if err != nil {
 			return nil, fmt.Errorf("test %s: %w", t.Name, err)
 		}
-		cases = append(cases, testCase{test: t, network: n})
+		cases = append(cases, c)
 	}
 
 	for _, n := range objects.Networks {
@@ -110,13 +102,70 @@ func (f *testFlags) pairTests(objects *manifest.Objects) ([]testCase, error) {
 		if f.random {
 			t = simulation.RandomTest(n, f.seed)
 		}
-		cases = append(cases, testCase{test: t, network: n})
+		c, err := newCase(t, n, objects)
+		if err != nil {
+			return nil, err
+		}
+		cases = append(cases, c)
 	}
 
 	if len(cases) == 0 {
 		return nil, errors.New("the files contain no network")
 	}
 	return cases, nil
+}
+
+// newCase returns a test on one of the networks of objects.
+func newCase(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork, objects *manifest.Objects) (testCase, error) {
+	c := testCase{test: t, network: n, source: objects.Source(n), objects: objects.Unstructured}
+
+	if name := n.Spec.Ledger.Snapshot; name != "" {
+		if c.snapshot = objects.Snapshots[name]; c.snapshot == nil {
+			return c, fmt.Errorf("%s: spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f", c.source, name)
+		}
+	}
+	return c, nil
+}
+
+// caseOf finds the network of a test in the given files. If those have no network at all, it tries the posnet.yaml next
+// to the test, that of the project, and the built-in network. The tests of these other files do not run.
+func (f *testFlags) caseOf(t *v1alpha1.PosTest, given *manifest.Objects) (testCase, error) {
+	n, notGiven := networkOf(t, given.Networks)
+	if notGiven == nil {
+		return newCase(t, n, given)
+	}
+	if len(given.Networks) > 0 {
+		return testCase{}, notGiven
+	}
+
+	for _, path := range defaultManifests(given.Source(t)) {
+		objects, err := manifest.LoadObjects([]string{path})
+		if err != nil {
+			return testCase{}, err
+		}
+		if n, err := networkOf(t, objects.Networks); err == nil {
+			fmt.Fprintf(f.errs, "test %s uses the network of %s\n", t.Name, path)
+			return newCase(t, n, objects)
+		}
+	}
+
+	if t.Spec.Network != devNetwork {
+		return testCase{}, notGiven
+	}
+	fmt.Fprintf(f.errs, "test %s uses %s\n", t.Name, devSource)
+	return onDevNetwork(t)
+}
+
+// defaultManifests returns the existing files that may have the network for the file of a test.
+func defaultManifests(testFile string) (paths []string) {
+	adjacent := filepath.Join(filepath.Dir(testFile), localnet.DefaultManifest)
+	if _, err := os.Lstat(adjacent); err == nil {
+		paths = append(paths, adjacent)
+	}
+	if path, isFound := localnet.ProjectManifest(); isFound {
+		paths = append(paths, path)
+	}
+	return paths
 }
 
 // networkOf returns the network of a test. Namespaces count only if several networks have the name.
