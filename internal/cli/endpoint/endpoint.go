@@ -155,6 +155,7 @@ func (c *Connection) dialNetwork(ctx context.Context) (err error) {
 			best.Client.Close()
 			return otherNameError{err}
 		}
+		flags.WarnOfOtherProject(best.Status)
 	}
 
 	if c.Client != nil {

@@ -1,0 +1,117 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestResetsNameTheCheckpoints(t *testing.T) {
+	t.Parallel()
+
+	project := newProject(t).with("POSNET_DIR=kept/calm")
+	project.writeNetwork("posnet.yaml", "own", steadily)
+	project.write("test.yaml", calmTest("own"))
+	project.run(upInBackground)
+
+	for _, line := range []string{
+		"posnet reset",
+		"posnet set --reset 'logLevel: warn'",
+		"posnet down; posnet up --reset" + freePorts + " -- true",
+		"posnet test -f posnet.yaml -f test.yaml --dir kept",
+		"posnet reset",
+	} {
+		project.run("posnet checkpoint save prepared")
+		project.prints(line, "^Warning: .*prepared")
+		project.prints("posnet checkpoint list", "no checkpoints")
+	}
+}
+
+func calmTest(network string) string {
+	return fmt.Sprintf("{apiVersion: posnet.dev/v1alpha1, kind: PosTest, metadata: {name: calm}, spec: {network: %s}}", network)
+}
+
+func TestCommandsNameTheManifestOfTheProject(t *testing.T) {
+	t.Parallel()
+
+	project := newProject(t)
+	project.writeNetwork("posnet.yaml", "own", steadily)
+	below := project.in("web").with("TMPDIR=" + t.TempDir())
+
+	const advice = `(-f \S+posnet.yaml)`
+	below.fails("posnet test", advice)
+	below.fails("posnet test "+below.fails("posnet test -- false", advice)+" -- false", "^test own")
+	below.prints("posnet up"+freePorts+" -- true", advice)
+
+	for _, network := range []string{"own", "dev"} {
+		project.write("test.yaml", calmTest(network))
+		below.prints("posnet test --simulate -f ../test.yaml", "network "+network)
+	}
+}
+
+func TestCommandsWarnOfAnotherProject(t *testing.T) {
+	withOwnPorts(t, func(t *testing.T) {
+		project := withPending(newProject(t))
+		neighbor := project.in("../neighbor")
+		project.writeNetwork("posnet.yaml", "same", steadily)
+		neighbor.writeNetwork("posnet.yaml", "same", steadily)
+		neighbor.run("posnet up --detach; posnet mine")
+
+		const warning = "^Warning: .*this project"
+		project.in("src").prints("posnet balance dev0", warning)
+
+		project.run("posnet up" + freePorts + " -- true")
+		forCommands([]access{usesNode}, func(line string, row commandRow) { project.expect(row.rejection == "", line, warning) })
+		project.prints("posnet balance dev0 --network same", warning)
+
+		const onlyBalance = `\A\d+\n\z`
+		project.prints("posnet balance dev0 --url 9000", onlyBalance)
+		project.prints("posnet balance dev0 --network "+neighbor.networkID(), onlyBalance)
+		project.in("../no project").prints("posnet balance dev0", onlyBalance)
+	})
+}
+
+func TestPrintedDirectoriesAreAccepted(t *testing.T) {
+	t.Parallel()
+
+	project := withPending(newProject(t))
+	project.writeNetwork("posnet.yaml", "own", steadily)
+	project.writeNetwork("second.yaml", "second", onDemand)
+
+	project.within("posnet up -f second.yaml"+freePorts, func(shell) {
+		s := project.with("OWN=" + project.prints(upInBackground+" -o json", `"dir": "(.*)"`))
+		s.run("posnet mine --network own")
+		forCommands([]access{usesNode, mines, readsLogs, controls, saves}, func(line string, row commandRow) {
+			s.expect(row.rejection == "", line+` --dir "$OWN"`, row.rejection)
+		})
+
+		s.fails(`posnet reset second --dir "$OWN"`, "own")
+		s.prints(`POSNET_DIR=$OWN posnet down`, "network own ")
+		s.fails(`posnet send --from dev0 --to dev1 1 --dir "$OWN"`, "start network own")
+	})
+
+	// The command connects, and fails at once.
+	kept := project.fails("posnet test --dir kept -- posnet call --fail nothing", `(?s)skipped second halt.*logs and chains: (\S+)`)
+	project.prints("posnet logs --dir "+kept, "node started")
+	up := project.fails("posnet history dev0 --dir "+kept, "start network own with (.*)")
+	project.prints(up+freePorts+" -- posnet mine", "mined")
+	project.prints("posnet verify "+kept+"/..", "sound")
+	project.prints("posnet up --dir "+kept+freePorts+" -- true", "^Warning: .*network own")
+}
+
+func TestErrorsAbbreviateOversizedArguments(t *testing.T) {
+	t.Parallel()
+
+	project := newProject(t).with("LONG=" + strings.Repeat("x", 100_000))
+	project.writeNetwork("posnet.yaml", "own", onDemand)
+	project.run(upInBackground)
+
+	for _, args := range []string{
+		"", "--", "stop ", "logs ", "down ", "fault stop ", "mine ", "verify ", "up -f ", "test -f ", "up -d --sample ",
+		"send 1 --to dev0 --from ", "send 1 --from dev0 --to ", "resolve ",
+	} {
+		if text := project.fails("posnet "+args+"$LONG", "(?s).+"); len(text) > 2000 {
+			t.Errorf("posnet %s: the error has %d bytes", args, len(text))
+		}
+	}
+}
