@@ -110,6 +110,12 @@ func (c *caller) run(cmd *cobra.Command, args []string) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%s does not respond: increase --timeout, which is %v", nodeurl.Redact(c.url), c.timeout)
 	}
+	if endpoint.IsPruned(err) {
+		if node, dialErr := endpoint.Connect(ctx, &c.node); dialErr == nil {
+			defer node.Close()
+			return node.ExplainPruned(ctx, err)
+		}
+	}
 	return endpoint.WithHint(&c.node, err)
 }
 
@@ -275,8 +281,8 @@ func (c *caller) print(frame []byte) error {
 		return fmt.Errorf("the node sent an invalid response: %w", err)
 	}
 	if response.Status >= message.StatusBadRequest {
-		return fmt.Errorf("the node responded with status %d: %.900s",
-			response.Status, printable.Escape(response.Error))
+		return message.Errorf(response.Status, "the node responded with status %d: %.900s",
+			response.Status, printable.Escape(response.Error)).WithReason(response.Reason)
 	}
 
 	return nil

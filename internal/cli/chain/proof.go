@@ -118,7 +118,7 @@ func (f *proofFlags) fetch(cmd *cobra.Command, record string) error {
 	proof, verified, err := f.download(cmd, c, id)
 	if err != nil {
 		c.NoteLag(cmd.ErrOrStderr())
-		return err
+		return c.ExplainUnknown(cmd.Context(), err)
 	}
 	if err := f.node.CheckNetwork(verified.Genesis.Name, verified.Network); err != nil {
 		return err

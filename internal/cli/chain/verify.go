@@ -187,6 +187,8 @@ func (f *verifyFlags) openNode(ctx context.Context, url string, errs io.Writer) 
 
 	if c, err := endpoint.Connect(ctx, &endpoint.Flags{URL: url}); err == nil {
 		c.NoteLag(errs)
+		f.node.WarnOfOtherProject(c.Node)
+		endpoint.NoteArchive(ctx, errs, &f.node, c.Node)
 		c.Close()
 	}
 

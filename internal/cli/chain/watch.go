@@ -107,7 +107,7 @@ func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
 			return err
 		}
 		if endpoint.IsRejected(err) { // such as for missed blocks that the node has pruned
-			return err
+			return c.ExplainPruned(ctx, err)
 		}
 
 		fmt.Fprintf(w.errs, "%v: connecting again\n", err)

@@ -47,7 +47,8 @@ type cluster struct {
 	network  string        // empty: the only one in the namespace
 	required usage.Network // has the id, if the user has selected the network by it
 
-	allNamespaces bool // only for status, without a network
+	node          string // of --node
+	allNamespaces bool   // only for status, without a network
 
 	pluginVersion string
 	statuses      freshness.Log

@@ -26,6 +26,10 @@ type forwardTarget struct {
 // The status knows of a frozen host within seconds, but its pods stay ready for almost a minute. The last resort is the
 // Service, of which kubectl prefers a ready pod. It also serves users who may not read the network.
 func (c *cluster) forwardTargets(ctx context.Context, broken string) (targets []forwardTarget) {
+	if c.node != "" {
+		return []forwardTarget{{name: "pod/" + podName(c.network, c.node), timeout: forwardTimeout}}
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
 	defer cancel()
 

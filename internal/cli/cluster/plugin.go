@@ -40,9 +40,10 @@ Exit codes:
 	flags.StringVarP(&c.namespace, "namespace", "n", "", "namespace of the network")
 	flags.StringVar(&c.context, "context", "", "context of the kubeconfig")
 	flags.StringVar(&c.kubeconfig, "kubeconfig", "", "path of the kubeconfig")
-	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), wallet.NewHistory(c),
-		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), wallet.NewResolve(c),
-		wallet.NewBlock(c), chain.NewWatch(c), wallet.NewEvents(c), test.NewLoad(c), wallet.NewKey(),
+	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), c.withNodeFlag(wallet.NewHistory(c)),
+		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), c.withNodeFlag(wallet.NewResolve(c)),
+		c.withNodeFlag(wallet.NewBlock(c)), c.withNodeFlag(chain.NewWatch(c)), c.withNodeFlag(wallet.NewEvents(c)),
+		test.NewLoad(c), wallet.NewKey(),
 		newClusterTest(c), fault.New("kubectl posnet", c), mine.New("kubectl posnet", c),
 		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReset(c), newReplace(c), newReport(c))
 	refuseCheckpoints(root)

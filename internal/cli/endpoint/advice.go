@@ -3,7 +3,6 @@ package endpoint
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -65,12 +64,9 @@ func FindControls(cmd *cobra.Command, e Endpoint, s message.Status) Controls {
 		return Controls{Command: func(args ...string) string { return Command(cmd, args...) }}
 	}
 
-	scope := flags.locate()
-	running, _ := localnet.Running(cmd.Context(), scope.Dir) // the node need not be local
-	if i := slices.IndexFunc(running, func(n *localnet.Network) bool { return n.ID == s.NetworkID }); i >= 0 {
-		return LocalControls(scope, running[i].Info)
+	if n, isFound := flags.findLocal(cmd.Context(), s.NetworkID); isFound {
+		return LocalControls(flags.locate(), n)
 	}
-
 	return Controls{Command: localnet.Selection{"--dir", "DIR", "--network", s.Network}.Command}
 }
 

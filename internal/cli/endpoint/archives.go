@@ -2,12 +2,15 @@ package endpoint
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"sync"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/protocol/archive"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -59,4 +62,65 @@ func pollNodes(ctx context.Context, local []localnet.Node) []archive.Node {
 
 	wg.Wait()
 	return nodes
+}
+
+// AdviseArchive implements Endpoint. It knows the archives of local networks, and prefers one that runs.
+func (e *Flags) AdviseArchive(ctx context.Context, connected message.Status) (advice string, isFound bool) {
+	n, isLocal := e.findLocal(ctx, connected.NetworkID)
+	if !isLocal {
+		return "", false
+	}
+
+	for _, node := range n.Nodes {
+		switch {
+		case !node.Archive, node.Name == connected.Name:
+		case node.Running:
+			return fmt.Sprintf("the archive %s keeps all blocks: to use it, set --url %s", node.Name, shell.Words(node.URL)), true
+		default:
+			advice = fmt.Sprintf("the archive %s keeps all blocks, but is stopped: run %s",
+				node.Name, e.locate().Select(n).Command("start", node.Name))
+			isFound = true
+		}
+	}
+	return advice, isFound
+}
+
+// NoteArchive writes how to use an archive, if the connected node lacks old blocks.
+func NoteArchive(ctx context.Context, w io.Writer, e Endpoint, connected message.Status) {
+	if connected.EarliestHeight <= 1 {
+		return
+	}
+	if advice, isFound := e.AdviseArchive(ctx, connected); isFound {
+		fmt.Fprintln(w, advice)
+	}
+}
+
+// IsPruned reports whether a node has rejected a request for blocks that it has deleted.
+func IsPruned(err error) bool {
+	rejection, ok := errors.AsType[*client.Error](err)
+	return ok && rejection.Reason == message.ReasonPruned
+}
+
+// ExplainPruned adds to an error how to use an archive, if the node has pruned what a command has requested.
+func (c *Connection) ExplainPruned(ctx context.Context, err error) error {
+	if IsPruned(err) {
+		return c.withArchive(ctx, err)
+	}
+	return err
+}
+
+// ExplainUnknown is ExplainPruned for a request by a hash or an id. A node forgets those of the blocks that it prunes.
+func (c *Connection) ExplainUnknown(ctx context.Context, err error) error {
+	rejection, ok := errors.AsType[*client.Error](err)
+	if ok && rejection.Status == message.StatusNotFound && c.Node.EarliestHeight > 1 {
+		return c.withArchive(ctx, err)
+	}
+	return err
+}
+
+func (c *Connection) withArchive(ctx context.Context, err error) error {
+	if advice, isFound := c.endpoint.AdviseArchive(ctx, c.Node); isFound {
+		return fmt.Errorf("%w\n%s", err, advice)
+	}
+	return err
 }

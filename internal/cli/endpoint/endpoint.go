@@ -27,6 +27,8 @@ type Endpoint interface {
 	NetworkID(ctx context.Context) (types.Hash, error)
 	// Open returns the address of the node's client API. It is valid until close is called.
 	Open(ctx context.Context) (url string, close func(), err error)
+	// AdviseArchive says how to use another node than the connected one that keeps all blocks.
+	AdviseArchive(ctx context.Context, connected message.Status) (advice string, isFound bool)
 }
 
 const connectHint = "start a network with posnet up, or set --url"

@@ -123,6 +123,17 @@ func (e *Flags) HasURL() bool {
 
 func (e *Flags) locate() localnet.Scope { return localnet.Locate(e.dir, e.dir != "") }
 
+// findLocal returns the network with an id, if it runs in the directory of the command.
+func (e *Flags) findLocal(ctx context.Context, id types.Hash) (_ localnet.Info, isFound bool) {
+	running, _ := localnet.Running(ctx, e.locate().Dir) // the node need not be local
+	for _, n := range running {
+		if n.ID == id {
+			return n.Info, true
+		}
+	}
+	return localnet.Info{}, false
+}
+
 // resolve returns the address to try first, and sets e.scope and e.local.
 func (e *Flags) resolve(ctx context.Context) (string, error) {
 	if e.HasURL() {

@@ -71,7 +71,7 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 	c.NoteLag(cmd.ErrOrStderr())
 	height, err := wanted.resolve(ctx, c)
 	if err != nil {
-		return err
+		return c.ExplainUnknown(ctx, err)
 	}
 	if height == newestBlock && c.Node.Height == 0 {
 		return fmt.Errorf("node %s has no block yet: send a transfer, or run %s",
@@ -80,7 +80,7 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 
 	block, err := c.Block(ctx, height, client.BlockArgs{IDs: true})
 	if err != nil {
-		return err
+		return c.ExplainPruned(ctx, err)
 	}
 	if b.format != "" {
 		return b.format.Print(cmd, block, "")

@@ -150,7 +150,7 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 		return fmt.Errorf("node %s of version %s has no events: upgrade it", c.Node.Name, c.Node.Version)
 	}
 	if err != nil {
-		return err
+		return c.ExplainPruned(ctx, err)
 	}
 	if len(page.Events) == 0 {
 		noteUnknownValidator(ctx, cmd, c, e.query.Validator)
@@ -159,14 +159,14 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 
 	names := knownNames(ctx, c)
 	if e.follow {
-		return e.printAndFollow(cmd, c, names, page)
+		return c.ExplainPruned(cmd.Context(), e.printAndFollow(cmd, c, names, page))
 	}
 
 	err = e.format.Print(cmd, eventsResult{Page: &page}, names.formatEvents(page.Events, time.Now()))
 	if page.Next != "" {
 		printNote(cmd, "for more events, add --cursor="+shell.Words(page.Next))
 	}
-	printNote(cmd, e.coverageNote(page.Index))
+	e.noteCoverage(cmd, c, page.Index)
 	if last := max(e.query.From, e.query.To); last > page.Index.Head {
 		printNote(cmd, fmt.Sprintf("the node has not reached block %d, so the events end with block %d: try again, or use another node",
 			last, page.Index.Head))
@@ -175,19 +175,19 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 	return err
 }
 
-// coverageNote is empty with --from, because the node then has all heights of the query.
-func (e *eventsCommand) coverageNote(status message.IndexStatus) string {
-	if e.query.From > 0 {
-		return ""
+// noteCoverage prints nothing with --from, because the node then has all heights of the query.
+func (e *eventsCommand) noteCoverage(cmd *cobra.Command, c *endpoint.Connection, status message.IndexStatus) {
+	if e.query.From == 0 {
+		printNote(cmd, missingEventsNote(status))
+		endpoint.NoteArchive(cmd.Context(), cmd.ErrOrStderr(), e.node, c.Node)
 	}
-	return missingEventsNote(status)
 }
 
 // printAndFollow prints the first page, and all events after it.
 func (e *eventsCommand) printAndFollow(
 	cmd *cobra.Command, c *endpoint.Connection, names accountNames, page message.EventPage,
 ) error {
-	printNote(cmd, e.coverageNote(page.Index))
+	e.noteCoverage(cmd, c, page.Index)
 
 	for _, event := range page.Events {
 		if err := e.printLine(cmd, names, event); err != nil {

@@ -75,6 +75,9 @@ it reaches --limit, or when the node does not store all records.`,
 		_, err = fmt.Fprintln(cmd.OutOrStdout(), table)
 		printNote(cmd, historyNote(history))
 		events.printNotes(cmd, account)
+		if history.Next == "" {
+			endpoint.NoteArchive(ctx, cmd.ErrOrStderr(), node, c.Node)
+		}
 		return err
 	}
 
