@@ -1,8 +1,6 @@
 package devnet
 
-import (
-	"testing"
-)
+import "testing"
 
 // A removal can wait for long, and the user can revert it. Until then, the node must not restart and prune.
 func TestLeavingArchiveKeepsItsBlocks(t *testing.T) {
@@ -22,26 +20,5 @@ func TestLeavingArchiveKeepsItsBlocks(t *testing.T) {
 		if nodes := f.Targets().Nodes; len(nodes) != 3 || nodes[1].IsArchive || !nodes[2].IsArchive {
 			t.Fatalf("the nodes are %+v", nodes)
 		}
-	}
-}
-
-func TestSavedManifestEndsOnlyItsOwnArchive(t *testing.T) {
-	t.Parallel()
-
-	pruning := testManifest(t, "[{name: a, stake: 1}]", "")
-	archiving := testManifest(t, "[{name: a, stake: 1, storage: {archive: true}}]", "")
-	f := startTestNetwork(t, pruning)
-	c := &controls{Network: f.Network}
-
-	f.mustDo(f.Apply(&archiving.Spec)) // like posnet set
-	f.mustDo(c.applySaved(pruning))
-	if !f.Validators()[0].IsArchive || !f.hasWarning("a stays an archive") {
-		t.Error("a manifest that never had the archive has ended it, or there is no notice")
-	}
-
-	f.mustDo(c.applySaved(archiving))
-	f.mustDo(c.applySaved(pruning))
-	if f.Validators()[0].IsArchive {
-		t.Error("an edit of the manifest has not ended the archive")
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/supervisor"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -72,7 +73,7 @@ func TestStopAndStartValidator(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 	f.mustDo(f.Close())
-	if err := f.Start("d"); !errors.Is(err, errClosed) {
+	if err := f.Start("d"); !errors.Is(err, supervisor.ErrClosed) {
 		t.Errorf("error %v after Close", err)
 	}
 }
@@ -161,10 +162,10 @@ func TestFailedResetKeepsTheNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer occupied.Close()
-	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 5}]", ""))
+	onOccupiedPort := func(o *Options) { o.Ports.Console = occupied.Addr().(*net.TCPAddr).Port }
+	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 5}]", ""), onOccupiedPort)
 	f.awaitStatus("the network runs", isRunning)
 	before := f.Targets()
-	f.options.Ports.Console = occupied.Addr().(*net.TCPAddr).Port
 	for want, change := range map[string]func(*v1alpha1.PosNetworkSpec){
 		"is the account dev0 of devAccounts": func(s *v1alpha1.PosNetworkSpec) {
 			s.Ledger.DevAccounts = &v1alpha1.DevAccounts{Count: 1, Balance: 1}

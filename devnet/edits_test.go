@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/internal/commands"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet"
@@ -34,7 +35,7 @@ func TestEditsComplete(t *testing.T) {
 			}
 			e.set(after, edit)
 
-			e.must(e.apply(before))
+			e.must(e.network.Apply(&before.Spec))
 			e.set(before)
 		})
 	}
@@ -42,17 +43,23 @@ func TestEditsComplete(t *testing.T) {
 
 // editor is a user who follows the advice of posnet set.
 type editor struct {
-	*controls
-	t *testing.T
+	localnet.Handlers
+	network *Network
+	t       *testing.T
+}
+
+func startCommands(t *testing.T, n *Network) localnet.Handlers {
+	c := commands.Start(t.Context(), n.supervisor, commands.Source{})
+	t.Cleanup(c.Close)
+
+	return c.Handlers()
 }
 
 func startEditor(t *testing.T, m *v1alpha1.PosNetwork) editor {
-	c, err := startControls(t.Context(), startNetwork(t, t.TempDir(), m), RunOptions{}, func() {})
-	e := editor{controls: c, t: t}
-	e.must(err)
-	t.Cleanup(func() { e.must(c.close()) })
+	n := startNetwork(t, t.TempDir(), m)
+	e := editor{Handlers: startCommands(t, n), network: n, t: t}
 
-	e.must(c.WaitReady(t.Context()))
+	e.must(n.WaitReady(t.Context()))
 	return e
 }
 
@@ -68,22 +75,17 @@ func (e editor) must(err error) {
 func (e editor) set(want *v1alpha1.PosNetwork, edits ...json.RawMessage) {
 	e.must(e.Set(e.t.Context(), localnet.Settings{Edits: edits}, e.followAdvice))
 
-	e.must(e.exclusive(func() error {
-		if len(e.validators) != len(want.Spec.Validators) {
-			e.t.Fatalf("there are %d validators, want %d", len(e.validators), len(want.Spec.Validators))
+	processes := e.network.supervisor.State().Processes
+	if len(processes) != len(want.Spec.Validators) {
+		e.t.Fatalf("there are %d validators, want %d", len(processes), len(want.Spec.Validators))
+	}
+	for _, p := range processes {
+		if mustRun := !want.Spec.Hibernate && !p.Stopped; p.IsSupervised != mustRun || p.IsOutdated {
+			e.t.Errorf("%s is %+v", p.Name, p)
 		}
+	}
 
-		for _, v := range e.validators {
-			state := e.stateOf(v)
-			mustRun := !want.Spec.Hibernate && !state.Stopped
-			if state.IsSupervised != mustRun || v.isOutdated() {
-				e.t.Errorf("%s is %+v, with the configuration %+v", state.Name, state, v.config)
-			}
-		}
-		return nil
-	}))
-
-	stakes := loadStakes(e.dir, e.setup.genesis, e.setup.id).Upcoming
+	stakes := storedStakes(e.network).Upcoming
 	for _, v := range want.Spec.Validators {
 		if want.Spec.Staking == nil && stakes[v.Name] != uint64(v.Stake) {
 			e.t.Errorf("%s has a stake of %d on the chain, want %d", v.Name, stakes[v.Name], v.Stake)
@@ -101,7 +103,7 @@ func (e editor) followAdvice(p localnet.SetProgress) {
 		case "mine":
 			blocks, err := strconv.ParseUint(args[1], 10, 64)
 			e.must(err)
-			e.must(newMiner(e.ctx, e.Network).mine(e.ctx, blocks, func(mining.Progress) {}))
+			e.must(e.Mine(e.t.Context(), blocks, func(mining.Progress) {}))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
+	"github.com/posnet/posnet/internal/localnet"
 )
 
 // A node reads the fault file before it responds to polls, so a starting one can have a fault that no poll has shown.
@@ -15,8 +16,7 @@ func TestClearWaitsForStartingNode(t *testing.T) {
 	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
 	f.awaitStatus("the network runs", func(s v1alpha1.PosNetworkStatus) bool { return s.Phase == v1alpha1.PhaseRunning })
 
-	d := newFaultDriver(f.Network)
-	t.Cleanup(d.watcher.Close)
+	d := startCommands(t, f.Network).Faults
 	if _, err := d.Add(t.Context(), "delay 50ms", time.Hour); err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,9 @@ func TestClearWaitsForStartingNode(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if isConfirmed := d.last.Status.ValidatorStatuses[3].Online; !isConfirmed && time.Since(start) < lifecycle.SilenceTimeout {
+	waited := time.Since(start)
+	status, err := localnet.LastStatus(t.Context(), f.Validators()[3].Address)
+	if isConfirmed := err == nil && status.Faults == nil; !isConfirmed && waited < lifecycle.SilenceTimeout {
 		t.Error("the faults count as ended, although d runs and has not responded")
 	}
 }
@@ -49,8 +51,7 @@ func TestWipedArchiveIsRestored(t *testing.T) {
 	f.awaitStatus("the network runs", isRunning)
 	f.mustDo(f.Stop("keeper-1"))
 
-	d := newFaultDriver(f.Network)
-	t.Cleanup(d.watcher.Close)
+	d := startCommands(t, f.Network).Faults
 	waitFor(t, func() bool {
 		_, err := d.Check(t.Context(), "wipe keeper")
 		return err == nil

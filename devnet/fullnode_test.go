@@ -2,12 +2,14 @@ package devnet
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -66,7 +68,9 @@ func (f *testNetwork) mint(node string) {
 	f.t.Helper()
 	ctx, cancel := context.WithTimeout(f.t.Context(), testTimeout)
 	defer cancel()
-	c, err := client.Dial(ctx, f.findValidator(node).node.Address, client.Options{})
+	nodes := f.Validators()
+	i := slices.IndexFunc(nodes, func(n watch.Node) bool { return n.Name == node })
+	c, err := client.Dial(ctx, nodes[i].Address, client.Options{})
 	f.mustDo(err)
 	defer c.Close()
 	r := client.Mint(types.KeyedAccount(topology.DevKey(0).Public()), 5)

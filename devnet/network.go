@@ -18,25 +18,22 @@
 package devnet
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"log/slog"
-	"net"
-	"slices"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/devnet/internal/ports"
+	"github.com/posnet/posnet/devnet/internal/readiness"
+	"github.com/posnet/posnet/devnet/internal/supervisor"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
-	"github.com/posnet/posnet/internal/localnet/nodeprogram"
+	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // Options configure a network.
@@ -63,125 +60,47 @@ type Options struct {
 	IsDisposable bool
 }
 
+// Ports configures the listeners of a network. Port 0 stands for any free port.
+type Ports struct {
+	Host    string // of the client API and the console; p2p and metrics listen on 127.0.0.1
+	API     int    // of the first validator; the others have the next ports
+	P2P     int    // of the first validator; the others have the next ports
+	Console int    // of the first validator, and of its successor if it leaves
+	Metrics int    // of the same validator as Console
+}
+
+// DefaultPorts returns the documented ports.
+func DefaultPorts() Ports {
+	return Ports{Host: ports.Loopback, API: 9000, P2P: 9200, Console: 9090, Metrics: 9464}
+}
+
 // Network is a running network. Its methods are safe for concurrent use.
 type Network struct {
-	options     Options
-	dir         *state.NetworkDir
-	lanIP       string     // of this host, for clients on other hosts
-	startErrors chan error // buffers the first error
-	logFile     *logs.File
-	log         *slog.Logger // of changes by the user, and of exits
-	faultFiles  faultFiles
-	relays      *relays
-	runner      validator.Runner
-	noticeLog   noticeLog
-	commands    commandLines
-
-	// change serializes the methods that change the network. While one of them runs, the
-	// reconciler is stopped.
-	change         sync.Mutex
-	closed         bool
-	closeError     error
-	stopReconciler func()
-	loop           *loopState // of the reconciler; nil: none was needed yet
-	// hosts are the addresses of the validators, which they keep.
-	hosts     map[string]topology.HostConfig
-	reserved  portReservations // of the free ports in hosts
-	retention *retentionGuard
-
-	// mu guards the fields below. Only the reconciler and methods that hold change modify them,
-	// and may read them without mu.
-	mu         sync.Mutex
-	setup      *networkSetup
-	validators []*validatorProcess // in the order of the manifest, then those that are leaving
-	progress   string              // the change that is being made; empty: none
-	isBlocked  bool                // waiting does not complete that change
+	supervisor *supervisor.Supervisor
 }
 
 // Start starts the processes of all validators, and does not wait: see WaitReady. In the
 // background, processes that exit are restarted, and the stakes of the manifest are applied to the
 // chain.
 func Start(o Options) (*Network, error) {
-	if o.Warn == nil {
-		o.Warn = func(logs.Warning) {}
-	}
-	if err := plan.CheckRules(o.Source, &o.Manifest.Spec); err != nil {
-		return nil, err
-	}
-
-	var err error
-	if o.Programs, err = nodeprogram.Resolve(o.Programs); err != nil {
-		return nil, err
-	}
-
-	isStock := func(name string) bool { return o.Programs[name] == "" }
-	if err := validator.CheckMain(); err != nil && slices.ContainsFunc(topology.ValidatorNames(&o.Manifest.Spec), isStock) {
-		return nil, err
-	}
-
-	dir, err := state.Open(o.Dir, o.Manifest.Name)
+	s, err := supervisor.Start(supervisor.Options{
+		Manifest: o.Manifest, Source: o.Source, Snapshots: o.Snapshots, Dir: o.Dir, Reset: o.Reset, Ports: ports.Config(o.Ports),
+		LogLevel: o.LogLevel, Pprof: o.Pprof, Warn: o.Warn, Programs: o.Programs, OnConnect: o.OnConnect, IsDisposable: o.IsDisposable,
+	})
 	if err != nil {
 		return nil, err
 	}
-	if o.IsDisposable {
-		dir.OmitSyncs()
-	}
-
-	n := &Network{options: o, dir: dir, startErrors: make(chan error, 1), stopReconciler: func() {}}
-	n.commands = commandLines{dir: o.Dir, network: o.Manifest.Name}
-	n.retention = newRetentionGuard(o, dir, n.commands)
-	n.runner.IsDisposable = o.IsDisposable
-	n.reserved = portReservations{}
-	n.relays = newRelays(o.OnConnect)
-	if ip := net.ParseIP(strings.Trim(o.Ports.Host, "[]")); ip.IsUnspecified() {
-		n.lanIP = findLANIP()
-	}
-	if n.logFile, err = logs.OpenFile(dir.NetworkLogPath(), logs.MaxFileBytes); err != nil {
-		return nil, errors.Join(err, dir.Close())
-	}
-	n.log = slog.New(slog.NewJSONHandler(n.logFile, nil))
-
-	if err := writeGitignore(dir); err != nil {
-		n.notice(n.Name(), fmt.Sprintf("git does not ignore the private keys: %v", err))
-	}
-
-	if err := n.startChain(); err != nil {
-		return nil, errors.Join(err, n.Close())
-	}
-
-	n.noticeUnusedSnapshot(o.Snapshots)
-	n.noticeKeptSettings()
-	n.startReconciler()
-
-	return n, nil
-}
-
-// startChain starts the nodes of a new chain, or continues the stored one.
-func (n *Network) startChain() error {
-	if n.options.Reset {
-		return n.replaceChain(n.options.Manifest, nil)
-	}
-
-	m, notices := n.retention.atStart(n.options.Manifest)
-	notices = append(notices, n.memberNotices(m)...)
-	if err := n.update(m); err != nil {
-		return err
-	}
-
-	for _, text := range notices {
-		n.notice(n.Name(), text)
-	}
-	return nil
+	return &Network{supervisor: s}, nil
 }
 
 // StartErrors receives an error if the first start of a validator fails after Start.
-func (n *Network) StartErrors() <-chan error { return n.startErrors }
+func (n *Network) StartErrors() <-chan error { return n.supervisor.StartErrors() }
 
 // Dir returns the absolute path of the network's directory.
-func (n *Network) Dir() string { return n.dir.Path() }
+func (n *Network) Dir() string { return n.supervisor.Dir.Path() }
 
 // Name returns the name of the network.
-func (n *Network) Name() string { return n.options.Manifest.Name }
+func (n *Network) Name() string { return n.supervisor.Name }
 
 // Manifest returns a copy of the current manifest.
 func (n *Network) Manifest() *v1alpha1.PosNetwork { return n.Targets().Manifest.DeepCopy() }
@@ -192,29 +111,16 @@ func (n *Network) Validators() []watch.Node { return n.Targets().Nodes }
 
 // Targets returns the current state for a watch.Watcher, which determines the status of the network.
 // Progress is empty when the manifest has been applied to all validators and to the chain.
-func (n *Network) Targets() watch.Network {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	w := watch.Network{ID: n.setup.id, Manifest: n.setup.manifest, Authority: n.setup.authority, Progress: n.progress}
-	w.Reverts = n.setup.reverts
-	for _, v := range n.validators {
-		w.Nodes = append(w.Nodes, v.node)
-	}
-	return w
-}
+func (n *Network) Targets() watch.Network { return n.supervisor.State().Network }
 
 // Processes returns the starts and the unexpected exits of each validator. Exits count across starts.
 func (n *Network) Processes() map[string]testrun.Process {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-
 	processes := map[string]testrun.Process{}
-	for _, v := range n.validators {
-		p := v.history
-		if v.node.Stopped {
-			p.Instance = ""
+	for _, p := range n.supervisor.State().Processes {
+		if p.Stopped {
+			p.History.Instance = ""
 		}
-		processes[v.node.Name] = p
+		processes[p.Name] = p.History
 	}
 
 	return processes
@@ -222,58 +128,74 @@ func (n *Network) Processes() map[string]testrun.Process {
 
 // Transitions returns the newest exits and starts of each validator, the oldest first. The lists must not be modified.
 func (n *Network) Transitions() map[string][]testrun.Transition {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-
 	transitions := map[string][]testrun.Transition{}
-	for _, v := range n.validators {
-		transitions[v.node.Name] = v.transitions
+	for _, p := range n.supervisor.State().Processes {
+		transitions[p.Name] = p.Transitions
 	}
 
 	return transitions
 }
 
+// WaitReady waits until all nodes that are not stopped have caught up, and a quorum votes. It fails if such a node
+// exits, when ctx ends, and after three minutes. It does not wait for an archive whose next block all nodes have pruned.
+func (n *Network) WaitReady(ctx context.Context) error {
+	if n.supervisor.State().IsClosed {
+		return supervisor.ErrClosed
+	}
+
+	err := n.awaitReady(ctx, "", supervisor.ReadyTimeout)
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("network %s is not ready: %w", n.Name(), context.Cause(ctx))
+	}
+	return err
+}
+
+// awaitReady waits as readiness.NewWait does. It does not wait for changes of stake, because their blocks can take until
+// the user mines them.
+func (n *Network) awaitReady(ctx context.Context, name string, timeout time.Duration) error {
+	return n.supervisor.Await(ctx, readiness.NewWait(name), timeout, func(error) {})
+}
+
+// Stop kills the process of a validator with SIGKILL, and returns when it has exited. The validator
+// is offline until Start. It is no error if it is stopped already.
+func (n *Network) Stop(name string) error { return n.supervisor.Stop(name) }
+
+// Start starts a stopped validator, or one that waits for its restart after an exit. It does not
+// wait until the validator is ready. It is no error if it runs already.
+func (n *Network) Start(name string) error { return n.supervisor.Start(name) }
+
+// Wipe deletes the blocks and votes of a stopped validator, like the loss of its disk. It keeps its keys.
+func (n *Network) Wipe(name string) error { return n.supervisor.Wipe(name) }
+
+// Apply changes the spec of the running network, with the result of kubectl apply in a cluster. It
+// returns when new validators have been started. In the background, validators restart one at a
+// time if their configuration has changed, and then the stakes of the chain change; see
+// Targets. The spec must have defaults and be valid, see package manifest. If it changes a field
+// that no running network can change, the error says so, and nothing changes.
+func (n *Network) Apply(spec *v1alpha1.PosNetworkSpec) error { return n.supervisor.Apply(spec) }
+
+// Reset replaces the network by a new one with the same addresses. It deletes the chain, the keys
+// and the logs. All fields of the spec can change; nil: none does. The new network starts with the
+// accounts of the snapshot; nil: with those of the spec.
+func (n *Network) Reset(spec *v1alpha1.PosNetworkSpec, snapshot *genesis.Snapshot) error {
+	return n.supervisor.Reset(supervisor.NewChain{Spec: spec, Snapshot: snapshot})
+}
+
+// SetStartFaults sets the faults with which nodes start from now on, by name. It is for the driver of a test, which
+// must still order and renew them.
+func (n *Network) SetStartFaults(orders map[string]message.Faults) error {
+	return n.supervisor.SetFaultFile(faultfile.FromOrders(orders))
+}
+
+// MaxStateBytes limits the size of a state that is saved on this host. In addition to the accounts, it
+// contains the ids of recent unsigned records. The largest one needs 4 GB of memory.
+const MaxStateBytes = supervisor.MaxStateBytes
+
+// Snapshot returns the current accounts of the network. It needs one running validator, and no
+// quorum.
+func (n *Network) Snapshot(ctx context.Context) (*genesis.Snapshot, error) {
+	return supervisor.FetchSnapshot(ctx, n.Targets())
+}
+
 // Close stops all validators and unlocks the directory. Further calls return the same result.
-func (n *Network) Close() error {
-	n.change.Lock()
-	defer n.change.Unlock()
-	if n.closed {
-		return n.closeError
-	}
-	n.closed = true
-	n.stopReconciler()
-	n.closeError = errors.Join(n.closeAll(n.validators), n.logFile.Close(), n.dir.Close())
-	n.runner.KillParked()
-	n.reserved.releaseExcept(nil)
-	n.relays.reserved.releaseExcept(nil)
-	return n.closeError
-}
-
-func (n *Network) findValidator(name string) *validatorProcess {
-	i := slices.IndexFunc(n.validators, func(v *validatorProcess) bool { return v.node.Name == name })
-	if i < 0 {
-		return nil
-	}
-	return n.validators[i]
-}
-
-// report logs and shows an event that the user has caused. name is that of a validator or of the
-// network.
-func (n *Network) report(name, text string) {
-	n.log.Info(text, "name", name)
-	n.options.Warn(logs.Warning{Node: name, Time: time.Now(), Info: true, Text: text})
-}
-
-// notice logs and shows a warning.
-func (n *Network) notice(name, text string) {
-	n.log.Warn(text, "name", name)
-	n.noticeLog.add(name + ": " + text)
-	n.options.Warn(logs.Warning{Node: name, Time: time.Now(), Text: text})
-}
-
-// warn logs and shows an error. It can have several lines.
-func (n *Network) warn(name string, err error) {
-	text := strings.Join(strings.Fields(err.Error()), " ")
-	n.log.Error(text, "name", name)
-	n.options.Warn(logs.Warning{Node: name, Time: time.Now(), Error: true, Text: text})
-}
+func (n *Network) Close() error { return n.supervisor.Close() }

@@ -22,7 +22,7 @@ func runUntilKilled(dir string) error {
 	if err != nil {
 		return err
 	}
-	n, err := Start(Options{Manifest: m, Dir: dir, Ports: Ports{Host: loopback}, Warn: func(logs.Warning) {}})
+	n, err := Start(Options{Manifest: m, Dir: dir, Ports: Ports{Host: "127.0.0.1"}, Warn: func(logs.Warning) {}})
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/supervisor"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/types"
 )
@@ -49,7 +50,7 @@ func TestPendingRecordIsKeptOrReported(t *testing.T) {
 			tt.restart(f)
 			f.mustDo(f.WaitReady(t.Context()))
 
-			isKept := f.countPending() == 1
+			isKept := supervisor.CountPending(f.Validators()) == 1
 			if isKept != tt.isKept || f.hasWarning("drops 1 pending record") == isKept {
 				t.Errorf("the record is kept: %v; the warnings are %q", isKept, f.warnings)
 			}

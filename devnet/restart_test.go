@@ -27,7 +27,7 @@ type testNetwork struct {
 	warnings []string
 }
 
-func startTestNetwork(t *testing.T, m *v1alpha1.PosNetwork) *testNetwork {
+func startTestNetwork(t *testing.T, m *v1alpha1.PosNetwork, options ...func(*Options)) *testNetwork {
 	t.Helper()
 	f := &testNetwork{t: t, watcher: watch.New(time.Now())}
 	t.Cleanup(f.watcher.Close)
@@ -36,6 +36,9 @@ func startTestNetwork(t *testing.T, m *v1alpha1.PosNetwork) *testNetwork {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.warnings = append(f.warnings, w.Node+": "+w.Text)
+	}
+	for _, set := range options {
+		set(&r.Options)
 	}
 	var err error
 	if f.Network, err = Start(r.Options); err != nil {

@@ -7,10 +7,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/internal/stored"
 )
 
 func TestBuiltinNetworkAllowsData(t *testing.T) {
-	m, err := builtinManifest()
+	m, err := stored.BuiltinManifest()
 	if err != nil || ptr.Deref(m.Spec.Ledger.MaxDataBytes, 0) == 0 {
 		t.Errorf("the manifest is %+v, error %v", m, err)
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
+	"github.com/posnet/posnet/devnet/internal/stored"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -25,7 +27,7 @@ func TestDevContinuesItsGenesis(t *testing.T) {
 		t.Errorf("the chain continues with %+v", spec)
 	}
 
-	if m, err := devManifest(dir, true); err != nil || len(m.Spec.Validators) != 4 {
+	if m, err := stored.DevManifest(dir, true); err != nil || len(m.Spec.Validators) != 4 {
 		t.Errorf("a reset uses %+v, error %v", m, err)
 	}
 }
@@ -43,7 +45,7 @@ func TestFirstStartIsDeclaredOnce(t *testing.T) {
 
 	f.mustDo(f.Stop("a"))
 	f.mustDo(f.Stop("b"))
-	if !isMissing(file) {
+	if !stored.IsMissing(file) {
 		t.Error("the declaration outlives the first process")
 	}
 
@@ -82,14 +84,14 @@ func TestLostValidatorCountsWithEffectiveStake(t *testing.T) {
 	must(os.Rename(home, backup))
 
 	_, err := Up(t.Context(), testRunOptions(t, dir, m, 1))
-	if err == nil || !strings.Contains(err.Error(), "no quorum without a") || !isMissing(home) {
+	if err == nil || !strings.Contains(err.Error(), "no quorum without a") || !stored.IsMissing(home) {
 		t.Fatalf("before the lower stake is effective: %v", err)
 	}
 
 	must(os.Rename(backup, home))
 	n = startNetwork(t, dir, m)
 	waitFor(t, func() bool {
-		return loadStakes(n.dir, n.setup.genesis, n.setup.id).Effective["a"] == 10
+		return storedStakes(n).Effective["a"] == 10
 	}, "the lower stake is effective")
 	must(n.Close())
 
@@ -100,7 +102,7 @@ func TestLostValidatorCountsWithEffectiveStake(t *testing.T) {
 // The first built-in network allowed no data in transfers.
 func TestOlderBuiltinNetworkIsNotEdited(t *testing.T) {
 	for rule, isEdited := range map[string]bool{"pool.size >= 1": false, "manual": true} {
-		old, err := builtinManifest()
+		old, err := stored.BuiltinManifest()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,4 +121,10 @@ func TestOlderBuiltinNetworkIsNotEdited(t *testing.T) {
 			t.Errorf("with the rule %s, the start says %q", rule, text)
 		}
 	}
+}
+
+func storedStakes(n *Network) lifecycle.Stakes {
+	s := n.supervisor.State()
+
+	return stored.Stakes(n.supervisor.Dir, s.Genesis, s.ID)
 }

@@ -15,7 +15,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/commands"
 	"github.com/posnet/posnet/devnet/internal/readiness"
+	"github.com/posnet/posnet/devnet/internal/stored"
+	"github.com/posnet/posnet/devnet/internal/supervisor"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/screen"
@@ -77,9 +80,7 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range o.Notices {
-		network.notice(network.Name(), text)
-	}
+	network.supervisor.Journal.Notice(network.Name(), o.Notices...)
 
 	if o.OnStart != nil {
 		if err := o.OnStart(network); err != nil {
@@ -87,7 +88,11 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 		}
 	}
 
-	controls, err := startControls(ctx, network, o, cancel)
+	c := commands.Start(ctx, network.supervisor, o.source())
+	handlers := c.Handlers()
+	handlers.Down = cancel
+	handlers.Command = o.RunCommand
+	stopCommands, err := serve(ctx, network, c, handlers)
 	if err != nil {
 		return nil, errors.Join(err, network.Close())
 	}
@@ -95,20 +100,20 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 	m := &networkMonitor{options: o, network: network, watcher: watcher, warnings: warnings}
 	lines := screen.NewLineWriter(network.Dir(), o.Out, o.Err)
 	if !o.Screen {
-		network.showPrograms(lines)
+		showPrograms(network, lines)
 	}
 	used := make(chan error, 1)
-	go func() { used <- controls.use(cancel) }()
+	go func() { used <- o.use(ctx, network, c, cancel) }()
 
 	if o.Screen {
-		err = m.runScreen(ctx, controls)
+		err = m.runScreen(ctx, commands.NewScreenControl(c))
 	} else {
 		err = m.run(ctx, lines)
 	}
 	cancel()
 
 	err = cmp.Or(err, <-used)
-	err = errors.Join(err, controls.close())
+	err = errors.Join(err, stopCommands())
 	if errors.As(err, new(validator.StartError)) {
 		watcher.Close()
 		return nil, errors.Join(err, network.Close())
@@ -118,50 +123,65 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 		err = lines.Show(m.withSelection(last)) // the newest blocks
 	}
 	watcher.Close()
-	network.warnOfShutdown(lines)
+	warnOfShutdown(network, lines)
 
 	result := last.Manifest.DeepCopy()
 	result.Status = last.Status
 	return result, errors.Join(err, network.Close())
 }
 
-// use calls RunOptions.Use when the network is ready, and then stop.
-func (c *controls) use(stop func()) error {
-	if c.options.Use == nil {
+// use calls Use when the network is ready, and then stop.
+func (o *RunOptions) use(ctx context.Context, n *Network, c *commands.Commands, stop func()) error {
+	if o.Use == nil {
 		return nil
 	}
 	defer stop()
 
-	if err := c.awaitReady(c.ctx, "", cmp.Or(c.options.Timeout, readyTimeout)); err != nil {
+	if err := n.awaitReady(ctx, "", cmp.Or(o.Timeout, supervisor.ReadyTimeout)); err != nil {
 		return err
 	}
 
-	return c.options.Use(c.ctx, c.info().URL)
+	return o.Use(ctx, c.Info().URL)
+}
+
+func showPrograms(n *Network, v view) {
+	for _, node := range n.Validators() {
+		if node.Program != "" {
+			v.Warn(logs.Warning{Node: node.Name, Time: time.Now(), Info: true, Text: "runs " + node.Program})
+		}
+	}
+}
+
+// warnOfShutdown reports the records that Close is about to drop. By then, notices are only logged.
+func warnOfShutdown(n *Network, v view) {
+	if records := supervisor.CountPending(n.Validators()); records > 0 {
+		text := localnet.DescribeDropped("the shutdown", records)
+		n.supervisor.Journal.Notice(n.Name(), text)
+		v.Warn(logs.Warning{Node: n.Name(), Time: time.Now(), Text: text})
+	}
 }
 
 func (o *RunOptions) startOptions() (start Options, err error) {
 	start = o.Options
 	if start.Manifest == nil {
-		start.Source = builtinSource
-		if start.Manifest, err = devManifest(o.Dir, o.Reset); err != nil {
+		start.Source = stored.BuiltinSource
+		if start.Manifest, err = stored.DevManifest(o.Dir, o.Reset); err != nil {
 			return start, err
 		}
 	}
 	if !o.Reset {
 		var notices []string
-		start.Manifest, notices = forExistingChain(o.Dir, start.Manifest)
+		start.Manifest, notices = stored.ForExistingChain(o.Dir, start.Manifest)
 		o.Notices = slices.Concat(o.Notices, notices)
 	}
-	start.Manifest = o.withAllowedHosts(start.Manifest)
+	start.Manifest = o.source().WithAllowedHosts(start.Manifest)
 
 	m := start.Manifest
 	return start, nodeprogram.CheckNames(start.Programs, m.Name, topology.ValidatorNames(&m.Spec))
 }
 
-func (o *RunOptions) withAllowedHosts(m *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
-	m = m.DeepCopy()
-	m.Spec.API.AllowedHosts = append(m.Spec.API.AllowedHosts, o.AllowedHosts...)
-	return m
+func (o *RunOptions) source() commands.Source {
+	return commands.Source{Name: o.Source, File: o.File, Manifest: o.Manifest, Snapshots: o.Snapshots, AllowedHosts: o.AllowedHosts}
 }
 
 // hibernatedNetwork returns the manifest with the status of a network without running nodes.
@@ -191,7 +211,7 @@ type view interface {
 }
 
 // runScreen is like run with the live screen, on which the user can also stop the network.
-func (m *networkMonitor) runScreen(ctx context.Context, c *controls) error {
+func (m *networkMonitor) runScreen(ctx context.Context, c screen.Control) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	live := screen.NewLive(ctx, m.network.Name(), m.network.Dir(), c, m.options.Out)
@@ -228,7 +248,7 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 			w.Text = m.selection().Complete(w.Text)
 			v.Warn(w)
 		case <-next:
-			if m.network.dir.IsLost() {
+			if m.network.supervisor.Dir.IsLost() {
 				return fmt.Errorf("network %s has stopped, because its directory %s was deleted or moved",
 					m.network.Name(), m.network.Dir())
 			}
@@ -290,7 +310,7 @@ func (m *networkMonitor) withSelection(s *watch.Snapshot) *watch.Snapshot {
 
 func pollInterval(s *watch.Snapshot) time.Duration {
 	if s.Starting && !s.Manifest.Spec.Hibernate {
-		return startPollInterval(len(s.Nodes))
+		return supervisor.PollInterval(len(s.Nodes))
 	}
 
 	return watch.PollInterval(len(s.Nodes))
@@ -305,5 +325,5 @@ func (m *networkMonitor) timeoutError() error {
 		}
 	}
 	return fmt.Errorf("timeout of %v for height %d: %s%s",
-		m.options.Timeout, m.options.UntilHeight, reason, m.network.programNote())
+		m.options.Timeout, m.options.UntilHeight, reason, m.network.supervisor.ProgramNote())
 }

@@ -46,7 +46,7 @@ var secondTierConcurrency = max(1, runtime.NumCPU()/4)
 var racePackages = []string{
 	"./client/...", "./internal/protocol/staking", "./test/linearizability",
 	"./devnet", "./devnet/control", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
-	"./devnet/testdriver", "./devnet/watch",
+	"./devnet/testdriver", "./devnet/watch", "./devnet/internal/commands", "./devnet/internal/drivertest",
 	"./node", "./node/admission", "./node/console", "./node/engine", "./node/internal/...", "./node/p2p",
 	"./node/pool", "./node/rpc/...", "./node/store",
 }

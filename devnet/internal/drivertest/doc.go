@@ -1,3 +1,3 @@
-// Package drivertest checks that package devnet acts on the decisions of package lifecycle. Its validators are stubs
+// Package drivertest checks that the supervisor acts on the decisions of package lifecycle. Its validators are stubs
 // that only record their starts and stops, so that it is quick enough for the first tier.
 package drivertest

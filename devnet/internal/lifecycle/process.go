@@ -1,5 +1,5 @@
 // Package lifecycle decides when the process of a validator on this host starts, stops and restarts, and when the
-// validator loses its data or its keys. It is pure: package devnet gathers the facts, and acts.
+// validator loses its data or its keys. It is pure: the supervisor and the commands gather the facts, and act.
 package lifecycle
 
 import (

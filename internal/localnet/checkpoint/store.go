@@ -1,7 +1,7 @@
 // Package checkpoint saves and restores the files of all nodes of a local network. A checkpoint is a directory below
 // layout.Checkpoints, with a description and the same files as the network. Each operation takes effect with one rename.
 //
-// The package starts and stops no nodes: see package devnet.
+// The package starts and stops no nodes: see package supervisor.
 package checkpoint
 
 import (
@@ -109,6 +109,13 @@ func (s Store) checkExists(name string) error {
 		return fmt.Errorf(`there is no checkpoint %s, or a reset has deleted it: see "posnet checkpoint list"`, name)
 	}
 	return nil
+}
+
+// Describe returns one checkpoint.
+func (s Store) Describe(name string) (localnet.Checkpoint, error) {
+	d, err := s.read(name)
+
+	return d.Checkpoint, err
 }
 
 func (s Store) read(name string) (d description, err error) {

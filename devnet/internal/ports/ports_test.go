@@ -1,4 +1,4 @@
-package devnet
+package ports
 
 import (
 	"errors"
@@ -18,7 +18,7 @@ func TestPortsAreUnique(t *testing.T) {
 	for i := range 100 {
 		names = append(names, fmt.Sprintf("v%d", i))
 	}
-	hosts, err := Ports{Host: "127.0.0.1"}.allocate(names, true, nil, newReservations(t))
+	hosts, err := allocate(t, Config{Host: "127.0.0.1"}, names, true)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestPortsAreConsecutive(t *testing.T) {
 	defer block.Release()
 
 	base := int(netip.MustParseAddrPort(block.Address(0)).Port())
-	hosts, err := Ports{Host: "127.0.0.1", API: base, Console: base + 1}.allocate([]string{"a", "b"}, true, nil, newReservations(t))
+	hosts, err := allocate(t, Config{Host: "127.0.0.1", API: base, Console: base + 1}, []string{"a", "b"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,11 +83,11 @@ func TestReplaceWildcard(t *testing.T) {
 		"0.0.0.0:9000": "192.0.2.7:9000", "[::]:9000": "192.0.2.7:9000", "127.0.0.1:9000": "127.0.0.1:9000",
 		"[::1]:9000": "[::1]:9000", "192.0.2.1:9000": "192.0.2.1:9000", "": "",
 	} {
-		if got := replaceWildcard(listen, "192.0.2.7"); got != want {
+		if got := ReplaceWildcard(listen, "192.0.2.7"); got != want {
 			t.Errorf("the address of %q is %q, want %q", listen, got, want)
 		}
 	}
-	if ip := net.ParseIP(findLANIP()); ip == nil || ip.IsUnspecified() {
+	if ip := net.ParseIP(FindLANIP()); ip == nil || ip.IsUnspecified() {
 		t.Errorf("the address of this host is %v", ip)
 	}
 }
@@ -98,7 +98,7 @@ func TestBracketedHost(t *testing.T) {
 		t.Skip("no IPv6 on this host")
 	}
 	for _, host := range []string{"::1", "[::1]"} {
-		hosts, err := Ports{Host: host}.allocate([]string{"a"}, true, nil, newReservations(t))
+		hosts, err := allocate(t, Config{Host: host}, []string{"a"}, true)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -115,7 +115,7 @@ func TestPortInUseOnTheOtherLoopback(t *testing.T) {
 			t.Skip("no IPv6 on this host")
 		}
 		defer l.Close()
-		_, err = Ports{Host: tt.host, API: l.Addr().(*net.TCPAddr).Port}.allocate([]string{"a"}, false, nil, newReservations(t))
+		_, err = allocate(t, Config{Host: tt.host, API: l.Addr().(*net.TCPAddr).Port}, []string{"a"}, false)
 		if err == nil || !strings.Contains(err.Error(), "(client API of a): ") || !errors.Is(err, syscall.EADDRINUSE) {
 			t.Errorf("host %s: a port in use on %s is assigned: %v", tt.host, tt.other, err)
 		}
@@ -132,20 +132,20 @@ func TestPortErrors(t *testing.T) {
 	host := "127.0.0.1"
 	tests := []struct {
 		name  string
-		ports Ports
+		ports Config
 		want  string
 	}{
-		{"api", Ports{Host: host, API: used}, fmt.Sprintf("--api-port %d (client API of a): listen tcp 127.0.0.1:%[1]d: bind: address already in use: choose another port, or 0 for any free port", used)},
-		{"p2p", Ports{Host: host, P2P: used}, fmt.Sprintf("--p2p-port %d (p2p connections of a): ", used)},
-		{"console", Ports{Host: host, Console: used}, fmt.Sprintf("--console-port %d (console of a): ", used)},
-		{"metrics", Ports{Host: host, Metrics: used}, fmt.Sprintf("--metrics-port %d (metrics of a): ", used)},
-		{"too large", Ports{Host: host, API: 65535}, "--api-port 65536 (client API of b) is invalid: must be 1 to 65535, or 0 for any free port"},
-		{"negative", Ports{Host: host, P2P: -1}, "--p2p-port -1 (p2p connections of a) is invalid"},
-		{"no such host", Ports{Host: "203.0.113.7"}, "--api-port 0 (client API of a): cannot find a free port: listen tcp 203.0.113.7:"},
+		{"api", Config{Host: host, API: used}, fmt.Sprintf("--api-port %d (client API of a): listen tcp 127.0.0.1:%[1]d: bind: address already in use: choose another port, or 0 for any free port", used)},
+		{"p2p", Config{Host: host, P2P: used}, fmt.Sprintf("--p2p-port %d (p2p connections of a): ", used)},
+		{"console", Config{Host: host, Console: used}, fmt.Sprintf("--console-port %d (console of a): ", used)},
+		{"metrics", Config{Host: host, Metrics: used}, fmt.Sprintf("--metrics-port %d (metrics of a): ", used)},
+		{"too large", Config{Host: host, API: 65535}, "--api-port 65536 (client API of b) is invalid: must be 1 to 65535, or 0 for any free port"},
+		{"negative", Config{Host: host, P2P: -1}, "--p2p-port -1 (p2p connections of a) is invalid"},
+		{"no such host", Config{Host: "203.0.113.7"}, "--api-port 0 (client API of a): cannot find a free port: listen tcp 203.0.113.7:"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			_, err := tt.ports.allocate([]string{"a", "b"}, true, nil, newReservations(t))
+			_, err := allocate(t, tt.ports, []string{"a", "b"}, true)
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("error %v, want one with %q", err, tt.want)
 			}

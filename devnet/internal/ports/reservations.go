@@ -1,4 +1,4 @@
-package devnet
+package ports
 
 import (
 	"net"
@@ -6,14 +6,14 @@ import (
 	"github.com/posnet/posnet/internal/basics/oserror"
 )
 
-// portReservations keep other networks on this host from choosing a free port of this one while its validator
+// reservations keep other networks on this host from choosing a free port of this one while its validator
 // is stopped, or has not started yet. A reservation is the UDP port of the same number: it does not hinder the
 // validator, and ends with the process.
-type portReservations map[int]net.PacketConn
+type reservations map[int]net.PacketConn
 
 // reserve reports false if another network has reserved the port.
-func (r portReservations) reserve(port int) bool {
-	c, err := net.ListenPacket("udp", joinHostPort(loopback, port))
+func (r reservations) reserve(port int) bool {
+	c, err := net.ListenPacket("udp", joinHostPort(Loopback, port))
 	if err != nil {
 		return !oserror.IsAddressInUse(err) // a host that forbids UDP has no reservations
 	}
@@ -23,14 +23,14 @@ func (r portReservations) reserve(port int) bool {
 	return true
 }
 
-func (r portReservations) release(port int) {
+func (r reservations) release(port int) {
 	if c := r[port]; c != nil {
 		_ = c.Close() // it was never used
 		delete(r, port)
 	}
 }
 
-func (r portReservations) releaseExcept(keep map[int]bool) {
+func (r reservations) releaseExcept(keep map[int]bool) {
 	for port := range r {
 		if !keep[port] {
 			r.release(port)

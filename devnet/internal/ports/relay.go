@@ -1,4 +1,4 @@
-package devnet
+package ports
 
 import (
 	"context"
@@ -17,22 +17,31 @@ import (
 // relayRetryDelay is the time between two attempts to accept a client, or to connect it to a node that is starting.
 const relayRetryDelay = 20 * time.Millisecond
 
-// relays listen on the ports for clients in place of the nodes, which get private ports. That separates the user's
+// Relays listen on the ports for clients in place of the nodes, which get private ports. That separates the user's
 // connections from those of posnet itself, with any build of the node. Without onConnect, they do nothing.
-type relays struct {
+type Relays struct {
 	onConnect func(node string) (onClose func())
-	reserved  portReservations // of the private ports; guarded by Network.change
+	reserved  reservations // of the private ports
 
 	mu      sync.Mutex
 	private map[string]string // by public address
 }
 
-func newRelays(onConnect func(string) func()) *relays {
-	return &relays{onConnect: onConnect, reserved: portReservations{}, private: map[string]string{}}
+// NewRelays returns relays that call onConnect for each client. It may be nil.
+func NewRelays(onConnect func(string) func()) *Relays {
+	return &Relays{onConnect: onConnect, reserved: reservations{}, private: map[string]string{}}
 }
 
-// privateHosts returns the hosts with the addresses on which the nodes themselves listen.
-func (r *relays) privateHosts(hosts map[string]topology.HostConfig) (map[string]topology.HostConfig, error) {
+// Close releases the private ports.
+func (r *Relays) Close() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	r.reserved.releaseExcept(nil)
+}
+
+// PrivateHosts returns the hosts with the addresses on which the nodes themselves listen.
+func (r *Relays) PrivateHosts(hosts map[string]topology.HostConfig) (map[string]topology.HostConfig, error) {
 	if r.onConnect == nil {
 		return hosts, nil
 	}
@@ -40,21 +49,21 @@ func (r *relays) privateHosts(hosts map[string]topology.HostConfig) (map[string]
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	a := &portAllocator{taken: map[int]bool{}, reserved: r.reserved}
+	a := &probe{taken: map[int]bool{}, reserved: r.reserved}
 	defer a.release()
 	for _, h := range hosts {
-		a.take(h.Listen)
+		a.take(h.Listen.API, h.Listen.P2P, h.Listen.Console, h.Listen.Metrics)
 	}
 
 	hosts = maps.Clone(hosts)
 	for name, h := range hosts {
 		for _, address := range []*string{&h.Listen.API, &h.Listen.Console, &h.Listen.Metrics} {
 			if *address != "" && r.private[*address] == "" {
-				port, err := a.listenFree(loopback)
+				port, err := a.listenFree(Loopback)
 				if err != nil {
 					return nil, fmt.Errorf("cannot find a free port for %s: %w", name, err)
 				}
-				r.private[*address] = joinHostPort(loopback, port)
+				r.private[*address] = joinHostPort(Loopback, port)
 			}
 			*address = r.private[*address]
 		}
@@ -63,8 +72,8 @@ func (r *relays) privateHosts(hosts map[string]topology.HostConfig) (map[string]
 	return hosts, nil
 }
 
-// public returns the address at which clients reach a listener of a node.
-func (r *relays) public(address string) string {
+// Public returns the address at which clients reach a listener of a node.
+func (r *Relays) Public(address string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -76,8 +85,8 @@ func (r *relays) public(address string) string {
 	return address
 }
 
-// start opens the public ports of a node for the life of one process. So a stopped node refuses connections.
-func (r *relays) start(node string, listen config.Listen) (stop func(), err error) {
+// Start opens the public ports of a node for the life of one process. So a stopped node refuses connections.
+func (r *Relays) Start(node string, listen config.Listen) (stop func(), err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	stop = func() {
@@ -86,7 +95,7 @@ func (r *relays) start(node string, listen config.Listen) (stop func(), err erro
 	}
 
 	for _, private := range []string{listen.API, listen.Console, listen.Metrics} {
-		public := r.public(private)
+		public := r.Public(private)
 		if public == private {
 			continue
 		}
@@ -105,7 +114,7 @@ func (r *relays) start(node string, listen config.Listen) (stop func(), err erro
 	return stop, nil
 }
 
-func (r *relays) serve(ctx context.Context, listener net.Listener, node, address string) {
+func (r *Relays) serve(ctx context.Context, listener net.Listener, node, address string) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 
@@ -119,7 +128,7 @@ func (r *relays) serve(ctx context.Context, listener net.Listener, node, address
 }
 
 // forward connects a client to a node, until the node closes the connection or ctx ends.
-func (r *relays) forward(ctx context.Context, client net.Conn, node, address string) {
+func (r *Relays) forward(ctx context.Context, client net.Conn, node, address string) {
 	defer client.Close()
 
 	server, err := net.Dial("tcp", address)

@@ -1,4 +1,4 @@
-package devnet
+package journal
 
 import (
 	"slices"
@@ -25,21 +25,22 @@ func (l *noticeLog) add(text string) {
 	l.newest = l.newest[max(0, len(l.newest)-maxKeptNotices):]
 }
 
-// newReader returns a reader of the notices that are added from now on.
-func (l *noticeLog) newReader() *noticeReader {
-	r := &noticeReader{log: l}
-	r.next()
+// FollowNotices returns a reader of the notices that are added from now on.
+func (j *Journal) FollowNotices() *NoticeReader {
+	r := &NoticeReader{log: &j.notices}
+	r.Next()
 
 	return r
 }
 
-type noticeReader struct {
+// NoticeReader returns each notice once.
+type NoticeReader struct {
 	log  *noticeLog
 	read int // of noticeLog.total
 }
 
-// next returns the notices since the last call.
-func (r *noticeReader) next() []string {
+// Next returns the notices since the last call.
+func (r *NoticeReader) Next() []string {
 	l := r.log
 	l.mu.Lock()
 	defer l.mu.Unlock()

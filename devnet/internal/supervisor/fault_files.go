@@ -1,4 +1,4 @@
-package devnet
+package supervisor
 
 import (
 	"bytes"
@@ -12,14 +12,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/protocol/faultfile"
-	"github.com/posnet/posnet/node/rpc/message"
 )
-
-// SetStartFaults sets the faults with which nodes start from now on, by name. It is for the driver of a test, which
-// must still order and renew them.
-func (n *Network) SetStartFaults(orders map[string]message.Faults) error {
-	return n.faultFiles.set(faultfile.FromOrders(orders).Encode(n.Targets().ID))
-}
 
 // faultFiles keeps the same fault file in the directories of all nodes that run. It is safe for concurrent use.
 type faultFiles struct {

@@ -1,4 +1,4 @@
-package devnet
+package supervisor
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/devnet/logs"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 )
@@ -23,11 +23,9 @@ const slowStartTime = 10 * time.Second
 
 // startProbe polls a validator that starts with a program of the user, until it responds. The exit code of such a
 // program does not show whether it had started, and its log does so only at some levels.
-func (n *Network) startProbe(ctx context.Context, v *validatorProcess) (hasResponded func() bool, stop func()) {
-	n.mu.Lock()
-	node := v.node
-	interval := startPollInterval(len(n.validators))
-	n.mu.Unlock()
+func (l *launcher) startProbe(ctx context.Context, v *process) (hasResponded func() bool, stop func()) {
+	node := v.state().Node
+	interval := PollInterval(len(v.config.Peers) + 1)
 
 	ctx, cancel := context.WithCancel(ctx)
 	var responded atomic.Bool
@@ -44,8 +42,8 @@ func (n *Network) startProbe(ctx context.Context, v *validatorProcess) (hasRespo
 		select {
 		case <-ctx.Done():
 		case <-time.After(slowStartTime):
-			n.notice(node.Name, fmt.Sprintf("program %s has not responded at %s for %v: see %s",
-				node.Program, node.Address, slowStartTime, n.commands.posnet("logs", n.Name()+"/"+node.Name)))
+			l.Journal.Notice(node.Name, fmt.Sprintf("program %s has not responded at %s for %v: see %s",
+				node.Program, node.Address, slowStartTime, l.Journal.Posnet("logs", l.Name+"/"+node.Name)))
 		}
 	})
 
@@ -67,28 +65,21 @@ func responds(ctx context.Context, node watch.Node) bool {
 	return err == nil && status.Key == node.Key
 }
 
-func (n *Network) showPrograms(v view) {
-	for _, node := range n.Validators() {
-		if node.Program != "" {
-			v.Warn(logs.Warning{Node: node.Name, Time: time.Now(), Info: true, Text: "runs " + node.Program})
-		}
-	}
-}
-
 // noticeUnusedPrograms warns if the manifest lacks the validator of a program, such as after a rename.
-func (n *Network) noticeUnusedPrograms() {
-	for _, name := range slices.Sorted(maps.Keys(n.options.Programs)) {
-		if n.findValidator(name) == nil || slices.Contains(n.setup.leaving, name) {
-			n.notice(name, "the manifest has no validator of this name to run "+n.options.Programs[name])
+func (l *launcher) noticeUnusedPrograms(setup *networkSetup) {
+	names := topology.ValidatorNames(setup.input.Spec)
+	for _, name := range slices.Sorted(maps.Keys(l.programs)) {
+		if !slices.Contains(names, name) {
+			l.Journal.Notice(name, "the manifest has no validator of this name to run "+l.programs[name])
 		}
 	}
 }
 
-// programNote names the programs of the user for an error, because they are its most likely cause.
-func (n *Network) programNote() string {
-	if len(n.options.Programs) == 0 {
+// ProgramNote names the programs of the user for an error, because they are its most likely cause.
+func (s *Supervisor) ProgramNote() string {
+	if len(s.launcher.programs) == 0 {
 		return ""
 	}
 
-	return " (" + nodeprogram.Describe(n.options.Programs) + ")"
+	return " (" + nodeprogram.Describe(s.launcher.programs) + ")"
 }

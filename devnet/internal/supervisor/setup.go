@@ -1,4 +1,4 @@
-package devnet
+package supervisor
 
 import (
 	"crypto/rand"
@@ -10,8 +10,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/devnet/internal/journal"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/devnet/internal/ports"
+	"github.com/posnet/posnet/devnet/internal/stored"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/protocol/revertfile"
 	"github.com/posnet/posnet/node/config"
@@ -22,26 +24,35 @@ import (
 // networkSetup is the plan of a network for one version of its manifest, with its keys.
 type networkSetup struct {
 	manifest  *v1alpha1.PosNetwork
-	genesis   *genesis.Genesis   // of the first run
-	id        types.Hash         // of the genesis, which is slow to hash
+	genesis   *genesis.Genesis // of the first run
+	id        types.Hash       // of the genesis, which is slow to hash
+	input     topology.Input
 	topology  *topology.Topology // of the manifest
 	authority types.PrivateKey
 	leaving   []string // validators that are not in the manifest, but possibly still in the chain
 	newKeys   []string // validators whose keys have never signed on this network
-	hosts     map[string]topology.HostConfig
+	addresses ports.Assignment
 	reverts   uint32
 
 	isRestored bool     // from a checkpoint; a node that cannot start then does not end the run
 	stopped    []string // validators that do not start with the network
 }
 
-// planNetwork plans the network of a manifest, and creates its missing files in dir except for the configs.
-// Validators in hosts keep their addresses. See Reset for the snapshot.
-func (n *Network) planNetwork(
-	dir *state.NetworkDir, m *v1alpha1.PosNetwork, snapshot *genesis.Snapshot, hosts map[string]topology.HostConfig,
+// planner turns manifests into plans. It starts and stops no process.
+type planner struct {
+	options Options
+	journal *journal.Journal
+	ports   *ports.Allocator
+	relays  *ports.Relays
+}
+
+// plan plans the network of a manifest, and creates its missing files in dir except for the configs.
+// See NewChain for the snapshot.
+func (p *planner) plan(
+	dir *state.NetworkDir, m *v1alpha1.PosNetwork, snapshot *genesis.Snapshot, current ports.Assignment,
 ) (*networkSetup, error) {
 	s := &networkSetup{manifest: m}
-	in := n.newTopologyInput(m)
+	in := p.newTopologyInput(m)
 
 	var err error
 	if s.genesis, err = dir.Genesis(); err != nil {
@@ -55,12 +66,12 @@ func (n *Network) planNetwork(
 	var members []string
 	if s.genesis == nil {
 		in.Restore = snapshot != nil
-		in.Snapshot, err = n.initialSnapshot(m, snapshot)
-	} else if err = n.checkImmutable(s); err == nil {
+		in.Snapshot, err = p.initialSnapshot(m, snapshot)
+	} else if err = p.checkImmutable(s); err == nil {
 		in.Existing = s.genesis
 		in.Time = s.genesis.Time
 		in.Nonce = s.genesis.Nonce
-		members, err = n.intactMembers(dir, s)
+		members, err = p.intactMembers(dir, s)
 	}
 	if err != nil {
 		return nil, err
@@ -71,24 +82,42 @@ func (n *Network) planNetwork(
 	s.leaving = slices.DeleteFunc(slices.Clone(members), func(name string) bool { return slices.Contains(names, name) })
 	names = append(names, s.leaving...)
 
-	if s.hosts, err = n.options.Ports.allocate(names, m.Spec.Console.Enabled, hosts, n.reserved); err != nil {
+	if s.addresses, err = p.ports.Assign(current, names, m.Spec.Console.Enabled); err != nil {
 		return nil, err
 	}
 	if in.Keys, err = s.loadKeys(dir, names, members); err != nil {
 		return nil, err
 	}
-	if in.HostConfigs, err = n.relays.privateHosts(s.hosts); err != nil {
+
+	in.Authority = s.authority.Public()
+	in.LeavingOverrides = keepArchives(dir, s.leaving)
+	s.input = in
+	if err := p.configureNodes(s); err != nil {
 		return nil, err
 	}
 
-	in.Authority = s.authority.Public()
-	in.Leaving = s.leaving
-	in.LeavingOverrides = keepArchives(dir, s.leaving)
-	if s.topology, err = topology.New(in); err != nil {
-		return nil, fmt.Errorf("%s: %w", n.options.Source, err)
+	return s, s.store(dir, names)
+}
+
+// planDeparture returns a plan without a validator that has left the chain. See ports.Assignment.Without for its successor.
+func (p *planner) planDeparture(s networkSetup, name, successor string) (*networkSetup, error) {
+	s.leaving = slices.DeleteFunc(slices.Clone(s.leaving), func(other string) bool { return other == name })
+	s.addresses = s.addresses.Without(name, successor)
+
+	return &s, p.configureNodes(&s)
+}
+
+// configureNodes derives the topology from the other fields of a plan.
+func (p *planner) configureNodes(s *networkSetup) (err error) {
+	s.input.Leaving = s.leaving
+	if s.input.HostConfigs, err = p.relays.PrivateHosts(s.addresses.Hosts()); err != nil {
+		return err
 	}
 
-	return s, s.store(dir, names)
+	if s.topology, err = topology.New(s.input); err != nil {
+		return fmt.Errorf("%s: %w", p.options.Source, err)
+	}
+	return nil
 }
 
 // keepArchives returns the overrides with which leaving archives stay archives. The manifest no longer has them.
@@ -119,7 +148,7 @@ func (s *networkSetup) loadKeys(dir *state.NetworkDir, names, members []string) 
 
 	all := map[string]topology.Keys{}
 	for _, name := range names {
-		if lifecycle.HasNewKeys(s.genesis, filesOf(dir, name)) {
+		if lifecycle.HasNewKeys(s.genesis, stored.Files(dir, name)) {
 			s.newKeys = append(s.newKeys, name)
 		}
 
@@ -138,7 +167,7 @@ func (s *networkSetup) loadKeys(dir *state.NetworkDir, names, members []string) 
 
 // store writes the genesis last, so that a network with a genesis has all other files.
 func (s *networkSetup) store(dir *state.NetworkDir, names []string) error {
-	if err := errors.Join(dir.SetMembers(names), storeManifest(dir, s.manifest)); err != nil {
+	if err := errors.Join(dir.SetMembers(names), stored.WriteManifest(dir, s.manifest)); err != nil {
 		return err
 	}
 
@@ -158,49 +187,67 @@ func publicKeys(k config.Keys) topology.Keys {
 }
 
 // newTopologyInput returns the input for a new network, without keys and hosts.
-func (n *Network) newTopologyInput(m *v1alpha1.PosNetwork) topology.Input {
+func (p *planner) newTopologyInput(m *v1alpha1.PosNetwork) topology.Input {
 	in := topology.Input{
 		Name: m.Name, Spec: &m.Spec, Time: types.TimeOf(time.Now()),
-		LogLevel: strings.ToLower(n.options.LogLevel.String()), Pprof: n.options.Pprof,
+		LogLevel: strings.ToLower(p.options.LogLevel.String()), Pprof: p.options.Pprof,
 	}
 	rand.Read(in.Nonce[:]) // never returns an error
 
 	return in
 }
 
-// noticeUnusedSnapshot warns if the snapshot of the manifest is not the one from which the chain started.
-func (n *Network) noticeUnusedSnapshot(snapshots manifest.Snapshots) {
-	n.mu.Lock()
-	name := n.setup.manifest.Spec.Ledger.Snapshot
-	origin := n.setup.genesis.Origin
-	n.mu.Unlock()
-
-	s := snapshots[name]
-	if s != nil && origin != nil && (s.Network != origin.Network || s.Height != origin.Height) {
-		n.notice(n.Name(), fmt.Sprintf("snapshot %s is not used, because the network continues its chain: "+
-			"start from it with %s", name, n.commands.posnet("reset", n.Name())))
-	}
-}
-
 // initialSnapshot returns the snapshot from which a new network starts: the given one, or that of the
 // manifest. It returns nil if there is none.
-func (n *Network) initialSnapshot(m *v1alpha1.PosNetwork, snapshot *genesis.Snapshot) (*genesis.Snapshot, error) {
+func (p *planner) initialSnapshot(m *v1alpha1.PosNetwork, snapshot *genesis.Snapshot) (*genesis.Snapshot, error) {
 	name := m.Spec.Ledger.Snapshot
 	if snapshot != nil || name == "" {
 		return snapshot, nil
 	}
-	if snapshot = n.options.Snapshots[name]; snapshot == nil {
-		return nil, fmt.Errorf("%s: spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f; posnet snapshot save writes it", n.options.Source, name)
+	if snapshot = p.options.Snapshots[name]; snapshot == nil {
+		return nil, fmt.Errorf("%s: spec.ledger.snapshot is %s, but no file contains this snapshot: "+
+			"add its file with -f; posnet snapshot save writes it", p.options.Source, name)
 	}
 	return snapshot, nil
 }
 
 // checkImmutable returns an error if the manifest has changes that need a new chain.
-func (n *Network) checkImmutable(s *networkSetup) error {
+func (p *planner) checkImmutable(s *networkSetup) error {
 	changes, err := topology.ImmutableChanges(s.genesis, s.manifest.Name, &s.manifest.Spec)
 	if err != nil || changes == "" {
 		return err
 	}
 	return fmt.Errorf("%s: %s: revert this, or start a new chain with %s; posnet fork URL keeps the accounts",
-		n.options.Source, changes, n.commands.posnet("reset", n.Name()))
+		p.options.Source, changes, p.journal.Posnet("reset", s.manifest.Name))
+}
+
+// intactMembers returns the validators of the last run, without those whose directory is lost. The old key of
+// a lost validator leaves the chain like that of a removed one. If it is in the manifest, it joins with new keys.
+func (p *planner) intactMembers(d *state.NetworkDir, s *networkSetup) ([]string, error) {
+	members, err := d.Members()
+	if err != nil {
+		return nil, err
+	}
+
+	var files []lifecycle.Files
+	for _, name := range members {
+		files = append(files, stored.Files(d, name))
+	}
+
+	names := topology.ValidatorNames(topology.WithReplicaNames(&s.manifest.Spec, s.genesis))
+	intact, lost := lifecycle.SplitLost(files, names)
+	if len(lost) > 0 && !stored.ContinuesWithout(d, s.genesis, lost) {
+		return nil, fmt.Errorf("%s is missing, and there is no quorum without %s: restore it, "+
+			"or create a new network with --reset", state.NodeFiles(d.NodeDir(lost[0])).Keys, strings.Join(lost, ", "))
+	}
+
+	for _, name := range lost {
+		consequence := "it leaves the chain"
+		if slices.Contains(names, name) {
+			consequence = "it joins again with new keys"
+		}
+		p.journal.Notice(name, fmt.Sprintf("the keys in %s are lost: %s", d.NodeDir(name), consequence))
+	}
+
+	return intact, nil
 }

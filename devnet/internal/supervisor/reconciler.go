@@ -1,9 +1,10 @@
-package devnet
+package supervisor
 
 import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -12,12 +13,12 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/devnet/internal/stored"
 	"github.com/posnet/posnet/internal/control/authority"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
-	"github.com/posnet/posnet/node/config"
 )
 
 // reconcileInterval is the interval at which the network is compared with its manifest until they are equal.
@@ -37,39 +38,40 @@ type loopState struct {
 // reconciler drives the control loop for the processes of a network: it restarts those with an outdated
 // configuration, submits stake records, and stops the nodes of validators that have left the chain.
 type reconciler struct {
-	*Network
+	supervisor  *Supervisor
+	loop        *loopState
 	poller      *nodemonitor.Poller
 	failedNode  string // address at which a submission has failed last; the next one prefers the others
 	lastWarning string
 }
 
 // startReconciler starts the reconciler in the background, and sets stopReconciler.
-func (n *Network) startReconciler() {
-	n.setProgress(n.progress, false) // the last change may have removed a blocker
+func (s *Supervisor) startReconciler() {
+	s.setProgress(s.progress, false) // the last change may have removed a blocker
 
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	n.stopReconciler = func() {
+	s.stopReconciler = func() {
 		cancel()
 		<-done
 	}
 	go func() {
 		defer close(done)
-		n.reconcile(ctx)
+		s.reconcile(ctx)
 	}()
 }
 
 // reconcile returns when the network is as in its manifest. With staking, it runs until ctx ends.
-func (n *Network) reconcile(ctx context.Context) {
-	spec := &n.setup.manifest.Spec
-	if !lifecycle.RunsControlLoop(spec, len(n.validators)) {
-		n.setProgress("", false)
+func (s *Supervisor) reconcile(ctx context.Context) {
+	spec := &s.setup.manifest.Spec
+	if !lifecycle.RunsControlLoop(spec, len(s.validators)) {
+		s.setProgress("", false)
 		return
 	}
-	if n.loop == nil {
-		n.loop = &loopState{submitter: authority.NewSubmitter(n.setup.authority, n.setup.id)}
+	if s.loop == nil {
+		s.loop = &loopState{submitter: authority.NewSubmitter(s.setup.authority, s.setup.id)}
 	}
-	r := &reconciler{Network: n, poller: newStatePoller()}
+	r := &reconciler{supervisor: s, loop: s.loop, poller: newStatePoller()}
 	defer r.poller.Close()
 
 	if spec.Staking == nil {
@@ -81,7 +83,7 @@ func (n *Network) reconcile(ctx context.Context) {
 
 // converge returns when the network is as in its manifest.
 func (r *reconciler) converge(ctx context.Context) {
-	interval := max(reconcileInterval, startPollInterval(len(r.validators)))
+	interval := max(reconcileInterval, PollInterval(len(r.supervisor.validators)))
 
 	_ = wait.PollUntilContextCancel(ctx, interval, true, func(ctx context.Context) (bool, error) {
 		done, err := r.step(ctx)
@@ -94,30 +96,34 @@ func (r *reconciler) converge(ctx context.Context) {
 
 // step polls the nodes, and carries out the actions of the control loop. It reports whether none is left.
 func (r *reconciler) step(ctx context.Context) (done bool, err error) {
-	polled := r.poll(ctx)
+	s := r.supervisor
+	polled := r.poller.Poll(ctx, pollTargets(s.State().Network))
 	if ctx.Err() != nil {
 		return false, nil
 	}
 
 	a := converge.Step(r.observe(polled), &r.loop.memory, converge.Local)
 	step := lifecycle.Step{Polled: polled, Progress: plan.Progress(a), Records: a.Records}
+	if step.Progress == "" && len(a.Remove) > 0 { // the next step may have to restart the successor
+		step.Progress = "stopping " + strings.Join(a.Remove, ", ")
+	}
 
-	r.setProgress(step.NextProgress(r.progress), len(a.Blockers) > 0)
+	s.setProgress(step.NextProgress(s.progress), len(a.Blockers) > 0)
 	for _, w := range a.Warnings {
-		r.notice(w.Validator, w.Message)
+		s.Journal.Notice(w.Validator, w.Message)
 	}
 
 	var errs []error
 	if step.IsChainKnown() {
-		errs = append(errs, storeStakes(r.dir, r.setup, *polled.Validators))
+		errs = append(errs, stored.WriteStakes(s.Dir, s.setup.genesis, s.setup.id, *polled.Validators))
 	}
 
 	errs = append(errs, r.submit(ctx, polled, a))
 	for _, name := range a.Remove {
-		errs = append(errs, r.removeValidator(r.findValidator(name)))
+		errs = append(errs, r.removeValidator(name))
 	}
 	for _, name := range a.Release {
-		errs = append(errs, r.restart(r.findValidator(name)))
+		errs = append(errs, s.launcher.restart(s.validators.find(name)))
 	}
 	if len(a.Blockers) > 0 {
 		errs = append(errs, a.Blockers[0])
@@ -126,19 +132,11 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 	return step.IsLast(r.loop.submissions), errors.Join(errs...)
 }
 
-func (r *reconciler) poll(ctx context.Context) *nodemonitor.Snapshot {
-	n := nodemonitor.Network{ID: r.setup.id}
-	for _, v := range r.validators {
-		n.Targets = append(n.Targets, v.node.Target)
-	}
-
-	return r.poller.Poll(ctx, n)
-}
-
 func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
+	setup := &r.supervisor.setup
 	s := converge.State{
-		Time: polled.Time, Spec: &r.setup.manifest.Spec, Desired: r.setup.topology.Genesis.Validators,
-		Jails: r.setup.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: true,
+		Time: polled.Time, Spec: &setup.manifest.Spec, Desired: setup.topology.Genesis.Validators,
+		Jails: setup.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: true,
 		PollTime: polled.Time, Submissions: r.loop.submissions,
 		HasFaults: lifecycle.HasLiveFaults(polled), AwaitsChain: !lifecycle.Step{Polled: polled}.IsChainKnown(),
 	}
@@ -146,12 +144,13 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 		s.Chain = &stakeplan.Chain{Set: *polled.Validators, Staking: polled.Staking}
 	}
 
-	for i, v := range r.validators {
+	for i, v := range r.supervisor.validators {
+		p := v.state()
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
-			Name: v.node.Name, Key: v.node.Key, Stake: v.planned.Stake, Instance: v.startID,
-			IsLeaving: slices.Contains(r.setup.leaving, v.node.Name), IsStopped: v.node.Stopped,
+			Name: p.Name, Key: p.Key, Stake: v.planned.Stake, Instance: v.startID,
+			IsLeaving: slices.Contains(setup.leaving, p.Name), IsStopped: p.Stopped,
 			Unknown: polled.Nodes[i].Unknown, Height: nodestatus.Height(polled.Nodes[i].Status),
-		}.WithStanding(polled.Nodes[i].Standing), v.done != nil, v.isOutdated()))
+		}.WithStanding(polled.Nodes[i].Standing), p.IsSupervised, p.IsOutdated))
 	}
 
 	return s
@@ -169,7 +168,7 @@ func (r *reconciler) submit(ctx context.Context, polled *nodemonitor.Snapshot, a
 		}
 
 		var dialErr error
-		dialer := failover.New(client.Dial, r.setup.id)
+		dialer := failover.New(client.Dial, r.supervisor.setup.id)
 		node, dialErr = dialer.DialBest(ctx, online, client.Options{}, failover.Preference{After: r.failedNode})
 		if dialErr != nil {
 			return nil // the next poll reports the nodes as offline
@@ -188,41 +187,51 @@ func (r *reconciler) submit(ctx context.Context, polled *nodemonitor.Snapshot, a
 	return err
 }
 
-func (n *Network) setProgress(text string, isBlocked bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.progress = text
-	n.isBlocked = isBlocked
-}
-
-// currentChange returns the arguments of setProgress.
-func (n *Network) currentChange() (progress string, isBlocked bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-
-	return n.progress, n.isBlocked
+func (s *Supervisor) setProgress(text string, isBlocked bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.progress = text
+	s.isBlocked = isBlocked
 }
 
 func (r *reconciler) warnOnce(err error) {
 	if err.Error() != r.lastWarning {
 		r.lastWarning = err.Error()
-		r.warn(r.Name(), err)
+		r.supervisor.Journal.Error(r.supervisor.Name, err)
 	}
 }
 
-func (r *reconciler) removeValidator(removed *validatorProcess) error {
-	r.setup.leaving = slices.DeleteFunc(r.setup.leaving, func(name string) bool { return name == removed.node.Name })
-	delete(r.hosts, removed.node.Name)
-	r.mu.Lock()
-	r.validators = slices.DeleteFunc(slices.Clone(r.validators), func(v *validatorProcess) bool { return v == removed })
-	r.mu.Unlock()
-	errs := []error{r.closeAll([]*validatorProcess{removed})}
-	var names []string
-	for _, v := range r.validators {
-		names = append(names, v.node.Name)
-		peers := &v.planned.Config.Peers
-		*peers = slices.DeleteFunc(*peers, func(p config.Peer) bool { return p.Key == removed.node.Key })
-		errs = append(errs, r.writePeers(v))
+// removeValidator stops a validator that has left the chain. If another one takes over its console and metrics, that one is
+// outdated, and a later step restarts it.
+func (r *reconciler) removeValidator(name string) error {
+	s := r.supervisor
+	removed := s.validators.find(name)
+
+	var remaining, stopped []string
+	for _, node := range s.State().Nodes {
+		if node.Name != name {
+			remaining = append(remaining, node.Name)
+		}
+		if node.Stopped {
+			stopped = append(stopped, node.Name)
+		}
 	}
-	return errors.Join(append(errs, r.dir.SetMembers(names))...)
+
+	successor := firstRunning(remaining, stopped)
+	setup, err := s.planner.planDeparture(s.setup, name, successor)
+	if err == nil {
+		err = s.setPlan(setup, s.progress)
+	}
+	if err != nil {
+		return err
+	}
+	if removed.state().Metrics != "" {
+		s.Journal.Report(successor, "restarts to serve the metrics and any console in place of "+name)
+	}
+
+	errs := []error{s.launcher.closeAll(processList{removed})}
+	for _, v := range s.validators {
+		errs = append(errs, s.launcher.writePeers(v))
+	}
+	return errors.Join(append(errs, s.Dir.SetMembers(remaining))...)
 }

@@ -1,19 +1,23 @@
-package devnet
+package stored
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
+	"github.com/posnet/posnet/devnet/internal/journal"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
 )
 
-const builtinSource = "the built-in network dev"
+// BuiltinSource stands for the file of the network that runs without a manifest.
+const BuiltinSource = "the built-in network dev"
 
 // grownSample is a sample whose ledger has more than it had in an earlier release. It allowed no data there.
 type grownSample struct {
@@ -37,12 +41,12 @@ func readSample(file, source string) (*v1alpha1.PosNetwork, error) {
 	return manifest.Read(source, bytes.NewReader(network))
 }
 
-// builtinManifest returns the manifest for a new chain of the network dev.
-func builtinManifest() (*v1alpha1.PosNetwork, error) { return readSample("dev.yaml", builtinSource) }
+// BuiltinManifest returns the manifest for a new chain of the network dev.
+func BuiltinManifest() (*v1alpha1.PosNetwork, error) { return readSample("dev.yaml", BuiltinSource) }
 
-// forExistingChain returns the manifest with which a chain in dir continues. That is m, unless it equals a grown
+// ForExistingChain returns the manifest with which a chain in dir continues. That is m, unless it equals a grown
 // sample and the chain is older: the user has changed nothing, so nothing must be rejected.
-func forExistingChain(dir string, m *v1alpha1.PosNetwork) (_ *v1alpha1.PosNetwork, notices []string) {
+func ForExistingChain(dir string, m *v1alpha1.PosNetwork) (_ *v1alpha1.PosNetwork, notices []string) {
 	grown, isSample := grownSamples[m.Name]
 	if !isSample {
 		return m, nil
@@ -69,7 +73,38 @@ func forExistingChain(dir string, m *v1alpha1.PosNetwork) (_ *v1alpha1.PosNetwor
 		missing += " and ledger.devAccounts"
 	}
 
-	resetCommand := commandLines{dir: dir}.posnet("reset", m.Name)
+	resetCommand := journal.CommandLines{Dir: dir}.Posnet("reset", m.Name)
 
 	return m, []string{"the chain continues without " + missing + ", which its genesis lacks: " + resetCommand + " starts a new one"}
+}
+
+// DevManifest returns the manifest of the network dev in dir. An existing chain continues with the manifest of
+// its last run, because that of this release can have another genesis.
+func DevManifest(dir string, reset bool) (*v1alpha1.PosNetwork, error) {
+	builtin, err := BuiltinManifest()
+	if err != nil || reset || IsMissing(filepath.Join(dir, builtin.Name)) {
+		return builtin, err
+	}
+
+	d, err := state.Open(dir, builtin.Name) // completes an interrupted reset
+	if err != nil {
+		return nil, err
+	}
+	defer d.Close()
+
+	if IsMissing(filepath.Join(d.Path(), layout.Genesis)) {
+		return builtin, nil
+	}
+
+	m, err := Manifest(d)
+	if err != nil {
+		return nil, fmt.Errorf("cannot continue the chain in %s: %w: name its manifest with -f, "+
+			"or start a new chain with --reset", d.Path(), err)
+	}
+
+	m.Name = builtin.Name
+	m.Spec.API = builtin.Spec.API // --allowed-hosts applies to one run
+	m.Spec.Hibernate = false
+
+	return m, nil
 }

@@ -1,0 +1,147 @@
+package commands
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/internal/journal"
+	"github.com/posnet/posnet/devnet/internal/plan"
+	"github.com/posnet/posnet/devnet/internal/readiness"
+	"github.com/posnet/posnet/devnet/internal/supervisor"
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/localnet"
+)
+
+// progressInterval is how often posnet set looks at the progress of its change.
+const progressInterval = 100 * time.Millisecond
+
+// settingsChange is one call of posnet set. It changes no file.
+type settingsChange struct {
+	*editor
+	notices *journal.NoticeReader
+	report  func(localnet.SetProgress)
+}
+
+// set is a localnet.SetFunc.
+func (e *editor) set(ctx context.Context, s localnet.Settings, report func(localnet.SetProgress)) error {
+	ctx, cancel := e.untilShutdown(ctx)
+	defer cancel()
+
+	change := settingsChange{editor: e, notices: e.Journal.FollowNotices(), report: report}
+	applied, err := change.apply(ctx, s)
+	if err != nil {
+		return err
+	}
+
+	change.show("applying the settings")
+	if s.NoWait {
+		return nil
+	}
+
+	if err := change.await(ctx); err != nil {
+		return err
+	}
+	return plan.CheckKept(applied, e.network.State().Manifest, s.Edits, s.Remove)
+}
+
+func (s settingsChange) show(state string) {
+	s.report(localnet.SetProgress{State: state, Notices: s.notices.Next()})
+}
+
+// apply returns the manifest that the network then has.
+func (s settingsChange) apply(ctx context.Context, settings localnet.Settings) (*v1alpha1.PosNetwork, error) {
+	needs := toSet
+	if settings.Reset {
+		needs = toReplaceChain
+	}
+	t, err := s.turns.take(ctx, needs)
+	if err != nil {
+		return nil, err
+	}
+	defer t.end()
+
+	current := s.network.State()
+	next, err := plan.MergeSettings(current.Manifest.DeepCopy(), settings.Edits, settings.Remove)
+	if err != nil {
+		return nil, err
+	}
+
+	if settings.Reset {
+		err = s.resetTo(t, supervisor.NewChain{Spec: &next.Spec}, "new chain with the settings of posnet set")
+	} else {
+		err = s.applyToChain(current, next)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	for _, name := range plan.AddedValidators(&current.Manifest.Spec, &next.Spec) { // the name may be a typo
+		s.Journal.Notice(s.Name, fmt.Sprintf(`%s is a new validator: to undo that, run "posnet set --remove %[1]s"`, name))
+	}
+	return s.network.State().Manifest, nil
+}
+
+func (s settingsChange) applyToChain(before supervisor.State, next *v1alpha1.PosNetwork) error {
+	current := before.Manifest
+	if err := plan.CheckSettings(before.Genesis, current, next); err != nil {
+		return err
+	}
+	if err := s.checkBans(current, next); err != nil {
+		return err
+	}
+
+	nodes := before.Nodes
+	if err := s.network.Apply(&next.Spec); err != nil {
+		return err
+	}
+	if len(nodes) > 0 && slices.Contains(plan.AddedValidators(&next.Spec, &current.Spec), nodes[0].Name) {
+		s.Journal.Notice(s.Name, fmt.Sprintf("%s leaves, so the clients of %s need another address", nodes[0].Name, nodes[0].URL()))
+	}
+
+	s.Journal.Report(s.Name, "applied the settings of posnet set")
+	return nil
+}
+
+// checkBans accepts an edit if no node responds. The supervisor then warns as soon as one does.
+func (s settingsChange) checkBans(current, next *v1alpha1.PosNetwork) error {
+	if current.Spec.Staking == nil {
+		return nil
+	}
+
+	staking := s.nodes.poll(s.lifetime, s.network.State().Network).Staking
+	if staking == nil {
+		return nil
+	}
+	return plan.CheckBans(&current.Spec, &next.Spec, staking.Validators)
+}
+
+// await waits until the network is as in its manifest, and the nodes that were restarted for that are ready. It also
+// waits for blocks and for stopped validators, because another command may be about to supply them.
+func (s settingsChange) await(ctx context.Context) error {
+	deadline := time.Now().Add(supervisor.ReadyTimeout)
+
+	for now := s.network.State(); now.Progress != ""; now = s.network.State() {
+		s.show(now.Progress)
+
+		switch {
+		case now.IsBlocked:
+			return fmt.Errorf("the change is blocked, and stays pending: %s", now.Progress)
+		case time.Now().After(deadline):
+			return fmt.Errorf("the change is not complete after %v, and continues: %s", supervisor.ReadyTimeout, now.Progress)
+		case !pause.For(ctx, progressInterval):
+			return supervisor.ErrClosed
+		}
+	}
+
+	s.show("waiting until the nodes are ready")
+	if s.network.State().Manifest.Spec.Hibernate {
+		return nil
+	}
+
+	return s.network.Await(ctx, readiness.NewEditWait(), supervisor.ReadyTimeout, func(reason error) {
+		s.show("waiting until the nodes are ready: " + reason.Error())
+	})
+}

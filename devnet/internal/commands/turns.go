@@ -1,0 +1,156 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/posnet/posnet/devnet/internal/supervisor"
+	"github.com/posnet/posnet/devnet/watch"
+)
+
+// resource is a part of a network that only one command at a time may use. Values can be combined with |.
+type resource uint8
+
+const (
+	// theSpec includes the files that it comes from, and the checkpoints, each of which has a spec.
+	theSpec resource = 1 << iota
+	// theFaults includes which validators are stopped, because a fault can stop one.
+	theFaults
+	// theMiner gives each call its own blocks: an order to mine replaces the previous one.
+	theMiner
+)
+
+// claim is what a command needs in order to act.
+type claim struct {
+	resources resource
+	// needsSameChain lets the command fail if a reset or a revert comes first. The user meant the chain that is gone.
+	needsSameChain bool
+}
+
+// Two commands exclude each other if their claims share a resource. All others overlap: an edit may wait for blocks, and
+// mining for a validator that the user is about to start. A reset does not wait for mining, which notices it and fails.
+var (
+	toSet            = claim{resources: theSpec, needsSameChain: true}
+	toApplyManifest  = claim{resources: theSpec}
+	toUseCheckpoints = claim{resources: theSpec}
+	toSaveCheckpoint = claim{resources: theSpec | theFaults}
+	toReplaceChain   = claim{resources: theSpec | theFaults}
+	toStopOrStart    = claim{resources: theFaults, needsSameChain: true}
+	toAddFault       = claim{resources: theFaults, needsSameChain: true}
+	toUpdateFaults   = claim{resources: theFaults}
+	toMine           = claim{resources: theMiner, needsSameChain: true}
+)
+
+// turns lets commands act in the order of their arrival, as soon as all resources of their claim are free.
+//
+// A command has at most one turn at a time, and gets all of its resources at once. So no two can wait for each other.
+type turns struct {
+	lifetime context.Context
+	network  Supervisor
+
+	mu      sync.Mutex
+	busy    resource
+	waiting []*turn
+}
+
+// turn is the right of one command to its resources.
+type turn struct {
+	queue     *turns
+	resources resource
+	granted   chan struct{}
+	origin    watch.Network // when the command arrived
+}
+
+// take waits for a turn, which the caller must end.
+func (q *turns) take(ctx context.Context, c claim) (*turn, error) {
+	t := q.enqueue(c.resources)
+	select {
+	case <-t.granted:
+	case <-ctx.Done():
+	case <-q.lifetime.Done():
+	}
+
+	var err error
+	switch {
+	case q.lifetime.Err() != nil:
+		err = supervisor.ErrClosed
+	case ctx.Err() != nil:
+		err = context.Cause(ctx)
+	case c.needsSameChain:
+		err = t.checkChain()
+	}
+	if err != nil {
+		t.end()
+		return nil, err
+	}
+	return t, nil
+}
+
+// during calls f in a turn.
+func (q *turns) during(ctx context.Context, c claim, f func() error) error {
+	t, err := q.take(ctx, c)
+	if err != nil {
+		return err
+	}
+	defer t.end()
+
+	return f()
+}
+
+func (q *turns) enqueue(r resource) *turn {
+	t := &turn{queue: q, resources: r, granted: make(chan struct{}), origin: q.network.State().Network}
+
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	q.waiting = append(q.waiting, t)
+	q.grant()
+
+	return t
+}
+
+// grant begins the turns that can begin. The caller holds mu.
+func (q *turns) grant() {
+	var waiting []*turn
+	for _, t := range q.waiting {
+		if t.resources&q.busy != 0 {
+			waiting = append(waiting, t)
+			continue
+		}
+
+		q.busy |= t.resources
+		close(t.granted)
+	}
+	q.waiting = waiting
+}
+
+// checkChain returns an error if the chain was replaced since the command arrived.
+func (t *turn) checkChain() error {
+	switch now := t.queue.network.State(); {
+	case now.ID != t.origin.ID:
+		return errors.New("the network was reset after this command began")
+	case now.Reverts != t.origin.Reverts:
+		return errors.New("the network was reverted to a checkpoint after this command began")
+	}
+	return nil
+}
+
+// release gives up resources early, before a long wait that another command may have to end.
+func (t *turn) release(r resource) {
+	q := t.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	if i := slices.Index(q.waiting, t); i >= 0 { // it has none yet
+		q.waiting = slices.Delete(q.waiting, i, i+1)
+	} else {
+		q.busy &^= t.resources & r
+	}
+	t.resources &^= r
+	q.grant()
+}
+
+// end may be called more than once.
+func (t *turn) end() { t.release(t.resources) }

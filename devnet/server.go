@@ -1,0 +1,46 @@
+package devnet
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/posnet/posnet/devnet/internal/commands"
+	"github.com/posnet/posnet/internal/localnet"
+)
+
+// serve offers commands to other processes until stop is called, which also closes them.
+func serve(ctx context.Context, n *Network, c *commands.Commands, h localnet.Handlers) (stop func() error, err error) {
+	stopServer, err := localnet.Serve(ctx, n.supervisor.Dir, h)
+	if err != nil {
+		c.Close()
+		return nil, err
+	}
+
+	return func() error {
+		c.Close()
+		return stopServer()
+	}, nil
+}
+
+// ServeMining lets posnet mine reach a network through its directory, until stop is called. It is for the driver of
+// a test, so it rejects all other changes. Up needs no such call.
+func ServeMining(ctx context.Context, n *Network) (stop func() error, err error) {
+	reject := func(string) error {
+		return fmt.Errorf("network %s belongs to a test: only its steps change it", n.Name())
+	}
+	info := func() localnet.Info {
+		info := localnet.Info{Name: n.Name(), ID: n.Targets().ID, Dir: n.Dir(), PID: os.Getpid()}
+		for _, v := range n.Validators() {
+			info.Nodes = append(info.Nodes, localnet.Node{Name: v.Name, URL: v.URL(), Running: v.PID != 0})
+			if v.PID != 0 && info.URL == "" {
+				info.URL = v.URL()
+			}
+		}
+		return info
+	}
+
+	c := commands.Start(ctx, n.supervisor, commands.Source{})
+
+	return serve(ctx, n, c, localnet.Handlers{Stop: reject, Start: reject, Reset: reject, Info: info, Mine: c.MiningForTest()})
+}
