@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
@@ -33,6 +34,7 @@ type loopState struct {
 	memory      converge.Memory
 	submitter   *authority.Submitter
 	submissions stakeplan.Submissions
+	noticedBans *v1alpha1.PosNetwork // the last manifest for which noticeBans has warned
 }
 
 // reconciler drives the control loop for the processes of a network: it restarts those with an outdated
@@ -102,7 +104,10 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 		return false, nil
 	}
 
-	a := converge.Step(r.observe(polled), &r.loop.memory, converge.Local)
+	observed := r.observe(polled)
+	r.noticeBans(observed) // before the progress ends, so that posnet set shows it
+
+	a := converge.Step(observed, &r.loop.memory, converge.Local)
 	step := lifecycle.Step{Polled: polled, Progress: plan.Progress(a), Records: a.Records}
 	if step.Progress == "" && len(a.Remove) > 0 { // the next step may have to restart the successor
 		step.Progress = "stopping " + strings.Join(a.Remove, ", ")
@@ -130,6 +135,20 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 	}
 
 	return step.IsLast(r.loop.submissions), errors.Join(errs...)
+}
+
+// noticeBans warns once for each edit that leaves settings without effect.
+func (r *reconciler) noticeBans(observed converge.State) {
+	current := r.supervisor.setup.manifest
+	if observed.Chain == nil || r.loop.noticedBans == current {
+		return
+	}
+
+	for _, name := range observed.Chain.Frozen(observed.Desired) {
+		r.loop.noticedBans = current
+		r.supervisor.Journal.Notice(name, "it is banned, so its new stake and commission have no effect: "+
+			"remove it, and add a validator with another name")
+	}
 }
 
 func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {

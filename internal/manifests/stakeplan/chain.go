@@ -94,6 +94,18 @@ func (c Chain) Changes(desired []genesis.Validator) []topology.StakeChange {
 	})
 }
 
+// Frozen returns the banned validators whose stake or commission differs from the desired one. Changes skips them.
+func (c Chain) Frozen(desired []genesis.Validator) (names []string) {
+	for _, v := range desired {
+		pool := c.Find(v.Key)
+		differs := pool.ConfiguredStake != v.Stake || pool.CommissionPercent != v.CommissionPercent
+		if pool.State == message.ValidatorBanned && v.Stake > 0 && differs {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}
+
 // unchanged returns the change that repeats the settings of a validator, and moves no token.
 func unchanged(v message.StakingValidator) topology.StakeChange {
 	return topology.StakeChange{
