@@ -24,7 +24,9 @@ type networkInfo struct{ NetworkID types.Hash }
 func up(u *user) {
 	_, apiPort, _ := net.SplitHostPort(u.ports.Address(0))
 	_, p2pPort, _ := net.SplitHostPort(u.ports.Address(len(nodeNames)))
-	flags := fmt.Sprintf("--api-port %s --p2p-port %s --console-port 0 --metrics-port 0", apiPort, p2pPort)
+	_, consolePort, _ := net.SplitHostPort(u.addresses.console)
+	_, metricsPort, _ := net.SplitHostPort(u.addresses.metrics)
+	flags := fmt.Sprintf("--api-port %s --p2p-port %s --console-port %s --metrics-port %s", apiPort, p2pPort, consolePort, metricsPort)
 
 	// An archive of an earlier release can delete its blocks.
 	u.model.oldNode = ""
@@ -44,6 +46,9 @@ func up(u *user) {
 	if u.reader.history == nil {
 		u.follow(decode[networkInfo](u.t, out).NetworkID)
 	}
+
+	// A start counts the ports up again. It must name each validator that moves.
+	maps.DeleteFunc(u.addresses.nodes, func(name, last string) bool { return strings.Contains(out.stderr, name+" from "+last) })
 	u.checkCaughtUp(out, u.reader.history.height(), u.model.names()...)
 }
 

@@ -23,6 +23,8 @@ type monitor struct {
 	model  *model
 	reader *reader
 
+	addresses addressBook
+
 	halted      view      // in which the next block had no quorum
 	haltedSince time.Time // zero: it may have one
 	obstacles   []string  // the nodes that were down at the last look, and the faults
@@ -33,6 +35,9 @@ func (m *monitor) look() view {
 	m.t.Helper()
 
 	v, err := m.reader.read(m.model.frozen)
+	if err == nil {
+		err = m.addresses.checkNodes(v, m.model.names())
+	}
 	if err != nil {
 		m.t.Fatal(err)
 	}

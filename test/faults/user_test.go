@@ -45,6 +45,7 @@ const (
 //   - All nodes report the same hash for a height, and no honest validator is accused.
 //   - A confirmed payment is in exactly one block.
 //   - An archive keeps each block that it has served, unless the user wipes it.
+//   - No validator moves to another address, unless a start says so. Console and metrics never move.
 //   - An edit does not halt a chain that continues without some validators.
 //   - A connected quorum makes a transfer final. No node stores a block that the listed faults rule out.
 //   - The output of up, start, status, send and fault is true. After a change, nodes get time to notice it.
@@ -119,13 +120,13 @@ func playSeed(t *testing.T, seed uint64) {
 type user struct {
 	*checker
 	random  *rand.Rand
-	ports   *freeport.Block   // those of the client API, and then those of p2p
+	ports   *freeport.Block   // those of the client API, of p2p, of the console and of the metrics
 	release string            // the commit of the release that one node runs; empty: none
 	volumes map[string]string // the newest small volume of each node
 }
 
 func newUser(t *testing.T, seed uint64) *user {
-	ports, err := freeport.Allocate(2 * len(nodeNames))
+	ports, err := freeport.Allocate(2*len(nodeNames) + 2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,6 +135,8 @@ func newUser(t *testing.T, seed uint64) *user {
 	random := rand.New(rand.NewPCG(seed, 0))
 	sh := &shell{t: t, dir: t.ArtifactDir()}
 	m := &monitor{t: t, shell: sh, model: newModel(randomManifest(random)), reader: &reader{}}
+	m.addresses = addressBook{console: ports.Address(2 * len(nodeNames)), metrics: ports.Address(2*len(nodeNames) + 1)}
+	m.addresses.nodes = map[string]string{}
 	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, volumes: map[string]string{}}
 
 	// The releases take turns, so that even a run of few seeds has all.
@@ -158,6 +161,7 @@ func newUser(t *testing.T, seed uint64) *user {
 
 // follow begins the record of a new chain.
 func (u *user) follow(network types.Hash) {
+	clear(u.addresses.nodes)
 	u.reader.close()
 	u.reader = &reader{history: newHistory(network)}
 	for i := range nodeNames {
@@ -172,6 +176,7 @@ func (u *user) checkChain() {
 	heal(u)
 	u.awaitRest()
 	u.check()
+	u.await("the console and the metrics have their addresses", func(view) error { return u.addresses.checkGateway(u.model.hasGuests) })
 
 	u.payments.check(u.reader.history)
 	u.checkExits()

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/types"
 )
 
 // Config is devnet.Ports.
@@ -24,6 +25,15 @@ type Config struct {
 	P2P     int
 	Console int
 	Metrics int
+}
+
+// HasMoved reports whether a validator has lost the port of its client API, although the user has asked for the same ports.
+// That can happen at a start, which counts them up in the order of the manifest, and to a validator that returns.
+func (c Config) HasMoved(lastAddress, address string) bool {
+	position := portOf(lastAddress) - c.API
+	hadSameFlag := c.API != 0 && position >= 0 && position <= types.MaxValidators
+
+	return hadSameFlag && portOf(lastAddress) != portOf(address)
 }
 
 type nodeAddresses struct{ api, p2p string }

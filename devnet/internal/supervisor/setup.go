@@ -96,7 +96,29 @@ func (p *planner) plan(
 		return nil, err
 	}
 
+	p.noticeMoves(dir, s, current)
 	return s, s.store(dir, names)
+}
+
+// noticeMoves names the validators that start at another address than last time. Their clients may now reach another node.
+func (p *planner) noticeMoves(dir *state.NetworkDir, s *networkSetup, current ports.Assignment) {
+	running := current.Hosts()
+
+	var moves []string
+	for _, node := range s.topology.Nodes {
+		if _, runs := running[node.Name]; runs {
+			continue
+		}
+
+		last, hasRun := stored.Config(dir, node.Name)
+		if address := p.relays.Public(node.Config.Listen.API); hasRun && p.options.Ports.HasMoved(last.Listen.API, address) {
+			moves = append(moves, fmt.Sprintf("%s from %s to %s", node.Name, last.Listen.API, address))
+		}
+	}
+
+	if len(moves) > 0 {
+		p.journal.Notice(s.manifest.Name, "the list of validators has changed, so these move: "+strings.Join(moves, ", "))
+	}
 }
 
 // planDeparture returns a plan without a validator that has left the chain. See ports.Assignment.Without for its successor.
