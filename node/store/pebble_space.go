@@ -135,13 +135,36 @@ func (c *chainStore) Usage() (diskspace.Usage, error) {
 			tables = append(tables, tablesEndingIn(prefix, levels)...)
 		}
 
-		u.ShrinksAt = c.shrinkingHeight(tables)
+		levels, err := db.SSTables()
+		if err != nil {
+			return err
+		}
+		_, u.Linked = c.withoutLinked(db.disk.FS, slices.Concat(levels...))
+		tables, linkedBlocks := c.withoutLinked(db.disk.FS, tables)
+		u.Blocks -= min(u.Blocks, linkedBlocks)
+
+		// Pruning also changes the indexes. A compaction then writes their linked tables again, while the old files stay.
+		linkedIndexes := u.Linked - min(u.Linked, linkedBlocks)
+		u.ShrinksAt = c.shrinkingHeight(tables, diskspace.FlushUnits*c.Unit()+linkedIndexes)
 		return nil
 	})
 	if err != nil {
 		return diskspace.Usage{}, c.wrapError("measure", err)
 	}
 	return u, nil
+}
+
+// withoutLinked returns the tables whose files have no other hard link, and the size of the rest.
+func (c *chainStore) withoutLinked(disk vfs.FS, tables []pebble.SSTableInfo) (own []pebble.SSTableInfo, linkedBytes uint64) {
+	for _, table := range tables {
+		if hasOtherLink(disk, disk.PathJoin(c.dir, table.BackingSSTNum.String()+".sst")) {
+			linkedBytes += table.Size
+		} else {
+			own = append(own, table)
+		}
+	}
+
+	return own, linkedBytes
 }
 
 // tablesEndingIn returns the tables whose last key has a prefix, in the order of that key.
@@ -153,8 +176,8 @@ func tablesEndingIn(prefix byte, levels [][]pebble.SSTableInfo) []pebble.SSTable
 }
 
 // shrinkingHeight returns diskspace.Usage.ShrinksAt. A table takes its space until all its blocks are pruned, and the
-// newest block is never pruned.
-func (c *chainStore) shrinkingHeight(tables []pebble.SSTableInfo) uint64 {
+// newest block is never pruned. cost is the bytes that pruning itself writes.
+func (c *chainStore) shrinkingHeight(tables []pebble.SSTableInfo, cost uint64) uint64 {
 	var freed uint64
 	for _, table := range tables {
 		last, err := blockHeight(table.Largest.UserKey)
@@ -162,7 +185,7 @@ func (c *chainStore) shrinkingHeight(tables []pebble.SSTableInfo) uint64 {
 			continue
 		}
 
-		if freed += table.Size; freed >= diskspace.FlushUnits*c.Unit() {
+		if freed += table.Size; freed >= cost {
 			return last + 1
 		}
 	}

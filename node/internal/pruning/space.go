@@ -79,7 +79,7 @@ func (s *Space) CheckRecords() error { return *s.shortage.Load() }
 
 // CheckBlocks returns an error while the node cannot store blocks, and pruning does not help.
 func (s *Space) CheckBlocks() error {
-	if err := s.CheckRecords(); errors.Is(err, errFull) {
+	if err := s.CheckRecords(); errors.Is(err, errFull) || errors.Is(err, errFullWithCheckpoints) {
 		return err
 	}
 	return nil
@@ -135,7 +135,7 @@ func (s *Space) measure() (m measurement, err error) {
 		volume: v, unit: unit,
 		free: v.Free, reserve: diskspace.Reserve(v, unit, v.Size, s.nodes), awaited: s.awaited.Load(),
 	}
-	if m.isBelow(1) {
+	if m.lacksReserve() {
 		m.Usage, err = s.disk.Usage()
 		m.volume = s.disk.Volume()
 		m.free = m.volume.Free + m.Obsolete

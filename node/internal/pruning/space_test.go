@@ -4,6 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -30,26 +33,34 @@ func (v *sharedVolume) GetDiskUsage(string) (vfs.DiskUsage, error) {
 
 // newSpaceFixture returns a chain in Pebble whose blocks have a size, all of them in tables.
 func newSpaceFixture(t *testing.T, keepBlocks uint64, size int) (*fixture, *sharedVolume) {
-	volume := &sharedVolume{FS: vfs.NewMem()}
+	return newSpaceFixtureIn(t, vfs.NewMem(), "/data", keepBlocks, size)
+}
+
+func newSpaceFixtureIn(t *testing.T, disk vfs.FS, dir string, keepBlocks uint64, size int) (*fixture, *sharedVolume) {
+	volume := &sharedVolume{FS: disk}
 	volume.free.Store(100 * testUnit)
 
 	f := &fixture{t: t, source: testchain.New(sizeGenesis())}
 	g := f.source.Genesis
-	data, err := store.OpenFS(volume, "/data", store.Identity{Network: g.Network()}, nil)
+	data, err := store.OpenFS(volume, dir, store.Identity{Network: g.Network()}, nil)
 	f.must(err)
 	t.Cleanup(func() { data.Close() })
 
 	f.db = data.Store
 	f.pruner = New(Config{Genesis: g, Store: f.db, Storage: config.Storage{KeepBlocks: keepBlocks}, Logger: slog.New(slog.DiscardHandler)})
 
+	f.addTables(size)
+	return f, volume
+}
+
+// addTables adds blocks of a size in all.
+func (f *fixture) addTables(size int) {
 	padding := make([]byte, testUnit/16)
 	for range size / len(padding) {
 		block := f.source.Add()
 		f.must(f.db.Commit(store.Commit{Height: block.Header.Height, Block: block.Encode(), Certificate: padding}))
 	}
 	f.must(f.pruner.Space.disk.Reclaim())
-
-	return f, volume
 }
 
 func TestPruningForSpace(t *testing.T) {
@@ -105,6 +116,54 @@ func TestPruningStopsIfItFreesNothing(t *testing.T) {
 	volume.free.Add(testUnit / 2)
 	if f.prune(); f.db.EarliestHeight() == earliest {
 		t.Error("pruning does not resume after it has had an effect")
+	}
+}
+
+// linkTables gives each table of a data directory a second name in the returned directory, as a checkpoint does.
+func (f *fixture) linkTables(dir string) string {
+	checkpoint := f.t.TempDir()
+	tables, err := filepath.Glob(filepath.Join(dir, "*", "*.sst"))
+	f.must(err)
+
+	for _, table := range tables {
+		if err := os.Link(table, filepath.Join(checkpoint, filepath.Base(table))); !errors.Is(err, os.ErrNotExist) {
+			f.must(err)
+		}
+	}
+	return checkpoint
+}
+
+func TestPruningSparesBlocksOfCheckpoint(t *testing.T) {
+	for name, makeUseful := range map[string]func(f *fixture, checkpoint string){
+		"the checkpoint is deleted": func(f *fixture, checkpoint string) { f.must(os.RemoveAll(checkpoint)) },
+		"the chain outgrows it":     func(f *fixture, _ string) { f.addTables(6 * testUnit) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			f, volume := newSpaceFixtureIn(t, vfs.Default, dir, 1000, 6*testUnit)
+			volume.free.Store(3 * testUnit) // too little for a compaction, which could replace the tables
+			checkpoint := f.linkTables(dir)
+
+			for free, isHalted := range map[uint64]bool{3 * testUnit: false, 2 * testUnit: true} {
+				volume.free.Store(free)
+				await.NoError(t, "the shortage is reported", func() error {
+					if f.prune(); f.pruner.Space.Warning() == "" || (f.pruner.Space.CheckBlocks() != nil) != isHalted {
+						return fmt.Errorf("the warning is %q", f.pruner.Space.Warning())
+					}
+					return nil
+				})
+
+				if warning := f.pruner.Space.Warning(); f.db.EarliestHeight() > 1 || !strings.Contains(warning, "checkpoint") {
+					t.Fatalf("it has blocks %d to %d, and the warning %q", f.db.EarliestHeight(), f.db.Head(), warning)
+				}
+			}
+
+			volume.free.Store(3 * testUnit)
+			makeUseful(f, checkpoint)
+			if f.prune(); f.db.EarliestHeight() == 1 {
+				t.Error("pruning does not resume")
+			}
+		})
 	}
 }
 

@@ -22,13 +22,22 @@ const (
 	maxFutileRounds = 2
 )
 
-const spaceHint = "free some space or raise storage.size"
+const (
+	almostFull = "the volume is almost full, so the node accepts no records: "
+	full       = "the volume is full, so the node stores no blocks: "
+
+	spaceHint      = "free some space or raise storage.size"
+	checkpointHint = `checkpoints keep the files of old blocks; free some space, or run "posnet checkpoint delete NAME"`
+)
 
 var (
 	errPruning = errdefs.ResourceExhausted.Errorf(
 		"the node is freeing space on its volume: wait a moment and send this again, and then more slowly")
-	errAlmostFull = errdefs.Unavailable.Errorf("the volume is almost full, so the node accepts no records: " + spaceHint)
-	errFull       = errdefs.Unavailable.Errorf("the volume is full, so the node stores no blocks: " + spaceHint)
+	errAlmostFull = errdefs.Unavailable.Errorf(almostFull + spaceHint)
+	errFull       = errdefs.Unavailable.Errorf(full + spaceHint)
+
+	errAlmostFullWithCheckpoints = errdefs.Unavailable.Errorf(almostFull + checkpointHint)
+	errFullWithCheckpoints       = errdefs.Unavailable.Errorf(full + checkpointHint)
 )
 
 // blockRange describes the stored blocks.
@@ -58,6 +67,16 @@ type planner struct {
 }
 
 // plan returns what to do between two rounds, and the shortage to report to clients, if any.
+//
+// A shortage has three levels. With a reserve of 800 MiB, the node frees space below 800 MiB, rejects records below 400,
+// and stores no blocks below 200. Freeing is a write too, so it needs room for a flush. There are two ways, in this order:
+//
+//  1. Reclaim the files of blocks that are pruned already. That loses nothing, so an archive does it too.
+//  2. Prune a round of the oldest blocks. That loses history, so it must have an effect: the store expects to free whole
+//     files, the last rounds have freed something, and the blocks are large enough to matter. Files that a checkpoint
+//     links do not count, because they stay on the volume. A round waits while the node needs its blocks.
+//
+// While either way is open, clients are asked to retry. Otherwise the error asks the user for space.
 func (p *planner) plan(m measurement, blocks blockRange) (action spaceAction, shortage error) {
 	// New blocks hide what a round has freed, so only rounds on a chain that stands still count as futile.
 	hasGrown := blocks.head > p.roundHead
@@ -67,12 +86,12 @@ func (p *planner) plan(m measurement, blocks blockRange) (action spaceAction, sh
 
 	isArchive := p.keepBlocks == 0
 	canShrink := m.ShrinksAt > 0 && p.futileRounds < maxFutileRounds
-	isShort := m.isBelow(1) && canFlush(m.volume, m.unit)
+	isShort := m.lacksReserve() && canFlush(m.volume, m.unit)
 	canReclaim := isShort && blocks.earliest > p.reclaimed && m.Pruned >= m.unit
 	canPrune := isShort && !isArchive && canShrink && m.isWorthPruning()
 	shortage = m.shortage(canReclaim || canPrune)
 
-	isDue := hasGrown || m.isBelow(rejectDivisor) // an idle chain needs no reserve
+	isDue := hasGrown || m.lacksRoomForRecords() // an idle chain needs no reserve
 	switch {
 	case canReclaim:
 		return reclaimFiles, shortage
@@ -123,8 +142,10 @@ type measurement struct {
 	awaited uint64 // for the write that waits
 }
 
-// isBelow reports whether less than a part of the reserve would be free after the write that waits.
-func (m measurement) isBelow(divisor uint64) bool { return m.free < m.reserve/divisor+m.awaited }
+// The three levels of a shortage count the write that waits as done.
+func (m measurement) lacksReserve() bool        { return m.free < m.reserve+m.awaited }
+func (m measurement) lacksRoomForRecords() bool { return m.free < m.reserve/rejectDivisor+m.awaited }
+func (m measurement) lacksRoomForBlocks() bool  { return m.free < m.reserve/haltDivisor+m.awaited }
 
 // hasGainedSince reports whether more space is free, or the store is smaller. Other programs can take what it frees.
 func (m measurement) hasGainedSince(before measurement) bool {
@@ -136,21 +157,25 @@ func (m measurement) isWorthPruning() bool {
 	pruned := m
 	pruned.free += m.Blocks
 
-	if m.isBelow(haltDivisor) {
-		return !pruned.isBelow(haltDivisor)
+	if m.lacksRoomForBlocks() {
+		return !pruned.lacksRoomForBlocks()
 	}
-	return m.Blocks > m.reserve/minHistoryDivisor || (m.isBelow(rejectDivisor) && !pruned.isBelow(rejectDivisor))
+	return m.Blocks > m.reserve/minHistoryDivisor || (m.lacksRoomForRecords() && !pruned.lacksRoomForRecords())
 }
 
 // shortage returns an error if the node must not accept records.
 func (m measurement) shortage(canFree bool) error {
 	switch {
-	case !m.isBelow(rejectDivisor):
+	case !m.lacksRoomForRecords():
 		return nil
 	case canFree:
 		return errPruning
-	case m.isBelow(haltDivisor):
+	case m.lacksRoomForBlocks() && m.Linked > 0:
+		return errFullWithCheckpoints
+	case m.lacksRoomForBlocks():
 		return errFull
+	case m.Linked > 0:
+		return errAlmostFullWithCheckpoints
 	}
 	return errAlmostFull
 }

@@ -20,6 +20,7 @@ func TestPlan(t *testing.T) {
 		archive     change = func(f *facts) { f.keepBlocks = 0 }
 		idle        change = func(f *facts) { f.roundHead = f.head }
 		hasPruned   change = func(f *facts) { f.earliest = f.reclaimed + 1 }
+		linked      change = func(f *facts) { f.Linked = 1 }
 		cannotFlush change = func(f *facts) { f.volume.Free = diskspace.FlushUnits*f.unit - 1 }
 		futile      change = func(f *facts) { f.futileRounds, f.roundStart = maxFutileRounds, f.measurement }
 	)
@@ -54,6 +55,11 @@ func TestPlan(t *testing.T) {
 		"pruning cannot shrink the store": {[]change{free(399), shrinksAt(0)}, noAction, errAlmostFull},
 		"it shrinks at the needed block":  {[]change{free(399), shrinksAt(90)}, startRound, errPruning},
 		"it shrinks only above":           {[]change{free(399), shrinksAt(91)}, noAction, errPruning},
+
+		"a checkpoint has all blocks": {[]change{linked, shrinksAt(0)}, noAction, nil},
+		"the rejection names it":      {[]change{linked, free(399), shrinksAt(0)}, noAction, errAlmostFullWithCheckpoints},
+		"so does the halt":            {[]change{linked, free(199), shrinksAt(0)}, noAction, errFullWithCheckpoints},
+		"it lacks the later blocks":   {[]change{linked, free(399)}, startRound, errPruning},
 
 		"an idle chain needs no reserve": {[]change{idle, free(400)}, noAction, nil},
 		"it needs space for records":     {[]change{idle, free(399)}, startRound, errPruning},
