@@ -145,6 +145,9 @@ func (s *Server) handlePost(w http.ResponseWriter, post *http.Request) {
 	if err == nil {
 		r, err = parsePost(post, f.data)
 	}
+	if err == nil {
+		err = s.checkChain(ctx, post.Header.Get(chainHeader))
+	}
 	var out response
 	if err == nil {
 		out, err = c.process(r)

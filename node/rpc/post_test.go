@@ -130,3 +130,20 @@ func TestSavedAndPastedRequests(t *testing.T) {
 		}
 	}
 }
+
+func TestPostForOneChain(t *testing.T) {
+	address := serve(t, newFakeBackend(), rpc.Options{Reverts: 2})
+
+	for chain, want := range map[string]int{
+		"":                             http.StatusAccepted,
+		network.String() + ":2":        http.StatusAccepted,
+		network.String() + ":1":        http.StatusForbidden,
+		strings.Repeat("e", 64) + ":2": http.StatusForbidden,
+		network.String():               http.StatusBadRequest,
+		"dev:2":                        http.StatusBadRequest,
+	} {
+		if got, text := post(t, "http://"+address+"/merge", `{"pool":[]}`, http.Header{"Posnet-Chain": {chain}}); got.StatusCode != want {
+			t.Errorf("chain %q: got %s, want status %d", chain, text, want)
+		}
+	}
+}

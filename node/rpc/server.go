@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -24,6 +25,7 @@ import (
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/corkconn"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 // Server serves the client API of one node.
@@ -34,7 +36,8 @@ type Server struct {
 	metrics *metrics
 	hub     *hub
 	genesis genesisCache
-	ctx     context.Context // of Serve
+	network atomic.Pointer[types.Hash] // see networkID
+	ctx     context.Context            // of Serve
 
 	connectionQuota *quota.Quota         // websockets
 	frameBytes      *semaphore.Weighted  // bytes of small requests in progress
