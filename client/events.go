@@ -44,11 +44,14 @@ func (n *Network) Events(ctx context.Context, q message.EventQuery) (message.Eve
 	})
 }
 
-// FollowEventsOptions select events. To resume after an event e, set From to e.Height and Index to e.Index+1.
+// FollowEventsOptions select events.
 type FollowEventsOptions struct {
 	message.EventFilter
 	From  uint64 // the first height; default: 1
 	Index uint32 // the first position in the block From
+
+	// Bookmark is as in FollowOptions.
+	Bookmark *string
 
 	// OnHeight, if set, is called when the loop has processed all events up to a height, also if none matched.
 	// An error ends the sequence.
@@ -62,7 +65,7 @@ type FollowEventsOptions struct {
 func (n *Network) FollowEvents(ctx context.Context, o FollowEventsOptions) iter.Seq2[message.ChainEvent, error] {
 	return func(yield func(message.ChainEvent, error) bool) {
 		f := follower[message.ChainEvent, *message.BlockEvents]{
-			network: n, topic: eventsTopic(o.EventFilter), needsEvents: true, yield: yield,
+			network: n, topic: eventsTopic(o.EventFilter), needsEvents: true, yield: yield, bookmark: o.Bookmark,
 			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
 		}
 		f.follow(ctx)
@@ -71,6 +74,8 @@ func (n *Network) FollowEvents(ctx context.Context, o FollowEventsOptions) iter.
 
 // eventsTopic is the topic events with a filter.
 type eventsTopic message.EventFilter
+
+func (eventsTopic) Name() message.Topic { return message.TopicEvents }
 
 func (t eventsTopic) Subscribe(ctx context.Context, c *Client, from uint64, frames chan *message.BlockEvents) error {
 	c.eventStream.Store(&frames)

@@ -10,19 +10,25 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// FollowOptions select records. To resume after a record r, set From to r.Height and Index to r.Index+1.
-// Positions belong to one network, so store its id with them and pass it as NetworkOptions.ID.
+// FollowOptions select records.
 type FollowOptions struct {
 	Account types.Account // zero: all accounts
 	From    uint64        // the first height; default: 1
 	Index   uint32        // the first position in the block From
 
+	// Bookmark, if set, points to the one value that a program stores to resume later. Follow updates it before each
+	// record and each call of OnHeight: store it together with the effect of the record.
+	//
+	// Unless it is empty, the loop continues there instead of at From and Index. If the network was reset or reverted
+	// since, the sequence ends with ErrOtherNetwork or ErrReverted.
+	Bookmark *string
+
 	// OnHeight, if set, is called when the loop has processed all records up to a height, also if none matched.
-	// Store the height, so that pruning does not overtake a quiet account. An error ends the sequence.
+	// Store the bookmark, so that pruning does not overtake a quiet account. An error ends the sequence.
 	OnHeight func(height uint64) error
 	// OnWait, if set, is called in the goroutine of the loop when it waits for more than the next block: no node
 	// responds, the node cannot commit blocks, or all nodes are behind the position (ErrBeyondHead).
-	// Without NetworkOptions.ID, the last one ends the sequence instead.
+	// Without a bookmark or NetworkOptions.ID, the last one ends the sequence instead.
 	OnWait func(reason error)
 }
 
@@ -36,12 +42,12 @@ const streamBuffer = 4
 // Its status is 404 if all responding nodes have pruned the next block.
 //
 // It waits for a position beyond the newest block. That skips records if the position is from before a reset, which
-// NetworkOptions.ID reveals. With OnWait or an Index, and without that id, the sequence ends with ErrBeyondHead if no
+// a bookmark or NetworkOptions.ID reveals. With OnWait or an Index, and without either, the sequence ends with ErrBeyondHead if no
 // responding node reaches the position within five seconds.
 func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message.CommittedRecord, error] {
 	return func(yield func(message.CommittedRecord, error) bool) {
 		f := follower[message.CommittedRecord, *message.BlockRecords]{
-			network: n, topic: recordsTopic{o.Account}, yield: yield,
+			network: n, topic: recordsTopic{o.Account}, yield: yield, bookmark: o.Bookmark,
 			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
 			isPositionAccepted: o.OnWait == nil && o.Index == 0,
 		}
@@ -51,6 +57,7 @@ func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message
 
 // resumableTopic is a topic whose frames have the items of one block.
 type resumableTopic[Item, Frame any] interface {
+	Name() message.Topic
 	// Subscribe makes a connection send its frames to a channel.
 	Subscribe(ctx context.Context, c *Client, from uint64, frames chan Frame) error
 	// Unpack returns the content of a frame, and whether the next frame continues its block.
@@ -61,6 +68,8 @@ type resumableTopic[Item, Frame any] interface {
 
 // recordsTopic is the topic records with a filter.
 type recordsTopic struct{ account types.Account }
+
+func (recordsTopic) Name() message.Topic { return message.TopicRecords }
 
 func (t recordsTopic) Subscribe(ctx context.Context, c *Client, from uint64, frames chan *message.BlockRecords) error {
 	c.stream.Store(&frames)
@@ -86,16 +95,18 @@ type follower[Item, Frame any] struct {
 	topic    resumableTopic[Item, Frame]
 	yield    func(Item, error) bool
 	onHeight func(height uint64) error // can be nil
+	bookmark *string                   // can be nil
 	waits    waitReporter
 
 	needsEvents        bool // so a node that has only backfilled the next block cannot serve it
+	isResumed          bool // from a bookmark
 	isPositionAccepted bool // only the first position can need a check: later ones come from the network itself
 
 	// The position of the first item that was not delivered.
 	from  uint64
 	index uint32
 
-	reverts uint32 // of the network at the first connection
+	origin origin // that of the bookmark, or else of the first connection
 }
 
 func (f *follower[Item, Frame]) follow(ctx context.Context) {
@@ -109,6 +120,10 @@ func (f *follower[Item, Frame]) follow(ctx context.Context) {
 
 // run follows one node after another, until an error is permanent.
 func (f *follower[Item, Frame]) run(ctx context.Context) error {
+	if err := f.readBookmark(); err != nil {
+		return err
+	}
+
 	var lastURL string
 	rejections := map[string]uint64{} // the height that a URL has refused
 
@@ -122,10 +137,8 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 			continue
 		}
 
-		if isFirst := lastURL == ""; isFirst {
-			f.reverts = c.reverts.Load()
-		}
-		if c.reverts.Load() > f.reverts {
+		f.origin.confirm(c.Client)
+		if f.origin.isAbandoned(c.Client) {
 			c.Close()
 			return ErrReverted
 		}
@@ -179,7 +192,7 @@ func (f *follower[Item, Frame]) receive(ctx context.Context, c *connection, bloc
 		select {
 		case block := <-blocks:
 			f.waits.endWait()
-			if err := f.deliver(ctx, block); err != nil {
+			if err := f.deliver(ctx, c, block); err != nil {
 				return err
 			}
 		case <-time.After(stallTimeout):
@@ -214,33 +227,33 @@ func (f *follower[Item, Frame]) subscribe(ctx context.Context, c *connection) (<
 	return frames, f.topic.Subscribe(ctx, c.Client, f.from, frames)
 }
 
-func (f *follower[Item, Frame]) deliver(ctx context.Context, frame Frame) error {
+func (f *follower[Item, Frame]) deliver(ctx context.Context, c *connection, frame Frame) error {
 	height, items, more := f.topic.Unpack(frame)
 	if height < f.from {
 		return nil
 	}
-	f.network.heights.observeAfter(f.reverts, height) // reads in the loop include the item
+	f.network.heights.observeAfter(c.reverts.Load(), height) // reads in the loop include the item
 
 	for _, item := range items {
-		index := f.topic.IndexOf(item)
-
-		switch {
-		case ctx.Err() != nil:
+		if ctx.Err() != nil {
 			return ctx.Err()
-		case height == f.from && index < f.index:
-		case !f.yield(item, nil):
+		}
+
+		index := f.topic.IndexOf(item)
+		if height == f.from && index < f.index {
+			continue
+		}
+
+		f.advance(height, index+1)
+		if !f.yield(item, nil) {
 			return errLoopEnded
-		default:
-			f.from = height
-			f.index = index + 1
 		}
 	}
 	if more {
 		return nil
 	}
 
-	f.from = height + 1
-	f.index = 0
+	f.advance(height+1, 0)
 
 	if f.onHeight == nil {
 		return nil

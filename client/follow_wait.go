@@ -53,8 +53,8 @@ func (w *waitReporter) report(cause error, details string) {
 
 func (w *waitReporter) endWait() { w.reported = nil }
 
-// checkPosition returns ErrBeyondHead if the position seems to belong to another chain. With a required network id
-// and without reverts it cannot, so the nodes merely lag.
+// checkPosition returns ErrBeyondHead if the position seems to belong to another chain. With a bookmark, or with a
+// required network id and without reverts, it cannot, so the nodes merely lag.
 func (f *follower[Item, Frame]) checkPosition(ctx context.Context, c *connection) error {
 	required := f.from - 1
 	if f.index > 0 { // the caller has seen a part of this block
@@ -75,7 +75,9 @@ func (f *follower[Item, Frame]) checkPosition(ctx context.Context, c *connection
 	details := fmt.Sprintf("it requires block %d, and the nodes have reached block %d", required, head)
 	switch {
 	case head >= required:
-	case f.reverts > 0:
+	case f.isResumed:
+		f.waits.report(ErrBeyondHead, details)
+	case f.origin.reverts > 0:
 		return fmt.Errorf("%w: %s; after a revert, start again at height 1", ErrBeyondHead, details)
 	case f.network.options.ID.IsZero():
 		return fmt.Errorf("%w: %s; after a reset, start again at height 1; to wait, set NetworkOptions.ID",
