@@ -29,7 +29,7 @@ const userAgent = "posnet/" + release.Version
 func dial(ctx context.Context, address string, d websocket.Dialer) (*websocket.Conn, error) {
 	target, err := nodeurl.Parse(address)
 	if err != nil {
-		return nil, fmt.Errorf("connect to %s: %w", sanitizeText(nodeurl.Redact(address)), err)
+		return nil, fmt.Errorf("connect to %s: %w", sanitizeText(nodeurl.Redact(address)), sanitizedError{err})
 	}
 	proxy, err := nodeurl.Proxy(nodeurl.HTTP(target, ""))
 	if err != nil {

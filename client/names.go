@@ -17,6 +17,9 @@ const (
 
 var devName = regexp.MustCompile(`^dev([1-9]?[0-9])$`)
 
+// possibleSecret matches a private key in a wrong argument, such as the content of a key file.
+var possibleSecret = regexp.MustCompile(`[0-9a-fA-F]{64}`)
+
 // DevKey returns the key of a dev account, "dev0" to "dev99". These keys are public, and the same on every
 // network. spec.ledger.devAccounts gives the accounts tokens.
 func DevKey(name string) (types.PrivateKey, error) {
@@ -52,8 +55,8 @@ func ParseAccount(text string) (types.Account, error) {
 
 	account, err := types.ParseAccount(text)
 	if err != nil {
-		return account, fmt.Errorf(
-			"%.80q is not an account: use dev0 to dev99, label:TEXT, 64 hex digits or a UUID", text)
+		shown := possibleSecret.ReplaceAllString(fmt.Sprintf("%.1000s", text), "...")
+		return account, fmt.Errorf("%.80q is not an account: use dev0 to dev99, label:TEXT, 64 hex digits or a UUID", shown)
 	}
 
 	return account, account.Check()

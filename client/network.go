@@ -230,8 +230,13 @@ func (n *Network) untilClosed(ctx context.Context) (context.Context, func()) {
 }
 
 func (n *Network) withTimeout(ctx context.Context) (context.Context, func()) {
+	cause := context.DeadlineExceeded
+	if n.options.Timeout < 0 {
+		cause = fmt.Errorf("%w: NetworkOptions.Timeout is %v: it must not be negative", cause, n.options.Timeout)
+	}
+
 	ctx, release := n.untilClosed(ctx)
-	ctx, cancel := context.WithTimeout(ctx, n.options.Timeout)
+	ctx, cancel := context.WithTimeoutCause(ctx, n.options.Timeout, cause)
 
 	return ctx, func() {
 		cancel()

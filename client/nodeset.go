@@ -104,7 +104,7 @@ func explainDialError(err error) error {
 func checkURLs(urls []string) error {
 	for _, url := range urls {
 		if _, err := nodeurl.Parse(url); err != nil {
-			return fmt.Errorf("invalid URL %q: %w", nodeurl.Redact(url), err)
+			return fmt.Errorf("invalid URL %.200q: %w", nodeurl.Redact(url), sanitizedError{err})
 		}
 	}
 
