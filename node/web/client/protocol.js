@@ -60,10 +60,20 @@ export function nanoseconds(time) {
 /** Returns a new key: secret (hexadecimal, to be kept) and account. */
 export const createKey = () => keyOf(hex(crypto.getRandomValues(new Uint8Array(32))));
 
-/** Returns the key of a secret. JSON includes the secret, but Node does not print it. */
+/** Returns the key of a secret. JSON and copies include the secret, but consoles do not print an accessor. */
 export function keyOf(secret) {
   const account = hex(getPublicKey(unhex(secret, 32)));
-  return Object.defineProperty({ secret, account }, Symbol.for("nodejs.util.inspect.custom"), { value: () => ({ account }) });
+  const key = {
+    get secret() {
+      return secret;
+    },
+    set secret(value) {
+      Object.defineProperty(this, "secret", { value, writable: true, enumerable: true });
+    },
+    account,
+  };
+
+  return Object.defineProperty(key, Symbol.for("nodejs.util.inspect.custom"), { value: () => ({ account }) });
 }
 
 export const isKeyed = (account) => /^[0-9a-f]{64}$/.test(account);
