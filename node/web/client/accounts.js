@@ -1,5 +1,6 @@
 // Names of accounts. client.d.ts documents the functions that client.js exports.
 /** @import * as api from "./client.js" */
+import { excerpt } from "./arguments.js";
 import { hash, hex, isAccount, keyOf, u32, unhex } from "./protocol.js";
 import { Point } from "./vendor.js";
 
@@ -55,7 +56,7 @@ export const parseAccount = (accountOrKey) => {
   const account = devNames.includes(name) ? devKey(name).account : name;
   if (isAccount(account)) return account;
 
-  const value = JSON.stringify(text.slice(0, 80));
+  const value = JSON.stringify(excerpt(text));
   throw new TypeError(`${value} is not an account: use 64 hex digits, a UUID, dev0 to dev99, or label:TEXT`);
 };
 
@@ -81,7 +82,7 @@ export const isPublicKey = (text) => {
 
 /** @type {typeof api.accountOf} */
 export const accountOf = (label) => {
-  if (typeof label !== "string") throw new TypeError(`label is ${label}: it must be a string`);
+  if (typeof label !== "string") throw new TypeError(`label is ${excerpt(label)}: it must be a string`);
 
   for (let counter = 0; ; counter++) {
     const account = hex(hash("posnet/label/v1", u32(counter), label));

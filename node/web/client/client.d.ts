@@ -23,6 +23,10 @@ export type Arguments<O extends Op, Last = false> = Record<string, never> extend
   ? [args?: Requests[O], options?: Last]
   : [args: Requests[O], options?: Last];
 
+/** In optional arguments, null means the same as undefined. */
+export type Nullable<T> = { [K in keyof T]: T[K] | null };
+export type Optional<T> = Nullable<T> | null;
+
 export interface NetworkOptions {
   /** The id that nodes must have. By default, the one on which all responding nodes agree. */
   networkId?: string;
@@ -88,15 +92,22 @@ export interface Pooled {
 /** With wait: false, pooled takes the place of committed. Other calls never return it. */
 export type PooledUnless<Wait extends boolean> = [Wait] extends [false] ? Pooled : never;
 
+export interface Bookmarked {
+  /** Store it to resume after this item. JSON and copies of the item omit it. */
+  bookmark: string;
+}
+
 export interface FollowOptions {
   /** Only the records of this account. */
   account?: string;
   /** The first height, from 1. By default, the next one: the loop sees all that this client sends after it began. */
   from?: number;
-  /** Instead of from: the last record that was processed. */
+  /** Resumes a loop, or throws ResetError after a reset or revert. Unless empty, it overrides from and after. */
+  bookmark?: string;
+  /** Instead of from: the last record that was processed. Unlike a bookmark, it does not reveal a revert. */
   after?: { height: number; index: number };
   /** Is awaited when the loop has processed all records up to a height, also if none matched. */
-  onheight?: (height: number) => unknown;
+  onheight?: (height: number, bookmark: string) => unknown;
   /** Is told why the loop waits, unless the chain is merely idle: the nodes are silent, behind, or without a quorum. */
   onwait?: (reason: string) => void;
   /** Ends the loop without an error. */
@@ -109,57 +120,59 @@ export class Network {
    * A string can list addresses with commas. The default is the node that served this module, and in the package
    * POSNET_URLS, POSNET_URL or localhost:9000.
    */
-  constructor(addresses?: Address | readonly Address[], options?: NetworkOptions);
+  constructor(addresses?: Address | readonly Address[] | null, options?: Optional<NetworkOptions>);
 
   /** Ends all connections, waits and loops. */
   close(): void;
   /** Returns the current connection, such as for verifyRecord. */
-  client(options?: WaitOptions): Promise<Client>;
+  client(options?: Optional<WaitOptions>): Promise<Client>;
 
   /** Reads from any node. Operations with minHeight include the records that this client has seen committed. */
-  call<O extends ReadOp>(op: O, ...rest: Arguments<O, WaitOptions>): Promise<Responses[O]>;
+  call<O extends ReadOp>(op: O, ...rest: Arguments<O, Optional<WaitOptions>>): Promise<Responses[O]>;
   balance(account: string | Key): Promise<Balance>;
   /** Returns a page of records, the newest first. Its field next is the cursor of the next page. */
-  history(account: string | Key, page?: { limit?: number; cursor?: string }): Promise<History>;
+  history(account: string | Key, page?: Optional<{ limit?: number; cursor?: string }>): Promise<History>;
   delegations(account: string | Key): Promise<Delegations>;
   /**
    * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. It waits
    * for a position beyond the newest block. With after or onwait, and without a networkId, it throws RangeError if no
    * responding node reaches the position within five seconds.
    */
-  follow(options?: FollowOptions): AsyncGenerator<CommittedRecord, void, undefined>;
+  follow(options?: Optional<FollowOptions>): AsyncGenerator<CommittedRecord & Bookmarked, void, undefined>;
   /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */
-  events(query?: EventQuery): Promise<EventPage>;
+  events(query?: Optional<EventQuery>): Promise<EventPage>;
   /**
    * Is like follow for events, but can throw RangeError even without onwait. This method and events throw
    * RejectedError if the node is too old for them.
    */
-  followEvents(options?: FollowOptions & EventFilter): AsyncGenerator<ChainEvent, void, undefined>;
+  followEvents(
+    options?: Optional<FollowOptions & EventFilter>,
+  ): AsyncGenerator<ChainEvent & Bookmarked, void, undefined>;
 
   /** Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect. */
   send<Wait extends boolean = true>(
-    record: RecordBody, key?: Signer, options?: SendOptions<Wait>,
+    record: RecordBody, key?: Signer | null, options?: Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   transfer<Wait extends boolean = true>(
-    key: Signer, receiver: string | Key, amount: number, options?: SendOptions<Wait> & TransferData,
+    key: Signer, receiver: string | Key, amount: number, options?: Optional<SendOptions<Wait> & TransferData>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /** Gets tokens from the faucet. */
   mint<Wait extends boolean = true>(
-    receiver: string | Key, amount: number, options?: SendOptions<Wait>,
+    receiver: string | Key, amount: number, options?: Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /** validator is a name or a key. */
   delegate<Wait extends boolean = true>(
-    key: Signer, validator: string, amount: number, options?: SendOptions<Wait>,
+    key: Signer, validator: string, amount: number, options?: Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   undelegate<Wait extends boolean = true>(
-    key: Signer, validator: string, amount: number | "all", options?: SendOptions<Wait>,
+    key: Signer, validator: string, amount: number | "all", options?: Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /**
    * Waits for a stored record, and sends the same bytes again if necessary. With the key, it also fills a nonce gap
    * before the record, and cancels it if a node has dropped it.
    */
   resolve<Wait extends boolean = true>(
-    pending: Pending, options?: SendOptions<Wait> & { key?: Signer },
+    pending: Pending, options?: Optional<SendOptions<Wait> & { key?: Signer }>,
   ): Promise<Outcome | PooledUnless<Wait>>;
 }
 
@@ -179,7 +192,7 @@ export interface VerifiedDraw extends Omit<VerifiedBlock, "hash"> {
 }
 
 /** Connects to one node, within 30 s by default. The signal closes the connection, also later. */
-export function connect(address?: Address, options?: WaitOptions): Promise<Client>;
+export function connect(address?: Address | null, options?: Optional<WaitOptions>): Promise<Client>;
 
 /** One connection to one node. */
 export class Client {
@@ -197,11 +210,11 @@ export class Client {
   call<O extends Op>(op: O, ...rest: Arguments<O>): Promise<Responses[O]>;
 
   /** Returns the id of the record once it is in the pool. */
-  send(record: ChainRecord, key?: Signer): Promise<string>;
-  transfer(key: Signer, receiver: string | Key, amount: number, options?: TransferData): Promise<string>;
+  send(record: ChainRecord, key?: Signer | null): Promise<string>;
+  transfer(key: Signer, receiver: string | Key, amount: number, options?: Optional<TransferData>): Promise<string>;
   mint(receiver: string | Key, amount: number): Promise<string>;
   /** Throws if this node has dropped the record, or still has it in its pool after the timeout. */
-  committed(id: string, options?: { timeout?: number }): Promise<RecordState & { state: "committed" }>;
+  committed(id: string, options?: Optional<{ timeout?: number }>): Promise<RecordState & { state: "committed" }>;
 
   genesis(): Promise<Responses["genesis"] & { text: string }>;
   /** Throws unless a quorum has signed the block. */

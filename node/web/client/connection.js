@@ -1,6 +1,7 @@
 // One connection to one node. client.d.ts documents the functions and methods.
 /** @import * as api from "./client.js" */
 import { expandName, parseKey } from "./accounts.js";
+import { checkSignal, maxRequestBytes, timeoutError } from "./arguments.js";
 import { ConnectionError, RejectedError, errorReason, isHeldByNonce, maxDelay } from "./failover.js";
 import {
   GENESIS, VerificationError, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId,
@@ -25,6 +26,23 @@ const check = (holds, message) => {
 
 /** @type {(name: string, value: unknown) => unknown} A key in a wrong argument must not reach a node. */
 const withoutSecret = (name, value) => (name === "secret" ? undefined : value);
+
+/**
+ * @param {string} op
+ * @param {Record<string, unknown> | null} args
+ * @param {number} id
+ */
+function encodeRequest(op, args, id) {
+  const text = JSON.stringify({ op, args: args ?? {}, id }, withoutSecret);
+
+  const mayBeTooLarge = 3 * text.length > maxRequestBytes; // in UTF-8
+  if (mayBeTooLarge && new TextEncoder().encode(text).length > maxRequestBytes) {
+    const message = `the arguments are too large: a request may have 16384 bytes, and a merge ${maxRequestBytes}`;
+    throw new RejectedError(413, message, "RequestEntityTooLarge");
+  }
+
+  return text;
+}
 
 /** Matches the characters that can surround a pasted address. */
 const delimiters = /^[\s\p{Cf}\p{Quotation_Mark}<>]+|[\s\p{Cf}\p{Quotation_Mark}<>]+$/gu;
@@ -60,14 +78,18 @@ export function defaultAddresses() {
 
 /**
  * Connects to a node: by default to that of this module.
- * @param {api.Address} [url]
- * @param {api.WaitOptions} [options]
+ * @param {api.Address | null} [url]
+ * @param {api.Optional<api.WaitOptions>} [options]
  * @returns {Promise<api.Client>}
  */
-export function connect(url = defaultAddresses()[0], { timeout = 30_000, signal } = {}) {
-  const address = websocketURL(url);
+export function connect(url, options) {
+  const address = websocketURL(url ?? defaultAddresses()[0]);
+  const timeout = options?.timeout ?? 30_000;
 
   return new Promise((resolve, reject) => {
+    if (Number.isNaN(Number(timeout))) throw timeoutError(timeout);
+
+    const signal = checkSignal(options?.signal);
     signal?.throwIfAborted();
 
     const socket = /** @type {Socket} */ (new WebSocket(address));
@@ -148,7 +170,7 @@ export class Client {
    * @template {api.Op} O
    * @template {boolean} [Raw=false]
    * @param {O} op
-   * @param {{ account?: string, [name: string]: unknown }} [args]
+   * @param {{ account?: string | null, [name: string]: unknown } | null} [args]
    * @param {Raw} [raw]
    * @returns {Promise<Raw extends true ? string : api.Responses[O]>}
    */
@@ -157,8 +179,10 @@ export class Client {
     return new Promise((resolve, reject) => {
       if (this.#socket.readyState !== WebSocket.OPEN) return reject(new ConnectionError("the connection has ended"));
       if (args?.account) args = { ...args, account: expandName(args.account) };
+
+      const text = encodeRequest(op, args, id);
       this.#waiting.set(id, { resolve, reject, raw });
-      this.#socket.send(JSON.stringify({ op, args, id }, withoutSecret));
+      this.#socket.send(text);
     });
   }
 
@@ -167,11 +191,11 @@ export class Client {
   /**
    * Sends a record and returns its id. A keyed sender signs with its key.
    * @param {api.ChainRecord} record
-   * @param {api.Signer} [key]
+   * @param {api.Signer | null} [key]
    */
   send(record, key) {
     // One record after another: a node counts a record into the next nonce once it has it.
-    const id = this.#lastSend.then(() => this.#send(record, key && parseKey(key)));
+    const id = this.#lastSend.then(() => this.#send(record, key ? parseKey(key) : undefined));
     this.#lastSend = id.catch(() => {});
     return id;
   }
@@ -199,9 +223,10 @@ export class Client {
    * @param {api.Signer} key
    * @param {string | api.Key} receiver
    * @param {number} amount
-   * @param {api.TransferData} [options]
+   * @param {api.Optional<api.TransferData>} [options]
    */
-  async transfer(key, receiver, amount, { data } = {}) {
+  async transfer(key, receiver, amount, options) {
+    const data = options?.data;
     const { account } = parseKey(key);
     return this.send(newTransfer(account, expandName(receiver), amount, data), isKeyed(account) ? key : undefined);
   }
@@ -218,8 +243,10 @@ export class Client {
   /**
    * Returns a record once it is in a block. It throws if the record was dropped, or after the timeout.
    * @param {string} id
+   * @param {{ timeout?: number | null } | null} [options]
    */
-  async committed(id, { timeout = Infinity } = {}) {
+  async committed(id, options) {
+    const timeout = options?.timeout ?? Infinity;
     const deadline = performance.now() + timeout;
 
     for (;;) {

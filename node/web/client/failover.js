@@ -42,7 +42,8 @@ export class ResetError extends Error {
    * @param {string} found
    */
   constructor(expected, found) {
-    super(`the network was reset, or the node belongs to another: its id is ${found}, not ${expected}`);
+    const shown = String(expected).slice(0, 80);
+    super(`the network was reset, or the node belongs to another: its id is ${found}, not ${shown}`);
     if (found === expected) this.message = "the network was reverted to a checkpoint";
   }
 }

@@ -1,7 +1,10 @@
 // The streams of committed records and of events.
 /** @import * as api from "./client.js" */
+/** @import { Bookmark } from "./bookmark.js" */
 /** @import { Chain, Start } from "./failover.js" */
 import { parseAccount } from "./accounts.js";
+import { checkCallback } from "./arguments.js";
+import { formatBookmark, parseBookmark } from "./bookmark.js";
 import {
   ConnectionError, Failover, ResetError, abortable, backoff, hasStatus, isTemporary, messageOf, observeHeight,
   revertsOf,
@@ -34,40 +37,60 @@ export function explainOldNode(error) {
  * @template {keyof Items} T
  * @param {Chain} chain
  * @param {T} topic
- * @param {api.FollowOptions & api.EventFilter & { start: Start }} options
+ * @param {api.Nullable<api.FollowOptions & api.EventFilter> & { account?: string, start: Start }} options
  * @param {AbortSignal} signal
- * @returns {AsyncGenerator<Items[T], void, undefined>}
+ * @returns {AsyncGenerator<Items[T] & api.Bookmarked, void, undefined>}
  */
 export async function* followTopic(chain, topic, options, signal) {
-  const { account, validator, kinds, from, start, onheight, onwait } = options;
-  let { after } = options;
-  if (after && (from !== undefined || ![after.height, after.index].every(Number.isInteger))) {
-    throw new TypeError("after must have a height and an index, and excludes from");
-  }
+  const { account, validator, kinds, start } = options;
+  const onheight = checkCallback("onheight", options.onheight);
+  const onwait = checkCallback("onwait", options.onwait);
+
+  const resumed = options.bookmark ? parseBookmark(topic, options.bookmark) : undefined;
+  let after = resumed ? { height: resumed.height, index: resumed.index - 1 } : checkAfter(options);
 
   const filter = {
     account: account === undefined ? undefined : parseAccount(account),
-    from: after?.height ?? from ?? undefined, // null is what an empty storage returns
-    validator,
-    kinds,
+    from: after?.height ?? options.from ?? undefined,
+    validator: validator ?? undefined,
+    kinds: kinds ?? undefined,
     start,
+    resumed,
   };
 
   // The caller has seen the blocks below the first one, and with an index also a part of that.
   const required = after && after.index >= 0 ? after.height : (filter.from ?? 1) - 1;
   const checksPosition = onwait || after || topic === "events"; // programs of release 0.1.0 wait for any from
-  const waits = { required: checksPosition ? required : 0, report: reportOnce(onwait) };
+  const waits = { required: checksPosition ? required : 0, isResumed: !!resumed, report: reportOnce(onwait) };
 
   for await (const frame of followBlocks(chain, topic, filter, waits, signal)) {
+    const history = { networkId: chain.networkId, reverts: frame.reverts };
+
     for (const item of /** @type {Items[T][]} */ (frame[topic] ?? [])) {
       if (signal.aborted) return;
       if (item.height === after?.height && item.index <= after.index) continue;
 
       after = { height: item.height, index: item.index }; // a new connection repeats an unfinished block
-      yield item;
+
+      // It is not enumerable, so that the item still equals that of history or events.
+      const value = formatBookmark(topic, { ...history, height: item.height, index: item.index + 1 });
+      Object.defineProperty(item, "bookmark", { value, writable: true, configurable: true });
+      yield /** @type {Items[T] & api.Bookmarked} */ (item);
     }
-    if (!frame.more) await onheight?.(frame.height);
+
+    if (frame.more) continue;
+    await onheight?.(frame.height, formatBookmark(topic, { ...history, height: frame.height + 1, index: 0 }));
   }
+}
+
+/** @param {api.Nullable<api.FollowOptions>} options */
+function checkAfter({ after, from }) {
+  const hasFrom = from !== undefined && from !== null;
+  if (after && (hasFrom || ![after.height, after.index].every(Number.isInteger))) {
+    throw new TypeError("after must have a height and an index, and excludes from; a bookmark has its own option");
+  }
+
+  return after;
 }
 
 /**
@@ -86,16 +109,16 @@ function reportOnce(onwait) {
   };
 }
 
-/** @typedef {{ required: number, report: (reason?: string) => void }} Waits */
+/** @typedef {{ required: number, isResumed: boolean, report: (reason?: string) => void }} Waits */
 
 /**
- * Throws if the position seems to belong to another chain. With a pinned id and without reverts it cannot, so the nodes
- * merely lag.
+ * Throws if the position seems to belong to another chain. With a bookmark, or with a pinned id and without reverts,
+ * it cannot, so the nodes merely lag.
  * @param {Failover} failover
  * @param {Waits} waits
  * @param {AbortSignal} signal
  */
-async function checkPosition(failover, { required, report }, signal) {
+async function checkPosition(failover, { required, isResumed, report }, signal) {
   const { chain } = failover;
   const deadline = performance.now() + beyondHeadTimeout;
 
@@ -108,6 +131,7 @@ async function checkPosition(failover, { required, report }, signal) {
 
     if (performance.now() > deadline) {
       const reason = `the position is beyond the newest block: it requires block ${required}, the nodes have ${head}`;
+      if (isResumed) return report(reason);
       if (chain.reverts > 0) throw new RangeError(`${reason}; after a revert, start again at height 1`);
       if (chain.isPinned) return report(reason);
       throw new RangeError(`${reason}; after a reset, start again at height 1; to wait, set networkId`);
@@ -117,19 +141,31 @@ async function checkPosition(failover, { required, report }, signal) {
 }
 
 /**
+ * Throws if a connection has another chain, or a later history.
+ * @param {Chain} chain
+ * @param {api.Client} client
+ * @param {{ networkId?: string, reverts: number }} expected
+ */
+function checkHistory(chain, client, { networkId = chain.networkId, reverts }) {
+  if (networkId !== chain.networkId || revertsOf(client) > reverts) {
+    throw new ResetError(String(networkId), String(chain.networkId));
+  }
+}
+
+/**
  * @param {Chain} chain
  * @param {keyof Items} topic
- * @param {api.EventFilter & { from?: number, start: Start }} filter
+ * @param {api.EventFilter & { from?: number, start: Start, resumed?: Bookmark }} filter
  * @param {Waits} waits
  * @param {AbortSignal} signal
- * @returns {AsyncGenerator<Frame>}
+ * @returns {AsyncGenerator<Frame & { reverts: number }>}
  */
-async function* followBlocks(chain, topic, { from, start, ...filter }, waits, signal) {
+async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, waits, signal) {
   const failover = new Failover(chain, waits.report);
   signal.addEventListener("abort", () => failover.close());
 
   let refusals = 0;
-  let reverts;
+  let reverts = resumed?.reverts;
   for (let attempt = 0; !signal.aborted; attempt++) {
     let client;
     try {
@@ -137,7 +173,7 @@ async function* followBlocks(chain, topic, { from, start, ...filter }, waits, si
       client = await abortable(failover.client(), signal);
 
       reverts ??= start.reverts ?? revertsOf(client);
-      if (revertsOf(client) > reverts) throw new ResetError(String(chain.networkId), String(chain.networkId));
+      checkHistory(chain, client, resumed ?? { reverts });
 
       const blocks = bufferBlocks(client, topic);
       if (topic === "events") await client.call(topic, { limit: 1 }).catch(explainOldNode);
@@ -155,7 +191,7 @@ async function* followBlocks(chain, topic, { from, start, ...filter }, waits, si
 
       if (from === undefined) {
         from = first ?? height + 1;
-        yield { height: from - 1 };
+        yield { height: from - 1, reverts };
       }
 
       for (let next = await blocks.read(); !next.done && !signal.aborted; next = await blocks.read()) {
@@ -165,7 +201,7 @@ async function* followBlocks(chain, topic, { from, start, ...filter }, waits, si
 
         from = next.value.height + (next.value.more ? 0 : 1);
         observeHeight(chain, client, next.value.height);
-        yield next.value;
+        yield { ...next.value, reverts };
       }
     } catch (error) {
       // Another node may have the pruned blocks, or a newer version.

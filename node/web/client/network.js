@@ -3,6 +3,7 @@
 /** @import { Origin } from "./failover.js" */
 /** @import { SignerQueue } from "./submission.js" */
 import { accountText, findValidator, parseAccount, parseKey } from "./accounts.js";
+import { checkCallback, checkOptions, checkSignal, excerpt, timeoutError } from "./arguments.js";
 import { connect, defaultAddresses, websocketURL } from "./connection.js";
 import {
   ConnectionError, Failover, abortable, backoff, isTemporary, maxDelay, messageOf, observeHeight,
@@ -24,17 +25,6 @@ const validName = /^[-a-z\d]{1,63}$/i;
 /** Data that some network allows. With megabytes, a node would close the connection instead of responding. */
 const validData = /^([0-9a-f]{2}){0,4096}$/;
 
-/**
- * An ignored option would pay without its reference, or skip records.
- * @param {object} options
- * @param {string[]} names
- */
-function checkOptions(options, names) {
-  if (typeof options !== "object" || Object.keys(options).some((name) => !names.includes(name))) {
-    throw new TypeError(`the options must be an object with only ${names.join(", ")}`);
-  }
-}
-
 /** @implements {api.Network} */
 export class Network {
   #failover;
@@ -48,17 +38,20 @@ export class Network {
   #closed;
 
   /**
-   * @param {api.Address | readonly api.Address[]} [addresses]
-   * @param {api.NetworkOptions} [options]
+   * @param {api.Address | readonly api.Address[] | null} [addresses]
+   * @param {api.Optional<api.NetworkOptions>} [options]
    */
-  constructor(addresses = defaultAddresses(), { networkId, timeout = 60_000 } = {}) {
+  constructor(addresses, options) {
+    const networkId = options?.networkId || undefined;
+
+    addresses ??= defaultAddresses();
     const urls = (typeof addresses === "string" ? addresses.split(",") : [addresses].flat()).map(websocketURL);
     if (urls.length === 0) throw new TypeError("a network needs the address of at least one node");
 
     this.#failover = new Failover({
       urls, members: new Set(), networkId, isPinned: !!networkId, height: 0, reverts: 0, starts: new Set(), connect,
     });
-    this.#timeout = timeout;
+    this.#timeout = options?.timeout ?? 60_000;
   }
 
   close() {
@@ -95,8 +88,8 @@ export class Network {
     if (writes.includes(op)) throw new TypeError(`call only reads: for ${op}, use send, follow or connect`);
 
     const { chain } = this.#failover;
-    const all = /** @type {{ account?: string | api.Key }} */ ({ ...args });
-    if (all.account !== undefined) {
+    const all = /** @type {{ account?: string | api.Key | null }} */ ({ ...args });
+    if (all.account !== undefined && all.account !== null) {
       all.account = await this.#account(all.account, options);
     }
 
@@ -117,7 +110,7 @@ export class Network {
 
   /** @type {api.Network["history"]} */
   history(account, page) {
-    return this.call("history", { account: accountText(account), ...page });
+    return this.call("history", /** @type {api.Requests["history"]} */ ({ account: accountText(account), ...page }));
   }
 
   /** @type {api.Network["delegations"]} */
@@ -125,39 +118,39 @@ export class Network {
     return this.call("delegations", { account: accountText(account) });
   }
 
-  /** @param {api.FollowOptions} [options] */
-  follow(options = {}) {
-    return this.#follow("records", options, []);
+  /** @type {api.Network["follow"]} */
+  follow(options) {
+    return this.#follow("records", options ?? {}, []);
   }
 
   /** @type {api.Network["events"]} */
   events(query) {
-    return this.call("events", query).catch(explainOldNode);
+    return this.call("events", /** @type {api.EventQuery} */ (query)).catch(explainOldNode);
   }
 
   /** @type {api.Network["followEvents"]} */
-  followEvents(options = {}) {
-    return this.#follow("events", options, ["validator", "kinds"]);
+  followEvents(options) {
+    return this.#follow("events", options ?? {}, ["validator", "kinds"]);
   }
 
   /**
    * @template {"records" | "events"} T
    * @param {T} topic
-   * @param {api.FollowOptions} options
+   * @param {api.Nullable<api.FollowOptions>} options
    * @param {string[]} filters
    */
   async *#follow(topic, options, filters) {
-    checkOptions(options, ["account", ...filters, "from", "after", "onheight", "onwait", "signal"]);
+    checkOptions(options, ["account", ...filters, "from", "after", "bookmark", "onheight", "onwait", "signal"]);
 
     const { signal, end } = this.#begin({ signal: options.signal, timeout: Infinity });
     const { chain } = this.#failover;
     const start = {};
-    const hasPosition = options.after || typeof options.from === "number";
+    const hasPosition = options.bookmark || options.after || typeof options.from === "number";
     if (!hasPosition) chain.starts.add(start);
 
     try {
       const account = options.account && (await this.#account(options.account, { signal, timeout: Infinity }));
-      yield* followTopic(chain, topic, { ...options, account, start }, signal);
+      yield* followTopic(chain, topic, { ...options, account: account ?? undefined, start }, signal);
     } catch (error) {
       if (!(signal.aborted && error instanceof ConnectionError)) throw error; // an abort also ends the lookup
     } finally {
@@ -167,7 +160,8 @@ export class Network {
   }
 
   /** @type {api.Network["transfer"]} */
-  async transfer(key, receiver, amount, options = {}) {
+  async transfer(key, receiver, amount, options) {
+    options ??= {};
     checkOptions(options, ["data", ...sendOptions]);
 
     const { data, ...rest } = options;
@@ -199,7 +193,7 @@ export class Network {
   /**
    * Is like parseAccount, but asks a node if the text could be the name of a validator.
    * @param {string | api.Key} value
-   * @param {api.WaitOptions} [options]
+   * @param {api.Optional<api.WaitOptions>} [options]
    * @param {Origin} [origin]
    */
   async #account(value, options, origin) {
@@ -226,7 +220,7 @@ export class Network {
    * @param {Origin} origin
    * @param {api.Signer} key
    * @param {string} name
-   * @param {api.WaitOptions} [options]
+   * @param {api.Optional<api.WaitOptions>} [options]
    */
   async #parties(origin, key, name, options) {
     const sender = parseKey(key).account;
@@ -239,11 +233,11 @@ export class Network {
     if (found) return { sender, validator: found.key };
 
     const names = validators.map((v) => v.name).join(", ");
-    throw new Error(`there is no validator ${JSON.stringify(accountText(name))}: use ${names}`);
+    throw new Error(`there is no validator ${JSON.stringify(excerpt(accountText(name)))}: use ${names}`);
   }
 
   /** @type {api.Network["send"]} */
-  async send(record, key, options = {}) {
+  async send(record, key, options) {
     return this.#send(this.#newOrigin(), record, key, options);
   }
 
@@ -251,10 +245,11 @@ export class Network {
    * @template {boolean} Wait
    * @param {Origin} origin
    * @param {Parameters<api.Network["send"]>[0]} record
-   * @param {api.Signer} [key]
-   * @param {api.SendOptions<Wait>} [options]
+   * @param {api.Signer | null} [key]
+   * @param {api.Optional<api.SendOptions<Wait>>} [options]
    */
-  async #send(origin, record, key, options = {}) {
+  async #send(origin, record, key, options) {
+    options ??= {};
     checkOptions(options, sendOptions);
 
     const reserved = ["t", "time", "nonce", "signature"].find((field) => field in record);
@@ -266,25 +261,26 @@ export class Network {
     if ("receiver" in body) body.receiver = await this.#account(body.receiver, options, origin);
     if ("author" in body) body.author = parseAccount(body.author);
 
-    const { data = "", author, sender = author } = /** @type {Record<string, unknown>} */ (body);
-    if (typeof data !== "string" || !validData.test(data)) {
+    const { data, author, sender = author } = /** @type {Record<string, unknown>} */ (body);
+    const digits = data ?? "";
+    if (typeof digits !== "string" || !validData.test(digits)) {
       throw new TypeError("data must be within ledger.maxDataBytes, and in a record lower-case hex");
     }
 
-    const signer = key && parseKey(key);
+    const signer = key ? parseKey(key) : undefined;
     if (signer && sender && sender !== signer.account) throw new TypeError(`the key must be that of ${sender}`);
 
     return this.#submit(signer?.account, { ...options, key: signer, origin }, (submission) => submission.send(body));
   }
 
   /** @type {api.Network["resolve"]} */
-  async resolve(pending, options = {}) {
+  async resolve(pending, options) {
     const isComplete = pending?.record && pending.networkId && pending.height >= 0;
     if (!isComplete || recordId(pending.record) !== pending.id || !pending.signer !== !pending.record.signature) {
       throw new TypeError("the pending record is damaged: store all that onpending receives");
     }
 
-    const key = options.key && parseKey(options.key);
+    const key = options?.key ? parseKey(options.key) : undefined;
     if (key && pending.signer && key.account !== pending.signer) {
       throw new TypeError(`the key must be that of ${pending.signer}`);
     }
@@ -296,16 +292,21 @@ export class Network {
   /**
    * @template {boolean} Wait
    * @param {string | undefined} signer
-   * @param {api.SendOptions<Wait> & { key?: api.Key, origin: Origin }} options
+   * @param {api.Nullable<api.SendOptions<Wait>> & { key?: api.Key, origin: Origin }} options
    * @param {(submission: Submission) => Promise<api.Outcome | api.Pooled>} run
    */
   async #submit(signer, options, run) {
-    const { wait = true } = options;
-    if (typeof wait !== "boolean") throw new TypeError(`wait is the ${typeof wait} ${wait}: it must be true or false`);
+    const wait = options.wait ?? true;
+    if (typeof wait !== "boolean") {
+      throw new TypeError(`wait is the ${typeof wait} ${excerpt(wait)}: it must be true or false`);
+    }
+    const onpending = checkCallback("onpending", options.onpending);
+    const onprogress = checkCallback("onprogress", options.onprogress);
 
-    const { signal, end } = this.#begin(options, options.origin);
+    const { key, origin } = options;
+    const { signal, end } = this.#begin(options, origin);
     const queue = this.#queues.get(signer) ?? { open: new Set(), turn: Promise.resolve() };
-    const submission = new Submission(this.#failover, queue, { ...options, signal });
+    const submission = new Submission(this.#failover, queue, { key, origin, wait, onpending, onprogress, signal });
 
     this.#queues.set(signer, queue);
     queue.open.add(submission);
@@ -322,7 +323,7 @@ export class Network {
   /**
    * @template T
    * @param {(client: api.Client) => Promise<T>} read
-   * @param {api.WaitOptions} [options]
+   * @param {api.Optional<api.WaitOptions>} [options]
    */
   async #retry(read, options) {
     const { signal, end } = this.#begin(options);
@@ -347,11 +348,13 @@ export class Network {
 
   /**
    * Returns a signal that aborts with the caller's, at the timeout, on close, and when end is called.
-   * @param {api.WaitOptions} [options]
+   * @param {api.Optional<api.WaitOptions>} [options]
    * @param {Origin} [origin]
    */
-  #begin({ timeout = this.#timeout, signal } = {}, origin) {
-    if (!(timeout > 0)) throw new TypeError(`timeout is ${timeout}: it must be a positive number of milliseconds`);
+  #begin(options, origin) {
+    const signal = checkSignal(options?.signal);
+    const timeout = options?.timeout ?? this.#timeout;
+    if (!(timeout > 0)) throw timeoutError(timeout);
 
     const controller = new AbortController();
     const abort = () => controller.abort(this.#closed ?? signal?.reason);

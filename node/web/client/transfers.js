@@ -1,27 +1,34 @@
 // Transfers and their data.
 /** @import * as api from "./client.js" */
+import { excerpt, maxRequestBytes } from "./arguments.js";
 import { concat, hex, unhex } from "./protocol.js";
 
 /** @param {number} amount */
 export function checkAmount(amount) {
   if (Number.isSafeInteger(amount) && amount >= 0) return amount;
 
-  throw new TypeError(`amount is the ${typeof amount} ${amount}: it must be an integer from 0 to 2^53 - 1`);
+  throw new TypeError(`amount is the ${typeof amount} ${excerpt(amount)}: it must be an integer from 0 to 2^53 - 1`);
 }
 
 /**
  * @param {string} sender
  * @param {string} receiver
  * @param {number} amount
- * @param {api.TransferData["data"]} [data]
+ * @param {api.TransferData["data"] | null} [data]
  * @returns {api.Transfer}
  */
-export function newTransfer(sender, receiver, amount, data = "") {
+export function newTransfer(sender, receiver, amount, data) {
+  data ??= "";
   if (typeof data !== "string" && !["Uint8Array", "ArrayBuffer"].includes(data?.[Symbol.toStringTag])) {
-    throw new TypeError(`data is ${data}: it must be a string, a Uint8Array or an ArrayBuffer`);
+    throw new TypeError(`data is ${excerpt(data)}: it must be a string, a Uint8Array or an ArrayBuffer`);
   }
 
-  const digits = hex(concat(data));
+  const bytes = concat(data);
+  if (2 * bytes.length > maxRequestBytes) { // it would take seconds to encode
+    throw new TypeError(`data has ${bytes.length} bytes: it must be within ledger.maxDataBytes`);
+  }
+
+  const digits = hex(bytes);
   return { sender, receiver, amount, ...(digits && { data: digits }) };
 }
 
@@ -40,7 +47,7 @@ export function multilineText(data = "") {
 
 /** @type {typeof api.dataText} */
 export const dataText = (data) => {
-  const text = multilineText(data);
+  const text = multilineText(data ?? "");
   return text && /[\t\n\r]/.test(text) ? undefined : text;
 };
 
