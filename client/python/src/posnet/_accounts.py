@@ -10,6 +10,8 @@ from hashlib import sha256
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
+from ._arguments import check_text, excerpt
+
 GENESIS = "00000000-0000-0000-0000-000000000000"
 
 _DEV_NAME = re.compile("dev[1-9]?[0-9]")
@@ -42,7 +44,7 @@ class Key:
     def dev(cls, name: str) -> Key:
         """Returns the key of "dev0" to "dev99". These keys are public, and the same on every network."""
         if not _DEV_NAME.fullmatch(name):
-            shown = "a text with 64 hex digits" if _HEX_KEY.search(name) else repr(name)  # it could be a secret
+            shown = "a text with 64 hex digits" if _HEX_KEY.search(name) else excerpt(name)  # it could be a secret
             raise ValueError(f"{shown} is not a dev account: use dev0 to dev99")
 
         return cls(sha256(b"posnet/dev/" + name[3:].encode()).hexdigest())
@@ -66,7 +68,7 @@ class Key:
 
 
 def parse_key(key: Key | str) -> Key:
-    return key if isinstance(key, Key) else Key.dev(key)
+    return key if isinstance(key, Key) else Key.dev(check_text("key", key))
 
 
 def parse_account(account: Key | str) -> str:
@@ -74,8 +76,7 @@ def parse_account(account: Key | str) -> str:
     if isinstance(account, Key):
         return account.account
     if not isinstance(account, str):
-        shown = _HEX_KEY.sub("...", repr(account))  # the content of a key file has a secret
-        raise TypeError(f"the account is {shown}: it must be a Key or a string")
+        raise TypeError(f"the account is {excerpt(account)}: it must be a Key or a string")
 
     if _DEV_NAME.fullmatch(account):
         return Key.dev(account).account
@@ -84,7 +85,7 @@ def parse_account(account: Key | str) -> str:
     if account.startswith("label:") and account != "label:":
         return _label_account(account.removeprefix("label:"))
 
-    raise ValueError(f"{account!r} is not a dev account: use dev0 to dev99, label:TEXT, 64 hex digits or a UUID")
+    raise ValueError(f"{excerpt(account)} is not a dev account: use dev0 to dev99, label:TEXT, 64 hex digits or a UUID")
 
 
 def _label_account(label: str) -> str:

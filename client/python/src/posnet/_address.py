@@ -24,7 +24,7 @@ class Address:
         parts = _split(text)
         if not parts:
             raise ValueError(
-                f"the address is {_redact(text)!r}: use HOST:PORT or a URL, with any password percent-encoded, "
+                f"the address is {_redact(text)[:200]!r}: use HOST:PORT or a URL, with any password percent-encoded, "
                 "or a list of them"
             )
 
@@ -42,7 +42,7 @@ class Address:
         self.is_local = parts.hostname in ("localhost", "127.0.0.1", "::1")  # a proxy could not reach it
 
     def __repr__(self) -> str:
-        return _redact(self.http_url)
+        return _redact(self.http_url)[:200]
 
 
 def _split(text: str) -> SplitResult | None:

@@ -2,24 +2,32 @@
 
 from __future__ import annotations
 
-import operator
-import os
 from collections.abc import Iterator, Sequence
 from itertools import islice
-from typing import Any, Literal, SupportsIndex, overload
+from typing import TYPE_CHECKING, Any, Literal, SupportsIndex, overload
 
 from ._accounts import GENESIS, Key, parse_account, parse_key
-from ._address import Address
+from ._arguments import (
+    DEFAULT_TIMEOUT,
+    check_after,
+    check_integer,
+    check_kinds,
+    check_limit,
+    check_start,
+    check_text,
+    check_timeout,
+    excerpt,
+)
+from ._bookmark import OnHeight
 from ._errors import NotFoundError, NotYetError, RejectedError
-from ._node import HealthyNode, Node, describe_progress, retry
+from ._node import Node, create_node, describe_progress, retry
 from ._origin import Origin
 from ._pages import complete_record, read_events, read_history
-from ._records import MAX_INTEGER
 from ._results import JSON, Block, Delegation, Event, Record, parse_block, parse_delegation, parse_event, parse_record
 from ._submission import OnPending, Submission
 
-# Seconds, as in the other clients: enough for the restart of a node.
-DEFAULT_TIMEOUT = 60
+if TYPE_CHECKING:
+    from ._stream import Stream
 
 # The height and the index of a record or an event.
 Position = tuple[SupportsIndex, SupportsIndex]
@@ -34,12 +42,17 @@ class Client:
     """
 
     def __init__(
-        self, address: str | Sequence[str] | Node = "", *, network_id: str = "", timeout: float = DEFAULT_TIMEOUT
+        self,
+        address: str | Sequence[str] | Node | None = "",
+        *,
+        network_id: str | None = "",
+        timeout: float | None = DEFAULT_TIMEOUT,
     ) -> None:
         __tracebackhide__ = True  # pytest would print the address with its password
 
-        self.timeout = timeout
-        self._node = address if isinstance(address, Node) else _create_node(address, network_id)
+        network_id = check_text("network_id", network_id or "")
+        self.timeout = check_timeout(timeout)
+        self._node = address if isinstance(address, Node) else create_node(address, network_id)
         self.network_id: str = self._node.status()["networkId"]
 
     def __repr__(self) -> str:
@@ -53,7 +66,7 @@ class Client:
         key: Key | str,
         receiver: Key | str,
         amount: SupportsIndex,
-        data: str | bytes = ...,
+        data: str | bytes | None = ...,
         *,
         on_pending: OnPending | None = ...,
         wait: Literal[True] = ...,
@@ -64,7 +77,7 @@ class Client:
         key: Key | str,
         receiver: Key | str,
         amount: SupportsIndex,
-        data: str | bytes = ...,
+        data: str | bytes | None = ...,
         *,
         on_pending: OnPending | None = ...,
         wait: Literal[False],
@@ -74,7 +87,7 @@ class Client:
         key: Key | str,
         receiver: Key | str,
         amount: SupportsIndex,
-        data: str | bytes = b"",
+        data: str | bytes | None = b"",
         *,
         on_pending: OnPending | None = None,
         wait: bool = True,
@@ -87,8 +100,8 @@ class Client:
         With `wait=False`, it returns the pending record once the node has it. Pass that to resolve to wait later.
         """
         origin = Origin(self._node)
-        if not isinstance(data, (str, bytes, bytearray)):
-            raise TypeError(f"data is {data!r}: it must be a string or bytes")
+        if data is not None and not isinstance(data, (str, bytes, bytearray)):
+            raise TypeError(f"data is {excerpt(data)}: it must be a string or bytes")
 
         minimum = 0 if data else 1
         record: JSON = {"receiver": parse_account(receiver), "amount": check_integer("amount", amount, minimum)}
@@ -261,25 +274,26 @@ class Client:
 
         return complete_record(self.call, found)
 
-    def history(self, account: Key | str, *, start: SupportsIndex = 1, limit: int | None = None) -> list[Record]:
+    def history(self, account: Key | str, *, start: SupportsIndex | None = 1, limit: int | None = None) -> list[Record]:
         """Returns the records of an account since the height `start`, the newest first."""
-        start = check_integer("start", start)
+        start = check_start(start)
         self._require_height(start - 1, self.status())
 
-        return list(islice(read_history(self.call, self._find_account(account), start), limit))
+        return list(islice(read_history(self.call, self._find_account(account), start), check_limit(limit)))
 
     def validator(self, name_or_key: str) -> JSON:
         """Returns a validator's entry in the operation staking, or without staking in validators."""
         return self._find_validator(self._node, name_or_key)
 
     def _find_validator(self, source: Node | Origin, name_or_key: str) -> JSON:
+        check_text("validator", name_or_key)
         op = "staking" if "staking" in retry(source.status, self.timeout)["params"] else "validators"
         validators: list[JSON] = self.call(op)["validators"]
 
         matches = [v for v in validators if v["name"] == name_or_key or v["key"] == name_or_key.lower()]
         if not matches:
             names = ", ".join(sorted(v["name"] for v in validators))
-            raise NotFoundError("NotFound", f"there is no validator {name_or_key!r}: the network has {names}")
+            raise NotFoundError("NotFound", f"there is no validator {excerpt(name_or_key)}: the network has {names}")
 
         return min(matches, key=lambda v: v.get("state") == "removed")  # a new validator can reuse a name
 
@@ -304,11 +318,11 @@ class Client:
         *,
         validator: str | None = None,
         account: Key | str | None = None,
-        start: SupportsIndex = 1,
+        start: SupportsIndex | None = 1,
         end: SupportsIndex | None = None,
     ) -> list[Event]:
         """Returns the matching events from the height `start` up to and including `end`, the oldest first."""
-        start = check_integer("start", start)
+        start = check_start(start)
         end = None if end is None else check_integer("end", end, start)
         query = {**self._event_query(kinds, validator, account), "from": start, "to": end}
         self._require_height(end or start - 1, self.status())
@@ -325,7 +339,7 @@ class Client:
                     raise
 
         if kinds is not None:
-            query["kinds"] = [kinds] if isinstance(kinds, str) else list(kinds)
+            query["kinds"] = check_kinds(kinds)
         if account is not None:
             query["account"] = self._find_account(account)
 
@@ -337,7 +351,7 @@ class Client:
 
     # Following
 
-    def wait_height(self, height: SupportsIndex, *, timeout: float = DEFAULT_TIMEOUT) -> None:
+    def wait_height(self, height: SupportsIndex, *, timeout: float | None = DEFAULT_TIMEOUT) -> None:
         """Waits until the chain has this block."""
         wanted = check_integer("height", height, 0)
         reverts: int | None = None  # at the first response
@@ -351,26 +365,35 @@ class Client:
             self._node.check_history(reverts)
             self._require_height(wanted, status)
 
-        retry(attempt, timeout)
+        retry(attempt, check_timeout(timeout))
 
-    def follow_blocks(self, *, start: SupportsIndex = 1, timeout: float | None = None) -> Iterator[Block]:
+    def follow_blocks(
+        self, *, start: SupportsIndex | None = 1, bookmark: str | None = None, timeout: float | None = None
+    ) -> Iterator[Block]:
         """Yields each block since the height `start`, once and in order, also across lost connections.
 
-        It waits for new blocks forever, or raises an error after `timeout` seconds without one.
+        It waits for new blocks forever, or raises an error after `timeout` seconds without one. To resume, pass the
+        `bookmark` of the last item, which overrides `start`. After a reset or a revert, that raises ResetError.
         """
-        return map(parse_block, self._follow("blocks", {}, start, None, timeout))
+        return self._stream("blocks", {}, timeout).items(parse_block, self._first_position(bookmark, start, None))
 
     def follow_records(
         self,
         account: Key | str | None = None,
         *,
-        start: SupportsIndex = 1,
+        start: SupportsIndex | None = 1,
         after: Position | None = None,
+        bookmark: str | None = None,
+        on_height: OnHeight | None = None,
         timeout: float | None = None,
     ) -> Iterator[Record]:
-        """Yields records as follow_blocks does. To resume, pass height and index of the last one as `after`."""
+        """Yields records as follow_blocks does. `after` is the height and the index of the record before the first.
+
+        `on_height(height, bookmark)` reports progress also without records, so that pruning does not overtake it.
+        """
         query = {} if account is None else {"account": self._find_account(account)}
-        return map(parse_record, self._follow("records", query, start, after, timeout))
+        first = self._first_position(bookmark, start, after)
+        return self._stream("records", query, timeout, on_height).items(parse_record, first)
 
     def follow_events(
         self,
@@ -378,67 +401,28 @@ class Client:
         *,
         validator: str | None = None,
         account: Key | str | None = None,
-        start: SupportsIndex = 1,
+        start: SupportsIndex | None = 1,
         after: Position | None = None,
+        bookmark: str | None = None,
+        on_height: OnHeight | None = None,
         timeout: float | None = None,
     ) -> Iterator[Event]:
         """Yields the matching events as follow_records does."""
         query = self._event_query(kinds, validator, account)
-        return map(parse_event, self._follow("events", query, start, after, timeout))
+        first = self._first_position(bookmark, start, after)
+        return self._stream("events", query, timeout, on_height).items(parse_event, first)
 
-    def _follow(
-        self, topic: str, query: JSON, start: SupportsIndex, after: Position | None, timeout: float | None
-    ) -> Iterator[JSON]:
+    def _first_position(self, bookmark: str | None, start: object, after: Position | None) -> str | tuple[int, int]:
+        if bookmark:
+            return check_text("bookmark", bookmark)
+        if after is None:
+            return check_start(start), 0
+
+        height, index = check_after(after)
+        self._require_height(height, self.status())  # a position from before a reset would skip items
+        return max((check_start(start), 0), (height, index + 1))
+
+    def _stream(self, topic: str, query: JSON, timeout: float | None, on_height: OnHeight | None = None) -> Stream:
         from ._stream import Stream  # only now, so that examples/python/send.py runs without websockets
 
-        if timeout is not None and timeout <= 0:
-            raise ValueError(f"timeout is {timeout}: it must be above 0, or None")
-
-        position = (check_integer("start", start), 0)
-        if after is not None:
-            height, index = map(int, after)
-            self._require_height(height, self.status())  # a position from before a reset would skip items
-            position = max(position, (height, index + 1))
-
-        return Stream(self._node, topic, query, position, timeout).items()
-
-
-def _default_address() -> str | list[str]:
-    """A list begins with POSNET_URL. If that is not in POSNET_URLS, the user has overridden it, and it stands alone."""
-    preferred = os.environ.get("POSNET_URL", "")
-    urls = [url for url in os.environ.get("POSNET_URLS", "").split(",") if url]
-
-    if preferred in urls:
-        index = urls.index(preferred)
-        return urls[index:] + urls[:index]
-    return preferred or urls or "127.0.0.1:9000"
-
-
-def _create_node(address: str | Sequence[str], network_id: str) -> Node:
-    __tracebackhide__ = True
-
-    if not isinstance(address, (list, tuple)):
-        if not address:
-            return _create_node(_default_address(), network_id)
-        return Node(Address(address), network_id)
-    if not address:
-        raise ValueError("the list of addresses is empty: pass at least one")
-
-    node = HealthyNode(list(map(Address, address)), network_id)
-    if len(address) > 1:
-        node.require_one_network()
-
-    return node
-
-
-def check_integer(name: str, value: object, minimum: int = 1) -> int:
-    """Returns a plain int, also for the integers of other libraries, such as numpy."""
-    is_bool = type(value).__name__ in ("bool", "bool_")  # that of numpy 1 can serve as an index
-    if is_bool or not isinstance(value, SupportsIndex):
-        raise TypeError(f"{name} is {value!r}: it must be an integer")
-
-    number = operator.index(value)
-    if not minimum <= number <= MAX_INTEGER:
-        raise ValueError(f"{name} is {number}: it must be from {minimum} to {MAX_INTEGER}")
-
-    return number
+        return Stream(self._node, topic, query, timeout, on_height)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import numbers
 import operator
+import os
 import threading
 import time
 from collections.abc import Callable, Sequence
@@ -15,6 +16,7 @@ from urllib.error import HTTPError
 from urllib.request import OpenerDirector, ProxyHandler, Request, build_opener
 
 from ._address import Address
+from ._arguments import excerpt
 from ._clock import monotonic
 from ._errors import TEMPORARY, NotFoundError, NotYetError, RejectedError, ResetError, UnreachableError
 from ._process_local import ProcessLocal
@@ -32,6 +34,9 @@ _BLOCK_TIMEOUT = 0.1
 # Seconds between attempts. The delay doubles, because most blocks take milliseconds, and an outage takes long.
 _MIN_DELAY = 0.005
 MAX_DELAY = 0.2
+
+# Bytes. Beyond them, a node closes the connection, which looks like an outage.
+_MAX_REQUEST_SIZE = 4 << 20
 
 _TAKES_MIN_HEIGHT = {"balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking"}
 
@@ -72,7 +77,7 @@ class Node:
         if network_id != self.network_id:
             raise ResetError(
                 "Reset",
-                f"{self.address} has the network {network_id}, not {self.network_id}: "
+                f"{self.address} has the network {network_id}, not {self.network_id[:80]}: "
                 "after a reset, create a new Client",
             )
 
@@ -97,6 +102,11 @@ class Node:
 
         return self._request(op, args, REQUEST_TIMEOUT)
 
+    def merge(self, record: JSON, reverts: int) -> None:
+        """Sends a record, once. The node refuses it with the reason Forbidden if the chain was replaced meanwhile."""
+        headers = {"Posnet-Chain": f"{self.network_id}:{reverts}"}
+        self._post(self.address, encode_request("merge", {"pool": [record]}), headers=headers)
+
     def request_after_block(self, op: str, /, **args: Any) -> JSON:
         """Is like request, but the node responds when it has a new block. If that takes long, it is unreachable."""
         return self._request(op, {**args, "minHeight": self.height + 1}, _BLOCK_TIMEOUT)
@@ -108,8 +118,8 @@ class Node:
 
         return response
 
-    def _post(self, address: Address, body: str, timeout: float = REQUEST_TIMEOUT) -> JSON:
-        request = Request(address.http_url, body.encode())
+    def _post(self, address: Address, body: str, timeout: float = REQUEST_TIMEOUT, headers: JSON | None = None) -> JSON:
+        request = Request(address.http_url, body.encode(), headers or {})
         for name, value in address.headers.items():
             request.add_unredirected_header(name, value)  # another host must not receive the password
 
@@ -171,8 +181,41 @@ class HealthyNode(Node):
         return status["ready"] and "halt" not in status, status["height"]
 
 
+def _default_address() -> str | list[str]:
+    """A list begins with POSNET_URL. If that is not in POSNET_URLS, the user has overridden it, and it stands alone."""
+    preferred = os.environ.get("POSNET_URL", "")
+    urls = [url for url in os.environ.get("POSNET_URLS", "").split(",") if url]
+
+    if preferred in urls:
+        index = urls.index(preferred)
+        return urls[index:] + urls[:index]
+    return preferred or urls or "127.0.0.1:9000"
+
+
+def create_node(address: str | Sequence[str] | None, network_id: str) -> Node:
+    __tracebackhide__ = True
+
+    if not isinstance(address, (list, tuple)):
+        if not address:
+            return create_node(_default_address(), network_id)
+        return Node(Address(address), network_id)
+    if not address:
+        raise ValueError("the list of addresses is empty: pass at least one")
+
+    node = HealthyNode(list(map(Address, address)), network_id)
+    if len(address) > 1:
+        node.require_one_network()
+
+    return node
+
+
 def encode_request(op: str, args: JSON) -> str:
-    return encode_json({"op": op, "args": {name: value for name, value in args.items() if value is not None}})
+    text = encode_json({"op": op, "args": {name: value for name, value in args.items() if value is not None}})
+    if len(text) > _MAX_REQUEST_SIZE:
+        limit = "data must be within ledger.maxDataBytes" if op == "merge" else "at most 16384 are allowed"
+        raise RejectedError("RequestEntityTooLarge", f"the arguments have {len(text)} bytes: {limit}")
+
+    return text
 
 
 def encode_json(value: object) -> str:
@@ -183,7 +226,9 @@ def encode_json(value: object) -> str:
             return operator.index(number)
         if isinstance(number, numbers.Real):
             return float(number)
-        raise TypeError(f"{number!r} cannot be written as JSON: use a string, a number, a bool, a list or a dict")
+        raise TypeError(
+            f"{excerpt(number)} cannot be written as JSON: use a string, a number, a bool, a list or a dict"
+        )
 
     return json.dumps(value, default=convert)
 

@@ -6,9 +6,6 @@ from hashlib import sha256
 from ._accounts import Key
 from ._results import JSON
 
-# The protocol's limit for amounts and heights, so that every JSON library reads them exactly.
-MAX_INTEGER = 2**53 - 1
-
 
 def sign(record: JSON, key: Key, network_id: str) -> JSON:
     signature = key.sign(b"posnet/record/v1" + bytes.fromhex(network_id) + _encode_body(record))

@@ -62,6 +62,8 @@ class Record:
 
     double_sign: JSON | None = field(default=None, compare=False, repr=False)  # evidence
 
+    bookmark: str = _added("", is_shown=False)  # only from Client.follow_records: resumes after this item
+
     __repr__ = _describe
 
 
@@ -82,6 +84,7 @@ class Block:
     guest: bool = _added(False)  # a guest has won, and `winner` names its host
     winner_key: str = _added("", is_shown=False)  # of the validator, or the session of the guest
     proposer_key: str = _added("", is_shown=False)  # of the validator, or of the guest's host
+    bookmark: str = _added("", is_shown=False)  # only from Client.follow_blocks: resumes after this item
 
     __repr__ = _describe
 
@@ -120,6 +123,7 @@ class Event:
     weights: tuple[WeightChange, ...] = _added(())
     time: str = _added("")  # of the block, in the format of RFC 3339
     validator_key: str = _added("", is_shown=False)
+    bookmark: str = _added("", is_shown=False)  # only from Client.follow_events: resumes after this item
 
     __repr__ = _describe
 

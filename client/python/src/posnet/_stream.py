@@ -8,17 +8,22 @@ import math
 import os
 import sys
 import time
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
+from contextlib import closing
+from dataclasses import replace
+from typing import TypeVar, Union
 
 from websockets.exceptions import WebSocketException
 from websockets.sync.client import connect
 from websockets.sync.connection import Connection
 
 from ._address import Address
+from ._arguments import check_callback, check_timeout
+from ._bookmark import Bookmark, OnHeight, parse_bookmark
 from ._clock import monotonic
-from ._errors import TEMPORARY, NotYetError, UnreachableError
+from ._errors import TEMPORARY, NotYetError, ResetError, UnreachableError
 from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request, parse_response
-from ._results import JSON
+from ._results import JSON, Block, Event, Record
 
 # Bytes of the largest block in JSON, with room for its frame. The library's default is 1 MiB.
 _MAX_FRAME_SIZE = 65 << 20
@@ -34,20 +39,55 @@ _KINDS_WITHOUT_STAKING = {"join", "removal", "weights"}
 # The library would log the password, and a traceback for a lost connection that the stream then restores.
 _SILENT_LOGGER = logging.Logger("posnet.websocket", logging.CRITICAL)
 
+# An item, or a height whose items are complete.
+_Step = Union[JSON, int]
+
+Item = TypeVar("Item", Block, Event, Record)
+
 
 class Stream:
     """Yields each item of a topic once and in order. The position is height and index of the next possible item."""
 
-    def __init__(self, node: Node, topic: str, query: JSON, position: tuple[int, int], timeout: float | None) -> None:
+    def __init__(self, node: Node, topic: str, query: JSON, timeout: float | None, on_height: OnHeight | None) -> None:
+        check_callback("on_height", on_height)
+        self._timeout = check_timeout(timeout, math.inf)
+        if self._timeout <= 0:
+            raise ValueError(f"timeout is {timeout}: it must be above 0, or None")
+
         self._node = node
         self._topic = topic
         self._query = query
-        self._position = position
-        self._timeout = math.inf if timeout is None else float(timeout)
-        self._deadline = math.inf
-        self._reverts: int | None = None  # of the network at the first connection
+        self._on_height = on_height
 
-    def items(self) -> Generator[JSON, None, None]:
+        self._position = (1, 0)
+        self._deadline = math.inf
+        self._network_id = node.network_id
+        self._reverts: int | None = None  # of the bookmark, or else of the network at the first connection
+
+    def items(self, parse: Callable[[JSON], Item], first: str | tuple[int, int]) -> Iterator[Item]:
+        """Begins at a bookmark or a position."""
+        if isinstance(first, str):
+            _, self._position, self._reverts, self._network_id = parse_bookmark(self._topic, first)
+        else:
+            self._position = first
+
+        return self._deliver(parse)
+
+    def _deliver(self, parse: Callable[[JSON], Item]) -> Iterator[Item]:
+        """Calls on_height outside the retries, which would take its errors for those of the connection."""
+        with closing(self._steps()) as steps:
+            for step in steps:
+                bookmark = str(Bookmark(self._topic, self._position, self._reverts or 0, self._network_id))
+                if not isinstance(step, int):
+                    yield replace(parse(step), bookmark=bookmark)
+                elif self._on_height:
+                    self._on_height(step, bookmark)
+
+    def _steps(self) -> Generator[_Step, None, None]:
+        if self._network_id != self._node.network_id:
+            ids = f"the bookmark is of network {self._network_id}, not {self._node.network_id}"
+            raise ResetError("Reset", f"the network was reset, or the node belongs to another: {ids}")
+
         self._deadline = monotonic() + self._timeout
 
         while True:
@@ -59,7 +99,7 @@ class Stream:
 
             time.sleep(MAX_DELAY)
 
-    def _subscribe(self) -> Iterator[JSON]:
+    def _subscribe(self) -> Iterator[_Step]:
         self._node.status()
         if self._reverts is None:
             self._reverts = self._node.reverts
@@ -88,7 +128,7 @@ class Stream:
             elif socket and not sys.is_finalizing():  # close would wait for a thread that no longer runs
                 socket.close()
 
-    def _receive(self, socket: Connection) -> Iterator[JSON]:
+    def _receive(self, socket: Connection) -> Iterator[_Step]:
         try:
             frame = json.loads(socket.recv(min(_CHECK_INTERVAL, self._timeout)))
         except TimeoutError:
@@ -113,7 +153,7 @@ class Stream:
 
         return describe_progress(status) + note
 
-    def _advance(self, frame: JSON) -> Iterator[JSON]:
+    def _advance(self, frame: JSON) -> Iterator[_Step]:
         if self._topic == "blocks":
             body = frame["block"]
             height, items = body["index"], {0: body}
@@ -131,6 +171,7 @@ class Stream:
         # Empty frames count, too, so that pruning does not overtake a quiet stream.
         if not body.get("more"):
             self._position = max(self._position, (height + 1, 0))
+            yield height
 
 
 def _connect(address: Address) -> Connection:

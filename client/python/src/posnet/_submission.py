@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from typing import TypeVar
 
 from ._accounts import Key
+from ._arguments import check_callback
 from ._clock import RecordClock, monotonic
 from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
 from ._funds import check_funds
@@ -37,6 +38,8 @@ class Submission:
     """
 
     def __init__(self, origin: Origin, key: Key | None, on_pending: OnPending | None = None) -> None:
+        check_callback("on_pending", on_pending)
+
         self._origin = origin
         self._node = origin.node
         self._key = key
@@ -165,14 +168,25 @@ class Submission:
             self._on_pending(copy.deepcopy(pending))
             self._confirm_history()
 
-        with self._origin.writing():
+        with self._writing():
             self._expose(pending)
+
+    @contextmanager
+    def _writing(self) -> Iterator[None]:
+        """Surrounds a merge, and reports the reset or revert for which the node has refused it."""
+        try:
+            with self._origin.writing():
+                yield
+        except RejectedError as error:
+            if error.reason == "Forbidden":
+                self._confirm_history()
+            raise
 
     def _expose(self, pending: JSON) -> None:
         # Only a refusal shows that no node has the record. A node that stops can forward it and then report an error.
         self._pending = pending
         try:
-            self._node.request("merge", pool=[pending["record"]])
+            self._node.merge(pending["record"], pending.get("reverts", 0))
         except PosnetError as error:
             if isinstance(error, RejectedError) or error.reason == "TooManyRequests":
                 self._pending = {}
@@ -183,8 +197,8 @@ class Submission:
     def _merge(self, record: JSON) -> None:
         """Sends the pending record again, or another on its behalf."""
         self._node.check_history(self._pending.get("reverts", 0))
-        with self._origin.writing():
-            self._node.request("merge", pool=[record])
+        with self._writing():
+            self._node.merge(record, self._pending.get("reverts", 0))
 
     def _await_block(self) -> JSON:
         with suppress(PosnetError):

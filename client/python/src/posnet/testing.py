@@ -17,7 +17,8 @@ from typing import SupportsIndex
 
 from ._accounts import Key
 from ._address import Address
-from ._client import DEFAULT_TIMEOUT, Client, check_integer
+from ._arguments import DEFAULT_TIMEOUT, check_integer
+from ._client import Client
 from ._errors import PosnetError
 from ._node import HealthyNode, encode_json, retry
 from ._origin import Origin
