@@ -3,14 +3,17 @@ package clients_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"os"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 // concurrently returns the results of a call and its copies.
@@ -31,11 +34,15 @@ func startGo(*testing.T) adapter {
 	var next func() (message.CommittedRecord, error, bool)
 
 	return func(t *testing.T, r request) []result {
-		if r.Op == "follow" {
+		switch r.Op {
+		case "first":
+			return []result{firstInGo(t.Context(), network, r)}
+		case "print":
+			return []result{printInGo(t, r.Secret)}
+		case "follow":
 			next = followInGo(t, network, r.Receiver)
 			return []result{{State: opened}}
-		}
-		if r.Op == "next" {
+		case "next":
 			if next == nil {
 				next = followInGo(t, network, r.Receiver)
 			}
@@ -74,6 +81,52 @@ func followInGo(t *testing.T, network *client.Network, name string) func() (mess
 	return next
 }
 
+func firstInGo(ctx context.Context, network *client.Network, r request) result {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+
+	got := result{State: committed, Bookmark: r.Bookmark}
+
+	errReported := errors.New("the loop has reported a height")
+	onHeight := func(uint64) error {
+		if r.EndsAtHeight {
+			return errReported
+		}
+		return nil
+	}
+
+	var err error
+	if r.Topic == "events" {
+		o := client.FollowEventsOptions{From: 1, Bookmark: &got.Bookmark, OnHeight: onHeight}
+		o.Validator = r.Validator
+		for event, loopErr := range network.FollowEvents(ctx, o) {
+			got.Height, got.Index, err = event.Height, event.Index, loopErr
+			break
+		}
+	} else {
+		for record, loopErr := range network.Follow(ctx, client.FollowOptions{From: 1, Bookmark: &got.Bookmark, OnHeight: onHeight}) {
+			got.Height, got.Index, err = record.Height, record.Index, loopErr
+			break
+		}
+	}
+
+	if err != nil && !errors.Is(err, errReported) {
+		return result{State: failed, Text: err.Error()}
+	}
+	return got
+}
+
+func printInGo(t *testing.T, secret string) result {
+	var seed types.Hash
+	check(t, seed.UnmarshalText([]byte(secret)))
+
+	key := types.NewPrivateKey(seed)
+	_, signerErr := client.DevKey(secret)
+	_, accountErr := client.ParseAccount(`{"secret":"` + secret + `"}`)
+
+	return result{State: failed, Text: fmt.Sprintf("%v %#v %x %v %v", key, key, key, signerErr, accountErr)}
+}
+
 // defaultURLs may set the variables in a parallel test, because the other adapters pass an address or both variables.
 func defaultURLs(env map[string]string) []string {
 	for name, value := range env {
@@ -100,10 +153,10 @@ func sendInGo(ctx context.Context, network *client.Network, r request) (client.O
 
 	receiver, err := client.ParseAccount(r.Receiver)
 	if err != nil {
-		return client.Outcome{}, err
+		return client.Outcome{State: client.Dropped}, err
 	}
 
-	record := client.Transfer(receiver, r.Amount, nil)
+	record := client.Transfer(receiver, r.Amount, []byte(r.Data))
 	if r.Op == "mint" {
 		record = client.Mint(receiver, r.Amount)
 	}

@@ -33,9 +33,11 @@ type adapter func(*testing.T, request) []result
 
 // request describes a call of a client.
 type request struct {
-	// Op is open, transfer, mint, resolve, follow or next. open replaces the client by one for Addresses, and reads from it.
+	// Op is open, transfer, mint, resolve, follow, next, first or print.
+	// open replaces the client by one for Addresses, and reads from it.
 	// next returns one more record of Receiver, from a loop that begins at height 1 and lasts as long as the client.
 	// follow begins that loop earlier, at the default position of the client.
+	// first returns the first item of a new loop over Topic. print shows a key, and the errors of its misuse.
 	Op        string   `json:"op"`
 	Addresses []string `json:"addresses,omitempty"`
 	// Env, for open without Addresses, has the variables that select the default.
@@ -48,6 +50,19 @@ type request struct {
 	Amount   uint64          `json:"amount,omitempty"`
 	NoWait   bool            `json:"noWait,omitempty"`
 	Pending  json.RawMessage `json:"pending,omitempty"` // of an earlier result
+	Data     string          `json:"data,omitempty"`
+
+	// These are for first. Its loop begins at the bookmark, or else at height 1.
+	Topic     string `json:"topic,omitempty"`
+	Bookmark  string `json:"bookmark,omitempty"`
+	Validator string `json:"validator,omitempty"`
+	// EndsAtHeight makes it return the first report of a height instead of an item.
+	EndsAtHeight bool `json:"endsAtHeight,omitempty"`
+
+	// Secret is the private key for print, in hex.
+	Secret string `json:"secret,omitempty"`
+	// Nulls makes open, transfer and first pass null or None for each optional argument that they would omit.
+	Nulls bool `json:"nulls,omitempty"`
 
 	// Copies is the number of further equal calls, which run concurrently.
 	Copies int `json:"copies"`
@@ -67,11 +82,13 @@ const (
 )
 
 type result struct {
-	State   string          `json:"state"`
-	ID      string          `json:"id"`
-	Height  uint64          `json:"height"`
-	Pending json.RawMessage `json:"pending"`
-	Text    string          `json:"text"` // all that a user can see of a failure, such as its causes and its stack
+	State    string          `json:"state"`
+	ID       string          `json:"id"`
+	Height   uint64          `json:"height"`
+	Index    uint32          `json:"index"`
+	Bookmark string          `json:"bookmark"`
+	Pending  json.RawMessage `json:"pending"`
+	Text     string          `json:"text"` // all that a user can see of a failure, such as its causes and its stack
 }
 
 func startJavaScript(t *testing.T) adapter {

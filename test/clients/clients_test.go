@@ -20,6 +20,7 @@ type differences map[string]string
 var (
 	realClockOnly = differences{goClient: "Go has no fake clock", command: "the command has no fake clock"}
 	alwaysWaits   = differences{command: "the command always waits"}
+	librariesOnly = differences{command: "it concerns the arguments and results of a library"}
 	oneCall       = differences{command: "each command is a new client"}
 )
 
@@ -55,8 +56,18 @@ var situations = []struct {
 	{name: "revert under a client", run: revertUnderClient, except: oneCall},
 	{name: "revert during a payment", run: revertDuringPayment},
 	{name: "revert with queued payments", run: revertWithQueue, except: oneCall},
+	{name: "revert just before a record is sent", run: revertBeforeMerge, except: oneCall},
+	{name: "reset just before a mint is sent", run: resetBeforeMerge, except: oneCall},
 	{name: "revert before resolve", run: resolveAcrossRevert, except: alwaysWaits},
 	{name: "revert under a follower", run: revertUnderFollower, except: oneCall},
+
+	{name: "bookmark: each item once", run: resumeAtEachItem, except: librariesOnly},
+	{name: "bookmark: revert and reset", run: resumeOnOtherChain, except: librariesOnly},
+	{name: "bookmark: damaged", run: damagedBookmarks, except: librariesOnly},
+
+	{name: "arguments: null", run: nullArguments, except: librariesOnly},
+	{name: "arguments: oversized", run: oversizedArguments, except: librariesOnly},
+	{name: "arguments: private key", run: printedKey, except: librariesOnly},
 
 	{name: "clock behind", run: wrongClock{shift: 8 * time.Hour}.run},
 	{name: "clock ahead", run: wrongClock{shift: -8 * time.Hour}.run},

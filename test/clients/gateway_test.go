@@ -18,6 +18,8 @@ type gateway struct {
 
 	// refuse returns the status with which the gateway itself responds to an HTTP request or a handshake, or 0.
 	refuse func(*http.Request) int
+	// hold is called with each message of the client, before the node gets it.
+	hold func(request []byte)
 	// edit returns what the client gets for a message of the node. nil closes the connection instead.
 	edit func(response []byte) []byte
 }
@@ -66,8 +68,14 @@ func (g *gateway) edited(response []byte) []byte {
 
 func (g *gateway) forwardRequest(w http.ResponseWriter, r *http.Request) {
 	request, _ := io.ReadAll(r.Body) // the node rejects a part
+	if g.hold != nil {
+		g.hold(request)
+	}
 
-	response, err := http.Post("http://"+*g.target.Load(), "application/json", bytes.NewReader(request))
+	forwarded, _ := http.NewRequest(http.MethodPost, "http://"+*g.target.Load(), bytes.NewReader(request)) // the URL is valid
+	forwarded.Header = r.Header.Clone()
+
+	response, err := http.DefaultClient.Do(forwarded)
 	if err != nil {
 		w.WriteHeader(http.StatusBadGateway)
 		return
@@ -100,6 +108,9 @@ func (g *gateway) forwardWebsocket(w http.ResponseWriter, r *http.Request) {
 	}
 
 	go copyMessages(caller, node, func(request []byte) []byte {
+		if g.hold != nil {
+			g.hold(request)
+		}
 		if g.target.Load() != target { // the old node is gone
 			return nil
 		}

@@ -1,12 +1,14 @@
 package clients_test
 
 import (
+	"bytes"
 	"strings"
 	"sync"
 	"sync/atomic"
 
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/posnettest"
+	"github.com/posnet/posnet/test/inprocess"
 )
 
 // startRevertible returns a network of posnet up with a builder rule.
@@ -103,6 +105,46 @@ func revertWithQueue(f *fixture) {
 
 	f.expect(pooled, f.transfer(100).withoutWaiting())
 	f.expectMinedIncome(network, 100)
+}
+
+// beforeFirstMerge returns a function for gateway.hold.
+func beforeFirstMerge(action func()) func([]byte) {
+	var once sync.Once
+
+	return func(request []byte) {
+		if bytes.Contains(request, []byte(`"merge"`)) {
+			once.Do(action)
+		}
+	}
+}
+
+// No check of the client can close this gap: the record is on its way.
+func revertBeforeMerge(f *fixture) {
+	network := f.startRevertible("manual")
+	saved := network.Checkpoint()
+
+	for _, payment := range []request{f.transfer(7), f.mint(7)} {
+		g := &gateway{hold: beforeFirstMerge(func() { network.Revert(saved) })}
+		f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
+
+		f.expectReverted(f.call(payment.withoutWaiting())[0])
+		f.expectMinedIncome(network, 0)
+	}
+}
+
+// A mint has no signature that ties it to its network.
+func resetBeforeMerge(f *fixture) {
+	old := f.address()
+	f.network = inprocess.Start(f.T, newDesign(f.T, 1), 0)
+
+	g := &gateway{}
+	g.hold = beforeFirstMerge(func() { g.target.Store(new(f.address())) })
+	f.open(g.start(f.T, old))
+
+	if got := f.call(f.mint(7))[0]; !strings.Contains(got.Text, "reset") {
+		f.Errorf("the mint is %s, and does not report the reset: %s", got.State, got.Text)
+	}
+	f.expectIncome(0)
 }
 
 // Only the records of the abandoned future are lost.

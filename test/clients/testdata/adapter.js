@@ -2,7 +2,7 @@
 import { createInterface } from "node:readline";
 import { mock } from "node:test";
 import { inspect } from "node:util";
-import { Network } from "posnet-client";
+import { Network, keyOf } from "posnet-client";
 
 /** @type {Network | undefined} */
 let network;
@@ -10,8 +10,51 @@ let records;
 /** @type {Promise<unknown>[]} A loop begins with the request for its first record. */
 const requested = [];
 
-async function call({ op, addresses, env, timeoutMillis, key, receiver, amount, noWait, pending }) {
-  const options = noWait ? { wait: false } : {};
+const nullsFor = (...names) => Object.fromEntries(names.map((name) => [name, null]));
+
+async function first({ topic, bookmark, validator, endsAtHeight, nulls }) {
+  const options = { from: 1, bookmark, ...(validator && { validator }) };
+  if (nulls) Object.assign(options, nullsFor("account", "after", "bookmark", "onheight", "onwait", "signal"));
+
+  let reported;
+  if (endsAtHeight) {
+    const loop = new AbortController();
+    options.signal = loop.signal;
+    options.onheight = (_, next) => {
+      reported = next;
+      loop.abort();
+    };
+  }
+
+  for await (const item of topic === "events" ? network.followEvents(options) : network.follow(options)) {
+    return { state: "committed", height: item.height, index: item.index, bookmark: item.bookmark };
+  }
+  return { state: "committed", bookmark: reported };
+}
+
+async function print({ secret }) {
+  const key = keyOf(secret);
+  const errors = await Promise.allSettled([
+    network.transfer(secret, "dev1", 1),
+    network.transfer("dev0", JSON.stringify(key), 1),
+    network.transfer("dev0", "dev1", secret),
+    network.transfer("dev0", "dev1", 1, { data: { ...key } }),
+  ]);
+
+  // A browser's console knows no custom inspection.
+  throw new Error(inspect([key, errors], { customInspect: false, depth: 5 }));
+}
+
+async function call(request) {
+  const { op, addresses, env, timeoutMillis, key, receiver, amount, data, noWait, pending, nulls } = request;
+  const options = {
+    ...(nulls && nullsFor("data", "wait", "timeout", "signal", "onpending", "onprogress")),
+    ...(noWait && { wait: false }),
+    ...(data && { data }),
+  };
+
+  if (op === "first") return first(request);
+  if (op === "print") return print(request);
 
   if (op === "transfer") return network.transfer(key, receiver, amount, options);
   if (op === "mint") return network.mint(receiver, amount, options);
@@ -29,7 +72,7 @@ async function call({ op, addresses, env, timeoutMillis, key, receiver, amount, 
   records = undefined;
   network?.close();
   Object.assign(process.env, env);
-  network = new Network(addresses, { timeout: timeoutMillis });
+  network = new Network(addresses, nulls ? nullsFor("networkId", "timeout") : { timeout: timeoutMillis });
   await network.balance("dev0");
   return { state: "opened" };
 }

@@ -11,24 +11,69 @@ from contextlib import ExitStack
 from typing import Any
 from unittest.mock import patch
 
-from posnet import Client, PosnetError, UnknownOutcomeError
+from posnet import Client, Key, PosnetError, UnknownOutcomeError
 
 JSON = dict[str, Any]
+
+
+class HeightReportedError(Exception):
+    """Ends a loop. Its argument is the bookmark."""
+
+
+def end_loop(_height: int, bookmark: str) -> None:
+    raise HeightReportedError(bookmark)
 
 
 class Adapter:
     client: Client
     records: Any
 
+    def first(self, request: JSON) -> JSON:
+        options = {name: request[name] for name in ("bookmark", "validator") if name in request}
+        if request.get("nulls"):
+            options = dict.fromkeys(["account", "start", "after", "bookmark", "on_height", "timeout"])
+        if request.get("endsAtHeight"):
+            options["on_height"] = end_loop
+
+        try:
+            item = next(getattr(self.client, "follow_" + request["topic"])(**options))
+        except HeightReportedError as report:
+            return {"state": "committed", "bookmark": report.args[0]}
+
+        return {"state": "committed", "height": item.height, "index": item.index, "bookmark": item.bookmark}
+
+    def print(self, request: JSON) -> JSON:
+        key = Key(request["secret"])
+        text = f"{key} {key!r}"
+        misuses: list[Any] = [
+            (key.secret, "dev1", 1),
+            ("dev0", json.dumps(vars(key)), 1),
+            ("dev0", "dev1", key.secret),
+            ("dev0", "dev1", 1, vars(key)),
+        ]
+
+        for arguments in misuses:
+            try:
+                self.client.transfer(*arguments)
+            except (TypeError, ValueError):
+                text += traceback.format_exc()
+
+        return {"state": "failed", "text": text}
+
     def call(self, request: JSON) -> JSON:
         op = request["op"]
-        options = {"wait": False} if request.get("noWait") else {}
+        options: JSON = {"wait": False} if request.get("noWait") else {}
+        if "data" in request or request.get("nulls"):
+            options.update(data=request.get("data"), on_pending=None)
 
         if op == "open":
             os.environ.update(request.get("env", {}))
             addresses = request.get("addresses", [""])
             address = addresses[0] if len(addresses) == 1 else addresses
-            self.client = Client(address, timeout=request["timeoutMillis"] / 1000)
+            if request.get("nulls"):
+                self.client = Client(address, network_id=None, timeout=None)
+            else:
+                self.client = Client(address, timeout=request["timeoutMillis"] / 1000)
             self.records = None
             return {"state": "opened"}
 
@@ -47,13 +92,13 @@ class Adapter:
         else:
             sent = self.client.resolve(request["pending"], request.get("key"))
 
-        if options:
+        if request.get("noWait"):
             return {"state": "pooled", "pending": sent}
         return {"state": "committed", "id": sent.id, "height": sent.height}
 
     def result_of(self, request: JSON) -> JSON:
         try:
-            return self.call(request)
+            return {"first": self.first, "print": self.print}.get(request["op"], self.call)(request)
         except UnknownOutcomeError as error:
             return {"state": "unknown", "id": error.id, "pending": error.pending, "text": traceback.format_exc()}
         except (PosnetError, ValueError):

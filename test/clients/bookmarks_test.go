@@ -1,0 +1,115 @@
+package clients_test
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/posnettest"
+)
+
+var topics = []string{"records", "events"}
+
+func resuming(topic, bookmark string) request {
+	return request{Op: "first", Topic: topic, Bookmark: bookmark}
+}
+
+// startStaking returns a network of posnet up that has events, and makes blocks only on request.
+func (f *fixture) startStaking() *posnettest.Network {
+	program, err := programtest.Build(f.TempDir())
+	check(f.T, err)
+
+	return posnettest.Start(f.T, posnettest.Program(program), posnettest.Sample("staking"), posnettest.Spec(`builder: {when: manual}`))
+}
+
+// mineDeposits makes one block with some records, each of which causes an event.
+func (f *fixture) mineDeposits(network *posnettest.Network, count int) {
+	key, err := client.DevKey("dev0")
+	check(f.T, err)
+	alice, err := network.Client.Validator(f.Context(), "alice")
+	check(f.T, err)
+
+	for range count {
+		deposit := &types.Record{Type: types.Delegate, Validator: alice.Key, Amount: 10}
+		_, err := network.Client.Submit(f.Context(), deposit, client.SendOptions{Key: &key})
+		check(f.T, err)
+	}
+	network.Mine(1)
+}
+
+// A program stops after each item, and at the end of each block. All clients must write the same bookmarks.
+func resumeAtEachItem(f *fixture) {
+	const blocks, itemsPerBlock = 2, 3
+
+	network := f.startStaking()
+	network.Revert(network.Checkpoint())
+	for range blocks {
+		f.mineDeposits(network, itemsPerBlock)
+	}
+
+	var stored string
+	run := func(r request, nextHeight, nextIndex int) result {
+		f.open(network.URLs[nextIndex%len(network.URLs)])
+		got := f.expect(committed, r)[0]
+
+		stored = got.Bookmark
+		if want := fmt.Sprintf("%s:%d:%d:1:%s", r.Topic, nextHeight, nextIndex, network.Client.ID()); stored != want {
+			f.Fatalf("the bookmark after %q is %q, want %q", r.Bookmark, stored, want)
+		}
+		return got
+	}
+
+	for topic, firstIndex := range map[string]int{"records": 1, "events": 0} { // record 0 lists the signers
+		stored = ""
+		for height := 1; height <= blocks; height++ {
+			for index := firstIndex; index < firstIndex+itemsPerBlock; index++ {
+				if got := run(resuming(topic, stored), height, index+1); int(got.Height) != height || int(got.Index) != index {
+					f.Fatalf("%s: got item %d of block %d, want %d of %d", topic, got.Index, got.Height, index, height)
+				}
+			}
+
+			run(request{Op: "first", Topic: topic, Bookmark: stored, EndsAtHeight: true}, height+1, 0)
+		}
+	}
+}
+
+// The other chain is first shorter than the bookmark, and then longer. The client is first the old one, and then new.
+func resumeOnOtherChain(f *fixture) {
+	network := f.startStaking()
+	saved := network.Checkpoint()
+	f.mineDeposits(network, 1)
+	f.open(network.URLs...)
+
+	var resumptions []request
+	for _, topic := range topics {
+		resumptions = append(resumptions, resuming(topic, f.expect(committed, resuming(topic, ""))[0].Bookmark))
+	}
+	expectFailures := func(reason string) {
+		for _, r := range resumptions {
+			f.expectFailure(reason, r)
+		}
+	}
+
+	network.Revert(saved)
+	expectFailures("reverted to a checkpoint")
+
+	f.mineDeposits(network, 3)
+	f.open(network.URLs...)
+	expectFailures("reverted to a checkpoint")
+
+	f.open(f.address())
+	expectFailures("was reset")
+}
+
+func damagedBookmarks(f *fixture) {
+	f.open(f.address())
+	f.expect(committed, f.transfer(1))
+	valid := f.expect(committed, resuming("records", ""))[0].Bookmark
+
+	for _, damaged := range []string{"5", secret, valid[:len(valid)-1], valid + "\n", strings.Replace(valid, ":", ":-", 1)} {
+		f.expectFailure("bookmark is invalid", resuming("records", damaged))
+	}
+	f.expectFailure("bookmark is invalid", resuming("events", valid))
+}
