@@ -145,8 +145,8 @@ func testDefectiveShops(t *testing.T, compiled string) {
 	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
 
 	for _, defect := range []struct{ file, right, wrong, want string }{
-		{"shop.js", "after: books.position,", "", "is lost"},
-		{"shop.js", "after: books.position,", "from: 1,", "is booked 2 times"},
+		{"shop.js", "bookmark: books.bookmark,", "", "is lost"},
+		{"shop.js", "bookmark: books.bookmark,", "from: 1,", "is booked 2 times"},
 		{"books.js", "refund: amount - due", "refund: 0", "orders and refunds add up to"},
 	} {
 		dir := newDirectory(t)
@@ -169,10 +169,16 @@ func testShopRefusesToStart(t *testing.T, dir string) {
 	env = []string{"PORT=0", "POSNET_URLS=" + reverted.URLs[0]}
 
 	id := reverted.Client.ID().String()
-	for want, books := range map[string]string{
-		"the network was reverted": `{"networkId":"` + id + `","account":"dev0","position":{},"orders":[],"payments":[]}`,
-		"cannot read books.json":   `{"networkId":`,
-		"the network was reset":    `{"networkId":"01","account":"dev0","position":{},"orders":[],"payments":[]}`,
+	otherID := strings.Repeat("01", 32)
+	const rest = `","account":"dev0","orders":[],"payments":[]}`
+	const olderStart = `{"position":{"height":1,"index":-1},"networkId":"`
+
+	for books, want := range map[string]string{
+		`{"bookmark":"records:1:0:0:` + id + rest:      "the network was reverted",
+		`{"bookmark":"records:1:0:1:` + otherID + rest: "the network was reset",
+		olderStart + id + rest:                         "the network was reverted",
+		olderStart + otherID + rest:                    "the network was reset",
+		`{"networkId":`:                                "cannot read books.json",
 	} {
 		write(t, dir, "books.json", books)
 		expectFailure(t, want, dir, env, "node", "dist/shop.js")

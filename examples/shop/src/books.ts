@@ -1,6 +1,6 @@
 // The state of the shop, and the rules that match payments with orders.
 import { randomBytes } from "node:crypto";
-import { type CommittedRecord, dataText } from "posnet-client";
+import { type Bookmarked, type CommittedRecord, dataText } from "posnet-client";
 
 export interface Order {
   reference: string;
@@ -21,12 +21,11 @@ export interface Payment {
 }
 
 export interface Books {
-  networkId: string;
-  /** How often the network had gone back to a checkpoint when the books began. */
-  reverts?: number;
   account: string;
-  /** All records up to this one are booked. The index -1 is the start of a block. */
-  position: { height: number; index: number };
+  /** Where the shop resumes: all records before it are booked. */
+  bookmark: string;
+  /** The last block that is booked completely. */
+  height: number;
   orders: Order[];
   payments: Payment[];
 }
@@ -42,9 +41,9 @@ export function findOrder(books: Books, reference: string): Order | undefined {
   return books.orders.find((order) => order.reference === reference);
 }
 
-/** Advances the position, and returns the payment if the record brings tokens to the shop. */
-export function book(books: Books, { id, height, index, record }: CommittedRecord): Payment | undefined {
-  books.position = { height, index };
+/** Advances the bookmark, and returns the payment if the record brings tokens to the shop. */
+export function book(books: Books, { id, bookmark, record }: CommittedRecord & Bookmarked): Payment | undefined {
+  books.bookmark = bookmark;
   if (!("receiver" in record)) return;
 
   const { sender, receiver, amount, data } = record;

@@ -92,7 +92,7 @@ async function playRound(): Promise<void> {
 async function booksAt(height: number): Promise<Books> {
   for (const deadline = Date.now() + 120_000; Date.now() < deadline; await setTimeout(50)) {
     const books = await shop.request<Books>("GET", "/books");
-    if (books.position.height > height) return books;
+    if (books.height >= height) return books;
   }
 
   throw new Error(`the shop has not reached block ${height}`);

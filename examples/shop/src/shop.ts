@@ -10,7 +10,7 @@ import { load, save } from "./storage.js";
 const minDataBytes = 18;
 /** Each change writes the whole file. A larger shop needs a database. */
 const maxOrders = 10_000;
-/** Without payments, the position is saved once in so many blocks. Nodes that prune keep at least 1,000. */
+/** Without payments, the bookmark is saved once in so many blocks. Nodes that prune keep at least 1,000. */
 const saveInterval = 100;
 
 const { POSNET_URLS, POSNET_URL, SHOP_ACCOUNT, SHOP_FILE: file = "books.json", PORT = "8080" } = process.env;
@@ -19,12 +19,25 @@ async function newBooks(network: Network): Promise<Books> {
   const account = parseAccount(SHOP_ACCOUNT ?? accountOf("shop"));
   if (!isPublicKey(account)) throw new Error(`SHOP_ACCOUNT is ${account}: it must be a valid public key`);
 
-  const { networkId, reverts, height, params: { maxDataBytes = 0 } } = await network.call("status");
+  const { params: { maxDataBytes = 0 } } = await network.call("status");
   if (maxDataBytes < minDataBytes) {
     throw new Error(`spec.ledger.maxDataBytes is ${maxDataBytes}: references need a network with ${minDataBytes}`);
   }
 
-  return { networkId, reverts, account, position: { height: height + 1, index: -1 }, orders: [], payments: [] };
+  return { account, ...await endOfChain(network), orders: [], payments: [] };
+}
+
+/** A loop without a position first reports where it begins. */
+function endOfChain(network: Network): Promise<{ height: number; bookmark: string }> {
+  const loop = new AbortController();
+
+  return new Promise((resolve, reject) => {
+    const onheight = (height: number, bookmark: string) => {
+      resolve({ height, bookmark });
+      loop.abort();
+    };
+    network.follow({ onheight, signal: loop.signal }).next().catch(reject);
+  });
 }
 
 function respond(books: Books, method = "", target = ""): [status: number, body: object] {
@@ -51,16 +64,17 @@ function respond(books: Books, method = "", target = ""): [status: number, body:
 }
 
 async function bookPayments(network: Network, books: Books): Promise<void> {
-  let savedHeight = books.position.height;
-  const onheight = (height: number) => {
-    books.position = { height: height + 1, index: -1 };
+  let savedHeight = books.height;
+  const onheight = (height: number, bookmark: string) => {
+    Object.assign(books, { height, bookmark });
     if (height < savedHeight + saveInterval) return;
 
     save(file, books);
     savedHeight = height;
   };
 
-  for await (const entry of network.follow({ account: books.account, after: books.position, onheight })) {
+  // After a reset or revert, this loop throws and stops the shop: the books may have payments that are gone.
+  for await (const entry of network.follow({ account: books.account, bookmark: books.bookmark, onheight })) {
     const payment = book(books, entry);
     if (!payment) continue;
 
@@ -75,12 +89,8 @@ async function main(): Promise<void> {
     throw new Error(`${file} belongs to the account ${stored.account}: set SHOP_FILE to another file`);
   }
 
-  // After a reset of the network, the stored id stops the shop: its position means nothing in another chain.
-  const network = new Network(POSNET_URLS ?? POSNET_URL, { networkId: stored?.networkId, timeout: 20_000 });
-  const { reverts = 0 } = await network.call("status");
-  if (stored && reverts > (stored.reverts ?? 0)) {
-    throw new Error(`the network was reverted, so ${file} may have payments that are gone: delete it`);
-  }
+  const network = new Network(POSNET_URLS ?? POSNET_URL, { timeout: 20_000 });
+  await network.call("status"); // the loop would wait forever at a wrong address
   const books = stored ?? await newBooks(network);
 
   const server = createServer((request, response) => {
@@ -89,7 +99,7 @@ async function main(): Promise<void> {
   });
   await once(server.listen(Number(PORT), "127.0.0.1"), "listening");
 
-  save(file, books);
+  if (!stored) save(file, books);
   console.log(`listening on http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   await bookPayments(network, books);
 }

@@ -1,4 +1,4 @@
-// Payments and position are in one file, so a crash keeps both or neither. A database would use one transaction.
+// Payments and bookmark are in one file, so a crash keeps both or neither. A database would use one transaction.
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Books } from "./books.js";
@@ -8,14 +8,24 @@ export function load(file: string): Books | undefined {
   if (!existsSync(file)) return;
 
   try {
-    const books: Books = JSON.parse(readFileSync(file, "utf8"));
-    const { networkId, account, position, orders, payments } = books;
-    if (!networkId || !account || !position || !orders || !payments) throw new Error("a field is missing");
+    const books = upgrade(JSON.parse(readFileSync(file, "utf8")));
+    const { account, bookmark, orders, payments } = books;
+    if (!account || !bookmark || !orders || !payments) throw new Error("a field is missing");
 
     return books;
   } catch (cause) {
     throw new Error(`cannot read ${file}: ${cause}; restore it, or move it away to start with empty books`, { cause });
   }
+}
+
+type OlderFields = { networkId?: string; reverts?: number; position?: { height: number; index: number } };
+
+/** Converts the file of a shop from before bookmarks. A new program never needs to build one. */
+function upgrade({ networkId, reverts = 0, position, ...books }: Books & OlderFields): Books {
+  if (!position) return books;
+
+  const { height, index } = position;
+  return { ...books, bookmark: `records:${height}:${index + 1}:${reverts}:${networkId}`, height: height - 1 };
 }
 
 /** Replaces the file atomically. It is synchronous, so no request sees a payment that is not on disk. */
