@@ -115,3 +115,20 @@ func TestErrorsAbbreviateOversizedArguments(t *testing.T) {
 		}
 	}
 }
+
+func TestPortInUseNamesItsNetwork(t *testing.T) {
+	withOwnPorts(t, func(t *testing.T) {
+		project := newProject(t)
+		neighbor := project.in("../neighbor")
+		project.writeNetwork("posnet.yaml", "own", onDemand)
+		neighbor.writeNetwork("posnet.yaml", "forgotten", onDemand)
+		neighbor.run("posnet up --detach")
+
+		project.fails("posnet test --api-port 9000", "network forgotten")
+		project.fails("posnet up --host 0.0.0.0 -- true", "network forgotten")
+		project.run("posnet up " + project.fails("posnet up --detach", "add (--.*)") + " -- true")
+
+		neighbor.run(project.fails("posnet up -- true", "run (.*) in its project"))
+		project.run("posnet up -- true")
+	})
+}

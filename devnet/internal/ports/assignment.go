@@ -153,6 +153,9 @@ func (a *Allocator) Assign(current Assignment, members []string, hasConsole bool
 		next.metrics = p.allocate(Loopback, c.Metrics, "--metrics-port", "metrics of "+next.gateway)
 	}
 
+	if len(p.conflicts) > 0 {
+		return next, explainConflicts(p.conflicts)
+	}
 	return next, p.err
 }
 
@@ -174,7 +177,7 @@ func (a *Allocator) assignNodes(p *probe, current Assignment, members []string) 
 	api, p2p := a.config.API, a.config.P2P
 	for _, name := range slices.DeleteFunc(joining, hasReturned) {
 		nodes[name] = nodeAddresses{
-			api: p.allocateNext(a.config.Host, &api, "--api-port", "client API of "+name),
+			api: p.allocateNext(a.config.Host, &api, apiFlag, "client API of "+name),
 			p2p: p.allocateNext(Loopback, &p2p, "--p2p-port", "p2p connections of "+name),
 		}
 	}

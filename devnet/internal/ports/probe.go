@@ -24,6 +24,7 @@ type probe struct {
 	own       map[int]bool // they count as free, because the nodes that listen on them stop before the next ones start
 	reserved  reservations
 	listeners []net.Listener
+	conflicts []conflict // they are no errors yet, so that the user learns of all at once
 	err       error
 }
 
@@ -80,7 +81,9 @@ func (p *probe) allocate(host string, port int, flag, use string) string {
 			p.err = fmt.Errorf("%s: cannot find a free port: %w", name, err)
 		}
 	default:
-		if err = p.listen(host, port); err != nil {
+		if err = p.listen(host, port); oserror.IsAddressInUse(err) {
+			p.conflicts = append(p.conflicts, conflict{flag: flag, host: host, port: port, cause: fmt.Errorf("%s: %w", name, err)})
+		} else if err != nil {
 			p.err = fmt.Errorf("%s: %w: choose another port, or 0 for any free port", name, err)
 		}
 	}
