@@ -118,9 +118,9 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 		watcher.Close()
 		return nil, errors.Join(err, network.Close())
 	}
-	last := watcher.Poll(context.WithoutCancel(ctx), network.Targets())
+	last := m.poll(context.WithoutCancel(ctx))
 	if err == nil && !o.Screen {
-		err = lines.Show(m.withSelection(last)) // the newest blocks
+		err = lines.Show(last) // the newest blocks
 	}
 	watcher.Close()
 	warnOfShutdown(network, lines)
@@ -245,7 +245,6 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 			}
 			return m.timeoutError()
 		case w := <-m.warnings:
-			w.Text = m.selection().Complete(w.Text)
 			v.Warn(w)
 		case <-next:
 			if m.network.supervisor.Dir.IsLost() {
@@ -258,12 +257,12 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 				continue
 			}
 
-			s := m.watcher.Poll(ctx, m.network.Targets())
+			s := m.poll(ctx)
 			if s == nil {
 				return nil
 			}
 			m.last = s
-			if err := v.Show(m.withSelection(s)); err != nil {
+			if err := v.Show(s); err != nil {
 				return fmt.Errorf("cannot write the output: %w", err)
 			}
 			if goal.Observe(s, time.Now()) {
@@ -285,27 +284,12 @@ func (m *networkMonitor) needsStatus() bool {
 	return !isSilent || o.Use == nil || o.UntilHeight > 0
 }
 
-// selection returns the flags that reach the network from another terminal in the working directory.
-func (m *networkMonitor) selection() localnet.Selection {
-	flags := localnet.InDir(m.options.Dir)
-	if len(localnet.Started(m.options.Dir)) > 1 {
-		flags = append(flags, "--network", m.network.Name())
-	}
+// poll returns a snapshot in which the advice of the conditions selects the network.
+func (m *networkMonitor) poll(ctx context.Context) *watch.Snapshot {
+	targets := m.network.Targets()
+	targets.Flags = m.network.supervisor.Journal.Flags()
 
-	return flags
-}
-
-// withSelection returns a copy of a snapshot in which the advice of the conditions selects the network.
-func (m *networkMonitor) withSelection(s *watch.Snapshot) *watch.Snapshot {
-	flags := m.selection()
-
-	shown := *s
-	shown.Status.Conditions = slices.Clone(s.Status.Conditions)
-	for i, c := range s.Status.Conditions {
-		shown.Status.Conditions[i].Message = flags.Complete(c.Message)
-	}
-
-	return &shown
+	return m.watcher.Poll(ctx, targets)
 }
 
 func pollInterval(s *watch.Snapshot) time.Duration {

@@ -132,3 +132,24 @@ func TestPortInUseNamesItsNetwork(t *testing.T) {
 		project.run("posnet up -- true")
 	})
 }
+
+// A running network writes advice for a user in another project, where a network has the same name.
+func TestAdviceReachesTheNetworkFromAnotherProject(t *testing.T) {
+	t.Parallel()
+
+	project := newProject(t)
+	neighbor := project.in("../neighbor").with("OWN=../Bob's project/.posnet")
+	for _, s := range []shell{project, neighbor} {
+		s.writeNetwork("posnet.yaml", "same", onDemand)
+		s.run(upInBackground + "; posnet checkpoint save prepared")
+		s.fails("posnet checkpoint save prepared", `"posnet checkpoint delete prepared"`)
+	}
+
+	neighbor.run(neighbor.fails(`posnet checkpoint save prepared --dir "$OWN"`, `run "(.*)"`))
+	project.prints("posnet checkpoint list", "no checkpoints")
+
+	project.writeNetwork("posnet.yaml", "renamed", onDemand)
+	neighbor.run(neighbor.fails(`posnet reset --dir "$OWN"`, `(posnet down same(?: --dir '.*')?)`))
+	project.fails("posnet mine", "no network is running")
+	neighbor.run("posnet mine; posnet revert prepared")
+}

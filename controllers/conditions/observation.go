@@ -32,6 +32,8 @@ type Observation struct {
 	NetworkID types.Hash
 	// Command is the program that messages advise, such as "kubectl posnet". The default is "posnet".
 	Command string
+	// Flags end each advised command, as in " --network dev".
+	Flags string
 
 	InvalidSpec *Issue  // why nothing of the spec is applied; nil: it is
 	Blockers    []Issue // reasons why the network does not match its spec, most severe first

@@ -146,7 +146,7 @@ func (e *evaluation) addStakingProgress() {
 	awaitsOfflineNode := slices.ContainsFunc(e.awaited(), func(name string) bool { return slices.Contains(e.offline, name) })
 	needsOnlyBlocks := e.isQuorum(e.onlineStake) && !awaitsOfflineNode && !e.Paused
 	if e.Progress != "" && !isLoopBusy && needsOnlyBlocks {
-		e.Progress += fmt.Sprintf(`; if no block comes, run "%s mine %d"`, cmp.Or(e.Command, "posnet"), quorum.WeightDelay)
+		e.Progress += fmt.Sprintf(`; if no block comes, run "%s mine %d%s"`, cmp.Or(e.Command, "posnet"), quorum.WeightDelay, e.Flags)
 	}
 }
 

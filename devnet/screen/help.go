@@ -90,7 +90,7 @@ func (m Model) helpLines() []string {
 			text = append(text, boldStyle.Render(padRight(n.Name, width))+"  "+strings.Join(parts, "  "))
 		}
 	}
-	logsCommand := localnet.InDir(filepath.Dir(m.dir)).Command("logs")
+	logsCommand := localnet.LinesFor(filepath.Dir(m.dir), m.network).Command("logs")
 	text = append(text, "", "Chain, keys and logs are in "+m.dir+". "+logsCommand+" prints the logs.")
 
 	var lines []string

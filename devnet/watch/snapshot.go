@@ -27,6 +27,7 @@ type Network struct {
 	ConfirmedFaults []message.FaultNotice
 
 	Reverts uint32 // how often the network went back to a checkpoint
+	Flags   string // for advice: see conditions.Observation
 }
 
 // History identifies one sequence of blocks. It changes with each reset and each revert.

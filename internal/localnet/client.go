@@ -41,6 +41,7 @@ type endpoint struct {
 type Network struct {
 	Info
 	endpoint endpoint
+	foundIn  string // the parent of Dir, as the user has named it
 }
 
 // Running returns the networks in dir that respond, sorted by name. It is no error if dir does not exist.
@@ -59,7 +60,7 @@ func Scan(ctx context.Context, dir string) (running []*Network, suspended []stri
 	}
 
 	for _, entry := range entries {
-		n := &Network{Info: Info{Name: entry.Name(), Dir: filepath.Join(dir, entry.Name())}}
+		n := &Network{Info: Info{Name: entry.Name(), Dir: filepath.Join(dir, entry.Name())}, foundIn: dir}
 		if !n.readEndpoint() {
 			continue
 		}
@@ -108,12 +109,14 @@ type NotRunningError struct {
 func (e NotRunningError) Error() string { return e.Cause.Error() + ": " + e.Advice }
 func (e NotRunningError) Unwrap() error { return e.Cause }
 
-// StartAdvice is the advice for a directory without networks.
-const StartAdvice = "start one with posnet up, or set --dir"
+// StartAdvice returns the advice for a directory without networks.
+func StartAdvice(dir string) string {
+	return "start one with " + LinesFor(dir, "").Up() + ", or set --dir"
+}
 
 // Lookup returns a network in dir if it responds.
 func Lookup(ctx context.Context, dir, name string) (_ *Network, isRunning bool) {
-	n := &Network{Info: Info{Name: name, Dir: filepath.Join(dir, name)}}
+	n := &Network{Info: Info{Name: name, Dir: filepath.Join(dir, name)}, foundIn: dir}
 
 	return n, n.readEndpoint() && n.Refresh(ctx) == nil
 }
@@ -147,7 +150,7 @@ func Find(ctx context.Context, dir, name string) (*Network, error) {
 	switch list := strings.Join(names, ", "); {
 	case len(running) == 0:
 		stopped.Cause = fmt.Errorf("no network is running in %s", dir)
-		stopped.Advice = StartAdvice
+		stopped.Advice = StartAdvice(dir)
 	case name != "":
 		stopped.Cause = fmt.Errorf("network %s is not running in %s", name, dir)
 		stopped.Advice = "running networks are " + list
@@ -246,6 +249,9 @@ func (n *Network) send(ctx context.Context, method, path string) (*http.Response
 		return nil, err
 	}
 	r.Header.Set("Authorization", "Bearer "+n.endpoint.Token)
+	if method == http.MethodPost {
+		r.Header.Set(readerHeader, n.Lines().header())
+	}
 
 	response, err := direct.Do(r)
 	if err != nil {

@@ -74,6 +74,8 @@ type Node struct {
 
 // Handlers are the operations of a running network.
 type Handlers struct {
+	Lines CommandLines // with which the operations write their advice
+
 	Stop  func(validator string) error
 	Start func(validator string) error
 	Reset func(snapshotFile string) error // empty: with the accounts of the manifest
@@ -115,7 +117,7 @@ func Serve(ctx context.Context, dir Directory, h Handlers) (stop func() error, e
 		return nil, errors.Join(err, l.Close())
 	}
 
-	server := http.Server{Handler: requireToken(e.Token, h.routes()), ReadHeaderTimeout: readHeaderTimeout}
+	server := http.Server{Handler: requireToken(e.Token, h.Lines.noteReaders(h.routes())), ReadHeaderTimeout: readHeaderTimeout}
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = server.Serve(l) }) // returns when it is closed
 

@@ -70,6 +70,3 @@ func ReadStart(dir, name string) (s Start, isKnown bool) {
 	}
 	return s, true
 }
-
-// IsStartDir reports whether posnet up needs no --dir for a directory.
-func IsStartDir(dir string) bool { return isSameFile(dir, StartDir()) }

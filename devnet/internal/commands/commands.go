@@ -124,7 +124,10 @@ func (c *Commands) Close() {
 
 // Handlers returns the commands for localnet.Serve.
 func (c *Commands) Handlers() localnet.Handlers {
+	store := checkpoint.NewStore(c.env.Dir, c.env.Journal.CommandLines)
+
 	return localnet.Handlers{
+		Lines:       c.env.Journal.CommandLines,
 		Info:        c.Info,
 		Stop:        c.faults.stopValidator,
 		Start:       c.faults.startValidator,
@@ -132,7 +135,7 @@ func (c *Commands) Handlers() localnet.Handlers {
 		Reset:       c.editor.reset,
 		Set:         c.editor.set,
 		Mine:        c.miner.mine,
-		Checkpoints: &checkpointDriver{environment: c.env, faults: c.faults, source: c.editor.source, store: checkpoint.NewStore(c.env.Dir)},
+		Checkpoints: &checkpointDriver{environment: c.env, faults: c.faults, source: c.editor.source, store: store},
 	}
 }
 

@@ -110,7 +110,7 @@ func (e *editor) readInput() (*manifest.Input, error) {
 	in := &manifest.Input{Network: m}
 	if !stored.IsMissing(localnet.DefaultManifest) {
 		in.Notices = []string{localnet.DefaultManifest + " is not used, because posnet up started without it: " +
-			"run " + e.Journal.Posnet("down", e.Name) + ", and start it again with --reset"}
+			"run " + e.Journal.InDir("down", e.Name) + ", and start it again with --reset"}
 	}
 
 	return in, err
@@ -126,7 +126,7 @@ func (e *editor) checkManifest(ctx context.Context) {
 
 	in, err := e.source.File.ReloadInput()
 	if in != nil {
-		m, notices := stored.ForExistingChain(e.Journal.Dir, in.Network)
+		m, notices := stored.ForExistingChain(e.Journal.Dir(), in.Network)
 		err = e.applySaved(e.source.WithAllowedHosts(m))
 
 		now := e.network.State()
@@ -174,7 +174,7 @@ func (e *editor) checkName(m *v1alpha1.PosNetwork) error {
 	}
 
 	return fmt.Errorf("%s: metadata.name was %s and is now %s: revert it, or stop this network with %s, and start the other one",
-		e.source.Name, e.Name, m.Name, e.Journal.Posnet("down", e.Name))
+		e.source.Name, e.Name, m.Name, e.Journal.InDir("down", e.Name))
 }
 
 // declareRetention records that of a manifest which was just applied.

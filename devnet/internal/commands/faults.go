@@ -158,7 +158,7 @@ func (d *faultDriver) stopValidator(name string) error {
 func (d *faultDriver) startValidator(name string) error {
 	err := d.turns.during(d.lifetime, toStopOrStart, func() error {
 		if err := d.state.CheckStart(name, time.Now()); err != nil {
-			return err
+			return fmt.Errorf(`%w: end it with "%s"`, err, d.Journal.Command("fault", "clear"))
 		}
 		return d.network.Start(name)
 	})
@@ -290,7 +290,7 @@ func (d *faultDriver) awaitRestored(ctx context.Context, a livefault.Admission, 
 			return err
 		}
 	}
-	return fmt.Errorf("the data is deleted, but %s: see %s", waiting, d.Journal.Posnet("logs", d.Name))
+	return fmt.Errorf("the data is deleted, but %s: see %s", waiting, d.Journal.InDir("logs", d.Name))
 }
 
 func (d *faultDriver) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {

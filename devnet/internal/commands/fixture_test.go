@@ -67,7 +67,8 @@ func newFixture(t *testing.T) *fixture {
 	t.Cleanup(func() { dir.Close() })
 	dir.OmitSyncs()
 
-	f.model = &model{store: checkpoint.NewStore(dir), genesis: f.newGenesis(dir, m), first: m, manifest: m, changes: make(chan struct{}, 1)}
+	store := checkpoint.NewStore(dir, localnet.CommandLines{})
+	f.model = &model{store: store, genesis: f.newGenesis(dir, m), first: m, manifest: m, changes: make(chan struct{}, 1)}
 	records := supervisor.NewRecords(supervisor.Options{Manifest: m, Source: f.path, Warn: func(logs.Warning) {}}, dir, io.Discard)
 	f.commands = start(t.Context(), &environment{Records: records, network: f.model, nodes: f.model.nodes()}, Source{Name: f.path, File: file})
 	f.Handlers = f.commands.Handlers()

@@ -44,7 +44,7 @@ func (e *editor) set(ctx context.Context, s localnet.Settings, report func(local
 	if err := change.await(ctx); err != nil {
 		return err
 	}
-	return plan.CheckKept(applied, e.network.State().Manifest, s.Edits, s.Remove)
+	return plan.CheckKept(applied, e.network.State().Manifest, s.Edits, s.Remove, e.Journal.CommandLines)
 }
 
 func (s settingsChange) show(state string) {
@@ -79,7 +79,7 @@ func (s settingsChange) apply(ctx context.Context, settings localnet.Settings) (
 	}
 
 	for _, name := range plan.AddedValidators(&current.Manifest.Spec, &next.Spec) { // the name may be a typo
-		s.Journal.Notice(s.Name, fmt.Sprintf(`%s is a new validator: to undo that, run "posnet set --remove %[1]s"`, name))
+		s.Journal.Notice(s.Name, fmt.Sprintf(`%s is a new validator: to undo that, run "%s"`, name, s.Journal.Command("set", "--remove", name)))
 	}
 	return s.network.State().Manifest, nil
 }
@@ -115,7 +115,7 @@ func (s settingsChange) checkBans(current, next *v1alpha1.PosNetwork) error {
 	if staking == nil {
 		return nil
 	}
-	return plan.CheckBans(&current.Spec, &next.Spec, staking.Validators)
+	return plan.CheckBans(&current.Spec, &next.Spec, staking.Validators, s.Journal.CommandLines)
 }
 
 // await waits until the network is as in its manifest, and the nodes that were restarted for that are ready. It also

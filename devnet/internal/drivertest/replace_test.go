@@ -22,7 +22,7 @@ func TestNewNodesHaveNoFaultOfTheOldChain(t *testing.T) {
 	n.must(err)
 	defer s.Close()
 
-	draft, err := checkpoint.NewStore(s.Dir).Begin("saved")
+	draft, err := checkpoint.NewStore(s.Dir, s.Journal.CommandLines).Begin("saved")
 	n.must(err)
 	copied, _, err := s.CopyTo(draft)
 	n.must(err)

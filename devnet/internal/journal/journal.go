@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/devnet/logs"
+	"github.com/posnet/posnet/internal/localnet"
 )
 
 // Journal is that of one network. The name of an event is that of a validator or of the network. It is safe for
 // concurrent use.
 type Journal struct {
-	CommandLines
+	localnet.CommandLines
 
 	log     *slog.Logger
 	show    func(logs.Warning)
@@ -21,7 +22,7 @@ type Journal struct {
 }
 
 // New returns a journal that writes to a log, and passes each event to show.
-func New(log io.Writer, show func(logs.Warning), c CommandLines) *Journal {
+func New(log io.Writer, show func(logs.Warning), c localnet.CommandLines) *Journal {
 	return &Journal{CommandLines: c, log: slog.New(slog.NewJSONHandler(log, nil)), show: show}
 }
 

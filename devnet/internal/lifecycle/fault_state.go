@@ -49,7 +49,7 @@ func (s *FaultState) KeepStopped(name string) {
 // CheckStart returns an error if a fault would stop a validator again.
 func (s *FaultState) CheckStart(name string, now time.Time) error {
 	if slices.Contains(livefault.Stopped(s.Requests, now), name) {
-		return fmt.Errorf(`a fault stops %s: end it with "posnet fault clear"`, name)
+		return fmt.Errorf("a fault stops %s", name)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -37,14 +38,14 @@ func MergeSettings(m *v1alpha1.PosNetwork, edits []json.RawMessage, remove []str
 }
 
 // CheckKept returns an error if the wait of posnet set has ended because another edit has undone or paused its settings.
-func CheckKept(applied, now *v1alpha1.PosNetwork, edits []json.RawMessage, remove []string) error {
+func CheckKept(applied, now *v1alpha1.PosNetwork, edits []json.RawMessage, remove []string, lines localnet.CommandLines) error {
 	switch {
 	case equality.Semantic.DeepEqual(applied.Spec, now.Spec):
 		return nil
 	case !hasSettings(now, edits, remove):
 		return errors.New("a reset or another edit has replaced the settings: run the command again")
 	case now.Spec.Paused && !applied.Spec.Paused:
-		return errors.New(`the network was paused during the change: to complete it, run "posnet set 'paused: false'"`)
+		return fmt.Errorf(`the network was paused during the change: to complete it, run "%s"`, lines.Command("set", "paused: false"))
 	}
 	return nil
 }
@@ -120,7 +121,7 @@ func CheckSettings(g *genesis.Genesis, current, next *v1alpha1.PosNetwork) error
 }
 
 // CheckBans returns an error if an edit changes a banned validator, which the control loop would skip without a word.
-func CheckBans(current, next *v1alpha1.PosNetworkSpec, pools []message.StakingValidator) error {
+func CheckBans(current, next *v1alpha1.PosNetworkSpec, pools []message.StakingValidator, lines localnet.CommandLines) error {
 	for _, v := range next.Validators {
 		isBanned := func(pool message.StakingValidator) bool {
 			return pool.Name == v.Name && pool.State == message.ValidatorBanned
@@ -132,8 +133,8 @@ func CheckBans(current, next *v1alpha1.PosNetworkSpec, pools []message.StakingVa
 		isSingle := ptr.Deref(v.Replicas, 1) == 1 // otherwise the edit applies to the other replicas
 		isFrozen := isSingle && v.Stake > 0 && slices.ContainsFunc(pools, isBanned)
 		if isFrozen && slices.ContainsFunc(current.Validators, isChanged) {
-			return fmt.Errorf(`%s is banned, so its stake and commission cannot change: run "posnet set --remove %[1]s", `+
-				"and add a validator with another name", v.Name)
+			return fmt.Errorf(`%s is banned, so its stake and commission cannot change: run "%s", and add a validator with another name`,
+				v.Name, lines.Command("set", "--remove", v.Name))
 		}
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/localnet"
 )
 
 func TestMergeSettings(t *testing.T) {
@@ -60,7 +61,7 @@ func checkLaterEdits(t *testing.T, before, applied *v1alpha1.PosNetwork, edits [
 		paused:    "was paused",
 		before:    "has replaced",
 	} {
-		if got := fmt.Sprint(CheckKept(applied, now, edits, remove)); !strings.Contains(got, want) {
+		if got := fmt.Sprint(CheckKept(applied, now, edits, remove, localnet.CommandLines{})); !strings.Contains(got, want) {
 			t.Errorf("%s without %q: got %q, want %q", edits, remove, got, want)
 		}
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/devnet/internal/journal"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/types/jsonfile"
 )
@@ -27,14 +27,14 @@ const maxRetentionBytes = 100 << 10
 type RetentionGuard struct {
 	dir      *state.NetworkDir
 	source   string // Options.Source
-	commands journal.CommandLines
+	commands localnet.CommandLines
 	isSample bool // the user cannot edit the manifest
 
 	declared atomic.Pointer[lifecycle.Retention] // without the settings of posnet set and --spec
 }
 
 // NewRetentionGuard returns the guard of a network that starts with the manifest from a source.
-func NewRetentionGuard(dir *state.NetworkDir, m *v1alpha1.PosNetwork, source string, c journal.CommandLines) *RetentionGuard {
+func NewRetentionGuard(dir *state.NetworkDir, m *v1alpha1.PosNetwork, source string, c localnet.CommandLines) *RetentionGuard {
 	original, isSample := originalSample(source)
 	if !isSample {
 		original = m
@@ -75,11 +75,11 @@ func (g *RetentionGuard) keep(next, current *v1alpha1.PosNetwork, declared lifec
 	var notices []string
 	for _, setting := range kept {
 		notices = append(notices, fmt.Sprintf("%s, unlike in %s, so that no blocks are lost: to prune them, run %s",
-			setting.Description, g.source, g.commands.Set(setting.Undo)))
+			setting.Description, g.source, g.commands.Command("set", setting.Undo)))
 	}
 	if names, undo := lifecycle.RemovedArchives(&current.Spec, spec); len(names) > 0 {
 		notices = append(notices, fmt.Sprintf("%s lacks the archive %s, which leaves the network; its blocks stay on disk: "+
-			"to serve them again, run %s", g.source, strings.Join(names, " and "), g.commands.Set(undo)))
+			"to serve them again, run %s", g.source, strings.Join(names, " and "), g.commands.Command("set", undo)))
 	}
 
 	return m, notices

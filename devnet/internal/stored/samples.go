@@ -9,9 +9,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
-	"github.com/posnet/posnet/devnet/internal/journal"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/genesis"
 )
@@ -73,7 +73,7 @@ func ForExistingChain(dir string, m *v1alpha1.PosNetwork) (_ *v1alpha1.PosNetwor
 		missing += " and ledger.devAccounts"
 	}
 
-	resetCommand := journal.CommandLines{Dir: dir}.Posnet("reset", m.Name)
+	resetCommand := localnet.LinesFor(dir, m.Name).InDir("reset", m.Name)
 
 	return m, []string{"the chain continues without " + missing + ", which its genesis lacks: " + resetCommand + " starts a new one"}
 }

@@ -43,7 +43,7 @@ func (l *launcher) startProbe(ctx context.Context, v *process) (hasResponded fun
 		case <-ctx.Done():
 		case <-time.After(slowStartTime):
 			l.Journal.Notice(node.Name, fmt.Sprintf("program %s has not responded at %s for %v: see %s",
-				node.Program, node.Address, slowStartTime, l.Journal.Posnet("logs", l.Name+"/"+node.Name)))
+				node.Program, node.Address, slowStartTime, l.Journal.InDir("logs", l.Name+"/"+node.Name)))
 		}
 	})
 

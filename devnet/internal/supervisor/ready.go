@@ -49,7 +49,7 @@ func (s *Supervisor) Await(ctx context.Context, w *readiness.Wait, timeout time.
 			return ErrClosed
 		case <-deadline:
 			return fmt.Errorf("%s is not ready after %v: %w%s: see %s",
-				cmp.Or(w.Name(), s.Name), timeout, reason, s.ProgramNote(), s.Journal.Posnet("logs", s.Name))
+				cmp.Or(w.Name(), s.Name), timeout, reason, s.ProgramNote(), s.Journal.InDir("logs", s.Name))
 		case <-time.After(PollInterval(len(targets.Nodes))):
 		}
 	}

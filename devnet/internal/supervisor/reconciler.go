@@ -107,7 +107,10 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 	observed := r.observe(polled)
 	r.noticeBans(observed) // before the progress ends, so that posnet set shows it
 
-	a := converge.Step(observed, &r.loop.memory, converge.Local)
+	policy := converge.Local
+	policy.Flags = s.Journal.Flags()
+
+	a := converge.Step(observed, &r.loop.memory, policy)
 	step := lifecycle.Step{Polled: polled, Progress: plan.Progress(a), Records: a.Records}
 	if step.Progress == "" && len(a.Remove) > 0 { // the next step may have to restart the successor
 		step.Progress = "stopping " + strings.Join(a.Remove, ", ")

@@ -115,7 +115,7 @@ func (s *Supervisor) reset(m *v1alpha1.PosNetwork, snapshot *genesis.Snapshot) r
 
 // Revert takes all nodes back to a checkpoint.
 func (s *Supervisor) Revert(name string) (restored localnet.Checkpoint, err error) {
-	store := checkpoint.NewStore(s.Dir)
+	store := checkpoint.NewStore(s.Dir, s.Journal.CommandLines)
 	if restored, err = store.Describe(name); err != nil {
 		return restored, err
 	}

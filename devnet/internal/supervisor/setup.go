@@ -240,7 +240,7 @@ func (p *planner) checkImmutable(s *networkSetup) error {
 		return err
 	}
 	return fmt.Errorf("%s: %s: revert this, or start a new chain with %s; posnet fork URL keeps the accounts",
-		p.options.Source, changes, p.journal.Posnet("reset", s.manifest.Name))
+		p.options.Source, changes, p.journal.InDir("reset", s.manifest.Name))
 }
 
 // intactMembers returns the validators of the last run, without those whose directory is lost. The old key of

@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/nodeprogram"
 	"github.com/posnet/posnet/internal/protocol/faultfile"
 	"github.com/posnet/posnet/node/genesis"
@@ -119,7 +120,7 @@ func Start(o Options) (*Supervisor, error) {
 
 // NewRecords returns those of a network in a directory.
 func NewRecords(o Options, dir *state.NetworkDir, log io.Writer) Records {
-	lines := journal.CommandLines{Dir: o.Dir, Network: o.Manifest.Name}
+	lines := localnet.LinesFor(o.Dir, o.Manifest.Name)
 
 	return Records{
 		Name:      o.Manifest.Name,

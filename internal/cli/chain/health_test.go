@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/cli/endpoint"
-	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -64,7 +63,7 @@ func TestStatusErrorNamesFaults(t *testing.T) {
 	} {
 		s := message.Status{Halt: &message.Halt{}, Faults: &message.FaultStatus{Active: tt.active}}
 
-		got := withAdvice(statusError(s, time.Time{}), endpoint.Controls{Command: localnet.Selection{}.Command}, s).Error()
+		got := withAdvice(statusError(s, time.Time{}), endpoint.Controls{}, s).Error()
 		if !strings.Contains(got, nodestatus.NameFaults(s.Faults)) || strings.Contains(got, "posnet fault clear") != tt.hasAdvice {
 			t.Errorf("%s: got %q", name, got)
 		}

@@ -19,9 +19,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
-	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/freshness"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -66,7 +66,7 @@ func (c *cluster) command(ctx context.Context, args ...string) *exec.Cmd {
 
 // advisedCommand returns a kubectl command for a message. It selects the same cluster and namespace as this command.
 func (c *cluster) advisedCommand(args ...string) string {
-	return "kubectl " + shell.Words(append(args, c.flags()...)...)
+	return localnet.LinesWith("kubectl", c.flags()...).Command(args...)
 }
 
 // flags returns the flags that select the cluster and the namespace.

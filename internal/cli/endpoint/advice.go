@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/blockbuilder"
@@ -19,7 +18,10 @@ import (
 var selectingFlags = []string{"url", "dir", "network", "namespace", "context", "kubeconfig"}
 
 // Command returns a command line that selects its network with the same flags as cmd.
-func Command(cmd *cobra.Command, args ...string) string {
+func Command(cmd *cobra.Command, args ...string) string { return repeatFlags(cmd).Command(args...) }
+
+func repeatFlags(cmd *cobra.Command) localnet.CommandLines {
+	var flags []string
 	for _, name := range selectingFlags {
 		if !cmd.Flags().Changed(name) {
 			continue
@@ -29,16 +31,15 @@ func Command(cmd *cobra.Command, args ...string) string {
 		if name == "url" {
 			value = nodeurl.Redact(value)
 		}
-		args = append(args, "--"+name+"="+value)
+		flags = append(flags, "--"+name+"="+value)
 	}
 
-	return cmd.Root().CommandPath() + " " + shell.Words(args...)
+	return localnet.LinesWith(cmd.Root().CommandPath(), flags...)
 }
 
 // Controls describes how the user can change a network. The commands for that accept no address of a node.
 type Controls struct {
-	// Command returns a command line for the network.
-	Command func(args ...string) string
+	localnet.CommandLines
 
 	stopped      []string // nodes that posnet start can start
 	isTested     bool     // only the steps of a test stop and start its nodes
@@ -46,8 +47,8 @@ type Controls struct {
 }
 
 // LocalControls returns the controls of a network in a scope.
-func LocalControls(scope localnet.Scope, n localnet.Info) Controls {
-	c := Controls{Command: scope.Select(n).Command, isTested: scope.Origin == localnet.FromTest, isHibernated: n.IsHibernated}
+func LocalControls(scope localnet.Scope, n *localnet.Network) Controls {
+	c := Controls{CommandLines: n.Lines(), isTested: scope.Origin == localnet.FromTest, isHibernated: n.IsHibernated}
 	for _, node := range n.Nodes {
 		if !node.Running {
 			c.stopped = append(c.stopped, node.Name)
@@ -61,13 +62,13 @@ func LocalControls(scope localnet.Scope, n localnet.Info) Controls {
 func FindControls(cmd *cobra.Command, e Endpoint, s message.Status) Controls {
 	flags, isLocal := e.(*Flags)
 	if !isLocal {
-		return Controls{Command: func(args ...string) string { return Command(cmd, args...) }}
+		return Controls{CommandLines: repeatFlags(cmd)}
 	}
 
 	if n, isFound := flags.findLocal(cmd.Context(), s.NetworkID); isFound {
 		return LocalControls(flags.locate(), n)
 	}
-	return Controls{Command: localnet.Selection{"--dir", "DIR", "--network", s.Network}.Command}
+	return Controls{CommandLines: localnet.LinesWith("posnet", "--dir", "DIR", "--network", s.Network)}
 }
 
 // Remedy says how to get the next block, if it does not come without the user. A fault comes first, because a node

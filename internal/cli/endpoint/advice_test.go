@@ -28,7 +28,7 @@ func TestRemedy(t *testing.T) {
 		"halted by a test":    {tested, message.Status{Halt: halt}, ""},
 		"manual in a test":    {tested, message.Status{BuilderRule: "manual"}, `"posnet mine"`},
 	} {
-		tt.controls.Command = localnet.Selection{}.Command
+		tt.controls.CommandLines = localnet.LinesWith("posnet")
 
 		got, isNeeded := tt.controls.Remedy(tt.status)
 		if isNeeded != (tt.want != "") || !strings.HasSuffix(got, tt.want) {

@@ -77,8 +77,7 @@ func (e *Flags) AdviseArchive(ctx context.Context, connected message.Status) (ad
 		case node.Running:
 			return fmt.Sprintf("the archive %s keeps all blocks: to use it, set --url %s", node.Name, shell.Words(node.URL)), true
 		default:
-			advice = fmt.Sprintf("the archive %s keeps all blocks, but is stopped: run %s",
-				node.Name, e.locate().Select(n).Command("start", node.Name))
+			advice = fmt.Sprintf("the archive %s keeps all blocks, but is stopped: run %s", node.Name, n.Lines().Command("start", node.Name))
 			isFound = true
 		}
 	}

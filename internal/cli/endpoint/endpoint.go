@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
 	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -31,7 +32,9 @@ type Endpoint interface {
 	AdviseArchive(ctx context.Context, connected message.Status) (advice string, isFound bool)
 }
 
-const connectHint = "start a network with posnet up, or set --url"
+func connectHint(dir string) string {
+	return "start a network with " + localnet.LinesFor(dir, "").Up() + ", or set --url"
+}
 
 // WithHint adds what to do to an error, if nothing accepts connections at the address.
 func WithHint(e Endpoint, err error) error {
@@ -42,7 +45,7 @@ func WithHint(e Endpoint, err error) error {
 	if flags, ok := e.(*Flags); ok && flags.isFallback {
 		return flags.notRunningError(err)
 	}
-	return fmt.Errorf("%w: %s", err, connectHint)
+	return fmt.Errorf("%w: %s", err, connectHint(localnet.StartDir()))
 }
 
 // IsRejected reports whether a node rejected a request, and would reject it again.

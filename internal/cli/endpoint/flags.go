@@ -124,14 +124,14 @@ func (e *Flags) HasURL() bool {
 func (e *Flags) locate() localnet.Scope { return localnet.Locate(e.dir, e.dir != "") }
 
 // findLocal returns the network with an id, if it runs in the directory of the command.
-func (e *Flags) findLocal(ctx context.Context, id types.Hash) (_ localnet.Info, isFound bool) {
+func (e *Flags) findLocal(ctx context.Context, id types.Hash) (_ *localnet.Network, isFound bool) {
 	running, _ := localnet.Running(ctx, e.locate().Dir) // the node need not be local
 	for _, n := range running {
 		if n.ID == id {
-			return n.Info, true
+			return n, true
 		}
 	}
-	return localnet.Info{}, false
+	return nil, false
 }
 
 // resolve returns the address to try first, and sets e.scope and e.local.
@@ -191,7 +191,7 @@ func (e *Flags) notRunningError(cause error) error {
 	wanted, _ := usage.ParseNetwork(e.Network) // without a name, the advice covers all networks
 	only, _ := e.scope.Only()
 
-	return localnet.NotRunningError{Dir: e.scope.Dir, Name: cmp.Or(wanted.Name, only), Cause: cause, Advice: connectHint}
+	return localnet.NotRunningError{Dir: e.scope.Dir, Name: cmp.Or(wanted.Name, only), Cause: cause, Advice: connectHint(e.scope.Dir)}
 }
 
 // prefersDefaultURL reports whether a node at the default port takes precedence over the networks of a parent
@@ -316,12 +316,10 @@ func (e *Flags) nodes(ctx context.Context, preferred string) ([]string, error) {
 		}
 	}
 	if len(urls) == 0 && network.IsHibernated {
-		return nil, fmt.Errorf("network %s is hibernated: to resume it, run %s",
-			network.Name, e.scope.Select(network.Info).Command("set", "hibernate: false"))
+		return nil, fmt.Errorf("network %s is hibernated: to resume it, run %s", network.Name, network.Lines().Command("set", "hibernate: false"))
 	}
 	if len(urls) == 0 {
-		return nil, fmt.Errorf("no node of network %s is running: start one with %s",
-			network.Name, e.scope.Select(network.Info).Command("start", "VALIDATOR"))
+		return nil, fmt.Errorf("no node of network %s is running: start one with %s", network.Name, network.Lines().Command("start", "VALIDATOR"))
 	}
 
 	return urls, nil

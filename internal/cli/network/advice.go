@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/manifest"
@@ -27,31 +29,30 @@ func upCommand(dir, name string) string {
 	}
 
 	args := slices.Concat(manifestArgs(dir, name, start), start.Flags)
-	if lastManifest := filepath.Join(dir, name, layout.Manifest); !isTransient(lastManifest) && needsNewChain(dir, name, args) {
-		_, others := splitSampleFlags(start.Flags)
-		args = append([]string{"-f", lastManifest}, others...)
+	f, cmd := parseUp(dir, args)
+	if lastManifest := filepath.Join(dir, name, layout.Manifest); !isTransient(lastManifest) && f.needsNewChain(name) {
+		args = append([]string{"-f", lastManifest}, f.nodeArgs(cmd, f.nodes)...)
 	}
 
-	return localnet.InDir(dir).Command(append([]string{"up"}, args...)...)
+	return localnet.LinesFor(dir, name).Up(args...)
+}
+
+// parseUp reads stored arguments of posnet up.
+func parseUp(dir string, args []string) (*upFlags, *cobra.Command) {
+	f := &upFlags{}
+	cmd := &cobra.Command{}
+	f.addAllFlags(cmd)
+	_ = cmd.ParseFlags(args) // the advised command reports what is invalid
+	f.dir = dir
+
+	return f, cmd
 }
 
 // needsNewChain reports whether posnet up would reject its arguments, because their manifest does not fit the stored
 // genesis. That happens after posnet set --reset, and after an edit of a fixed field.
-func needsNewChain(dir, name string, args []string) bool {
-	f := upFlags{dir: dir}
-	for pair := range slices.Chunk(args, 2) {
-		switch value := pair[len(pair)-1]; pair[0] {
-		case "-f":
-			f.files = append(f.files, value)
-		case "--sample":
-			f.sample.name = value
-		case "--spec":
-			f.sample.specs = append(f.sample.specs, value)
-		}
-	}
-
+func (f *upFlags) needsNewChain(name string) bool {
 	o := devnet.RunOptions{Err: io.Discard}
-	path := filepath.Join(dir, name, layout.Genesis)
+	path := filepath.Join(f.dir, name, layout.Genesis)
 	if isTransient(path) || f.readNetwork(&o) != nil || o.Manifest == nil { // the built-in network keeps its settings
 		return false
 	}
@@ -63,18 +64,6 @@ func needsNewChain(dir, name string, args []string) bool {
 	changes, err := topology.ImmutableChanges(g, name, &o.Manifest.Spec)
 
 	return err == nil && changes != ""
-}
-
-// splitSampleFlags divides pairs of flag and value.
-func splitSampleFlags(flags []string) (sample, others []string) {
-	for pair := range slices.Chunk(flags, 2) {
-		if pair[0] == "--sample" || pair[0] == "--spec" {
-			sample = append(sample, pair...)
-		} else {
-			others = append(others, pair...)
-		}
-	}
-	return sample, others
 }
 
 // guessStart assumes the defaults of posnet up. manifestArgs checks whether they lead to the network.
@@ -137,14 +126,6 @@ func isTransient(path string) bool {
 	return err != nil || (!info.IsDir() && !info.Mode().IsRegular())
 }
 
-// downCommand returns the command that stops a running network.
-func downCommand(dir, name string, needsName bool) string {
-	if needsName {
-		return localnet.InDir(dir).Command("down", name)
-	}
-	return localnet.InDir(dir).Command("down")
-}
-
 // Advise replaces the general advice of an error about a network that does not run with advice for the stored
 // networks. It returns other errors unchanged.
 func Advise(err error) error {
@@ -153,10 +134,19 @@ func Advise(err error) error {
 		return err
 	}
 
-	return advisedError{err, strings.Replace(err.Error(), stopped.Advice, adviceFor(stopped), 1)}
+	advice, isFound := adviceFor(stopped)
+	switch isWrapped := err.Error() != stopped.Error(); {
+	case !isFound:
+		return err
+	case isWrapped:
+		return fmt.Errorf("%w\n%s", err, advice)
+	}
+
+	stopped.Advice = advice
+	return advisedError{err, stopped.Error()}
 }
 
-func adviceFor(stopped localnet.NotRunningError) string {
+func adviceFor(stopped localnet.NotRunningError) (advice string, isFound bool) {
 	var choices []string
 	for _, name := range localnet.Started(stopped.Dir) {
 		if stopped.Name == "" || stopped.Name == name {
@@ -164,13 +154,13 @@ func adviceFor(stopped localnet.NotRunningError) string {
 		}
 	}
 	if len(choices) > 0 {
-		return strings.Join(choices, ", or ")
+		return strings.Join(choices, ", or "), true
 	}
 
 	if parent, isFound := localnet.ParentDir(); isFound && stopped.Dir == localnet.DefaultDir {
-		return "start one with posnet up, or use that of a parent directory with --dir " + shell.Words(parent)
+		return "start one with posnet up, or use that of a parent directory with --dir " + shell.Words(parent), true
 	}
-	return strings.Replace(stopped.Advice, "posnet up", localnet.InDir(stopped.Dir).Command("up"), 1)
+	return "", false
 }
 
 // advisedError is an error with another text, and the same exit code.

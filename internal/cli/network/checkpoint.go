@@ -56,8 +56,9 @@ restart, and drop the records that wait.`,
 		}
 		printWarnings(cmd.ErrOrStderr(), saved.Warnings)
 
-		text := fmt.Sprintf(`saved checkpoint %s at height %d: go back to it with "posnet revert %[1]s"`, saved.Name, saved.Height)
-		return format.Print(cmd, saved, target.selection.Complete(text))
+		revert := target.lines.Command("revert", saved.Name)
+		text := fmt.Sprintf(`saved checkpoint %s at height %d: go back to it with "%s"`, saved.Name, saved.Height, revert)
+		return format.Print(cmd, saved, text)
 	})
 
 	return cmd
@@ -81,9 +82,6 @@ func newCheckpointList() *cobra.Command {
 		all, err := target.List(cmd.Context())
 		if err != nil {
 			return err
-		}
-		for i, warning := range all.Warnings {
-			all.Warnings[i] = target.selection.Complete(warning)
 		}
 		printWarnings(cmd.ErrOrStderr(), all.Warnings)
 
@@ -197,9 +195,9 @@ type checkpointFlags struct{ networkFlags }
 // checkpointTarget is the selected network.
 type checkpointTarget struct {
 	localnet.Checkpoints
-	network   string
-	running   *localnet.Network // nil if it is stopped
-	selection localnet.Selection
+	network string
+	running *localnet.Network // nil if it is stopped
+	lines   localnet.CommandLines
 }
 
 // withTarget returns the RunE of a command. run receives the argument NAME, if the command has one.
@@ -215,7 +213,7 @@ func (f *checkpointFlags) withTarget(run func(target checkpointTarget, name stri
 		case err == nil:
 			target.Checkpoints = n.Checkpoints()
 			target.running = n
-			target.selection = f.scope.Select(n.Info)
+			target.lines = n.Lines()
 		case errors.As(err, new(localnet.NotRunningError)):
 			dir, err := state.Open(f.dir, network)
 			if err != nil {
@@ -223,16 +221,13 @@ func (f *checkpointFlags) withTarget(run func(target checkpointTarget, name stri
 			}
 			defer dir.Close()
 
-			target.Checkpoints = checkpoint.Offline(dir)
-			target.selection = f.scope.Select(localnet.Info{Name: network})
+			target.lines = localnet.LinesFor(f.dir, network)
+			target.Checkpoints = checkpoint.Offline(dir, target.lines)
 		default:
 			return err
 		}
 
-		if err := run(target, strings.Join(args, "")); err != nil {
-			return advisedError{err, target.selection.Complete(err.Error())}
-		}
-		return nil
+		return run(target, strings.Join(args, ""))
 	}
 }
 

@@ -63,11 +63,11 @@ func validatorArgs(advise func(dir, name string) string) cobra.PositionalArgs {
 }
 
 func adviseDown(dir, name string) string {
-	return fmt.Sprintf(`to stop the whole network, run "%s"`, downCommand(dir, name, name != ""))
+	return fmt.Sprintf(`to stop the whole network, run "%s"`, localnet.LinesFor(dir, name).Command("down"))
 }
 
 func adviseUp(dir, name string) string {
-	command := localnet.InDir(dir).Command("up")
+	command := localnet.LinesFor(dir, name).Up()
 	if started := localnet.Started(dir); slices.Contains(started, name) {
 		command = upCommand(dir, name)
 	} else if len(started) == 1 {
@@ -102,7 +102,7 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 
 		validator = readNodeNames(n.Dir).resolve(validator)
 		if err := change(n, cmd.Context(), validator); err != nil {
-			return advisedError{err, f.scope.Select(n.Info).Complete(err.Error())}
+			return err
 		}
 		if err := n.Refresh(cmd.Context()); err != nil {
 			return err

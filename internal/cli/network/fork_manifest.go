@@ -92,7 +92,7 @@ func (f *forkFlags) writeFiles(n *v1alpha1.PosNetwork, s *genesis.Snapshot) ([]s
 	_, statErr = os.Lstat(path)
 
 	// The original network may have the default ports.
-	run := localnet.InDir(f.dir).Command("up", "-f", path, "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0")
+	run := localnet.LinesFor(f.dir, "").Up("-f", path, "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0")
 	if err := f.checkOldManifest(path, run, statErr); err != nil {
 		return nil, err
 	}

@@ -45,7 +45,7 @@ func selectDefault(dir string, stored, running []string) (string, error) {
 }
 
 func noNetworkError(dir string) error {
-	return localnet.NotRunningError{Dir: dir, Cause: fmt.Errorf("there is no network in %s", dir), Advice: localnet.StartAdvice}
+	return localnet.NotRunningError{Dir: dir, Cause: fmt.Errorf("there is no network in %s", dir), Advice: localnet.StartAdvice(dir)}
 }
 
 // checkReset returns an error if a reset would delete a chain above the working directory that the user has not named.

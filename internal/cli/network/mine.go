@@ -68,7 +68,7 @@ func (f *mineFlags) withRemedy(ctx context.Context, n *localnet.Network, failure
 	if n.URL != "" {
 		status = fetchStatus(ctx, n.URL)
 	}
-	return endpoint.LocalControls(f.scope, n.Info).WithRemedy(failure, status)
+	return endpoint.LocalControls(f.scope, n).WithRemedy(failure, status)
 }
 
 // findByURL returns the network of a node, among those in a scope and that of a surrounding test.

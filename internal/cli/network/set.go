@@ -129,7 +129,7 @@ func (f *setFlags) result() string {
 }
 
 func (f *setFlags) apply(cmd *cobra.Command, n *localnet.Network, settings localnet.Settings) error {
-	view := newSetView(cmd, f.scope.Select(n.Info))
+	view := newSetView(cmd)
 	defer view.line.Clear()
 
 	err := n.Set(cmd.Context(), settings, view.show)
@@ -138,9 +138,7 @@ func (f *setFlags) apply(cmd *cobra.Command, n *localnet.Network, settings local
 		return fmt.Errorf("interrupted, but the change continues: %s", view.state)
 	case isInterrupted:
 		return errors.New("interrupted: the network may still apply the settings")
-	case err != nil:
-		return errors.New(view.selection.Complete(err.Error()))
 	}
 
-	return nil
+	return err
 }

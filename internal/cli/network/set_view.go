@@ -18,23 +18,22 @@ type setView struct {
 	line       *output.StatusLine
 	isTerminal bool
 	isAccepted bool
-	selection  localnet.Selection
 
 	state, printedState string
 	printedAt           time.Time
 }
 
-func newSetView(cmd *cobra.Command, selection localnet.Selection) *setView {
+func newSetView(cmd *cobra.Command) *setView {
 	out := cmd.ErrOrStderr()
 
-	return &setView{line: output.NewStatusLine(out), isTerminal: output.IsTerminal(out), selection: selection, printedAt: time.Now()}
+	return &setView{line: output.NewStatusLine(out), isTerminal: output.IsTerminal(out), printedAt: time.Now()}
 }
 
 func (v *setView) show(p localnet.SetProgress) {
 	v.isAccepted = true
-	v.state = v.selection.Complete(p.State)
+	v.state = p.State
 	for _, text := range p.Notices {
-		v.line.Print("Warning: %s", v.selection.Complete(text))
+		v.line.Print("Warning: %s", text)
 	}
 
 	if v.state == v.printedState {

@@ -69,6 +69,15 @@ func NewUp() *cobra.Command {
 		},
 	}
 
+	f.addAllFlags(cmd)
+	usage.CompleteFlag(cmd, "log-level", completeLogLevels)
+	cmd.ValidArgsFunction = usage.CompleteCommand
+
+	return cmd
+}
+
+// addAllFlags also adds those that fork lacks.
+func (f *upFlags) addAllFlags(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVarP(&f.files, "filename", "f", nil,
 		"file or directory with the manifest, or - for standard input; repeat the flag to add the snapshot that"+
 			" ledger.snapshot names")
@@ -79,10 +88,6 @@ func NewUp() *cobra.Command {
 			"when standard input is closed")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	f.addFlags(cmd.Flags())
-	usage.CompleteFlag(cmd, "log-level", completeLogLevels)
-	cmd.ValidArgsFunction = usage.CompleteCommand
-
-	return cmd
 }
 
 var completeLogLevels = usage.Complete(usage.Words("debug", "info", "warn", "error"))
@@ -232,7 +237,7 @@ func (f *upFlags) readNetwork(o *devnet.RunOptions) error {
 
 	if o.UntilHeight > 0 && blockbuilder.IsManual(in.Network.Spec.Builder.When) {
 		blocks := strconv.FormatUint(min(o.UntilHeight, message.MaxMiningBlocks), 10)
-		mine := localnet.InDir(f.dir).Command("mine", blocks, "--network", in.Network.Name)
+		mine := localnet.LinesFor(f.dir, in.Network.Name).Command("mine", blocks)
 		showNotices(o, []string{"the builder rule is manual: to reach the height, run " + mine})
 	}
 

@@ -84,7 +84,11 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 		return err
 	}
 
-	text := fmt.Sprintf("network %s is ready at %s: stop it with %s", n.Name, n.URL, downCommand(f.dir, n.Name, running > 1))
+	down := []string{"down"}
+	if running > 1 {
+		down = append(down, n.Name)
+	}
+	text := fmt.Sprintf("network %s is ready at %s: stop it with %s", n.Name, n.URL, n.Lines().InDir(down...))
 
 	return f.output.Print(cmd, UpResult{Running: &n.Info}, text)
 }
@@ -98,7 +102,7 @@ func findByPID(ctx context.Context, dir string, pid int) (*localnet.Network, int
 
 	i := slices.IndexFunc(running, func(n *localnet.Network) bool { return n.PID == pid })
 	if i < 0 {
-		return nil, 0, errors.New("the network does not respond after its start: see " + localnet.InDir(dir).Command("logs"))
+		return nil, 0, errors.New("the network does not respond after its start: see " + localnet.LinesFor(dir, "").Command("logs"))
 	}
 	return running[i], len(running), nil
 }

@@ -29,6 +29,17 @@ func (f *sampleFlags) add(cmd *cobra.Command) {
 
 func (f *sampleFlags) isSet() bool { return f.name != "" || len(f.specs) > 0 }
 
+// args returns the arguments that select the same sample again.
+func (f *sampleFlags) args() (args []string) {
+	if f.isSet() {
+		args = []string{"--sample", cmp.Or(f.name, devName)}
+	}
+	for _, spec := range f.specs {
+		args = append(args, "--spec", spec)
+	}
+	return args
+}
+
 // check rejects flags that leave open which network is meant.
 func (f *sampleFlags) check(cmd *cobra.Command) error {
 	switch {

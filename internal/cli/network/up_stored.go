@@ -1,7 +1,6 @@
 package network
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -33,7 +32,7 @@ func (f *upFlags) prepareStart(cmd *cobra.Command, o *devnet.RunOptions) error {
 	}
 	if n, isRunning := localnet.Lookup(cmd.Context(), f.dir, name); isRunning && n.URL != "" {
 		return fmt.Errorf("network %s is already running at %s: stop it with %s, or set --dir and other ports for a second network",
-			name, n.URL, downCommand(f.dir, name, true))
+			name, n.URL, n.Lines().InDir("down", name))
 	}
 
 	scope := localnet.Locate(f.dir, hasDir)
@@ -52,8 +51,13 @@ func (f *upFlags) prepareStart(cmd *cobra.Command, o *devnet.RunOptions) error {
 		WarnOfCheckpoints(o.Err, filepath.Join(f.dir, name))
 	}
 
+	var programs []string // with absolute paths, unlike f.nodes
+	for _, node := range slices.Sorted(maps.Keys(o.Programs)) {
+		programs = append(programs, node+"="+o.Programs[node])
+	}
+
 	start := f.describeSource(name)
-	start.Flags = append(start.Flags, f.nodeArgs(cmd, o.Programs)...)
+	start.Flags = append(start.Flags, f.nodeArgs(cmd, programs)...)
 	start.ByTest = localnet.StartsForTest(f.dir, name)
 	o.OnStart = func(n *devnet.Network) error { return start.Write(n.Dir()) }
 
@@ -67,14 +71,11 @@ func (f *upFlags) describeSource(name string) localnet.Start {
 
 	switch {
 	case isKnown && runsLastManifest: // a reset deletes that copy, and needs the original again
-		last.Flags, _ = splitSampleFlags(last.Flags)
+		original, _ := parseUp(f.dir, last.Flags)
+		last.Flags = original.sample.args()
 		return last
 	case f.sample.isSet():
-		flags := []string{"--sample", cmp.Or(f.sample.name, devName)}
-		for _, spec := range f.sample.specs {
-			flags = append(flags, "--spec", spec)
-		}
-		return localnet.Start{Source: localnet.SourceSample, Flags: flags}
+		return localnet.Start{Source: localnet.SourceSample, Flags: f.sample.args()}
 	case slices.ContainsFunc(f.files, isTransient):
 		return localnet.Start{Source: localnet.SourceStream}
 	case len(f.files) > 0:
@@ -87,7 +88,7 @@ func (f *upFlags) describeSource(name string) localnet.Start {
 }
 
 // nodeArgs returns the arguments that give the nodes the same addresses and programs again.
-func (f *upFlags) nodeArgs(cmd *cobra.Command, programs map[string]string) (args []string) {
+func (f *upFlags) nodeArgs(cmd *cobra.Command, programs []string) (args []string) {
 	for _, name := range []string{"host", "api-port", "p2p-port", "console-port", "metrics-port"} {
 		if flag := cmd.Flag(name); flag.Changed {
 			args = append(args, "--"+name, flag.Value.String())
@@ -96,8 +97,8 @@ func (f *upFlags) nodeArgs(cmd *cobra.Command, programs map[string]string) (args
 	for _, host := range f.allowedHosts {
 		args = append(args, "--allowed-hosts", host)
 	}
-	for _, name := range slices.Sorted(maps.Keys(programs)) {
-		args = append(args, "--node", name+"="+programs[name])
+	for _, program := range programs {
+		args = append(args, "--node", program)
 	}
 
 	return args

@@ -104,11 +104,11 @@ func (m *waitMemory) addRemedy(s *State, p Policy, a *Actions) {
 }
 
 func adviseMining(p Policy, blocks uint64) string {
-	return fmt.Sprintf(`this waits for blocks: to make them now, run "%s mine %d"`, p.Command, min(blocks, message.MaxMiningBlocks))
+	return fmt.Sprintf(`this waits for blocks: to make them now, run "%s mine %d%s"`, p.Command, min(blocks, message.MaxMiningBlocks), p.Flags)
 }
 
 func adviseOnFaults(p Policy) string {
-	return fmt.Sprintf(`wait for its end, or run "%s fault clear"`, p.Command)
+	return fmt.Sprintf(`wait for its end, or run "%s fault clear%s"`, p.Command, p.Flags)
 }
 
 // adviseOnNodes says how to get the nodes that a change needs. A fault comes first, because a node that it has stopped
@@ -127,14 +127,14 @@ func adviseOnNodes(s *State, p Policy) string {
 	for _, v := range s.Validators {
 		isNeeded := isStaying(v) || (v.IsStopped && !areStayingEnough)
 		if isNeeded && p.QuickRestarts {
-			starts = append(starts, fmt.Sprintf(`"%s start %s"`, p.Command, v.Name))
+			starts = append(starts, fmt.Sprintf(`"%s start %s%s"`, p.Command, v.Name, p.Flags))
 		}
 	}
 	if len(starts) > 0 {
 		return "this waits for stopped validators: run " + strings.Join(starts, " and ")
 	}
 
-	return fmt.Sprintf(`to see why nodes are missing, run "%s status"`, p.Command)
+	return fmt.Sprintf(`to see why nodes are missing, run "%s status%s"`, p.Command, p.Flags)
 }
 
 // blocksUntilSettled returns the number of blocks after which all that the chain has scheduled is in effect.

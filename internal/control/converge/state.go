@@ -25,6 +25,8 @@ type Policy struct {
 	Revision string
 	// Command is the program that messages advise.
 	Command string
+	// Flags end each advised command, as in " --network dev".
+	Flags string
 }
 
 // The policies.

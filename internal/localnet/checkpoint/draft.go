@@ -35,7 +35,8 @@ func (s Store) Begin(name string) (*Draft, error) {
 			return nil, err
 		}
 		if s.checkExists(name) == nil {
-			return nil, fmt.Errorf(`checkpoint %s exists: choose another name, or run "posnet checkpoint delete %[1]s"`, name)
+			return nil, fmt.Errorf(`checkpoint %s exists: choose another name, or run "%s"`,
+				name, s.lines.Command("checkpoint", "delete", name))
 		}
 	}
 

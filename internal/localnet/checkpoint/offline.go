@@ -10,7 +10,9 @@ import (
 )
 
 // Offline returns the checkpoints of a network that does not run.
-func Offline(dir *state.NetworkDir) localnet.Checkpoints { return offline{NewStore(dir)} }
+func Offline(dir *state.NetworkDir, lines localnet.CommandLines) localnet.Checkpoints {
+	return offline{NewStore(dir, lines)}
+}
 
 type offline struct{ store Store }
 

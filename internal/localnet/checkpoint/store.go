@@ -40,10 +40,13 @@ type description struct {
 }
 
 // Store has the checkpoints of one network. It must not be used concurrently.
-type Store struct{ dir *state.NetworkDir }
+type Store struct {
+	dir   *state.NetworkDir
+	lines localnet.CommandLines
+}
 
 // NewStore returns the store of a directory.
-func NewStore(dir *state.NetworkDir) Store { return Store{dir} }
+func NewStore(dir *state.NetworkDir, lines localnet.CommandLines) Store { return Store{dir, lines} }
 
 func (s Store) path(names ...string) string {
 	return filepath.Join(s.dir.Path(), layout.Checkpoints, filepath.Join(names...))
@@ -106,7 +109,7 @@ func (s Store) checkExists(name string) error {
 		return err
 	}
 	if _, err := os.Lstat(s.path(name)); errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf(`there is no checkpoint %s, or a reset has deleted it: see "posnet checkpoint list"`, name)
+		return fmt.Errorf(`there is no checkpoint %s, or a reset has deleted it: see "%s"`, name, s.lines.Command("checkpoint", "list"))
 	}
 	return nil
 }
@@ -128,15 +131,15 @@ func (s Store) read(name string) (d description, err error) {
 		err = jsonfile.Decode(data, &d)
 	}
 	if err != nil {
-		return d, unusableError(name, fmt.Errorf("%s: %w", descriptionFile, err))
+		return d, s.unusableError(name, fmt.Errorf("%s: %w", descriptionFile, err))
 	}
 
 	d.Name = name // the user may have renamed the directory
 	return d, nil
 }
 
-func unusableError(name string, cause error) error {
-	return fmt.Errorf(`checkpoint %s is unusable (%w): delete it with "posnet checkpoint delete %[1]s"`, name, cause)
+func (s Store) unusableError(name string, cause error) error {
+	return fmt.Errorf(`checkpoint %s is unusable (%w): delete it with "%s"`, name, cause, s.lines.Command("checkpoint", "delete", name))
 }
 
 // Delete removes a checkpoint, even a damaged one.
@@ -168,7 +171,7 @@ func (s Store) Revert(
 		return localnet.Checkpoint{}, err
 	}
 	if d.NetworkID != network { // the reset of an earlier release leaves checkpoints behind
-		return localnet.Checkpoint{}, unusableError(name, errors.New("it belongs to another chain"))
+		return localnet.Checkpoint{}, s.unusableError(name, errors.New("it belongs to another chain"))
 	}
 
 	reverts, err := revertfile.Read(s.dir.Path())
@@ -195,7 +198,7 @@ func (s Store) restore(d description, next *state.NetworkDir) error {
 		err = checkComplete(d.Files, found)
 	}
 	if err != nil {
-		return unusableError(d.Name, err)
+		return s.unusableError(d.Name, err)
 	}
 
 	_, err = mirror(s.path(d.Name), next.Path(), d.Files)

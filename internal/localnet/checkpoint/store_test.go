@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/protocol/revertfile"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/types"
@@ -69,7 +70,7 @@ func newStore(t testing.TB) Store {
 	check(t, err)
 	t.Cleanup(func() { dir.Close() })
 
-	s := NewStore(dir)
+	s := NewStore(dir, localnet.CommandLines{})
 	saved.write(t, s)
 
 	draft, err := s.Begin("one")
