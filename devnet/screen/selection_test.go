@@ -11,7 +11,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/posnet/posnet/devnet/logs"
-	"github.com/posnet/posnet/internal/localnet/layout"
+	files "github.com/posnet/posnet/internal/localnet/layout"
 )
 
 // fakeControl records the last request.
@@ -103,7 +103,7 @@ func TestSelectionStaysVisible(t *testing.T) {
 func TestRestoreNamesTheCheckpoints(t *testing.T) {
 	dir := t.TempDir()
 	m := New("dev", dir, &fakeControl{}, time.Now())
-	if err := os.MkdirAll(filepath.Join(dir, layout.Checkpoints, "prepared"), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Join(dir, files.Checkpoints, "prepared"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 

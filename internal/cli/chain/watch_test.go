@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/wallet"
 	"github.com/posnet/posnet/internal/testkits/dialecttest"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
@@ -31,6 +32,8 @@ type fixedEndpoint struct {
 func (fixedEndpoint) AddFlags(*cobra.Command) {}
 
 func (e fixedEndpoint) NetworkID(context.Context) (types.Hash, error) { return e.network, nil }
+
+func (fixedEndpoint) AdviseArchive(context.Context, message.Status) (string, bool) { return "", false }
 
 func (e fixedEndpoint) Open(context.Context) (string, func(), error) { return e.url, func() {}, nil }
 
