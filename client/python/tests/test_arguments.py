@@ -9,14 +9,14 @@ from posnet import PosnetError
 @pytest.fixture
 def calls(client, payer):
     """Each method with optional arguments, and its required ones."""
-    pending = client.delegate(payer, "alice", 10, wait=False)
+    pending = client.delegate(payer, "carol", 1, wait=False)
     client.resolve(pending)
 
     return {
         client.transfer: (payer, "dev1", 1),
         client.mint: (payer, 1),
-        client.delegate: (payer, "alice", 10),
-        client.undelegate: (payer, "alice", 10),
+        client.delegate: (payer, "carol", 1),
+        client.undelegate: (payer, "carol", 1),
         client.resolve: (pending,),
         client.history: (payer,),
         client.events: (),

@@ -26,8 +26,17 @@ def _describe(result: Any) -> str:
     return f"{type(result).__name__}({shown})"
 
 
+class _Bookmarked:
+    """The follow methods of Client set `bookmark`, which resumes a loop after this item.
+
+    It is not a field, so that asdict and astuple return the same for an item from any method.
+    """
+
+    bookmark: str = ""
+
+
 @dataclass(frozen=True)
-class Record:
+class Record(_Bookmarked):
     """A record in a block. Fields that its type lacks are empty or 0. The `sender` of a reading is its author."""
 
     id: str
@@ -62,13 +71,11 @@ class Record:
 
     double_sign: JSON | None = field(default=None, compare=False, repr=False)  # evidence
 
-    bookmark: str = _added("", is_shown=False)  # only from Client.follow_records: resumes after this item
-
     __repr__ = _describe
 
 
 @dataclass(frozen=True)
-class Block:
+class Block(_Bookmarked):
     """A final block. `winner` is a name, and `time` is in the format of RFC 3339."""
 
     height: int
@@ -84,7 +91,6 @@ class Block:
     guest: bool = _added(False)  # a guest has won, and `winner` names its host
     winner_key: str = _added("", is_shown=False)  # of the validator, or the session of the guest
     proposer_key: str = _added("", is_shown=False)  # of the validator, or of the guest's host
-    bookmark: str = _added("", is_shown=False)  # only from Client.follow_blocks: resumes after this item
 
     __repr__ = _describe
 
@@ -100,7 +106,7 @@ class WeightChange:
 
 
 @dataclass(frozen=True)
-class Event:
+class Event(_Bookmarked):
     """What a block did to a validator or a delegation. Fields that its kind lacks are empty or 0.
 
     In a slash, `amount` is what the validator's whole pool has lost, and `loss` is the part of one account. Only a
@@ -123,7 +129,6 @@ class Event:
     weights: tuple[WeightChange, ...] = _added(())
     time: str = _added("")  # of the block, in the format of RFC 3339
     validator_key: str = _added("", is_shown=False)
-    bookmark: str = _added("", is_shown=False)  # only from Client.follow_events: resumes after this item
 
     __repr__ = _describe
 

@@ -10,7 +10,6 @@ import sys
 import time
 from collections.abc import Callable, Generator, Iterator
 from contextlib import closing
-from dataclasses import replace
 from typing import TypeVar, Union
 
 from websockets.exceptions import WebSocketException
@@ -79,7 +78,9 @@ class Stream:
             for step in steps:
                 bookmark = str(Bookmark(self._topic, self._position, self._reverts or 0, self._network_id))
                 if not isinstance(step, int):
-                    yield replace(parse(step), bookmark=bookmark)
+                    item = parse(step)
+                    object.__setattr__(item, "bookmark", bookmark)  # the item is frozen
+                    yield item
                 elif self._on_height:
                     self._on_height(step, bookmark)
 
