@@ -106,8 +106,11 @@ export interface FollowOptions {
   bookmark?: string;
   /** Instead of from: the last record that was processed. Unlike a bookmark, it does not reveal a revert. */
   after?: { height: number; index: number };
-  /** Is awaited when the loop has processed all records up to a height, also if none matched. */
-  onheight?: (height: number, bookmark: string) => unknown;
+  /**
+   * Is awaited when the loop has processed all records up to a height, also if none matched. It always gets one
+   * bookmark. That is a rest parameter so that a program can still call its own function with only a height.
+   */
+  onheight?: (height: number, ...bookmark: string[]) => unknown;
   /** Is told why the loop waits, unless the chain is merely idle: the nodes are silent, behind, or without a quorum. */
   onwait?: (reason: string) => void;
   /** Ends the loop without an error. */
@@ -120,59 +123,64 @@ export class Network {
    * A string can list addresses with commas. The default is the node that served this module, and in the package
    * POSNET_URLS, POSNET_URL or localhost:9000.
    */
-  constructor(addresses?: Address | readonly Address[] | null, options?: Optional<NetworkOptions>);
+  constructor(addresses?: Address | readonly Address[] | null, options?: NetworkOptions | Optional<NetworkOptions>);
 
   /** Ends all connections, waits and loops. */
   close(): void;
   /** Returns the current connection, such as for verifyRecord. */
-  client(options?: Optional<WaitOptions>): Promise<Client>;
+  client(options?: WaitOptions | Optional<WaitOptions>): Promise<Client>;
 
   /** Reads from any node. Operations with minHeight include the records that this client has seen committed. */
-  call<O extends ReadOp>(op: O, ...rest: Arguments<O, Optional<WaitOptions>>): Promise<Responses[O]>;
+  call<O extends ReadOp>(op: O, ...rest: Arguments<O, WaitOptions | Optional<WaitOptions>>): Promise<Responses[O]>;
   balance(account: string | Key): Promise<Balance>;
   /** Returns a page of records, the newest first. Its field next is the cursor of the next page. */
-  history(account: string | Key, page?: Optional<{ limit?: number; cursor?: string }>): Promise<History>;
+  history(
+    account: string | Key, page?: { limit?: number; cursor?: string } | Optional<{ limit?: number; cursor?: string }>,
+  ): Promise<History>;
   delegations(account: string | Key): Promise<Delegations>;
   /**
    * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. It waits
    * for a position beyond the newest block. With after or onwait, and without a networkId, it throws RangeError if no
    * responding node reaches the position within five seconds.
    */
-  follow(options?: Optional<FollowOptions>): AsyncGenerator<CommittedRecord & Bookmarked, void, undefined>;
+  follow(
+    options?: FollowOptions | Optional<FollowOptions>,
+  ): AsyncGenerator<CommittedRecord & Bookmarked, void, undefined>;
   /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */
-  events(query?: Optional<EventQuery>): Promise<EventPage>;
+  events(query?: EventQuery | Optional<EventQuery>): Promise<EventPage>;
   /**
    * Is like follow for events, but can throw RangeError even without onwait. This method and events throw
    * RejectedError if the node is too old for them.
    */
   followEvents(
-    options?: Optional<FollowOptions & EventFilter>,
+    options?: (FollowOptions & EventFilter) | Optional<FollowOptions & EventFilter>,
   ): AsyncGenerator<ChainEvent & Bookmarked, void, undefined>;
 
   /** Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect. */
   send<Wait extends boolean = true>(
-    record: RecordBody, key?: Signer | null, options?: Optional<SendOptions<Wait>>,
+    record: RecordBody, key?: Signer | null, options?: SendOptions<Wait> | Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   transfer<Wait extends boolean = true>(
-    key: Signer, receiver: string | Key, amount: number, options?: Optional<SendOptions<Wait> & TransferData>,
+    key: Signer, receiver: string | Key, amount: number,
+    options?: (SendOptions<Wait> & TransferData) | Optional<SendOptions<Wait> & TransferData>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /** Gets tokens from the faucet. */
   mint<Wait extends boolean = true>(
-    receiver: string | Key, amount: number, options?: Optional<SendOptions<Wait>>,
+    receiver: string | Key, amount: number, options?: SendOptions<Wait> | Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /** validator is a name or a key. */
   delegate<Wait extends boolean = true>(
-    key: Signer, validator: string, amount: number, options?: Optional<SendOptions<Wait>>,
+    key: Signer, validator: string, amount: number, options?: SendOptions<Wait> | Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   undelegate<Wait extends boolean = true>(
-    key: Signer, validator: string, amount: number | "all", options?: Optional<SendOptions<Wait>>,
+    key: Signer, validator: string, amount: number | "all", options?: SendOptions<Wait> | Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;
   /**
    * Waits for a stored record, and sends the same bytes again if necessary. With the key, it also fills a nonce gap
    * before the record, and cancels it if a node has dropped it.
    */
   resolve<Wait extends boolean = true>(
-    pending: Pending, options?: Optional<SendOptions<Wait> & { key?: Signer }>,
+    pending: Pending, options?: (SendOptions<Wait> & { key?: Signer }) | Optional<SendOptions<Wait> & { key?: Signer }>,
   ): Promise<Outcome | PooledUnless<Wait>>;
 }
 
@@ -192,7 +200,7 @@ export interface VerifiedDraw extends Omit<VerifiedBlock, "hash"> {
 }
 
 /** Connects to one node, within 30 s by default. The signal closes the connection, also later. */
-export function connect(address?: Address | null, options?: Optional<WaitOptions>): Promise<Client>;
+export function connect(address?: Address | null, options?: WaitOptions | Optional<WaitOptions>): Promise<Client>;
 
 /** One connection to one node. */
 export class Client {
@@ -211,10 +219,14 @@ export class Client {
 
   /** Returns the id of the record once it is in the pool. */
   send(record: ChainRecord, key?: Signer | null): Promise<string>;
-  transfer(key: Signer, receiver: string | Key, amount: number, options?: Optional<TransferData>): Promise<string>;
+  transfer(
+    key: Signer, receiver: string | Key, amount: number, options?: TransferData | Optional<TransferData>,
+  ): Promise<string>;
   mint(receiver: string | Key, amount: number): Promise<string>;
   /** Throws if this node has dropped the record, or still has it in its pool after the timeout. */
-  committed(id: string, options?: Optional<{ timeout?: number }>): Promise<RecordState & { state: "committed" }>;
+  committed(
+    id: string, options?: { timeout?: number } | Optional<{ timeout?: number }>,
+  ): Promise<RecordState & { state: "committed" }>;
 
   genesis(): Promise<Responses["genesis"] & { text: string }>;
   /** Throws unless a quorum has signed the block. */

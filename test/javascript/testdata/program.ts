@@ -19,3 +19,10 @@ export async function main(url: string): Promise<void> {
     network.close();
   }
 }
+
+// An empty storage returns null.
+export async function resume(network: Network, bookmark: string | null, save: (bookmark: string) => void) {
+  for await (const item of network.follow({ bookmark, signal: null, onheight: (_, next) => save(next) })) {
+    save(item.bookmark);
+  }
+}
