@@ -2,8 +2,15 @@ package localnet
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"net/url"
+	"sync"
 )
+
+// UpEnv is the variable in which posnet up passes the Info of its network, as JSON, to the user's command. It is inherited
+// by a posnet test within that command, so a helper uses it only if its nodes are those of POSNET_URLS.
+const UpEnv = "POSNET_UP"
 
 // CommandResult is what a command would have printed and returned as a process.
 type CommandResult struct {
@@ -18,5 +25,26 @@ type CommandFunc func(ctx context.Context, args []string) CommandResult
 
 // serve handles a request such as POST /run?arg=mine&arg=5.
 func (f CommandFunc) serve(r *http.Request) (any, error) {
-	return f(r.Context(), r.URL.Query()["arg"]), nil
+	query, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		message := fmt.Sprintf("Error: cannot read the arguments, whose limit is 10,000 words: %v\n", err)
+		return CommandResult{Stderr: message, ExitCode: 2}, nil
+	}
+
+	return f(context.WithValue(r.Context(), hostedKey{}, true), query["arg"]), nil
+}
+
+// hostedKey marks the context of a CommandFunc.
+type hostedKey struct{}
+
+// holdUntilAccepted keeps a hosted command from ending while its request is on its way. A helper interrupts the command,
+// waits for its end, and reverts: an abandoned request could then change the reverted chain.
+// The returned context ends with ctx, but only after accept was called. Other commands get ctx itself.
+func holdUntilAccepted(ctx context.Context) (_ context.Context, accept func()) {
+	if ctx.Value(hostedKey{}) == nil {
+		return ctx, func() {}
+	}
+
+	held, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	return held, sync.OnceFunc(func() { context.AfterFunc(ctx, cancel) })
 }

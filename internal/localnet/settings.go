@@ -45,10 +45,14 @@ func (n *Network) Set(ctx context.Context, s Settings, report func(SetProgress))
 	}
 	query := url.Values{"settings": {string(text)}}.Encode()
 
+	ctx, accept := holdUntilAccepted(ctx)
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
 
-	err = follow(ctx, n, "/edit?"+query, report)
+	err = follow(ctx, n, "/edit?"+query, func(p SetProgress) {
+		accept()
+		report(p)
+	})
 
 	// Release 0.4.0 has only /set, and would ignore the newer fields.
 	if errors.Is(err, errUnsupported) && len(s.Remove) == 0 && !s.NoWait {

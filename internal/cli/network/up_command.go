@@ -2,6 +2,7 @@ package network
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -45,6 +46,9 @@ func runWithCommand(ctx context.Context, o devnet.RunOptions, args []string) err
 	defer cancel()
 	keepNetwork := context.AfterFunc(ctx, cancel)
 
+	usage.OmitFlagCompletion()
+	o.RunCommand = hostIn(dir)
+
 	code := 0
 	o.Use = func(ctx context.Context, url string) (err error) {
 		signals := make(chan os.Signal, 1)
@@ -63,8 +67,15 @@ func runWithCommand(ctx context.Context, o devnet.RunOptions, args []string) err
 			return err
 		}
 
+		n.Commands = attachedCommands
+		n.Dir = filepath.Join(dir, n.Name) // the command can change its working directory
+		info, err := json.Marshal(n.Info)
+		if err != nil {
+			return err
+		}
+
 		command := exec.Command(args[0], args[1:]...)
-		command.Env = append(os.Environ(), localnet.DirEnv+"="+dir,
+		command.Env = append(os.Environ(), localnet.DirEnv+"="+dir, localnet.UpEnv+"="+string(info),
 			"POSNET_URL="+url, "POSNET_URLS="+strings.Join(n.URLs(), ","), "POSNET_VALIDATORS="+strings.Join(n.Names(), ","))
 		command.Stdin = os.Stdin
 		command.Stdout = os.Stdout

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
@@ -21,11 +22,31 @@ var hostedCommands = map[string]func() *cobra.Command{
 	"mine":       NewMine,
 	"reset":      NewReset,
 	"revert":     NewRevert,
+	"set":        NewSet,
 	"start":      NewStart,
 	"stop":       NewStop,
 }
 
 func hostedCommandNames() []string { return slices.Sorted(maps.Keys(hostedCommands)) }
+
+// attachedCommands are those that posnet up offers to the helpers of its COMMAND.
+var attachedCommands = []string{"checkpoint", "mine", "revert", "set"}
+
+// hostIn is like runHosted for a directory that can have other networks than that of this process.
+func hostIn(dir string) localnet.CommandFunc {
+	return func(ctx context.Context, args []string) localnet.CommandResult {
+		n, _, err := findByPID(context.WithoutCancel(ctx), dir, os.Getpid())
+		if err != nil {
+			return localnet.CommandResult{Stderr: fmt.Sprintln("Error:", err), ExitCode: 1}
+		}
+
+		endOfFlags := slices.Index(args, "--")
+		if endOfFlags < 0 {
+			endOfFlags = len(args)
+		}
+		return runHosted(ctx, slices.Insert(args, endOfFlags, "--dir="+dir, "--network="+n.Name))
+	}
+}
 
 // runHosted is a localnet.CommandFunc.
 func runHosted(ctx context.Context, args []string) (result localnet.CommandResult) {
