@@ -1,6 +1,7 @@
 package posnettest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,10 +19,13 @@ import (
 func (n *Network) Mine(blocks int) uint64 {
 	n.t.Helper()
 
-	var result struct{ Height uint64 }
-	n.decode("mine", n.run("mine", "--output=json", "--", strconv.Itoa(blocks)), &result)
+	ctx, finish := n.begin()
+	defer finish()
 
-	n.WaitHeight(result.Height) // the node of Client may be cut off
+	var result struct{ Height uint64 }
+	n.decode("mine", n.run(ctx, "mine", "--output=json", "--", strconv.Itoa(blocks)), &result)
+
+	n.waitHeight(ctx, result.Height) // the node of Client may be cut off
 	return result.Height
 }
 
@@ -32,7 +36,16 @@ var errReached = errors.New("the height is reached")
 func (n *Network) WaitHeight(height uint64) {
 	n.t.Helper()
 
-	ctx, cancel := context.WithTimeout(context.Background(), n.timeout)
+	ctx, finish := n.begin()
+	defer finish()
+
+	n.waitHeight(ctx, height)
+}
+
+func (n *Network) waitHeight(ctx context.Context, height uint64) {
+	n.t.Helper()
+
+	ctx, cancel := context.WithTimeout(ctx, n.nodes.timeout)
 	defer cancel()
 
 	// Unlike a status, a balance raises the height that the reads of Client require.
@@ -51,7 +64,7 @@ func (n *Network) WaitHeight(height uint64) {
 	}
 
 	if head < height {
-		n.failWait("block "+strconv.FormatUint(height, 10), Event{}, head, err)
+		n.failWait("block "+strconv.FormatUint(height, 10), Event{}, head, cmp.Or(context.Cause(ctx), err))
 	}
 }
 
@@ -68,6 +81,9 @@ type Event struct {
 func (n *Network) WaitEvent(want Event) message.ChainEvent {
 	n.t.Helper()
 
+	ctx, finish := n.begin()
+	defer finish()
+
 	o := client.FollowEventsOptions{From: want.From}
 	o.Validator, o.Account = want.Validator, want.Account
 	if want.Kind != "" {
@@ -75,13 +91,13 @@ func (n *Network) WaitEvent(want Event) message.ChainEvent {
 	}
 
 	head := max(want.From, 1) - 1
-	n.WaitHeight(head)
+	n.waitHeight(ctx, head)
 	o.OnHeight = func(reached uint64) error {
 		head = reached
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(context.Background(), n.timeout)
+	ctx, cancel := context.WithTimeout(ctx, n.nodes.timeout)
 	defer cancel()
 
 	var event message.ChainEvent
@@ -92,7 +108,7 @@ func (n *Network) WaitEvent(want Event) message.ChainEvent {
 
 	if err != nil {
 		filter, _ := json.Marshal(o.EventFilter) // has only texts
-		n.failWait("the event "+string(filter), want, head, err)
+		n.failWait("the event "+string(filter), want, head, cmp.Or(context.Cause(ctx), err))
 	}
 	return event
 }
@@ -102,7 +118,7 @@ func (n *Network) failWait(subject string, want Event, height uint64, err error)
 
 	if errors.Is(err, context.DeadlineExceeded) {
 		n.t.Fatalf("posnettest: %s did not come within %v, and the chain is at height %d: %s",
-			subject, n.timeout, height, n.explainTimeout(want))
+			subject, n.nodes.timeout, height, n.explainTimeout(want))
 	}
 	n.t.Fatalf("posnettest: cannot wait for %s: %v", subject, err)
 }

@@ -142,6 +142,9 @@ func TestAttached(t *testing.T) {
 		if !strings.Contains(r.output.String(), "has attached") {
 			t.Errorf("a stop gives %q", &r.output)
 		}
+		if r := record(t, func(t testing.TB) { network.ReportingTo(t).Checkpoint() }); !r.failed || network.CanRevert() {
+			t.Error("the network of posnet test allows checkpoints")
+		}
 	}
 }
 

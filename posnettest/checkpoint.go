@@ -2,7 +2,7 @@ package posnettest
 
 import "github.com/posnet/posnet/client"
 
-// Checkpoint is a saved state of all nodes. It lasts until Reset, or the end of the network.
+// Checkpoint is a saved state of all nodes. It lasts until DeleteCheckpoint, Reset, or the end of the network.
 type Checkpoint struct {
 	Name   string `json:"name"`
 	Height uint64 `json:"height"`
@@ -18,18 +18,31 @@ func (n *Network) Checkpoint() Checkpoint {
 		Warnings []string
 	}
 	n.decode("checkpoint", n.change("checkpoint", "save", "--output=json"), &saved)
+	n.saved.Store(saved.Name, true)
 
 	for _, warning := range saved.Warnings {
-		n.t.Log("posnettest:", warning)
+		n.t.Logf("posnettest: %s", warning)
 	}
 	return saved.Checkpoint
 }
 
 // Revert goes back to a checkpoint, which stays available. It ends all faults, and drops the records that wait.
 // Client continues, but its running loops and payments end with client.ErrReverted.
+// A method that still runs in another goroutine, such as Mine, fails the test.
 func (n *Network) Revert(to Checkpoint) {
 	n.t.Helper()
 
-	n.Client.EndPayments(client.ErrReverted)
+	if n.nodes.hasCheckpoint(to.Name) { // otherwise the command fails, and the calls continue
+		n.endCalls(client.ErrReverted)
+	}
 	n.change("revert", "--", to.Name)
 }
+
+// DeleteCheckpoint frees the disk space of a checkpoint. The chain stays as it is.
+func (n *Network) DeleteCheckpoint(saved Checkpoint) {
+	n.t.Helper()
+	n.change("checkpoint", "delete", "--", saved.Name)
+}
+
+// CanRevert reports whether the test may use checkpoints and Set. It may not if it has attached to "posnet test".
+func (n *Network) CanRevert() bool { return n.nodes.canRevert() }

@@ -1,11 +1,14 @@
 package posnettest
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -14,8 +17,8 @@ import (
 
 // commandHost is a posnet up that runs commands itself, which saves the start of a process.
 type commandHost struct {
-	Address  string `json:"address"`
-	Token    string `json:"token"`
+	Address  netip.AddrPort `json:"address"`
+	Token    string         `json:"token"`
 	commands []string
 }
 
@@ -35,19 +38,19 @@ func findHost(info networkInfo) (commandHost, error) {
 
 func (h commandHost) runs(command string) bool { return slices.Contains(h.commands, command) }
 
-// direct ignores proxies, and a default transport that a test has replaced.
-var direct = http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-
-// run is like exec.Cmd.Run.
-func (h commandHost) run(args []string, stdout, stderr io.Writer) error {
-	target := "http://" + h.Address + "/run?" + url.Values{"arg": args}.Encode()
-	request, err := http.NewRequestWithContext(context.Background(), http.MethodPost, target, nil)
+// run is like exec.Cmd.Run. If ctx ends, it interrupts the command, and still waits for its end.
+func (h commandHost) run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
+	conn, err := new(net.Dialer).DialTCP(ctx, "tcp", netip.AddrPort{}, h.Address)
 	if err != nil {
-		return err
+		return fmt.Errorf("the network does not respond: %w", err)
 	}
-	request.Header.Set("Authorization", "Bearer "+h.Token)
+	defer conn.Close()
 
-	response, err := direct.Do(request)
+	fmt.Fprintf(conn, "POST /run?%s HTTP/1.0\r\nAuthorization: Bearer %s\r\n\r\n", url.Values{"arg": args}.Encode(), h.Token)
+	stop := context.AfterFunc(ctx, func() { _ = conn.CloseWrite() }) // fails only if the command has ended
+	defer stop()
+
+	response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	if err != nil {
 		return fmt.Errorf("the network does not respond: %w", err)
 	}
@@ -67,4 +70,14 @@ func (h commandHost) run(args []string, stdout, stderr io.Writer) error {
 		return fmt.Errorf("exit status %d", result.ExitCode)
 	}
 	return nil
+}
+
+// findSurroundingUp returns the "posnet up -- COMMAND" that runs this process, if it has the nodes with these URLs.
+func findSurroundingUp(urls []string) (info networkInfo, host commandHost, isFound bool) {
+	if json.Unmarshal([]byte(os.Getenv("POSNET_UP")), &info) != nil || !slices.Equal(info.urls(), urls) {
+		return info, host, false
+	}
+
+	host, err := findHost(info) // a container can have the variable without the files
+	return info, host, err == nil
 }

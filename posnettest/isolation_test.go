@@ -5,8 +5,11 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
+	"runtime"
 	"strconv"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/client"
@@ -26,9 +29,7 @@ func (c observedContext) Done() <-chan struct{} {
 
 func TestRandomCallsEndWithRevert(t *testing.T) {
 	t.Parallel()
-	seed, _ := strconv.ParseUint(os.Getenv("POSNET_TEST_SEED"), 10, 64)
-	t.Logf("to replay, set POSNET_TEST_SEED=%d", seed)
-	random := rand.New(rand.NewPCG(seed, 0))
+	random := newRandom(t)
 
 	network := posnettest.Start(t, posnettest.Sample("staking"), posnettest.Spec(`builder: {when: "pool.size >= 1"}`))
 	c, key, shop := network.Client, network.Account(0).Key, client.AccountOf("shop")
@@ -73,4 +74,75 @@ func TestRandomCallsEndWithRevert(t *testing.T) {
 			}
 		}
 	}
+}
+
+func newRandom(t *testing.T) *rand.Rand {
+	seed, _ := strconv.ParseUint(os.Getenv("POSNET_TEST_SEED"), 10, 64)
+	t.Logf("to replay, set POSNET_TEST_SEED=%d", seed)
+
+	return rand.New(rand.NewPCG(seed, 0))
+}
+
+func TestRandomCommandsEndWithRevertOrReset(t *testing.T) {
+	t.Parallel()
+	random := newRandom(t)
+
+	network := posnettest.Start(t, posnettest.Spec(`builder: {when: manual}`))
+	saved := network.Checkpoint()
+	commands := []func(*posnettest.Network){
+		func(n *posnettest.Network) { n.Mine(200) },
+		func(n *posnettest.Network) { n.Fault("delay 1ms") },
+		func(n *posnettest.Network) { n.Set(`builder: {when: "true"}`) },
+		func(n *posnettest.Network) { n.Stop("dave") },
+		func(n *posnettest.Network) { n.Start("dave") },
+	}
+
+	revert := func() { network.Revert(saved) }
+	for _, replace := range []func(){revert, revert, revert, network.Reset} {
+		const count = 10
+		var ended sync.WaitGroup
+		var finished atomic.Int32
+		for _, i := range random.Perm(count) {
+			ended.Go(func() {
+				record(t, func(t testing.TB) { commands[i%len(commands)](network.ReportingTo(t)) })
+				finished.Add(1)
+			})
+		}
+		for int(finished.Load())+network.RunningCalls() < count {
+			runtime.Gosched()
+		}
+		replace()
+		ended.Wait()
+
+		network.Mine(1)
+		for _, url := range network.URLs {
+			node := must(client.Dial(t.Context(), url, client.Options{}))(t)
+			status := must(node.Status(t.Context()))(t)
+			node.Close()
+			if status.Height != 1 || status.Faults != nil {
+				t.Fatalf("%s has the status %+v", url, status)
+			}
+		}
+	}
+}
+
+func TestFailedRevertEndsNothing(t *testing.T) {
+	t.Parallel()
+
+	network := posnettest.Start(t)
+	network.Fault("partition alice,bob --for 1h")
+
+	begun, result := make(chan struct{}), make(chan error)
+	go func() {
+		_, err := network.Client.Mint(observedContext{t.Context(), sync.OnceFunc(func() { close(begun) })}, client.AccountOf("shop"), 1)
+		result <- err
+	}()
+	<-begun
+
+	r := record(t, func(t testing.TB) { network.ReportingTo(t).Revert(posnettest.Checkpoint{Name: "missing"}) })
+	if !strings.Contains(r.output.String(), "missing") {
+		t.Errorf("the revert gives %q", &r.output)
+	}
+	network.Fault("clear")
+	check(t, <-result)
 }

@@ -2,6 +2,7 @@ package posnettest
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -9,7 +10,7 @@ import (
 	"time"
 )
 
-// Option configures a network.
+// Option configures a network. A nil Option has no effect.
 type Option func(*options)
 
 type options struct {
@@ -41,10 +42,21 @@ func Program(path string) Option { return func(o *options) { o.program = path } 
 
 // Attach uses the network of "posnet test -- COMMAND" or "posnet up -- COMMAND", if the test runs as such a command.
 // Then Manifest, File, Sample and Spec do not apply, and Fault, Stop, Start and Reset fail. Otherwise it has no effect.
+// Under "posnet test", Set and checkpoints fail, too: see [Network.CanRevert].
 func Attach() Option { return func(o *options) { o.attach = true } }
 
 // Timeout limits WaitHeight and WaitEvent. The default is one minute.
 func Timeout(limit time.Duration) Option { return func(o *options) { o.timeout = limit } }
+
+func newOptions(with []Option) (options, error) {
+	o := options{timeout: time.Minute}
+	for _, option := range with {
+		if option != nil {
+			option(&o)
+		}
+	}
+	return o, o.check()
+}
 
 func (o options) check() error {
 	hasManifest := o.manifest != "" || len(o.files) > 0
@@ -85,7 +97,7 @@ func (o options) manifestFiles(posnet commandLine) (files []string, err error) {
 		for _, spec := range o.specs {
 			args = append(args, "--spec="+spec)
 		}
-		_, err = posnet.run(append(args, "--", cmp.Or(o.sample, "dev"))...)
+		_, err = posnet.run(context.Background(), append(args, "--", cmp.Or(o.sample, "dev"))...)
 	default:
 		return files, nil
 	}

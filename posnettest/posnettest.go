@@ -11,19 +11,21 @@
 //
 // It runs the posnet program, so tests compile neither the node nor Kubernetes. The program is a tool of the module,
 // or else in the PATH. Each network has its own ports and directory, so tests can be parallel.
+// To prepare one network for all tests of a package, see [StartShared].
 package posnettest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/types"
@@ -32,7 +34,7 @@ import (
 // maxLogLines limits what a failed test prints of the logs.
 const maxLogLines = "200"
 
-// Network is a running network. If a method fails, it ends the test that was passed to Start, so call methods from
+// Network is a running network. If a method fails, it ends the test that was passed to Start or Use, so call methods from
 // the goroutine of that test.
 type Network struct {
 	// Client uses all nodes. Reset replaces it.
@@ -42,10 +44,18 @@ type Network struct {
 	// Validators are the names of the nodes, in the same order.
 	Validators []string
 
-	t       testing.TB
-	posnet  commandLine
-	process *process // nil: the test has attached to the network
-	timeout time.Duration
+	t        reporter
+	nodes    *nodes
+	calls    *callTable
+	saved    *sync.Map // has the names of its checkpoints as keys
+	isShared bool      // the test has it from Shared.Use
+}
+
+// reporter is the part of testing.TB that also exists without a test.
+type reporter interface {
+	Helper()
+	Logf(format string, args ...any)
+	Fatalf(format string, args ...any)
 }
 
 // Account is an account with its key.
@@ -62,68 +72,34 @@ func (a Account) LogValue() slog.Value { return slog.StringValue(a.Address.Strin
 func Start(t testing.TB, with ...Option) *Network {
 	t.Helper()
 
-	o := options{timeout: time.Minute}
-	for _, option := range with {
-		option(&o)
-	}
-	if err := o.check(); err != nil {
+	nodes, err := startNodes(with)
+	if err != nil {
 		t.Fatalf("posnettest: %v", err)
 	}
 
-	n := &Network{t: t, posnet: commandLine{program: o.program}, timeout: o.timeout}
-	if o.attach && os.Getenv("POSNET_URLS") != "" {
-		n.URLs, n.Validators = readList("POSNET_URLS"), readList("POSNET_VALIDATORS")
-	} else if err := n.start(o); err != nil {
-		t.Fatalf("posnettest: %v", err)
-	}
-	t.Cleanup(n.close)
+	n := newNetwork(t, nodes)
+	t.Cleanup(func() {
+		n.calls.close()
+		n.disconnect()
+
+		if err := nodes.stop(); err != nil {
+			t.Errorf("posnettest: %v", err)
+		}
+		nodes.logFailure(t)
+		if err := nodes.remove(); err != nil {
+			t.Errorf("posnettest: %v", err)
+		}
+	})
 	n.connect()
 
 	return n
 }
 
-func readList(variable string) []string {
-	return strings.FieldsFunc(os.Getenv(variable), func(r rune) bool { return r == ',' })
-}
-
-func (n *Network) start(o options) error {
-	program, err := findProgram(o.program)
-	if err != nil {
-		return err
+func newNetwork(t reporter, nodes *nodes) *Network {
+	return &Network{
+		URLs: slices.Clone(nodes.urls), Validators: slices.Clone(nodes.names),
+		t: t, nodes: nodes, calls: newCallTable(), saved: new(sync.Map),
 	}
-
-	// The directory of TempDir has a parent, which would stay if the test is killed.
-	dir, err := os.MkdirTemp("", "posnet-")
-	if err != nil {
-		return err
-	}
-	if dir, err = filepath.Abs(dir); err != nil {
-		return err
-	}
-	n.t.Cleanup(func() {
-		if err := os.RemoveAll(dir); err != nil {
-			n.t.Errorf("posnettest: %v", err)
-		}
-	})
-	n.posnet = commandLine{program: program, dir: dir}
-
-	files, err := o.manifestFiles(n.posnet)
-	if err != nil {
-		return err
-	}
-	if n.process, err = startProcess(n.posnet, files); err != nil {
-		return err
-	}
-
-	if n.posnet.host, err = findHost(n.process.info); err != nil {
-		return errors.Join(err, n.process.stop())
-	}
-
-	for _, node := range n.process.info.Nodes {
-		n.URLs = append(n.URLs, node.URL)
-		n.Validators = append(n.Validators, node.Name)
-	}
-	return nil
 }
 
 func (n *Network) connect() {
@@ -136,32 +112,41 @@ func (n *Network) connect() {
 	n.Client = c
 }
 
-func (n *Network) close() {
+func (n *Network) disconnect() {
 	if n.Client != nil {
 		n.Client.Close()
 	}
-	if n.process == nil {
-		return
-	}
-
-	if err := n.process.stop(); err != nil {
-		n.t.Errorf("posnettest: %v", err)
-	}
-	if !n.t.Failed() {
-		return
-	}
-
-	logs, err := n.posnet.run("logs", "--tail", maxLogLines)
-	if err != nil {
-		logs = err.Error()
-	}
-	n.t.Logf("the last lines of the network's logs:\n%s", logs)
 }
 
-func (n *Network) run(args ...string) string {
+// begin registers a call, so that a revert ends it and waits for it. Defer finish, because a failure ends the goroutine.
+func (n *Network) begin() (_ context.Context, finish func()) {
+	ctx, finish, isOpen := n.calls.begin()
+	if isOpen {
+		return ctx, finish
+	}
+
+	// A test that has ended cannot fail. A goroutine that it has left behind must not end the other tests of a shared network.
+	const message = "posnettest: the test of this network has ended: to share one, use StartShared, and call Use in each test"
+	if n.isShared {
+		fmt.Fprintln(os.Stderr, message)
+		runtime.Goexit()
+	}
+	panic(message)
+}
+
+// endCalls ends payments, mining and waits, and waits for all commands. One that is on its way would reach the next chain.
+func (n *Network) endCalls(cause error) {
+	n.Client.EndPayments(cause)
+	n.calls.end(cause)
+}
+
+func (n *Network) run(ctx context.Context, args ...string) string {
 	n.t.Helper()
 
-	out, err := n.posnet.run(args...)
+	out, err := n.nodes.posnet.run(ctx, args...)
+	if cause := context.Cause(ctx); cause != nil {
+		n.t.Fatalf("posnettest: posnet %s has ended: %v", args[0], cause)
+	}
 	if err != nil {
 		n.t.Fatalf("posnettest: %v", err)
 	}
@@ -180,11 +165,19 @@ func (n *Network) decode(command, out string, result any) {
 func (n *Network) change(args ...string) string {
 	n.t.Helper()
 
-	if n.process == nil {
-		n.t.Fatalf("posnettest: cannot run posnet %s, because the test has attached to the network of POSNET_URLS: "+
-			"put faults into the PosTest, or remove the option Attach", args[0])
+	ctx, finish := n.begin()
+	defer finish()
+
+	n.checkCommand(args...)
+	return n.run(ctx, args...)
+}
+
+func (n *Network) checkCommand(args ...string) {
+	n.t.Helper()
+
+	if err := cmp.Or(n.nodes.checkAllowed(args[0]), checkSize(args)); err != nil {
+		n.t.Fatalf("posnettest: %v", err)
 	}
-	return n.run(args...)
 }
 
 // Account returns a dev account that has tokens: 0 is dev0.
@@ -192,7 +185,7 @@ func (n *Network) Account(i int) Account {
 	n.t.Helper()
 
 	key, err := client.DevKey(fmt.Sprintf("dev%d", i))
-	if p := n.process; p != nil && i >= p.info.DevAccounts {
+	if p := n.nodes.process; p != nil && i >= p.info.DevAccounts {
 		n.t.Fatalf("posnettest: there is no account %d, because the network has %d dev accounts: "+
 			"set spec.ledger.devAccounts in its manifest", i, p.info.DevAccounts)
 	}
@@ -209,9 +202,16 @@ func (n *Network) Fault(arguments string) string {
 
 	words := strings.Fields(arguments)
 	if len(words) == 0 {
-		n.t.Fatal(`posnettest: the fault is empty: use one such as "partition alice,bob"`)
+		n.t.Fatalf(`posnettest: the fault is empty: use one such as "partition alice,bob"`)
 	}
 	return n.change(append([]string{"fault"}, words...)...)
+}
+
+// Set merges settings into the spec, such as "builder: {when: manual}", and waits until they are in effect.
+// Revert and Reset undo them.
+func (n *Network) Set(yaml string) {
+	n.t.Helper()
+	n.change("set", "--", yaml)
 }
 
 // Stop kills a validator. It is offline until Start.
@@ -231,7 +231,12 @@ func (n *Network) Start(validator string) {
 func (n *Network) Reset() {
 	n.t.Helper()
 
-	n.Client.EndPayments(fmt.Errorf("%w: %w", client.ErrClosed, client.ErrOtherNetwork))
+	n.checkCommand("reset")
+	if n.isShared {
+		n.t.Fatalf("posnettest: a reset would delete the state that other tests share: use Revert, or a network from Start")
+	}
+
+	n.endCalls(fmt.Errorf("%w: %w", client.ErrClosed, client.ErrOtherNetwork))
 	n.Client.Close()
 	n.change("reset")
 	n.connect()

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,9 +12,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 )
 
 const installHint = `run "go get -tool github.com/posnet/posnet/cmd/posnet", or put the program into the PATH`
@@ -65,13 +68,13 @@ type commandLine struct {
 }
 
 // command runs in the directory of the network, so that no posnet.yaml or POSNET_DIR of the user has an effect.
-func (c commandLine) command(args ...string) (*exec.Cmd, error) {
+func (c commandLine) command(ctx context.Context, args ...string) (*exec.Cmd, error) {
 	program, err := findProgram(c.program)
 	if err != nil {
 		return nil, err
 	}
 
-	cmd := exec.Command(program, args...)
+	cmd := exec.CommandContext(ctx, program, args...)
 	if c.dir != "" {
 		cmd.Dir = c.dir
 		cmd.Env = append(cmd.Environ(), "POSNET_DIR=", "POSNET_URL=")
@@ -79,8 +82,17 @@ func (c commandLine) command(args ...string) (*exec.Cmd, error) {
 	return cmd, nil
 }
 
+// isInterruptible reports whether a command can be ended early, without leaving a request on its way to the network.
+func (c commandLine) isInterruptible(command string) bool {
+	return command == "mine" || (command == "set" && c.host.runs(command))
+}
+
 // run returns the output of a command. That includes its warnings, unless it is JSON.
-func (c commandLine) run(args ...string) (string, error) {
+func (c commandLine) run(ctx context.Context, args ...string) (string, error) {
+	if !c.isInterruptible(args[0]) {
+		ctx = context.WithoutCancel(ctx)
+	}
+
 	var stdout, stderr bytes.Buffer
 	warnings := &stdout
 	if slices.Contains(args, "--output=json") {
@@ -92,15 +104,42 @@ func (c commandLine) run(args ...string) (string, error) {
 		run = c.host.run
 	}
 
-	if err := run(args, &stdout, warnings); err != nil {
+	if err := run(ctx, args, &stdout, warnings); err != nil {
 		text := strings.TrimSpace(stdout.String() + stderr.String())
-		return "", fmt.Errorf("posnet %s: %w: %s", strings.Join(args, " "), err, text)
+		return "", c.explain(args, err, text)
 	}
 	return strings.TrimSpace(stdout.String()), nil
 }
 
-func (c commandLine) spawn(args []string, stdout, stderr io.Writer) error {
-	cmd, err := c.command(args...)
+// missingFeature matches the error of a program that lacks a command or a flag that this package needs.
+var missingFeature = regexp.MustCompile(`unknown flag: --(output|spec)|unknown command "(init|mine|set|checkpoint|revert)"`)
+
+func (c commandLine) explain(args []string, err error, output string) error {
+	switch {
+	case missingFeature.MatchString(output) && args[0] != "fault": // the words of a fault are the user's
+		return fmt.Errorf("%s is too old for %s: %s", cmp.Or(c.program, "posnet"), args[0], installHint)
+	case errors.Is(err, syscall.E2BIG):
+		return errors.New("the option Spec exceeds the system's limit for an argument, 128 KiB on Linux: use Manifest or File")
+	}
+	return fmt.Errorf("posnet %.200s: %w: %s", strings.Join(args, " "), err, output)
+}
+
+// These limits keep a command within those of a URL and of a process.
+const (
+	maxArgumentBytes = 100_000
+	maxArguments     = 1000
+)
+
+func checkSize(args []string) error {
+	if size := len(strings.Join(args, "")); size > maxArgumentBytes || len(args) > maxArguments {
+		return fmt.Errorf("the arguments of %s have %d bytes in %d words: the limit is %d bytes and %d words",
+			args[0], size, len(args), maxArgumentBytes, maxArguments)
+	}
+	return nil
+}
+
+func (c commandLine) spawn(ctx context.Context, args []string, stdout, stderr io.Writer) error {
+	cmd, err := c.command(ctx, args...)
 	if err != nil {
 		return err
 	}
@@ -121,6 +160,13 @@ type networkInfo struct {
 	Commands    []string `json:"commands"`
 }
 
+func (i networkInfo) urls() (urls []string) {
+	for _, node := range i.Nodes {
+		urls = append(urls, node.URL)
+	}
+	return urls
+}
+
 // process is a posnet up that ends with its standard input.
 type process struct {
 	info networkInfo
@@ -137,7 +183,7 @@ func startProcess(posnet commandLine, files []string) (*process, error) {
 		args = append(args, "--filename="+file)
 	}
 
-	up, err := posnet.command(args...)
+	up, err := posnet.command(context.Background(), args...)
 	if err != nil {
 		return nil, err
 	}
@@ -179,7 +225,7 @@ func (p *process) stop() error {
 	case err == nil:
 		return nil
 	case strings.Contains(text, "unknown flag: --tethered"):
-		return fmt.Errorf("%s is too old: %s", p.up.Path, installHint)
+		return fmt.Errorf("%s is too old for up --tethered: %s", p.up.Path, installHint)
 	}
 	return fmt.Errorf("posnet up: %w: %s", err, text)
 }

@@ -1,0 +1,192 @@
+package posnettest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/client"
+)
+
+// Shared is one network for many tests. Each begins with the prepared chain.
+type Shared struct {
+	nodes    *nodes
+	prepared *Network // its client stays open, because the application under test may have it
+	close    func() error
+
+	mu      sync.Mutex
+	users   []testing.TB  // the test whose turn it is, after its parents that also use the network
+	changed chan struct{} // is closed and replaced when a turn ends
+	failure error         // why no further test can use the network
+}
+
+// StartShared starts a network without a test, as in TestMain. Then it calls prepare, unless that is nil. If a method of
+// the Network fails there, StartShared returns the error. The network ends with Close, or with the test program.
+func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) {
+	nodes, err := startNodes(with)
+	if err != nil {
+		return nil, fmt.Errorf("posnettest: %w", err)
+	}
+
+	setup := setupReporter{result: make(chan error, 1)}
+	s := &Shared{nodes: nodes, prepared: newNetwork(setup, nodes), changed: make(chan struct{})}
+	s.close = sync.OnceValue(func() error {
+		s.refuse(errors.New("the shared network is closed"))
+		s.prepared.disconnect()
+		return errors.Join(nodes.stop(), nodes.remove())
+	})
+
+	err = setup.run(func() error {
+		s.prepared.connect()
+		if prepare == nil {
+			return nil
+		}
+		return prepare(s.prepared)
+	})
+	s.prepared.calls.close()
+
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// Close stops and deletes the network, unless the tests have attached to it.
+func (s *Shared) Close() error { return s.close() }
+
+// Use returns the network for one test, with a client of its own. At the end of the test, the network goes back to its
+// current state, and the test's checkpoints are deleted. If the test has failed, the logs are printed.
+//
+// Parallel tests take turns, so call t.Parallel before Use. A subtest begins with the state that its parent has made.
+// With Attach under "posnet test", the network cannot go back, and the log of the test says so.
+func (s *Shared) Use(t testing.TB) *Network {
+	t.Helper()
+
+	if err := s.awaitTurn(t); err != nil {
+		t.Fatalf("posnettest: %v", err)
+	}
+	t.Cleanup(s.endTurn)
+
+	n := newNetwork(t, s.nodes)
+	n.isShared = true
+	n.connect()
+	t.Cleanup(n.disconnect)
+
+	if !n.CanRevert() {
+		t.Logf("posnettest: the network of POSNET_URLS cannot revert, so later tests see the changes of this one")
+		return n
+	}
+
+	before := n.Checkpoint()
+	t.Cleanup(func() {
+		n.calls.close()
+		n.endCalls(client.ErrReverted)
+		n.disconnect()
+		s.nodes.logFailure(t)
+
+		if err := s.restore(before, n.saved); err != nil {
+			s.refuse(fmt.Errorf("the shared network did not go back after %s: %w", t.Name(), err))
+			t.Errorf("posnettest: %v", err)
+		}
+	})
+	return n
+}
+
+// restore reverts, and deletes the checkpoints whose names are the keys of saved.
+func (s *Shared) restore(to Checkpoint, saved *sync.Map) error {
+	ctx := context.Background()
+
+	s.prepared.endCalls(client.ErrReverted)
+	if _, err := s.nodes.posnet.run(ctx, "revert", "--", to.Name); err != nil {
+		return err
+	}
+
+	for _, name := range s.nodes.checkpoints() {
+		if _, isOfTest := saved.Load(name); !isOfTest {
+			continue
+		}
+		if _, err := s.nodes.posnet.run(ctx, "checkpoint", "delete", "--", name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Shared) refuse(cause error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.failure = cause
+}
+
+// turnTimeout is added to the option Timeout to limit the wait for one other test. If that has called t.Parallel after Use,
+// it is paused until the waiting test ends.
+const turnTimeout = 2 * time.Minute
+
+func (s *Shared) awaitTurn(t testing.TB) error {
+	s.mu.Lock()
+	for len(s.users) > 0 {
+		user := s.users[len(s.users)-1].Name()
+		if strings.HasPrefix(t.Name()+"/", user+"/") {
+			break
+		}
+		changed := s.changed
+		s.mu.Unlock()
+
+		select {
+		case <-changed:
+		case <-time.After(turnTimeout + s.nodes.timeout):
+			return fmt.Errorf("%s keeps the shared network: remove each t.Parallel that follows its Use, or raise the option Timeout", user)
+		}
+		s.mu.Lock()
+	}
+	defer s.mu.Unlock()
+
+	if s.failure == nil {
+		s.users = append(s.users, t)
+	}
+	return s.failure
+}
+
+func (s *Shared) endTurn() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.users = s.users[:len(s.users)-1]
+	close(s.changed)
+	s.changed = make(chan struct{})
+}
+
+// setupReporter stands in for a test while a shared network is prepared.
+type setupReporter struct{ result chan error }
+
+// run returns the error of a function, or that of its first Fatalf.
+func (r setupReporter) run(prepare func() error) error {
+	go func() {
+		defer r.report(errors.New("posnettest: the function that prepares the network did not return"))
+		r.report(prepare())
+	}()
+	return <-r.result
+}
+
+func (r setupReporter) report(err error) {
+	select {
+	case r.result <- err:
+	default: // only the first result counts
+	}
+}
+
+func (setupReporter) Helper() {}
+
+func (setupReporter) Logf(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
+
+func (r setupReporter) Fatalf(format string, args ...any) {
+	r.report(fmt.Errorf(format, args...))
+	runtime.Goexit()
+}

@@ -1,0 +1,101 @@
+package posnettest_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/posnettest"
+)
+
+func TestSharedNetwork(t *testing.T) {
+	t.Parallel()
+
+	shop := client.AccountOf("shop")
+	shared := must(posnettest.StartShared(func(n *posnettest.Network) error {
+		_, err := n.Client.Mint(t.Context(), shop, 5)
+		return err
+	}, posnettest.Attach(), nil))(t)
+	t.Cleanup(func() { check(t, shared.Close()) })
+
+	expect := func(t *testing.T, height uint64) {
+		t.Helper()
+		n := shared.Use(t)
+		if got := must(n.Client.Balance(t.Context(), shop))(t); got.Balance != 5 || got.Head != height {
+			t.Errorf("got %+v, want 5 tokens at height %d", got, height)
+		}
+		must(n.Client.Mint(t.Context(), shop, 1))(t)
+	}
+
+	t.Run("parent", func(t *testing.T) {
+		shared.Use(t).Mine(2)
+		t.Run("first", func(t *testing.T) { expect(t, 3) })
+		t.Run("second", func(t *testing.T) { expect(t, 3) })
+	})
+
+	for i, fail := range []func(*posnettest.Network){
+		(*posnettest.Network).Reset,
+		func(n *posnettest.Network) { n.Set("bilder: {}") },
+		func(n *posnettest.Network) {
+			saved := n.Checkpoint()
+			n.DeleteCheckpoint(saved)
+			n.Revert(saved)
+		},
+	} {
+		t.Run(fmt.Sprint("failure ", i), func(t *testing.T) {
+			t.Parallel()
+
+			var height uint64
+			r := record(t, func(t testing.TB) {
+				n := shared.Use(t)
+				n.Set("builder: {when: manual}")
+				n.Checkpoint()
+				height = n.Mine(2)
+				fail(n)
+			})
+			if !r.failed || height != 3 {
+				t.Errorf("failed is %v at height %d:\n%s", r.failed, height, &r.output)
+			}
+			expect(t, 1)
+		})
+	}
+}
+
+// The directory has a second network, which the helper must not take for its own.
+func TestSharedNetworkUnderUp(t *testing.T) {
+	t.Parallel()
+
+	dir := t.TempDir()
+	manifest := filepath.Join(t.TempDir(), "solo.yaml")
+	check(t, os.WriteFile(manifest, []byte(solo), 0o600))
+
+	var posnet programtest.Program
+	up := []string{"up", "--dir", dir, "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0"}
+	tests := []string{"--", os.Args[0], "-test.run=^TestSharedNetwork$"}
+	posnet.MustRun(t, slices.Concat(up, []string{"-f", manifest, "--", "posnet"}, up, tests)...)
+
+	var left struct{ Checkpoints []posnettest.Checkpoint }
+	list := posnet.Run(t.Context(), "checkpoint", "list", "--dir", dir, "--network=dev", "-o=json")
+	check(t, json.Unmarshal([]byte(list.Stdout), &left))
+	if len(left.Checkpoints) > 0 {
+		t.Errorf("the tests have left %v", left.Checkpoints)
+	}
+}
+
+func TestFailedPreparation(t *testing.T) {
+	t.Parallel()
+
+	_, err := posnettest.StartShared(func(n *posnettest.Network) error {
+		n.Stop("zoe")
+		return nil
+	}, posnettest.Manifest(solo))
+	if err == nil || !strings.Contains(err.Error(), "zoe") {
+		t.Errorf("got %v, want the error of the stop", err)
+	}
+}
