@@ -1,5 +1,5 @@
 // Lets a running posnet up execute commands, which saves the start of a process.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import path from "node:path";
 
@@ -8,6 +8,7 @@ import path from "node:path";
 export class CommandHost {
   /** @type {{ address: string, token: string }} */
   #endpoint;
+  #directory;
   /** @type {Set<import("node:net").Socket>} */
   #sockets = new Set();
 
@@ -17,6 +18,7 @@ export class CommandHost {
    */
   constructor(directory, commands) {
     this.commands = commands;
+    this.#directory = directory;
     this.#endpoint = JSON.parse(readFileSync(path.join(directory, "control.json"), "utf8"));
   }
 
@@ -50,6 +52,14 @@ export class CommandHost {
         }
       });
     });
+  }
+
+  /**
+   * It reads the directory, because a command would wait behind those that a revert must end.
+   * @param {string} name
+   */
+  hasCheckpoint(name) {
+    return /^[a-z0-9-]+$/.test(name) && existsSync(path.join(this.#directory, "checkpoints.d", name));
   }
 
   /** Ends the running commands. */

@@ -6,6 +6,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
+import { checkString, specText } from "./arguments.js";
 import { CommandHost } from "./host.js";
 import { isFile, platformPackage } from "./lookup.js";
 
@@ -13,6 +14,14 @@ const installHint =
   `install the file ${platformPackage}-VERSION.tgz of a release, put a current posnet into the PATH, or set program`;
 
 const permissionHint = "make that file executable with chmod +x";
+
+const missingFeature = /unknown flag: --(tethered|spec|output)|unknown command "(init|mine|set|checkpoint|revert)"/;
+
+/** @param {NodeJS.ErrnoException} error of posnet init */
+function explainLongSpec(error) {
+  if (error.code !== "E2BIG" && error.code !== "ENAMETOOLONG") throw error;
+  throw new RangeError("spec exceeds the system's limit for an argument, 128 KiB on Linux: use manifest or files");
+}
 
 const cleanupScript =
   'process.stdin.resume().on("close", () => fs.rmSync(process.argv[1], { recursive: true, force: true }))';
@@ -31,7 +40,7 @@ export class Program {
   /** @type {Map<ChildProcess, Promise<string>>} */
   #running = new Map();
   #isClosed = false;
-  /** @type {CommandHost | undefined} An older program, and the network of another process, have none. */
+  /** @type {CommandHost | undefined} An older program, and the network of posnet test, have none. */
   host;
 
   /**
@@ -79,8 +88,10 @@ export class Program {
    * @param {string} messages
    */
   #explain(command, messages) {
-    const isTooOld = /unknown flag: --(tethered|spec)|unknown command "(mine|checkpoint)"/.test(messages);
-    return new Error(isTooOld ? `${this.#file} is too old: ${installHint}` : `posnet ${command} failed: ${messages}`);
+    const isTooOld = command !== "fault" && missingFeature.test(messages); // the words of a fault are the user's
+    if (isTooOld) return new Error(`${this.#file} is too old for ${command}: ${installHint}`);
+
+    return new Error(`posnet ${command} failed: ${messages}`);
   }
 
   /** @param {string[]} args */
@@ -89,21 +100,22 @@ export class Program {
   }
 
   /**
-   * @param {AbortSignal | undefined} signal ends the command early
+   * @param {AbortSignal | undefined} signal ends a long command early, if that leaves no request on its way
    * @param {string[]} args
    */
   async runUntil(signal, args) {
     if (this.#isClosed) throw new Error("the network is closed");
 
     if (this.host?.commands.includes(args[0])) {
-      const { stdout, stderr, exitCode: code } = await this.host.run(args, signal);
+      const isLong = args[0] === "mine" || args[0] === "set";
+      const { stdout, stderr, exitCode: code } = await this.host.run(args, isLong ? signal : undefined);
       if (code === 0) return stdout.trim();
 
       throw Object.assign(this.#explain(args[0], stderr.trim()), { code, signal: null, stdout, stderr });
     }
 
     const { child, output } = this.spawn(args);
-    signal?.addEventListener("abort", () => child.kill("SIGKILL"));
+    if (args[0] === "mine") signal?.addEventListener("abort", () => child.kill("SIGKILL"));
     this.#running.set(child, output);
     return output.finally(() => this.#running.delete(child));
   }
@@ -148,15 +160,16 @@ export class OwnNodes {
    */
   async start({ sample, spec, manifest, files = [] }) {
     const written = path.join(this.#directory, "manifest.yaml");
-    if (manifest) writeFileSync(written, manifest);
+    if (manifest) writeFileSync(written, ArrayBuffer.isView(manifest) ? manifest : checkString("manifest", manifest));
     if (sample || spec) {
-      const settings = spec ? [`--spec=${typeof spec === "string" ? spec : JSON.stringify(spec)}`] : [];
-      await this.program.run("init", ...settings, "-f", written, "--", sample || "dev");
+      const settings = spec ? [`--spec=${specText(spec)}`] : [];
+      await this.program.run("init", ...settings, "-f", written, "--", sample || "dev").catch(explainLongSpec);
     }
 
     const ports = ["api", "p2p", "console", "metrics"].map((name) => `--${name}-port=0`);
     const isWritten = sample || spec || manifest;
-    const names = [...files, ...(isWritten ? [written] : [])].map((file) => `--filename=${path.resolve(file)}`);
+    const paths = [...files, ...(isWritten ? [written] : [])];
+    const names = paths.map((file) => `--filename=${path.resolve(checkString("an item of files", file))}`);
     this.#up = this.program.spawn(
       ["up", "--tethered", ...ports, ...names],
       ["pipe", "pipe", "pipe", this.#cleaner.stdin],
@@ -190,11 +203,23 @@ export class OwnNodes {
   }
 }
 
+/** Returns the posnet up that runs this process, if POSNET_URLS has its nodes. */
+function findSurroundingUp() {
+  try {
+    /** @type {Info & { dir: string, commands: string[] }} */
+    const { nodes, dir, commands } = JSON.parse(process.env.POSNET_UP ?? "");
+    return nodes.map(({ url }) => url).join() === process.env.POSNET_URLS ? new CommandHost(dir, commands) : undefined;
+  } catch {
+    return undefined; // the variable is missing, or a container has it without the files
+  }
+}
+
 /** The network of the posnet command that runs this process. */
 export class AttachedNodes {
   /** @param {string} file the posnet program */
   constructor(file) {
     this.program = new Program(file, { env: process.env });
+    this.program.host = findSurroundingUp();
   }
 
   /** @returns {Promise<Info>} */

@@ -5,6 +5,12 @@ export type TestContext =
   | { after(cleanup: () => Promise<void>): void; passed?: boolean; signal?: AbortSignal }
   | { onTestFinished(cleanup: () => Promise<void>): void; task: { result?: { state: string } } };
 
+/** The argument of `describe` in node:test, and of `before` within it. Its network closes at the end of the file. */
+export interface SuiteContext {
+  readonly name: string;
+  readonly signal: AbortSignal;
+}
+
 export interface StartOptions {
   /** A network that `posnet init --help` lists, such as "staking". Default: "dev". Excludes a manifest. */
   sample?: string;
@@ -19,6 +25,7 @@ export interface StartOptions {
   /**
    * Uses the network of `posnet test -- COMMAND` or `posnet up -- COMMAND`, if POSNET_URLS is set. Then sample, spec,
    * manifest and files do not apply, the network outlives the test, and only mine and the waits work.
+   * Under `posnet up`, set and checkpoints work, too.
    */
   attach?: boolean;
 }
@@ -33,7 +40,7 @@ export interface AwaitedEvent extends EventFilter, WaitLimit {
   from?: number;
 }
 
-/** A saved state of all nodes. It lasts until `reset`, or the end of the network. */
+/** A saved state of all nodes. It lasts until `deleteCheckpoint`, `reset`, or the end of the network. */
 export interface Checkpoint {
   readonly name: string;
   readonly height: number;
@@ -46,17 +53,27 @@ export interface TestNetwork {
   readonly urls: string[];
   /** The names of the nodes, in the same order. */
   readonly validators: string[];
+  /** Whether the test may use checkpoints and `set`. It may not if it has attached to `posnet test`. */
+  readonly canRevert: boolean;
+
+  /**
+   * Shares the network with a test: `beforeEach((t) => network.use(t))`. At the end of the test, the network goes back
+   * to its current state if it `canRevert`, and the test's checkpoints are deleted. Concurrent tests take turns.
+   */
+  use(test: TestContext | SuiteContext): Promise<void>;
 
   /** Returns the key of a dev account that has tokens: 0 is dev0. */
   account(index: number): Key;
   /** Makes blocks now, one by default. Returns the height when all online nodes have it. */
-  mine(blocks?: number): Promise<number>;
+  mine(blocks?: number | null): Promise<number>;
   /** Waits until the chain has this block, without mining. Later reads of `client` see it. */
-  waitHeight(height: number, options?: WaitLimit): Promise<void>;
+  waitHeight(height: number, options?: WaitLimit | null): Promise<void>;
   /** Returns the first matching event, also a past one, without mining. Later reads of `client` see its block. */
-  waitEvent(query?: AwaitedEvent, options?: WaitLimit): Promise<ChainEvent>;
+  waitEvent(query?: AwaitedEvent | null, options?: WaitLimit | null): Promise<ChainEvent>;
   /** Runs `posnet fault`, as with "partition alice,bob --for 30s" or "clear". The result says what to expect. */
   fault(args: string): Promise<string>;
+  /** Merges settings into the spec, such as `{ builder: { when: "manual" } }`, and waits until they are in effect. */
+  set(spec: object | string): Promise<void>;
   /** Kills a validator. It is offline until `start`. */
   stop(validator: string): Promise<void>;
   /** Starts a stopped validator, and waits until it has caught up. */
@@ -64,12 +81,14 @@ export interface TestNetwork {
   /** Starts a new chain at the same URLs, without faults and with all validators. */
   reset(): Promise<void>;
   /** Saves the chain, and which validators are stopped. Faults, and records that wait for a block, are not saved. */
-  checkpoint(): Promise<Checkpoint>;
+  checkpoint(name?: string | null): Promise<Checkpoint>;
+  /** Frees the disk space of a checkpoint. The chain stays as it is. */
+  deleteCheckpoint(checkpoint: Checkpoint | string): Promise<void>;
   /**
    * Goes back to a checkpoint, which stays available. It ends all faults and waits, and drops the records that wait.
    * `client` continues, but its running loops and payments end as after a reset.
    */
-  revert(checkpoint: Checkpoint): Promise<void>;
+  revert(checkpoint: Checkpoint | string): Promise<void>;
   /** Returns the last lines of all logs. */
   logs(): Promise<string>;
   /** Stops and deletes the network. */
@@ -80,7 +99,10 @@ export interface TestNetwork {
  * Returns a network that is ready. At the end of the test it is stopped and deleted, and if the test has failed, its
  * logs are printed. Without a test, call `close` or `closeNetworks`.
  */
-export function startNetwork(test?: TestContext | null, options?: StartOptions): Promise<TestNetwork>;
+export function startNetwork(
+  test?: TestContext | SuiteContext | null,
+  options?: StartOptions | null,
+): Promise<TestNetwork>;
 
 /** Closes all networks that were started without a test, even if they are not ready yet. For the hooks of Jest. */
 export function closeNetworks(): Promise<void>;

@@ -2,39 +2,17 @@
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
 import { Network, ResetError, devKey, isKeyed } from "posnet-client";
+import { checkInteger, checkSize, checkString, checkpointName, describe, readOptions, specText } from "./arguments.js";
 import { defaultProgram } from "./lookup.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
+import { Turns, addFileHook, atEnd, isSuite, isTest, whenForgotten } from "./runner.js";
 import { Wait, reachHeight } from "./waits.js";
 
 /** Limits what a failed test prints of the logs. */
-const maxLogLines = "200";
+const logsCommand = ["logs", "--tail", "200"];
 
 /** @type {Set<Fixture>} The open fixtures without a test. */
 const unowned = new Set();
-
-/**
- * @param {object} options
- * @param {string[]} names
- */
-function checkOptions(options, names) {
-  if (Object.prototype.toString.call(options) !== "[object Object]") {
-    throw new TypeError(`the options must be an object with any of ${names.join(", ")}`);
-  }
-
-  const unknown = Object.keys(options).find((name) => !names.includes(name));
-  if (unknown !== undefined) throw new TypeError(`unknown option "${unknown}": use ${names.join(", ")}`);
-}
-
-/**
- * @param {string} name
- * @param {number} value
- * @param {number} min
- */
-function checkInteger(name, value, min) {
-  if (!Number.isSafeInteger(value) || value < min) {
-    throw new TypeError(`${name} is the ${typeof value} ${value}: it must be an integer from ${min}`);
-  }
-}
 
 /** What must be closed at the end of a test. It exists before the network is ready, because the test can end first. */
 class Fixture {
@@ -64,6 +42,13 @@ class Fixture {
     this.#connections.clear();
   }
 
+  async printLogs() {
+    if (this.nodes instanceof AttachedNodes) return;
+
+    const logs = await this.nodes.program.run(...logsCommand).catch(String);
+    console.error(`the last lines of the network's logs:\n${logs}`);
+  }
+
   endWaits() {
     for (const connection of this.#connections) {
       if (!(connection instanceof Wait)) continue;
@@ -86,6 +71,11 @@ class TestNetwork {
   #devAccounts;
   /** @type {Map<AbortController, Promise<unknown>>} */
   #commands = new Map();
+  #turns = new Turns();
+  /** @type {Set<string>[]} For each running test that has called use, the names of its checkpoints. */
+  #savedByTests = [];
+  /** If it has failed, no later test can begin with the prepared chain. */
+  #lastRestore = Promise.resolve();
 
   /**
    * @param {Fixture} fixture
@@ -109,7 +99,9 @@ class TestNetwork {
     return devKey(`dev${index}`);
   }
 
-  async mine(blocks = 1) {
+  /** @param {number | null} [blocks] */
+  async mine(blocks) {
+    blocks ??= 1;
     checkInteger("blocks", blocks, 1);
 
     return this.#track(async (signal) => {
@@ -124,19 +116,19 @@ class TestNetwork {
   }
 
   /** @type {api.TestNetwork["waitHeight"]} */
-  async waitHeight(height, options = {}) {
+  async waitHeight(height, options) {
     checkInteger("height", height, 0);
-    checkOptions(options, ["timeout"]);
+    const { timeout } = readOptions(options, ["timeout"]);
 
-    await this.#wait(options.timeout, (wait) => wait.forHeight(height));
+    await this.#wait(timeout, (wait) => wait.forHeight(height));
   }
 
   /** @type {api.TestNetwork["waitEvent"]} */
-  async waitEvent(query = {}, options = {}) {
-    checkOptions(query, ["kinds", "validator", "account", "from", "timeout"]);
-    checkOptions(options, ["timeout"]);
+  async waitEvent(query, options) {
+    const given = readOptions(query, ["kinds", "validator", "account", "from", "timeout"]);
+    const limit = readOptions(options, ["timeout"]);
 
-    const { from = 1, timeout = options.timeout, ...filter } = query;
+    const { from = 1, timeout = limit.timeout, ...filter } = given;
     checkInteger("from", from, 0);
 
     // An unknown name is no error at first, because a validator can join later.
@@ -162,61 +154,137 @@ class TestNetwork {
 
   /** @param {string} args */
   async fault(args) {
-    if (!args.trim()) throw new TypeError('the fault is empty: use one such as "partition alice,bob"');
-    return this.#control("fault", ...args.trim().split(/\s+/));
+    const text = checkString("the fault", args).trim();
+    if (!text) throw new TypeError('the fault is empty: use one such as "partition alice,bob"');
+
+    return this.#change(["fault", ...text.split(/\s+/)]);
+  }
+
+  /** @param {object | string} spec */
+  async set(spec) {
+    await this.#change(["set", "--", specText(spec)]);
   }
 
   /** @param {string} validator */
   async stop(validator) {
-    await this.#control("stop", validator);
+    await this.#change(["stop", checkString("validator", validator)]);
   }
 
   /** @param {string} validator */
   async start(validator) {
-    await this.#control("start", validator);
+    await this.#change(["start", checkString("validator", validator)]);
   }
 
   async reset() {
-    this.#checkOwn("reset");
+    this.#checkAllowed("reset");
+    if (this.#savedByTests.length > 0) {
+      throw new Error("a reset would delete the state that other tests share: use revert, or start another network");
+    }
+
     const ended = this.#endCalls("the network was reset");
     this.#fixture.disconnect();
 
     await ended;
-    await this.#control("reset");
+    await this.#control(["reset"]);
     this.client = this.#fixture.add(new Network(this.urls));
   }
 
-  async checkpoint() {
-    const { name, height, warnings = [] } = JSON.parse(await this.#control("checkpoint", "save", "--output=json"));
+  get canRevert() {
+    return this.#allows("revert");
+  }
+
+  /** @param {string | null} [wantedName] */
+  async checkpoint(wantedName) {
+    const words = checkString("name", wantedName ?? "") ? ["--", String(wantedName)] : [];
+    const owner = this.#savedByTests.at(-1);
+
+    const output = await this.#control(["checkpoint", "save", "--output=json", ...words]);
+    const { name, height, warnings = [] } = JSON.parse(output);
     for (const warning of warnings) console.warn(`posnet: ${warning}`);
 
+    owner?.add(name);
     return { name, height };
   }
 
-  /** @param {api.Checkpoint} checkpoint */
+  /** @param {api.Checkpoint | string} checkpoint */
+  async deleteCheckpoint(checkpoint) {
+    await this.#control(["checkpoint", "delete", "--", checkpointName(checkpoint)]);
+  }
+
+  /** @param {api.Checkpoint | string} checkpoint */
   async revert(checkpoint) {
-    this.#checkOwn("revert");
-    if (typeof checkpoint?.name !== "string") {
-      throw new TypeError(`the checkpoint is ${checkpoint}: it must be the result of await network.checkpoint()`);
+    this.#checkAllowed("revert");
+    const name = checkpointName(checkpoint);
+
+    if (this.#hasCheckpoint(name)) { // otherwise the command fails, and the calls continue
+      this.#fixture.endWaits();
+      await this.#endCalls("the network was reverted to a checkpoint");
+    }
+    await this.#control(["revert", "--", name]);
+  }
+
+  /** @param {string} name */
+  #hasCheckpoint(name) {
+    return this.#fixture.nodes.program.host?.hasCheckpoint(name);
+  }
+
+  /** @param {api.TestContext} test */
+  async use(test) {
+    if (!isTest(test)) throw new TypeError("use needs a test's context: without one, call checkpoint and revert");
+
+    await this.#turns.take(test, () => this.#beginTurn());
+  }
+
+  /** @returns {Promise<(hasFailed: boolean) => Promise<void>>} */
+  async #beginTurn() {
+    if (!this.canRevert) {
+      console.warn("posnet: the network of POSNET_URLS cannot revert, so later tests see the changes of this one");
+      return async () => {};
     }
 
-    this.#fixture.endWaits();
-    await this.#endCalls("the network was reverted to a checkpoint");
-    await this.#control("revert", "--", checkpoint.name);
+    await this.#lastRestore;
+    const before = await this.checkpoint();
+    const saved = new Set([before.name]);
+    this.#savedByTests.push(saved);
+
+    return async (hasFailed) => {
+      this.#savedByTests.pop();
+      if (hasFailed) await this.#fixture.printLogs();
+
+      this.#lastRestore = this.revert(before);
+      await this.#lastRestore;
+      for (const name of saved) {
+        if (this.#hasCheckpoint(name)) await this.deleteCheckpoint(name);
+      }
+    };
   }
 
   logs() {
-    return this.#control("logs", "--tail", maxLogLines);
+    return this.#control(logsCommand);
   }
 
   close() {
     return this.#fixture.close();
   }
 
+  /**
+   * Runs a command whose effect a revert undoes. Then it fails, so that the rest of its test does not run.
+   * @param {string[]} args
+   */
+  #change(args) {
+    return this.#track(async (signal) => {
+      const output = await this.#control(args);
+      signal.throwIfAborted();
+      return output;
+    });
+  }
+
   /** @param {string[]} args */
-  async #control(...args) {
-    this.#checkOwn(args[0]);
-    return this.#track(() => this.#fixture.nodes.program.run(...args));
+  async #control(args) {
+    this.#checkAllowed(args[0]);
+    checkSize(args);
+
+    return this.#track((signal) => this.#fixture.nodes.program.runUntil(signal, args));
   }
 
   /**
@@ -249,39 +317,30 @@ class TestNetwork {
     await Promise.allSettled(this.#commands.values());
   }
 
-  /** @param {string} method */
-  #checkOwn(method) {
-    if (this.#fixture.nodes instanceof AttachedNodes) {
-      throw new Error(`${method} needs the test's own network, but this one is from POSNET_URLS: omit attach`);
-    }
+  /** @param {string} command */
+  #allows(command) {
+    const { nodes } = this.#fixture;
+    return nodes instanceof OwnNodes || Boolean(nodes.program.host?.commands.includes(command));
   }
-}
 
-/**
- * Calls a function once at the end of a test.
- * @param {api.TestContext} test
- * @param {(hasFailed: boolean) => Promise<void>} finish
- */
-function atEnd(test, finish) {
-  if ("onTestFinished" in test) return test.onTestFinished(() => finish(test.task.result?.state === "fail"));
+  /** @param {string} command */
+  #checkAllowed(command) {
+    if (this.#allows(command)) return;
 
-  /** @type {Promise<void> | undefined} */
-  let finishing;
-  const finishOnce = () => (finishing ??= finish(test.passed === false));
-  test.after(finishOnce);
-
-  // node:test skips the hook if an earlier one throws, or if the test has ended already.
-  if (test.signal?.aborted) throw new Error("the test has already ended");
-  test.signal?.addEventListener("abort", () => finishOnce().catch(() => {})); // if the hook runs, it reports errors
+    const advice = ["checkpoint", "revert", "set"].includes(command)
+      ? "posnet test forbids it, and posnet up is too old before 0.6.0: check canRevert, or omit attach"
+      : "omit attach";
+    throw new Error(`${command} needs the test's own network, but this one is from POSNET_URLS: ${advice}`);
+  }
 }
 
 /** @param {api.StartOptions} options */
 function newNodes(options) {
-  checkOptions(options, ["sample", "spec", "manifest", "files", "program", "attach"]);
-
   const { sample = "", spec, manifest, files = [], program = defaultProgram(), attach } = options;
   if (typeof program !== "string") throw new TypeError(`program is ${program}: it must be a path in a string`);
-  if (typeof files === "string") throw new TypeError(`files is the string ${files}: it must be an array of paths`);
+  if (typeof files !== "object" || !(Symbol.iterator in files)) {
+    throw new TypeError(`files is ${describe(files)}: it must be an array of paths`);
+  }
   if (typeof sample !== "string") throw new TypeError(`sample is ${sample}: it must be a name, such as "staking"`);
 
   const hasManifest = manifest || files.length > 0;
@@ -295,27 +354,39 @@ function newNodes(options) {
   return attach && process.env.POSNET_URLS ? new AttachedNodes(program) : new OwnNodes(program);
 }
 
+/** @param {Fixture} fixture */
+function keepUnowned(fixture) {
+  unowned.add(fixture);
+
+  whenForgotten(() => {
+    if (!unowned.has(fixture)) return;
+
+    console.warn("posnet: closing a network that has outlived all tests: pass the hook's context to startNetwork");
+    fixture.close().catch(console.error);
+  });
+}
+
 /** @type {typeof api.startNetwork} */
-export async function startNetwork(test, options = {}) {
-  if (test && !("onTestFinished" in Object(test)) && !("after" in Object(test))) {
+export async function startNetwork(test, givenOptions) {
+  if (test && !isTest(test) && !isSuite(test)) {
     throw new TypeError("the first argument must be a test's context, or null as in Jest: the options come second");
   }
 
+  const options = readOptions(givenOptions, ["sample", "spec", "manifest", "files", "program", "attach"]);
   const fixture = new Fixture(newNodes(options));
   /** @type {TestNetwork | undefined} */
   let network;
 
   /** @param {boolean} hasFailed */
   async function finish(hasFailed) {
-    if (hasFailed && network && fixture.nodes instanceof OwnNodes) {
-      console.error(`the last lines of the network's logs:\n${await network.logs().catch(String)}`);
-    }
+    if (hasFailed && network) await fixture.printLogs();
     await fixture.close();
   }
 
   try {
-    if (test) atEnd(test, finish);
-    else unowned.add(fixture);
+    if (isTest(test)) atEnd(test, finish);
+    else if (test) addFileHook("after", () => fixture.close()); // node:test does not report the end of a suite
+    else keepUnowned(fixture);
 
     network = new TestNetwork(fixture, await fixture.nodes.start(options));
     return network;

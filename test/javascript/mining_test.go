@@ -1,6 +1,7 @@
 package javascript_test
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -48,7 +49,27 @@ func TestIsolation(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with many tools and networks")
 	t.Parallel()
 
-	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("isolation.test.js")...), 1)
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("isolation.test.js")...), 2)
+}
+
+func TestSharedNetwork(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with many tools and networks")
+	t.Parallel()
+	dir := newRunnerDirectory(t)
+
+	command := nodeTest.command("shared.test.js")
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 7)
+
+	up := strings.Fields("posnet up --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0 --")
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, append(up, command...)...), 5)
+}
+
+func TestOlderProgram(t *testing.T) {
+	t.Parallel()
+
+	program, err := filepath.Abs("../../posnettest/testdata/old-posnet")
+	check(t, err)
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), []string{"PROGRAM=" + program}, nodeTest.command("older.test.js")...), 1)
 }
 
 func TestSecrets(t *testing.T) {

@@ -7,8 +7,9 @@ test("uses the given network, but does not control it", async (t) => {
   const network = await startNetwork(t, { attach: true, manifest: "does not apply" });
   assert.equal(network.urls.join(), process.env.POSNET_URLS);
   assert.deepEqual(network.validators, ["alice", "bob", "carol", "dave"]);
+  assert.equal(network.canRevert, false);
 
-  for (const method of ["fault", "stop", "start", "reset", "logs"]) {
+  for (const method of ["fault", "stop", "start", "reset", "logs", "set", "checkpoint", "revert"]) {
     await assert.rejects(network[method]("bob"), /needs the test's own network/);
   }
 
