@@ -2,6 +2,7 @@ import os
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 import pytest
 
@@ -39,10 +40,33 @@ def test_options(start_network, tmp_path, monkeypatch):
         ({"sample": "stakin"}, PosnetError, "stakin"),
         ({"spec": "stakin: {}"}, PosnetError, "stakin"),
         ({"manifest": MANIFEST.replace("stake:", "steak:")}, PosnetError, "steak"),
+        ({"spec": "x" * 2**21}, PosnetError, "spec exceeds"),
+        *(({name: 5}, TypeError, name) for name in ("sample", "spec", "manifest", "files", "program")),
+        ({"timeout": "soon"}, TypeError, "timeout"),
         ({"program": tmp_path / "missing"}, PosnetError, "PATH"),
     ]:
         with pytest.raises(error, match=text):
             start_network(**options)
+
+
+def test_arguments(start_network):
+    network = start_network(**dict.fromkeys(["sample", "spec", "manifest", "files", "attach", "program", "timeout"]))
+    assert (network.mine(), network.mine(None), network.checkpoint(None).height) == (1, 2, 2)
+    network.wait_height(2, timeout=None)
+
+    for name in ["fault", "set", "stop", "start", "checkpoint", "revert", "delete_checkpoint"]:
+        with pytest.raises(TypeError, match="is 5"):
+            getattr(network, name)(5)
+        with pytest.raises(ValueError, match=r"^.{,200}limit.{,200}$"):
+            getattr(network, name)("x " * 2**20)
+
+
+def test_older_program(start_network):
+    network = start_network(program=Path(__file__).parents[3] / "posnettest/testdata/old-posnet")
+
+    for name, argument in {"mine": 1, "set": {}, "checkpoint": None, "revert": "seed"}.items():
+        with pytest.raises(PosnetError, match=f"too old for {name}"):
+            getattr(network, name)(argument)
 
 
 def test_waits_do_not_mine(solo):
@@ -100,11 +124,22 @@ def test_attach(pytester):
             assert network.mine(2) == network.client.height() == 3
             assert network.client.balance("dev99") == 5
 
+        def test_revert(start_network):
+            network = start_network(attach=True)
+            network.checkpoint("seed")
+            network.mine()
+            network.revert("seed")
+            assert network.can_revert and network.client.height() == 3
+
+        def test_other_urls(start_network, monkeypatch):
+            monkeypatch.setenv("POSNET_URLS", ",".join(start_network().urls))
+            assert not start_network(attach=True).can_revert
+
         def test_own(start_network):
             assert start_network().mine(1) == 1
     """)
     ports = [f"--{name}-port=0" for name in ("api", "p2p", "console", "metrics")]
-    pytester.run("posnet", "up", *ports, "--", sys.executable, "-m", "pytest", *IN_ORDER).assert_outcomes(passed=3)
+    pytester.run("posnet", "up", *ports, "--", sys.executable, "-m", "pytest", *IN_ORDER).assert_outcomes(passed=5)
 
 
 ENDINGS = f"""

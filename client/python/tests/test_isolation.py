@@ -5,13 +5,14 @@ from __future__ import annotations
 import os
 import random
 import threading
+import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from posnet import Client, PosnetError, ResetError
-from posnet.testing import Network
+from posnet.testing import Checkpoint, Network
 
 
 class Amount:
@@ -73,3 +74,48 @@ def test_chain_is_replaced_during_on_pending(start_network: Callable[..., Networ
         assert raised.value.reason == reason
         network.mine(1)
         assert network.client.balance("label:shop") == 0
+
+
+def test_random_commands_end_with_a_revert_or_a_reset(start_network, rng, monkeypatch):
+    network = start_network(spec="builder: {when: manual}")
+    saved = network.checkpoint()
+    commands = [
+        lambda: network.mine(200),
+        lambda: network.fault("delay 1ms"),
+        lambda: network.set('builder: {when: "true"}'),
+        lambda: network.stop("dave"),
+        lambda: network.start("dave"),
+    ]
+
+    begun = threading.Semaphore(0)
+    run = network._program.run
+
+    def run_late(*args, **options):
+        if threading.current_thread() is not threading.main_thread():
+            begun.release()
+            time.sleep(0.1)  # the request is on its way
+        return run(*args, **options)
+
+    monkeypatch.setattr(network._program, "run", run_late)
+
+    for replace in [lambda: network.revert(saved)] * 2 + [network.reset]:
+        with ThreadPoolExecutor(10) as threads:
+            for command in rng.sample(commands * 2, 10):
+                threads.submit(command)
+                begun.acquire()
+            replace()
+
+        network.mine()
+        for status in (Client(url).status() for url in network.urls):
+            assert (status["height"], status.get("faults")) == (1, None)
+
+
+def test_failed_revert_ends_nothing(start_network):
+    network = start_network()
+
+    def revert(_):
+        with pytest.raises(PosnetError, match="missing"):
+            network.revert(Checkpoint("missing", 0))
+
+    network.client.mint("label:shop", 5, on_pending=revert)
+    assert network.client.balance("label:shop") == 5

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import socket
 from collections.abc import Sequence
 from contextlib import suppress
@@ -16,7 +17,12 @@ from ._origin import Origin
 class CommandHost:
     def __init__(self, directory: Path, commands: Sequence[str]) -> None:
         self.commands = commands
+        self._directory = directory
         self._endpoint = json.loads((directory / "control.json").read_text("utf-8"))
+
+    def checkpoints(self) -> set[str]:
+        """Reads their directory, because a command would wait behind those that a revert must end."""
+        return {path.name for path in self._directory.glob("checkpoints.d/*")}
 
     def run(self, args: Sequence[str], origin: Origin | None = None) -> CompletedProcess[str]:
         """Speaks HTTP 1.0 on a plain socket, because tests often replace or record http.client."""
@@ -34,6 +40,16 @@ class CommandHost:
             return CompletedProcess(args, 1, "", f"the network does not respond: {error}")
 
         return CompletedProcess(args, result["exitCode"], result["stdout"], result["stderr"])
+
+
+def find_surrounding_up() -> CommandHost | None:
+    """Returns the posnet up that runs this process, if POSNET_URLS has its nodes."""
+    with suppress(KeyError, TypeError, ValueError, OSError):  # a container can have the variable without the files
+        info = json.loads(os.environ["POSNET_UP"])
+        if ",".join(node["url"] for node in info["nodes"]) == os.environ["POSNET_URLS"]:
+            return CommandHost(Path(info["dir"]), info["commands"])
+
+    return None
 
 
 def _interrupt(connection: socket.socket) -> None:

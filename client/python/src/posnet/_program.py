@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import shutil
@@ -18,7 +19,7 @@ from typing import Any
 from ._bundled import PERMISSION_HINT, WHEEL_HINT, find_bundled_program
 from ._clock import monotonic
 from ._errors import PosnetError
-from ._host import CommandHost
+from ._host import CommandHost, find_surrounding_up
 from ._origin import Origin
 from ._results import JSON
 
@@ -27,6 +28,8 @@ _STOP_TIMEOUT = 15
 
 # Seconds between two checks whether it has ended.
 _POLL_INTERVAL = 0.01
+
+_WINDOWS_COMMAND_TOO_LONG = 206
 
 _INSTALL_HINT = f"{WHEEL_HINT}, put a current posnet into the PATH, or set program"
 
@@ -50,16 +53,23 @@ class Program:
 
         self._path = os.path.abspath(found) if found else name
         self._directory = directory or Path.cwd()
-        self._host: CommandHost | None = None  # an older program, and the network of another process, have none
+        self._host = None if directory else find_surrounding_up()  # an older program, and posnet test, have none
         self._env = dict(os.environ)
         if directory:
             self._env.update(POSNET_DIR="", POSNET_URL="", POSNET_DISPOSABLE_DIR=str(directory))
 
-    def run(self, *args: str, origin: Origin | None = None) -> str:
-        """With an origin, the command ends early when that does."""
-        run = self._host.run if self._host and args[0] in self._host.commands else self._run_process
+    def is_hosted(self, command: str) -> bool:
+        return self._host is not None and command in self._host.commands
 
-        result = run(args, origin)
+    def checkpoints(self) -> set[str]:
+        return self._host.checkpoints() if self._host else set()
+
+    def run(self, *args: str, origin: Origin | None = None) -> str:
+        """A long command ends early with its origin, if that leaves no request on its way to the network."""
+        run = self._host.run if self._host and self.is_hosted(args[0]) else self._run_process
+        is_interruptible = args[0] == "mine" or (args[0] == "set" and self.is_hosted("set"))
+
+        result = run(args, origin if is_interruptible else None)
         if result.returncode:
             raise self._failure(args[0], result.stderr)
         return result.stdout.strip()
@@ -115,14 +125,19 @@ class Program:
                 **options,
             )
         except OSError as error:
+            if error.errno == errno.E2BIG or getattr(error, "winerror", None) == _WINDOWS_COMMAND_TOO_LONG:
+                message = "spec exceeds the system's limit for an argument, 128 KiB on Linux: use manifest or files"
+                raise PosnetError("CommandFailed", message) from None
+
             lacks_run_bit = isinstance(error, PermissionError) and os.name == "posix" and os.path.isfile(self._path)
             hint = PERMISSION_HINT if lacks_run_bit else _INSTALL_HINT
             raise PosnetError("CommandFailed", f"cannot run the posnet program: {error}: {hint}") from None
 
     def _failure(self, command: str, messages: str) -> PosnetError:
         signs_of_age = ("unknown flag", "unknown shorthand flag", "unknown command")
-        if command in ("init", "up", "mine", "checkpoint") and any(sign in messages for sign in signs_of_age):
-            messages = f"{self._path} is too old: {_INSTALL_HINT}"
+        has_words_of_user = command in ("fault", "stop", "start")
+        if not has_words_of_user and any(sign in messages for sign in signs_of_age):
+            messages = f"{self._path} is too old for {command}: {_INSTALL_HINT}"
 
         return PosnetError("CommandFailed", f"posnet {command} failed: {messages.strip()}")
 

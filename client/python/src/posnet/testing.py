@@ -8,12 +8,13 @@ import operator
 import os
 import shutil
 import warnings
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import SupportsIndex
+from weakref import WeakValueDictionary
 
 from ._accounts import Key
 from ._address import Address
@@ -33,11 +34,9 @@ _MAX_LOG_LINES = 200
 # The accounts dev0 to dev99.
 _MAX_DEV_ACCOUNTS = 100
 
-# The commands that replace the chain, with the error of the calls that began earlier.
-_ENDINGS = {
-    "reset": ("Reset", "the network was reset"),
-    "revert": ("Reverted", "the network was reverted to a checkpoint"),
-}
+# These limits keep a command within those of a URL and of a process.
+_MAX_ARGUMENT_BYTES = 100_000
+_MAX_ARGUMENTS = 1000
 
 # The networks that are not closed yet. The pytest plugin prints their logs, whichever fixture has started them.
 _open_networks: list[Network] = []
@@ -45,7 +44,7 @@ _open_networks: list[Network] = []
 
 @dataclass(frozen=True)
 class Checkpoint:
-    """A saved state of all nodes. It lasts until a reset, or the end of the network."""
+    """A saved state of all nodes. It lasts until delete_checkpoint, a reset, or the end of the network."""
 
     name: str
     height: int
@@ -70,13 +69,17 @@ class Network:
         sample: str | None = None,
         spec: JSON | str | None = None,
         manifest: str | None = None,
-        files: Sequence[str | Path] = (),
-        attach: bool = False,
-        program: str | Path = "posnet",
-        timeout: float = DEFAULT_TIMEOUT,
+        files: Sequence[str | Path] | None = (),
+        attach: bool | None = False,
+        program: str | Path | None = "posnet",
+        timeout: float | None = DEFAULT_TIMEOUT,
     ) -> None:
-        if isinstance(files, (str, Path)):
-            raise TypeError(f"files is {files!r}: it must be a list of paths")
+        files = () if files is None else files
+        program = _check_path("program", "posnet" if program is None else program)
+        timeout = _seconds(timeout)
+        if isinstance(files, str) or not isinstance(files, Iterable):
+            raise TypeError(f"files is {files!r:.80}: it must be a list of paths")
+
         has_settings = sample is not None or spec is not None
         has_manifest = manifest is not None or bool(files)
         if has_settings and has_manifest:
@@ -84,25 +87,30 @@ class Network:
                 "sample and spec select a built-in network: they cannot be combined with manifest or files"
             )
 
-        self.is_attached = attach and bool(os.environ.get("POSNET_URLS"))
+        self.is_attached = bool(attach and os.environ.get("POSNET_URLS"))
         self.is_closed = False
+
+        # For the pytest plugin.
+        self._changes = 0  # counts the commands that a status may not show
+        self._checkpoints: WeakValueDictionary[str, Checkpoint] = WeakValueDictionary()
+        self._on_checkpoint: Callable[[Checkpoint, bool], None] | None = None  # also learns whether the caller named it
 
         with ExitStack() as cleanup:
             if self.is_attached:
-                self._program = Program(os.fspath(program))
+                self._program = Program(program)
                 self._read_environment()
             else:
                 directory = cleanup.enter_context(_temporary_directory())
-                self._program = Program(os.fspath(program), directory)
+                self._program = Program(program, directory)
 
-                paths = [Path(file).absolute() for file in files]
+                paths = [Path(_check_path("an item of files", file)).absolute() for file in files]
                 if has_settings:
                     paths.append(self._write_sample(directory, sample, spec))
                 if manifest is not None:
                     paths.append(directory / "manifest.yaml")
-                    paths[-1].write_text(manifest, "utf-8")
+                    paths[-1].write_text(_check_string("manifest", manifest), "utf-8")
 
-                self._read_description(cleanup.enter_context(self._program.up(paths, float(timeout))))
+                self._read_description(cleanup.enter_context(self._program.up(paths, timeout)))
 
             self._connect(timeout)
             self._cleanup = cleanup.pop_all()
@@ -112,8 +120,9 @@ class Network:
 
     def _write_sample(self, directory: Path, sample: str | None, spec: JSON | str | None) -> Path:
         path = directory / "manifest.yaml"
-        settings = [] if spec is None else ["--spec", spec if isinstance(spec, str) else encode_json(spec)]
-        self._program.run("init", *settings, f"-f={path}", "--", "dev" if sample is None else sample)
+        settings = [] if spec is None else ["--spec", _spec_text(spec)]
+        name = "dev" if sample is None else _check_string("sample", sample)
+        self._program.run("init", *settings, f"-f={path}", "--", name)
 
         return path
 
@@ -133,6 +142,9 @@ class Network:
 
     def account(self, index: SupportsIndex) -> Key:
         """Returns the key of a dev account of the manifest."""
+        if not isinstance(index, SupportsIndex):
+            raise TypeError(f"index is {index!r:.80}: it must be an integer")
+
         index = operator.index(index)
         if not 0 <= index < self._dev_accounts:
             raise IndexError(
@@ -142,18 +154,19 @@ class Network:
 
         return Key.dev(f"dev{index}")
 
-    def mine(self, blocks: SupportsIndex) -> int:
+    def mine(self, blocks: SupportsIndex | None = 1) -> int:
         """Makes blocks at once, and returns the height when all online nodes have them."""
         origin = Origin(self._node)
-        blocks = check_integer("blocks", blocks)
+        blocks = check_integer("blocks", 1 if blocks is None else blocks)
 
         with origin.writing():
             height: int = json.loads(self._run("mine", "-o", "json", "--", str(blocks), origin=origin))["height"]
             self._node.observe(height)
 
+        origin.check()
         return height
 
-    def wait_height(self, height: SupportsIndex, *, timeout: float = DEFAULT_TIMEOUT) -> None:
+    def wait_height(self, height: SupportsIndex, *, timeout: float | None = DEFAULT_TIMEOUT) -> None:
         """Waits until the chain has this block. It does not mine."""
         self.client.wait_height(height, timeout=timeout)
 
@@ -163,8 +176,8 @@ class Network:
         *,
         validator: str | None = None,
         account: Key | str | None = None,
-        start: SupportsIndex = 1,
-        timeout: float = DEFAULT_TIMEOUT,
+        start: SupportsIndex | None = 1,
+        timeout: float | None = DEFAULT_TIMEOUT,
     ) -> Event:
         """Returns the first matching event since the height `start`, also a past one. It does not mine."""
         events = self.client.follow_events(kinds, validator=validator, account=account, start=start, timeout=timeout)
@@ -172,52 +185,107 @@ class Network:
 
     def fault(self, args: str) -> str:
         """Runs posnet fault with arguments such as "partition alice,bob --for 3s" or "clear"."""
-        if not args.strip():
+        if not _check_string("the fault", args).strip():
             raise ValueError('the fault is empty: use one such as "partition alice,bob"')
 
-        return self._control("fault", *args.split())
+        return self._change("fault", *args.split())
+
+    def set(self, spec: JSON | str) -> None:
+        """Merges settings into the spec, such as "builder: {when: manual}", and waits until they are in effect."""
+        self._change("set", "--", _spec_text(spec))
 
     def stop(self, validator: str) -> None:
         """Kills a validator."""
-        self._control("stop", validator)
+        self._change("stop", _check_string("validator", validator))
 
     def start(self, validator: str) -> None:
         """Starts a stopped validator."""
-        self._control("start", validator)
+        self._change("start", _check_string("validator", validator))
 
     def reset(self) -> None:
         """Starts a new chain at the same URLs, and replaces the client."""
+        self._check_command("reset")
+        Origin.end_calls(self._node, "Reset", "the network was reset")
+
         self._control("reset")
+        self._changes += 1
+        self._checkpoints.clear()
         self._connect(DEFAULT_TIMEOUT)
 
-    def checkpoint(self) -> Checkpoint:
+    @property
+    def can_revert(self) -> bool:
+        """Whether the test may use checkpoints and set. It may not if it has attached to posnet test."""
+        return self._allows("revert")
+
+    def checkpoint(self, name: str | None = None) -> Checkpoint:
         """Saves the chain, and which validators are stopped. It warns of faults and waiting records, which it lacks."""
-        saved = json.loads(self._control("checkpoint", "save", "-o", "json"))
-        for warning in saved.get("warnings", []):
+        saved, omissions = self._save() if name is None else self._save(_check_string("name", name))
+        if self._on_checkpoint:
+            self._on_checkpoint(saved, name is not None)
+        for warning in omissions:
             warnings.warn(warning, stacklevel=2)
 
-        return Checkpoint(saved["name"], saved["height"])
+        return saved
 
-    def revert(self, checkpoint: Checkpoint) -> None:
+    def _save(self, *name: str) -> tuple[Checkpoint, list[str]]:
+        result = json.loads(self._control("checkpoint", "save", "-o", "json", "--", *name))
+        saved = Checkpoint(result["name"], result["height"])
+        self._checkpoints[saved.name] = saved
+
+        return saved, result.get("warnings", [])
+
+    def delete_checkpoint(self, checkpoint: Checkpoint | str) -> None:
+        """Frees the disk space of a checkpoint. The chain stays as it is."""
+        name = _checkpoint_name(checkpoint)
+        self._control("checkpoint", "delete", "--", name)
+        self._checkpoints.pop(name, None)
+
+    def revert(self, checkpoint: Checkpoint | str) -> None:
         """Goes back to a checkpoint, which stays available. It ends all faults, and drops the records that wait.
 
         The client continues, but its running loops and payments end as after a reset.
         """
-        if not isinstance(checkpoint, Checkpoint):
-            raise TypeError(f"checkpoint is {checkpoint!r}: it must be a result of Network.checkpoint")
+        name = _checkpoint_name(checkpoint)
+        if name in self._program.checkpoints():  # otherwise the command fails, and the calls continue
+            Origin.end_calls(self._node, "Reverted", "the network was reverted to a checkpoint")
 
-        self._control("revert", "--", checkpoint.name)
+        self._control("revert", "--", name)
 
     def logs(self) -> str:
         """Returns the last lines of the nodes' logs."""
         return self._control("logs", "--tail", str(_MAX_LOG_LINES))
 
-    def _control(self, *args: str) -> str:
-        if self.is_attached:
-            raise PosnetError("Attached", f"cannot run {args[0]}: the network in POSNET_URLS is not the test's own")
+    def _allows(self, command: str) -> bool:
+        return not self.is_attached or self._program.is_hosted(command)
 
-        if args[0] in _ENDINGS:
-            Origin.end_calls(self._node, *_ENDINGS[args[0]])
+    def _check_command(self, *args: str) -> None:
+        if not self._allows(args[0]):
+            message = f"cannot run {args[0]}: the network in POSNET_URLS is not the test's own"
+            if args[0] in ("checkpoint", "revert", "set"):
+                message += ": posnet test forbids it, and posnet up is too old before 0.6.0: check can_revert"
+            raise PosnetError("Attached", message)
+
+        size = len("".join(args).encode())
+        if size > _MAX_ARGUMENT_BYTES or len(args) > _MAX_ARGUMENTS:
+            raise ValueError(
+                f"the arguments of {args[0]} have {size} bytes in {len(args)} words: "
+                f"the limit is {_MAX_ARGUMENT_BYTES} bytes and {_MAX_ARGUMENTS} words"
+            )
+
+    def _change(self, *args: str) -> str:
+        """Runs a command whose effect a revert undoes. Then it fails, so that the rest of its thread does not run."""
+        origin = Origin(self._node)
+        self._check_command(*args)
+
+        with origin.writing():
+            self._changes += 1
+            output = self._run(*args, origin=origin)
+
+        origin.check()
+        return output
+
+    def _control(self, *args: str) -> str:
+        self._check_command(*args)
 
         with Origin(self._node).writing():
             return self._run(*args)
@@ -246,6 +314,37 @@ class Network:
     def __repr__(self) -> str:
         state = "closed" if self.is_closed else f"at {self._node.address}"
         return f"<Network of {', '.join(self.validators) or 'POSNET_URLS'}, {state}>"
+
+
+def _check_string(name: str, value: object) -> str:
+    if not isinstance(value, str):
+        raise TypeError(f"{name} is {value!r:.80}: it must be a string")
+    return value
+
+
+def _check_path(name: str, value: str | Path) -> str:
+    if not isinstance(value, (str, bytes, os.PathLike)):
+        raise TypeError(f"{name} is {value!r:.80}: it must be a path")
+    return os.fsdecode(value)
+
+
+def _seconds(timeout: float | None) -> float:
+    try:
+        return DEFAULT_TIMEOUT if timeout is None else float(timeout)
+    except (TypeError, ValueError):
+        raise TypeError(f"timeout is {timeout!r:.80}: it must be a number of seconds") from None
+
+
+def _spec_text(spec: JSON | str) -> str:
+    if not isinstance(spec, (str, dict)):
+        raise TypeError(f"spec is {spec!r:.80}: it must be a dict, or a string with YAML")
+    return spec if isinstance(spec, str) else encode_json(spec)
+
+
+def _checkpoint_name(checkpoint: Checkpoint | str) -> str:
+    if not isinstance(checkpoint, (Checkpoint, str)):
+        raise TypeError(f"checkpoint is {checkpoint!r:.80}: it must be a result of Network.checkpoint, or its name")
+    return checkpoint if isinstance(checkpoint, str) else checkpoint.name
 
 
 @contextmanager

@@ -1,0 +1,164 @@
+"""Gives each test of pytest the chain that its own fixtures have prepared.
+
+The chain is a stack of layers. The first is prepared_network. Each fixture that outlasts a test and changes the chain
+adds one, with a checkpoint of its result. Before a test, the layers that it does not use are removed, with all above
+them. Their fixtures are torn down, so pytest runs them again if a test needs them.
+
+For example, a module's fixture funds a customer, and later a session's fixture funds a shop. The next module must not
+see the customer. Going back also undoes the shop, so that fixture runs a second time.
+"""
+
+from __future__ import annotations
+
+import warnings
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+from ._address import Address
+from ._errors import PosnetError
+from ._node import Node
+from .testing import Checkpoint, Network
+
+
+class Plan:
+    """The fixtures of a test. Older versions of pytest do not export their types."""
+
+    def __init__(self, item: Any) -> None:
+        self._definitions = item._fixtureinfo.name2fixturedefs if hasattr(item, "_fixtureinfo") else {}
+        self._params = item.callspec.params if hasattr(item, "callspec") else {}
+
+        # The keys are in the order of their setup. Each value has that fixture, and all that it depends on.
+        self.needs: dict[Any, set[Any]] = {}
+        for name in getattr(item, "fixturenames", ()):
+            self._visit(name, [])
+
+    def _visit(self, name: str, path: list[Any]) -> set[Any]:
+        """A fixture that requests its own name gets the one that it overrides."""
+        candidates = [fixture for fixture in self._definitions.get(name, ()) if fixture not in path]
+        if not candidates:
+            return set()
+
+        fixture = candidates[-1]
+        if fixture not in self.needs:
+            self.needs[fixture] = {fixture}.union(*(self._visit(arg, [*path, fixture]) for arg in fixture.argnames))
+        return self.needs[fixture]
+
+    def params(self, fixture: Any) -> dict[Any, int]:
+        """Identifies the parameters that decide the result of a fixture."""
+        return {needed: id(self._params.get(needed.argname)) for needed in self.needs.get(fixture, ())}
+
+
+@dataclass
+class Layer:
+    fixture: Any
+    request: Any
+    plan: Plan  # of the test for which the fixture ran
+    checkpoint: Checkpoint
+    is_reusable: bool  # the fixture is not torn down, and the checkpoint has exactly its result
+
+
+class Layers:
+    """The layers of one network."""
+
+    def __init__(self, network: Network, fixture: Any, request: Any, plan: Plan) -> None:
+        self.network = network
+        self.fixture = fixture
+        self.is_used = False  # a test has run since the last restore, so the chain may have its changes
+
+        checkpoint, self._warnings = network._save()
+        self._stack = [Layer(fixture, request, plan, checkpoint, is_reusable=True)]
+        self._nodes = [Node(Address(url)) for url in network.urls]
+        self._is_at_top = True  # _state is that of the last checkpoint
+        self._state = self._read_state()
+
+    def _read_state(self) -> object:
+        statuses = []
+        for node in self._nodes:
+            with suppress(PosnetError):  # it is stopped
+                statuses.append(node.request("status"))
+
+        highest = [max((s.get(key, 0) for s in statuses), default=0) for key in ("height", "poolSize", "reverts")]
+        return highest, len(statuses), any("faults" in s for s in statuses), self.network._changes
+
+    def observe(self) -> bool:
+        """Reports whether the network has changed since the last observation."""
+        earlier, self._state = self._state, self._read_state()
+        has_changed = self._state != earlier
+        if has_changed:
+            self._is_at_top = False
+
+        return has_changed
+
+    def push(self, fixture: Any, request: Any, plan: Plan) -> None:
+        """Saves the result of a fixture. If that has faults or waiting records, the fixture runs for each test."""
+        checkpoint, omissions = self.network._save()
+        layer = Layer(fixture, request, plan, checkpoint, is_reusable=not self.is_used)
+        if omissions and self._depends(fixture, plan):
+            layer.is_reusable = False
+
+        self._stack.append(layer)
+        request.addfinalizer(lambda: setattr(layer, "is_reusable", False))
+
+    def _depends(self, fixture: Any, plan: Plan) -> bool:
+        return self.fixture in plan.needs.get(fixture, ())
+
+    def _count_kept(self, plan: Plan) -> int:
+        """Returns how many layers are what the fixtures of a test would build on a new network."""
+        stacked = [layer.fixture for layer in self._stack[1:]]
+        lasting = [f for f in plan.needs if f.scope != "function" and self._depends(f, plan)]
+        expected = (f for f in lasting if f in stacked or f.cached_result is None)
+
+        for index, layer in enumerate(self._stack):
+            if not layer.is_reusable or not self._exists(layer.checkpoint):
+                return index
+            if layer.fixture in plan.needs and layer.plan.params(layer.fixture) != plan.params(layer.fixture):
+                return index
+
+            # A fixture that does not request the network may only have run while the chain made a block. It stays.
+            must_match = index > 0 and self._depends(layer.fixture, layer.plan)
+            if must_match and next(expected, None) is not layer.fixture:
+                return index
+
+        return len(self._stack)
+
+    def restore(self, plan: Plan) -> None:
+        """Runs before the fixtures of a test. After a reset, it tears down prepared_network, too."""
+        kept = self._count_kept(plan)
+        while len(self._stack) > kept:
+            self._is_at_top = False
+            layer = self._pop()
+            layer.fixture.finish(layer.request)
+
+        if self._stack:
+            self.observe()
+            if not self._is_at_top:
+                self.revert()
+            self.is_used = False
+
+    def warn(self) -> None:
+        """Reports once what the checkpoint of prepared_network lacks."""
+        while self._warnings:
+            warnings.warn(self._warnings.pop(), stacklevel=2)
+
+    def revert(self) -> None:
+        """Goes back to the last layer, unless a test has deleted it."""
+        checkpoint = self._stack[-1].checkpoint
+        if self._exists(checkpoint):
+            self.network.revert(checkpoint)
+            self._state = self._read_state()
+            self._is_at_top = True
+
+    def _exists(self, checkpoint: Checkpoint) -> bool:
+        return self.network._checkpoints.get(checkpoint.name) is checkpoint and not self.network.is_closed
+
+    def _pop(self) -> Layer:
+        layer = self._stack.pop()
+        if self._exists(layer.checkpoint):
+            self.network.delete_checkpoint(layer.checkpoint)
+        return layer
+
+    def close(self) -> None:
+        """Deletes the checkpoints, which would outlast the tests on an attached network."""
+        while self._stack:
+            self._pop()

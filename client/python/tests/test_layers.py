@@ -1,0 +1,76 @@
+"""Each test of pytest begins with the state that its own fixtures have prepared, in any order."""
+
+import pytest
+
+# Each fixture pays another power of two, so a balance shows which of them have an effect.
+CONFTEST = """
+import os, random, pytest
+
+def pytest_collection_finish(session):
+    random.Random(os.environ["ORDER"]).shuffle(session.items)
+    if os.environ["BY_FILE"] == "True":
+        session.items.sort(key=lambda item: item.nodeid.split("::")[0])
+
+def paying(scope, *amounts):
+    @pytest.fixture(scope=scope, params=amounts)
+    def fixture(prepared_network, request):
+        prepared_network.client.transfer("dev0", "label:shop", request.param)
+        return request.param
+    return fixture
+
+per_session = paying("session", 1)
+per_module = paying("module", 2)
+per_class = paying("class", 4)
+per_test = paying("function", 8)
+varying = paying("session", 16, 32)
+
+@pytest.fixture(scope="module")
+def delayed(prepared_network):
+    prepared_network.fault("delay 1ms")
+
+@pytest.fixture(scope="session")
+def app(prepared_network):
+    assert not hasattr(prepared_network, "has_app"), "a fixture that changes nothing runs once"
+    prepared_network.has_app = True
+"""
+
+TESTS = """
+import os, pathlib, pytest
+
+def check(network, want):
+    assert network.client.balance("label:shop") == want
+    assert len(list(pathlib.Path(os.environ["TMPDIR"]).glob("*/.posnet/dev/checkpoints.d/*"))) <= 5
+    network.client.transfer("dev0", "label:shop", 1000)
+    network.checkpoint()
+
+def test_none(reverting_network, app): check(reverting_network, 0)
+def test_session(reverting_network, per_session): check(reverting_network, 1)
+def test_module(reverting_network, per_module, app): check(reverting_network, 2)
+def test_function(per_test, reverting_network): check(reverting_network, 8)
+def test_varying(reverting_network, varying, per_module): check(reverting_network, varying + 2)
+def test_direct(prepared_network, per_module): prepared_network.client.transfer("dev0", "label:shop", 1000)
+def test_reset(reverting_network, per_session): reverting_network.reset()
+
+@pytest.mark.parametrize("run", [1, 2])
+def test_fault(reverting_network, delayed, run): assert "faults" in reverting_network.client.status()
+
+def test_failure(reverting_network):
+    reverting_network.checkpoint("seed")
+    reverting_network.set("builder: {when: manual}")
+    reverting_network.client.transfer("dev0", "label:shop", 1000, wait=False)
+    pytest.xfail()
+
+class TestClass:
+    def test_class(self, reverting_network, per_class): check(reverting_network, 4)
+    def test_all(self, reverting_network, per_class, per_module, per_session): check(reverting_network, 7)
+"""
+
+
+@pytest.mark.parametrize("by_file", [True, False])
+def test_any_order(pytester, monkeypatch, tmp_path, rng, by_file):
+    for name, value in {"ORDER": rng.random(), "BY_FILE": by_file, "TMPDIR": tmp_path}.items():
+        monkeypatch.setenv(name, str(value))
+    pytester.makeconftest(CONFTEST)
+    pytester.makepyfile(test_a=TESTS, test_b=TESTS)
+
+    pytester.runpytest_subprocess("-v", "-W", "error", "-p", "no:randomly").assert_outcomes(passed=24, xfailed=2)
