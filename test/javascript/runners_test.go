@@ -113,15 +113,42 @@ func TestRunners(t *testing.T) {
 	}
 }
 
+// guideExample returns the program that the guide tells the reader to save under a name.
+func guideExample(t *testing.T, name string) string {
+	t.Helper()
+
+	_, rest, isFound := strings.Cut(read(t, "../../docs/test-your-app.md"), "`"+name+"`:\n\n```js\n")
+	if !isFound {
+		t.Fatalf("the guide has no file %s", name)
+	}
+
+	program, _, _ := strings.Cut(rest, "```")
+	return program
+}
+
+func TestManualSharedNetwork(t *testing.T) {
+	t.Parallel()
+	dir := newRunnerDirectory(t)
+
+	for _, name := range []string{"shared.test.mjs", "both.test.mjs"} {
+		write(t, dir, name, guideExample(t, name))
+		nodeTest.expectPassed(t, mustRun(t, dir, nil, nodeTest.command(name)...), 2)
+	}
+
+	forVitest := strings.NewReplacer(
+		"node:test", "vitest", "before,", "afterAll, beforeAll,", "{ startNetwork }", "{ closeNetworks, startNetwork }",
+		"before(async (suite)", "afterAll(closeNetworks);\nbeforeAll(async ()", "(suite)", "(null)")
+	write(t, dir, "till.test.js", forVitest.Replace(guideExample(t, "shared.test.mjs")))
+	vitest.expectPassed(t, mustRun(t, dir, nil, vitest.command("till.test.js")...), 2)
+}
+
 // TestManual runs the JavaScript example of the manual.
 func TestManual(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)
 	check(t, installProgram())
 
-	_, program, _ := strings.Cut(read(t, "../../docs/test-your-app.md"), "```js\n")
-	program, _, _ = strings.Cut(program, "```")
-	write(t, dir, "pay.test.js", program)
+	write(t, dir, "pay.test.js", guideExample(t, "shop.test.mjs"))
 
 	if output := mustRun(t, dir, nil, "node", "--test", "--test-reporter=tap", "pay.test.js"); !strings.Contains(output, "# pass 1\n") {
 		t.Errorf("no test has passed:\n%s", output)
@@ -146,20 +173,20 @@ func TestManualEvents(t *testing.T) {
 	}
 }
 
-// TestManualUnderFaults runs the second example as the manual does.
+// TestManualUnderFaults runs the examples with attach as the manual does.
 func TestManualUnderFaults(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)
 	check(t, installProgram())
 
-	program, _, _ := strings.Cut(strings.Split(read(t, "../../docs/test-your-app.md"), "```js\n")[2], "```")
-	write(t, dir, "pay.test.js", program)
+	write(t, dir, "pay.test.js", guideExample(t, "payments.test.mjs"))
+	write(t, dir, "both.test.js", guideExample(t, "both.test.mjs"))
 
 	// The fault is shorter, so it waits for the first payment: Node can take long to start.
 	shorter := strings.NewReplacer("for: 20s", "for: 2s", "height >= 5", "balance.dev1 > 1000000")
 	write(t, dir, "test.yaml", shorter.Replace(read(t, "../../config/samples/tests/no-quorum.yaml")))
 
-	output := mustRun(t, dir, nil, "posnet", "test", "-f", "test.yaml", "--", "node", "--test", "pay.test.js")
+	output := mustRun(t, dir, nil, "posnet", "test", "-f", "test.yaml", "--", "node", "--test", "pay.test.js", "both.test.js")
 	if !strings.Contains(output, `met the faults of "no quorum"`) {
 		t.Errorf("the output is\n%s", output)
 	}

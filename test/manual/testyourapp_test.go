@@ -1,6 +1,7 @@
 package manual_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,7 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// TestGoTestExample runs the Go test of test-your-app.md in a module of its own, with the program in the PATH.
+// TestGoTestExample runs the Go tests of test-your-app.md in a module of their own, with the program in the PATH.
 func TestGoTestExample(t *testing.T) {
 	t.Parallel()
 	suitetest.DependOnSources(t)
@@ -33,7 +34,9 @@ func TestGoTestExample(t *testing.T) {
 		"\nrequire github.com/posnet/posnet v0.0.0\nreplace github.com/posnet/posnet => " + root + "\n"
 	os.WriteFile(filepath.Join(dir, "go.mod"), []byte(module), 0o600)
 	os.WriteFile(filepath.Join(dir, "go.sum"), []byte(read(repositoryDir+"go.sum")), 0o600)
-	os.WriteFile(filepath.Join(dir, "shop_test.go"), []byte(goBlock.FindStringSubmatch(read(docsDir + "test-your-app.md"))[1]), 0o600)
+	for i, block := range words(goBlock, read(docsDir+"test-your-app.md")) {
+		os.WriteFile(filepath.Join(dir, fmt.Sprintf("example%d_test.go", i)), []byte(block), 0o600)
+	}
 	if err := os.Symlink(buildPosnet(t), filepath.Join(dir, "posnet")); err != nil {
 		t.Fatal(err)
 	}
