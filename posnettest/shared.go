@@ -17,7 +17,8 @@ import (
 // Shared is one network for many tests. Each begins with the prepared chain.
 type Shared struct {
 	nodes    *nodes
-	prepared *Network // its client stays open, because the application under test may have it
+	prepared *Network   // its client stays open, because the application under test may have it
+	origin   Checkpoint // the prepared chain, if the network can revert
 	close    func() error
 
 	mu      sync.Mutex
@@ -39,16 +40,10 @@ func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) 
 	s.close = sync.OnceValue(func() error {
 		s.refuse(errors.New("the shared network is closed"))
 		s.prepared.disconnect()
-		return errors.Join(nodes.stop(), nodes.remove())
+		return errors.Join(s.deleteOrigin(), nodes.stop(), nodes.remove())
 	})
 
-	err = setup.run(func() error {
-		s.prepared.connect()
-		if prepare == nil {
-			return nil
-		}
-		return prepare(s.prepared)
-	})
+	err = setup.run(func() error { return s.setUp(prepare) })
 	s.prepared.calls.close()
 
 	if err != nil {
@@ -57,11 +52,35 @@ func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) 
 	return s, nil
 }
 
+func (s *Shared) setUp(prepare func(*Network) error) error {
+	s.prepared.connect()
+	if prepare != nil {
+		if err := prepare(s.prepared); err != nil {
+			return err
+		}
+	}
+
+	if s.prepared.CanRevert() {
+		s.origin = s.prepared.Checkpoint()
+	}
+	return nil
+}
+
+// deleteOrigin cleans up an attached network, which outlasts the tests.
+func (s *Shared) deleteOrigin() error {
+	if s.nodes.process != nil || !s.nodes.hasCheckpoint(s.origin.Name) {
+		return nil
+	}
+
+	_, err := s.nodes.posnet.run(context.Background(), "checkpoint", "delete", "--", s.origin.Name)
+	return err
+}
+
 // Close stops and deletes the network, unless the tests have attached to it.
 func (s *Shared) Close() error { return s.close() }
 
-// Use returns the network for one test, with a client of its own. At the end of the test, the network goes back to its
-// current state, and the test's checkpoints are deleted. If the test has failed, the logs are printed.
+// Use returns the network for one test, with a client of its own. At the end of the test, the network goes back to the
+// prepared state, and the test's checkpoints are deleted. If the test has failed, the logs are printed.
 //
 // Parallel tests take turns, so call t.Parallel before Use. A subtest begins with the state that its parent has made.
 // With Attach under "posnet test", the network cannot go back, and the log of the test says so.
@@ -83,7 +102,11 @@ func (s *Shared) Use(t testing.TB) *Network {
 		return n
 	}
 
-	before := n.Checkpoint()
+	before := s.origin
+	if s.isNested() {
+		before = n.Checkpoint()
+	}
+
 	t.Cleanup(func() {
 		n.calls.close()
 		n.endCalls(client.ErrReverted)
@@ -152,6 +175,14 @@ func (s *Shared) awaitTurn(t testing.TB) error {
 		s.users = append(s.users, t)
 	}
 	return s.failure
+}
+
+// isNested reports whether the current turn is within another, as that of a subtest.
+func (s *Shared) isNested() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	return len(s.users) > 1
 }
 
 func (s *Shared) endTurn() {

@@ -67,6 +67,26 @@ func TestSharedNetwork(t *testing.T) {
 	}
 }
 
+// A chain can change between tests, for example if it makes empty blocks. That must not add up.
+func TestSharedNetworkDoesNotDrift(t *testing.T) {
+	t.Parallel()
+
+	var outside *client.Network
+	shared := must(posnettest.StartShared(func(n *posnettest.Network) error {
+		outside = n.Client
+		return nil
+	}))(t)
+	t.Cleanup(func() { check(t, shared.Close()) })
+
+	t.Run("first", func(t *testing.T) { shared.Use(t) })
+	must(outside.Mint(t.Context(), client.AccountOf("shop"), 1))(t)
+	t.Run("second", func(t *testing.T) { shared.Use(t) })
+
+	if height := shared.Use(t).Mine(1); height != 1 {
+		t.Errorf("the first block of a later test has the height %d", height)
+	}
+}
+
 // The directory has a second network, which the helper must not take for its own.
 func TestSharedNetworkUnderUp(t *testing.T) {
 	t.Parallel()
