@@ -42,7 +42,7 @@ def test_options(start_network, tmp_path, monkeypatch):
         ({"manifest": MANIFEST.replace("stake:", "steak:")}, PosnetError, "steak"),
         ({"spec": "x" * 2**21}, PosnetError, "spec exceeds"),
         *(({name: 5}, TypeError, name) for name in ("sample", "spec", "manifest", "files", "program")),
-        ({"timeout": "soon"}, TypeError, "timeout"),
+        ({"timeout": "soon"}, ValueError, "timeout"),
         ({"program": tmp_path / "missing"}, PosnetError, "PATH"),
     ]:
         with pytest.raises(error, match=text):
@@ -59,6 +59,9 @@ def test_arguments(start_network):
             getattr(network, name)(5)
         with pytest.raises(ValueError, match=r"^.{,200}limit.{,200}$"):
             getattr(network, name)("x " * 2**20)
+        with pytest.raises(TypeError) as raised:
+            getattr(network, name)(["ab" * 32])  # could be a private key
+        assert "abab" not in str(raised.value)
 
 
 def test_older_program(start_network):

@@ -18,7 +18,7 @@ from weakref import WeakValueDictionary
 
 from ._accounts import Key
 from ._address import Address
-from ._arguments import DEFAULT_TIMEOUT, check_integer
+from ._arguments import DEFAULT_TIMEOUT, check_integer, check_text, check_timeout, excerpt
 from ._client import Client
 from ._errors import PosnetError
 from ._node import HealthyNode, encode_json, retry
@@ -76,9 +76,9 @@ class Network:
     ) -> None:
         files = () if files is None else files
         program = _check_path("program", "posnet" if program is None else program)
-        timeout = _seconds(timeout)
+        timeout = check_timeout(timeout)
         if isinstance(files, str) or not isinstance(files, Iterable):
-            raise TypeError(f"files is {files!r:.80}: it must be a list of paths")
+            raise TypeError(f"files is {excerpt(files)}: it must be a list of paths")
 
         has_settings = sample is not None or spec is not None
         has_manifest = manifest is not None or bool(files)
@@ -108,7 +108,7 @@ class Network:
                     paths.append(self._write_sample(directory, sample, spec))
                 if manifest is not None:
                     paths.append(directory / "manifest.yaml")
-                    paths[-1].write_text(_check_string("manifest", manifest), "utf-8")
+                    paths[-1].write_text(check_text("manifest", manifest), "utf-8")
 
                 self._read_description(cleanup.enter_context(self._program.up(paths, timeout)))
 
@@ -121,7 +121,7 @@ class Network:
     def _write_sample(self, directory: Path, sample: str | None, spec: JSON | str | None) -> Path:
         path = directory / "manifest.yaml"
         settings = [] if spec is None else ["--spec", _spec_text(spec)]
-        name = "dev" if sample is None else _check_string("sample", sample)
+        name = "dev" if sample is None else check_text("sample", sample)
         self._program.run("init", *settings, f"-f={path}", "--", name)
 
         return path
@@ -143,7 +143,7 @@ class Network:
     def account(self, index: SupportsIndex) -> Key:
         """Returns the key of a dev account of the manifest."""
         if not isinstance(index, SupportsIndex):
-            raise TypeError(f"index is {index!r:.80}: it must be an integer")
+            raise TypeError(f"index is {excerpt(index)}: it must be an integer")
 
         index = operator.index(index)
         if not 0 <= index < self._dev_accounts:
@@ -185,7 +185,7 @@ class Network:
 
     def fault(self, args: str) -> str:
         """Runs posnet fault with arguments such as "partition alice,bob --for 3s" or "clear"."""
-        if not _check_string("the fault", args).strip():
+        if not check_text("the fault", args).strip():
             raise ValueError('the fault is empty: use one such as "partition alice,bob"')
 
         return self._change("fault", *args.split())
@@ -196,11 +196,11 @@ class Network:
 
     def stop(self, validator: str) -> None:
         """Kills a validator."""
-        self._change("stop", _check_string("validator", validator))
+        self._change("stop", check_text("validator", validator))
 
     def start(self, validator: str) -> None:
         """Starts a stopped validator."""
-        self._change("start", _check_string("validator", validator))
+        self._change("start", check_text("validator", validator))
 
     def reset(self) -> None:
         """Starts a new chain at the same URLs, and replaces the client."""
@@ -219,7 +219,7 @@ class Network:
 
     def checkpoint(self, name: str | None = None) -> Checkpoint:
         """Saves the chain, and which validators are stopped. It warns of faults and waiting records, which it lacks."""
-        saved, omissions = self._save() if name is None else self._save(_check_string("name", name))
+        saved, omissions = self._save() if name is None else self._save(check_text("name", name))
         if self._on_checkpoint:
             self._on_checkpoint(saved, name is not None)
         for warning in omissions:
@@ -316,34 +316,21 @@ class Network:
         return f"<Network of {', '.join(self.validators) or 'POSNET_URLS'}, {state}>"
 
 
-def _check_string(name: str, value: object) -> str:
-    if not isinstance(value, str):
-        raise TypeError(f"{name} is {value!r:.80}: it must be a string")
-    return value
-
-
 def _check_path(name: str, value: str | Path) -> str:
     if not isinstance(value, (str, bytes, os.PathLike)):
-        raise TypeError(f"{name} is {value!r:.80}: it must be a path")
+        raise TypeError(f"{name} is {excerpt(value)}: it must be a path")
     return os.fsdecode(value)
-
-
-def _seconds(timeout: float | None) -> float:
-    try:
-        return DEFAULT_TIMEOUT if timeout is None else float(timeout)
-    except (TypeError, ValueError):
-        raise TypeError(f"timeout is {timeout!r:.80}: it must be a number of seconds") from None
 
 
 def _spec_text(spec: JSON | str) -> str:
     if not isinstance(spec, (str, dict)):
-        raise TypeError(f"spec is {spec!r:.80}: it must be a dict, or a string with YAML")
+        raise TypeError(f"spec is {excerpt(spec)}: it must be a dict, or a string with YAML")
     return spec if isinstance(spec, str) else encode_json(spec)
 
 
 def _checkpoint_name(checkpoint: Checkpoint | str) -> str:
     if not isinstance(checkpoint, (Checkpoint, str)):
-        raise TypeError(f"checkpoint is {checkpoint!r:.80}: it must be a result of Network.checkpoint, or its name")
+        raise TypeError(f"checkpoint is {excerpt(checkpoint)}: it must be a result of Network.checkpoint, or its name")
     return checkpoint if isinstance(checkpoint, str) else checkpoint.name
 
 
