@@ -9,55 +9,67 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// arrivals ends the pause between two polls when the nodes have the last block. Only the polls decide, so a node that
-// fails here costs one interval.
+// arrivals ends the pause between two polls when the nodes have the last block. If a node fails here, the polls
+// decide, which costs one interval.
 type arrivals struct {
 	connections *Connections
 
-	signal chan struct{}
+	signal chan []Node // receives those that have the block, once
 	once   sync.Once
 	wg     sync.WaitGroup
 }
 
 func newArrivals(c *Connections) *arrivals {
-	return &arrivals{connections: c, signal: make(chan struct{}, 1)}
+	return &arrivals{connections: c, signal: make(chan []Node, 1)}
 }
 
 // watch waits in the background until ctx ends. Only its first call has an effect.
 func (a *arrivals) watch(ctx context.Context, nodes observation, height uint64) {
 	a.once.Do(func() {
 		a.wg.Go(func() {
+			hasBlock := make([]bool, len(nodes))
 			var all sync.WaitGroup
-			for _, n := range nodes {
-				all.Go(func() { a.awaitHeight(ctx, n.Address, height) })
+			for i, n := range nodes {
+				all.Go(func() { hasBlock[i] = a.awaitHeight(ctx, n.Address, height) })
 			}
-
 			all.Wait()
-			a.signal <- struct{}{}
+
+			var arrived []Node
+			for i, n := range nodes {
+				if hasBlock[i] {
+					arrived = append(arrived, n.Node)
+				}
+			}
+			a.signal <- arrived
 		})
 	})
 }
 
 // awaitHeight needs a connection of its own, because a request that a node holds delays the next ones. A node holds it
 // for five seconds, after which an interval no longer matters.
-func (a *arrivals) awaitHeight(ctx context.Context, address string, height uint64) {
+func (a *arrivals) awaitHeight(ctx context.Context, address string, height uint64) (hasBlock bool) {
 	c, err := a.connections.get(ctx, address)
 	if err != nil {
-		return
+		return false
 	}
 
+	var balance message.Balance
 	args := map[string]any{"account": types.Genesis, "minHeight": height}
-	if c.Do(ctx, message.OpBalance, args, new(message.Balance)) != nil {
+	if c.Do(ctx, message.OpBalance, args, &balance) != nil {
 		go c.Close() // which takes a second if the node still holds the request
-		return
+		return false
 	}
 	a.connections.put(address, c)
+
+	return balance.Head >= height
 }
 
-func (a *arrivals) pause(ctx context.Context, interval time.Duration) {
+// pause returns the nodes that have the last block, if they have ended it.
+func (a *arrivals) pause(ctx context.Context, interval time.Duration) (arrived []Node) {
 	select {
 	case <-ctx.Done():
-	case <-a.signal:
+	case arrived = <-a.signal:
 	case <-time.After(interval):
 	}
+	return arrived
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -77,7 +78,7 @@ type Options struct {
 
 	// OutlastsHalts waits up to a minute for a halt to end, as that of a test does without the caller.
 	OutlastsHalts bool
-	// AwaitsBlocks polls at once when the nodes have the last block. That takes a second connection to each.
+	// AwaitsBlocks returns at once when the nodes have the last block. That takes a second connection to each.
 	AwaitsBlocks bool
 	// Connections, if set, outlast the run.
 	Connections *Connections
@@ -115,7 +116,9 @@ func Run(ctx context.Context, p Progress, o Options) error {
 		if o.AwaitsBlocks && r.hasStarted {
 			arrived.watch(watchCtx, r.observe().responding(), r.progress.Target)
 		}
-		arrived.pause(ctx, o.Interval)
+		if r.finish(arrived.pause(ctx, o.Interval)) {
+			return nil
+		}
 	}
 	return context.Cause(ctx)
 }
@@ -160,6 +163,19 @@ func (r *run) step(ctx context.Context) (isDone bool, err error) {
 		sharePools(ctx, seen)
 	}
 	return false, r.order(ctx, seen.absent())
+}
+
+// finish saves the last poll if every node of the same chain has reported the last block.
+func (r *run) finish(arrived []Node) (isDone bool) {
+	if len(arrived) == 0 || r.updateLinks() != nil || !slices.Equal(arrived, r.network.Nodes) {
+		return false
+	}
+
+	if r.progress.Height < r.progress.Target {
+		r.progress.Height = r.progress.Target
+		r.Report(r.progress)
+	}
+	return true
 }
 
 // updateLinks follows nodes that join, leave, stop or move.
@@ -264,12 +280,12 @@ func (r *run) checkLagging(seen observation) (isDone bool, err error) {
 // accepted theirs. A proposer without an order would pass on its turn.
 func (r *run) order(ctx context.Context, absent []types.PublicKey) error {
 	order := message.Mining{Height: r.progress.Target, Absent: absent}
-	if !r.hasStarted {
+	if !r.hasStarted && len(r.links) > 1 {
 		if err := r.send(ctx, order); err != nil {
 			return err
 		}
-		r.hasStarted = true
 	}
+	r.hasStarted = true
 
 	order.Duration = orderDuration
 	return r.send(ctx, order)

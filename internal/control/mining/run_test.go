@@ -156,7 +156,7 @@ func TestNothingStartsWhileTheChainIsHalted(t *testing.T) {
 				}
 
 				checkError(t, n.run(t.Context(), from), "")
-				node.wantOrders(t, "to 13 for 0s", "to 13 for 5s")
+				node.wantOrders(t, "to 13 for 5s") // a lone node waits for no other
 			})
 		})
 	}
@@ -171,7 +171,7 @@ func TestRestartedNodeGetsItsOrderDuringAHalt(t *testing.T) {
 			case 3:
 				node.status.Halt = noQuorum
 			case 4:
-				node.wantOrders(t, "to 12 for 0s", "to 12 for 5s", "to 12 for 5s")
+				node.wantOrders(t, "to 12 for 5s", "to 12 for 5s")
 				node.status.Halt = nil
 			}
 		}
@@ -243,5 +243,29 @@ func TestRejectionOfAnOrder(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestArrivalsReplaceThePollOnlyIfTheyAreComplete(t *testing.T) {
+	a, b := namedNode(0), namedNode(1)
+
+	for name, tt := range map[string]struct {
+		now     Network
+		arrived []Node
+		want    bool
+	}{
+		"all have the block":         {Network{Nodes: []Node{a, b}}, []Node{a, b}, true},
+		"one lags, or has joined":    {Network{Nodes: []Node{a, b}}, []Node{a}, false},
+		"no node is left":            {Network{}, nil, false},
+		"it is that of a new chain":  {Network{Nodes: []Node{a}, ID: types.Hash{1}}, []Node{a}, false},
+		"it is that of a checkpoint": {Network{Nodes: []Node{a}, Reverts: 1}, []Node{a}, false},
+	} {
+		var reported Progress
+		r := &run{progress: Progress{Blocks: 1, Target: 5, Height: 4}}
+		r.Options = Options{Network: func() Network { return tt.now }, Report: func(p Progress) { reported = p }}
+
+		if got := r.finish(tt.arrived); got != tt.want || (reported.Mined() == 1) != tt.want {
+			t.Errorf("%s: got %v and %+v", name, got, reported)
+		}
 	}
 }
