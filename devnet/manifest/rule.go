@@ -19,8 +19,9 @@ type rule struct {
 	MessageExpression string `json:"messageExpression"`
 	FieldPath         string `json:"fieldPath"`
 
-	compileOnce      sync.Once
-	program, message cel.Program // nil if there is none
+	compileOnce sync.Once
+	program     cel.Program        // nil if there is none
+	message     func() cel.Program // nil if there is none; only an invalid value needs it
 }
 
 // compile runs on first use, because most rules are about fields that a manifest omits. An error is a bug, because the CRD
@@ -30,13 +31,18 @@ func (r *rule) compile() {
 		return
 	}
 
-	var err error
-	if r.program, err = compileCEL(r.Rule); err == nil && r.MessageExpression != "" {
-		r.message, err = compileCEL(r.MessageExpression)
+	r.program = mustCompile(r.Rule)
+	if r.MessageExpression != "" {
+		r.message = sync.OnceValue(func() cel.Program { return mustCompile(r.MessageExpression) })
 	}
+}
+
+func mustCompile(expression string) cel.Program {
+	program, err := compileCEL(expression)
 	if err != nil {
 		panic("manifest: invalid rule in the embedded CRD: " + err.Error())
 	}
+	return program
 }
 
 // check evaluates the rule for a value. It returns an empty string if the value is valid,
@@ -51,7 +57,7 @@ func (r *rule) check(value any) string {
 		return ""
 	}
 	if r.message != nil {
-		if text, _, err := r.message.Eval(self); err == nil {
+		if text, _, err := r.message().Eval(self); err == nil {
 			return fmt.Sprint(text.Value())
 		}
 	}

@@ -55,7 +55,9 @@ func compileRules(s *schema) (count int) {
 	}
 
 	for _, r := range s.Rules {
-		r.compileOnce.Do(r.compile)
+		if r.compileOnce.Do(r.compile); r.message != nil {
+			r.message()
+		}
 	}
 	for _, property := range s.Properties {
 		count += compileRules(property)
