@@ -51,13 +51,14 @@ func (d *checkpointDriver) Save(ctx context.Context, name string) (saved localne
 	}
 	defer draft.Discard()
 
-	moment := lifecycle.CheckpointMoment{Faults: d.faults.state}
+	var moment lifecycle.CheckpointMoment
+	d.awaitVoters(t, &moment)
+	moment.Faults = d.faults.state
 	moment.Faults.Held = slices.Clone(moment.Faults.Held)
-	d.awaitVoters(&moment)
 	if moment.Network, moment.HasRestarted, err = d.network.CopyTo(draft); err != nil {
 		return saved, err
 	}
-	t.release(theFaults)
+	t.release(theFaults | theConfirmation)
 
 	saved, err = draft.Commit(checkpoint.Nodes{
 		Network: moment.ID, Stopped: moment.StoppedByUser(), Stock: moment.StockNodes(), IsPaused: moment.Manifest.Spec.Paused,
@@ -83,8 +84,8 @@ const votersTimeout = 2 * time.Second
 
 // awaitVoters observes the nodes until all vote. After a wipe or an edit, one may not yet. A validator that is saved in this state
 // takes its votes for lost after each revert.
-func (d *checkpointDriver) awaitVoters(moment *lifecycle.CheckpointMoment) {
-	for start := time.Now(); ; {
+func (d *checkpointDriver) awaitVoters(t *turn, moment *lifecycle.CheckpointMoment) {
+	for start := time.Now(); ; t.yieldFaults() {
 		moment.Observe(d.nodes.poll(d.lifetime, d.network.State().Network).Statuses())
 		if len(moment.NotVoting) == 0 || time.Since(start) >= votersTimeout || !pause.For(d.lifetime, confirmInterval) {
 			return
@@ -100,13 +101,14 @@ func (d *checkpointDriver) Revert(ctx context.Context, name string) (restored lo
 	defer t.end()
 
 	abandoned := d.network.State().Manifest
-	err = d.faults.forgetAfter(t, func() (err error) {
+	err = d.faults.forgetAfter(func() (err error) {
 		restored.Checkpoint, err = d.network.Revert(name)
 		return err
 	})
 	if err != nil {
 		return restored, err
 	}
+	t.release(theFaults | theConfirmation) // the user may have to stop a node that does not become ready
 
 	d.Journal.Report(d.Name, fmt.Sprintf("reverted to checkpoint %s at height %d", name, restored.Height))
 	restored.Warnings = d.describeUndoneEdits(abandoned)

@@ -114,7 +114,7 @@ func (c *Commands) Close() {
 	c.cancel()
 	c.wg.Wait()
 
-	last := c.env.turns.enqueue(theSpec | theFaults)
+	last := c.env.turns.enqueue(theSpec | theFaults | theConfirmation | theMiner)
 	<-last.granted
 	defer last.end()
 

@@ -86,9 +86,10 @@ func (e *editor) reset(file string) (err error) {
 
 // resetTo starts a new chain, reports what it is, and waits until it is ready.
 func (e *editor) resetTo(t *turn, next supervisor.NewChain, what string) error {
-	if err := e.faults.forgetAfter(t, func() error { return e.network.Reset(next) }); err != nil {
+	if err := e.faults.forgetAfter(func() error { return e.network.Reset(next) }); err != nil {
 		return err
 	}
+	t.release(theFaults | theConfirmation) // the user may have to stop a node that does not become ready
 	e.Journal.Report(e.Name, what)
 
 	if next.Spec.Hibernate {

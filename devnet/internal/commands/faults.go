@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -24,9 +23,6 @@ const confirmInterval = 20 * time.Millisecond
 type faultDriver struct {
 	*environment
 	needsStep chan struct{} // receives after a step that has left work for another one
-
-	// confirming has the faults while Add or Clear waits for the nodes. That can take half a minute, and List must not.
-	confirming atomic.Pointer[[]v1alpha1.FaultStatus]
 
 	// These fields need a turn with theFaults.
 	state lifecycle.FaultState
@@ -169,11 +165,8 @@ func (d *faultDriver) startValidator(name string) error {
 	return d.awaitReady(d.lifetime, name)
 }
 
-// forgetAfter ends all faults if a reset or a revert has replaced the chain, even with an error. It then releases theFaults,
-// so that the user can stop a node that does not become ready.
-func (d *faultDriver) forgetAfter(t *turn, replace func() error) error {
-	defer t.release(theFaults)
-
+// forgetAfter ends all faults if a reset or a revert has replaced the chain, even with an error.
+func (d *faultDriver) forgetAfter(replace func() error) error {
 	history := d.network.State().History()
 	err := replace()
 	if d.network.State().History() != history {
@@ -220,7 +213,7 @@ func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Durat
 		return status, err
 	}
 	if len(a.Wipe) == 0 {
-		return d.order(ctx, a)
+		return d.order(ctx, t, a)
 	}
 
 	if err := d.wipe(ctx, a); err != nil {
@@ -232,11 +225,9 @@ func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Durat
 }
 
 // order returns when the nodes have confirmed a fault. Otherwise, it withdraws the fault.
-func (d *faultDriver) order(ctx context.Context, a livefault.Admission) (v1alpha1.FaultStatus, error) {
-	defer d.confirming.Store(nil)
-
+func (d *faultDriver) order(ctx context.Context, t *turn, a livefault.Admission) (v1alpha1.FaultStatus, error) {
 	d.state.Request(a.Requests)
-	status, err := a.Await(ctx, confirmInterval, d.confirm)
+	status, err := a.Await(ctx, confirmInterval, d.listerIn(t))
 	if err != nil {
 		d.state.Request(a.Revert(d.state.Requests))
 		_, _ = d.step(d.lifetime) // run tries again
@@ -247,15 +238,17 @@ func (d *faultDriver) order(ctx context.Context, a livefault.Admission) (v1alpha
 	return status, nil
 }
 
-// confirm is the livefault.Lister of a command that has the turn.
-func (d *faultDriver) confirm(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
-	network, err := d.step(ctx)
-	if err != nil {
-		return nil, err
-	}
+// listerIn is for a command that polls the nodes in its turn.
+func (d *faultDriver) listerIn(t *turn) livefault.Lister {
+	return func(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
+		t.yieldFaults()
 
-	d.confirming.Store(&network.Status.Faults)
-	return network.Status.Faults, nil
+		network, err := d.step(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return network.Status.Faults, nil
+	}
 }
 
 func (d *faultDriver) wipe(ctx context.Context, a livefault.Admission) error {
@@ -294,10 +287,6 @@ func (d *faultDriver) awaitRestored(ctx context.Context, a livefault.Admission, 
 }
 
 func (d *faultDriver) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {
-	if faults := d.confirming.Load(); faults != nil {
-		return *faults, nil
-	}
-
 	network, err := d.stepInTurn(ctx)
 	if err != nil {
 		return nil, err
@@ -309,16 +298,20 @@ func (d *faultDriver) Clear(ctx context.Context, faults livefault.Selection) err
 	ctx, cancel := d.untilShutdown(ctx)
 	defer cancel()
 
-	var started []string
-	err := d.turns.during(ctx, toUpdateFaults, func() (err error) {
-		if started, err = d.state.Withdraw(faults, time.Now()); err != nil {
-			return err
-		}
-		return d.awaitEnd(ctx, faults)
-	})
+	t, err := d.turns.take(ctx, toClearFaults)
 	if err != nil {
 		return err
 	}
+	defer t.end()
+
+	started, err := d.state.Withdraw(faults, time.Now())
+	if err != nil {
+		return err
+	}
+	if err := d.awaitEnd(ctx, t, faults); err != nil {
+		return err
+	}
+	t.end()
 
 	if faults == "" {
 		d.Journal.Report(d.Name, "all faults have ended")
@@ -335,12 +328,10 @@ func (d *faultDriver) Clear(ctx context.Context, faults livefault.Selection) err
 }
 
 // awaitEnd also waits for the nodes that start or are busy. They may have read the faults from the file.
-func (d *faultDriver) awaitEnd(ctx context.Context, faults livefault.Selection) error {
-	defer d.confirming.Store(nil)
-
+func (d *faultDriver) awaitEnd(ctx context.Context, t *turn, faults livefault.Selection) error {
 	start := time.Now()
 	for {
-		if err := faults.AwaitEnd(ctx, confirmInterval, d.confirm); err != nil {
+		if err := faults.AwaitEnd(ctx, confirmInterval, d.listerIn(t)); err != nil {
 			return err
 		}
 

@@ -41,6 +41,7 @@ type model struct {
 	resets   byte
 	reverts  uint32
 	chain    chainState
+	isDeaf   bool // no node responds
 }
 
 // chainState is what a reset or a revert discards.
@@ -151,13 +152,16 @@ func (m *model) nodes() nodeAccess {
 
 // watch finds all nodes healthy that are not stopped.
 func (m *model) watch(context.Context, watch.Network) *watch.Snapshot {
+	var isDeaf bool
+	m.locked(func() { isDeaf = m.isDeaf })
+
 	now := m.State()
 	s := &watch.Snapshot{Polled: &nodemonitor.Snapshot{}}
 	s.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDiverged, Status: metav1.ConditionFalse}}
 
 	for i, n := range now.Nodes {
 		polled := conditions.Node{Name: n.Name}
-		if !n.Stopped {
+		if !n.Stopped && !isDeaf {
 			polled.Status = &message.Status{Voting: true}
 		}
 		stake := now.Manifest.Spec.Validators[i].Stake

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -167,4 +168,32 @@ func TestNothingChangesAfterClose(t *testing.T) {
 			t.Errorf("%s:\nat Close: %s\n   later: %s", c.name, closed, final)
 		}
 	}
+}
+
+// A fault can wait for half a minute. Meanwhile, the user can look and repair, but cannot overtake a revert with an edit.
+func TestCommandsDuringAConfirmation(t *testing.T) {
+	simulate(t, func(f *fixture) {
+		prepare(f)
+		f.model.locked(func() { f.model.isDeaf = true })
+
+		var wg sync.WaitGroup
+		var revertErr, setErr error
+		for _, run := range []func(){
+			func() { f.fault("stop b") },
+			func() { _, revertErr = f.Checkpoints.Revert(f.t.Context(), "first") },
+			func() { setErr = f.set(`{"name": "b", "stake": 2}`, localnet.Settings{}) },
+		} {
+			wg.Go(run)
+			time.Sleep(afterwards)
+		}
+
+		f.must(errors.Join(f.Stop("c"), f.Start("c"), onlyError(f.Faults.List(f.t.Context()))))
+		if f.model.State().Reverts > 0 {
+			t.Error("stop, start or list has waited for the fault")
+		}
+
+		if wg.Wait(); revertErr != nil || setErr == nil {
+			t.Errorf("the revert returns %v, and the later edit %v", revertErr, setErr)
+		}
+	})
 }

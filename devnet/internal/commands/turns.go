@@ -18,6 +18,8 @@ const (
 	theSpec resource = 1 << iota
 	// theFaults includes which validators are stopped, because a fault can stop one.
 	theFaults
+	// theConfirmation is the wait until the nodes have a fault, or no longer have it. It can take half a minute.
+	theConfirmation
 	// theMiner gives each call its own blocks: an order to mine replaces the previous one.
 	theMiner
 )
@@ -31,19 +33,23 @@ type claim struct {
 
 // Two commands exclude each other if their claims share a resource. All others overlap: an edit may wait for blocks, and
 // mining for a validator that the user is about to start. A reset does not wait for mining, which notices it and fails.
+//
+// A reset, a revert and a checkpoint mean whichever chain the network has in their turn.
 var (
 	toSet            = claim{resources: theSpec, needsSameChain: true}
 	toApplyManifest  = claim{resources: theSpec}
 	toUseCheckpoints = claim{resources: theSpec}
-	toSaveCheckpoint = claim{resources: theSpec | theFaults}
-	toReplaceChain   = claim{resources: theSpec | theFaults}
+	toSaveCheckpoint = claim{resources: theSpec | theFaults | theConfirmation}
+	toReplaceChain   = claim{resources: theSpec | theFaults | theConfirmation}
 	toStopOrStart    = claim{resources: theFaults, needsSameChain: true}
-	toAddFault       = claim{resources: theFaults, needsSameChain: true}
+	toAddFault       = claim{resources: theFaults | theConfirmation, needsSameChain: true}
+	toClearFaults    = claim{resources: theFaults | theConfirmation}
 	toUpdateFaults   = claim{resources: theFaults}
 	toMine           = claim{resources: theMiner, needsSameChain: true}
 )
 
-// turns lets commands act in the order of their arrival, as soon as all resources of their claim are free.
+// turns lets commands act as soon as all resources of their claim are free. Those that need theSpec keep the order of their
+// arrival, so that no edit slips in before a revert that waits. Others may overtake, because they may be what it waits for.
 //
 // A command has at most one turn at a time, and gets all of its resources at once. So no two can wait for each other.
 type turns struct {
@@ -114,8 +120,10 @@ func (q *turns) enqueue(r resource) *turn {
 // grant begins the turns that can begin. The caller holds mu.
 func (q *turns) grant() {
 	var waiting []*turn
+	var reserved resource
 	for _, t := range q.waiting {
-		if t.resources&q.busy != 0 {
+		if t.resources&(q.busy|reserved) != 0 {
+			reserved |= t.resources & theSpec
 			waiting = append(waiting, t)
 			continue
 		}
@@ -150,6 +158,14 @@ func (t *turn) release(r resource) {
 	}
 	t.resources &^= r
 	q.grant()
+}
+
+// yieldFaults lets the commands pass that wait only for theFaults, such as the stop of a node that hangs. The turn must
+// include theConfirmation. Each command that can pass then ends without another one.
+func (t *turn) yieldFaults() {
+	t.release(theFaults)
+	<-t.queue.enqueue(theFaults).granted
+	t.resources |= theFaults
 }
 
 // end may be called more than once.
