@@ -4,7 +4,7 @@
 //
 //   - A validator keeps its addresses while it is in the network, also across reverts.
 //   - One that returns gets its last addresses, unless another validator or program has taken them.
-//   - The console and the metrics belong to the network. One validator serves both, and another one takes over when it leaves.
+//   - The console and the metrics belong to the network. One validator serves both, and another one can take over when it leaves.
 package ports
 
 import (
@@ -43,7 +43,7 @@ type Assignment struct {
 	members []string
 	nodes   map[string]nodeAddresses // also of former members
 
-	gateway    string // the member that serves the console and the metrics
+	gateway    string // serves the console and the metrics, as long as it is a member
 	metrics    string
 	console    string
 	hasConsole bool // otherwise, its address is only remembered
@@ -67,26 +67,26 @@ func (a Assignment) Hosts() map[string]topology.HostConfig {
 	return hosts
 }
 
-// Without removes a member. If that serves the console and the metrics, a successor takes them over.
-func (a Assignment) Without(name, successor string) Assignment {
+// Without removes a member.
+func (a Assignment) Without(name string) Assignment {
 	a.members = slices.DeleteFunc(slices.Clone(a.members), func(member string) bool { return member == name })
-	if a.gateway == name {
-		a.gateway = successor
-	}
-
 	return a
 }
 
-// WithGateway gives the console and the metrics to a validator. That is possible only while all nodes restart.
+// WithGateway gives the console and the metrics to a validator. It must then restart.
 func (a Assignment) WithGateway(name string) Assignment {
 	a.gateway = name
 	return a
 }
 
-// ForNewChain gives the addresses of the members to the validators of a new chain, by position. The first address thus
-// stays valid if validators are renamed or removed.
+// ForNewChain gives the addresses of the members to the validators of a new chain. If that renames or omits any, it does so
+// by position, so that the first address stays valid.
 func (a Assignment) ForNewChain(names []string) Assignment {
 	next := a.WithGateway(names[0])
+	if !slices.ContainsFunc(a.members, func(member string) bool { return !slices.Contains(names, member) }) {
+		return next
+	}
+
 	next.members = names[:min(len(names), len(a.members))]
 	next.nodes = map[string]nodeAddresses{}
 	for i, name := range next.members {
@@ -94,6 +94,21 @@ func (a Assignment) ForNewChain(names []string) Assignment {
 	}
 
 	return next
+}
+
+// nextGateway fills a vacancy only with a validator that starts anyway, unless the user asks for a console.
+func (a Assignment) nextGateway(members []string, hasConsole bool) string {
+	joining := slices.IndexFunc(members, func(name string) bool { return !slices.Contains(a.members, name) })
+
+	switch {
+	case slices.Contains(members, a.gateway):
+		return a.gateway
+	case joining >= 0:
+		return members[joining]
+	case hasConsole && !a.hasConsole:
+		return members[0]
+	}
+	return a.gateway
 }
 
 // portsOf returns the ports of some validators, and that of the metrics.
@@ -131,9 +146,7 @@ func (a *Allocator) Assign(current Assignment, members []string, hasConsole bool
 	next := current
 	next.members = members
 	next.hasConsole = hasConsole
-	if !slices.Contains(members, next.gateway) {
-		next.gateway = members[0]
-	}
+	next.gateway = current.nextGateway(members, hasConsole)
 
 	c := a.config
 	p := &probe{taken: map[int]bool{}, own: current.portsOf(current.members, current.hasConsole), reserved: a.reserved}
@@ -142,6 +155,7 @@ func (a *Allocator) Assign(current Assignment, members []string, hasConsole bool
 	hasMetricsPort := p.reclaim(next.metrics)
 	hasConsolePort := hasConsole && p.reclaim(next.console)
 	p.taken[c.Console] = hasConsole
+	p.take(next.console) // also while it is turned off
 	p.taken[c.Metrics] = true
 
 	next.nodes = a.assignNodes(p, current, members)

@@ -3,6 +3,7 @@ package ports
 import (
 	"math/rand/v2"
 	"net"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -13,7 +14,7 @@ import (
 
 var allNames = []string{"a", "b", "c", "d", "e"}
 
-// Each step replaces the members at random, as an edit or a revert can, while the old ones still listen.
+// Each step replaces the members at random, as a revert can, while the old ones still listen.
 func TestAddressesOutlastChanges(t *testing.T) {
 	const portsPerKind = 20
 
@@ -38,7 +39,7 @@ func TestAddressesOutlastChanges(t *testing.T) {
 			members = members[:1+random.IntN(len(members))]
 
 			stop := listenOnAll(t, current)
-			next, err := allocator.Assign(current, members, true)
+			next, err := allocator.Assign(current.WithGateway(members[0]), members, true)
 			stop()
 			if err != nil {
 				t.Fatalf("from %v to %v: %v", current.members, members, err)
@@ -46,7 +47,7 @@ func TestAddressesOutlastChanges(t *testing.T) {
 			seen.check(t, current, next)
 
 			if current = next; len(members) > 1 && random.IntN(2) == 0 {
-				current = next.Without(members[0], members[1])
+				current = next.Without(members[0]).WithGateway(members[1])
 				seen.check(t, next, current)
 			}
 		}
@@ -134,5 +135,31 @@ func TestHasMoved(t *testing.T) {
 		if got := (Config{API: tt.first}).HasMoved(tt.last, tt.now); got != tt.want {
 			t.Errorf("%+v: got %v", tt, got)
 		}
+	}
+}
+
+func TestRemovalOfTheFirstValidator(t *testing.T) {
+	allocator := newAllocator(t, Config{Host: Loopback})
+	assign := func(current Assignment, hasConsole bool, members ...string) Assignment {
+		next, err := allocator.Assign(current, members, hasConsole)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return next
+	}
+
+	first := assign(Assignment{}, false, "a", "b")
+	vacant := first.Without("a")
+	if assign(vacant, false, "b").Hosts()["b"].Listen != first.Hosts()["b"].Listen {
+		t.Error("any edit restarts b")
+	}
+	if assign(vacant, false, "b", "c").Hosts()["c"].Listen.Metrics != first.metrics {
+		t.Error("a new validator does not take over the metrics")
+	}
+	if assign(vacant, true, "b").Hosts()["b"].Listen.Console == "" {
+		t.Error("no validator serves a new console")
+	}
+	if reset := assign(vacant.ForNewChain(first.members), false, "a", "b"); !reflect.DeepEqual(reset, first) {
+		t.Errorf("after a reset, the addresses are %+v, want %+v", reset, first)
 	}
 }

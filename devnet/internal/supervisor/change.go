@@ -189,7 +189,7 @@ func (s *Supervisor) setPlan(setup *networkSetup, progress string) error {
 	}
 
 	for i, v := range validators {
-		s.launcher.setPlan(v, setup.topology.Nodes[i])
+		s.launcher.assign(v, setup.topology.Nodes[i])
 	}
 	s.publish(*setup, validators, progress)
 

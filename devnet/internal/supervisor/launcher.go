@@ -49,8 +49,8 @@ func newLauncher(o Options, r Records, relays *ports.Relays) *launcher {
 	return l
 }
 
-// setPlan gives a validator the configuration for its next start.
-func (l *launcher) setPlan(v *process, planned topology.Node) {
+// assign gives a validator the configuration for its next start.
+func (l *launcher) assign(v *process, planned topology.Node) {
 	v.planned = planned
 	listen := planned.Config.Listen
 	public := func(address string) string { return ports.ReplaceWildcard(l.relays.Public(address), l.lanIP) }

@@ -112,7 +112,7 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 
 	a := converge.Step(observed, &r.loop.memory, policy)
 	step := lifecycle.Step{Polled: polled, Progress: plan.Progress(a), Records: a.Records}
-	if step.Progress == "" && len(a.Remove) > 0 { // the next step may have to restart the successor
+	if step.Progress == "" && len(a.Remove) > 0 { // posnet set must also wait for a successor
 		step.Progress = "stopping " + strings.Join(a.Remove, ", ")
 	}
 
@@ -128,7 +128,7 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 
 	errs = append(errs, r.submit(ctx, polled, a))
 	for _, name := range a.Remove {
-		errs = append(errs, r.removeValidator(name))
+		errs = append(errs, s.removeValidator(name, polled))
 	}
 	for _, name := range a.Release {
 		errs = append(errs, s.launcher.restart(s.validators.find(name)))
@@ -221,39 +221,4 @@ func (r *reconciler) warnOnce(err error) {
 		r.lastWarning = err.Error()
 		r.supervisor.Journal.Error(r.supervisor.Name, err)
 	}
-}
-
-// removeValidator stops a validator that has left the chain. If another one takes over its console and metrics, that one is
-// outdated, and a later step restarts it.
-func (r *reconciler) removeValidator(name string) error {
-	s := r.supervisor
-	removed := s.validators.find(name)
-
-	var remaining, stopped []string
-	for _, node := range s.State().Nodes {
-		if node.Name != name {
-			remaining = append(remaining, node.Name)
-		}
-		if node.Stopped {
-			stopped = append(stopped, node.Name)
-		}
-	}
-
-	successor := firstRunning(remaining, stopped)
-	setup, err := s.planner.planDeparture(s.setup, name, successor)
-	if err == nil {
-		err = s.setPlan(setup, s.progress)
-	}
-	if err != nil {
-		return err
-	}
-	if removed.state().Metrics != "" {
-		s.Journal.Report(successor, "restarts to serve the metrics and any console in place of "+name)
-	}
-
-	errs := []error{s.launcher.closeAll(processList{removed})}
-	for _, v := range s.validators {
-		errs = append(errs, s.launcher.writePeers(v))
-	}
-	return errors.Join(append(errs, s.Dir.SetMembers(remaining))...)
 }

@@ -59,6 +59,7 @@ func (s *Supervisor) replaceChain(r replacement) error {
 	// After a revert, the file names the same network id, so the new nodes would follow it. Without nodes, this writes nothing.
 	_ = s.launcher.faultFiles.set(nil)
 
+	s.planner.noticeSwaps(&s.setup, setup)
 	return s.adopt(setup)
 }
 
@@ -152,7 +153,7 @@ func (s *Supervisor) planRevert(next *state.NetworkDir, c localnet.Checkpoint) (
 
 	setup.isRestored = true
 	setup.stopped = c.Stopped
-	m.Spec.Paused = m.Spec.Paused || c.IsPaused // a pause does not store the manifest
+	setup.manifest.Spec.Paused = m.Spec.Paused || c.IsPaused // a pause does not store the manifest
 
 	return setup, nil
 }

@@ -116,15 +116,32 @@ func (p *planner) noticeMoves(dir *state.NetworkDir, s *networkSetup, current po
 		}
 	}
 
+	p.listMoves(s.manifest.Name, moves)
+}
+
+// noticeSwaps is like noticeMoves for a reset, which leaves no files to compare with.
+func (p *planner) noticeSwaps(before, after *networkSetup) {
+	lastHosts, hosts := before.addresses.Hosts(), after.addresses.Hosts()
+
+	var moves []string
+	for _, node := range after.topology.Nodes {
+		if last, hasRun := lastHosts[node.Name]; hasRun && last.Listen.API != hosts[node.Name].Listen.API {
+			moves = append(moves, fmt.Sprintf("%s from %s to %s", node.Name, last.Listen.API, hosts[node.Name].Listen.API))
+		}
+	}
+	p.listMoves(after.manifest.Name, moves)
+}
+
+func (p *planner) listMoves(network string, moves []string) {
 	if len(moves) > 0 {
-		p.journal.Notice(s.manifest.Name, "the list of validators has changed, so these move: "+strings.Join(moves, ", "))
+		p.journal.Notice(network, "the list of validators has changed, so these move: "+strings.Join(moves, ", "))
 	}
 }
 
-// planDeparture returns a plan without a validator that has left the chain. See ports.Assignment.Without for its successor.
-func (p *planner) planDeparture(s networkSetup, name, successor string) (*networkSetup, error) {
+// planDeparture returns a plan without a validator that has left the chain.
+func (p *planner) planDeparture(s networkSetup, name string) (*networkSetup, error) {
 	s.leaving = slices.DeleteFunc(slices.Clone(s.leaving), func(other string) bool { return other == name })
-	s.addresses = s.addresses.Without(name, successor)
+	s.addresses = s.addresses.Without(name)
 
 	return &s, p.configureNodes(&s)
 }
