@@ -23,25 +23,32 @@ type CommandResult struct {
 // process takes several times as long as to mine a block. It ends early if the helper disconnects.
 type CommandFunc func(ctx context.Context, args []string) CommandResult
 
-// serve handles a request such as POST /run?arg=mine&arg=5.
-func (f CommandFunc) serve(r *http.Request) (any, error) {
+// serveCommand handles a request such as POST /run?arg=mine&arg=5.
+func (h Handlers) serveCommand(r *http.Request) (any, error) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
 		message := fmt.Sprintf("Error: cannot read the arguments, whose limit is 10,000 words: %v\n", err)
 		return CommandResult{Stderr: message, ExitCode: 2}, nil
 	}
 
-	return f(context.WithValue(r.Context(), hostedKey{}, true), query["arg"]), nil
+	return h.Command(context.WithValue(r.Context(), hostedKey{}, h), query["arg"]), nil
 }
 
 // hostedKey marks the context of a CommandFunc.
 type hostedKey struct{}
 
+// Host returns the network within whose process a command runs. To find it and connect to it takes as long as to mine a block.
+func Host(ctx context.Context) (_ Handlers, isHosted bool) {
+	h, isHosted := ctx.Value(hostedKey{}).(Handlers)
+
+	return h, isHosted
+}
+
 // holdUntilAccepted keeps a hosted command from ending while its request is on its way. A helper interrupts the command,
 // waits for its end, and reverts: an abandoned request could then change the reverted chain.
 // The returned context ends with ctx, but only after accept was called. Other commands get ctx itself.
 func holdUntilAccepted(ctx context.Context) (_ context.Context, accept func()) {
-	if ctx.Value(hostedKey{}) == nil {
+	if _, isHosted := Host(ctx); !isHosted {
 		return ctx, func() {}
 	}
 

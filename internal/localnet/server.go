@@ -186,7 +186,7 @@ func (h Handlers) routes() http.Handler {
 		addCheckpointRoutes(mux, h.Checkpoints)
 	}
 	if h.Command != nil {
-		mux.Handle("POST /run", serveCall(h.Command.serve))
+		mux.Handle("POST /run", serveCall(h.serveCommand))
 	}
 	if h.Mine != nil {
 		mux.Handle("POST /mine", serveMining(h.Mine))

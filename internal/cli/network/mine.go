@@ -33,6 +33,10 @@ func NewMine() *cobra.Command {
 type mineFlags struct{ faultFlags }
 
 func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
+	if host, isHosted := localnet.Host(cmd.Context()); isHosted {
+		return f.hostedMiner(host), nil
+	}
+
 	var n *localnet.Network
 	var err error
 
@@ -56,6 +60,16 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 		}
 		return nil
 	}, nil
+}
+
+func (f *mineFlags) hostedMiner(host localnet.Handlers) mining.Func {
+	return func(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
+		if err := host.Mine(ctx, blocks, report); err != nil {
+			n, _ := localnet.Lookup(ctx, f.dir, host.Info().Name) // withRemedy checks that it responds
+			return f.withRemedy(ctx, n, err)
+		}
+		return nil
+	}
 }
 
 // withRemedy adds to the error of mining how to continue a halted chain.
