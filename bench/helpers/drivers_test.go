@@ -34,12 +34,16 @@ func newSubjects(t testing.TB) []subject {
 	check(t, err)
 	script := installJavaScript(t)
 
-	return []subject{
-		{"anvil", openProgram("node", script, "anvil", *anvilProgram)},
-		{"JavaScript", openProgram("node", script, "posnet", posnet)},
-		{"Python", openProgram("bash", "../../hack/python.sh", "python3", "-B", "testdata/driver.py", posnet)},
-		{"Go", func(t testing.TB) driver { return openGo(t, posnet) }},
+	subjects := []subject{{"anvil", openProgram("node", script, "anvil", *anvilProgram)}}
+	for _, network := range []struct{ name, sample string }{{"one", "single"}, {"four", ""}} { // the default needs no sample
+		python := openProgram("bash", "../../hack/python.sh", "python3", "-B", "testdata/driver.py", posnet, network.sample)
+		subjects = append(subjects,
+			subject{network.name + "/Go", func(t testing.TB) driver { return openGo(t, posnet, network.sample) }},
+			subject{network.name + "/JavaScript", openProgram("node", script, "posnet", posnet, network.sample)},
+			subject{network.name + "/Python", python},
+		)
 	}
+	return subjects
 }
 
 // installJavaScript returns the path of the driver, next to the npm package.
@@ -85,7 +89,7 @@ func openProgram(name string, args ...string) func(testing.TB) driver {
 	}
 }
 
-func openGo(t testing.TB, program string) driver {
+func openGo(t testing.TB, program, sample string) driver {
 	key, err := client.DevKey("dev0")
 	check(t, err)
 	receiver, err := client.ParseAccount("dev1")
@@ -94,7 +98,7 @@ func openGo(t testing.TB, program string) driver {
 	var n *posnettest.Network
 	var saved posnettest.Checkpoint
 	operations := map[string]func(){
-		"start": func() { n = posnettest.Start(t, posnettest.Program(program)) },
+		"start": func() { n = posnettest.Start(t, posnettest.Program(program), posnettest.Sample(sample)) },
 		"transfer": func() {
 			_, err := n.Client.Send(t.Context(), client.Transfer(receiver, 1, nil), client.SendOptions{Key: &key})
 			check(t, err)

@@ -39,7 +39,7 @@ func (s samples) median(unit string) float64 {
 	return sorted[len(sorted)/2]
 }
 
-// BenchmarkHelpers lets the subjects take turns, each with a new network, and reports medians.
+// BenchmarkHelpers lets the subjects take turns, each with a new network of one or four validators, and reports medians.
 //
 //	start-ms                until the first read has returned
 //	transfer-ms             until it is final

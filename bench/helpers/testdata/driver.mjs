@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { startNetwork } from "posnet-client/testing";
 
-async function startPosnet(program) {
-  const network = await startNetwork(null, { program });
+async function startPosnet(program, sample) {
+  const network = await startNetwork(null, { program, sample: sample || undefined });
   const height = async () => (await network.client.call("status")).height;
   await height();
   let saved;
@@ -52,13 +52,13 @@ async function startAnvil(program) {
   };
 }
 
-const [subject, program] = process.argv.slice(2);
+const [subject, program, sample] = process.argv.slice(2);
 const start = subject === "anvil" ? startAnvil : startPosnet;
 let network;
 
 for await (const operation of createInterface(process.stdin)) {
   const began = performance.now();
-  if (operation === "start") network = await start(program);
+  if (operation === "start") network = await start(program, sample);
   else await network[operation]();
 
   const millis = performance.now() - began;

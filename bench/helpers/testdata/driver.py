@@ -21,7 +21,7 @@ with ExitStack() as stack:
     for operation in map(str.strip, sys.stdin):
         began = time.perf_counter()
         if operation == "start":
-            network = stack.enter_context(Network(program=sys.argv[1]))
+            network = stack.enter_context(Network(program=sys.argv[1], sample=sys.argv[2] or None))
         else:
             OPERATIONS[operation](network)
 
