@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -32,7 +33,7 @@ spec:
 // BenchmarkEmptyBlocks measures posnet up and its validators while they commit empty blocks, after all are connected.
 // It reports the common metrics per block. Only one validator serves counters, which stand for those of all.
 func BenchmarkEmptyBlocks(b *testing.B) {
-	for _, validators := range []int{31, 100} {
+	for _, validators := range []int{4, 20, 100} {
 		b.Run(fmt.Sprintf("validators=%d", validators), func(b *testing.B) { measureEmptyBlocks(b, validators) })
 	}
 }
@@ -71,6 +72,10 @@ func measureEmptyBlocks(b *testing.B, validators int) {
 	}
 	reportCounts(b, grown, validators)
 	b.ReportMetric(0, "ns/op")
+
+	check(b, up.Cancel())
+	check(b, up.Wait())
+	reportDisk(b, nodes[0].config.DataDir, 0)
 }
 
 // awaitValidators returns the child processes of posnet up, once each is connected to all others.
@@ -113,7 +118,10 @@ func findValidators(b *testing.B, parent int) (nodes []measuredNode) {
 		if args, _ := p.CmdLine(); stat.PPID == parent && len(args) == 3 {
 			file, err := config.Open(state.NodeFiles(args[2]).Config)
 			check(b, err)
-			nodes = append(nodes, measuredNode{p.PID, file.Config()})
+
+			c := *file.Config()
+			c.DataDir = filepath.Join(args[2], c.DataDir)
+			nodes = append(nodes, measuredNode{p.PID, &c})
 		}
 	}
 

@@ -30,6 +30,17 @@ func BenchmarkAccounts(b *testing.B) {
 	}
 }
 
+// BenchmarkRecords is like BenchmarkAccounts for transfers between the same 1,000 accounts.
+func BenchmarkRecords(b *testing.B) {
+	for _, records := range []int{100_000, 1_000_000} {
+		b.Run(fmt.Sprintf("records=%d", records), func(b *testing.B) {
+			o := saturation()
+			o.Presigned = 0
+			growChain(b, o, records, 0)
+		})
+	}
+}
+
 // BenchmarkBlocks measures a node with a chain of blocks that have one record each.
 //
 //	start-ms, start-cpu-ms, start-MiB  until the node is ready again after a stop
@@ -59,9 +70,23 @@ func growChain(b *testing.B, o loadgen.Options, records int, maxRecords int64) {
 	}
 	n.stopLoad(g)
 	p := n.Nodes[0]
+	n.reportGrowth(p, g.Stats().Committed)
 	n.check(p.Stop())
 	n.measureStart(p)
 	n.measureRequests(n.dial(p))
+
+	n.check(p.Stop())
+	reportDisk(b, p.DataDir(), g.Stats().Committed)
+}
+
+// reportGrowth reports what a node has used to commit all its records.
+func (n *network) reportGrowth(p *processes.Process, records int) {
+	var used usage
+	used.addNode(n.b, p.Pid())
+
+	n.b.ReportMetric(float64(records), "records")
+	n.b.ReportMetric(1e6*used.nodes/float64(records), "cpu-µs/record")
+	n.b.ReportMetric(float64(used.peakMemory)/mebibyte, "peak-MiB")
 }
 
 func (n *network) measureStart(p *processes.Process) {
