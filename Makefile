@@ -99,13 +99,17 @@ wheel: ## Build the Python client as dist/extra/posnet_client-VERSION-py3-none-a
 	sed 's/^version = .*/version = "$(VERSION)"/' client/python/pyproject.toml >"$$source/pyproject.toml" && \
 	$(PYTHON_ENV) python3 -m flit_core.wheel --outdir '$(WHEEL_DIR)' "$$source"
 
+# The pages in docs/reference that are not generated.
+WRITTEN_REFERENCE = labels.md node-process.md objects.md releases.md status.md
+
 .PHONY: verify
 verify: ## Check that the generated files are up to date.
 	@fresh=$$(mktemp -d) && trap 'rm -rf "$$fresh"' EXIT && cp -r config charts "$$fresh" && $(call generate,"$$fresh") || exit; \
 	{ diff -u api/v1alpha1/zz_generated.deepcopy.go "$$fresh/api/v1alpha1/zz_generated.deepcopy.go" && \
 	diff -ur node/rpc/schemas "$$fresh/node/rpc/schemas" && \
 	diff -u node/web/client/messages.d.ts "$$fresh/node/web/client/messages.d.ts" && \
-	diff -ur -x labels.md -x releases.md docs/reference "$$fresh/docs/reference" && diff -ur config "$$fresh/config" && diff -ur charts "$$fresh/charts"; } || \
+	diff -ur $(addprefix -x ,$(WRITTEN_REFERENCE)) docs/reference "$$fresh/docs/reference" && \
+	diff -ur config "$$fresh/config" && diff -ur charts "$$fresh/charts"; } || \
 	{ echo 'generated files are out of date: run "make manifests" and commit the result' >&2; exit 1; }
 
 .PHONY: fmt

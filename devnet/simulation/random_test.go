@@ -64,7 +64,7 @@ func passRandomTests(t *testing.T, network *v1alpha1.PosNetwork) {
 	t.Helper()
 
 	// The seeds are fixed in both tiers. A rare one can wipe a validator whose only message has reached no peer, before
-	// the first block. It then signs again: see "First start and lost disks" in docs/node.md.
+	// the first block. It then signs again: see the comment of package rejoin.
 	for seed := range cmp.Or(*randomSeeds, suitetest.ByTier[uint64](t, 1, 10)) {
 		test := simulation.RandomTest(network, seed)
 		if verdict, message := simulate(t, network, test, seed); verdict != v1alpha1.VerdictPassed {

@@ -74,7 +74,7 @@ func TestCommands(t *testing.T) {
 	t.Parallel()
 
 	pages := map[string]int{
-		"getting-started.md": 8, "cli.md": 9, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8,
+		"getting-started.md": 8, "cli.md": 9, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8, "node.md": 6,
 	}
 	for page, least := range pages {
 		t.Run(filepath.Base(page), func(t *testing.T) {

@@ -20,10 +20,10 @@ var objectRow = regexp.MustCompile("(?m)^\\| ([A-Z][A-Za-z]+) \\| `([^`]+)` \\|"
 
 var contentHash = regexp.MustCompile("-[0-9a-f]{10}$")
 
-// TestObjects compares the table of objects in operator.md with the objects of a network with two
+// TestObjects compares the table of objects in reference/objects.md with the objects of a network with two
 // validators.
 func TestObjects(t *testing.T) {
-	text, err := os.ReadFile(docsDir + "operator.md")
+	text, err := os.ReadFile(docsDir + "reference/objects.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func TestObjects(t *testing.T) {
 	want := objects(t)
 	slices.Sort(documented)
 	if !slices.Equal(documented, want) {
-		t.Errorf("operator.md lists\n%s\nwant\n%s", strings.Join(documented, "\n"), strings.Join(want, "\n"))
+		t.Errorf("reference/objects.md lists\n%s\nwant\n%s", strings.Join(documented, "\n"), strings.Join(want, "\n"))
 	}
 }
 

@@ -26,6 +26,7 @@ const (
 	// maxBlocksPerSecond is the pace above which a correct validator may only fetch the blocks.
 	maxBlocksPerSecond = 50
 	// maxIntervalSeconds is the longest minimum block interval that a manifest can have. No longer wait is excused.
+	// If more than two thirds of the stake never begin a height, they count as silent only after this time.
 	maxIntervalSeconds = 3600
 )
 

@@ -39,7 +39,18 @@
 //   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
 //
 // A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
-// seconds old. Each excuse is a limit that docs/operator.md states, most under "Limits of the protection".
+// seconds old. Each excuse is a limit that docs/operator.md states, most under "Limits of the protection", or one of these:
+//
+//   - When a network starts or resumes, its budgets can miss changes of stake until a node responds. They count a new pod
+//     as soon as it is ready, until a poll shows that it does not vote. They do not change while a policy rejects them.
+//   - "kubectl rollout restart" stops a validator at once if it is still starting with a new template.
+//   - A restarted operator forgets the changes of stake that wait for a block. It removes no validator until they are
+//     committed, but a restart or an eviction can coincide with them.
+//   - A restart waits for a change of stake that would avoid a halt. But the old template may make no blocks, so the wait
+//     ends after 30 seconds without one, or ten propose timeouts if that is longer.
+//   - A validator without a working template gets the new one untested. If an updated pod fails while its keys or claim
+//     are lost, the operator blames that loss, and other broken pods still get the template.
+//   - The loss of the newest block can go unreported while the validator that had it is down.
 //
 // The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
 //

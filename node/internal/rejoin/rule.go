@@ -12,6 +12,9 @@
 //
 // Usually the others decide the two heights that remain. If they cannot, the validator skips the rounds in which
 // it may have signed, and they follow it.
+//
+// One gap remains: the validator signs again if it loses its disk just after sending the network's very first message,
+// and its peers hide that message.
 package rejoin
 
 import (
