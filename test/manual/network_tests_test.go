@@ -1,25 +1,35 @@
 package manual_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
 
-// TestNetworkTestCommands runs the commands of network-tests.md with the test that the page shows.
+const networkTestsPage = docsDir + "network-tests.md"
+
+var (
+	// exampleName matches the name of a test, which is also that of its file.
+	exampleName = regexp.MustCompile(`metadata: \{name: (\w+)\}`)
+	// stepFieldRow matches a table row that begins with a field of a step, and captures the YAML and the field's name.
+	stepFieldRow = regexp.MustCompile("(?m)^\\| `((\\w+): [^`]+)` \\|")
+)
+
+// TestNetworkTestCommands runs the commands of network-tests.md with the tests that the page shows.
 func TestNetworkTestCommands(t *testing.T) {
 	t.Parallel()
 
-	const page = docsDir + "network-tests.md"
-	example, commands := yamlBlock.FindStringSubmatch(readText(t, page)), readCommands(t, page)
-	if example == nil || len(commands) < 5 {
-		t.Fatalf("%s lacks the test or commands", page)
+	examples, commands := words(yamlBlock, readText(t, networkTestsPage)), readCommands(t, networkTestsPage)
+	if len(examples) == 0 || len(commands) < 5 {
+		t.Fatalf("%s lacks tests or commands", networkTestsPage)
 	}
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
-	if err := os.WriteFile(filepath.Join(s.dir, "outage.yaml"), []byte(example[1]), 0o600); err != nil {
-		t.Fatal(err)
+	for _, example := range examples {
+		s.saveTest(example)
 	}
 
 	for _, c := range commands {
@@ -30,5 +40,57 @@ func TestNetworkTestCommands(t *testing.T) {
 		if !strings.Contains(readText(t, filepath.Join(s.dir, file)), want) {
 			t.Errorf("%s lacks %q", file, want)
 		}
+	}
+}
+
+// oneStepTest is a test with a placeholder for a field of its step.
+const oneStepTest = `apiVersion: posnet.dev/v1alpha1
+kind: PosTest
+metadata: {name: row}
+spec:
+  network: quickstart
+  load: {rate: 5}
+  steps:
+    - name: example
+      %s
+`
+
+// TestStepFields pastes each fault and condition from the tables of network-tests.md into a step, and simulates it.
+func TestStepFields(t *testing.T) {
+	t.Parallel()
+
+	rows := stepFieldRow.FindAllStringSubmatch(readText(t, networkTestsPage), -1)
+	if len(rows) == 0 {
+		t.Fatalf("%s has no table with fields of a step", networkTestsPage)
+	}
+
+	for _, row := range rows {
+		field, name := row[1], row[2]
+
+		t.Run(name, func(t *testing.T) {
+			s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
+			s.execute("init quickstart -f quickstart.yaml")
+			s.saveTest(fmt.Sprintf(oneStepTest, field))
+
+			checkHolds := documentedCommand{
+				line:  "test -f row.yaml -f quickstart.yaml --simulate",
+				shown: "…\nHeld example " + name + " …\n…",
+			}
+			checkOutput(t, checkHolds, s.execute(checkHolds.line))
+		})
+	}
+}
+
+// saveTest writes a PosTest to NAME.yaml.
+func (s *shell) saveTest(manifest string) {
+	s.t.Helper()
+
+	name := exampleName.FindStringSubmatch(manifest)
+	if name == nil {
+		s.t.Fatalf("this test has no name:\n%s", manifest)
+	}
+
+	if err := os.WriteFile(filepath.Join(s.dir, name[1]+".yaml"), []byte(manifest), 0o600); err != nil {
+		s.t.Fatal(err)
 	}
 }
