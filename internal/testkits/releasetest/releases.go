@@ -53,7 +53,7 @@ type Release struct {
 	ProtocolVersion uint32 // the newest one that it implements
 }
 
-// The commits of the releases with a behavior that later ones lack. The names are those of docs/reference/releases.md.
+// The commits of the releases with a behavior that later ones lack. docs/reference/releases.md lists them.
 const (
 	First  = "8bc7d42"  // has disk format 4, and neither snapshots nor a key store
 	Second = "f1d728b"  // the last one without staking
