@@ -11,6 +11,9 @@ import (
 )
 
 // faultRules returns the faults of the whole network, as far as a node reports them.
+//
+// A node omits the rules if they are too large, or until the fault file reaches its pod. They are then parsed from the
+// texts of the faults. A long text is truncated, so the result can lack a fault, and the caller can miss a halt.
 func faultRules(s message.Status) (rules message.FaultRules) {
 	if s.Faults == nil {
 		return rules
