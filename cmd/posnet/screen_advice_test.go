@@ -1,14 +1,18 @@
 package main
 
 import (
+	"io/fs"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/screen"
 	"github.com/posnet/posnet/devnet/watch"
@@ -51,5 +55,48 @@ func TestAdviceOfTheScreen(t *testing.T) {
 			t.Fatalf("no %s in\n%s", tt.advice, help)
 		}
 		other.prints(match[1], tt.effect)
+	}
+}
+
+// Each command on the first screen succeeds, whatever the accounts and the builder rule are.
+func TestFirstScreen(t *testing.T) {
+	t.Parallel()
+
+	networks := []string{
+		"single --spec 'builder: {when: manual}'",
+		"single --spec 'ledger: {devAccounts: {count: 1, balance: 7}}'",
+		"single --spec '{ledger: {devAccounts: null}, faucet: {maxAmount: 7}}'",
+		"single --spec '{ledger: {devAccounts: null}, faucet: {enabled: false}}'",
+	}
+	files, _ := fs.Glob(samples.Files, "*.yaml") // the pattern is valid
+	for _, file := range files {
+		networks = append(networks, strings.TrimSuffix(file, ".yaml"))
+	}
+
+	for _, network := range networks {
+		t.Run(network, func(t *testing.T) {
+			project := newProject(t)
+			project.run("posnet init " + network)
+			m, err := manifest.Load(filepath.Join(project.program.Dir, "posnet.yaml"))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			var node watch.Node
+			node.Address = project.prints(upInBackground+" --console-port 0", `ws://(\S+)/ws`)
+			model, _ := screen.New(m.Name, "", nil, time.Now()).Update(&watch.Snapshot{
+				Network: watch.Network{Manifest: m, Nodes: []watch.Node{node}},
+				Status:  v1alpha1.PosNetworkStatus{Phase: v1alpha1.PhaseRunning},
+			})
+
+			text := ansi.Strip(model.View().Content)
+			commands := regexp.MustCompile(`(?m)^   posnet .*`).FindAllString(text, -1)
+			if len(commands) == 0 {
+				t.Errorf("no command in\n%s", text)
+			}
+			for _, command := range commands {
+				project.prints(command, "block")
+			}
+		})
 	}
 }

@@ -142,6 +142,10 @@ const maxShownOffenses = 3
 
 // withWarning adds a warning to the history and shows it. It replaces the previous one, except that offenses add up.
 func (m Model) withWarning(w logs.Warning) Model {
+	if isStall(w) && m.snap != nil && lacksStake(m.snap) {
+		return m
+	}
+
 	e := newEvent(w, m.now)
 
 	isSame := func(old event) bool { return old.offense == e.offense && old.isRecent(m.now) }

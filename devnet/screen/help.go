@@ -8,9 +8,7 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
-	"k8s.io/utils/ptr"
 
-	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/localnet"
@@ -19,9 +17,7 @@ import (
 // addresses lists the endpoints of the network. The table has the client API of each validator.
 func (m Model) addresses() []string {
 	var lines []string
-	add := func(name, address string) {
-		lines = append(lines, "   "+faintStyle.Render(padRight(name, 10))+"  "+address)
-	}
+	add := func(name, address string) { lines = append(lines, labeledRow(name, address)) }
 	for i, n := range m.snap.Nodes {
 		if i == 0 {
 			add("web page", "http://"+advertisedNode(m.snap).API)
@@ -40,6 +36,10 @@ func (m Model) addresses() []string {
 		}
 	}
 	return lines
+}
+
+func labeledRow(label, text string) string {
+	return "   " + faintStyle.Render(padRight(label, 10)) + "  " + text
 }
 
 // advertisedNode returns the first node that runs, or else the first one.
@@ -102,24 +102,27 @@ func (m Model) helpLines() []string {
 	return lines
 }
 
-// firstCommands lists commands to begin with. The keys of dev0 and dev1 are known on every network.
+// firstCommands lists commands to begin with.
 func (m Model) firstCommands() []string {
-	lines := []string{"Run in another terminal:", "posnet status"}
+	const heading = "Run in another terminal:"
 	if m.snap == nil || len(m.snap.Nodes) == 0 {
-		return lines
+		return []string{heading, "posnet status"}
 	}
-	accounts, hasFaucet := devAccounts(m.snap), ptr.Deref(m.snap.Manifest.Spec.Faucet.Enabled, false)
-	if hasFaucet {
-		lines = append(lines, "posnet mint dev0 100")
+
+	lines := []string{heading, "posnet status" + urlFlag(m.snap)}
+	accounts := devAccounts(m.snap)
+	if accounts != "" && hasFaucet(&m.snap.Manifest.Spec) { // without accounts, this is the first step of a payment
+		lines = append(lines, mintStep(m.snap).command)
 	}
-	if hasFaucet || accounts != "" {
-		lines = append(lines, "posnet send --from dev0 --to dev1 50")
+
+	steps := paymentSteps(m.snap)
+	for _, s := range steps {
+		lines = append(lines, s.command)
 	}
-	if n := advertisedNode(m.snap); "ws://"+n.Address+"/ws" != client.DefaultURL {
-		for i := range lines[1:] {
-			lines[1+i] += " --url " + n.Address
-		}
+	if len(steps) > 0 && !m.rule.commitsOneRecord {
+		lines = append(lines, "A single record waits here. In a third terminal, run posnet mine"+m.snap.Flags)
 	}
+
 	if accounts != "" {
 		lines = append(lines, "The "+accounts+".")
 	}

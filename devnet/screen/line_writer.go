@@ -23,6 +23,8 @@ type LineWriter struct {
 	chain         watch.History // whose addresses were printed
 	lastBlockTime types.Time    // of the newest printed block
 	lastProblem   string        // printed last; empty: none
+
+	isHaltExplained bool // by lastProblem
 }
 
 // NewLineWriter returns a LineWriter that prints blocks and problems to out, and warnings to err. dir is
@@ -47,6 +49,7 @@ func (l *LineWriter) Show(s *watch.Snapshot) error {
 		l.lastBlockTime = types.Time(b.Time)
 	}
 	l.writeProblem(&text, s)
+	l.isHaltExplained = l.lastProblem != "" && lacksStake(s)
 	if text.Len() == 0 {
 		return nil
 	}
@@ -99,8 +102,12 @@ func FormatBlock(w message.Winner, previous types.Time) string {
 	return line
 }
 
-// Warn prints a warning.
+// Warn prints a warning, unless it repeats the explanation of a halt.
 func (l *LineWriter) Warn(w logs.Warning) {
+	if l.isHaltExplained && isStall(w) {
+		return
+	}
+
 	level := "warning"
 	switch {
 	case w.Error:

@@ -38,6 +38,7 @@ type Model struct {
 	snap     *watch.Snapshot // nil until the first poll
 	shown    *[]event        // above the key hints, oldest first; a pointer keeps Model comparable
 	history  *history        // nil: empty
+	rule     builderRule     // of snap
 	pager    pager
 	asking   bool         // whether to delete the chain
 	askText  string       // while asking
@@ -64,6 +65,9 @@ func (m Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case *watch.Snapshot:
 		m.snap = msg
+		if msg.Manifest != nil && msg.Manifest.Spec.Builder.When != m.rule.text {
+			m.rule = newBuilderRule(msg.Manifest.Spec.Builder.When)
+		}
 		m.history = m.past().withBlocks(msg)
 		m.now = laterTime(m.now, msg.Time)
 		m.scroll = m.clampScroll(m.scroll)

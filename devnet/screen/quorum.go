@@ -4,7 +4,11 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/devnet/logs"
+	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
@@ -46,6 +50,30 @@ func (m Model) problemLines() []string {
 
 	return m.wrapMessage(phaseStyle(m.snap.Status.Phase), stakesOfQuorum.ReplaceAllStringFunc(text, groupNumbers))
 }
+
+// newProblemLines is like problemLines, but does not repeat the summary. If that explains a halt, it says how to end the halt.
+func (m Model) newProblemLines() []string {
+	if !lacksStake(m.snap) {
+		return m.problemLines()
+	}
+
+	advice := "The chain continues when enough validators are back."
+	if slices.ContainsFunc(m.snap.Nodes, func(n watch.Node) bool { return n.Stopped }) {
+		advice = "To continue, select a stopped validator and press s."
+	}
+	return m.wrapMessage(warningStyle, advice)
+}
+
+// lacksStake reports whether the most severe problem is a halt that the online stake explains.
+func lacksStake(s *watch.Snapshot) bool {
+	problem, _ := worstCondition(s)
+	isTooLittle := s.Status.OnlineStake < quorum.Needed(s.Status.TotalStake)
+
+	return s.Status.Phase == v1alpha1.PhaseHalted && isTooLittle && stakesOfQuorum.MatchString(problem)
+}
+
+// isStall reports whether a node warns that it commits no blocks. Each node does so repeatedly during a halt.
+func isStall(w logs.Warning) bool { return w.Record != nil && w.Record.Message == stallMessage }
 
 // averageNote explains the column EXPECTED if it does not match the column STAKE.
 func (m Model) averageNote() []string {

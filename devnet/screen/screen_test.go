@@ -48,6 +48,8 @@ func snapshot(height int64, members ...testValidator) *watch.Snapshot {
 	s.Manifest.Name = "alpha"
 	s.Manifest.Spec.Console = v1alpha1.Console{Enabled: true, Guests: true}
 	s.Manifest.Spec.Faucet.Enabled = ptr.To(true)
+	s.Manifest.Spec.Faucet.MaxAmount = 1000
+	s.Manifest.Spec.Builder.When = "pool.size >= 1"
 	st := &s.Status
 	st.Phase, st.Height = v1alpha1.PhaseRunning, height
 	st.Fairness = &v1alpha1.Fairness{PValue: "0.99", Fair: true} // of another statistical test
@@ -177,7 +179,7 @@ func TestScreens(t *testing.T) {
 		{"80x24-hibernated", []tea.Msg{size(80, 24), hibernated}},
 		{"80x24-starting", []tea.Msg{size(80, 24)}},
 		{"80x24-partly-started", []tea.Msg{size(80, 24), starting}},
-		{"80x24-genesis", []tea.Msg{size(80, 24), quickstart(0)}},
+		{"80x24-genesis", []tea.Msg{size(80, 24), unused(quickstart(0))}},
 		{"80x24-few-draws", []tea.Msg{size(80, 24), quickstart(49)}},
 		{"80x24-staking", []tea.Msg{size(80, 24), punished()}},
 		{"80x24-guests", []tea.Msg{size(80, 24), guests}},
@@ -239,6 +241,9 @@ func TestScreenFits(t *testing.T) {
 		width, height := rapid.IntRange(1, 200).Draw(rt, "width"), rapid.IntRange(1, 60).Draw(rt, "height")
 		snap := manyValidators(rapid.IntRange(1, 100).Draw(rt, "validators"))
 		snap.Head.Guests = rapid.IntRange(0, 1).Draw(rt, "guests")
+		if rapid.Bool().Draw(rt, "new") {
+			unused(snap).Status.Height = 0
+		}
 		keys := rapid.SliceOfN(rapid.SampledFrom([]string{"j", "k", "?", "m", "R"}), 0, 20).Draw(rt, "keys")
 		m := sendMessages(newModel(nil), snap, tea.WindowSizeMsg{Width: width, Height: height})
 		for _, k := range keys {

@@ -20,6 +20,7 @@ var (
 	warningStyle = lipgloss.NewStyle().Foreground(lipgloss.Yellow)
 	errorStyle   = lipgloss.NewStyle().Foreground(lipgloss.Red).Bold(true)
 	barStyle     = lipgloss.NewStyle().Foreground(lipgloss.Cyan)
+	commandStyle = lipgloss.NewStyle().Foreground(lipgloss.Cyan).Bold(true)
 	markerStyle  = lipgloss.NewStyle().Foreground(lipgloss.Magenta).Bold(true)
 )
 

@@ -78,6 +78,9 @@ func (m Model) page() []string {
 	}
 	if l.addresses {
 		rows := m.addresses() // at the bottom, so that they do not move while the list of blocks grows
+		if l.guide {
+			rows = m.withGuide(rows, m.height-footerRows-len(lines)-1) // a blank row follows the blocks
+		}
 		for len(lines)+len(rows) < m.height-footerRows {
 			lines = append(lines, "")
 		}
@@ -127,7 +130,7 @@ func (m Model) summary() []string {
 func (m Model) alerts() []string {
 	problemRows := max(minProblemRows, m.height/problemRowsDivisor)
 
-	return append(shorten(m.faultLines(), maxNoteRows), shorten(m.problemLines(), problemRows)...)
+	return append(shorten(m.faultLines(), maxNoteRows), shorten(m.newProblemLines(), problemRows)...)
 }
 
 func (m Model) tableNotes() []string {
@@ -236,6 +239,7 @@ type layout struct {
 	blocks     int  // without the heading; 0: no heading either
 	events     int  // like blocks
 	addresses  bool
+	guide      bool // above the addresses
 }
 
 const (
@@ -243,11 +247,13 @@ const (
 	footerRows      = 1
 	minAddressRows  = 3
 	minSpacedHeight = 20 // from which there are blank lines
+	minValidators   = 3  // shown before any block
 	minBlocks       = 3  // shown before a long list of validators gets more rows
 )
 
 // layout distributes the rows: first to the summary, then to the validators and a few blocks,
-// then to the addresses, and the rest to more blocks and to events.
+// then to the addresses, and the rest to more blocks and to events. The guide of a new chain comes
+// before most validators and blocks.
 func (m Model) layout() layout {
 	l := layout{spaced: m.height >= minSpacedHeight}
 	rest := m.height - headerRows - footerRows - 1 // the heading of the validators
@@ -260,11 +266,23 @@ func (m Model) layout() layout {
 		addressRows = max(addressRows, len(m.addresses()))
 	}
 	participants := m.participants()
-	if rest >= participants+1+minBlocks+addressRows {
+	blockRows := 1 + minBlocks // with the heading
+
+	if m.needsGuide() {
+		const fewestBlockRows = 2
+		spare := rest - fewestBlockRows - min(participants, minValidators)
+		guideRows := len(m.withGuide(m.addresses(), rest-fewestBlockRows-participants))
+
+		if l.guide = guideRows <= spare; l.guide {
+			addressRows, blockRows = guideRows, fewestBlockRows
+		}
+	}
+	if l.guide || rest >= participants+blockRows+addressRows {
 		l.addresses = true
 		rest -= addressRows
 	}
-	l.validators = min(participants, max(rest-1-minBlocks, min(rest, 3)))
+
+	l.validators = min(participants, max(rest-blockRows, min(rest, minValidators)))
 	if rest -= l.validators + 1; rest > 0 {
 		l.blocks = rest
 	}
@@ -282,7 +300,7 @@ func (m Model) blocks(rows int) []string {
 	lines := []string{headingStyle.Render("   LATEST BLOCKS")}
 	list := m.past().blocks
 	if len(list) == 0 {
-		return append(lines, faintStyle.Render("   none yet: press ? for commands that send a record"))
+		return append(lines, faintStyle.Render("   none yet"))
 	}
 	height, name := 0, 0
 	for _, b := range list {
