@@ -137,9 +137,10 @@ func (f *loadFlags) load(ctx context.Context, options loadgen.Options, line *out
 	options.BatchSize = max(1, f.rate/1000)
 	options.InFlight = max(1, (f.rate*loadSeconds+accounts-1)/accounts) // of each account
 
+	var meter rateMeter
 	return loadgen.Run(ctx, options, f.duration, func(s loadgen.Stats) {
 		line.Update("%v  %.0f of %d records/s  latency %v, p99 %v  %d in flight  %d rejections", s.Duration().Round(time.Second),
-			float64(s.Sent-s.InFlight)/s.Duration().Seconds(), f.rate, latency(s, 50), latency(s, 99), s.InFlight, s.Rejected)
+			meter.update(s.Duration(), float64(s.Sent-s.InFlight)), f.rate, latency(s, 50), latency(s, 99), s.InFlight, s.Rejected)
 	})
 }
 
