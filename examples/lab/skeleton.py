@@ -1,7 +1,9 @@
 """The starting point of the lab in docs/lab.md. Fill in the six steps in the class Ledger.
 
+Name this file server.py, because your work is marked under that name.
+
 pip install "websockets>=13"
-python3 skeleton.py [--port 9000] [--span SECONDS]
+python3 server.py [--port 9000] [--span SECONDS]
 """
 
 import argparse

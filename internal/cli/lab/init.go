@@ -37,7 +37,7 @@ func newInit() *cobra.Command {
 		Short: "Write the assignment and a server to start from",
 		Long: `Write the assignment to lab.md, and an unfinished server in Python to
 skeleton.py, both in the current directory. If one of them exists, nothing is
-written.`,
+written. Rename skeleton.py to server.py, which is the file that you hand in.`,
 		Example: `  posnet lab init
   posnet lab init --lang zh    # the assignment in Chinese`,
 		Args:              usage.Args(""),
@@ -58,7 +58,7 @@ written.`,
 			return err
 		}
 
-		done := phrase.Of("wrote the assignment to %s, and a server to start from to %s", assignmentFile, skeletonFile)
+		done := phrase.Of("wrote the assignment to %s, and a server to start from to %s: rename it to server.py", assignmentFile, skeletonFile)
 		_, err := fmt.Fprintln(cmd.OutOrStdout(), done.In(language))
 		return err
 	}
