@@ -19,7 +19,7 @@ import (
 
 // NewCheckpoint returns the group checkpoint.
 func NewCheckpoint() *cobra.Command {
-	group := usage.NewGroup("checkpoint", "Save the whole chain, to go back to it later")
+	group := usage.NewGroup("checkpoint", "Save the whole chain, before a step that you want to undo")
 	group.Long = `A checkpoint is a copy of all nodes of a local network. The command
 posnet revert goes back to it, any number of times and in any order. Unlike a
 snapshot, it keeps the network id, the blocks, the history and the delegations.
@@ -139,7 +139,7 @@ func newCheckpointDelete() *cobra.Command {
 func NewRevert() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revert NAME",
-		Short: "Go back to a checkpoint",
+		Short: "Go back to a checkpoint, to try again on the same chain",
 		Long: `Take all nodes back to a checkpoint of "posnet checkpoint list". The network
 keeps its id and its addresses. The command returns when the nodes are ready.
 

@@ -43,7 +43,7 @@ func NewFork() *cobra.Command {
 	node := &endpoint.Flags{}
 	cmd := &cobra.Command{
 		Use:   "fork URL",
-		Short: "Run a copy of a network on this host",
+		Short: "Run a copy of a network, to experiment while the original runs",
 		Long: `Copy the accounts, validators and rules of a running network, and run the copy
 on this host. The original continues. The copy gets its own id and keys, so a
 signature for one network is invalid in the other.

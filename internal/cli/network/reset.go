@@ -28,7 +28,7 @@ func NewReset() *cobra.Command {
 	var f resetFlags
 	cmd := &cobra.Command{
 		Use:   "reset [NETWORK]",
-		Short: "Delete the chain of a network, and start a new one",
+		Short: "Delete the chain and its checkpoints, to start over at height 0",
 		Long: `Delete the chain, the checkpoints, the keys and the logs of a network.
 
 If the network is running, it reads its manifest again and starts a new chain at

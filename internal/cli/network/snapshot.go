@@ -27,7 +27,7 @@ const snapshotTimeout = 10 * time.Minute
 // NewSnapshot returns the command snapshot.
 func NewSnapshot(node endpoint.Endpoint) *cobra.Command {
 	var format output.Format[snapshotList]
-	group := usage.NewGroup("snapshot", "Save the accounts of a network")
+	group := usage.NewGroup("snapshot", "Save only the accounts, to start new chains with them anywhere")
 	save := &cobra.Command{
 		Use:   "save [NAME]",
 		Short: "Print the accounts of a network",
