@@ -63,12 +63,10 @@ archives:
       - {goos: windows, formats: [zip]}
     builds_info: {owner: root, group: root, mode: 0755}
     files:
-      - src: LICENSE
+      - src: dist/extra/manual # with the READMEs, the samples and LICENSE
+        dst: .
         info: &text {owner: root, group: root, mode: 0644, mtime: "{{ .Env.RELEASE_DATE }}"}
-      - {src: "README*.md", info: *text}
       - {src: dist/extra/THIRD-PARTY-LICENSES, strip_parent: true, info: *text}
-      - {src: "config/samples/*.yaml", info: *text}
-      - {src: "config/samples/*/*.yaml", info: *text}
 
 # The image needs no checksums: its files are named by them.
 checksum:

@@ -95,7 +95,8 @@ npm: $(NODE_MODULES) ## Pack the JavaScript client as dist/extra/posnet-client-V
 .PHONY: wheel
 wheel: WHEEL_DIR ?= dist/extra
 wheel: ## Build the Python client as dist/extra/posnet_client-VERSION-py3-none-any.whl (needs Python's tools).
-	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && cp -R LICENSE client/python/README.md client/python/src "$$source" && \
+	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && cp -R LICENSE client/python/src "$$source" && \
+	GOOS= GOARCH= $(GO) run ./hack/manual wheel "$$source" && \
 	sed 's/^version = .*/version = "$(VERSION)"/' client/python/pyproject.toml >"$$source/pyproject.toml" && \
 	$(PYTHON_ENV) python3 -m flit_core.wheel --outdir '$(WHEEL_DIR)' "$$source"
 
@@ -438,6 +439,7 @@ cluster-files:
 release: ## Build the files of a release into dist/release (VERSION=… PLATFORMS=linux/amd64 PGO=off GORELEASER=/path/to/goreleaser).
 	rm -rf dist/extra
 	$(list_modules)
+	$(GO) run ./hack/manual archive dist/extra/manual
 	$(MAKE) npm wheel $(if $(PLATFORMS),,cluster-files) VERSION=$(VERSION)
 	$(GORELEASER) release --snapshot --clean --timeout 2h $(GORELEASER_FLAGS)
 	node hack/page/pack.mjs $(VERSION) dist/extra universal

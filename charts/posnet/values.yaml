@@ -91,7 +91,7 @@ networkPolicy:
 
 # Let Prometheus scrape the operator and all nodes.
 serviceMonitor: false
-# Add alerts as a PrometheusRule. docs/alerts.md describes what to do about each.
+# Add alerts as a PrometheusRule. "posnet manual alerts" describes what to do about each.
 alerts: false
 # Add dashboards as ConfigMaps: one for a single network, and one for all networks.
 dashboards: false

@@ -14,7 +14,8 @@ spec:
     - {name: dave, stake: 20}
 
   # pool.span is the time between the arrival of the oldest and of the newest record. It is zero for a single
-  # record, however long that waits; pool.age is the age of the oldest record. docs/rules.md lists all variables.
+  # record, however long that waits; pool.age is the age of the oldest record.
+  # "posnet manual rules" lists all variables.
   builder:
     when: "pool.span >= duration('3m')"
 

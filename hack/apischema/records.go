@@ -18,7 +18,7 @@ func (c *components) addRecords() {
 	session := required("session", ref("PublicKey"), "The key of a guest.")
 	bpm := required("bpm", count, "A reading.")
 
-	c.add("Item", &schema{Description: "A record. docs/protocol.md specifies how to sign it.", OneOf: []*schema{
+	c.add("Item", &schema{Description: "A record. `posnet manual protocol` specifies how to sign it.", OneOf: []*schema{
 		c.record(types.Transfer, sender,
 			required("receiver", ref("Account"), ""),
 			required("amount", count, "Tokens. 0 needs data."),

@@ -149,7 +149,7 @@ func TestTextToMarkdown(t *testing.T) {
 		"no-quorum, or - for input":            "no-quorum, or - for input",
 		"<b> *x* [y] $1":                       `\<b\> \*x\* \[y\] \$1`,
 		"Set $POSNET_URL.":                     "Set `$POSNET_URL`.",
-		"See docs/cli.md.":                     "See [docs/cli.md](../cli.md).",
+		`See "posnet manual cli".`:             "See [`posnet manual cli`](../cli.md).",
 		"It is:\n  - a\n    b\n  - c\nEnd.":    "It is:\n\n- a b\n- c\n\nEnd.",
 		"Codes:\n  0  <ok>\n  1  no\n\nEnd.":   "Codes:\n\n```text\n0  <ok>\n1  no\n```\n\nEnd.",
 	} {

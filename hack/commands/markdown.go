@@ -6,9 +6,9 @@ import (
 )
 
 var (
-	// literal matches what the help means verbatim: a quoted text, a flag, a variable, or a page of the manual. Outside
+	// literal matches what the help means verbatim: a quoted text, a flag or a variable. Outside
 	// of a code span, the site would also turn the hyphens of a flag into a dash.
-	literal = regexp.MustCompile(`"[^"]+"|\B--?[a-z][-a-z0-9]*(?:=\w+)?|\$?\bPOSNET_\w+|\bdocs/[\w/-]+\.md`)
+	literal = regexp.MustCompile(`"[^"]+"|\B--?[a-z][-a-z0-9]*(?:=\w+)?|\$?\bPOSNET_\w+`)
 	// markup matches the characters that Markdown could interpret. GitHub reads text between dollar signs as math.
 	markup = regexp.MustCompile("[\\\\`*_<>\\[\\]|~$&#]")
 
@@ -57,10 +57,11 @@ func inline(text string) string {
 }
 
 func literalToMarkdown(text string) string {
-	if page, isPage := strings.CutPrefix(text, "docs/"); isPage {
-		return "[" + text + "](../" + page + ")"
+	text = strings.Trim(text, `"`)
+	if page, isPage := strings.CutPrefix(text, "posnet manual "); isPage {
+		return "[`" + text + "`](../" + page + ".md)"
 	}
-	return "`" + strings.Trim(text, `"`) + "`"
+	return "`" + text + "`"
 }
 
 // codeBlock removes the indentation that the help gives to all lines.

@@ -121,6 +121,7 @@ async function writeClient(directory, version) {
   writeFileSync(path.join(directory, "THIRD-PARTY-LICENSES"), libraries.map(licenseOf).join("\n"));
   for (const file of copied) copyFileSync(path.join(root, file), path.join(directory, path.basename(file)));
   await writeCommonJS(directory);
+  execFileSync(process.env.GO || "go", ["run", "./hack/manual", "npm", directory], { cwd: root, stdio: "inherit" });
 }
 
 /**

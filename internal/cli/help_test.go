@@ -137,6 +137,10 @@ func TestHelpNamesOnlyWhatExists(t *testing.T) {
 		help := helpText(cmd)
 		checkFlagsExist(t, cmd, cmd, commandInHelp.ReplaceAllString(help, ""))
 
+		if strings.Contains(help, "docs/") {
+			t.Errorf("the help of %s names a file that needs a clone: refer to posnet manual", cmd.CommandPath())
+		}
+
 		quoted := commandInHelp.FindAllStringSubmatch(help, -1)
 		for _, match := range append(quoted, commandInExample.FindAllStringSubmatch(cmd.Example, -1)...) {
 			checkCommandLine(t, cmd, match[1])

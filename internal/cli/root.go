@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/lab"
+	"github.com/posnet/posnet/internal/cli/manual"
 	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
@@ -95,7 +96,8 @@ cluster.
 You can also send transfers, query nodes and verify a chain. posnet calls each
 transaction, such as a transfer or a delegation, a record.`
 	root.Example = `  posnet up                               # run a network
-  posnet send --from dev0 --to dev1 50    # use it from another terminal`
+  posnet send --from dev0 --to dev1 50    # use it from another terminal
+  posnet manual getting-started           # read the tutorial`
 
 	addGroup(root, "network", "Run a network:",
 		network.NewUp(),
@@ -108,7 +110,7 @@ transaction, such as a transfer or a delegation, a record.`
 		network.NewMine(),
 		network.NewSet(),
 	)
-	addGroup(root, "state", "Save, restore and copy a chain:",
+	addGroup(root, "state", "Save, go back, or start over:",
 		network.NewCheckpoint(),
 		network.NewRevert(),
 		network.NewReset(),
@@ -140,6 +142,7 @@ transaction, such as a transfer or a delegation, a record.`
 		test.NewLoad(&endpoint.Flags{}),
 		lab.New(),
 	)
+	root.AddCommand(manual.New())
 	addVersion(root, version)
 	usage.CompleteCommonFlags(root)
 	usage.WrapFlagHelp(root)
@@ -163,6 +166,7 @@ const (
 
 func newPluginRoot(version string) *cobra.Command {
 	root := cluster.NewRoot(pluginName, version)
+	root.AddCommand(manual.New())
 	addVersion(root, version)
 	usage.PrefixExamples(root, "kubectl")
 	usage.CompleteCommonFlags(root)

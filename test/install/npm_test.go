@@ -15,9 +15,11 @@ func (c checkout) testNPM(t *testing.T) {
 	// The client installs alone, and has no program.
 	user.mustRun(t, "npm", "install", c.released(npmClient))
 	user.mustFail(t, "install the file posnet-"+host.npmPlatform, "node", "start.cjs")
+	followLinks(t, filepath.Join(user.dir, "node_modules", "posnet-client", "README.md"))
 
 	user.mustRun(t, "npm", "install", c.released(host.npmPackage()))
 	user.sendTransfer(t, "npx", "posnet")
+	user.mustRun(t, "npx", "posnet", "manual", "getting-started")
 	checkLicenses(t, filepath.Join(user.dir, "node_modules", "posnet-"+host.npmPlatform))
 
 	if lock := readFile(t, filepath.Join(user.dir, "package-lock.json")); strings.Contains(lock, "hasInstallScript") {

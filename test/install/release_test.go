@@ -148,7 +148,11 @@ func (c checkout) testArchive(t *testing.T) {
 	user.mustRun(t, "tar", "-xzf", c.released(archiveDir+".tar.gz"))
 	user.withPath(filepath.Join(user.dir, archiveDir)).sendTransfer(t, "posnet")
 
-	if readFile(t, filepath.Join(user.dir, archiveDir, "README.md")) != readFile(t, filepath.Join(c.dir, "README.md")) {
-		t.Error("the archive has another README")
+	checkLicenses(t, filepath.Join(user.dir, archiveDir))
+
+	for _, name := range []string{"README.md", "README.zh-CN.md"} {
+		readme := filepath.Join(user.dir, archiveDir, name)
+		followLinks(t, readme)
+		user.runReadme(t, readme)
 	}
 }

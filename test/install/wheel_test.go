@@ -27,6 +27,7 @@ func (c checkout) testWheel(t *testing.T) {
 	user.mustRun(t, python, "-m", "pip", "install", "--no-deps", "--target", "target", wheel)
 	user.mustRun(t, "PYTHONPATH=target", python, "start.py")
 	checkLicenses(t, filepath.Join(user.dir, "target", "posnet_client-"+release.Version+".dist-info", "licenses"))
+	followLinks(t, filepath.Join(user.dir, "target", "posnet_client-"+release.Version+".dist-info", "METADATA"))
 
 	// Of the two wheels in the release, pip prefers that for the platform.
 	user.mustRun(t, python, "-m", "pip", "install", "--find-links", c.released(""), "posnet-client")

@@ -43,7 +43,7 @@ func NewCall() *cobra.Command {
 		Short: "Send requests to the client API and print the responses",
 		Long: `Send each REQUEST to a running node and print each response on its own line, as
 the node sent it. On a terminal, characters that are not printable are escaped.
-docs/api.md lists all operations.
+"posnet manual api" lists all operations.
 
 A REQUEST is a JSON object, or the name of an operation with its arguments as
 NAME=VALUE. A VALUE is JSON, but strings need no quotes, and a list can be a,b.
@@ -51,8 +51,8 @@ Accounts and hashes are written as for other commands, such as dev0. The
 shells of Windows can remove the quotes of JSON: use the second form, or -f.
 
 With --url ws://HOST:PORT/ws, it also reaches a server that offers only a
-websocket, such as a solution of the lab in docs/lab.md. It tries HTTP first,
-which such a server may log as a failed handshake.
+websocket, such as a solution of the lab. It tries HTTP first, which such a
+server may log as a failed handshake.
 
 A response with an error status is printed like any other. With --fail, the
 command then sends no further request and exits with code 1.`,

@@ -49,9 +49,9 @@ func newCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [URL] [-- COMMAND [ARG...]]",
 		Short: "Check a server against the requirements of the lab",
-		Long: `Send the requests of the lab in docs/lab.md to the websocket at URL, and list
-each requirement as met, not met or not checked. A requirement that is not met
-comes with its requests, the responses and a hint.
+		Long: `Send the requests of the lab to the websocket at URL, and list each requirement
+as met, not met or not checked. A requirement that is not met comes with its
+requests, the responses and a hint. "posnet manual lab" prints the assignment.
 
 With a COMMAND, start the server, check it, and stop it. The URL is then
 optional, and ` + assignedURL + ` by default. With --each, do that in
@@ -79,7 +79,8 @@ the check could not finish. The extra does not count.`,
 	f.output.AddFlag(cmd)
 	flags := cmd.Flags()
 	flags.DurationVar(&f.span, "span", 0, "expect a block when the oldest and the newest record are this far apart")
-	flags.DurationVar(&f.timeout, "timeout", 10*time.Second, "time to wait for the server to start, for a response, or for a late block")
+	flags.DurationVar(&f.timeout, "timeout", 10*time.Second,
+		"time to wait for a connection, a response or a late block; a COMMAND gets at least "+minStartTimeout.String()+" to start")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of the amounts and the order of the records")
 	flags.StringVar(&f.language, "lang", string(phrase.English), "language of requirements, problems and hints: en or zh")
 	flags.StringArrayVar(&f.each, "each", nil, "run the command in each directory that matches this `pattern`; can be repeated")

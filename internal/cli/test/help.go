@@ -26,7 +26,7 @@ such as --api-port, two runs at the same time need different ones.
 To test your own build of the node, use --node with --conformance. A built-in
 test then runs your build next to three standard nodes. That test brings its own
 validators, so any NAME works. Your manifest only selects features, such as
-staking. docs/own-node.md lists the checks.
+staking. "posnet manual own-node" lists the checks.
 
 ` + CommandHelp + `
 

@@ -21,6 +21,20 @@ sessions:
         prints: *allMet
         effect: kill $(cat pid)
 
+  - name: manual
+    places: [laptop, cluster]
+    rows:
+      - {run: posnet manual, prints: getting-started}
+      - {run: posnet manual getting-started, prints: posnet up}
+      - {run: 'posnet manual "api#errors"', prints: '^#+ Errors'}
+
+  - name: pages
+    places: [laptop]
+    rows:
+      - {run: posnet manual api, prints: merge}
+      - {run: posnet manual lab, prints: prev_hash}
+      - {run: posnet manual own-node, prints: --conformance}
+
   - name: homework
     places: [laptop]
     programs: [python3]

@@ -7,3 +7,8 @@ import "embed"
 //
 //go:embed lab.md lab.zh-CN.md
 var Lab embed.FS
+
+// Pages has the text of the manual, without its pictures.
+//
+//go:embed *.md reference/*.md compose.yaml
+var Pages embed.FS
