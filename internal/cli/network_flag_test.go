@@ -18,7 +18,8 @@ var withoutNetworkFlag = map[string]string{
 	"test":    "its manifest names the network",
 	"init":    "it uses no network",
 	"key":     "it uses no network",
-	"version", "manual": "it uses no network",
+	"version": "it uses no network",
+	"manual":  "it uses no network",
 	"lab":     "its server need not be a node",
 }
 
