@@ -39,7 +39,7 @@ func (m Model) guideCommands() []string {
 	if m.rule.commitsOneRecord { // otherwise, a payment would time out
 		steps = paymentSteps(m.snap)
 	}
-	steps = append(steps, step{fmt.Sprint("posnet mine ", guideBlocks, m.snap.Flags), fmt.Sprintf("draw %d winners", guideBlocks)})
+	steps = append(steps, step{fmt.Sprint("posnet mine ", guideBlocks, m.snap.Flags), "draw winners"})
 
 	width := 0
 	for _, s := range steps {

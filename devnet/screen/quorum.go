@@ -58,7 +58,8 @@ func (m Model) newProblemLines() []string {
 	}
 
 	advice := "The chain continues when enough validators are back."
-	if slices.ContainsFunc(m.snap.Nodes, func(n watch.Node) bool { return n.Stopped }) {
+	hasStoppedNode := slices.ContainsFunc(m.snap.Nodes, func(n watch.Node) bool { return n.Stopped })
+	if hasStoppedNode && m.snap.Head.Faults == nil { // a fault starts its nodes when it ends
 		advice = "To continue, select a stopped validator and press s."
 	}
 	return m.wrapMessage(warningStyle, advice)

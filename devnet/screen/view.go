@@ -71,7 +71,10 @@ func (m Model) page() []string {
 	}
 	part(append(m.table(l.validators), m.tableNotes()...))
 	if l.blocks > 0 {
-		part(m.blocks(l.blocks))
+		if l.spaced {
+			lines = append(lines, m.scrollHint(l.validators))
+		}
+		lines = append(lines, m.blocks(l.blocks)...)
 	}
 	if l.events > 0 {
 		part(m.events(l.events))
@@ -87,6 +90,14 @@ func (m Model) page() []string {
 		lines = append(lines, rows...)
 	}
 	return lines
+}
+
+// scrollHint returns the row below the table. It is blank if the whole table is visible.
+func (m Model) scrollHint(visible int) string {
+	if visible >= m.participants() {
+		return ""
+	}
+	return faintStyle.Render(fmt.Sprintf("   ↑↓ %d more", m.participants()-visible))
 }
 
 // title returns the first line, with the headline on the right.
