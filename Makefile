@@ -101,7 +101,7 @@ wheel: ## Build the Python client as dist/extra/posnet_client-VERSION-py3-none-a
 	$(PYTHON_ENV) python3 -m flit_core.wheel --outdir '$(WHEEL_DIR)' "$$source"
 
 # The pages in docs/reference that are not generated.
-WRITTEN_REFERENCE = labels.md node-process.md objects.md releases.md status.md
+WRITTEN_REFERENCE = labels.md node-process.md objects.md releases.md status.md test-rules.md
 
 .PHONY: verify
 verify: ## Check that the generated files are up to date.
