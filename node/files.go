@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/protocol/revertfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // Files are the paths of the three files that a node needs.
@@ -73,6 +74,9 @@ func (f Files) load() (o Options, err error) {
 	}
 	o.Config = o.ConfigFile.Config()
 	o.reverts, _ = revertfile.Read(filepath.Dir(f.Genesis)) // posnet up reports an error, and elsewhere the file is not ours
+	if last, ok := revertfile.ReadLast(filepath.Dir(f.Genesis), o.Genesis.Network(), o.reverts); ok {
+		o.lastRevert = &message.Revert{Checkpoint: last.Checkpoint, Height: last.Height}
+	}
 	if o.Keys, err = config.LoadKeys(f.Keys); err != nil {
 		return o, err
 	}

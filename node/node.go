@@ -26,6 +26,7 @@ import (
 	"github.com/posnet/posnet/node/monitoring"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
@@ -44,8 +45,9 @@ type Options struct {
 	Clock clock.Clock
 
 	reverts      uint32 // see revertfile
-	isDisposable bool   // see StartDisposable
-	withoutIndex bool   // for the benchmark of its cost
+	lastRevert   *message.Revert
+	isDisposable bool // see StartDisposable
+	withoutIndex bool // for the benchmark of its cost
 }
 
 // Addresses are the listen addresses of a node, as host:port; empty if a port is disabled.
@@ -160,7 +162,8 @@ func (n *Node) openPorts(
 	n.addCloser(injector.Close)
 	api := rpc.New(backend, rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
-		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter, Reverts: o.reverts,
+		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter,
+		Reverts: o.reverts, LastRevert: o.lastRevert,
 	})
 	for _, port := range []struct {
 		name, field string

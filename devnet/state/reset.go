@@ -28,7 +28,7 @@ var (
 	// savedFiles are the files of a network that a checkpoint saves, and that a revert therefore replaces.
 	savedFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes}
 	// chainFiles are those that a reset deletes.
-	chainFiles = slices.Concat(savedFiles, []string{layout.Retention, revertfile.Name, layout.Checkpoints})
+	chainFiles = slices.Concat(savedFiles, []string{layout.Retention, revertfile.Name, revertfile.LastName, layout.Checkpoints})
 	// nodeFiles are those of a validator. The last two identify its directory, so that they are deleted last.
 	nodeFiles = []string{logFile, logFile + layout.RotatedSuffix, config.FirstStartFile, faultfile.Name, configFile, dataDir, keysFile}
 )
@@ -65,7 +65,7 @@ func (d *NetworkDir) Replace(prepare func(next *NetworkDir) error, stop func()) 
 	}
 
 	isCopy := func(name string) bool {
-		return name == layout.Manifest || name == layout.Stakes || name == layout.Retention || name == revertfile.Name
+		return slices.Contains([]string{layout.Manifest, layout.Stakes, layout.Retention, revertfile.Name, revertfile.LastName}, name)
 	}
 
 	return slices.DeleteFunc(deleted, isCopy), nil

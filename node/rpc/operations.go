@@ -108,6 +108,7 @@ func runPeers(q *query) (any, error) {
 func runStatus(q *query) (any, error) {
 	status, err := q.server.backend.Status(q.ctx)
 	status.Reverts = q.server.options.Reverts
+	status.LastRevert = q.server.options.LastRevert
 	status.PoolSubscribers = int(q.server.hub.poolSubscribers.Load())
 	if faults := q.server.options.Faults; faults != nil {
 		status.Faults = faults.Status()

@@ -65,6 +65,8 @@ type Options struct {
 
 	// Reverts is how often the network went back to a checkpoint.
 	Reverts uint32
+	// LastRevert is where the newest revert led, if that is known.
+	LastRevert *message.Revert
 }
 
 // Limits of a server. They bound the memory that all clients together can use.

@@ -186,6 +186,11 @@ func (s Store) Revert(
 		if err := next.WriteSecret(revertfile.Name, revertfile.Content{Reverts: reverts + 1}); err != nil {
 			return err
 		}
+
+		last := revertfile.Last{NetworkID: network, Reverts: reverts + 1, Checkpoint: d.Name, Height: d.Height}
+		if err := next.WriteSecret(revertfile.LastName, last); err != nil {
+			return err
+		}
 		return prepare(next)
 	}, stop)
 

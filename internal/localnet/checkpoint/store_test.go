@@ -89,6 +89,22 @@ func revert(s Store, name string, id types.Hash) error {
 	return err
 }
 
+// Release 0.5.0 resets and reverts without updating the description.
+func TestDescriptionBelongsToOneRevert(t *testing.T) {
+	s := newStore(t)
+	check(t, revert(s, "one", network))
+
+	if last, ok := revertfile.ReadLast(s.dir.Path(), network, 1); !ok || last.Checkpoint != "one" {
+		t.Errorf("the description is %+v, %v", last, ok)
+	}
+	if _, ok := revertfile.ReadLast(s.dir.Path(), network, 2); ok {
+		t.Error("it also describes a later revert")
+	}
+	if _, ok := revertfile.ReadLast(s.dir.Path(), types.Hash{0xff}, 1); ok {
+		t.Error("it also describes a revert of another chain")
+	}
+}
+
 func TestRevertWithAndWithoutHardLinks(t *testing.T) {
 	defer func() { link = os.Link }()
 

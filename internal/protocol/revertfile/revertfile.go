@@ -17,7 +17,7 @@ import (
 // Name is that of the file.
 const Name = "reverts.json"
 
-// maxBytes limits the file, which has about 20 bytes.
+// maxBytes limits each file. The larger one has about 200 bytes.
 const maxBytes = 1 << 10
 
 // Content is the JSON of the file.

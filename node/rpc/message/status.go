@@ -104,6 +104,15 @@ type Status struct {
 
 	// Backfill is absent up to release 0.5.0, whose nodes never fetch the blocks below a snapshot.
 	Backfill *Backfill `json:"backfill,omitempty"`
+
+	// LastRevert is where the newest revert led. It is absent without a revert, and after one by release 0.5.0.
+	LastRevert *Revert `json:"lastRevert,omitempty"`
+}
+
+// Revert names the checkpoint to which a network went back.
+type Revert struct {
+	Checkpoint string `json:"checkpoint"`
+	Height     uint64 `json:"height"` // of the checkpoint
 }
 
 // Absence is why a connected peer does not count.

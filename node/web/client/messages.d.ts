@@ -978,6 +978,12 @@ export interface Status {
     /** ExecutedFrom is the height of the oldest block that is not backfilled. Older ones lack their draws and events. */
     executedFrom: number;
   };
+  /** LastRevert is where the newest revert led. It is absent without a revert, and after one by release 0.5.0. */
+  lastRevert?: {
+    checkpoint: string;
+    /** of the checkpoint */
+    height: number;
+  };
 }
 
 /** TestResult is the outcome of one statistical test. */
