@@ -26,6 +26,9 @@ const (
 type invitation struct {
 	Links        []link `json:"links"`        // the most likely first; empty if none is known
 	LoopbackOnly bool   `json:"loopbackOnly"` // no other device can connect
+
+	// InCluster makes the page suggest the commands of the kubectl plugin.
+	InCluster bool `json:"inCluster,omitempty"`
 }
 
 type link struct {
@@ -42,7 +45,7 @@ func serveInvitation(w http.ResponseWriter, r *http.Request, addresses func() []
 		return
 	}
 
-	out := invitation{Links: []link{}}
+	out := invitation{Links: []link{}, InCluster: isPod()}
 	listener := listenerOf(r)
 
 	switch {
@@ -89,12 +92,13 @@ func isLocalHost(host string) bool {
 // from loopback: through a proxy, through a sidecar of a pod, or from a page whose name resolves to loopback.
 func isFromThisComputer(r *http.Request) bool {
 	client, _ := netip.ParseAddrPort(r.RemoteAddr) // zero is not loopback
-	isPod := os.Getenv("KUBERNETES_SERVICE_HOST") != ""
 	isProxied := slices.ContainsFunc([]string{"Forwarded", "X-Forwarded-For", "X-Real-Ip", "Via"},
 		func(name string) bool { return r.Header.Get(name) != "" })
 
-	return client.Addr().IsLoopback() && isLocalHost((&url.URL{Host: r.Host}).Hostname()) && !isPod && !isProxied
+	return client.Addr().IsLoopback() && isLocalHost((&url.URL{Host: r.Host}).Hostname()) && !isPod() && !isProxied
 }
+
+func isPod() bool { return os.Getenv("KUBERNETES_SERVICE_HOST") != "" }
 
 // virtualInterface matches the usual names of interfaces to containers and virtual machines.
 var virtualInterface = regexp.MustCompile(`(?i)^(docker|podman|cni|br-|bridge|veth|vir|vm|vbox|lx)`)

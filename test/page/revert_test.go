@@ -21,13 +21,15 @@ func TestPageFollowsRevert(t *testing.T) {
 	saved := network.Checkpoint()
 	network.Mine(5)
 
-	p.open(strings.TrimSuffix(strings.Replace(network.URLs[0], "ws:", "http:", 1), "ws"))
+	page := strings.TrimSuffix(strings.Replace(network.URLs[0], "ws:", "http:", 1), "ws")
+	p.open(page)
 	p.awaitText(`Height\s+7\s`)
 	p.click("Get tokens")
 	p.awaitText("From the faucet")
 
+	p.must("window.isFirstLoad = true", nil)
 	network.Revert(saved)
-	p.awaitText("went back to a checkpoint")
+	p.awaitText(`went back to checkpoint \S+ at height 2:`)
 	p.assertNoText("From the faucet")
 	p.visit("")
 	p.awaitText(`Height\s+2\s`)
@@ -35,4 +37,22 @@ func TestPageFollowsRevert(t *testing.T) {
 	network.Mine(1)
 	p.awaitText(`Height\s+3\s`)
 	p.keepPicture("reverted")
+
+	// An open view forgets its abandoned block, and the wallet still works.
+	p.visit("block/3")
+	p.awaitText("Signed by")
+	p.click("OK")
+	network.Revert(saved)
+	p.awaitText("at height 2:")
+	p.assertNoText("Signed by")
+	p.click("Get tokens")
+	p.awaitText(`From the faucet.*✓\s*In the pool`)
+	p.assert("the page was not loaded again", "window.isFirstLoad")
+
+	// A tab that was away learns the height of the checkpoint, although the chain has grown since.
+	p.open("about:blank")
+	network.Revert(saved)
+	network.Mine(4)
+	p.open(page)
+	p.awaitText(`at height 2:.*Height\s+6\s`)
 }

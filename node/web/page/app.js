@@ -1,6 +1,6 @@
 // The page: navigation, and one view at a time by the URL's fragment.
 import { effect, render, signal } from "./vendor.js";
-import { blocks, start, status } from "./live.js";
+import { blocks, historyId, start, status } from "./live.js";
 import { language, languages, t } from "./text.js";
 import { html } from "./ui.js";
 import { Banners, EventsView } from "./feed.js";
@@ -90,7 +90,7 @@ function Page() {
     <${Banners} view=${view} />
     <${RetryNotice} />
     <main id="main" tabindex="-1">
-      ${status.value && html`<${views[view]} key="${view}/${id}" view=${view} id=${id} page=${page} />`}
+      ${status.value && html`<${views[view]} key="${historyId.value}/${view}/${id}" view=${view} id=${id} page=${page} />`}
     </main>`;
 }
 

@@ -13,6 +13,8 @@ import { Card, download, html, sum } from "./ui.js";
 const minExpectedWins = 5;
 /** More names do not fit a projector. The bars and the download count all guests. */
 const shownGuests = 40;
+/** A projector has room for so many large names. The heading of a group takes one row. */
+const largeNames = { columns: 3, rows: 13 };
 
 /**
  * Groups guests by balance. The two groups that took part most come first, the richer one before the other. So neither
@@ -89,6 +91,10 @@ export function ClassResult() {
   const scale = 1.05 * Math.max(1, ...groups.map((g) => Math.max(g.won, g.expected)));
   const skipped = guests.some((g) => !g.left && g.observed - g.won > 2); // a guest that leaves can miss two blocks
 
+  /** @param {GuestStats[]} members */
+  const rowsOf = (members) => Math.ceil(members.length / largeNames.columns);
+  const hasRoom = sum(groups, (group) => 1 + rowsOf(group.members)) <= largeNames.rows;
+
   const lead = isKept ? html`<b>${t("resultKept", { height: number(height) })}</b>` : t("guestWinsLead");
   const actions = html`
     <div class="actions">
@@ -99,7 +105,7 @@ export function ClassResult() {
   return html`
     <${Card} title=${t("guestWins")} lead=${lead} action=${actions} kind="growing">
       ${groups.length > 1 && html`<${Ratio} rich=${groups[0]} poor=${groups[1]} />`}
-      <div class="groups" tabindex="0" role="group" aria-label=${t("guestWins")}>
+      <div class=${hasRoom ? "groups roomy" : "groups"} tabindex="0" role="group" aria-label=${t("guestWins")}>
         ${groups.map(({ balance, members, won, expected }) => html`
           <div class="won" key=${balance}>
             <b>${t("balance")} ${number(balance)}</b>
@@ -108,7 +114,7 @@ export function ClassResult() {
               <b>${t("nWon", { n: number(won) })}</b> <small>${t("nExpected", { n: number(expected, 1) })}</small>
             </span>
           </div>
-          <ul class="guests">
+          <ul class="guests" style="--rows: ${rowsOf(members)}">
             ${members.filter((g) => shown.includes(g)).map((g) => html`<${Tile} key=${g.session} guest=${g} />`)}
           </ul>`)}
       </div>

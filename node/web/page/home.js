@@ -1,15 +1,19 @@
 import { useState } from "./vendor.js";
+import { Connect, useFunds } from "./connect.js";
 import { milliseconds } from "./faults.js";
 import { Feed } from "./feed.js";
 import { Invitation, useInvitation } from "./invitation.js";
-import { head, lastBlockAt, now, pool, rate, since, staking, stale, status } from "./live.js";
+import { head, isHalted, lastBlockAt, now, pool, rate, since, staking, stale, status } from "./live.js";
+import { MakeBlocks, planBlocks } from "./makeblocks.js";
 import { isProjector } from "./projector.js";
 import { Quorum } from "./quorum.js";
 import { LatestRecords } from "./records.js";
 import { StakeShares } from "./shares.js";
+import { Start } from "./start.js";
 import { Strip } from "./strip.js";
 import { tally } from "./tally.js";
 import { duration, number, t } from "./text.js";
+import { incidents } from "./timeline.js";
 import { Card, html } from "./ui.js";
 import { ResizeButton, Welcome } from "./welcome.js";
 import { GuestWins, Winners } from "./winners.js";
@@ -36,36 +40,54 @@ export function Home() {
   const button = canBeLarge && html`<${ResizeButton} isLarge=${isLarge} onClick=${resize} />`;
   const card = html`<${Invitation} invitation=${invitation} optional=${!params.guests} action=${button} />`;
 
-  return isLarge ? html`<${Welcome} invitation=${card}><${NextBlock} /><//>` : html`<${Board} invitation=${card} />`;
+  if (isLarge) return html`<${Welcome} invitation=${card}><${NextBlock} /><//>`;
+  return html`<${Board} invitation=${invitation} invitationCard=${card} />`;
 }
 
 /** The three columns fill a projector. The lists get the rows that the other cards leave. */
-function Board({ invitation }) {
+function Board({ invitation: { data: access, link, isLoading }, invitationCard }) {
   const { params } = status.value;
   const guests = tally.value.guests.length;
-  const hasChart = guests > 0 || Boolean(params.staking);
-  const rule = html`<div class="first"><${NextBlock} /></div>`;
+  const hasBlocks = head.value > 0;
+  const hasChart = guests > 0 || (hasBlocks && Boolean(params.staking));
+
+  // A class makes its blocks by hand, and one student's click would spoil that. Without an address, no class can come.
+  const mayHaveClass = params.guests && (hasBlocks || !access || Boolean(link));
+  const isStart = !hasBlocks && !mayHaveClass;
+
+  // Once there are blocks, a QR code, events or the rule next to a chart take the room of addresses and accounts.
+  const isColumnTaken = Boolean(link) || incidents.value.length > 0 || (hasChart && isConditional());
+  const showsConnect = isStart || (!mayHaveClass && !isColumnTaken);
+
+  const funds = useFunds(showsConnect || (!params.faucet && isConditional()));
+  const plan = mayHaveClass ? null : planBlocks(alternatives(status.value.rule), funds?.accounts ?? []);
+  const inCluster = Boolean(access?.inCluster);
+  const rule = html`<div class="first"><${NextBlock}>${!isStart && html`<${MakeBlocks} plan=${plan} />`}<//></div>`;
 
   // After the lottery of a class, the rule decides about blocks again. It gets the middle back.
   const hadClass = tally.value.isKept || guests > fewGuests;
   const isLotteryOver = hadClass && !params.staking && isConditional() && !guestsCauseBlocks();
   const isRuleCentral = !hasChart || isLotteryOver;
   const isRuleAside = !isRuleCentral && hasRule();
+  const ruleStyle = mayHaveClass ? "large-rule" : "small-rule";
 
   return html`
     <${Top} />
-    <div class="board">
+    <div class=${isStart ? "board starting" : "board"}>
       <div>
+        ${isStart && html`<${Start} plan=${plan} inCluster=${inCluster} isLoading=${!funds || isLoading} />`}
         ${hasChart ? html`<${GuestWins} /><${StakeShares} />` : html`<${Winners} />`}
         ${guests <= fewGuests && html`<${LatestRecords} count=${hasChart ? 2 : 6} />`}
       </div>
-      <div class=${isRuleCentral ? "middle" : "middle with-winners"}>
+      <div class="middle ${isRuleCentral ? ruleStyle : "with-winners"}">
         ${isRuleCentral ? rule : html`<${Winners} />`}<${Quorum} />
       </div>
       <div>
-        ${invitation}
+        ${invitationCard}
         ${isRuleAside && rule}
-        <${Feed} limit=${isRuleAside ? 1 : 3} />
+        ${showsConnect
+          ? html`<${Connect} funds=${funds} isForwarded=${inCluster && !link} />`
+          : html`<${Feed} limit=${isRuleAside ? 1 : 3} />`}
       </div>
     </div>`;
 }
@@ -91,7 +113,7 @@ function Top() {
         ${burned > 0 && html`<${Figure} label=${t("burnedTotal")}>${number(burned)}<//>`}
       </div>
     </div>
-    ${head.value > 0 ? html`<${Strip} />` : html`<p class="empty">${t("noBlocks")}</p>`}`;
+    ${head.value > 0 ? html`<${Strip} />` : html`<p class="no-blocks">${t("noBlocks")}</p>`}`;
 }
 
 // A comparison in a builder rule. Other terms are shown as code.
@@ -114,11 +136,12 @@ const guestPause = 5000;
 const guestsCauseBlocks = () => status.value.guests > 0 && now.value - lastBlockAt.value < guestPause;
 
 /** The builder rule with its current values, unless it always holds. */
-export function NextBlock() {
+export function NextBlock({ children }) {
   const { poolOldest, poolNewest, rule } = status.value;
   if (!hasRule()) return null;
 
   const waiting = pool.value.records;
+  const isManual = rule.trim() === "manual";
   const conditions = alternatives(rule);
   const values = {
     "pool.size": waiting,
@@ -129,7 +152,7 @@ export function NextBlock() {
     height: head.value + 1,
   };
   return html`
-    <${Card} title=${t("nextBlock")} lead=${t("nextBlockLead")}>
+    <${Card} title=${t("nextBlock")} lead=${t(isManual ? "manualLead" : "nextBlockLead")}>
       ${conditions.map((a, i) => html`
         <div class="condition" key=${a.code}>
           ${i > 0 && html`<small class="or">${t("or")}</small>`}
@@ -138,12 +161,17 @@ export function NextBlock() {
         </div>`)}
       ${!conditions.some((a) => a.name === "pool.size") && html`<p>${t("poolCount", { n: number(waiting) })}</p>`}
       ${guestsCauseBlocks() && html`<p>${t("guestsCauseBlocks")}</p>`}
+      ${children}
     <//>`;
 }
 
 const isTime = (name) => ["idle", "pool.age", "pool.span"].includes(name);
 
 function Progress({ name, value, limit }) {
+  // A bar for one record would only flicker, unless a halt keeps that record waiting.
+  const isInstant = name === "pool.size" && limit === 1 && !(isHalted.value && value > 0);
+  if (isInstant) return html`<p class="any-record">${t("anyRecord")}</p>`;
+
   const parts = isTime(name) || limit > 12 ? 1 : limit;
   const filled = (i) => (parts === 1 ? value / limit : value > i ? 1 : 0);
   const show = (n) => (isTime(name) ? number(n / 1000, limit < 10_000 && n % 1000 ? 1 : 0) : number(n));

@@ -7,7 +7,7 @@ import { Card, html, useNode } from "./ui.js";
 const refreshSeconds = 10; // the computer may join another network
 const refreshes = computed(() => Math.floor(second.value / refreshSeconds));
 
-/** @returns {Promise<{ links: { url: string, qr: string }[], loopbackOnly: boolean }>} */
+/** @returns {Promise<{ links: { url: string, qr: string }[], loopbackOnly: boolean, inCluster?: boolean }>} */
 function load() {
   const page = location.origin + location.pathname + location.search;
   return fetchJSON(`invitation.json?page=${encodeURIComponent(page)}`);

@@ -1,6 +1,6 @@
 // What the page knows of the network. Events are shown once per frame.
 import { batch, computed, signal } from "./vendor.js";
-import { Network, RejectedError, ResetError } from "./client.js";
+import { Network, RejectedError, ResetError, isQuorum } from "./client.js";
 import { messageOf, revertsOf } from "./failover.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
@@ -46,6 +46,9 @@ export const wasReverted = signal(false);
  */
 export const historyOf = ({ networkId, reverts }) => (reverts ? `${networkId}/${reverts}` : networkId);
 
+/** Changes with each revert. What the page has derived from the chain is then void. */
+export const historyId = computed(() => status.value && historyOf(status.value));
+
 const lastNetwork = stored("sessionStorage", `network${location.pathname}`, "");
 const missedRefreshes = signal(0);
 
@@ -62,14 +65,28 @@ export const since = (time) => now.value - clockDifference - Date.parse(time);
 
 export const head = computed(() => blocks.value.at(-1)?.height ?? status.value?.height ?? 0);
 
-/** Blocks per second over the blocks of the last minute that the page knows. */
+/** Whether the node expects no next block. */
+export const isHalted = computed(() => {
+  const s = status.value;
+  return Boolean(s) && (Boolean(s.halt) || !isQuorum({ signed: s.onlineStake, total: s.totalStake }));
+});
+
+/** In milliseconds. Blocks have stopped if the newest is older than this, and than twice the longest recent gap. */
+const minStandstill = 10_000;
+
+/** Blocks per second over the blocks of the last minute that the page knows. It is 0 once blocks have stopped. */
 export const rate = computed(() => {
+  if (isHalted.value) return 0;
+
   const all = blocks.value.slice(-200).map((b) => Date.parse(b.time));
   const end = Math.max(updatedAt.value - clockDifference, all.at(-1) ?? 0); // so that it falls when blocks stop
   const times = all.filter((time) => end - time < 60_000);
   const span = (end - times[0]) / 1000;
 
-  return span > 0 ? (times.length - 1) / span : 0;
+  const gaps = times.slice(1).map((time, i) => time - times[i]);
+  const hasStopped = end - times.at(-1) > Math.max(minStandstill, 2 * Math.max(...gaps));
+
+  return span > 0 && !hasStopped ? (times.length - 1) / span : 0;
 });
 
 let arrived = [];
@@ -110,6 +127,14 @@ function addBlocks(list) {
   blocks.value = all.slice(all.findLastIndex((b) => !byHeight.has(b.height - 1) || b === all[0]));
 }
 
+/** After a revert, the same heights get other blocks. */
+function forgetBlocks() {
+  arrived = [];
+  newestPool = null;
+  lastSeen.clear();
+  blocks.value = [];
+}
+
 /** Loads what has no events, and returns a function that shows it. */
 async function load(client) {
   const [s, v, f] = await Promise.all([client.call("status"), client.call("validators"), client.call("fairness")]);
@@ -118,7 +143,7 @@ async function load(client) {
   const [bonds, page] = s.params.staking ? await Promise.all([client.call("staking"), client.call("events", query)]) : [];
 
   return () => {
-    if (!status.value) {
+    if (historyId.value !== historyOf(s)) {
       wasReset.value = lastNetwork.value !== "" && lastNetwork.value !== historyOf(s);
       wasReverted.value = lastNetwork.value.startsWith(s.networkId);
       lastNetwork.value = historyOf(s);
@@ -225,14 +250,14 @@ export function start() {
  * @param {Network} network
  */
 async function follow(network) {
-  let reverts;
+  let reverts = 0;
 
   for (;;) {
     let client;
     try {
       client = await network.client({ timeout: Infinity });
-      reverts ??= revertsOf(client);
-      if (revertsOf(client) > reverts) return location.reload();
+      if (revertsOf(client) > reverts) forgetBlocks();
+      reverts = revertsOf(client);
 
       client.onevent = onevent;
       await catchUp(client);

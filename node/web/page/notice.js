@@ -1,12 +1,17 @@
 // What the page says when it does not know the state of the network.
 import { effect } from "./vendor.js";
 import { node, now, problem, staking, stale, status, updatedAt, wasReset, wasReverted } from "./live.js";
-import { clean, duration, t } from "./text.js";
+import { clean, duration, number, t } from "./text.js";
 import { explain, failedLoads, html } from "./ui.js";
 
 effect(() => {
   document.documentElement.classList.toggle("stale", stale.value);
 });
+
+function revertText() {
+  const last = status.value?.lastRevert;
+  return last ? t("wasRevertedTo", { name: clean(last.checkpoint), height: number(last.height) }) : t("wasReverted");
+}
 
 export function ConnectionNotice() {
   const refusal = problem.value && explain({ message: problem.value, reason: "Refused" });
@@ -22,7 +27,7 @@ export function ConnectionNotice() {
 
   return wasReset.value && html`
     <aside class="notice connection">
-      <span role="status">${wasReverted.value ? t("wasReverted") : t("wasReset")}</span>
+      <span role="status">${wasReverted.value ? revertText() : t("wasReset")}</span>
       <button type="button" class="button" onClick=${() => (wasReset.value = false)}>${t("dismiss")}</button>
     </aside>`;
 }

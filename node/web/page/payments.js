@@ -1,7 +1,7 @@
 // The key of the wallet, and the records that it has sent. Both survive a reload.
 import { signal } from "./vendor.js";
 import { Network, RejectedError, createKey, keyOf } from "./client.js";
-import { historyOf, status } from "./live.js";
+import { historyId, historyOf } from "./live.js";
 import { stored } from "./storage.js";
 import { t } from "./text.js";
 import { focusCard } from "./ui.js";
@@ -84,14 +84,11 @@ export async function pay(send, form) {
   }
 }
 
-let isResumed = false;
+// Continues the payments of an earlier visit, and forgets those from before a reset or a revert.
+historyId.subscribe((current) => {
+  if (!current) return;
 
-// Continues the payments of an earlier visit, unless the network was reset or reverted.
-status.subscribe((current) => {
-  if (!current || isResumed) return;
-  isResumed = true;
-
-  payments.value = payments.value.filter((p) => historyOf(p.pending) === historyOf(current));
+  payments.value = payments.value.filter((p) => historyOf(p.pending) === current);
   for (const { pending } of payments.value.filter(isOpen)) {
     const { id } = pending;
 

@@ -1,6 +1,6 @@
 // The result of a class. A node forgets the guests of a draw when the next one begins, so the browser stores them.
 import { computed } from "./vendor.js";
-import { fairness, historyOf, status } from "./live.js";
+import { fairness, historyId, historyOf, status } from "./live.js";
 import { stored } from "./storage.js";
 import { sum } from "./ui.js";
 
@@ -26,9 +26,7 @@ const minDepartedShare = 1 / 3;
 const empty = { network: "", height: 0, guests: [], peak: 0, isKept: false };
 const saved = stored("localStorage", `tally${location.pathname}`, empty);
 
-const history = computed(() => status.value && historyOf(status.value));
-
-export const tally = computed(() => (saved.value.network === history.value ? saved.value : empty));
+export const tally = computed(() => (saved.value.network === historyId.value ? saved.value : empty));
 
 /**
  * Returns the guests that took part in the most draws, in their order. Many short visits cannot displace a class.

@@ -3,7 +3,7 @@
 import { computed, signal } from "./vendor.js";
 import { isQuorum } from "./client.js";
 import { describeFault } from "./faults.js";
-import { node, penalties, since, staking, status } from "./live.js";
+import { historyId, node, penalties, since, staking, status } from "./live.js";
 import { clean, duration, hasText, number, t } from "./text.js";
 import { twoThirds } from "./ui.js";
 
@@ -121,15 +121,34 @@ const disruptions = signal(/** @type {Incident[]} */ ([]));
  */
 const wasStart = (d) => d.kind === "halt" && d.height === 0 && !d.isActive;
 
+/** In milliseconds. */
+const reconnectTime = 5000;
+
+/** When the node had started that the page saw first. */
+let firstStart = "";
+
+/**
+ * A checkpoint or a revert restarts all nodes. The moment until they have found each other again is no halt.
+ * @param {Status} s
+ */
+const isReconnecting = ({ startedAt = "", time = "" }) =>
+  startedAt !== firstStart && Date.parse(time) - Date.parse(startedAt) < reconnectTime;
+
 let lastReport = 0;
+let reportedHistory = historyId.value;
 
 status.subscribe((current) => {
   if (!current) return;
 
+  if (reportedHistory !== historyId.value) disruptions.value = [];
+  reportedHistory = historyId.value;
+
   const wasAway = Date.now() - lastReport > maxReportGap;
   lastReport = Date.now();
 
-  const reported = new Map(disruptionsOf(current).map((d) => [d.text, d]));
+  firstStart ||= current.startedAt ?? "";
+  const lasting = disruptionsOf(current).filter((d) => d.kind !== "halt" || !isReconnecting(current));
+  const reported = new Map(lasting.map((d) => [d.text, d]));
 
   const known = disruptions.value.map((old) => {
     const update = old.isActive && reported.get(old.text);

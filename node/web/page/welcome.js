@@ -10,7 +10,7 @@ const maxSymbols = 60;
 export const Welcome = ({ invitation, children }) => html`
   <div class="board welcome">
     <div>${invitation}</div>
-    <div class="middle"><${Joined} /><div class="first">${children}</div></div>
+    <div class="middle large-rule"><${Joined} /><div class="first">${children}</div></div>
   </div>`;
 
 function Joined() {

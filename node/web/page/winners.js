@@ -1,19 +1,43 @@
 // Results of the lottery against what the weights promise.
 import { Bar } from "./bar.js";
 import { ClassResult } from "./guestwins.js";
-import { fairness } from "./live.js";
+import { fairness, validators } from "./live.js";
 import { PenaltyTag } from "./quorum.js";
 import { number, percent, t } from "./text.js";
-import { Card, Chart, Verdict, Who, allValidators, byName, colorOf, html } from "./ui.js";
+import { Card, Chart, Verdict, Who, allValidators, byName, colorOf, html, sum } from "./ui.js";
 
 // With fewer draws, the audit would miss even a validator that is drawn twice as often as it should be. The
 // terminal uses the same number.
-const minDraws = 50;
+export const minDraws = 50;
+
+/** Until the first draw, the bars show what the stakes promise. */
+function Chances() {
+  const list = validators.value
+    .filter((v) => v.effectiveStake > 0)
+    .sort((a, b) => b.effectiveStake - a.effectiveStake || byName(a, b));
+  const total = sum(list, (v) => v.effectiveStake);
+  const scale = Math.min(total, 1.5 * (list[0]?.effectiveStake ?? 0)); // a full bar would look like certainty
+
+  const head = [t("validator"), t("stake"), t("chance")];
+  const rows = () => list.map((v) => [v.name, number(v.effectiveStake), percent(v.effectiveStake / total)]);
+
+  return html`
+    <${Card} title=${t("whoWins")} lead=${t("chancesLead")} kind="growing chances">
+      <${Chart} label=${t("whoWins")} rows=${rows} head=${head}>
+        ${list.map(({ key, name, effectiveStake: stake }) => html`
+          <div class="won" key=${key}>
+            <${Who} id=${key} name=${name} />
+            <${Bar} color=${colorOf(key)} value=${stake} expected=${stake} scale=${scale} />
+            <b class="value">${percent(stake / total)}</b>
+          </div>`)}
+      <//>
+    <//>`;
+}
 
 /** Bars, intervals and verdict all count who was drawn first. An offline validator is drawn, but wins no block. */
 export function Winners() {
   const f = fairness.value;
-  if (!f?.draws) return html`<${Card} title=${t("whoWins")}><p class="empty">${t("noDraws")}</p><//>`;
+  if (!f?.draws) return html`<${Chances} />`;
 
   const list = f.participants
     .filter((p) => allValidators.value.some((v) => v.key === p.key))
