@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 const (
@@ -43,6 +45,17 @@ func (h history) withEvent(e event) *history {
 	h.events = append([]event{e}, h.events[:min(len(h.events), maxEvents-1)]...)
 
 	return &h
+}
+
+// revertNote returns the end of the heading of the blocks. It stays, because the event of a revert can expire while the nodes restart.
+func (m Model) revertNote() string {
+	revert := m.snap.Head.LastRevert
+	if revert == nil {
+		return ""
+	}
+
+	name := printable.Line(revert.Checkpoint, maxSentenceBytes)
+	return fmt.Sprintf("  reverted to height %d (checkpoint %s)", revert.Height, name)
 }
 
 func (m Model) events(rows int) []string {

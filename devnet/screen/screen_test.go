@@ -167,6 +167,8 @@ func TestScreens(t *testing.T) {
 	shifted.Polled = &nodemonitor.Snapshot{
 		Validators: &message.Validators{Validators: []message.Validator{{Name: "bob", Missed: 4}}},
 	}
+	reverted := quickstart(128)
+	reverted.Head.LastRevert = &message.Revert{Checkpoint: "prepared", Height: 125}
 	warning := logs.Warning{Node: "bob", Text: "the link to carol is down error=EOF"}
 
 	tests := []struct {
@@ -185,6 +187,7 @@ func TestScreens(t *testing.T) {
 		{"80x24-guests", []tea.Msg{size(80, 24), guests}},
 		{"80x24-degraded", []tea.Msg{size(80, 24), degraded, warning}},
 		{"80x24-halted", []tea.Msg{size(80, 24), halted}},
+		{"80x24-reverted", []tea.Msg{size(80, 24), reverted}},
 		{"80x24-restore", []tea.Msg{size(80, 24), quickstart(128), keyPress("R"), warning}},
 		{"120x40-history", []tea.Msg{size(120, 40), quickstart(128), warning, shifted}},
 		{"80x24-full-node", []tea.Msg{size(80, 24), fullNode}},

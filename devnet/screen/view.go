@@ -308,7 +308,7 @@ func (m Model) layout() layout {
 }
 
 func (m Model) blocks(rows int) []string {
-	lines := []string{headingStyle.Render("   LATEST BLOCKS")}
+	lines := []string{headingStyle.Render("   LATEST BLOCKS") + m.revertNote()}
 	list := m.past().blocks
 	if len(list) == 0 {
 		return append(lines, faintStyle.Render("   none yet"))

@@ -126,9 +126,12 @@ func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
 			w.lastTime = 0
 			reverts = 0
 		} else if c.Node.Reverts > reverts {
-			fmt.Fprintf(w.errs, "the network was reverted to a checkpoint: continuing after block %d\n", c.Node.Height)
 			w.height = c.Node.Height
+			if revert := c.Node.LastRevert; revert != nil { // the chain may have grown since
+				w.height = revert.Height
+			}
 			w.lastTime = 0
+			fmt.Fprintf(w.errs, "the network was reverted to a checkpoint: continuing after block %d\n", w.height)
 		}
 	}
 }
