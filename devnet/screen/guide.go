@@ -2,6 +2,7 @@ package screen
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
 
@@ -31,15 +33,27 @@ func (m Model) needsGuide() bool {
 	return isNew && m.snap.Status.Phase == v1alpha1.PhaseRunning
 }
 
+const programName = "posnet"
+
+// advisedProgram returns the first word of the advised commands. In a clone or an unpacked archive, the shell finds the
+// program only by the path that started it, such as bin/posnet.
+func advisedProgram(startedAs string, isInPath bool) string {
+	isPosnet := strings.TrimSuffix(filepath.Base(startedAs), ".exe") == programName // other programs can show the screen, too
+	if isInPath || !isPosnet {
+		return programName
+	}
+	return shell.Words(startedAs)
+}
+
 // step is a command line that the screen advises.
 type step struct{ command, purpose string }
 
 func (m Model) guideCommands() []string {
 	var steps []step
 	if m.rule.commitsOneRecord { // otherwise, a payment would time out
-		steps = paymentSteps(m.snap)
+		steps = m.paymentSteps()
 	}
-	steps = append(steps, step{fmt.Sprint("posnet mine ", guideBlocks, m.snap.Flags), "draw winners"})
+	steps = append(steps, step{fmt.Sprint(m.program, " mine ", guideBlocks, m.snap.Flags), "draw winners"})
 
 	width := 0
 	for _, s := range steps {
@@ -95,22 +109,24 @@ const (
 )
 
 // paymentSteps returns the shortest way to a transfer, if there is one. The key of dev0 is known on every network.
-func paymentSteps(s *watch.Snapshot) []step {
-	switch spec := &s.Manifest.Spec; {
+func (m Model) paymentSteps() []step {
+	switch spec := &m.snap.Manifest.Spec; {
 	case spec.Ledger.DevAccounts != nil:
-		return []step{sendStep(s, spec.Ledger.DevAccounts.Balance)}
+		return []step{m.sendStep(spec.Ledger.DevAccounts.Balance)}
 	case hasFaucet(spec):
-		return []step{mintStep(s), sendStep(s, spec.Faucet.MaxAmount)}
+		return []step{m.mintStep(), m.sendStep(spec.Faucet.MaxAmount)}
 	}
 	return nil
 }
 
-func mintStep(s *watch.Snapshot) step {
-	return step{fmt.Sprint("posnet mint dev0 ", min(advisedMint, s.Manifest.Spec.Faucet.MaxAmount), urlFlag(s)), "get tokens"}
+func (m Model) mintStep() step {
+	amount := min(advisedMint, m.snap.Manifest.Spec.Faucet.MaxAmount)
+
+	return step{fmt.Sprint(m.program, " mint dev0 ", amount, urlFlag(m.snap)), "get tokens"}
 }
 
-func sendStep(s *watch.Snapshot, balance int64) step {
-	return step{fmt.Sprint("posnet send --from dev0 --to dev1 ", min(advisedTransfer, balance), urlFlag(s)), "send tokens"}
+func (m Model) sendStep(balance int64) step {
+	return step{fmt.Sprint(m.program, " send --from dev0 --to dev1 ", min(advisedTransfer, balance), urlFlag(m.snap)), "send tokens"}
 }
 
 // urlFlag returns the end of a command line that reaches the network from any directory.

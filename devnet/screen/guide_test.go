@@ -34,3 +34,19 @@ func TestGuideFitsWithAnyNumberOfValidators(t *testing.T) {
 		}
 	}
 }
+
+func TestAdvisedProgram(t *testing.T) {
+	for _, tt := range []struct {
+		startedAs string
+		isInPath  bool
+		want      string
+	}{
+		{"bin/posnet", false, "bin/posnet"},
+		{"/usr/bin/posnet", true, "posnet"},
+		{"./own-program", false, "posnet"},
+	} {
+		if got := advisedProgram(tt.startedAs, tt.isInPath); got != tt.want {
+			t.Errorf("%+v: got %s", tt, got)
+		}
+	}
+}

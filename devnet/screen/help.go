@@ -106,21 +106,21 @@ func (m Model) helpLines() []string {
 func (m Model) firstCommands() []string {
 	const heading = "Run in another terminal:"
 	if m.snap == nil || len(m.snap.Nodes) == 0 {
-		return []string{heading, "posnet status"}
+		return []string{heading, m.program + " status"}
 	}
 
-	lines := []string{heading, "posnet status" + urlFlag(m.snap)}
+	lines := []string{heading, m.program + " status" + urlFlag(m.snap)}
 	accounts := devAccounts(m.snap)
 	if accounts != "" && hasFaucet(&m.snap.Manifest.Spec) { // without accounts, this is the first step of a payment
-		lines = append(lines, mintStep(m.snap).command)
+		lines = append(lines, m.mintStep().command)
 	}
 
-	steps := paymentSteps(m.snap)
+	steps := m.paymentSteps()
 	for _, s := range steps {
 		lines = append(lines, s.command)
 	}
 	if len(steps) > 0 && !m.rule.commitsOneRecord {
-		lines = append(lines, "A single record waits here. In a third terminal, run posnet mine"+m.snap.Flags)
+		lines = append(lines, "A single record waits here. In a third terminal, run "+m.program+" mine"+m.snap.Flags)
 	}
 
 	if accounts != "" {

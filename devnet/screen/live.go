@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -28,7 +29,11 @@ func NewLive(ctx context.Context, network, dir string, control Control, out io.W
 		options = append(options, tea.WithEnvironment(append(os.Environ(), "NO_COLOR=1")))
 	}
 
-	return &Live{tea.NewProgram(New(network, dir, control, time.Now()), options...)}
+	model := New(network, dir, control, time.Now())
+	_, err := exec.LookPath(programName)
+	model.program = advisedProgram(os.Args[0], err == nil)
+
+	return &Live{tea.NewProgram(model, options...)}
 }
 
 // Run shows the screen until the user quits or the context ends.

@@ -31,6 +31,7 @@ const (
 type Model struct {
 	network  string // its name
 	dir      string // of the network
+	program  string // how the user runs posnet
 	control  Control
 	now      time.Time
 	width    int
@@ -49,7 +50,7 @@ type Model struct {
 
 // New returns the screen of a network with its name and directory.
 func New(network, dir string, control Control, now time.Time) Model {
-	return Model{network: network, dir: dir, control: control, now: now, width: 80, height: 24}
+	return Model{network: network, dir: dir, program: programName, control: control, now: now, width: 80, height: 24}
 }
 
 type tick time.Time
