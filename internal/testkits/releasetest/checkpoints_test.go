@@ -23,7 +23,7 @@ func TestStoppedNetworkReverts(t *testing.T) {
 		dir, err := state.Open(f.path(".posnet"), "stored")
 		f.must(err)
 		defer dir.Close()
-		checkpoints := checkpoint.Offline(dir)
+		checkpoints := checkpoint.Offline(dir, localnet.CommandLines{})
 
 		_, err = checkpoints.Revert(f.Context(), "second")
 		f.must(err)
