@@ -168,3 +168,17 @@ func TestHaltedChainHasNoButtonAndNoRate(t *testing.T) {
 	p.assertNoText(`Blocks per minute\s+[1-9]`)
 	p.checkProjectors("started-halted")
 }
+
+func TestPageLoadsOnceItsNameIsAllowed(t *testing.T) {
+	t.Parallel()
+	p, n := openSample(t, "single")
+	node := n.Nodes[0]
+
+	p.open("http://" + strings.Replace(node.Addresses().API, "127.0.0.1", devices[1], 1))
+	p.awaitText(devices[1] + ".*allowedHosts")
+
+	node.Stop()
+	node.Config.AllowedHosts = devices
+	node.Start()
+	p.awaitText(makeBlocks)
+}

@@ -35,6 +35,17 @@ async function failWhenStalled() {
   }
 }
 
+/** A node refuses a host name only if the request has an origin, as those for modules and each POST do. */
+async function explainRefusal() {
+  const response = await fetch("status", { method: "POST", body: "{}" }).catch(() => null);
+  if (response?.status !== 403) return false;
+
+  notice.innerText = `The node does not allow the name ${location.hostname}. ` +
+    "Use its IP address, or add the name to spec.api.allowedHosts.\n" +
+    `节点不允许使用名称 ${location.hostname}。请改用 IP 地址，或把该名称加入 spec.api.allowedHosts。`;
+  return true;
+}
+
 /**
  * A browser does not request a failed module again, so only a reload helps. It waits until the node responds, because
  * otherwise the browser would replace the page with an error.
@@ -44,7 +55,9 @@ async function reloadWhenPossible() {
     "页面加载失败，正在重试… 如果一直失败，请更新浏览器。";
 
   while (notice.isConnected) { // a slow load can still succeed
+    const isRefused = await explainRefusal();
     await sleep(retryDelay);
+    if (isRefused) continue;
 
     const response = await fetch(location.href, { method: "HEAD" }).catch(() => null);
     if (response?.ok && notice.isConnected) return location.reload();
