@@ -24,5 +24,7 @@ function FirstStep({ plan, inCluster, isLoading }) {
   if (isLoading) return null;
 
   const command = `${inCluster ? "kubectl " : ""}posnet mine ${blocksPerClick} --network ${status.value?.network}`;
-  return html`<p>${t(rule === "manual" ? "startManual" : "startByCommand")}</p><${Snippet} text=${command} />`;
+  return html`
+    <p>${t(rule === "manual" ? "startManual" : "startByCommand")} ${t(inCluster ? "runInNamespace" : "runInProject")}</p>
+    <${Snippet} text=${command} />`;
 }
