@@ -146,3 +146,25 @@ func TestFailedRevertEndsNothing(t *testing.T) {
 	network.Fault("clear")
 	check(t, <-result)
 }
+
+// With staking, the chain records the beginning and the end of each restart.
+func TestSetLeavesNoBlockToCome(t *testing.T) {
+	t.Parallel()
+
+	network := posnettest.Start(t, posnettest.Sample("staking"), posnettest.Spec("builder: {when: manual}"))
+	for _, level := range []string{"warn", "info", "warn", "info"} {
+		network.Set("validators: [{name: dave, logLevel: " + level + "}]")
+
+		for _, url := range network.URLs {
+			node := must(client.Dial(t.Context(), url, client.Options{}))(t)
+			staking := must(node.Staking(t.Context()))(t)
+			node.Close()
+
+			for _, v := range staking.Validators {
+				if v.Maintenance {
+					t.Fatalf("at %s, %s is still in maintenance", url, v.Name)
+				}
+			}
+		}
+	}
+}

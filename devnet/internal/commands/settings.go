@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/internal/journal"
+	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/internal/readiness"
 	"github.com/posnet/posnet/devnet/internal/supervisor"
@@ -141,6 +142,33 @@ func (s settingsChange) await(ctx context.Context) error {
 		return nil
 	}
 
+	if err := s.awaitNodes(ctx); err != nil || s.network.State().Manifest.Spec.Staking == nil {
+		return err
+	}
+	return s.awaitLastBlock(ctx)
+}
+
+// lastBlockTimeout limits the wait for a record that usually takes a tenth of a second. The settings are in effect without it.
+const lastBlockTimeout = 10 * time.Second
+
+// awaitLastBlock waits until all nodes have the block that ends the maintenance of a rollout. A test that has switched to
+// manual blocks expects no further one.
+func (s settingsChange) awaitLastBlock(ctx context.Context) error {
+	for start := time.Now(); lifecycle.IsEndingMaintenance(s.nodes.poll(ctx, s.network.State().Network)); {
+		if time.Since(start) > lastBlockTimeout {
+			s.Journal.Notice(s.Name, "a restarted validator is still in maintenance, whose end will take another block")
+			s.show("waiting until the nodes are ready")
+			break
+		}
+		if !pause.For(ctx, confirmInterval) {
+			return supervisor.ErrClosed
+		}
+	}
+
+	return s.awaitNodes(ctx)
+}
+
+func (s settingsChange) awaitNodes(ctx context.Context) error {
 	return s.network.Await(ctx, readiness.NewEditWait(), supervisor.ReadyTimeout, func(reason error) {
 		s.show("waiting until the nodes are ready: " + reason.Error())
 	})

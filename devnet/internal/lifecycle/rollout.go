@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -20,6 +21,18 @@ func RunsControlLoop(spec *v1alpha1.PosNetworkSpec, validators int) bool {
 func HasLiveFaults(polled *nodemonitor.Snapshot) bool {
 	return slices.ContainsFunc(polled.Nodes, func(n nodemonitor.Node) bool {
 		return n.Status != nil && n.Status.Faults != nil && len(n.Status.Faults.Active) > 0
+	})
+}
+
+// IsEndingMaintenance reports whether the control loop is about to cause a block, because a validator is back from a restart.
+func IsEndingMaintenance(polled *nodemonitor.Snapshot) bool {
+	if polled.Staking == nil || polled.Head == nil || polled.Head.Status.Halt != nil {
+		return false
+	}
+
+	return slices.ContainsFunc(polled.Nodes, func(n nodemonitor.Node) bool {
+		pool := stakeplan.Chain{Staking: polled.Staking}.Find(n.Key)
+		return n.Status != nil && pool.Maintenance && pool.ConfiguredStake > 0 && pool.State != message.ValidatorBanned
 	})
 }
 

@@ -103,3 +103,26 @@ func TestIsLast(t *testing.T) {
 		}
 	}
 }
+
+func TestIsEndingMaintenance(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*nodemonitor.Snapshot)
+		want   bool
+	}{
+		"the validator is back": {func(*nodemonitor.Snapshot) {}, true},
+		"it is down":            {func(s *nodemonitor.Snapshot) { s.Nodes[0].Status = nil }, false},
+		"it is banned":          {func(s *nodemonitor.Snapshot) { s.Staking.Validators[0].State = message.ValidatorBanned }, false},
+		"the block is made":     {func(s *nodemonitor.Snapshot) { s.Staking.Validators[0].Maintenance = false }, false},
+		"the chain is halted":   {func(s *nodemonitor.Snapshot) { s.Head.Status.Halt = &message.Halt{} }, false},
+		"there is no staking":   {func(s *nodemonitor.Snapshot) { s.Staking = nil }, false},
+	} {
+		s := idleStep().Polled
+		s.Nodes[0].Status = &message.Status{}
+		s.Head = new(s.Nodes[0])
+		s.Staking = &message.Staking{Validators: []message.StakingValidator{{ConfiguredStake: 1, Maintenance: true}}}
+
+		if tt.change(s); IsEndingMaintenance(s) != tt.want {
+			t.Errorf("%s: want %v", name, tt.want)
+		}
+	}
+}
