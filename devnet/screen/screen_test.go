@@ -127,6 +127,8 @@ func punished() *watch.Snapshot {
 }
 
 func TestScreens(t *testing.T) {
+	t.Setenv("POSNET_DIR", ".posnet") // otherwise, a network at the root of the clone changes the advised commands
+
 	size := func(w, h int) tea.Msg { return tea.WindowSizeMsg{Width: w, Height: h} }
 	otherPort := quickstart(128)
 	otherPort.Nodes[0].API, otherPort.Nodes[0].Address = "192.0.2.1:9700", "127.0.0.1:9700" // of --host 0.0.0.0

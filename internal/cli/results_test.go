@@ -29,6 +29,7 @@ func TestCommandsDeclareResults(t *testing.T) {
 func TestOnlyFormatEncodesResults(t *testing.T) {
 	encoding := regexp.MustCompile(`\bjson\.(Marshal|MarshalIndent|NewEncoder)\(`)
 	otherUses := map[string]string{
+		"network/up_command.go":    "a variable for the helpers of the command",
 		"chain/proof.go":           "a file",
 		"chain/requests.go":        "a request",
 		"cluster/cluster.go":       "a request",
