@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/basics/shell"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
