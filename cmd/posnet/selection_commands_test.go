@@ -80,6 +80,7 @@ var commandRows = map[string]commandRow{
 	"completion": {access: selectsNone},
 	"help":       {access: selectsNone},
 	"init":       {access: selectsNone},
+	"manual":     {access: selectsNone},
 	"key":        {access: selectsNone},
 	"lab":        {access: selectsNone},
 	"test":       {access: selectsNone},

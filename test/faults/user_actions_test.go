@@ -86,7 +86,7 @@ const (
 var exemptCommands = map[string]string{
 	"balance": onlyReads, "delegations": onlyReads, "events": onlyReads, "history": onlyReads, "watch": onlyReads,
 	"block":      onlyReads,
-	"completion": noNetwork, "help": noNetwork, "init": noNetwork, "key": noNetwork, "version": noNetwork,
+	"completion": noNetwork, "help": noNetwork, "init": noNetwork, "key": noNetwork, "manual": noNetwork, "version": noNetwork,
 	"fork": ownNetwork, "test": ownNetwork,
 	"lab init":  noNetwork,
 	"lab check": "it needs the builder rule of the lab; test/lab runs it",

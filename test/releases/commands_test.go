@@ -25,6 +25,7 @@ var exemptCommands = map[string]string{
 	"lab":        "it checks the server of a student",
 	"version":    "it contacts no node",
 	"completion": "it contacts no node",
+	"manual":     "it contacts no node",
 }
 
 // commands returns those that the help lists.
