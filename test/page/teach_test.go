@@ -230,7 +230,7 @@ func (c *class) compareGroups() {
 	c.projector.awaitText("Later draws do not count")
 	c.projector.click("Continue")
 
-	c.says("After five minutes, the ratio is near 10 : 1.")
+	c.says("After five minutes, the ratio of the two groups' wins is near 10 : 1.")
 
 	api := c.dial()
 	start := c.height()

@@ -38,7 +38,7 @@ const cases = {
       if (typeof data !== "string") equal(posnet.hex(data), "c3a921");
     }));
 
-    await committed(network.transfer("dev0", "label:café", 0, { data: null }));
+    await committed(network.transfer("dev0", "label:no data", 1, { data: null }));
     for (const data of [5, 5n, [1], {}, Uint16Array.of(256), new DataView(own.buffer)]) {
       await rejects(network.transfer("dev0", "dev1", 1, { data }), /^TypeError: data /);
     }
