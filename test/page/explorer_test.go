@@ -20,6 +20,9 @@ import (
 	"github.com/posnet/posnet/test/topologytest"
 )
 
+// keptBlocks is the smallest limit that a node accepts.
+const keptBlocks = 1000
+
 // serveChain starts alice with the blocks of a chain from a height on, and returns the address of her API.
 // She has no peers and offers no block.
 func serveChain(t *testing.T, c *testchain.Chain, oldest uint64) string {
@@ -42,6 +45,9 @@ func serveChain(t *testing.T, c *testchain.Chain, oldest uint64) string {
 	config := planned.Nodes[0].Config
 	config.DataDir = t.TempDir()
 	config.FirstStart = true // without double-sign state, the node would wait for the chains of its peers
+	if oldest > 1 {
+		config.Storage.KeepBlocks = keptBlocks
+	}
 	if err := c.WriteDataDir(config.DataDir); err != nil {
 		t.Fatal(err)
 	}

@@ -100,6 +100,7 @@ func TestPrunedValidatorSetChanges(t *testing.T) {
 	for i := range uint64(11) {
 		c.Add(c.Stake("alice", 41+i))
 	}
+	c.AddUntil(9 + keptBlocks) // within its limit, a node keeps the changes for backfill
 
 	api := serveChain(t, c, 10)
 	await.NoError(t, "the changes are pruned", func() error {
