@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/localnet"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
 func TestMergeSettings(t *testing.T) {
