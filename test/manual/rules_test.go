@@ -17,7 +17,7 @@ var (
 	// specBlock is the first manifest of rules.md.
 	specBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 	// brokenRule is the invalid rule of bob in rules.md.
-	brokenRule = regexp.MustCompile("With\n`({when: .+})` for bob:")
+	brokenRule = regexp.MustCompile("`({when: .+})` for bob:")
 	refusal    = regexp.MustCompile("(?s)\\$ posnet up -f broken.yaml\n(.*?)```")
 )
 
