@@ -24,7 +24,8 @@ function FirstStep({ plan, inCluster, isLoading }) {
   if (isLoading) return null;
 
   const command = `${inCluster ? "kubectl " : ""}posnet mine ${blocksPerClick} --network ${status.value?.network}`;
-  return html`
-    <p>${t(rule === "manual" ? "startManual" : "startByCommand")} ${t(inCluster ? "runInNamespace" : "runInProject")}</p>
-    <${Snippet} text=${command} />`;
+  const why = t(rule === "manual" ? "startManual" : "startByCommand");
+  const where = t(inCluster ? "runInNamespace" : "runInProject");
+
+  return html`<p>${why} ${where}</p><${Snippet} text=${command} />`;
 }
