@@ -65,7 +65,7 @@ type Ports struct {
 	Host    string // of the client API and the console; p2p and metrics listen on 127.0.0.1
 	API     int    // of the first validator; the others have the next ports
 	P2P     int    // of the first validator; the others have the next ports
-	Console int    // of the first validator, and of its successor if it leaves
+	Console int    // of the first validator, and of any successor if it leaves
 	Metrics int    // of the same validator as Console
 }
 

@@ -79,8 +79,10 @@ func TestControl(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "alpha", "network.lock")); err != nil { // a killed process has no lock
 		t.Fatal(err)
 	}
-	findError(t, dir, "", "no network is running in "+dir+": start one with posnet up --dir "+shell.Words(dir)+", or set --dir")
-	findError(t, dir+"/none", "", "no network is running in "+dir+"/none: start one with posnet up --dir "+shell.Words(dir+"/none")+", or set --dir")
+	for _, empty := range []string{dir, dir + "/none"} {
+		advice := "start one with posnet up --dir " + shell.Words(empty) + ", or set --dir"
+		findError(t, empty, "", "no network is running in "+empty+": "+advice)
+	}
 }
 
 func findError(t *testing.T, dir, name, want string) {

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// sixSteps does what the comments of the skeleton say, and no more.
+// sixSteps implements only the steps in the comments of the skeleton.
 var sixSteps = patch{
 	"import json", "import hashlib, json, time",
 	`return failure(501, "step 1: write Ledger.get_blocks")`,
@@ -88,7 +88,7 @@ func followAssignment(t *testing.T, dir, language string) {
 	skeleton := read(t, filepath.Join(dir, name))
 	for _, other := range startedFile.FindAllStringSubmatch(assignment+skeleton, -1) {
 		if other[1] != name {
-			t.Errorf("the student fills in %s, but is told to run %s", name, other[0])
+			t.Errorf("the student fills in %s, but the assignment runs %s", name, other[0])
 		}
 	}
 

@@ -1,7 +1,6 @@
 package manual_test
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -35,8 +34,10 @@ func TestWorkflow(t *testing.T) {
 	}
 	dir := t.TempDir()
 	text := words(workflowBlock, readText(t, docsDir+"test-your-app.md"))[0]
-	err := errors.Join(yaml.Unmarshal([]byte(text), &workflow), os.WriteFile(filepath.Join(dir, "Makefile"), []byte(applicationMakefile), 0o600))
-	if err != nil {
+	if err := yaml.Unmarshal([]byte(text), &workflow); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "Makefile"), []byte(applicationMakefile), 0o600); err != nil {
 		t.Fatal(err)
 	}
 

@@ -52,6 +52,7 @@ var (
 // arrival, so that no edit slips in before a revert that waits. Others may overtake, because they may be what it waits for.
 //
 // A command has at most one turn at a time, and gets all of its resources at once. So no two can wait for each other.
+// Only yieldFaults waits within a turn, and only for commands that need nothing else.
 type turns struct {
 	lifetime context.Context
 	network  Supervisor

@@ -1,5 +1,5 @@
-// Package readiness decides when a network on this host, or one of its nodes, is reported as ready. It is pure: package
-// devnet polls the nodes and reads the clock.
+// Package readiness decides when a network on this host, or one of its nodes, is reported as ready. It is pure: the
+// supervisor polls the nodes and reads the clock.
 package readiness
 
 import (
