@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/posnettest"
@@ -18,6 +19,30 @@ func (f *fixture) startRevertible(rule string) *posnettest.Network {
 	f.payer = "dev0"
 
 	return posnettest.Start(f.T, posnettest.Program(program), posnettest.Spec(`builder: {when: "`+rule+`"}`))
+}
+
+// gatewayRevert is a revert that a gateway runs in the middle of a call. The call can end first, because the client
+// reconnects as soon as its node is back.
+type gatewayRevert struct {
+	network *posnettest.Network
+	to      posnettest.Checkpoint
+	once    sync.Once
+}
+
+func (r *gatewayRevert) run() {
+	r.once.Do(func() { r.network.Revert(r.to) })
+}
+
+// wait returns when the revert has ended. It fails the test if none has begun.
+func (r *gatewayRevert) wait(t *testing.T) {
+	t.Helper()
+	r.once.Do(func() { t.Fatal("the call ended before the gateway began the revert") })
+}
+
+// openThrough connects the client to the first node, behind a gateway.
+func (f *fixture) openThrough(g *gateway, network *posnettest.Network) {
+	f.Helper()
+	f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
 }
 
 // expectMinedIncome checks the balance of the shop after a block has taken all that waits.
@@ -63,17 +88,18 @@ func revertDuringPayment(f *fixture) {
 	saved := network.Checkpoint()
 
 	for _, payment := range []request{f.transfer(7), f.mint(7)} {
-		var revert sync.Once
+		revert := &gatewayRevert{network: network, to: saved}
 		g := &gateway{edit: func(response []byte) []byte {
 			if isAcceptance(response) {
-				revert.Do(func() { network.Revert(saved) })
+				revert.run()
 			}
 			return response
 		}}
-		f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
+		f.openThrough(g, network)
 
 		abandoned := f.expect(unknown, payment)[0]
 		f.expectReverted(abandoned)
+		revert.wait(f.T)
 
 		f.open(network.URLs[1])
 		f.expectReverted(f.expect(unknown, request{Op: "resolve", Pending: abandoned.Pending})[0])
@@ -86,22 +112,23 @@ func revertWithQueue(f *fixture) {
 	const payments = 60
 
 	network := f.startRevertible("manual")
-	saved := network.Checkpoint()
+	revert := &gatewayRevert{network: network, to: network.Checkpoint()}
 
 	var accepted atomic.Int32
 	g := &gateway{edit: func(response []byte) []byte {
 		if isAcceptance(response) && accepted.Add(1) == payments/2 {
-			network.Revert(saved)
+			revert.run()
 		}
 		return response
 	}}
-	f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
+	f.openThrough(g, network)
 
 	for _, got := range f.call(f.transfer(1).withoutWaiting().times(payments)) {
 		if got.State != pooled {
 			f.expectReverted(got)
 		}
 	}
+	revert.wait(f.T)
 
 	f.expect(pooled, f.transfer(100).withoutWaiting())
 	f.expectMinedIncome(network, 100)
@@ -124,10 +151,11 @@ func revertBeforeMerge(f *fixture) {
 	saved := network.Checkpoint()
 
 	for _, payment := range []request{f.transfer(7), f.mint(7)} {
-		g := &gateway{hold: beforeFirstMerge(func() { network.Revert(saved) })}
-		f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
+		revert := &gatewayRevert{network: network, to: saved}
+		f.openThrough(&gateway{hold: beforeFirstMerge(revert.run)}, network)
 
 		f.expectReverted(f.call(payment.withoutWaiting())[0])
+		revert.wait(f.T)
 		f.expectMinedIncome(network, 0)
 	}
 }
