@@ -124,6 +124,7 @@ func (w faultWatch) findUnconfirmed() string {
 	network := w.test.faultyNetwork(w.status, validators)
 
 	var messages int64
+	isComplete := true
 	for _, name := range validators {
 		node, responds := w.Nodes[name]
 		if slices.Contains(stopped, name) {
@@ -137,6 +138,7 @@ func (w faultWatch) findUnconfirmed() string {
 			if hasFaults && s.StartTime == nil {
 				return name + " does not respond"
 			}
+			isComplete = isComplete && len(want.Disconnect) == 0
 			continue // a node that crashed exchanges no messages
 		}
 		dropped, issue := testfault.Compare(want, node.Faults, testfault.IsOldNode(node.Status))
@@ -145,8 +147,13 @@ func (w faultWatch) findUnconfirmed() string {
 		}
 		messages += dropped
 	}
-	if messages != s.Messages {
+
+	// The sum falls if a node restarts, or misses a poll. In the second case its counters return, which is no growth.
+	hasGrown := messages > s.Messages
+	if isComplete || hasGrown {
 		s.Messages = messages
+	}
+	if hasGrown {
 		return "disconnected validators still exchange messages"
 	}
 	return ""

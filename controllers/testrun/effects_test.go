@@ -138,6 +138,37 @@ func TestEffectOfADisconnectNeedsSilentLinks(t *testing.T) {
 	}
 }
 
+func TestSilentLinksStayConfirmedWhenCountersAreMissing(t *testing.T) {
+	restartsBob := func(_ *network, o *testrun.Observation) {
+		links := o.Nodes["bob"].Faults.Links
+		for i := range links {
+			links[i].Sent, links[i].Received = 0, 0
+		}
+	}
+
+	for name, polls := range map[string][]hook{
+		"a missed poll":         {pollWithout("bob"), nil},
+		"missed polls in turns": {pollWithout("bob"), pollWithout("dave"), pollWithout("alice"), nil},
+		"a node that is down":   {pollWithout("bob"), pollWithout("bob")},
+		"a restart":             {pollWithout("bob"), restartsBob, restartsBob},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPollFixture(t, "steps: [{name: a, disconnect: [dave], for: 1m}]")
+			p.messages = 1
+			p.begin("a")
+
+			for _, p.change = range polls {
+				p.poll(pollInterval)
+				p.want(`Running: step "a"`)
+			}
+
+			p.messages++
+			p.poll(pollInterval)
+			p.want("Running: disconnected validators still exchange messages")
+		})
+	}
+}
+
 func TestEffectsAreEvidence(t *testing.T) {
 	const noTurn = "a/withhold Unknown: dave had nothing to propose or vote on"
 
