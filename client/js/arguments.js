@@ -62,6 +62,19 @@ export function specText(spec) {
   throw new TypeError(`spec is ${describe(spec)}: it must be an object, or a string with YAML`);
 }
 
+/**
+ * Returns the arguments that name a new checkpoint. Another type than a string is no error, because the method of 0.5.0
+ * has no parameter: as a callback, it receives values such as the result of a promise.
+ * @param {unknown} name
+ */
+export function checkpointWords(name) {
+  if (name === undefined || name === null || name === "") return [];
+  if (typeof name === "string") return ["--", name];
+
+  console.warn(`posnet: checkpoint ignores its argument, which is ${describe(name)}: a name must be a string`);
+  return [];
+}
+
 /** @param {{ name: string } | string} checkpoint */
 export function checkpointName(checkpoint) {
   const name = typeof checkpoint === "string" ? checkpoint : checkpoint?.name;

@@ -2,7 +2,9 @@
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
 import { Network, ResetError, devKey, isKeyed } from "posnet-client";
-import { checkInteger, checkSize, checkString, checkpointName, describe, readOptions, specText } from "./arguments.js";
+import {
+  checkInteger, checkSize, checkString, checkpointName, checkpointWords, describe, readOptions, specText,
+} from "./arguments.js";
 import { defaultProgram } from "./lookup.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import { Turns, addFileHook, atEnd, isSuite, isTest, whenForgotten } from "./runner.js";
@@ -195,7 +197,7 @@ class TestNetwork {
 
   /** @param {string | null} [wantedName] */
   async checkpoint(wantedName) {
-    const words = checkString("name", wantedName ?? "") ? ["--", String(wantedName)] : [];
+    const words = checkpointWords(wantedName);
     const owner = this.#savedByTests.at(-1);
 
     const output = await this.#control(["checkpoint", "save", "--output=json", ...words]);

@@ -58,7 +58,7 @@ func TestSharedNetwork(t *testing.T) {
 	dir := newRunnerDirectory(t)
 
 	command := nodeTest.command("shared.test.js")
-	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 7)
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 8)
 
 	up := strings.Fields("posnet up --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0 --")
 	nodeTest.expectPassed(t, mustRun(t, dir, nil, append(up, command...)...), 5)
