@@ -20,14 +20,15 @@ const hasEnded = (test) => !("onTestFinished" in test) && test.signal?.aborted;
  * Calls a function once at the end of a test.
  * @param {TestContext} test
  * @param {(hasFailed: boolean) => Promise<void>} finish
+ * @param {{ isLast?: boolean }} [options] isLast: also after the hooks that the test adds later, as always in Vitest
  */
-export function atEnd(test, finish) {
+export function atEnd(test, finish, { isLast = false } = {}) {
   if ("onTestFinished" in test) return test.onTestFinished(() => finish(test.task.result?.state === "fail"));
 
   /** @type {Promise<void> | undefined} */
   let finishing;
   const finishOnce = () => (finishing ??= finish(test.passed === false));
-  test.after(finishOnce);
+  test.after(isLast ? async () => test.after(finishOnce) : finishOnce);
 
   // node:test skips the hook if an earlier one throws, or if the test has ended already.
   if (test.signal?.aborted) throw new Error("the test has already ended");
@@ -78,7 +79,7 @@ function isWithin(test, other) {
 
 /** Lets concurrent tests use a network one after the other. A subtest takes its turn within that of its parent. */
 export class Turns {
-  /** @type {{ test: TestContext, ended: Promise<void> }[]} The innermost one is last. */
+  /** @type {{ test: TestContext, ended: Promise<void>, end(hasFailed: boolean): Promise<void> }[]} Innermost last. */
   #turns = [];
 
   /**
@@ -92,10 +93,12 @@ export class Turns {
     if (hasEnded(test)) throw new Error("the test has already ended");
 
     let release = () => {};
-    const turn = { test, ended: /** @type {Promise<void>} */ (new Promise((resolve) => (release = resolve))) };
+    /** @type {Promise<void> | undefined} */
+    let ending;
     const begun = begin();
 
-    atEnd(test, async (hasFailed) => {
+    /** @param {boolean} hasFailed */
+    const finish = async (hasFailed) => {
       try {
         await this.#turns[this.#turns.indexOf(turn) + 1]?.ended; // of a subtest that was canceled
         await begun.then((end) => end(hasFailed), () => {}); // the caller has that error
@@ -103,8 +106,21 @@ export class Turns {
         this.#turns = this.#turns.filter((other) => other !== turn);
         release();
       }
-    });
+    };
+
+    const turn = {
+      test,
+      ended: /** @type {Promise<void>} */ (new Promise((resolve) => (release = resolve))),
+      end: (/** @type {boolean} */ hasFailed) => (ending ??= finish(hasFailed)),
+    };
+
+    atEnd(test, turn.end, { isLast: true });
     this.#turns.push(turn);
     await begun;
+  }
+
+  /** Ends the open turns before their network closes. An attached one outlasts the tests, so it must still go back. */
+  async endAll() {
+    await Promise.all(this.#turns.map((turn) => turn.end(false)));
   }
 }

@@ -1,11 +1,12 @@
 // Starts a network for a test. It runs the posnet program, and needs Node.
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
-import { Network, ResetError, devKey, isKeyed } from "posnet-client";
+import { Network, devKey, isKeyed } from "posnet-client";
 import {
   checkInteger, checkSize, checkString, checkpointName, checkpointWords, describe, readOptions, specText,
 } from "./arguments.js";
 import { defaultProgram } from "./lookup.js";
+import { PaymentGuard, newResetError } from "./payments.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import { Turns, addFileHook, atEnd, isSuite, isTest, whenForgotten } from "./runner.js";
 import { Wait, reachHeight } from "./waits.js";
@@ -22,6 +23,7 @@ class Fixture {
   #connections = new Set();
   /** @type {Promise<void> | undefined} */
   #closing;
+  turns = new Turns();
 
   /** @param {OwnNodes | AttachedNodes} nodes */
   constructor(nodes) {
@@ -73,11 +75,12 @@ class TestNetwork {
   #devAccounts;
   /** @type {Map<AbortController, Promise<unknown>>} */
   #commands = new Map();
-  #turns = new Turns();
   /** @type {Set<string>[]} For each running test that has called use, the names of its checkpoints. */
   #savedByTests = [];
   /** If it has failed, no later test can begin with the prepared chain. */
   #lastRestore = Promise.resolve();
+  /** @type {PaymentGuard | undefined} Exists once a test has called use. */
+  #payments;
 
   /**
    * @param {Fixture} fixture
@@ -234,7 +237,7 @@ class TestNetwork {
   async use(test) {
     if (!isTest(test)) throw new TypeError("use needs a test's context: without one, call checkpoint and revert");
 
-    await this.#turns.take(test, () => this.#beginTurn());
+    await this.#fixture.turns.take(test, () => this.#beginTurn());
   }
 
   /** @returns {Promise<(hasFailed: boolean) => Promise<void>>} */
@@ -249,11 +252,16 @@ class TestNetwork {
     const saved = new Set([before.name]);
     this.#savedByTests.push(saved);
 
+    if (this.#payments?.client !== this.client) this.#payments = new PaymentGuard(this.client); // a reset replaces it
+    const payments = this.#payments;
+
     return async (hasFailed) => {
       this.#savedByTests.pop();
-      if (hasFailed) await this.#fixture.printLogs();
 
-      this.#lastRestore = this.revert(before);
+      this.#lastRestore = payments.endTest(async () => {
+        if (hasFailed) await this.#fixture.printLogs();
+        await this.revert(before);
+      });
       await this.#lastRestore;
       for (const name of saved) {
         if (this.#hasCheckpoint(name)) await this.deleteCheckpoint(name);
@@ -312,7 +320,7 @@ class TestNetwork {
    * @param {string} message
    */
   async #endCalls(message) {
-    const reason = Object.assign(Reflect.construct(ResetError, []), { message });
+    const reason = newResetError(message);
     Reflect.get(this.client, Symbol.for("posnet.endPayments"))?.call(this.client, reason);
 
     for (const controller of this.#commands.keys()) controller.abort(reason);
@@ -382,7 +390,7 @@ export async function startNetwork(test, givenOptions) {
   /** @param {boolean} hasFailed */
   async function finish(hasFailed) {
     if (hasFailed && network) await fixture.printLogs();
-    await fixture.close();
+    await fixture.turns.endAll().finally(() => fixture.close());
   }
 
   try {

@@ -64,6 +64,13 @@ func TestSharedNetwork(t *testing.T) {
 	nodeTest.expectPassed(t, mustRun(t, dir, nil, append(up, command...)...), 5)
 }
 
+func TestLeftoversOfATestStayOffTheChain(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with several networks")
+	t.Parallel()
+
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("leftovers.test.js")...), 25)
+}
+
 func TestOlderProgram(t *testing.T) {
 	t.Parallel()
 
