@@ -74,3 +74,39 @@ def test_any_order(pytester, monkeypatch, tmp_path, rng, by_file):
     pytester.makepyfile(test_a=TESTS, test_b=TESTS)
 
     pytester.runpytest_subprocess("-v", "-W", "error", "-p", "no:randomly").assert_outcomes(passed=24, xfailed=2)
+
+
+GROWING_CHAIN = """
+import pytest
+from posnet.testing import Network
+
+networks, setups = [], []
+
+@pytest.fixture(scope="session")
+def prepared_network():
+    with Network(sample="staking") as network:
+        networks.append(network)
+        yield network
+
+@pytest.fixture(scope="session")
+def database():
+    setups.append("database")
+    networks[0].wait_height(networks[0].client.height() + 2)
+
+@pytest.fixture(scope="session")
+def hidden_payment():
+    networks[0].client.transfer("dev0", "label:shop", 1)
+
+def test_first(reverting_network): pass
+def test_without_chain(database): pass
+def test_one_setup(reverting_network, database): assert setups == ["database"]
+
+@pytest.mark.parametrize("run", [1, 2])
+def test_payment_stays(reverting_network, hidden_payment, run):
+    assert reverting_network.client.balance("label:shop") == 1
+"""
+
+
+def test_empty_blocks_repeat_no_unrelated_fixture(pytester):
+    pytester.makepyfile(GROWING_CHAIN)
+    pytester.runpytest_subprocess("-v", "-p", "no:randomly").assert_outcomes(passed=5)

@@ -58,6 +58,14 @@ class Layer:
     is_reusable: bool  # the fixture is not torn down, and the checkpoint has exactly its result
 
 
+@dataclass
+class State:
+    """What reveals a change of a network."""
+
+    height: int  # also grows by itself, under some builder rules
+    actions: object  # the traces of records and commands
+
+
 class Layers:
     """The layers of one network."""
 
@@ -72,23 +80,37 @@ class Layers:
         self._is_at_top = True  # _state is that of the last checkpoint
         self._state = self._read_state()
 
-    def _read_state(self) -> object:
+    def _read_state(self) -> State:
         statuses = []
         for node in self._nodes:
             with suppress(PosnetError):  # it is stopped
                 statuses.append(node.request("status"))
 
-        highest = [max((s.get(key, 0) for s in statuses), default=0) for key in ("height", "poolSize", "reverts")]
-        return highest, len(statuses), any("faults" in s for s in statuses), self.network._changes
+        def highest(key: str) -> int:
+            return max((s.get(key, 0) for s in statuses), default=0)
 
-    def observe(self) -> bool:
-        """Reports whether the network has changed since the last observation."""
+        records = max((s["totals"]["records"] for s in statuses), default=0)
+        has_faults = any("faults" in s for s in statuses)
+        actions = records, highest("poolSize"), highest("reverts"), len(statuses), has_faults, self.network._changes
+
+        return State(highest("height"), actions)
+
+    def observe(self) -> None:
         earlier, self._state = self._state, self._read_state()
-        has_changed = self._state != earlier
-        if has_changed:
+        if self._state != earlier:
             self._is_at_top = False
 
-        return has_changed
+    def observe_fixture(self, fixture: Any, plan: Plan) -> bool:
+        """Reports whether a fixture that ran since the last observation has changed the network.
+
+        Empty blocks count only if it requests the network, because it may then have waited for them.
+        """
+        earlier = self._state
+        self.observe()
+
+        if self._depends(fixture, plan):
+            return self._state != earlier
+        return self._state.actions != earlier.actions
 
     def push(self, fixture: Any, request: Any, plan: Plan) -> None:
         """Saves the result of a fixture. If that has faults or waiting records, the fixture runs for each test."""
@@ -115,7 +137,7 @@ class Layers:
             if layer.fixture in plan.needs and layer.plan.params(layer.fixture) != plan.params(layer.fixture):
                 return index
 
-            # A fixture that does not request the network may only have run while the chain made a block. It stays.
+            # A fixture that does not request the network may only have run while a record arrived. It stays.
             must_match = index > 0 and self._depends(layer.fixture, layer.plan)
             if must_match and next(expected, None) is not layer.fixture:
                 return index

@@ -134,7 +134,7 @@ class _Isolation:
 
         # An old hook wrapper must not raise. reverting_network reports a network that cannot save.
         for network, layers in list(self.layers.items()):
-            if outlasts_test and not network.is_closed and layers.observe():
+            if outlasts_test and not network.is_closed and layers.observe_fixture(fixturedef, self._plan):
                 try:
                     layers.push(fixturedef, request, self._plan)
                 except PosnetError:

@@ -160,6 +160,7 @@ class Network:
         blocks = check_integer("blocks", 1 if blocks is None else blocks)
 
         with origin.writing():
+            self._changes += 1
             height: int = json.loads(self._run("mine", "-o", "json", "--", str(blocks), origin=origin))["height"]
             self._node.observe(height)
 
