@@ -26,8 +26,11 @@ func HasLiveFaults(polled *nodemonitor.Snapshot) bool {
 
 // IsEndingMaintenance reports whether the control loop is about to cause a block, because a validator is back from a restart.
 func IsEndingMaintenance(polled *nodemonitor.Snapshot) bool {
-	if polled.Staking == nil || polled.Head == nil || polled.Head.Status.Halt != nil {
+	if polled.Head == nil || polled.Head.Status.Halt != nil {
 		return false
+	}
+	if polled.Staking == nil {
+		return polled.Head.Status.Params.Staking.Enabled() // then a request has failed, and only the next poll can tell
 	}
 
 	return slices.ContainsFunc(polled.Nodes, func(n nodemonitor.Node) bool {

@@ -115,6 +115,10 @@ func TestIsEndingMaintenance(t *testing.T) {
 		"the block is made":     {func(s *nodemonitor.Snapshot) { s.Staking.Validators[0].Maintenance = false }, false},
 		"the chain is halted":   {func(s *nodemonitor.Snapshot) { s.Head.Status.Halt = &message.Halt{} }, false},
 		"there is no staking":   {func(s *nodemonitor.Snapshot) { s.Staking = nil }, false},
+		"the poll has missed it": {func(s *nodemonitor.Snapshot) {
+			s.Staking = nil
+			s.Head.Status.Params.Staking.EpochBlocks = 10
+		}, true},
 	} {
 		s := idleStep().Polled
 		s.Nodes[0].Status = &message.Status{}
