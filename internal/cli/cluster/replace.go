@@ -110,6 +110,9 @@ func (r *replacer) replace(ctx context.Context, names []string) error {
 			return nil
 		}
 
+		if err := plan.CheckCopies(); err != nil {
+			r.progress("Warning: " + err.Error())
+		}
 		for _, name := range plan.Archives() {
 			r.progress("Warning: " + name + " is an archive, and may not get its older blocks back from the other nodes")
 			for _, blocks := range plan.LostBlocks(name) {

@@ -73,6 +73,25 @@ func TestReplaceDeletesNothingAfterRefusal(t *testing.T) {
 	})
 }
 
+// Release 0.5.0 lets a user who names the validator accept this risk.
+func TestReplaceWarnsOfTheLastCopy(t *testing.T) {
+	const lastCopy = "the last copy of the chain may be on the volume of dave"
+
+	othersAreOffline := func(m *memoryCluster) {
+		for _, name := range []string{"alice", "bob", "carol"} {
+			*m.validator(name) = v1alpha1.ValidatorStatus{Name: name, EffectiveStake: 1}
+		}
+	}
+
+	checkCommands(t, map[string]commandCase{
+		"before it advises consent": {args: "replace net dave", prepare: othersAreOffline, code: usage.ExitFailed, text: lastCopy},
+		"with consent": {
+			args: "replace net dave --accept-risk", prepare: othersAreOffline,
+			seconds: 2, text: "Warning: " + lastCopy, writes: deletions("1s", "dave"),
+		},
+	})
+}
+
 func TestReplaceForcesOnlyWithConsent(t *testing.T) {
 	const refusal = "do not delete its pod by force"
 

@@ -53,6 +53,16 @@ func (p *Plan) LostBlocks(name string) []archive.Range {
 	return p.steps[0][slices.Index(p.Next(), name)].LostBlocks()
 }
 
+// CheckCopies returns an error if a step could delete the last copy of the chain.
+func (p *Plan) CheckCopies() error {
+	for _, step := range p.steps {
+		if !step[0].LeavesCopy() {
+			return fmt.Errorf("the last copy of the chain may be on the volume of %s", strings.Join(namesOf(step), " or "))
+		}
+	}
+	return nil
+}
+
 func namesOf(steps ...[]converge.Replacement) (names []string) {
 	for _, r := range slices.Concat(steps...) {
 		names = append(names, r.Name())
@@ -102,6 +112,9 @@ func (p *Plan) findRefusal() error {
 	}
 
 	if risks := p.risks(trustsStatus); len(risks) > 0 && !p.request.AcceptRisk {
+		if err := p.CheckCopies(); err != nil {
+			risks = append(risks, err.Error()+", which would be deleted")
+		}
 		if host, isPending := p.pendingHost(); isPending {
 			risks = append(risks, "if host "+host+" does not respond, shut it down first")
 		}
@@ -156,11 +169,8 @@ func (p *Plan) checkHost(name string) error {
 			network, name, p.request.advisedCommand("posnet", "status", network))}
 	}
 
-	for _, step := range p.steps {
-		if !step[0].LeavesCopy() {
-			return fmt.Errorf("not replaced: the last copy of the chain may be on the volume of %s: start another node that has the chain",
-				strings.Join(namesOf(step), " or "))
-		}
+	if err := p.CheckCopies(); err != nil {
+		return fmt.Errorf("not replaced: %w: start another node that has the chain", err)
 	}
 
 	if host.attractsPods() {
