@@ -8,6 +8,7 @@ import sys
 import traceback
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from threading import Barrier
 from typing import Any
 from unittest.mock import patch
 
@@ -119,7 +120,8 @@ def main() -> None:
                 stack.enter_context(patch("time.time", return_value=request["frozenAt"]))
                 stack.enter_context(patch("time.time_ns", return_value=request["frozenAt"] * 10**9))
 
-            threads = stack.enter_context(ThreadPoolExecutor(calls))
+            # No call begins until all threads exist. Otherwise, a late one could begin after a revert.
+            threads = stack.enter_context(ThreadPoolExecutor(calls, initializer=Barrier(calls).wait))
             print(json.dumps(list(threads.map(adapter.result_of, [request] * calls))), flush=True)
 
 
