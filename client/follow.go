@@ -17,7 +17,8 @@ type FollowOptions struct {
 	Index   uint32        // the first position in the block From
 
 	// Bookmark, if set, points to the one value that a program stores to resume later. Follow updates it before each
-	// record and each call of OnHeight: store it together with the effect of the record.
+	// record and each call of OnHeight: store it together with the effect of the record. If that fails, resume with the
+	// stored value, because this one is already past the record.
 	//
 	// Unless it is empty, the loop continues there instead of at From and Index. If the network was reset or reverted
 	// since, the sequence ends with ErrOtherNetwork or ErrReverted.
