@@ -1,4 +1,4 @@
-// The chart of each validator's share of the stake since the genesis.
+// The chart of each validator's share of the stake over the blocks that the node keeps.
 import { penalties, second, status } from "./live.js";
 import { Plot } from "./plot.js";
 import { PenaltyTag } from "./quorum.js";
