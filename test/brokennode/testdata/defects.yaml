@@ -163,8 +163,8 @@
   finding: dave catches up
 - name: sync-rejects-full-response
   file: node/blocksync/server.go
-  before: "for i := range out {"
-  insert: if len(out) == maxResponseBlocks && BROKEN { return nil, d.Finish() }
+  before: "for i, b := range encoded {"
+  insert: if len(out) == blockwire.MaxResponseBlocks && BROKEN { return nil, types.NewDecoder(raw).Finish() }
   finding: dave recovers from a lost disk
 - name: sync-skips-certificates
   file: node/blocksync/client.go
