@@ -24,17 +24,21 @@ const clientManifest = JSON.parse(readFileSync(path.join(root, "client/js/packag
 
 /**
  * Replaces vendor.js, which also contains the libraries of the page.
- * @type {import("esbuild").Plugin}
+ * @param {string} signer the module of the function sign
+ * @returns {import("esbuild").Plugin}
  */
-const cryptographyOnly = {
+const cryptographyOnly = (signer) => ({
   name: "cryptography-only",
   setup(bundler) {
     bundler.onLoad({ filter: /client.vendor\.js$/ }, () => ({
-      contents: 'export * from "@noble/ed25519"; export * from "@noble/hashes/sha2.js";',
+      contents: `
+        export * from "@noble/ed25519";
+        export * from "@noble/hashes/sha2.js";
+        export { sign } from "${signer}";`,
       resolveDir: here,
     }));
   },
-};
+});
 
 /**
  * Turns each require of a module of Node into an import, which the bundler of a user understands. ws is CommonJS.
@@ -61,7 +65,7 @@ async function writeBundles(directory) {
     bundle: true,
     format: "esm",
     target: "es2022",
-    plugins: [cryptographyOnly, importBuiltins],
+    plugins: [cryptographyOnly("@noble/ed25519"), importBuiltins],
     inject: [globals],
     define: {
       // The default address is that of the module, but no node serves this one.
@@ -77,6 +81,7 @@ async function writeBundles(directory) {
     ...common,
     outfile: path.join(directory, bundles.node),
     platform: "node",
+    plugins: [cryptographyOnly("./signing.mjs"), importBuiltins],
     inject: [globals, path.join(here, "websocket.mjs")],
   });
 }

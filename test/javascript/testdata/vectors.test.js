@@ -19,6 +19,19 @@ test("records of version 2 have Go's encodings", () => {
   assert.deepEqual(types, new Set([6, 7, 8, 9, 10, 11, 12]));
 });
 
+test("each signature is that of its own key, in any order of keys", () => {
+  const names = ["dev0", "dev0", "dev10", "dev0"];
+
+  for (const [nonce, name] of names.entries()) {
+    const record = { type: "reading", author: devs[name], bpm: 60, nonce };
+    const signed = client.signRecord(record, client.devKey(name), network);
+    const verifies = (signer) =>
+      client.verifySignature(signed.signature, client.recordSignBytes(signed, network), devs[signer]);
+
+    assert.deepEqual(Object.keys(devs).filter(verifies), [name]);
+  }
+});
+
 test("evidence is valid only as it was signed", () => {
   const evidence = records.flatMap(({ record }) => record.doubleSign ?? []);
   assert.equal(evidence.length, 2);

@@ -1,0 +1,32 @@
+// The signatures of the npm package in Node. In JavaScript, a signature takes a third of the time of a payment.
+import { sign as signPortably } from "@noble/ed25519";
+
+/** Is undefined before Node 20.16. Unlike an import, it is safe from the mocks of Jest and Vitest. */
+const crypto = globalThis.process?.getBuiltinModule?.("node:crypto");
+
+/** Precedes the 32 bytes of an ed25519 key in PKCS #8 (RFC 8410). */
+const keyPrefix = Buffer.from("302e020100300506032b657004220420", "hex");
+
+/**
+ * The key of the previous signature, because parsing takes much longer than signing.
+ * @type {{ encoded: Buffer, parsed: import("node:crypto").KeyObject } | undefined}
+ */
+let lastKey;
+
+/**
+ * Returns the same bytes as the function of the library: ed25519 is deterministic.
+ * @param {Uint8Array} message
+ * @param {Uint8Array} secret
+ * @returns {Uint8Array}
+ */
+export function sign(message, secret) {
+  const hasEd25519 = crypto !== undefined && !crypto.getFips();
+  if (!hasEd25519) return signPortably(message, secret);
+
+  const encoded = Buffer.concat([keyPrefix, secret]);
+  if (!lastKey || !crypto.timingSafeEqual(lastKey.encoded, encoded)) {
+    lastKey = { encoded, parsed: crypto.createPrivateKey({ key: encoded, format: "der", type: "pkcs8" }) };
+  }
+
+  return crypto.sign(null, message, lastKey.parsed);
+}
