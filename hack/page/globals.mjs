@@ -8,14 +8,38 @@ export const TextEncoder = globalThis.TextEncoder ?? builtin?.("node:util").Text
 export const TextDecoder = globalThis.TextDecoder ?? builtin?.("node:util").TextDecoder;
 export const ReadableStream = globalThis.ReadableStream ?? builtin?.("node:stream/web").ReadableStream;
 
+/** Keeps the program running while it has a timer, which an idle timeout does not. A port for each would be slow. */
+class KeepAlive {
+  /** @type {Set<RealTimer>} */
+  #timers = new Set();
+  /** @type {import("node:worker_threads").MessagePort | undefined} */
+  #port;
+
+  /** @param {RealTimer} timer */
+  add(timer) {
+    this.#timers.add(timer);
+    this.#port ??= new (builtin("node:worker_threads").MessageChannel)().port1;
+    this.#port.ref();
+  }
+
+  /** @param {RealTimer} timer */
+  delete(timer) {
+    this.#timers.delete(timer);
+    if (this.#timers.size > 0) return;
+
+    this.#port?.close();
+    this.#port = undefined;
+  }
+}
+
+const keepAlive = new KeepAlive();
+
 /**
  * A timer that works even if fake timers were installed before the import. Those also replace the functions of
  * node:timers, but not the idle timeout of a socket. This socket never connects, and has no file descriptor.
  */
 class RealTimer {
   #socket = new (builtin("node:net").Socket)();
-  /** Keeps the program running, which an idle timeout does not. */
-  #port = new (builtin("node:worker_threads").MessageChannel)().port1;
 
   /**
    * @param {() => void} callback
@@ -25,7 +49,7 @@ class RealTimer {
   constructor(callback, delay, repeats) {
     const start = () => this.#socket.setTimeout(delay > 1 ? Number(delay) : 1); // 0 would mean never
 
-    this.#port.ref();
+    keepAlive.add(this);
     start().on("timeout", () => {
       if (repeats) start();
       else this.clear();
@@ -34,12 +58,12 @@ class RealTimer {
   }
 
   unref() {
-    this.#port.unref();
+    keepAlive.delete(this);
   }
 
   clear() {
     this.#socket.setTimeout(0);
-    this.#port.close();
+    keepAlive.delete(this);
   }
 }
 
