@@ -1,7 +1,7 @@
-// The signatures of the npm package in Node. In JavaScript, a signature takes a third of the time of a payment.
+// Signs with Node's own ed25519. The portable library would take about a third of the time of a payment.
 import { sign as signPortably } from "@noble/ed25519";
 
-/** Is undefined before Node 20.16. Unlike an import, it is safe from the mocks of Jest and Vitest. */
+/** Is undefined before Node 20.16. */
 const crypto = globalThis.process?.getBuiltinModule?.("node:crypto");
 
 /** Precedes the 32 bytes of an ed25519 key in PKCS #8 (RFC 8410). */

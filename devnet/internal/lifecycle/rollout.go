@@ -25,6 +25,7 @@ func HasLiveFaults(polled *nodemonitor.Snapshot) bool {
 }
 
 // IsEndingMaintenance reports whether the control loop is about to cause a block, because a validator is back from a restart.
+// It assumes so if the poll has missed the staking state.
 func IsEndingMaintenance(polled *nodemonitor.Snapshot) bool {
 	if polled.Head == nil || polled.Head.Status.Halt != nil {
 		return false

@@ -1,4 +1,4 @@
-// The code of a test can outlast its result. Nothing that it does then may reach a later test.
+// The cleanups of a test, and its loops of payments or mining, must not change the chain of a later test.
 import assert from "node:assert/strict";
 import { before, beforeEach, describe, test } from "node:test";
 import { startNetwork } from "posnet-client/testing";
