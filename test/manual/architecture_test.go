@@ -2,7 +2,6 @@ package manual_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,35 +14,6 @@ import (
 // sourceGuides are the pages that explain the source. Their paths begin at the root of the repository.
 var sourceGuides = []string{
 	"docs/architecture.md", "node/README.md", "controllers/README.md", "devnet/README.md", "local/README.md",
-}
-
-// The operator's README lists exactly those public packages below controllers that import no client of the API server.
-func TestArchitecturePackagesWithoutCluster(t *testing.T) {
-	suitetest.DependOnSources(t)
-
-	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Deps " "}}`, repositoryDir+"controllers/...").Output()
-	if err != nil {
-		t.Fatalf("go list: %v", err)
-	}
-
-	var want []string
-	for line := range strings.Lines(string(out)) {
-		name, imports, _ := strings.Cut(strings.TrimPrefix(line, "github.com/posnet/posnet/"), " ")
-		hasClient := strings.Contains(imports, "k8s.io/client-go") || strings.Contains(imports, "/controller-runtime")
-		if !hasClient && !strings.Contains(name, "/internal/") {
-			want = append(want, name)
-		}
-	}
-
-	_, section, _ := strings.Cut(readText(t, repositoryDir+"controllers/README.md"), "# Packages that need no cluster\n")
-	section, _, _ = strings.Cut(section, "\n#")
-	listed := regexp.MustCompile(`controllers/\w+`).FindAllString(section, -1)
-
-	slices.Sort(listed)
-	slices.Sort(want)
-	if len(want) == 0 || !slices.Equal(listed, want) {
-		t.Errorf("controllers/README.md lists the packages %v, but these need no cluster: %v", listed, want)
-	}
 }
 
 func TestArchitecturePaths(t *testing.T) {

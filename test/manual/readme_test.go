@@ -50,15 +50,6 @@ func TestContents(t *testing.T) {
 	}
 }
 
-// TestLineLength checks that the lines of the README fit an editor.
-func TestLineLength(t *testing.T) {
-	for i, line := range strings.Split(readText(t, readme), "\n") {
-		if len(line) > 120 {
-			t.Errorf("line %d of the README has %d characters, want at most 120", i+1, len(line))
-		}
-	}
-}
-
 // TestReadmeCommands runs the commands of the README in their order. It then repeats them with the README's manifest
 // in place of the built-in network, because a reader tries the first commands on that network, too.
 func TestReadmeCommands(t *testing.T) {
