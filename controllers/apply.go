@@ -15,15 +15,23 @@ import (
 
 // apply carries out a plan: first for the objects of the network, then for those of its test, then for the nodes.
 func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredState, out *outcome, h *networkHistory) {
-	if d.isReset {
-		if !s.reset.IsCommitted() {
-			r.deleteEmptyChain(ctx, s, out)
-		}
+	switch {
+	case s.reset.IsCommitted(): // only advanceReset changes the objects of the network
 		r.applyTest(ctx, s, d, out)
-		out.mining = h.miner.Sync(ctx, s.network, r.miningNetwork(s, d))
-		return
+	case d.replacesEmptyChain:
+		r.deleteEmptyChain(ctx, s, out)
+		r.applyTest(ctx, s, d, out)
+	default:
+		r.applyNetwork(ctx, s, d, out, h)
+		r.applyTest(ctx, s, d, out)
+		r.monitorNodes(s, d, out)
 	}
 
+	out.mining = h.miner.Sync(ctx, s.network, r.miningNetwork(s, d))
+}
+
+// applyNetwork writes the objects of a network that keeps its chain.
+func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desiredState, out *outcome, h *networkHistory) {
 	r.reportPostponedUpgrade(ctx, s, h)
 	r.reportUnseenHosts(ctx, s, h)
 	out.recordError(unlockKeys(ctx, r.applier, s.cluster)) // also during a pause, because only this process has the evidence
@@ -37,17 +45,13 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 	if !s.network.Spec.Paused {
 		r.applyObjects(ctx, s, d, out)
 	}
-	r.applyTest(ctx, s, d, out)
-
-	r.monitorNodes(s, d, out)
-	out.mining = h.miner.Sync(ctx, s.network, r.miningNetwork(s, d))
 }
 
 // deleteEmptyChain deletes the objects that depend on the genesis, so that they are created again.
 func (r *Reconciler) deleteEmptyChain(ctx context.Context, s *observedState, out *outcome) {
 	out.progress = append(out.progress, "the chain has no block yet: starting again with the validators of the spec")
 
-	objects, isLast := s.cluster.view().ResetStep()
+	objects, isLast := s.cluster.view().EmptyChainObjects()
 	if isLast {
 		r.monitor.Forget(client.ObjectKeyFromObject(s.network)) // its validators had other keys
 	}

@@ -49,7 +49,7 @@ func TestReconcilePrunesValidator(t *testing.T) {
 	}
 }
 
-func TestReconcileResetsEmptyChain(t *testing.T) {
+func TestReconcileReplacesEmptyChain(t *testing.T) {
 	c := newMemoryCluster(t, v1alpha1.RetainVolumes)
 	c.reconcile()
 	c.startPods("a")

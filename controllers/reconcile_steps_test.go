@@ -74,6 +74,9 @@ func TestStepsChangeOnlyTheirOwnResults(t *testing.T) {
 			}
 			freeze("the result of bootstrap", s)
 
+			s = r.advanceReset(t.Context(), s, out, h)
+			freeze("the result of advanceReset", s)
+
 			d := r.plan(s, out, h)
 			freeze("the plan", d)
 

@@ -246,7 +246,7 @@ func TestRecreateWithNewValidators(t *testing.T) {
 }
 
 // Until a quorum has run, the genesis can change, and a deleted network retains nothing.
-func TestResetBeforeFirstBlock(t *testing.T) {
+func TestNewGenesisBeforeFirstBlock(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
 	r.kubelet.InjectFaults(faults{MissingImage: upgradedImage})
@@ -263,7 +263,7 @@ func TestResetBeforeFirstBlock(t *testing.T) {
 }
 
 // A validator that runs already gets new keys, too.
-func TestResetWithRunningValidator(t *testing.T) {
+func TestNewGenesisWithRunningValidator(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
 	notStarted := map[string]bool{"part-bob-0": true, "part-carol-0": true, "part-dave-0": true}

@@ -111,9 +111,9 @@ func (h *ChainHistory) hasQuorumStarted() bool {
 	return topology.IsQuorum(started, total)
 }
 
-// NeedsReset reports whether a network without blocks must start again with a new genesis: validators were removed
+// NeedsNewGenesis reports whether a network without blocks must start again with a new genesis: validators were removed
 // from the spec, and too few are online to commit this change. c and g are those of the last Observe.
-func (h *ChainHistory) NeedsReset(c Cluster, g *genesis.Genesis, specErrors field.ErrorList, poll *nodemonitor.Snapshot) bool {
+func (h *ChainHistory) NeedsNewGenesis(c Cluster, g *genesis.Genesis, specErrors field.ErrorList, poll *nodemonitor.Snapshot) bool {
 	mayChange := !c.Network.Spec.Paused && len(specErrors) == 0
 	if !h.isEmpty || g == nil || !mayChange {
 		return false
@@ -147,9 +147,9 @@ func hasResponded(poll *nodemonitor.Snapshot, validator string, pod *corev1.Pod)
 	})
 }
 
-// ResetStep returns the objects that a reset deletes now: those that depend on the genesis. The Secret with the genesis
-// is the last step, because an interrupted reset continues while it exists.
-func (c Cluster) ResetStep() (objects []resources.Object, isLast bool) {
+// EmptyChainObjects returns what to delete now if NeedsNewGenesis holds: the objects that depend on the genesis. The Secret
+// with the genesis is last, because an interrupted deletion continues while it exists.
+func (c Cluster) EmptyChainObjects() (objects []resources.Object, isLast bool) {
 	var authority []resources.Object
 	for _, o := range c.Except(nil) {
 		_, isSecret := o.(*corev1.Secret)

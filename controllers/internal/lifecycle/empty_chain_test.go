@@ -105,7 +105,7 @@ func TestChainIsEmpty(t *testing.T) {
 	}
 }
 
-func TestNeedsReset(t *testing.T) {
+func TestNeedsNewGenesis(t *testing.T) {
 	type input struct {
 		*fixture
 		history    ChainHistory
@@ -151,13 +151,13 @@ func TestNeedsReset(t *testing.T) {
 		in.Network.Spec.Validators = in.Network.Spec.Validators[:2]
 
 		tt.change(&in)
-		if got := in.history.NeedsReset(in.Cluster, in.genesis, in.specErrors, in.poll); got != tt.want {
+		if got := in.history.NeedsNewGenesis(in.Cluster, in.genesis, in.specErrors, in.poll); got != tt.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }
 
-func TestResetStep(t *testing.T) {
+func TestEmptyChainObjects(t *testing.T) {
 	for name, tt := range map[string]struct {
 		removed []string
 		hasPods bool
@@ -178,7 +178,7 @@ func TestResetStep(t *testing.T) {
 			clear(f.Pods)
 		}
 
-		objects, isLast := f.ResetStep()
+		objects, isLast := f.EmptyChainObjects()
 		wantNames(t, name, objects, tt.want)
 		if isLast != tt.isLast {
 			t.Errorf("%s: isLast is %t", name, isLast)
