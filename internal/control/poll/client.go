@@ -29,6 +29,20 @@ type Client interface {
 	SubmitRecord(ctx context.Context, r *types.Record) (refusal string)
 }
 
+// Connection is the lasting connection of a monitor to one node.
+type Connection interface {
+	Client
+	Merge(ctx context.Context, records ...*types.Record) error
+	SetFaults(ctx context.Context, authority types.PrivateKey, f message.Faults) (message.FaultStatus, error)
+
+	// AllowLists raises the limits of responses from those of a status to those of a list, or lowers them again.
+	AllowLists(isAllowed bool)
+	// Err returns why the connection has ended, or nil.
+	Err() error
+	// Close ends the connection without waiting.
+	Close()
+}
+
 // Transport reaches the nodes that have a status. It owns connections, timeouts and concurrency.
 type Transport interface {
 	// Query calls requests with the client of a node, unless there is no connection to it. The responses may be lists.
