@@ -211,7 +211,7 @@ func (l *keyLoader) reportMissingKeys(name string, expected types.PublicKey) {
 }
 
 func (l *keyLoader) generateKeys(ctx context.Context, name string) error {
-	generated := config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
+	generated := l.keySource.nodeKeys()
 	secret := resources.KeysSecret(l.network, name, generated)
 	created, err := l.createSecret(ctx, secret)
 	if err != nil {
@@ -260,7 +260,7 @@ func (l *keyLoader) createGenesis(ctx context.Context) error {
 	if !l.needsGenesis || l.network.Spec.Paused || len(l.Issues) > 0 {
 		return nil
 	}
-	authority := types.GenerateKey()
+	authority := l.keySource.key()
 	g, err := l.newGenesisBuilder().build(ctx, l.network, l.PublicKeys, authority.Public())
 	if err != nil {
 		return err

@@ -2,7 +2,7 @@ package controllers
 
 import (
 	"context"
-	"encoding/json"
+	"crypto/rand"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,26 +15,23 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/serializer"
 	apitypes "k8s.io/apimachinery/pkg/types"
-	clienttesting "k8s.io/client-go/testing"
 	clocktesting "k8s.io/utils/clock/testing"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/cacheindex"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -51,15 +48,16 @@ spec:
   validators: [{name: a, stake: 40}, {name: b, stake: 42}, {name: c, stake: 41}, {name: d, stake: 3}]
 `
 
-// memoryCluster runs the reconciler with an in-memory client, to test that it acts on its decisions. The test plays
-// Kubernetes' controllers and the nodes. There is no garbage collector, and an apply never removes a field.
+// memoryCluster runs the reconciler with an API server in memory, to test that it acts on its decisions. The test plays
+// Kubernetes' controllers and the nodes. The operator has no cache here: model_test.go gives it one that lags.
 type memoryCluster struct {
 	recorder.EventRecorder // nil, because the reconciler calls only Eventf
 
 	t          testing.TB
+	server     *memcluster.Server
 	client     client.WithWatch
 	outage     outage // of the operator's client
-	clock      *clocktesting.FakePassiveClock
+	clock      *clocktesting.FakeClock
 	reconciler *Reconciler
 
 	tracked    nodemonitor.Network
@@ -67,12 +65,30 @@ type memoryCluster struct {
 	chain      []message.Validator
 	editStatus func(node string, s *message.Status) // optional, for each poll
 
-	rejected         string // the name of an object that the API server does not create or apply
-	mayForce         string // the name of a pod, until it is deleted by force
-	uids             int
+	rejected         string   // the name of an object that the API server does not create or apply
+	mayForce         string   // the name of a pod, until it is deleted by force
 	created, deleted []string // the names of objects, during the last reconcile
 	events           []string
 	lastNote         string // of an Event
+}
+
+// newEmptyCluster returns a cluster with an operator, and without objects.
+func newEmptyCluster(t *testing.T) *memoryCluster {
+	c := &memoryCluster{t: t, clock: clocktesting.NewFakeClock(now)}
+	c.server = memcluster.NewServer(memoryScheme, c.clock)
+	for kind := range objectKinds() {
+		c.check(cacheindex.Source(c.server, kind).Start(t.Context(), nil))
+	}
+
+	c.client = interceptor.NewClient(c.server.Connect().Client(), interceptor.Funcs{Create: c.create, Apply: c.apply, Delete: c.delete})
+	c.server.Watch(func(e memcluster.Event) {
+		if e.Old == nil {
+			c.created = append(c.created, e.New.GetName())
+		}
+	})
+	c.restartOperator()
+
+	return c
 }
 
 // newMemoryCluster returns a cluster with the network alpha, which is not reconciled yet. A quorum needs 85 of its
@@ -80,22 +96,10 @@ type memoryCluster struct {
 func newMemoryCluster(t *testing.T, policy v1alpha1.DeletionPolicy) *memoryCluster {
 	t.Helper()
 
-	c := &memoryCluster{t: t, clock: clocktesting.NewFakePassiveClock(now)}
-	tracker := clienttesting.NewObjectTracker(memoryScheme, serializer.NewCodecFactory(memoryScheme).UniversalDecoder())
-	builder := fake.NewClientBuilder().WithScheme(memoryScheme).WithObjectTracker(tracker).
-		WithStatusSubresource(&v1alpha1.PosNetwork{}, &v1alpha1.PosTest{}).
-		WithInterceptorFuncs(interceptor.Funcs{Create: c.create, Apply: c.apply, Delete: c.delete}).
-		WithIndex(&corev1.Event{}, "reason", func(client.Object) []string { return nil })
-	for kind := range objectKinds() {
-		builder.WithIndex(kind, "network", func(o client.Object) []string { return []string{o.GetLabels()[resources.LabelNetwork]} })
-	}
-	c.client = builder.Build()
-	c.restartOperator()
-
+	c := newEmptyCluster(t)
 	n, err := manifest.Read("test", strings.NewReader(alphaManifest))
 	c.check(err)
 	n.Namespace = alpha.Namespace
-	n.Generation = 1
 	n.Spec.Storage.WhenDeleted = policy
 	c.check(c.client.Create(t.Context(), n))
 
@@ -120,14 +124,10 @@ func (c *memoryCluster) restartOperator() {
 	operator := c.outage.wrap(c.client)
 
 	c.lastPoll = nil
-	c.reconciler = &Reconciler{
-		clock: c.clock, client: operator, apiReader: operator, monitor: c, events: c,
-		applier:     apply.New(operator, operator, countWrite),
-		eventLookup: newEventLookup(operator, c.clock), heartbeats: newHeartbeatSchedule(c.clock),
-		podAddress: podAddress, image: "posnet.example/node:v1", statusInterval: 10 * time.Second,
-		histories: map[apitypes.NamespacedName]*networkHistory{},
-	}
-	c.reconciler.tests = newTestRunner(c.reconciler)
+	c.reconciler = newReconciler(
+		environment{client: operator, apiReader: operator, events: c, monitor: c, clock: c.clock, random: rand.Reader},
+		Options{Image: "posnet.example/node:v1"},
+	)
 }
 
 func (c *memoryCluster) check(err error) {
@@ -137,33 +137,21 @@ func (c *memoryCluster) check(err error) {
 	}
 }
 
-func (c *memoryCluster) create(ctx context.Context, next client.WithWatch, o client.Object, _ ...client.CreateOption) error {
+func (c *memoryCluster) create(ctx context.Context, next client.WithWatch, o client.Object, options ...client.CreateOption) error {
 	if o.GetName() == c.rejected {
 		return apierrors.NewBadRequest("rejected by the test")
 	}
-
-	c.uids++
-	o.SetUID(apitypes.UID(fmt.Sprint("uid-", c.uids)))
-	o.SetCreationTimestamp(metav1.NewTime(c.clock.Now()))
-	c.created = append(c.created, o.GetName())
-	return next.Create(ctx, o)
+	return next.Create(ctx, o, options...)
 }
 
-func (c *memoryCluster) apply(ctx context.Context, next client.WithWatch, desired runtime.ApplyConfiguration, _ ...client.ApplyOption) error {
-	text, err := json.Marshal(desired)
-	c.check(err)
-
-	u := &unstructured.Unstructured{Object: desired.(runtime.Unstructured).UnstructuredContent()}
-	defer func() { desired.(runtime.Unstructured).SetUnstructuredContent(u.Object) }()
-
-	if u.GetName() != c.rejected {
-		if err := next.Patch(ctx, u, client.RawPatch(apitypes.MergePatchType, text)); !apierrors.IsNotFound(err) {
-			return err
-		}
+func (c *memoryCluster) apply(ctx context.Context, next client.WithWatch, o runtime.ApplyConfiguration, options ...client.ApplyOption) error {
+	if o.(metav1.Object).GetName() == c.rejected {
+		return apierrors.NewBadRequest("rejected by the test")
 	}
-	return c.create(ctx, next, u)
+	return next.Apply(ctx, o, options...)
 }
 
+// delete ends a pod at once, as if its kubelet were quick.
 func (c *memoryCluster) delete(ctx context.Context, next client.WithWatch, o client.Object, options ...client.DeleteOption) error {
 	if grace := (&client.DeleteOptions{}).ApplyOptions(options).GracePeriodSeconds; grace != nil && *grace == 0 {
 		if o.GetName() != c.mayForce {
@@ -173,7 +161,7 @@ func (c *memoryCluster) delete(ctx context.Context, next client.WithWatch, o cli
 	}
 
 	c.deleted = append(c.deleted, o.GetName())
-	return next.Delete(ctx, o, options...)
+	return next.Delete(ctx, o, append(options, client.GracePeriodSeconds(0))...)
 }
 
 func (c *memoryCluster) Eventf(_, _ runtime.Object, eventType, reason, _, note string, args ...any) {
@@ -214,7 +202,7 @@ func update[T client.Object](c *memoryCluster, name string, o T, change func(T))
 	c.check(c.client.Update(c.t.Context(), o))
 
 	changed.SetResourceVersion(o.GetResourceVersion())
-	c.check(client.IgnoreNotFound(c.client.Status().Update(c.t.Context(), changed))) // some kinds have no status
+	c.check(client.IgnoreNotFound(c.client.Status().Update(c.t.Context(), changed))) // it may have lost its last finalizer
 }
 
 func (c *memoryCluster) remove(name string, o client.Object) {
@@ -233,10 +221,7 @@ func (c *memoryCluster) statefulSet(validator string) *appsv1.StatefulSet {
 
 func (c *memoryCluster) edit(change func(*v1alpha1.PosNetworkSpec)) {
 	c.t.Helper()
-	update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) {
-		change(&n.Spec)
-		n.Generation++
-	})
+	update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { change(&n.Spec) })
 }
 
 // startPods binds the claims of validators, and creates their pods, which are ready.
@@ -247,8 +232,7 @@ func (c *memoryCluster) startPods(validators ...string) {
 		set := c.statefulSet(name)
 		revision := set.Annotations[resources.AnnotationTemplate][:10]
 		update(c, set.Name, set, func(set *appsv1.StatefulSet) {
-			set.Generation = 1
-			set.Status = appsv1.StatefulSetStatus{ObservedGeneration: 1, CurrentRevision: revision, UpdateRevision: revision}
+			set.Status = appsv1.StatefulSetStatus{ObservedGeneration: set.Generation, CurrentRevision: revision, UpdateRevision: revision}
 		})
 		update(c, resources.ClaimName(alpha.Name, name), &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) {
 			claim.Status.Phase = corev1.ClaimBound
@@ -263,6 +247,12 @@ func (c *memoryCluster) startPods(validators ...string) {
 			p.Spec.NodeName = "host-" + name
 		})))
 	}
+}
+
+// observeSet lets the controller of a StatefulSet report that it has seen the last change.
+func (c *memoryCluster) observeSet(validator string) {
+	c.t.Helper()
+	update(c, "alpha-"+validator, &appsv1.StatefulSet{}, func(set *appsv1.StatefulSet) { set.Status.ObservedGeneration = set.Generation })
 }
 
 // poll lets each node with a pod vote at a height, except for the silent ones. The first poll defines the chain.

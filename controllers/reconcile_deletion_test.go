@@ -188,6 +188,10 @@ func TestReconcileWipesStoppedValidator(t *testing.T) {
 	c.reconcile()
 	c.wantDeleted("alpha-d-0")
 	c.reconcile()
+	c.wantDeleted() // the StatefulSet can still create a pod
+
+	c.observeSet("d")
+	c.reconcile()
 	c.wantDeleted("data-alpha-d-0")
 	c.reconcile()
 	if len(c.created) > 0 {
@@ -216,6 +220,7 @@ func TestReconcileRefusesWipe(t *testing.T) {
 			c.startStep(v1alpha1.TestStep{Wipe: []string{"d"}})
 
 			c.reconcile()
+			c.observeSet("d")
 			c.reconcile()
 			get(c, "alpha-d-0", &corev1.Pod{})
 			get(c, "data-alpha-d-0", &corev1.PersistentVolumeClaim{})
@@ -237,6 +242,7 @@ func TestReconcileReplacesClaimTemplates(t *testing.T) {
 	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Disruption.AllowQuorumLoss = new(true) })
 	c.reconcile()
 	c.wantDeleted() // the claim would be deleted with the StatefulSet
+	c.observeSet("d")
 	c.reconcile()
 	c.wantDeleted("alpha-d")
 }
@@ -259,7 +265,6 @@ func TestReconcileConfirmsRetentionLast(t *testing.T) {
 	c := newRunningCluster(t, v1alpha1.DeleteVolumes)
 	update(c, "alpha-d", &appsv1.StatefulSet{}, func(set *appsv1.StatefulSet) {
 		set.Spec.VolumeClaimTemplates = []corev1.PersistentVolumeClaim{{}}
-		set.Generation++
 	})
 	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Storage.WhenDeleted = v1alpha1.RetainVolumes })
 	c.reconcile()
@@ -267,7 +272,7 @@ func TestReconcileConfirmsRetentionLast(t *testing.T) {
 		t.Error("the generation is confirmed while a StatefulSet may own its claim")
 	}
 
-	update(c, "alpha-d", &appsv1.StatefulSet{}, func(set *appsv1.StatefulSet) { set.Status.ObservedGeneration++ })
+	c.observeSet("d")
 	c.reconcile()
 	if n := c.network(); n.Status.ObservedGeneration != n.Generation {
 		t.Error("the generation is not confirmed")

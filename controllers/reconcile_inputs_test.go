@@ -112,7 +112,10 @@ func inputFields(t reflect.Type) (fields []string) {
 
 // hooksWithout returns the hooks of an operator that does not set a field.
 func hooksWithout(field string) testHooks {
-	hooks := testHooks{editLoopState: func(s *converge.State) { zeroField(reflect.ValueOf(s), field) }}
+	hooks := testHooks{step: func(s converge.State, m *converge.Memory, p converge.Policy) converge.Actions {
+		zeroField(reflect.ValueOf(&s), field)
+		return converge.Step(s, m, p)
+	}}
 
 	// Some fields of a placement reach the loop only as the failure that the operator derives from them.
 	if inner, isOfPlacement := strings.CutPrefix(field, placementField); isOfPlacement {

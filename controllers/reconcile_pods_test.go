@@ -136,7 +136,9 @@ func TestReconcileNeverReplacesKeysInUse(t *testing.T) {
 	}{
 		"missing keys": {func(c *memoryCluster) { c.remove("alpha-d-keys", &corev1.Secret{}) }, conditions.ReasonKeysLost},
 		"unreadable keys": {func(c *memoryCluster) {
-			update(c, "alpha-d-keys", &corev1.Secret{}, func(s *corev1.Secret) { s.Data = nil })
+			empty := get(c, "alpha-d-keys", &corev1.Secret{})
+			empty.Data = nil
+			c.server.Put(empty)
 		}, conditions.ReasonKeysLost},
 		"other keys": {func(c *memoryCluster) {
 			c.remove("alpha-d-keys", &corev1.Secret{})
@@ -296,6 +298,7 @@ func TestReconcileDeletesOfflinePodOfEarlierTemplate(t *testing.T) {
 	c.wantDeleted() // the next pod could have the earlier template again
 
 	update(c, "alpha-d", &appsv1.StatefulSet{}, func(set *appsv1.StatefulSet) { set.Status.UpdateRevision = "new" })
+	c.observeSet("d")
 	c.reconcile()
 	c.wantDeleted("alpha-d-0")
 }

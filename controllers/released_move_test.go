@@ -10,11 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	clienttesting "k8s.io/client-go/testing"
-	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -60,7 +56,7 @@ func TestMoveOfReleaseIsCompleted(t *testing.T) {
 
 // newReleasedCluster returns a cluster with the objects of a fixture. They keep their UIDs, times and status.
 func newReleasedCluster(t *testing.T, fixture string) *memoryCluster {
-	c := &memoryCluster{t: t, clock: clocktesting.NewFakePassiveClock(now)}
+	c := newEmptyCluster(t)
 
 	text, err := os.ReadFile(filepath.Join(releasetest.Unpack(t, fixture), "objects.json"))
 	c.check(err)
@@ -68,28 +64,17 @@ func newReleasedCluster(t *testing.T, fixture string) *memoryCluster {
 	c.check(json.Unmarshal(text, &saved))
 
 	decoder := serializer.NewCodecFactory(memoryScheme, serializer.EnableStrict).UniversalDeserializer()
-	builder := fake.NewClientBuilder().WithScheme(memoryScheme).
-		WithObjectTracker(clienttesting.NewObjectTracker(memoryScheme, decoder)).
-		WithStatusSubresource(&v1alpha1.PosNetwork{}).
-		WithInterceptorFuncs(interceptor.Funcs{Create: c.create, Apply: c.apply, Delete: c.delete}).
-		WithIndex(&corev1.Event{}, "reason", func(client.Object) []string { return nil })
-	for kind := range objectKinds() {
-		builder.WithIndex(kind, "network", func(o client.Object) []string { return []string{o.GetLabels()[resources.LabelNetwork]} })
-	}
-
 	var all []hosts.Host
 	for _, encoded := range saved {
 		o, err := runtime.Decode(decoder, encoded)
 		c.check(err)
 
-		builder.WithRuntimeObjects(o)
+		c.server.Put(o.(client.Object))
 		if node, isNode := o.(*corev1.Node); isNode {
 			all = append(all, hosts.FromNode(node))
 		}
 	}
 
-	c.client = builder.Build()
-	c.restartOperator()
 	c.reconciler.hosts.Replace(all)
 	c.addProvisioner()
 

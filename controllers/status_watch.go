@@ -31,7 +31,7 @@ func (r *Reconciler) checkStatusLater(_ context.Context, e event.UpdateEvent, q 
 
 	// The event can arrive before the response to the write. It can also combine the write with a later, foreign one.
 	version := e.ObjectNew.GetResourceVersion()
-	time.AfterFunc(statusCheckDelay, func() {
+	r.clock.AfterFunc(statusCheckDelay, func() {
 		if r.lastRoutineWrite(request.NamespacedName) != write || write.to.Load() != version {
 			q.Add(request)
 		}

@@ -76,7 +76,8 @@ func TestStatusUpdatesThatTriggerReconciles(t *testing.T) {
 			defer queue.ShutDown()
 
 			c.reconciler.checkStatusLater(t.Context(), update, queue)
-			time.Sleep(2 * statusCheckDelay)
+			c.advance(statusCheckDelay)
+			time.Sleep(2 * statusCheckDelay) // for the queue
 			if triggers := queue.Len() > 0; triggers != tt.triggers {
 				t.Errorf("%s triggers a reconcile: %t, want %t", tt.name, triggers, tt.triggers)
 			}

@@ -42,8 +42,8 @@ type Source struct {
 	Nodes   corev1client.NodeInterface
 	Objects client.Reader // of all networks
 	Log     logr.Logger
+	Queue   workqueue.TypedInterface[reconcile.Request] // Start sets it
 
-	queue       workqueue.TypedInterface[reconcile.Request]
 	synced      chan struct{}
 	isSynced    bool
 	isForbidden bool
@@ -54,7 +54,7 @@ func (s *Source) String() string { return "nodes" }
 
 // Start watches in the background until ctx ends.
 func (s *Source) Start(ctx context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
-	s.queue = queue
+	s.Queue = queue
 	s.synced = make(chan struct{})
 	go s.run(ctx)
 
@@ -132,17 +132,22 @@ func (s *Source) watch(ctx context.Context, version string) (string, error) {
 		}
 
 		version = node.ResourceVersion
-		if !s.apply(event.Type, node) {
-			continue
-		}
-
-		s.enqueue(ctx, func(host string) bool { return host == node.Name })
-		if event.Type == watch.Deleted || s.Cache.Get(node.Name).IsDraining() {
-			s.enqueueStopped(ctx)
-		}
+		s.Handle(ctx, event.Type, node)
 	}
 
 	return version, nil
+}
+
+// Handle applies one event of the watch.
+func (s *Source) Handle(ctx context.Context, event watch.EventType, node *corev1.Node) {
+	if !s.apply(event, node) {
+		return
+	}
+
+	s.enqueue(ctx, func(host string) bool { return host == node.Name })
+	if event == watch.Deleted || s.Cache.Get(node.Name).IsDraining() {
+		s.enqueueStopped(ctx)
+	}
 }
 
 func (s *Source) apply(event watch.EventType, node *corev1.Node) (isChanged bool) {
@@ -208,6 +213,6 @@ func (s *Source) enqueueStopped(ctx context.Context) {
 
 func (s *Source) enqueueOwner(o client.Object) {
 	if network := o.GetLabels()[resources.LabelNetwork]; network != "" {
-		s.queue.Add(reconcile.Request{NamespacedName: client.ObjectKey{Namespace: o.GetNamespace(), Name: network}})
+		s.Queue.Add(reconcile.Request{NamespacedName: client.ObjectKey{Namespace: o.GetNamespace(), Name: network}})
 	}
 }
