@@ -34,7 +34,7 @@ func (r *Reconciler) apply(ctx context.Context, s *observedState, d *desiredStat
 func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desiredState, out *outcome, h *networkHistory) {
 	r.reportPostponedUpgrade(ctx, s, h)
 	r.reportUnseenHosts(ctx, s, h)
-	out.recordError(unlockKeys(ctx, r.applier, s.cluster)) // also during a pause, because only this process has the evidence
+	r.newMover(s, d, out).unlockKeys(ctx) // also during a pause, because only this process has the evidence
 	for _, w := range d.actions.Warnings {
 		r.recordEvent(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
 	}
@@ -92,7 +92,7 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *observedState, d *desi
 		}
 	}
 	for _, name := range d.actions.Move {
-		r.move(ctx, s, out, name, d.actions.LostBlocks)
+		r.newMover(s, d, out).begin(ctx, name)
 	}
 	r.deleteAll(ctx, out, s.cluster.view().Obsolete(d.objects.All(), d.topology.Nodes, s.chain()))
 	r.inheritMetadata(ctx, s, d, out)
@@ -162,9 +162,8 @@ func (r *Reconciler) applyObject(ctx context.Context, s *observedState, out *out
 // StatefulSet is last, because its pod must not mount objects that do not belong to the network.
 func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *desiredState, out *outcome, v resources.Validator) bool {
 	volumes := &r.historyOf(s.network).volumes
-	isLocked, err := isKeyLocked(ctx, r.apiReader, s.cluster, v.Name)
-	isMoving := !out.recordError(err) || isLocked || slices.Contains(d.actions.DelayClaim, v.Name)
-	leavesClaim := s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil || isMoving
+	moves := r.newMover(s, d, out)
+	leavesClaim := moves.holdsClaim(ctx, v.Name) || s.test.Wipes(v.Name) || s.deletedClaim(v.Name) != nil
 	hasObjects := (v.Keys == nil || r.createOnce(ctx, s, out, v.Keys)) && r.applyObject(ctx, s, out, v.Config) &&
 		(leavesClaim || volumes.apply(ctx, r.applier, s, out, v.Claim, s.cluster.Claims[v.Name]))
 	if !hasObjects {
@@ -175,8 +174,9 @@ func (r *Reconciler) applyValidator(ctx context.Context, s *observedState, d *de
 	delete(r.historyOf(s.network).unusedKeys, v.Name) // from now on, its pod may run
 	hasTemplate := r.applyStatefulSet(ctx, s, out, v, slices.Contains(d.held, v.Name))
 	if pod := s.cluster.Pods[v.Name]; pod != nil && pod.DeletionTimestamp.IsZero() {
-		out.recordError(r.applier.SetPodMetadata(ctx, pod, map[string]string{resources.LabelRole: v.Role},
-			s.podAnnotations(v.Name, d.peersRevision)))
+		annotations := moves.exitAnnotations(v.Name)
+		annotations[resources.AnnotationPeers] = d.peersRevision
+		out.recordError(r.applier.SetPodMetadata(ctx, pod, map[string]string{resources.LabelRole: v.Role}, annotations))
 	}
 
 	return hasTemplate

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,7 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/control/hosts"
 )
 
-// keyLock returns the host on which the key of a validator may still be in use. Package hosts has the rules.
+// keyLock returns the host on which the key of a validator may still be in use. Package move explains the lock.
 func (s *clusterState) keyLock(validator string) (host string, isLocked bool) {
 	if secret := s.keysSecret(validator); secret != nil {
 		host, isLocked = secret.Annotations[hosts.AnnotationKeyLock]
@@ -42,13 +41,7 @@ func (s *clusterState) keysSecret(validator string) *corev1.Secret {
 	return find[*corev1.Secret](s, resources.KeysName(s.network.Name, validator))
 }
 
-// lockKey precedes a move. A node without a scheduled pod needs no lock: it moves only after its process has ended.
-func lockKey(ctx context.Context, a *apply.Applier, c *clusterState, validator string) error {
-	p := c.Placements[validator]
-	if !p.Pod.IsScheduled {
-		return nil
-	}
-
+func lockKey(ctx context.Context, a *apply.Applier, p hosts.Placement) error {
 	var secret corev1.Secret
 	secret.Namespace, secret.Name = p.Pod.Namespace, p.Pod.Secret
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, hosts.AnnotationKeyLock, p.Host.Name)
@@ -56,17 +49,10 @@ func lockKey(ctx context.Context, a *apply.Applier, c *clusterState, validator s
 	return a.Patch(ctx, &secret, client.RawPatch(apitypes.MergePatchType, patch))
 }
 
-func unlockKeys(ctx context.Context, a *apply.Applier, c *clusterState) (err error) {
-	for name, p := range c.Placements {
-		if claim := c.Claims[name]; !p.MayUnlockKey(claim != nil && claim.DeletionTimestamp.IsZero()) {
-			continue
-		}
+// unlockKey fails if the Secret has changed since it was read, because a later move may have locked it.
+func unlockKey(ctx context.Context, a *apply.Applier, locked *corev1.Secret) error {
+	unlocked := locked.DeepCopy()
+	delete(unlocked.Annotations, hosts.AnnotationKeyLock)
 
-		locked := c.keysSecret(name)
-		unlocked := locked.DeepCopy()
-		delete(unlocked.Annotations, hosts.AnnotationKeyLock)
-		err = errors.Join(err, a.Patch(ctx, unlocked, client.MergeFromWithOptions(locked, client.MergeFromWithOptimisticLock{})))
-	}
-
-	return err
+	return a.Patch(ctx, unlocked, client.MergeFromWithOptions(locked, client.MergeFromWithOptimisticLock{}))
 }

@@ -60,13 +60,3 @@ func (r *Reconciler) podEvents() handler.Funcs {
 		DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workQueue) { note(e.Object, true, e.DeleteStateUnknown) },
 	}
 }
-
-// podAnnotations returns those that the operator adds to the pod of a validator.
-func (s *observedState) podAnnotations(validator, peersRevision string) map[string]string {
-	annotations := map[string]string{resources.AnnotationPeers: peersRevision}
-	if p := s.cluster.Placements[validator]; s.replacesOnDrain && p.AwaitsHost() && p.IsProcessEndCertain() {
-		annotations[annotationExit] = string(s.cluster.Pods[validator].UID)
-	}
-
-	return annotations
-}

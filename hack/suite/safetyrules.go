@@ -16,6 +16,10 @@ var safetyRules = []string{
 	"internal/control/hosts",
 	"controllers/internal/successor",
 	"controllers/conditions/unreachable.go",
+	// A move locks or unlocks a key, deletes a volume, and creates the next one.
+	"internal/control/move",
+	// A reset is requested, is committed, waits for a snapshot, deletes a chain, and forces a pod.
+	"internal/control/reset",
 	// A test begins, kills a pod, wipes a volume, loses its consent, keeps a restored verdict, or has lost its load.
 	"controllers/internal/nettest/rules.go",
 	"controllers/internal/nettest/command.go",

@@ -39,7 +39,7 @@
 //	move.go            which nodes of a draining host get a new volume
 //	move_check.go      what such a move waits for
 //	move_blocks.go     the blocks that only one node has
-//	move_memory.go     when a move begins and ends
+//	move_memory.go     the timers of moves; package move has their phases
 //	move_warnings.go   the specs that moves do not protect
 //	drain_report.go    when a waiting drain counts as blocked
 //	events.go          what a change of the status means

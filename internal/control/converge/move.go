@@ -14,7 +14,7 @@ import (
 // A drainer cordons and evicts within milliseconds, and destroys the disks as soon as the pods are gone. That can be long
 // before the operator acts, because the same drain may have evicted it. So the budget holds all pods at all times, also
 // those that are not ready. A pod leaves a draining host only by a move, which gives its node an empty volume elsewhere.
-// Whatever prevents that move makes the drain wait: see move_check.go.
+// Whatever prevents that move makes the drain wait: see move_check.go. Package move has the phases of one node's move.
 //
 // The rule has two gaps, and the status warns of both:
 //

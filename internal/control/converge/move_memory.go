@@ -6,21 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/internal/control/move"
 )
 
-const (
-	// moveDelay is how long a move must have been possible before it begins. Meanwhile the budget takes effect, and two
-	// polls show the evictions and faults that have come before it.
-	moveDelay = 10 * time.Second
-	// claimDelay is how long the next pod stays pending. Every five seconds, kubectl drain tries to evict a pod by its
-	// name. If it only ever met running pods, it would wait forever for the new one, which is on another host.
-	claimDelay = 6 * time.Second
-	// moveTime is how long a move may take before the status reports what its pod lacks.
-	moveTime = 2 * time.Minute
-)
-
-// moveMemory has the move that is due, and those that have begun.
+// moveMemory has the timers of the move that is due, and of those that have begun. Package move explains the phases.
 type moveMemory struct {
 	due   changeTimer[dueMove]
 	begun map[string]begunMove // by node, until its new pod is up
@@ -36,8 +25,8 @@ type begunMove struct {
 	oldPod string // see podID; empty if an earlier operator has ended it
 }
 
-// update returns the nodes whose moves have begun, and are on time.
-func (memory *moveMemory) update(s *State, a *Actions) (underWay []string) {
+// update forgets the moves that have ended, and delays the claims of recent ones. It returns the nodes whose moves are on time.
+func (memory *moveMemory) update(s *State, a *Actions) (onTime []string) {
 	if !s.ReplacesOnDrain || s.isHibernating() {
 		*memory = moveMemory{}
 		return nil
@@ -46,42 +35,33 @@ func (memory *moveMemory) update(s *State, a *Actions) (underWay []string) {
 	earlier := memory.begun
 	memory.begun = map[string]begunMove{}
 	for _, v := range s.Validators {
-		move, hasBegun := earlier[v.Name]
-		if !hasBegun && v.hasLeftHost() {
-			move, hasBegun = begunMove{at: s.Time}, true
+		begun, isRemembered := earlier[v.Name]
+		if !isRemembered {
+			begun.at = s.Time // if an earlier operator has begun a move, its timers start now
 		}
 
-		isComplete := podID(v) != move.oldPod && v.Online && v.PodReady
-		isCalledOff := podID(v) == move.oldPod && v.PodRunning && !v.Placement.MustLeave()
-		if !hasBegun || isComplete || isCalledOff {
-			continue
-		}
+		age := s.Time.Sub(begun.at)
+		step := move.Facts{
+			Placement:    v.Placement,
+			IsRemembered: isRemembered, IsRecent: age < move.ClaimDelay, IsOverdue: age >= move.Timeout,
+			HasOldPod: podID(v) == begun.oldPod, IsRunning: v.PodRunning, IsUp: v.Online && v.PodReady, IsStopped: v.IsStopped,
+		}.Step()
 
-		if move.advance(v, s.Time, a) {
-			underWay = append(underWay, v.Name)
+		if step.IsUnderWay {
+			memory.begun[v.Name] = begun
 		}
-		memory.begun[v.Name] = move
+		if step.DelayClaim {
+			a.DelayClaim = append(a.DelayClaim, v.Name)
+		}
+		if step.IsOnTime {
+			onTime = append(onTime, v.Name)
+		}
 	}
 
-	return underWay
+	return onTime
 }
 
-// advance delays the new claim, and reports whether the move is on time.
-func (move begunMove) advance(v Validator, now time.Time, a *Actions) bool {
-	if now.Sub(move.at) < claimDelay {
-		a.DelayClaim = append(a.DelayClaim, v.Name)
-	}
-
-	return now.Sub(move.at) < moveTime && !v.Placement.NeedsUnlocking() && !v.IsStopped
-}
-
-func (v Validator) hasLeftHost() bool {
-	p := v.Placement
-
-	return p.Volume == hosts.NoVolume && !p.Pod.IsScheduled && (p.Host.IsDraining() || p.Host.Health == hosts.Gone)
-}
-
-// schedule makes the move of the first movable node the restart of a step.
+// schedule is phase 1. It makes the move of the first movable node the restart of a step, once its delay has passed.
 //
 // A move goes before a rollout, because a drain has a deadline. It waits only for a restart that cannot be withdrawn.
 func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutStep, isRestarting bool, a *Actions) {
@@ -104,12 +84,7 @@ func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutS
 		step.wait("the next restart waits for that move")
 	}
 
-	// A node that does not respond may be on a host that has just failed, and still looks ready.
-	delay := moveDelay
-	if due.Placement.Pod.IsScheduled && !due.Online && due.Height == 0 {
-		delay = hosts.NoticeTime
-	}
-
+	delay := move.Delay(due.Placement, due.Online || due.Height > 0)
 	waited := memory.due.update(dueMove{podID(due), delay}, s.Time)
 	if waited >= routineTime {
 		a.holdDrain(s, due, *routine("its move does not take effect", "check that the operator may write budgets and delete volume claims"))
@@ -120,7 +95,7 @@ func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutS
 	}
 }
 
-// begin follows the decision to delete the volume of a node. It is repeated until the view shows the deletion.
+// begin orders phases 2 and 3, and starts the timers of the move. It is repeated until the view shows the deletion.
 func (memory *moveMemory) begin(v Validator, check moveCheck, a *Actions) {
 	a.Move = []string{v.Name}
 	a.LostBlocks = newBlockCopies(check.state, v, check.isUp).unshared()

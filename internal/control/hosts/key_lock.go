@@ -7,6 +7,7 @@ import "github.com/posnet/posnet/controllers/conditions"
 // Kubernetes forgets the process. So a move first locks the key, and a locked key gets no new claim.
 //
 // The lock is on the Secret of the key. It outlasts the operator, the pods, a hibernation and each edit of the network.
+// Package move shows its place among the phases of a move.
 
 // AnnotationKeyLock of a validator's Secret names the host on which its key may still be in use.
 const AnnotationKeyLock = "posnet.dev/in-use-on"
