@@ -15,12 +15,15 @@ import (
 	"github.com/posnet/posnet/devnet"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/devnet/validator"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/test/await"
 )
 
 func TestMain(m *testing.M) {
+	validator.Main("test")
+
 	if len(os.Args) == 7 && os.Args[3] == "--config" {
 		runStub(filepath.Dir(os.Args[4]))
 		return
@@ -54,7 +57,29 @@ func eventsPath(nodeDir string) string {
 	return filepath.Join(nodeDir, "..", "..", filepath.Base(nodeDir)+".events")
 }
 
-// network has the validators a and b. Only b is needed for a quorum, and only a is an archive.
+// stubs returns the programs of the validators a, b and c.
+func stubs(t *testing.T) map[string]string {
+	stub, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return map[string]string{"a": stub, "b": stub, "c": stub}
+}
+
+// twoValidators is a spec in which only b is needed for a quorum, and only a is an archive.
+const twoValidators = `{validators: [{name: a, stake: 1, storage: {archive: true}}, {name: b, stake: 9}], storage: {keepBlocks: 1000}}`
+
+func readManifest(t *testing.T, spec string) *v1alpha1.PosNetwork {
+	const header = "apiVersion: posnet.dev/v1alpha1\nkind: PosNetwork\nmetadata: {name: alpha}\nspec: "
+
+	m, err := manifest.Read("test", strings.NewReader(header+spec))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// network runs twoValidators as stubs.
 type network struct {
 	*devnet.Network
 	t       *testing.T
@@ -66,21 +91,8 @@ func startNetwork(t *testing.T) *network {
 	t.Parallel()
 
 	n := &network{t: t}
-	m, err := manifest.Read("test", strings.NewReader(`
-apiVersion: posnet.dev/v1alpha1
-kind: PosNetwork
-metadata: {name: alpha}
-spec:
-  validators: [{name: a, stake: 1, storage: {archive: true}}, {name: b, stake: 9}]
-  storage: {keepBlocks: 1000}
-`))
-	n.must(err)
-	stub, err := os.Executable()
-	n.must(err)
-
 	n.options = devnet.Options{
-		Manifest: m, Dir: t.TempDir(), Ports: devnet.Ports{Host: "127.0.0.1"},
-		Programs: map[string]string{"a": stub, "b": stub, "c": stub},
+		Manifest: readManifest(t, twoValidators), Dir: t.TempDir(), Ports: devnet.Ports{Host: "127.0.0.1"}, Programs: stubs(t),
 	}
 	n.must(n.open())
 
