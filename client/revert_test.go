@@ -33,8 +33,8 @@ type revertibleNode struct {
 	reverts int
 }
 
-func startRevertibleNode(t *testing.T, rule string) *revertibleNode {
-	r := &revertibleNode{design: newDesign(t, 1, rule)}
+func startRevertibleNode(t *testing.T, rule string, fields ...string) *revertibleNode {
+	r := &revertibleNode{design: newDesign(t, 1, rule, fields...)}
 	r.node = inprocess.Start(t, r.design, 0).Nodes[0]
 	r.relay = startRelay(t, r.node.Addresses().API, unchanged)
 
@@ -46,6 +46,17 @@ func (r *revertibleNode) revert(t *testing.T) {
 
 	r.reverts++
 	r.setEdit(afterReverts(r.reverts))
+	r.node = inprocess.Start(t, r.design, 0).Nodes[0]
+	r.redirect(r.node.Addresses().API)
+}
+
+// reset starts a network with another id at the same URL.
+func (r *revertibleNode) reset(t *testing.T, rule string, fields ...string) {
+	r.node.Stop()
+
+	r.reverts = 0
+	r.setEdit(unchanged)
+	r.design = newDesign(t, 1, rule, fields...)
 	r.node = inprocess.Start(t, r.design, 0).Nodes[0]
 	r.redirect(r.node.Addresses().API)
 }
