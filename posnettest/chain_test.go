@@ -63,7 +63,6 @@ func mineEvent(t testing.TB, network *posnettest.Network, blocks int, want posne
 func TestSampleWithSpec(t *testing.T) {
 	suitetest.FullOnly(t, "starts four validators as processes")
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	network := posnettest.Start(t, posnettest.Sample("staking"), posnettest.Spec(`builder: {when: "false"}`))
 	if alice := must(network.Client.Validator(t.Context(), "alice"))(t); alice.CommissionPercent != 10 {
@@ -93,7 +92,6 @@ func TestSampleWithSpec(t *testing.T) {
 
 func TestStories(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	for name, story := range stories {
 		t.Run(name, func(t *testing.T) { story(t, posnettest.Start(t, posnettest.Spec("staking: {}"))) })
@@ -103,7 +101,6 @@ func TestStories(t *testing.T) {
 // The client reads the mined blocks even if its node is cut off or has restarted.
 func TestMineUnderFaults(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	network := posnettest.Start(t, posnettest.Spec(`builder: {when: "false"}`))
 	expectHeight := func(blocks int, want uint64) {
@@ -128,7 +125,6 @@ func TestMineUnderFaults(t *testing.T) {
 // TestAttached is also the command of TestAttach.
 func TestAttached(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	network := posnettest.Start(t, posnettest.Attach())
 	must(network.Client.Transfer(t.Context(), network.Account(0).Key, network.Account(1).Address, 50, nil))(t)
@@ -150,7 +146,7 @@ func TestAttached(t *testing.T) {
 
 func TestAttach(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
+	suitetest.DependOnSources(t, "config/samples")
 
 	cmd := programtest.Program{}.Command(t.Context(), "test", "-f", "../config/samples/dev.yaml", "-f", "-",
 		"--dir", t.TempDir(), "--", os.Args[0], "-test.run=^TestAttached$")

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 	"github.com/posnet/posnet/test/freeport"
 )
@@ -25,7 +24,6 @@ func check(t *testing.T, err error) {
 
 func TestOnlyDisposableNetworksOmitSyncs(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	for name, tt := range map[string]struct {
 		flags, variable string // WORK is the working directory, and OTHER another one
@@ -88,7 +86,6 @@ func countSyncs(t *testing.T, posnet programtest.Program, flags string) string {
 
 func TestDisposableNetworkSurvivesKills(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	network := posnettest.Start(t, posnettest.Sample("staking"), posnettest.Spec("builder: {when: manual}"))
 	height := network.Mine(5)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
 
@@ -29,7 +28,6 @@ spec:
 
 func TestPaymentUnderFaults(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	network := posnettest.Start(t)
 	payer, shop := network.Account(0), network.Account(1)
@@ -113,7 +111,6 @@ func (r *recorder) end() {
 
 func TestAdviceOnMissingAccount(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	r := record(t, func(t testing.TB) { posnettest.Start(t, posnettest.Manifest(solo)).Account(0) })
 	const want = "posnettest: there is no account 0, because the network has 0 dev accounts: set spec.ledger.devAccounts"
@@ -129,7 +126,6 @@ func TestAdviceOnMissingAccount(t *testing.T) {
 
 func TestFailures(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	start := func(t testing.TB) *posnettest.Network { return posnettest.Start(t, posnettest.Manifest(solo)) }
 	old := posnettest.Program("testdata/old-posnet")
@@ -172,7 +168,6 @@ func TestFailures(t *testing.T) {
 
 func TestCleanup(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	var url string
 	r := record(t, func(t testing.TB) { url = posnettest.Start(t, posnettest.Manifest(solo)).URLs[0] })
@@ -189,7 +184,6 @@ func TestCleanup(t *testing.T) {
 // Users must not compile the node or Kubernetes.
 func TestImports(t *testing.T) {
 	t.Parallel()
-	suitetest.DependOnSources(t)
 
 	out, err := exec.Command("go", "list", "-deps", ".").Output()
 	if err != nil || !strings.Contains(string(out), "posnet/client\n") {

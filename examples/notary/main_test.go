@@ -7,16 +7,13 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
 
-// TestMain builds the posnet program of this repository. Your own tests need neither it nor DependOnSources.
+// TestMain builds the posnet program of this repository. Your own tests do not need it.
 func TestMain(m *testing.M) { programtest.Main(m) }
 
 func TestNotary(t *testing.T) {
-	suitetest.DependOnSources(t)
-
 	network := posnettest.Start(t)
 	urls := network.URLs
 	id := network.Client.ID().String()

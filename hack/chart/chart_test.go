@@ -211,7 +211,7 @@ func TestValues(t *testing.T) {
 }
 
 func TestNamespacedOperatorCanReadNodes(t *testing.T) {
-	t.Chdir("../..")
+	enterRepository(t)
 	got := renderObjects(t, "--set", "watchNamespaces={games}", "--set", "readNodes=true")
 
 	for _, kind := range []string{"ClusterRole", "ClusterRoleBinding"} {

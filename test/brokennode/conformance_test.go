@@ -31,7 +31,6 @@ func TestMain(m *testing.M) { programtest.Main(m) }
 
 func TestDefects(t *testing.T) {
 	t.Parallel()
-	check(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet"))
 
 	defects := loadDefects(t)
 	overlay := writeOverlay(t, defects)
@@ -56,7 +55,6 @@ func TestDefects(t *testing.T) {
 
 func TestStockNodes(t *testing.T) {
 	t.Parallel()
-	check(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet"))
 
 	latest := releasetest.Latest().Commit
 	trees := map[string]string{latest: releasetest.Source(t, latest)}
@@ -99,6 +97,8 @@ func expectFinding(t *testing.T, d defect, node string) {
 }
 
 func expectFailingUnitTests(t *testing.T, d defect, overlay string) {
+	suitetest.DependOnSources(t)
+
 	cmd := exec.CommandContext(t.Context(), "go", "test", "-C", root(t), overlay, "-count=1", "-vet=off", d.UnitTests)
 	cmd.Env = append(os.Environ(), d.variable(), "RAPID_NOFAILFILE=true")
 

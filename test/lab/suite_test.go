@@ -52,8 +52,6 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
-var sources sync.Once
-
 // posnet returns the standard output, the standard error and the exit code of a command.
 func posnet(t *testing.T, args ...string) (string, string, int) {
 	t.Helper()
@@ -62,9 +60,6 @@ func posnet(t *testing.T, args ...string) (string, string, int) {
 
 func posnetIn(t *testing.T, dir string, args ...string) (string, string, int) {
 	t.Helper()
-	t.Cleanup(func() { // listing the sources is slow, so it runs while other checks wait
-		sources.Do(func() { must(t, suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet")) })
-	})
 
 	r := programtest.Program{Dir: dir, Timeout: 5 * await.Timeout}.Run(t.Context(), args...)
 	if r.ExitCode < 0 {
@@ -120,6 +115,8 @@ var findPython = sync.OnceValues(func() ([]byte, error) {
 
 func python(t *testing.T) string {
 	t.Helper()
+
+	suitetest.DependOnSources(t, "examples/lab", "test/lab") // Python reads them
 
 	path, err := findPython()
 	if err != nil {

@@ -2,6 +2,7 @@
 package programtest
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,38 +13,50 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// Main runs the tests with the posnet program of this tree at the beginning of the PATH, and exits.
+const importPath = "github.com/posnet/posnet/cmd/posnet"
+
+// Main runs the tests with the posnet program of this tree at the beginning of the PATH, and exits. The cached result
+// of each test depends on the program's sources.
 func Main(m *testing.M) {
-	dir, err := os.MkdirTemp("", "posnet-program-")
-	if err == nil {
-		err = Install(dir)
-	}
-
-	code := 1
-	if err == nil {
-		code = m.Run()
-	} else {
+	code, err := run(m)
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
+		code = 1
 	}
 
-	_ = os.RemoveAll(dir) // a leftover does not fail the tests
 	os.Exit(code)
 }
 
-// Install writes the program to dir, and puts that at the beginning of the PATH. Tests that use it must call
-// suitetest.DependOnSources.
+func run(m *testing.M) (exitCode int, err error) {
+	dir, err := os.MkdirTemp("", "posnet-program-")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(dir) // a leftover does not fail the tests
+
+	if err := errors.Join(write(dir), prependToPath(dir)); err != nil {
+		return 0, err
+	}
+	return suitetest.RunWithProgram(m, importPath)
+}
+
+// Install is like Build, and puts dir at the beginning of the PATH.
 func Install(dir string) error {
-	if err := write(dir); err != nil {
+	if _, err := Build(dir); err != nil {
 		return err
 	}
 
+	return prependToPath(dir)
+}
+
+func prependToPath(dir string) error {
 	return os.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 }
 
 // Build writes the program to dir, and returns its path. The cached result of the calling test depends on the program's
 // sources. Do not use dir as a Home: the key store needs a directory with the program's name.
 func Build(dir string) (string, error) {
-	if err := suitetest.DependOnProgram("github.com/posnet/posnet/cmd/posnet"); err != nil {
+	if err := suitetest.DependOnProgram(importPath); err != nil {
 		return "", err
 	}
 

@@ -1,6 +1,8 @@
 package suitetest
 
 import (
+	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -74,6 +76,48 @@ func openDirectories(top string) error {
 // DependOnProgram makes the cached result of the running test depend on the directories from which a package and
 // its imports are compiled, and on the versions of the libraries.
 func DependOnProgram(importPath string, tags ...string) error {
+	paths, err := listSources(importPath, tags)
+	if err != nil {
+		return err
+	}
+
+	for _, path := range paths {
+		if _, err := os.Stat(path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// RunWithProgram is m.Run for a TestMain that builds a program. The cached result depends on that program as with
+// DependOnProgram, whichever tests are selected.
+//
+// The go command learns the inputs of a test from a log, which package testing writes only during m.Run. So this
+// function appends the sources to that log afterwards, with the line that os.Stat would have caused.
+func RunWithProgram(m *testing.M, importPath string) (exitCode int, err error) {
+	exitCode = m.Run()
+
+	logPath := flag.Lookup("test.testlogfile").Value.String()
+	if isCacheable := logPath != "" && exitCode == 0; !isCacheable {
+		return exitCode, nil
+	}
+
+	paths, err := listSources(importPath, nil)
+	if err != nil {
+		return exitCode, err
+	}
+	log, err := os.OpenFile(logPath, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return exitCode, err
+	}
+
+	_, err = log.WriteString("stat " + strings.Join(paths, "\nstat ") + "\n")
+	return exitCode, errors.Join(err, log.Close())
+}
+
+// listSources returns the files of this module from which a package and its imports are compiled. It adds their
+// directories, whose times change with a new file.
+func listSources(importPath string, tags []string) ([]string, error) {
 	const sources = `{{if and .Module .Module.Main}}{{.Module.GoMod}}
 {{range .GoFiles}}{{$.Dir}}/{{.}}
 {{end}}{{range .EmbedFiles}}{{$.Dir}}/{{.}}
@@ -82,24 +126,18 @@ func DependOnProgram(importPath string, tags ...string) error {
 	list := exec.Command("go", "list", "-e", "-deps", "-tags", strings.Join(tags, ","), "-f", sources, importPath)
 	out, err := list.Output()
 	if err != nil {
-		return fmt.Errorf("list the sources of %s: %w", importPath, err)
+		return nil, fmt.Errorf("list the sources of %s: %w", importPath, err)
 	}
 
+	var paths []string
 	for line := range strings.Lines(string(out)) {
 		file := strings.TrimSpace(line)
-		if _, err := os.Stat(file); err != nil {
-			return err
-		}
-		if filepath.Base(file) == "go.mod" {
-			continue
-		}
-
-		// A new file changes the time of its directory.
-		if _, err := os.Stat(filepath.Dir(file)); err != nil {
-			return err
+		paths = append(paths, file)
+		if filepath.Base(file) != "go.mod" {
+			paths = append(paths, filepath.Dir(file))
 		}
 	}
-	return nil
+	return paths, nil
 }
 
 // preventCaching keeps the result of the running package out of the test cache. The cache stores no result of a test

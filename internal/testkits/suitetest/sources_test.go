@@ -2,6 +2,7 @@ package suitetest_test
 
 import (
 	"errors"
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -20,31 +21,37 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// newProject writes a module with this package and one test. It returns the directory, and a function that runs the
-// test with the real go command and checks its output. The directory is a symbolic link, as that of a clone can be.
-func newProject(t *testing.T, body string) (dir string, expect func(pattern string)) {
+// newProject writes a module with the test kits, a posnet program and some tests. It returns the directory, and a
+// function that runs the tests with the real go command and checks its output. The directory is a symbolic link, as that
+// of a clone can be.
+func newProject(t *testing.T, tests string) (dir string, expect func(pattern string)) {
 	t.Helper()
 	suitetest.DependOnSources(t, "internal/testkits/suitetest")
 
 	const header = `package a
 
-import ("os/exec"; "testing"; "github.com/posnet/posnet/suitetest")
+import ("os/exec"; "testing")
+import "github.com/posnet/posnet/internal/testkits/programtest"
+import "github.com/posnet/posnet/internal/testkits/suitetest"
 
-func Test(t *testing.T) {`
+var _, _, _ = exec.Command, programtest.Main, suitetest.Root
+
+func check(t *testing.T, err error) { if err != nil { t.Fatal("the program is broken: ", err) } }
+`
 	files := fstest.MapFS{
-		"go.mod":               {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
-		"a/a_test.go":          {Data: []byte(header + body + "}")},
-		"docs/page.md":         {},
-		"program/program.go":   {Data: []byte("package program\nimport _ \"github.com/posnet/posnet/program/lib\"\n")},
-		"program/lib/lib.go":   {Data: []byte("package lib\nimport _ \"embed\"\n//go:embed web/page\nvar page string\n")},
-		"program/lib/web/page": {},
+		"go.mod":                  {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
+		"a/a_test.go":             {Data: []byte(header + tests)},
+		"docs/page.md":            {},
+		"cmd/posnet/main.go":      {Data: []byte("package main\nimport _ \"github.com/posnet/posnet/cmd/posnet/lib\"\nfunc main() {}\n")},
+		"cmd/posnet/lib/lib.go":   {Data: []byte("package lib\nimport _ \"embed\"\n//go:embed web/page\nvar page string\n")},
+		"cmd/posnet/lib/web/page": {},
 	}
-	for _, name := range []string{"sources.go", "tier.go"} {
-		data, err := os.ReadFile(name)
+	for _, name := range []string{"suitetest/sources.go", "suitetest/tier.go", "programtest/build.go"} {
+		data, err := os.ReadFile("../" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		files["suitetest/"+name] = &fstest.MapFile{Data: data}
+		files["internal/testkits/"+name] = &fstest.MapFile{Data: data}
 	}
 
 	target := t.TempDir()
@@ -72,15 +79,23 @@ const passedWithoutCache = `ok\s+\S+\s+[0-9.]+s`
 
 func TestChangedSourceEndsTheCachedResult(t *testing.T) {
 	const cached = `\(cached\)`
+	const goRun = `func Test(t *testing.T) { %s; check(t, exec.Command("go", "run", "../cmd/posnet").Run()) }`
 
-	for name, c := range map[string]struct{ call, afterOtherEdit string }{
-		"repository": {`suitetest.DependOnSources(t)`, passedWithoutCache},
-		"directory":  {`suitetest.DependOnSources(t, "program")`, cached},
-		"program":    {`if err := suitetest.DependOnProgram("../program"); err != nil { t.Fatal(err) }`, cached},
+	for name, c := range map[string]struct{ tests, afterOtherEdit string }{
+		"repository": {fmt.Sprintf(goRun, `suitetest.DependOnSources(t)`), passedWithoutCache},
+		"directory":  {fmt.Sprintf(goRun, `suitetest.DependOnSources(t, "cmd")`), cached},
+		"program":    {fmt.Sprintf(goRun, `check(t, suitetest.DependOnProgram("../cmd/posnet"))`), cached},
+
+		// A test that gets the program from programtest needs no call of its own.
+		"Main": {`func TestMain(m *testing.M) { programtest.Main(m) }
+			func Test(t *testing.T) { check(t, exec.Command("posnet").Run()) }`, cached},
+		"Install": {`func Test(t *testing.T) {
+			check(t, programtest.Install(t.TempDir())); check(t, exec.Command("posnet").Run()) }`, cached},
+		"Build": {`func Test(t *testing.T) {
+			path, err := programtest.Build(t.TempDir()); check(t, err); check(t, exec.Command(path).Run()) }`, cached},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir, expect := newProject(t, c.call+`
-				if exec.Command("go", "build", "../program").Run() != nil { t.Error("the program is broken") }`)
+			dir, expect := newProject(t, c.tests)
 			write := func(name, text string) {
 				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 					t.Fatal(err)
@@ -92,25 +107,25 @@ func TestChangedSourceEndsTheCachedResult(t *testing.T) {
 			write("docs/page.md", "text")
 			expect(c.afterOtherEdit)
 
-			write("program/lib/web/page", "text")
+			write("cmd/posnet/lib/web/page", "text")
 			expect(passedWithoutCache)
 
-			write("program/lib/new.go", "package lib\n")
+			write("cmd/posnet/lib/new.go", "package lib\n")
 			expect(passedWithoutCache)
 
-			write("program/lib/new.go", "package lib\nfunc {")
+			write("cmd/posnet/lib/new.go", "package lib\nfunc init() { panic(1) }\n")
 			expect("the program is broken")
 		})
 	}
 }
 
 func TestDependencyOnAMissingDirectoryFails(t *testing.T) {
-	_, expect := newProject(t, `suitetest.DependOnSources(t, "renamed"); _ = exec.ErrNotFound`)
+	_, expect := newProject(t, `func Test(t *testing.T) { suitetest.DependOnSources(t, "renamed") }`)
 	expect(`(?s)FAIL: Test.*renamed`)
 }
 
 func TestSkipForAMissingProgramIsNotCached(t *testing.T) {
-	_, expect := newProject(t, `suitetest.SkipMissing(t, exec.ErrNotFound.Error())`)
+	_, expect := newProject(t, `func Test(t *testing.T) { suitetest.SkipMissing(t, "install it") }`)
 	expect(passedWithoutCache)
 	expect(passedWithoutCache)
 }
@@ -138,8 +153,10 @@ func TestPackagesThatStartProgramsDependOnSources(t *testing.T) {
 				if !slices.ContainsFunc(args, func(e ast.Expr) bool { return types.ExprString(e) == "os.Args[0]" }) {
 					starts[dir] = path
 				}
-			case "suitetest.DependOnSources", "suitetest.DependOnProgram", "processes.Build", "programtest.Build":
+			case "suitetest.DependOnSources", "suitetest.DependOnProgram", "processes.Build", "programtest.Build", "programtest.Install":
 				depends[dir] = depends[dir] || caller != "TestMain"
+			case "programtest.Main":
+				depends[dir] = true
 			}
 		})
 	}

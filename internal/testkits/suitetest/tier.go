@@ -5,7 +5,7 @@
 // processes that they start end with the test binary, even if it panics or is killed.
 //
 // Call its functions in a test, not in TestMain or in the initializer of a variable. The test cache notices only
-// the files and environment variables that are read while the tests run.
+// the files and environment variables that are read while the tests run. Only RunWithProgram is meant for TestMain.
 package suitetest
 
 import (
