@@ -2,11 +2,13 @@ package topology
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifests/immutable"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -20,41 +22,18 @@ func ImmutableChanges(g *genesis.Genesis, name string, spec *v1alpha1.PosNetwork
 	if err != nil {
 		return "", err
 	}
-	before, snapshot := g.Accounts, ""
+
+	old := immutable.Rules{Params: g.Params, Version: g.Version()}
+	now := immutable.Rules{Params: params(spec), Version: cmp.Or(uint32(spec.ProtocolVersion), g.Version()), Snapshot: spec.Ledger.Snapshot}
+	before := g.Accounts
 	if g.Origin != nil {
-		snapshot = strings.TrimPrefix(g.Origin.Snapshot, replacedSnapshot)
+		old.Snapshot = strings.TrimPrefix(g.Origin.Snapshot, replacedSnapshot)
 		before, accounts = addedAccounts(g, accounts)
 	}
-	a, b := g.Params, params(spec)
-	var changes []string
-	compare := func(field string, old, now any) {
-		if old != now {
-			changes = append(changes, fmt.Sprintf("%s was %v and is now %v", field, old, now))
-		}
-	}
-	compare("metadata.name", g.Name, name)
-	if spec.ProtocolVersion != 0 {
-		compare("spec.protocolVersion", g.Version(), uint32(spec.ProtocolVersion))
-	}
-	compare("spec.ledger.openAccounts", a.OpenAccounts, b.OpenAccounts)
-	compare("spec.ledger.snapshot", snapshot, spec.Ledger.Snapshot)
-	compare("spec.ledger.blockReward", a.BlockReward, b.BlockReward)
-	compare("spec.ledger.maxDataBytes", a.MaxDataBytes, b.MaxDataBytes)
-	compareStaking(a.Staking, b.Staking, compare)
-	if a.MaxUnsignedPerSecond > 0 && b.MaxUnsignedPerSecond > 0 {
-		compare("spec.ledger.maxUnsignedPerSecond", a.MaxUnsignedPerSecond, b.MaxUnsignedPerSecond)
-	}
-	compare("spec.faucet.enabled", a.Faucet, b.Faucet)
-	if a.Faucet && b.Faucet {
-		compare("spec.faucet.maxAmount", a.FaucetMax, b.FaucetMax)
-	}
-	compare("spec.console.guests", a.Guests, b.Guests)
-	if a.Guests && b.Guests {
-		compare("spec.console.maxGuests", a.MaxGuests, b.MaxGuests)
-		compare("spec.console.maxBalance", a.MaxGuestBalance, b.MaxGuestBalance)
-	}
+
+	changes := slices.Concat(immutable.Compare("metadata.name", g.Name, name), immutable.ChangedRules(old, now))
 	if a := changedAccount(before, accounts); a != nil { // there may be hundreds
-		compare(balanceField(*a), balances(before)[*a], balances(accounts)[*a])
+		changes = append(changes, immutable.Compare(balanceField(*a), balances(before)[*a], balances(accounts)[*a])...)
 	}
 	return strings.Join(changes, "; "), nil
 }

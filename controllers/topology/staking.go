@@ -26,21 +26,3 @@ func stakingParams(s *v1alpha1.Staking) genesis.Staking {
 		},
 	}
 }
-
-// compareStaking calls compare with each field of spec.staking.
-func compareStaking(old, now genesis.Staking, compare func(field string, old, now any)) {
-	if old.Enabled() != now.Enabled() {
-		presence := map[bool]string{true: "set", false: "absent"}
-		compare("spec.staking", presence[old.Enabled()], presence[now.Enabled()])
-		return
-	}
-
-	compare("spec.staking.epochBlocks", old.EpochBlocks, now.EpochBlocks)
-	compare("spec.staking.unbondingBlocks", old.UnbondingBlocks, now.UnbondingBlocks)
-	compare("spec.staking.maxDelegationPercent", old.MaxDelegationPercent, now.MaxDelegationPercent)
-	compare("spec.staking.doubleSign.slashPercent", old.DoubleSign.SlashPercent, now.DoubleSign.SlashPercent)
-	compare("spec.staking.downtime.windowBlocks", old.Downtime.WindowBlocks, now.Downtime.WindowBlocks)
-	compare("spec.staking.downtime.minSignedPercent", old.Downtime.MinSignedPercent, now.Downtime.MinSignedPercent)
-	compare("spec.staking.downtime.slashPercent", old.Downtime.SlashPercent, now.Downtime.SlashPercent)
-	compare("spec.staking.downtime.jailBlocks", old.Downtime.JailBlocks, now.Downtime.JailBlocks)
-}
