@@ -31,7 +31,9 @@ ledger:
   accounts: [{account: bc70b89d-4521-454c-bebc-6c2456074bf2, balance: 5}]`
 
 	t.Run("with guests", func(t *testing.T) { checkEachEdit(t, "console: {enabled: true, guests: true}"+common) })
-	t.Run("with staking", func(t *testing.T) { checkEachEdit(t, "staking: {}"+common, "spec.console.maxGuests", "spec.console.maxBalance") })
+	t.Run("with staking", func(t *testing.T) {
+		checkEachEdit(t, "staking: {}"+common, "spec.console.maxGuests", "spec.console.maxBalance")
+	})
 }
 
 // checkEachEdit compares the verdicts of the CRD, of the list, and of the comparison with a genesis. The genesis lacks the
