@@ -63,6 +63,7 @@ func TestStockNodes(t *testing.T) {
 		trees[releasetest.V020] = releasetest.Source(t, releasetest.V020)
 		trees[releasetest.V030] = releasetest.Source(t, releasetest.V030)
 		trees[releasetest.V040] = releasetest.Source(t, releasetest.V040)
+		trees[releasetest.V050] = releasetest.Source(t, releasetest.V050)
 	}
 
 	for name, tree := range trees {

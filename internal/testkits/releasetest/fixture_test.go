@@ -54,8 +54,8 @@ var firstWithKind = map[string]string{
 	archiveKind:     V040,
 	editedKind:      V040,
 	hostsKind:       V040,
-	checkpointsKind: "9fc12f03",
-	moveKind:        "9fc12f03",
+	checkpointsKind: V050,
+	moveKind:        V050,
 }
 
 func releasesWithKind(kind string) []Release {

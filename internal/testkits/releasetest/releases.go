@@ -61,7 +61,7 @@ const (
 	V020   = "2f694022" // the last one whose nodes neither mine, report a halt, nor read a fault file
 	V030   = "c921f190" // the last one whose nodes report neither absences nor their time
 	V040   = "b91c5de4" // the last one whose nodes and clients do not count reverts
-	V050   = "9fc12f03" // the last one whose nodes do not backfill
+	V050   = "9fc12f03" // the last one whose nodes do not backfill, and whose clients know no bookmarks
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -73,7 +73,8 @@ func All() []Release {
 		{Commit: V020, Version: "0.2.0", ProtocolVersion: 3},
 		{Commit: V030, Version: "0.3.0", ProtocolVersion: 3},
 		{Commit: V040, Version: "0.4.0", ProtocolVersion: 3},
-		{Commit: "9fc12f03", Version: "0.5.0", ProtocolVersion: 3},
+		{Commit: V050, Version: "0.5.0", ProtocolVersion: 3},
+		{Commit: "1aa9e802", Version: "0.6.0", ProtocolVersion: 3},
 	}
 }
 

@@ -1,8 +1,9 @@
-// writers/move.sh adds this file to the tests of a release's package controllers.
+// The writers move.sh, lock.sh and reset.sh add this file to the tests of a release's package controllers.
 package controllers_test
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"net/http"
 	"os"
@@ -11,21 +12,61 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
-var objectsFile = flag.String("objects", "", "the file that TestWriteMove writes")
+var objectsFile = flag.String("objects", "", "the file that saveObjects writes")
 
 func TestWriteMove(t *testing.T) {
+	r, hosts := startHostedNetwork(t)
+	r.interruptMove(hosts["dave"])
+	r.saveObjects()
+}
+
+// The host fails during the move, and a user deletes its pod and its Node. Only the lock then remembers the process.
+func TestWriteLock(t *testing.T) {
+	r, hosts := startHostedNetwork(t)
+	r.interruptMove(hosts["dave"])
+
+	hosts["dave"].PowerOff()
+	pod := &corev1.Pod{ObjectMeta: r.objectMeta("alpha-dave-0")}
+	for _, o := range []client.Object{hosts["dave"].Node(), pod} {
+		if err := r.client.Delete(t.Context(), o, client.GracePeriodSeconds(0)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	await.NoError(t, "Kubernetes has released the claim, and replaced the pod", func() error {
+		if r.exists(&corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta("data-alpha-dave-0")}) || !r.exists(pod) {
+			return errors.New("it has not")
+		}
+		return nil
+	})
+
+	r.startRealTimeOperator()
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True NodeLost")
+	r.stop()
+	r.saveObjects()
+}
+
+// startHostedNetwork runs the network alpha, with a host and a local volume for each validator.
+func startHostedNetwork(t *testing.T) (pluginEnv, map[string]*testkube.Host) {
 	r := pluginEnv{testEnv: newNamespaceEnv(t, testkube.Shared())}
 	r.namespace = "games" // that of memoryCluster
 	r.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.namespace}})
 	operatorConfig(t, r.namespace) // installs the roles
+
+	// A move needs a source of its next volume. The class is that of memoryCluster, too.
+	class := &storagev1.StorageClass{Provisioner: "example.com/local"}
+	class.Name = "standard"
+	class.Annotations = map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}
+	r.create(class)
 
 	r.kubelet = testkube.StartFakeKubelet(t, testkube.Shared(), r.namespace)
 	hosts := map[string]*testkube.Host{}
@@ -44,7 +85,11 @@ func TestWriteMove(t *testing.T) {
 		r.bindToLocalVolume(name, host.Name)
 	}
 
-	// A move deletes the claim, and then the pod. The second request never arrives.
+	return r, hosts
+}
+
+// interruptMove stops the operator during a move. That deletes the claim, and then the pod. The second request never arrives.
+func (r pluginEnv) interruptMove(host *testkube.Host) {
 	var isInterrupted atomic.Bool
 	r.requests.setFailure(func(q *http.Request) int {
 		if q.Method != http.MethodDelete || !strings.Contains(q.URL.Path, "/pods/") {
@@ -54,16 +99,18 @@ func TestWriteMove(t *testing.T) {
 		isInterrupted.Store(true)
 		return http.StatusServiceUnavailable
 	})
-	hosts["dave"].Cordon()
+	host.Cordon()
 	r.await("alpha", "the move has begun", func(*v1alpha1.PosNetwork) bool { return isInterrupted.Load() })
 	r.stop()
+}
 
+func (r *testEnv) saveObjects() {
 	text, err := json.MarshalIndent(r.backUpWholeCluster(), "", "  ")
 	if err != nil {
-		t.Fatal(err)
+		r.t.Fatal(err)
 	}
 	if err := os.WriteFile(*objectsFile, text, 0o600); err != nil {
-		t.Fatal(err)
+		r.t.Fatal(err)
 	}
 }
 
