@@ -23,35 +23,33 @@ import (
 func TestMoveOfReleaseIsCompleted(t *testing.T) {
 	const claim, pod = "data-alpha-dave-0", "alpha-dave-0"
 
-	for _, fixture := range releasetest.Fixtures(t, "move") {
-		t.Run(fixture, func(t *testing.T) {
-			c := newReleasedCluster(t, fixture)
-			c.clock.SetTime(get(c, claim, &corev1.PersistentVolumeClaim{}).DeletionTimestamp.Add(time.Minute))
-			c.reconciler.image += "-upgraded" // so a rollout competes with the move
-			released := c.network().Status
+	releasetest.Run(t, "move", func(t *testing.T, fixture string) {
+		c := newReleasedCluster(t, fixture)
+		c.clock.SetTime(get(c, claim, &corev1.PersistentVolumeClaim{}).DeletionTimestamp.Add(time.Minute))
+		c.reconciler.image += "-upgraded" // so a rollout competes with the move
+		released := c.network().Status
 
-			c.reconcile()
-			c.wantDeleted()
-			deletion := event.DeleteEvent{Object: get(c, pod, &corev1.Pod{})}
-			c.wantDeletedSoon(pod)
-			reportExit(&deletion)
-			c.reconciler.podEvents().Delete(t.Context(), deletion, nil)
+		c.reconcile()
+		c.wantDeleted()
+		deletion := event.DeleteEvent{Object: get(c, pod, &corev1.Pod{})}
+		c.wantDeletedSoon(pod)
+		reportExit(&deletion)
+		c.reconciler.podEvents().Delete(t.Context(), deletion, nil)
 
-			// Kubernetes releases the claim of a pod that has ended. The operator must create the next one.
-			unused := get(c, claim, &corev1.PersistentVolumeClaim{})
-			unused.Finalizers = nil
-			c.check(c.client.Update(t.Context(), unused))
-			c.wantDeletedSoon()
+		// Kubernetes releases the claim of a pod that has ended. The operator must create the next one.
+		unused := get(c, claim, &corev1.PersistentVolumeClaim{})
+		unused.Finalizers = nil
+		c.check(c.client.Update(t.Context(), unused))
+		c.wantDeletedSoon()
 
-			c.startPodOn("dave", "machine") // the spare host of the fixture
-			c.wantDeletedSoon()
+		c.startPodOn("dave", "machine") // the spare host of the fixture
+		c.wantDeletedSoon()
 
-			c.wantCondition(v1alpha1.ConditionReady, "True AllReady")
-			if got := c.network().Status.NetworkID; got != released.NetworkID {
-				t.Errorf("the network has the id %s, and the release reported %s", got, released.NetworkID)
-			}
-		})
-	}
+		c.wantCondition(v1alpha1.ConditionReady, "True AllReady")
+		if got := c.network().Status.NetworkID; got != released.NetworkID {
+			t.Errorf("the network has the id %s, and the release reported %s", got, released.NetworkID)
+		}
+	})
 }
 
 // newReleasedCluster returns a cluster with the objects of a fixture. They keep their UIDs, times and status.

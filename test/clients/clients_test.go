@@ -63,6 +63,7 @@ var situations = []struct {
 
 	{name: "bookmark: each item once", run: resumeAtEachItem, except: librariesOnly},
 	{name: "bookmark: revert and reset", run: resumeOnOtherChain, except: librariesOnly},
+	{name: "bookmark: of a release", run: resumeAtReleasedBookmarks, except: librariesOnly},
 	{name: "bookmark: damaged", run: damagedBookmarks, except: librariesOnly},
 
 	{name: "arguments: null", run: nullArguments, except: librariesOnly},

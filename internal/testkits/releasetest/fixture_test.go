@@ -38,10 +38,16 @@ const (
 	archiveKind     = "archive"
 	editedKind      = "edited"
 	checkpointsKind = "checkpoints"
+	backfillKind    = "backfill"
+
+	// Package test/clients tests this one.
+	bookmarksKind = "bookmarks"
 
 	// Package controllers tests these.
 	hostsKind = "hosts"
 	moveKind  = "move"
+	resetKind = "reset"
+	lockKind  = "lock"
 )
 
 // firstWithKind has the first release with each kind of fixture. All later releases must have that kind, too.
@@ -56,6 +62,10 @@ var firstWithKind = map[string]string{
 	hostsKind:       V040,
 	checkpointsKind: V050,
 	moveKind:        V050,
+	backfillKind:    "1aa9e802",
+	bookmarksKind:   "1aa9e802",
+	resetKind:       "1aa9e802",
+	lockKind:        "1aa9e802",
 }
 
 func releasesWithKind(kind string) []Release {

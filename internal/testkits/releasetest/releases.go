@@ -1,12 +1,12 @@
 // Package releasetest lists the releases, and provides their source and their fixtures for tests of upgrades.
 //
 // A fixture has the files that the programs of a release have written. write-fixture.sh creates it, and it never
-// changes. Each one, except RELEASE-hosts and RELEASE-move, contains:
+// changes. Each one, except those of a cluster's objects, contains:
 //
 //	network.yaml     the manifest
 //	.posnet/stored   the directory of the stopped network
 //	reported/        what the release reported about the chain
-//	proof.json       a proof of a record, except in RELEASE-fault, RELEASE-edited and RELEASE-checkpoints
+//	proof.json       a proof of a record, in the kinds basic, data, staking, waiting and archive
 //
 // The basic fixture has the name of its release. In its network, alice is a quorum without bob. From f1d728b on,
 // it also contains:
@@ -44,6 +44,15 @@
 //     has other blocks since. Its manifest makes bob an archive and keeps 2000 blocks, which posnet set has raised to 5000.
 //   - RELEASE-move has only objects.json, with pods, volumes and Nodes. The host of dave is cordoned. With
 //     replaceOnDrain, the operator has deleted his claim, but not yet his pod.
+//
+// From 1aa9e802 on, there are four more:
+//
+//   - In RELEASE-backfill, which has staking, bob has lost his disk and was stopped during backfill. He has the second of
+//     two payments, and lacks the first. alice is a quorum without him.
+//   - RELEASE-bookmarks has staking, one revert and two blocks. The clients for Go, JavaScript and Python have written
+//     bookmarks.json in this chain, and reverted-bookmarks.json before the revert. The posnet command writes none.
+//   - RELEASE-reset has objects like RELEASE-move. The operator has committed a reset, and deleted two of the four claims.
+//   - RELEASE-lock continues RELEASE-move. The host of dave is lost, his claim and his old pod are gone, and his key is locked.
 package releasetest
 
 // Release is a commit whose interfaces and stored data must keep working.

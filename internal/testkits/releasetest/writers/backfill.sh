@@ -1,0 +1,54 @@
+# shellcheck shell=bash disable=SC2154
+# A part of write-fixture.sh: a staking network whose validator bob has lost his disk, and was stopped during backfill.
+
+# alice is a quorum without bob. The rewards change the validator set in each epoch.
+cat >network.yaml <<EOF
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: stored}
+spec:
+  validators:
+    - {name: alice, stake: 9000000}
+    - {name: bob, stake: 1000}
+  storage: {keepBlocks: 1000}
+  staking: {epochBlocks: 100}
+  builder: {when: "pool.size >= 1", interval: 10ms}
+  consensus: {minBlockInterval: 1ms}
+  ledger:
+    blockReward: 100
+    devAccounts: {count: 2, balance: 1000000}
+EOF
+
+up -f network.yaml
+await holds status '.voting and .peers == 1'
+
+# Backfill fetches the newest blocks first, so bob gets only the second payment.
+"$posnet" mine 200
+run send --from dev0 --to dev1 5
+"$posnet" mine 800
+run send --from dev0 --to dev1 7
+"$posnet" mine 100
+
+# A node keeps the blocks after its snapshots. The restart replaces that of the genesis.
+"$posnet" stop alice
+"$posnet" start alice
+await holds status '.oldest > 3'
+
+# Each response has at most 256 blocks, and the delay leaves time to stop bob between two of them.
+"$posnet" fault delay 3s alice --for 1h
+"$posnet" fault wipe bob &
+wipe=$!
+await at 1 holds status '.backfill.active and .oldest < .backfill.executedFrom'
+wait "$wipe"
+"$posnet" stop bob
+"$posnet" fault clear
+
+await holds status '.index.head == .height'
+call status >reported/status.json
+run history dev0 -o json >reported/history.json
+stop
+
+"$posnet" verify .posnet/stored/bob -o json >reported/verify-bob.json
+jq -e --slurpfile history reported/history.json '
+  .chains[0] as $bob | [$history[0].records[].height] as [$second, $first]
+  | $first < $bob.from and $bob.from <= $second and $second < $bob.from + $bob.backfilled' reported/verify-bob.json
