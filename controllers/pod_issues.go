@@ -3,7 +3,9 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -45,8 +47,8 @@ func newPodDiagnosis(events *eventLookup) *podDiagnosis {
 // issues returns why pods do not run, by validator. The error is that of the API server.
 func (d *podDiagnosis) issues(ctx context.Context, s *clusterState, now time.Time) (map[string]conditions.Issue, error) {
 	issues := map[string]conditions.Issue{}
-	for name, set := range s.StatefulSets {
-		pod := s.Pods[name]
+	for _, name := range slices.Sorted(maps.Keys(s.StatefulSets)) {
+		set, pod := s.StatefulSets[name], s.Pods[name]
 		isStopped := set.Spec.Replicas != nil && *set.Spec.Replicas == 0
 		if pod != nil || isStopped {
 			delete(d.missingSince, name)

@@ -3,6 +3,8 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,8 +21,9 @@ const annotationRetry = "posnet.dev/retry"
 func (r *Reconciler) retryMissingPods(ctx context.Context, s *observedState, out *outcome) {
 	now := s.now.Truncate(requeueInterval).UTC().Format(time.RFC3339)
 
-	for validator, since := range r.historyOf(s.network).diagnosis.missingSince {
-		set := s.cluster.StatefulSets[validator]
+	missingSince := r.historyOf(s.network).diagnosis.missingSince
+	for _, validator := range slices.Sorted(maps.Keys(missingSince)) {
+		set, since := s.cluster.StatefulSets[validator], missingSince[validator]
 		if set == nil || !metav1.IsControlledBy(set, s.network) || s.now.Sub(since) < gracePeriod || set.Annotations[annotationRetry] == now {
 			continue
 		}

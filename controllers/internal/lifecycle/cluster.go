@@ -3,6 +3,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -47,4 +48,7 @@ func (c Cluster) Except(objects []resources.Object) []resources.Object {
 	return out
 }
 
-func compareNames(a, b resources.Object) int { return strings.Compare(a.GetName(), b.GetName()) }
+// compareNames also orders objects of the same name, such as a StatefulSet and its budget.
+func compareNames(a, b resources.Object) int {
+	return cmp.Or(strings.Compare(a.GetName(), b.GetName()), strings.Compare(reflect.TypeOf(a).String(), reflect.TypeOf(b).String()))
+}
