@@ -32,7 +32,7 @@ func run(m *testing.M) (exitCode int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	defer os.RemoveAll(dir) // a leftover does not fail the tests
+	defer func() { _ = os.RemoveAll(dir) }() // a leftover does not fail the tests
 
 	if err := errors.Join(write(dir), prependToPath(dir)); err != nil {
 		return 0, err
