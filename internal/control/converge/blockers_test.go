@@ -1,6 +1,7 @@
 package converge_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -47,6 +48,27 @@ func TestEachCauseBlocksOnce(t *testing.T) {
 
 		if got := converge.Step(*s, &converge.Memory{}, converge.Policy{}).Blockers; len(got) != tt.want {
 			t.Errorf("%s: got %q, want %d blockers", name, got, tt.want)
+		}
+	}
+}
+
+// Without progress or a blocker, the network would be ready although it does not match its spec.
+func TestPauseKeepsABlockedChangePending(t *testing.T) {
+	for name, change := range map[string]func(*converge.State){
+		"a restart":         outdate,
+		"a hibernation":     func(s *converge.State) { s.Spec.Hibernate, s.Validators[0].CannotRestart = true, "no keys" },
+		"a change of stake": func(s *converge.State) { s.HasAuthority, s.Desired[0].Stake = false, 10 },
+	} {
+		l := newLoop(9, 9)
+		change(l.State)
+		blockers := l.step().Blockers
+		if len(blockers) != 1 {
+			t.Fatalf("%s has the blockers %q", name, blockers)
+		}
+
+		l.Spec.Paused = true
+		if a := l.step(); len(a.Blockers) > 0 || !slices.Contains(a.Progress, blockers[0].Message) {
+			t.Errorf("%s of a paused network has the blockers %q and the progress %q", name, a.Blockers, a.Progress)
 		}
 	}
 }

@@ -206,7 +206,10 @@ func Step(s State, m *Memory, p Policy) Actions {
 
 // completeReport adds what the decisions of a step leave to say.
 func completeReport(s *State, m *Memory, p Policy, a *Actions) {
-	if s.Spec.Paused { // nothing is attempted, so nothing is blocked
+	if s.Spec.Paused { // nothing is attempted, so a blocked change is only pending
+		for _, b := range a.Blockers {
+			a.report(b.Message)
+		}
 		a.Blockers, a.causes = nil, nil
 	}
 
