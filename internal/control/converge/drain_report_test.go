@@ -47,6 +47,18 @@ func TestWaitingDrainIsReported(t *testing.T) {
 			l.node("a").Successor = noHost
 			evict(l.node("a"))
 		}, "waits at-risk at-risk at-risk at-risk at-risk"},
+		"no pod holds an archive that the quorum needs": {func(l *loop) {
+			*l = *movingLoop(9, 1, 1)
+			l.makeArchive("a", 1)
+			evict(l.node("a"))
+			takeDown(l.node("b"))
+		}, "at-risk at-risk at-risk at-risk at-risk at-risk"},
+		"no pod holds a paused archive": {func(l *loop) {
+			l.makeArchive("a", 1)
+			l.Spec.Paused = true
+			evict(l.node("a"))
+			takeDown(l.node("b"))
+		}, "at-risk at-risk at-risk at-risk at-risk at-risk"},
 		"without replaceOnDrain": {func(l *loop) {
 			l.ReplacesOnDrain = false
 			l.Spec.Disruption.AllowQuorumLoss = new(false)
