@@ -45,8 +45,10 @@ func TestKeyLockOfReleaseIsKept(t *testing.T) {
 				c.wantCondition(v1alpha1.ConditionStalled, "True NodeLost")
 				c.wantMention(v1alpha1.ConditionStalled, lostHost, keys)
 
+				// If the operator removes the lock itself, the claim follows in the next reconcile.
 				unlock(c)
-				if !createsClaimAfter(time.Second) && !createsClaimAfter(time.Second) {
+				isCreatedAtOnce := createsClaimAfter(time.Second)
+				if !isCreatedAtOnce && !createsClaimAfter(time.Second) {
 					t.Fatal("the move does not continue")
 				}
 			})
