@@ -17,6 +17,8 @@ func (p Placement) Issue() (issue conditions.Issue, exists bool) {
 	switch {
 	case p.NeedsUnlocking():
 		return p.lockIssue()
+	case p.mayAwaitExitReport():
+		return conditions.Issue{}, false
 	case isOnDeletedHost && !needsVolumeThere:
 		return conditions.Issue{}, false // Kubernetes removes the pod within a minute, and nothing else is needed
 	case p.isOnLostHost() && p.Pod.IsStopping:

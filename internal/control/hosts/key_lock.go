@@ -24,7 +24,13 @@ func (p Placement) MayUnlockKey(hasClaim bool) bool {
 func (p Placement) NeedsUnlocking() bool {
 	hasNoReport := !p.HasExited && (p.Host.IsLost() || p.Host.Health == Unknown)
 
-	return p.IsKeyLocked && hasNoReport
+	return p.IsKeyLocked && hasNoReport && !p.mayAwaitExitReport()
+}
+
+// mayAwaitExitReport reports whether a moving pod still shows on a deleted host. A drainer deletes the host as soon as the
+// pod has ended, and a driver can see that first. If the host was lost instead, Kubernetes removes the pod within a minute.
+func (p Placement) mayAwaitExitReport() bool {
+	return p.IsKeyLocked && p.Pod.IsScheduled && p.Host.Health == Gone && !p.Pod.IsStuck
 }
 
 func (p Placement) lockIssue() (conditions.Issue, bool) {
