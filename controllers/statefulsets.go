@@ -22,6 +22,15 @@ func (r *Reconciler) applyStatefulSet(ctx context.Context, s *observedState, out
 		return r.applyObject(ctx, s, out, desired)
 	}
 
+	// The desired template keeps parts of the live one, such as the role. Copied from an outdated cache, they would revert
+	// the last write, and so restart the pod again and again. The update of the cache triggers the next reconcile.
+	if r.applier.IsOutdated(live) {
+		if *desired.Spec.Replicas == 0 { // a stop cannot wait, because its pod is killed now
+			r.scale(ctx, s, out, live, 0)
+		}
+		return false
+	}
+
 	if !isHeld || resources.HasTemplate(live, desired) {
 		if r.applyObject(ctx, s, out, desired) {
 			return true
