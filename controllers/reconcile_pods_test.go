@@ -129,6 +129,23 @@ func TestReconcileListsFirstStart(t *testing.T) {
 	c.wantFirstStart()
 }
 
+// Only a node that is far behind responds. In its blocks, d has the keys that it had before it left and joined again.
+func TestEarlierValidatorsChangeNoKeys(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+	c.poll(100)
+	c.reconcileAfter(time.Minute)
+	key := c.statefulSet("d").Annotations[resources.AnnotationKey]
+
+	c.chain[3].Key = types.GenerateKey().Public()
+	c.poll(5, "a", "b", "d")
+	c.reconcile()
+
+	if got := c.statefulSet("d").Annotations[resources.AnnotationKey]; got != key {
+		t.Errorf("d has got the key %s", got)
+	}
+	c.wantCondition(v1alpha1.ConditionDegraded, "True "+conditions.ReasonValidatorsOffline)
+}
+
 func TestReconcileNeverReplacesKeysInUse(t *testing.T) {
 	for name, tt := range map[string]struct {
 		damage func(*memoryCluster)

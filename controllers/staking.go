@@ -21,8 +21,11 @@ func (s *observedState) chain() *stakeplan.Chain {
 }
 
 // members returns the validators that need a pod; nil: unknown.
+//
+// A list from before the height of the status does not count. While the others are down, a new node reports the validators
+// of the genesis. One of those may have left since, and joined again with other keys.
 func (s *observedState) members() *message.Validators {
-	if s.nodes.Validators == nil {
+	if list := s.nodes.Validators; list == nil || list.Height <= uint64(s.network.Status.Height) {
 		return nil
 	}
 	members := s.chain().Members()
