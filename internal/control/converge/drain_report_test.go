@@ -53,9 +53,8 @@ func TestWaitingDrainIsReported(t *testing.T) {
 			evict(l.node("a"))
 			takeDown(l.node("b"))
 		}, "at-risk at-risk at-risk at-risk at-risk at-risk"},
-		"no pod holds a paused archive": {func(l *loop) {
+		"no pod holds an archive that could move later": {func(l *loop) {
 			l.makeArchive("a", 1)
-			l.Spec.Paused = true
 			evict(l.node("a"))
 			takeDown(l.node("b"))
 		}, "at-risk at-risk at-risk at-risk at-risk at-risk"},

@@ -78,16 +78,16 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 		a.warnOfVolume(v, obstacle{cause: "the network has no disruption budget", remedy: "drain the host only after the node has left it"})
 	}
 
-	hasLastCopy := newBlockCopies(s, v, func(other Validator) bool { return other.Online && !other.IsStopped }).obstacle() != nil
-	if hasLastCopy {
-		m.warnIfUnheld(v, hasThird, a)
-	}
+	lastCopy := newBlockCopies(s, v, func(other Validator) bool { return other.Online && !other.IsStopped }).obstacle()
 
 	switch {
 	case s.isHibernating():
 		a.warnOfVolume(v, obstacle{cause: "the network is suspended", remedy: adviseUncordon(v.host()) + ", and set spec.hibernate to false"})
-	case hasLastCopy:
+	case lastCopy != nil:
 		m.queue = append(m.queue, v.Name)
+		if isUnheld := !v.PodRunning && !v.HasNewVolume; isUnheld { // the drain can end before the copy exists
+			a.warnOfVolume(v, *lastCopy)
+		}
 	case s.Spec.Paused:
 		a.warnOfVolume(v, pausedNetwork)
 		m.allowEviction(v)
@@ -98,18 +98,6 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 		m.allowEviction(v)
 	default:
 		m.queue = append(m.queue, v.Name)
-	}
-}
-
-// warnIfUnheld is for a node that waits for a copy of its blocks. If it could not move afterward either, and has no pod
-// that holds up the drain, that wait must not hide the risk.
-func (m *moves) warnIfUnheld(v Validator, hasThird bool, a *Actions) {
-	switch s := m.state; {
-	case v.PodRunning, s.isHibernating():
-	case s.Spec.Paused:
-		a.warnOfVolume(v, pausedNetwork)
-	case hasThird:
-		a.warnOfVolume(v, neededVotes(v))
 	}
 }
 
