@@ -28,7 +28,7 @@ type pendingEvent struct {
 func (s *Server) NewCache(options cache.Options) *Cache {
 	c := &Cache{options: options, selectors: map[string]labels.Selector{}, objects: store{}}
 	for kind, settings := range options.ByObject {
-		c.selectors[kindOf(kind)] = settings.Label
+		c.selectors[KindOf(kind)] = settings.Label
 	}
 
 	for _, kind := range slices.Sorted(maps.Keys(s.objects)) {

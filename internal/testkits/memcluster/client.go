@@ -37,7 +37,7 @@ func (c *apiClient) read(r Request, from func(store) error) error {
 }
 
 func (c *apiClient) Get(_ context.Context, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-	r := Request{Verb: Get, Kind: kindOf(o), Key: key}
+	r := Request{Verb: Get, Kind: KindOf(o), Key: key}
 	if _, isMetadata := o.(*metav1.PartialObjectMetadata); isMetadata {
 		r.Verb = GetMetadata
 	}
@@ -62,7 +62,7 @@ func (c *apiClient) List(_ context.Context, list client.ObjectList, options ...c
 
 // write sends a request for an object, and copies the result to it if the response arrives.
 func (c *apiClient) write(verb Verb, o client.Object, handle func(Request) (client.Object, error)) error {
-	r := Request{Verb: verb, Kind: kindOf(o), Key: client.ObjectKeyFromObject(o)}
+	r := Request{Verb: verb, Kind: KindOf(o), Key: client.ObjectKeyFromObject(o)}
 
 	var stored client.Object
 	err := c.connection.send(r, func() (err error) {
@@ -147,7 +147,7 @@ func (c *apiClient) Delete(_ context.Context, o client.Object, options ...client
 
 func (c *apiClient) DeleteAllOf(ctx context.Context, kind client.Object, options ...client.DeleteAllOfOption) (err error) {
 	selection := (&client.DeleteAllOfOptions{}).ApplyOptions(options)
-	for _, o := range c.server.selected(c.server.objects, kindOf(kind), &selection.ListOptions) {
+	for _, o := range c.server.selected(c.server.objects, KindOf(kind), &selection.ListOptions) {
 		err = errors.Join(err, c.Delete(ctx, o, &selection.DeleteOptions))
 	}
 

@@ -64,7 +64,7 @@ func NewServer(scheme *runtime.Scheme, c clock.PassiveClock) *Server {
 
 // IndexField implements client.FieldIndexer, for the server and all its caches.
 func (s *Server) IndexField(_ context.Context, o client.Object, field string, values client.IndexerFunc) error {
-	s.indexes[index{kindOf(o), field}] = values
+	s.indexes[index{KindOf(o), field}] = values
 
 	return nil
 }
@@ -78,7 +78,7 @@ func (s *Server) Version() int { return s.version }
 // Find returns an object, or nil. It must not be modified.
 func Find[T client.Object](s *Server, key client.ObjectKey) T {
 	var none T
-	o, _ := s.objects[kindOf(none)][key].(T)
+	o, _ := s.objects[KindOf(none)][key].(T)
 
 	return o
 }
@@ -86,7 +86,7 @@ func Find[T client.Object](s *Server, key client.ObjectKey) T {
 // All returns the objects of a kind, by name. They must not be modified.
 func All[T client.Object](s *Server) (all []T) {
 	var none T
-	for _, o := range s.objects.sorted(kindOf(none), func(client.Object) bool { return true }) {
+	for _, o := range s.objects.sorted(KindOf(none), func(client.Object) bool { return true }) {
 		all = append(all, o.(T))
 	}
 
@@ -100,13 +100,13 @@ func (s *Server) Put(o client.Object) {
 		s.identify(o)
 	}
 
-	s.commit(Event{Kind: kindOf(o), Old: s.objects[kindOf(o)][client.ObjectKeyFromObject(o)], New: o})
+	s.commit(Event{Kind: KindOf(o), Old: s.objects[KindOf(o)][client.ObjectKeyFromObject(o)], New: o})
 }
 
 // Remove ends a stored object at once, whatever its finalizers.
 func (s *Server) Remove(o client.Object) {
 	delete(s.applied, o.GetUID())
-	s.commit(Event{Kind: kindOf(o), Old: o})
+	s.commit(Event{Kind: KindOf(o), Old: o})
 }
 
 func (s *Server) commit(e Event) {
@@ -139,7 +139,7 @@ func (s *Server) admit(e Event) error {
 
 // create and update take over their argument, and return the stored object.
 func (s *Server) create(o client.Object) (client.Object, error) {
-	kind := kindOf(o)
+	kind := KindOf(o)
 	s.identify(o)
 	if hasGeneration(o) {
 		o.SetGeneration(1)
@@ -157,7 +157,7 @@ func (s *Server) create(o client.Object) (client.Object, error) {
 }
 
 func (s *Server) update(old, updated client.Object, isStatus bool) (client.Object, error) {
-	kind := kindOf(old)
+	kind := KindOf(old)
 	if version := updated.GetResourceVersion(); version != "" && version != old.GetResourceVersion() {
 		return nil, apierrors.NewConflict(resourceOf(kind), old.GetName(), errors.New("the object has been modified"))
 	}
@@ -196,7 +196,7 @@ func (s *Server) commitOrRemove(old, updated client.Object) {
 	if updated.GetDeletionTimestamp() != nil && !isHeld {
 		s.Remove(old)
 	} else {
-		s.commit(Event{Kind: kindOf(old), Old: old, New: updated})
+		s.commit(Event{Kind: KindOf(old), Old: old, New: updated})
 	}
 }
 
@@ -204,7 +204,7 @@ func (s *Server) delete(old client.Object, options *client.DeleteOptions) error 
 	if p := options.Preconditions; p != nil {
 		isSameObject := ptr.Deref(p.UID, old.GetUID()) == old.GetUID()
 		if !isSameObject || ptr.Deref(p.ResourceVersion, old.GetResourceVersion()) != old.GetResourceVersion() {
-			return apierrors.NewConflict(resourceOf(kindOf(old)), old.GetName(), errors.New("a precondition failed"))
+			return apierrors.NewConflict(resourceOf(KindOf(old)), old.GetName(), errors.New("a precondition failed"))
 		}
 	}
 
@@ -256,5 +256,5 @@ func changesImmutableData(old, updated client.Object) bool {
 }
 
 func immutableField(o client.Object, path *field.Path) error {
-	return apierrors.NewInvalid(schema.GroupKind{Kind: kindOf(o)}, o.GetName(), field.ErrorList{field.Forbidden(path, "field is immutable")})
+	return apierrors.NewInvalid(schema.GroupKind{Kind: KindOf(o)}, o.GetName(), field.ErrorList{field.Forbidden(path, "field is immutable")})
 }

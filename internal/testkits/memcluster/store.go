@@ -143,8 +143,8 @@ func (s *Server) toTyped(o any) (client.Object, error) {
 	return typed.(client.Object), runtime.DefaultUnstructuredConverter.FromUnstructured(u.UnstructuredContent(), typed)
 }
 
-// kindOf also accepts a nil pointer to a typed object.
-func kindOf(o runtime.Object) string {
+// KindOf returns the kind of an object. A typed one can be a nil pointer.
+func KindOf(o runtime.Object) string {
 	switch o.(type) {
 	case runtime.Unstructured, *metav1.PartialObjectMetadata:
 		return o.GetObjectKind().GroupVersionKind().Kind
@@ -153,7 +153,7 @@ func kindOf(o runtime.Object) string {
 	return reflect.TypeOf(o).Elem().Name()
 }
 
-func itemKindOf(list client.ObjectList) string { return strings.TrimSuffix(kindOf(list), "List") }
+func itemKindOf(list client.ObjectList) string { return strings.TrimSuffix(KindOf(list), "List") }
 
 func resourceOf(kind string) schema.GroupResource { return schema.GroupResource{Resource: kind} }
 
