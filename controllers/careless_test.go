@@ -1,6 +1,7 @@
 package controllers_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -16,17 +17,14 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
-var (
-	carelessSeed  = flag.Uint64("seed", 1, "first seed of TestCarelessUser")
-	carelessSeeds = flag.Uint64("seeds", 4, "number of seeds of TestCarelessUser")
-	carelessWait  = flag.Duration("wait", await.Timeout, "time that TestCarelessUser waits for what must happen")
-)
+var carelessWait = flag.Duration("wait", await.Timeout, "time that TestCarelessUser waits for what must happen")
 
 const (
 	actionsPerSeed = 10
@@ -49,7 +47,8 @@ const (
 // Advice of a new kind needs a remedy in careless_repair_test.go.
 func TestCarelessUser(t *testing.T) {
 	t.Parallel()
-	for seed := *carelessSeed; seed < *carelessSeed+*carelessSeeds; seed++ {
+	first := cmp.Or(*controllers.FirstSeed, 1)
+	for seed := first; seed < first+cmp.Or(*controllers.SeedCount, 4); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			newCarelessUser(t, seed).play(seed)

@@ -10,6 +10,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 
 // heldLease is one that has not expired.
@@ -31,8 +32,9 @@ func TestLeaseOfADeletedPodIsShort(t *testing.T) {
 		for _, isUnreadable := range []bool{false, true} {
 			lock := &heldLease{holder: holder}
 			lock.LeaseMeta.Namespace = "system"
-			c.outage = outage{isArmed: isUnreadable}
+			c.connection.Decide = nil
 			if isUnreadable {
+				c.connection.Decide = func(memcluster.Request) memcluster.Outcome { return memcluster.Refused }
 				want = 35
 			}
 

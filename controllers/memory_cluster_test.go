@@ -56,7 +56,7 @@ type memoryCluster struct {
 	t          testing.TB
 	server     *memcluster.Server
 	client     client.WithWatch
-	outage     outage // of the operator's client
+	connection *memcluster.Connection // of the operator
 	clock      *clocktesting.FakeClock
 	reconciler *Reconciler
 
@@ -80,7 +80,7 @@ func newEmptyCluster(t *testing.T) *memoryCluster {
 		c.check(cacheindex.Source(c.server, kind).Start(t.Context(), nil))
 	}
 
-	c.client = interceptor.NewClient(c.server.Connect().Client(), interceptor.Funcs{Create: c.create, Apply: c.apply, Delete: c.delete})
+	c.client = c.newClient(c.server.Connect())
 	c.server.Watch(func(e memcluster.Event) {
 		if e.Old == nil {
 			c.created = append(c.created, e.New.GetName())
@@ -120,8 +120,13 @@ func newRunningCluster(t *testing.T, policy v1alpha1.DeletionPolicy) *memoryClus
 	return c
 }
 
+func (c *memoryCluster) newClient(connection *memcluster.Connection) client.WithWatch {
+	return interceptor.NewClient(connection.Client(), interceptor.Funcs{Create: c.create, Apply: c.apply, Delete: c.delete})
+}
+
 func (c *memoryCluster) restartOperator() {
-	operator := c.outage.wrap(c.client)
+	c.connection = c.server.Connect()
+	operator := c.newClient(c.connection)
 
 	c.lastPoll = nil
 	c.reconciler = newReconciler(

@@ -1,70 +1,36 @@
 package controllers
 
 import (
-	"context"
 	"fmt"
+	"math"
 	"slices"
-	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 
-// outage fails one request for a single object. Lists come from the operator's cache, and do not fail.
-type outage struct {
-	isArmed   bool
-	isFatal   bool   // it counts only writes, and all later ones fail, too
-	remaining int    // requests that succeed before it
-	failed    string // the description of the request
-}
+// failRequest refuses one later request of the operator, after some others. The result is empty until that has happened.
+func (c *memoryCluster) failRequest(succeeding int) (failed *string) {
+	failed = new(string)
+	c.connection.Decide = func(r memcluster.Request) memcluster.Outcome {
+		isFromCache := r.Verb == memcluster.List || r.Verb == memcluster.GetMetadata
+		if isFromCache || *failed != "" {
+			return memcluster.Served
+		}
+		if succeeding--; succeeding >= 0 {
+			return memcluster.Served
+		}
 
-func (o *outage) fail(verb string, object any, send func() error) error {
-	if !o.isArmed || (o.isFatal && strings.HasPrefix(verb, "get ")) {
-		return send()
+		*failed = r.String()
+		return memcluster.Refused
 	}
-	if o.remaining--; o.remaining >= 0 {
-		return send()
-	}
 
-	o.isArmed = o.isFatal
-	o.failed = fmt.Sprintf("%s %T", verb, object)
-	return apierrors.NewServiceUnavailable("failed by the test")
-}
-
-func (o *outage) wrap(c client.WithWatch) client.Client {
-	type next = client.WithWatch
-
-	return interceptor.NewClient(c, interceptor.Funcs{
-		Get: func(ctx context.Context, c next, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
-			return o.fail("get "+key.Name, obj, func() error { return c.Get(ctx, key, obj, options...) })
-		},
-		Create: func(ctx context.Context, c next, obj client.Object, options ...client.CreateOption) error {
-			return o.fail("create "+obj.GetName(), obj, func() error { return c.Create(ctx, obj, options...) })
-		},
-		Patch: func(ctx context.Context, c next, obj client.Object, patch client.Patch, options ...client.PatchOption) error {
-			return o.fail("patch "+obj.GetName(), obj, func() error { return c.Patch(ctx, obj, patch, options...) })
-		},
-		SubResourcePatch: func(
-			ctx context.Context, c client.Client, name string, obj client.Object, patch client.Patch, options ...client.SubResourcePatchOption,
-		) error {
-			return o.fail("patch "+name, obj, func() error { return c.SubResource(name).Patch(ctx, obj, patch, options...) })
-		},
-		Apply: func(ctx context.Context, c next, obj runtime.ApplyConfiguration, options ...client.ApplyOption) error {
-			return o.fail("apply", obj, func() error { return c.Apply(ctx, obj, options...) })
-		},
-		Delete: func(ctx context.Context, c next, obj client.Object, options ...client.DeleteOption) error {
-			return o.fail("delete "+obj.GetName(), obj, func() error { return c.Delete(ctx, obj, options...) })
-		},
-	})
+	return failed
 }
 
 // describeData returns what a failed request must not change: which data exists, which of it the garbage collector
@@ -99,37 +65,35 @@ func TestReconcileSurvivesEachFailedRequest(t *testing.T) {
 			return c
 		},
 		"the data is to be retained": func(t *testing.T) *memoryCluster {
-			suitetest.FullOnly(t, "slow")
-
 			c := newRunningCluster(t, v1alpha1.DeleteVolumes)
 			c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Storage.WhenDeleted = v1alpha1.RetainVolumes })
 			return c
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			settle := func(o outage) *memoryCluster {
+			settle := func(succeeding int) (data []string, failed string) {
 				c := prepare(t)
-				c.outage = o
+				request := c.failRequest(succeeding)
 				c.reconciler.Reconcile(t.Context(), ctrl.Request{NamespacedName: alpha}) // it may report the failure
 
-				c.outage.isArmed = false
+				c.connection.Decide = nil
 				c.reconcile()
-				return c
+				return c.describeData(), *request
 			}
 
-			want := settle(outage{}).describeData()
+			want, _ := settle(math.MaxInt)
 			if slices.Equal(prepare(t).describeData(), want) {
 				t.Fatalf("the reconcile has changed nothing: %q", want)
 			}
 
 			for succeeding := 0; ; succeeding++ {
-				c := settle(outage{isArmed: true, remaining: succeeding})
-				if c.outage.failed == "" { // the reconcile has no further request
+				got, failed := settle(succeeding)
+				if failed == "" { // the reconcile has no further request
 					return
 				}
 
-				if got := c.describeData(); !slices.Equal(got, want) {
-					t.Errorf("after the failure of %q:\n got %q\nwant %q", c.outage.failed, got, want)
+				if !slices.Equal(got, want) {
+					t.Errorf("after the failure of %q:\n got %q\nwant %q", failed, got, want)
 				}
 			}
 		})
@@ -146,7 +110,7 @@ func TestFailedReadKeepsTheHistoryOfTheChain(t *testing.T) {
 			c.remove("alpha-c-0", &corev1.Pod{})
 		}
 
-		c.outage = outage{isArmed: true, remaining: 1} // the first request is for the cache
+		c.failRequest(0)
 		if _, err := c.reconciler.Reconcile(t.Context(), ctrl.Request{NamespacedName: alpha}); err == nil {
 			t.Fatal("the reconcile has not failed")
 		}

@@ -11,15 +11,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	apitypes "k8s.io/apimachinery/pkg/types"
-	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/control/reset"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -309,33 +306,5 @@ func TestResetEndsARunningTest(t *testing.T) {
 
 	if verdict := get(c, "test", &v1alpha1.PosTest{}).Status.Verdict; verdict != v1alpha1.VerdictError {
 		t.Errorf("the verdict is %q", verdict)
-	}
-}
-
-func TestResetSurvivesTheEndOfTheOperatorAfterEachWrite(t *testing.T) {
-	stride := suitetest.ByTier(t, 7, 1)
-
-	for writes, hasEnded := 1, true; hasEnded; writes += stride {
-		c := newRunningCluster(t, v1alpha1.RetainVolumes)
-		old, oldID := c.chainObjects(), c.requestReset()
-
-		c.outage = outage{isArmed: true, isFatal: true, remaining: writes}
-		for range 4 {
-			c.reconciler.Reconcile(t.Context(), ctrl.Request{NamespacedName: alpha}) // it reports the failure
-		}
-		hasEnded = c.outage.failed != ""
-		announced := c.network().Status.NetworkID
-
-		c.outage = outage{}
-		c.restartOperator()
-		c.reconcileOften()
-		c.poll(0) // an operator that finds StatefulSets waits for its first poll
-		c.wantNewChain(old)
-
-		discarded := lifecycle.Discarded(get(c, "alpha-authority", &corev1.Secret{}))
-		isSameReset := announced == oldID || announced == c.network().Status.NetworkID
-		if !isSameReset || !slices.Equal(discarded, []string{oldID}) {
-			t.Fatalf("after %d writes, the chain %s was announced, and the status has %s", writes, announced, c.network().Status.NetworkID)
-		}
 	}
 }

@@ -2,65 +2,21 @@ package main
 
 import (
 	"cmp"
-	"errors"
-	"os"
 	"testing"
 	"time"
-
-	lua "github.com/yuin/gopher-lua"
-	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/testkits/convergetest"
+	"github.com/posnet/posnet/internal/testkits/argotest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// toLua converts a value that was decoded from JSON.
-func toLua(state *lua.LState, value any) lua.LValue {
-	table := state.NewTable()
-	switch v := value.(type) {
-	case nil:
-		return lua.LNil
-	case bool:
-		return lua.LBool(v)
-	case float64:
-		return lua.LNumber(v)
-	case string:
-		return lua.LString(v)
-	case []any:
-		for _, item := range v {
-			table.Append(toLua(state, item))
-		}
-	case map[string]any:
-		for key, item := range v {
-			table.RawSetString(key, toLua(state, item))
-		}
-	}
-	return table
-}
-
-// argoHealth runs the health check for an object of generation 1, with the interpreter of Argo CD.
+// argoHealth runs the health check for an object of generation 1.
 func argoHealth(t *testing.T, kind string, status any) string {
 	t.Helper()
-	text, err := os.ReadFile("../../config/argocd/health.yaml")
-	var patch corev1.ConfigMap
-	var object any
-	document := asYAML(t, map[string]any{"metadata": map[string]any{"generation": 1}, "status": status})
-	if err := errors.Join(err, yaml.Unmarshal(text, &patch), yaml.Unmarshal([]byte(document), &object)); err != nil {
-		t.Fatal(err)
-	}
 
-	state := lua.NewState(lua.Options{SkipOpenLibs: true}) // Argo CD disables most libraries
-	defer state.Close()
-	lua.OpenBase(state)
-	state.SetGlobal("obj", toLua(state, object))
-	if err := state.DoString(patch.Data["resource.customizations.health.posnet.dev_"+kind]); err != nil {
-		t.Fatal(err)
-	}
-	return state.GetField(state.Get(-1), "status").String()
+	return argotest.Load(t, "../..", kind).Health(map[string]any{"metadata": map[string]any{"generation": 1}, "status": status})
 }
 
 func TestArgoHealthOfNetworks(t *testing.T) {
@@ -95,20 +51,6 @@ func TestArgoHealthOfNetworks(t *testing.T) {
 		status := conditions.Status(tt.observation, v1alpha1.PosNetworkStatus{Phase: tt.previous})
 		if got := argoHealth(t, v1alpha1.Kind, status); got != tt.want {
 			t.Errorf("%s: got %s, want %s", name, got, tt.want)
-		}
-	}
-}
-
-// The simulation knows whether a network is as in its spec, or needs a repair.
-func TestArgoHealthAgreesWithTheTrueState(t *testing.T) {
-	health := func(n *v1alpha1.PosNetwork) string {
-		n.Status.ObservedGeneration = 1
-		return argoHealth(t, v1alpha1.Kind, n.Status)
-	}
-
-	for seed := range uint64(20) {
-		if v := convergetest.Run(convergetest.Options{Seed: seed, Health: health}); v != nil {
-			t.Fatalf("seed %d: %v", seed, v)
 		}
 	}
 }

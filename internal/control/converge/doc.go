@@ -2,8 +2,8 @@
 // stakes change, how many pods may be evicted, and what prevents the network from matching its spec. Operator, laptop
 // and simulator observe a State, call Step, and carry out the Actions. Their differences are a Policy.
 //
-// The package is pure. Its rules and those of package reset uphold eleven invariants, which package convergetest checks
-// with random operations:
+// The package is pure. Its rules and those of packages move and reset uphold twelve invariants, which package convergetest
+// checks with the real operator:
 //
 //  1. No restart, eviction or stake change loses the quorum or its last proposer, unless the spec allows it and
 //     waiting would not help.
@@ -17,6 +17,7 @@
 //  9. A new pod prefers a host, and then a zone, that has no validator.
 //  10. With replaceOnDrain, a drain does not end while its host has a volume that the network needs.
 //  11. A reset deletes only the chain that it names, and once. The next chain inherits no key, volume or damage.
+//  12. During a pause, no pod, volume or stake changes.
 //
 // Less knowledge never permits more: a node whose state is unknown is not restarted, and does not count for the
 // restart of another.

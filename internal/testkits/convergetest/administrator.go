@@ -37,7 +37,7 @@ func (a administrator) podsOn(h *host) (members []int) {
 func (a administrator) closeHost(h *host) {
 	w := a.world
 	h.closure = pick(w, cordoned, cordoned, byKarpenter, byAutoscaler, reserved)
-	h.closedUntil = min(w.now+w.between(10, 160), faultDuration)
+	h.closedUntil = min(w.now+w.between(10, 160), w.faultsEnd)
 	w.log("closed host", h, h.closure, "until", h.closedUntil)
 }
 
@@ -52,7 +52,7 @@ func (a administrator) beginDrain(h *host) {
 func (a administrator) preempt(h *host) {
 	w := a.world
 	if victims := a.podsOn(h); len(victims) > 0 {
-		h.fullUntil = min(w.now+w.between(30, 200), faultDuration)
+		h.fullUntil = min(w.now+w.between(30, 200), w.faultsEnd)
 		w.log("preemption", h, "until", h.fullUntil)
 		w.stop(pick(w, victims...), crashed, decision{})
 	}
@@ -121,7 +121,7 @@ func (a administrator) repairHosts() {
 		}
 		w.fleet.orphans[i] = orphan{}
 		if m.lockHost.isSilent() {
-			m.lockHost = nil
+			w.user.unlockKey(i)
 		}
 
 		if w.fleet.hasLocalVolumes && m.claimHost.isSilent() {
@@ -178,7 +178,7 @@ func (a administrator) isExplained(h *host) bool {
 	switch {
 	case w.isStalledByPolicy():
 		return true
-	case w.operator.isBlind && says("delete their pods"):
+	case w.setup.isBlind && says("delete their pods"):
 		return true
 	case w.stakeOf(w.chain.voters(), isElsewhere) == 0 && says("hibernate"):
 		return true

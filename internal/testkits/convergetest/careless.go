@@ -20,8 +20,7 @@ func (u *user) restartSets() {
 			continue
 		}
 
-		set.template.restartedAt = w.now
-		set.isObserved = false
+		w.api.patch(w.api.set(i), fmt.Sprintf(`{"spec":{"template":{"metadata":{"annotations":{%q:"%d"}}}}}`, restartAnnotation, w.now))
 		if set.isHeld {
 			continue
 		}
@@ -29,7 +28,7 @@ func (u *user) restartSets() {
 		// The operator answers for this restart if it has had time to hold the pod.
 		longAgo := w.now - 3*reactionTime - w.minReady()
 		if w.wasUpBefore(i, longAgo) && max(w.operator.lastDisruption, w.operator.lastInaction) < longAgo {
-			set.decision = decision{manifest: w.manifest, process: w.operator.starts, viewed: w.now, polled: w.now}
+			set.decision = w.informed()
 		} else {
 			set.decision = decision{}
 		}
@@ -42,7 +41,7 @@ func (u *user) scaleDown() {
 	i := u.randomNode()
 	if m := &w.cluster.members[i]; m.hasSet() {
 		w.log("kubectl scale", nodeNames[i])
-		m.set.isScaledUp = false
+		w.api.patch(w.api.set(i), `{"spec":{"replicas":0}}`)
 		m.set.decision = decision{}
 		w.safety.surprise()
 	}
@@ -54,9 +53,8 @@ func (u *user) deleteSet() {
 	i := u.randomNode()
 	if m := &w.cluster.members[i]; m.hasSet() && m.hasSecret && findSpec(&w.manifest.Spec, nodeNames[i]) != nil {
 		w.log("deleted StatefulSet", nodeNames[i])
-		w.stop(i, crashed, decision{})
+		w.api.delete(w.api.set(i))
 		w.safety.surprise() // also if the pod is already ending
-		m.set = statefulSet{}
 	}
 }
 
@@ -65,7 +63,7 @@ func (u *user) deleteClaim() {
 	i := u.randomNode()
 	if m := &w.cluster.members[i]; m.hasClaim && m.claimDeletedAt == 0 {
 		w.log("deleted claim", nodeNames[i])
-		m.claimDeletedAt = w.now
+		w.api.delete(w.api.claim(i))
 		w.safety.surprise()
 	}
 }

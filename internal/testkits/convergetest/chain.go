@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/internal/protocol/stakingview"
@@ -54,28 +53,9 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// newChain creates the keys and the genesis of the manifest.
-func newChain(w *world) *chain { return buildChain(w, w.manifest.Spec, w.createKeys) }
+func check(err error) { must(0, err) }
 
-func buildChain(w *world, spec v1alpha1.PosNetworkSpec, createKeys func(int) keyPair) *chain {
-	spec.Storage.KeepBlocks = nil // a real node rejects the small numbers of the model
-
-	in := topology.Input{
-		Name: w.manifest.Name, Spec: &spec, Authority: authorityKey.Public(),
-		Keys: map[string]topology.Keys{}, HostConfigs: map[string]topology.HostConfig{},
-		Time: types.TimeOf(startTime), Nonce: types.Hash{1},
-	}
-	for _, v := range spec.Validators {
-		keys := createKeys(indexOf(v.Name))
-		in.Keys[v.Name] = topology.Keys{Sign: keys.sign, VRF: keys.vrf}
-
-		host := topology.HostConfig{DialAddress: v.Name + ":1"}
-		host.Listen.P2P = ":1"
-		host.Listen.API = ":2"
-		in.HostConfigs[v.Name] = host
-	}
-
-	g := must(topology.New(in)).Genesis
+func newChain(w *world, g *genesis.Genesis) *chain {
 	c := &chain{
 		world: w, genesis: g, id: g.Network(), pool: newRecordPool(), ledger: must(ledger.New(g)),
 		rejected: map[wantedStake]bool{}, lastVote: map[types.PublicKey]second{},
@@ -87,20 +67,6 @@ func buildChain(w *world, spec v1alpha1.PosNetworkSpec, createKeys func(int) key
 	}
 
 	return c
-}
-
-func (w *world) createKeys(i int) keyPair {
-	m := &w.cluster.members[i]
-	m.keys = w.generateKeys()
-	m.hasSecret = true
-
-	return m.keys
-}
-
-func (w *world) generateKeys() keyPair {
-	w.cluster.serial++
-
-	return deriveKeys(w.cluster.serial)
 }
 
 func (c *chain) height() uint64 { return uint64(len(c.sets) - 3) }
@@ -351,4 +317,17 @@ func describeSet(set *types.ValidatorSet) map[string]uint64 {
 	}
 
 	return stakes
+}
+
+func desiredValidators(spec *v1alpha1.PosNetworkSpec, c *cluster) (desired []genesis.Validator) {
+	for _, v := range spec.Validators {
+		if keys := c.members[indexOf(v.Name)].keys; v.Stake > 0 && keys != (keyPair{}) {
+			desired = append(desired, genesis.Validator{
+				Name: v.Name, Key: keys.sign, VRFKey: keys.vrf,
+				Stake: uint64(v.Stake), CommissionPercent: uint64(v.CommissionPercent),
+			})
+		}
+	}
+
+	return desired
 }

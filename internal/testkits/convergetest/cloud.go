@@ -151,7 +151,7 @@ func (c *cloud) evict(i int) bool {
 
 	wasAlive := m.pod.isAlive()
 	w.evict(i)
-	if wasAlive && !m.pod.isAlive() && !c.hasThird(i) && w.safety.knew(w.operator.budgets.decision, evicted) {
+	if wasAlive && !m.pod.isAlive() && !c.hasThird(i) && w.safety.knew(w.operator.budgetDecision, evicted) {
 		w.violate(10, "%s is evicted with its volume on %s", nodeNames[i], m.claimHost)
 	}
 
@@ -182,8 +182,18 @@ func (c *cloud) isExplained(h *host) bool {
 		if m.hasCordonedVolume() && (m.claimHost == h || m.pod.host == nil) && c.hasThird(i) {
 			return true
 		}
+		if m.hasCordonedVolume() && c.isOldArchive(i) && strings.Contains(w.message(v1alpha1.ConditionDrainBlocked), "no other archive") {
+			return true
+		}
 	}
 	return false
+}
+
+// isOldArchive reports whether a member is an archive whose peers may prune block 1 before they have rebuilt it.
+func (c *cloud) isOldArchive(i int) bool {
+	w := c.world
+
+	return w.cluster.settingsOf(&w.manifest.Spec, i).isArchive && w.chain.height() > uint64(*w.manifest.Spec.Storage.KeepBlocks)/2
 }
 
 // destroy deletes the Node and the disks of a host, unless a documented exception has left a volume there. The status
@@ -197,29 +207,38 @@ func (c *cloud) destroy(h *host) bool {
 			left = append(left, i)
 		}
 	}
-	if len(left) > 0 && (w.manifest.Spec.Hibernate || slices.ContainsFunc(left, c.hasThird)) {
-		c.awaitWarning(h)
-		return false
+	if len(left) > 0 && (w.manifest.Spec.Hibernate || slices.ContainsFunc(left, c.hasThird) || slices.ContainsFunc(left, c.isOldArchive)) {
+		if c.awaitWarning(h, left) {
+			return false
+		}
+		left = nil
 	}
 
 	w.log("destroyed host", h)
 	h.isDeleted = true
 	for _, i := range left {
 		w.log("destroyed volume", nodeNames[i])
-		w.nodes[i] = node{isWiped: true}
+		w.nodes[i] = node{}
 	}
 
 	return true
 }
 
-func (c *cloud) awaitWarning(h *host) {
+// awaitWarning reports whether the status warns of the volumes on a host. Otherwise they must move.
+func (c *cloud) awaitWarning(h *host, left []int) bool {
 	w := c.world
+	isLeft := func(i int) bool { return w.cluster.members[i].claimHost == h }
+
 	for end := w.now + reportTime; w.now < end; c.tick() {
 		if got := w.message(v1alpha1.ConditionDegraded); strings.HasPrefix(got, conditions.ReasonVolumeAtRisk) {
 			w.log("spared host", h)
-			return
+			return true
+		}
+		if !slices.ContainsFunc(left, isLeft) {
+			return false
 		}
 	}
 
 	w.violate(10, "%s is drained with a volume, and the status says: %s", h, w.message(v1alpha1.ConditionReady))
+	return true
 }

@@ -1,25 +1,29 @@
 package convergetest
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+
+	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 
-// cluster is the content of the API server. It is a value, so that a copy is an outdated view.
+// cluster is the true state of the objects. It is a value, so that a copy is an outdated view.
 type cluster struct {
 	members         [maxNodes]member
 	isAuthorityLost bool
-	installed       *nextChain // by the last reset, whose Secret of the authority lists the deleted chains
-	rejected        requests   // by a policy; empty: none
-	serial          int        // of the last pod or key
+	rejected        requests // by a policy; empty: none
+	serial          int      // of the last pod
 }
 
 func (c *cluster) hasPods() bool {
 	return slices.ContainsFunc(c.members[:], func(m member) bool { return m.pod.exists() })
+}
+
+func (c *cluster) hasDeletedClaim() bool {
+	return slices.ContainsFunc(c.members[:], func(m member) bool { return m.claimDeletedAt != 0 })
 }
 
 func (c *cluster) mayCrash() bool {
@@ -53,110 +57,20 @@ type member struct {
 	hasClaim  bool
 	set       statefulSet // zero: there is none
 	pod       pod         // zero: there is none
-	isStopped bool        // by a test
 
-	claimCreatedAt second
 	claimDeletedAt second // 0: the claim is not being deleted
 	isMoving       bool   // the operator has deleted the claim
 	claimHost      *host  // of its last pod
 	lockHost       *host  // nil unless its key is locked
-	exitedAt       second // when the kubelet of claimHost has reported the end of its last pod; 0: it has not
 }
 
 func (m member) hasSet() bool { return m.set != statefulSet{} }
 
 func (m member) hasLostKeys() bool { return m.keys != keyPair{} && !m.hasSecret }
 
-// revision is the part of the spec that changes the pod template.
-type revision struct {
-	image, rule string
-	restartedAt second // the annotation of kubectl rollout restart, which the operator neither knows nor removes
-}
-
-// own returns the fields of the operator.
-func (r revision) own() revision { return revision{image: r.image, rule: r.rule} }
-
-// revisionOf returns the desired revision of a member.
-func (c *cluster) revisionOf(spec *v1alpha1.PosNetworkSpec, i int) revision {
-	return revision{image: cmp.Or(c.ownImage(spec, i), spec.Image), rule: spec.Builder.When}
-}
-
-// ownImage returns validators[].image. A validator that leaves keeps it, unless its pod fails.
-func (c *cluster) ownImage(spec *v1alpha1.PosNetworkSpec, i int) string {
-	if v := findSpec(spec, nodeNames[i]); v != nil {
-		return v.Image
-	}
-	if p := c.members[i].pod; p.endAt == 0 && p.hasLastingFailure() {
-		return ""
-	}
-
-	return c.members[i].set.ownImage
-}
-
-// The prefixes of images that do not work.
-const (
-	missingImage     = "missing-"
-	invalidImage     = "invalid-"     // stands for any template that the API server rejects
-	unplaceableImage = "unplaceable-" // stands for a rule of placement that no host satisfies
-	crashingImage    = "crashing-"    // runs for crashTime
-
-	crashTime, crashBackoff second = 50, 10
-)
-
-func isMissing(image string) bool     { return strings.HasPrefix(image, missingImage) }
-func isInvalid(image string) bool     { return strings.HasPrefix(image, invalidImage) }
-func isCrashing(image string) bool    { return strings.HasPrefix(image, crashingImage) }
-func isUnplaceable(image string) bool { return strings.HasPrefix(image, unplaceableImage) }
-
-func isBad(image string) bool {
-	return isMissing(image) || isInvalid(image) || isCrashing(image) || isUnplaceable(image)
-}
-
-// The builder rules. No client sends records.
-const (
-	eagerRule = "true"  // makes a block each second
-	lazyRule  = "false" // makes the blocks that staking needs
-	stuckRule = "stuck" // stands for a defect, with which nodes are online and make no block
-)
-
-type pod struct {
-	uid       int
-	revision  revision
-	createdAt second
-	startAt   second // when it has a host and a volume
-	endAt     second // when it is gone; 0: it is not being deleted
-	isRunning bool
-	isReady   bool
-
-	host            *host // nil: it is not scheduled
-	isUnschedulable bool
-	isHostLost      bool
-	isReplaced      bool // by kubectl posnet replace
-	followsExit     bool // the operator has noted on it that the last process has ended
-
-	readySince second
-	crashAt    second // of its container; 0: never
-	crashes    int
-
-	failure       conditions.Issue
-	failureMayEnd bool
-}
-
-func (p pod) exists() bool { return p.uid != 0 }
-
-func (p pod) isAlive() bool { return p.isRunning && p.endAt == 0 }
-
-func (p pod) hasLastingFailure() bool { return p.failure.Message != "" && !p.failureMayEnd }
-
 // protectsClaim reports whether a deleted claim remains for the pod, which has a host.
 func (m member) protectsClaim() bool {
 	return m.pod.exists() && m.pod.host != nil
-}
-
-// terminate marks a pod as being deleted until a time.
-func (p *pod) terminate(end second) {
-	p.endAt = end
-	p.isReady = false
 }
 
 // runKubernetes is the StatefulSet controller and the kubelet.
@@ -164,9 +78,7 @@ func (w *world) runKubernetes() {
 	for i := range w.cluster.members {
 		m := &w.cluster.members[i]
 		if m.pod.endAt != 0 && w.now >= m.pod.endAt && !m.pod.host.isSilent() {
-			if m.pod.host != nil {
-				m.exitedAt = w.now
-			}
+			w.publisher.endPod(i)
 			m.pod = pod{}
 		}
 		if m.claimDeletedAt != 0 && !m.protectsClaim() {
@@ -184,7 +96,8 @@ func (w *world) runKubernetes() {
 
 func (w *world) loseVolume(i int) {
 	w.log("lost volume", nodeNames[i])
-	w.hasLostBlocks = w.hasLostBlocks || w.hasLastCopy(i)
+	w.hasLostBlocks = w.hasLostBlocks || (w.chain.height() > 0 && w.hasLastCopy(i))
+	w.publisher.remove(w.api.claim(i))
 
 	m := &w.cluster.members[i]
 	if !m.isMoving {
@@ -195,7 +108,7 @@ func (w *world) loseVolume(i int) {
 	m.hasClaim = false
 	m.claimDeletedAt = 0
 	m.claimHost = nil
-	w.nodes[i] = node{isWiped: true}
+	w.nodes[i] = node{}
 }
 
 // hasLastCopy reports whether no other member has the newest block.
@@ -222,16 +135,13 @@ func (w *world) controlSet(i int) {
 func (w *world) createPod(i int) {
 	m := &w.cluster.members[i]
 	w.cluster.serial++
-	m.pod = pod{uid: w.cluster.serial, revision: m.set.podRevision(), createdAt: w.now, startAt: w.now + w.between(1, 8)}
+	m.pod = pod{uid: w.cluster.serial, revision: m.set.podRevision(), createdAt: w.now, startAt: w.now + w.between(1, w.setup.maxPodDelay)}
 	w.templates.checkPod(i)
-	m.set.lastImage = m.pod.revision.image
+	m.set.lastPod = m.pod.revision.settings
 
 	if w.now < w.faultsEnd && w.oneIn(8) {
 		m.pod.startAt += w.between(20, 90)
-		m.pod.failure = conditions.Issue{
-			Reason: conditions.ReasonUnschedulable, Message: "the pod of " + nodeNames[i] + " cannot be scheduled",
-		}
-		m.pod.failureMayEnd = true
+		m.pod.obstacle = noRoom
 	}
 }
 
@@ -248,10 +158,12 @@ func (w *world) runPod(i int) {
 }
 
 func (w *world) startContainer(i int) {
-	if p := &w.cluster.members[i].pod; isCrashing(p.revision.image) {
+	p := &w.cluster.members[i].pod
+	p.containerSince = w.now
+	if isCrashing(p.revision.image) {
 		p.crashAt = w.now + crashTime
 	}
-	w.nodes[i].start(w.now + w.between(1, 3))
+	w.startNode(i)
 }
 
 func (w *world) crashContainer(i int) {
@@ -260,14 +172,17 @@ func (w *world) crashContainer(i int) {
 	w.nodes[i].isRunning = false
 
 	p := &w.cluster.members[i].pod
-	if p.crashes++; p.crashes >= 2 {
-		p.failure = conditions.Issue{Reason: conditions.ReasonCrashing, Message: nodeNames[i] + " keeps crashing"}
-	}
+	p.containerSince = 0
+	p.crashes++
 }
 
 func (w *world) startPod(i int) {
 	m := &w.cluster.members[i]
-	if w.now < m.pod.startAt || !m.hasClaim {
+	if w.now < m.pod.startAt {
+		return
+	}
+	if !m.hasClaim {
+		m.pod.obstacle = noClaim
 		return
 	}
 	if m.pod.host == nil {
@@ -279,21 +194,40 @@ func (w *world) startPod(i int) {
 		return
 	}
 
-	name := nodeNames[i]
-	m.pod.failureMayEnd = false
-	switch {
-	case !m.hasSecret:
-		m.pod.failure = conditions.Issue{Reason: conditions.ReasonCannotStart, Message: name + " lacks its Secret"}
+	switch name := nodeNames[i]; {
+	case w.findMissingVolume(i) != "":
+		m.pod.obstacle = noVolume
 	case isMissing(m.pod.revision.image):
-		m.pod.failure = conditions.Issue{Reason: conditions.ReasonImageUnavailable, Message: name + " lacks its image"}
+		m.pod.obstacle = noImage
 	case w.fleet.orphans[i].host != nil:
 		w.violate(7, "%s starts on %s while its process may run on %s", name, m.pod.host, w.fleet.orphans[i].host)
 	default:
-		m.pod.failure = conditions.Issue{}
+		m.pod.obstacle = ""
 		m.pod.isRunning = true
 		w.safety.isEvicted[i] = false
 		w.startContainer(i)
 	}
+}
+
+// findMissingVolume returns which Secret or ConfigMap of a pod the kubelet cannot mount; empty: it can mount all.
+func (w *world) findMissingVolume(i int) string {
+	for _, v := range w.mirror.templates[w.cluster.members[i].pod.revision.hash].Spec.Volumes {
+		if v.Secret != nil && find[*corev1.Secret](w.api, v.Secret.SecretName) == nil {
+			return fmt.Sprintf("secret %q not found", v.Secret.SecretName)
+		}
+		if v.ConfigMap != nil && !hasItems(find[*corev1.ConfigMap](w.api, v.ConfigMap.Name), v.ConfigMap.Items) {
+			return fmt.Sprintf("configmap %q not found, or it lacks a key", v.ConfigMap.Name)
+		}
+	}
+
+	return ""
+}
+
+func hasItems(c *corev1.ConfigMap, items []corev1.KeyToPath) bool {
+	return c != nil && !slices.ContainsFunc(items, func(item corev1.KeyToPath) bool {
+		_, exists := c.Data[item.Key]
+		return !exists
+	})
 }
 
 // cause is why a pod ends.
@@ -320,21 +254,20 @@ func (w *world) stop(i int, why cause, d decision) {
 	w.log(string(why), nodeNames[i], p.revision)
 	w.safety.checkStop(i, why, d)
 
-	p.terminate(w.now + w.between(1, 3))
+	p.terminate(w.now + pick(w, w.setup.podEndDelays...))
 	w.nodes[i].isRunning = false
 }
 
 // evict deletes a pod if its budget allows it.
 func (w *world) evict(i int) {
-	b := w.operator.budgets
 	p := w.cluster.members[i].pod
 	if !p.exists() || p.endAt != 0 {
 		return
 	}
 
-	if !b.admitsEviction(&w.cluster, i) {
+	if !w.cluster.admitsEviction(memcluster.All[*policyv1.PodDisruptionBudget](w.api.server), i) {
 		w.log("refused eviction", nodeNames[i])
 		return
 	}
-	w.stop(i, evicted, b.decision)
+	w.stop(i, evicted, w.operator.budgetDecision)
 }

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/types"
 )
@@ -24,7 +24,7 @@ type user struct {
 	interval  int           // mean time between two
 	specs     []*v1alpha1.PosNetworkSpec
 	drainEnd  second
-	stopEnd   second
+	backups   []*corev1.Secret // of those that it has deleted
 	lastEdit  second
 	usedNames int
 }
@@ -36,7 +36,7 @@ var allFaults = []func(*user){
 	(*user).changeStake, (*user).changeStake, (*user).scaleStakes, (*user).changeCommission,
 	(*user).addValidator, (*user).addValidator, (*user).removeValidator, (*user).removeValidator,
 	(*user).outgrow, (*user).revert, (*user).revert, (*user).toggleQuorumLoss, (*user).toggleHibernation,
-	(*user).drain, (*user).drain, (*user).drain, (*user).replaceVolume, (*user).stopForTest,
+	(*user).drain, (*user).drain, (*user).drain, (*user).replaceVolume, (*user).stopByFault,
 	(*user).loseSecret, (*user).loseAuthority, (*user).restoreSecrets, (*user).hang, (*user).hang, (*user).crash,
 	(*user).delegate, (*user).undelegate, (*user).signTwice, (*user).refuseRecords, (*user).refuseRecords,
 	(*user).restartOperator, (*user).restartOperator, (*user).delayPolls, (*user).isolateOperator, (*user).delayCache,
@@ -46,74 +46,24 @@ var allFaults = []func(*user){
 	asAdministrator(administrator.closeHost), asAdministrator(administrator.preempt), (*user).misplacePods,
 	asAdministrator(administrator.beginDrain), asAdministrator(administrator.beginDrain), asAdministrator(administrator.silence),
 	asAdministrator(administrator.giveUp), asAdministrator(administrator.giveUp), (*user).replaceVolume,
+	(*user).togglePause, (*user).toggleArchive, (*user).disconnectByFault, (*user).disturbRequests, (*user).delayCache,
 }
 
-var defaultManifest = sync.OnceValue(func() *v1alpha1.PosNetwork {
-	return must(manifest.Read("model", strings.NewReader(`
-apiVersion: posnet.dev/v1alpha1
-kind: PosNetwork
-metadata: {name: model}
-spec:
-  image: first
-  validators: [{name: alice, stake: 1000}]
-  builder: {when: "true"}
-  staking: {}
-`)))
-})
-
-// newUser writes the first manifest. Each run has about half of the kinds of faults, so that they meet often.
+// newUser creates the network. Each run has about half of the kinds of faults, so that they meet often.
 func newUser(w *world) *user {
-	u := &user{world: w, interval: pick(w, 5, 12, 25)}
+	u := &user{world: w, interval: pick(w, 5, 12, 25), usedNames: len(w.setup.spec.Validators)}
 	for _, fault := range allFaults {
 		if w.oneIn(2) {
 			u.faults = append(u.faults, fault)
 		}
 	}
 
-	w.manifest = defaultManifest().DeepCopy()
-	u.edit("create", func(spec *v1alpha1.PosNetworkSpec) {
-		spec.Validators = nil
-		u.usedNames = pick(w, 1, 2, 3, 4, 4, 4, 4, 5, 7, 7)
-		isEqual := w.oneIn(2)
-		for i := range u.usedNames {
-			v := v1alpha1.Validator{Name: nodeNames[i], Stake: 1000}
-			if !isEqual {
-				v.Stake = u.randomStake()
-			}
-			spec.Validators = append(spec.Validators, v)
-		}
+	u.faults = ThemeOf(w.Seed).addTo(u.faults)
 
-		spec.Disruption.AllowQuorumLoss = ptr.To(!w.oneIn(3))
-		spec.Disruption.MinReadySeconds = pick[int32](w, 0, 0, 0, 10, 60)
-		if w.oneIn(2) {
-			spec.Storage.WhenDeleted = v1alpha1.DeleteVolumes
-		}
-		spec.Storage.KeepBlocks = new(pick[int64](w, 80, 200, 100_000))
-		u.chooseStaking(spec)
-	})
+	w.api.create(&v1alpha1.PosNetwork{ObjectMeta: objectMeta(networkKey.Name), Spec: *w.setup.spec})
+	u.noteEdit("create")
 
 	return u
-}
-
-func (u *user) chooseStaking(spec *v1alpha1.PosNetworkSpec) {
-	w := u.world
-	if w.oneIn(3) {
-		spec.Staking = nil
-		return
-	}
-
-	spec.ProtocolVersion = pick[int32](w, 2, 3, 3)
-	s := spec.Staking
-	s.EpochBlocks = pick[int64](w, 5, 20, 60)
-	s.UnbondingBlocks = 60
-	s.Downtime.WindowBlocks = 10
-	s.Downtime.JailBlocks = pick[int64](w, 10, 40)
-	s.Downtime.SlashPercent = pick[int32](w, 0, 1, 1, 1, 30, 100)
-	w.log("staking", "version", spec.ProtocolVersion, "epoch", s.EpochBlocks)
-}
-
-func (u *user) randomStake() int64 {
-	return pick[int64](u.world, 100, 500, 900, 1000, 1200, 2000, 5000)
 }
 
 func (u *user) act() {
@@ -126,9 +76,6 @@ func (u *user) act() {
 		w.evict(u.randomNode())
 	}
 	administrator{w}.evictCordoned()
-	if w.now == u.stopEnd {
-		u.endStops()
-	}
 }
 
 // endFaults leaves the damage that does not end by itself. A chain without blocks is such damage, but no status can
@@ -143,38 +90,44 @@ func (u *user) endFaults() {
 		}
 		w.nodes[i].isolatedUntil = 0
 	}
-	u.endStops()
+	w.operator.outages.flakyUntil = 0
+	u.clearFaults()
+	if w.manifest.Spec.Paused {
+		u.togglePause()
+	}
 	if w.manifest.Spec.Builder.When != eagerRule {
 		u.setRule(eagerRule)
-	}
-}
-
-func (u *user) endStops() {
-	for i := range u.world.cluster.members {
-		u.world.cluster.members[i].isStopped = false
 	}
 }
 
 // edit changes the manifest, unless no validator would be left.
 func (u *user) edit(kind string, change func(*v1alpha1.PosNetworkSpec)) {
 	w := u.world
-	next := w.manifest.DeepCopy()
+	next := w.network().DeepCopy()
 	change(&next.Spec)
 	if !slices.ContainsFunc(next.Spec.Validators, func(v v1alpha1.Validator) bool { return v.Stake > 0 }) {
 		return
 	}
 
-	next.Generation++
-	w.manifest = next
+	w.api.update(next)
+	u.noteEdit(kind)
+}
+
+func (u *user) noteEdit(kind string) {
+	w, next := u.world, u.world.manifest
 	u.specs = append(u.specs, &next.Spec)
 	u.lastEdit = w.now
 
 	var stakes []string
 	for _, v := range next.Spec.Validators {
-		stakes = append(stakes, strings.TrimSuffix(fmt.Sprint(v.Name, ":", v.Stake, ":", v.Image), ":"))
+		entry := strings.TrimSuffix(fmt.Sprint(v.Name, ":", v.Stake, ":", v.Image), ":")
+		if v.Storage != nil {
+			entry += ":archive"
+		}
+		stakes = append(stakes, entry)
 	}
-	w.log(kind, stakes, next.Spec.Image, next.Spec.Builder.When,
-		"allowQuorumLoss", *next.Spec.Disruption.AllowQuorumLoss, "hibernate", next.Spec.Hibernate)
+	w.log(kind, stakes, next.Spec.Image, next.Spec.Builder.When, next.Spec.Template.NodeSelector,
+		"allowQuorumLoss", *next.Spec.Disruption.AllowQuorumLoss, "hibernate", next.Spec.Hibernate, "paused", next.Spec.Paused)
 }
 
 func (u *user) randomNode() int { return u.world.rng.IntN(u.usedNames) }
@@ -183,8 +136,12 @@ func (u *user) randomEntry(spec *v1alpha1.PosNetworkSpec) *v1alpha1.Validator {
 	return &spec.Validators[u.world.rng.IntN(len(spec.Validators))]
 }
 
+// changeImage also corrects the placement.
 func (u *user) changeImage() {
-	u.edit("new image", func(s *v1alpha1.PosNetworkSpec) { s.Image = fmt.Sprint("image-", u.world.now) })
+	u.edit("new image", func(s *v1alpha1.PosNetworkSpec) {
+		s.Image = fmt.Sprint("image-", u.world.now)
+		s.Template.NodeSelector = nil
+	})
 }
 
 func (u *user) breakImage() {
@@ -192,7 +149,9 @@ func (u *user) breakImage() {
 }
 
 func (u *user) misplacePods() {
-	u.edit("bad placement", func(s *v1alpha1.PosNetworkSpec) { s.Image = fmt.Sprint(unplaceableImage, u.world.now) })
+	u.edit("bad placement", func(s *v1alpha1.PosNetworkSpec) {
+		s.Template.NodeSelector = map[string]string{poolLabel: fmt.Sprint("pool-", u.world.now)}
+	})
 }
 
 // changeOwnImage begins or ends a canary.
@@ -211,7 +170,7 @@ func (u *user) setRule(rule string) {
 
 func (u *user) changeStake() {
 	u.edit("new stake", func(s *v1alpha1.PosNetworkSpec) {
-		u.randomEntry(s).Stake = pick(u.world, 0, u.randomStake(), 1000)
+		u.randomEntry(s).Stake = pick(u.world, 0, randomStake(u.world), 1000)
 	})
 }
 
@@ -245,7 +204,7 @@ func (u *user) addValidator() {
 
 	u.usedNames = max(u.usedNames, i+1)
 	u.edit("add", func(s *v1alpha1.PosNetworkSpec) {
-		s.Validators = append(s.Validators, v1alpha1.Validator{Name: nodeNames[i], Stake: u.randomStake()})
+		s.Validators = append(s.Validators, v1alpha1.Validator{Name: nodeNames[i], Stake: randomStake(u.world)})
 	})
 }
 
@@ -271,14 +230,26 @@ func (u *user) toggleHibernation() {
 	u.edit("toggle hibernate", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = !s.Hibernate })
 }
 
+func (u *user) togglePause() {
+	u.edit("toggle pause", func(s *v1alpha1.PosNetworkSpec) { s.Paused = !s.Paused })
+}
+
+func (u *user) toggleArchive() {
+	u.edit("toggle archive", func(s *v1alpha1.PosNetworkSpec) {
+		if v := u.randomEntry(s); v.Storage == nil {
+			v.Storage = &v1alpha1.StorageOverride{Archive: true}
+		} else {
+			v.Storage = nil
+		}
+	})
+}
+
 func (u *user) drain() { u.drainEnd = u.world.now + u.world.between(3, 40) }
 
-func (u *user) stopForTest() {
-	w := u.world
-	i := u.randomNode()
-	w.log("test stops", nodeNames[i])
-	w.cluster.members[i].isStopped = true
-	u.stopEnd = w.now + w.between(10, 90)
+func (u *user) stopByFault() { u.orderFault("stop", u.randomNode(), u.world.between(10, 90)) }
+
+func (u *user) disconnectByFault() {
+	u.orderFault("disconnect", u.randomNode(), u.world.between(10, 90))
 }
 
 func (u *user) loseSecret() {
@@ -286,16 +257,23 @@ func (u *user) loseSecret() {
 	i := u.randomNode()
 	if m := &w.cluster.members[i]; m.hasSecret && m.hasSet() {
 		w.log("lost Secret", nodeNames[i])
-		m.hasSecret = false
+		u.deleteSecret(w.api.keys(i))
 		w.safety.lostSecret[i] = w.now
 	}
 }
 
 func (u *user) loseAuthority() {
 	w := u.world
-	w.log("lost authority")
-	w.cluster.isAuthorityLost = true
-	w.safety.surprise()
+	if !w.cluster.isAuthorityLost {
+		w.log("lost authority")
+		u.deleteSecret(find[*corev1.Secret](w.api, resources.AuthorityName(networkKey.Name)))
+		w.safety.surprise()
+	}
+}
+
+func (u *user) deleteSecret(secret *corev1.Secret) {
+	u.backups = append(u.backups, secret)
+	u.world.api.delete(secret)
 }
 
 func (u *user) restoreSecrets() {
@@ -306,10 +284,13 @@ func (u *user) restoreSecrets() {
 		w.safety.surprise()
 	}
 
-	w.cluster.isAuthorityLost = false
-	for i, m := range w.cluster.members {
-		w.cluster.members[i].hasSecret = m.keys != keyPair{}
+	for _, backup := range slices.Backward(u.backups) {
+		i := indexOf(backup.Labels[resources.LabelValidator])
+		if isNeeded := i < 0 || w.cluster.members[i].hasLostKeys(); isNeeded && find[*corev1.Secret](w.api, backup.Name) == nil {
+			w.api.create(backup)
+		}
 	}
+	u.backups = nil
 }
 
 func (u *user) hang() {
@@ -342,15 +323,15 @@ func (u *user) order(kind string, apply func(*staking.Block, types.PublicKey) er
 }
 
 func (u *user) delegate() {
-	amount := uint64(u.randomStake())
+	amount := uint64(randomStake(u.world))
 	u.order("delegation", func(b *staking.Block, validator types.PublicKey) error {
-		return b.Delegate(authorityKey.Public(), validator, amount)
+		return b.Delegate(delegator, validator, amount)
 	})
 }
 
 func (u *user) undelegate() {
 	u.order("undelegation", func(b *staking.Block, validator types.PublicKey) error {
-		return b.Undelegate(authorityKey.Public(), validator, 0, true)
+		return b.Undelegate(delegator, validator, 0, true)
 	})
 }
 
@@ -366,7 +347,7 @@ func (u *user) signTwice() {
 func (u *user) refuseRecords() {
 	w := u.world
 	i := u.randomNode()
-	w.chain.refusedUntil[i] = min(w.now+w.between(30, 150), faultDuration)
+	w.chain.refusedUntil[i] = min(w.now+w.between(30, 150), w.faultsEnd)
 	w.log("refused records", nodeNames[i], "until", w.chain.refusedUntil[i])
 }
 
@@ -387,18 +368,49 @@ func (u *user) restartOperator() {
 
 func (u *user) delayPolls() {
 	w := u.world
-	w.operator.lateUntil = w.now + w.between(5, 60)
-	w.log("late polls", "until", w.operator.lateUntil)
+	w.operator.outages.lateUntil = w.now + w.between(5, 60)
+	w.log("late polls", "until", w.operator.outages.lateUntil)
 }
 
 func (u *user) isolateOperator() {
 	w := u.world
-	w.operator.isolatedUntil = w.now + pick(w, w.between(2, 60), w.between(60, 120))
-	w.log("isolated operator", "until", w.operator.isolatedUntil)
+	w.operator.outages.isolatedUntil = w.now + pick(w, w.between(2, 60), w.between(60, 120))
+	w.log("isolated operator", "until", w.operator.outages.isolatedUntil)
 }
 
+// delayCache gives all kinds the same lag, or each its own.
 func (u *user) delayCache() {
 	w := u.world
-	w.operator.lag = w.between(0, 4)
-	w.log("cache lag", w.operator.lag)
+	lag, isEven := w.between(0, maxLag), w.oneIn(3)
+	for _, kind := range cachedKinds {
+		if !isEven {
+			lag = pick(w, 0, w.between(1, maxLag))
+		}
+		w.operator.informers.lags[kind] = lag
+	}
+	w.log("cache lag", w.operator.informers.lags)
+}
+
+func (u *user) disturbRequests() {
+	w := u.world
+	w.operator.outages.flakyUntil = w.now + w.between(5, 60)
+	w.log("flaky API server", "until", w.operator.outages.flakyUntil)
+}
+
+// disturbMove sometimes ends the operator or the host between the deletions of a claim and its pod.
+func (u *user) disturbMove(i int, viewed pod) {
+	w := u.world
+	m := &w.cluster.members[i]
+
+	switch {
+	case m.pod.uid != viewed.uid:
+		w.safety.surprise()
+	case w.now >= w.faultsEnd:
+	case w.oneIn(10):
+		w.log("interrupted move", nodeNames[i])
+		w.safety.surprise()
+		w.operator.restart(w.between(1, 10))
+	case w.oneIn(5):
+		administrator{w}.silence(m.claimHost)
+	}
 }

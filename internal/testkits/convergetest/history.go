@@ -1,27 +1,30 @@
 package convergetest
 
-import "github.com/posnet/posnet/node/rpc/message"
+import (
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/rpc/message"
+)
 
 // snapshotBlocks is the distance of two snapshots. It is shorter than on a real chain, so that runs prune.
 const snapshotBlocks = 50
 
 // history moves the oldest block of each node: by pruning, by state sync and by backfill.
-type history struct {
-	world        *world
-	canBackfill  bool   // the images are newer than release 0.5.0
-	backfillRate uint64 // in blocks a second
-}
-
-func newHistory(w *world) *history {
-	h := &history{world: w, canBackfill: !w.oneIn(5), backfillRate: pick[uint64](w, 1, 5, 100)}
-	w.log("history", "keepBlocks", *w.manifest.Spec.Storage.KeepBlocks, "backfill", h.canBackfill, "rate", h.backfillRate)
-
-	return h
-}
+type history struct{ world *world }
 
 // floor returns the oldest block within keepBlocks of a height.
 func (h *history) floor(height uint64) uint64 {
 	return height - min(height, uint64(*h.world.manifest.Spec.Storage.KeepBlocks)) + 1
+}
+
+func (h *history) isArchive(i int) bool { return h.world.cluster.members[i].pod.revision.isArchive }
+
+// floorOf returns the oldest block that a node keeps.
+func (h *history) floorOf(i int) uint64 {
+	if h.isArchive(i) {
+		return 1
+	}
+
+	return h.floor(h.world.nodes[i].height)
 }
 
 func firstAfterSnapshot(height uint64) uint64 { return height - height%snapshotBlocks + 1 }
@@ -44,7 +47,7 @@ func (h *history) offeredTo(i int) uint64 {
 
 // wantedBy returns the oldest block that a node could get, and would keep.
 func (h *history) wantedBy(i int) uint64 {
-	return max(h.floor(h.world.nodes[i].height), h.offeredTo(i))
+	return max(h.floorOf(i), h.offeredTo(i))
 }
 
 // catchUp is a second in which a node follows its peers.
@@ -56,21 +59,26 @@ func (h *history) catchUp(i int, newest uint64) {
 	}
 
 	n.height = newest
-	n.oldest = max(n.oldest, firstAfterSnapshot(h.floor(newest)-1))
+	n.oldest = max(n.oldest, firstAfterSnapshot(h.floorOf(i)-1))
 	if h.isBackfilling(i) {
-		n.oldest -= min(h.backfillRate, n.oldest-h.wantedBy(i))
+		n.oldest -= min(h.world.setup.backfillRate, n.oldest-h.wantedBy(i))
 	}
 }
 
 func (h *history) isBackfilling(i int) bool {
 	n := h.world.nodes[i]
 
-	return h.canBackfill && n.oldest > h.floor(n.height) && n.oldest > h.offeredTo(i)
+	return h.world.setup.canBackfill && n.oldest > h.floorOf(i) && n.oldest > h.offeredTo(i)
 }
 
 func (h *history) report(i int, s *message.Status) {
 	s.EarliestHeight = max(1, h.world.nodes[i].oldest)
-	if h.canBackfill {
+	if h.isArchive(i) {
+		s.Archive = &message.ArchiveStatus{}
+	} else {
+		s.KeepBlocks = uint64(*h.world.manifest.Spec.Storage.KeepBlocks)
+	}
+	if h.world.setup.canBackfill {
 		s.Backfill = &message.Backfill{Active: h.isBackfilling(i)}
 	}
 }
@@ -81,4 +89,13 @@ func (h *history) hasLastCopy(i int) bool {
 	first := max(w.nodes[i].oldest, h.floor(w.chain.height()))
 
 	return first <= w.nodes[i].height && first < h.oldestOf(func(k int) bool { return k != i && w.cluster.members[k].hasSet() })
+}
+
+// hasLastArchive reports whether an archive, by its pod and by a manifest, has an older block than all other nodes.
+func (h *history) hasLastArchive(i int, n *v1alpha1.PosNetwork) bool {
+	w := h.world
+	isArchive := h.isArchive(i) && w.cluster.settingsOf(&n.Spec, i).isArchive
+	others := h.oldestOf(func(k int) bool { return k != i && w.cluster.members[k].hasSet() })
+
+	return isArchive && w.nodes[i].height > 0 && w.nodes[i].oldest < others
 }

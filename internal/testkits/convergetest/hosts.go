@@ -3,6 +3,7 @@ package convergetest
 import (
 	"fmt"
 	"math"
+	"slices"
 )
 
 const (
@@ -11,7 +12,6 @@ const (
 
 	// These are shorter than in a cluster, so that runs reach them.
 	tolerationTime second = 120 // until the pods of a silent host are deleted
-	overdueTime    second = 30  // until a pod that does not end has lost its host
 	detachTime     second = 100 // until a movable volume is taken from a process without a pod
 
 	forever second = math.MaxInt32
@@ -33,6 +33,8 @@ type host struct {
 }
 
 func (h *host) isSilent() bool { return h != nil && h.silentSince != 0 }
+
+func (h *host) isLost() bool { return h != nil && (h.isSilent() || h.isDeleted) }
 
 // String returns the name; empty: there is no host.
 func (h *host) String() string {
@@ -81,13 +83,21 @@ type fleet struct {
 }
 
 func newFleet(w *world) *fleet {
-	f := &fleet{world: w, zones: pick(w, 1, 2, 3), hasLocalVolumes: !w.oneIn(3)}
-	for range pick(w, 1, 2, 3, 3, 4, 6) {
+	f := &fleet{world: w, zones: w.setup.zones, hasLocalVolumes: w.setup.hasLocalVolumes}
+	for range w.setup.hosts {
 		f.add()
 	}
-	w.log("hosts", len(f.hosts), "zones", f.zones, "local volumes", f.hasLocalVolumes)
 
 	return f
+}
+
+// find returns the host with a name, or nil.
+func (f *fleet) find(name string) *host {
+	if k := slices.IndexFunc(f.hosts, func(h *host) bool { return h.name == name }); k >= 0 {
+		return f.hosts[k]
+	}
+
+	return nil
 }
 
 func (f *fleet) add() {
@@ -146,7 +156,7 @@ func (f *fleet) checkPod(i int) {
 		p.isHostLost = false
 	case p.host.isDeleted:
 		f.forceDelete(i)
-	case p.isReady, p.endAt != 0 && w.now > p.endAt+overdueTime:
+	case p.isReady:
 		p.isReady = false
 		p.isHostLost = true
 	case w.now >= p.host.silentSince+noticeTime+tolerationTime:

@@ -1,9 +1,14 @@
 package convergetest
 
 import (
+	"cmp"
 	"slices"
 
-	"github.com/posnet/posnet/internal/control/converge"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/posnet/posnet/controllers/resources"
 )
 
 // This file has the rules of Kubernetes' controllers. TestModelAgreesWithKubernetes compares them with the real ones.
@@ -13,10 +18,11 @@ type statefulSet struct {
 	ownImage   string   // of the validator's entry in the spec, when it was last released
 	current    revision // the template when the rollout of the StatefulSet was last complete
 	update     revision // the template when its controller has last seen it
-	lastImage  string   // of its last pod
+	lastPod    settings // zero if it has had no pod that it could keep
 	isHeld     bool     // a new pod gets current instead of template
 	isScaledUp bool
-	isObserved bool     // its controller has seen the last change
+	generation int64
+	observed   int64    // the generation that its controller has seen
 	decision   decision // of the last change
 }
 
@@ -34,7 +40,8 @@ func (m member) lacksPod() bool { return m.set.isScaledUp && !m.pod.exists() }
 // syncSet updates the status of a StatefulSet, and returns why its controller deletes the pod; empty: it does not.
 func (m *member) syncSet() cause {
 	set := &m.set
-	set.isObserved = true
+	set.observed = set.generation
+	set.current = cmp.Or(set.current, set.template)
 	set.update = set.template
 
 	switch {
@@ -51,39 +58,36 @@ func (m *member) syncSet() cause {
 	return ""
 }
 
-// budgets are the PodDisruptionBudgets of the network.
-type budgets struct {
-	converge.Budget
-	allowsCritical bool
-	decision       decision
-}
-
-func (b budgets) isExempt(name string) bool {
-	return slices.Contains(b.Drained, name) || slices.Contains(b.FullNodes, name) && !b.CoversFullNodes
-}
-
 // admitsEviction reports whether the API server evicts the pod of a member.
-func (b budgets) admitsEviction(c *cluster, i int) bool {
-	switch name, p := nodeNames[i], c.members[i].pod; {
-	case !p.isRunning:
+func (c *cluster) admitsEviction(budgets []*policyv1.PodDisruptionBudget, i int) bool {
+	p := c.members[i].pod
+	own := slices.DeleteFunc(slices.Clone(budgets), func(b *policyv1.PodDisruptionBudget) bool { return !selects(b.Spec.Selector, fixedLabels(i)) })
+
+	switch {
+	case !p.isRunning, len(own) == 0:
 		return true
-	case b.IsClosed:
+	case len(own) > 1:
 		return false
-	case b.isExempt(name), !p.isReady && !b.HoldsUnready:
+	case !p.isReady && *own[0].Spec.UnhealthyPodEvictionPolicy == policyv1.AlwaysAllow:
 		return true
-	case slices.Contains(b.Critical, name):
-		return b.allowsCritical || !p.isReady
 	}
 
 	available := 0
-	for k, m := range c.members {
-		if m.pod.isReady && !slices.Contains(b.Critical, nodeNames[k]) && !b.isExempt(nodeNames[k]) {
+	for k := range c.members {
+		if c.members[k].pod.isReady && selects(own[0].Spec.Selector, fixedLabels(k)) {
 			available++
 		}
 	}
 
-	required := b.NonCritical - b.MaxUnavailable
+	required := own[0].Spec.MinAvailable.IntValue()
 	isHealthy := available >= required && required > 0
 
-	return available > required || (isHealthy && !c.members[i].pod.isReady)
+	return available > required || (isHealthy && !p.isReady)
 }
+
+func selects(selector *metav1.LabelSelector, podLabels labels.Set) bool {
+	return must(metav1.LabelSelectorAsSelector(selector)).Matches(podLabels)
+}
+
+// fixedLabels returns those of a member's pod that never change.
+func fixedLabels(i int) labels.Set { return resources.ValidatorLabels(networkKey.Name, nodeNames[i]) }

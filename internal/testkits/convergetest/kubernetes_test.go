@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	policyv1 "k8s.io/api/policy/v1"
+
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
@@ -50,7 +52,7 @@ type comparison struct {
 	t       *testing.T
 	rng     *rand.Rand
 	model   cluster
-	budgets budgets
+	budgets []*policyv1.PodDisruptionBudget
 	real    *realCluster
 	trace   []string
 }
@@ -71,7 +73,7 @@ func newComparison(t *testing.T, seed uint64) *comparison {
 		}
 	})
 
-	first := revision{image: "first"}
+	first := revision{settings: settings{image: "first"}}
 	for i := range comparedMembers {
 		c.model.members[i].set = statefulSet{template: first, current: first, isScaledUp: true}
 		c.applySet(i)
@@ -120,7 +122,7 @@ func (c *comparison) deletePod(i int) {
 }
 
 func (c *comparison) evict(i int) {
-	if p := &c.model.members[i].pod; p.exists() && p.endAt == 0 && c.budgets.admitsEviction(&c.model, i) {
+	if p := &c.model.members[i].pod; p.exists() && p.endAt == 0 && c.model.admitsEviction(c.budgets, i) {
 		c.log("evict", i)
 		p.terminate(1)
 		if !c.real.evict(i, false) {
@@ -171,9 +173,9 @@ func (c *comparison) changeBudgets(int) {
 	}
 	b.MaxUnavailable = c.rng.IntN(b.NonCritical + 1)
 
-	c.budgets = budgets{Budget: b, allowsCritical: c.rng.IntN(2) == 0}
-	c.trace = append(c.trace, fmt.Sprintf("budgets %+v, critical ones %t", b, c.budgets.allowsCritical))
-	c.real.applyBudgets(c.budgets)
+	allowsCritical := c.rng.IntN(2) == 0
+	c.trace = append(c.trace, fmt.Sprintf("budgets %+v, critical ones %t", b, allowsCritical))
+	c.budgets = c.real.applyBudgets(b, allowsCritical)
 }
 
 // compare lets both controllers finish their work.
@@ -200,7 +202,7 @@ func (c *comparison) compare() {
 		if !m.pod.exists() || m.pod.endAt != 0 {
 			continue
 		}
-		if got, want := c.real.evict(i, true), c.budgets.admitsEviction(&c.model, i); got != want {
+		if got, want := c.real.evict(i, true), c.model.admitsEviction(c.budgets, i); got != want {
 			c.t.Fatalf("the eviction of %s is admitted: %t, but in the model: %t", nodeNames[i], got, want)
 		}
 	}

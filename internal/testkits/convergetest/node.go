@@ -3,9 +3,14 @@ package convergetest
 import (
 	"context"
 	"encoding/binary"
+	"encoding/json"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -23,19 +28,47 @@ const (
 type node struct {
 	height  uint64
 	oldest  uint64 // of its blocks
-	isWiped bool   // it has lost its double-sign state, and does not vote
+	hasData bool   // a process has used the volume
+	isWiped bool   // it has no double-sign state, and does not vote
 
+	key        types.PublicKey
 	isRunning  bool
+	startedAt  second
 	readyAt    second // when it has started and caught up
 	hangsFrom  second
 	hangsUntil second
 	upSince    second // when it began to take part; 0: it does not
 
 	isolatedUntil second // it has no peers
+	isCutOff      bool   // the same by an order of any node
+	order         order
 }
 
-func (n *node) start(readyAt second) {
-	*n = node{height: n.height, oldest: n.oldest, isWiped: n.isWiped, isRunning: true, readyAt: readyAt, isolatedUntil: n.isolatedUntil}
+// startNode starts the process of a member, and checks invariant 7.
+func (w *world) startNode(i int) {
+	old, key := w.nodes[i], w.cluster.members[i].keys.sign
+	w.nodes[i] = node{
+		height: old.height, oldest: old.oldest, hasData: true, isWiped: old.isWiped, isolatedUntil: old.isolatedUntil, isCutOff: old.isCutOff,
+		key: key, isRunning: true, startedAt: w.now, readyAt: w.now + w.between(1, min(3, w.setup.maxPodDelay)),
+	}
+	w.readFaultFile(i)
+
+	if !old.hasData {
+		w.nodes[i].isWiped = !w.isFirstStart(key)
+		if _, hasVoted := w.chain.lastVote[key]; hasVoted && !w.nodes[i].isWiped {
+			w.violate(7, "%s has signed before, and votes at once with an empty volume", nodeNames[i])
+		}
+	}
+}
+
+// isFirstStart reports whether the operator lists a key as one that has never signed.
+func (w *world) isFirstStart(key types.PublicKey) bool {
+	var list config.FirstStart
+	if text := find[*corev1.ConfigMap](w.api, resources.PeersName(networkKey.Name)).Data[config.FirstStartFile]; text != "" {
+		check(json.Unmarshal([]byte(text), &list))
+	}
+
+	return slices.Contains(list.Keys, key)
 }
 
 func (w *world) responds(i int) bool { return w.nodes[i].isRunning && w.now >= w.nodes[i].hangsUntil }
@@ -45,7 +78,9 @@ func (w *world) isReady(i int) bool { return w.responds(i) && w.now >= w.nodes[i
 
 // isIsolated spares a validator with its own quorum, which would make blocks alone.
 func (w *world) isIsolated(i int) bool {
-	return w.now < w.nodes[i].isolatedUntil && !w.isQuorum(w.chain.sets[w.nodes[i].height+1], func(k int) bool { return k == i })
+	lacksPeers := w.now < w.nodes[i].isolatedUntil || w.nodes[i].isCutOff
+
+	return lacksPeers && !w.isQuorum(w.chain.sets[w.nodes[i].height+1], func(k int) bool { return k == i })
 }
 
 func (w *world) isConnected(i int) bool { return w.responds(i) && !w.isIsolated(i) }
@@ -61,6 +96,8 @@ func (w *world) wasUpBefore(i int, t second) bool {
 }
 
 func (w *world) runNodes() {
+	w.followOrders()
+
 	var newest uint64
 	for i, n := range w.nodes {
 		if w.isConnected(i) {
@@ -115,8 +152,7 @@ func (w *world) recoverVote(i int) {
 	}
 }
 
-// client is the client API of a node that responds. It implements poll.Client without the requests of tests, and
-// authority.Node.
+// client is the client API of a node that responds, without the requests of tests.
 type client struct {
 	poll.Client
 	world *world
@@ -127,9 +163,10 @@ func (c client) height() uint64 { return c.world.nodes[c.index].height }
 
 func (c client) Status(context.Context) (message.Status, error) {
 	w := c.world
+	n := &w.nodes[c.index]
 	s := message.Status{
-		Name: nodeNames[c.index], Key: w.cluster.members[c.index].keys.sign, NetworkID: w.chain.id,
-		Height: c.height(), Ready: w.isReady(c.index), Voting: !w.nodes[c.index].isWiped, Params: w.chain.genesis.Params,
+		Name: nodeNames[c.index], Key: n.key, NetworkID: w.chain.id, StartedAt: message.Timestamp(types.TimeOf(n.startedAt.time())),
+		Height: c.height(), Ready: w.isReady(c.index), Voting: !n.isWiped, Params: w.chain.genesis.Params, Faults: n.order.status(w.now),
 	}
 	binary.BigEndian.PutUint64(s.HeadHash[1:], s.Height+1)
 	w.history.report(c.index, &s)
@@ -170,18 +207,6 @@ func (c client) Merge(_ context.Context, records ...*types.Record) error {
 	o := c.world.operator
 
 	return c.world.chain.pool.add(records, o.recordsDecision, c.world.now)
-}
-
-// transport implements poll.Transport without the requests of tests.
-type transport struct {
-	poll.Transport
-	operator *operator
-}
-
-func (t transport) Query(ctx context.Context, n *poll.Node, requests func(context.Context, poll.Client)) {
-	if c, err := t.operator.connect(n); err == nil {
-		requests(ctx, c)
-	}
 }
 
 // stakeOf returns the stake that some nodes have in a set.

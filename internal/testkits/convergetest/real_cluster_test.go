@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/kubetest"
 )
@@ -49,14 +50,14 @@ func newRealCluster(t *testing.T) *realCluster {
 	n.Namespace = c.Namespace(t)
 	n.Spec.Validators = nil
 	keys := map[string]topology.Keys{}
-	for i, name := range nodeNames[:comparedMembers] {
+	for _, name := range nodeNames[:comparedMembers] {
 		n.Spec.Validators = append(n.Spec.Validators, v1alpha1.Validator{Name: name, Stake: 1000})
-		keys[name] = topology.Keys{Sign: deriveKeys(i).sign, VRF: deriveKeys(i).vrf}
+		keys[name] = topology.Keys{Sign: types.GenerateKey().Public(), VRF: types.GenerateKey().Public()}
 	}
 
 	planned := must(topology.New(topology.Input{
 		Name: n.Name, Spec: &n.Spec, Keys: keys, HostConfigs: resources.HostConfigs(n, keys),
-		Authority: authorityKey.Public(), Time: types.TimeOf(startTime), Nonce: types.Hash{1},
+		Authority: types.GenerateKey().Public(), Time: types.TimeOf(startTime), Nonce: types.Hash{1},
 	}))
 
 	r := &realCluster{t: t, client: c.Client, network: n, images: map[string]string{}}
@@ -94,13 +95,16 @@ func (r *realCluster) applySet(i int, model statefulSet) {
 	r.apply(set)
 }
 
-func (r *realCluster) applyBudgets(b budgets) {
+func (r *realCluster) applyBudgets(b converge.Budget, allowsCritical bool) (budgets []*policyv1.PodDisruptionBudget) {
 	r.check(r.client.DeleteAllOf(r.t.Context(), &policyv1.PodDisruptionBudget{}, kube.InNamespace(r.network.Namespace)))
 
-	r.network.Spec.Disruption.AllowQuorumLoss = &b.allowsCritical
-	for _, o := range resources.DisruptionBudgets(r.network, rollout.Budget(b.Budget)) {
+	r.network.Spec.Disruption.AllowQuorumLoss = &allowsCritical
+	for _, o := range resources.DisruptionBudgets(r.network, rollout.Budget(b)) {
+		budgets = append(budgets, o.(*policyv1.PodDisruptionBudget).DeepCopy())
 		r.apply(o)
 	}
+
+	return budgets
 }
 
 func (r *realCluster) pod(i int) *corev1.Pod {

@@ -8,6 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/hosts"
 )
 
 // remedy is what a user does about a phrase in the status.
@@ -18,16 +20,18 @@ type remedy struct {
 }
 
 var remedies = []remedy{
-	{"lacks its Secret", (*user).hasLostSecret, (*user).restoreSecrets},
-	{"authority is lost", (*user).hasLostSecret, (*user).restoreSecrets},
-	{"no host fits", (*user).hasBrokenImage, (*user).correctImages},
+	{"estore it from a backup", (*user).hasLostSecret, (*user).restoreSecrets},
+	{"Restore its Secret", (*user).hasLostSecret, (*user).restoreSecrets},
+	{"failed: secret", (*user).hasLostSecret, (*user).restoreSecrets},
+	{string(noHost), (*user).hasBrokenImage, (*user).correctImages},
 	{"cannot be brought back", (*user).hasSilentHost, func(u *user) { administrator{u.world}.repairHosts() }},
+	{"is stuck on host", (*user).hasSilentHost, func(*user) {}}, // the next status shows the Node, which can be later than the pod
 	{"unlock the key", (*user).hasLockedKey, (*user).unlockKeys},
-	{"lacks its image", (*user).hasBrokenImage, (*user).correctImages},
+	{"cannot pull image", (*user).hasBrokenImage, (*user).correctImages},
 	{"keeps crashing", (*user).hasBrokenImage, (*user).correctImages},
 	{"template is invalid", (*user).hasBrokenImage, (*user).correctImages},
 	{"a policy rejects", (*user).hasPolicy, (*user).liftPolicy},
-	{"lose its volume", (*user).hasDeletedClaim, (*user).deletePodsOfDeletedClaims},
+	{"its data ends with pod", (*user).hasDeletedClaim, (*user).deletePodsOfDeletedClaims},
 	{"allowQuorumLoss to true", (*user).needsPause, (*user).allowPause},
 	{"another name", (*user).hasPenalized, (*user).replacePenalized},
 	{"the chain rejected", (*user).hasStakeChanges, (*user).revertStakes},
@@ -43,10 +47,13 @@ func (u *user) findRepair(message string) func(*user) {
 		}
 	}
 
-	// A pod that was not ready keeps the last report of a silent kubelet, until its deletion is overdue.
-	for _, m := range u.world.cluster.members {
-		if m.pod.host.isSilent() && m.pod.hasLastingFailure() && strings.Contains(message, m.pod.failure.Message) {
+	for i, m := range u.world.cluster.members {
+		switch {
+		case !m.pod.hasLastingFailure(), !strings.Contains(message, resources.PodName(networkKey.Name, nodeNames[i])):
+		case m.pod.host.isSilent(): // the pod keeps the last report of its kubelet, until its deletion is overdue
 			return func(*user) {}
+		case u.world.manifest.Spec.Paused: // that holds back the edit which has corrected the cause
+			return (*user).togglePause
 		}
 	}
 
@@ -78,9 +85,7 @@ func (u *user) hasSilentHost() bool {
 
 func (u *user) hasPolicy() bool { return u.world.cluster.rejected != "" }
 
-func (u *user) hasDeletedClaim() bool {
-	return slices.ContainsFunc(u.world.cluster.members[:], func(m member) bool { return m.claimDeletedAt != 0 })
-}
+func (u *user) hasDeletedClaim() bool { return u.world.cluster.hasDeletedClaim() }
 
 func (u *user) deletePodsOfDeletedClaims() {
 	for i, m := range u.world.cluster.members {
@@ -98,23 +103,32 @@ func (u *user) hasLockedKey() bool {
 func (u *user) unlockKeys() {
 	w := u.world
 	for i := range w.cluster.members {
-		if m := &w.cluster.members[i]; m.lockHost.isSilent() || (m.lockHost != nil && m.lockHost.isDeleted) {
-			m.lockHost = nil
+		if m := &w.cluster.members[i]; m.lockHost.isLost() {
+			u.unlockKey(i)
 			m.pod.isRunning = false
 			w.fleet.orphans[i] = orphan{}
 		}
 	}
 }
 
+func (u *user) unlockKey(i int) {
+	w := u.world
+	if !w.cluster.members[i].hasSecret {
+		u.restoreSecrets()
+	}
+	w.api.patch(w.api.keys(i), fmt.Sprintf(`{"metadata":{"annotations":{%q:null}}}`, hosts.AnnotationKeyLock))
+}
+
 func (u *user) hasBrokenImage() bool {
 	spec := &u.world.manifest.Spec
 
-	return isBad(spec.Image) ||
+	return isBad(spec.Image) || spec.Template.NodeSelector != nil ||
 		slices.ContainsFunc(spec.Validators, func(v v1alpha1.Validator) bool { return isBad(v.Image) })
 }
 
 func (u *user) correctImages() {
 	u.edit("correct images", func(s *v1alpha1.PosNetworkSpec) {
+		s.Template.NodeSelector = nil
 		if isBad(s.Image) {
 			s.Image = fmt.Sprint("image-", u.world.now)
 		}

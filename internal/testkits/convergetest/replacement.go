@@ -12,7 +12,7 @@ const maxStatusAge second = 34
 // checkStatusAge checks in each second that an old status would allow no replacement. A user rarely tries one just then.
 func (a *statusAudit) checkStatusAge() {
 	w := a.world
-	age := w.now - a.lastWrite.viewed
+	age := w.now - w.operator.statusDecision.viewed
 	if age <= maxStatusAge || converge.IsStale(w.network(), w.now.time()) {
 		return
 	}
@@ -34,7 +34,7 @@ func (u *user) replaceVolume() {
 
 	m := &w.cluster.members[i]
 	r, exists := converge.NewReplacement(w.network(), nodeNames[i])
-	if !exists || !m.hasSet() || u.hasOnlyCopy(i) {
+	if !exists || !m.hasSet() || !m.hasClaim || u.hasOnlyCopy(i) {
 		return
 	}
 
@@ -47,10 +47,10 @@ func (u *user) replaceVolume() {
 	if h := w.fleet.orphans[i].host; h != nil && h != m.pod.host { // a pod there keeps the claim until the kubelet is back
 		w.violate(7, "%s gets a new volume while its process may run on %s", nodeNames[i], h)
 	}
-	w.safety.checkReplacement(i, w.audit.lastWrite)
-	w.stop(i, replaced, w.audit.lastWrite)
+	w.safety.checkReplacement(i, w.operator.statusDecision)
+	w.stop(i, replaced, w.operator.statusDecision)
 	m.pod.isReplaced = m.pod.exists()
-	w.loseVolume(i)
+	w.api.delete(w.api.claim(i))
 }
 
 // readHeartbeats returns the states of the hosts, unless the user lacks the right.

@@ -3,9 +3,13 @@ package convergetest
 import (
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/control/reset"
+	"github.com/posnet/posnet/node/types"
 )
 
 const (
@@ -18,22 +22,18 @@ const (
 // resetScenario is a user who resets a damaged network instead of repairing it. It checks invariant 11.
 type resetScenario struct {
 	world   *world
-	deleted []string     // the ids of the chains whose reset was committed
-	backups []*nextChain // of the prepared Secret
+	deleted []string         // the ids of the chains whose reset was committed
+	backups []*corev1.Secret // of the prepared Secret
 
-	isDeleting   bool // from the commit to the installation
+	isRequested  bool // until the next chain is installed
+	isDeleting   bool // from the commit to the end of the prepared Secret
 	isCleanStart bool // a new chain is starting, and no lasting fault is in its way
 }
 
 func (s *resetScenario) play() {
 	w := s.world
-	if w.operator.movesVolumes() {
-		drains := []func(*user){asAdministrator(administrator.beginDrain)}
-		w.user.faults = append(w.user.faults, slices.Repeat(drains, len(w.user.faults))...) // half of all faults
-	}
-
 	isMoving := func(m member) bool { return m.isMoving }
-	for end := pick(w, w.between(1, faultDuration), faultDuration); w.now < end && w.continues(); {
+	for end := w.now + pick(w, w.between(1, faultDuration), faultDuration); w.now < end && w.continues(); {
 		w.user.act()
 		w.tick()
 		if slices.ContainsFunc(w.cluster.members[:], isMoving) { // a random time rarely falls into a move
@@ -59,18 +59,20 @@ func (s *resetScenario) replaceChain() {
 	old := w.chain
 	w.user.delayCache()
 	w.user.setRule(eagerRule)
+	if w.manifest.Spec.Paused {
+		w.user.togglePause()
+	}
 	if !w.oneIn(4) {
 		w.user.correctImages()
 		w.user.liftPolicy()
 	}
 	s.request(old.id.String())
+	s.isRequested = true
+	defer func() { s.isRequested = false }()
 
-	for deadline := w.now + resetTimeout; w.chain == old && w.violation == nil; w.tick() {
+	for deadline := w.now + resetTimeout; (w.chain == old || s.isDeleting) && w.violation == nil; w.tick() {
 		if w.oneIn(5) {
 			s.request(pick(w, old.id.String(), old.id.String(), foreignChain, ""))
-		}
-		if p := w.resetter.prepared; p != nil && !slices.Contains(s.backups, p) {
-			s.backups = append(s.backups, p)
 		}
 		if w.now > deadline {
 			w.violate(11, "the reset does not end: %+v", w.status.Reset)
@@ -93,7 +95,7 @@ func (s *resetScenario) request(id string) {
 func (s *resetScenario) awaitReady() {
 	w := s.world
 	w.user.endFaults()
-	w.operator.isolatedUntil = 0
+	w.operator.outages.isolatedUntil = 0
 	for _, h := range w.fleet.hosts {
 		h.closedUntil = 0
 		h.drainedUntil = 0
@@ -125,7 +127,7 @@ func (s *resetScenario) repeatRequests() {
 		s.request(id)
 		if w.oneIn(3) {
 			w.log("restored next chain")
-			w.resetter.prepared = pick(w, s.backups...)
+			w.api.create(pick(w, s.backups...))
 		}
 
 		w.repairUntilReady()
@@ -148,8 +150,31 @@ func (s *resetScenario) checkState(id string) {
 	if !isTrue {
 		w.violate(11, "the request %q has the status %+v", id, w.status.Reset)
 	}
-	if w.resetter.prepared != nil {
+	if s.isPrepared() {
 		w.violate(11, "a prepared Secret remains")
+	}
+}
+
+func (s *resetScenario) isPrepared() bool {
+	return find[*corev1.Secret](s.world.api, nextChainName) != nil
+}
+
+func (s *resetScenario) isComplete() bool {
+	return len(s.deleted) > 0 && !s.isPrepared() && reset.HasState(s.world.network(), v1alpha1.ResetComplete)
+}
+
+func (s *resetScenario) noteBackup(prepared *corev1.Secret) { s.backups = append(s.backups, prepared) }
+
+// checkStatus precedes each write of a status.
+func (s *resetScenario) checkStatus(next v1alpha1.PosNetworkStatus) {
+	w := s.world
+	isRunning := next.Reset != nil && next.Reset.State == v1alpha1.ResetRunning
+
+	switch isOtherChain := next.NetworkID != w.status.NetworkID; {
+	case s.isDeleting && (isOtherChain || !isRunning):
+		w.violate(11, "the status gives up the committed chain %s: %+v", w.status.NetworkID, next.Reset)
+	case isRunning && isOtherChain:
+		s.checkCommit()
 	}
 }
 
@@ -168,47 +193,64 @@ func (s *resetScenario) checkCommit() {
 	s.isDeleting = true
 }
 
-func (s *resetScenario) checkDeletion() {
-	if !s.isDeleting {
-		s.world.violate(11, "the chain %s is deleted without a committed reset", s.world.chain.id)
-	}
-}
-
-func (s *resetScenario) checkForce(v *view, i int) {
+// checkForce precedes the removal of a pod without its kubelet.
+func (s *resetScenario) checkForce(i int, d decision) {
 	w := s.world
 	w.log("forced reset", nodeNames[i])
 
-	p := v.cluster.members[i].pod
-	if p.host == nil {
+	h := w.cluster.members[i].pod.host
+	if !s.isDeleting {
+		w.violate(7, "the pod of %s is deleted by force, without a reset", nodeNames[i])
+	}
+	if viewed := d.hosts.hosts[h.index]; viewed.exists && !viewed.isSilent {
+		w.violate(11, "the pod of %s is deleted by force, although %s works", nodeNames[i], h)
+	}
+}
+
+// checkStart precedes the creation of a StatefulSet.
+func (s *resetScenario) checkStart(name string) {
+	if s.isDeleting {
+		s.world.violate(11, "StatefulSet %s can start a pod in the middle of a reset", name)
+	}
+}
+
+// checkInstallation precedes the first use of a genesis.
+func (s *resetScenario) checkInstallation(id types.Hash) {
+	w := s.world
+	if !s.isDeleting {
 		return
 	}
-	if h := v.hosts[p.host.index]; h.exists && !h.isSilent {
-		w.violate(11, "the pod of %s is deleted by force, although %s works", nodeNames[i], p.host)
+
+	if w.status.NetworkID != id.String() {
+		w.violate(11, "the chain %s starts, but the status has announced %s", id, w.status.NetworkID)
+	}
+	if faults := w.manifest.Annotations[livefault.Annotation]; faults != "" {
+		w.violate(11, "the new chain inherits the faults %s", faults)
 	}
 }
 
-// checkLoop precedes each step of the control loop, which starts pods.
-func (s *resetScenario) checkLoop() {
-	if s.isDeleting {
-		s.world.violate(11, "pods can start in the middle of a reset")
-	}
-}
-
-func (s *resetScenario) checkInstallation(next *nextChain) {
+// checkEnd precedes the deletion of the prepared Secret.
+func (s *resetScenario) checkEnd() {
 	w := s.world
-	w.log("new chain", next.chain.id)
-
-	if next.hasOldObjects(&w.cluster) {
-		w.violate(11, "the new chain starts next to objects of the old one")
+	if !s.isDeleting {
+		w.log("abandoned reset")
+		return
 	}
-	if w.status.NetworkID != next.chain.id.String() {
-		w.violate(11, "the chain %s starts, but the status has announced %s", next.chain.id, w.status.NetworkID)
+
+	if w.chain.id.String() != w.status.NetworkID {
+		w.violate(11, "the committed chain %s is deleted before its installation", w.status.NetworkID)
+	}
+	for _, v := range w.chain.genesis.Validators {
+		if m := w.cluster.members[indexOf(v.Name)]; !m.hasSecret || m.keys.sign != v.Key {
+			w.violate(11, "the reset ends without the new keys of %s", v.Name)
+		}
 	}
 	s.isDeleting = false
 }
 
-func (s *resetScenario) checkEvent(e converge.Event) {
-	if e.IsWarning && (s.isDeleting || s.isCleanStart) {
+func (s *resetScenario) checkEvent(e event) {
+	isAlarm := e.Reason == converge.EventQuorumLost || e.Reason == converge.EventBlocksLost
+	if isAlarm && (s.isDeleting || s.isCleanStart) {
 		s.world.violate(11, "the reset causes the Event %s: %s", e.Reason, e.Message)
 	}
 }

@@ -1,74 +1,21 @@
-// Package convergetest runs the control loop with the operator's policy against random operations, in virtual time.
-//
-// The loop, the poller, the submitter of stake records, the conditions, the ledger and the rules of staking are the
-// real ones. The rest is a model:
-//
-//	chain.go          a block is committed each second in which a quorum runs
-//	node.go           the process of a validator, and its client API
-//	history.go        pruning, state sync and backfill
-//	cluster.go        pods, Secrets and volumes
-//	hosts.go          hosts and zones, whose pods can outlive their objects
-//	scheduler.go      the placement of pods, with local or movable volumes
-//	kubernetes.go     StatefulSets and evictions, which a test compares with the real controllers
-//	operator.go       a driver with an outdated view of the cluster, which can crash and lose its polls
-//	faults.go         what users and machines do
-//	careless.go       what users and other controllers do to the objects
-//	administrator.go  drains, and the loss of hosts
-//	cloud.go          an upgrade that deletes and adds hosts
-//	replacement.go    kubectl posnet replace
-//	placement.go      what the operator reads of Nodes and volumes
-//	move.go           spec.disruption.replaceOnDrain
-//	reset.go          the steps of spec.reset
-//	reset_scenario.go a user who resets the network, and the invariant about that
-//	repair.go         a user who follows the messages of the status
-//	safety.go         the invariants about stops and stake changes
-//	templates.go      the invariant about failing templates
-//	status.go         the invariants about the status
-//
-// A run has two phases. First come faults. Then the network must settle as Ready, or as Stalled with a message whose
-// remedy leads there. Some runs then upgrade the cluster. These invariants hold throughout:
-//
-//   - No restart, eviction or stake change loses the quorum, unless allowQuorumLoss is set and waiting would not help.
-//   - Nothing is stopped on purpose that cannot start again, and no validator is deleted that the chain needs.
-//   - No reverted change is executed later.
-//   - A template that fails reaches no further validator.
-//   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
-//   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
-//   - With replaceOnDrain, an upgrade that destroys all hosts needs no repair, and loses no block within keepBlocks.
-//   - A reset deletes only the chain that it names, and once. The next chain inherits no damage, and raises no alarm.
-//   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
-//
-// A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
-// seconds old. Each excuse is a limit that docs/operator.md states, most under "Limits of the protection", or one of these:
-//
-//   - When a network starts or resumes, its budgets can miss changes of stake until a node responds. They count a new pod
-//     as soon as it is ready, until a poll shows that it does not vote. They do not change while a policy rejects them.
-//   - "kubectl rollout restart" stops a validator at once if it is still starting with a new template.
-//   - A restarted operator forgets the changes of stake that wait for a block. It removes no validator until they are
-//     committed, but a restart or an eviction can coincide with them.
-//   - A restart waits for a change of stake that would avoid a halt. But the old template may make no blocks, so the wait
-//     ends after 30 seconds without one, or ten propose timeouts if that is longer.
-//   - A validator without a working template gets the new one untested. If an updated pod fails while its keys or claim
-//     are lost, the operator blames that loss, and other broken pods still get the template.
-//   - The loss of the newest block can go unreported while the validator that had it is down.
-//
-// The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
-//
-// The model has no invalid or paused specs, names, labels or predecessors. Its budgets change at once, and its user has
-// a backup of each Secret. The tests in controllers cover these with the real reconciler.
 package convergetest
 
 import (
+	"encoding/binary"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/manifests/placement"
+	"github.com/posnet/posnet/internal/control/hosts"
 )
 
 // second is a time of a run, or a duration.
@@ -90,25 +37,35 @@ var startTime = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func (s second) time() time.Time { return startTime.Add(time.Duration(s) * time.Second) }
 
-// Mutation plants a defect between the loop and its driver. Each function may be nil.
-type Mutation struct {
-	State   func(*converge.State)
-	Actions func(converge.State, *converge.Actions)
-	Status  func(*v1alpha1.PosNetworkStatus)
+func (s second) timestamp() metav1.Time { return metav1.NewTime(s.time()) }
 
-	LacksTerm func(placement.Term) bool
+// Mutation plants a defect around the control loop of the operator. Each function may be nil.
+type Mutation struct {
+	Placement func(*hosts.Placement)
+	State     func(*converge.State)
+	Actions   func(converge.State, *converge.Actions)
+	Status    func(*v1alpha1.PosNetworkStatus)
+
+	LacksTerm func(corev1.PodAffinityTerm) bool
 }
 
 // Options describe a run.
 type Options struct {
+	Operator Operator
 	Seed     uint64
 	Mutation Mutation
 	// Resets ends the faults of the seed at a random time, and resets the network instead of repairing it.
 	Resets bool
+	// Scenario replaces the random setup and faults, and Failure is then the only fault.
+	Scenario *Scenario
+	Failure  Failure
+
 	// Health returns what Argo CD shows for a network; nil: it is not checked.
 	Health func(*v1alpha1.PosNetwork) string
 	// Counts receives how often each kind of event has happened; nil: not needed.
 	Counts map[string]int
+	// Trace receives the events and the requests of a run; nil: not needed.
+	Trace *[]string
 }
 
 // Violation is a broken invariant.
@@ -126,53 +83,125 @@ func (v *Violation) Error() string {
 // world is the true state of a run.
 type world struct {
 	Options
+	setup     setup
 	rng       *rand.Rand
+	keySource io.Reader // of the operator
+	clock     *clocktesting.FakeClock
 	now       second
 	faultsEnd second
+	hasBegun  bool // the change of the scenario
 
-	manifest  *v1alpha1.PosNetwork // replaced by each edit, so that views can share it; without its status
+	api       *api
+	mirror    *mirror
+	publisher *publisher
+
+	manifest  *v1alpha1.PosNetwork // replaced by each edit, so that decisions can share it; without its status
 	status    v1alpha1.PosNetworkStatus
 	cluster   cluster
 	fleet     *fleet
 	scheduler *scheduler
 	nodes     [maxNodes]node
-	chain     *chain
+	chain     *chain // nil until the operator has created a genesis
 	history   *history
 	operator  *operator
 	user      *user
+
 	safety    *safety
+	writes    *writeAudit
 	audit     *statusAudit
 	templates *templateAudit
-	resetter  *resetter
 	resets    *resetScenario
 
 	hasLostBlocks bool // no volume has the newest block; the model cannot continue such a chain
 
 	trace     []string
+	counts    map[string]int
 	violation *Violation
 }
 
 // Run returns the first violation of a run; nil: there is none. The same options have the same result.
-func Run(o Options) *Violation {
-	w := &world{Options: o, rng: rand.New(rand.NewPCG(o.Seed, 0)), faultsEnd: faultDuration}
-	w.safety = &safety{world: w}
-	w.audit = &statusAudit{world: w}
-	w.templates = &templateAudit{world: w}
-	w.user = newUser(w)
-	w.chain = newChain(w)
-	w.history = newHistory(w)
-	w.fleet = newFleet(w)
-	w.scheduler = newScheduler(w)
-	w.operator = newOperator(w)
-	w.resetter = &resetter{world: w}
-	w.resets = &resetScenario{world: w}
+func Run(o Options) *Violation { return run(o).violation }
 
-	if o.Resets {
+func run(o Options) *world {
+	w := newWorld(o)
+	switch {
+	case o.Scenario != nil:
+		o.Scenario.play(w)
+	case o.Resets:
+		w.begin()
 		w.resets.play()
-		return w.violation
+	default:
+		w.begin()
+		w.playFaults()
 	}
 
-	for w.now < faultDuration && w.continues() {
+	if o.Counts != nil {
+		for kind, count := range w.counts {
+			o.Counts[kind] += count
+		}
+	}
+	if o.Trace != nil {
+		*o.Trace = w.trace
+	}
+	return w
+}
+
+func newWorld(o Options) *world {
+	var keySeed [32]byte
+	binary.BigEndian.PutUint64(keySeed[:], o.Seed)
+
+	w := &world{
+		Options: o, rng: rand.New(rand.NewPCG(o.Seed, 0)), keySource: rand.NewChaCha8(keySeed),
+		clock: clocktesting.NewFakeClock(startTime), counts: map[string]int{},
+	}
+	if o.Scenario != nil {
+		w.setup = o.Scenario.setup()
+	} else {
+		w.setup = randomSetup(w)
+	}
+
+	w.api = newAPI(w)
+	w.publisher = &publisher{world: w}
+	w.mirror = newMirror(w)
+	w.fleet = newFleet(w)
+	w.scheduler = &scheduler{world: w}
+	w.history = &history{world: w}
+	w.operator = newOperator(w)
+
+	w.safety = &safety{world: w}
+	w.writes = &writeAudit{world: w}
+	w.resets = &resetScenario{world: w}
+	w.user = newUser(w)
+
+	return w
+}
+
+// begin runs the world until its faults start: with the genesis, or once the chain is as old as the setup wants.
+func (w *world) begin() {
+	for w.chain == nil && w.violation == nil {
+		w.tick()
+		if w.now > steadyTime {
+			w.violate(3, "the network gets no genesis: %s", w.message(v1alpha1.ConditionReady))
+		}
+	}
+
+	if w.setup.earlierBlocks > 0 && w.continues() {
+		for w.now < statusDelay+w.setup.maxPodDelay {
+			w.tick()
+		}
+		w.log("old chain", w.setup.earlierBlocks)
+		for w.chain.height() < w.setup.earlierBlocks {
+			w.chain.commit()
+		}
+		w.safety.surprise()
+	}
+
+	w.faultsEnd = w.now + faultDuration
+}
+
+// playFaults has the two phases of a run, and sometimes an upgrade of the cluster.
+func (w *world) playFaults() {
+	for w.now < w.faultsEnd && w.continues() {
 		w.user.act()
 		w.tick()
 	}
@@ -182,7 +211,7 @@ func Run(o Options) *Violation {
 	hasSpareNames := w.user.usedNames+len(w.manifest.Spec.Validators) <= maxNodes
 	switch {
 	case !hasSpareNames, !w.continues():
-	case w.operator.movesVolumes():
+	case w.movesVolumes():
 		w.user.liftPolicy()
 		w.repairUntilReady() // the loss of a host can take this long to show
 		(&cloud{world: w}).upgrade()
@@ -197,8 +226,29 @@ func Run(o Options) *Violation {
 			w.tick()
 		}
 	}
+}
 
-	return w.violation
+// beginChain replaces what the model knows about a chain. Surviving processes no longer count, because they have other keys.
+func (w *world) beginChain(c *chain) {
+	c.lastBlock = w.now
+	w.chain = c
+	w.hasLostBlocks = false
+	w.nodes = [maxNodes]node{}
+	w.fleet.orphans = [maxNodes]orphan{}
+	w.safety = &safety{world: w, lastSurprise: w.now}
+	w.audit = &statusAudit{world: w}
+	w.templates = &templateAudit{world: w}
+	w.user.backups = nil
+
+	for i, m := range w.cluster.members {
+		if !m.hasSecret {
+			w.cluster.members[i] = member{}
+		}
+	}
+}
+
+func (w *world) movesVolumes() bool {
+	return w.setup.replacesOnDrain && !w.setup.isBlind && w.fleet.hasLocalVolumes
 }
 
 func (w *world) repairUntilReady() {
@@ -218,17 +268,23 @@ func (w *world) minReady() second { return second(w.manifest.Spec.Disruption.Min
 func (w *world) isOutdated(i int, n *v1alpha1.PosNetwork) bool {
 	m := w.cluster.members[i]
 
-	return m.pod.revision.own() != w.cluster.revisionOf(&n.Spec, i) || m.pod.revision.restartedAt != m.set.template.restartedAt
+	return m.pod.revision.settings != w.cluster.settingsOf(&n.Spec, i) || m.pod.revision.restartedAt != m.set.template.restartedAt
 }
 
 func (w *world) tick() {
 	w.now++
-	w.templates.tick()
-	w.fleet.tick()
-	w.runKubernetes()
-	w.runNodes()
-	w.chain.tick()
-	w.audit.tick()
+	w.clock.SetTime(w.now.time())
+
+	if w.chain != nil {
+		w.templates.tick()
+		w.fleet.tick()
+		w.runKubernetes()
+		w.runNodes()
+		w.chain.tick()
+		w.audit.tick()
+	}
+
+	w.publisher.tick()
 	w.operator.tick()
 }
 
@@ -245,7 +301,7 @@ func (w *world) settle() bool {
 		}
 
 		isFinal := w.isTrue(v1alpha1.ConditionReady) && !w.cluster.mayCrash() || w.isTrue(v1alpha1.ConditionStalled)
-		isCurrent := w.status.ObservedGeneration == w.manifest.Generation && w.operator.pollTime != 0
+		isCurrent := w.status.ObservedGeneration == w.manifest.Generation && w.operator.polls.pollTime != 0
 		if now := w.cluster.withoutCrashes(); !isFinal || !isCurrent || now != before {
 			steadySince = w.now
 			before = now
@@ -274,13 +330,8 @@ func (w *world) message(condition string) string {
 	return c.Reason + ": " + c.Message
 }
 
-// network returns the object as the API server has it.
-func (w *world) network() *v1alpha1.PosNetwork {
-	n := *w.manifest
-	n.Status = w.status
-
-	return &n
-}
+// network returns the object as the API server has it. It must not be modified.
+func (w *world) network() *v1alpha1.PosNetwork { return w.api.network() }
 
 // between returns a random duration, including both limits.
 func (w *world) between(low, high second) second { return low + second(w.rng.IntN(int(high-low+1))) }
@@ -291,10 +342,7 @@ func pick[T any](w *world, options ...T) T { return options[w.rng.IntN(len(optio
 
 // log adds an event to the trace, and counts its kind.
 func (w *world) log(kind string, details ...any) {
-	if w.Counts != nil {
-		w.Counts[kind]++
-	}
-
+	w.counts[kind]++
 	w.trace = append(w.trace, strings.TrimSpace(fmt.Sprintf("%4d s  %s  %s", w.now, kind, fmt.Sprintln(details...))))
 }
 

@@ -3,6 +3,7 @@ package convergetest
 import (
 	"slices"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/protocol/staking"
@@ -105,7 +106,7 @@ func (s *safety) checkStop(i int, why cause, d decision) {
 	if isVoluntary && m.claimDeletedAt != 0 && max(m.claimDeletedAt, m.pod.startAt) < d.viewed && m.protectsClaim() {
 		w.violate(6, "the %s of %s has ended the pod that kept its deleted volume", why, name)
 	}
-	if why != crashed && why != removed && m.pod.isRunning && m.hasLostKeys() &&
+	if why != crashed && why != removed && why != discarded && m.pod.isRunning && m.hasLostKeys() &&
 		max(s.lostSecret[i], w.nodes[i].readyAt) < d.viewed {
 		w.violate(2, "the %s of %s has ended the last process with its key", why, name)
 	}
@@ -131,19 +132,18 @@ func (s *safety) checkStop(i int, why cause, d decision) {
 	case moved:
 		s.checkMaintenance(i, d)
 		s.checkQuorum(i, why, d)
-	case removed:
+	case removed, discarded:
 	}
 }
 
 // checkReturn checks that a rollout stops no working pod whose host would not take the next one.
 func (s *safety) checkReturn(i int, d decision) {
 	w := s.world
-	if w.operator.isBlind { // a limit in docs/hosts.md
+	if w.setup.isBlind { // a limit in docs/hosts.md
 		return
 	}
 
-	viewed := &w.operator.history[d.viewed]
-	if p := viewed.cluster.members[i].pod; p.isReady && w.isUp(i) && viewed.hosts[p.host.index].closure != open {
+	if p := d.pods.cluster.members[i].pod; p.isReady && w.isUp(i) && d.hosts.hosts[p.host.index].closure != open {
 		w.violate(2, "the restart of %s has ended a pod that cannot return to %s", nodeNames[i], p.host)
 	}
 }
@@ -179,8 +179,7 @@ func (s *safety) endsDrain(i int, d decision) bool {
 	isAwaited := func(m member) bool { return m.pod.exists() && m.pod.host == nil && m.claimHost == h }
 	isDownElsewhere := func(k int) bool { return w.cluster.members[k].claimHost != h && !w.isUp(k) }
 
-	viewed := &w.operator.history[d.viewed]
-	isDrained := !w.operator.isBlind && viewed.hosts[h.index].closure.isDrain() && slices.ContainsFunc(viewed.cluster.members[:], isAwaited)
+	isDrained := !w.setup.isBlind && d.hosts.hosts[h.index].closure.isDrain() && slices.ContainsFunc(d.pods.cluster.members[:], isAwaited)
 
 	return isDrained && w.stakeOf(w.chain.voters(), isDownElsewhere) == 0
 }
@@ -285,14 +284,14 @@ func (s *safety) settledSet(d decision, isRefusalFinal bool) *types.ValidatorSet
 // checkMaintenance checks that a restart cannot jail. It may stop waiting for the record if chain or operator fail.
 func (s *safety) checkMaintenance(i int, d decision) {
 	w := s.world
-	if !w.wasUpBefore(i, d.viewed-reactionTime) || w.cluster.members[i].isStopped ||
+	if !w.wasUpBefore(i, d.viewed-reactionTime) || w.isStopped(i) ||
 		!w.chain.report().CountsAbsences(w.cluster.members[i].keys.sign) {
 		return
 	}
 
 	const longestWait second = 75
 	isDisturbed := w.now-max(w.chain.lastHalt, w.operator.lastDisruption, s.lastSurprise) < longestWait
-	if wasLost := w.operator.history[d.viewed].cluster.isAuthorityLost; !isDisturbed || wasLost && s.knew(d, restarted) {
+	if wasLost := d.secrets.cluster.isAuthorityLost && w.cluster.isAuthorityLost; !isDisturbed || wasLost && s.knew(d, restarted) {
 		w.violate(2, "the restart of %s counts as an absence", nodeNames[i])
 	}
 }
@@ -327,6 +326,9 @@ func (s *safety) checkNewSet() {
 func (s *safety) checkRecord(r pooledRecord) {
 	w := s.world
 	s.records = append(s.records, executedRecord{r.decision, w.chain.height() + 1})
+	if r.decision.manifest.Spec.Paused {
+		w.violate(12, "the stake of %s changes during a pause", r.Name)
+	}
 	if r.decision.process != w.operator.starts {
 		s.surprise() // no node tells which records its pool has
 	}
@@ -338,9 +340,15 @@ func (s *safety) checkRecord(r pooledRecord) {
 }
 
 // checkRemoval checks that the chain does not need a validator whose objects are deleted.
-func (s *safety) checkRemoval(i int, deletesData bool) {
+func (s *safety) checkRemoval(i int, kind string, d decision) {
 	w := s.world
-	if deletesData && !w.hasLostBlocks && w.hasLastCopy(i) && s.lastSurprise < w.operator.contactTime {
+	if findSpec(&d.manifest.Spec, nodeNames[i]) != nil {
+		w.violate(2, "the %s of %s is deleted, although the spec has that validator", kind, nodeNames[i])
+	}
+	if kind != setKind && d.manifest.Spec.Storage.WhenDeleted != v1alpha1.DeleteVolumes {
+		w.violate(6, "the %s of %s is deleted, although the data is to be retained", kind, nodeNames[i])
+	}
+	if kind == claimKind && !w.hasLostBlocks && w.hasLastCopy(i) && s.lastSurprise < w.operator.polls.contactTime {
 		w.violate(6, "%s is removed with the last copy of block %d", nodeNames[i], w.chain.height())
 	}
 

@@ -4,25 +4,14 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/internal/control/hosts"
-	"github.com/posnet/posnet/internal/manifests/placement"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/resources"
 )
 
-// scheduler places pods by the operator's terms, and checks invariant 9. Equal scores get a random host.
+// scheduler places pods by their affinity, and checks invariant 9. Equal scores get a random host.
 type scheduler struct {
 	world *world
-	terms []placement.Term
-}
-
-func newScheduler(w *world) *scheduler {
-	validators := w.chain.genesis.Validators
-	terms := append(placement.ByStake(validators), placement.ByCount(validators)...)
-	if w.Mutation.LacksTerm != nil {
-		terms = slices.DeleteFunc(terms, w.Mutation.LacksTerm)
-	}
-
-	return &scheduler{world: w, terms: terms}
 }
 
 // place gives a pod a host, or the reason why it has none.
@@ -37,8 +26,8 @@ func (s *scheduler) place(i int) {
 			candidates = append(candidates, h)
 		}
 	}
-	if len(candidates) == 0 || isUnplaceable(m.pod.revision.image) {
-		s.reject(&m.pod)
+	if len(candidates) == 0 || m.pod.revision.isUnplaceable() {
+		m.pod.obstacle = noHost
 		return
 	}
 
@@ -46,40 +35,41 @@ func (s *scheduler) place(i int) {
 	s.checkChoice(i, best, candidates)
 	w.log("placement", nodeNames[i], best)
 
+	if m.claimHost == nil {
+		w.publisher.bindClaim(i, best)
+	}
 	m.claimHost = best
-	m.exitedAt = 0
 	m.pod.host = best
-	m.pod.isUnschedulable = false
-	m.pod.failure = conditions.Issue{}
-	m.pod.failureMayEnd = false
+	m.pod.obstacle = ""
+	m.pod.placedAt = w.now
 	m.pod.startAt = w.now
 }
 
-func (s *scheduler) reject(p *pod) {
-	p.isUnschedulable = true
-	p.failure = conditions.Issue{Reason: conditions.ReasonUnschedulable, Message: "no host fits"}
-	p.failureMayEnd = hosts.MayEnd(p.failure, s.world.now.time().Sub(p.createdAt.time()))
-}
-
 func (s *scheduler) isValidator(i int) bool {
-	return !slices.Contains(s.world.operator.budgets.FullNodes, nodeNames[i])
-}
-
-func (s *scheduler) weight(t placement.Term, i int) int32 {
-	if isNamed := slices.Contains(t.Names, nodeNames[i]); isNamed == t.IsRest || t.IsRest && !s.isValidator(i) {
-		return 0
-	}
-	return t.Weight
+	return s.world.api.pod(i).Labels[resources.LabelRole] == resources.RoleValidator
 }
 
 // score counts the terms of the new pod and those of its neighbors, as Kubernetes does.
 func (s *scheduler) score(i int, h *host) (sum int32) {
-	for k := range s.world.user.usedNames {
-		other := s.world.cluster.members[k].pod.host
-		for _, t := range s.terms {
-			if other == h || t.PerZone && other != nil && other.zone == h.zone {
-				sum += s.weight(t, k) + s.weight(t, i)
-			}
+	w := s.world
+	for k := range w.user.usedNames {
+		if other := w.cluster.members[k].pod.host; other != nil && other.zone == h.zone {
+			sum += s.repulsion(w.api.pod(i), w.api.pod(k), other == h) + s.repulsion(w.api.pod(k), w.api.pod(i), other == h)
+		}
+	}
+
+	return sum
+}
+
+// repulsion returns the weights of the terms of a pod that match another one in its zone.
+func (s *scheduler) repulsion(p, other *corev1.Pod, sharesHost bool) (sum int32) {
+	lacksTerm := s.world.Mutation.LacksTerm
+	for _, weighted := range p.Spec.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+		term := weighted.PodAffinityTerm
+		isNear := sharesHost || term.TopologyKey == corev1.LabelTopologyZone
+
+		if isNear && selects(term.LabelSelector, other.Labels) && (lacksTerm == nil || !lacksTerm(term)) {
+			sum += weighted.Weight
 		}
 	}
 

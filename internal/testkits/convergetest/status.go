@@ -17,7 +17,6 @@ const statusDelay second = 12
 // statusAudit checks the invariants 3 and 4.
 type statusAudit struct {
 	world     *world
-	lastWrite decision
 	lastMatch second // when the network was as in its spec
 
 	lastQuorum, lastAbsence second // when nodes with a quorum ran and were connected, and when they did not
@@ -46,10 +45,19 @@ func (a *statusAudit) tick() {
 	}
 }
 
+// checkReconcile checks a status that the operator has written.
+func (a *statusAudit) checkReconcile(before v1alpha1.PosNetworkStatus, by *attempt, isInterrupted bool) {
+	if by.hasStatus {
+		a.isLossReported = a.isLossReported || isInterrupted // Events are lost with the response
+		a.checkChange(before, by)
+		a.checkWrite(by.decision)
+	}
+}
+
 // checkChange checks the phase, the height and the Events of a new status.
-func (a *statusAudit) checkChange(before v1alpha1.PosNetworkStatus, d decision) {
-	w := a.world
-	if w.status.Phase == v1alpha1.PhaseHibernated && w.operator.history[d.viewed].cluster.hasPods() {
+func (a *statusAudit) checkChange(before v1alpha1.PosNetworkStatus, by *attempt) {
+	w, d := a.world, by.decision
+	if w.status.Phase == v1alpha1.PhaseHibernated && d.pods.cluster.hasPods() {
 		w.violate(4, "the phase is Hibernated, but there are pods")
 	}
 
@@ -59,16 +67,16 @@ func (a *statusAudit) checkChange(before v1alpha1.PosNetworkStatus, d decision) 
 		w.violate(4, "the phase is %s, but there has been no quorum since %d s", phase, a.lastQuorum)
 	}
 
-	for _, e := range converge.ChainEvents(before, w.status) {
-		w.log("Event "+e.Reason, e.Message)
-		w.resets.checkEvent(e)
-		a.checkEvent(e, known)
+	for _, e := range by.events {
+		if !e.isAboutValidator {
+			a.checkEvent(e.Event, known, d)
+		}
 	}
 	a.checkHeight(before.Height)
 	a.checkLostHosts(d)
 
 	// Unlike a hung node, a broken way to the nodes must not look like a halt, however long it lasts.
-	isChainHealthy := max(a.lastAbsence, a.lastUnready) < min(d.viewed, w.operator.pollTime)-2*statusDelay
+	isChainHealthy := max(a.lastAbsence, a.lastUnready) < min(d.viewed, w.operator.polls.pollTime)-2*statusDelay
 	if isChainHealthy && w.isTrue(v1alpha1.ConditionQuorumLost) {
 		w.violate(4, "the chain has its quorum, but the status says %s", w.message(v1alpha1.ConditionQuorumLost))
 	}
@@ -82,19 +90,19 @@ func (a *statusAudit) checkLostHosts(d decision) {
 	}
 
 	isLost := func(h hostObject) bool { return !h.exists || h.isSilent }
-	if w.operator.isBlind || !slices.ContainsFunc(w.operator.history[d.viewed].hosts[:len(w.fleet.hosts)], isLost) {
+	if w.setup.isBlind || !slices.ContainsFunc(d.hosts.hosts[:len(w.fleet.hosts)], isLost) {
 		w.violate(4, "no Node shows a loss, but the network is %s", w.message(v1alpha1.ConditionStalled))
 	}
 }
 
-func (a *statusAudit) checkEvent(e converge.Event, known second) {
+func (a *statusAudit) checkEvent(e converge.Event, known second, d decision) {
 	w := a.world
 	isTrue := true
 
 	switch e.Reason {
 	case converge.EventQuorumLost:
 		isTrue = max(a.lastAbsence, w.operator.lastDisruption, w.safety.lastSurprise) >= known ||
-			w.safety.lastEviction >= w.operator.viewTime // the poll shows it, but not the new pod that has made room for it
+			max(w.safety.lastEviction, w.safety.lastNewSet) >= d.viewed // the poll shows it, but the cache not the new pod that it follows
 	case converge.EventQuorumRestored:
 		isTrue = w.isQuorum(w.chain.voters(), w.responds) || max(a.lastQuorum, w.safety.lastSurprise, w.operator.lastDisruption) >= known
 	case converge.EventBlocksLost:
@@ -122,7 +130,7 @@ func (a *statusAudit) checkHeight(before int64) {
 		}
 		newest = max(newest, w.nodes[indexOf(v.Name)].height)
 	}
-	if w.hasLostBlocks && w.safety.lastSurprise < w.operator.contactTime && w.status.Height > int64(newest) {
+	if w.hasLostBlocks && w.safety.lastSurprise < w.operator.polls.contactTime && w.status.Height > int64(newest) {
 		w.violate(6, "the height is %d, but all nodes vote, and have %d blocks", w.status.Height, newest)
 	}
 }
@@ -130,7 +138,6 @@ func (a *statusAudit) checkHeight(before int64) {
 // checkWrite checks a status that the operator has just written.
 func (a *statusAudit) checkWrite(d decision) {
 	w := a.world
-	a.lastWrite = d
 	known := min(d.viewed, d.polled) - statusDelay
 	if max(w.user.lastEdit, w.operator.lastDisruption, w.safety.lastSurprise) >= known ||
 		slices.Max(w.safety.lostSecret[:]) >= known {
@@ -142,7 +149,8 @@ func (a *statusAudit) checkWrite(d decision) {
 			w.violate(4, "the network is Ready, but %s", difference)
 		}
 	}
-	if w.isTrue(v1alpha1.ConditionStalled) && w.now%statusDelay == 0 {
+	hasClaimJustEnded := d.claims.cluster.hasDeletedClaim() && !w.cluster.hasDeletedClaim()
+	if w.isTrue(v1alpha1.ConditionStalled) && !hasClaimJustEnded {
 		if w.user.findRepair(w.message(v1alpha1.ConditionStalled)) == nil {
 			w.violate(4, "waiting helps, but the network is %s", w.message(v1alpha1.ConditionStalled))
 		}
@@ -160,7 +168,7 @@ func (a *statusAudit) checkSettled() {
 		w.violate(4, "the network is Ready, but %s", difference)
 	case isReady && w.isTrue(v1alpha1.ConditionStalled):
 		w.violate(4, "the network is both Ready and %s", w.message(v1alpha1.ConditionStalled))
-	case !isReady && difference == "" && !w.operator.hasRejections():
+	case !isReady && difference == "" && !w.operator.last.hasRejection:
 		w.violate(4, "the network is healthy, but %s", w.message(v1alpha1.ConditionReady))
 	}
 
@@ -189,8 +197,10 @@ func (a *statusAudit) findDifference(n *v1alpha1.PosNetwork) string {
 			return name + " has lost its keys"
 		case (m.pod.isHostLost || w.fleet.isNoticed(m.pod.host)) && m.hasSet():
 			return name + " is on a lost host"
-		case w.fleet.hasLocalVolumes && !w.operator.isBlind && m.claimHost != nil && m.claimHost.isDeleted && m.hasSet() && m.pod.host == nil:
+		case w.fleet.hasLocalVolumes && !w.setup.isBlind && m.claimHost != nil && m.claimHost.isDeleted && m.hasSet() && m.pod.host == nil:
 			return name + " has its volume on a deleted host"
+		case m.lockHost.isLost() && m.hasSet():
+			return name + " has its key locked on a lost host"
 		case m.claimDeletedAt != 0 && m.hasSet():
 			return name + " has a deleted claim"
 		case n.Spec.Hibernate && m.pod.isAlive(), !n.Spec.Hibernate && !isDesired && m.hasSet():

@@ -9,13 +9,13 @@ type templateAudit struct {
 
 // release is the last template that a StatefulSet has got with the permission to run it.
 type release struct {
-	template revision
+	template settings
 	viewed   second // the operator's view at that time
 }
 
 // templateFailure is the time from which the operator must not spread the template of a StatefulSet.
 type templateFailure struct {
-	template revision
+	template settings
 	since    second
 }
 
@@ -23,7 +23,7 @@ type templateFailure struct {
 // not failed yet.
 func (a *templateAudit) noteWrite(i int, d decision) {
 	set := a.world.cluster.members[i].set
-	if template := set.template.own(); a.releases[i].template != template && (!set.isHeld || d.manifest.Spec.Hibernate) {
+	if template := set.template.settings; a.releases[i].template != template && (!set.isHeld || d.manifest.Spec.Hibernate) {
 		a.releases[i] = release{template: template, viewed: d.viewed}
 	}
 }
@@ -32,14 +32,14 @@ func (a *templateAudit) noteWrite(i int, d decision) {
 func (a *templateAudit) tick() {
 	w := a.world
 	for i, m := range w.cluster.members[:w.user.usedNames] {
-		template := m.set.template.own()
+		template := m.set.template.settings
 		isDamaged := m.hasLostKeys() || m.claimDeletedAt != 0
 
 		switch {
-		case template != w.cluster.revisionOf(&w.manifest.Spec, i), isDamaged:
+		case template != w.cluster.settingsOf(&w.manifest.Spec, i), isDamaged:
 			a.failures[i] = templateFailure{}
 		case a.failures[i].template == template:
-		case m.pod.revision.own() == template && a.hasFailed(m.pod):
+		case m.pod.revision.settings == template && a.hasFailed(m.pod):
 			a.failures[i] = templateFailure{template: template, since: w.now}
 		default:
 			a.failures[i] = templateFailure{}
@@ -59,13 +59,13 @@ func (a *templateAudit) hasFailed(p pod) bool {
 func (a *templateAudit) checkPod(i int) {
 	w := a.world
 	m := w.cluster.members[i]
-	if m.set.lastImage == "" || isBad(m.set.lastImage) || m.pod.revision != m.set.template {
+	if last := m.set.lastPod; last == (settings{}) || isBad(last.image) || last.isUnplaceable() || m.pod.revision != m.set.template {
 		return
 	}
 
 	for k, failure := range a.failures {
 		isEarlier := a.releases[i].template == failure.template && a.releases[i].viewed <= failure.since
-		if k != i && failure.template == m.pod.revision.own() && !isEarlier {
+		if k != i && failure.template == m.pod.revision.settings && !isEarlier {
 			w.violate(5, "%s gets the image %s, which has failed for %s since %d s",
 				nodeNames[i], failure.template.image, nodeNames[k], failure.since)
 		}

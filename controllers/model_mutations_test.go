@@ -1,92 +1,25 @@
-package converge_test
+package controllers
 
 import (
 	"cmp"
-	"flag"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/hosts"
-	"github.com/posnet/posnet/internal/manifests/placement"
 	"github.com/posnet/posnet/internal/testkits/convergetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
-
-var (
-	firstSeed = flag.Uint64("seed", 0, "first seed of the random tests")
-	seedCount = flag.Uint64("seeds", 0, "number of seeds of the random tests; 0: that of the tier")
-)
-
-func TestRandomOperations(t *testing.T) {
-	suitetest.Long(t)
-	t.Parallel()
-
-	first := *firstSeed
-	seeds := cmp.Or(*seedCount, suitetest.ByTier[uint64](t, 100, 250))
-	counts := map[string]int{}
-	for seed := first; seed < first+seeds; seed++ {
-		if v := convergetest.Run(convergetest.Options{Seed: seed, Counts: counts}); v != nil {
-			t.Fatalf("%v\nreplay: go test ./internal/control/converge -run TestRandomOperations -seed %d -seeds 1", v, seed)
-		}
-	}
-
-	for _, event := range []string{
-		"restart", "eviction", "refused eviction", "permitted pause", "replacement", "refused replacement", "removal",
-		"scale down", "stake record", "rejected record", "settings record", "jail", "return", "ban",
-		"repair of RolloutBlocked", "rollout restart", "lost volume", "disconnection", "crashed container", "Event Hibernated",
-		"drained host", "blocked drain", "silent host", "forced deletion", "replaced host", "preemption", "bad placement", "move",
-		"cordoned pool", "destroyed host", "spared host", "state sync",
-	} {
-		if counts[event] == 0 && seeds >= 100 {
-			t.Errorf("no run has the event %q", event)
-		}
-	}
-}
-
-func TestRandomResets(t *testing.T) {
-	suitetest.Long(t)
-	t.Parallel()
-
-	first := *firstSeed
-	seeds := cmp.Or(*seedCount, suitetest.ByTier[uint64](t, 30, 200))
-	counts := map[string]int{}
-	for seed := first; seed < first+seeds; seed++ {
-		if v := convergetest.Run(convergetest.Options{Seed: seed, Resets: true, Counts: counts}); v != nil {
-			t.Fatalf("%v\nreplay: go test ./internal/control/converge -run TestRandomResets -seed %d -seeds 1", v, seed)
-		}
-	}
-
-	for _, event := range []string{
-		"clean start", "interrupted reset", "abandoned reset", "forced reset", "restored next chain",
-		"reset during a move", "reset after lost blocks",
-	} {
-		if counts[event] == 0 && seeds >= 200 {
-			t.Errorf("no run has the event %q", event)
-		}
-	}
-}
-
-func TestSeedReplaysARun(t *testing.T) {
-	suitetest.Long(t)
-	t.Parallel()
-
-	neverReady := convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) { s.Conditions = s.Conditions[1:] }}
-	first := convergetest.Run(convergetest.Options{Seed: 3, Mutation: neverReady})
-	second := convergetest.Run(convergetest.Options{Seed: 3, Mutation: neverReady})
-	if first == nil || !reflect.DeepEqual(first, second) {
-		t.Errorf("the first run ends with %v\nand the second with %v", first, second)
-	}
-}
 
 // budgetOfRanges calls a validator critical by the worst case of all weights that each one can have.
 func budgetOfRanges(s converge.State, a *converge.Actions) {
@@ -134,19 +67,21 @@ func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
 }
 
 // Each mutation is a defect that an operator has had. No seed is chosen for it.
-func TestMutations(t *testing.T) {
+func TestModelFindsMutations(t *testing.T) {
 	suitetest.FullOnly(t, "it needs hundreds of seeds")
-	t.Parallel()
-	const maxSeeds = 2000
+	maxSeeds := cmp.Or(*SeedCount, 2000)
 
 	for name, tt := range map[string]struct {
+		theme    convergetest.Theme // of the seeds that are searched, to save time
 		mutation convergetest.Mutation
 		want     []string // parts of the violation
 	}{
 		"new validators count as proposers": {
+			convergetest.Stakes,
 			convergetest.Mutation{State: withoutDrawFrom}, []string{"invariant 1"},
 		},
 		"a lost key does not prevent a restart": {
+			convergetest.Mixed,
 			convergetest.Mutation{
 				State: func(s *converge.State) {
 					for i := range s.Validators {
@@ -159,6 +94,7 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 2", "the restart of", "the last process with its key"},
 		},
 		"a lost key does not prevent an eviction": {
+			convergetest.Evictions,
 			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) {
 				if a.Budget != nil {
 					a.Budget.IsClosed = false
@@ -167,10 +103,12 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 2", "the eviction of", "the last process with its key"},
 		},
 		"uncertain stakes open the budgets": {
+			convergetest.Evictions,
 			convergetest.Mutation{Actions: budgetOfRanges},
 			[]string{"invariant 1", "the eviction of"},
 		},
 		"nodes are offline until the first poll": {
+			convergetest.Rollouts,
 			convergetest.Mutation{State: func(s *converge.State) {
 				if s.PollTime.IsZero() && !s.Jails {
 					s.PollTime = s.Time
@@ -182,6 +120,7 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 1", "the restart of"},
 		},
 		"records follow one that the chain rejects": {
+			convergetest.Stakes,
 			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
 				if len(a.Records) > 0 && !s.Spec.Hibernate {
 					raises := slices.DeleteFunc(s.Chain.Changes(s.Desired), func(c topology.StakeChange) bool {
@@ -193,18 +132,22 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 3", "which was reverted"},
 		},
 		"a stuck pod gets a template that fails": {
+			convergetest.Rollouts,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.IsReleased = v.IsReleased || v.FailureMayEnd })},
 			[]string{"invariant 5", "missing-"},
 		},
 		"there is no pause between restarts": {
+			convergetest.Rollouts,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.ReadyFor = time.Hour })},
 			[]string{"invariant 5", "crashing-"},
 		},
 		"a deleted claim goes unnoticed": {
+			convergetest.Mixed,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.VolumeLoss = "" })},
 			[]string{"invariant 6", "the restart of"},
 		},
 		"StatefulSets follow the edits of others at once": {
+			convergetest.Rollouts,
 			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
 				for _, v := range s.Validators {
 					a.Trial = append(a.Trial, v.Name)
@@ -213,6 +156,7 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 1", "the restart of"},
 		},
 		"a host is known only by its pod": {
+			convergetest.LostHosts,
 			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
 				for i := range s.ValidatorStatuses {
 					s.ValidatorStatuses[i].Host = ""
@@ -221,26 +165,31 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 7"},
 		},
 		"a status has no age": {
+			convergetest.Rollouts,
 			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) { s.LastHeartbeatTime = nil }},
 			[]string{"invariant 4", "s old"},
 		},
 		"budgets judge single validators": {
+			convergetest.Mixed,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.Placement.Volume = hosts.NoVolume })},
 			[]string{"invariant 8"},
 		},
 		"each pod without a host means a drain": {
+			convergetest.Evictions,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) {
 				if v.Placement.Pod.IsUnschedulable {
-					cordon(v)
+					v.Placement.Host.Taints = []corev1.Taint{{Key: corev1.TaintNodeUnschedulable}}
 				}
 			})},
 			[]string{"invariant 1", "the eviction of"},
 		},
 		"a rollout ignores cordons": {
+			convergetest.Mixed,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.Placement.Host.Taints = nil })},
 			[]string{"invariant 2", "cannot return"},
 		},
 		"a drain evicts pods that are not ready": {
+			convergetest.Moves,
 			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) {
 				if a.Budget != nil {
 					a.Budget.HoldsUnready = false
@@ -249,24 +198,27 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 10", "evicted with its volume"},
 		},
 		"no exit of a process is noticed": {
+			convergetest.Moves,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.Placement.HasExited = false })},
 			[]string{"NodeLost", "does not exist"},
 		},
 		"the next pod starts before the drainer has tried again": {
+			convergetest.Moves,
 			convergetest.Mutation{Actions: func(_ converge.State, a *converge.Actions) { a.DelayClaim = nil }},
 			[]string{"invariant 8", "does not end"},
 		},
 		"a locked key is free once its claim is gone": {
-			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) {
-				v.Placement.HasExited = v.Placement.HasExited || v.Placement.Volume == hosts.NoVolume
-			})},
-			[]string{"invariant 7", "starts on"},
+			convergetest.Moves,
+			convergetest.Mutation{Placement: func(p *hosts.Placement) { p.HasExited = p.HasExited || p.Volume == hosts.NoVolume }},
+			[]string{"invariant 7", "while its process may run"},
 		},
 		"a move ignores old blocks": {
+			convergetest.Moves,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.OldestBlock, v.Backfill = 1, nil })},
 			[]string{"invariant 6", "within keepBlocks"},
 		},
 		"a long wait means a lost host": {
+			convergetest.Mixed,
 			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) {
 				if v.Failure.Reason == conditions.ReasonUnschedulable && !v.FailureMayEnd {
 					v.Failure.Reason = conditions.ReasonNodeLost
@@ -275,6 +227,7 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 4", "no Node shows a loss"},
 		},
 		"blocked polls mean a halt": {
+			convergetest.Mixed,
 			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
 				if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionQuorumLost); c.Status == metav1.ConditionUnknown {
 					c.Status = metav1.ConditionTrue
@@ -283,6 +236,7 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 4", "the chain has its quorum"},
 		},
 		"critical validators are evicted together": {
+			convergetest.Mixed,
 			convergetest.Mutation{Actions: func(s converge.State, a *converge.Actions) {
 				if a.Budget != nil && len(s.Validators) == 2 && *s.Spec.Disruption.AllowQuorumLoss {
 					a.Budget.MaxUnavailable = a.Budget.NonCritical
@@ -291,12 +245,17 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 6", "copies of the chain"},
 		},
 		"later validators are in no term": {
-			convergetest.Mutation{LacksTerm: func(t placement.Term) bool { return t.IsRest }}, []string{"invariant 9", "is empty"},
+			convergetest.Stakes,
+			convergetest.Mutation{LacksTerm: func(t corev1.PodAffinityTerm) bool { return t.LabelSelector.MatchLabels[resources.LabelRole] != "" }},
+			[]string{"invariant 9", "is empty"},
 		},
 		"zones are in no term": {
-			convergetest.Mutation{LacksTerm: func(t placement.Term) bool { return t.PerZone }}, []string{"invariant 9", "the zone"},
+			convergetest.Mixed,
+			convergetest.Mutation{LacksTerm: func(t corev1.PodAffinityTerm) bool { return t.TopologyKey == corev1.LabelTopologyZone }},
+			[]string{"invariant 9", "the zone"},
 		},
 		"the phase follows the spec": {
+			convergetest.Mixed,
 			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
 				if strings.Contains(s.Conditions[0].Message, "stopping: ") {
 					s.Phase = v1alpha1.PhaseHibernated
@@ -305,14 +264,17 @@ func TestMutations(t *testing.T) {
 			[]string{"invariant 4", "the phase is Hibernated"},
 		},
 		"a ban is progress": {
+			convergetest.Stakes,
 			convergetest.Mutation{Status: withoutStalled(v1alpha1.ConditionValidatorBanned)},
 			[]string{"invariant 3", "neither ready nor stalled: ValidatorBanned"},
 		},
 		"a lost authority does not prevent a restart": {
+			convergetest.Mixed,
 			convergetest.Mutation{State: func(s *converge.State) { s.Jails = s.Jails && s.HasAuthority }},
 			[]string{"invariant 2", "counts as an absence"},
 		},
 		"waiting for a node is a blocker": {
+			convergetest.Mixed,
 			convergetest.Mutation{Status: func(s *v1alpha1.PosNetworkStatus) {
 				if strings.Contains(s.Conditions[0].Message, "; waiting for ") {
 					meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStalled).Status = metav1.ConditionTrue
@@ -324,8 +286,12 @@ func TestMutations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			for seed := range uint64(maxSeeds) {
-				v := convergetest.Run(convergetest.Options{Seed: seed, Mutation: tt.mutation})
+			for seed := range maxSeeds {
+				if convergetest.ThemeOf(seed) != tt.theme {
+					continue
+				}
+
+				v := convergetest.Run(convergetest.Options{Operator: modelOperator, Seed: seed, Mutation: tt.mutation})
 				lacks := func(part string) bool { return !strings.Contains(strings.SplitN(v.Error(), "\n", 2)[0], part) }
 				if v != nil && !slices.ContainsFunc(tt.want, lacks) {
 					t.Logf("seed %d: %s", seed, v.Message)

@@ -1,0 +1,87 @@
+package controllers
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/cacheindex"
+	"github.com/posnet/posnet/controllers/internal/hostcache"
+	"github.com/posnet/posnet/internal/testkits/convergetest"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
+)
+
+// modelOperator is the operator that ships, with the part of the manager played by package convergetest.
+var modelOperator = convergetest.Operator{Cache: cacheOptions(nil, true), NewBackoff: newBackoff, Start: startModelProcess}
+
+type modelProcess struct {
+	*Reconciler
+
+	queue    workQueue
+	handlers map[string][]handler.EventHandler // by kind
+	nodes    *hostcache.Source
+}
+
+func startModelProcess(e convergetest.Environment) convergetest.Process {
+	r := newReconciler(
+		environment{client: e.Client, apiReader: e.APIReader, events: e.Events, monitor: e.Monitor, clock: e.Clock, random: e.Random},
+		Options{Image: "posnet.example/node:v1", ReplaceOnDrain: e.ReplacesOnDrain},
+	)
+	r.hooks = testHooks{editPlacements: e.EditPlacements, step: e.Step}
+
+	// Neither kind of source can fail here.
+	_ = monitorSource(e.Monitor.Monitor).Start(context.Background(), e.Queue)
+	for kind := range objectKinds() {
+		_ = cacheindex.Source(e.Indexer, kind).Start(context.Background(), e.Queue)
+	}
+
+	p := &modelProcess{Reconciler: r, queue: e.Queue, handlers: map[string][]handler.EventHandler{}}
+	for _, w := range r.watches() {
+		kind := memcluster.KindOf(w.kind)
+		p.handlers[kind] = append(p.handlers[kind], w.handler)
+	}
+
+	if e.ReadsNodes {
+		r.hosts.Replace(nil)
+		p.nodes = &hostcache.Source{Cache: &r.hosts, Objects: e.Client, Queue: e.Queue}
+	}
+	return p
+}
+
+func (p *modelProcess) Tick() { p.heartbeats.enqueueDue(p.queue) }
+
+func (p *modelProcess) Handle(e memcluster.Event) {
+	for _, h := range p.handlers[e.Kind] {
+		p.dispatch(e, h, predicate.Funcs{})
+	}
+
+	switch {
+	case e.Kind == v1alpha1.Kind:
+		p.dispatch(e, &handler.EnqueueRequestForObject{}, isEdited)
+	case e.Kind != "Node", p.nodes == nil:
+	case e.New == nil:
+		p.nodes.Handle(context.Background(), watch.Deleted, e.Old.(*corev1.Node))
+	default:
+		p.nodes.Handle(context.Background(), watch.Modified, e.New.(*corev1.Node))
+	}
+}
+
+func (p *modelProcess) dispatch(e memcluster.Event, h handler.EventHandler, filter predicate.TypedPredicate[client.Object]) {
+	ctx := context.Background()
+	created, updated, deleted := event.CreateEvent{Object: e.New}, event.UpdateEvent{ObjectOld: e.Old, ObjectNew: e.New}, event.DeleteEvent{Object: e.Old}
+
+	switch {
+	case e.Old == nil && filter.Create(created):
+		h.Create(ctx, created, p.queue)
+	case e.New == nil && filter.Delete(deleted):
+		h.Delete(ctx, deleted, p.queue)
+	case e.Old != nil && e.New != nil && filter.Update(updated):
+		h.Update(ctx, updated, p.queue)
+	}
+}

@@ -1,0 +1,153 @@
+package convergetest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
+)
+
+// A scenario is one change of a small, healthy network. It must reach its result without a repair, whichever request of
+// the operator fails. Failures lists those from the requests of a run without one, so a new request needs no new test.
+
+// scenarioTimeout is enough for a move that has to begin again after a restart of the operator.
+const scenarioTimeout second = 240
+
+// Scenario is a change with its expected result.
+type Scenario struct {
+	Name string
+
+	stakes     []int64
+	hasStaking bool
+	change     func(*world)   // of a network that is ready; nil: the first start is the change
+	effect     map[string]int // how often each of scenarioEffects must happen, if at all
+}
+
+// scenarioEffects are the events of a trace that end a pod, a volume or a quorum, or change the chain.
+var scenarioEffects = []string{
+	string(restarted), string(scaledDown), string(removed), string(moved), "lost volume", "permitted pause", "new chain", "stake record",
+}
+
+// Failure is what goes wrong in a scenario. The zero value is nothing.
+type Failure struct {
+	Number  int // of the request, from 1
+	Request memcluster.Request
+	Outcome memcluster.Outcome
+	// FreezesCache keeps the kind of the request out of the cache for some seconds, so that the operator misses its write.
+	FreezesCache bool
+
+	// LaggingKinds are late in the cache during the whole change.
+	LaggingKinds []string
+}
+
+func (f Failure) String() string {
+	switch {
+	case f.Number == 0:
+		return fmt.Sprint("lag of ", f.LaggingKinds)
+	case f.FreezesCache:
+		return fmt.Sprintf("%d %s: %s and stale cache", f.Number, f.Request, f.Outcome)
+	}
+	return fmt.Sprintf("%d %s: %s", f.Number, f.Request, f.Outcome)
+}
+
+// Failures returns each way in which each request of a scenario can fail, and the lags of the kinds that matter to it.
+// The violation is that of the run without a failure.
+func Failures(o Options) (failures, lags []Failure, _ *Violation) {
+	w := run(o)
+
+	var kinds []string
+	for k, r := range w.operator.outages.requests {
+		add := func(freezesCache bool, outcomes ...memcluster.Outcome) {
+			for _, outcome := range outcomes {
+				failures = append(failures, Failure{Number: k + 1, Request: r, Outcome: outcome, FreezesCache: freezesCache})
+			}
+		}
+
+		add(false, memcluster.Refused)
+		if r.IsWrite() {
+			add(false, memcluster.Conflict, memcluster.Lost, memcluster.Crash)
+			add(true, memcluster.Served, memcluster.Lost)
+			kinds = append(kinds, r.Kind)
+		}
+	}
+
+	lags = []Failure{{LaggingKinds: cachedKinds}}
+	for _, kind := range cachedKinds {
+		if slices.Contains(kinds, kind) || kind == podKind || kind == nodeKind {
+			others := slices.DeleteFunc(slices.Clone(cachedKinds), func(other string) bool { return other == kind })
+			lags = append(lags, Failure{LaggingKinds: []string{kind}}, Failure{LaggingKinds: others})
+		}
+	}
+
+	return failures, lags, w.violation
+}
+
+func (s *Scenario) setup() setup {
+	spec := defaultManifest().Spec.DeepCopy()
+	if !s.hasStaking {
+		spec.Staking = nil
+	}
+	spec.Storage.WhenDeleted = v1alpha1.DeleteVolumes
+	spec.Validators = nil
+	for i, stake := range s.stakes {
+		spec.Validators = append(spec.Validators, v1alpha1.Validator{Name: nodeNames[i], Stake: stake})
+	}
+
+	return setup{
+		spec: spec, hosts: len(s.stakes) + 1, zones: 1, hasLocalVolumes: true, replacesOnDrain: true,
+		canBackfill: true, backfillRate: 100, maxPodDelay: 1, podEndDelays: []second{2}, maxDowntime: 1,
+	}
+}
+
+func (s *Scenario) play(w *world) {
+	hasBlock := func() bool { return w.status.Height > 0 }
+	if s.change != nil {
+		w.awaitReady(hasBlock)
+	}
+
+	w.counts = map[string]int{}
+	w.hasBegun = true
+	for _, kind := range w.Failure.LaggingKinds {
+		w.operator.informers.lags[kind] = maxLag
+	}
+	if s.change != nil {
+		s.change(w)
+	}
+	w.awaitReady(hasBlock)
+
+	for _, kind := range scenarioEffects {
+		if got, want := w.counts[kind], s.effect[kind]; got != want {
+			w.violate(3, "the run has %d events %q instead of %d", got, kind, want)
+		}
+	}
+}
+
+// await runs a scenario until a condition holds. Unless a request has failed, the network must not stall meanwhile.
+func (w *world) await(holds func() bool) {
+	for deadline := w.now + scenarioTimeout; w.violation == nil; {
+		w.tick()
+
+		if w.Failure.Number == 0 && w.isTrue(v1alpha1.ConditionStalled) {
+			w.violate(4, "a healthy change is reported as %s", w.message(v1alpha1.ConditionStalled))
+		}
+		if holds() {
+			return
+		}
+		if w.now == deadline {
+			w.violate(3, "the %s does not end: %s", w.Scenario.Name, w.message(v1alpha1.ConditionReady))
+		}
+	}
+}
+
+// awaitReady also waits for the status, and until the operator has got over the failure.
+func (w *world) awaitReady(holds func() bool) {
+	w.await(func() bool {
+		o := w.operator
+		isReady := w.isTrue(v1alpha1.ConditionReady) && w.status.ObservedGeneration == w.manifest.Generation
+		hasRecovered := o.process != nil && !o.last.hasFailure && !o.informers.isFrozen()
+
+		return isReady && hasRecovered && holds()
+	})
+	w.audit.checkSettled()
+}

@@ -1,0 +1,123 @@
+package convergetest
+
+import (
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
+)
+
+// The members that scenarios change. Unless stated otherwise, the first one, alice, has a quorum of her own.
+const bob, carol = 1, 2
+
+// MainScenarios are the changes that create, restart or delete the nodes of every network.
+var MainScenarios = []*Scenario{
+	{
+		Name: "first start", stakes: []int64{1000, 1000},
+		effect: map[string]int{"new chain": 1},
+	},
+	{
+		// The quorum needs alice and one of the others.
+		Name: "rollout", stakes: []int64{1000, 300, 300},
+		change: func(w *world) { w.user.changeImage() },
+		effect: map[string]int{string(restarted): 3, "permitted pause": 1},
+	},
+	{
+		Name: "move", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.moveBob(func(h *host) bool { return len(administrator{w}.podsOn(h)) == 0 }, func(h *host) {
+				h.isDeleted = w.Failure.Outcome != memcluster.Crash // after a missed exit, only a user can unlock the key
+			})
+		},
+		effect: map[string]int{string(moved): 1, "lost volume": 1},
+	},
+	{
+		Name: "reset", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.user.orderFault("disconnect", bob, scenarioTimeout)
+			w.resets.request(w.chain.id.String())
+			w.await(w.resets.isComplete)
+		},
+		effect: map[string]int{"new chain": 1, "lost volume": 2},
+	},
+}
+
+// OtherScenarios have the remaining features, and changes that overlap.
+var OtherScenarios = []*Scenario{
+	{
+		Name: "end of a drain during a move", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.moveBob(func(*host) bool { return w.cluster.members[bob].pod.endAt != 0 }, func(h *host) { h.closedUntil = 0 })
+		},
+		effect: map[string]int{string(moved): 1, "lost volume": 1},
+	},
+	{
+		Name: "exchange of a validator", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.user.usedNames++
+			w.user.edit("exchange", func(s *v1alpha1.PosNetworkSpec) { s.Validators[bob].Name = nodeNames[carol] })
+			w.await(func() bool { return !w.cluster.members[bob].hasSecret && !w.cluster.members[bob].hasClaim })
+		},
+		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
+	},
+	{
+		Name: "change of a role during a rollout", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.user.changeImage()
+			w.await(func() bool { return !w.cluster.members[bob].set.isHeld })
+			w.user.edit("full node", func(s *v1alpha1.PosNetworkSpec) { s.Validators[bob].Stake = 0 })
+		},
+		effect: map[string]int{string(restarted): 2, "permitted pause": 1, "stake record": 1},
+	},
+	{
+		Name: "rollout with staking", stakes: []int64{1000, 100}, hasStaking: true,
+		change: func(w *world) { w.user.changeImage() },
+		effect: map[string]int{string(restarted): 2, "permitted pause": 1},
+	},
+	{
+		Name: "hibernation", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.user.toggleHibernation()
+			w.awaitReady(func() bool { return !w.cluster.hasPods() })
+			w.user.toggleHibernation()
+		},
+		effect: map[string]int{string(scaledDown): 2},
+	},
+	{
+		Name: "pause", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.user.togglePause()
+			w.user.scaleStakes()
+			w.user.changeImage()
+
+			end := w.now + statusDelay
+			w.await(func() bool { return w.now == end })
+			w.user.togglePause()
+		},
+		effect: map[string]int{string(restarted): 2, "permitted pause": 1, "stake record": 2},
+	},
+	{
+		Name: "series of faults", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.user.orderFault("disconnect", bob, scenarioTimeout)
+			w.await(func() bool { return w.nodes[bob].isCutOff })
+			w.user.clearFaults()
+			w.awaitReady(func() bool { return !w.nodes[bob].isCutOff })
+
+			w.user.orderFault("stop", bob, statusDelay)
+			w.await(func() bool { return !w.cluster.members[bob].pod.exists() })
+			w.await(func() bool { return w.isUp(bob) })
+		},
+		effect: map[string]int{string(scaledDown): 1},
+	},
+}
+
+// moveBob cordons his host, changes that host when it is due, and waits for the end of the move.
+func (w *world) moveBob(isDue func(*host) bool, change func(*host)) {
+	m := &w.cluster.members[bob]
+	h := m.claimHost
+	h.closure = cordoned
+	h.closedUntil = forever
+
+	w.await(func() bool { return isDue(h) })
+	change(h)
+	w.await(func() bool { return m.pod.isReady && m.lockHost == nil })
+}
