@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -50,6 +51,16 @@ func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desi
 // deleteEmptyChain deletes the objects that depend on the genesis, so that they are created again.
 func (r *Reconciler) deleteEmptyChain(ctx context.Context, s *observedState, out *outcome) {
 	out.progress = append(out.progress, "the chain has no block yet: starting again with the validators of the spec")
+
+	authority := find[*corev1.Secret](s.cluster, resources.AuthorityName(s.network.Name))
+	if authority != nil && authority.Annotations[lifecycle.AnnotationGivenUp] == "" {
+		givenUp := authority.DeepCopy()
+		metav1.SetMetaDataAnnotation(&givenUp.ObjectMeta, lifecycle.AnnotationGivenUp, "true")
+
+		if !out.recordError(r.applier.Patch(ctx, givenUp, client.MergeFromWithOptions(authority, client.MergeFromWithOptimisticLock{}))) {
+			return
+		}
+	}
 
 	objects, isLast := s.cluster.view().EmptyChainObjects()
 	if isLast {

@@ -21,9 +21,10 @@ import (
 //
 // The zero value knows nothing, and permits no deletion.
 type ChainHistory struct {
-	isEmpty bool
-	genesis *genesis.Genesis // nil until one is seen
-	started sets.Set[string]
+	isEmpty   bool
+	hasBlocks bool             // for certain, whereas a chain that is not isEmpty may have none
+	genesis   *genesis.Genesis // nil until one is seen
+	started   sets.Set[string]
 }
 
 // AuthorityShowsBlocks reports whether the chain in the Secret of the authority may have a block.
@@ -53,6 +54,7 @@ func (h *ChainHistory) Observe(c Cluster, g *genesis.Genesis, hasBlocks bool) {
 	}
 	h.recordPods(c)
 
+	h.hasBlocks = hasBlocks
 	if hasBlocks {
 		h.isEmpty = false
 		return
@@ -111,11 +113,32 @@ func (h *ChainHistory) hasQuorumStarted() bool {
 	return topology.IsQuorum(started, total)
 }
 
+// AnnotationGivenUp of the authority's Secret is set before the first deletion of an empty chain. Its keys are then gone,
+// so the replacement must also be completed after a revert of the edit, and by the next operator.
+const AnnotationGivenUp = "posnet.dev/given-up"
+
+// authority returns the Secret with the genesis, or nil.
+func (c Cluster) authority() *corev1.Secret {
+	for _, o := range c.Objects {
+		if secret, isSecret := o.(*corev1.Secret); isSecret && secret.Name == resources.AuthorityName(c.Network.Name) {
+			return secret
+		}
+	}
+
+	return nil
+}
+
 // NeedsNewGenesis reports whether a network without blocks must start again with a new genesis: validators were removed
 // from the spec, and too few are online to commit this change. c and g are those of the last Observe.
 func (h *ChainHistory) NeedsNewGenesis(c Cluster, g *genesis.Genesis, specErrors field.ErrorList, poll *nodemonitor.Snapshot) bool {
 	mayChange := !c.Network.Spec.Paused && len(specErrors) == 0
-	if !h.isEmpty || g == nil || !mayChange {
+	if g == nil || !mayChange {
+		return false
+	}
+	if authority := c.authority(); authority != nil && authority.Annotations[AnnotationGivenUp] != "" {
+		return !h.hasBlocks
+	}
+	if !h.isEmpty {
 		return false
 	}
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/controllers/resources"
@@ -111,6 +112,7 @@ func TestNeedsNewGenesis(t *testing.T) {
 		history    ChainHistory
 		specErrors field.ErrorList
 	}
+	giveUp := func(in *input) { metav1.SetMetaDataAnnotation(&in.authority().ObjectMeta, AnnotationGivenUp, "true") }
 
 	for name, tt := range map[string]struct {
 		change func(*input)
@@ -145,6 +147,19 @@ func TestNeedsNewGenesis(t *testing.T) {
 		"there is no genesis":     {func(in *input) { in.genesis = nil }, false},
 		"the network is paused":   {func(in *input) { in.Network.Spec.Paused = true }, false},
 		"the spec is invalid":     {func(in *input) { in.specErrors = field.ErrorList{{}} }, false},
+
+		"the edit is reverted too late": {func(in *input) {
+			giveUp(in)
+			in.genesis.Validators = in.genesis.Validators[:2]
+		}, true},
+		"the next operator continues": {func(in *input) {
+			giveUp(in)
+			in.history = ChainHistory{}
+		}, true},
+		"a block has come nevertheless": {func(in *input) {
+			giveUp(in)
+			in.history.Observe(in.Cluster, in.genesis, true)
+		}, false},
 	} {
 		in := input{fixture: newFixture()}
 		in.history.Observe(in.Cluster, in.genesis, false)

@@ -20,8 +20,10 @@ type Scenario struct {
 
 	stakes     []int64
 	hasStaking bool
-	change     func(*world)   // of a network that is ready; nil: the first start is the change
+	isNew      bool // the change begins with the creation of the network, instead of when it is ready
+	change     func(*world)
 	effect     map[string]int // how often each of scenarioEffects must happen, if at all
+	mayVary    []string       // those of them that depend on the timing
 }
 
 // scenarioEffects are the events of a trace that end a pod, a volume or a quorum, or change the chain.
@@ -102,7 +104,7 @@ func (s *Scenario) setup() setup {
 
 func (s *Scenario) play(w *world) {
 	hasBlock := func() bool { return w.status.Height > 0 }
-	if s.change != nil {
+	if !s.isNew {
 		w.awaitReady(hasBlock)
 	}
 
@@ -111,13 +113,11 @@ func (s *Scenario) play(w *world) {
 	for _, kind := range w.Failure.LaggingKinds {
 		w.operator.informers.lags[kind] = maxLag
 	}
-	if s.change != nil {
-		s.change(w)
-	}
+	s.change(w)
 	w.awaitReady(hasBlock)
 
 	for _, kind := range scenarioEffects {
-		if got, want := w.counts[kind], s.effect[kind]; got != want {
+		if got, want := w.counts[kind], s.effect[kind]; got != want && !slices.Contains(s.mayVary, kind) {
 			w.violate(3, "the run has %d events %q instead of %d", got, kind, want)
 		}
 	}

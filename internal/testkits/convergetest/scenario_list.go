@@ -11,7 +11,8 @@ const bob, carol = 1, 2
 // MainScenarios are the changes that create, restart or delete the nodes of every network.
 var MainScenarios = []*Scenario{
 	{
-		Name: "first start", stakes: []int64{1000, 1000},
+		Name: "first start", stakes: []int64{1000, 1000}, isNew: true,
+		change: func(*world) {},
 		effect: map[string]int{"new chain": 1},
 	},
 	{
@@ -48,6 +49,21 @@ var OtherScenarios = []*Scenario{
 			w.moveBob(func(*host) bool { return w.cluster.members[bob].pod.endAt != 0 }, func(h *host) { h.closedUntil = 0 })
 		},
 		effect: map[string]int{string(moved): 1, "lost volume": 1},
+	},
+	{
+		Name: "revert during the replacement of an empty chain", stakes: []int64{1000, 1000}, isNew: true,
+		change: func(w *world) {
+			w.user.misplacePods()
+			w.await(func() bool { return w.cluster.members[bob].pod.exists() && w.now > 2*maxLag })
+
+			w.user.edit("remove", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:bob] })
+			w.await(func() bool { return w.writes.isReplacingEmptyChain })
+			w.user.edit("revert", func(s *v1alpha1.PosNetworkSpec) { *s = *w.setup.spec })
+		},
+		effect: map[string]int{"new chain": 2},
+
+		// The new genesis can precede the revert, and an outdated cache can bring an empty claim back.
+		mayVary: []string{string(restarted), "stake record", "lost volume"},
 	},
 	{
 		Name: "exchange of a validator", stakes: []int64{1000, 100},
