@@ -85,7 +85,7 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 		a.warnOfVolume(v, obstacle{cause: "the network is suspended", remedy: adviseUncordon(v.host()) + ", and set spec.hibernate to false"})
 	case lastCopy != nil:
 		m.queue = append(m.queue, v.Name)
-		if isUnheld := !v.PodRunning && !v.HasNewVolume; isUnheld { // the drain can end before the copy exists
+		if isUnheld := !v.Placement.Pod.IsScheduled && !v.Placement.IsKeyLocked; isUnheld { // the drain can end before the copy exists
 			a.warnOfVolume(v, *lastCopy)
 		}
 	case s.Spec.Paused:
