@@ -244,7 +244,7 @@ func (s *safety) isInevitable(i int, d decision) bool {
 func (s *safety) settledSet(d decision, isRefusalFinal bool) *types.ValidatorSet {
 	w := s.world
 	var changes []topology.StakeChange
-	if !w.cluster.isAuthorityLost {
+	if !w.cluster.isAuthorityLost && !d.manifest.Spec.Paused {
 		changes = w.chain.report().Changes(desiredValidators(&d.manifest.Spec, &w.cluster))
 	}
 	changes = slices.DeleteFunc(changes, func(c topology.StakeChange) bool {
