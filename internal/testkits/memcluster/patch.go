@@ -1,6 +1,7 @@
 package memcluster
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 
@@ -14,7 +15,13 @@ import (
 )
 
 func (s *Server) patch(old client.Object, kind apitypes.PatchType, patch []byte, isStatus bool) (client.Object, error) {
-	document, err := json.Marshal(old)
+	// Most patches leave the spec alone, and to encode it takes most of their time.
+	encoded, keepsSpec := old, !bytes.Contains(patch, []byte(`"spec"`)) && !bytes.Contains(patch, []byte(`"/spec`))
+	if keepsSpec {
+		encoded = withField(old, "Spec", emptyLike(old))
+	}
+
+	document, err := json.Marshal(encoded)
 	if err != nil {
 		return nil, err
 	}
@@ -26,6 +33,10 @@ func (s *Server) patch(old client.Object, kind apitypes.PatchType, patch []byte,
 	if err := json.Unmarshal(document, patched); err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
+	if keepsSpec {
+		patched = withField(patched, "Spec", old)
+	}
+
 	return s.update(old, patched, isStatus)
 }
 
