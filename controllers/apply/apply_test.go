@@ -16,7 +16,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -25,6 +28,8 @@ import (
 	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -42,16 +47,29 @@ type testApplier struct {
 	writes  []string
 }
 
+// connect returns a client with a namespace. The first tier has an API server in memory, and the second a real one.
+func connect(t *testing.T) (client.Client, string) {
+	if isReal := suitetest.ByTier(t, false, true); isReal {
+		return testkube.Shared().Client, testkube.Shared().Namespace(t)
+	}
+
+	scheme := runtime.NewScheme()
+	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		t.Fatal(err)
+	}
+	return memcluster.NewServer(scheme, clock.RealClock{}).Connect().Client(), "games"
+}
+
 func newTestApplier(t *testing.T, text string) *testApplier {
 	t.Helper()
-	c := testkube.Shared()
+	c, namespace := connect(t)
 	n, err := manifest.Read("test", strings.NewReader("apiVersion: posnet.dev/v1alpha1\nkind: PosNetwork\nmetadata: {name: alpha}\nspec:\n"+text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.Namespace = c.Namespace(t)
-	r := &testApplier{t: t, client: c.Client, network: n}
-	r.Applier = apply.New(c.Client, c.Client, func(verb, kind string, _ error) { r.writes = append(r.writes, verb+" "+kind) })
+	n.Namespace = namespace
+	r := &testApplier{t: t, client: c, network: n}
+	r.Applier = apply.New(c, c, func(verb, kind string, _ error) { r.writes = append(r.writes, verb+" "+kind) })
 	if err := r.client.Create(t.Context(), n); err != nil {
 		t.Fatal(err)
 	}
@@ -264,6 +282,7 @@ func (r *testApplier) resourceVersions() map[string]string {
 // An image that an admission policy rewrites is not written again, unless the desired image
 // changes.
 func TestImageRewritePolicy(t *testing.T) {
+	suitetest.FullOnly(t, "it needs admission policies")
 	r := newTestApplier(t, quickstart)
 	testkube.MirrorImages(t, testkube.Shared(), r.network.Namespace, "mirror.example/")
 	image := func() string {

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // applyAsRelease applies an object as the operators of all releases do.
@@ -26,6 +27,7 @@ func (r *testApplier) applyAsRelease(o client.Object) error {
 
 // A budget gets minAvailable regardless of its field manager, and release f1d728b can then apply maxUnavailable.
 func TestBudgetRollback(t *testing.T) {
+	suitetest.FullOnly(t, "it needs the validation of a real API server")
 	const toMinAvailable = `{"spec":{"maxUnavailable":null,"minAvailable":0}}`
 	histories := map[string]struct{ manager, patch string }{
 		"applied by f1d728b":    {resources.ManagedBy, `{}`},

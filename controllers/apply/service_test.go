@@ -83,6 +83,7 @@ var typeDependentFields = []struct {
 
 // Every type is reached from every other one, whatever a user has set on the Service.
 func TestServiceTypeChanges(t *testing.T) {
+	suitetest.FullOnly(t, "it needs the defaults and the validation of a real API server")
 	r := newTestApplier(t, quickstart)
 	desired := map[corev1.ServiceType]*corev1.Service{}
 	all := []corev1.ServiceType{clusterIP, nodePort, loadBalancer}
@@ -130,6 +131,7 @@ func withType(t *testing.T, patch string, serviceType corev1.ServiceType) string
 
 // A restricted load balancer of the manifest is closed without being open to all clients in between.
 func TestCloseLoadBalancer(t *testing.T) {
+	suitetest.FullOnly(t, "it needs the defaults and the validation of a real API server")
 	r := newTestApplier(t, quickstart)
 	annotations := map[string]string{rangesKey: trusted}
 	open := r.service(v1alpha1.APIService{
@@ -165,6 +167,7 @@ func TestCloseLoadBalancer(t *testing.T) {
 
 // Kubernetes refuses another class for a load balancer. The remedy in the error works.
 func TestLoadBalancerClassChange(t *testing.T) {
+	suitetest.FullOnly(t, "it needs the defaults and the validation of a real API server")
 	r := newTestApplier(t, quickstart)
 	r.check(r.applyOne(r.service(v1alpha1.APIService{Type: loadBalancer})))
 
