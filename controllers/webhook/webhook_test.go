@@ -27,6 +27,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/webhook"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/freeport"
 	testkube "github.com/posnet/posnet/test/kubetest"
@@ -45,6 +46,7 @@ type testServer struct {
 
 func startTestServer(t *testing.T) *testServer {
 	t.Helper()
+	suitetest.Long(t)
 	c := testkube.Shared()
 	r := &testServer{t: t, client: c.Client, namespace: c.Namespace(t), probeAddress: freeAddress(t)}
 	_, port, err := net.SplitHostPort(freeAddress(t))

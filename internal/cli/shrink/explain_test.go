@@ -12,6 +12,7 @@ import (
 )
 
 func TestExplain(t *testing.T) {
+	suitetest.Long(t)
 	const staking = `{"staking": {"epochBlocks": 2}, "ledger": {"blockReward": 0, "devAccounts": {}}}`
 
 	for name, tt := range map[string]struct{ network, steps, want string }{

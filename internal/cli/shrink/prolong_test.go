@@ -8,11 +8,13 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/sim"
 )
 
 // In each test, another pace only ends a step before the effect of its fault arrives. A remedy still passes.
 func TestEarlyEndIsNoRemedy(t *testing.T) {
+	suitetest.Long(t)
 	const (
 		network = `{"builder": {"when": "true"}, "consensus": {"minBlockInterval": "%s"}, "ledger": {"blockReward": 0},
 		  "staking": {"epochBlocks": 5, "downtime": {"windowBlocks": 10}}}`
