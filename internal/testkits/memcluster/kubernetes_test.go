@@ -9,6 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -26,6 +27,7 @@ func TestMain(m *testing.M) { os.Exit(kubetest.Main(m)) }
 func TestServerAgreesWithKubernetes(t *testing.T) {
 	for name, script := range map[string]func(*session){
 		"apply": applyScript, "patch": patchScript, "deletion": deletionScript, "pod": podScript, "immutable data": secretScript,
+		"orphans": orphanScript,
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster := kubetest.Shared()
@@ -176,6 +178,12 @@ func deletionScript(s *session) {
 
 	s.merge(`{"metadata":{"finalizers":null}}`)
 	s.delete()
+}
+
+func orphanScript(s *session) {
+	s.kind = &corev1.ConfigMap{}
+	s.create(s.kind)
+	s.delete(client.PropagationPolicy(metav1.DeletePropagationOrphan))
 }
 
 func podScript(s *session) {

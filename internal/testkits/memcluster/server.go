@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"time"
 
@@ -216,6 +217,9 @@ func (s *Server) delete(old client.Object, options *client.DeleteOptions) error 
 	deleted := shallowCopy(old)
 	deleted.SetDeletionGracePeriodSeconds(&grace)
 	deleted.SetDeletionTimestamp(new(metav1.NewTime(s.now().Add(time.Duration(grace) * time.Second))))
+	if ptr.Equal(options.PropagationPolicy, new(metav1.DeletePropagationOrphan)) {
+		deleted.SetFinalizers(slices.Concat(old.GetFinalizers(), []string{metav1.FinalizerOrphanDependents}))
+	}
 	s.commitOrRemove(old, deleted)
 
 	return nil
