@@ -9,9 +9,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/node/types"
 )
@@ -35,6 +37,31 @@ func findRevocation(t *v1alpha1.PosTest, orders testrun.Orders, n *v1alpha1.PosN
 		return fmt.Sprintf("network %s was paused during the test", n.Name)
 	case isDestructive && !n.Spec.Disruption.AllowDestructiveTests:
 		return fmt.Sprintf("spec.disruption.allowDestructiveTests of network %s was turned off during the test", n.Name)
+	}
+	return ""
+}
+
+// findUnsafeWipe returns why the test must end before one of its remaining wipes; empty: it may continue.
+//
+// A wipe takes a missing pod as proof that the process has ended. On a lost host, the pod disappears without that: a user
+// deletes it by force, or Kubernetes does after the deletion of the Node.
+func (n *Network) findUnsafeWipe() string {
+	if !hasBegun(n.Test.PosTest) {
+		return ""
+	}
+
+	names := slices.Clone(n.Test.orders.Wipe)
+	steps := n.Test.Spec.Steps
+	for _, later := range steps[min(len(n.Test.Status.Steps), len(steps)):] {
+		names = append(names, later.Wipe...)
+	}
+
+	for _, name := range names {
+		pod := n.Pods[name]
+		if pod != nil && (conditions.IsNodeLost(pod) || converge.IsDeletionOverdue(pod.DeletionTimestamp, n.Now)) {
+			return fmt.Sprintf("the data of %s was not deleted: host %s does not respond, and %[1]s may still run and vote there",
+				name, pod.Spec.NodeName)
+		}
 	}
 	return ""
 }

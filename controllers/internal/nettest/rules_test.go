@@ -79,6 +79,38 @@ func TestFindRevocation(t *testing.T) {
 	}
 }
 
+func TestFindUnsafeWipe(t *testing.T) {
+	wipesNow := func(n *Network) { n.Test.orders.Wipe = []string{"a", "b"} }
+	wipesLater := func(n *Network) { n.Test.Spec.Steps[1].Wipe = []string{"b"} }
+	hasWiped := func(n *Network) { n.Test.Spec.Steps[0].Wipe = []string{"b"} }
+	isLost := func(n *Network) {
+		n.Pods["b"].Spec.NodeName = "host"
+		n.Pods["b"].Status.Conditions = []corev1.PodCondition{{Type: corev1.ContainersReady, Status: corev1.ConditionTrue}}
+	}
+	isOverdueBy := func(d time.Duration) func(*Network) {
+		return func(n *Network) { n.Pods["b"].DeletionTimestamp = &metav1.Time{Time: now.Add(-d)} }
+	}
+
+	const refusal = "the data of b was not deleted"
+	for name, tt := range map[string]struct {
+		wipe, pod func(*Network)
+		want      string
+	}{
+		"a healthy pod":         {wipesNow, unchanged, ""},
+		"a pod that ends":       {wipesNow, isOverdueBy(0), ""},
+		"a pod that never ends": {wipesNow, isOverdueBy(time.Hour), refusal},
+		"a lost host":           {wipesNow, isLost, refusal},
+		"before a later wipe":   {wipesLater, isLost, refusal},
+		"after the wipe":        {hasWiped, isLost, ""},
+		"before the test":       {func(n *Network) { wipesLater(n); notBegun(n) }, isLost, ""},
+	} {
+		n := newNetwork()
+		tt.wipe(n)
+		tt.pod(n)
+		wantReason(t, name, n.findUnsafeWipe(), tt.want)
+	}
+}
+
 func TestPodsToKill(t *testing.T) {
 	stop := func(n *Network) { n.Test.orders.Stop = []string{"a", "b"} }
 	endsWithin := func(seconds int64) func(*Network) {
