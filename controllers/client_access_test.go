@@ -8,46 +8,23 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/testkits/convergetest"
 )
 
-// admittedPorts evaluates the ingress rules of a namespace for two pods, as the network of a cluster does.
-func (r *testEnv) admittedPorts(from, to *corev1.Pod) (ports []int) {
+// admittedPorts evaluates the ingress rules of a namespace for two pods.
+func (r *testEnv) admittedPorts(from, to *corev1.Pod) []int {
 	r.t.Helper()
 	var policies networkingv1.NetworkPolicyList
 	if err := r.client.List(r.t.Context(), &policies, client.InNamespace(r.namespace)); err != nil {
 		r.t.Fatal(err)
 	}
 
-	matches := func(s *metav1.LabelSelector, set labels.Set) bool {
-		selector, err := metav1.LabelSelectorAsSelector(s)
-		return err == nil && selector.Matches(set)
-	}
-	isSource := func(p networkingv1.NetworkPolicyPeer) bool {
-		isInNamespace := from.Namespace == r.namespace
-		if p.NamespaceSelector != nil {
-			isInNamespace = matches(p.NamespaceSelector, labels.Set{corev1.LabelMetadataName: from.Namespace})
-		}
-		return p.IPBlock == nil && isInNamespace && (p.PodSelector == nil || matches(p.PodSelector, from.Labels))
-	}
-
-	for _, policy := range policies.Items {
-		for _, rule := range policy.Spec.Ingress {
-			if matches(&policy.Spec.PodSelector, to.Labels) && (len(rule.From) == 0 || slices.ContainsFunc(rule.From, isSource)) {
-				for _, port := range rule.Ports {
-					ports = append(ports, port.Port.IntValue())
-				}
-			}
-		}
-	}
-
-	slices.Sort(ports)
-	return slices.Compact(ports)
+	return convergetest.AdmittedPorts(policies.Items, from, to)
 }
 
 // operatorPod returns the pod of an installation.

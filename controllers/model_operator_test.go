@@ -31,7 +31,7 @@ type modelProcess struct {
 func startModelProcess(e convergetest.Environment) convergetest.Process {
 	r := newReconciler(
 		environment{client: e.Client, apiReader: e.APIReader, events: e.Events, monitor: e.Monitor, clock: e.Clock, random: e.Random},
-		Options{Image: "posnet.example/node:v1", ReplaceOnDrain: e.ReplacesOnDrain},
+		Options{Image: "posnet.example/node:v1", Namespace: e.Namespace, ReplaceOnDrain: e.ReplacesOnDrain},
 	)
 	r.hooks = testHooks{editPlacements: e.EditPlacements, step: e.Step}
 

@@ -17,7 +17,7 @@
 //	operator.go       the processes of the operator, which can end after any write
 //	informers.go      its cache, which lags for each kind
 //	outages.go        which of its requests fail
-//	polls.go          the connections of its monitor
+//	polls.go          the connections of its monitor, which network_policy.go must admit
 //
 //	faults.go         what users and machines do; theme.go selects among it
 //	careless.go       what users and other controllers do to the objects
@@ -44,6 +44,7 @@
 //   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
 //   - With replaceOnDrain, an upgrade that destroys all hosts needs no repair, and loses no block within keepBlocks.
 //   - A reset deletes only the chain that it names, and once. The next chain inherits no damage, and raises no alarm.
+//   - A reset waits for snapshots. Once the status has observed the policy Retain, the network owns no data.
 //   - During a pause, no pod, volume or stake changes.
 //   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
 //
@@ -64,7 +65,7 @@
 //
 // The seeds are fixed in both tiers. A failure prints the whole run, and the command that replays it.
 //
-// The model has one network, which is never deleted. It has no invalid specs, lost labels, PosTests or snapshots, and its
+// The model has one network, which is never deleted. It has no invalid specs, lost labels or PosTests, and its
 // user has a backup of each Secret. The other tests in controllers cover these. The operator reconciles at most once per
 // second, and nothing else happens meanwhile.
 package convergetest

@@ -22,7 +22,8 @@ const (
 
 // cachedKinds are those that the operator watches in the model.
 var cachedKinds = []string{
-	v1alpha1.Kind, podKind, setKind, claimKind, secretKind, configMapKind, budgetKind, nodeKind, "Service", "ServiceAccount", "NetworkPolicy",
+	v1alpha1.Kind, podKind, setKind, claimKind, secretKind, configMapKind, budgetKind, nodeKind,
+	"Service", "ServiceAccount", "NetworkPolicy", "PosSnapshot",
 }
 
 // maxLag of a cache. The limits in docs/operator.md assume an API server that keeps up.

@@ -100,8 +100,8 @@ func (o *operator) start() {
 	o.process = w.Operator.Start(Environment{
 		Client: o.connection.CachedClient(o.informers.start()), APIReader: o.connection.Client(), Indexer: w.api.server,
 		Events: eventRecorder{operator: o}, Queue: o.queue, Clock: w.clock, Random: w.keySource, Step: o.step, EditPlacements: o.editPlacements,
-		Monitor:         Monitor{Monitor: o.polls.start(), onTrack: func() { o.recordsDecision = o.current.decision }},
-		ReplacesOnDrain: w.setup.replacesOnDrain, ReadsNodes: !w.setup.isBlind,
+		Monitor:   Monitor{Monitor: o.polls.start(), onTrack: func() { o.recordsDecision = o.current.decision }},
+		Namespace: operatorPod.Namespace, ReplacesOnDrain: w.setup.replacesOnDrain, ReadsNodes: !w.setup.isBlind,
 	})
 }
 

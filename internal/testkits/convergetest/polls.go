@@ -95,7 +95,7 @@ func (p *polls) Dial(address string, onReset func()) (poll.Connection, error) {
 	check(err)
 
 	for i := range w.nodes {
-		if w.cluster.members[i].pod.address() == ip && w.nodes[i].isRunning {
+		if w.cluster.members[i].pod.address() == ip && w.nodes[i].isRunning && w.api.admitsOperator(i) {
 			c := &connection{client: client{world: w, index: i}, startedAt: w.nodes[i].startedAt, onReset: onReset}
 			p.connections[i] = c
 			return c, nil

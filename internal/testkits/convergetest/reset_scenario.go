@@ -17,6 +17,7 @@ const (
 	resetTimeout second = 400
 	// foreignChain is the id in a manifest that was copied from another network.
 	foreignChain = "foreign"
+	snapshotName = "accounts"
 )
 
 // resetScenario is a user who resets a damaged network instead of repairing it. It checks invariant 11.
@@ -89,6 +90,18 @@ func (s *resetScenario) request(id string) {
 			spec.Reset = &v1alpha1.Reset{NetworkID: id}
 		}
 	})
+}
+
+// requestWithSnapshot applies a snapshot and the request together. The snapshot takes longer than any lag of the cache.
+func (s *resetScenario) requestWithSnapshot() {
+	w := s.world
+	w.api.create(&v1alpha1.PosSnapshot{ObjectMeta: objectMeta(snapshotName), Spec: v1alpha1.PosSnapshotSpec{Network: networkKey.Name}})
+	s.request(w.chain.id.String())
+	w.wait(maxLag + 1)
+
+	taken := find[*v1alpha1.PosSnapshot](w.api, snapshotName).DeepCopy()
+	taken.Status.Hash = types.Hash{1}.String()
+	w.api.server.Put(taken)
 }
 
 // awaitReady ends the temporary faults. Lost hosts stay lost.
@@ -188,6 +201,9 @@ func (s *resetScenario) checkCommit() {
 	}
 	if slices.Contains(s.deleted, id) {
 		w.violate(11, "the chain %s is reset twice", id)
+	}
+	if snapshot := find[*v1alpha1.PosSnapshot](w.api, snapshotName); snapshot != nil && snapshot.Status.Hash == "" {
+		w.violate(11, "the chain %s is reset before its snapshot is taken", id)
 	}
 	s.deleted = append(s.deleted, id)
 	s.isDeleting = true

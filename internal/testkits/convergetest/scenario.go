@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
@@ -91,6 +94,7 @@ func (s *Scenario) setup() setup {
 		spec.Staking = nil
 	}
 	spec.Storage.WhenDeleted = v1alpha1.DeleteVolumes
+	spec.API.NetworkPolicyPeers = []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}}
 	spec.Validators = nil
 	for i, stake := range s.stakes {
 		spec.Validators = append(spec.Validators, v1alpha1.Validator{Name: nodeNames[i], Stake: stake})
@@ -137,6 +141,13 @@ func (w *world) await(holds func() bool) {
 		if w.now == deadline {
 			w.violate(3, "the %s does not end: %s", w.Scenario.Name, w.message(v1alpha1.ConditionReady))
 		}
+	}
+}
+
+// wait lets some seconds pass, in which the network may stall.
+func (w *world) wait(duration second) {
+	for end := w.now + duration; w.now < end && w.violation == nil; {
+		w.tick()
 	}
 }
 

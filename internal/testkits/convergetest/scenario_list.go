@@ -8,7 +8,7 @@ import (
 // The members that scenarios change. Unless stated otherwise, the first one, alice, has a quorum of her own.
 const bob, carol = 1, 2
 
-// MainScenarios are the changes that create, restart or delete the nodes of every network.
+// MainScenarios are the changes that create, restart, delete or protect the nodes of every network.
 var MainScenarios = []*Scenario{
 	{
 		Name: "first start", stakes: []int64{1000, 1000}, isNew: true,
@@ -39,6 +39,12 @@ var MainScenarios = []*Scenario{
 		},
 		effect: map[string]int{"new chain": 1, "lost volume": 2},
 	},
+	{
+		Name: "retention", stakes: []int64{1000},
+		change: func(w *world) {
+			w.user.edit("retain", func(s *v1alpha1.PosNetworkSpec) { s.Storage.WhenDeleted = v1alpha1.RetainVolumes })
+		},
+	},
 }
 
 // OtherScenarios have the remaining features, and changes that overlap.
@@ -64,6 +70,32 @@ var OtherScenarios = []*Scenario{
 
 		// The new genesis can precede the revert, and an outdated cache can bring an empty claim back.
 		mayVary: []string{string(restarted), "stake record", "lost volume"},
+	},
+	{
+		Name: "reset after a snapshot", stakes: []int64{1000},
+		change: func(w *world) {
+			w.resets.requestWithSnapshot()
+			w.await(w.resets.isComplete)
+		},
+		effect: map[string]int{"new chain": 1, "lost volume": 1},
+	},
+	{
+		// The record waits in the pool of a halted chain, and the next process knows nothing of it.
+		Name: "revert of an addition after a restart", stakes: []int64{1000, 1000}, hasStaking: true,
+		change: func(w *world) {
+			w.user.usedNames++
+			w.user.edit("add", func(s *v1alpha1.PosNetworkSpec) {
+				s.Validators = append(s.Validators, v1alpha1.Validator{Name: nodeNames[carol], Stake: 100})
+			})
+			w.await(func() bool { return len(w.chain.pool.waiting) > 0 })
+
+			w.user.hangNode(bob, statusDelay)
+			w.operator.restart(1)
+			w.user.edit("revert", func(s *v1alpha1.PosNetworkSpec) { *s = *w.setup.spec })
+			w.wait(statusDelay)
+			w.await(func() bool { return !w.cluster.members[carol].hasSecret && !w.cluster.members[carol].hasClaim })
+		},
+		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
 	},
 	{
 		Name: "exchange of a validator", stakes: []int64{1000, 100},

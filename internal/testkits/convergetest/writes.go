@@ -31,6 +31,7 @@ func (a *writeAudit) check(e memcluster.Event, i int, by *attempt) {
 	if n, isNetwork := e.New.(*v1alpha1.PosNetwork); isNetwork {
 		by.hasStatus = by.hasStatus || !reflect.DeepEqual(n.Status, w.status)
 		w.resets.checkStatus(n.Status)
+		a.checkRetention(n)
 		return
 	}
 
@@ -42,6 +43,29 @@ func (a *writeAudit) check(e memcluster.Event, i int, by *attempt) {
 		a.checkDeletion(e, i, by)
 	} else if i >= 0 {
 		a.checkKey(e.New, i)
+	}
+}
+
+// checkRetention checks that a user who has waited for the generation can delete a network without losing its data.
+func (a *writeAudit) checkRetention(n *v1alpha1.PosNetwork) {
+	w := a.world
+	isNewlyObserved := n.Status.ObservedGeneration == n.Generation && w.status.ObservedGeneration != n.Generation
+	if !isNewlyObserved || n.Spec.Storage.WhenDeleted == v1alpha1.DeleteVolumes {
+		return
+	}
+
+	var data []kube.Object
+	for _, secret := range memcluster.All[*corev1.Secret](w.api.server) {
+		data = append(data, secret)
+	}
+	for _, claim := range memcluster.All[*corev1.PersistentVolumeClaim](w.api.server) {
+		data = append(data, claim)
+	}
+
+	for _, o := range data {
+		if len(o.GetOwnerReferences()) > 0 && o.GetName() != nextChainName && o.GetDeletionTimestamp() == nil {
+			w.violate(6, "the status has observed the policy Retain, but %s would be deleted with the network", o.GetName())
+		}
 	}
 }
 
