@@ -39,10 +39,11 @@ type chain struct {
 	refusedUntil [maxNodes]second // raises of stake are rejected
 	rejected     map[wantedStake]bool
 
-	lastBlock second
-	lastHalt  second
-	signers   map[types.PublicKey]bool   // of the newest block
-	lastVote  map[types.PublicKey]second // by validator
+	lastBlock    second
+	lastHalt     second
+	delayedUntil second                     // the next block takes longer than a second
+	signers      map[types.PublicKey]bool   // of the newest block
+	lastVote     map[types.PublicKey]second // by validator
 }
 
 func must[T any](value T, err error) T {
@@ -87,7 +88,7 @@ func (c *chain) tick() {
 		c.lastHalt = w.now
 		return
 	}
-	if c.needsBlock() {
+	if w.now >= c.delayedUntil && c.needsBlock() {
 		c.commit()
 	}
 }

@@ -295,19 +295,13 @@ func (u *user) restoreSecrets() {
 
 func (u *user) hang() {
 	w := u.world
-	if i := u.randomNode(); w.responds(i) {
-		u.hangNode(i, pick(w, w.between(2, 8), w.between(20, 150)))
+	i := u.randomNode()
+	if n := &w.nodes[i]; w.responds(i) {
+		n.hangsFrom = w.now
+		n.hangsUntil = w.now + pick(w, w.between(2, 8), w.between(20, 150))
+		w.log("hang", nodeNames[i], "until", n.hangsUntil)
+		w.safety.surprise()
 	}
-}
-
-func (u *user) hangNode(i int, duration second) {
-	w := u.world
-	n := &w.nodes[i]
-	n.hangsFrom = w.now
-	n.hangsUntil = w.now + duration
-
-	w.log("hang", nodeNames[i], "until", n.hangsUntil)
-	w.safety.surprise()
 }
 
 func (u *user) crash() { u.world.stop(u.randomNode(), crashed, decision{}) }

@@ -144,11 +144,10 @@ func (w *world) await(holds func() bool) {
 	}
 }
 
-// wait lets some seconds pass, in which the network may stall.
+// wait lets some seconds of a scenario pass.
 func (w *world) wait(duration second) {
-	for end := w.now + duration; w.now < end && w.violation == nil; {
-		w.tick()
-	}
+	end := w.now + duration
+	w.await(func() bool { return w.now == end })
 }
 
 // awaitReady also waits for the status, and until the operator has got over the failure.

@@ -80,8 +80,8 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{"new chain": 1, "lost volume": 1},
 	},
 	{
-		// The record waits in the pool of a halted chain, and the next process knows nothing of it.
-		Name: "revert of an addition after a restart", stakes: []int64{1000, 1000}, hasStaking: true,
+		// The record waits for a slow block, and the next process knows nothing of it.
+		Name: "revert of an addition after a restart", stakes: []int64{1000, 100},
 		change: func(w *world) {
 			w.user.usedNames++
 			w.user.edit("add", func(s *v1alpha1.PosNetworkSpec) {
@@ -89,10 +89,9 @@ var OtherScenarios = []*Scenario{
 			})
 			w.await(func() bool { return len(w.chain.pool.waiting) > 0 })
 
-			w.user.hangNode(bob, statusDelay)
+			w.chain.delayedUntil = w.now + statusDelay
 			w.operator.restart(1)
 			w.user.edit("revert", func(s *v1alpha1.PosNetworkSpec) { *s = *w.setup.spec })
-			w.wait(statusDelay)
 			w.await(func() bool { return !w.cluster.members[carol].hasSecret && !w.cluster.members[carol].hasClaim })
 		},
 		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
@@ -135,9 +134,7 @@ var OtherScenarios = []*Scenario{
 			w.user.togglePause()
 			w.user.scaleStakes()
 			w.user.changeImage()
-
-			end := w.now + statusDelay
-			w.await(func() bool { return w.now == end })
+			w.wait(statusDelay)
 			w.user.togglePause()
 		},
 		effect: map[string]int{string(restarted): 2, "permitted pause": 1, "stake record": 2},
