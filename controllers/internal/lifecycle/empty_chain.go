@@ -21,10 +21,9 @@ import (
 //
 // The zero value knows nothing, and permits no deletion.
 type ChainHistory struct {
-	isEmpty   bool
-	hasBlocks bool             // for certain, whereas a chain that is not isEmpty may have none
-	genesis   *genesis.Genesis // nil until one is seen
-	started   sets.Set[string]
+	isEmpty bool
+	genesis *genesis.Genesis // nil until one is seen
+	started sets.Set[string]
 }
 
 // AuthorityShowsBlocks reports whether the chain in the Secret of the authority may have a block.
@@ -54,7 +53,6 @@ func (h *ChainHistory) Observe(c Cluster, g *genesis.Genesis, hasBlocks bool) {
 	}
 	h.recordPods(c)
 
-	h.hasBlocks = hasBlocks
 	if hasBlocks {
 		h.isEmpty = false
 		return
@@ -114,36 +112,24 @@ func (h *ChainHistory) hasQuorumStarted() bool {
 }
 
 // AnnotationGivenUp of the authority's Secret is set before the first deletion of an empty chain. Its keys are then gone,
-// so the replacement must also be completed after a revert of the edit, and by the next operator.
+// so the replacement must also be completed after a revert of the edit. It is no proof that the chain is still empty.
 const AnnotationGivenUp = "posnet.dev/given-up"
 
-// authority returns the Secret with the genesis, or nil.
-func (c Cluster) authority() *corev1.Secret {
-	for _, o := range c.Objects {
-		if secret, isSecret := o.(*corev1.Secret); isSecret && secret.Name == resources.AuthorityName(c.Network.Name) {
-			return secret
-		}
-	}
-
-	return nil
+func (c Cluster) isGivenUp() bool {
+	return slices.ContainsFunc(c.data(), func(o resources.Object) bool { return o.GetAnnotations()[AnnotationGivenUp] != "" })
 }
 
 // NeedsNewGenesis reports whether a network without blocks must start again with a new genesis: validators were removed
 // from the spec, and too few are online to commit this change. c and g are those of the last Observe.
 func (h *ChainHistory) NeedsNewGenesis(c Cluster, g *genesis.Genesis, specErrors field.ErrorList, poll *nodemonitor.Snapshot) bool {
 	mayChange := !c.Network.Spec.Paused && len(specErrors) == 0
-	if g == nil || !mayChange {
-		return false
-	}
-	if authority := c.authority(); authority != nil && authority.Annotations[AnnotationGivenUp] != "" {
-		return !h.hasBlocks
-	}
-	if !h.isEmpty {
+	if g == nil || !h.isEmpty || !mayChange {
 		return false
 	}
 
 	names := topology.ValidatorNames(&c.Network.Spec)
-	if !slices.ContainsFunc(g.Validators, func(v genesis.Validator) bool { return !slices.Contains(names, v.Name) }) {
+	hasRemoval := slices.ContainsFunc(g.Validators, func(v genesis.Validator) bool { return !slices.Contains(names, v.Name) })
+	if !hasRemoval && !c.isGivenUp() {
 		return false
 	}
 

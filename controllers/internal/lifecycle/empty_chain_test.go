@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/controllers/resources"
@@ -112,7 +111,7 @@ func TestNeedsNewGenesis(t *testing.T) {
 		history    ChainHistory
 		specErrors field.ErrorList
 	}
-	giveUp := func(in *input) { metav1.SetMetaDataAnnotation(&in.authority().ObjectMeta, AnnotationGivenUp, "true") }
+	const noReason = "no validator is removed"
 
 	for name, tt := range map[string]struct {
 		change func(*input)
@@ -142,32 +141,26 @@ func TestNeedsNewGenesis(t *testing.T) {
 			in.run("a")
 			in.respond("a").Status = nil
 		}, false},
-		"no validator is removed": {func(in *input) { in.genesis.Validators = in.genesis.Validators[:2] }, false},
-		"there may be a block":    {func(in *input) { in.history = ChainHistory{} }, false},
-		"there is no genesis":     {func(in *input) { in.genesis = nil }, false},
-		"the network is paused":   {func(in *input) { in.Network.Spec.Paused = true }, false},
-		"the spec is invalid":     {func(in *input) { in.specErrors = field.ErrorList{{}} }, false},
-
-		"the edit is reverted too late": {func(in *input) {
-			giveUp(in)
-			in.genesis.Validators = in.genesis.Validators[:2]
-		}, true},
-		"the next operator continues": {func(in *input) {
-			giveUp(in)
-			in.history = ChainHistory{}
-		}, true},
-		"a block has come nevertheless": {func(in *input) {
-			giveUp(in)
-			in.history.Observe(in.Cluster, in.genesis, true)
-		}, false},
+		noReason:                {func(in *input) { in.genesis.Validators = in.genesis.Validators[:2] }, false},
+		"there may be a block":  {func(in *input) { in.history = ChainHistory{} }, false},
+		"there is no genesis":   {func(in *input) { in.genesis = nil }, false},
+		"the network is paused": {func(in *input) { in.Network.Spec.Paused = true }, false},
+		"the spec is invalid":   {func(in *input) { in.specErrors = field.ErrorList{{}} }, false},
 	} {
-		in := input{fixture: newFixture()}
-		in.history.Observe(in.Cluster, in.genesis, false)
-		in.Network.Spec.Validators = in.Network.Spec.Validators[:2]
+		// The next operator finds the annotation, but pods may have run meanwhile. So it replaces only the reason.
+		for _, isGivenUp := range []bool{false, true} {
+			in := input{fixture: newFixture()}
+			in.history.Observe(in.Cluster, in.genesis, false)
+			in.Network.Spec.Validators = in.Network.Spec.Validators[:2]
+			if isGivenUp {
+				in.object("alpha-authority").SetAnnotations(map[string]string{AnnotationGivenUp: "true"})
+			}
 
-		tt.change(&in)
-		if got := in.history.NeedsNewGenesis(in.Cluster, in.genesis, in.specErrors, in.poll); got != tt.want {
-			t.Errorf("%s: got %t", name, got)
+			tt.change(&in)
+			want := tt.want || (isGivenUp && name == noReason)
+			if got := in.history.NeedsNewGenesis(in.Cluster, in.genesis, in.specErrors, in.poll); got != want {
+				t.Errorf("%s, given up %t: got %t", name, isGivenUp, got)
+			}
 		}
 	}
 }
