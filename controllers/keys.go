@@ -96,10 +96,11 @@ func withReplicaNames(n *v1alpha1.PosNetwork, g *genesis.Genesis) *v1alpha1.PosN
 type keyLoader struct {
 	*networkKeys
 	*Reconciler
-	network      *v1alpha1.PosNetwork
-	state        *clusterState
-	chain        *message.Validators
-	needsGenesis bool // there is no genesis, and never was
+	network         *v1alpha1.PosNetwork
+	state           *clusterState
+	chain           *message.Validators
+	isChainOutdated bool // see lifecycle.Identity
+	needsGenesis    bool // there is no genesis, and never was
 }
 
 func (l *keyLoader) addIssue(reason, format string, args ...any) {
@@ -168,6 +169,7 @@ func (l *keyLoader) loadKeys(ctx context.Context, name string) error {
 	check := lifecycle.Identity{
 		Name: name, Secret: secret, StatefulSet: l.state.StatefulSets[name],
 		Spec: &l.network.Spec, Genesis: l.Genesis, NeedsGenesis: l.needsGenesis, Chain: l.chain, Leaving: l.Leaving,
+		IsChainOutdated: l.isChainOutdated,
 	}.Check()
 
 	switch expected := check.Expected; check.State {

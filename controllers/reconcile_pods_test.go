@@ -146,6 +146,25 @@ func TestEarlierValidatorsChangeNoKeys(t *testing.T) {
 	c.wantCondition(v1alpha1.ConditionDegraded, "True "+conditions.ReasonValidatorsOffline)
 }
 
+// d is a validator of the genesis that has left, and returns to the spec while the list of validators is outdated.
+func TestEarlierValidatorsDelayNewKeys(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+	c.poll(100)
+	c.reconcileAfter(time.Minute)
+	c.remove("alpha-d", &appsv1.StatefulSet{})
+	c.remove("alpha-d-0", &corev1.Pod{})
+	c.remove("alpha-d-keys", &corev1.Secret{})
+
+	c.poll(5, "a", "b", "d")
+	c.reconcile()
+
+	c.chain = c.chain[:3]
+	c.poll(101, "d")
+	c.reconcileOften()
+	c.wantNotStalled()
+	c.wantFirstStart("d")
+}
+
 func TestReconcileNeverReplacesKeysInUse(t *testing.T) {
 	for name, tt := range map[string]struct {
 		damage func(*memoryCluster)

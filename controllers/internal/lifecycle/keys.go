@@ -25,6 +25,9 @@ type Identity struct {
 	NeedsGenesis bool // there is no genesis, and never was
 	Chain        *message.Validators
 	Leaving      []string // see Cluster.Leaving
+
+	// IsChainOutdated says why Chain is unknown: nodes respond, but only with earlier validators.
+	IsChainOutdated bool
 }
 
 // KeyState says whether a pod may start with the keys of a validator, and whether they may be generated.
@@ -106,8 +109,9 @@ func (id Identity) expectedKeys() (keys topology.Keys, isInUse bool) {
 		return PublicKeys(id.StatefulSet)
 	}
 
-	// A Secret takes precedence, because the validator may have joined again with new keys.
-	if id.Chain == nil && id.Genesis != nil && id.Secret == nil {
+	// A Secret takes precedence, because the validator may have joined again with new keys. So does a chain that will
+	// be known soon, because the validator may have left it.
+	if id.Chain == nil && !id.IsChainOutdated && id.Genesis != nil && id.Secret == nil {
 		for _, v := range id.Genesis.Validators {
 			if v.Name == id.Name {
 				return topology.Keys{Sign: v.Key, VRF: v.VRFKey}, true

@@ -54,6 +54,7 @@ func TestKeyStates(t *testing.T) {
 	}
 	damaged := func(id *Identity) { id.Secret = &corev1.Secret{} }
 	noChain := func(id *Identity) { id.Chain = nil }
+	outdated := func(id *Identity) { id.IsChainOutdated = true }
 	noGenesis := func(id *Identity) { id.Genesis = nil }
 	isNew := func(id *Identity) { id.NeedsGenesis = true }
 	leaving := func(id *Identity) { id.Leaving = []string{"a"} }
@@ -68,6 +69,7 @@ func TestKeyStates(t *testing.T) {
 		"a new network":             {[]change{noChain, noGenesis, isNew}, KeysNew, 0},
 		"it joins again":            {[]change{inGenesis(1)}, KeysNew, 0},
 		"the chain is unknown":      {[]change{noChain}, KeysPending, 0},
+		"the chain is outdated":     {[]change{noChain, outdated, inGenesis(1)}, KeysPending, 0},
 		"the network is paused":     {[]change{paused}, KeysNotNeeded, 0},
 		"the genesis is lost":       {[]change{noChain, noGenesis}, KeysNotNeeded, 0},
 		"it leaves and had no keys": {[]change{leaving}, KeysNotNeeded, 0},
