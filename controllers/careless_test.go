@@ -37,7 +37,7 @@ const (
 // TestCarelessUser does to the objects of a network what people and other controllers do, and then follows the advice
 // of the status. A seed determines the manifest and the choices, but neither the keys nor the timing.
 //
-// The model in convergetest lacks names, owners and labels, so this test runs the real operator and Kubernetes'
+// The model in convergetest has no garbage collector and no foreign objects, so this test runs Kubernetes' own
 // controllers. In ten actions, the user deletes, copies, relabels or restores objects, restarts and scales
 // StatefulSets, and rejects writes. The operator must not write to a copy, must not end a pod whose claim is deleted,
 // and must report only what is true. After the repairs, the network must commit a transfer.
