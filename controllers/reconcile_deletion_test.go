@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 
 var (
@@ -276,5 +277,28 @@ func TestReconcileConfirmsRetentionLast(t *testing.T) {
 	c.reconcile()
 	if n := c.network(); n.Status.ObservedGeneration != n.Generation {
 		t.Error("the generation is not confirmed")
+	}
+}
+
+// A new size replaces the claims that have no volume. That of d gets one just before its deletion arrives.
+func TestClaimThatIsBoundMeanwhileRemains(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+	for _, name := range []string{"data-alpha-c-0", claimOfD} {
+		claim := get(c, name, &corev1.PersistentVolumeClaim{})
+		claim.Status.Phase = corev1.ClaimPending
+		c.server.Put(claim)
+	}
+
+	c.connection.Decide = func(r memcluster.Request) memcluster.Outcome {
+		if r.Verb == memcluster.Delete && r.Key.Name == claimOfD {
+			update(c, claimOfD, &corev1.PersistentVolumeClaim{}, func(claim *corev1.PersistentVolumeClaim) { claim.Spec.VolumeName = "disk" })
+		}
+		return memcluster.Served
+	}
+	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Storage.Size = resource.MustParse("77Gi") })
+	c.reconcile()
+
+	if !slices.Contains(c.deleted, "data-alpha-c-0") || get(c, claimOfD, &corev1.PersistentVolumeClaim{}).Spec.VolumeName == "" {
+		t.Errorf("only the claim of c must be replaced: %v", c.deleted)
 	}
 }

@@ -112,6 +112,16 @@ var moveScenarios = []inputScenario{
 		},
 	},
 	{
+		name:  "a cordon warns if the manifest turns the budgets off",
+		start: newHostedCluster,
+		run: func(c *memoryCluster) {
+			c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Disruption.PodDisruptionBudgets = new(false) })
+			c.drainD()
+			c.reconcile()
+			c.wantWarning("VolumeAtRisk", "host-d")
+		},
+	},
+	{
 		name:  "a suspended network reports the hosts of its volumes",
 		start: newHostedCluster,
 		needs: []string{placementField + "IsLastHost"},

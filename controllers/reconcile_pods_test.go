@@ -129,6 +129,19 @@ func TestReconcileListsFirstStart(t *testing.T) {
 	c.wantFirstStart()
 }
 
+func TestRejectedTemplateStillStopsAndStarts(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+	c.rejected = "alpha-d"
+
+	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Hibernate = true })
+	c.reconcile()
+	c.wantRunning()
+
+	c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Hibernate, spec.LogLevel = false, "debug" })
+	c.reconcile()
+	c.wantRunning("a", "b", "c", "d")
+}
+
 // Only a node that is far behind responds. In its blocks, d has the keys that it had before it left and joined again.
 func TestEarlierValidatorsChangeNoKeys(t *testing.T) {
 	c := newRunningCluster(t, v1alpha1.RetainVolumes)

@@ -125,6 +125,16 @@ func TestResetActsOnce(t *testing.T) {
 	c.wantCondition(v1alpha1.ConditionReady, "True AllReady")
 }
 
+func TestNewNetworkIgnoresACopiedRequest(t *testing.T) {
+	c := newMemoryCluster(t, v1alpha1.RetainVolumes)
+	c.edit(func(s *v1alpha1.PosNetworkSpec) {
+		s.Reset = &v1alpha1.Reset{NetworkID: strings.Repeat("0", 64), Snapshot: "of-another-namespace"}
+	})
+
+	c.wantNewChain(nil)
+	c.wantResetState(v1alpha1.ResetIgnored)
+}
+
 func TestResetDeletesNothingUnlessItCanSucceed(t *testing.T) {
 	editing := func(change func(*v1alpha1.PosNetworkSpec)) func(*memoryCluster) {
 		return func(c *memoryCluster) { c.edit(change) }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 func TestReconcileWritesStatus(t *testing.T) {
@@ -55,6 +56,19 @@ func TestReconcileWritesStatus(t *testing.T) {
 	c.reconcile()
 	want("before the first poll", 2, 24*time.Second)
 	c.wantCondition(v1alpha1.ConditionQuorumLost, "False QuorumOnline")
+}
+
+func TestReconcileCountsBothKindsOfEvidence(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+	c.advance(time.Minute)
+	c.poll(2)
+	c.lastPoll.Evidence = []message.Evidence{{Name: "a"}}
+	c.lastPoll.ProposalEvidence = []message.ProposalEvidence{{Name: "a"}}
+	c.reconcile()
+
+	if a := c.network().Status.ValidatorStatuses[0]; a.Evidence != 2 {
+		t.Errorf("got %+v", a)
+	}
 }
 
 func TestReconcileReportsOutage(t *testing.T) {
