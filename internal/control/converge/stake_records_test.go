@@ -218,6 +218,16 @@ func TestRemovedNodeDoesNotCountForARestart(t *testing.T) {
 	}
 }
 
+// The driver keeps its pod, so the network does not match its spec.
+func TestPauseKeepsARemovalPending(t *testing.T) {
+	l := newLoop(9, 9, 9, 9, 0)
+	l.setStake("e", 0)
+	outcome{remove: "e"}.check(t, l.step())
+
+	l.Spec.Paused = true
+	outcome{remove: "e", progress: "removing: e"}.check(t, l.step())
+}
+
 // In each case, a change has waited for a block for a minute.
 func TestMiningIsAdvisedOnlyIfItHelps(t *testing.T) {
 	for name, tt := range map[string]struct {

@@ -211,6 +211,7 @@ func completeReport(s *State, m *Memory, p Policy, a *Actions) {
 			a.report(b.Message)
 		}
 		a.Blockers, a.causes = nil, nil
+		a.reportNames("removing", a.Remove)
 	}
 
 	m.drains.report(s, a)
