@@ -219,7 +219,9 @@ func (a *writeAudit) checkMove(i int, d decision) {
 
 	object, orphan := d.hosts.hosts[h.index], w.fleet.orphans[i]
 	viewedPod := d.pods.cluster.members[i].pod
-	isOtherMoving := slices.ContainsFunc(d.claims.cluster.members[:], func(m member) bool { return m.isMoving })
+
+	// A move off a lost host waits for the user, and holds up no other.
+	isOtherMoving := slices.ContainsFunc(d.claims.cluster.members[:], func(m member) bool { return m.isMoving && !m.lockHost.isLost() })
 
 	switch {
 	case !w.movesVolumes(), object.exists && !object.closure.isDrain():
