@@ -20,16 +20,24 @@ const maxHandshakeBytes = 16 << 10
 // Connect implements poll.Connector. The context of PollLedger limits its time.
 func (t transport) Connect(ctx context.Context, n *poll.Node, use func(poll.Socket)) {
 	stream := &limitedConn{left: maxHandshakeBytes}
-	dialer := websocket.Dialer{NetDialContext: stream.dial}
+	stop := func() bool { return false }
+	defer func() { stop() }()
+
+	// The library ignores a cancellation, both in the handshake and in a read.
+	dialer := websocket.Dialer{NetDialContext: func(_ context.Context, network, address string) (_ net.Conn, err error) {
+		if stream.Conn, err = new(net.Dialer).DialContext(ctx, network, address); err != nil {
+			return nil, err
+		}
+		stop = context.AfterFunc(ctx, func() { _ = stream.Close() })
+
+		return stream, nil
+	}}
 
 	conn, _, err := dialer.DialContext(ctx, "ws://"+n.Address+"/ws", nil) //nolint:bodyclose // it needs no closing
 	if err != nil {
 		return
 	}
 	defer conn.Close()
-
-	stop := context.AfterFunc(ctx, func() { _ = conn.Close() }) // ends a read that waits
-	defer stop()
 
 	limits := t.poller.limits(listLimits)
 	conn.SetReadLimit(int64(limits.Bytes))
@@ -42,13 +50,6 @@ func (t transport) Connect(ctx context.Context, n *poll.Node, use func(poll.Sock
 type limitedConn struct {
 	net.Conn
 	left int
-}
-
-func (c *limitedConn) dial(ctx context.Context, network, address string) (_ net.Conn, err error) {
-	if c.Conn, err = new(net.Dialer).DialContext(ctx, network, address); err != nil {
-		return nil, err
-	}
-	return c, nil
 }
 
 func (c *limitedConn) Read(p []byte) (int, error) {
