@@ -74,7 +74,9 @@ func (p *modelProcess) Handle(e memcluster.Event) {
 
 func (p *modelProcess) dispatch(e memcluster.Event, h handler.EventHandler, filter predicate.TypedPredicate[client.Object]) {
 	ctx := context.Background()
-	created, updated, deleted := event.CreateEvent{Object: e.New}, event.UpdateEvent{ObjectOld: e.Old, ObjectNew: e.New}, event.DeleteEvent{Object: e.Old}
+	created := event.CreateEvent{Object: e.New}
+	updated := event.UpdateEvent{ObjectOld: e.Old, ObjectNew: e.New}
+	deleted := event.DeleteEvent{Object: e.Old}
 
 	switch {
 	case e.Old == nil && filter.Create(created):
