@@ -61,7 +61,11 @@ func begin(f *move.Facts) {
 }
 
 func startElsewhere(f *move.Facts) {
-	f.Placement = hosts.Placement{Pod: hosts.Pod{IsScheduled: true}, Volume: hosts.LocalVolume, Host: hosts.Host{Name: "new", Health: hosts.Ready}}
+	f.Placement = hosts.Placement{
+		Pod:    hosts.Pod{IsScheduled: true},
+		Volume: hosts.LocalVolume,
+		Host:   hosts.Host{Name: "new", Health: hosts.Ready},
+	}
 	f.HasClaim = true
 	f.IsRunning = true
 	f.IsRecent = false

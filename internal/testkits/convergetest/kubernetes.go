@@ -61,7 +61,8 @@ func (m *member) syncSet() cause {
 // admitsEviction reports whether the API server evicts the pod of a member.
 func (c *cluster) admitsEviction(budgets []*policyv1.PodDisruptionBudget, i int) bool {
 	p := c.members[i].pod
-	own := slices.DeleteFunc(slices.Clone(budgets), func(b *policyv1.PodDisruptionBudget) bool { return !selects(b.Spec.Selector, fixedLabels(i)) })
+	isOfOthers := func(b *policyv1.PodDisruptionBudget) bool { return !selects(b.Spec.Selector, fixedLabels(i)) }
+	own := slices.DeleteFunc(slices.Clone(budgets), isOfOthers)
 
 	switch {
 	case !p.isRunning, len(own) == 0:

@@ -114,7 +114,8 @@ func (o order) status(now second) *message.FaultStatus {
 		s.Links = append(s.Links, message.LinkFault{Validator: name, Disconnected: true})
 	}
 	for _, notice := range o.Notices {
-		s.Active = append(s.Active, message.ActiveFault{Fault: notice.Fault, SecondsLeft: int(faultfile.End(notice).Sub(now.time()) / time.Second)})
+		timeLeft := faultfile.End(notice).Sub(now.time())
+		s.Active = append(s.Active, message.ActiveFault{Fault: notice.Fault, SecondsLeft: int(timeLeft / time.Second)})
 	}
 
 	return s

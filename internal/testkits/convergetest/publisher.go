@@ -95,7 +95,11 @@ func (p *publisher) publishSet(i int) {
 	s := &stored.Status
 	if s.ObservedGeneration != set.observed || s.CurrentRevision != set.current.hash || s.UpdateRevision != set.update.hash {
 		updated := *stored
-		updated.Status = appsv1.StatefulSetStatus{ObservedGeneration: set.observed, CurrentRevision: set.current.hash, UpdateRevision: set.update.hash}
+		updated.Status = appsv1.StatefulSetStatus{
+			ObservedGeneration: set.observed,
+			CurrentRevision:    set.current.hash,
+			UpdateRevision:     set.update.hash,
+		}
 		p.put(&updated)
 	}
 }
