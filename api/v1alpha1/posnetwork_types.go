@@ -260,8 +260,8 @@ type Builder struct {
 	// +kubebuilder:validation:MaxLength=1024
 	When string `json:"when,omitempty"`
 
-	// interval is how often the rule is evaluated, from 10ms to 1h. Each change of the pool also triggers an
-	// evaluation.
+	// interval is how often the rule is evaluated, from 10ms to 1h. A change of the pool, or a comparison of idle or
+	// pool.age with a constant, takes effect without waiting for it.
 	// +optional
 	// +kubebuilder:default="3s"
 	// +kubebuilder:validation:Type=string

@@ -16,8 +16,7 @@ spec:
     - {name: dave, stake: 20}
 
   # Build a block for every three records, and at least every two seconds. The second condition produces empty
-  # blocks, so that there is something to see at once. It becomes true with time alone, which a validator
-  # notices once per interval.
+  # blocks, so that there is something to see at once.
   builder:
     when: "pool.size >= 3 || idle >= duration('2s')"
     interval: 250ms

@@ -129,7 +129,7 @@ type Engine struct {
 
 	// Of the main loop alone:
 	started       bool
-	ruleDue       bool       // a height has started, or the pool has changed: evaluate the rule
+	ruleDue       bool       // a height has started, the pool has changed, or the alarm went off: evaluate the rule
 	lastCommit    time.Time  // when the head was committed, or the start of the network
 	recordArrival types.Time // average arrival of the records in the newest block; 0 if none was in the pool
 

@@ -130,7 +130,9 @@ func (e *Engine) tick() {
 	e.voting.RequestBlock()
 	e.skipToFloor()
 	e.retryPrecommit()
-	e.builder.Evaluate(false) // the next second has room for more unsigned records
+
+	// The next second has room for more unsigned records, and a threshold of the rule may be near enough for the alarm.
+	e.builder.Evaluate(false)
 }
 
 // postEvent passes an event to the core. It waits while too many calls are queued, so that a peer that

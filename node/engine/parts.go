@@ -163,6 +163,7 @@ func (e *Engine) dutiesConfig() duties.Config {
 		Round:          func() uint32 { return e.consensusStatus.Load().Round },
 		HasCandidate:   func() bool { return e.builder.HasCandidate() },
 		ShouldBuildFor: func(winner types.PublicKey) bool { return e.builder.ShouldBuildFor(winner) },
+		UntilRuleHolds: func(winner types.PublicKey) time.Duration { return e.builder.UntilRuleHolds(winner) },
 		Build:          func(a consensus.BuildBlock) { e.step(e.builder.Build(a)) },
 	}
 }
@@ -182,6 +183,9 @@ func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
 		Limits: blockbuilder.Limits{Records: o.Config.Builder.MaxRecords, Bytes: min(o.Config.Builder.MaxBytes, e.pruner.Space.MaxBlockBytes())},
 		Rule:   &proposer.Rule{When: rule, Chain: e.chain, Pool: e.pool, Clock: e.clock, Logger: e.log, Idle: e.idle},
 		Demand: e.requests.AddTo(e.duties), System: e.duties,
+
+		Forecast: proposer.NewForecast(rule),
+		Alarm:    &proposer.Alarm{Clock: e.clock, Enqueue: e.enqueueCall, Call: e.reevaluate},
 
 		Chain: e.chain, Pool: e.pool, Admission: e.admission, Guests: e.guests, Clock: e.clock, Logger: e.log,
 		Censor: o.Censor, Forge: o.Forge, Keep: e.proposals.Add, Step: e.step, Fail: e.fail,

@@ -301,7 +301,8 @@ spec:
                   interval:
                     default: 3s
                     description: interval is how often the rule is evaluated, from
-                      10ms to 1h. Each change of the pool also triggers an evaluation.
+                      10ms to 1h. A change of the pool, or a comparison of idle or
+                      pool.age with a constant, takes effect without waiting for it.
                       The default is 3s.
                     maxLength: 20
                     type: string

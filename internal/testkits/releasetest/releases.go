@@ -71,6 +71,7 @@ const (
 	V030   = "c921f190" // the last one whose nodes report neither absences nor their time
 	V040   = "b91c5de4" // the last one whose nodes and clients do not count reverts
 	V050   = "9fc12f03" // the last one whose nodes do not backfill, and whose clients know no bookmarks
+	V060   = "1aa9e802" // the last one whose nodes notice only at a tick that time has made their rule true
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -83,7 +84,7 @@ func All() []Release {
 		{Commit: V030, Version: "0.3.0", ProtocolVersion: 3},
 		{Commit: V040, Version: "0.4.0", ProtocolVersion: 3},
 		{Commit: V050, Version: "0.5.0", ProtocolVersion: 3},
-		{Commit: "1aa9e802", Version: "0.6.0", ProtocolVersion: 3},
+		{Commit: V060, Version: "0.6.0", ProtocolVersion: 3},
 	}
 }
 

@@ -43,8 +43,8 @@ type Duties interface {
 	OnEvidence(validator types.PublicKey)
 	// OnProposeTimer is called when the core waits for a proposal. It returns the time to add to the timer.
 	OnProposeTimer(t consensus.Timer) time.Duration
-	// DeferBuild reports whether a block has to wait, for late precommits or for Pace. Config.Build is called for it
-	// later.
+	// DeferBuild reports whether a block has to wait, for late precommits, for Pace, or for a builder rule that is
+	// about to become true. Config.Build is called for it later.
 	DeferBuild(a consensus.BuildBlock) bool
 	// ResumeBuild is called after the builder rule was evaluated.
 	ResumeBuild()
@@ -118,10 +118,11 @@ type Config struct {
 	Idle         func() time.Duration // since the head was committed
 	HasCandidate func() bool          // as the core knows it
 
-	ShouldBuildFor func(winner types.PublicKey) bool // there is a reason for the block of a winner
-	Build          func(consensus.BuildBlock)        // builds a block and passes it to the core
-	Reevaluate     func()                            // the reasons for a block may have changed
-	Enqueue        func(call func())                 // makes a call on the main loop
+	ShouldBuildFor func(winner types.PublicKey) bool          // there is a reason for the block of a winner
+	UntilRuleHolds func(winner types.PublicKey) time.Duration // how long to wait for the rule instead of passing
+	Build          func(consensus.BuildBlock)                 // builds a block and passes it to the core
+	Reevaluate     func()                                     // the reasons for a block may have changed
+	Enqueue        func(call func())                          // makes a call on the main loop
 }
 
 // stakingDuties passes each event to the duties that it concerns.
@@ -150,7 +151,7 @@ func New(c Config) Duties {
 		evidence:      pending,
 		unjailer:      &unjailer{Config: &c},
 	}
-	d.build = &deferredBuild{Config: &c, wait: func() time.Duration {
+	d.build = &deferredBuild{Config: &c, stakingWait: func() time.Duration {
 		return max(d.signers.policy.wait(), d.forcedBlockWait())
 	}}
 

@@ -16,9 +16,16 @@ var errNoStaking = errors.New("this network has no staking")
 
 // None returns the duties of a network without staking. They only ask for the blocks that edits of the validators wait
 // for, and reject the messages of staking.
-func None(c Config) Duties { return none{&pacer{Config: &c}} }
+func None(c Config) Duties {
+	noWait := func() time.Duration { return 0 }
 
-type none struct{ *pacer }
+	return none{pacer: &pacer{Config: &c}, build: &deferredBuild{Config: &c, stakingWait: noWait}}
+}
+
+type none struct {
+	*pacer
+	build *deferredBuild
+}
 
 func (n none) NeedsBlock() bool {
 	next := n.Chain.Next()
@@ -40,15 +47,16 @@ func (n none) IsBlockDue() bool {
 	return hasReason && n.isPaced()
 }
 
-func (none) StartHeight()                                 {}
+func (n none) StartHeight()                           { n.build.startHeight() }
+func (n none) DeferBuild(a consensus.BuildBlock) bool { return n.build.hold(a) }
+func (n none) ResumeBuild()                           { n.build.resume() }
+
 func (none) OnCommit(chain.DecidedBlock) error            { return nil }
 func (none) Tick()                                        {}
 func (none) OnDisconnect()                                {}
 func (none) OnSigned(types.SignedMessage)                 {}
 func (none) OnEvidence(types.PublicKey)                   {}
 func (none) OnProposeTimer(consensus.Timer) time.Duration { return 0 }
-func (none) DeferBuild(consensus.BuildBlock) bool         { return false }
-func (none) ResumeBuild()                                 {}
 
 func (none) Observe(types.PublicKey, types.SignedMessage)    {}
 func (none) Receive(types.PublicKey, p2p.Kind, []byte) error { return errNoStaking }

@@ -30,6 +30,8 @@ type Config struct {
 	Limits blockbuilder.Limits // as configured
 
 	Rule      *Rule
+	Forecast  *Forecast // of that rule
+	Alarm     *Alarm    // its call leads to Evaluate
 	Founders  *Founders
 	Demand    duties.Demand
 	System    duties.SystemRecords

@@ -10,7 +10,10 @@ import (
 func (b *Builder) HasCandidate() bool { return b.candidateReady }
 
 // StartHeight forgets the candidate of the previous height, as the core does.
-func (b *Builder) StartHeight() { b.candidateReady = false }
+func (b *Builder) StartHeight() {
+	b.candidateReady = false
+	b.Alarm.cancel()
+}
 
 // Evaluate determines whether there is a candidate block, and notifies the core of changes. Once
 // there is one, more records do not change that, but time may: the rule is evaluated again only if force
@@ -19,7 +22,14 @@ func (b *Builder) Evaluate(force bool) {
 	if b.candidateReady && !force {
 		return
 	}
-	if ready := b.shouldBuild(); ready != b.candidateReady {
+
+	b.watchRule() // first, or it would miss a threshold that passes just after the evaluation
+	ready := b.shouldBuild()
+	if ready {
+		b.Alarm.cancel()
+	}
+
+	if ready != b.candidateReady {
 		b.candidateReady = ready
 		b.Step(consensus.CandidateReady{Ready: ready})
 	}
@@ -29,7 +39,7 @@ func (b *Builder) Evaluate(force bool) {
 // guests that wait, or staking.
 func (b *Builder) shouldBuild() bool {
 	isEarly := b.Founders.AreAwaited() && b.Pool.Stats().Size == 0
-	holds := b.Rule.isSatisfied() && !isEarly
+	holds := b.Rule.isSatisfied() && !isEarly && !b.yieldToFirstDrawn()
 	if !holds && !b.guestsNeedBlock() && !b.Demand.IsBlockDue() || !b.canFillBlock() {
 		return false
 	}

@@ -30,6 +30,8 @@ type Rule struct {
 // Hold keeps the rule satisfied until the next block.
 func (r *Rule) Hold() { r.heldAt = r.Chain.Head().Height + 1 }
 
+func (r *Rule) isHeld() bool { return r.heldAt == r.Chain.Head().Height+1 }
+
 // Holds returns the result of the newest evaluation with the actual pool.
 func (r *Rule) Holds() bool { return r.holds.Load() }
 
@@ -44,7 +46,7 @@ func (r *Rule) Failure() string {
 // isSatisfied reports whether the builder rule is true, or was true at this height. If records are
 // dropped from the pool since then, the others still get their block.
 func (r *Rule) isSatisfied() bool {
-	if r.heldAt == r.Chain.Head().Height+1 {
+	if r.isHeld() {
 		return true
 	}
 
