@@ -13,7 +13,6 @@ spec:
     - {name: dave, stake: 20}
   builder:
     when: "pool.size >= 1 || idle >= duration('1s')"
-    interval: 250ms
   storage:
     whenDeleted: Delete
 ---
