@@ -2,9 +2,12 @@ package nodemonitor
 
 import (
 	"context"
+	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/control/timing"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/stateproof"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -60,6 +64,9 @@ var podRequests = map[string]func(ctx context.Context, p *Poller, address string
 	},
 }
 
+// limitedByCaller are the requests that end with their context, whose deadline is that of PollLedger or of a snapshot.
+var limitedByCaller = []string{"ledger", "genesis of a snapshot", "state of a snapshot"}
+
 // sendWithoutEnd writes a beginning, and then text until the client leaves.
 func sendWithoutEnd(beginning string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
@@ -81,7 +88,7 @@ func sendWithoutEnd(beginning string) http.HandlerFunc {
 func TestPodsCannotSteerOrHoldRequests(t *testing.T) {
 	var followed atomic.Int32
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { followed.Add(1) }))
-	defer other.Close()
+	t.Cleanup(other.Close)
 
 	for podName, pod := range map[string]struct {
 		respond http.Handler
@@ -95,13 +102,16 @@ func TestPodsCannotSteerOrHoldRequests(t *testing.T) {
 	} {
 		for name, request := range podRequests {
 			t.Run(podName+"/"+name, func(t *testing.T) {
+				if pod.stalls { // each takes the whole timeout of production
+					t.Parallel()
+				}
 				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
 
 				var asked atomic.Bool
 				server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 					asked.Store(true)
-					if pod.stalls {
+					if pod.stalls && slices.Contains(limitedByCaller, name) {
 						cancel()
 					}
 					pod.respond.ServeHTTP(w, r)
@@ -109,7 +119,9 @@ func TestPodsCannotSteerOrHoldRequests(t *testing.T) {
 				t.Cleanup(server.Close)
 
 				p := NewPoller(Options{})
-				timing.Set(p, timing.Overrides{RequestTimeout: time.Hour})
+				if !pod.stalls {
+					timing.Set(p, timing.Overrides{RequestTimeout: time.Hour})
+				}
 				t.Cleanup(p.Close)
 
 				ended := make(chan struct{})
@@ -127,6 +139,41 @@ func TestPodsCannotSteerOrHoldRequests(t *testing.T) {
 					t.Errorf("the pod was asked: %t; the other server got %d requests", asked.Load(), redirects)
 				}
 			})
+		}
+	}
+}
+
+// An address of this host never has a proxy, so the pod has a name here. No name resolves, so only the proxy can be reached.
+func TestRequestsToPodsUseNoProxy(t *testing.T) {
+	var proxied atomic.Int32
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		proxied.Add(1)
+		w.WriteHeader(http.StatusBadGateway)
+	}))
+	defer proxy.Close()
+
+	for name, value := range map[string]string{"HTTP_PROXY": proxy.URL, "http_proxy": proxy.URL, "NO_PROXY": "", "no_proxy": ""} {
+		t.Setenv(name, value)
+	}
+	resolver := net.DefaultResolver
+	defer func() { net.DefaultResolver = resolver }()
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		return nil, errors.New("this test has no name server")
+	}}
+
+	const address = "pod.test:9000"
+	if _, err := client.State(t.Context(), address); err == nil || proxied.Swap(0) == 0 {
+		t.Fatalf("a user's client does not use its proxy: %v", err)
+	}
+
+	defer nodeurl.DisableProxy()() // as the operator does
+	for name, request := range podRequests {
+		p := NewPoller(Options{})
+		request(t.Context(), p, address)
+		p.Close()
+
+		if count := proxied.Swap(0); count > 0 {
+			t.Errorf("%s: the proxy got %d requests", name, count)
 		}
 	}
 }

@@ -158,7 +158,7 @@ func (r *Reconciler) save(ctx context.Context, s *v1alpha1.PosSnapshot, from sta
 	case r.slot <- struct{}{}:
 	}
 	defer func() { <-r.slot }()
-	content, err := fetch(ctx, from)
+	content, err := fetch(ctx, from, nodeTimeout)
 	current, getErr := getSnapshot(ctx, r.client, client.ObjectKeyFromObject(s))
 	if getErr != nil || current.UID != s.UID {
 		return // the snapshot was deleted meanwhile, and another one can have its name

@@ -168,7 +168,7 @@ func TestFetchWithoutQuorum(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := fetch(t.Context(), stateSource{network: n.Genesis.Network(), height: status.Height, nodes: []string{n.Nodes[0].Addresses().API}})
+	s, err := fetch(t.Context(), stateSource{network: n.Genesis.Network(), height: status.Height, nodes: []string{n.Nodes[0].Addresses().API}}, nodeTimeout)
 	if err != nil || s.Height < status.Height || len(s.Accounts) < 5 {
 		t.Errorf("got %+v, %v", s, err)
 	}

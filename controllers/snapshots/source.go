@@ -73,12 +73,12 @@ func findNodes(n *v1alpha1.PosNetwork, poll *nodemonitor.Snapshot) (stateSource,
 }
 
 // fetch returns the verified state from the first node that sends it.
-func fetch(ctx context.Context, from stateSource) (*genesis.Snapshot, error) {
+func fetch(ctx context.Context, from stateSource, timeoutPerNode time.Duration) (*genesis.Snapshot, error) {
 	var failures []string
 	tooLarge := 0
 	nodes := from.nodes[:min(len(from.nodes), maxAttempts)]
 	for _, address := range nodes {
-		ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
+		ctx, cancel := context.WithTimeout(ctx, timeoutPerNode)
 		content, _, err := light.FetchSnapshot(ctx, address, light.SnapshotOptions{Network: from.network, MaxBytes: maxStateBytes, Limits: responseLimits})
 		cancel()
 		if err == nil {

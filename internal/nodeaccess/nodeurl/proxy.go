@@ -13,8 +13,12 @@ import (
 var proxyDisabled atomic.Bool
 
 // DisableProxy makes this process connect to all nodes directly. It is for programs that connect to the
-// addresses of pods, which a proxy cannot reach and NO_PROXY often omits.
-func DisableProxy() { proxyDisabled.Store(true) }
+// addresses of pods, which a proxy cannot reach and NO_PROXY often omits. A test can undo that.
+func DisableProxy() (undo func()) {
+	wasDisabled := proxyDisabled.Swap(true)
+
+	return func() { proxyDisabled.Store(wasDisabled) }
+}
 
 // Proxy returns the proxy for an HTTP URL according to HTTP_PROXY, HTTPS_PROXY and NO_PROXY, or nil. The
 // addresses of this host have no proxy, since a local network can listen on any of them.

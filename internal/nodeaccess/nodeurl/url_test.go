@@ -75,8 +75,7 @@ func TestProxy(t *testing.T) {
 		}
 	}
 
-	DisableProxy()
-	defer proxyDisabled.Store(false)
+	defer DisableProxy()()
 	if hasProxy("far.test") {
 		t.Error("a disabled proxy is used")
 	}
