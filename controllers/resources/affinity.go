@@ -23,7 +23,7 @@ func affinity(in Input, terms []placement.Term) *corev1.Affinity {
 
 	out := &corev1.Affinity{}
 	if t.Affinity != nil {
-		out = t.Affinity.DeepCopy()
+		*out = *t.Affinity // no deep copy, which would cost a large affinity once for each node
 	}
 	out.PodAntiAffinity = &corev1.PodAntiAffinity{PreferredDuringSchedulingIgnoredDuringExecution: preferred}
 
@@ -55,7 +55,8 @@ func keepPlacement(desired, live *corev1.PodSpec) {
 	}
 
 	if terms := preferredTerms(desired); terms != nil && !slices.ContainsFunc(preferredTerms(live), selectsRole) {
-		desired.Affinity = desired.Affinity.DeepCopy()
+		desired.Affinity = new(*desired.Affinity) // it may belong to the network
+		desired.Affinity.PodAntiAffinity = new(*desired.Affinity.PodAntiAffinity)
 		desired.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution = slices.DeleteFunc(slices.Clone(terms), selectsRole)
 	}
 }

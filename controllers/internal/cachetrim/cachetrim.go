@@ -11,8 +11,10 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -29,7 +31,8 @@ func Basic(object any) (any, error) {
 	return object, nil
 }
 
-// Transform is like Basic, but also removes the unread fields of pods and pod templates, and the configurations of nodes.
+// Transform is like Basic, but also removes the unread fields of pods, pod templates and finished tests, and the
+// configurations of nodes. Objects share the large values that remain.
 func Transform(object any) (any, error) {
 	if o, ok := object.(metav1.ObjectMetaAccessor); ok {
 		intern(o.GetObjectMeta().GetLabels(), o.GetObjectMeta().GetAnnotations())
@@ -39,6 +42,9 @@ func Transform(object any) (any, error) {
 	case *corev1.Pod:
 		trimPodSpec(&o.Spec)
 		o.Spec.Affinity = nil
+		o.Spec.TopologySpreadConstraints = nil
+		sharePlacement(o, &o.Spec)
+		shareAnnotations(o, o.Annotations)
 		for i := range o.Status.ContainerStatuses {
 			status := &o.Status.ContainerStatuses[i]
 			status.VolumeMounts = nil
@@ -48,6 +54,13 @@ func Transform(object any) (any, error) {
 	case *appsv1.StatefulSet:
 		trimPodSpec(&o.Spec.Template.Spec)
 		intern(o.Spec.Template.Labels, o.Spec.Template.Annotations)
+		sharePlacement(o, &o.Spec.Template.Spec)
+		shareAnnotations(o, o.Spec.Template.Annotations)
+		shareAnnotations(o, o.Annotations) // these have the template of a validator, which its replicas repeat
+	case *unstructured.Unstructured:
+		if o.GetKind() == v1alpha1.TestKind {
+			nettest.TrimFinished(o)
+		}
 	case *corev1.ConfigMap:
 		delete(o.Data, resources.ConfigFile)
 		delete(o.Data, resources.PeersFile)
@@ -74,6 +87,7 @@ func trimPodSpec(spec *corev1.PodSpec) {
 		spec.Containers[i] = corev1.Container{Name: c.Name, Image: c.Image}
 	}
 	spec.SecurityContext = nil
+	spec.ImagePullSecrets = nil
 
 	var configMaps []corev1.Volume
 	for _, v := range spec.Volumes {

@@ -55,6 +55,19 @@ func hasRecordedVerdict(u *unstructured.Unstructured) bool {
 	return err == nil && record.UID == u.GetUID() && status["verdict"] == string(record.Verdict)
 }
 
+// TrimFinished removes from a test for the cache what List does not need to skip it. Finished tests accumulate, and one
+// that was refused for its size is finished, too.
+func TrimFinished(u *unstructured.Unstructured) {
+	if !hasRecordedVerdict(u) {
+		return
+	}
+
+	verdict, _, _ := unstructured.NestedString(u.Object, "status", "verdict")
+	u.Object["spec"] = map[string]any{"network": testedNetwork(u)}
+	u.Object["status"] = map[string]any{"verdict": verdict}
+	u.SetAnnotations(map[string]string{annotationRun: u.GetAnnotations()[annotationRun]})
+}
+
 // recordRun updates the record of a test. n is nil if the network does not exist.
 func (r *Runner) recordRun(ctx context.Context, t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 	old := recordOf(t)
