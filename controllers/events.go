@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/speclimits"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/converge"
@@ -69,6 +70,7 @@ func (r *Reconciler) recordCreationEvents(ctx context.Context, s *observedState)
 // written. Moves concentrate the stake until the last new host has joined, which is no reason for a Warning.
 func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
 	r.recordResetEvent(ctx, s.stored.decoded.Status, now)
+	r.recordLimitEvents(ctx, s, now)
 	r.recordChainEvents(ctx, s, now)
 	r.recordValidatorEvents(ctx, s.network, now)
 
@@ -94,6 +96,19 @@ func (r *Reconciler) recordResetEvent(ctx context.Context, before v1alpha1.PosNe
 			"the chain %s ends at height %d, and the new one has the id %s", request.NetworkID, before.Height, now.Status.NetworkID)
 	case request.State == v1alpha1.ResetIgnored:
 		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, eventResetIgnored, "%s", request.Message)
+	}
+}
+
+// recordLimitEvents reports the limits from which a network of an earlier release is exempt: at the upgrade, and at each edit.
+func (r *Reconciler) recordLimitEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
+	before := s.network.Status
+	isReported := before.Accepted != nil && before.ObservedGeneration == now.Status.ObservedGeneration
+	if isReported || len(s.specErrors) > 0 {
+		return
+	}
+
+	for _, w := range speclimits.Warnings(&now.Spec) {
+		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, w.Reason, "%s", w.Message)
 	}
 }
 

@@ -40,6 +40,7 @@ func TestEditsWithoutEffect(t *testing.T) {
 		"case":   {"{Image: new}", "Image"},
 		"schema": {"{storage: {keepBlocks: 5}}", "keepBlocks"},
 		"label":  {"{template: {labels: {team: a}}}", "team"},
+		"limit":  {"{template: {annotations: {container.apparmor.security.beta.kubernetes.io/node: unconfined}}}", "restricted"},
 	} {
 		r.createTest(name, "  network: alpha\n  steps: [{name: one, for: 1h}, {name: two, apply: "+tt.edit+"}]\n")
 		if s := r.awaitVerdict(name, v1alpha1.VerdictError, tt.message); len(s.Steps) > 0 || len(s.SkippedSteps) != 3 {

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/nettest"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 )
 
 // outcome collects the results of the steps of one reconcile, which the status then reports.
@@ -61,5 +62,5 @@ func (o *outcome) recordError(err error) bool {
 }
 
 func (o *outcome) addBlocker(reason string, err error) {
-	o.blockers = append(o.blockers, conditions.Issue{Reason: reason, Message: err.Error()})
+	o.blockers = append(o.blockers, conditions.Issue{Reason: reason, Message: statustext.Rejection(err)})
 }

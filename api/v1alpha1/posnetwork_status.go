@@ -118,6 +118,23 @@ type PosNetworkStatus struct {
 	// reset is the state of the request in spec.reset.
 	// +optional
 	Reset *ResetStatus `json:"reset,omitempty"`
+
+	// accepted describes the last spec that was within the operator's limits. A network from before a limit keeps what
+	// exceeds it, but an edit must not add more.
+	// +optional
+	Accepted *AcceptedSpec `json:"accepted,omitempty"`
+}
+
+// AcceptedSpec is what the operator's limits measure of a spec.
+type AcceptedSpec struct {
+	// memoryBytes estimates how much of the operator's memory the templates, the Service and the NetworkPolicy can take.
+	// +optional
+	MemoryBytes int64 `json:"memoryBytes"`
+
+	// unrestrictedAnnotations lists the annotations that the Pod Security level restricted forbids.
+	// +optional
+	// +listType=atomic
+	UnrestrictedAnnotations []string `json:"unrestrictedAnnotations,omitempty"`
 }
 
 // MiningState is how far a request to mine has got.

@@ -17,6 +17,7 @@ type usage struct {
 	statusWrites, objectWrites float64
 	reconciles                 float64
 	seconds                    float64 // of the wall clock
+	liveHeap, collections      float64 // bytes after the last garbage collection, and their number
 }
 
 // since returns the usage between two readings, with the peak of the later one.
@@ -53,6 +54,11 @@ func (b *bench) readUsage() (u usage) {
 	b.check(err)
 	u.statusWrites = sum(families["posnet_operator_status_writes_total"])
 	u.objectWrites = sum(families["posnet_operator_object_writes_total"])
+	live, cycles := families["go_gc_heap_live_bytes"], families["go_gc_duration_seconds"]
+	if live != nil && cycles != nil { // an old baseline can lack them
+		u.liveHeap = live.GetMetric()[0].GetGauge().GetValue()
+		u.collections = float64(cycles.GetMetric()[0].GetSummary().GetSampleCount())
+	}
 	times := families["controller_runtime_reconcile_time_seconds"]
 	if times == nil {
 		b.check(errors.New("the operator has no metric of the time of its reconciles"))

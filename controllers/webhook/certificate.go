@@ -52,7 +52,9 @@ type Options struct {
 
 // Server returns the webhook server for the options of the manager.
 func (o Options) Server() crwebhook.Server {
-	return crwebhook.NewServer(crwebhook.Options{Host: o.Host, Port: o.Port, CertDir: o.CertDir, CertName: certFile, KeyName: keyFile})
+	server := crwebhook.NewServer(crwebhook.Options{Host: o.Host, Port: o.Port, CertDir: o.CertDir, CertName: certFile, KeyName: keyFile})
+
+	return limitedServer{Server: server, largeRequest: make(chan struct{}, 1)}
 }
 
 // Add adds the webhook to a manager. The manager is ready once there is a certificate. For

@@ -1,5 +1,6 @@
 // Package webhook rejects invalid objects at admission: networks that validation.Spec rejects, or whose objects the API
-// server would reject, and tests whose expressions do not compile. Without the webhook, the operator reports these errors.
+// server would reject, tests whose expressions do not compile, and what exceeds package speclimits. Without the webhook,
+// the operator reports these errors.
 package webhook
 
 import (
@@ -10,7 +11,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/validate/content"
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -22,6 +22,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/podcheck"
+	"github.com/posnet/posnet/controllers/internal/speclimits"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/validation"
@@ -49,7 +51,7 @@ func rejection(o object, errs field.ErrorList) error {
 	if len(errs) == 0 {
 		return nil
 	}
-	return apierrors.NewInvalid(o.GroupVersionKind().GroupKind(), o.GetName(), errs)
+	return statustext.Invalid(o, errs)
 }
 
 // networkValidator is the admission.Validator of networks.
@@ -61,6 +63,9 @@ type networkValidator struct {
 // ValidateCreate rejects a network with an invalid spec.
 func (v networkValidator) ValidateCreate(_ context.Context, o object) (admission.Warnings, error) {
 	n, errs := stored.Decode[v1alpha1.PosNetwork](o)
+	if len(errs) == 0 {
+		errs = speclimits.Check(&n.Spec, v1alpha1.AcceptedSpec{})
+	}
 	if len(errs) == 0 {
 		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), objectErrors(&n.Spec))
 	}
@@ -78,13 +83,23 @@ func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object)
 	was, _ := stored.Decode[v1alpha1.PosNetwork](old) // the update may correct its errors
 	n, errs := stored.Decode[v1alpha1.PosNetwork](updated)
 	if len(errs) == 0 {
+		errs = speclimits.Check(&n.Spec, speclimits.Measure(&was.Spec))
+	}
+	if len(errs) == 0 {
 		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), newErrors(objectErrors(&was.Spec), objectErrors(&n.Spec)))
 	}
 
 	if equality.Semantic.DeepEqual(was.Spec.Ledger, n.Spec.Ledger) {
 		errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") })
 	}
-	return slices.Concat(resetWarnings(was, n), classWarnings(was, n), v.drainWarnings(&n.Spec)), rejection(updated, errs)
+
+	warnings := slices.Concat(resetWarnings(was, n), classWarnings(was, n), v.drainWarnings(&n.Spec))
+	if len(errs) == 0 {
+		for _, w := range speclimits.Warnings(&n.Spec) {
+			warnings = append(warnings, w.Message)
+		}
+	}
+	return warnings, rejection(updated, errs)
 }
 
 // ValidateDelete accepts every deletion.
@@ -164,6 +179,9 @@ type testValidator struct{}
 // ValidateCreate rejects a test with an invalid spec.
 func (testValidator) ValidateCreate(_ context.Context, o object) (admission.Warnings, error) {
 	t, errs := stored.Decode[v1alpha1.PosTest](o)
+	if len(errs) == 0 {
+		errs = speclimits.CheckTest(&t.Spec)
+	}
 	if len(errs) == 0 {
 		_, errs = testrun.New(t)
 	}

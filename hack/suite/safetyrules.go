@@ -16,6 +16,8 @@ var safetyRules = []string{
 	"internal/control/hosts",
 	"controllers/internal/successor",
 	"controllers/conditions/unreachable.go",
+	// A spec or a test is refused for its size or its pods.
+	"controllers/internal/speclimits",
 	// A move locks or unlocks a key, deletes a volume, and creates the next one.
 	"internal/control/move",
 	// A reset is requested, is committed, waits for a snapshot, deletes a chain, and forces a pod.

@@ -3859,6 +3859,25 @@ spec:
             description: status is the last observed state of the network. Until the
               operator writes it, observedGeneration is -1.
             properties:
+              accepted:
+                description: accepted describes the last spec that was within the
+                  operator's limits. A network from before a limit keeps what exceeds
+                  it, but an edit must not add more.
+                properties:
+                  memoryBytes:
+                    description: memoryBytes estimates how much of the operator's
+                      memory the templates, the Service and the NetworkPolicy can
+                      take.
+                    format: int64
+                    type: integer
+                  unrestrictedAnnotations:
+                    description: unrestrictedAnnotations lists the annotations that
+                      the Pod Security level restricted forbids.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               conditions:
                 description: conditions lists Ready, Progressing, Stalled, Degraded,
                   QuorumLost, Diverged, StorageLow, StakeConcentrated and LotteryFair.

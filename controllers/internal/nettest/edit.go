@@ -6,13 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/speclimits"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/testrun"
@@ -136,9 +137,14 @@ func (r *Runner) previewEdit(
 
 	// Without the webhook, the API server accepts an invalid spec, with which no later test could begin.
 	edited, errs := stored.Decode[v1alpha1.PosNetwork](u)
-	errs = append(errs, validation.Spec(&edited.Spec, r.ForbiddenLabels)...)
+	if exceeded := speclimits.Check(&edited.Spec, speclimits.Baseline(n.PosNetwork)); len(exceeded) > 0 {
+		errs = exceeded
+	} else {
+		errs = append(errs, validation.Spec(&edited.Spec, r.ForbiddenLabels)...)
+	}
+
 	if errs = slices.DeleteFunc(errs, n.IsAccepted); len(errs) > 0 {
-		return 0, apierrors.NewInvalid(u.GroupVersionKind().GroupKind(), u.GetName(), errs)
+		return 0, statustext.Invalid(u, errs)
 	}
 	return u.GetGeneration(), nil
 }

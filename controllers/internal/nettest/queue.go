@@ -15,6 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/speclimits"
+	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/testrun"
 )
@@ -71,7 +73,7 @@ func (r *Runner) Select(
 
 		compiled, mistakes := testrun.New(t)
 		if len(mistakes) > 0 {
-			err = errors.Join(err, r.abortTest(ctx, t, mistakes.ToAggregate().Error()))
+			err = errors.Join(err, r.abortTest(ctx, t, statustext.Errors(mistakes)))
 			continue
 		}
 
@@ -90,6 +92,7 @@ func (r *Runner) unfinishedTests(
 ) (unfinished []*v1alpha1.PosTest, errs error) {
 	for _, u := range tests {
 		t, decodeErrors := stored.Decode[v1alpha1.PosTest](u)
+		sizeErrors := speclimits.CheckTest(&t.Spec)
 		logAnnotationError(ctx, t, r.recordRun(ctx, t, n))
 
 		switch record := recordOf(t); {
@@ -97,7 +100,9 @@ func (r *Runner) unfinishedTests(
 		case record != nil && record.UID != t.UID:
 			errs = errors.Join(errs, r.finishRestored(ctx, t, record))
 		case len(decodeErrors) > 0:
-			errs = errors.Join(errs, r.abortTest(ctx, t, decodeErrors.ToAggregate().Error()))
+			errs = errors.Join(errs, r.abortTest(ctx, t, statustext.Errors(decodeErrors)))
+		case len(sizeErrors) > 0 && !hasBegun(t): // one that an earlier release has begun continues
+			errs = errors.Join(errs, r.abortTest(ctx, t, statustext.Errors(sizeErrors)))
 		default:
 			unfinished = append(unfinished, t)
 		}
@@ -140,7 +145,7 @@ func compareTests(a, b *v1alpha1.PosTest) int {
 func (r *Runner) enqueueTest(ctx context.Context, t *v1alpha1.PosTest, current string) error {
 	if t.Annotations[annotationQueued] == "" {
 		if _, mistakes := testrun.New(t); len(mistakes) > 0 {
-			return r.abortTest(ctx, t, mistakes.ToAggregate().Error())
+			return r.abortTest(ctx, t, statustext.Errors(mistakes))
 		}
 		logAnnotationError(ctx, t, r.annotateTest(ctx, t, annotationQueued, t.ResourceVersion))
 	}

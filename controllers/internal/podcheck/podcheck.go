@@ -25,7 +25,7 @@ import (
 
 // Spec returns the errors of the pods of a network. A value that no pod gets has none.
 func Spec(spec *v1alpha1.PosNetworkSpec) field.ErrorList {
-	c := &checker{}
+	c := &checker{seen: sets.New[string]()}
 	root := field.NewPath("spec")
 	network := layer{&spec.Template, spec.Image, root}
 
@@ -35,13 +35,7 @@ func Spec(spec *v1alpha1.PosNetworkSpec) field.ErrorList {
 		c.checkSpec(network, own)
 	}
 
-	// Validators share the errors of the network.
-	seen := sets.New[string]()
-	return slices.DeleteFunc(c.errs, func(e *field.Error) bool {
-		isRepeated := seen.Has(e.Error())
-		seen.Insert(e.Error())
-		return isRepeated
-	})
+	return c.errs
 }
 
 // layer is what the network, or one validator, sets for a pod.
@@ -53,10 +47,23 @@ type layer struct {
 
 func (l layer) path(name string) *field.Path { return l.owner.Child("template", name) }
 
-// checker collects errors.
-type checker struct{ errs field.ErrorList }
+// maxErrors limits the memory of a check. Each of the thousands of values in an affinity can be invalid.
+const maxErrors = 1000
 
-func (c *checker) add(errs ...*field.Error) { c.errs = append(c.errs, errs...) }
+// checker collects errors.
+type checker struct {
+	errs field.ErrorList
+	seen sets.Set[string] // their texts, because validators share the errors of the network
+}
+
+func (c *checker) add(errs ...*field.Error) {
+	for _, e := range errs {
+		if len(c.errs) < maxErrors && !c.seen.Has(e.Error()) {
+			c.seen.Insert(e.Error())
+			c.errs = append(c.errs, e)
+		}
+	}
+}
 
 // require adds an error unless a value is valid.
 func (c *checker) require(isValid bool, path *field.Path, value any, detail string) {

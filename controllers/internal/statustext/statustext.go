@@ -7,6 +7,9 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/basics/printable"
@@ -17,12 +20,33 @@ const (
 	maxMessageBytes = 300
 	// maxEventNoteBytes is the limit of the API server.
 	maxEventNoteBytes = 1024
+	// maxRejectionBytes and maxListedErrors are enough to fill the message of a condition.
+	maxRejectionBytes = 4096
+	maxListedErrors   = 50
 )
 
 // Normalize makes the message of another component part of a sentence.
 func Normalize(text string) string {
 	return printable.Truncate(strings.TrimRight(strings.Join(strings.Fields(text), " "), "."), maxMessageBytes)
 }
+
+// Errors joins the first errors of a spec. To join all would take quadratic time, and a tenant can cause thousands.
+func Errors(errs field.ErrorList) string {
+	if len(errs) <= maxListedErrors {
+		return errs.ToAggregate().Error()
+	}
+
+	return errs[:maxListedErrors].ToAggregate().Error() + ", and more"
+}
+
+// Invalid returns the error with which an API server would reject an object, with as many causes as Errors has.
+func Invalid(o *unstructured.Unstructured, errs field.ErrorList) error {
+	return apierrors.NewInvalid(o.GroupVersionKind().GroupKind(), o.GetName(), errs[:min(len(errs), maxListedErrors)])
+}
+
+// Rejection returns the beginning of an error of the API server, which lists each invalid value of an object. The result
+// does not keep the rest in memory.
+func Rejection(err error) string { return printable.Truncate(err.Error(), maxRejectionBytes) }
 
 // DescribeExit returns the reason, the exit code and the last line of the log of a container.
 func DescribeExit(t *corev1.ContainerStateTerminated) string {

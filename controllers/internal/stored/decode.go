@@ -2,7 +2,7 @@ package stored
 
 import (
 	"encoding/json"
-	"errors"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -32,7 +32,7 @@ func Decode[T any](u *unstructured.Unstructured) (*T, field.ErrorList) {
 func convert[T any](document any) (*T, error) {
 	o := new(T)
 	if hasHugeQuantity("", "", document) {
-		return o, errors.New("the exponent of a quantity must have at most two digits")
+		return o, fmt.Errorf("a quantity must have at most %d characters, and its exponent at most two digits", maxQuantityBytes)
 	}
 
 	text, err := json.Marshal(document)
@@ -45,12 +45,15 @@ func convert[T any](document any) (*T, error) {
 // hugeExponent matches quantities such as 1e-999999999. To parse or compare one computes all of its digits.
 var hugeExponent = regexp.MustCompile(`[eE][-+]?[0-9]{3}`)
 
+// maxQuantityBytes is far more than a real quantity has. To parse one takes quadratic time, and each volume claim has a copy.
+const maxQuantityBytes = 1000
+
 // hasHugeQuantity searches the value of the field parent.name.
 func hasHugeQuantity(parent, name string, value any) bool {
 	switch v := value.(type) {
 	case string:
 		isQuantity := parent == "limits" || parent == "requests" || parent == "storage" && name == "size"
-		return isQuantity && hugeExponent.MatchString(v)
+		return isQuantity && (len(v) > maxQuantityBytes || hugeExponent.MatchString(v))
 	case []any:
 		return slices.ContainsFunc(v, func(item any) bool { return hasHugeQuantity(parent, name, item) })
 	case map[string]any:
@@ -62,6 +65,9 @@ func hasHugeQuantity(parent, name string, value any) bool {
 	}
 	return false
 }
+
+// maxErrors limits the memory of a decoded object, which can have thousands of invalid quantities.
+const maxErrors = 100
 
 // pruner finds the values that do not fit T by decoding each one alone: the errors of types such as Quantity do
 // not name their field.
@@ -93,7 +99,7 @@ func (p *pruner[T]) prune(value any, path *field.Path, wrap func(any) any) any {
 		return valid
 	}
 
-	if path.Root().String() != "status" {
+	if path.Root().String() != "status" && len(p.errs) < maxErrors {
 		p.errs = append(p.errs, field.Invalid(path, value, err.Error()))
 	}
 	return nil
