@@ -160,11 +160,18 @@ func (n *Node) openPorts(
 	n.injector = injector
 	injector.SetValidator(n.validator)
 	n.addCloser(injector.Close)
-	api := rpc.New(backend, rpc.Options{
+
+	apiOptions := rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
 		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter,
 		Reverts: o.reverts, LastRevert: o.lastRevert,
-	})
+	}
+	// The node derives this name, because a new field in its configuration would restart pinned nodes at an upgrade.
+	// On a laptop, the name is no Service: a search domain or another host of the LAN could resolve it.
+	if isInCluster := o.Config.PeersFile != ""; isInCluster {
+		apiOptions.ServiceName = o.Genesis.Name + "-api"
+	}
+	api := rpc.New(backend, apiOptions)
 	for _, port := range []struct {
 		name, field string
 		address     string // empty: the port is disabled

@@ -28,6 +28,9 @@ type Options struct {
 	// AllowedHosts are the host names by which web pages may use the API, in addition to IP
 	// addresses and localhost: see docs/api.md.
 	AllowedHosts []string
+	// ServiceName is the name of the node's Service in a cluster, without a domain. A request to that
+	// name may have the same name as its origin. Outside a cluster, leave it empty.
+	ServiceName string
 	// Guests adds guests to the draw. If it is nil, op join is rejected.
 	Guests *console.Guests
 	// Faults follows the orders of tests. If it is nil, op challenge and op faults are rejected.
