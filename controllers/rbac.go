@@ -10,7 +10,8 @@ package controllers
 // +kubebuilder:rbac:groups=posnet.dev,resources=posnetworks/status;possnapshots/status;postests/status,verbs=patch
 // +kubebuilder:rbac:groups=posnet.dev,resources=posnetworks/finalizers;possnapshots/finalizers;postests/finalizers,verbs=update
 //
-// Tests are annotated when they begin, edit networks, and generate load with a Job:
+// Tests are annotated when they begin, edit networks, and generate load with a Job. A reset tries an image in a Job, and
+// releases or withdraws the request of a command:
 // +kubebuilder:rbac:groups=posnet.dev,resources=posnetworks;postests,verbs=patch
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=create;delete
 //

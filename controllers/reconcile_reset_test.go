@@ -148,6 +148,7 @@ func TestResetDeletesNothingUnlessItCanSucceed(t *testing.T) {
 		"an invalid rule":       {editing(func(s *v1alpha1.PosNetworkSpec) { s.Builder.When = "(" }), "InvalidSpec"},
 		"an invalid pod":        {editing(func(s *v1alpha1.PosNetworkSpec) { s.Template.PriorityClassName = "?" }), "InvalidSpec"},
 		"its snapshot":          {editing(func(s *v1alpha1.PosNetworkSpec) { s.Reset.Snapshot = "x" }), "WaitingForSnapshot"},
+		"a snapshot to save":    {editing(func(s *v1alpha1.PosNetworkSpec) { s.Reset.AfterSnapshot = "x" }), "WaitingForSnapshot"},
 		"the ledger's snapshot": {editing(func(s *v1alpha1.PosNetworkSpec) { s.Ledger.Snapshot = "x" }), "WaitingForSnapshot"},
 		"a rejected Secret":     {func(c *memoryCluster) { c.rejected = nextChainOfAlpha }, "ObjectRejected"},
 		"a claim without labels": {func(c *memoryCluster) {

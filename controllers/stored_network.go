@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/health"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/stored"
+	"github.com/posnet/posnet/internal/control/reset"
 )
 
 // storedNetwork is a PosNetwork as the API server has it. It is read-only.
@@ -20,15 +21,18 @@ type storedNetwork struct {
 	decodeErrors field.ErrorList // of the values that decoded lacks
 	// isStatusExact is false if the stored status lacks a field, or has a value that decoded lacks.
 	isStatusExact bool
+	resetOwners   reset.Owners
 	// versions are that of decoded and, after a write of its status, the one before, which the cache may still show.
 	versions []string
 }
 
 func decodeNetwork(u *unstructured.Unstructured) storedNetwork {
+	resetOwners := reset.ReadOwners(u.GetManagedFields())
+	u.SetManagedFields(nil)
 	n, decodeErrors := stored.Decode[v1alpha1.PosNetwork](u)
 
 	return storedNetwork{
-		decoded: n, decodeErrors: decodeErrors,
+		decoded: n, decodeErrors: decodeErrors, resetOwners: resetOwners,
 		isStatusExact: stored.HasStatus(u, n.Status), versions: []string{n.ResourceVersion},
 	}
 }
@@ -68,7 +72,6 @@ func (r *Reconciler) readNetwork(ctx context.Context, name client.ObjectKey) (st
 		return storedNetwork{}, err
 	}
 
-	u.SetManagedFields(nil)
 	return decodeNetwork(u), nil
 }
 

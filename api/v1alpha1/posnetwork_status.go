@@ -119,6 +119,13 @@ type PosNetworkStatus struct {
 	// +optional
 	Reset *ResetStatus `json:"reset,omitempty"`
 
+	// discardedChains has the first 16 digits of the ids of the last 32 chains that resets have deleted. If a backup brings
+	// one of them back, its old request does not delete it again.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	DiscardedChains []string `json:"discardedChains,omitempty"`
+
 	// accepted describes the last spec that was within the operator's limits. A network from before a limit keeps what
 	// exceeds it, but an edit must not add more.
 	// +optional

@@ -1,5 +1,7 @@
 package v1alpha1
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 // Reset requests a new chain.
 type Reset struct {
 	// networkId is the id of the chain to delete. Copy it from status.networkId. Any other value deletes nothing.
@@ -14,6 +16,13 @@ type Reset struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=50
 	Snapshot string `json:"snapshot,omitempty"`
+
+	// afterSnapshot is the name of a PosSnapshot in the same namespace. The reset waits until that snapshot exists and has
+	// saved the chain, so that one commit can contain both.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=50
+	AfterSnapshot string `json:"afterSnapshot,omitempty"`
 }
 
 // ResetState is how far a reset has got.
@@ -43,4 +52,9 @@ type ResetStatus struct {
 	// message explains the state. The condition Progressing says what a reset waits for.
 	// +optional
 	Message string `json:"message,omitempty"`
+
+	// deadline is when the operator removes a waiting request of "kubectl posnet reset" or of the nightly Job. A request
+	// from a manifest has none.
+	// +optional
+	Deadline *metav1.Time `json:"deadline,omitempty"`
 }

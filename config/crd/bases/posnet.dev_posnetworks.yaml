@@ -663,6 +663,13 @@ spec:
                   of the genesis. The request acts once, so it can stay in the manifest.
                   It has no effect on a laptop.
                 properties:
+                  afterSnapshot:
+                    description: afterSnapshot is the name of a PosSnapshot in the
+                      same namespace. The reset waits until that snapshot exists and
+                      has saved the chain, so that one commit can contain both.
+                    maxLength: 50
+                    minLength: 1
+                    type: string
                   networkId:
                     description: networkId is the id of the chain to delete. Copy
                       it from status.networkId. Any other value deletes nothing.
@@ -3943,6 +3950,15 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              discardedChains:
+                description: discardedChains has the first 16 digits of the ids of
+                  the last 32 chains that resets have deleted. If a backup brings
+                  one of them back, its old request does not delete it again.
+                items:
+                  type: string
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               endpoints:
                 description: endpoints are the addresses of the network.
                 properties:
@@ -4118,6 +4134,12 @@ spec:
               reset:
                 description: reset is the state of the request in spec.reset.
                 properties:
+                  deadline:
+                    description: deadline is when the operator removes a waiting request
+                      of "kubectl posnet reset" or of the nightly Job. A request from
+                      a manifest has none.
+                    format: date-time
+                    type: string
                   message:
                     description: message explains the state. The condition Progressing
                       says what a reset waits for.

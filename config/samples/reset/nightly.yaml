@@ -16,6 +16,7 @@ spec:
         spec:
           serviceAccountName: quickstart-reset
           restartPolicy: Never
+          # On OpenShift, remove runAsUser: the cluster assigns one.
           securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
 
           # The image has no shell, so each command is a container. The first one copies the current id into the request.
@@ -23,10 +24,11 @@ spec:
             - name: request
               image: &image registry.k8s.io/kubectl:v1.34.3
               securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+              resources: &small {requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 200m, memory: 128Mi}} # a quota can require all four
               args:
                 - patch
                 - posnet/quickstart
-                - --field-manager=posnet
+                - --field-manager=posnet # by this name, the operator tells the request from that of a manifest
                 - --type=json
                 - >-
                   --patch=[{"op": "add", "path": "/spec/reset", "value": {}},
@@ -34,6 +36,7 @@ spec:
             - name: wait
               image: *image
               securityContext: *restricted
+              resources: *small
               args: [wait, posnet/quickstart, --for=condition=Ready, --timeout=10m]
 
           # This fails if the operator or its CRD is too old, and has ignored the request.
@@ -41,6 +44,7 @@ spec:
             - name: check
               image: *image
               securityContext: *restricted
+              resources: *small
               args: [wait, posnet/quickstart, "--for=jsonpath={.status.reset.state}=Complete", --timeout=10s]
 ---
 apiVersion: v1

@@ -51,8 +51,9 @@ func resetWarnings(n *v1alpha1.PosNetwork, tests []v1alpha1.PosTest) (warnings [
 	return warnings
 }
 
+// hasResetRequest ignores afterSnapshot, which the command leaves to the manifest.
 func hasResetRequest(n *v1alpha1.PosNetwork, request v1alpha1.Reset) bool {
-	return n.Spec.Reset != nil && *n.Spec.Reset == request
+	return n.Spec.Reset != nil && n.Spec.Reset.NetworkID == request.NetworkID && n.Spec.Reset.Snapshot == request.Snapshot
 }
 
 // hasUsedSnapshot reports whether the spec still names the snapshot of a request that the operator has committed.

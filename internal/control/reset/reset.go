@@ -18,6 +18,8 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/hosts"
 )
@@ -36,10 +38,11 @@ type Step int
 
 // The steps.
 const (
-	None    Step = iota
-	Abandon      // delete the prepared chain, which no status has committed
-	Wait         // the network is paused
-	Prepare      // and commit, if that succeeds
+	None     Step = iota
+	Abandon       // delete the prepared chain, which no status has committed
+	Withdraw      // remove the request of a command, which is past its deadline
+	Wait          // the network is paused
+	Prepare       // and commit, if that succeeds
 	Delete
 	Install
 )
@@ -47,6 +50,8 @@ const (
 // Facts are what a driver has observed.
 type Facts struct {
 	Network *v1alpha1.PosNetwork // with its stored status
+	Owners  Owners
+	Now     time.Time
 
 	// ChainID is that of the existing objects, or of the status if they are lost.
 	ChainID string
@@ -63,11 +68,16 @@ type Facts struct {
 
 // Step returns the next step.
 func (f Facts) Step() Step {
+	deadline, hasDeadline := f.Deadline()
+	isOverdue := hasDeadline && f.Now.After(deadline)
+
 	switch isCommitted := f.IsCommitted(); {
 	case f.IsPrepared && !isCommitted:
 		return Abandon
 	case !isCommitted && !f.IsRequested():
 		return None
+	case !isCommitted && isOverdue:
+		return Withdraw
 	case f.Network.Spec.Paused:
 		return Wait
 	case !isCommitted:
@@ -88,7 +98,7 @@ func (f Facts) IsCommitted() bool {
 func (f Facts) IsRequested() bool {
 	request := f.Network.Spec.Reset
 
-	return request != nil && f.ChainID != "" && request.NetworkID == f.ChainID && !HasState(f.Network, v1alpha1.ResetComplete)
+	return request != nil && f.ChainID != "" && request.NetworkID == f.ChainID && !f.isDone()
 }
 
 // IsRunning reports whether the status shows a committed reset. Its request may be gone.
@@ -114,6 +124,7 @@ func (f Facts) Committed(preparedID string) v1alpha1.PosNetworkStatus {
 	return v1alpha1.PosNetworkStatus{
 		ObservedGeneration: f.Network.Status.ObservedGeneration,
 		NetworkID:          preparedID,
+		DiscardedChains:    f.Network.Status.DiscardedChains,
 		Reset:              &v1alpha1.ResetStatus{NetworkID: f.ChainID, State: v1alpha1.ResetRunning, Message: "the old chain is being deleted"},
 	}
 }
@@ -138,8 +149,12 @@ func (f Facts) Status() *v1alpha1.ResetStatus {
 	case n.Spec.Reset == nil:
 		return nil
 	case f.IsRequested():
-		return report(v1alpha1.ResetWaiting, "a reset deletes this chain as soon as it can: see the condition Progressing. "+
+		waiting := report(v1alpha1.ResetWaiting, "a reset deletes this chain as soon as it can: see the condition Progressing. "+
 			"To keep this chain, revert the whole edit that has set spec.reset")
+		if deadline, exists := f.Deadline(); exists {
+			waiting.Deadline = &metav1.Time{Time: deadline}
+		}
+		return waiting
 	case n.Spec.Reset.NetworkID == f.ChainID:
 		return report(v1alpha1.ResetComplete, "this chain was restored after its reset: to delete it again, first remove spec.reset")
 	case slices.Contains(f.Discarded, n.Spec.Reset.NetworkID), HasState(n, v1alpha1.ResetRunning, v1alpha1.ResetComplete):

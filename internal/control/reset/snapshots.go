@@ -3,6 +3,7 @@ package reset
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -32,6 +33,31 @@ func CheckSnapshots(network string, all []v1alpha1.PosSnapshot, now time.Time) e
 		return issue
 	}
 
+	return nil
+}
+
+// CheckAfterSnapshot returns a conditions.Issue unless the snapshot in spec.reset.afterSnapshot has saved the chain. A command
+// does not write that field, so with its request the field is left over from an earlier one.
+func (f Facts) CheckAfterSnapshot(all []v1alpha1.PosSnapshot) error {
+	name := f.Network.Spec.Reset.AfterSnapshot
+	if name == "" || f.IsFromCommand() {
+		return nil
+	}
+
+	waiting := conditions.Issue{Reason: conditions.ReasonWaitingForSnapshot, Message: "the reset waits for PosSnapshot " + name}
+	i := slices.IndexFunc(all, func(s v1alpha1.PosSnapshot) bool { return s.Name == name && s.DeletionTimestamp.IsZero() })
+	if i < 0 {
+		waiting.Message += ", which does not exist"
+		return waiting
+	}
+
+	switch s := all[i]; {
+	case s.Status.Hash == "":
+		return waiting
+	case s.Status.NetworkID != f.ChainID: // the same commit may be about to replace it
+		waiting.Message += ", which has saved another chain, and must be created again"
+		return waiting
+	}
 	return nil
 }
 

@@ -1,0 +1,56 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	apitypes "k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/stored"
+	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/reset"
+)
+
+// releaseReset ends the ownership of spec.reset by a command, once the stored status allows it. This is the last write of
+// a reconcile, because it changes the resource version. After an error, the next reconcile tries again.
+func (r *Reconciler) releaseReset(ctx context.Context, n storedNetwork) {
+	if !reset.MayRelease(n.decoded, n.resetOwners) {
+		return
+	}
+
+	live := stored.Metadata(v1alpha1.Kind) // with the managed fields, which the operator does not keep
+	err := r.apiReader.Get(ctx, client.ObjectKeyFromObject(n.decoded), live)
+	if err == nil && live.ResourceVersion == n.decoded.ResourceVersion {
+		patch := client.MergeFromWithOptions(live.DeepCopy(), client.MergeFromWithOptimisticLock{})
+		live.ManagedFields = reset.WithoutCommand(live.ManagedFields)
+		err = r.client.Patch(ctx, live, patch, client.FieldOwner(resources.ManagedBy))
+	}
+
+	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
+		log.FromContext(ctx).Error(err, "releasing the ownership of spec.reset failed")
+	}
+}
+
+// withdraw removes the overdue request of a command, as the command itself does when it fails. A request that stayed
+// would hide the next one for this chain, which has the same value. It would also leave the genesis open to edits.
+func (r resetter) withdraw(ctx context.Context) error {
+	n := r.Network
+	patch := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q},"spec":{"reset":null}}`, n.ResourceVersion)
+	if err := r.applier.Patch(ctx, stored.Reference(v1alpha1.Kind, n), client.RawPatch(apitypes.MergePatchType, patch)); err != nil {
+		return err
+	}
+
+	cause := "the operator has not seen it in time"
+	if c := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionProgressing); c != nil && reset.HasState(n, v1alpha1.ResetWaiting) {
+		cause = c.Message
+	}
+	r.warn(eventResetWithdrawn, fmt.Sprintf("the chain stays, because the reset that a command or Job has requested did not begin within %.0f minutes: %s",
+		reset.CommandTimeout.Minutes(), cause))
+
+	return nil
+}

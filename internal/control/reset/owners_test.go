@@ -1,0 +1,219 @@
+package reset_test
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/reset"
+)
+
+var requestedAt = time.Unix(1e9, 0)
+
+const ownsRequest = `{"f:spec":{"f:reset":{".":{},"f:networkId":{}}}}`
+
+// managed returns an entry for "MANAGER OPERATION".
+func managed(who, fields string) metav1.ManagedFieldsEntry {
+	manager, operation, _ := strings.Cut(who, " ")
+
+	return metav1.ManagedFieldsEntry{
+		Manager: manager, Operation: metav1.ManagedFieldsOperationType(operation),
+		Time: &metav1.Time{Time: requestedAt}, FieldsV1: metav1.NewFieldsV1(fields),
+	}
+}
+
+func TestOnlyTheRequestOfACommandIsReleased(t *testing.T) {
+	others := []metav1.ManagedFieldsEntry{managed("helm Apply", ownsRequest), managed("posnet Apply", ownsRequest), {Manager: "empty"}}
+
+	for before, after := range map[string]string{
+		ownsRequest: "",
+		`{"f:spec":{"f:reset":{"f:snapshot":{}}}}`:               "",
+		`{"f:spec":{"f:image":{},"f:reset":{"f:networkId":{}}}}`: `{"f:spec":{"f:image":{}}}`,
+		`{"f:metadata":{"f:labels":{}},"f:spec":{"f:reset":{}}}`: `{"f:metadata":{"f:labels":{}}}`,
+	} {
+		entries := append(slices.Clone(others), managed("posnet Update", before))
+		want := others
+		if after != "" {
+			want = append(slices.Clone(others), managed("posnet Update", after))
+		}
+
+		got := reset.WithoutCommand(entries)
+		if !reflect.DeepEqual(got, want) || !reset.ReadOwners(entries).HasCommand || reset.ReadOwners(got).HasCommand {
+			t.Errorf("%s: got %v", before, got)
+		}
+	}
+
+	if got := reset.WithoutCommand([]metav1.ManagedFieldsEntry{managed("posnet Update", ownsRequest)}); len(got) == 0 {
+		t.Error("the API server would ignore an empty list")
+	}
+}
+
+// request is a network with a request for its chain, as successive reconciles see it.
+type request struct{ reset.Facts }
+
+func newRequest(owners ...string) *request {
+	r := &request{reset.Facts{Network: &v1alpha1.PosNetwork{}, ChainID: "old", Now: requestedAt}}
+	r.Network.Status.NetworkID = "old"
+	r.write("old", owners...)
+
+	return r
+}
+
+// write sets spec.reset, or removes it if the id is empty.
+func (r *request) write(id string, owners ...string) {
+	r.Network.Spec.Reset = nil
+	if id != "" {
+		r.Network.Spec.Reset = &v1alpha1.Reset{NetworkID: id}
+	}
+
+	var entries []metav1.ManagedFieldsEntry
+	for _, who := range owners {
+		entries = append(entries, managed(who, ownsRequest))
+	}
+	r.Owners = reset.ReadOwners(entries)
+}
+
+func (r *request) writeStatus() {
+	r.Network.Status = v1alpha1.PosNetworkStatus{NetworkID: r.ChainID, Reset: r.Status(), DiscardedChains: r.DiscardedChains()}
+}
+
+func (r *request) wantStep(t *testing.T, want reset.Step) {
+	t.Helper()
+	if got := r.Step(); got != want {
+		t.Fatalf("got step %d, want %d, with the status %+v", got, want, r.Network.Status)
+	}
+}
+
+func TestOnlyTheRequestOfACommandEnds(t *testing.T) {
+	for owners, want := range map[string]reset.Step{
+		"posnet Update": reset.Withdraw, "helm Apply": reset.Prepare, "kubectl-patch Update": reset.Prepare,
+		"posnet Apply": reset.Prepare, "posnet Update,helm Apply": reset.Prepare,
+	} {
+		r := newRequest(strings.Split(owners, ",")...)
+		r.Now = requestedAt.Add(reset.CommandTimeout)
+		r.wantStep(t, reset.Prepare)
+
+		r.Now = r.Now.Add(time.Second) // the operator was down until now
+		r.wantStep(t, want)
+	}
+}
+
+func TestDeadlineOutlastsTheOwnership(t *testing.T) {
+	r := newRequest("posnet Update")
+	r.Network.Spec.Paused = true
+	if reset.MayRelease(r.Network, r.Owners) {
+		t.Fatal("the ownership ends before the status has the deadline")
+	}
+
+	r.writeStatus()
+	if !reset.MayRelease(r.Network, r.Owners) {
+		t.Fatal("the ownership stays while the request waits")
+	}
+
+	r.write("old")
+	r.writeStatus()
+	r.Now = requestedAt.Add(time.Hour)
+	r.wantStep(t, reset.Withdraw)
+
+	r.write("old", "helm Apply") // Git now has the same request
+	r.wantStep(t, reset.Wait)
+}
+
+func TestCommittedResetHasNoDeadline(t *testing.T) {
+	r := newRequest("posnet Update")
+	r.IsPrepared, r.PreparedID = true, "next"
+	r.Network.Status = r.Committed("next")
+	r.Now = requestedAt.Add(time.Hour)
+
+	r.wantStep(t, reset.Install)
+	if !reset.MayRelease(r.Network, r.Owners) {
+		t.Error("the ownership stays")
+	}
+}
+
+// newRestored returns a network whose chain "old" was reset, and has returned from a backup while spec.reset had another id.
+func newRestored(meanwhile string) *request {
+	r := newRequest("helm Apply")
+	r.Network.Status = r.Committed("next")
+	r.ChainID, r.Discarded = "next", []string{"old"}
+	r.write(meanwhile)
+	r.writeStatus()
+
+	r.ChainID, r.Discarded = "old", nil
+	r.writeStatus()
+	return r
+}
+
+func TestOldRequestSparesARestoredChain(t *testing.T) {
+	for _, meanwhile := range []string{"old", "another", ""} {
+		r := newRestored(meanwhile)
+		for range 2 {
+			r.write("old", "helm Apply")
+			r.wantStep(t, reset.None)
+			r.writeStatus()
+		}
+
+		r.write("") // as the message advises
+		r.writeStatus()
+		r.write("old", "helm Apply")
+		r.wantStep(t, reset.Prepare)
+	}
+}
+
+func TestCommandResetsARestoredChain(t *testing.T) {
+	r := newRestored("another")
+	r.write("old", "posnet Update")
+	r.wantStep(t, reset.Prepare)
+
+	r.writeStatus()
+	if !reset.IsUnderWay(r.Network) {
+		t.Errorf("the status hides the request: %+v", r.Network.Status)
+	}
+}
+
+func TestRequestOfANewNetworkSparesALaterRestore(t *testing.T) {
+	for first, want := range map[string]reset.Step{"fresh": reset.None, "": reset.Prepare} { // without a chain, it was only slow to load
+		r := newRequest("helm Apply")
+		r.ChainID = first
+		r.writeStatus()
+
+		r.ChainID = "old"
+		r.wantStep(t, want)
+		r.writeStatus()
+		r.wantStep(t, want)
+	}
+}
+
+func TestAfterSnapshot(t *testing.T) {
+	for name, tt := range map[string]struct {
+		owner  string
+		change func(*v1alpha1.PosSnapshot)
+		waits  bool
+	}{
+		"saved":                    {"helm Apply", func(*v1alpha1.PosSnapshot) {}, false},
+		"missing":                  {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.Name = "other" }, true},
+		"open":                     {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.Status.Hash = "" }, true},
+		"of another chain":         {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.Status.NetworkID = "earlier" }, true},
+		"being deleted":            {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.DeletionTimestamp = &metav1.Time{Time: requestedAt} }, true},
+		"left over, for a command": {"posnet Update", func(s *v1alpha1.PosSnapshot) { s.Status.NetworkID = "earlier" }, false},
+	} {
+		r := newRequest(tt.owner)
+		r.Network.Spec.Reset.AfterSnapshot = "monday"
+
+		s := v1alpha1.PosSnapshot{Status: v1alpha1.PosSnapshotStatus{Hash: "x", NetworkID: "old"}}
+		s.Name = "monday"
+		tt.change(&s)
+
+		issue, _ := errors.AsType[conditions.Issue](r.CheckAfterSnapshot([]v1alpha1.PosSnapshot{s}))
+		if (issue.Reason == conditions.ReasonWaitingForSnapshot) != tt.waits {
+			t.Errorf("%s: got %+v", name, issue)
+		}
+	}
+}
