@@ -42,8 +42,9 @@ type clusterState struct {
 	network   *v1alpha1.PosNetwork
 	objects   map[objectRef]client.Object // except pods
 	unlabeled map[objectRef]unlabeledObject
-	foreign   []objectRef        // with a needed name, which another network owns
-	leftovers []resources.Object // that the garbage collector deletes with an earlier network of the same name
+	foreign   []objectRef            // with a needed name, which another network owns
+	leftovers []resources.Object     // that the garbage collector deletes with an earlier network of the same name
+	trialPods map[string]*corev1.Pod // by the name of their Job; see imageTrials
 
 	// By validator.
 	StatefulSets map[string]*appsv1.StatefulSet
@@ -64,6 +65,7 @@ func readCluster(ctx context.Context, cache client.Reader, n *v1alpha1.PosNetwor
 		network:      n,
 		objects:      map[objectRef]client.Object{},
 		unlabeled:    map[objectRef]unlabeledObject{},
+		trialPods:    map[string]*corev1.Pod{},
 		StatefulSets: map[string]*appsv1.StatefulSet{},
 		Pods:         map[string]*corev1.Pod{},
 		Claims:       map[string]*corev1.PersistentVolumeClaim{},
@@ -107,8 +109,10 @@ func (s *clusterState) hasOtherNetwork(o client.Object) bool {
 }
 
 func (s *clusterState) add(validator string, object client.Object) {
-	if _, isPod := object.(*corev1.Pod); !isPod {
+	if pod, isPod := object.(*corev1.Pod); !isPod {
 		s.objects[newObjectRef(object)] = object
+	} else if job, isTrial := trialJobOf(pod); isTrial {
+		s.trialPods[job] = pod
 	}
 	if !lifecycle.IsValidatorName(s.network.Name, validator, object) {
 		return

@@ -263,10 +263,11 @@ func (l *keyLoader) createGenesis(ctx context.Context) error {
 		return nil
 	}
 	authority := l.keySource.key()
-	g, err := l.newGenesisBuilder().build(ctx, l.network, l.PublicKeys, authority.Public())
+	t, err := l.newGenesisBuilder().build(ctx, l.network, l.PublicKeys, authority.Public())
 	if err != nil {
 		return err
 	}
+	g := t.Genesis
 	created, err := l.createSecret(ctx, resources.AuthoritySecret(l.network, authority, g))
 	if err != nil {
 		return err

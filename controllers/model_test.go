@@ -130,7 +130,7 @@ func TestRandomResets(t *testing.T) {
 	if seeds >= 200 {
 		wantEvents(t, events,
 			"clean start", "crash", "lost response", "abandoned reset", "forced reset", "restored next chain",
-			"reset during a move", "reset after lost blocks",
+			"reset during a move", "reset after lost blocks", "tried image", "refused reset",
 		)
 	}
 }

@@ -27,6 +27,9 @@ package controllers
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 //
+// Quotas show whether the next chain fits, before a reset deletes the current one.
+// +kubebuilder:rbac:groups="",resources=resourcequotas,verbs=list
+//
 // Nodes show drains and losses, and a volume shows whether it is local. Classes and free volumes show whether a node
 // can get a new one. All are cluster-scoped, and optional.
 // +kubebuilder:rbac:groups="",resources=nodes,roleName=posnet-operator-hosts,verbs=list;watch

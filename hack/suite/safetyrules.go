@@ -22,6 +22,7 @@ var safetyRules = []string{
 	"internal/control/move",
 	// A reset is requested, is committed, waits for a snapshot, deletes a chain, and forces a pod.
 	"internal/control/reset",
+	"controllers/internal/preflight",
 	// A test begins, kills a pod, wipes a volume, loses its consent, keeps a restored verdict, or has lost its load.
 	"controllers/internal/nettest/rules.go",
 	"controllers/internal/nettest/command.go",

@@ -206,6 +206,9 @@ func (k *FakeKubelet) syncPod(ctx context.Context, p *corev1.Pod) error {
 		setWaiting(p, "ImagePullBackOff", fmt.Sprintf("Back-off pulling image %q: not found", faults.MissingImage))
 	case r == nil && faults.NotStarted[p.Name]:
 		setWaiting(p, "ContainerCreating", "")
+	case slices.Contains(p.Spec.Containers[0].Command, "--version"): // the trial of an image
+		p.Status.Phase = corev1.PodSucceeded
+		setContainer(p, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"}}, false)
 	case r == nil:
 		return k.start(ctx, p, faults) // the next synchronization reports its status
 	default:

@@ -88,6 +88,11 @@ func (c NextChain) Secrets(n *v1alpha1.PosNetwork) (secrets []*corev1.Secret) {
 	return secrets
 }
 
+// ChainObjects returns what a reset will delete, apart from pods.
+func (c Cluster) ChainObjects() []resources.Object {
+	return slices.DeleteFunc(c.Except(nil), func(o resources.Object) bool { return !dependsOnGenesis(o) })
+}
+
 // OldObjects returns what a reset deletes, apart from pods. That includes the retained data of former validators.
 func (c Cluster) OldObjects(next NextChain) []resources.Object {
 	newKeys := map[string]string{} // by the name of the Secret
@@ -95,12 +100,12 @@ func (c Cluster) OldObjects(next NextChain) []resources.Object {
 		newKeys[s.Name] = s.Annotations[resources.AnnotationKey]
 	}
 
-	return slices.DeleteFunc(c.Except(nil), func(o resources.Object) bool {
+	isInstalled := func(o resources.Object) bool {
 		key, hasNewName := newKeys[o.GetName()]
-		isInstalled := hasNewName && o.GetAnnotations()[resources.AnnotationKey] == key
+		return hasNewName && o.GetAnnotations()[resources.AnnotationKey] == key
+	}
 
-		return isInstalled || !dependsOnGenesis(o)
-	})
+	return slices.DeleteFunc(c.ChainObjects(), isInstalled)
 }
 
 // WorkloadsFirst returns objects in the order of their deletion. The pods then end while the other requests are made.

@@ -69,13 +69,18 @@ func IsFree(v *corev1.PersistentVolume) bool {
 	return v.Status.Phase == corev1.VolumeAvailable && v.Spec.ClaimRef == nil && v.DeletionTimestamp.IsZero()
 }
 
-func (s Supply) serves(claim *corev1.PersistentVolumeClaimSpec, h hosts.Host) bool {
+func (s Supply) provisionsOn(h hosts.Host) bool {
 	includesHost := func(term corev1.TopologySelectorTerm) bool {
 		return !slices.ContainsFunc(term.MatchLabelExpressions, func(r corev1.TopologySelectorLabelRequirement) bool {
 			return !slices.Contains(r.Values, h.Labels[r.Key])
 		})
 	}
-	if s.hasProvisioner && (len(s.topologies) == 0 || slices.ContainsFunc(s.topologies, includesHost)) {
+
+	return s.hasProvisioner && (len(s.topologies) == 0 || slices.ContainsFunc(s.topologies, includesHost))
+}
+
+func (s Supply) serves(claim *corev1.PersistentVolumeClaimSpec, h hosts.Host) bool {
+	if s.provisionsOn(h) {
 		return true
 	}
 

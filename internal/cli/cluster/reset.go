@@ -47,7 +47,7 @@ func newReset(c *cluster) *cobra.Command {
 		Short: "Delete the chain of a network, and start a new one",
 		Long: `Delete the chain, the volumes and the keys of a network, and wait until its new
 chain is ready. The network keeps its name, its spec and its addresses, and gets
-a new id. If the spec is invalid or its snapshot is missing, nothing is deleted.
+a new id. Nothing is deleted if the operator sees that the next cannot start.
 
 The command only sets spec.reset. To change the genesis, too, set that field
 yourself in the same edit. If the command ends before the operator has begun, it

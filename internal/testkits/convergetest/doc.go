@@ -12,6 +12,7 @@
 //	hosts.go          hosts and zones, whose pods can outlive their objects
 //	scheduler.go      the placement of pods, with local or movable volumes
 //	kubernetes.go     StatefulSets and evictions, which a test compares with the real controllers
+//	jobs.go           the Jobs that try an image before a reset
 //	mirror.go         how these follow the objects in the API server; publisher.go is the other direction
 //
 //	operator.go       the processes of the operator, which can end after any write
@@ -44,6 +45,7 @@
 //   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
 //   - With replaceOnDrain, an upgrade that destroys all hosts needs no repair, and loses no block within keepBlocks.
 //   - A reset deletes only the chain that it names, and once. The next chain inherits no damage, and raises no alarm.
+//   - A reset deletes nothing while an image of the next chain is missing.
 //   - A reset waits for snapshots. Once the status has observed the policy Retain, the network owns no data.
 //   - During a pause, no pod, volume or stake changes.
 //   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.

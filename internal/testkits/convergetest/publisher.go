@@ -26,6 +26,8 @@ type publisher struct {
 
 	pods  [maxNodes]pod // as last written
 	hosts [maxHosts]hostObject
+
+	trialPods []string // the names of those that exist
 }
 
 func (p *publisher) put(o kube.Object) {
@@ -42,6 +44,8 @@ func (p *publisher) remove(o kube.Object) {
 
 func (p *publisher) tick() {
 	w := p.world
+	p.runJobs()
+
 	for k, object := range w.fleet.objects() {
 		if object != p.hosts[k] {
 			p.publishHost(w.fleet.hosts[k], object)

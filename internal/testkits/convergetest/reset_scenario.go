@@ -1,7 +1,9 @@
 package convergetest
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -74,6 +76,10 @@ func (s *resetScenario) replaceChain() {
 	for deadline := w.now + resetTimeout; (w.chain == old || s.isDeleting) && w.violation == nil; w.tick() {
 		if w.oneIn(5) {
 			s.request(pick(w, old.id.String(), old.id.String(), foreignChain, ""))
+		}
+		if w.isTrue(v1alpha1.ConditionStalled) && strings.Contains(w.message(v1alpha1.ConditionStalled), "reset has not deleted") {
+			w.log("refused reset")
+			w.user.correctImages()
 		}
 		if w.now > deadline {
 			w.violate(11, "the reset does not end: %+v", w.status.Reset)
@@ -204,6 +210,13 @@ func (s *resetScenario) checkCommit() {
 	}
 	if snapshot := find[*v1alpha1.PosSnapshot](w.api, snapshotName); snapshot != nil && snapshot.Status.Hash == "" {
 		w.violate(11, "the chain %s is reset before its snapshot is taken", id)
+	}
+	if spec := w.manifest.Spec; !spec.Hibernate { // a suspended network is trusted with its images
+		for _, v := range spec.Validators {
+			if image := cmp.Or(v.Image, spec.Image); isMissing(image) {
+				w.violate(11, "the chain %s is reset, although %s cannot get its image %s", id, v.Name, image)
+			}
+		}
 	}
 	s.deleted = append(s.deleted, id)
 	s.isDeleting = true

@@ -50,6 +50,17 @@ var MainScenarios = []*Scenario{
 // OtherScenarios have the remaining features, and changes that overlap.
 var OtherScenarios = []*Scenario{
 	{
+		Name: "reset with a new image", stakes: []int64{1000},
+		change: func(w *world) {
+			w.user.edit("reset", func(s *v1alpha1.PosNetworkSpec) {
+				s.Image = "next-image"
+				s.Reset = &v1alpha1.Reset{NetworkID: w.chain.id.String()}
+			})
+			w.await(w.resets.isComplete)
+		},
+		effect: map[string]int{"new chain": 1, "lost volume": 1},
+	},
+	{
 		Name: "end of a drain during a move", stakes: []int64{1000, 100},
 		change: func(w *world) {
 			w.moveBob(func(*host) bool { return w.cluster.members[bob].pod.endAt != 0 }, func(h *host) { h.closedUntil = 0 })

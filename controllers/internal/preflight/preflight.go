@@ -1,0 +1,45 @@
+// Package preflight decides whether the next chain of a network could start, before a reset deletes the current one. It is pure.
+//
+// It refuses only what it can see. Where an input is missing or could mean either, the reset proceeds, because a reset is
+// also the repair of last resort. For example, it ignores whether hosts have room, since an autoscaler may add one.
+package preflight
+
+import (
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/resources"
+)
+
+// Chain is what one chain has, or will have, in a namespace.
+type Chain struct {
+	Objects []resources.Object // Secrets, ConfigMaps, claims and StatefulSets
+	Pods    []*corev1.Pod
+}
+
+// NextChain returns the objects that a reset creates, and the pods of their StatefulSets. prepared is the temporary Secret,
+// which exists together with all keys.
+func NextChain(objects *resources.Objects, prepared *corev1.Secret) Chain {
+	next := Chain{Objects: []resources.Object{prepared}}
+	for _, o := range objects.All() {
+		switch o := o.(type) {
+		case *corev1.Secret, *corev1.ConfigMap, *corev1.PersistentVolumeClaim:
+			next.Objects = append(next.Objects, o)
+		case *appsv1.StatefulSet:
+			next.Objects = append(next.Objects, o)
+			if *o.Spec.Replicas > 0 {
+				next.Pods = append(next.Pods, &corev1.Pod{Spec: o.Spec.Template.Spec})
+			}
+		}
+	}
+
+	return next
+}
+
+// Obstacle returns an issue that says that nothing is deleted yet, and that resolving it deletes the chain.
+func Obstacle(reason, format string, args ...any) conditions.Issue {
+	return conditions.Issue{Reason: reason, Message: "the requested reset has not deleted this chain yet: " + fmt.Sprintf(format, args...)}
+}

@@ -1,0 +1,112 @@
+package preflight
+
+import (
+	"maps"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/posnet/posnet/controllers/conditions"
+)
+
+// usage is what objects count toward a quota, by the names that a quota uses.
+type usage corev1.ResourceList
+
+func (u usage) add(amount resource.Quantity, names ...string) {
+	for _, name := range names {
+		sum := u[corev1.ResourceName(name)]
+		sum.Add(amount)
+		u[corev1.ResourceName(name)] = sum
+	}
+}
+
+func (u usage) count(names ...string) { u.add(*resource.NewQuantity(1, resource.DecimalSI), names...) }
+
+func (u usage) addClaim(claim *corev1.PersistentVolumeClaim) {
+	size := *claim.Spec.Resources.Requests.Storage()
+	u.count("persistentvolumeclaims", "count/persistentvolumeclaims")
+	u.add(size, "requests.storage")
+
+	if class := claim.Spec.StorageClassName; class != nil {
+		prefix := *class + ".storageclass.storage.k8s.io/"
+		u.count(prefix + "persistentvolumeclaims")
+		u.add(size, prefix+"requests.storage")
+	}
+}
+
+// addPod lacks what admission adds to a pod that does not exist yet, such as the defaults of a LimitRange.
+func (u usage) addPod(pod *corev1.Pod) {
+	u.count("count/pods")
+	if hasEnded(pod) {
+		return
+	}
+	u.count("pods")
+
+	for _, c := range pod.Spec.Containers {
+		requests := corev1.ResourceList{}
+		maps.Copy(requests, c.Resources.Limits) // a limit is the default of its request
+		maps.Copy(requests, c.Resources.Requests)
+
+		for name, amount := range requests {
+			u.add(amount, string(name), "requests."+string(name))
+		}
+		for name, amount := range c.Resources.Limits {
+			u.add(amount, "limits."+string(name))
+		}
+	}
+}
+
+func hasEnded(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+}
+
+func (c Chain) usage() usage {
+	u := usage{}
+	for _, o := range c.Objects {
+		switch o := o.(type) {
+		case *corev1.Secret:
+			u.count("secrets", "count/secrets")
+		case *corev1.ConfigMap:
+			u.count("configmaps", "count/configmaps")
+		case *appsv1.StatefulSet:
+			u.count("count/statefulsets.apps")
+		case *corev1.PersistentVolumeClaim:
+			u.addClaim(o)
+		}
+	}
+	for _, pod := range c.Pods {
+		u.addPod(pod)
+	}
+
+	return u
+}
+
+// CheckQuotas returns a conditions.Issue if the next chain exceeds a quota although the old one is gone. For example, a
+// full quota of 8Gi has room for four claims of 2Gi if the old chain frees as much.
+//
+// It ignores a quota with scopes, which may not apply to these pods.
+func CheckQuotas(quotas []corev1.ResourceQuota, old, next Chain) error {
+	freed, needed := old.usage(), next.usage()
+
+	for _, q := range quotas {
+		if len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil {
+			continue
+		}
+
+		for _, name := range slices.Sorted(maps.Keys(q.Status.Hard)) {
+			need, room := needed[name], q.Status.Hard[name].DeepCopy()
+			room.Sub(q.Status.Used[name])
+			room.Add(freed[name])
+
+			if !need.IsZero() && need.Cmp(room) > 0 {
+				const format = "the next chain needs %s of %s, but ResourceQuota %s leaves only %s once this one is gone: " +
+					"raise the quota, or revert the edit"
+				return Obstacle(conditions.ReasonQuotaExceeded, format, &need, name, q.Name, &room)
+			}
+		}
+	}
+
+	return nil
+}

@@ -1,0 +1,114 @@
+package preflight
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/manifests/inherit"
+	"github.com/posnet/posnet/node/types"
+)
+
+// TrialComponent is the value of resources.LabelComponent for the objects that try an image.
+const TrialComponent = "image-trial"
+
+// TrialPolicyName has a dot, so that it is not the name of another network, which that network's policy has.
+func TrialPolicyName(network string) string { return network + "." + TrialComponent }
+
+func trialMeta(n *v1alpha1.PosNetwork, name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Name: name, Namespace: n.Namespace,
+		Labels:          labels.Merge(resources.NetworkLabels(n.Name), labels.Set{resources.LabelComponent: TrialComponent}),
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(n, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))},
+	}
+}
+
+// TrialPolicy allows the pods of trials no connection, because they run a program of the tenant's choice.
+func TrialPolicy(n *v1alpha1.PosNetwork) *networkingv1.NetworkPolicy {
+	return &networkingv1.NetworkPolicy{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
+		ObjectMeta: trialMeta(n, TrialPolicyName(n.Name)),
+		Spec: networkingv1.NetworkPolicySpec{
+			PodSelector: metav1.LabelSelector{MatchLabels: labels.Set{resources.LabelNetwork: n.Name, resources.LabelComponent: TrialComponent}},
+			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress},
+		},
+	}
+}
+
+// TrialJobs returns a Job for each image of the next chain that no pod of the network has started.
+//
+// A suspended network has no pods. It is trusted with the images of its StatefulSets, so that its reset starts none.
+func TrialJobs(n *v1alpha1.PosNetwork, old, next Chain) (jobs []*batchv1.Job) {
+	var known []string
+	for _, pod := range old.Pods {
+		if slices.ContainsFunc(pod.Status.ContainerStatuses, hasStarted) {
+			known = append(known, pod.Spec.Containers[0].Image)
+		}
+	}
+	if n.Spec.Hibernate && len(old.Pods) == 0 {
+		for _, template := range old.templates() {
+			known = append(known, template.Spec.Containers[0].Image)
+		}
+	}
+
+	for _, template := range next.templates() {
+		if image := template.Spec.Containers[0].Image; !slices.Contains(known, image) {
+			known = append(known, image)
+			jobs = append(jobs, trialJob(n, template))
+		}
+	}
+
+	return jobs
+}
+
+func (c Chain) templates() (templates []*corev1.PodTemplateSpec) {
+	for _, o := range c.Objects {
+		if set, isSet := o.(*appsv1.StatefulSet); isSet {
+			templates = append(templates, &set.Spec.Template)
+		}
+	}
+
+	return templates
+}
+
+// trialJob prints the version of a node's program, without its keys and volumes. It keeps what decides whether the image
+// is admitted, pulled and executable: the metadata, the pull secrets, the security context and the choice of hosts.
+func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec) *batchv1.Job {
+	job := &batchv1.Job{ObjectMeta: trialMeta(n, ""), Spec: batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: *node.DeepCopy()}}
+	template := &job.Spec.Template
+	template.Labels[resources.LabelComponent] = TrialComponent
+	delete(template.Labels, resources.LabelValidator)
+	delete(template.Labels, resources.LabelRole)
+
+	pod, c := &template.Spec, node.Spec.Containers[0]
+	pod.Containers = []corev1.Container{{
+		Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Command: []string{c.Command[0], "--version"},
+		Resources: c.Resources, SecurityContext: c.SecurityContext, TerminationMessagePolicy: c.TerminationMessagePolicy,
+	}}
+	pod.RestartPolicy = corev1.RestartPolicyNever
+	pod.TerminationGracePeriodSeconds = new(int64(1))
+	pod.Volumes = nil
+
+	// The rules that distribute validators could leave no host for one more pod.
+	pod.TopologySpreadConstraints = nil
+	if pod.Affinity != nil {
+		pod.Affinity = &corev1.Affinity{NodeAffinity: pod.Affinity.NodeAffinity}
+	}
+
+	inherit.Add(job, n.Spec.InheritedMetadata, job)
+	inherit.Add(template, n.Spec.InheritedMetadata, template)
+
+	text, _ := json.Marshal(template) // this type cannot fail
+	job.Name = fmt.Sprintf("%s-image-%.10s", n.Name, types.SumHash(text).String())
+
+	return job
+}

@@ -1,0 +1,188 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/hostcache"
+	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/controllers/internal/successor"
+	"github.com/posnet/posnet/controllers/resources"
+)
+
+const (
+	// podPageSize limits the memory of the list of all pods in a namespace, which its tenant can make large.
+	podPageSize = 50
+	// obstacleAge is how long an obstacle is reported without another check. Each block causes a reconcile, and each check
+	// lists the pods of the namespace.
+	obstacleAge = 5 * time.Second
+)
+
+// resetPreflight reads the inputs of package preflight for one network.
+//
+// A missing right never blocks a reset. Any other error of the API server does, until a retry succeeds.
+type resetPreflight struct {
+	apiReader client.Reader
+	hosts     *hostcache.Cache
+	storage   *storageLists
+	trials    *imageTrials
+
+	last *recentObstacle
+}
+
+type recentObstacle struct {
+	issue      conditions.Issue
+	generation int64
+	expiresAt  time.Time
+}
+
+func (r *Reconciler) newResetPreflight() *resetPreflight {
+	return &resetPreflight{apiReader: r.apiReader, hosts: &r.hosts, storage: &r.storage, trials: r.newImageTrials()}
+}
+
+// check returns a conditions.Issue if the next chain cannot start. While it cannot tell yet, it returns what it waits for.
+func (p *resetPreflight) check(ctx context.Context, s *observedState, objects *resources.Objects, prepared *corev1.Secret) ([]string, error) {
+	old := preflight.Chain{Objects: s.cluster.view().ChainObjects()}
+	for _, name := range slices.Sorted(maps.Keys(s.cluster.Pods)) {
+		old.Pods = append(old.Pods, s.cluster.Pods[name])
+	}
+	next := preflight.NextChain(objects, prepared)
+
+	// The trial takes time, so it is first: the other results must be current when the chain is deleted.
+	images, err := p.trials.run(ctx, s.cluster, preflight.TrialJobs(s.network, old, next), s.now)
+	if err != nil {
+		return nil, err
+	}
+	if len(images) > 0 {
+		return []string{"trying the image " + strings.Join(images, ", ")}, nil
+	}
+
+	if p.last != nil && p.last.generation == s.network.Generation && s.now.Before(p.last.expiresAt) {
+		return nil, p.last.issue
+	}
+
+	err = p.checkCluster(ctx, s, objects, old, next)
+	if issue, isIssue := errors.AsType[conditions.Issue](err); isIssue {
+		p.last = &recentObstacle{issue: issue, generation: s.network.Generation, expiresAt: s.now.Add(obstacleAge)}
+	}
+	return nil, err
+}
+
+func (p *resetPreflight) checkCluster(ctx context.Context, s *observedState, objects *resources.Objects, old, next preflight.Chain) error {
+	if err := ignoreForbidden(p.checkStorage(ctx, s, objects)); err != nil {
+		return err
+	}
+
+	var err error
+	if old.Pods, err = p.checkPods(ctx, s, old, next); err != nil {
+		return ignoreForbidden(err) // without the old pods, a quota would seem to have too little room
+	}
+
+	var quotas corev1.ResourceQuotaList
+	if err := p.apiReader.List(ctx, &quotas, client.InNamespace(s.network.Namespace)); err != nil {
+		return ignoreForbidden(fmt.Errorf("list quotas: %w", err))
+	}
+	return preflight.CheckQuotas(quotas.Items, old, next)
+}
+
+func ignoreForbidden(err error) error {
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
+
+	return err
+}
+
+// checkPods checks the mounts of foreign pods. It returns those of the network with their resources, which the cache lacks.
+func (p *resetPreflight) checkPods(ctx context.Context, s *observedState, old, next preflight.Chain) (own []*corev1.Pod, err error) {
+	for token := ""; ; {
+		var page corev1.PodList
+		if err := p.apiReader.List(ctx, &page, client.InNamespace(s.network.Namespace), client.Limit(podPageSize), client.Continue(token)); err != nil {
+			return nil, fmt.Errorf("list pods: %w", err)
+		}
+
+		for _, pod := range page.Items {
+			if s.cluster.endsWithChain(&pod) {
+				own = append(own, &pod)
+			} else if err := preflight.CheckMounts(&pod, old, next); err != nil {
+				return nil, err
+			}
+		}
+		if token = page.Continue; token == "" {
+			return own, nil
+		}
+	}
+}
+
+// endsWithChain reports whether a reset deletes a pod: that of a node, of a test's load, or of a trial. A user's copy has
+// the labels of a node, but not its name.
+func (s *clusterState) endsWithChain(pod *corev1.Pod) bool {
+	validator, isNode := pod.Labels[resources.LabelValidator]
+	if isNode && pod.Name != resources.PodName(s.network.Name, validator) {
+		return false
+	}
+
+	return hasLabels(pod, requiredLabels(s.network.Name))
+}
+
+// checkStorage also gives the next claims the name of the default class, which a quota can limit.
+func (p *resetPreflight) checkStorage(ctx context.Context, s *observedState, objects *resources.Objects) error {
+	supply, err := p.storage.supply(ctx, p.apiReader, s.network.Spec.Storage.StorageClassName, s.now)
+	if err != nil {
+		return fmt.Errorf("list storage classes and volumes: %w", err)
+	}
+
+	var nodes []successor.Node
+	for _, v := range objects.Validators {
+		v.Claim.Spec.StorageClassName = new(supply.Class())
+		nodes = append(nodes, successor.Node{Pod: &v.StatefulSet.Spec.Template.Spec, Claim: v.Claim})
+	}
+
+	cluster := successor.Cluster{Hosts: p.hosts.All(), Supply: supply}
+	if _, isUnserved := cluster.FindUnserved(nodes); !isUnserved { // as with any provisioner, without a request for each volume
+		return nil
+	}
+
+	recycled, isKnown, err := p.readRecycled(ctx, s.cluster)
+	cluster.Supply.Volumes = slices.Concat(supply.Volumes, recycled)
+	if obstacle, isUnserved := cluster.FindUnserved(nodes); isUnserved && isKnown && err == nil {
+		return preflight.Obstacle(conditions.ReasonResetBlocked, "%s", obstacle)
+	}
+	return err
+}
+
+// readRecycled returns the volumes that the old chain frees. isKnown is false if one of them does not show.
+func (p *resetPreflight) readRecycled(ctx context.Context, c *clusterState) (free []corev1.PersistentVolume, isKnown bool, err error) {
+	for _, name := range slices.Sorted(maps.Keys(c.Claims)) {
+		claim := c.Claims[name]
+		class := c.network.Spec.Storage.StorageClassName
+		hasOtherClass := class != nil && !ptr.Equal(class, claim.Spec.StorageClassName)
+		if claim.Status.Phase != corev1.ClaimBound || hasOtherClass {
+			continue
+		}
+		if claim.Spec.VolumeName == "" {
+			return nil, false, nil
+		}
+
+		var volume corev1.PersistentVolume
+		if err := p.apiReader.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume); err != nil {
+			return nil, false, client.IgnoreNotFound(err)
+		}
+		if recycled, returns := successor.Recycled(volume); returns {
+			free = append(free, recycled)
+		}
+	}
+
+	return free, true, nil
+}
