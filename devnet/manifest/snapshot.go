@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifests/document"
@@ -153,7 +152,7 @@ func checkSnapshotComplete(object document.Object) error {
 func EncodeSnapshot(name string, s *genesis.Snapshot) []byte {
 	var out bytes.Buffer
 	write := func(object any) {
-		data, err := yaml.Marshal(object)
+		data, err := document.EncodeYAML(object)
 		if err != nil {
 			panic("manifest: cannot encode a snapshot: " + err.Error()) // cannot happen with these types
 		}

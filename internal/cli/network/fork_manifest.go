@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
@@ -17,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/manifests/document"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -54,7 +54,7 @@ func manifestName(name string) string {
 
 // encodeManifest returns the manifest of the copy, or an error if the copy could not run.
 func (f *forkFlags) encodeManifest(n *v1alpha1.PosNetwork) ([]byte, error) {
-	data, err := yaml.Marshal(map[string]any{
+	data, err := document.EncodeYAML(map[string]any{
 		"apiVersion": n.APIVersion, "kind": n.Kind, "metadata": map[string]string{"name": n.Name}, "spec": n.Spec,
 	})
 	if err != nil {

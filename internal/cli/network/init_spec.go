@@ -5,10 +5,9 @@ import (
 	"io"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/manifests/document"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
 
@@ -46,7 +45,7 @@ func (s sample) withEdit(edit []byte) (string, error) {
 		return "", fmt.Errorf("spec.builder.when: %w", err)
 	}
 
-	merged, err := yaml.Marshal(map[string]any{
+	merged, err := document.EncodeYAML(map[string]any{
 		"apiVersion": network.APIVersion, "kind": network.Kind,
 		"metadata": map[string]string{"name": network.Name}, "spec": network.Spec,
 	})

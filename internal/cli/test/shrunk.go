@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/shrink"
@@ -39,7 +37,7 @@ func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run
 	replay := "posnet test " + (&Flags{Files: []string{path}}).ReplayArgs("--simulate", "--seed", r.Seed)
 	text := fmt.Appendf(nil, "# %s\n", replay)
 	for i, object := range append([]any{t}, c.dependencies()...) {
-		encoded, err := yaml.Marshal(object)
+		encoded, err := document.EncodeYAML(object)
 		if err != nil {
 			return err
 		}

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/manifests/document"
 )
 
 var (
@@ -140,7 +140,7 @@ func (v runView) Count(result v1alpha1.CheckResult) int {
 }
 
 func (v runView) Spec() (string, error) {
-	text, err := yaml.Marshal(v.Test.Spec)
+	text, err := document.EncodeYAML(v.Test.Spec)
 	return string(text), err
 }
 

@@ -1,7 +1,7 @@
 // Package document reads Kubernetes objects from files as kubectl does: YAML and JSON streams in UTF-8 or UTF-16,
 // lists, directories and standard input. Unlike kubectl, it limits time and memory, knows the line of each value,
 // and rejects duplicate keys, which hide a value or a whole object. It knows no schemas: Object.Written lets the
-// caller compare a value with its spelling.
+// caller compare a value with its spelling. EncodeYAML writes what it can read again.
 package document
 
 import (
