@@ -4,12 +4,14 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/node"
 )
@@ -17,11 +19,19 @@ import (
 // version is a variable so that the linker can set it: see VERSION in the Makefile.
 var version = release.Version
 
-func main() {
-	if err := command().Execute(); err != nil {
-		fmt.Fprintln(os.Stderr, "Error:", err)
-		os.Exit(1)
+func main() { os.Exit(runProgram(os.Args[1:], os.Stderr)) }
+
+// runProgram runs a command, prints its error, and returns the exit code.
+func runProgram(args []string, stderr io.Writer) int {
+	c := command()
+	c.SetArgs(args)
+	c.SetErr(redact.New(args, os.Environ()).Writer(stderr))
+
+	if err := c.Execute(); err != nil {
+		fmt.Fprintln(c.ErrOrStderr(), "Error:", err)
+		return 1
 	}
+	return 0
 }
 
 func command() *cobra.Command {

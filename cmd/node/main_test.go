@@ -27,3 +27,20 @@ func TestCommandFails(t *testing.T) {
 		}
 	}
 }
+
+func TestNoErrorHasPassword(t *testing.T) {
+	const url = "http://user:hunter2@127.0.0.1:1"
+
+	for _, args := range [][]string{
+		{url},
+		{"--" + url},
+		{"--genesis", url, "--config", url, "--keys", url},
+		{"load", "--rate", url, "127.0.0.1:1"},
+		{"load", "--rate", "0", url},
+	} {
+		var out strings.Builder
+		if code := runProgram(args, &out); code != 1 || out.Len() == 0 || strings.Contains(out.String(), "hunter") {
+			t.Errorf("%q: got the exit code %d and %q", args, code, out.String())
+		}
+	}
+}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/webhook"
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 )
@@ -26,7 +27,7 @@ var version = release.Version
 
 func main() {
 	if err := command().Execute(); err != nil {
-		fmt.Fprintln(os.Stderr, "Error:", err)
+		fmt.Fprintln(redact.New(os.Args[1:], os.Environ()).Writer(os.Stderr), "Error:", err)
 		os.Exit(1)
 	}
 }

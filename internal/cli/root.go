@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/cli/endpoint"
@@ -39,6 +40,16 @@ func Run(version string) int {
 	context.AfterFunc(ctx, stop) // a second signal terminates the process
 
 	root, args := selectProgram(version)
+
+	return runProgram(ctx, root, args)
+}
+
+// runProgram runs a command, prints its error, and returns the exit code.
+func runProgram(ctx context.Context, root *cobra.Command, args []string) int {
+	passwords := redact.New(args, os.Environ())
+	ctx = redact.NewContext(ctx, passwords)
+	root.SetErr(passwords.Writer(root.ErrOrStderr()))
+
 	root.SetArgs(args)
 	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
 		var cancel context.CancelFunc
@@ -51,7 +62,7 @@ func Run(version string) int {
 		return 0
 	}
 	if !errors.As(err, new(usage.ExitError)) {
-		fmt.Fprintln(output.Escaping(os.Stderr), "Error:", usage.Abbreviate(root, args, err)) // errors can quote a node
+		fmt.Fprintln(output.Escaping(root.ErrOrStderr()), "Error:", usage.Abbreviate(root, args, err)) // errors can quote a node
 	}
 
 	return usage.ExitCode(err)

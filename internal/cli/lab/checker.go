@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/lab/dialogue"
 	"github.com/posnet/posnet/internal/cli/lab/marks"
@@ -126,7 +127,7 @@ func (c *checker) run(ctx context.Context, dir string, options requirements.Opti
 }
 
 func (c *checker) startAndCheck(ctx context.Context, dir string, options requirements.Options) (requirements.Outcome, *testreport.Command) {
-	command := &testreport.Command{Line: printable.Escape(shell.Words(c.command...)), Start: time.Now()}
+	command := &testreport.Command{Line: printable.Escape(shell.Words(redact.Words(c.command)...)), Start: time.Now()}
 	process := server.Start(dir, c.command)
 
 	options.Failure = process.Failure

@@ -25,8 +25,18 @@ func TerminalWriter(out io.Writer) io.Writer {
 
 // IsTerminal reports whether out is a terminal.
 func IsTerminal(out io.Writer) bool {
-	file, ok := out.(*os.File)
+	file, ok := fileOf(out)
 	return ok && term.IsTerminal(int(file.Fd()))
+}
+
+// fileOf returns the file of a writer, also behind the filter for passwords.
+func fileOf(out io.Writer) (_ *os.File, ok bool) {
+	if filter, ok := out.(interface{ Unwrap() io.Writer }); ok {
+		out = filter.Unwrap()
+	}
+
+	file, ok := out.(*os.File)
+	return file, ok
 }
 
 // escapingWriter escapes characters that are not printable, except for newlines. A Write
@@ -116,7 +126,7 @@ func (l *StatusLine) Clear() {
 // overwrite replaces the state. It erases with spaces, because the classic console of Windows prints escape sequences
 // as text. It cuts a long text, because a carriage return does not reach the start of a wrapped line.
 func (l *StatusLine) overwrite(text string) {
-	if file, ok := l.out.(*os.File); ok {
+	if file, ok := fileOf(l.out); ok {
 		if columns, _, err := term.GetSize(int(file.Fd())); err == nil && columns > 1 {
 			text = ansi.Truncate(text, columns-1, "...")
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usercommand"
@@ -93,7 +94,7 @@ func (f *Flags) NewCommandCheck(r *testreport.Run, p *testreport.Progress) *Comm
 	}
 	limit = cmp.Or(f.commandTimeout, limit)
 
-	line := printable.Truncate(shell.Words(f.Command...), maxCommandBytes)
+	line := printable.Truncate(shell.Words(redact.Words(f.Command)...), maxCommandBytes)
 	name := line
 	if len(name) > maxNameBytes {
 		name = printable.Line(filepath.Base(f.Command[0]), maxNameBytes)

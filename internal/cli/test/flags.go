@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
@@ -147,5 +148,5 @@ func (f *Flags) ReplayArgs(flags ...string) string {
 	if len(f.Command) > 0 {
 		args = append(append(args, "--"), f.Command...)
 	}
-	return shell.Words(args...)
+	return shell.Words(redact.Words(args)...)
 }

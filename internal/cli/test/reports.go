@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
@@ -18,10 +19,18 @@ func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testre
 		return err
 	}
 
+	passwords := redact.FromContext(cmd.Context())
+	if f.Output == "" { // the text consists of messages
+		cmd.SetOut(passwords.Writer(cmd.OutOrStdout()))
+	}
+
 	runs, err := runTests(cmd)
 	isUsageError := usage.ExitCode(err) == usage.ExitUsage
 	if err != nil {
 		runs = recordError(runs, err)
+	}
+	for _, r := range runs {
+		hidePasswords(r, passwords)
 	}
 
 	err = errors.Join(err, files.Write(runs))
@@ -36,6 +45,19 @@ func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testre
 		return usage.Unknown(err)
 	}
 	return verdictError(runs)
+}
+
+// hidePasswords filters the texts of a run that can repeat an argument. CI publishes them with its reports.
+func hidePasswords(r *testreport.Run, passwords redact.Filter) {
+	status := &r.Test.Status
+	for i := range status.Conditions {
+		status.Conditions[i].Message = passwords.String(status.Conditions[i].Message)
+	}
+	for i := range status.Steps {
+		status.Steps[i].Message = passwords.String(status.Steps[i].Message)
+	}
+
+	r.Logs = passwords.String(r.Logs)
 }
 
 // recordError gives each test a verdict, and makes sure that the reports show the error.

@@ -45,7 +45,10 @@ func TestExitCode(t *testing.T) {
 		"an error after the verdict": {[]v1alpha1.Verdict{passed}, errors.New("disk full"), usage.ExitUnknown},
 		"invalid flags":              {nil, usage.Errorf("invalid"), usage.ExitUsage},
 	} {
-		err := new(Flags).Run(&cobra.Command{}, func(*cobra.Command) (runs []*testreport.Run, _ error) {
+		cmd := &cobra.Command{}
+		cmd.SetContext(t.Context())
+
+		err := new(Flags).Run(cmd, func(*cobra.Command) (runs []*testreport.Run, _ error) {
 			for _, verdict := range tt.verdicts {
 				runs = append(runs, runWith(verdict))
 			}

@@ -1,0 +1,83 @@
+package redact
+
+import (
+	"regexp"
+	"strings"
+)
+
+// contextBytes is how much of the user and the host identifies the place of a password. More would miss one in a
+// message that has dropped the start of the argument, such as the "-f" of "-fuser:password@host".
+const contextBytes = 4
+
+var (
+	// userAndPassword matches the end of the text before the "@" of an address without a scheme.
+	userAndPassword = regexp.MustCompile(`(?s)([\pL\pN._~%+-]+):(\S.*)$`)
+	// pathBeforeAt matches the text before an "@" that begins a name in a path, as in localhost:3000/@vite/client.
+	pathBeforeAt = regexp.MustCompile(`^[^:@/]+(:\d+)?(/[^:@]*)?/$`)
+	// secretParameter matches a parameter of a query, such as ?access_token=abc.
+	secretParameter = regexp.MustCompile(`(?i)[?&]([\w-]*(?:password|secret|token|key)=)([^&#\s]+)`)
+)
+
+// findSecrets returns the passwords of the addresses in a value, such as a flag, a list or a shell's command. It does
+// not parse them as URLs, because messages repeat above all the invalid ones.
+func findSecrets(value string) (secrets []secret) {
+	words := strings.Fields(value)
+	if len(words) > 1 && endsWithinPassword(words[0]) {
+		words = append(words, value)
+	}
+
+	for _, word := range words {
+		for i, address := range strings.Split(word, "://") {
+			if s, ok := findPassword(address, i > 0); ok {
+				secrets = append(secrets, s)
+			}
+		}
+		for _, match := range secretParameter.FindAllStringSubmatch(word, -1) {
+			secrets = append(secrets, secret{lead: match[1], password: match[2]})
+		}
+	}
+
+	return secrets
+}
+
+// endsWithinPassword reports whether a word can be the start of an address with a space in its password. A key of
+// YAML, such as "builder:", cannot.
+func endsWithinPassword(word string) bool {
+	return strings.Contains(word, ":") && !strings.HasSuffix(word, ":")
+}
+
+// findPassword returns the password of one address, whose scheme was removed.
+func findPassword(address string, hadScheme bool) (_ secret, ok bool) {
+	at := strings.LastIndexByte(address, '@')
+	if at <= 0 {
+		return secret{}, false
+	}
+
+	isImageDigest := strings.HasPrefix(address[at:], "@sha256:")
+	isPath := pathBeforeAt.MatchString(address[:at])
+	if isImageDigest || isPath {
+		return secret{}, false
+	}
+
+	credentials := address[:at]
+	host, _, _ := strings.Cut(address[at+1:], ",") // a list continues with another address
+	trail := "@" + host[:min(len(host), contextBytes)]
+
+	user, password, hasPassword := strings.Cut(credentials, ":")
+	switch {
+	case hadScheme && !hasPassword:
+		return secret{password: credentials, trail: trail}, true
+	case hadScheme:
+		user = "/" + user // the user can be empty
+	default:
+		match := userAndPassword.FindStringSubmatch(credentials)
+		if match == nil || match[1] == "label" { // label:bob@example.org is an account
+			return secret{}, false
+		}
+		user, password = match[1], match[2]
+	}
+
+	lead := user + ":"
+
+	return secret{password: password, lead: lead[max(0, len(lead)-contextBytes):], trail: trail}, password != ""
+}
