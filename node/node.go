@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/posnet/posnet/internal/basics/oserror"
+	"github.com/posnet/posnet/internal/protocol/allowedhosts"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/console"
@@ -160,6 +161,10 @@ func (n *Node) openPorts(
 	n.injector = injector
 	injector.SetValidator(n.validator)
 	n.addCloser(injector.Close)
+
+	for _, warning := range allowedhosts.Warnings(o.Config.AllowedHosts) {
+		o.Logger.Warn(warning)
+	}
 
 	apiOptions := rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,

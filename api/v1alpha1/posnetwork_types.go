@@ -336,7 +336,7 @@ type Consensus struct {
 type API struct {
 	// allowedHosts are the host names that web pages may use with the API. List both the API's own name, such as
 	// that of an Ingress, and the hosts that serve the pages. IP addresses and localhost are always allowed.
-	// "null" allows local files.
+	// "null" admits local files, but also every website.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=100

@@ -29,6 +29,7 @@ import (
 	"github.com/posnet/posnet/controllers/validation"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/reset"
+	"github.com/posnet/posnet/internal/protocol/allowedhosts"
 )
 
 // If no operator responds, objects are accepted unchecked.
@@ -70,7 +71,7 @@ func (v networkValidator) ValidateCreate(_ context.Context, o object) (admission
 		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), objectErrors(&n.Spec))
 	}
 
-	return v.drainWarnings(&n.Spec), rejection(o, errs)
+	return v.specWarnings(&n.Spec), rejection(o, errs)
 }
 
 // ValidateUpdate accepts every update that does not change the spec, such as the removal of a finalizer. It ignores
@@ -93,7 +94,7 @@ func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object)
 		errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") })
 	}
 
-	warnings := slices.Concat(resetWarnings(was, n), classWarnings(was, n), v.drainWarnings(&n.Spec))
+	warnings := slices.Concat(resetWarnings(was, n), classWarnings(was, n), v.specWarnings(&n.Spec))
 	if len(errs) == 0 {
 		for _, w := range speclimits.Warnings(&n.Spec) {
 			warnings = append(warnings, w.Message)
@@ -162,6 +163,11 @@ func classWarnings(old, updated *v1alpha1.PosNetwork) admission.Warnings {
 
 	return admission.Warnings{"existing volumes keep their storage class: move one validator at a time with " +
 		"kubectl posnet replace -n " + updated.Namespace + " " + updated.Name + " VALIDATOR"}
+}
+
+// specWarnings reports the risks of a spec, whether or not it is new.
+func (v networkValidator) specWarnings(spec *v1alpha1.PosNetworkSpec) admission.Warnings {
+	return slices.Concat(v.drainWarnings(spec), allowedhosts.Warnings(spec.API.AllowedHosts))
 }
 
 func (v networkValidator) drainWarnings(spec *v1alpha1.PosNetworkSpec) admission.Warnings {

@@ -393,6 +393,13 @@ func TestNewStorageClassWarns(t *testing.T) {
 		}
 	}
 
+	for _, host := range []string{"app.example", "null"} {
+		n.Spec.API.AllowedHosts = []string{host}
+		if err := c.Update(t.Context(), n); err != nil || strings.Contains(warnings.String(), "every website") != (host == "null") {
+			t.Errorf("with the allowed host %s, got the warnings %q and the error %v", host, warnings.String(), err)
+		}
+	}
+
 	current := strings.Repeat("a", 64)
 	n.Status.NetworkID = current
 	if err := c.Status().Update(t.Context(), n); err != nil {

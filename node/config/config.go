@@ -100,7 +100,7 @@ type Config struct {
 	Consensus Consensus `json:"consensus"`
 	Storage   Storage   `json:"storage,omitzero"`
 	// AllowedHosts are additional host names for the client API and for web pages that use it. IP
-	// addresses and localhost are always allowed. "null" allows local files.
+	// addresses and localhost are always allowed. "null" admits local files, but also every website.
 	AllowedHosts []string `json:"allowedHosts,omitempty"`
 	LogLevel     string   `json:"logLevel,omitempty"` // debug, info (default), warn or error
 	// Pprof serves profiles of the process at /debug/pprof/ on Listen.Metrics, which it requires. It is omitted

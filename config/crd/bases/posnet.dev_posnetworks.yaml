@@ -76,7 +76,8 @@ spec:
                     description: allowedHosts are the host names that web pages may
                       use with the API. List both the API's own name, such as that
                       of an Ingress, and the hosts that serve the pages. IP addresses
-                      and localhost are always allowed. "null" allows local files.
+                      and localhost are always allowed. "null" admits local files,
+                      but also every website.
                     items:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/protocol/allowedhosts"
 )
 
 // ErrClosed is the error of a change or a wait that the end of the network has prevented.
@@ -197,12 +198,29 @@ func (s *Supervisor) setPlan(setup *networkSetup, progress string) error {
 }
 
 func (s *Supervisor) publish(setup networkSetup, validators processList, progress string) {
+	s.noticeAllowedHosts(setup.manifest)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	s.setup = setup
 	s.validators = validators
 	s.progress = progress
+}
+
+// noticeAllowedHosts warns at the start, and when a change adds a risk. The flag, the file and posnet set all end here.
+func (s *Supervisor) noticeAllowedHosts(next *v1alpha1.PosNetwork) {
+	if warnings := hostWarnings(next); !slices.Equal(warnings, hostWarnings(s.setup.manifest)) {
+		s.Journal.Notice(s.Name, warnings...)
+	}
+}
+
+func hostWarnings(m *v1alpha1.PosNetwork) []string {
+	if m == nil { // before the first plan
+		return nil
+	}
+
+	return allowedhosts.Warnings(m.Spec.API.AllowedHosts)
 }
 
 // runAll starts the validators that should run, and updates the peers of the others.

@@ -23,6 +23,7 @@ import (
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/protocol/allowedhosts"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 )
@@ -150,7 +151,7 @@ func (l *launcher) runProcess(ctx context.Context, v *process, name string) (has
 	}
 	defer stopRelays()
 
-	stderr := logs.NewStderrWriter(v.log, name, l.warn)
+	stderr := logs.NewStderrWriter(v.log, name, l.showWarning)
 	defer v.setPID(0)
 
 	path := l.programs[name]
@@ -242,4 +243,11 @@ func ensureFirstStartList(path string) error {
 
 func (l *launcher) firstStartPath(name string) string {
 	return filepath.Join(l.Dir.NodeDir(name), config.FirstStartFile)
+}
+
+// showWarning passes on the warning of a node, unless the supervisor has given it once for all nodes.
+func (l *launcher) showWarning(w logs.Warning) {
+	if w.Text != allowedhosts.NullWarning {
+		l.warn(w)
+	}
 }

@@ -128,8 +128,8 @@ func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	flags.AddFlagSet(PortFlags(&f.ports))
 	flags.BoolVar(&f.pprof, "pprof", false, "serve Go profiles of the first validator on its metrics port, for this run")
 	flags.StringSliceVar(&f.allowedHosts, "allowed-hosts", nil,
-		"allow these host names for the client API, and let web pages from these hosts use it; null allows "+
-			"local HTML files; adds to api.allowedHosts in the manifest")
+		"allow these host names for the client API, and let web pages from these hosts use it; pages from "+
+			"localhost need no entry, and null admits every website; adds to api.allowedHosts in the manifest")
 	flags.StringVar(&f.logLevel, "log-level", "info",
 		"log level of the nodes, unless the manifest sets one: debug, info, warn or error")
 }

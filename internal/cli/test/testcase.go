@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/devnet/testdriver"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/protocol/allowedhosts"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -52,6 +53,7 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 	var used []any
 	for _, n := range objects.Networks {
 		used = append(used, n)
+		Warn(errs, allowedhosts.Warnings(n.Spec.API.AllowedHosts)...)
 	}
 	for _, t := range objects.Tests {
 		used = append(used, t)
