@@ -155,6 +155,7 @@ func (n *Node) openPorts(
 		guestBackend = closedDraw{backend}
 	}
 	guests := console.NewGuests(guestBackend, 0)
+	servers = append(servers, func(ctx context.Context) { guests.LogCrowding(ctx, o.Logger) })
 
 	injector := faults.New(n.network, o.Genesis.Authority, n.mesh, o.Logger)
 	n.validator.RequestBlock = n.engine.RequestBlock

@@ -40,6 +40,10 @@ var offenses = map[string]string{
 const (
 	stallMessage  = "no block was committed for a while"
 	stallSentence = "no block for {for}, with {onlineStake} of {totalStake} stake online"
+
+	// The address is first, because the list of events cuts off long sentences.
+	crowdingMessage  = "one address holds several places in the full draw: restart this validator to remove its guests"
+	crowdingSentence = "{address} holds {guests} of {maxGuests} places for guests: restart this validator to free them"
 )
 
 var (
@@ -94,6 +98,10 @@ func describe(r *logs.Record) string {
 		if names := strings.Fields(strings.Trim(r.Attributes["withholding"], "[]")); len(names) > 0 {
 			text += "; " + strings.Join(names, ", ") + " did not propose"
 		}
+		return text
+	}
+
+	if text, ok := fill(crowdingSentence, r); ok && r.Message == crowdingMessage {
 		return text
 	}
 

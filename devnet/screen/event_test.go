@@ -144,8 +144,9 @@ func TestSentencesMatchTheNode(t *testing.T) {
 
 	sentences := maps.Clone(offenses)
 	sentences[stallMessage] = stallSentence
+	sentences[crowdingMessage] = crowdingSentence
 
-	for _, path := range paths {
+	for _, path := range append(paths, "../../node/console/crowding.go") {
 		source, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)

@@ -20,6 +20,8 @@ type Guests struct {
 	backend Backend
 	places  *quota.Quota // unlimited; selects the guest to evict when the network is full
 	leases  *leaseTable
+
+	arrivals chan struct{} // see signalArrival
 }
 
 // NewGuests returns the guests of one node. replaceAfter is as in Options.
@@ -28,6 +30,8 @@ func NewGuests(backend Backend, replaceAfter time.Duration) *Guests {
 		backend: backend,
 		places:  quota.New(math.MaxInt64, cmp.Or(replaceAfter, defaultReplaceAfter)),
 		leases:  &leaseTable{limiter: newLimiter(), byToken: map[string]*lease{}},
+
+		arrivals: make(chan struct{}, 1),
 	}
 }
 
@@ -78,6 +82,7 @@ func (p *Guest) Enter(ctx context.Context, balance, bpm uint64) error {
 	}
 	if err == nil {
 		p.place = places.Take(p.address, 1, p.replace)
+		p.guests.signalArrival()
 	}
 	return err
 }

@@ -176,9 +176,41 @@ func (m *Manager) isInDraw(key types.PublicKey) bool {
 	return entered && guest.EligibleUntil == 0
 }
 
+// fullError names the validator that hosts most guests. Only that one knows their addresses, and can evict a guest of
+// an address that holds too many places.
 func (m *Manager) fullError() error {
-	return errdefs.ResourceExhausted.Errorf("the draw is full: it has %d guests, the maximum of this network",
-		m.Chain.State().Params().MaxGuests)
+	host, guests := m.largestHost()
+	name := m.Chain.Name(host)
+
+	remedy := fmt.Sprintf("join at %s, or ask your teacher to restart it", name)
+	if host == m.Host { // the caller evicts a guest if it can
+		remedy = "try again when a guest has left"
+	}
+
+	return errdefs.ResourceExhausted.Errorf(
+		"the draw is full: it has %d guests, the maximum of this network, and validator %s hosts %d of them: %s",
+		m.Chain.State().Params().MaxGuests, name, guests, remedy)
+}
+
+// largestHost returns the validator with the most guests, and their number. This one wins a tie.
+func (m *Manager) largestHost() (host types.PublicKey, guests int) {
+	byHost := map[types.PublicKey]int{m.Host: m.arrivingGuests()}
+	host = m.Host
+	for _, guest := range m.Chain.State().Guests() {
+		if guest.EligibleUntil != 0 {
+			continue
+		}
+
+		byHost[guest.Host]++
+		if byHost[guest.Host] > byHost[host] {
+			host = guest.Host
+		}
+	}
+
+	if byHost[m.Host] == byHost[host] {
+		host = m.Host
+	}
+	return host, byHost[host]
 }
 
 // write writes or deletes the key of a guest.

@@ -108,6 +108,23 @@ func (q *Quota) Evict(address string) bool {
 	return true
 }
 
+// Largest returns the origin that holds the most units, their number, and the units of all origins.
+func (q *Quota) Largest() (origin netip.Prefix, held, total int64) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	byOrigin := map[netip.Prefix]int64{}
+	for s := range q.shares {
+		total += s.size
+		byOrigin[s.origin] += s.size
+		if byOrigin[s.origin] > held {
+			origin, held = s.origin, byOrigin[s.origin]
+		}
+	}
+
+	return origin, held, total
+}
+
 func newShare(q *Quota, address string, size int64, revoke func()) *Share {
 	return &Share{quota: q, size: size, origin: fairqueue.Origin(address), revoke: revoke}
 }

@@ -122,8 +122,10 @@ func TestSurplusGuestIsRefused(t *testing.T) {
 
 	p.open("http://" + nodes[0].Addresses().API + "/#/join")
 	p.click("Enter the draw")
-	p.awaitText("The draw is full: all 2 places are taken")
+	p.awaitText("The draw is full: all 2 places are taken.*validator bob: 2.*restart of bob")
+	p.keepPicture("draw-full")
 	p.click("中文")
 	p.click("参加抽签")
-	p.checkChinese("抽签已满：2 个名额")
+	p.checkChinese("抽签已满：2 个名额.*重启 bob")
+	p.keepPicture("draw-full-zh")
 }

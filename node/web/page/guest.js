@@ -2,7 +2,7 @@
 import { effect, signal } from "./vendor.js";
 import { RejectedError, connect } from "./client.js";
 import { hasStatus } from "./failover.js";
-import { node, status } from "./live.js";
+import { node, status, validators } from "./live.js";
 import { stored } from "./storage.js";
 import { number, t } from "./text.js";
 
@@ -17,7 +17,18 @@ export const confirmed = signal(false);
 export const entering = signal(false);
 export const guestMessage = signal(/** @type {unknown} */ (""));
 
-const drawIsFull = () => t("drawFull", { n: number(status.value?.params.maxGuests ?? 0) });
+/** Names the validator with the most guests: only it can make room if one device holds many places there. */
+function drawIsFull() {
+  const n = number(status.value?.params.maxGuests ?? 0);
+  const own = validators.value.find((v) => v.name === status.value?.name);
+  const host = validators.value.reduce((most, v) => (v.guests > (most?.guests ?? 0) ? v : most), own);
+
+  const sentences = [t("drawFull", { n })];
+  if (host?.guests) sentences.push(t("drawHost", { name: host.name, n: number(host.guests) }));
+  sentences.push(host && host !== own ? t("drawElsewhere", { name: host.name }) : t("drawWait"));
+
+  return sentences.join(" ");
+}
 
 /**
  * Returns what the page shows when the node has not admitted a guest.
