@@ -236,6 +236,15 @@ func TestNightlyReset(t *testing.T) {
 		old.assertReplaced()
 	}
 
+	old := r.saveChain("quickstart")
+	r.edit("quickstart", func(s *v1alpha1.PosNetworkSpec) {
+		s.Reset = &v1alpha1.Reset{NetworkID: old.id, AfterSnapshot: "monday"}
+	})
+	r.awaitResetState("quickstart", v1alpha1.ResetWaiting)
+	if err := job.run("quickstart"); err == nil || r.get("quickstart").Spec.Reset.AfterSnapshot == "" {
+		t.Errorf("the Job has replaced a request that waits for its snapshot: %v", err)
+	}
+
 	if err := job.run("sleeper"); !strings.Contains(fmt.Sprint(err), "Forbidden") || r.get("sleeper").Spec.Reset != nil {
 		t.Errorf("the role can reset another network: %v", err)
 	}

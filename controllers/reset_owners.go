@@ -23,17 +23,31 @@ func (r *Reconciler) releaseReset(ctx context.Context, n storedNetwork) {
 		return
 	}
 
-	live := stored.Metadata(v1alpha1.Kind) // with the managed fields, which the operator does not keep
-	err := r.apiReader.Get(ctx, client.ObjectKeyFromObject(n.decoded), live)
-	if err == nil && live.ResourceVersion == n.decoded.ResourceVersion {
-		patch := client.MergeFromWithOptions(live.DeepCopy(), client.MergeFromWithOptimisticLock{})
-		live.ManagedFields = reset.WithoutCommand(live.ManagedFields)
-		err = r.client.Patch(ctx, live, patch, client.FieldOwner(resources.ManagedBy))
-	}
-
+	err := r.patchResetOwners(ctx, client.ObjectKeyFromObject(n.decoded))
 	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 		log.FromContext(ctx).Error(err, "releasing the ownership of spec.reset failed")
 	}
+}
+
+// patchResetOwners reads the network again. The operator does not keep its managed fields, and the CRD of an earlier
+// release drops the deadline from its status.
+func (r *Reconciler) patchResetOwners(ctx context.Context, name client.ObjectKey) error {
+	live := stored.Kind(v1alpha1.Kind)
+	if err := r.apiReader.Get(ctx, name, live); err != nil {
+		return err
+	}
+
+	managers := live.GetManagedFields()
+	if n := decodeNetwork(live); !reset.MayRelease(n.decoded, n.resetOwners) {
+		return nil
+	}
+
+	released := stored.Reference(v1alpha1.Kind, live)
+	released.SetResourceVersion(live.GetResourceVersion())
+	patch := client.MergeFromWithOptions(released.DeepCopy(), client.MergeFromWithOptimisticLock{})
+	released.SetManagedFields(reset.WithoutCommand(managers))
+
+	return r.client.Patch(ctx, released, patch, client.FieldOwner(resources.ManagedBy))
 }
 
 // withdraw removes the overdue request of a command, as the command itself does when it fails. A request that stayed

@@ -19,12 +19,22 @@ spec:
           # On OpenShift, remove runAsUser: the cluster assigns one.
           securityContext: {runAsNonRoot: true, runAsUser: 65532, seccompProfile: {type: RuntimeDefault}}
 
-          # The image has no shell, so each command is a container. The first one copies the current id into the request.
+          # The image has no shell, so each command is a container.
           initContainers:
-            - name: request
+            # This fails if a request of the manifest is waiting, for example for its snapshot. The next step would replace it.
+            - name: idle
               image: &image registry.k8s.io/kubectl:v1.34.3
               securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
               resources: &small {requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 200m, memory: 128Mi}} # a quota can require all four
+              args:
+                - get
+                - posnet/quickstart
+                - --output=go-template={{with .status.reset}}{{if eq .state "Waiting"}}{{template "another reset is waiting"}}{{end}}{{end}}
+            # This copies the current id into the request.
+            - name: request
+              image: *image
+              securityContext: *restricted
+              resources: *small
               args:
                 - patch
                 - posnet/quickstart

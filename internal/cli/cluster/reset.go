@@ -204,6 +204,9 @@ func (f *resetFlags) setRequest(ctx context.Context, read *v1alpha1.PosNetwork, 
 		if request.Snapshot != "" {
 			fields["snapshot"] = request.Snapshot
 		}
+		if old := read.Spec.Reset; old != nil && old.AfterSnapshot != "" && old.NetworkID != request.NetworkID {
+			fields["afterSnapshot"] = nil // it belongs to the request for another chain
+		}
 	}
 
 	metadata := map[string]any{"resourceVersion": read.ResourceVersion}

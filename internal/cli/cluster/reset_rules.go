@@ -51,7 +51,7 @@ func resetWarnings(n *v1alpha1.PosNetwork, tests []v1alpha1.PosTest) (warnings [
 	return warnings
 }
 
-// hasResetRequest ignores afterSnapshot, which the command leaves to the manifest.
+// hasResetRequest ignores afterSnapshot, which stays if a manifest has requested the same reset.
 func hasResetRequest(n *v1alpha1.PosNetwork, request v1alpha1.Reset) bool {
 	return n.Spec.Reset != nil && n.Spec.Reset.NetworkID == request.NetworkID && n.Spec.Reset.Snapshot == request.Snapshot
 }

@@ -84,9 +84,16 @@ func ReadOwners(entries []metav1.ManagedFieldsEntry) (o Owners) {
 // MayRelease reports whether the status of a network has all that the operator needs of the owners.
 func MayRelease(n *v1alpha1.PosNetwork, o Owners) bool {
 	isOpen := Facts{Network: n, ChainID: n.Status.NetworkID, Owners: o}.IsRequested()
-	hasDeadline := HasState(n, v1alpha1.ResetWaiting) && n.Status.Reset.Deadline != nil
 
-	return o.HasCommand && (!isOpen || !o.IsFromCommand || hasDeadline)
+	return o.HasCommand && (!isOpen || !o.IsFromCommand || hasStoredDeadline(n))
+}
+
+// hasStoredDeadline reports whether the status shows that the request is from a command.
+//
+// No command writes afterSnapshot. A client-side apply can add it to a waiting request with the same id, and does not
+// become the owner of that id. So with that field, only an owner counts, as for what the command of 0.6.0 leaves over.
+func hasStoredDeadline(n *v1alpha1.PosNetwork) bool {
+	return HasState(n, v1alpha1.ResetWaiting) && n.Status.Reset.Deadline != nil && n.Spec.Reset.AfterSnapshot == ""
 }
 
 // WithoutCommand returns managed fields in which no command owns a part of spec.reset. All else stays as it is.
@@ -120,12 +127,12 @@ func WithoutCommand(entries []metav1.ManagedFieldsEntry) []metav1.ManagedFieldsE
 
 // Deadline returns when the open request of a command is withdrawn. That of a manifest has none.
 func (f Facts) Deadline() (deadline time.Time, exists bool) {
-	switch status := f.Network.Status.Reset; {
+	switch {
 	case f.Owners.IsFromManifest:
 	case f.Owners.IsFromCommand:
 		return f.Owners.WrittenAt.Add(CommandTimeout), true
-	case HasState(f.Network, v1alpha1.ResetWaiting) && status.Deadline != nil:
-		return status.Deadline.Time, true
+	case hasStoredDeadline(f.Network):
+		return f.Network.Status.Reset.Deadline.Time, true
 	}
 
 	return time.Time{}, false

@@ -126,6 +126,20 @@ func TestDeadlineOutlastsTheOwnership(t *testing.T) {
 	r.wantStep(t, reset.Wait)
 }
 
+func TestManifestAddsASnapshotToTheRequestOfACommand(t *testing.T) {
+	r := newRequest("posnet Update")
+	r.writeStatus()
+
+	r.write("old") // released, and then applied client-side with the same id
+	r.Network.Spec.Reset.AfterSnapshot = "monday"
+	r.Now = requestedAt.Add(time.Hour)
+
+	r.wantStep(t, reset.Prepare)
+	if r.CheckAfterSnapshot(nil) == nil {
+		t.Error("the reset does not wait for the snapshot")
+	}
+}
+
 func TestCommittedResetHasNoDeadline(t *testing.T) {
 	r := newRequest("posnet Update")
 	r.IsPrepared, r.PreparedID = true, "next"
