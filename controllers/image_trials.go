@@ -47,7 +47,7 @@ func (t *imageTrials) run(ctx context.Context, c *clusterState, jobs []*batchv1.
 
 	for _, job := range jobs {
 		if t.trials[job.Name] == nil {
-			t.trials[job.Name] = &preflight.Trial{Job: job.Name, Image: job.Spec.Template.Spec.Containers[0].Image, Since: now}
+			t.trials[job.Name] = &preflight.Trial{Image: job.Spec.Template.Spec.Containers[0].Image, Since: now}
 		}
 		trial := t.trials[job.Name]
 
@@ -75,7 +75,8 @@ func (t *imageTrials) advance(ctx context.Context, c *clusterState, trial *prefl
 	}
 
 	err := t.create(ctx, c, job)
-	if apierrors.IsForbidden(err) { // by a quota, or by a policy that need not apply to StatefulSets
+	isRefused := apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
+	if isRefused { // by a quota, or by a policy that need not apply to StatefulSets
 		trial.Skip()
 		return nil
 	}

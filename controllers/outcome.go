@@ -22,6 +22,7 @@ type outcome struct {
 	retryError error // triggers a retry with backoff
 
 	isRetentionPending bool // the policy is Retain, but data may still be deleted with the network
+	isTryingImage      bool // a reset begins as soon as that is done
 	hasBudgetFailed    bool // a disruption budget could not be written, so no stake may move
 
 	tested *nettest.Network // what the running test knows of the network

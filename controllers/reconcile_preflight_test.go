@@ -38,9 +38,17 @@ func (c *memoryCluster) addFullQuota() {
 
 // useStaticVolumes leaves the cluster only the four local volumes of the old chain.
 func (c *memoryCluster) useStaticVolumes(policy corev1.PersistentVolumeReclaimPolicy) {
-	c.server.Remove(memcluster.All[*storagev1.StorageClass](c.server)[0])
+	class := memcluster.All[*storagev1.StorageClass](c.server)[0].DeepCopy()
+	class.Provisioner = "kubernetes.io/no-provisioner"
+	c.server.Put(class)
+
+	c.setVolumePolicy(policy)
+}
+
+func (c *memoryCluster) setVolumePolicy(policy corev1.PersistentVolumeReclaimPolicy) {
 	for _, volume := range memcluster.All[*corev1.PersistentVolume](c.server) {
 		volume = volume.DeepCopy()
+		volume.Spec.StorageClassName = "standard"
 		volume.Spec.PersistentVolumeReclaimPolicy = policy
 		c.server.Put(volume)
 	}
@@ -88,13 +96,26 @@ func TestResetKeepsTheChainIfTheNextCannotStart(t *testing.T) {
 		},
 		"one static volume too few": {
 			func(c *memoryCluster) {
-				c.useStaticVolumes(corev1.PersistentVolumeReclaimRetain)
 				for _, name := range []string{"a", "b", "c"} {
 					c.addVolume("spare-"+name, "host-"+name, corev1.VolumeAvailable)
 				}
 				c.addVolume("elsewhere", "host-that-is-gone", corev1.VolumeAvailable)
+				c.useStaticVolumes(corev1.PersistentVolumeReclaimRetain)
 			},
-			func(c *memoryCluster) { c.addVolume("spare-d", "host-d", corev1.VolumeAvailable) }, "ResetBlocked",
+			func(c *memoryCluster) {
+				c.addVolume("spare-d", "host-d", corev1.VolumeAvailable)
+				c.setVolumePolicy(corev1.PersistentVolumeReclaimRetain)
+			},
+			"ResetBlocked",
+		},
+		"a class that was deleted": {
+			func(c *memoryCluster) {
+				c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Storage.StorageClassName = new("standard") })
+				c.reconcile()
+				c.setVolumePolicy(corev1.PersistentVolumeReclaimDelete)
+				c.server.Remove(memcluster.All[*storagev1.StorageClass](c.server)[0])
+			},
+			(*memoryCluster).addProvisioner, "ResetBlocked",
 		},
 		"a pod with a claim": {
 			func(c *memoryCluster) {
@@ -238,4 +259,48 @@ func TestMissingImageCanBeRolledBack(t *testing.T) {
 	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Reset, s.Image = nil, "" })
 	c.wantTrialsGone(pod)
 	c.wantCondition(v1alpha1.ConditionReady, "True AllReady")
+}
+
+// The command and Helm give up at a stall, and the withdrawal of their request would end the trial.
+func TestTrialOfABrokenNetworkIsProgress(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.DeleteVolumes)
+	for _, name := range []string{"a", "b", "c", "d"} {
+		update(c, "alpha-"+name+"-0", &corev1.Pod{}, func(p *corev1.Pod) {
+			p.Status.Conditions = nil
+			p.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}
+		})
+	}
+	c.poll(1, "a", "b", "c", "d")
+	c.reconcile()
+	c.wantCondition(v1alpha1.ConditionStalled, "True ImageUnavailable")
+
+	c.requestReset()
+	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Image = "posnet.example/node:v2" })
+	c.reconcile()
+	c.wantNotStalled()
+}
+
+func TestTrialIsRepeatedWithoutItsJob(t *testing.T) {
+	c := requestNewImage(t)
+	old := c.chainObjects()
+	c.server.Remove(c.runTrial(corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}))
+
+	job := memcluster.All[*batchv1.Job](c.server)[0] // it has failed with the eviction of its pod
+	if job.Spec.TTLSecondsAfterFinished == nil {
+		t.Fatal("a failed Job stays")
+	}
+	c.server.Remove(job)
+	c.reconcile()
+
+	c.runTrial(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
+	c.wantNewChain(old)
+}
+
+func TestPolicyAgainstJobsBlocksNoReset(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.DeleteVolumes)
+	c.rejected = "alpha.image-trial"
+	c.requestReset()
+	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Image = "posnet.example/node:v2" })
+
+	c.wantNewChain(c.chainObjects())
 }

@@ -154,7 +154,7 @@ func (p *resetPreflight) checkStorage(ctx context.Context, s *observedState, obj
 		return nil
 	}
 
-	recycled, isKnown, err := p.readRecycled(ctx, s.cluster)
+	recycled, isKnown, err := p.readRecycled(ctx, s.cluster, supply)
 	cluster.Supply.Volumes = slices.Concat(supply.Volumes, recycled)
 	if obstacle, isUnserved := cluster.FindUnserved(nodes); isUnserved && isKnown && err == nil {
 		return preflight.Obstacle(conditions.ReasonResetBlocked, "%s", obstacle)
@@ -163,7 +163,9 @@ func (p *resetPreflight) checkStorage(ctx context.Context, s *observedState, obj
 }
 
 // readRecycled returns the volumes that the old chain frees. isKnown is false if one of them does not show.
-func (p *resetPreflight) readRecycled(ctx context.Context, c *clusterState) (free []corev1.PersistentVolume, isKnown bool, err error) {
+func (p *resetPreflight) readRecycled(
+	ctx context.Context, c *clusterState, supply successor.Supply,
+) (free []corev1.PersistentVolume, isKnown bool, err error) {
 	for _, name := range slices.Sorted(maps.Keys(c.Claims)) {
 		claim := c.Claims[name]
 		class := c.network.Spec.Storage.StorageClassName
@@ -179,7 +181,7 @@ func (p *resetPreflight) readRecycled(ctx context.Context, c *clusterState) (fre
 		if err := p.apiReader.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume); err != nil {
 			return nil, false, client.IgnoreNotFound(err)
 		}
-		if recycled, returns := successor.Recycled(volume); returns {
+		if recycled, returns := supply.Recycled(volume); returns {
 			free = append(free, recycled)
 		}
 	}

@@ -185,6 +185,8 @@ func TestTrial(t *testing.T) {
 		{[]string{statusWith(lacksBinary)}, 0, conditions.ReasonCannotStart},
 		{[]string{statusWith("state: {terminated: {exitCode: 255, message: 'exec node: exec format error'}}")}, 0, conditions.ReasonCannotStart},
 		{[]string{"!pods is forbidden: exceeded quota: small"}, 0, "proceeds"},
+		{[]string{"!failed quota: small: must specify limits.cpu"}, 0, conditions.ReasonObjectRejected},
+		{[]string{statusWith("state: {waiting: {reason: CreateContainerError}}")}, time.Hour, conditions.ReasonCannotStart},
 		{[]string{"!serviceaccount not found"}, 0, "proceeds"},
 		{[]string{"!a webhook denied the request"}, time.Hour, conditions.ReasonObjectRejected},
 	} {

@@ -21,8 +21,8 @@ const (
 
 // Trial is what is known of one Job that tries an image.
 type Trial struct {
-	Job, Image string
-	Since      time.Time // when this process first needed it
+	Image string
+	Since time.Time // when this process first needed it
 
 	hasPassed bool
 	isSkipped bool
@@ -53,7 +53,9 @@ func (t *Trial) Observe(pod *corev1.Pod, rejection string, now time.Time) {
 // isRejectedForOtherReasons reports whether a rejection would not apply to the next chain. The old one still fills the
 // quotas, and the operator restores a missing ServiceAccount after the reset.
 func isRejectedForOtherReasons(rejection string) bool {
-	return strings.Contains(rejection, " quota") || strings.Contains(rejection, "serviceaccount")
+	isMentioned := func(cause string) bool { return strings.Contains(rejection, cause) }
+
+	return slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "serviceaccount"}, isMentioned)
 }
 
 func (t *Trial) observePod(pod *corev1.Pod, now time.Time) {
@@ -67,8 +69,10 @@ func (t *Trial) observePod(pod *corev1.Pod, now time.Time) {
 	case hasStarted(c):
 		t.hasPassed = true
 	case c.State.Terminated != nil && isExecFailure(c.State.Terminated):
-		const format = "the image %s cannot run a node: %s. Correct the image. If you push it again under this name, delete Job %s"
-		t.fail(conditions.ReasonCannotStart, format, t.Image, statustext.DescribeExit(c.State.Terminated), t.Job)
+		const format = "the image %s cannot run a node: %s. Correct the image, or revert the edit"
+		t.fail(conditions.ReasonCannotStart, format, t.Image, statustext.DescribeExit(c.State.Terminated))
+	case issue != nil && issue.Reason == conditions.ReasonCannotStart:
+		t.fail(issue.Reason, "%s. Correct the image %s, or revert the edit", issue.Message, t.Image)
 	case issue != nil && issue.Reason == conditions.ReasonImageUnavailable:
 		t.fail(issue.Reason, "%s, or revert the edit", issue.Message)
 	}

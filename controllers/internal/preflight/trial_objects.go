@@ -21,6 +21,10 @@ import (
 // TrialComponent is the value of resources.LabelComponent for the objects that try an image.
 const TrialComponent = "image-trial"
 
+// trialTTLSeconds is how long a Job remains after its pod has ended or was evicted. If the image has not started by then,
+// the operator creates the Job again. That must happen well within trialTime.
+const trialTTLSeconds = 60
+
 // TrialPolicyName has a dot, so that it is not the name of another network, which that network's policy has.
 func TrialPolicyName(network string) string { return network + "." + TrialComponent }
 
@@ -80,20 +84,20 @@ func (c Chain) templates() (templates []*corev1.PodTemplateSpec) {
 	return templates
 }
 
-// trialJob prints the version of a node's program, without its keys and volumes. It keeps what decides whether the image
-// is admitted, pulled and executable: the metadata, the pull secrets, the security context and the choice of hosts.
+// trialJob prints the version of a node's program, without its keys and volumes. It keeps all else, even the
+// probes, so that policies judge its pod like that of the node.
 func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec) *batchv1.Job {
-	job := &batchv1.Job{ObjectMeta: trialMeta(n, ""), Spec: batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: *node.DeepCopy()}}
+	job := &batchv1.Job{ObjectMeta: trialMeta(n, "")}
+	job.Spec = batchv1.JobSpec{BackoffLimit: new(int32(0)), TTLSecondsAfterFinished: new(int32(trialTTLSeconds)), Template: *node.DeepCopy()}
+
 	template := &job.Spec.Template
 	template.Labels[resources.LabelComponent] = TrialComponent
 	delete(template.Labels, resources.LabelValidator)
 	delete(template.Labels, resources.LabelRole)
 
-	pod, c := &template.Spec, node.Spec.Containers[0]
-	pod.Containers = []corev1.Container{{
-		Name: c.Name, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Command: []string{c.Command[0], "--version"},
-		Resources: c.Resources, SecurityContext: c.SecurityContext, TerminationMessagePolicy: c.TerminationMessagePolicy,
-	}}
+	pod, container := &template.Spec, &template.Spec.Containers[0]
+	container.Command = []string{container.Command[0], "--version"}
+	container.VolumeMounts = nil
 	pod.RestartPolicy = corev1.RestartPolicyNever
 	pod.TerminationGracePeriodSeconds = new(int64(1))
 	pod.Volumes = nil

@@ -19,13 +19,16 @@ type Node struct {
 // Class returns the name of the storage class, also if that is the default one.
 func (s Supply) Class() string { return s.class }
 
-// Recycled returns a volume as it is once its claim is deleted, unless it stays reserved. A static provisioner of local
-// disks erases a volume with the policy Delete, and offers it again.
-func Recycled(v corev1.PersistentVolume) (free corev1.PersistentVolume, returns bool) {
+// Recycled returns a volume as it is once its claim is deleted, if it can be claimed again.
+//
+// The policy Delete mostly destroys a volume. But in a class without a provisioner, it means that an agent erases the
+// local disk and offers it again.
+func (s Supply) Recycled(v corev1.PersistentVolume) (free corev1.PersistentVolume, returns bool) {
 	v.Spec.ClaimRef = nil
 	v.Status.Phase = corev1.VolumeAvailable
 
-	return v, v.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain
+	policy := v.Spec.PersistentVolumeReclaimPolicy
+	return v, policy == corev1.PersistentVolumeReclaimRecycle || (policy == corev1.PersistentVolumeReclaimDelete && s.isStaticClass)
 }
 
 // FindUnserved applies the rules of a move to the volumes of several nodes that start at once. It returns why one of

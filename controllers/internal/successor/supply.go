@@ -24,6 +24,7 @@ const (
 type Supply struct {
 	class          string
 	hasProvisioner bool
+	isStaticClass  bool                          // the class exists, and states that it has no provisioner
 	topologies     []corev1.TopologySelectorTerm // that limit the provisioner, if there are any
 	bindsAtOnce    bool                          // a claim takes any free volume, wherever its pod could run
 	isUnread       bool
@@ -46,7 +47,8 @@ func NewSupply(name *string, classes []storagev1.StorageClass) Supply {
 	class := slices.MaxFunc(classes, func(a, b storagev1.StorageClass) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	return Supply{
 		class: class.Name, hasProvisioner: class.Provisioner != noProvisioner, topologies: class.AllowedTopologies,
-		bindsAtOnce: ptr.Deref(class.VolumeBindingMode, storagev1.VolumeBindingImmediate) == storagev1.VolumeBindingImmediate,
+		isStaticClass: class.Provisioner == noProvisioner,
+		bindsAtOnce:   ptr.Deref(class.VolumeBindingMode, storagev1.VolumeBindingImmediate) == storagev1.VolumeBindingImmediate,
 	}
 }
 
