@@ -1,10 +1,14 @@
 package controllers
 
 import (
+	"slices"
+	"sync"
+
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -19,6 +23,8 @@ var (
 	quorumGauge           = newNetworkGauge("quorum", "1 while validators with more than two thirds of the stake are online, else 0.")
 	validatorsGauge       = newNetworkGauge("validators", "Validators of the network.")
 	validatorsOnlineGauge = newNetworkGauge("validators_online", "Validators that are online.")
+	suspendedGauge        = newNetworkGauge("suspended", "1 while the phase is Hibernated, else 0.")
+	lagGauge              = newNetworkGauge("lag_blocks", "Blocks by which a node that responds was behind the chain in the last poll.", "validator")
 	conditionGauge        = newNetworkGauge("condition", "Conditions in the status of a network: 1 is true, 0 false and -1 unknown.", "condition")
 
 	statusWrites = newCounter("status_writes_total", "Writes of the status of a network.", "namespace", "network")
@@ -49,7 +55,7 @@ func setMetrics(n *v1alpha1.PosNetwork) {
 	set(totalStakeGauge, s.TotalStake)
 	set(onlineStakeGauge, s.OnlineStake)
 	set(validatorsGauge, int64(s.Validators))
-	var online, quorum int64
+	var online, quorum, suspended int64
 	for _, v := range s.ValidatorStatuses {
 		if v.Online && v.Absence == "" && !v.FullNode {
 			online++
@@ -58,8 +64,13 @@ func setMetrics(n *v1alpha1.PosNetwork) {
 	if topology.IsQuorum(uint64(s.OnlineStake), uint64(s.TotalStake)) {
 		quorum = 1
 	}
+	if s.Phase == v1alpha1.PhaseHibernated {
+		suspended = 1
+	}
 	set(validatorsOnlineGauge, online)
 	set(quorumGauge, quorum)
+	set(suspendedGauge, suspended)
+	setLag(n)
 	values := map[metav1.ConditionStatus]float64{metav1.ConditionTrue: 1, metav1.ConditionFalse: 0, metav1.ConditionUnknown: -1}
 	for _, c := range s.Conditions {
 		conditionGauge.WithLabelValues(n.Namespace, n.Name, c.Type).Set(values[c.Status])
@@ -71,11 +82,41 @@ func setMetrics(n *v1alpha1.PosNetwork) {
 	}
 }
 
+// lagSeries has the names of the nodes with a series in lagGauge, by network. To delete all series of a network before
+// setting them would let a scrape miss some.
+var lagSeries sync.Map // of types.NamespacedName to []string
+
+// setLag compares heights from one poll. Prometheus cannot do that with the nodes' own metrics, because it scrapes them
+// at different times: 30 seconds apart, two healthy nodes differ by all blocks of those seconds.
+func setLag(n *v1alpha1.PosNetwork) {
+	var responding []string
+	for _, v := range n.Status.ValidatorStatuses {
+		if !v.Online { // its height is from an earlier poll
+			continue
+		}
+		lag := max(0, n.Status.Height-v.Height) // a node can be ahead of the confirmed head
+		lagGauge.WithLabelValues(n.Namespace, n.Name, v.Name).Set(float64(lag))
+		responding = append(responding, v.Name)
+	}
+
+	stored, _ := lagSeries.Swap(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}, responding)
+	previous, _ := stored.([]string)
+	for _, name := range previous {
+		if !slices.Contains(responding, name) {
+			lagGauge.DeleteLabelValues(n.Namespace, n.Name, name)
+		}
+	}
+}
+
 func deleteMetrics(namespace, name string) {
 	network := prometheus.Labels{"namespace": namespace, "network": name}
-	for _, g := range []*prometheus.GaugeVec{heightGauge, totalStakeGauge, onlineStakeGauge, quorumGauge, validatorsGauge, validatorsOnlineGauge, conditionGauge} {
+	for _, g := range []*prometheus.GaugeVec{
+		heightGauge, totalStakeGauge, onlineStakeGauge, quorumGauge, validatorsGauge, validatorsOnlineGauge,
+		suspendedGauge, lagGauge, conditionGauge,
+	} {
 		g.DeletePartialMatch(network)
 	}
+	lagSeries.Delete(types.NamespacedName{Namespace: namespace, Name: name})
 	statusWrites.DeletePartialMatch(network)
 	testVerdicts.DeletePartialMatch(network)
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -31,6 +32,10 @@ func TestMain(m *testing.M) {
 }
 
 const (
+	// suspendedName is a second network, which never runs.
+	suspendedName = "sleeper"
+	suspendedSpec = `{validators: [{name: alice, stake: 10}], hibernate: true}`
+
 	networkName = "alpha"
 	spec        = `
 validators: [{name: alice, stake: 30}, {name: bob, stake: 27}, {name: carol, stake: 23}, {name: dave, stake: 20}]
@@ -42,7 +47,7 @@ disruption: {allowDestructiveTests: true}
 `
 )
 
-// testEnv is an operator with one network.
+// testEnv is an operator with a running and a suspended network.
 type testEnv struct {
 	*testing.T
 	client       client.Client
@@ -75,15 +80,21 @@ func newTestEnv(t *testing.T) *testEnv {
 	}
 	t.Cleanup(e.stopOperator)
 
+	e.createNetwork(networkName, spec)
+	e.createNetwork(suspendedName, suspendedSpec)
+	return e
+}
+
+func (e *testEnv) createNetwork(name, spec string) {
+	e.Helper()
 	n := &unstructured.Unstructured{}
 	n.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))
 	n.SetNamespace(e.namespace)
-	n.SetName(networkName)
+	n.SetName(name)
 	var fields map[string]any
 	e.check(yaml.Unmarshal([]byte(spec), &fields))
 	n.Object["spec"] = fields
-	e.check(c.Client.Create(t.Context(), n))
-	return e
+	e.check(e.client.Create(e.Context(), n))
 }
 
 func (e *testEnv) check(err error) {
@@ -106,17 +117,20 @@ func (e *testEnv) awaitCondition(condition string) {
 	})
 }
 
-// punish gets carol jailed and dave banned, while their nodes stay healthy.
-func (e *testEnv) punish() {
+// punish gets carol jailed and dave banned, while their nodes stay healthy. Then carol receives no blocks until heal is called.
+func (e *testEnv) punish() (heal func()) {
 	e.Helper()
-	e.check(e.client.Create(e.Context(), &v1alpha1.PosTest{
+	test := &v1alpha1.PosTest{
 		ObjectMeta: metav1.ObjectMeta{Namespace: e.namespace, Name: "punish"},
 		Spec: v1alpha1.PosTestSpec{Network: networkName, Steps: []v1alpha1.TestStep{
 			{Name: "warm up", Until: "height >= 5"},
 			{Name: "jail", Withhold: []string{"carol"}, Until: "jailed.carol"},
 			{Name: "ban", Equivocate: []string{"dave"}, Until: "banned.dave"},
+			{Name: "cut off", Cut: []v1alpha1.TestCut{{To: []string{"carol"}}}, For: metav1.Duration{Duration: 10 * time.Minute}},
 		}},
-	}))
+	}
+	e.check(e.client.Create(e.Context(), test))
+	return func() { e.check(e.client.Delete(e.Context(), test)) }
 }
 
 // stopValidator deletes the pod of a validator. While the quota is exceeded, it is not replaced.

@@ -42,16 +42,23 @@ func TestMonitoring(t *testing.T) {
 		}
 	}
 
-	t.Log("alerts follow the conditions")
+	t.Log("the panels show a healthy network and a suspended one")
+	e.awaitHealthyPanels(s)
+	e.awaitPanels(s, suspendedName, suspendedPanels)
 	e.awaitAlerts(s)
+
+	t.Log("panels and alerts follow the network")
 	name := " " + e.namespace + "/" + networkName
-	e.punish()
+	heal := e.punish()
+	e.awaitPanels(s, networkName, punishedPanels)
+	heal()
 	e.awaitAlerts(s, "PosnetStalled"+name, "PosnetValidatorBanned"+name, "PosnetValidatorJailed"+name) // a ban needs a repair
 
 	e.stopValidator("alice")
 	e.stopValidator("bob")
 	e.awaitCondition(v1alpha1.ConditionQuorumLost)
 	e.awaitAlerts(s, "PosnetQuorumLost"+name, "PosnetStalled"+name, "PosnetValidatorBanned"+name)
+	e.awaitPanels(s, networkName, haltedPanels)
 	e.stopOperator()
 	e.awaitAlerts(s, "PosnetOperatorDown /")
 }

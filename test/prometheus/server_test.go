@@ -20,6 +20,9 @@ import (
 	"github.com/posnet/posnet/test/freeport"
 )
 
+// scrapeInterval spans ten blocks. As in a cluster, the samples of different targets are then from different heights.
+const scrapeInterval = "3s"
+
 // server is a running Prometheus.
 type server struct {
 	api   apiv1.API
@@ -69,7 +72,7 @@ func writeConfig(t *testing.T, jobs []map[string]any) string {
 	for name, content := range map[string]any{
 		"rules.yaml": rule["spec"],
 		"config.yaml": map[string]any{
-			"global":         map[string]string{"scrape_interval": "1s", "scrape_timeout": "1s", "evaluation_interval": "500ms"},
+			"global":         map[string]string{"scrape_interval": scrapeInterval, "scrape_timeout": scrapeInterval, "evaluation_interval": "500ms"},
 			"rule_files":     []string{"rules.yaml"},
 			"scrape_configs": jobs,
 		},
