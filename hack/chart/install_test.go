@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -84,6 +85,8 @@ func uninstall(t *testing.T, c client.Client) {
 	}
 }
 
+var advisedFlag = regexp.MustCompile(`--force-[a-z]+`)
+
 // Helm can take over objects that "kubectl apply -k" created. Server-side apply
 // reports a conflict if the chart omits a field that the API server has defaulted.
 func TestHelmTakesOverKustomize(t *testing.T) {
@@ -104,8 +107,16 @@ func TestHelmTakesOverKustomize(t *testing.T) {
 		}
 	}
 	config := c.Kubeconfig(t)
-	if err := helm(t, config, "install", "posnet", chartDir, "--namespace", namespace, "--take-ownership"); err != nil {
+	release := []string{"posnet", chartDir, "--namespace", namespace, "--kubeconfig", config}
+	notes, err := runTool(t.Context(), "helm", append([]string{"install", "--take-ownership"}, release...)...)
+	if err != nil {
 		t.Errorf("helm install: %v", err)
+	}
+
+	// kubectl still shares the image, so an upgrade needs the flag that the notes advise.
+	upgrade := append([]string{"upgrade", "--set", "image.tag=v2"}, advisedFlag.FindAllString(notes, -1)...)
+	if _, err := runTool(t.Context(), "helm", append(upgrade, release...)...); err != nil {
+		t.Errorf("helm upgrade: %v", err)
 	}
 	if err := helm(t, config, "uninstall", "posnet", "--namespace", namespace); err != nil {
 		t.Error(err)
