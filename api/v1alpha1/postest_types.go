@@ -14,6 +14,9 @@ const TestKind = "PosTest"
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
+// +kubebuilder:metadata:annotations="argocd.argoproj.io/sync-options=Prune=false,Delete=false"
+// +kubebuilder:metadata:annotations="argocd.argoproj.io/compare-options=IgnoreExtraneous"
+// +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
 // +kubebuilder:resource:path=postests,singular=postest,scope=Namespaced
 // +kubebuilder:printcolumn:name="Network",type=string,JSONPath=`.spec.network`
 // +kubebuilder:printcolumn:name="Verdict",type=string,JSONPath=`.status.verdict`

@@ -20,6 +20,6 @@ spec:
   endpoints:
     - port: metrics # only the Service NETWORK-nodes has it, so each node is scraped once
       interval: 30s
-      relabelings:
-        - {sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network], targetLabel: network}
-        - {sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_validator], targetLabel: validator}
+      relabelings: # without the default action, Argo CD can report a drift
+        - {sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network], targetLabel: network, action: replace}
+        - {sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_validator], targetLabel: validator, action: replace}

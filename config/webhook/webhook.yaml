@@ -9,6 +9,10 @@ metadata:
     app.kubernetes.io/instance: posnet
     app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/part-of: posnet
+  annotations:
+    # AKS would edit the namespaceSelector, and the next server-side apply would then conflict.
+    # The webhook sees only posnet's kinds, so it cannot block the cluster's own objects.
+    admissions.enforcer/disabled: "true"
 webhooks:
   - name: posnetworks.posnet.dev
     admissionReviewVersions: [v1]

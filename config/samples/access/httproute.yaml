@@ -21,10 +21,12 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
   name: posnet
-spec:
+spec: # with all defaults, or Argo CD can report a drift
   parentRefs:
-    - name: example-gateway
+    - {group: gateway.networking.k8s.io, kind: Gateway, name: example-gateway}
   hostnames: [posnet.example.com]
   rules:
-    - backendRefs:
-        - {name: httproute-api, port: 9000}
+    - matches:
+        - path: {type: PathPrefix, value: /}
+      backendRefs:
+        - {group: "", kind: Service, name: httproute-api, port: 9000, weight: 1}

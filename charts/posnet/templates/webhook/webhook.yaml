@@ -6,6 +6,10 @@ metadata:
   name: posnet-webhook{{ include "posnet.suffix" . }}
   labels:
     {{- include "posnet.labels" . | nindent 4 }}
+  annotations:
+    # AKS would edit the namespaceSelector, and the next server-side apply would then conflict.
+    # The webhook sees only posnet's kinds, so it cannot block the cluster's own objects.
+    admissions.enforcer/disabled: "true"
 webhooks:
   {{- range $plural, $singular := dict "posnetworks" "posnetwork" "postests" "postest" }}
   - name: {{ $plural }}.posnet.dev
