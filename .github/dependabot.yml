@@ -13,6 +13,7 @@ updates:
       - /hack/kind-node/modules/kubernetes
       - /hack/suite
       - /hack/tools
+      - /test/gitops
       - /test/prometheus
     schedule:
       interval: monthly

@@ -23,6 +23,7 @@ if [ -n "${NO_TOOLS:-}" ]; then
 fi
 
 package=
+command=$name # in that package
 modfile=-modfile=hack/tools/go.mod
 case $name in
 actionlint)
@@ -47,6 +48,11 @@ helm)
   package=kubernetes-helm=4.2.0
   build=("$modfile" helm.sh/helm/v4/cmd/helm)
   ;;
+helm3)
+  package=kubernetes-helm=3.19.0
+  command=helm
+  build=(helm.sh/helm/v3/cmd/helm@v3.19.0)
+  ;;
 hugo)
   package=hugo=0.162.1
   build=(github.com/gohugoio/hugo@v0.162.1)
@@ -55,13 +61,13 @@ kustomize) # that of conda-forge gives a namespace to a ValidatingAdmissionPolic
   build=("$modfile" sigs.k8s.io/kustomize/kustomize/v5)
   ;;
 *)
-  echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, goreleaser, gremlins, helm, hugo or kustomize" >&2
+  echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, goreleaser, gremlins, helm, helm3, hugo or kustomize" >&2
   exit 2
   ;;
 esac
 
 if [ -n "$package" ] && conda_fetch "$package"; then
-  echo "$(conda_bin "$package")/$name"
+  echo "$(conda_bin "$package")/$command"
   exit
 fi
 

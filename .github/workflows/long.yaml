@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [second-tier, searches, conditions, kind]
+        group: [second-tier, searches, conditions, kind, tools]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
@@ -36,6 +36,10 @@ jobs:
         with:
           version: v2.11.2
           install-only: true
+      - uses: mamba-org/setup-micromamba@v2 # without it, the part oldest-kubernetes is skipped
+        if: matrix.group == 'tools'
+        with:
+          init-shell: none
       - run: .ci/long PART=${{ matrix.group }}
         env:
           GORELEASER: goreleaser

@@ -25,6 +25,7 @@ func longGroups() []longGroup {
 		{"searches", searchParts},
 		{"conditions", conditionParts},
 		{"kind", kindParts},
+		{"tools", toolParts},
 	}
 }
 
@@ -60,4 +61,9 @@ var kindParts = []longPart{
 	{name: "e2e", args: "e2e", needs: []string{"docker"}},
 	{name: "e2e-hosts", args: "e2e-hosts", needs: []string{"docker", "kubectl"}},
 	{name: "scenarios-kind", args: "scenarios-kind", needs: []string{"docker"}},
+}
+
+var toolParts = []longPart{
+	{name: "gitops", args: "gitops" + longTimeout, needs: []string{"kubectl"}},
+	{name: "oldest-kubernetes", args: "oldest-kubernetes" + longTimeout, needs: []string{"micromamba"}},
 }

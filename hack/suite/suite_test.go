@@ -128,7 +128,8 @@ func TestEveryFileWithTestsIsInACheck(t *testing.T) {
 	check(t, err)
 
 	endToEnd := job{dir: ".", buildFlags: []string{"-tags=e2e"}, packages: []string{"./test/e2e"}}
-	jobs := slices.Concat(slices.Concat(both.firstSuite().stages, both.secondSuite(nil).stages, [][]job{{endToEnd}})...)
+	gitOps := nestedModule("test/gitops")
+	jobs := slices.Concat(slices.Concat(both.firstSuite().stages, both.secondSuite(nil).stages, [][]job{{endToEnd, gitOps}})...)
 
 	var compiled []string
 	for _, j := range jobs {

@@ -223,6 +223,7 @@ func TestToolsShareTheBuildCache(t *testing.T) {
 	for dir, tool := range map[string]map[string]string{
 		"hack/tools":      versions(root, "-modfile=hack/tools/go.mod", "sigs.k8s.io/controller-tools/cmd/controller-gen"),
 		"hack/compat":     versions(root+"/hack/compat", "."),
+		"test/gitops":     versions(root+"/test/gitops", "-test", "."),
 		"test/prometheus": versions(root+"/test/prometheus", "-test", "."),
 	} {
 		for path, version := range tool {
