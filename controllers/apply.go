@@ -45,6 +45,7 @@ func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desi
 	}
 	if !s.network.Spec.Paused {
 		r.applyObjects(ctx, s, d, out)
+		r.applyAppEnv(ctx, s, out, &h.appEnvBackoff)
 	}
 }
 
@@ -120,8 +121,12 @@ func (r *Reconciler) applyShared(ctx context.Context, s *observedState, d *desir
 		hasGenesis = r.createOnce(ctx, s, out, o) && hasGenesis
 	}
 	for _, o := range d.objects.Shared {
-		if !r.applyObject(ctx, s, out, o) && isBudget(o) {
+		isApplied := r.applyObject(ctx, s, out, o)
+		if !isApplied && isBudget(o) {
 			out.hasBudgetFailed = true
+		}
+		if service, isAPI := asAPIService(s.network, o); isApplied && isAPI {
+			out.apiService = service
 		}
 	}
 

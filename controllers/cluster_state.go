@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/node/types"
 )
 
 // objectKinds returns an empty object and list of each kind that belongs to a network.
@@ -126,6 +127,17 @@ func (s *clusterState) add(validator string, object client.Object) {
 	case *appsv1.StatefulSet:
 		s.StatefulSets[validator] = o
 	}
+}
+
+// chainOfNodes returns the id of the chain that the StatefulSets run, or zero if there is none.
+func (s *clusterState) chainOfNodes() types.Hash {
+	var id types.Hash
+	for _, set := range s.StatefulSets {
+		if id.UnmarshalText([]byte(set.Annotations[resources.AnnotationNetworkID])) == nil {
+			break
+		}
+	}
+	return id
 }
 
 // live returns the existing object with the type and name of a desired one; nil: there is none.

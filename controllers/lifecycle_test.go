@@ -102,7 +102,7 @@ func (r *testEnv) awaitObjects(network string, want []string) {
 func networkObjects(n string) []string {
 	return []string{
 		"ConfigMap " + n + "-genesis", "ConfigMap " + n + "-peers", "Secret " + n + "-authority", "Service " + n + "-nodes", "Service " + n + "-api",
-		"ServiceAccount " + n + "-node", "NetworkPolicy " + n, "PodDisruptionBudget " + n,
+		"ServiceAccount " + n + "-node", "NetworkPolicy " + n, "PodDisruptionBudget " + n, "ConfigMap " + n + ".env",
 	}
 }
 

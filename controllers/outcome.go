@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -24,6 +25,9 @@ type outcome struct {
 	isRetentionPending bool // the policy is Retain, but data may still be deleted with the network
 	isTryingImage      bool // a reset begins as soon as that is done
 	hasBudgetFailed    bool // a disruption budget could not be written, so no stake may move
+
+	apiService *corev1.Service // if this reconcile has applied it; the cache can still have the earlier one
+	appEnv     appEnvOutcome
 
 	tested *nettest.Network // what the running test knows of the network
 	mining *v1alpha1.MiningStatus

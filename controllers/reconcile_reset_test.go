@@ -29,7 +29,7 @@ func (c *memoryCluster) chainObjects() map[apitypes.UID]string {
 
 	objects := map[apitypes.UID]string{}
 	for ref, o := range cluster.objects {
-		if slices.Contains([]string{"Secret", "ConfigMap", "PersistentVolumeClaim", "StatefulSet"}, ref.kind) {
+		if slices.Contains([]string{"Secret", "ConfigMap", "PersistentVolumeClaim", "StatefulSet"}, ref.kind) && ref.name != appEnvOfAlpha {
 			objects[o.GetUID()] = ref.name
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -49,21 +48,33 @@ func (r *Reconciler) serviceIssues(ctx context.Context, n *v1alpha1.PosNetwork) 
 
 // forwardFailure returns why the network of spec.api.forwardTo serves no clients; empty: it does.
 func (r *Reconciler) forwardFailure(ctx context.Context, n *v1alpha1.PosNetwork) (string, error) {
-	key := client.ObjectKey{Namespace: n.Namespace, Name: n.Spec.API.ForwardTo}
-	target := stored.Metadata(v1alpha1.Kind)
-	err := r.client.Get(ctx, key, target)
-	if apierrors.IsNotFound(err) {
-		return "does not exist", nil
-	}
-	if err != nil {
+	target, exists, err := r.readForwardTarget(ctx, n.Namespace, n.Spec.API.ForwardTo)
+	switch {
+	case err != nil:
 		return "", err
+	case !exists:
+		return "does not exist", nil
+	case !target.hasReadyPod():
+		return "has no ready pod", nil
+	}
+	return "", nil
+}
+
+// readForwardTarget reads the objects of another network from the cache, and reports whether it has found that network.
+func (r *Reconciler) readForwardTarget(ctx context.Context, namespace, name string) (*clusterState, bool, error) {
+	target := stored.Metadata(v1alpha1.Kind)
+	if err := r.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, target); err != nil {
+		return nil, false, client.IgnoreNotFound(err)
 	}
 
 	cluster, err := readCluster(ctx, r.client, &v1alpha1.PosNetwork{ObjectMeta: target.ObjectMeta})
-	if err != nil || cluster.hasReadyPod() {
-		return "", err
-	}
-	return "has no ready pod", nil
+	return cluster, err == nil, err
+}
+
+// asAPIService returns an object as a Service, and reports whether it is the Service NAME-api of a network.
+func asAPIService(n *v1alpha1.PosNetwork, o resources.Object) (*corev1.Service, bool) {
+	service, isService := o.(*corev1.Service)
+	return service, isService && service.Name == resources.APIName(n.Name)
 }
 
 func (s *clusterState) hasReadyPod() bool {
@@ -84,7 +95,7 @@ func (s *observedState) keepReadable(objects *resources.Objects, fullNodes []str
 	}
 
 	for _, o := range objects.Shared {
-		if service, ok := o.(*corev1.Service); ok && service.Name == resources.APIName(s.network.Name) {
+		if service, isAPI := asAPIService(s.network, o); isAPI {
 			service.Spec.Selector[resources.LabelRole] = resources.RoleFullNode
 			service.Spec.PublishNotReadyAddresses = true
 		}

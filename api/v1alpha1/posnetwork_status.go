@@ -361,4 +361,9 @@ type Endpoints struct {
 	// console is the host:port of the line console.
 	// +optional
 	Console string `json:"console,omitempty"`
+
+	// configMap is the name of a ConfigMap for envFrom. It has POSNET_URL and POSNET_URLS with the URL of the API, and
+	// POSNET_NETWORK_ID with the id of the chain behind it. The field is absent if the operator could not create it.
+	// +optional
+	ConfigMap string `json:"configMap,omitempty"`
 }

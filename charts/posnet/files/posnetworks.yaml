@@ -3969,6 +3969,12 @@ spec:
                   api:
                     description: api is the websocket URL of the client API.
                     type: string
+                  configMap:
+                    description: configMap is the name of a ConfigMap for envFrom.
+                      It has POSNET_URL and POSNET_URLS with the URL of the API, and
+                      POSNET_NETWORK_ID with the id of the chain behind it. The field
+                      is absent if the operator could not create it.
+                    type: string
                   console:
                     description: console is the host:port of the line console.
                     type: string

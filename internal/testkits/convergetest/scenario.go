@@ -118,7 +118,7 @@ func (s *Scenario) play(w *world) {
 		w.operator.informers.lags[kind] = maxLag
 	}
 	s.change(w)
-	w.awaitReady(hasBlock)
+	w.awaitReady(func() bool { return hasBlock() && w.hasAppEnv() })
 
 	for _, kind := range scenarioEffects {
 		if got, want := w.counts[kind], s.effect[kind]; got != want && !slices.Contains(s.mayVary, kind) {

@@ -132,6 +132,8 @@ func (a *writeAudit) checkDeletion(e memcluster.Event, i int, by *attempt) {
 	switch {
 	case name == nextChainName:
 		w.resets.checkEnd()
+	case name == w.status.Endpoints.ConfigMap:
+		w.violate(11, "the ConfigMap for applications is deleted, so that their pods cannot start")
 	case e.Kind == podKind:
 		if e.New == nil && e.Old.(*corev1.Pod).Spec.NodeName != "" {
 			w.resets.checkForce(i, by.decision)
