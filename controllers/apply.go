@@ -112,6 +112,9 @@ func (r *Reconciler) applyObjects(ctx context.Context, s *observedState, d *desi
 
 // applyShared writes the objects of the whole network, and reports whether nodes may start.
 func (r *Reconciler) applyShared(ctx context.Context, s *observedState, d *desiredState, out *outcome) bool {
+	if out.lacksEmptyRecord { // the Secret would get the annotation "started", which then counts as evidence of blocks
+		return false
+	}
 	if !out.recordError(r.clearRestoredFirstStart(ctx, s)) {
 		return false
 	}

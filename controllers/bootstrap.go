@@ -44,6 +44,9 @@ func (r *Reconciler) bootstrap(ctx context.Context, observed *observedState, h *
 		s.network = loader.network
 	}
 
+	if !s.reset.IsCommitted() {
+		s.continuity = r.checkContinuity(ctx, s, out)
+	}
 	h.chain.Observe(s.cluster.view(), s.keys.Genesis, s.keys.HasBlocks)
 	r.recordCreationEvents(ctx, s)
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/speclimits"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
@@ -29,7 +30,6 @@ const (
 	eventEquivocation   = "Equivocation"
 	eventVolumeReplaced = "VolumeReplaced"
 	eventChainPaused    = "ChainPaused"
-	eventChainContinued = "ChainContinued"
 	eventDataRetained   = "DataRetained"
 	eventSlashed        = "Slashed"
 	eventJailed         = "Jailed"
@@ -143,6 +143,8 @@ func isExpected(previous, s v1alpha1.PosNetworkStatus, c *metav1.Condition) bool
 	}
 
 	switch c.Reason {
+	case conditions.ReasonChainLost: // recordContinuityEvent reports it once
+		return true
 	case conditions.ReasonValidatorsBehind, conditions.ReasonSingleNode, conditions.ReasonThirdInOneZone:
 		return true
 	case conditions.ReasonThirdOnOneNode:
@@ -178,16 +180,24 @@ func (r *Reconciler) recordChainEvents(ctx context.Context, s *observedState, no
 		r.recordEvent(ctx, now, "", eventType, e.Reason, "%s", e.Message)
 	}
 
-	if before.Height == 0 && after.Height > 0 && s.continuesChain() {
-		r.recordEvent(ctx, now, "", corev1.EventTypeNormal, eventChainContinued,
-			"the network continues the chain of an earlier network with the same name from height %d", after.Height)
-	}
+	r.recordContinuityEvent(ctx, s.network, now)
 }
 
-// continuesChain reports whether the authority's Secret is older than the network.
-func (s *observedState) continuesChain() bool {
-	secret := find[*corev1.Secret](s.cluster, resources.AuthorityName(s.network.Name))
-	return secret != nil && secret.CreationTimestamp.Before(&s.network.CreationTimestamp)
+// recordContinuityEvent reports what the blocks have shown about a chain.
+func (r *Reconciler) recordContinuityEvent(ctx context.Context, old, now *v1alpha1.PosNetwork) {
+	before := meta.FindStatusCondition(old.Status.Conditions, v1alpha1.ConditionChainLost)
+	after := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionChainLost)
+	if after == nil || (before != nil && before.Reason == after.Reason) {
+		return
+	}
+
+	if after.Reason == string(lifecycle.ChainLost) {
+		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, after.Reason, "%s", after.Message)
+	}
+	if after.Reason == string(lifecycle.ChainContinued) {
+		r.recordEvent(ctx, now, "", corev1.EventTypeNormal, after.Reason,
+			"the network continues the chain of an earlier network with the same name from height %d", now.Status.Height)
+	}
 }
 
 // reportedStake returns the stake whose changes are Events. With staking, the effective one changes in each epoch.

@@ -77,8 +77,10 @@ func setMetrics(n *v1alpha1.PosNetwork) {
 	}
 
 	// A dashboard could not tell a missing series from a failed scrape.
-	if len(s.Conditions) > 0 && meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionDrainBlocked) == nil {
-		conditionGauge.WithLabelValues(n.Namespace, n.Name, v1alpha1.ConditionDrainBlocked).Set(0)
+	for _, optional := range []string{v1alpha1.ConditionDrainBlocked, v1alpha1.ConditionChainLost} {
+		if len(s.Conditions) > 0 && meta.FindStatusCondition(s.Conditions, optional) == nil {
+			conditionGauge.WithLabelValues(n.Namespace, n.Name, optional).Set(0)
+		}
 	}
 }
 

@@ -25,6 +25,7 @@ type outcome struct {
 	isRetentionPending bool // the policy is Retain, but data may still be deleted with the network
 	isTryingImage      bool // a reset begins as soon as that is done
 	hasBudgetFailed    bool // a disruption budget could not be written, so no stake may move
+	lacksEmptyRecord   bool // the authority's Secret does not say yet that its chain has no block
 
 	apiService *corev1.Service // if this reconcile has applied it; the cache can still have the earlier one
 	appEnv     appEnvOutcome

@@ -13,6 +13,7 @@ type PosNetworkStatus struct {
 
 	// conditions lists Ready, Progressing, Stalled, Degraded, QuorumLost, Diverged, StorageLow, StakeConcentrated
 	// and LotteryFair. Staking adds ValidatorJailed and ValidatorBanned, and replaceOnDrain or a blocked drain adds DrainBlocked.
+	// Restored, retained or lost blocks add ChainLost.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -70,6 +70,10 @@ func (i Issue) Error() string { return i.Message }
 // validators have different blocks. The condition Diverged ignores these.
 const AnnotationAcknowledged = "posnet.dev/acknowledged-divergence"
 
+// AnnotationAcknowledgedLoss of a network is the time at which the condition ChainLost became true, in RFC 3339. With it,
+// a user accepts that loss, and no later one.
+const AnnotationAcknowledgedLoss = "posnet.dev/acknowledged-loss"
+
 // AcknowledgedHeight returns the value of AnnotationAcknowledged, or 0 if it is no height.
 func AcknowledgedHeight(n *v1alpha1.PosNetwork) uint64 {
 	height, err := strconv.ParseUint(n.Annotations[AnnotationAcknowledged], 10, 64)

@@ -43,6 +43,7 @@ const (
 	ReasonAuthorityLost  = "AuthorityLost" // the key that signs stake changes
 	ReasonKeysLost       = "KeysLost"
 	ReasonKeysMismatch   = "KeysMismatch" // the Secret has other keys than the validator signs with
+	ReasonChainLost      = "ChainLost"    // the nodes have begun the chain again with empty volumes
 
 	// Degraded is true.
 	ReasonVolumeAtRisk           = "VolumeAtRisk"  // it is on a draining host, and nothing holds up that drain
@@ -69,6 +70,7 @@ var needsIntervention = map[string]bool{
 	ReasonAuthorityLost:  true,
 	ReasonKeysLost:       true,
 	ReasonKeysMismatch:   true,
+	ReasonChainLost:      true,
 }
 
 // lasting returns the issues that need intervention.

@@ -142,7 +142,7 @@ func (p *Poller) snapshot(r poll.Result) *Snapshot {
 		n := &r.Nodes[i]
 		s.Nodes[i] = Node{
 			Node: n.Node, Key: n.Key, Pod: n.Instance, Online: n.State == poll.Online, Unknown: n.State == poll.Unknown,
-			Issue: n.Mismatch, WrongIdentity: n.Mismatch != "", Standing: n.Standing,
+			Issue: n.Mismatch, WrongIdentity: n.Mismatch != "", Standing: n.Standing, OldestBlock: n.OldestBlock,
 		}
 		if n.Err != nil {
 			s.Nodes[i].Issue = fmt.Sprintf("%s does not respond: %s", n.Name, p.rootCause(n.Err))

@@ -95,6 +95,8 @@ type Node struct {
 
 	// Standing includes what its peers have seen. Restarts and changes of stake depend on it.
 	Standing liveness.Standing
+	// OldestBlock is the oldest one that the node was seen to have. It is nil until one is known.
+	OldestBlock *message.Winner
 }
 
 // Fill copies the snapshot to an observation.

@@ -3893,7 +3893,8 @@ spec:
                 description: conditions lists Ready, Progressing, Stalled, Degraded,
                   QuorumLost, Diverged, StorageLow, StakeConcentrated and LotteryFair.
                   Staking adds ValidatorJailed and ValidatorBanned, and replaceOnDrain
-                  or a blocked drain adds DrainBlocked.
+                  or a blocked drain adds DrainBlocked. Restored, retained or lost
+                  blocks add ChainLost.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

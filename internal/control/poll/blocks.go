@@ -29,6 +29,35 @@ func (p *Poller) fetchWinners(ctx context.Context, c Client, height uint64) ([]m
 	return slices.DeleteFunc(winners, func(w message.Winner) bool { return w.Height > height }), err
 }
 
+// findOldestBlock returns the OldestBlock of a node that has sent a new status. That takes one request for each process,
+// and another one when backfill has reached the first block. After a failure, the next poll tries again.
+func (n *Node) findOldestBlock(ctx context.Context, c Client, status *message.Status, newest []message.Winner) *message.Winner {
+	height := max(status.EarliestHeight, 1)
+	if status.Height < height {
+		return nil
+	}
+
+	if known := n.OldestBlock; known != nil && n.Status.StartedAt == status.StartedAt {
+		if hasBackfilled := height == 1 && known.Height > 1; !hasBackfilled {
+			return known
+		}
+	}
+
+	isOldest := func(w message.Winner) bool { return w.Height == height }
+	winners := newest
+	if !slices.ContainsFunc(winners, isOldest) {
+		var err error
+		if winners, err = c.WinnersUpTo(ctx, height, 1); err != nil {
+			return nil // the node may just have pruned it
+		}
+	}
+
+	if i := slices.IndexFunc(winners, isOldest); i >= 0 {
+		return new(winners[i])
+	}
+	return nil
+}
+
 // fetchReferenceBlocks requests the head's blocks at the heights of nodes that are far behind, so that their chains
 // can be compared.
 func (p *Poller) fetchReferenceBlocks(ctx context.Context, c Client) {

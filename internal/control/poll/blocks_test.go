@@ -1,6 +1,7 @@
 package poll_test
 
 import (
+	"cmp"
 	"io"
 	"maps"
 	"slices"
@@ -68,6 +69,40 @@ func TestHeadIsAskedForTheBlocksOfNodesThatAreFarBehind(t *testing.T) {
 		blocks := s.pollAfter(time.Second).Head.Blocks
 		if got := slices.Sorted(maps.Keys(blocks)); !slices.Equal(got, tt.want) || blocks[got[0]] != blockHash(got[0]) {
 			t.Errorf("%s: got %v, want those of the heights %v", name, blocks, tt.want)
+		}
+	}
+}
+
+func TestOldestBlock(t *testing.T) {
+	s := newScript(0)
+	node := s.nodes["v0"]
+	requests := 0
+	node.alterBlock = func(w *message.Winner) {
+		w.Time = node.status.StartedAt
+		if w.Height+20 < node.status.Height {
+			requests++
+		}
+	}
+
+	for _, step := range []struct {
+		name         string
+		change       func(*message.Status)
+		want         uint64 // its height
+		wantRequests int    // so far
+	}{
+		{"a node without blocks has none", func(*message.Status) {}, 0, 0},
+		{"after state sync", func(s *message.Status) { s.Height, s.EarliestHeight = 100, 50 }, 50, 1},
+		{"during backfill", func(s *message.Status) { s.EarliestHeight = 20 }, 50, 1},
+		{"after backfill", func(s *message.Status) { s.EarliestHeight = 1 }, 1, 2},
+		{"after pruning", func(s *message.Status) { s.Height, s.EarliestHeight = 200, 60 }, 1, 2},
+		{"after a restart", func(s *message.Status) { s.StartedAt++ }, 60, 3},
+		{"after a restart with a short chain", func(s *message.Status) { s.StartedAt, s.Height, s.EarliestHeight = 9, 3, 1 }, 1, 3},
+	} {
+		step.change(&node.status)
+
+		got := cmp.Or(s.pollAfter(time.Second).Nodes[0].OldestBlock, &message.Winner{Time: node.status.StartedAt})
+		if got.Height != step.want || got.Time != node.status.StartedAt || requests != step.wantRequests {
+			t.Errorf("%s: got %+v after %d requests, want block %d after %d", step.name, got, requests, step.want, step.wantRequests)
 		}
 	}
 }

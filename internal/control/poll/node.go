@@ -24,6 +24,9 @@ type Node struct {
 	Err      error             // Status is nil because of this failed request
 	Mismatch string            // Status is nil because another node responds at this address; says which
 
+	// OldestBlock is the oldest one that this process of the node was seen to have. It is nil until one is known.
+	OldestBlock *message.Winner
+
 	timeouts int // of the last polls, in a row
 	history  conditions.NodeHistory
 }
@@ -54,6 +57,7 @@ func (p *Poller) Ask(ctx context.Context, n *Node, c Client) error {
 		}
 	}
 
+	n.OldestBlock = n.findOldestBlock(ctx, c, &status, winners)
 	n.timeouts, n.Err = 0, nil
 	n.Status, n.Winners = &status, winners
 	if n.Mismatch = n.findMismatch(&status, p.network.ID); n.Mismatch != "" {
@@ -77,7 +81,10 @@ func (n *Node) Fail(err error) {
 	n.forget()
 }
 
-func (n *Node) forget() { n.Status, n.Winners, n.Blocks = nil, nil, nil }
+func (n *Node) forget() {
+	n.Status, n.Winners, n.Blocks = nil, nil, nil
+	n.OldestBlock = nil
+}
 
 // findMismatch returns why a status is not that of this node; empty: it is.
 func (n *Node) findMismatch(s *message.Status, network types.Hash) string {

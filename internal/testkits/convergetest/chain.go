@@ -1,6 +1,7 @@
 package convergetest
 
 import (
+	"encoding/binary"
 	"errors"
 	"slices"
 
@@ -39,6 +40,7 @@ type chain struct {
 	refusedUntil [maxNodes]second // raises of stake are rejected
 	rejected     map[wantedStake]bool
 
+	blockTimes   []second // from block 1 on
 	lastBlock    second
 	lastHalt     second
 	delayedUntil second                     // the next block takes longer than a second
@@ -71,6 +73,17 @@ func newChain(w *world, g *genesis.Genesis) *chain {
 }
 
 func (c *chain) height() uint64 { return uint64(len(c.sets) - 3) }
+
+// block returns what a node reports of a block. Height 0 has only a hash.
+func (c *chain) block(height uint64) message.Winner {
+	b := message.Winner{Height: height}
+	binary.BigEndian.PutUint64(b.Hash[1:], height+1)
+	if height > 0 {
+		b.Time = message.Timestamp(types.TimeOf(c.blockTimes[height-1].time()))
+	}
+
+	return b
+}
 
 // voters returns the validators of the next block.
 func (c *chain) voters() *types.ValidatorSet { return c.sets[c.height()+1] }
@@ -144,6 +157,7 @@ func (c *chain) commit() {
 	c.sets = append(c.sets, next)
 	c.signers = signers
 	c.lastBlock = w.now
+	c.blockTimes = append(c.blockTimes, w.now)
 
 	for i := range w.nodes {
 		if w.isReady(i) && !w.isIsolated(i) {

@@ -33,6 +33,7 @@
 //	safety.go         the invariants about stops and stake changes
 //	templates.go      the invariant about failing templates
 //	status.go         the invariants about the status
+//	lost_chain.go     the invariant about a chain that has lost all its blocks, and its scenario
 //
 // A random run has two phases. First come faults. Then the network must settle as Ready, or as Stalled with a message whose
 // remedy leads there. Some runs then upgrade the cluster. These invariants hold throughout:
@@ -42,6 +43,7 @@
 //   - No reverted change is executed later.
 //   - A template that fails reaches no further validator.
 //   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
+//   - A chain is reported as lost if no volume has a block of it, and only then. That report stays.
 //   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
 //   - With replaceOnDrain, an upgrade that destroys all hosts needs no repair, and loses no block within keepBlocks.
 //   - A reset deletes only the chain that it names, and once. The next chain inherits no damage, and raises no alarm.

@@ -2,7 +2,6 @@ package convergetest
 
 import (
 	"context"
-	"encoding/binary"
 	"encoding/json"
 	"slices"
 
@@ -168,7 +167,8 @@ func (c client) Status(context.Context) (message.Status, error) {
 		Name: nodeNames[c.index], Key: n.key, NetworkID: w.chain.id, StartedAt: message.Timestamp(types.TimeOf(n.startedAt.time())),
 		Height: c.height(), Ready: w.isReady(c.index), Voting: !n.isWiped, Params: w.chain.genesis.Params, Faults: n.order.status(w.now),
 	}
-	binary.BigEndian.PutUint64(s.HeadHash[1:], s.Height+1)
+	head := w.chain.block(s.Height)
+	s.HeadHash, s.HeadTime = head.Hash, head.Time
 	w.history.report(c.index, &s)
 
 	set := w.chain.sets[s.Height+1]
@@ -178,7 +178,14 @@ func (c client) Status(context.Context) (message.Status, error) {
 	return s, nil
 }
 
-func (c client) WinnersUpTo(context.Context, uint64, int) ([]message.Winner, error) { return nil, nil }
+// WinnersUpTo returns only a block that is requested by its height. The lists of the newest ones would slow down each poll.
+func (c client) WinnersUpTo(_ context.Context, height uint64, _ int) ([]message.Winner, error) {
+	if height == 0 || height < c.world.nodes[c.index].oldest || height > c.height() {
+		return nil, nil
+	}
+
+	return []message.Winner{c.world.chain.block(height)}, nil
+}
 
 func (c client) Fairness(context.Context) (message.Fairness, error) { return message.Fairness{}, nil }
 

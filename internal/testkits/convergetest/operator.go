@@ -184,6 +184,7 @@ func (o *operator) finish(before v1alpha1.PosNetworkStatus) {
 	w.writes.checkReports(a)
 	if w.chain != nil && !w.writes.isDiscarding() {
 		w.audit.checkReconcile(before, a, isInterrupted)
+		w.losses.checkReconcile(before, a, isInterrupted)
 	}
 }
 

@@ -111,6 +111,7 @@ type world struct {
 	audit     *statusAudit
 	templates *templateAudit
 	resets    *resetScenario
+	losses    *lossAudit
 
 	hasLostBlocks bool // no volume has the newest block; the model cannot continue such a chain
 
@@ -238,6 +239,7 @@ func (w *world) beginChain(c *chain) {
 	w.safety = &safety{world: w, lastSurprise: w.now}
 	w.audit = &statusAudit{world: w}
 	w.templates = &templateAudit{world: w}
+	w.losses = &lossAudit{world: w}
 	w.user.backups = nil
 
 	for i, m := range w.cluster.members {
@@ -282,6 +284,7 @@ func (w *world) tick() {
 		w.runNodes()
 		w.chain.tick()
 		w.audit.tick()
+		w.losses.tick()
 	}
 
 	w.publisher.tick()

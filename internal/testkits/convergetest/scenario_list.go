@@ -61,6 +61,11 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{"new chain": 1, "lost volume": 1},
 	},
 	{
+		Name: "restore without data", stakes: []int64{1000, 100},
+		change: (*world).restoreWithoutData,
+		effect: map[string]int{string(scaledDown): 2, "new chain": 1, "lost volume": 4},
+	},
+	{
 		Name: "end of a drain during a move", stakes: []int64{1000, 100},
 		change: func(w *world) {
 			w.moveBob(func(*host) bool { return w.cluster.members[bob].pod.endAt != 0 }, func(h *host) { h.closedUntil = 0 })
