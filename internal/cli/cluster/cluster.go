@@ -36,7 +36,8 @@ const (
 
 	// fieldManager is a flag of each kubectl command that writes fields. Flux reverts the changes of all managers whose
 	// names begin with "kubectl": a fault would end early, and a restart would happen twice.
-	fieldManager = "--field-manager=posnet"
+	fieldManager = "--field-manager=" + managerName
+	managerName  = "posnet"
 )
 
 // cluster is a network in a cluster. It is used through the kubectl command of the user: with its

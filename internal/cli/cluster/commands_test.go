@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -53,6 +55,24 @@ func TestUnreadableSpecIsNotReady(t *testing.T) {
 
 	if err := readinessError([]v1alpha1.PosNetwork{stored.decode()}, new(cluster).title); !matches(err, "cannot read the spec") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestEditWarnsOfOtherManagers(t *testing.T) {
+	for manager, want := range map[string]int{"helm": 1, managerName: 0} {
+		inMemory(t, func(t *testing.T, m *memoryCluster) {
+			m.network.ManagedFields = []metav1.ManagedFieldsEntry{
+				{Manager: manager, FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:spec":{"f:api":{"f:forwardTo":{}}}}`)}},
+				{Manager: "flux", FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:spec":{"f:api":{"f:service":{}}}}`)}},
+			}
+
+			var warnings []string
+			edit := specEdit{path: []string{"spec", "api", "forwardTo"}, value: "next"}
+			err := m.connect().edit(t.Context(), "net", edit, func(text string) { warnings = append(warnings, text) })
+			if err != nil || len(m.writes) != 1 || len(warnings) != want {
+				t.Errorf("%s: got the writes %q and the warnings %q: %v", manager, m.writes, warnings, err)
+			}
+		})
 	}
 }
 

@@ -150,9 +150,9 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 		return err
 	}
 
-	next := fmt.Sprintf("%s continues. To redirect its clients: %s", f.network, f.patchCommand(f.redirection()))
+	next := fmt.Sprintf("%s continues. To redirect its clients: %s", f.network, f.patchCommand(f.redirection().patch()))
 	if f.takeService {
-		if err := f.redirectServices(ctx, networks); err != nil {
+		if err := f.redirectServices(ctx, networks, progress(cmd)); err != nil {
 			return err
 		}
 		next = fmt.Sprintf("the Service %s-api forwards to %s. Do not delete %[1]s, which owns it. To stop its nodes: %[3]s",
@@ -167,9 +167,9 @@ func (f *clusterForkFlags) fork(cmd *cobra.Command) error {
 		f.name, s.Status.Accounts, f.network, s.Status.Height, next))
 }
 
-// redirection returns the patch that makes the Service of a network forward to the new one.
-func (f *clusterForkFlags) redirection() string {
-	return fmt.Sprintf(`{"spec":{"api":{"forwardTo":%q}}}`, f.name)
+// redirection returns the edit that makes the Service of a network forward to the new one.
+func (f *clusterForkFlags) redirection() specEdit {
+	return specEdit{path: []string{"spec", "api", "forwardTo"}, value: f.name}
 }
 
 func (f *clusterForkFlags) patchCommand(patch string) string {
@@ -282,9 +282,9 @@ func (f *clusterForkFlags) createSnapshot(ctx context.Context, progress func(str
 }
 
 // redirectServices makes the Services that forward to the original forward to the new network.
-func (f *clusterForkFlags) redirectServices(ctx context.Context, networks []v1alpha1.PosNetwork) error {
+func (f *clusterForkFlags) redirectServices(ctx context.Context, networks []v1alpha1.PosNetwork, warn func(string)) error {
 	for _, name := range findForwarders(networks, f.network) {
-		if err := f.patch(ctx, name, f.redirection()); err != nil {
+		if err := f.edit(ctx, name, f.redirection(), warn); err != nil {
 			return err
 		}
 	}

@@ -32,8 +32,11 @@ restarts one after another, so that a quorum remains online.`,
 			if err := c.checkRestartable(ctx); err != nil {
 				return err
 			}
-			patch := fmt.Sprintf(`{"spec":{"template":{"annotations":{%q:%q}}}}`, restartAnnotation, time.Now().UTC().Format(time.RFC3339Nano))
-			if err := c.patch(ctx, c.network, patch); err != nil {
+			restart := specEdit{
+				path:  []string{"spec", "template", "annotations", restartAnnotation},
+				value: time.Now().UTC().Format(time.RFC3339Nano),
+			}
+			if err := c.edit(ctx, c.network, restart, progress(cmd)); err != nil {
 				return err
 			}
 			if err := c.awaitRestart(ctx, progress(cmd)); err != nil {
