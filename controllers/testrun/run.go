@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -109,13 +110,24 @@ func (r *run) findInterference() string {
 	case n.Spec.Hibernate:
 		return fmt.Sprintf("network %s was hibernated during the test", r.test.network)
 	case n.Generation > seen.Generation && !isEditing:
-		return fmt.Sprintf("network %s was edited during the test: edit it in a step, with apply", r.test.network)
+		return DescribeEdit(r.test.network, r.Editors)
 	case seen.Load != nil && meter.totals() != nil && seen.Load.Instance != meter.instance():
 		return "the load generator was replaced during the test, and has forgotten its transfers"
 	case away > maxAbsence:
 		return fmt.Sprintf("the network was not observed for %v, in which its faults have ended", away.Round(time.Second))
 	}
 	return ""
+}
+
+// DescribeEdit returns why a test ends whose network was edited. If field managers are known, it does not advise a step,
+// because a deployment tool reverts the edit of a step, too.
+func DescribeEdit(network string, editors []string) string {
+	if len(editors) == 0 {
+		return fmt.Sprintf("network %s was edited during the test: edit it in a step, with apply", network)
+	}
+
+	return fmt.Sprintf("network %s was edited during the test by the field manager %s: if that is a deployment tool, suspend its sync until the test ends",
+		network, strings.Join(editors, " or "))
 }
 
 func (r *run) beginStep() {

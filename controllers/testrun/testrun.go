@@ -49,6 +49,9 @@ type Observation struct {
 	// Command is the state of the user's command before any node was polled for this observation.
 	Command CommandState
 
+	// Editors are the field managers that have last edited the spec during the test, if the driver knows them.
+	Editors []string
+
 	// Host lets the time limits of steps count from the last progress; nil: they count from the start.
 	Host *Host
 

@@ -305,6 +305,14 @@ func TestVerdicts(t *testing.T) {
 			observe: func(n *network, o *testrun.Observation) { o.Network.Generation += n.Status.Height / 3 },
 			want:    `Error: step "blocks": network quickstart was edited during the test: edit it in a step, with apply`,
 		},
+		"a network that a known manager has edited": {
+			observe: func(n *network, o *testrun.Observation) {
+				o.Network.Generation += n.Status.Height / 3
+				o.Editors = []string{"flux"}
+			},
+			want: `Error: step "blocks": network quickstart was edited during the test by the field manager flux: ` +
+				`if that is a deployment tool, suspend its sync until the test ends`,
+		},
 		"a runner that was away": {
 			observe: func(n *network, o *testrun.Observation) {
 				if n.Status.Height == 3 {

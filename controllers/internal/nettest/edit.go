@@ -18,10 +18,14 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/validation"
+	"github.com/posnet/posnet/internal/manifests/fieldmanager"
 )
 
 // editManagerPrefix begins the name of the temporary field manager of an edit.
 const editManagerPrefix = "posnet-test-"
+
+// maxEditors limits the field managers in a verdict. More rarely write in the same second.
+const maxEditors = 3
 
 // editNetwork applies the edit of the current step, and records it in status. It can be repeated.
 func (r *Runner) editNetwork(ctx context.Context, n *Network, status *v1alpha1.PosTestStatus) error {
@@ -42,7 +46,7 @@ func (r *Runner) editNetwork(ctx context.Context, n *Network, status *v1alpha1.P
 		return err
 	}
 	if generation > status.Network.Generation+1 {
-		testrun.Abort(status, r.Clock.Now(), fmt.Sprintf("network %s was edited during the test", n.PosNetwork.Name))
+		testrun.Abort(status, r.Clock.Now(), testrun.DescribeEdit(n.PosNetwork.Name, lastEditors(before, status)))
 		return nil
 	}
 
@@ -56,6 +60,35 @@ func (r *Runner) editNetwork(ctx context.Context, n *Network, status *v1alpha1.P
 
 	testrun.RecordEdit(status, after.GetGeneration())
 	return nil
+}
+
+// findEditors returns the managers that have edited a network since its test has last seen it. That takes a request only
+// after an edit. If it fails, the verdict names no manager.
+func (r *Runner) findEditors(ctx context.Context, n *Network) []string {
+	status := &n.Test.Status
+	if status.Network == nil || n.PosNetwork.Generation <= status.Network.Generation {
+		return nil
+	}
+
+	live := stored.Metadata(v1alpha1.Kind) // the cache has no field managers
+	if err := r.APIReader.Get(ctx, client.ObjectKeyFromObject(n.PosNetwork), live); err != nil {
+		return nil
+	}
+	return lastEditors(live, status)
+}
+
+func lastEditors(network metav1.Object, status *v1alpha1.PosTestStatus) []string {
+	if status.StartTime == nil {
+		return nil
+	}
+
+	others := slices.DeleteFunc(network.GetManagedFields(), isTestManager)
+	editors := fieldmanager.LastEditors(others, status.StartTime.Time)
+	return editors[:min(len(editors), maxEditors)]
+}
+
+func isTestManager(m metav1.ManagedFieldsEntry) bool {
+	return strings.HasPrefix(m.Manager, editManagerPrefix)
 }
 
 // findRejectedEdit returns why the cluster would reject an edit of the test; empty: no reason is known.
@@ -161,9 +194,7 @@ func (r *Runner) applyEdit(
 // restoreManagers returns the edited fields to their previous managers, and removes the managers of all tests.
 // Otherwise the user's next server-side apply would conflict, and could not remove an edited validator.
 func (r *Runner) restoreManagers(ctx context.Context, before, after *unstructured.Unstructured) error {
-	managers := slices.DeleteFunc(before.GetManagedFields(), func(m metav1.ManagedFieldsEntry) bool {
-		return strings.HasPrefix(m.Manager, editManagerPrefix)
-	})
+	managers := slices.DeleteFunc(before.GetManagedFields(), isTestManager)
 	if len(managers) == 0 {
 		managers = []metav1.ManagedFieldsEntry{{}} // the API server ignores an empty list
 	}

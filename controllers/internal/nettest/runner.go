@@ -153,6 +153,7 @@ func (r *Runner) Update(ctx context.Context, n *Network, h *History) error {
 	if o.Time.IsZero() {
 		return nil // this process has not polled the nodes yet
 	}
+	o.Editors = r.findEditors(ctx, n)
 	status := newTestStatus(t.PosTest)
 	t.compiled.Update(status, o)
 
