@@ -3,6 +3,7 @@ package controllers_test
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"net/http"
@@ -137,7 +138,7 @@ func (r *testEnv) startWithOwnTiming(o controllers.Options) (*requestRecorder, f
 	o.Image, o.WatchNamespaces = cmp.Or(o.Image, image), []string{r.namespace}
 	o.MetricsAddress, o.ProbeAddress = cmp.Or(o.MetricsAddress, "0"), cmp.Or(o.ProbeAddress, "0")
 	o.TrimCache = true
-	o.Logger = funcr.New(r.log, funcr.Options{})
+	o.Logger = funcr.NewJSON(r.log, funcr.Options{Verbosity: 1})
 	if o.PodAddress == nil && r.kubelet != nil {
 		o.PodAddress = r.kubelet.Address
 	}
@@ -205,12 +206,32 @@ func grantRoles(c client.Client) (errs []error) {
 
 const leaseNamespace = "posnet-system"
 
-// log logs errors of the operator.
-func (r *testEnv) log(_, text string) {
+// log logs errors of the operator, and checks that a parser loses no field of any line.
+func (r *testEnv) log(text string) {
+	if key, exists := findRepeatedKey(text); exists && r.t.Context().Err() == nil {
+		r.t.Errorf("the key %s occurs twice in the log line %s", key, text)
+	}
+
 	stopping := strings.Contains(text, "context canceled") || strings.Contains(text, "leader election lost")
-	if strings.Contains(text, `"error"=`) && !stopping && r.t.Context().Err() == nil {
+	if strings.Contains(text, `"error":`) && !stopping && r.t.Context().Err() == nil {
 		r.t.Log(text)
 	}
+}
+
+// findRepeatedKey returns a key that a JSON object has more than once.
+func findRepeatedKey(object string) (key any, exists bool) {
+	decoder := json.NewDecoder(strings.NewReader(object))
+	keys := map[any]bool{}
+
+	_, err := decoder.Token() // the opening brace
+	for err == nil && decoder.More() {
+		if key, _ = decoder.Token(); keys[key] {
+			return key, true
+		}
+		keys[key] = true
+		err = decoder.Decode(new(json.RawMessage))
+	}
+	return nil, false
 }
 
 // requestRecorder records requests to the API server, and can let them fail.
