@@ -54,7 +54,7 @@ func (o *outcome) recordError(err error) bool {
 		o.progress = append(o.progress, err.Error())
 	case errors.As(err, &owner):
 		o.addBlocker(conditions.ReasonNameConflict, o.cluster.withLabelRemedy(owner))
-	case apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota"):
+	case isQuotaError(err):
 		o.addBlocker(conditions.ReasonQuotaExceeded, err)
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
 		o.addBlocker(conditions.ReasonObjectRejected, err)
@@ -65,6 +65,10 @@ func (o *outcome) recordError(err error) bool {
 		o.retry(err)
 	}
 	return false
+}
+
+func isQuotaError(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
 }
 
 func (o *outcome) addBlocker(reason string, err error) {

@@ -3,6 +3,7 @@ package controllers_test
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apitypes "k8s.io/apimachinery/pkg/types"
@@ -45,6 +47,11 @@ func resizeStatus(target, state, condition, message string) string {
 	return fmt.Sprintf(`{"phase":"Bound","capacity":{"storage":"1Gi"},"allocatedResources":{"storage":%q},
 		"allocatedResourceStatuses":{"storage":%q},"conditions":[{"type":%q,"status":"True","message":%q}]}`,
 		target, state, condition, message)
+}
+
+// hasResizeStates reports whether the API server has kept those of a resizeStatus. It drops them before Kubernetes 1.32.
+func (r *testEnv) hasResizeStates() bool {
+	return len(r.aliceClaim().Status.AllocatedResourceStatuses) > 0
 }
 
 func (r *testEnv) setSize(size string) {
@@ -85,6 +92,17 @@ func TestInfeasibleExpansion(t *testing.T) {
 	r.setSize("9Ti")
 	r.awaitCondition("alpha", v1alpha1.ConditionReady, "False Reconciling: expanding volume claim data-alpha-alice-0 from 1Gi to 9Ti")
 	r.setClaimStatus(resizeStatus("9Ti", "ControllerResizeInfeasible", "ControllerResizeError", "the limit is 2Ti"))
+	if !r.hasResizeStates() {
+		r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True VolumeExpansionFailed: the limit is 2Ti")
+
+		// The request cannot be lowered, which must not keep the advice from working.
+		r.setSize("9Gi")
+		r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True VolumeExpansionFailed: to 9Gi: the limit is 2Ti")
+		r.setSize("1Gi")
+		r.awaitCondition("alpha", v1alpha1.ConditionReady, "True Hibernated")
+		r.awaitRequest("9Ti")
+		return
+	}
 	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True VolumeExpansionFailed: the limit is 2Ti. Set a smaller storage.size")
 
 	// The failure is about the previous size.
@@ -112,6 +130,24 @@ func TestInfeasibleExpansion(t *testing.T) {
 	if claim := r.aliceClaim(); claim.UID != uid || claim.Spec.Resources.Requests.Storage().String() != "5Gi" {
 		t.Errorf("the claim is %v", claim)
 	}
+}
+
+func TestRefusedExpansion(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", twoValidators+idleBuilder)
+	r.awaitReady("alpha")
+
+	r.setSize("5Gi") // the claims have no class that can expand
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ObjectRejected: from 1Gi to 5Gi")
+	message := meta.FindStatusCondition(r.get("alpha").Status.Conditions, v1alpha1.ConditionStalled).Message
+	advice := regexp.MustCompile(`set storage.size to (\w+)`).FindAllStringSubmatch(message, -1)
+	if len(advice) != 1 {
+		t.Fatalf("the message should have one remedy: %s", message)
+	}
+
+	r.setSize(advice[0][1])
+	r.awaitReady("alpha")
 }
 
 // An expansion is progress at first. If it does not end, the message names a remedy that works.
@@ -162,7 +198,11 @@ func TestOverdueExpansion(t *testing.T) {
 	}
 
 	r.setClaimStatus(resizeStatus("2Gi", "NodeResizeInfeasible", "NodeResizeError", "unknown file system"))
-	awaitStalled("unknown file system. Set a smaller storage.size")
+	if r.hasResizeStates() {
+		awaitStalled("unknown file system. Set a smaller storage.size")
+	} else {
+		awaitStalled("unknown file system")
+	}
 
 	r.setClaimStatus(boundStatus("2Gi"))
 	r.awaitReady("alpha")

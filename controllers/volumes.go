@@ -5,9 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	apitypes "k8s.io/apimachinery/pkg/types"
 
@@ -26,6 +29,8 @@ const (
 	// let a request return to the capacity.
 	minExpansionBytes = 1 << 20
 )
+
+const detachAdvice = "If the provider expands only detached volumes, set spec.hibernate to true until the network is ready"
 
 // volumeClaims gives the volume claims of one network the size of its spec. It remembers only the current
 // generation, because an edit may be the remedy. The zero value is ready for use.
@@ -64,9 +69,21 @@ func (v *volumeClaims) apply(
 	desired = desired.DeepCopy()
 	setRequest(desired, live)
 	err := a.Apply(ctx, n, desired, live)
-	if out.recordError(err) {
+
+	change := desired.Spec.Resources.Requests.Storage().Cmp(*live.Spec.Resources.Requests.Storage())
+	if change < 0 && apierrors.IsInvalid(err) { // before Kubernetes 1.32, a request can only grow
+		resources.KeepSize(desired, live)
+		err = a.Apply(ctx, n, desired, live)
+	}
+
+	switch {
+	case err == nil:
 		v.reportExpansion(s, out, live, size)
 		return true
+	case change > 0 && apierrors.IsForbidden(err):
+		reportRefusal(out, live, size, err)
+	default:
+		out.recordError(err)
 	}
 
 	var owner *apply.OwnerError
@@ -76,6 +93,26 @@ func (v *volumeClaims) apply(
 	_, err = a.CreateOnce(ctx, n, desired, live) // sets the owner alone, so that the volume is deleted with its keys
 	out.recordError(err)
 	return true
+}
+
+// reportRefusal reports that the API server does not let a claim request a larger size. Claims with the same cause
+// share one message.
+func reportRefusal(out *outcome, claim *corev1.PersistentVolumeClaim, size resource.Quantity, err error) {
+	reason, remedy := conditions.ReasonObjectRejected, "Check that the storage class has allowVolumeExpansion"
+	if isQuotaError(err) {
+		reason, remedy = conditions.ReasonQuotaExceeded, "Raise the quota"
+	}
+
+	cause := statustext.Rejection(err)
+	if _, withoutName, found := strings.Cut(cause, " is forbidden: "); found {
+		cause = withoutName
+	}
+
+	issue := *newIssue(reason, "cannot expand volumes from %s to %s: %s. %s. To keep them as they are, set storage.size to %[1]s",
+		claim.Spec.Resources.Requests.Storage(), &size, cause, remedy)
+	if !slices.Contains(out.blockers, issue) {
+		out.blockers = append(out.blockers, issue)
+	}
 }
 
 // replace deletes a claim, unless it has been bound meanwhile. A later reconcile creates the new one. The pod does
@@ -147,13 +184,16 @@ func (v *volumeClaims) reportExpansion(s *observedState, out *outcome, claim *co
 	switch {
 	case isInfeasible(claim, size):
 		block("Set a smaller storage.size")
+	case resizeState(claim) == "" && resizeError(claim) != "": // nothing says whether another attempt can succeed
+		block("%s. If the size is too large, set a smaller one and run kubectl posnet replace, "+
+			"because Kubernetes before 1.32 cannot lower a request", detachAdvice)
 	case s.now.Sub(phase.since) < expansionTimeout:
 		out.progress = append(out.progress, "expanding "+subject)
 	case isOnNode:
 		block("Its file system needs a restart of the pod: kubectl posnet restart -n %s %s",
 			s.network.Namespace, s.network.Name)
 	case claimCondition(claim, corev1.PersistentVolumeClaimResizing) != nil || resizeState(claim) != "":
-		block("If the provider expands only detached volumes, set spec.hibernate to true until the network is ready")
+		block(detachAdvice)
 	default:
 		block("The expansion has not begun: check that the driver of the storage class can expand volumes")
 	}
