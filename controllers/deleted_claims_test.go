@@ -37,7 +37,7 @@ func TestDeletedClaimKeepsItsPod(t *testing.T) {
 			// The new chain is idle, so that it stays below the old one.
 			r.kubelet.InjectFaults(faults{NotStarted: map[string]bool{"alpha-alice-0": true}})
 			r.delete(before["alice"])
-			r.awaitCondition("alpha", v1alpha1.ConditionProgressing, "False Reconciled")
+			r.awaitCondition("alpha", v1alpha1.ConditionProgressing, "True Reconciling: starting: alice")
 			r.kubelet.InjectFaults(faults{})
 			r.awaitEvent("alpha", "Warning BlocksLost: the height has fallen from")
 		})

@@ -80,7 +80,7 @@ func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, n
 		watched = append(watched, v1alpha1.ConditionStakeConcentrated)
 	}
 	for _, condition := range watched {
-		if c := newlyTrue(s.network, now, condition); c != nil && !isExpected(s.network.Status, now.Status, c) {
+		if c := findNews(s.network, now, condition); c != nil && !isExpected(s.network.Status, now.Status, c) {
 			r.recordEvent(ctx, now, "", corev1.EventTypeWarning, c.Reason, "%s", c.Message)
 		}
 	}
@@ -123,6 +123,16 @@ func hasChangedHost(before, after v1alpha1.PosNetworkStatus) bool {
 	return slices.ContainsFunc(after.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
 		return oldHosts[v.Name] != "" && oldHosts[v.Name] != v.Host
 	})
+}
+
+// findNews is like newlyTrue. It also returns Degraded when a start fails, because that start has excused it so far.
+func findNews(old, now *v1alpha1.PosNetwork, condition string) *metav1.Condition {
+	isDegraded := condition == v1alpha1.ConditionDegraded && meta.IsStatusConditionTrue(now.Status.Conditions, condition)
+	if isDegraded && converge.HasStartFailed(old.Status, now.Status) {
+		return meta.FindStatusCondition(now.Status.Conditions, condition)
+	}
+
+	return newlyTrue(old, now, condition)
 }
 
 // newlyTrue returns a condition that has become true, or is true for another reason; nil: it is

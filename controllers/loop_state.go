@@ -56,7 +56,7 @@ func (s *observedState) loopState(d *desiredState) converge.State {
 func (s *observedState) loopValidator(cluster lifecycle.Cluster, n topology.Node, desired *appsv1.StatefulSet) converge.Validator {
 	v := cluster.Validator(n, desired, s.nodes, s.now)
 	v.IsLeaving = slices.Contains(s.keys.Leaving, n.Name)
-	v.IsStopped = s.test.Stops(n.Name) || s.faults.Stops(n.Name)
+	v.IsStopped = s.isStopped(n.Name)
 
 	v.Failure = s.podIssues[n.Name]
 	v.FailureMayEnd = s.awaitsScheduler(n.Name)
@@ -72,6 +72,11 @@ func (s *observedState) loopValidator(cluster lifecycle.Cluster, n topology.Node
 	}
 
 	return v
+}
+
+// isStopped reports whether a test or a fault wants a node to be down.
+func (s *observedState) isStopped(node string) bool {
+	return s.test.Stops(node) || s.faults.Stops(node)
 }
 
 // cannotRestart returns why a new pod of a validator would not start; empty: it would, or that is unknown.

@@ -11,8 +11,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/testkits/argotest"
 	"github.com/posnet/posnet/internal/testkits/convergetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
@@ -38,7 +36,7 @@ func TestEachKindCanLag(t *testing.T) {
 func runScenario(t *testing.T, scenario *convergetest.Scenario, failsRequests bool) {
 	t.Parallel()
 
-	o := convergetest.Options{Operator: modelOperator, Scenario: scenario}
+	o := convergetest.Options{Operator: modelOperator, Scenario: scenario, Tools: deploymentTools(t)}
 	requests, failures, v := convergetest.Failures(o)
 	if v != nil {
 		t.Fatal(v)
@@ -71,14 +69,16 @@ func forSeeds(count uint64, run func(seed uint64)) {
 }
 
 // runSeeds runs the model, and returns the events that have happened.
-func runSeeds(t *testing.T, resets bool, count uint64) map[string]bool {
-	argo := argotest.Load(t, "..", v1alpha1.Kind)
+func runSeeds(t *testing.T, kind convergetest.Options, count uint64) map[string]bool {
+	kind.Operator = modelOperator
+	kind.Tools = deploymentTools(t)
 	var mu sync.Mutex
 	events := map[string]bool{}
 
 	forSeeds(count, func(seed uint64) {
-		o := convergetest.Options{Operator: modelOperator, Seed: seed, Resets: resets, Counts: map[string]int{}}
-		o.Health = func(n *v1alpha1.PosNetwork) string { return argo.Health(n) }
+		o := kind
+		o.Seed = seed
+		o.Counts = map[string]int{}
 		if testing.Verbose() && count == 1 {
 			o.Trace = new([]string) // so that a failure shows each request
 		}
@@ -109,7 +109,7 @@ func TestRandomOperations(t *testing.T) {
 	suitetest.Long(t)
 
 	seeds := cmp.Or(*SeedCount, suitetest.ByTier[uint64](t, 30, 250))
-	events := runSeeds(t, false, seeds)
+	events := runSeeds(t, convergetest.Options{}, seeds)
 	if seeds >= 250 {
 		wantEvents(t, events,
 			"restart", "eviction", "refused eviction", "permitted pause", "replacement", "refused replacement", "removal",
@@ -126,12 +126,22 @@ func TestRandomResets(t *testing.T) {
 	suitetest.Long(t)
 
 	seeds := cmp.Or(*SeedCount, suitetest.ByTier[uint64](t, 15, 200))
-	events := runSeeds(t, true, seeds)
+	events := runSeeds(t, convergetest.Options{Resets: true}, seeds)
 	if seeds >= 200 {
 		wantEvents(t, events,
 			"clean start", "crash", "lost response", "abandoned reset", "forced reset", "restored next chain",
 			"reset during a move", "reset after lost blocks", "tried image", "refused reset",
 		)
+	}
+}
+
+func TestRandomHealthyChanges(t *testing.T) {
+	suitetest.Long(t)
+
+	seeds := cmp.Or(*SeedCount, suitetest.ByTier[uint64](t, 15, 100))
+	events := runSeeds(t, convergetest.Options{IsHealthy: true}, seeds)
+	if seeds >= 100 {
+		wantEvents(t, events, "restart", "permitted pause", "replacement", "removal", "scale down", "reset", "operator restart")
 	}
 }
 

@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -101,6 +102,12 @@ func TestReplaceDecidesAgain(t *testing.T) {
 	r := newPluginEnv(t)
 	r = r.asUser(rightsToReplace...)
 	r.run("replace alpha bob --timeout 2m", 0, "bob of alpha runs with a new volume")
+	r.awaitReady("alpha")
+	for _, e := range r.events("alpha") {
+		if strings.HasPrefix(e, "Warning") {
+			t.Errorf("a healthy replacement causes the Event %s", e)
+		}
+	}
 
 	r.host.StopKubelet()
 	wait := r.start("replace alpha dave --timeout 2m", usage.ExitFailed, "the volume claim is deleted", "--accept-risk")

@@ -21,9 +21,8 @@ const annotationRetry = "posnet.dev/retry"
 func (r *Reconciler) retryMissingPods(ctx context.Context, s *observedState, out *outcome) {
 	now := s.now.Truncate(requeueInterval).UTC().Format(time.RFC3339)
 
-	missingSince := r.historyOf(s.network).diagnosis.missingSince
-	for _, validator := range slices.Sorted(maps.Keys(missingSince)) {
-		set, since := s.cluster.StatefulSets[validator], missingSince[validator]
+	for _, validator := range slices.Sorted(maps.Keys(s.podMissingSince)) {
+		set, since := s.cluster.StatefulSets[validator], s.podMissingSince[validator]
 		if set == nil || !metav1.IsControlledBy(set, s.network) || s.now.Sub(since) < gracePeriod || set.Annotations[annotationRetry] == now {
 			continue
 		}

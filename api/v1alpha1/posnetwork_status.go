@@ -278,6 +278,11 @@ type ValidatorStatus struct {
 	// +optional
 	Online bool `json:"online"`
 
+	// starting is true from the time that a change stops or creates the node's pod until the new pod votes and is ready.
+	// An error ends it, and so do ten minutes. Meanwhile the network is Progressing.
+	// +optional
+	Starting bool `json:"starting,omitempty"`
+
 	// version of the node's program, as the node last reported it.
 	// +optional
 	Version string `json:"version,omitempty"`

@@ -31,6 +31,7 @@ type evaluation struct {
 	isolated         []*Node  // validators
 	fullNodes        int
 	unreadyFullNodes []string // full nodes that are offline or have not caught up
+	startingNodes    []string // that a change has started, and that are not up yet
 	inconsistent     []string // a clause for each validator that reports a false height
 	isStarting       bool     // there was no quorum since the network was created or resumed
 	staysHalted      bool     // the quorum was lost, and the nodes that respond may know only earlier stakes
@@ -60,6 +61,7 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 		e.addNode(&o.Nodes[i], e.standings[i].State)
 	}
 	e.addStakingProgress()
+	e.addStartProgress(previous.ValidatorStatuses)
 	e.staysHalted = meta.IsStatusConditionTrue(previous.Conditions, v1alpha1.ConditionQuorumLost) && !e.replacesHead(previous.Height)
 	switch previous.Phase {
 	case "", v1alpha1.PhasePending, v1alpha1.PhaseHibernated:

@@ -53,6 +53,8 @@ type Observation struct {
 	ReplacesOnDrain bool    // it is turned on, and the operator can see drains
 	BlockedDrains   []Issue // why drains wait for longer than a move takes
 
+	MayHaveFaults bool // some are ordered, or a test is under way
+
 	// HasHosts reports whether the cluster has at least that many hosts for the network. Without it, only those in use count.
 	HasHosts func(count int) bool
 }
@@ -116,6 +118,7 @@ type Node struct {
 	ReadyFor   time.Duration // with IsPodReady
 	PodAddress string        // at which the node is polled
 	PollError  string        // of the last poll of this pod, with the name of the node
+	Start      Start
 }
 
 // StallTimeout returns how long a block may take while a quorum is online: ten rounds that time

@@ -3,6 +3,7 @@ package conditions
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -153,6 +154,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		n := &e.Nodes[i]
 		v := old[n.Name]
 		v.Name, v.Address, v.Stake, v.Online = n.Name, n.Address, toInt64(n.Stake), n.Status != nil
+		v.Starting = slices.Contains(e.startingNodes, n.Name)
 		v.Voting = e.standings[i].Counts
 		v.Absence = absences[e.standings[i].State]
 		v.Host = e.hosts[n.Name]

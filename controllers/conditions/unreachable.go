@@ -25,7 +25,7 @@ func findUnreachable(o Observation, s stakes) (u unreachableNodes) {
 		if n.Status != nil || !n.IsPodReady || o.Hibernated {
 			continue
 		}
-		if n.ReadyFor < pollDelay || n.PollError == "" {
+		if !n.isUnreachable() {
 			u.recentStake += s.stakeOf(n)
 			continue
 		}
@@ -35,6 +35,13 @@ func findUnreachable(o Observation, s stakes) (u unreachableNodes) {
 	}
 
 	return u
+}
+
+// isUnreachable reports whether a poll has failed although the pod was ready before it.
+func (n *Node) isUnreachable() bool {
+	isPolledWhileReady := n.IsPodReady && n.ReadyFor >= pollDelay
+
+	return isPolledWhileReady && n.Status == nil && n.PollError != ""
 }
 
 func (u unreachableNodes) exist() bool { return len(u.issues) > 0 }

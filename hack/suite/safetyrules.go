@@ -16,6 +16,8 @@ var safetyRules = []string{
 	"internal/control/hosts",
 	"controllers/internal/successor",
 	"controllers/conditions/unreachable.go",
+	// A node that is down counts as starting, so that no failure is reported.
+	"controllers/conditions/start.go",
 	// A spec or a test is refused for its size or its pods.
 	"controllers/internal/speclimits",
 	// A move locks or unlocks a key, deletes a volume, and creates the next one.

@@ -4333,6 +4333,12 @@ spec:
                           description: state is Active, Jailed, Banned or Removed.
                           type: string
                       type: object
+                    starting:
+                      description: starting is true from the time that a change stops
+                        or creates the node's pod until the new pod votes and is ready.
+                        An error ends it, and so do ten minutes. Meanwhile the network
+                        is Progressing.
+                      type: boolean
                     version:
                       description: version of the node's program, as the node last
                         reported it.

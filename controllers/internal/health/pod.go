@@ -37,16 +37,26 @@ func VolumeWait(p *corev1.Pod, now time.Time) time.Duration {
 	return 0
 }
 
+// IsUnschedulable reports whether the scheduler has refused a pod for more than a moment.
+//
+// The pod that follows a replacement is created before its new claim. The scheduler then finds that claim deleted, missing
+// or unbound, or it fails with an error of its own because the claim changes. It tries again by itself.
+func IsUnschedulable(p *corev1.Pod, now time.Time) bool {
+	c := conditions.PodCondition(p, corev1.PodScheduled)
+	awaitsClaim := c.Reason == corev1.PodReasonSchedulerError || strings.Contains(strings.ToLower(c.Message), "persistentvolumeclaim")
+	isProvisioning := awaitsClaim && now.Sub(p.CreationTimestamp.Time) < ProvisioningTime
+
+	return c.Status == corev1.ConditionFalse && !isProvisioning
+}
+
 // StatusIssue returns what the status of a pod reports.
 func StatusIssue(p *corev1.Pod, now time.Time) *conditions.Issue {
 	if p.Status.Phase == corev1.PodFailed {
 		return newIssue(conditions.ReasonCrashing, "pod %s failed: %s", p.Name, statustext.Normalize(cmp.Or(p.Status.Message, p.Status.Reason)))
 	}
-	if c := conditions.PodCondition(p, corev1.PodScheduled); c.Status == corev1.ConditionFalse {
-		isProvisioning := strings.Contains(c.Message, unboundClaims) && now.Sub(p.CreationTimestamp.Time) < ProvisioningTime
-		if !isProvisioning {
-			return newIssue(conditions.ReasonUnschedulable, "pod %s cannot be scheduled: %s", p.Name, statustext.Normalize(c.Message))
-		}
+	if IsUnschedulable(p, now) {
+		cause := conditions.PodCondition(p, corev1.PodScheduled).Message
+		return newIssue(conditions.ReasonUnschedulable, "pod %s cannot be scheduled: %s", p.Name, statustext.Normalize(cause))
 	}
 	for _, c := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		if c.State.Waiting == nil {

@@ -44,4 +44,5 @@
 //	move_warnings.go   the specs that moves do not protect
 //	drain_report.go    when a waiting drain counts as blocked
 //	events.go          what a change of the status means
+//	start_events.go    the same for the nodes that a change starts
 package converge

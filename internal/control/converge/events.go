@@ -34,8 +34,8 @@ func ChainEvents(before, after v1alpha1.PosNetworkStatus) (events []Event) {
 
 	switch isLost := quorum.Status == metav1.ConditionTrue; {
 	case before.Phase == "" || before.Phase == v1alpha1.PhasePending:
-	case isLost && !wasLost:
-		events = append(events, Event{Reason: EventQuorumLost, Message: quorum.Message, IsWarning: true})
+	case isLost && (!wasLost || hasPauseFailed(before, after)):
+		events = append(events, Event{Reason: EventQuorumLost, Message: quorum.Message, IsWarning: !isPlannedPause(after)})
 	case wasLost && !isLost && quorum.Reason == conditions.ReasonQuorumOnline:
 		events = append(events, Event{Reason: EventQuorumRestored, Message: quorum.Message})
 	}

@@ -22,6 +22,7 @@ const MaxPollAge = 15 * time.Second
 type Memory struct {
 	restart     lastRestart
 	endingPods  endingPods
+	changedPods endingPods // those of endingPods that no user or eviction has ended
 	quorumTimer quorumTimer
 	maintenance maintenanceMemory
 	records     recordMemory
@@ -55,6 +56,8 @@ type Actions struct {
 	DelayClaim []string
 	// Stop are the validators that must have no pod.
 	Stop []string
+	// Ending are the nodes whose pods a restart or a move has ended, or is about to. The view may not show that yet.
+	Ending []string
 	// Remove are the validators that have left spec and chain. Their nodes are not needed any more.
 	Remove []string
 	// Records are the stake records to submit, in this order.
@@ -272,8 +275,11 @@ func rollOut(m *Memory, moves *moves, check moveCheck, a *Actions) stakeplan.Mai
 		m.restart.record(step.restart, s.Time, p)
 	}
 	m.endingPods.update(s, slices.Concat(step.Release, step.Delete), step.move)
+	outdated := names(s.find(step.Delete), func(v Validator) bool { return v.IsPodHeld }) // Delete also has pods that others delete
+	m.changedPods.update(s, slices.Concat(step.Release, outdated), step.move)
 
 	a.restarting = names(s.Validators, m.isEnding)
+	a.Ending = names(s.Validators, m.changedPods.has)
 	a.Release = step.Release
 	a.ChainPausedBy = step.ChainPausedBy
 	a.Delete = step.Delete
@@ -358,6 +364,7 @@ func reportVolumeLosses(s *State, a *Actions) {
 	for _, v := range s.Validators {
 		switch {
 		case v.VolumeLoss == "", slices.Contains(a.causes, v.VolumeLoss):
+		case v.Name == a.dueMove: // an earlier operator has ended between the two deletions, and this one completes the move
 		case s.Time.Sub(v.VolumeDeletedAt) < podDeletionDelay:
 			a.Recheck = true
 		default:

@@ -2,6 +2,7 @@
 package argotest
 
 import (
+	_ "embed"
 	"encoding/json"
 	"errors"
 	"os"
@@ -15,20 +16,49 @@ import (
 
 // Check is the health check of one kind.
 type Check struct {
-	script string
+	script *lua.FunctionProto
 }
+
+// released is the file of release 0.6.0. Users have copied it into Argo CD, where no upgrade of posnet replaces it.
+//
+//go:embed testdata/health-0.6.0.yaml
+var released []byte
 
 // Load reads the check of a kind. root is the path of the repository.
 func Load(t testing.TB, root, kind string) Check {
 	t.Helper()
 
-	var patch corev1.ConfigMap
 	text, err := os.ReadFile(filepath.Join(root, "config", "argocd", "health.yaml"))
-	if err := errors.Join(err, yaml.Unmarshal(text, &patch)); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
 
-	return Check{script: patch.Data["resource.customizations.health.posnet.dev_"+kind]}
+	return compile(t, text, kind)
+}
+
+// LoadReleased returns the check of a kind as release 0.6.0 has shipped it.
+func LoadReleased(t testing.TB, kind string) Check {
+	t.Helper()
+
+	return compile(t, released, kind)
+}
+
+func compile(t testing.TB, file []byte, kind string) Check {
+	t.Helper()
+
+	var patch corev1.ConfigMap
+	if err := yaml.Unmarshal(file, &patch); err != nil {
+		t.Fatal(err)
+	}
+
+	state := lua.NewState(lua.Options{SkipOpenLibs: true})
+	defer state.Close()
+	script, err := state.LoadString(patch.Data["resource.customizations.health.posnet.dev_"+kind])
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return Check{script: script.Proto}
 }
 
 // Health returns what Argo CD shows for an object, such as "Healthy", or the error of the script.
@@ -43,7 +73,8 @@ func (c Check) Health(object any) string {
 	defer state.Close()
 	lua.OpenBase(state)
 	state.SetGlobal("obj", toLua(state, decoded))
-	if err := state.DoString(c.script); err != nil {
+	state.Push(state.NewFunctionFromProto(c.script))
+	if err := state.PCall(0, 1, nil); err != nil {
 		return err.Error()
 	}
 

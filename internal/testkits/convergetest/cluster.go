@@ -135,13 +135,15 @@ func (w *world) controlSet(i int) {
 func (w *world) createPod(i int) {
 	m := &w.cluster.members[i]
 	w.cluster.serial++
-	m.pod = pod{uid: w.cluster.serial, revision: m.set.podRevision(), createdAt: w.now, startAt: w.now + w.between(1, w.setup.maxPodDelay)}
+	delay := w.between(w.setup.minPodDelay, w.setup.maxPodDelay)
+	m.pod = pod{uid: w.cluster.serial, revision: m.set.podRevision(), createdAt: w.now, startAt: w.now + delay}
 	w.templates.checkPod(i)
 	m.set.lastPod = m.pod.revision.settings
 
 	if w.now < w.faultsEnd && w.oneIn(8) {
 		m.pod.startAt += w.between(20, 90)
 		m.pod.obstacle = noRoom
+		w.health.isDisturbed = true
 	}
 }
 

@@ -34,6 +34,7 @@
 //	templates.go      the invariant about failing templates
 //	status.go         the invariants about the status
 //	lost_chain.go     the invariant about a chain that has lost all its blocks, and its scenario
+//	health.go         the invariant about healthy changes, and the runs that have only those
 //
 // A random run has two phases. First come faults. Then the network must settle as Ready, or as Stalled with a message whose
 // remedy leads there. Some runs then upgrade the cluster. These invariants hold throughout:
@@ -50,7 +51,8 @@
 //   - A reset deletes nothing while an image of the next chain is missing.
 //   - A reset waits for snapshots. Once the status has observed the policy Retain, the network owns no data.
 //   - During a pause, no pod, volume or stake changes.
-//   - Ready, Stalled, the phase, the Events and the health for Argo CD agree with the true state.
+//   - Ready, Stalled, the phase, the Events and the health for deployment tools agree with the true state.
+//   - During a healthy change, no status makes such a tool report a failure, or success too early, and no Event is a Warning.
 //
 // A decision is excused if a fault is younger than the operator's view. For a restart, that view may be at most 20
 // seconds old. Each excuse is a limit that docs/operator.md states, most under "Limits of the protection", or one of these:

@@ -69,6 +69,7 @@ func newUser(w *world) *user {
 func (u *user) act() {
 	w := u.world
 	if len(u.faults) > 0 && w.oneIn(u.interval) {
+		w.health.isDisturbed = true
 		pick(w, u.faults...)(u)
 	}
 

@@ -182,6 +182,7 @@ func (o *operator) finish(before v1alpha1.PosNetworkStatus) {
 		w.resets.checkEvent(e)
 	}
 	w.writes.checkReports(a)
+	w.health.checkReconcile(a)
 	if w.chain != nil && !w.writes.isDiscarding() {
 		w.audit.checkReconcile(before, a, isInterrupted)
 		w.losses.checkReconcile(before, a, isInterrupted)

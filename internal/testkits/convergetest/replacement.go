@@ -32,6 +32,11 @@ func (u *user) replaceVolume() {
 		i = u.randomNode()
 	}
 
+	u.replaceVolumeOf(i)
+}
+
+func (u *user) replaceVolumeOf(i int) {
+	w := u.world
 	m := &w.cluster.members[i]
 	r, exists := converge.NewReplacement(w.network(), nodeNames[i])
 	if !exists || !m.hasSet() || !m.hasClaim || u.hasOnlyCopy(i) {
@@ -51,6 +56,7 @@ func (u *user) replaceVolume() {
 	w.stop(i, replaced, w.operator.statusDecision)
 	m.pod.isReplaced = m.pod.exists()
 	w.api.delete(w.api.claim(i))
+	w.health.lastReplacement = w.now + 1 // the model publishes the end of the pod with the next tick
 }
 
 // readHeartbeats returns the states of the hosts, unless the user lacks the right.

@@ -49,6 +49,7 @@ func (s *resetScenario) play() {
 	}
 
 	w.faultsEnd = w.now
+	w.health.isDisturbed = true
 	for range pick(w, 1, 1, 2) {
 		s.replaceChain()
 		s.awaitReady()

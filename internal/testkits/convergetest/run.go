@@ -56,12 +56,14 @@ type Options struct {
 	Mutation Mutation
 	// Resets ends the faults of the seed at a random time, and resets the network instead of repairing it.
 	Resets bool
+	// IsHealthy replaces the faults of the seed with changes that succeed.
+	IsHealthy bool
 	// Scenario replaces the random setup and faults, and Failure is then the only fault.
 	Scenario *Scenario
 	Failure  Failure
 
-	// Health returns what Argo CD shows for a network; nil: it is not checked.
-	Health func(*v1alpha1.PosNetwork) string
+	// Tools judge the status.
+	Tools []Tool
 	// Counts receives how often each kind of event has happened; nil: not needed.
 	Counts map[string]int
 	// Trace receives the events and the requests of a run; nil: not needed.
@@ -109,6 +111,7 @@ type world struct {
 	safety    *safety
 	writes    *writeAudit
 	audit     *statusAudit
+	health    *healthAudit
 	templates *templateAudit
 	resets    *resetScenario
 	losses    *lossAudit
@@ -128,6 +131,8 @@ func run(o Options) *world {
 	switch {
 	case o.Scenario != nil:
 		o.Scenario.play(w)
+	case o.IsHealthy:
+		w.playHealthyChanges()
 	case o.Resets:
 		w.begin()
 		w.resets.play()
@@ -156,7 +161,7 @@ func newWorld(o Options) *world {
 		clock: clocktesting.NewFakeClock(startTime), counts: map[string]int{},
 	}
 	if o.Scenario != nil {
-		w.setup = o.Scenario.setup()
+		w.setup = o.Scenario.setup(o.Failure)
 	} else {
 		w.setup = randomSetup(w)
 	}
@@ -171,6 +176,7 @@ func newWorld(o Options) *world {
 
 	w.safety = &safety{world: w}
 	w.writes = &writeAudit{world: w}
+	w.health = &healthAudit{world: w}
 	w.resets = &resetScenario{world: w}
 	w.user = newUser(w)
 
@@ -195,6 +201,7 @@ func (w *world) begin() {
 			w.chain.commit()
 		}
 		w.safety.surprise()
+		w.health.isDisturbed = true
 	}
 
 	w.faultsEnd = w.now + faultDuration

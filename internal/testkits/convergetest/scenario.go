@@ -24,6 +24,7 @@ type Scenario struct {
 	stakes     []int64
 	hasStaking bool
 	isNew      bool // the change begins with the creation of the network, instead of when it is ready
+	hasFault   bool // the network may be reported as failed
 	change     func(*world)
 	effect     map[string]int // how often each of scenarioEffects must happen, if at all
 	mayVary    []string       // those of them that depend on the timing
@@ -44,10 +45,18 @@ type Failure struct {
 
 	// LaggingKinds are late in the cache during the whole change.
 	LaggingKinds []string
+
+	// HasSlowPods makes each start outlast a poll, as in most clusters.
+	HasSlowPods bool
 }
+
+// slowPodDelay is longer than the five seconds between polls.
+const slowPodDelay second = 7
 
 func (f Failure) String() string {
 	switch {
+	case f.HasSlowPods:
+		return fmt.Sprint("slow pods and lag of ", f.LaggingKinds)
 	case f.Number == 0:
 		return fmt.Sprint("lag of ", f.LaggingKinds)
 	case f.FreezesCache:
@@ -77,7 +86,7 @@ func Failures(o Options) (failures, lags []Failure, _ *Violation) {
 		}
 	}
 
-	lags = []Failure{{LaggingKinds: cachedKinds}}
+	lags = []Failure{{HasSlowPods: true}, {HasSlowPods: true, LaggingKinds: cachedKinds}, {LaggingKinds: cachedKinds}}
 	for _, kind := range cachedKinds {
 		if slices.Contains(kinds, kind) || kind == podKind || kind == nodeKind {
 			others := slices.DeleteFunc(slices.Clone(cachedKinds), func(other string) bool { return other == kind })
@@ -88,7 +97,7 @@ func Failures(o Options) (failures, lags []Failure, _ *Violation) {
 	return failures, lags, w.violation
 }
 
-func (s *Scenario) setup() setup {
+func (s *Scenario) setup(f Failure) setup {
 	spec := defaultManifest().Spec.DeepCopy()
 	if !s.hasStaking {
 		spec.Staking = nil
@@ -100,9 +109,14 @@ func (s *Scenario) setup() setup {
 		spec.Validators = append(spec.Validators, v1alpha1.Validator{Name: nodeNames[i], Stake: stake})
 	}
 
+	podDelay := second(1)
+	if f.HasSlowPods {
+		podDelay = slowPodDelay
+	}
+
 	return setup{
 		spec: spec, hosts: len(s.stakes) + 1, zones: 1, hasLocalVolumes: true, replacesOnDrain: true,
-		canBackfill: true, backfillRate: 100, maxPodDelay: 1, podEndDelays: []second{2}, maxDowntime: 1,
+		canBackfill: true, backfillRate: 100, minPodDelay: podDelay, maxPodDelay: podDelay, podEndDelays: []second{2}, maxDowntime: 1,
 	}
 }
 
@@ -114,6 +128,7 @@ func (s *Scenario) play(w *world) {
 
 	w.counts = map[string]int{}
 	w.hasBegun = true
+	w.health.isDisturbed = s.hasFault
 	for _, kind := range w.Failure.LaggingKinds {
 		w.operator.informers.lags[kind] = maxLag
 	}

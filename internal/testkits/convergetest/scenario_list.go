@@ -31,7 +31,7 @@ var MainScenarios = []*Scenario{
 		effect: map[string]int{string(moved): 1, "lost volume": 1},
 	},
 	{
-		Name: "reset", stakes: []int64{1000, 100},
+		Name: "reset", stakes: []int64{1000, 100}, hasFault: true,
 		change: func(w *world) {
 			w.user.orderFault("disconnect", bob, scenarioTimeout)
 			w.resets.request(w.chain.id.String())
@@ -61,7 +61,7 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{"new chain": 1, "lost volume": 1},
 	},
 	{
-		Name: "restore without data", stakes: []int64{1000, 100},
+		Name: "restore without data", stakes: []int64{1000, 100}, hasFault: true,
 		change: (*world).restoreWithoutData,
 		effect: map[string]int{string(scaledDown): 2, "new chain": 1, "lost volume": 4},
 	},
@@ -73,7 +73,7 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{string(moved): 1, "lost volume": 1},
 	},
 	{
-		Name: "revert during the replacement of an empty chain", stakes: []int64{1000, 1000}, isNew: true,
+		Name: "revert during the replacement of an empty chain", stakes: []int64{1000, 1000}, isNew: true, hasFault: true,
 		change: func(w *world) {
 			w.user.misplacePods()
 			w.await(func() bool { return w.cluster.members[bob].pod.exists() && w.now > 2*maxLag })
@@ -86,6 +86,27 @@ var OtherScenarios = []*Scenario{
 
 		// The new genesis can precede the revert, and an outdated cache can bring an empty claim back.
 		mayVary: []string{string(restarted), "stake record", "lost volume"},
+	},
+	{
+		Name: "rollout without a pause", stakes: []int64{1000, 1000, 1000, 1000},
+		change: func(w *world) { w.user.changeImage() },
+		effect: map[string]int{string(restarted): 4},
+	},
+	{
+		Name: "replacement", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.user.replaceVolumeOf(bob)
+			w.await(func() bool { return w.isUp(bob) })
+		},
+		effect: map[string]int{"lost volume": 1},
+	},
+	{
+		Name: "reset of a healthy network", stakes: []int64{1000, 100},
+		change: func(w *world) {
+			w.resetChain()
+			w.await(w.resets.isComplete)
+		},
+		effect: map[string]int{"new chain": 1, "lost volume": 2},
 	},
 	{
 		Name: "reset after a snapshot", stakes: []int64{1000},
@@ -156,7 +177,7 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{string(restarted): 2, "permitted pause": 1, "stake record": 2},
 	},
 	{
-		Name: "series of faults", stakes: []int64{1000, 100},
+		Name: "series of faults", stakes: []int64{1000, 100}, hasFault: true,
 		change: func(w *world) {
 			w.user.orderFault("disconnect", bob, scenarioTimeout)
 			w.await(func() bool { return w.nodes[bob].isCutOff })

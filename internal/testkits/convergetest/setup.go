@@ -16,8 +16,9 @@ type setup struct {
 
 	hosts, zones    int
 	hasLocalVolumes bool
-	maxPodDelay     second   // from the creation of a pod to its start
-	podEndDelays    []second // from its deletion to its end
+
+	minPodDelay, maxPodDelay second   // from the creation of a pod to its start
+	podEndDelays             []second // from its deletion to its end
 
 	replacesOnDrain bool
 	isBlind         bool   // the operator may not read Nodes and volumes
@@ -44,7 +45,8 @@ spec:
 func randomSetup(w *world) setup {
 	s := setup{
 		spec:  randomSpec(w),
-		hosts: pick(w, 1, 2, 3, 3, 4, 6), zones: pick(w, 1, 2, 3), hasLocalVolumes: !w.oneIn(3), maxPodDelay: 8, podEndDelays: []second{1, 2, 3},
+		hosts: pick(w, 1, 2, 3, 3, 4, 6), zones: pick(w, 1, 2, 3), hasLocalVolumes: !w.oneIn(3),
+		minPodDelay: 1, maxPodDelay: 8, podEndDelays: []second{1, 2, 3},
 		replacesOnDrain: w.oneIn(4), isBlind: w.oneIn(6), maxDowntime: 10,
 		canBackfill: !w.oneIn(5), backfillRate: pick[uint64](w, 5, 25, 500),
 	}

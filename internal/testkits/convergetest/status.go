@@ -172,13 +172,13 @@ func (a *statusAudit) checkSettled() {
 		w.violate(4, "the network is healthy, but %s", w.message(v1alpha1.ConditionReady))
 	}
 
-	want := "Healthy"
+	want := Healthy
 	if !isReady {
-		want = "Degraded"
+		want = Degraded
 	}
-	if w.Health != nil && w.violation == nil {
-		if got := w.Health(w.network()); got != want {
-			w.violate(4, "Argo CD shows %s instead of %s: %s", got, want, w.message(v1alpha1.ConditionReady))
+	for _, tool := range w.Tools {
+		if got := tool.Verdict(w.network()); got != want {
+			w.violate(4, "%s shows %s instead of %s: %s", tool.Name, got, want, w.message(v1alpha1.ConditionReady))
 		}
 	}
 }
