@@ -55,6 +55,7 @@ func BenchmarkOperatorLargest(b *testing.B) {
 	for name, enlarge := range largestSpecs {
 		b.Run(name, func(b *testing.B) {
 			o := newBench(b, 1)
+			b.Setenv("GOGC", "10") // otherwise an idle operator collects only every two minutes
 			stop := o.startOperator(*program)
 			o.createNetworks()
 			o.awaitReady()
@@ -64,6 +65,7 @@ func BenchmarkOperatorLargest(b *testing.B) {
 			b.ReportMetric((o.readLiveHeap()-before)/(1<<20), "live-MiB")
 
 			stop()
+			b.Setenv("GOGC", "100")
 			o.startOperator(*program)
 			time.Sleep(settleTime)
 			b.ReportMetric(o.readUsage().peakMemory/(1<<20), "restart-MiB")
