@@ -1,0 +1,6 @@
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  {{- toYaml .Values.network | nindent 2 }}

@@ -1,0 +1,71 @@
+{{- $name := printf "%s-reset" .Release.Name }}
+{{- $network := printf "posnet/%s" .Release.Name -}}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ $name }}
+spec:
+  schedule: {{ .Values.nightlyReset.schedule | quote }}
+  suspend: {{ .Values.nightlyReset.suspend }}
+  timeZone: Etc/UTC
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 3600 # a missed reset must not happen during the day
+  jobTemplate:
+    spec:
+      backoffLimit: 0 # a second attempt would delete the new chain
+      activeDeadlineSeconds: 900
+      template:
+        spec:
+          serviceAccountName: {{ $name }}
+          restartPolicy: Never
+          {{- include "payer.podSecurity" . | nindent 10 }}
+          initContainers:
+            # This fails if a request of the values is waiting, for example for its snapshot. The next step would replace it.
+            - name: idle
+              {{- include "payer.kubectl" . | nindent 14 }}
+              args:
+                - get
+                - {{ $network }}
+                - --output=go-template={{`{{with .status.reset}}{{if eq .state "Waiting"}}{{template "another reset is waiting"}}{{end}}{{end}}`}}
+            # This copies the current id into the request.
+            - name: request
+              {{- include "payer.kubectl" . | nindent 14 }}
+              args:
+                - patch
+                - {{ $network }}
+                - --field-manager=posnet # by this name, the operator tells the request from that of a manifest
+                - --type=json
+                - >-
+                  --patch=[{"op": "add", "path": "/spec/reset", "value": {}},
+                  {"op": "copy", "from": "/status/networkId", "path": "/spec/reset/networkId"}]
+            - name: wait
+              {{- include "payer.kubectl" . | nindent 14 }}
+              args: [wait, {{ $network }}, --for=condition=Ready, --timeout=10m]
+          containers:
+            # This fails if the operator has ignored the request.
+            - name: check
+              {{- include "payer.kubectl" . | nindent 14 }}
+              args: [wait, {{ $network }}, "--for=jsonpath={.status.reset.state}=Complete", --timeout=10s]
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}
+rules:
+  - apiGroups: [posnet.dev]
+    resources: [posnetworks]
+    resourceNames: [{{ .Release.Name | quote }}]
+    verbs: [get, list, watch, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ $name }}}
