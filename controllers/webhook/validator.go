@@ -192,16 +192,19 @@ func (testValidator) ValidateCreate(_ context.Context, o object) (admission.Warn
 		_, errs = testrun.New(t)
 	}
 
-	return nil, rejection(o, errs)
+	return helmWarnings(o), rejection(o, errs)
 }
 
 // ValidateUpdate accepts every update that does not change the spec.
 func (v testValidator) ValidateUpdate(ctx context.Context, old, updated object) (admission.Warnings, error) {
-	if old.GetGeneration() == updated.GetGeneration() {
+	switch {
+	case old.GetGeneration() != updated.GetGeneration():
+		return v.ValidateCreate(ctx, updated)
+	case isHelmTestHook(old): // the operator annotates a test, and would log the warning
 		return nil, nil
 	}
 
-	return v.ValidateCreate(ctx, updated)
+	return helmWarnings(updated), nil
 }
 
 // ValidateDelete accepts every deletion.

@@ -363,6 +363,50 @@ func TestStoredTemplateErrorsDoNotBlockEdits(t *testing.T) {
 	}
 }
 
+// newWarnedClient returns a client, and the warnings that it receives.
+func (r *testServer) newWarnedClient() (client.Client, *strings.Builder) {
+	warnings := &strings.Builder{}
+	config := rest.CopyConfig(testkube.Shared().Config)
+	config.WarningHandler = rest.NewWarningWriter(warnings, rest.WarningWriterOptions{})
+
+	c, err := client.New(config, client.Options{Scheme: r.client.Scheme()})
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return c, warnings
+}
+
+func TestHelmTestHookWarns(t *testing.T) {
+	t.Parallel()
+	r := startTestServer(t)
+	r.awaitReady()
+	c, warnings := r.newWarnedClient()
+
+	for hooks, isTestHook := range map[string]bool{
+		"test": true, "test-success": true, "post-install, Test": true, "post-install": false, "": false,
+	} {
+		check := func(action string, err error) {
+			if hasWarning := warnings.Len() > 0; err != nil || hasWarning != isTestHook {
+				t.Errorf("%s with the hooks %q has the warnings %q and the error %v", action, hooks, warnings, err)
+			}
+			warnings.Reset()
+		}
+
+		annotations := map[string]string{"helm.sh/hook": hooks}
+		test := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Network: "alpha"}}
+		test.ObjectMeta = metav1.ObjectMeta{Namespace: r.namespace, GenerateName: "test-", Annotations: annotations}
+		check("a creation", c.Create(t.Context(), test))
+
+		test.Annotations = nil
+		if err := c.Update(t.Context(), test); err != nil || warnings.Len() > 0 {
+			t.Errorf("the removal of the hooks %q has the warnings %q and the error %v", hooks, warnings, err)
+		}
+
+		test.Annotations = annotations
+		check("an update", c.Update(t.Context(), test))
+	}
+}
+
 func TestNewStorageClassWarns(t *testing.T) {
 	t.Parallel()
 	r := startTestServer(t)
@@ -372,13 +416,7 @@ func TestNewStorageClassWarns(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var warnings strings.Builder
-	config := rest.CopyConfig(testkube.Shared().Config)
-	config.WarningHandler = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{})
-	c, err := client.New(config, client.Options{Scheme: r.client.Scheme()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c, warnings := r.newWarnedClient()
 
 	n.Spec.Storage.StorageClassName = new("fast")
 	if err := c.Update(t.Context(), n); err != nil || !strings.Contains(warnings.String(), "kubectl posnet replace") {
