@@ -26,6 +26,7 @@ func TestCluster(t *testing.T) {
 	w.run(t, "isolation", testNetworkIsolation)
 	w.run(t, "nodeport", testNodePort)
 	w.run(t, "fork", testFork)
+	w.withNamespace(t, "team").run(t, "helm", testHelm)
 
 	// These run the samples of network tests, whose steps wait for minutes and have deadlines in real time.
 	if !testing.Short() {
