@@ -33,6 +33,7 @@ func TestOnlyFormatEncodesResults(t *testing.T) {
 		"chain/proof.go":           "a file",
 		"chain/requests.go":        "a request",
 		"cluster/cluster.go":       "a request",
+		"cluster/edit.go":          "a request",
 		"cluster/fault.go":         "a request",
 		"cluster/fork.go":          "a request",
 		"cluster/mine.go":          "a request",
