@@ -62,8 +62,8 @@ func TestEditWarnsOfOtherManagers(t *testing.T) {
 	for manager, want := range map[string]int{"helm": 1, managerName: 0} {
 		inMemory(t, func(t *testing.T, m *memoryCluster) {
 			m.network.ManagedFields = []metav1.ManagedFieldsEntry{
-				{Manager: manager, FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:spec":{"f:api":{"f:forwardTo":{}}}}`)}},
-				{Manager: "flux", FieldsV1: &metav1.FieldsV1{Raw: []byte(`{"f:spec":{"f:api":{"f:service":{}}}}`)}},
+				{Manager: manager, FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:api":{"f:forwardTo":{}}}}`)},
+				{Manager: "flux", FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:api":{"f:service":{}}}}`)},
 			}
 
 			var warnings []string

@@ -43,7 +43,7 @@ func LastEditors(entries []metav1.ManagedFieldsEntry, since time.Time) []string 
 
 func owns(e metav1.ManagedFieldsEntry, path []string) bool {
 	var fields map[string]any
-	if e.FieldsV1 == nil || json.Unmarshal(e.FieldsV1.Raw, &fields) != nil {
+	if e.FieldsV1 == nil || json.Unmarshal(e.FieldsV1.GetRawBytes(), &fields) != nil {
 		return false
 	}
 
