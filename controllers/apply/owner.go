@@ -18,14 +18,14 @@ import (
 type OwnerError struct {
 	Kind, Name string
 	Owner      string // a description
-	// IsTerminating is true for an object of a deleted network with the same name, which the
-	// garbage collector deletes.
+	// IsTerminating is true for an object that is being deleted, such as a replaced claim, or that the garbage
+	// collector deletes with an earlier network of the same name.
 	IsTerminating bool
 }
 
 func (e *OwnerError) Error() string {
 	if e.IsTerminating {
-		return fmt.Sprintf("waiting for the deletion of %s %s, which belongs to an earlier network of this name", e.Kind, e.Name)
+		return fmt.Sprintf("waiting for the deletion of %s %s", e.Kind, e.Name)
 	}
 	return fmt.Sprintf("%s %s exists and %s: delete or rename it, or choose another name or namespace for the network", e.Kind, e.Name, e.Owner)
 }
