@@ -30,7 +30,9 @@ func (r *Reconciler) checkContinuity(ctx context.Context, s *observedState, out 
 }
 
 // writeChainRecord also updates the Secret in cluster, because a later patch of the old version would be a conflict.
-func (r *Reconciler) writeChainRecord(ctx context.Context, cluster *clusterState, authority *corev1.Secret, record lifecycle.ChainRecord) error {
+func (r *Reconciler) writeChainRecord(
+	ctx context.Context, cluster *clusterState, authority *corev1.Secret, record lifecycle.ChainRecord,
+) error {
 	updated := authority.DeepCopy()
 	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, lifecycle.AnnotationChainRecord, record.String())
 

@@ -32,7 +32,10 @@ type imageTrials struct {
 }
 
 func (r *Reconciler) newImageTrials() *imageTrials {
-	return &imageTrials{client: r.client, applier: r.applier, events: r.eventLookup, isDisabled: r.isDisabled, trials: map[string]*preflight.Trial{}}
+	return &imageTrials{
+		client: r.client, applier: r.applier, events: r.eventLookup, isDisabled: r.isDisabled,
+		trials: map[string]*preflight.Trial{},
+	}
 }
 
 // run returns the images whose trials have no result yet. The error is a conditions.Issue if one has failed.

@@ -105,7 +105,7 @@ func TestPodThatNoChangeHasCausedIsNoProgress(t *testing.T) {
 	}
 }
 
-// The loop treats a terminating pod like one of an earlier template, whoever has deleted it.
+// The loop treats a terminating pod like one of an earlier template, also if a user has deleted it.
 func TestPodThatTerminatesSlowlyCausesNoStart(t *testing.T) {
 	c := newQuietCluster(t)
 	update(c, "alpha-b-0", &corev1.Pod{}, func(p *corev1.Pod) { p.Finalizers = []string{"example.com/slow"} })

@@ -60,11 +60,13 @@ func (r resetter) withdraw(ctx context.Context) error {
 	}
 
 	cause := "the operator has not seen it in time"
-	if c := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionProgressing); c != nil && reset.HasState(n, v1alpha1.ResetWaiting) {
-		cause = c.Message
+	progress := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionProgressing)
+	if progress != nil && reset.HasState(n, v1alpha1.ResetWaiting) {
+		cause = progress.Message
 	}
-	r.warn(eventResetWithdrawn, fmt.Sprintf("the chain stays, because the reset that a command or Job has requested did not begin within %.0f minutes: %s",
-		reset.CommandTimeout.Minutes(), cause))
+
+	const format = "the chain stays, because the reset that a command or Job has requested did not begin within %.0f minutes: %s"
+	r.warn(eventResetWithdrawn, fmt.Sprintf(format, reset.CommandTimeout.Minutes(), cause))
 
 	return nil
 }

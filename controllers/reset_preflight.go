@@ -52,7 +52,9 @@ func (r *Reconciler) newResetPreflight() *resetPreflight {
 }
 
 // check returns a conditions.Issue if the next chain cannot start. While it cannot tell yet, it returns what it waits for.
-func (p *resetPreflight) check(ctx context.Context, s *observedState, objects *resources.Objects, prepared *corev1.Secret) ([]string, error) {
+func (p *resetPreflight) check(
+	ctx context.Context, s *observedState, objects *resources.Objects, prepared *corev1.Secret,
+) (waits []string, err error) {
 	old := preflight.Chain{Objects: s.cluster.view().ChainObjects()}
 	for _, name := range slices.Sorted(maps.Keys(s.cluster.Pods)) {
 		old.Pods = append(old.Pods, s.cluster.Pods[name])
@@ -108,7 +110,8 @@ func ignoreForbidden(err error) error {
 func (p *resetPreflight) checkPods(ctx context.Context, s *observedState, old, next preflight.Chain) (own []*corev1.Pod, err error) {
 	for token := ""; ; {
 		var page corev1.PodList
-		if err := p.apiReader.List(ctx, &page, client.InNamespace(s.network.Namespace), client.Limit(podPageSize), client.Continue(token)); err != nil {
+		err := p.apiReader.List(ctx, &page, client.InNamespace(s.network.Namespace), client.Limit(podPageSize), client.Continue(token))
+		if err != nil {
 			return nil, fmt.Errorf("list pods: %w", err)
 		}
 

@@ -46,7 +46,8 @@ func (t *Trial) Observe(pod *corev1.Pod, rejection string, now time.Time) {
 	case isRejectedForOtherReasons(rejection):
 		t.Skip()
 	case rejection != "":
-		t.fail(conditions.ReasonObjectRejected, "a pod with the image %s is rejected: %s. Correct the spec, or revert the edit", t.Image, rejection)
+		const format = "a pod with the image %s is rejected: %s. Correct the spec, or revert the edit"
+		t.fail(conditions.ReasonObjectRejected, format, t.Image, rejection)
 	}
 }
 

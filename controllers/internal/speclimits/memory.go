@@ -54,7 +54,8 @@ func checkMemory(spec *v1alpha1.PosNetworkSpec, baseline int64) *field.Error {
 	}
 
 	largest := slices.MaxFunc(fields, func(a, b largeField) int { return cmp.Compare(a.bytes, b.bytes) })
-	detail := fmt.Sprintf("the network could take %s of the operator's memory, and the limit is %s", mebibytes(total), mebibytes(maxNetworkBytes))
+	detail := fmt.Sprintf("the network could take %s of the operator's memory, and the limit is %s",
+		mebibytes(total), mebibytes(maxNetworkBytes))
 	if baseline > maxNetworkBytes {
 		detail += ", or its previous " + mebibytes(baseline)
 	}

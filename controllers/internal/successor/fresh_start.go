@@ -60,8 +60,9 @@ func (c Cluster) FindUnserved(nodes []Node) (obstacle string, exists bool) {
 
 func (c Cluster) candidatesFor(pod *corev1.PodSpec) []hosts.Host {
 	isSelected := selectionOf(pod)
+	isExcluded := func(h hosts.Host) bool { return h.IsDraining() || !h.Admits(pod.Tolerations) || !isSelected(h) }
 
-	return slices.DeleteFunc(slices.Clone(c.Hosts), func(h hosts.Host) bool { return h.IsDraining() || !h.Admits(pod.Tolerations) || !isSelected(h) })
+	return slices.DeleteFunc(slices.Clone(c.Hosts), isExcluded)
 }
 
 func (s Supply) provisionsFor(candidates []hosts.Host) bool {
