@@ -122,12 +122,12 @@ func (f Facts) Step() Step {
 	}
 }
 
-// hasLeftHost recognizes a move that an earlier operator has begun.
+// hasLeftHost recognizes a move that an earlier operator has begun. If the drain has ended since, only the lock shows it.
 func (f Facts) hasLeftHost() bool {
 	p := f.Placement
 	isRetired := p.Host.IsDraining() || p.Host.Health == hosts.Gone
 
-	return isRetired && p.Volume == hosts.NoVolume && !p.Pod.IsScheduled
+	return (isRetired || p.IsKeyLocked) && p.Volume == hosts.NoVolume && !p.Pod.IsScheduled
 }
 
 // HoldsClaim reports whether the volume claim of the node must not be written. UnlockKey can fail, so the claim waits until

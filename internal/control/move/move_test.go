@@ -122,7 +122,7 @@ func TestStep(t *testing.T) {
 
 		{"a new operator finds a lock", []change{begin, forget}, onTime(move.Step{AwaitExit: true, DelayClaim: true}), true},
 		{"a new operator finds no host", []change{begin, unlock, loseHost, forget}, onTime(move.Step{DelayClaim: true}), true},
-		{"a new operator finds the drain ended", []change{begin, uncordon, forget}, move.Step{AwaitExit: true}, true},
+		{"a new operator finds the drain ended", []change{begin, uncordon, forget}, onTime(move.Step{AwaitExit: true, DelayClaim: true}), true},
 		{"a new operator finds the new pod", []change{begin, startElsewhere, forget}, move.Step{}, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
