@@ -11,6 +11,8 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -149,7 +151,8 @@ func TestAdviceOnReset(t *testing.T) {
 	r.grantHostRights()
 	r.startRealTimeOperator()
 	r.addSleeper()
-	r.apply("alpha", singleValidator+quietBuilder)
+	r.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: r.namespace}, Provisioner: "example.com/local"})
+	r.apply("alpha", singleValidator+quietBuilder+"  storage: {storageClassName: "+r.namespace+"}\n")
 	r.await("alpha", "there is a block", hasBlock)
 
 	r.stop() // it would restore one copy of the genesis from the other

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -25,6 +26,13 @@ var podScenarios = []inputScenario{
 			c.wantRunning("a", "b", "c", "d")
 
 			c.poll(0)
+			c.reconcile()
+			c.wantMention(v1alpha1.ConditionProgressing, "a, b, c, d")
+
+			// Only the loop still reports a start that is overdue.
+			c.startPods("a", "b", "c", "d")
+			c.advance(conditions.StartTimeout)
+			c.poll(0, "a", "b", "c", "d")
 			c.reconcile()
 			c.wantMention(v1alpha1.ConditionProgressing, "a, b, c, d")
 		},

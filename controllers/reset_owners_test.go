@@ -7,12 +7,10 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/test/await"
 )
@@ -50,15 +48,6 @@ func (r *testEnv) deploy(name, spec string) {
 	}
 }
 
-// bindClaim hides from the operator whether the cluster has storage, which depends on the other tests.
-func (r *testEnv) bindClaim(name string) {
-	r.t.Helper()
-
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta(resources.ClaimName(name, "alice"))}
-	bound := client.RawPatch(apitypes.MergePatchType, []byte(`{"status":{"phase":"Bound"}}`))
-	await.NoError(r.t, "the claim is bound", func() error { return r.client.Status().Patch(r.t.Context(), claim, bound) })
-}
-
 func hasChain(n *v1alpha1.PosNetwork) bool { return n.Status.NetworkID != "" }
 
 func TestCommandTakesNoFieldFromGit(t *testing.T) {
@@ -66,7 +55,6 @@ func TestCommandTakesNoFieldFromGit(t *testing.T) {
 	r := newEnvWithoutPods(t)
 	r.deploy("alpha", suspended+"  paused: false\n")
 	r.await("alpha", "it has a chain", hasChain)
-	r.bindClaim("alpha")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.LogLevel = "debug" })
 
 	// Without controllers, the old claim is never deleted, so a reset stays Running.

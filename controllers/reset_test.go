@@ -268,7 +268,7 @@ func TestResetEndsOtherWork(t *testing.T) {
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators[1].Stake = 9 })
 	r.await("alpha", "the operator has seen the edit", isObserved)
 	old = r.requestReset("alpha")
-	r.awaitResetState("alpha", v1alpha1.ResetComplete)
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ImageUnavailable: reset has not deleted")
 	r.kubelet.InjectFaults(faults{})
 	old.awaitReplaced()
 	for _, v := range r.genesisOf("alpha").Validators {
@@ -353,7 +353,7 @@ func isFor(q *http.Request, resource string) bool {
 	return slices.Contains(strings.Split(q.URL.Path, "/"), resource)
 }
 
-// The user's pod holds the reset in the state Running. Then the operator ends after it has installed the new keys, so
+// A finalizer holds the reset in the state Running. Then the operator ends after it has installed the new keys, so
 // the next one cannot know that they have never signed.
 func TestResetIsInterrupted(t *testing.T) {
 	t.Parallel()
@@ -361,14 +361,14 @@ func TestResetIsInterrupted(t *testing.T) {
 	r.apply("alpha", fourValidators+quietBuilder)
 	r.await("alpha", "there is a block", hasBlock)
 
-	r.kubelet.InjectFaults(faults{NotStarted: map[string]bool{"backup": true}})
-	claim := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "data-alpha-bob-0"}}
-	backup := &corev1.Pod{ObjectMeta: r.objectMeta("backup"), Spec: corev1.PodSpec{
-		NodeName:   r.pods("alpha")["bob"].Spec.NodeName,
-		Containers: []corev1.Container{{Name: "backup", Image: image}},
-		Volumes:    []corev1.Volume{{Name: "data", VolumeSource: claim}},
-	}}
-	r.create(backup)
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta("data-alpha-bob-0")}
+	setFinalizers := func(list string) {
+		patch := client.RawPatch(apitypes.MergePatchType, []byte(`{"metadata":{"finalizers":`+list+`}}`))
+		if err := r.client.Patch(t.Context(), claim, patch); err != nil {
+			t.Fatal(err)
+		}
+	}
+	setFinalizers(`["example.com/backup"]`)
 
 	old := r.requestReset("alpha")
 	r.awaitResetState("alpha", v1alpha1.ResetRunning)
@@ -389,7 +389,7 @@ func TestResetIsInterrupted(t *testing.T) {
 	if !r.exists(prepared) {
 		t.Fatal("the next chain is not prepared")
 	}
-	r.delete(backup)
+	setFinalizers("null")
 	r.awaitDeleted(prepared)
 	r.stop()
 	if r.exists(&corev1.ConfigMap{ObjectMeta: r.objectMeta(resources.PeersName("alpha"))}) {
