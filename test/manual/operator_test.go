@@ -70,6 +70,7 @@ func objects(t *testing.T) []string {
 		t.Fatal(err)
 	}
 	out := []string{"Secret N-next-chain"} // exists only during a reset; TestResetIsInterrupted in controllers checks the name
+	out = append(out, "ConfigMap N.env")   // the example chart reads it by this name in the end-to-end tests
 	for _, o := range made.All() {
 		name := strings.NewReplacer("nnn", "N", "vvv", "V", "www", "V").Replace(contentHash.ReplaceAllString(o.GetName(), "-HASH"))
 		out = append(out, o.GetObjectKind().GroupVersionKind().Kind+" "+name)
