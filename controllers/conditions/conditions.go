@@ -107,6 +107,8 @@ func progressing(e *evaluation) metav1.Condition {
 	switch {
 	case e.InvalidSpec != nil:
 		return conditionFalse(e.InvalidSpec.Reason, "%s. Nothing changes until the spec is corrected", strings.TrimRight(e.InvalidSpec.Message, "."))
+	case e.continuesAfterRetry():
+		return conditionTrue(ReasonAPIServerError, "%s. In progress: %s", joinMessages(e.Blockers), e.Progress)
 	case len(e.Blockers) > 0 && e.Progress != "":
 		return conditionFalse(e.Blockers[0].Reason, "%s. In progress: %s", joinMessages(e.Blockers), e.Progress)
 	case len(e.Blockers) > 0:
@@ -119,6 +121,15 @@ func progressing(e *evaluation) metav1.Condition {
 		return conditionTrue(e.progressReason(), "%s", e.Progress)
 	}
 	return conditionFalse("Reconciled", "the network matches its spec")
+}
+
+// continuesAfterRetry reports whether only failed requests hold up the change of a running network. That change is still in
+// progress. Otherwise Argo CD would take the node that it has stopped for an outage, and fail the sync.
+func (e *evaluation) continuesAfterRetry() bool {
+	needsMoreThanRetry := func(i Issue) bool { return i.Reason != ReasonAPIServerError }
+	isChanging := e.Progress != "" && !e.Paused && !e.isStarting
+
+	return isChanging && len(e.Blockers) > 0 && !slices.ContainsFunc(e.Blockers, needsMoreThanRetry)
 }
 
 // stalled is true if waiting does not help. Deployment tools then report a failure. Damage that blocks no change

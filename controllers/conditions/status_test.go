@@ -255,6 +255,10 @@ func TestConditions(t *testing.T) {
 		{"an error of the API server", func(o *conditions.Observation) {
 			o.Blockers = []conditions.Issue{{conditions.ReasonAPIServerError, "apply StatefulSet alpha-a: timeout"}}
 		}, running, v1alpha1.PhaseRunning, map[string]string{"Ready": "False APIServerError", "Stalled": "False", "Progressing": "False APIServerError"}},
+		{"an error of the API server during a rollout", func(o *conditions.Observation) {
+			o.Blockers = []conditions.Issue{{conditions.ReasonAPIServerError, "apply StatefulSet alpha-a: timeout"}}
+			o.Progress = "restarting: a"
+		}, running, v1alpha1.PhaseRunning, map[string]string{"Ready": "False APIServerError", "Progressing": "True APIServerError"}},
 		{"a new network", func(o *conditions.Observation) {
 			o.Nodes[0].Status, o.Validators, o.Progress = nil, nil, "starting: a"
 		}, v1alpha1.PosNetworkStatus{}, v1alpha1.PhasePending, map[string]string{"Ready": "False Reconciling", "QuorumLost": "False Starting", "Progressing": "True"}},

@@ -49,11 +49,6 @@ func (a *healthAudit) checkReconcile(by *attempt) {
 		return
 	}
 
-	// While a request fails, the status reports that instead of the progress.
-	if strings.HasPrefix(w.message(v1alpha1.ConditionProgressing), conditions.ReasonAPIServerError) {
-		return
-	}
-
 	for _, e := range by.events {
 		if e.IsWarning && !slices.Contains(setupWarnings, e.Reason) {
 			w.violate(4, "a healthy change causes the Warning %s: %s", e.Reason, e.Message)
