@@ -101,12 +101,21 @@ func CheckQuotas(quotas []corev1.ResourceQuota, old, next Chain) error {
 			room.Add(freed[name])
 
 			if !need.IsZero() && need.Cmp(room) > 0 {
-				const format = "the next chain needs %s of %s, but ResourceQuota %s leaves only %s once this one is gone: " +
-					"raise the quota, or revert the edit"
-				return Obstacle(conditions.ReasonQuotaExceeded, format, &need, name, q.Name, &room)
+				const format = "the next chain needs %s of %s, but ResourceQuota %s leaves only %s once this one is gone: %s"
+				return Obstacle(conditions.ReasonQuotaExceeded, format, &need, name, q.Name, &room, quotaRemedy(name))
 			}
 		}
 	}
 
 	return nil
+}
+
+// quotaRemedy explains why even an unchanged network needs one more Secret. That Secret lets a reset survive a crash of the
+// operator, and no other kind of object may store keys.
+func quotaRemedy(name corev1.ResourceName) string {
+	if name == corev1.ResourceSecrets || name == "count/secrets" {
+		return "raise the quota, because a reset also stores the next keys in one temporary Secret"
+	}
+
+	return "raise the quota, or revert the edit"
 }
