@@ -41,6 +41,7 @@ const (
 	eventReset             = "Reset"
 	eventResetIgnored      = "ResetIgnored"
 	eventResetWithdrawn    = "ResetWithdrawn"
+	eventImageNotTried     = "ImageNotTried"
 	eventHostsUnknown      = "HostsUnknown"
 )
 

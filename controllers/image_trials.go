@@ -68,6 +68,18 @@ func (t *imageTrials) run(ctx context.Context, c *clusterState, jobs []*batchv1.
 	return pending, failure
 }
 
+// untriedImages returns the images that have not started in their trials.
+func (t *imageTrials) untriedImages() (images []string) {
+	for _, trial := range t.trials {
+		if !trial.HasPassed() {
+			images = append(images, trial.Image)
+		}
+	}
+
+	slices.Sort(images)
+	return images
+}
+
 func (t *imageTrials) advance(ctx context.Context, c *clusterState, trial *preflight.Trial, job *batchv1.Job, now time.Time) error {
 	if pod := c.trialPods[job.Name]; pod != nil {
 		trial.Observe(pod, "", now)

@@ -241,6 +241,7 @@ func TestResetTriesANewImage(t *testing.T) {
 	pod := c.runTrial(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Completed"}})
 	c.wantNewChain(old)
 	c.wantTrialsGone(pod)
+	c.wantNoWarning()
 }
 
 func TestMissingImageCanBeRolledBack(t *testing.T) {
@@ -296,11 +297,26 @@ func TestTrialIsRepeatedWithoutItsJob(t *testing.T) {
 	c.wantNewChain(old)
 }
 
-func TestPolicyAgainstJobsBlocksNoReset(t *testing.T) {
-	c := newRunningCluster(t, v1alpha1.DeleteVolumes)
-	c.rejected = "alpha.image-trial"
-	c.requestReset()
-	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Image = "posnet.example/node:v2" })
-
-	c.wantNewChain(c.chainObjects())
+func TestUntriedImageWarnsAndBlocksNoReset(t *testing.T) {
+	for name, skipTrial := range map[string]func(*testing.T) *memoryCluster{
+		"a policy against Jobs": func(t *testing.T) *memoryCluster {
+			c := newRunningCluster(t, v1alpha1.DeleteVolumes)
+			c.rejected = "alpha.image-trial"
+			c.requestReset()
+			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Image = "posnet.example/node:v2" })
+			return c
+		},
+		"no result in time": func(t *testing.T) *memoryCluster {
+			c := requestNewImage(t)
+			c.advance(time.Hour)
+			c.poll(1)
+			return c
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := skipTrial(t)
+			c.wantNewChain(c.chainObjects())
+			c.wantWarnings("ImageNotTried")
+		})
+	}
 }

@@ -101,6 +101,9 @@ func (t *Trial) fail(reason, format string, args ...any) {
 // Skip gives up a trial that cannot be run.
 func (t *Trial) Skip() { t.isSkipped = true }
 
+// HasPassed reports whether the image has started. A trial can also end without a result.
+func (t *Trial) HasPassed() bool { return t.hasPassed }
+
 // Result reports whether the reset may proceed. The error is a conditions.Issue if the image is known to fail.
 func (t *Trial) Result() (isOver bool, err error) {
 	if t.failure != nil && !t.hasPassed {
