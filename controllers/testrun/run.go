@@ -126,7 +126,8 @@ func DescribeEdit(network string, editors []string) string {
 		return fmt.Sprintf("network %s was edited during the test: edit it in a step, with apply", network)
 	}
 
-	return fmt.Sprintf("network %s was edited during the test by the field manager %s: if that is a deployment tool, suspend its sync until the test ends",
+	return fmt.Sprintf("network %s was edited during the test by the field manager %s: "+
+		"if that is a deployment tool, suspend its sync until the test ends",
 		network, strings.Join(editors, " or "))
 }
 

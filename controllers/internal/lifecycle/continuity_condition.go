@@ -41,7 +41,8 @@ func (c ContinuityCheck) Condition(n *v1alpha1.PosNetwork, now time.Time) (condi
 }
 
 func lossMessage(n *v1alpha1.PosNetwork, lostAt time.Time) string {
-	return fmt.Sprintf("the chain has lost its blocks, and begins again at block 1 under the same id: its nodes have started with empty volumes. "+
+	return fmt.Sprintf("the chain has lost its blocks, and begins again at block 1 under the same id: "+
+		"its nodes have started with empty volumes. "+
 		"Delete the network and its data, and restore a backup that contains the volumes. Or start a new chain: %s. "+
 		"Or keep this one: kubectl annotate --overwrite -n %s posnet %s %s=%s",
 		reset.Command(n.Namespace, n.Name), n.Namespace, n.Name, conditions.AnnotationAcknowledgedLoss, LossID(lostAt))

@@ -37,7 +37,8 @@ func (c *cluster) edit(ctx context.Context, network string, e specEdit, warn fun
 	}
 
 	for _, owner := range owners {
-		warn(fmt.Sprintf("Warning: the field manager %q has set %s of network %s, so its next apply will conflict with this change or revert it: "+
+		warn(fmt.Sprintf("Warning: the field manager %q has set %s of network %s, "+
+			"so its next apply will conflict with this change or revert it: "+
 			"set the field to %q in its manifest, or remove it there", owner, strings.Join(e.path, "."), network, e.value))
 	}
 	return nil
