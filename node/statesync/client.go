@@ -17,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/store"
@@ -75,9 +76,9 @@ type Client struct {
 // session is the exchange with one peer.
 type session struct {
 	peer        types.PublicKey
-	deadline    time.Time // for the offer, or for all chunks; see minBytesPerSecond
-	request     piece     // whose response is expected; zero: none
-	requestedAt time.Time // time of the last request
+	deadline    time.Time       // for the offer, or for all chunks; see minBytesPerSecond
+	request     piecewire.Piece // whose response is expected; zero: none
+	requestedAt time.Time       // time of the last request
 	offer       *offer
 	validators  validation.ValidatorTracker // as far as the set changes of the peer lead
 }
@@ -140,7 +141,7 @@ func (c *Client) Poll() {
 	c.session = &session{
 		peer: peer, deadline: c.Clock.Now().Add(responseTimeout), validators: c.newTracker(next.Validators, next.Height),
 	}
-	if err := c.request(piece{Kind: kindOffer}); err != nil {
+	if err := c.request(piecewire.Piece{Kind: piecewire.KindOffer}); err != nil {
 		c.endSession(err)
 	}
 }
@@ -179,10 +180,10 @@ func (c *Client) checkTimeout() error {
 	return nil
 }
 
-func (c *Client) request(p piece) error {
+func (c *Client) request(p piecewire.Piece) error {
 	s := c.session
 	s.request, s.requestedAt = p, c.Clock.Now()
-	if !c.Links.Send(s.peer, p2p.KindSnapshotRequest, p.encode(nil)) {
+	if !c.Links.Send(s.peer, p2p.KindSnapshotRequest, p.Encode(nil)) {
 		return errDisconnected
 	}
 	return nil
@@ -225,13 +226,13 @@ func (c *Client) handle(from types.PublicKey, payload []byte) (next func(), err 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.session
-	if s == nil || s.peer != from || s.request == (piece{}) {
+	if s == nil || s.peer != from || s.request == (piecewire.Piece{}) {
 		return nil, p2p.ErrUnsolicited
 	}
 	request := s.request
-	s.request = piece{}
+	s.request = piecewire.Piece{}
 	s.deadline = s.deadline.Add(time.Duration(len(payload)) * time.Second / minBytesPerSecond)
-	p, content, err := decodePiece(payload)
+	p, content, err := piecewire.Decode(payload)
 	if err == nil && p != request {
 		err = fmt.Errorf("the peer sent %v, expected %v", p, request)
 	}
@@ -275,15 +276,15 @@ func (c *Client) install() {
 }
 
 // handleContent verifies the content of a piece and requests the next one.
-func (c *Client) handleContent(p piece, content []byte) error {
+func (c *Client) handleContent(p piecewire.Piece, content []byte) error {
 	switch {
-	case len(content) == 0 && p.Kind == kindOffer:
+	case len(content) == 0 && p.Kind == piecewire.KindOffer:
 		return errNoOffer
 	case len(content) == 0:
 		return fmt.Errorf("the peer does not have %v", p)
-	case p.Kind == kindOffer:
+	case p.Kind == piecewire.KindOffer:
 		return c.handleOffer(content)
-	case p.Kind == kindSetChanges:
+	case p.Kind == piecewire.KindSetChanges:
 		return c.handleSetChanges(content)
 	}
 	return c.handleChunk(content)
@@ -318,7 +319,7 @@ func (c *Client) handleOffer(content []byte) error {
 func (c *Client) requestSetChanges() error {
 	s := c.session
 	if s.validators.NextHeight() <= s.offer.height() {
-		return c.request(piece{Kind: kindSetChanges, Height: s.validators.NextHeight(), Index: s.offer.height()})
+		return c.request(piecewire.Piece{Kind: piecewire.KindSetChanges, Height: s.validators.NextHeight(), Index: s.offer.height()})
 	}
 	return c.verifyOffer()
 }
@@ -326,7 +327,7 @@ func (c *Client) requestSetChanges() error {
 // handleSetChanges follows the validators. It stores the proofs, because light clients and
 // other nodes request them.
 func (c *Client) handleSetChanges(content []byte) error {
-	changes, err := decodeSetChanges(content)
+	changes, err := piecewire.DecodeSetChanges(content)
 	if err != nil {
 		return err
 	}
@@ -403,7 +404,7 @@ func (c *Client) verifyOffer() error {
 // requestChunk requests the next chunk, if there is one.
 func (c *Client) requestChunk() error {
 	if d := c.download; !d.complete() {
-		return c.request(piece{Kind: kindChunk, Height: d.height(), Index: uint64(d.nextChunk)})
+		return c.request(piecewire.Piece{Kind: piecewire.KindChunk, Height: d.height(), Index: uint64(d.nextChunk)})
 	}
 	c.session.requestedAt = c.Clock.Now() // the session lasts until the snapshot is installed
 	return nil

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/store"
@@ -38,8 +39,8 @@ func TestContinueDownload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 30_000, 5)
 		first, c := n.addPeer(), n.clients[0]
-		first.respond = func(p piece, content []byte) []byte {
-			if p.Kind == kindChunk && p.Index > 0 {
+		first.respond = func(p piecewire.Piece, content []byte) []byte {
+			if p.Kind == piecewire.KindChunk && p.Index > 0 {
 				return nil
 			}
 			return content
@@ -53,7 +54,7 @@ func TestContinueDownload(t *testing.T) {
 		n.wait(1)
 		c.expectHeight(snapshotHeight)
 		for _, p := range second.requests {
-			if p.Kind == kindChunk && p.Index == 0 {
+			if p.Kind == piecewire.KindChunk && p.Index == 0 {
 				t.Error("the first chunk is requested again")
 			}
 		}
@@ -67,9 +68,9 @@ func TestSlowPeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 30_000, 5)
 		slow, c := n.addPeer(), n.clients[0]
-		slow.respond = func(p piece, content []byte) []byte {
+		slow.respond = func(p piecewire.Piece, content []byte) []byte {
 			time.AfterFunc(responseTimeout-time.Second, func() {
-				n.enqueue(func() { _ = c.HandleResponse(slow.key, p.encode(content)) })
+				n.enqueue(func() { _ = c.HandleResponse(slow.key, p.Encode(content)) })
 			})
 			return nil
 		}
@@ -94,8 +95,8 @@ func TestBlockSyncIsFaster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 30_000, 5)
 		p, c := n.addPeer(), n.clients[0]
-		p.respond = func(p piece, content []byte) []byte {
-			if p.Kind == kindChunk && p.Index > 0 {
+		p.respond = func(p piecewire.Piece, content []byte) []byte {
+			if p.Kind == piecewire.KindChunk && p.Index > 0 {
 				return nil
 			}
 			return content
@@ -117,8 +118,8 @@ func TestArchiveGetsBlocksDuringDownload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 0, 0)
 		p, c := n.addPeer(), n.clients[0]
-		p.respond = func(p piece, content []byte) []byte {
-			if p.Kind == kindChunk && c.chain.Head().Height == 0 {
+		p.respond = func(p piecewire.Piece, content []byte) []byte {
+			if p.Kind == piecewire.KindChunk && c.chain.Head().Height == 0 {
 				n.extend(c.chain, 3)
 			}
 			return content
@@ -135,7 +136,7 @@ func TestUnsolicitedResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 0, 5)
 		c, p := n.clients[0], n.addPeer()
-		response := piece{Kind: kindOffer}.encode([]byte("x"))
+		response := piecewire.Piece{Kind: piecewire.KindOffer}.Encode([]byte("x"))
 		if err := c.HandleResponse(p.key, response); !errors.Is(err, p2p.ErrUnsolicited) {
 			t.Errorf("without a request: %v", err)
 		}

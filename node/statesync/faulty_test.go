@@ -7,18 +7,19 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/testchain"
 )
 
 // tampering changes the content of a response. nil sends no response.
-type tampering func(p piece, content []byte) []byte
+type tampering func(p piecewire.Piece, content []byte) []byte
 
 // tamperOffer changes the parts of an offer. All other pieces are valid.
 func tamperOffer(change func(header, next *types.Header, c *types.Certificate, manifest []byte) []byte) tampering {
-	return func(p piece, content []byte) []byte {
-		if p.Kind != kindOffer {
+	return func(p piecewire.Piece, content []byte) []byte {
+		if p.Kind != piecewire.KindOffer {
 			return content
 		}
 		o, err := decodeOffer(content)
@@ -34,8 +35,8 @@ func tamperOffer(change func(header, next *types.Header, c *types.Certificate, m
 }
 
 func tamperChunk(change func(content []byte) []byte) tampering {
-	return func(p piece, content []byte) []byte {
-		if p.Kind != kindChunk {
+	return func(p piecewire.Piece, content []byte) []byte {
+		if p.Kind != piecewire.KindChunk {
 			return content
 		}
 		return change(content)
@@ -50,12 +51,12 @@ func tamperEntries(change func([]ledger.Change) []ledger.Change) tampering {
 }
 
 func tamperSetChanges(change func([]blockmeta.ValidatorSetChange) []blockmeta.ValidatorSetChange) tampering {
-	return func(p piece, content []byte) []byte {
-		changes, _ := decodeSetChanges(content)
-		if p.Kind != kindSetChanges || len(changes) == 0 {
+	return func(p piecewire.Piece, content []byte) []byte {
+		changes, _ := piecewire.DecodeSetChanges(content)
+		if p.Kind != piecewire.KindSetChanges || len(changes) == 0 {
 			return content
 		}
-		return encodeSetChanges(change(changes))
+		return piecewire.EncodeSetChanges(change(changes))
 	}
 }
 
@@ -83,11 +84,11 @@ func soleValidator() *types.ValidatorSet {
 }
 
 var tamperings = map[string]tampering{
-	"no response":                 func(piece, []byte) []byte { return nil },
-	"no snapshot":                 func(piece, []byte) []byte { return []byte{} },
-	"garbage":                     func(piece, []byte) []byte { return []byte("garbage") },
-	"a missing byte":              func(_ piece, content []byte) []byte { return content[:len(content)-1] },
-	"an extra byte":               func(_ piece, content []byte) []byte { return append(bytes.Clone(content), 0) },
+	"no response":                 func(piecewire.Piece, []byte) []byte { return nil },
+	"no snapshot":                 func(piecewire.Piece, []byte) []byte { return []byte{} },
+	"garbage":                     func(piecewire.Piece, []byte) []byte { return []byte("garbage") },
+	"a missing byte":              func(_ piecewire.Piece, content []byte) []byte { return content[:len(content)-1] },
+	"an extra byte":               func(_ piecewire.Piece, content []byte) []byte { return append(bytes.Clone(content), 0) },
 	"no response after the offer": tamperChunk(func([]byte) []byte { return nil }),
 	"a changed balance": tamperChunk(func(content []byte) []byte {
 		content = bytes.Clone(content)
@@ -186,8 +187,8 @@ func TestSetChangesOfInvalidOffer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNetwork(t, 0, 5)
 		faulty, c := n.addPeer(), n.clients[0]
-		faulty.respond = func(p piece, content []byte) []byte {
-			if p.Kind != kindOffer {
+		faulty.respond = func(p piecewire.Piece, content []byte) []byte {
+			if p.Kind != piecewire.KindOffer {
 				return content
 			}
 			header, next := &n.source.Blocks[chainHeight-2].Header, n.source.Blocks[chainHeight-1].Header
@@ -196,7 +197,7 @@ func TestSetChangesOfInvalidOffer(t *testing.T) {
 		}
 		n.wait(10)
 		c.expectHeight(0)
-		if last := faulty.requests[len(faulty.requests)-1]; last.Kind != kindSetChanges || last.Index != chainHeight-1 {
+		if last := faulty.requests[len(faulty.requests)-1]; last.Kind != piecewire.KindSetChanges || last.Index != chainHeight-1 {
 			t.Errorf("the last request was for %v", last)
 		}
 		c.disconnect(faulty)

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/store"
@@ -43,9 +44,9 @@ type testPeer struct {
 	*Server
 	key      types.PublicKey
 	network  *testNetwork
-	requests []piece
+	requests []piecewire.Piece
 	// respond returns the content of a response, given the right one. nil sends no response.
-	respond func(p piece, content []byte) []byte
+	respond func(p piecewire.Piece, content []byte) []byte
 }
 
 // testClient is a node that needs a snapshot.
@@ -125,7 +126,7 @@ func (n *testNetwork) addPeer() *testPeer {
 
 func (n *testNetwork) addPeerWithStore(db store.Store) *testPeer {
 	n.t.Helper()
-	p := &testPeer{network: n, key: testchain.Key(fmt.Sprint("v", len(n.peers))).Public(), respond: func(_ piece, content []byte) []byte { return content }}
+	p := &testPeer{network: n, key: testchain.Key(fmt.Sprint("v", len(n.peers))).Public(), respond: func(_ piecewire.Piece, content []byte) []byte { return content }}
 	c := n.openChain(db, snapshotHeight+1)
 	p.Server = NewServer(ServerConfig{History: c.History, Links: p, Clock: clock.System{}, Logger: slog.New(slog.DiscardHandler), Interval: 10, Wake: func() {}})
 	if err := p.TakeSnapshot(c.PersistedStateHeight()); err != nil {
@@ -217,7 +218,7 @@ func (c *testClient) Send(to types.PublicKey, _ p2p.Kind, payload []byte) bool {
 		if p.key != to || !c.Peers.Get(to).Connected {
 			continue
 		}
-		request, _, _ := decodePiece(payload)
+		request, _, _ := piecewire.Decode(payload)
 		p.requests = append(p.requests, request)
 		c.network.enqueue(func() {
 			if err := p.HandleRequest(c.Self, payload); err != nil {
@@ -232,13 +233,13 @@ func (c *testClient) Send(to types.PublicKey, _ p2p.Kind, payload []byte) bool {
 }
 
 func (p *testPeer) Send(to types.PublicKey, _ p2p.Kind, payload []byte) bool {
-	request, content, _ := decodePiece(payload)
+	request, content, _ := piecewire.Decode(payload)
 	if content = p.respond(request, content); content == nil {
 		return true
 	}
 	for _, c := range p.network.clients {
 		if c.Self == to {
-			p.network.enqueue(func() { _ = c.HandleResponse(p.key, request.encode(content)) })
+			p.network.enqueue(func() { _ = c.HandleResponse(p.key, request.Encode(content)) })
 		}
 	}
 	return true

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/validation"
 	"github.com/posnet/posnet/test/testchain"
@@ -16,12 +17,12 @@ import (
 // stopAfterChanges makes a peer send only the changes that choose selects from its first page, and nothing afterwards.
 func stopAfterChanges(p *testPeer, choose func([]blockmeta.ValidatorSetChange) []blockmeta.ValidatorSetChange) {
 	isSent := false
-	p.respond = func(request piece, content []byte) []byte {
+	p.respond = func(request piecewire.Piece, content []byte) []byte {
 		if isSent {
 			return nil
 		}
 
-		isSent = request.Kind == kindSetChanges
+		isSent = request.Kind == piecewire.KindSetChanges
 		return tamperSetChanges(choose)(request, content)
 	}
 }
@@ -74,7 +75,7 @@ func TestVerifiedChangesAreNotFetchedAgain(t *testing.T) {
 
 				verified := n.source.ValidatorSetChanges(snapshotHeight)[1].Header.Height
 				for _, p := range second.requests {
-					if p.Kind == kindSetChanges && p.Height <= verified {
+					if p.Kind == piecewire.KindSetChanges && p.Height <= verified {
 						t.Errorf("the changes from height %d are requested again", p.Height)
 					}
 				}
@@ -148,8 +149,8 @@ func TestStoredChangeThatDoesNotFollowFromTheHead(t *testing.T) {
 				omit := func(all []blockmeta.ValidatorSetChange) []blockmeta.ValidatorSetChange { return all[len(all)-1:] }
 				stopAfterChanges(first, omit)
 				if isDuringDownload {
-					first.respond = func(p piece, content []byte) []byte {
-						if p.Kind == kindChunk {
+					first.respond = func(p piecewire.Piece, content []byte) []byte {
+						if p.Kind == piecewire.KindChunk {
 							n.extend(c.chain, 4)
 						}
 						return tamperSetChanges(omit)(p, content)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
@@ -101,7 +102,7 @@ type window struct {
 
 type request struct {
 	peer  types.PublicKey
-	piece piece
+	piece piecewire.Piece
 }
 
 // NewServer returns a server without snapshots.
@@ -161,7 +162,7 @@ func (s *Server) TakeSnapshot(height uint64) error {
 
 // HandleRequest queues the request of a peer, unless one of that peer is queued already.
 func (s *Server) HandleRequest(from types.PublicKey, payload []byte) error {
-	p, content, err := decodePiece(payload)
+	p, content, err := piecewire.Decode(payload)
 	if err == nil && len(content) > 0 {
 		err = fmt.Errorf("a state sync request has %d extra bytes", len(content))
 	}
@@ -224,7 +225,7 @@ func (s *Server) respond(r request) {
 		s.Logger.Warn("cannot serve a state sync request", "peer", r.peer.Short(), "piece", r.piece, "error", err)
 		content = nil
 	}
-	s.Links.Send(r.peer, p2p.KindSnapshotResponse, r.piece.encode(content))
+	s.Links.Send(r.peer, p2p.KindSnapshotResponse, r.piece.Encode(content))
 	if d := s.downloads[r.peer]; d != nil {
 		d.lastActive = s.Clock.Now()
 	}
@@ -232,11 +233,11 @@ func (s *Server) respond(r request) {
 
 func (s *Server) content(r request) ([]byte, error) {
 	switch r.piece.Kind {
-	case kindOffer:
+	case piecewire.KindOffer:
 		return s.offer(r.peer)
-	case kindSetChanges:
+	case piecewire.KindSetChanges:
 		return s.setChanges(r.piece.Height, r.piece.Index)
-	case kindChunk:
+	case piecewire.KindChunk:
 		return s.chunk(r)
 	}
 	return nil, nil
@@ -272,7 +273,7 @@ func (s *Server) setChanges(from, to uint64) ([]byte, error) {
 		return nil, err
 	}
 	changes = slices.DeleteFunc(changes, func(c blockmeta.ValidatorSetChange) bool { return c.Header.Height > to })
-	return encodeSetChanges(changes), nil
+	return piecewire.EncodeSetChanges(changes), nil
 }
 
 // admit returns the download of a peer, nil if the server is busy with others.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
@@ -58,7 +59,7 @@ func newCountingServer(t *testing.T) (*testPeer, *countingStore, int) {
 func (p *testPeer) checkChunk(client types.PublicKey, index int) {
 	t := p.network.t
 	t.Helper()
-	content, err := p.content(request{client, piece{kindChunk, snapshotHeight, uint64(index)}})
+	content, err := p.content(request{client, piecewire.Piece{Kind: piecewire.KindChunk, Height: snapshotHeight, Index: uint64(index)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +127,7 @@ func TestServedPeersLimit(t *testing.T) {
 			t.Error("too many clients get an offer")
 		}
 		before := db.reads
-		if content, err := p.content(request{client(maxDownloads), piece{kindChunk, snapshotHeight, 3}}); content != nil || err != nil || db.reads > before {
+		if content, err := p.content(request{client(maxDownloads), piecewire.Piece{Kind: piecewire.KindChunk, Height: snapshotHeight, Index: 3}}); content != nil || err != nil || db.reads > before {
 			t.Errorf("a client without an offer gets %d bytes: %v", len(content), err)
 		}
 		p.checkChunk(client(0), chunks-1)
@@ -235,15 +236,16 @@ func TestInvalidRequests(t *testing.T) {
 		if _, err := p.offer(types.PublicKey{1}); err != nil {
 			t.Fatal(err)
 		}
-		requests := []piece{
-			{}, {Kind: 9}, {Kind: kindChunk, Height: snapshotHeight, Index: 1 << 40}, {Kind: kindChunk, Height: snapshotHeight + 1},
-			{Kind: kindChunk, Height: types.MaxHeight + 5, Index: types.MaxHeight},
+		requests := []piecewire.Piece{
+			{}, {Kind: 9}, {Kind: piecewire.KindChunk, Height: snapshotHeight, Index: 1 << 40},
+			{Kind: piecewire.KindChunk, Height: snapshotHeight + 1},
+			{Kind: piecewire.KindChunk, Height: types.MaxHeight + 5, Index: types.MaxHeight},
 		}
 		for i, r := range requests {
-			if err := p.HandleRequest(types.PublicKey{byte(i)}, r.encode(nil)); err != nil {
+			if err := p.HandleRequest(types.PublicKey{byte(i)}, r.Encode(nil)); err != nil {
 				t.Error(err)
 			}
-			if err := p.HandleRequest(types.PublicKey{byte(i)}, r.encode(nil)); err != nil { // ignored
+			if err := p.HandleRequest(types.PublicKey{byte(i)}, r.Encode(nil)); err != nil { // ignored
 				t.Error(err)
 			}
 		}
@@ -253,11 +255,11 @@ func TestInvalidRequests(t *testing.T) {
 			t.Errorf("%d responses to %d requests", len(links.responses), len(requests))
 		}
 		for _, r := range links.responses {
-			if _, content, err := decodePiece(r); err != nil || len(content) > 0 {
+			if _, content, err := piecewire.Decode(r); err != nil || len(content) > 0 {
 				t.Errorf("a response of %d bytes: %v", len(content), err)
 			}
 		}
-		for _, raw := range [][]byte{[]byte("x"), piece{Kind: kindOffer}.encode([]byte("x"))} {
+		for _, raw := range [][]byte{[]byte("x"), piecewire.Piece{Kind: piecewire.KindOffer}.Encode([]byte("x"))} {
 			if err := p.HandleRequest(types.PublicKey{1}, raw); err == nil {
 				t.Errorf("the request %x is accepted", raw)
 			}

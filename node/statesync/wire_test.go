@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/fuzzcheck"
@@ -13,7 +14,7 @@ import (
 // reencode decodes and encodes again, by the kind of the content.
 func reencode(kind uint8, raw []byte) ([]byte, error) {
 	switch kind {
-	case kindOffer:
+	case piecewire.KindOffer:
 		o, err := decodeOffer(raw)
 		if err != nil {
 			return nil, err
@@ -21,18 +22,18 @@ func reencode(kind uint8, raw []byte) ([]byte, error) {
 		// The manifest is fuzzed in package ledger.
 		fixed := encodeOffer(o.header, o.next, o.certificate.Encode(), nil)
 		return encodeOffer(o.header, o.next, o.certificate.Encode(), raw[min(len(fixed), len(raw)):]), nil
-	case kindSetChanges:
-		changes, err := decodeSetChanges(raw)
+	case piecewire.KindSetChanges:
+		changes, err := piecewire.DecodeSetChanges(raw)
 		if err != nil {
 			return nil, err
 		}
-		return encodeSetChanges(changes), nil
-	case kindChunk:
+		return piecewire.EncodeSetChanges(changes), nil
+	case piecewire.KindChunk:
 		entries, err := decodeChunk(raw)
 		return encodeChunk(entries), err
 	}
-	p, content, err := decodePiece(raw)
-	return p.encode(content), err
+	p, content, err := piecewire.Decode(raw)
+	return p.Encode(content), err
 }
 
 func sampleOffer() []byte {
@@ -49,7 +50,7 @@ func sampleSetChanges(t testing.TB) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return encodeSetChanges([]blockmeta.ValidatorSetChange{
+	return piecewire.EncodeSetChanges([]blockmeta.ValidatorSetChange{
 		{Header: &types.Header{Height: 3, NextValidators: set.Hash()}, Certificate: &types.Certificate{Height: 3}, Validators: set},
 	})
 }
@@ -58,8 +59,10 @@ func sampleSetChanges(t testing.TB) []byte {
 // takes more memory than the message warrants.
 func FuzzContent(f *testing.F) {
 	for kind, raw := range map[uint8][]byte{
-		0: piece{kindChunk, 5, 1}.encode([]byte("content")), kindOffer: sampleOffer(), kindSetChanges: sampleSetChanges(f),
-		kindChunk: encodeChunk([]ledger.Change{{Key: []byte("k"), Value: []byte("v")}}),
+		0: piecewire.Piece{Kind: piecewire.KindChunk, Height: 5, Index: 1}.Encode([]byte("content")),
+
+		piecewire.KindOffer: sampleOffer(), piecewire.KindSetChanges: sampleSetChanges(f),
+		piecewire.KindChunk: encodeChunk([]ledger.Change{{Key: []byte("k"), Value: []byte("v")}}),
 	} {
 		if again, err := reencode(kind, raw); err != nil || !bytes.Equal(again, raw) {
 			f.Errorf("kind %d: %x becomes %x, %v", kind, raw, again, err)
