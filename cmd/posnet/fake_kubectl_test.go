@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -45,7 +46,12 @@ func recordedKubectl() {
 			os.Exit(1)
 		}
 		local, _, _ := strings.Cut(words[2], ":")
-		forwardPort(local, os.Getenv("API"), filepath.Join(work, "break"))
+		port := os.Getenv("API")
+		if words[1] == os.Getenv("SECOND_NODE") { // it listens on the next port
+			first, _ := strconv.Atoi(port)
+			port = strconv.Itoa(first + 1)
+		}
+		forwardPort(local, port, filepath.Join(work, "break"))
 	}
 	content, err := os.ReadFile(filepath.Join(work, "kubectl", strings.Join(words, " ")))
 	if err != nil {

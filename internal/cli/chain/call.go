@@ -31,8 +31,9 @@ type caller struct {
 	follow  bool
 	files   []string
 
-	url string
-	out io.Writer
+	url     string
+	out     io.Writer
+	request string // the one that was sent last
 }
 
 // NewCall returns the command call.
@@ -113,10 +114,27 @@ func (c *caller) run(cmd *cobra.Command, args []string) error {
 	if endpoint.IsPruned(err) {
 		if node, dialErr := endpoint.Connect(ctx, &c.node); dialErr == nil {
 			defer node.Close()
-			return node.ExplainPruned(ctx, err)
+			return node.ExplainPruned(ctx, err, endpoint.Need{What: "the requested data", IsMet: c.isServedBy})
 		}
 	}
 	return endpoint.WithHint(&c.node, err)
+}
+
+// isServedBy repeats the request that has failed as pruned, and that therefore only reads.
+func (c *caller) isServedBy(ctx context.Context, archive *endpoint.Connection) bool {
+	if archive.Node.Archive.IsStranded() { // it responds with an empty list for the blocks above its own
+		return false
+	}
+
+	socket, err := endpoint.DialSocket(ctx, archive.URL, c.timeout)
+	if err != nil {
+		return false
+	}
+	defer socket.Close()
+
+	var response message.Response
+	frame, err := socket.RoundTrip(ctx, c.request)
+	return err == nil && json.Unmarshal(frame, &response) == nil && response.Status < message.StatusBadRequest
 }
 
 // resolver only warns of an unknown identifier, so that users can see how a server responds to it.
@@ -158,6 +176,7 @@ func (c *caller) send(ctx context.Context, requests []string) error {
 
 func (c *caller) postAll(ctx context.Context, requests []string) error {
 	for _, request := range requests {
+		c.request = request
 		if err := c.post(ctx, request); err != nil {
 			return err
 		}
@@ -187,6 +206,7 @@ func (c *caller) probeHTTP(ctx context.Context) error {
 // exchange sends the requests over a websocket and prints the responses.
 func (c *caller) exchange(ctx context.Context, socket *endpoint.Socket, requests []string) error {
 	for _, request := range requests {
+		c.request = request
 		response, err := socket.RoundTrip(ctx, request)
 		if err != nil {
 			return fmt.Errorf("no response from %s: %w", nodeurl.Redact(c.url), err)
@@ -234,6 +254,7 @@ func (c *caller) stream(ctx context.Context, requests []string) error {
 	defer context.AfterFunc(ctx, func() { _ = frames.Close() })()
 
 	for _, request := range requests {
+		c.request = request
 		if err := frames.Send([]byte(request), c.timeout); err != nil {
 			return err
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/types/jsonfile"
 	"github.com/posnet/posnet/node/validation"
@@ -118,7 +119,7 @@ func (f *proofFlags) fetch(cmd *cobra.Command, record string) error {
 	proof, verified, err := f.download(cmd, c, id)
 	if err != nil {
 		c.NoteLag(cmd.ErrOrStderr())
-		return c.ExplainUnknown(cmd.Context(), err)
+		return c.ExplainUnknown(cmd.Context(), err, readProof(id).Need("the record"))
 	}
 	if err := f.node.CheckNetwork(verified.Genesis.Name, verified.Network); err != nil {
 		return err
@@ -130,6 +131,10 @@ func (f *proofFlags) fetch(cmd *cobra.Command, record string) error {
 		}
 	}
 	return f.print(cmd, proof, verified, "the node")
+}
+
+func readProof(id types.Hash) endpoint.Read[message.Proof] {
+	return func(ctx context.Context, c *endpoint.Connection) (message.Proof, error) { return c.Proof(ctx, id) }
 }
 
 // download takes as long as the chain needs, and fails if the node stops making progress.

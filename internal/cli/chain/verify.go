@@ -188,7 +188,12 @@ func (f *verifyFlags) openNode(ctx context.Context, url string, errs io.Writer) 
 	if c, err := endpoint.Connect(ctx, &endpoint.Flags{URL: url}); err == nil {
 		c.NoteLag(errs)
 		f.node.WarnOfOtherProject(c.Node)
-		endpoint.NoteArchive(ctx, errs, &f.node, c.Node)
+		if oldest := c.Node.EarliestHeight; oldest > 1 {
+			hasOlder := func(_ context.Context, archive *endpoint.Connection) bool {
+				return archive.Node.EarliestHeight < oldest
+			}
+			endpoint.NoteArchive(ctx, errs, &f.node, c.Node, endpoint.Need{What: "older blocks", IsMet: hasOlder})
+		}
 		c.Close()
 	}
 

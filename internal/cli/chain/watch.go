@@ -107,7 +107,7 @@ func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
 			return err
 		}
 		if endpoint.IsRejected(err) { // such as for missed blocks that the node has pruned
-			return c.ExplainPruned(ctx, err)
+			return c.ExplainPruned(ctx, err, w.readNext().Need("the missed blocks"))
 		}
 
 		fmt.Fprintf(w.errs, "%v: connecting again\n", err)
@@ -133,6 +133,13 @@ func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
 			w.lastTime = 0
 			fmt.Fprintf(w.errs, "the network was reverted to a checkpoint: continuing after block %d\n", w.height)
 		}
+	}
+}
+
+// readNext returns the request for the first block that is not printed yet.
+func (w *watcher) readNext() endpoint.Read[[]message.Winner] {
+	return func(ctx context.Context, c *endpoint.Connection) ([]message.Winner, error) {
+		return c.WinnersUpTo(ctx, w.height+1, 1)
 	}
 }
 

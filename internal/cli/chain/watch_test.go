@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/chain"
+	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/wallet"
 	"github.com/posnet/posnet/internal/testkits/dialecttest"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -33,7 +34,9 @@ func (fixedEndpoint) AddFlags(*cobra.Command) {}
 
 func (e fixedEndpoint) NetworkID(context.Context) (types.Hash, error) { return e.network, nil }
 
-func (fixedEndpoint) AdviseArchive(context.Context, message.Status) (string, bool) { return "", false }
+func (fixedEndpoint) AdviseArchive(context.Context, message.Status, endpoint.Need) (string, bool) {
+	return "", false
+}
 
 func (e fixedEndpoint) Open(context.Context) (string, func(), error) { return e.url, func() {}, nil }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -19,8 +20,8 @@ func (c *cluster) withNodeFlag(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// AdviseArchive implements Endpoint. It prefers an archive that is online.
-func (c *cluster) AdviseArchive(ctx context.Context, connected message.Status) (advice string, isFound bool) {
+// AdviseArchive implements Endpoint. It asks the archives that are online first.
+func (c *cluster) AdviseArchive(ctx context.Context, connected message.Status, need endpoint.Need) (advice string, isFound bool) {
 	n, err := c.getNetwork(ctx)
 	if err != nil { // the user may only be allowed to forward a port
 		return "", false
@@ -34,8 +35,16 @@ func (c *cluster) AdviseArchive(ctx context.Context, connected message.Status) (
 	}
 
 	for _, name := range slices.Concat(rankOnline(n.Status.ValidatorStatuses), archives) {
-		if slices.Contains(archives, name) {
-			return fmt.Sprintf("the archive %s keeps all blocks: to use it, set --node %[1]s", name), true
+		i := slices.Index(archives, name)
+		if i < 0 {
+			continue
+		}
+		archives = slices.Delete(archives, i, i+1) // each is asked once
+
+		archive := *c
+		archive.node = name
+		if need.IsMetAt(ctx, &archive, connected) {
+			return fmt.Sprintf("the archive %s has %s: to use it, set --node %[1]s", name, need.What), true
 		}
 	}
 	return "", false

@@ -64,8 +64,40 @@ func pollNodes(ctx context.Context, local []localnet.Node) []archive.Node {
 	return nodes
 }
 
-// AdviseArchive implements Endpoint. It knows the archives of local networks, and prefers one that runs.
-func (e *Flags) AdviseArchive(ctx context.Context, connected message.Status) (advice string, isFound bool) {
+// Need is what a command lacks on its node. The setting of an archive does not show that it can help: one that was added
+// late lacks the first blocks, and one that was rebuilt lacks their events. So each archive is asked.
+type Need struct {
+	What  string // the object of "the archive has", such as "older events"
+	IsMet func(ctx context.Context, archive *Connection) bool
+}
+
+// Read is a request to a node, or a few of them. It prints no result, so that it can be repeated on any node.
+type Read[T any] func(context.Context, *Connection) (T, error)
+
+// Need returns a need that each node meets on which the read succeeds.
+func (read Read[T]) Need(what string) Need {
+	return Need{What: what, IsMet: func(ctx context.Context, archive *Connection) bool {
+		_, err := read(ctx, archive)
+		return err == nil
+	}}
+}
+
+// IsMetAt reports whether a node responds, belongs to the network of the connected one, and meets the need.
+func (n Need) IsMetAt(ctx context.Context, node Endpoint, connected message.Status) bool {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
+	defer cancel()
+
+	c, err := Connect(ctx, node)
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+
+	return c.Node.NetworkID == connected.NetworkID && n.IsMet(ctx, c)
+}
+
+// AdviseArchive implements Endpoint. It knows the archives of local networks. A stopped one cannot be asked, so it comes last.
+func (e *Flags) AdviseArchive(ctx context.Context, connected message.Status, need Need) (advice string, isFound bool) {
 	n, isLocal := e.findLocal(ctx, connected.NetworkID)
 	if !isLocal {
 		return "", false
@@ -74,22 +106,20 @@ func (e *Flags) AdviseArchive(ctx context.Context, connected message.Status) (ad
 	for _, node := range n.Nodes {
 		switch {
 		case !node.Archive, node.Name == connected.Name:
-		case node.Running:
-			return fmt.Sprintf("the archive %s keeps all blocks: to use it, set --url %s", node.Name, shell.Words(node.URL)), true
-		default:
-			advice = fmt.Sprintf("the archive %s keeps all blocks, but is stopped: run %s", node.Name, n.Lines().Command("start", node.Name))
+		case !node.Running:
+			start := n.Lines().Command("start", node.Name)
+			advice = fmt.Sprintf("the archive %s may have %s, but is stopped: run %s", node.Name, need.What, start)
 			isFound = true
+		case need.IsMetAt(ctx, &Flags{URL: node.URL}, connected):
+			return fmt.Sprintf("the archive %s has %s: to use it, set --url %s", node.Name, need.What, shell.Words(node.URL)), true
 		}
 	}
 	return advice, isFound
 }
 
-// NoteArchive writes how to use an archive, if the connected node lacks old blocks.
-func NoteArchive(ctx context.Context, w io.Writer, e Endpoint, connected message.Status) {
-	if connected.EarliestHeight <= 1 {
-		return
-	}
-	if advice, isFound := e.AdviseArchive(ctx, connected); isFound {
+// NoteArchive writes how to use an archive that meets a need, if there is one.
+func NoteArchive(ctx context.Context, w io.Writer, e Endpoint, connected message.Status, need Need) {
+	if advice, isFound := e.AdviseArchive(ctx, connected, need); isFound {
 		fmt.Fprintln(w, advice)
 	}
 }
@@ -101,24 +131,24 @@ func IsPruned(err error) bool {
 }
 
 // ExplainPruned adds to an error how to use an archive, if the node has pruned what a command has requested.
-func (c *Connection) ExplainPruned(ctx context.Context, err error) error {
+func (c *Connection) ExplainPruned(ctx context.Context, err error, need Need) error {
 	if IsPruned(err) {
-		return c.withArchive(ctx, err)
+		return c.withArchive(ctx, err, need)
 	}
 	return err
 }
 
 // ExplainUnknown is ExplainPruned for a request by a hash or an id. A node forgets those of the blocks that it prunes.
-func (c *Connection) ExplainUnknown(ctx context.Context, err error) error {
+func (c *Connection) ExplainUnknown(ctx context.Context, err error, need Need) error {
 	rejection, ok := errors.AsType[*client.Error](err)
 	if ok && rejection.Status == message.StatusNotFound && c.Node.EarliestHeight > 1 {
-		return c.withArchive(ctx, err)
+		return c.withArchive(ctx, err, need)
 	}
 	return err
 }
 
-func (c *Connection) withArchive(ctx context.Context, err error) error {
-	if advice, isFound := c.endpoint.AdviseArchive(ctx, c.Node); isFound {
+func (c *Connection) withArchive(ctx context.Context, err error, need Need) error {
+	if advice, isFound := c.endpoint.AdviseArchive(ctx, c.Node, need); isFound {
 		return fmt.Errorf("%w\n%s", err, advice)
 	}
 	return err

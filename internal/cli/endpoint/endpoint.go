@@ -28,8 +28,8 @@ type Endpoint interface {
 	NetworkID(ctx context.Context) (types.Hash, error)
 	// Open returns the address of the node's client API. It is valid until close is called.
 	Open(ctx context.Context) (url string, close func(), err error)
-	// AdviseArchive says how to use another node than the connected one that keeps all blocks.
-	AdviseArchive(ctx context.Context, connected message.Status) (advice string, isFound bool)
+	// AdviseArchive says how to use an archive that meets a need. The connected node does not count.
+	AdviseArchive(ctx context.Context, connected message.Status, need Need) (advice string, isFound bool)
 }
 
 func connectHint(dir string) string {

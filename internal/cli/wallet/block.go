@@ -69,18 +69,19 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 	defer c.Close()
 
 	c.NoteLag(cmd.ErrOrStderr())
-	height, err := wanted.resolve(ctx, c)
+	resolve := endpoint.Read[int64](wanted.resolve)
+	height, err := resolve(ctx, c)
 	if err != nil {
-		return c.ExplainUnknown(ctx, err)
+		return c.ExplainUnknown(cmd.Context(), err, resolve.Need("the block"))
 	}
 	if height == newestBlock && c.Node.Height == 0 {
 		return fmt.Errorf("node %s has no block yet: send a transfer, or run %s",
 			c.Node.Name, endpoint.FindControls(cmd, b.node, c.Node).Command("mine"))
 	}
 
-	block, err := c.Block(ctx, height, client.BlockArgs{IDs: true})
+	block, err := readBlock(height)(ctx, c)
 	if err != nil {
-		return c.ExplainPruned(ctx, err)
+		return c.ExplainPruned(cmd.Context(), err, readBlock(height).Need("the block"))
 	}
 	if b.format != "" {
 		return b.format.Print(cmd, block, "")
@@ -94,6 +95,12 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 	// Each cell is safe for a terminal. format.Print would also escape the spaces and joiners of text.
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), text)
 	return err
+}
+
+func readBlock(height int64) endpoint.Read[message.Block] {
+	return func(ctx context.Context, c *endpoint.Connection) (message.Block, error) {
+		return c.Block(ctx, height, client.BlockArgs{IDs: true})
+	}
 }
 
 func formatBlockHeader(b message.Block, now time.Time) string {

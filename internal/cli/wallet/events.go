@@ -150,7 +150,7 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 		return fmt.Errorf("node %s of version %s has no events: upgrade it", c.Node.Name, c.Node.Version)
 	}
 	if err != nil {
-		return c.ExplainPruned(ctx, err)
+		return c.ExplainPruned(cmd.Context(), err, needEvents(e.query))
 	}
 	if len(page.Events) == 0 {
 		noteUnknownValidator(ctx, cmd, c, e.query.Validator)
@@ -159,7 +159,7 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 
 	names := knownNames(ctx, c)
 	if e.follow {
-		return c.ExplainPruned(cmd.Context(), e.printAndFollow(cmd, c, names, page))
+		return e.printAndFollow(cmd, c, names, page)
 	}
 
 	err = e.format.Print(cmd, eventsResult{Page: &page}, names.formatEvents(page.Events, time.Now()))
@@ -177,10 +177,24 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 
 // noteCoverage prints nothing with --from, because the node then has all heights of the query.
 func (e *eventsCommand) noteCoverage(cmd *cobra.Command, c *endpoint.Connection, status message.IndexStatus) {
-	if e.query.From == 0 {
-		printNote(cmd, missingEventsNote(status))
-		endpoint.NoteArchive(cmd.Context(), cmd.ErrOrStderr(), e.node, c.Node)
+	if e.query.From > 0 || status.Complete {
+		return
 	}
+
+	printNote(cmd, missingEventsNote(status))
+	hasOlder := func(ctx context.Context, archive *endpoint.Connection) bool {
+		page, err := archive.Events(ctx, message.EventQuery{Limit: 1})
+		return err == nil && page.Index.From < status.From
+	}
+	endpoint.NoteArchive(cmd.Context(), cmd.ErrOrStderr(), e.node, c.Node, endpoint.Need{What: "older events", IsMet: hasOlder})
+}
+
+// needEvents is met by a node that has the events of all heights that a query names.
+func needEvents(q message.EventQuery) endpoint.Need {
+	return endpoint.Need{What: "these events", IsMet: func(ctx context.Context, archive *endpoint.Connection) bool {
+		page, err := archive.Events(ctx, q)
+		return err == nil && page.Index.Head >= max(q.From, q.To)
+	}}
 }
 
 // printAndFollow prints the first page, and all events after it.
@@ -220,12 +234,18 @@ func (e *eventsCommand) printAndFollow(
 		printNote(cmd, "waiting: "+reason.Error())
 	}
 
+	position := next.From
+	next.OnHeight = func(height uint64) error {
+		position = height + 1
+		return nil
+	}
+
 	for event, err := range network.FollowEvents(ctx, next) {
 		if err == nil {
 			err = e.printLine(cmd, names, event)
 		}
 		if err != nil && cmd.Context().Err() == nil {
-			return err
+			return c.ExplainPruned(cmd.Context(), err, needEvents(message.EventQuery{From: position, Limit: 1}))
 		}
 	}
 

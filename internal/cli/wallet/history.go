@@ -52,9 +52,10 @@ it reaches --limit, or when the node does not store all records.`,
 		"print the next page of a long list; the previous page ends with the value to use")
 
 	query := func(ctx context.Context, c *endpoint.Connection, account types.Account) error {
-		history, err := fetchHistory(ctx, c, account, page)
+		read := readHistory(account, page)
+		history, err := read(ctx, c)
 		if err != nil {
-			return err
+			return c.ExplainPruned(cmd.Context(), err, read.Need("these records"))
 		}
 		events, err := fetchHistoryEvents(ctx, c, history, page.Cursor == "")
 		if err != nil {
@@ -75,8 +76,8 @@ it reaches --limit, or when the node does not store all records.`,
 		_, err = fmt.Fprintln(cmd.OutOrStdout(), table)
 		printNote(cmd, historyNote(history))
 		events.printNotes(cmd, account)
-		if history.Next == "" {
-			endpoint.NoteArchive(ctx, cmd.ErrOrStderr(), node, c.Node)
+		if history.Next == "" && !history.Index.Complete {
+			endpoint.NoteArchive(cmd.Context(), cmd.ErrOrStderr(), node, c.Node, needHistoryBelow(history.Index.From))
 		}
 		return err
 	}
@@ -92,6 +93,18 @@ it reaches --limit, or when the node does not store all records.`,
 	}
 
 	return cmd
+}
+
+func readHistory(account types.Account, page client.HistoryArgs) endpoint.Read[message.History] {
+	return func(ctx context.Context, c *endpoint.Connection) (message.History, error) {
+		return fetchHistory(ctx, c, account, page)
+	}
+}
+
+func needHistoryBelow(height uint64) endpoint.Need {
+	return endpoint.Need{What: "older blocks", IsMet: func(_ context.Context, archive *endpoint.Connection) bool {
+		return archive.Node.Index != nil && archive.Node.Index.From < height
+	}}
 }
 
 // accountHistory is the result of the command history.

@@ -38,7 +38,7 @@ func queryAccount(
 		return err
 	}
 
-	return c.ExplainPruned(ctx, query(ctx, c, account))
+	return query(ctx, c, account)
 }
 
 // FindAccount returns the account that a query uses for an argument. It connects only for the name of a validator.
