@@ -162,7 +162,12 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 		return e.printAndFollow(cmd, c, names, page)
 	}
 
-	err = e.format.Print(cmd, eventsResult{Page: &page}, names.formatEvents(page.Events, time.Now()))
+	text := describeAbsence(e.query, page.Index)
+	if len(page.Events) > 0 {
+		text = names.formatEvents(page.Events, time.Now())
+	}
+
+	err = e.format.Print(cmd, eventsResult{Page: &page}, text)
 	if page.Next != "" {
 		printNote(cmd, "for more events, add --cursor="+shell.Words(page.Next))
 	}

@@ -12,11 +12,25 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-func (n accountNames) formatEvents(events []message.ChainEvent, now time.Time) string {
-	if len(events) == 0 {
-		return "no events"
-	}
+// describeAbsence returns the text for a query without results. It claims nothing for the blocks whose events the node lacks.
+func describeAbsence(q message.EventQuery, stored message.IndexStatus) string {
+	first := max(q.From, stored.From)
+	last := min(cmp.Or(q.To, stored.Head), stored.Head)
+	lacksOlder := q.From == 0 && !stored.Complete // a node rejects a From whose events it lacks
+	lacksNewer := max(q.From, q.To) > stored.Head
 
+	switch {
+	case !lacksOlder && !lacksNewer:
+		return "no events"
+	case first > last:
+		return "unknown: the node lacks the events of these blocks"
+	case q.Cursor != "":
+		return fmt.Sprintf("no more in blocks %d to %d; unknown for the other blocks", first, last)
+	}
+	return fmt.Sprintf("none in blocks %d to %d; unknown for the other blocks", first, last)
+}
+
+func (n accountNames) formatEvents(events []message.ChainEvent, now time.Time) string {
 	rows := []string{"HEIGHT\tAGE\tKIND\tREASON\tVALIDATOR\tDETAILS"}
 	for _, e := range events {
 		rows = append(rows, fmt.Sprintf("%d\t%s\t%s\t%s\t%s\t%s", e.Height, output.Age(e.Time, now),
