@@ -50,7 +50,8 @@ func BlockMetaKey(height uint64) []byte {
 }
 
 // SummaryKey returns the key of the summary of a backfilled block, which has no entry at BlockMetaKey. A summary is a
-// BlockMeta without Seed, Participants and TotalRecords, because only executing the chain yields those.
+// BlockMeta without TotalRecords, which only executing the chain yields. It has Seed and Participants once a peer has sent
+// the seed. Participants is then the hash of the block's validator set, from which the draw follows.
 func SummaryKey(height uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{store.BackfillMetaPrefix}, height)
 }
@@ -86,6 +87,9 @@ func EvidenceKey(e *types.Evidence) []byte {
 	key = binary.BigEndian.AppendUint32(key, first.Round)
 	return append(append(key, byte(first.Kind)), first.Validator[:]...)
 }
+
+// HasSeed reports false for a summary whose seed is unknown. A real seed is a hash, and so never zero.
+func (i *BlockMeta) HasSeed() bool { return i.Seed != lottery.Seed{} }
 
 // Encode returns the stored form.
 func (i *BlockMeta) Encode() []byte {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -15,12 +16,12 @@ func (h History) Summary(height uint64) (blockmeta.BlockMeta, error) {
 	return meta, err
 }
 
-// BlockMeta returns the draw and the winner of a committed height. The draw of a backfilled block counts as pruned.
+// BlockMeta returns the draw and the winner of a height that this node has executed. A backfilled block counts as pruned:
+// see BackfilledDraw.
 func (h History) BlockMeta(height uint64) (blockmeta.BlockMeta, error) {
 	meta, isBackfilled, err := h.readMeta(height)
 	if isBackfilled {
-		return blockmeta.BlockMeta{}, errdefs.Pruned.Errorf(
-			"this node lacks the draw of block %d, because it has only backfilled that block: use an archive that has executed it", height)
+		return blockmeta.BlockMeta{}, errdefs.Pruned.Errorf("this node has only backfilled block %d: use an archive that has executed it", height)
 	}
 	return meta, err
 }
@@ -38,15 +39,21 @@ func (h History) readMeta(height uint64) (meta blockmeta.BlockMeta, isBackfilled
 	case err != nil:
 		return meta, false, err
 	case !ok && height < earliest:
-		return meta, false, prunedError(height, earliest)
+		return meta, false, pruned.Block(height, earliest)
 	case !ok:
 		return meta, false, fmt.Errorf("the metadata of height %d is missing: %w", height, blockmeta.ErrCorrupt)
 	}
 
-	if meta, err = blockmeta.DecodeBlockMeta(raw); err != nil {
-		return blockmeta.BlockMeta{}, false, fmt.Errorf("cannot read the metadata of height %d: %w: %w", height, err, blockmeta.ErrCorrupt)
+	meta, err = decodeMeta(height, raw)
+	return meta, isBackfilled && err == nil, err
+}
+
+func decodeMeta(height uint64, raw []byte) (blockmeta.BlockMeta, error) {
+	meta, err := blockmeta.DecodeBlockMeta(raw)
+	if err != nil {
+		return blockmeta.BlockMeta{}, fmt.Errorf("cannot read the metadata of height %d: %w: %w", height, err, blockmeta.ErrCorrupt)
 	}
-	return meta, isBackfilled, nil
+	return meta, nil
 }
 
 func (h History) isBackfilled(height uint64) (bool, error) {
@@ -76,7 +83,8 @@ func (h History) FirstDrawHeight() (uint64, error) {
 // The store must not change meanwhile.
 //
 // That height is below the earliest block, except after a rollback. Release 0.5.0 does not see backfilled blocks, and so
-// prunes their validator sets. Those blocks then have no proofs.
+// prunes their validator sets. Those blocks then have no proofs until backfill has fetched the sets again. Release 0.6.0
+// deletes them at each start.
 func (h History) LastUnprovenHeight() (uint64, error) {
 	raw, ok, err := h.store.Meta([]byte{blockmeta.KeyPrunedChanges})
 	if err != nil || !ok {
@@ -94,15 +102,6 @@ func (h History) LastUnprovenHeight() (uint64, error) {
 		return 0, err
 	}
 	return min(kept[0].Header.Height, firstDraw-1), nil
-}
-
-// pruneUnproven deletes the blocks up to LastUnprovenHeight.
-func (h History) pruneUnproven() error {
-	unproven, err := h.LastUnprovenHeight()
-	for pruned := true; pruned && err == nil; {
-		pruned, err = h.Prune(1, unproven+1)
-	}
-	return err
 }
 
 // AnnounceOlderBlocks closes the channel of Height after backfill has stored blocks. It is safe for concurrent use.

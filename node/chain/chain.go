@@ -78,10 +78,7 @@ func Open(g *genesis.Genesis, db store.Store) (*Chain, error) {
 		return nil, err
 	}
 	c := &Chain{History: History{db}, genesis: g, recent: newRecentBlocks(t.next.Head.Height), tip: t}
-	if err := c.checkComplete(); err != nil {
-		return c, err
-	}
-	return c, c.pruneUnproven()
+	return c, c.checkComplete()
 }
 
 // Head returns the newest block, which may not be on disk yet.

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/internal/eventlog"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -33,7 +34,7 @@ func (h History) Block(height uint64) (*types.Block, *types.Certificate, error) 
 	earliest = max(earliest, h.EarliestHeight()) // it can have moved either way
 
 	if errors.Is(err, store.ErrNotFound) && height > 0 && height < earliest {
-		return nil, nil, prunedError(height, earliest)
+		return nil, nil, pruned.Block(height, earliest)
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil, errdefs.NotFound.Errorf("there is no block %d: the newest is %d", height, h.LatestHeight())
@@ -68,7 +69,7 @@ func (h History) Header(height uint64) (*types.Header, error) {
 
 	isBelowBackfilled, _ := h.isBackfilled(height + 1) // no header is kept below those blocks
 	if earliest := h.EarliestHeight(); isBelowBackfilled || height+1 < earliest {
-		return nil, prunedError(height, earliest)
+		return nil, pruned.Block(height, earliest)
 	}
 	return nil, err
 }
@@ -89,10 +90,6 @@ func (h History) installedHeader(height uint64) (*types.Header, error) {
 
 // StateSnapshot returns a snapshot of the state on disk.
 func (h History) StateSnapshot() (store.StateSnapshot, error) { return h.store.StateSnapshot() }
-
-func prunedError(height, earliest uint64) error {
-	return errdefs.Pruned.Errorf("this node has pruned block %d: its oldest is block %d; use a node that keeps all blocks", height, earliest)
-}
 
 // Participants returns the participants of a draw by the hash in BlockMeta.
 func (h History) Participants(hash types.Hash) ([]lottery.Participant, error) {
@@ -123,6 +120,13 @@ func (h History) ValidatorSet(hash types.Hash) (*types.ValidatorSet, error) {
 // changed: the oldest first, at most limit.
 func (h History) ValidatorSetChanges(from uint64, limit int) ([]blockmeta.ValidatorSetChange, error) {
 	return blockmeta.LoadValidatorSetChanges(h.store, from, limit)
+}
+
+// StoredName returns the name of a validator that is not in the genesis, if the store has it. Backfill adds names that
+// Chain.Name has only after the next start.
+func (h History) StoredName(key types.PublicKey) (name string, isStored bool, err error) {
+	raw, isStored, err := h.store.Meta(blockmeta.ValidatorNameKey(key))
+	return string(raw), isStored, err
 }
 
 // checkComplete returns an error if metadata of the earliest block is missing. If the file

@@ -1,42 +1,68 @@
 package engine
 
 import (
+	"slices"
+	"time"
+
 	"github.com/posnet/posnet/node/internal/backfill"
+	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 )
 
-// maxBackfillLag is the number of blocks by which a node can be behind, and still request old ones. On a fast chain,
-// the peers are a block or two ahead most of the time.
-const maxBackfillLag = 4
+const (
+	// maxBackfillLag is the number of blocks by which a node can be behind, and still request old ones. On a fast chain,
+	// the peers are a block or two ahead most of the time.
+	maxBackfillLag = 4
+	// connectingTime is how long after its start a node expects that an absent peer has its missing blocks.
+	connectingTime = 5 * time.Second
+)
 
 // initBackfill leaves e.backfill nil if the store cannot take old blocks, as one of the user's own.
 func (e *Engine) initBackfill() error {
 	o := &e.options
-	firstDraw, err := e.chain.FirstDrawHeight()
+	firstExecuted, err := e.chain.FirstDrawHeight()
 	if err != nil {
 		return err
 	}
-	e.auditor.Reset(firstDraw)
+	e.auditor.Reset(firstExecuted)
 
 	db, ok := o.Data.Store.(store.Backfiller)
 	if !ok {
 		return nil
 	}
-	founders, err := o.Genesis.ValidatorSet()
-	if err != nil {
-		return err
-	}
 
 	e.backfill, err = backfill.New(backfill.Config{
-		Founders: founders, Store: db, Retention: e.pruner, Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
-		IsCatchingUp: e.isCatchingUp, IsDeciding: e.isDeciding, Wake: e.wakeMaintenance, OnInvalid: e.metrics.invalidMessages.Inc,
+		Genesis: o.Genesis, Store: db, Retention: e.pruner, Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
+		IsCatchingUp: e.isCatchingUp, IsDeciding: e.isDeciding, IsConnecting: e.isConnecting,
+		Wake: e.wakeMaintenance, OnInvalid: e.metrics.invalidMessages.Inc,
 		OnStored: func(blocks int) {
 			e.metrics.backfilled.Add(float64(blocks))
 			e.chain.AnnounceOlderBlocks()
 		},
+		OnDraws: e.auditBackfilled,
 	})
 	return err
+}
+
+// auditBackfilled adds the draws from a height on to the audit, unless their participants are unknown.
+func (e *Engine) auditBackfilled(first uint64) {
+	if !e.options.Genesis.Params.Guests {
+		e.auditor.Extend(first)
+	}
+}
+
+func (e *Engine) firstProvenHeight() uint64 {
+	if e.backfill == nil {
+		return e.chain.EarliestHeight()
+	}
+	return e.backfill.FirstProvenHeight()
+}
+
+// WillHave reports whether the node is fetching a block or its draw, or has just got it.
+func (b *Backend) WillHave(height uint64, isDraw bool) bool {
+	return b.engine.backfill != nil && b.engine.backfill.WillHave(pruned.Missing{Height: height, IsDraw: isDraw})
 }
 
 // isCatchingUp reports whether block sync has work. A single peer cannot pretend that. It is safe for concurrent use.
@@ -48,6 +74,13 @@ func (e *Engine) isCatchingUp() bool {
 	isBehind := e.peers.Heights(head.Height, head.Next.Validators).Confirmed > head.Height+maxBackfillLag
 	isStranded := e.checkArchive() != nil
 	return isBehind && !isStranded
+}
+
+// isConnecting is safe for concurrent use.
+func (e *Engine) isConnecting() bool {
+	isSilent := func(p p2p.PeerInfo) bool { return !e.peers.Get(p.Key).Reported }
+
+	return e.health.Uptime() < connectingTime && slices.ContainsFunc(e.options.Links.Peers(), isSilent)
 }
 
 // stepBackfill reports whether there was any work.

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/lottery/audit"
 	"github.com/posnet/posnet/node/types"
@@ -18,6 +19,12 @@ type History interface {
 	EarliestHeight() uint64
 	BlockMeta(height uint64) (blockmeta.BlockMeta, error)
 	Participants(hash types.Hash) ([]lottery.Participant, error)
+}
+
+// backfilledHistory is an optional extension of History.
+type backfilledHistory interface {
+	// BackfilledDraw returns the draw of a height for which BlockMeta fails.
+	BackfilledDraw(height uint64) (blockmeta.BlockMeta, []lottery.Participant, error)
 }
 
 // Auditor audits the draws on disk, one height after the other. It starts with the earliest
@@ -32,8 +39,16 @@ type Auditor struct {
 	nextHeight  uint64 // the first height that is not audited yet
 	err         error  // reason why the audit ended
 
+	replaced *pausedAudit // by Extend, until the new audit has caught up with it; otherwise nil
+
 	participants     []lottery.Participant // of the last height
 	participantsHash types.Hash
+}
+
+// pausedAudit is an audit that gets no more draws.
+type pausedAudit struct {
+	audit                   *audit.Audit
+	firstHeight, nextHeight uint64
 }
 
 // NewAuditor returns an auditor of these draws.
@@ -59,33 +74,69 @@ func (a *Auditor) AuditNext() bool {
 		return false
 	}
 	a.nextHeight++
+	if a.replaced != nil && a.nextHeight >= a.replaced.nextHeight {
+		a.replaced = nil
+	}
 	return true
 }
 
 func (a *Auditor) add(height uint64) error {
-	meta, err := a.history.BlockMeta(height)
+	meta, participants, err := a.readDraw(height)
 	if err != nil {
 		return err
 	}
-	if meta.Participants != a.participantsHash {
-		list, err := a.history.Participants(meta.Participants)
-		if err != nil {
-			return err
-		}
-		a.participantsHash, a.participants = meta.Participants, list
-	}
-	draw, err := lottery.NewDraw(meta.Seed, height, a.participants)
+	draw, err := lottery.NewDraw(meta.Seed, height, participants)
 	if err != nil {
 		return err
 	}
 	return a.audit.Add(draw, meta.Round)
 }
 
+func (a *Auditor) readDraw(height uint64) (blockmeta.BlockMeta, []lottery.Participant, error) {
+	meta, err := a.history.BlockMeta(height)
+	if backfilled, hasDraws := a.history.(backfilledHistory); hasDraws && errdefs.KindOf(err) == errdefs.Pruned {
+		return backfilled.BackfilledDraw(height)
+	}
+	if err != nil {
+		return meta, nil, err
+	}
+
+	if meta.Participants != a.participantsHash {
+		list, err := a.history.Participants(meta.Participants)
+		if err != nil {
+			return meta, nil, err
+		}
+		a.participantsHash, a.participants = meta.Participants, list
+	}
+	return meta, a.participants, nil
+}
+
+// Extend starts the audit again at a lower height, because an audit takes draws only in their order. Report keeps its
+// result until the new audit has caught up, so that no count falls.
+func (a *Auditor) Extend(height uint64) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	if isDeleted := height < a.history.EarliestHeight(); isDeleted || height >= a.firstHeight {
+		return
+	}
+
+	if a.replaced == nil {
+		a.replaced = &pausedAudit{audit: a.audit, firstHeight: a.firstHeight, nextHeight: a.nextHeight}
+	}
+	a.restart(height)
+}
+
+func (a *Auditor) restart(height uint64) {
+	a.audit, a.firstHeight, a.nextHeight, a.err = audit.New(), height, height, nil
+}
+
 // Reset starts a new audit at a height.
 func (a *Auditor) Reset(height uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.audit, a.firstHeight, a.nextHeight, a.err = audit.New(), height, height, nil
+	a.replaced = nil
+	a.restart(height)
 }
 
 // FirstNeededHeight returns the lowest height that must not be pruned yet.
@@ -102,5 +153,8 @@ func (a *Auditor) FirstNeededHeight() uint64 {
 func (a *Auditor) Report() (report audit.Report, firstHeight uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if a.replaced != nil {
+		return a.replaced.audit.Report(), a.replaced.firstHeight
+	}
 	return a.audit.Report(), a.firstHeight
 }

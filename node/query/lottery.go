@@ -7,6 +7,7 @@ import (
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/fairness"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -52,16 +53,7 @@ func (r *Reader) Draw(ctx context.Context, height uint64, limit int) (message.Dr
 	if height == next.Height {
 		return r.drawMessage(height, next.Seed, next.Draw.Participants(), limit)
 	}
-	meta, err := r.config.Chain.BlockMeta(height)
-	if err != nil {
-		return message.Draw{}, err
-	}
-	participants, err := r.config.Chain.Participants(meta.Participants)
-	if err != nil {
-		_, prunedErr := r.config.Chain.BlockMeta(height) // the participants may have been deleted with the block meanwhile
-		return message.Draw{}, cmp.Or(prunedErr, err)
-	}
-	out, err := r.drawMessage(height, meta.Seed, participants, limit)
+	out, meta, err := r.committedDraw(height, limit)
 	if err != nil {
 		return out, err
 	}
@@ -74,12 +66,58 @@ func (r *Reader) Draw(ctx context.Context, height uint64, limit int) (message.Dr
 	return out, err
 }
 
+// committedDraw returns a draw without its winner and its proof.
+func (r *Reader) committedDraw(height uint64, limit int) (message.Draw, blockmeta.BlockMeta, error) {
+	meta, err := r.config.Chain.BlockMeta(height)
+	if errdefs.KindOf(err) == errdefs.Pruned {
+		return r.backfilledDraw(height, limit)
+	}
+	if err != nil {
+		return message.Draw{}, meta, err
+	}
+
+	participants, err := r.config.Chain.Participants(meta.Participants)
+	if err != nil {
+		_, prunedErr := r.config.Chain.BlockMeta(height) // the participants may have been deleted with the block meanwhile
+		return message.Draw{}, meta, cmp.Or(prunedErr, err)
+	}
+
+	out, err := r.drawMessage(height, meta.Seed, participants, limit)
+	return out, meta, err
+}
+
+func (r *Reader) backfilledDraw(height uint64, limit int) (message.Draw, blockmeta.BlockMeta, error) {
+	if first := r.config.FirstProvenHeight(); height < first {
+		return message.Draw{}, blockmeta.BlockMeta{}, pruned.Block(height, first)
+	}
+
+	meta, validators, err := r.config.Chain.BackfilledDraw(height)
+	if err != nil {
+		return message.Draw{}, meta, err
+	}
+
+	if r.config.Genesis.Params.Guests {
+		out := newDrawMessage(height, meta.Seed)
+		out.ParticipantsUnknown = true
+		return out, meta, nil
+	}
+
+	out, err := r.drawMessage(height, meta.Seed, validators, limit)
+	return out, meta, err
+}
+
+func newDrawMessage(height uint64, seed lottery.Seed) message.Draw {
+	return message.Draw{
+		Height: height, Seed: types.Hash(seed), Proof: message.Hex{}, Participants: []message.Participant{}, Order: []message.Slot{},
+	}
+}
+
 func (r *Reader) drawMessage(height uint64, seed lottery.Seed, participants []lottery.Participant, limit int) (message.Draw, error) {
 	d, err := lottery.NewDraw(seed, height, participants)
 	if err != nil {
 		return message.Draw{}, err
 	}
-	out := message.Draw{Height: height, Seed: types.Hash(seed), Proof: message.Hex{}, Participants: []message.Participant{}, Order: []message.Slot{}}
+	out := newDrawMessage(height, seed)
 	for _, p := range participants {
 		row := message.Participant{Key: p.ID, Name: r.Name(p.Host), Weight: p.Weight}
 		if p.Guest {
@@ -95,8 +133,8 @@ func (r *Reader) drawMessage(height uint64, seed lottery.Seed, participants []lo
 	return out, nil
 }
 
-// Fairness returns the result of the fairness audit, from the earliest block that the node had when it
-// started.
+// Fairness returns the result of the fairness audit, from the earliest draw that the node had when it
+// started, or has backfilled since.
 func (r *Reader) Fairness(context.Context) (message.Fairness, error) {
 	report, firstHeight := r.config.Auditor.Report()
 	out := fairness.ToMessage(report, r.Name)

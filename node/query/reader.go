@@ -51,6 +51,8 @@ type Config struct {
 	Voters func() (absent []message.Absence, unheard []string)
 	// Now returns the time of the node's clock; nil: the status has no time.
 	Now func() time.Time
+	// FirstProvenHeight returns the oldest block whose validators are known; nil: that is the earliest one.
+	FirstProvenHeight func() uint64
 }
 
 // Reader executes queries. It is safe for concurrent use. All responses include a block as
@@ -61,7 +63,13 @@ type Reader struct {
 }
 
 // NewReader returns a reader.
-func NewReader(c Config) *Reader { return &Reader{config: c, network: c.Chain.State().Network()} }
+func NewReader(c Config) *Reader {
+	if c.FirstProvenHeight == nil {
+		c.FirstProvenHeight = c.Chain.EarliestHeight
+	}
+
+	return &Reader{config: c, network: c.Chain.State().Network()}
+}
 
 // view opens a view of the chain, unless the node has failed.
 func (r *Reader) view() (chain.View, error) {
@@ -119,8 +127,13 @@ func (r *Reader) WaitBlockOrOlder(ctx context.Context, height, earliest uint64) 
 // Name returns the name of a current or former validator, or "".
 func (r *Reader) Name(validator types.PublicKey) string {
 	view := r.config.Chain.View()
-	defer view.Close()
-	return view.Name(validator)
+	name := view.Name(validator)
+	view.Close()
+
+	if name == "" {
+		name, _, _ = r.config.Chain.StoredName(validator) // an error of the store stops the node
+	}
+	return name
 }
 
 // WriteState writes the newest state with its proof.

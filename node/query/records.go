@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/internal/recordreason"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/pool"
@@ -103,8 +104,9 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 		return found, nil
 	}
 	if earliest = max(earliest, r.EarliestHeight()); earliest > 1 {
-		return message.Record{}, errdefs.NotFound.Errorf(
-			"record %s is neither in the pool nor in block %d or a newer one, and this node has pruned older blocks: use a node that keeps all blocks", id, earliest)
+		const format = "record %s is neither in the pool nor in block %d or a newer one, and this node has pruned older blocks: " +
+			"use a node that keeps all blocks"
+		return message.Record{}, pruned.Missing{Height: earliest - 1}.Wrap(errdefs.NotFound.Errorf(format, id, earliest))
 	}
 	return message.Record{}, errdefs.NotFound.Errorf(
 		"record %s is neither in the pool nor in a block, and this node does not remember dropping it: "+

@@ -12,7 +12,7 @@ func (r *Reader) FirstStakeHeight() uint64 {
 	if r.config.Genesis.Version() < validation.FirstSkippingVersion {
 		return 1
 	}
-	return r.config.Chain.EarliestHeight()
+	return r.config.FirstProvenHeight()
 }
 
 // StakeSample returns the effective stakes of a height from FirstStakeHeight to the next one.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/lottery/audit"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -25,6 +26,9 @@ func (r *Reader) ValidatorSet(ctx context.Context, height uint64) (*types.Valida
 	b, _, err := r.Block(ctx, height)
 	if err != nil {
 		return nil, err
+	}
+	if first := r.config.FirstProvenHeight(); height < first {
+		return nil, pruned.Block(height, first)
 	}
 	return r.config.Chain.ValidatorSet(b.Header.Validators)
 }

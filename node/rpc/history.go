@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -62,6 +63,7 @@ func runHistory(q *query) (any, error) {
 	}
 
 	page, err := x.History(account, cursor, limit)
+	page.Index = q.server.withBackfill(page.Index)
 	if err != nil || page.Exists {
 		return page, err
 	}
@@ -126,8 +128,7 @@ func (q *query) nonEmptyWinners(height uint64, limit int) ([]message.Winner, err
 
 func checkNotPruned(backend Backend, height uint64) error {
 	if earliest := backend.EarliestHeight(); height < earliest {
-		return errdefs.Pruned.Errorf(
-			"this node has pruned block %d: its oldest is block %d; use a node that keeps all blocks", height, earliest)
+		return pruned.Block(height, earliest)
 	}
 
 	return nil

@@ -117,7 +117,7 @@ func runStatus(q *query) (any, error) {
 		status = q.server.halts.Revise(q.ctx, q.server.backend, status)
 	}
 	if index := q.server.options.Index; index != nil {
-		status.Index = new(index.Status())
+		status.Index = new(q.server.withBackfill(index.Status()))
 	}
 	return status, err
 }

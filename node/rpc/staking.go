@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -68,7 +69,7 @@ func runStakes(q *query) (any, error) {
 
 	from = max(from, int64(backend.FirstStakeHeight()))
 	if from > to {
-		return nil, checkNotPruned(q.server.backend, uint64(to))
+		return nil, pruned.Block(uint64(to), uint64(from))
 	}
 
 	var out message.Stakes

@@ -51,6 +51,16 @@ func runSubscribe(q *query) (any, error) {
 		return q.server.hub.subscribe(q.conn, s)
 	}
 
+	// The events are first: backfill does not bring them, so the client must not wait for their blocks.
+	var index *message.IndexStatus
+	if slices.Contains(s.topics, message.TopicEvents) {
+		first, err := q.server.events(q.ctx, message.EventQuery{From: s.from, Limit: 1})
+		if err != nil {
+			return nil, err
+		}
+		index = &first.Index
+	}
+
 	if s.from > 0 {
 		if err := checkNotPruned(q.server.backend, s.from); err != nil {
 			return nil, err
@@ -59,15 +69,6 @@ func runSubscribe(q *query) (any, error) {
 	status, err := q.server.backend.Status(q.ctx)
 	if err != nil {
 		return nil, err
-	}
-
-	var index *message.IndexStatus
-	if slices.Contains(s.topics, message.TopicEvents) {
-		first, err := q.server.events(q.ctx, message.EventQuery{From: s.from, Limit: 1})
-		if err != nil {
-			return nil, err
-		}
-		index = &first.Index
 	}
 
 	out, err := q.server.hub.subscribe(q.conn, s)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/internal/blockwire"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/p2p"
 )
 
@@ -86,7 +87,7 @@ func (w *Simulation) replace(n *node) {
 		}
 
 		s, err := p.engine.Backend().Status(context.Background())
-		return err == nil && s.Voting && !s.Backfill.Active
+		return err == nil && s.Voting && !s.Backfill.Active && s.FirstDrawHeight() == s.EarliestHeight
 	})
 
 	// The chain would also refill the window by itself.
@@ -95,11 +96,18 @@ func (w *Simulation) replace(n *node) {
 	}
 }
 
-// historyForger falsifies each response with blocks.
+// historyForger falsifies each response with blocks or seeds.
 type historyForger struct{ honest }
 
 func (historyForger) handleSend(n *node, to int, message any) bool {
 	m := newRawMessage(message)
+	piece, seeds, _ := piecewire.Decode(m.bytes)
+	if hasSeeds := m.kind == p2p.KindSnapshotResponse && piece.Kind == piecewire.KindSeeds && len(seeds) > 0; hasSeeds {
+		seeds = bytes.Clone(seeds)
+		seeds[n.w.rng.IntN(len(seeds))] ^= 1
+		n.transmit(to, rawMessage{m.kind, piece.Encode(seeds)})
+		return true
+	}
 	if m.kind != p2p.KindBlocksResponse {
 		return false
 	}

@@ -1,10 +1,14 @@
 package sim
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/types"
 )
 
 func (p *engineProcess) firstExecutedHeight() uint64 {
@@ -45,12 +49,34 @@ func (p *engineProcess) checkOldBlock(height uint64) {
 	if winners, err := backend.Winners(ctx, height, 1); err != nil || winners[0].Hash != hash {
 		p.w.fail("%s reports the winner %+v for the backfilled block %d: %v", p.name, winners, height, err)
 	}
-	if _, err := backend.Draw(ctx, height, 1); errdefs.KindOf(err) != errdefs.Pruned {
-		p.w.fail("%s does not report the draw of the backfilled block %d as missing: %v", p.name, height, err)
+	if err := p.checkOldDraw(&block.Header); err != nil {
+		p.w.fail("%s has a wrong draw for the backfilled block %d: %v", p.name, height, err)
 	}
 	for _, id := range block.IDs() {
 		if found, _, ok, err := p.data.Store.RecordLocation(id); !ok || found != height {
 			p.w.fail("%s does not find record %s in the backfilled block %d: %v", p.name, id.Short(), height, err)
 		}
 	}
+}
+
+// checkOldDraw checks the draw of a backfilled block against its header, unless the node lacks the seed.
+func (p *engineProcess) checkOldDraw(h *types.Header) error {
+	ctx, backend := context.Background(), p.engine.Backend()
+	draw, err := backend.Draw(ctx, h.Height, int(h.Round)+1)
+	if errdefs.KindOf(err) == errdefs.Pruned {
+		return nil
+	}
+	set, setErr := backend.ValidatorSet(ctx, h.Height)
+	if err := cmp.Or(err, setErr); err != nil {
+		return err
+	}
+
+	proposer, _ := set.ByKey(h.Proposer)
+	if _, err := lottery.Verify(proposer.VRFKey, lottery.Seed(draw.Seed), h.Height, h.Proof); err != nil {
+		return err
+	}
+	if !draw.ParticipantsUnknown && draw.Order[int(h.Round)%len(draw.Order)].Key != h.Winner {
+		return fmt.Errorf("its order %+v does not lead to the winner of round %d", draw.Order, h.Round)
+	}
+	return nil
 }

@@ -38,8 +38,8 @@ func (l localChain) mayInstall(snapshot uint64) bool { return snapshot > l.head 
 // sources returns the peers that can be asked for a newer snapshot now. The list is rotated by an offset, so that
 // nodes that start together choose different peers.
 //
-// Peers that have all blocks which the node should keep come first, and then those that have most. A peer can only send
-// the validator sets of its own blocks, and backfill ends where those sets end.
+// Peers that have all blocks which the node should keep come first, and then those that have most. Such a peer also sends
+// the validator sets of those blocks, which backfill would otherwise have to fetch.
 func (l localChain) sources(connected []peers.Peer, offset int, now time.Time) []peers.Peer {
 	var sources []peers.Peer
 	for i := range connected {

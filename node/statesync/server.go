@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -51,6 +52,12 @@ type History interface {
 	Block(height uint64) (*types.Block, *types.Certificate, error)
 	ValidatorSetChanges(from uint64, limit int) ([]blockmeta.ValidatorSetChange, error)
 	StateSnapshot() (store.StateSnapshot, error)
+}
+
+// seedHistory is an optional extension of History.
+type seedHistory interface {
+	// Seeds returns the seeds from a height down, at most limit.
+	Seeds(newest uint64, limit int) ([]lottery.Seed, error)
 }
 
 // ServerConfig is the configuration of a Server. All fields are required.
@@ -239,6 +246,8 @@ func (s *Server) content(r request) ([]byte, error) {
 		return s.setChanges(r.piece.Height, r.piece.Index)
 	case piecewire.KindChunk:
 		return s.chunk(r)
+	case piecewire.KindSeeds:
+		return s.seeds(r.piece.Height, r.piece.Index)
 	}
 	return nil, nil
 }
@@ -274,6 +283,19 @@ func (s *Server) setChanges(from, to uint64) ([]byte, error) {
 	}
 	changes = slices.DeleteFunc(changes, func(c blockmeta.ValidatorSetChange) bool { return c.Header.Height > to })
 	return piecewire.EncodeSetChanges(changes), nil
+}
+
+func (s *Server) seeds(oldest, newest uint64) ([]byte, error) {
+	history, hasSeeds := s.History.(seedHistory)
+	if !hasSeeds || oldest > newest {
+		return nil, nil
+	}
+
+	seeds, err := history.Seeds(newest, int(min(newest-oldest, piecewire.MaxSeeds-1))+1)
+	if len(seeds) == 0 {
+		return nil, err
+	}
+	return piecewire.EncodeSeeds(seeds), nil
 }
 
 // admit returns the download of a peer, nil if the server is busy with others.

@@ -11,8 +11,8 @@ import (
 
 // PruneFirstBlock deletes block 1 from the data of a stopped node. A running one prunes only after a thousand blocks.
 //
-// The block is still within keepBlocks, so backfill would bring it back. To prevent that, its validator set is marked as
-// pruned, too. The mark is a made-up change of the validators: do not request proofs from this node.
+// The block is still within keepBlocks, so backfill would bring it back. To prevent that, the node gets a made-up change
+// of the validators, by which that block has a set that no peer knows. Do not request proofs from this node.
 func (v *Node) PruneFirstBlock() (err error) {
 	id := store.Identity{Network: v.network.Genesis.Network(), Validator: v.keys.Sign.Public(), Name: v.Name}
 	data, err := store.Open(v.Config.DataDir, id, slog.New(slog.DiscardHandler))
@@ -30,7 +30,7 @@ func (v *Node) PruneFirstBlock() (err error) {
 		return err
 	}
 
-	return data.Store.PutMeta(
-		store.Change{Key: []byte{blockmeta.KeyPrunedChanges}, Value: make([]byte, 8)},
-		store.Change{Key: blockmeta.ValidatorSetChangeKey(1), Value: blockmeta.EncodeCertifiedHeader(&block.Header, certificate.Encode())})
+	block.Header.Validators[0] ^= 1
+	change := blockmeta.EncodeCertifiedHeader(&block.Header, certificate.Encode())
+	return data.Store.PutMeta(store.Change{Key: blockmeta.ValidatorSetChangeKey(1), Value: change})
 }

@@ -70,7 +70,7 @@ func OpenDataDir(dir string) (*DataDir, error) {
 		return nil, err
 	}
 
-	// The node deletes the blocks up to this height at its next start. After an error, the verification names the fault.
+	// The blocks up to this height may lack their validator sets. After an error, the verification names the fault.
 	unproven, _ := chain.NewHistory(s).LastUnprovenHeight()
 	return &DataDir{dir: dir, store: s, earliest: max(s.EarliestHeight(), unproven+1)}, nil
 }
@@ -139,16 +139,16 @@ func decodeStoredBlock(height uint64, rawBlock, rawCertificate []byte) (*replay.
 
 // FirstSeedHeight implements Backfilled.
 func (f *DataDir) FirstSeedHeight() (uint64, error) {
-	return chain.NewHistory(f.store).FirstDrawHeight()
+	return chain.NewHistory(f.store).FirstSeedHeight()
 }
 
 // Seed implements Source.
 func (f *DataDir) Seed(_ context.Context, height uint64) (lottery.Seed, error) {
-	meta, err := chain.NewHistory(f.store).BlockMeta(height)
+	seed, err := chain.NewHistory(f.store).Seed(height)
 	if err != nil {
 		return lottery.Seed{}, fmt.Errorf("cannot read the seed of height %d in %s: %w", height, f.dir, err)
 	}
-	return meta.Seed, nil
+	return seed, nil
 }
 
 // ValidatorSetChanges implements Source.

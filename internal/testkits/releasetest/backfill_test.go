@@ -20,7 +20,7 @@ func TestBackfilledBlocksAreServed(t *testing.T) {
 		stored := f.reportedChainOfBob()
 		missing, fetched := f.reportedPayments()
 
-		bob := f.awaitBackfill(f.startNode("bob", func(*config.Config) {}), stored.From)
+		bob := f.awaitBackfill(f.startNode("bob", func(c *config.Config) { c.Peers = nil }), stored.From)
 		f.checkPayments(bob, fetched)
 
 		_, err := bob.Block(f.Context(), int64(missing.Height), client.BlockArgs{})

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/posnet/posnet/node/internal/blockwire"
+	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -13,6 +14,8 @@ type decodedBlock struct {
 	raw         []byte
 	block       *types.Block
 	certificate *types.Certificate
+	hash        types.Hash
+	output      lottery.Output // of its VRF proof
 	err         error
 }
 
@@ -23,8 +26,7 @@ func decode(batch []blockwire.Block, hasSpareCore bool) []decodedBlock {
 	var taken atomic.Int32
 	work := func() {
 		for i := taken.Add(1) - 1; int(i) < len(batch); i = taken.Add(1) - 1 {
-			block, certificate, err := batch[i].Decode()
-			decoded[i] = decodedBlock{raw: batch[i].Block, block: block, certificate: certificate, err: err}
+			decoded[i] = decodeBlock(batch[i])
 		}
 	}
 
@@ -36,4 +38,14 @@ func decode(batch []blockwire.Block, hasSpareCore bool) []decodedBlock {
 	second.Wait()
 
 	return decoded
+}
+
+func decodeBlock(encoded blockwire.Block) decodedBlock {
+	b := decodedBlock{raw: encoded.Block}
+	if b.block, b.certificate, b.err = encoded.Decode(); b.err == nil {
+		b.hash = b.block.Header.Hash()
+		b.output, b.err = lottery.ProofToOutput(b.block.Header.Proof)
+	}
+
+	return b
 }

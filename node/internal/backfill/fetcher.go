@@ -4,15 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync/atomic"
 
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/clock"
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/blockwire"
-	"github.com/posnet/posnet/node/internal/eventlog"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/store"
@@ -25,11 +21,13 @@ type Retention interface {
 	IsCounting() bool
 	HasSpareSpace(size int) (bool, error)
 	Admit(store.Commit) bool
+	KeepChangesAfter(height uint64) ([]store.Change, error)
+	Store() store.Store
 }
 
 // Config is the configuration of a Fetcher. All fields are required.
 type Config struct {
-	Founders  *types.ValidatorSet // of the genesis
+	Genesis   *genesis.Genesis
 	Store     store.Backfiller
 	Retention Retention
 	Links     p2p.Sender
@@ -39,79 +37,108 @@ type Config struct {
 
 	IsCatchingUp func() bool // new blocks come first
 	IsDeciding   func() bool // consensus needs the processor
+	IsConnecting func() bool // the node has just started, and some peer has not reported its blocks yet
 	Wake         func()      // there is work for Step
 	OnStored     func(blocks int)
-	OnInvalid    func() // a peer has sent a wrong block or certificate
+	OnDraws      func(first uint64) // backfill rests, and the node has the draws from this height on
+	OnInvalid    func()             // a peer has sent wrong data
 }
 
-// Fetcher fetches old blocks from one peer at a time. Step is for the goroutine that prunes. The other methods are safe
-// for concurrent use.
+// Fetcher fetches old blocks with their validator sets and seeds. Step is for the goroutine that prunes. The other methods
+// are safe for concurrent use.
 type Fetcher struct {
 	Config
-	sources *sources
-	recent  recentWrites
+	blocks  *blockFetcher
+	changes *changeFetcher
+	seeds   *seedFetcher
 
-	unproven   atomic.Uint64 // the validators up to this height are unknown
 	lacksSpace atomic.Bool
+	isIdle     atomic.Bool // the last Step has left nothing to do for the stored blocks
 
 	// Of Step alone:
-	span     uint64 // for the next request
-	progress progressLog
-	wasBusy  bool
-	oldest   *types.Header // of the block that was verified last; it saves decoding that block again
+	progress    progressLog
+	wasBusy     bool
+	hasNewDraws bool // OnDraws is due
 }
 
 // New returns a fetcher that has sent no request.
 func New(c Config) (*Fetcher, error) {
-	unproven, err := chain.NewHistory(c.Store).LastUnprovenHeight()
+	founders, err := c.Genesis.ValidatorSet()
 	if err != nil {
 		return nil, err
 	}
 
-	f := &Fetcher{Config: c, sources: newSources(), span: blockwire.MaxResponseBlocks, progress: progressLog{log: c.Logger}}
-	f.unproven.Store(unproven)
+	f := &Fetcher{Config: c, progress: progressLog{log: c.Logger}, hasNewDraws: true}
+	f.seeds = newSeedFetcher(&f.Config)
+	if f.changes, err = newChangeFetcher(&f.Config, founders); err != nil {
+		return nil, err
+	}
+	f.blocks = newBlockFetcher(&f.Config, f.changes, f.seeds)
+
 	return f, nil
 }
 
-var (
-	errTimeout     = fmt.Errorf("the peer did not respond within %v", requestTimeout)
-	errUndelivered = errors.New("the peer did not send a block that it announces")
-)
-
-// HandleResponse reports whether a p2p.KindBlocksResponse is for backfill. Otherwise it is for block sync.
-func (f *Fetcher) HandleResponse(from types.PublicKey, payload []byte) bool {
-	isClaimed := f.sources.claim(from, payload)
+// HandleBlocks reports whether a p2p.KindBlocksResponse is for backfill. Otherwise it is for block sync.
+func (f *Fetcher) HandleBlocks(from types.PublicKey, payload []byte) bool {
+	isClaimed := f.blocks.handleResponse(from, payload)
 	if isClaimed {
 		f.Wake()
 	}
 	return isClaimed
 }
 
-// OnDisconnect cancels the request to a peer that disconnected.
-func (f *Fetcher) OnDisconnect(peer types.PublicKey) { f.sources.cancel(peer) }
+// HandlePiece reports whether a p2p.KindSnapshotResponse is for backfill. Otherwise it is for state sync, which requests
+// only changes above the node's own blocks.
+func (f *Fetcher) HandlePiece(from types.PublicKey, payload []byte) bool {
+	piece, content, err := piecewire.Decode(payload)
+	match := func(r request) ([]byte, bool) { return content, r.from == piece.Height && r.to == piece.Index }
 
-// Poll calls Wake while blocks are missing, because offers and timeouts change without notice. Call it once per second.
+	switch {
+	case err != nil:
+		return false
+	case piece.Kind == piecewire.KindSeeds:
+		f.seeds.claim(from, match)
+	case piece.Kind == piecewire.KindSetChanges && piece.Index < f.Store.FirstExecutedHeight():
+		f.changes.claim(from, match)
+	default:
+		return false
+	}
+
+	f.Wake()
+	return true
+}
+
+// OnDisconnect cancels the requests to a peer that disconnected.
+func (f *Fetcher) OnDisconnect(peer types.PublicKey) {
+	f.blocks.cancel(peer)
+	f.changes.cancel(peer)
+	f.seeds.cancel(peer)
+}
+
+// Poll calls Wake while anything is missing, because offers and timeouts change without notice. Call it once per second.
 func (f *Fetcher) Poll() {
-	if !f.gap().isEmpty() {
+	if !f.isIdle.Load() || !f.blocks.wanted().isEmpty() {
 		f.Wake()
 	}
 }
 
-// gap returns the missing blocks that the node could verify.
-func (f *Fetcher) gap() gap {
-	return gap{floor: max(f.Retention.Floor(), f.unproven.Load()+1), earliest: f.Store.EarliestHeight()}
+// FirstProvenHeight returns the height of the oldest block whose validators are known. See changeFetcher.findUnproven for
+// why that may not be the earliest one.
+func (f *Fetcher) FirstProvenHeight() uint64 {
+	return max(f.Store.EarliestHeight(), f.changes.provenFrom())
 }
 
-// Step stores a batch of received blocks, and requests more if none are left. It reports whether there was any work.
+// Step stores a batch of received data, and requests more if none is left. It reports whether there was any work.
 // An error is one of the store.
-func (f *Fetcher) Step() (busy bool, err error) {
-	if r, _ := f.sources.current(); r != nil {
-		if busy, err = f.process(r); err != nil {
-			return false, fmt.Errorf("cannot backfill blocks: %w", err)
-		}
+func (f *Fetcher) Step() (bool, error) {
+	busy, err := f.step()
+	if isOvertaken := errors.Is(err, store.ErrNotAdjacent); isOvertaken {
+		busy, err = true, nil // by another state sync
+	}
+	if err != nil {
+		return false, fmt.Errorf("cannot backfill blocks: %w", err)
 	}
 
-	f.requestNext()
 	f.wasBusy = busy
 	return busy, nil
 }
@@ -119,159 +146,134 @@ func (f *Fetcher) Step() (busy bool, err error) {
 // WasBusy returns the result of the last Step. It is for the same goroutine.
 func (f *Fetcher) WasBusy() bool { return f.wasBusy }
 
-// requestNext asks the next peer, unless the node waits for a response or still has one.
-func (f *Fetcher) requestNext() {
-	g := f.gap()
-	if g.isEmpty() {
-		f.progress.finish(g)
-		return
-	}
-
-	now := f.Clock.Now()
-	received, awaited := f.sources.current()
-	isWaiting := awaited != nil && now.Sub(awaited.sentAt) < requestTimeout
-	if received != nil || isWaiting {
-		return
-	}
-	if awaited != nil {
-		f.giveUp(awaited.peer, errTimeout)
-	}
-
-	connected := f.Peers.Connected()
-	remaining, _ := f.sources.offer(g, connected)
-	if remaining == 0 {
-		f.progress.finish(g)
-		return
-	}
-	if hasBlock := g.earliest <= f.Store.Head(); !hasBlock || f.IsCatchingUp() {
-		return
-	}
-
-	if p, ok := f.sources.choose(g, connected, now); ok {
-		f.progress.advance(g, remaining, now)
-		f.request(p.Key, g.earliest-min(f.span, g.offeredBy(p)))
-	}
-}
-
-func (f *Fetcher) request(peer types.PublicKey, from uint64) {
-	f.sources.expect(request{peer: peer, from: from, sentAt: f.Clock.Now()})
-	if !f.Links.Send(peer, p2p.KindBlocksRequest, blockwire.EncodeRequest(from)) {
-		f.sources.cancel(peer)
-	}
-}
-
-func (f *Fetcher) giveUp(peer types.PublicKey, reason error) {
-	f.sources.recordFailure(peer, f.Clock.Now())
-	f.Logger.Warn("backfill from peer failed, trying another", "peer", peer.Short(), "error", reason)
-}
-
-// process stores the next batch of a response, and releases the response after its last one. It reports false if the
-// batch must wait.
-func (f *Fetcher) process(r *response) (bool, error) {
-	g := f.gap()
-	first := max(g.floor, r.from)
-	if isOutdated := g.earliest <= first; isOutdated {
-		f.sources.release()
-		return true, nil
-	}
-
-	if span, received := g.earliest-r.from, uint64(len(r.blocks)); received < span {
-		f.sources.release()
-		if shorter, ok := shorterSpan(span, received); ok {
-			f.request(r.peer, g.earliest-shorter)
-		} else {
-			f.giveUp(r.peer, errUndelivered)
-		}
-		return true, nil
-	}
-
-	batch, size := nextBatch(r.blocks[first-r.from : g.earliest-r.from])
-	hasSpace, err := f.Retention.HasSpareSpace(size)
-	f.lacksSpace.Store(!hasSpace)
-	if err != nil || !hasSpace || f.Retention.IsCounting() {
-		return false, err
-	}
-
-	isValid, err := f.extend(g.earliest, r.peer, batch)
-	if isValid {
-		f.sources.recordDelivery(r.peer)
-		f.span = spanAfter(len(batch), size)
-	}
-	if isLast := g.earliest-uint64(len(batch)) == first; isLast || !isValid {
-		f.sources.release()
-	}
-
-	if isOvertaken := errors.Is(err, store.ErrNotAdjacent); isOvertaken {
-		return true, nil // by another state sync
-	}
-	return true, err
-}
-
-// extend verifies the blocks below the earliest one and stores them. An error is not the fault of the peer.
-func (f *Fetcher) extend(earliest uint64, peer types.PublicKey, batch []blockwire.Block) (isValid bool, err error) {
-	child, err := f.header(earliest)
-	if err != nil {
-		return false, err
-	}
-	epochs, err := loadEpochs(f.Store, f.Founders, earliest-uint64(len(batch)), earliest-1)
+func (f *Fetcher) step() (bool, error) {
+	seedless, err := f.seeds.missing()
 	if err != nil {
 		return false, err
 	}
 
-	verified, oldest, fault := verify(child, decode(batch, !f.IsDeciding()), epochs)
-	if fault != nil {
-		f.OnInvalid()
-		f.giveUp(peer, fault)
+	hasStoredPieces, err := f.processPieces(seedless)
+	if err == nil && !hasStoredPieces { // otherwise seedless is outdated, and the next step follows at once
+		err = f.requestPieces(seedless)
+	}
+	if err != nil {
+		return false, err
+	}
+
+	hasStoredBlocks, err := f.processBlocks(seedless)
+	if err != nil {
+		return false, err
+	}
+	f.requestBlocks()
+
+	busy := hasStoredPieces || hasStoredBlocks
+	f.announceDraws(busy, seedless)
+	f.isIdle.Store(!f.hasNewDraws && seedless.isEmpty() && f.changes.wanted().isEmpty())
+
+	return busy, nil
+}
+
+// processPieces works on received changes or seeds, and reports whether it did.
+func (f *Fetcher) processPieces(seedless gap) (bool, error) {
+	if r, _ := f.seeds.current(); r != nil {
+		f.seeds.receive(r)
+	}
+
+	changes, _ := f.changes.current()
+	canAddSeeds := !seedless.isEmpty() && f.seeds.window.covers(seedless.earliest-1)
+	if changes == nil && !canAddSeeds {
 		return false, nil
 	}
 
-	f.oldest = oldest
-	if len(verified) < len(batch) {
-		f.unproven.Store(earliest - uint64(len(verified)) - 1)
-		f.Logger.Warn("backfill cannot verify older blocks, because their validator set is pruned", "height", f.unproven.Load())
+	if hasSpace, err := f.hasSpace(maxBatchBytes); !hasSpace {
+		return false, err
 	}
-
-	if unfit := slices.IndexFunc(verified, func(b store.Commit) bool { return !f.Retention.Admit(b) }); unfit >= 0 {
-		verified = verified[:unfit]
+	if changes != nil {
+		return true, f.changes.process(changes)
 	}
-	return true, f.write(earliest, verified)
+	return true, f.seeds.addToStored(seedless)
 }
 
-// header returns that of the earliest block, or store.ErrNotAdjacent after another state sync.
-func (f *Fetcher) header(earliest uint64) (*types.Header, error) {
-	if f.oldest != nil && f.oldest.Height == earliest {
-		return f.oldest, nil
+// requestPieces sends one request at a time, because a peer drops a second one while the first is queued.
+func (f *Fetcher) requestPieces(seedless gap) error {
+	f.changes.expire()
+	f.seeds.expire()
+
+	seeds := seedless
+	if blocks := f.blocks.wanted(); !blocks.isEmpty() {
+		seeds.floor = blocks.floor
 	}
 
-	block, _, err := chain.NewHistory(f.Store).Block(earliest)
-	if kind := errdefs.KindOf(err); kind == errdefs.NotFound || kind == errdefs.Pruned {
-		return nil, store.ErrNotAdjacent
-	}
-	if err != nil {
-		return nil, err
-	}
-	return &block.Header, nil
-}
-
-func (f *Fetcher) write(earliest uint64, blocks []store.Commit) error {
-	if len(blocks) == 0 {
+	isNeeded := !seeds.isEmpty() || !f.changes.wanted().isEmpty()
+	if f.changes.isBusy() || f.seeds.isBusy() || (isNeeded && !f.mayRequest()) {
 		return nil
 	}
 
-	noEvents, err := eventlog.MarkMissing(f.Store, earliest)
-	if err != nil {
+	if err := f.changes.requestNext(); err != nil || f.changes.isBusy() {
 		return err
 	}
-	// Proofs need the validators of their block, and state sync stores only those after each change.
-	founders := store.Change{Key: blockmeta.ValidatorSetKey(f.Founders.Hash()), Value: f.Founders.Encode()}
-	blocks[0].Meta = append(blocks[0].Meta, noEvents, founders)
+	f.seeds.requestNext(seeds)
+	return nil
+}
 
-	f.recent.begin(earliest)
-	err = f.Store.Prepend(blocks...)
-	f.recent.end(f.Clock.Now())
-
-	if err == nil {
-		f.OnStored(len(blocks))
+// processBlocks works on a batch of received blocks, and reports whether it did.
+func (f *Fetcher) processBlocks(seedless gap) (bool, error) {
+	r, _ := f.blocks.current()
+	if r == nil {
+		return false, nil
 	}
-	return err
+
+	// Storing the seeds with their blocks saves a second pass.
+	if awaitsSeeds := seedless.isEmpty() && f.seeds.expectsResponse(); awaitsSeeds {
+		return false, nil
+	}
+	return f.blocks.process(r, f.hasSpace)
+}
+
+// requestBlocks asks the next peer, unless the node waits for a response or still has one.
+func (f *Fetcher) requestBlocks() {
+	f.blocks.expire()
+	if f.blocks.isBusy() {
+		return
+	}
+
+	earliest := f.FirstProvenHeight()
+	var remaining uint64
+	if all := (gap{floor: f.Retention.Floor(), earliest: earliest}); !all.isEmpty() {
+		remaining, _ = f.blocks.offer(all, f.Peers.Connected())
+	}
+
+	if remaining == 0 {
+		f.progress.finish(earliest)
+	} else if f.mayRequest() && f.blocks.requestNext() {
+		f.progress.advance(earliest, remaining, f.Clock.Now())
+	}
+}
+
+// mayRequest reports whether the node has a block by which to verify older ones, and has no newer ones to fetch.
+func (f *Fetcher) mayRequest() bool {
+	return f.Store.EarliestHeight() <= f.Store.Head() && !f.IsCatchingUp()
+}
+
+func (f *Fetcher) hasSpace(size int) (bool, error) {
+	hasSpace, err := f.Retention.HasSpareSpace(size)
+	f.lacksSpace.Store(!hasSpace)
+
+	return hasSpace && err == nil, err
+}
+
+// announceDraws calls OnDraws once backfill rests, because each call can start the audit of all draws again.
+func (f *Fetcher) announceDraws(isBusy bool, seedless gap) {
+	f.hasNewDraws = f.hasNewDraws || isBusy
+	if isBusy || !f.hasNewDraws {
+		return
+	}
+
+	proven := f.FirstProvenHeight()
+	if f.blockProgress(proven).isActive() || f.seedProgress(seedless).isActive() {
+		return
+	}
+
+	f.hasNewDraws = false
+	f.OnDraws(max(proven, seedless.earliest))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/internal/blockwire"
 	"github.com/posnet/posnet/node/internal/eventlog"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/test/testchain"
@@ -20,7 +21,7 @@ var archive = config.Storage{}
 func TestFetchesWhatItKeepsAndPeersHave(t *testing.T) {
 	for _, c := range []struct{ keepBlocks, offered, want uint64 }{{0, 1, 1}, {100, 1, 1}, {15, 1, 6}, {15, 9, 9}, {3, 1, firstExecuted}} {
 		f := newFixture(t, config.Storage{KeepBlocks: c.keepBlocks})
-		f.must(f.db.PutMeta(store.Change{Key: blockmeta.ValidatorSetKey(f.Founders.Hash())})) // as after a state sync
+		f.must(f.db.PutMeta(store.Change{Key: blockmeta.ValidatorSetKey(source().Blocks[0].Set.Hash())})) // as after a state sync
 		f.connect(onlyPeer, c.offered)
 		before, _ := f.Status()
 
@@ -33,14 +34,15 @@ func TestFetchesWhatItKeepsAndPeersHave(t *testing.T) {
 		if s, earliest := f.Status(); s != before || earliest != firstExecuted {
 			t.Errorf("%+v: the status changes at once to %+v, from block %d", c, s, earliest)
 		}
-		if s := f.settledStatus(); s != (message.Backfill{ExecutedFrom: firstExecuted}) {
+		if s := f.settledStatus(); s != (message.Backfill{ExecutedFrom: firstExecuted, DrawsFrom: c.want}) {
 			t.Errorf("%+v: the last status is %+v", c, s)
 		}
+		f.expectDraws(c.want)
 	}
 }
 
-// This node once had the blocks with their draws and events.
-func TestDrawsAndEventsStayMissing(t *testing.T) {
+// This node once had the blocks with their events.
+func TestEventsStayMissing(t *testing.T) {
 	f := newFixture(t, archive)
 	f.connect(onlyPeer, 9)
 	f.run()
@@ -53,7 +55,7 @@ func TestDrawsAndEventsStayMissing(t *testing.T) {
 	f.expect(1)
 
 	if _, err := f.chain.BlockMeta(5); errdefs.KindOf(err) != errdefs.Pruned {
-		t.Errorf("the draw: %v", err)
+		t.Errorf("the metadata of an executed block: %v", err)
 	}
 	if s, err := f.chain.Summary(5); err != nil || s.Hash != source().Blocks[4].Header.Hash() || s.Records != 1 {
 		t.Errorf("the summary is %+v: %v", s, err)
@@ -171,7 +173,7 @@ func TestLeavesOtherResponsesToBlockSync(t *testing.T) {
 	old, recent := blockwire.EncodeResponse(blocksFrom(1)), blockwire.EncodeResponse(blocksFrom(head))
 
 	got := []bool{
-		f.HandleResponse(otherPeer, old), f.HandleResponse(onlyPeer, recent), f.HandleResponse(onlyPeer, old), f.HandleResponse(onlyPeer, old),
+		f.HandleBlocks(otherPeer, old), f.HandleBlocks(onlyPeer, recent), f.HandleBlocks(onlyPeer, old), f.HandleBlocks(onlyPeer, old),
 	}
 	if want := []bool{false, false, true, false}; !slices.Equal(got, want) {
 		t.Errorf("it claims %v, want %v", got, want)
@@ -218,42 +220,6 @@ func TestStaysWithinMaxBytes(t *testing.T) {
 	f.expect(earliest)
 }
 
-func TestEndsAtPrunedValidatorSet(t *testing.T) {
-	changes := source().ValidatorSetChanges(firstExecuted)
-	f := newFixture(t, archive)
-	f.must(f.db.PutMeta(store.Change{Key: blockmeta.ValidatorSetChangeKey(changes[0].Header.Height)}))
-
-	f.run()
-	f.expect(changes[1].Header.Height + 1)
-	f.expectObstacle()
-	if f.invalid > 0 || f.requests > 1 {
-		t.Errorf("%d of %d responses count as invalid", f.invalid, f.requests)
-	}
-}
-
-// olderStore is the store as release 0.5.0 sees it.
-type olderStore struct{ store.Backfiller }
-
-func (s olderStore) EarliestHeight() uint64 { return s.FirstExecutedHeight() }
-
-func TestRollbackLeavesNoBlockWithoutItsValidators(t *testing.T) {
-	f := newFixture(t, archive)
-	f.run()
-
-	db := f.db
-	f.db = olderStore{db}
-	f.restart(config.Storage{KeepBlocks: head - firstExecuted + 1})
-	f.work(0)
-
-	f.db = db
-	f.restart(archive)
-	f.run()
-
-	changes := source().ValidatorSetChanges(firstExecuted)
-	f.expect(changes[len(changes)-1].Header.Height + 1)
-	f.expectObstacle()
-}
-
 func TestStateSyncOvertakesAResponse(t *testing.T) {
 	f := newFixture(t, archive)
 	f.work(0)
@@ -266,6 +232,37 @@ func TestStateSyncOvertakesAResponse(t *testing.T) {
 	}
 }
 
+func TestTellsNotYetFromNever(t *testing.T) {
+	f := newFixture(t, config.Storage{KeepBlocks: 15})
+	expect := func(when string, first uint64) {
+		t.Helper()
+		for height := range uint64(firstExecuted) {
+			if got := f.WillHave(pruned.Missing{Height: height}); got != (height >= first) {
+				t.Errorf("%s: it will have block %d: %v", when, height, got)
+			}
+		}
+	}
+
+	expect("with an archive", 6)
+	f.connect(onlyPeer, 9)
+	expect("with a peer that has pruned", 9)
+
+	f.Peers.Disconnect(onlyPeer)
+	expect("without peers", firstExecuted)
+	f.isConnecting = true
+	expect("right after a start", 6)
+
+	f.isConnecting = false
+	f.connect(onlyPeer, 9)
+	f.Retention = fullVolume{f.pruner}
+	f.run()
+	expect("with a full volume", firstExecuted)
+
+	f.Retention = f.pruner
+	f.run()
+	expect("if the blocks have arrived since the request", 9)
+}
+
 // No response stops the node, or gets a block stored that is not the committed one.
 func FuzzResponse(f *testing.F) {
 	f.Add(blockwire.EncodeResponse(blocksFrom(firstExecuted - 1)[:1]))
@@ -275,7 +272,8 @@ func FuzzResponse(f *testing.F) {
 		n := newFixture(t, archive)
 		n.connect(onlyPeer, firstExecuted-1)
 		n.work(0)
-		n.HandleResponse(onlyPeer, payload)
+		n.respond() // with the seed
+		n.HandleBlocks(onlyPeer, payload)
 		n.work(0)
 
 		earliest := n.db.EarliestHeight()

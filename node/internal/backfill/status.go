@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -21,29 +22,84 @@ const (
 	logInterval = 10 * time.Second
 )
 
+// progress is the state of the blocks, or of their seeds.
+type progress struct {
+	remaining uint64 // that a peer offers
+	obstacle  string // why they do not arrive; empty if they do
+}
+
+func (p progress) isActive() bool { return p.remaining > 0 && p.obstacle == "" }
+
+// reaches reports whether a height will be there, if that of another one is the lowest so far.
+func (p progress) reaches(height, lowest uint64) bool {
+	return height >= lowest || (p.isActive() && height >= lowest-p.remaining)
+}
+
+// blockProgress returns the progress of the blocks below a height.
+func (f *Fetcher) blockProgress(earliest uint64) progress {
+	connected, unproven := f.Peers.Connected(), f.changes.wanted()
+	remaining, deliversBlocks := f.blocks.offer(gap{floor: f.Retention.Floor(), earliest: earliest}, connected)
+	_, deliversChanges := f.changes.offer(unproven, connected)
+
+	p := progress{remaining: remaining}
+	switch {
+	case remaining == 0:
+	case f.lacksSpace.Load():
+		p.obstacle = "the volume has too little free space"
+	case !unproven.isEmpty() && !deliversChanges:
+		p.obstacle = fmt.Sprintf("the peers do not deliver the validator set of block %d", unproven.floor)
+	case !deliversBlocks:
+		p.obstacle = "the peers do not deliver the blocks that they announce"
+	}
+	return p
+}
+
+// seedProgress returns the progress of the seeds of stored blocks. A peer does not announce its seeds, so one that has
+// none offers nothing.
+func (f *Fetcher) seedProgress(seedless gap) progress {
+	if seedless.isEmpty() || f.lacksSpace.Load() {
+		return progress{}
+	}
+
+	if remaining, isCredible := f.seeds.offer(seedless, f.Peers.Connected()); isCredible {
+		return progress{remaining: remaining}
+	}
+	return progress{}
+}
+
 // Status returns the progress, and the earliest height that goes with it.
 func (f *Fetcher) Status() (status message.Backfill, earliest uint64) {
-	stored := f.Store.EarliestHeight() // first, so that its write is among the recent ones
-	earliest = f.recent.earliestBefore(stored, f.Clock.Now())
+	stored := f.FirstProvenHeight() // first, so that its write is among the recent ones
+	earliest = f.blocks.recent.earliestBefore(stored, f.Clock.Now())
+	seedless, _ := f.seeds.missing() // an error of the store stops the node
 
-	remaining, isCredible := f.sources.offer(gap{floor: f.Retention.Floor(), earliest: earliest}, f.Peers.Connected())
-	status = message.Backfill{Remaining: remaining, ExecutedFrom: max(earliest, f.Store.FirstExecutedHeight())}
-
-	switch unproven := f.unproven.Load(); {
+	p := f.blockProgress(earliest)
+	switch {
 	case earliest > stored:
-		status.Active = true
-		status.Remaining = max(remaining, earliest-stored)
-	case remaining == 0:
-	case unproven+1 >= earliest:
-		status.Obstacle = fmt.Sprintf("the validator set of block %d is pruned, so the node cannot verify its certificate", unproven)
-	case f.lacksSpace.Load():
-		status.Obstacle = "the volume has too little free space"
-	case !isCredible:
-		status.Obstacle = "the peers do not deliver the blocks that they announce"
-	default:
-		status.Active = true
+		p = progress{remaining: max(p.remaining, earliest-stored)}
+	case p.remaining == 0:
+		p = f.seedProgress(seedless)
 	}
-	return status, earliest
+
+	return message.Backfill{
+		Active: p.isActive(), Remaining: p.remaining, Obstacle: p.obstacle,
+		ExecutedFrom: max(earliest, f.Store.FirstExecutedHeight()), DrawsFrom: max(earliest, seedless.earliest),
+	}, earliest
+}
+
+// WillHave reports whether the node is fetching what a request has missed, or has got it since.
+func (f *Fetcher) WillHave(m pruned.Missing) bool {
+	if isKept := m.Height >= f.Retention.Floor(); isKept && f.IsConnecting() {
+		return true // a client that has lost its connection in a restart returns sooner than the peers
+	}
+
+	proven := f.FirstProvenHeight()
+	if !m.IsDraw || m.Height < proven {
+		return m.Height > 0 && f.blockProgress(proven).reaches(m.Height, proven)
+	}
+
+	seedless, err := f.seeds.missing()
+	return err == nil && f.seedProgress(seedless).reaches(m.Height, seedless.earliest)
 }
 
 // recentWrites has the writes that are in progress or younger than reportDelay, the oldest first.
@@ -98,12 +154,12 @@ type progressLog struct {
 	loggedAt  time.Time
 }
 
-func (p *progressLog) advance(g gap, remaining uint64, now time.Time) {
+func (p *progressLog) advance(earliest, remaining uint64, now time.Time) {
 	switch {
 	case !p.isRunning:
-		p.log.Info("backfill started", "oldest", g.earliest, "remaining", remaining)
+		p.log.Info("backfill started", "oldest", earliest, "remaining", remaining)
 	case now.Sub(p.loggedAt) >= logInterval:
-		p.log.Info("backfill continues", "oldest", g.earliest, "remaining", remaining)
+		p.log.Info("backfill continues", "oldest", earliest, "remaining", remaining)
 	default:
 		return
 	}
@@ -112,9 +168,9 @@ func (p *progressLog) advance(g gap, remaining uint64, now time.Time) {
 	p.loggedAt = now
 }
 
-func (p *progressLog) finish(g gap) {
+func (p *progressLog) finish(earliest uint64) {
 	if p.isRunning {
 		p.isRunning = false
-		p.log.Info("backfill ended", "oldest", g.earliest)
+		p.log.Info("backfill ended", "oldest", earliest)
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
@@ -19,19 +19,24 @@ type epoch struct {
 	set  *types.ValidatorSet
 }
 
+// loadEpoch returns the epoch that begins with the last stored change below a height.
+func loadEpoch(db store.Store, founders *types.ValidatorSet, height uint64) (epoch, error) {
+	before, err := blockmeta.LastValidatorSetChange(db, 1, height-1)
+	if before == nil {
+		return epoch{from: 1, set: founders}, err
+	}
+
+	return epoch{from: before.Header.Height + 1, set: before.Validators}, nil
+}
+
 // loadEpochs returns the epochs of the heights from first to last, the oldest first.
 func loadEpochs(db store.Store, founders *types.ValidatorSet, first, last uint64) ([]epoch, error) {
-	before, err := blockmeta.LastValidatorSetChange(db, 1, first-1)
+	oldest, err := loadEpoch(db, founders, first)
 	if err != nil {
 		return nil, err
 	}
 
-	epochs := []epoch{{from: first, set: founders}}
-	if before != nil {
-		epochs[0].set = before.Validators
-	}
-
-	for {
+	for epochs := []epoch{oldest}; ; {
 		next, err := blockmeta.LoadValidatorSetChanges(db, epochs[len(epochs)-1].from, 1)
 		if len(next) == 0 || next[0].Header.Height >= last {
 			return epochs, err
@@ -40,58 +45,48 @@ func loadEpochs(db store.Store, founders *types.ValidatorSet, first, last uint64
 	}
 }
 
-// verify checks the blocks that precede a trusted header, and returns them for the store, the newest first. The epochs
+// epochAt returns the epoch of a height that some epochs cover.
+func epochAt(epochs []epoch, height uint64) epoch {
+	later := sort.Search(len(epochs), func(i int) bool { return epochs[i].from > height })
+	return epochs[later-1]
+}
+
+// verify checks the blocks that precede a trusted header, the newest first, and returns how many are proven. The epochs
 // cover their heights. An error is the fault of the peer.
 //
-// The result ends early at a genuine block whose validators the epochs lack. No peer is to blame for that.
-func verify(child *types.Header, batch []decodedBlock, epochs []epoch) (verified []store.Commit, oldest *types.Header, err error) {
+// The count ends early at a genuine block whose validators the epochs lack. No peer is to blame for that.
+func verify(child *types.Header, blocks []decodedBlock, epochs []epoch) (count int, err error) {
 	var certificates []*types.Certificate
 
-	for _, decoded := range slices.Backward(batch) {
+	for _, b := range blocks {
 		height, hash := child.Height-1, child.Prev
-		block, certificate := decoded.block, decoded.certificate
-		if decoded.err != nil {
-			return nil, nil, fmt.Errorf("block %d: %w", height, decoded.err)
+		if b.err != nil {
+			return 0, fmt.Errorf("block %d: %w", height, b.err)
 		}
-		if found := block.Header.Hash(); found != hash {
-			return nil, nil, fmt.Errorf("block %d has the hash %s, expected %s", height, found.Short(), hash.Short())
+		if b.hash != hash {
+			return 0, fmt.Errorf("block %d has the hash %s, expected %s", height, b.hash.Short(), hash.Short())
 		}
 
-		for epochs[len(epochs)-1].from > height {
-			epochs = epochs[:len(epochs)-1]
-		}
-		set := epochs[len(epochs)-1].set
-		if set.Hash() != block.Header.Validators {
+		set := epochAt(epochs, height).set
+		if set.Hash() != b.block.Header.Validators {
 			break
 		}
-		if err := validation.CheckQuorum(height, hash, set, certificate); err != nil {
-			return nil, nil, err
+		if err := validation.CheckQuorum(height, hash, set, b.certificate); err != nil {
+			return 0, err
 		}
 
-		slices.SortFunc(certificate.Signatures, compareSigners) // the order is promised to clients, and not signed
-		certificates = append(certificates, certificate)
-		verified = append(verified, store.Commit{
-			Height: height, Block: decoded.raw, Certificate: certificate.Encode(), Records: block.IDs(),
-			Meta: []store.Change{summarize(block, hash)},
-		})
-		child = &block.Header
+		slices.SortFunc(b.certificate.Signatures, compareSigners)
+		certificates = append(certificates, b.certificate)
+		child = &b.block.Header
 	}
 
 	if err := cmp.Or(types.VerifyCertificates(child.Network, certificates)...); err != nil {
-		return nil, nil, err
+		return 0, err
 	}
-	return verified, new(*child), nil // a copy, which does not retain the response
+	return len(certificates), nil
 }
 
+// compareSigners gives a certificate the order that is promised to clients. That order is not signed.
 func compareSigners(a, b types.CertificateSignature) int {
 	return bytes.Compare(a.Validator[:], b.Validator[:])
-}
-
-func summarize(b *types.Block, hash types.Hash) store.Change {
-	h := &b.Header
-	summary := blockmeta.BlockMeta{
-		Round: h.Round, Winner: h.Winner, Proposer: h.Proposer, Hash: hash, Time: h.Time, Records: blockstats.Records(b),
-	}
-
-	return store.Change{Key: blockmeta.SummaryKey(h.Height), Value: summary.Encode()}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/internal/accountfilter"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -83,9 +84,9 @@ func (x *Index) pageStart(account types.Account, cursor string, status message.I
 }
 
 func prunedCursorError(p position, earliest uint64) error {
-	return errdefs.Pruned.Errorf(
+	return pruned.Missing{Height: p.height()}.Wrap(errdefs.Pruned.Errorf(
 		"the cursor is at block %d, which this node has pruned: its oldest is block %d; use a node that keeps all blocks",
-		p.height(), earliest)
+		p.height(), earliest))
 }
 
 // readRecords returns the records at the first positions. It stops at a limit, or at a pruned block.

@@ -4,6 +4,7 @@ import (
 	"sort"
 
 	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -108,8 +109,8 @@ func (x *Index) BlockHeight(hash types.Hash) (uint64, error) {
 	if status.Building {
 		older = "is still indexing older ones: try again later"
 	}
-	return 0, errdefs.NotFound.Errorf("no block from height %d on has hash %s, and this node %s",
-		status.From, hash, older)
+	err = errdefs.NotFound.Errorf("no block from height %d on has hash %s, and this node %s", status.From, hash, older)
+	return 0, pruned.Missing{Height: status.From - 1}.Wrap(err)
 }
 
 // NonEmptyBlocks returns the heights of the blocks with records up to a height, the newest first, at most limit.

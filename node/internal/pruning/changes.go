@@ -69,6 +69,23 @@ func (g *gap) absorb(c, next blockmeta.ValidatorSetChange) bool {
 	return false
 }
 
+// KeepChangesAfter returns the write that lowers the mark of pruned changes, so that the blocks after a stored change count as
+// proven. Height 0 stands for the genesis. There is no write if the mark is low enough.
+//
+// The sets before that change are unknown, so it stays. The later ones are examined again.
+func (p *Pruner) KeepChangesAfter(height uint64) ([]store.Change, error) {
+	key := []byte{blockmeta.KeyPrunedChanges}
+	raw, isMarked, err := p.store.Meta(key)
+	if err != nil || !isMarked || types.NewDecoder(raw).Uint64() <= height {
+		return nil, err
+	}
+
+	if height == 0 {
+		return []store.Change{{Key: key}}, nil
+	}
+	return []store.Change{{Key: key, Value: (&gap{next: height}).encode()}}, nil
+}
+
 func sharesOf(set *types.ValidatorSet) map[types.PublicKey]uint64 {
 	shares := make(map[types.PublicKey]uint64, set.Len())
 	for _, v := range set.List() {

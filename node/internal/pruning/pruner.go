@@ -51,8 +51,8 @@ func New(c Config) *Pruner {
 	}
 }
 
-// Store returns the store through which the chain and state sync must write. The pruner could otherwise delete a
-// validator set or participants that they have just stored again.
+// Store returns the store through which the chain, state sync and backfill must write. The pruner could otherwise
+// delete a validator set or participants that they have just stored again.
 func (p *Pruner) Store() store.Store { return p.store }
 
 // Step does a small piece of work, and reports whether there was any. It keeps the blocks from the height needed on.

@@ -194,6 +194,10 @@ type Draw struct {
 	Order        []Slot        `json:"order"`        // the first entries only; see the argument limit
 	Winner       *Winner       `json:"winner"`       // null until the block is committed
 	Proof        Hex           `json:"proof"`        // the VRF proof of the block; empty until it is committed
+
+	// ParticipantsUnknown is true for a backfilled block of a network that admits guests. No header names them, so the node
+	// cannot verify who took part. Participants and Order are then empty, and TotalWeight is 0.
+	ParticipantsUnknown bool `json:"participantsUnknown,omitempty"`
 }
 
 // Participant is a participant of a draw.
@@ -223,7 +227,7 @@ type Slot struct {
 // Fairness is the response of op fairness: the statistical tests over all draws. The p-values of
 // GoodnessOfFit, Uniformity and Serial are valid for a single test, PValue for any number of tests.
 type Fairness struct {
-	FromHeight    uint64             `json:"from"`         // the first height that counts: 1, unless older blocks were unavailable when the node started
+	FromHeight    uint64             `json:"from"`         // the first height that counts: 1, unless the node lacks older draws or their participants
 	Draws         uint64             `json:"draws"`        // number of heights that count
 	PValue        float64            `json:"pValue"`       // upper bound for the probability that a fair lottery ever looks so unfair
 	Fair          bool               `json:"fair"`         // pValue >= significance

@@ -25,9 +25,11 @@ const (
 	ReasonTimeOutOfRange ErrorReason = "TimeOutOfRange"
 	// ReasonUnknownOperation (404) means that the node does not have the operation. It may be too old.
 	ReasonUnknownOperation ErrorReason = "UnknownOperation"
-	// ReasonPruned (404) means that the node has deleted the requested blocks, or lacks their draws and events.
+	// ReasonPruned (404) means that the node has deleted the requested blocks, or lacks their draws or events.
 	// Another node may have them.
 	ReasonPruned ErrorReason = "Pruned"
+	// ReasonBackfilling (429) means that the node is still fetching the requested blocks or draws from its peers.
+	ReasonBackfilling ErrorReason = "Backfilling"
 	// ReasonMissingArgument (500) means that the request lacks a required argument.
 	ReasonMissingArgument ErrorReason = "MissingArgument"
 )

@@ -210,6 +210,9 @@ export interface Draw {
   winner: Winner | null;
   /** the VRF proof of the block; empty until it is committed */
   proof: string;
+  /** ParticipantsUnknown is true for a backfilled block of a network that admits guests. No header names them, so the node
+   * cannot verify who took part. Participants and Order are then empty, and TotalWeight is 0. */
+  participantsUnknown?: boolean;
 }
 
 /** Later releases can add kinds and reasons. */
@@ -248,7 +251,7 @@ export interface EventQuery {
 
 /** Fairness is the response of op fairness: the statistical tests over all draws. */
 export interface Fairness {
-  /** the first height that counts: 1, unless older blocks were unavailable when the node started */
+  /** the first height that counts: 1, unless the node lacks older draws or their participants */
   from: number;
   /** number of heights that count */
   draws: number;
@@ -968,15 +971,17 @@ export interface Status {
   poolSubscribers?: number;
   /** Backfill is absent up to release 0.5.0, whose nodes never fetch the blocks below a snapshot. */
   backfill?: {
-    /** Active is true while the node lacks older blocks that it should keep and that a connected peer offers. It is
-     * fetching them, and its oldest block falls. */
+    /** Active is true while the node lacks older blocks that it should keep, or their draws, and a connected peer offers
+     * them. It is fetching them. */
     active: boolean;
     /** Remaining is the number of these blocks. It also counts them while there is an obstacle. */
     remaining?: number;
     /** Obstacle is why the node does not get the remaining blocks. Active is false meanwhile. */
     obstacle?: string;
-    /** ExecutedFrom is the height of the oldest block that is not backfilled. Older ones lack their draws and events. */
+    /** ExecutedFrom is the height of the oldest block that is not backfilled. Older ones lack their events. */
     executedFrom: number;
+    /** DrawsFrom is the height of the oldest block that has its draw. Release 0.6.0 omits it, and has draws from ExecutedFrom on. */
+    drawsFrom?: number;
   };
   /** LastRevert is where the newest revert led. It is absent without a revert, and after one by release 0.5.0. */
   lastRevert?: {
