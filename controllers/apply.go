@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 // apply carries out a plan: first for the objects of the network, then for those of its test, then for the nodes.
@@ -38,6 +39,9 @@ func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desi
 	r.newMover(s, d, out).unlockKeys(ctx) // also during a pause, because only this process has the evidence
 	for _, w := range d.actions.Warnings {
 		r.recordEvent(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
+	}
+	for _, gap := range d.actions.RemovedBlocks {
+		r.recordEvent(ctx, s.network, gap.Node, corev1.EventTypeWarning, converge.EventBlocksLost, "%s", gap.DescribeLoss())
 	}
 
 	if d.hasOnlyBudgets { // also during a pause, which must hold up no drain

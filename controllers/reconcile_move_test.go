@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 const claimOfD, podOfD = "data-alpha-d-0", "alpha-d-0"
@@ -73,6 +74,44 @@ var moveScenarios = []inputScenario{
 			c.poll(102)
 			c.wantMoveOfD()
 			c.wantWarning("BlocksLost", "blocks 21 to 60")
+		},
+	},
+	{
+		name:  "nodes that all prune for space hold up no move",
+		start: newHostedCluster,
+		needs: []string{"Validators.LacksSpace"},
+		run: func(c *memoryCluster) {
+			c.editStatus = func(node string, s *message.Status) {
+				s.EarliestHeight, s.Backfill, s.Disk = 31, &message.Backfill{}, message.Disk{Size: 1 << 30, Free: 1 << 28}
+				s.StartedAt = message.Timestamp(types.TimeOf(c.clock.Now().Add(-time.Hour)))
+				s.Time = message.Timestamp(types.TimeOf(c.clock.Now()))
+				if node == "d" {
+					s.EarliestHeight = 21
+				}
+			}
+			c.poll(100)
+			c.drainD()
+			c.wantMoveOfD()
+		},
+	},
+	{
+		name:  "the removal of an archive names its blocks",
+		start: newHostedCluster,
+		needs: []string{"Validators.IsArchive"},
+		run: func(c *memoryCluster) {
+			c.editStatus = func(node string, s *message.Status) {
+				s.EarliestHeight = 21
+				if node == "d" {
+					s.Archive = &message.ArchiveStatus{}
+				}
+			}
+			c.edit(removeD)
+			c.chain = c.chain[:3]
+			c.poll(100)
+			c.reconcileAfter(time.Second)
+			if !slices.ContainsFunc(c.events, func(e string) bool { return strings.Contains(e, "BlocksLost") }) {
+				c.t.Fatalf("the Events are %v", c.events)
+			}
 		},
 	},
 	{

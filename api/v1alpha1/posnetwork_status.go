@@ -312,6 +312,15 @@ type ValidatorStatus struct {
 	// +optional
 	OldestBlock int64 `json:"oldestBlock,omitempty"`
 
+	// backfill says whether the node fetches older blocks: Active, Idle, Blocked, or NoSpace if its volume holds no more.
+	// It is absent if the node is offline, or older than release 0.6.0.
+	// +optional
+	Backfill string `json:"backfill,omitempty"`
+
+	// backfillObstacle is the reason that the node reports while backfill is Blocked.
+	// +optional
+	BackfillObstacle string `json:"backfillObstacle,omitempty"`
+
 	// drawn is the number of heights at which the validator was drawn first.
 	// +optional
 	Drawn int64 `json:"drawn"`

@@ -137,3 +137,17 @@ type TestSample struct {
 	// +optional
 	P99 metav1.Duration `json:"p99,omitzero"`
 }
+
+// TestBackfill is what a test remembers in order to notice that nodes no longer fetch blocks.
+type TestBackfill struct {
+	// time of the last progress.
+	Time metav1.MicroTime `json:"time"`
+
+	// position is a number that falls with progress.
+	// +optional
+	Position int64 `json:"position,omitempty"`
+
+	// idle is true if no node has reported that it fetches blocks.
+	// +optional
+	Idle bool `json:"idle,omitempty"`
+}

@@ -175,6 +175,14 @@ type TestStepStatus struct {
 	// +listType=atomic
 	Wiped []string `json:"wiped,omitempty"`
 
+	// lostBlocks names the blocks within keepBlocks that the step's wipe deletes, although no other node has them.
+	// +optional
+	LostBlocks string `json:"lostBlocks,omitempty"`
+
+	// backfill is the progress of the nodes that fetch older blocks, while the step's wipe waits for them.
+	// +optional
+	Backfill *TestBackfill `json:"backfill,omitempty"`
+
 	// records is the number of committed entries of delegate and undelegate.
 	// +optional
 	Records int64 `json:"records,omitempty"`

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/protocol/archive"
 	"github.com/posnet/posnet/internal/protocol/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -162,6 +163,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		v.CannotRestart = n.CannotRestart
 		v.FullNode = e.stakes.isFullNode(n)
 		v.Staking = e.pools[n.Name]
+		v.Backfill, v.BackfillObstacle = describeBackfill(n.Status)
 		if n.Status != nil {
 			v.Height = toInt64(n.Status.Height)
 			v.OldestBlock = toInt64(n.Status.EarliestHeight)
@@ -179,6 +181,15 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		out = append(out, v)
 	}
 	return out
+}
+
+func describeBackfill(s *message.Status) (state, obstacle string) {
+	if s == nil || s.Backfill == nil {
+		return "", ""
+	}
+
+	b := archive.BackfillOf(s)
+	return string(b.State), b.Obstacle
 }
 
 func (e *evaluation) conditions(checks []conditionCheck, previous []metav1.Condition) []metav1.Condition {

@@ -187,10 +187,7 @@ func (w faultWatch) findEffect(current *step, s *v1alpha1.TestStepStatus, f test
 				return issue, false
 			}
 		}
-		if issue, isFound := wipeGuard(w).findShortened(); isFound {
-			return issue, false
-		}
-		return testfault.ListNames(f.Validators) + " started without data and caught up", true
+		return wipeGuard(w).findRestored(f.Validators)
 	case f.Field == testfault.Equivocate && w.Network.Spec.Staking != nil:
 		return w.findBans(f.Validators)
 	}
@@ -248,7 +245,7 @@ func (w faultWatch) awaitEffect(c *v1alpha1.TestCheck, overtime time.Duration) o
 	}
 
 	limit := recoveryTimeout + rejoinTimeouts*w.Network.Spec.Consensus.ProposeTimeout.Duration
-	if overtime > limit {
+	if overtime > limit && !wipeGuard(w).isFetching() {
 		return w.timeOut(c,
 			fmt.Sprintf("a wiped node was not restored within %v after the step: %s", limit, c.Evidence))
 	}

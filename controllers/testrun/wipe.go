@@ -3,6 +3,10 @@ package testrun
 import (
 	"fmt"
 	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
@@ -12,7 +16,7 @@ import (
 )
 
 // wipeGuard postpones the wipe of a step while it may delete the last copy of a block. The nodes keep running
-// meanwhile, so that another archive can catch up from them. The reason is the evidence of the step's check.
+// meanwhile, so that others can fetch the blocks from them. The reason is the evidence of the step's check.
 type wipeGuard struct{ *view }
 
 // decide postpones the wipe of a step that has not started, or lets it proceed.
@@ -22,14 +26,51 @@ func (g wipeGuard) decide() {
 		return
 	}
 
-	isDone := func(w testfault.WipedArchive) bool { return slices.Contains(s.Wiped, w.Name) }
-	err := testfault.CheckBlocks(slices.DeleteFunc(g.wipedArchives(), isDone))
+	d := g.deletion()
+	d.Nodes = slices.DeleteFunc(d.Nodes, func(n archive.Holder) bool { return slices.Contains(s.Wiped, n.Name) })
+	verdict := g.watch(archive.PlanDeletion(d))
+	gap, isAwaited := verdict.Awaited()
 
 	c := g.check(s.Name, testfault.Wipe)
 	c.Evidence = ""
-	if err != nil {
+	s.LostBlocks = ""
+
+	switch err := testfault.CheckArchives(verdict); {
+	case err != nil:
 		c.Evidence = err.Error()
+	case isAwaited && gap.IsStalled:
+		c.Evidence = gap.DescribeStall()
+	case isAwaited:
+		c.Evidence = gap.DescribeWait()
+		s.ConfirmTime = *g.now() // the time limit of the step's faults begins when the blocks are copied, or have stalled
+	default:
+		s.LostBlocks = verdict.Describe(archive.Gap.DescribeLoss)
+		s.Backfill = nil
 	}
+}
+
+// watch continues the archive.Watch in the status of the step.
+func (g wipeGuard) watch(v archive.Verdict) archive.Verdict {
+	_, s := g.step()
+
+	var w archive.Watch
+	if b := s.Backfill; b != nil {
+		w = archive.Watch{Since: b.Time.Time, Position: uint64(b.Position), IsIdle: b.Idle}
+	}
+	v = w.Update(v, g.Time)
+
+	s.Backfill = nil
+	if !w.Since.IsZero() {
+		s.Backfill = &v1alpha1.TestBackfill{Time: metav1.NewMicroTime(w.Since), Position: toInt64(w.Position), Idle: w.IsIdle}
+	}
+	return v
+}
+
+// isFetching reports whether wiped nodes still get older blocks, so that the step may exceed its time limit.
+func (g wipeGuard) isFetching() bool {
+	_, s := g.step()
+
+	return s.Backfill != nil && g.Time.Sub(s.Backfill.Time.Time) < archive.StallTimeout
 }
 
 // review decides again until the whole wipe is ordered. From then on, a driver may be deleting the data.
@@ -64,16 +105,34 @@ func (t *Test) exempted(status *v1alpha1.PosTestStatus) []string {
 	return slices.Concat(spared(status), without(t.steps[last].Wipe, status.Steps[last].Wiped))
 }
 
+// findRestored is the effect of a wipe whose nodes have caught up: they also need the older blocks that their peers offer.
+func (g wipeGuard) findRestored(names []string) (evidence string, isRestored bool) {
+	lacking := g.watch(archive.PlanRestoration(g.deletion()))
+	if gap, isAwaited := lacking.Awaited(); isAwaited && gap.IsStalled {
+		return gap.DescribeStall(), false
+	} else if isAwaited {
+		return gap.DescribeWait(), false
+	}
+	if issue, isFound := g.findShortened(); isFound {
+		return issue, false
+	}
+
+	_, s := g.step()
+	result := testfault.ListNames(names) + " started without data and caught up"
+	parts := []string{result, s.LostBlocks, lacking.Describe(archive.Gap.DescribeLack)}
+
+	return strings.Join(without(parts, []string{""}), "; "), true
+}
+
 // findShortened describes a wiped archive that has caught up without its oldest blocks. That is expected only if the
 // blocks were left to an archive that began at a snapshot itself.
 func (g wipeGuard) findShortened() (issue string, isFound bool) {
-	current, _ := g.step()
-	hasPartialArchive := slices.ContainsFunc(g.storedBlocks(), func(n archive.Node) bool {
-		isPartial := n.Status != nil && n.Status.EarliestHeight > 1
-		return isPartial && n.KeepsAllBlocks() && !slices.Contains(current.Wipe, n.Name)
+	d := g.deletion()
+	hasPartialArchive := slices.ContainsFunc(d.Peers, func(n archive.Holder) bool {
+		return n.Status != nil && n.Status.EarliestHeight > 1 && n.KeepsAllBlocks()
 	})
 
-	for _, w := range g.wipedArchives() {
+	for _, w := range testfault.WipedArchives(d) {
 		needsAll := w.IsComplete || !hasPartialArchive
 		if s := g.Nodes[w.Name].Status; needsAll && s != nil && s.EarliestHeight > 1 {
 			return fmt.Sprintf("the archive %s has not got blocks 1 to %d back", w.Name, s.EarliestHeight-1), true
@@ -82,20 +141,32 @@ func (g wipeGuard) findShortened() (issue string, isFound bool) {
 	return "", false
 }
 
-func (g wipeGuard) wipedArchives() []testfault.WipedArchive {
+func (g wipeGuard) deletion() archive.Deletion {
 	current, _ := g.step()
 	head := max(g.status.Network.Height, g.Network.Status.Height)
+	keepBlocks := ptr.Deref(g.Network.Spec.Storage.KeepBlocks, 0)
 
-	return testfault.WipedArchives(current.faults, g.storedBlocks(), uint64(head))
+	return testfault.Deletion(current.faults, g.holders(), uint64(head), uint64(keepBlocks))
 }
 
-func (g wipeGuard) storedBlocks() (nodes []archive.Node) {
+func (g wipeGuard) holders() (nodes []archive.Holder) {
 	for _, v := range topology.Validators(&g.Network.Spec) {
 		n, responds := g.Nodes[v.Name]
 		if responds && n.Status == nil { // a driver need not pass the responses on
-			n.Status = &message.Status{Height: uint64(g.row(v.Name).Height), KeepBlocks: v.KeepBlocks}
+			n.Status = &message.Status{Height: uint64(g.row(v.Name).Height), KeepBlocks: v.KeepBlocks, Ready: n.Online}
 		}
-		nodes = append(nodes, archive.Node{Name: v.Name, Status: n.Status, IsArchive: v.KeepBlocks == 0})
+
+		h := archive.Holder{Node: archive.Node{Name: v.Name, Status: n.Status, IsArchive: v.KeepBlocks == 0}}
+		if responds {
+			h.Backfill = archive.BackfillOf(n.Status)
+		}
+		for _, last := range g.Network.Status.ValidatorStatuses {
+			if last.Name == v.Name {
+				h.LastOldest = uint64(last.OldestBlock)
+				h.LastHeight = uint64(last.Height)
+			}
+		}
+		nodes = append(nodes, h)
 	}
 	return nodes
 }

@@ -1,11 +1,14 @@
 package testrun
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/networktests/testfault"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -69,6 +72,73 @@ func TestWipedArchiveNeedsItsOldestBlock(t *testing.T) {
 		current, s := tt.step()
 		if evidence, isHeld := faultWatch(tt.viewFixture).findEffect(current, s, current.faults[0]); isHeld != tt.isHeld {
 			t.Errorf("%s: got %v: %s", name, isHeld, evidence)
+		}
+	}
+}
+
+// pruningNetwork returns a second step that wipes dave at height 3000. Only he has the blocks 2001 to 2499.
+func pruningNetwork(backfill *message.Backfill) viewFixture {
+	f := viewOf("{}, {wipe: [dave]}").advance(time.Second, 2970)
+	f.Network.Spec.Storage.KeepBlocks = new(int64(1000))
+	for _, name := range []string{"alice", "bob", "carol", "dave"} {
+		f = f.reports(name, func(s *message.Status) { s.EarliestHeight, s.Backfill = 2500, backfill })
+	}
+
+	return f.oldest("dave", 2001)
+}
+
+func TestWipeWaitsForBackfill(t *testing.T) {
+	for name, tt := range map[string]struct {
+		backfill  *message.Backfill
+		perMinute uint64
+		want      string
+	}{
+		"alice fetches the blocks": {&message.Backfill{Active: true}, 25, "wipe after 20 minutes"},
+		"she makes no progress":    {&message.Backfill{Active: true}, 0, "Error"},
+		"her release is too old":   {nil, 0, "wipe after 0 minutes, with a loss"},
+	} {
+		f := pruningNetwork(tt.backfill).begunAgain()
+
+		got := ""
+		for minute := uint64(0); got == ""; minute++ {
+			o := faultWatch(f).confirm()
+			_, s := f.step()
+
+			switch isOrdered := len(f.test.Orders(f.status, f.Network).Wipe) > 0; {
+			case o.verdict != "" && strings.Contains(o.message, "blocks 2001 to 2499"):
+				got = string(o.verdict)
+			case o.verdict != "":
+				got = o.message
+			case isOrdered && strings.Contains(s.LostBlocks, "blocks 2001 to 2499"):
+				got = fmt.Sprintf("wipe after %d minutes, with a loss", minute)
+			case isOrdered:
+				got = fmt.Sprintf("wipe after %d minutes", minute)
+			}
+
+			f.Time = f.Time.Add(time.Minute)
+			wipeGuard(f.oldest("alice", 2500-(minute+1)*tt.perMinute)).review()
+		}
+		if got != tt.want {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}
+
+func TestWipedNodeNeedsItsOlderBlocks(t *testing.T) {
+	f := pruningNetwork(&message.Backfill{Active: true}).oldest("alice", 2001)
+	current, s := f.step()
+
+	for _, poll := range []struct {
+		oldest            uint64
+		isHeld, hasFailed bool
+	}{{2900, false, false}, {2800, false, false}, {2800, false, true}, {2001, true, false}} {
+		f.Time = f.Time.Add(time.Minute)
+		w := faultWatch(f.oldest("dave", poll.oldest))
+
+		evidence, isHeld := w.findEffect(current, s, current.faults[0])
+		hasFailed := !isHeld && w.awaitEffect(w.check(s.Name, testfault.Wipe), time.Hour).verdict != ""
+		if isHeld != poll.isHeld || hasFailed != poll.hasFailed {
+			t.Errorf("%+v: got %v and %v: %s", poll, isHeld, hasFailed, evidence)
 		}
 	}
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -211,8 +210,8 @@ func (n *network) loopState() converge.State {
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
 			Name: planned.Name, Key: planned.Keys.Sign, Stake: planned.Stake, Instance: strconv.Itoa(p.starts),
 			IsLeaving: slices.Contains(n.leaving, planned.Name), IsStopped: slices.Contains(n.orders.Stop, planned.Name),
-			Unknown: polled.State == poll.Unknown, Height: nodestatus.Height(polled.Status),
-		}.WithStanding(polled.Standing), p.isStarted, n.isOutdated(planned)))
+			Unknown: polled.State == poll.Unknown,
+		}.WithStanding(polled.Standing).WithBlocks(polled.Status), p.isStarted, n.isOutdated(planned)))
 	}
 
 	return s

@@ -33,7 +33,7 @@ var layouts = map[string]layout{
 		namesOnly: []string{"events[]", "nodes[]", "steps[].load", "timeline[]"},
 		runnerFields: []string{
 			"network", "steps[].confirmTime", "steps[].generation", "steps[].inFlight", "steps[].messages",
-			"steps[].records", "steps[].wiped[]",
+			"steps[].records", "steps[].wiped[]", "steps[].backfill",
 		},
 	},
 }

@@ -2,8 +2,10 @@ package localnet
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -29,6 +31,23 @@ func addFaultRoutes(mux *http.ServeMux, target livefault.Target) {
 		}
 		return target.Add(r.Context(), r.FormValue("fault"), d)
 	})
+
+	mux.Handle("POST /faults/wipe", serveProgress(func(r *http.Request, report func(wipeProgress)) error {
+		o := livefault.WipeOptions{AcceptsLoss: r.FormValue("acceptsLoss") == "true"}
+		o.Progress = func(state string) { report(wipeProgress{State: state}) }
+
+		result, err := target.Wipe(r.Context(), r.FormValue("fault"), o)
+		if err == nil {
+			report(wipeProgress{Result: &result})
+		}
+		return err
+	}))
+}
+
+// wipeProgress has either the state of a wipe, or its result.
+type wipeProgress struct {
+	State  string                `json:"state,omitempty"`
+	Result *v1alpha1.FaultStatus `json:"result,omitempty"`
 }
 
 // Faults returns the faults of the network.
@@ -43,6 +62,22 @@ func (c faultClient) Check(ctx context.Context, fault string) (harm string, err 
 
 func (c faultClient) Add(ctx context.Context, fault string, d time.Duration) (s v1alpha1.FaultStatus, err error) {
 	err = c.call(ctx, "add", url.Values{"fault": {fault}, "for": {d.String()}}, &s)
+	return s, err
+}
+
+func (c faultClient) Wipe(ctx context.Context, fault string, o livefault.WipeOptions) (s v1alpha1.FaultStatus, err error) {
+	args := url.Values{"fault": {fault}, "acceptsLoss": {strconv.FormatBool(o.AcceptsLoss)}}
+	err = follow(ctx, c.network, "/faults/wipe?"+args.Encode(), func(p wipeProgress) {
+		if p.Result != nil {
+			s = *p.Result
+		} else {
+			o.Report(p.State)
+		}
+	})
+
+	if errors.Is(err, errUnsupported) { // by posnet up 0.6.0 and earlier
+		return c.Add(ctx, fault, livefault.DefaultDuration)
+	}
 	return s, err
 }
 

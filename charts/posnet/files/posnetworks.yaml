@@ -4216,6 +4216,16 @@ spec:
                     address:
                       description: address of the client API, host:port.
                       type: string
+                    backfill:
+                      description: 'backfill says whether the node fetches older blocks:
+                        Active, Idle, Blocked, or NoSpace if its volume holds no more.
+                        It is absent if the node is offline, or older than release
+                        0.6.0.'
+                      type: string
+                    backfillObstacle:
+                      description: backfillObstacle is the reason that the node reports
+                        while backfill is Blocked.
+                      type: string
                     cannotRestart:
                       description: cannotRestart says why a new pod of the node would
                         not start, such as a lost key. The operator then protects

@@ -894,6 +894,25 @@ spec:
                   overall:
                     description: overall has the counters of spec.always.
                     properties:
+                      backfill:
+                        description: backfill is the progress of the nodes that fetch
+                          older blocks, while the step's wipe waits for them.
+                        properties:
+                          idle:
+                            description: idle is true if no node has reported that
+                              it fetches blocks.
+                            type: boolean
+                          position:
+                            description: position is a number that falls with progress.
+                            format: int64
+                            type: integer
+                          time:
+                            description: time of the last progress.
+                            format: date-time
+                            type: string
+                        required:
+                        - time
+                        type: object
                       confirmTime:
                         description: confirmTime is when the nodes last confirmed
                           the faults.
@@ -972,6 +991,11 @@ spec:
                         - rejected
                         - sent
                         type: object
+                      lostBlocks:
+                        description: lostBlocks names the blocks within keepBlocks
+                          that the step's wipe deletes, although no other node has
+                          them.
+                        type: string
                       maxBlockTime:
                         description: maxBlockTime is the longest time without a block.
                         type: string
@@ -1225,6 +1249,25 @@ spec:
                   description: TestStepStatus is the result of a step. All numbers
                     count from when its faults had taken effect.
                   properties:
+                    backfill:
+                      description: backfill is the progress of the nodes that fetch
+                        older blocks, while the step's wipe waits for them.
+                      properties:
+                        idle:
+                          description: idle is true if no node has reported that it
+                            fetches blocks.
+                          type: boolean
+                        position:
+                          description: position is a number that falls with progress.
+                          format: int64
+                          type: integer
+                        time:
+                          description: time of the last progress.
+                          format: date-time
+                          type: string
+                      required:
+                      - time
+                      type: object
                     confirmTime:
                       description: confirmTime is when the nodes last confirmed the
                         faults.
@@ -1303,6 +1346,10 @@ spec:
                       - rejected
                       - sent
                       type: object
+                    lostBlocks:
+                      description: lostBlocks names the blocks within keepBlocks that
+                        the step's wipe deletes, although no other node has them.
+                      type: string
                     maxBlockTime:
                       description: maxBlockTime is the longest time without a block.
                       type: string

@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
 // Validator returns what the StatefulSet, the pod, the poll and the stored status show about a node. The control loop
@@ -23,7 +22,7 @@ func (c Cluster) Validator(n topology.Node, desired *appsv1.StatefulSet, poll *n
 	polled := health.Polled(poll, n, pod)
 
 	v := converge.Validator{
-		Name: n.Name, Key: n.Keys.Sign, Stake: n.Stake, Height: nodestatus.Height(polled.Status),
+		Name: n.Name, Key: n.Keys.Sign, Stake: n.Stake,
 		IsStranded: polled.Status != nil && polled.Status.Archive.IsStranded(),
 
 		IsNew: live == nil, IsReleased: live != nil && !resources.IsHeld(live),
@@ -54,10 +53,6 @@ func (c Cluster) Validator(n topology.Node, desired *appsv1.StatefulSet, poll *n
 			v.OldestBlock = uint64(stored.OldestBlock)
 		}
 	}
-	if polled.Status != nil {
-		v.OldestBlock = polled.Status.EarliestHeight
-		v.Backfill = polled.Status.Backfill
-	}
 
-	return v
+	return v.WithBlocks(polled.Status)
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
-	"github.com/posnet/posnet/devnet/internal/supervisor"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/control/livefault"
@@ -199,6 +198,10 @@ func (d *faultDriver) Check(ctx context.Context, fault string) (harm string, err
 }
 
 func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Duration) (status v1alpha1.FaultStatus, err error) {
+	if livefault.IsWipe(fault) {
+		return d.Wipe(ctx, fault, livefault.WipeOptions{})
+	}
+
 	ctx, cancel := d.untilShutdown(ctx)
 	defer cancel()
 
@@ -212,16 +215,7 @@ func (d *faultDriver) Add(ctx context.Context, fault string, duration time.Durat
 	if err != nil {
 		return status, err
 	}
-	if len(a.Wipe) == 0 {
-		return d.order(ctx, t, a)
-	}
-
-	if err := d.wipe(ctx, a); err != nil {
-		return status, err
-	}
-	t.end() // the user may have to end a fault that delays the nodes; the limits count them as absent
-
-	return a.WipeStatus(), d.awaitRestored(ctx, a, t.origin.History())
+	return d.order(ctx, t, a)
 }
 
 // order returns when the nodes have confirmed a fault. Otherwise, it withdraws the fault.
@@ -249,41 +243,6 @@ func (d *faultDriver) listerIn(t *turn) livefault.Lister {
 		}
 		return network.Status.Faults, nil
 	}
-}
-
-func (d *faultDriver) wipe(ctx context.Context, a livefault.Admission) error {
-	for _, name := range a.Wipe {
-		if err := d.network.Stop(name); err != nil {
-			return err
-		}
-		_, _ = d.step(ctx) // the poller forgets the status of the old process
-		if err := errors.Join(d.network.Wipe(name), d.network.Start(name)); err != nil {
-			return err
-		}
-	}
-
-	return nil
-}
-
-// awaitRestored waits until wiped validators have the chain of the others, and vote.
-func (d *faultDriver) awaitRestored(ctx context.Context, a livefault.Admission, history watch.History) error {
-	ctx, cancel := context.WithTimeout(ctx, supervisor.ReadyTimeout)
-	defer cancel()
-
-	waiting := "the nodes were not polled"
-	for d.pause(ctx) {
-		network, err := d.stepInTurn(ctx)
-		if d.network.State().History() != history {
-			return errors.New("the network was reset or reverted during the wipe")
-		}
-		if err != nil {
-			continue
-		}
-		if waiting, err = a.CheckRestored(network.PosNetwork); waiting == "" {
-			return err
-		}
-	}
-	return fmt.Errorf("the data is deleted, but %s: see %s", waiting, d.Journal.InDir("logs", d.Name))
 }
 
 func (d *faultDriver) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {

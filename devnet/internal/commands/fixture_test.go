@@ -40,6 +40,7 @@ type fixture struct {
 	t        *testing.T
 	commands *Commands
 	model    *model
+	env      *environment
 	path     string // of the manifest
 }
 
@@ -70,7 +71,8 @@ func newFixture(t *testing.T) *fixture {
 	store := checkpoint.NewStore(dir, localnet.CommandLines{})
 	f.model = &model{store: store, genesis: f.newGenesis(dir, m), first: m, manifest: m, changes: make(chan struct{}, 1)}
 	records := supervisor.NewRecords(supervisor.Options{Manifest: m, Source: f.path, Warn: func(logs.Warning) {}}, dir, io.Discard)
-	f.commands = start(t.Context(), &environment{Records: records, network: f.model, nodes: f.model.nodes()}, Source{Name: f.path, File: file})
+	f.env = &environment{Records: records, network: f.model, nodes: f.model.nodes()}
+	f.commands = start(t.Context(), f.env, Source{Name: f.path, File: file})
 	f.Handlers = f.commands.Handlers()
 
 	return f

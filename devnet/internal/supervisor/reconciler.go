@@ -19,7 +19,6 @@ import (
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
 // reconcileInterval is the interval at which the network is compared with its manifest until they are equal.
@@ -120,6 +119,9 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 	for _, w := range a.Warnings {
 		s.Journal.Notice(w.Validator, w.Message)
 	}
+	for _, gap := range a.RemovedBlocks {
+		s.Journal.Notice(s.Name, gap.DescribeLoss())
+	}
 
 	var errs []error
 	if step.IsChainKnown() {
@@ -171,8 +173,8 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 		s.Validators = append(s.Validators, plan.Process(converge.Validator{
 			Name: p.Name, Key: p.Key, Stake: v.planned.Stake, Instance: v.startID,
 			IsLeaving: slices.Contains(setup.leaving, p.Name), IsStopped: p.Stopped,
-			Unknown: polled.Nodes[i].Unknown, Height: nodestatus.Height(polled.Nodes[i].Status),
-		}.WithStanding(polled.Nodes[i].Standing), p.IsSupervised, p.IsOutdated))
+			Unknown: polled.Nodes[i].Unknown,
+		}.WithStanding(polled.Nodes[i].Standing).WithBlocks(polled.Nodes[i].Status), p.IsSupervised, p.IsOutdated))
 	}
 
 	return s

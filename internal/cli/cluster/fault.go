@@ -174,18 +174,13 @@ func (f clusterFaults) Check(ctx context.Context, fault string) (string, error) 
 }
 
 func (f clusterFaults) Add(ctx context.Context, fault string, d time.Duration) (v1alpha1.FaultStatus, error) {
-	var a livefault.Admission
-	addRequest := func(n *v1alpha1.PosNetwork) (_ []livefault.Request, err error) {
-		a, err = f.admit(ctx, n, fault, d)
-		return a.Requests, err
+	if livefault.IsWipe(fault) {
+		return f.Wipe(ctx, fault, livefault.WipeOptions{})
 	}
 
-	err := f.retryWhileStatusLags(ctx, func() error { return f.update(ctx, addRequest) })
+	a, err := f.request(ctx, fault, d)
 	if err != nil {
 		return v1alpha1.FaultStatus{}, err
-	}
-	if len(a.Wipe) > 0 {
-		return a.WipeStatus(), f.wipe(ctx, a)
 	}
 
 	status, err := a.Await(ctx, faultPollInterval, f.reported)
@@ -193,6 +188,17 @@ func (f clusterFaults) Add(ctx context.Context, fault string, d time.Duration) (
 		err = errors.Join(err, f.withdraw(ctx, a))
 	}
 	return status, err
+}
+
+// request admits a fault, and stores the requests that result.
+func (f clusterFaults) request(ctx context.Context, fault string, d time.Duration) (a livefault.Admission, err error) {
+	addRequest := func(n *v1alpha1.PosNetwork) (_ []livefault.Request, err error) {
+		a, err = f.admit(ctx, n, fault, d)
+		return a.Requests, err
+	}
+
+	err = f.retryWhileStatusLags(ctx, func() error { return f.update(ctx, addRequest) })
+	return a, err
 }
 
 // withdraw also runs after Ctrl-C.
@@ -210,7 +216,19 @@ func (f clusterFaults) withdraw(ctx context.Context, a livefault.Admission) erro
 	return nil
 }
 
-func (f clusterFaults) wipe(ctx context.Context, a livefault.Admission) error {
+// Wipe first waits for the blocks by itself, because only the fault knows which peers the nodes reach. The guard of each
+// replacement asks the same rule again, and names what is lost.
+func (f clusterFaults) Wipe(ctx context.Context, fault string, o livefault.WipeOptions) (status v1alpha1.FaultStatus, err error) {
+	a, err := f.request(ctx, fault, livefault.DefaultDuration)
+	if err != nil {
+		return status, err
+	}
+
+	blocks := livefault.Wipe{WipeOptions: o}
+	if a, err = f.awaitCopies(ctx, &blocks, a, fault); err != nil {
+		return status, err
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, podTimeout)
 	defer cancel()
 
@@ -219,15 +237,33 @@ func (f clusterFaults) wipe(ctx context.Context, a livefault.Admission) error {
 		replacements = append(replacements, f.cluster.advisedCommand("posnet", "replace", f.cluster.network, name, "--accept-risk"))
 	}
 
-	r := replacer{
-		cluster: f.cluster, request: replace.Request{RiskHint: "To replace it nevertheless, run: " + strings.Join(replacements, " && ")},
-		progress: f.progress, onDone: func(string) {},
-	}
+	request := replace.Request{AcceptLoss: o.AcceptsLoss, RiskHint: "To replace it nevertheless, run: " + strings.Join(replacements, " && ")}
+	r := replacer{cluster: f.cluster, request: request, progress: f.progress, onDone: func(string) {}, isWipe: true}
 	if err := r.replace(ctx, a.Wipe); err != nil {
-		return fmt.Errorf("wipe %s: %w", strings.Join(a.Wipe, " "), err)
+		return status, fmt.Errorf("wipe %s: %w", strings.Join(a.Wipe, " "), err)
 	}
 
-	return f.cluster.pollNetwork(ctx, f.progress, a.CheckRestored)
+	err = f.cluster.pollNetwork(ctx, f.progress, func(n *v1alpha1.PosNetwork) (string, error) {
+		return blocks.CheckRestored(a, n, time.Now())
+	})
+	return blocks.Status(a), err
+}
+
+// awaitCopies repeats the admission of a wipe while other nodes fetch the blocks, and returns the last one.
+func (f clusterFaults) awaitCopies(
+	ctx context.Context, blocks *livefault.Wipe, a livefault.Admission, fault string,
+) (livefault.Admission, error) {
+	if waiting, err := blocks.CheckDeletion(a, time.Now()); waiting == "" {
+		return a, err
+	}
+
+	err := f.cluster.pollNetwork(ctx, f.progress, func(n *v1alpha1.PosNetwork) (waiting string, err error) {
+		if a, err = f.admit(ctx, n, fault, livefault.DefaultDuration); err != nil {
+			return "", err
+		}
+		return blocks.CheckDeletion(a, time.Now())
+	})
+	return a, err
 }
 
 func (f clusterFaults) List(ctx context.Context) ([]v1alpha1.FaultStatus, error) {

@@ -13,10 +13,14 @@ import (
 	"github.com/posnet/posnet/internal/control/replace"
 )
 
-const replaceHelp = `Delete the volume claim and the pod of a validator, and wait until it votes
-again. The validator keeps its key, and gets the chain from the others. The
-command refuses if the validator is banned or could not start again. It first
-waits for a heartbeat of the operator, and one of the validator's host.
+const replaceHelp = `Delete the volume claim and the pod of a validator, and wait until it votes and
+has its blocks again. The validator keeps its key, and gets the chain from the
+others. The command refuses if the validator is banned or could not start again.
+It first waits for a heartbeat of the operator, and one of the validator's host.
+
+If only this validator has some blocks within keepBlocks, the command waits
+until a peer has fetched them. After a minute without progress it stops, unless
+you pass --accept-risk. If no peer can fetch them, it names them and continues.
 
 In two cases, the validator could sign a vote that conflicts with an earlier
 one. The command then refuses, unless you pass --accept-risk:
@@ -36,6 +40,7 @@ type replacer struct {
 	request  replace.Request // without the names
 	progress func(string)
 	onDone   func(name string)
+	isWipe   bool // the fault waits for the older blocks by itself, because it knows which peers the node reaches
 }
 
 func newReplace(c *cluster) *cobra.Command {
@@ -70,9 +75,9 @@ func newReplace(c *cluster) *cobra.Command {
 
 	flags := cmd.Flags()
 	flags.BoolVar(&r.request.AcceptRisk, "accept-risk", false,
-		"confirm that an unreachable host is shut down, and that the validator may sign conflicting votes")
+		"confirm that an unreachable host is shut down, that the validator may sign conflicting votes, and that blocks may be lost")
 	flags.StringVar(&r.request.Host, "host", "", "replace all validators and full nodes of this host (a Node of Kubernetes)")
-	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods")
+	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods and their blocks")
 	usage.CompleteFlag(cmd, "host", usage.Complete(c.names("get", "nodes")))
 	return cmd
 }
@@ -115,9 +120,9 @@ func (r *replacer) replace(ctx context.Context, names []string) error {
 		}
 		for _, name := range plan.Archives() {
 			r.progress("Warning: " + name + " is an archive, and may not get its older blocks back from the other nodes")
-			for _, blocks := range plan.LostBlocks(name) {
-				r.progress(fmt.Sprintf("Warning: no other archive that responds has %s", blocks))
-			}
+		}
+		for _, gap := range plan.LostBlocks() {
+			r.progress("Warning: " + gap.DescribeLoss())
 		}
 		if err := r.runStep(ctx, plan); err != nil {
 			return err

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/control/replace"
 )
 
-// runStep deletes the volume claims and the pods of the first step, and waits until their nodes vote again.
+// runStep deletes the volume claims and the pods of the first step, and waits until their nodes are restored.
 func (r *replacer) runStep(ctx context.Context, plan *replace.Plan) error {
 	c := r.cluster
 	names := plan.Next()
@@ -34,9 +34,12 @@ func (r *replacer) runStep(ctx context.Context, plan *replace.Plan) error {
 		}
 	}
 
-	step := replace.Step{Plan: plan, DeletedAt: time.Now()}
-	if err := poll(ctx, r.progress, func() (string, error) { return c.advance(ctx, step) }); err != nil {
+	step := &replace.Step{Plan: plan, DeletedAt: time.Now()}
+	if err := poll(ctx, r.progress, func() (string, error) { return r.advance(ctx, step) }); err != nil {
 		return err
+	}
+	for _, gap := range step.LackingBlocks() {
+		r.progress("Warning: " + gap.DescribeLack())
 	}
 
 	for _, name := range names {
@@ -46,7 +49,8 @@ func (r *replacer) runStep(ctx context.Context, plan *replace.Plan) error {
 }
 
 // advance returns what a step waits for; empty: it is complete.
-func (c *cluster) advance(ctx context.Context, step replace.Step) (awaited string, err error) {
+func (r *replacer) advance(ctx context.Context, step *replace.Step) (awaited string, err error) {
+	c := r.cluster
 	pods, err := c.pods(ctx)
 	if err != nil {
 		return "", err
@@ -67,10 +71,15 @@ func (c *cluster) advance(ctx context.Context, step replace.Step) (awaited strin
 	if err != nil {
 		return "", err
 	}
-	return step.DecideStatus(n, c.findStale(ctx, *n)).Awaited, nil
+	if awaited := step.DecideStatus(n, c.findStale(ctx, *n)).Awaited; awaited != "" || r.isWipe {
+		return awaited, nil
+	}
+
+	decision, err := step.DecideBlocks(n, time.Now())
+	return decision.Awaited, err
 }
 
-func (c *cluster) advancePod(ctx context.Context, step replace.Step, name string, pod *corev1.Pod) (replace.Decision, error) {
+func (c *cluster) advancePod(ctx context.Context, step *replace.Step, name string, pod *corev1.Pod) (replace.Decision, error) {
 	now := time.Now()
 
 	var host replace.Host

@@ -94,11 +94,13 @@ func newAdd(program string, kind *testfault.Kind, network Selector) *cobra.Comma
 	}
 
 	f.format.AddFlag(cmd)
-	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false,
-		"do not ask for confirmation, even if the fault does lasting harm such as a ban")
-	if kind.Field != testfault.Wipe {
+	yesUsage := "do not ask for confirmation, even if the fault does lasting harm such as a ban"
+	if kind.Field == testfault.Wipe {
+		yesUsage = "do not ask for confirmation, and give up the blocks that no node has fetched for a minute"
+	} else {
 		cmd.Flags().DurationVar(&f.duration, "for", f.duration, "time after which the fault ends, from 1s to 24h")
 	}
+	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, yesUsage)
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return f.add(cmd, kind.Field+" "+joinArguments(cmd, network, args), network)
@@ -124,7 +126,7 @@ func (f *addFlags) add(cmd *cobra.Command, fault string, network Selector) error
 		}
 	}
 
-	status, err := target.Add(cmd.Context(), fault, f.duration)
+	status, err := f.apply(cmd, target, fault)
 	if err != nil {
 		return err
 	}
@@ -134,6 +136,15 @@ func (f *addFlags) add(cmd *cobra.Command, fault string, network Selector) error
 		text = status.Fault + ": " + status.Message
 	}
 	return f.format.Print(cmd, status, text)
+}
+
+func (f *addFlags) apply(cmd *cobra.Command, target livefault.Target, fault string) (v1alpha1.FaultStatus, error) {
+	if !livefault.IsWipe(fault) {
+		return target.Add(cmd.Context(), fault, f.duration)
+	}
+
+	progress := func(state string) { fmt.Fprintln(output.Escaping(cmd.ErrOrStderr()), state) }
+	return target.Wipe(cmd.Context(), fault, livefault.WipeOptions{AcceptsLoss: f.yes, Progress: progress})
 }
 
 // confirm asks the user if a fault does lasting harm.

@@ -24,8 +24,12 @@ messages are delayed. Delays do not add up: a message to which both 200ms and 1s
 apply is delayed by 1s.`,
 
 	testfault.Wipe: `Restart validators without their blocks and votes, as if they had lost their
-disks. They keep their keys. The command returns when they have caught up to
-their earlier height and vote again. A full node only needs to catch up.` + consentHelp,
+disks. They keep their keys. The command returns when they vote again, and have
+the blocks back that their peers offer. A full node need not vote.
+
+If only these nodes have some blocks within keepBlocks, the command first waits
+until a peer has fetched them. After a minute without progress it stops, unless
+you pass --yes. If no peer can fetch the blocks, it names them and continues.` + consentHelp,
 
 	testfault.Equivocate: `Make validators sign conflicting proposals and votes, which is also called
 double signing. The other validators keep the evidence. In a network with

@@ -36,10 +36,10 @@
 //	maintenance.go     excused absences, and hibernation
 //	stake_records.go   what the authority submits
 //	remedy.go          what the user can do about a wait
+//	blocks.go          the blocks that only a moved or removed node has
 //	replacement.go     a new volume for a validator
 //	move.go            which nodes of a draining host get a new volume
 //	move_check.go      what such a move waits for
-//	move_blocks.go     the blocks that only one node has
 //	move_memory.go     the timers of moves; package move has their phases
 //	move_warnings.go   the specs that moves do not protect
 //	drain_report.go    when a waiting drain counts as blocked

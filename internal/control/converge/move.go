@@ -78,7 +78,7 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 		a.warnOfVolume(v, obstacle{cause: "the network has no disruption budget", remedy: "drain the host only after the node has left it"})
 	}
 
-	lastCopy := newBlockCopies(s, v, func(other Validator) bool { return other.Online && !other.IsStopped }).obstacle()
+	lastCopy := s.checkBlocks(v, func(other Validator) bool { return other.Online && !other.IsStopped })
 
 	switch {
 	case s.isHibernating():

@@ -49,7 +49,7 @@ func (c moveCheck) obstacle(v Validator) *obstacle {
 	}
 
 	all := []*obstacle{
-		c.checkStatus(v), newBlockCopies(c.state, v, c.isUp).obstacle(), c.checkSuccessor(v), c.checkProcess(v), c.checkTurn(v), c.checkQuorum(v),
+		c.checkStatus(v), c.state.checkBlocks(v, c.isUp), c.checkSuccessor(v), c.checkProcess(v), c.checkTurn(v), c.checkQuorum(v),
 	}
 	if i := slices.IndexFunc(all, func(o *obstacle) bool { return o != nil && !o.isRoutine }); i >= 0 {
 		return all[i]

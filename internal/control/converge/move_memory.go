@@ -98,7 +98,7 @@ func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutS
 // begin orders phases 2 and 3, and starts the timers of the move. It is repeated until the view shows the deletion.
 func (memory *moveMemory) begin(v Validator, check moveCheck, a *Actions) {
 	a.Move = []string{v.Name}
-	a.LostBlocks = newBlockCopies(check.state, v, check.isUp).unshared()
+	a.LostBlocks = check.state.planDeletion(a.Move, check.isUp)
 
 	if v.PodRunning || memory.begun[v.Name].oldPod != podID(v) {
 		memory.begun[v.Name] = begunMove{at: check.state.Time, oldPod: podID(v)}

@@ -50,7 +50,8 @@ func (l *loop) stored(name string) *v1alpha1.ValidatorStatus {
 
 func (l *loop) makeArchive(name string, oldest int64) {
 	l.Stored.Spec.Validators[name[0]-'a'].Storage = &v1alpha1.StorageOverride{Archive: true}
-	l.stored(name).OldestBlock = oldest
+	l.Spec.Validators = l.Stored.Spec.Validators
+	l.node(name).OldestBlock = uint64(oldest)
 }
 
 // evictable describes whom a budget lets go: "usual" is any one validator.
@@ -267,7 +268,14 @@ func TestMoveKeepsACopyOfEachBlock(t *testing.T) {
 			l.node("a").OldestBlock = 4500
 		}, movesA},
 		"the others lack space": {four, func(l *loop) { l.beginOthersAt(4500, &message.Backfill{Obstacle: "no space"}) }, waitsFor("no space")},
-		"older images":          {four, func(l *loop) { l.beginOthersAt(4500, nil) }, movesA},
+		"all prune for space": {four, func(l *loop) {
+			l.beginOthersAt(4600, idle)
+			l.node("a").OldestBlock = 4590
+			for i := range l.Validators {
+				l.Validators[i].LacksSpace = true
+			}
+		}, movesA},
+		"older images": {four, func(l *loop) { l.beginOthersAt(4500, nil) }, movesA},
 	}.run(t)
 }
 

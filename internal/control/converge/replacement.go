@@ -15,7 +15,6 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/protocol/archive"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // Replacement is the plan to give a validator an empty volume. It follows from the status, so that commands can make it.
@@ -142,33 +141,32 @@ func (r Replacement) LeavesCopy() bool {
 	})
 }
 
-// LostBlocks returns the blocks of an archive that it would not get back, and that no other archive keeps.
-func (r Replacement) LostBlocks() []archive.Range {
-	spec := r.network.Spec
-	if spec.Storage.KeepBlocks == nil {
-		spec.Storage.KeepBlocks = new(int64(1)) // the default prunes
+// Deletion returns the input of the rule for the last copy, for all nodes that are replaced together with this one.
+func (r Replacement) Deletion() archive.Deletion {
+	n := *r.network
+	if n.Spec.Storage.KeepBlocks == nil {
+		n.Spec.Storage.KeepBlocks = new(int64(1)) // the default prunes
 	}
 
-	var replaced archive.Node
-	var peers []archive.Node
-	for _, planned := range topology.Validators(&spec) {
-		v, _ := findStatus(r.network, planned.Name)
-		node := archive.Node{Name: planned.Name, IsArchive: planned.KeepBlocks == 0}
-		if v.Online && v.OldestBlock > 0 {
-			node.Status = &message.Status{Height: uint64(v.Height), EarliestHeight: uint64(v.OldestBlock), KeepBlocks: planned.KeepBlocks}
-		}
-
-		if planned.Name == r.validator.Name {
-			replaced = node
-		} else if r.remains(v) {
-			peers = append(peers, node)
+	d := archive.Deletion{Head: uint64(n.Status.Height), KeepBlocks: uint64(*n.Spec.Storage.KeepBlocks)}
+	for _, h := range Holders(&n) {
+		switch {
+		case h.Name == r.validator.Name, slices.Contains(r.group, h.Name):
+			d.Nodes = append(d.Nodes, h)
+		case !slices.Contains(r.down, h.Name):
+			d.Peers = append(d.Peers, h)
 		}
 	}
 
-	if !replaced.IsArchive {
-		return nil
-	}
-	return archive.PlanRecovery(replaced, peers, uint64(r.network.Status.Height)).Lost
+	return d
+}
+
+// Later returns the same replacement with a later status of the network, in which no other node counts as down.
+func (r Replacement) Later(n *v1alpha1.PosNetwork) Replacement {
+	later, _ := NewReplacement(n, r.validator.Name)
+	later.group = r.group
+
+	return later
 }
 
 // remains reports whether a node keeps its pod and its volume during the replacement.

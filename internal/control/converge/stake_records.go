@@ -116,7 +116,8 @@ func (m *recordMemory) submit(s *State, excused stakeplan.Maintenance, a *Action
 		send, retry = m.plan(s, a)
 	}
 	if len(send) == 0 && !s.Spec.Hibernate { // a chain that hibernates changes after it has resumed
-		for _, name := range names(s.Validators, func(v Validator) bool { return v.IsLeaving }) {
+		awaitsChain := func(v Validator) bool { return v.IsLeaving && !slices.Contains(a.heldRemovals, v.Name) }
+		for _, name := range names(s.Validators, awaitsChain) {
 			a.report(name + " is leaving")
 			a.await(needOfWeights(s))
 		}

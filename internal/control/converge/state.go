@@ -102,6 +102,8 @@ type Validator struct {
 
 	OldestBlock uint64            // by the poll, or else by the stored status; 0 if neither has it
 	Backfill    *message.Backfill // nil if it has not responded, or if its release cannot fetch older blocks
+	IsArchive   bool              // by the poll, because the spec says nothing about a node that leaves
+	LacksSpace  bool              // see archive.LacksSpace
 
 	State      liveness.State // see liveness.Standing
 	IsUnheard  bool           // its peers await its first vote

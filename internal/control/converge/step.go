@@ -29,6 +29,7 @@ type Memory struct {
 	idle        idleTimer
 	waits       waitMemory
 	moves       moveMemory
+	removals    removalMemory
 	drains      drainTimer
 }
 
@@ -50,8 +51,8 @@ type Actions struct {
 	Delete []string
 	// Move has at most one node, whose volume claim must be deleted, and then its pod.
 	Move []string
-	// LostBlocks are within keepBlocks, and end with the volume of Move, because no node can backfill. It is normally nil.
-	LostBlocks *archive.Range
+	// LostBlocks are within keepBlocks, and end with the volume of Move, because no node can backfill. It is normally empty.
+	LostBlocks []archive.Gap
 	// DelayClaim are the nodes whose missing volume claims must not be created yet.
 	DelayClaim []string
 	// Stop are the validators that must have no pod.
@@ -60,6 +61,8 @@ type Actions struct {
 	Ending []string
 	// Remove are the validators that have left spec and chain. Their nodes are not needed any more.
 	Remove []string
+	// RemovedBlocks leave the network with the nodes of Remove, because no other node can fetch them. Each gap is returned once.
+	RemovedBlocks []archive.Gap
 	// Records are the stake records to submit, in this order.
 	Records []topology.StakeChange
 
@@ -78,6 +81,8 @@ type Actions struct {
 	need       need     // of the changes in Progress
 	rewrite    string   // see RolloutStep
 	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
+
+	heldRemovals []string // the nodes that leave, and stay only until others have their blocks
 
 	drainWaits []drainWait
 	dueMove    string   // the node that nothing keeps from moving; empty: none
@@ -167,7 +172,7 @@ func Step(s State, m *Memory, p Policy) Actions {
 		planDrains(&s, forecast, &a)
 	}
 
-	a.Remove = m.records.departed(&s)
+	a.Remove = m.removals.release(&s, m.records.departed(&s), &a)
 	a.Recheck = a.Recheck || len(m.records.goneAt) > len(a.Remove) && s.hasQuorum()
 	s.Validators = slices.DeleteFunc(slices.Clone(s.Validators), func(v Validator) bool {
 		return slices.Contains(a.Remove, v.Name)

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 // Network is a running network with its status.
@@ -35,6 +36,8 @@ type Admission struct {
 	added    Request
 	replaced []Request // the one with the same fault, if there was one
 
+	lasting           []testfault.Fault // with the wipe
+	blocks            archive.Verdict
 	archives          []testfault.WipedArchive
 	lacksOldestBlocks bool // the status is that of an older operator
 }
@@ -71,7 +74,7 @@ func (n Network) Admit(requests []Request, added Request, now time.Time) (Admiss
 	if fault.Field == testfault.Wipe {
 		a.Wipe = fault.Validators
 		a.Requests = others
-		return n.admitArchives(a, all)
+		return n.admitWipe(a, all)
 	}
 	return a, nil
 }

@@ -43,6 +43,13 @@ func NewRequest(fault string, now time.Time, d time.Duration) Request {
 	return Request{Fault: strings.Join(strings.Fields(fault), " "), Until: until.UTC()}
 }
 
+// IsWipe reports whether a text is a valid fault of the kind wipe.
+func IsWipe(fault string) bool {
+	f, err := testfault.Parse(fault)
+
+	return err == nil && f.Field == testfault.Wipe
+}
+
 // CheckDuration returns an error unless d is a valid value of --for.
 func CheckDuration(d time.Duration) error {
 	if d < MinDuration || d > MaxDuration {

@@ -19,6 +19,8 @@ type Target interface {
 	Check(ctx context.Context, fault string) (harm string, err error)
 	// Add returns when the nodes have confirmed a fault. After an error, the fault is withdrawn.
 	Add(ctx context.Context, fault string, d time.Duration) (v1alpha1.FaultStatus, error)
+	// Wipe is Add for the fault wipe, with options. It returns when the nodes are restored.
+	Wipe(ctx context.Context, fault string, o WipeOptions) (v1alpha1.FaultStatus, error)
 	// List returns the faults that have not ended.
 	List(ctx context.Context) ([]v1alpha1.FaultStatus, error)
 	// Clear returns when no node has the selected faults.

@@ -6,45 +6,47 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 	"github.com/posnet/posnet/internal/protocol/archive"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // comparedBlocks is how many of the newest blocks of each node the condition Diverged compares with the others.
 const comparedBlocks = v1alpha1.MaxWinners
 
-// admitArchives completes the admission of a wipe, unless that may delete the last copy of a block.
-func (n Network) admitArchives(a Admission, faults []testfault.Fault) (Admission, error) {
-	a.archives = testfault.WipedArchives(faults, n.storedBlocks(), uint64(n.Status.Height))
-	if err := testfault.CheckBlocks(a.archives); err != nil {
+// admitWipe completes the admission of a wipe, unless that may delete the last copy of an archive's block. A Wipe
+// decides when the data may be deleted.
+func (n Network) admitWipe(a Admission, faults []testfault.Fault) (Admission, error) {
+	deletion := n.deletion(faults)
+	a.lasting = faults
+	a.archives = testfault.WipedArchives(deletion)
+	a.blocks = archive.PlanDeletion(deletion)
+	if err := testfault.CheckArchives(a.blocks); err != nil {
 		return Admission{}, err
 	}
 
 	a.lacksOldestBlocks = slices.ContainsFunc(n.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
 		return v.Online && v.Height > 0 && v.OldestBlock == 0
 	})
-	if names := a.shortenedArchives(); len(names) > 0 {
+
+	awaited, waits := a.blocks.Awaited()
+	if names := a.shortenedArchives(); len(names) > 0 && !awaited.IsArchived {
 		a.Harm += ", and only other archives will have the earlier blocks of " + testfault.ListNames(names)
+	}
+	if len(a.blocks) > 0 && !waits { // the start of the range rises with the chain, and would outdate the user's consent
+		a.Harm += fmt.Sprintf(", including the last copy of block %d and earlier ones", a.blocks[0].Blocks.Last)
 	}
 	return a, nil
 }
 
-// storedBlocks returns the nodes of the spec with their blocks. An older operator reports no oldest block. A node then
-// counts as having all that its spec lets it keep.
-func (n Network) storedBlocks() (nodes []archive.Node) {
-	for _, planned := range topology.Validators(&n.Spec) {
-		node := archive.Node{Name: planned.Name, IsArchive: planned.KeepBlocks == 0}
-		if v := n.status(planned.Name); v.Online {
-			node.Status = &message.Status{EarliestHeight: uint64(v.OldestBlock), Height: uint64(v.Height), KeepBlocks: planned.KeepBlocks}
-		}
-		nodes = append(nodes, node)
-	}
-	return nodes
+func (n Network) deletion(faults []testfault.Fault) archive.Deletion {
+	keepBlocks := uint64(ptr.Deref(n.Spec.Storage.KeepBlocks, 0))
+
+	return testfault.Deletion(faults, converge.Holders(n.PosNetwork), uint64(n.Status.Height), keepBlocks)
 }
 
 // shortenedArchives returns the wiped archives that must begin at a snapshot.
@@ -72,8 +74,8 @@ func (a Admission) WipeStatus() v1alpha1.FaultStatus {
 	return v1alpha1.FaultStatus{Fault: a.added.label(), State: v1alpha1.FaultActive, Message: text}
 }
 
-// CheckRestored returns what the wiped nodes still lack in a later status; empty: they are restored. After an error,
-// waiting is of no use.
+// CheckRestored returns what the wiped nodes still lack in a later status; empty: they have caught up. After an error,
+// waiting is of no use. Wipe.CheckRestored also waits for the older blocks.
 func (a Admission) CheckRestored(later *v1alpha1.PosNetwork) (waiting string, err error) {
 	switch c := meta.FindStatusCondition(later.Status.Conditions, v1alpha1.ConditionDiverged); {
 	case c == nil || c.Status == metav1.ConditionUnknown:

@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/freshness"
+	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 const (
@@ -25,8 +26,9 @@ type Guard struct {
 	request Request
 	start   time.Time
 
-	first *v1alpha1.PosNetwork // at the first reading
-	plan  *Plan                // of the last reading
+	first  *v1alpha1.PosNetwork // at the first reading
+	plan   *Plan                // of the last reading
+	blocks archive.Watch
 }
 
 // NewGuard returns a guard whose timeouts begin at start.
@@ -61,7 +63,26 @@ func (g *Guard) Decide(r Reading) (Decision, error) {
 	g.plan = &Plan{request: g.request, reading: r, hosts: g.watchHosts(r, selected)}
 	g.plan.order(selected)
 
-	return g.judge(r.Start.Sub(g.start))
+	decision, err := g.judge(r.Start.Sub(g.start))
+	if err != nil || decision.Action != Proceed || g.plan.IsEmpty() {
+		return decision, err
+	}
+	return g.judgeBlocks(r.Start)
+}
+
+// judgeBlocks waits while other nodes fetch the blocks that only those of the first step have.
+func (g *Guard) judgeBlocks(now time.Time) (Decision, error) {
+	p := g.plan
+	p.blocks = g.blocks.Update(archive.PlanDeletion(p.steps[0][0].Deletion()), now)
+
+	switch gap, isAwaited := p.blocks.Awaited(); {
+	case isAwaited && !gap.IsStalled:
+		g.start = now // this wait does not use up the time for a late status
+		return waitFor(gap.DescribeWait()), nil
+	case isAwaited && !g.request.acceptsLoss():
+		return Decision{}, fmt.Errorf("not replaced: %s: check its log. %s", gap.DescribeStall(), g.request.RiskHint)
+	}
+	return Decision{Action: Proceed}, nil
 }
 
 // watchHosts continues the watches of the last plan with a new reading.

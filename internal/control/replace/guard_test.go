@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/internal/control/replace"
+	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 // Parts of outcomes.
@@ -254,7 +255,11 @@ func TestPlanNamesLostBlocks(t *testing.T) {
 			r.Network.Status.ValidatorStatuses[3].OldestBlock = 1
 		}).plan
 
-		if got := fmt.Sprint(plan.LostBlocks("dave")); got != want {
+		var lost []archive.Range
+		for _, gap := range plan.LostBlocks() {
+			lost = append(lost, gap.Blocks)
+		}
+		if got := fmt.Sprint(lost); got != want {
 			t.Errorf("the others begin at block %d: got %s, want %s", oldestOfOthers, got, want)
 		}
 	}

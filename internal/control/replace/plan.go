@@ -19,6 +19,7 @@ type Plan struct {
 
 	steps   [][]converge.Replacement
 	skipped []error
+	blocks  archive.Verdict // of the first step
 }
 
 // IsEmpty reports whether the host of the request has no node to replace.
@@ -48,10 +49,8 @@ func (p *Plan) Archives() (names []string) {
 	return names
 }
 
-// LostBlocks returns the blocks of a node of Next that no other archive is known to have.
-func (p *Plan) LostBlocks(name string) []archive.Range {
-	return p.steps[0][slices.Index(p.Next(), name)].LostBlocks()
-}
+// LostBlocks returns the blocks that end with the volumes of Next.
+func (p *Plan) LostBlocks() archive.Verdict { return p.blocks }
 
 // CheckCopies returns an error if a step could delete the last copy of the chain.
 func (p *Plan) CheckCopies() error {

@@ -5,7 +5,7 @@
 //
 //  1. It passes readings to a new Guard, until that allows a Plan or refuses.
 //  2. It deletes the volume claims and the pods of Plan.Next.
-//  3. It passes the pods and the status to the Step, until the nodes vote again.
+//  3. It passes the pods and the status to the Step, until the nodes vote and have their blocks again.
 //
 // Package converge has the rules that need only the status of a network.
 package replace
@@ -19,8 +19,11 @@ type Request struct {
 	// Host is set if the nodes must leave this host.
 	Host string
 
-	// AcceptRisk confirms that an unreachable host is shut down, and that a validator may sign conflicting votes.
+	// AcceptRisk confirms that an unreachable host is shut down, and that a validator may sign conflicting votes. It
+	// also sets AcceptLoss.
 	AcceptRisk bool
+	// AcceptLoss gives up the blocks that no node has fetched for archive.StallTimeout. It does not shorten the wait.
+	AcceptLoss bool
 	// RiskHint ends a refusal that AcceptRisk would override. It tells the user how to set that.
 	RiskHint string
 	// KubectlFlags select the cluster and the namespace in the commands that messages advise.
@@ -30,6 +33,8 @@ type Request struct {
 func (r Request) advisedCommand(args ...string) string {
 	return "kubectl " + shell.Words(append(args, r.KubectlFlags...)...)
 }
+
+func (r Request) acceptsLoss() bool { return r.AcceptRisk || r.AcceptLoss }
 
 func (r Request) vacatesHost() bool { return r.Host != "" }
 

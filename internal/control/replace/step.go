@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/freshness"
+	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 // Step is the first step of a plan, after its deletions. Kubernetes removes an old pod when its process has
@@ -19,10 +20,13 @@ import (
 type Step struct {
 	Plan      *Plan
 	DeletedAt time.Time // by the local clock
+
+	watch   archive.Watch
+	lacking archive.Verdict
 }
 
 // HostToRead returns the host that DecidePod needs for the current pod of a node, which can be nil.
-func (s Step) HostToRead(name string, pod *corev1.Pod, now time.Time) (host string, ok bool) {
+func (s *Step) HostToRead(name string, pod *corev1.Pod, now time.Time) (host string, ok bool) {
 	if !s.isOldPod(name, pod) || s.showsLoss(name, pod, now) {
 		return "", false
 	}
@@ -30,7 +34,7 @@ func (s Step) HostToRead(name string, pod *corev1.Pod, now time.Time) (host stri
 }
 
 // DecidePod judges the current pod of a node, which can be nil. It proceeds when the pod is new and ready.
-func (s Step) DecidePod(name string, pod *corev1.Pod, host Host, now time.Time) (Decision, error) {
+func (s *Step) DecidePod(name string, pod *corev1.Pod, host Host, now time.Time) (Decision, error) {
 	switch {
 	case pod == nil:
 		return waitFor("waiting for the new pod"), nil
@@ -48,7 +52,7 @@ func (s Step) DecidePod(name string, pod *corev1.Pod, host Host, now time.Time) 
 }
 
 // isOldPod reports whether a pod is that of the plan, and can have a process.
-func (s Step) isOldPod(name string, pod *corev1.Pod) bool {
+func (s *Step) isOldPod(name string, pod *corev1.Pod) bool {
 	old := s.Plan.reading.Pods[name]
 	isScheduled := pod != nil && pod.Spec.NodeName != ""
 
@@ -56,13 +60,13 @@ func (s Step) isOldPod(name string, pod *corev1.Pod) bool {
 }
 
 // showsLoss reports whether the old pod shows the loss of its host, as it was in the plan or as it is now.
-func (s Step) showsLoss(name string, pod *corev1.Pod, now time.Time) bool {
+func (s *Step) showsLoss(name string, pod *corev1.Pod, now time.Time) bool {
 	return s.Plan.reading.hasLostPod(name, now) || conditions.IsNodeLost(pod)
 }
 
 // decideOldPod finds an old pod that no kubelet will remove. It waits until Kubernetes has noticed the loss of the
 // host. Before that, the scheduler could choose the same host for the new pod.
-func (s Step) decideOldPod(name string, pod *corev1.Pod, host Host, now time.Time) (Decision, error) {
+func (s *Step) decideOldPod(name string, pod *corev1.Pod, host Host, now time.Time) (Decision, error) {
 	grace := time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)) * time.Second
 	isOverdue := converge.IsDeletionOverdue(&metav1.Time{Time: s.DeletedAt.Add(grace)}, now)
 	isNoticed := s.showsLoss(name, pod, now) || host.IsLost()
@@ -80,8 +84,8 @@ func (s Step) decideOldPod(name string, pod *corev1.Pod, host Host, now time.Tim
 	return Decision{Action: ForceDeletion, Awaited: awaited}, nil
 }
 
-// DecideStatus judges a status that was read after all pods became ready. It proceeds when the step is complete.
-func (s Step) DecideStatus(n *v1alpha1.PosNetwork, stale freshness.StaleError) Decision {
+// DecideStatus judges a status that was read after all pods became ready. It proceeds when the nodes vote.
+func (s *Step) DecideStatus(n *v1alpha1.PosNetwork, stale freshness.StaleError) Decision {
 	if len(stale) > 0 {
 		return waitFor(stale.Error())
 	}
@@ -94,3 +98,20 @@ func (s Step) DecideStatus(n *v1alpha1.PosNetwork, stale freshness.StaleError) D
 	}
 	return Decision{Action: Proceed}
 }
+
+// DecideBlocks judges a status for which DecideStatus has proceeded. It proceeds when the nodes have the blocks that their
+// peers offer, or cannot fetch them.
+func (s *Step) DecideBlocks(n *v1alpha1.PosNetwork, now time.Time) (Decision, error) {
+	s.lacking = s.watch.Update(archive.PlanRestoration(s.Plan.steps[0][0].Later(n).Deletion()), now)
+
+	switch gap, isAwaited := s.lacking.Awaited(); {
+	case isAwaited && !gap.IsStalled:
+		return waitFor(gap.DescribeWait()), nil
+	case isAwaited && !s.Plan.request.acceptsLoss():
+		return Decision{}, fmt.Errorf("the volume is replaced, but %s: check its log; --accept-risk accepts such a result", gap.DescribeStall())
+	}
+	return Decision{Action: Proceed}, nil
+}
+
+// LackingBlocks returns those that the nodes have not got back, after DecideBlocks has proceeded.
+func (s *Step) LackingBlocks() archive.Verdict { return s.lacking }

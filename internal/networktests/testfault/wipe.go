@@ -7,40 +7,50 @@ import (
 	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
+// Deletion returns the input of the rule for the last copy, for the nodes that the faults wipe. nodes are all nodes as they
+// were observed, and head is the height of the chain.
+func Deletion(faults []Fault, nodes []archive.Holder, head, keepBlocks uint64) archive.Deletion {
+	links := Apply(faults, nil)
+	wiped, stopped := Listed(faults, Wipe), Listed(faults, Stop)
+
+	// Unlike votes, old blocks are not relayed.
+	d := archive.Deletion{Head: head, KeepBlocks: keepBlocks, AreConnected: func(node, peer string) bool {
+		return links.carries(node, peer) && links.carries(peer, node) && !slices.Contains(stopped, peer)
+	}}
+
+	for _, n := range nodes {
+		if slices.Contains(wiped, n.Name) {
+			d.Nodes = append(d.Nodes, n)
+		} else {
+			d.Peers = append(d.Peers, n)
+		}
+	}
+	return d
+}
+
 // WipedArchive is an archive that a fault wipes.
 type WipedArchive struct {
 	Name string
 	archive.Recovery
 }
 
-// WipedArchives returns what becomes of the blocks of each archive that the faults wipe, given all nodes as they were
-// observed. head is the height of the chain.
-func WipedArchives(faults []Fault, nodes []archive.Node, head uint64) (wiped []WipedArchive) {
-	links := Apply(faults, nil)
-	killed := Listed(faults, Wipe, Stop)
-
-	for _, n := range nodes {
-		if !n.KeepsAllBlocks() || !slices.Contains(Listed(faults, Wipe), n.Name) {
-			continue
+// WipedArchives returns what becomes of the blocks of each archive of a deletion.
+func WipedArchives(d archive.Deletion) (wiped []WipedArchive) {
+	for _, n := range d.Nodes {
+		if n.KeepsAllBlocks() {
+			wiped = append(wiped, WipedArchive{Name: n.Name, Recovery: d.Recovery(n)})
 		}
-
-		// Unlike votes, old blocks are not relayed.
-		peers := slices.DeleteFunc(slices.Clone(nodes), func(peer archive.Node) bool {
-			isConnected := links.carries(n.Name, peer.Name) && links.carries(peer.Name, n.Name)
-			return !isConnected || slices.Contains(killed, peer.Name)
-		})
-		wiped = append(wiped, WipedArchive{Name: n.Name, Recovery: archive.PlanRecovery(n, peers, head)})
 	}
 	return wiped
 }
 
-// CheckBlocks rejects a wipe that may delete the last copy of a block.
-func CheckBlocks(wiped []WipedArchive) error {
-	for _, w := range wiped {
-		if len(w.Lost) > 0 {
-			return fmt.Errorf("the others cannot restore %s after wipe, because it reaches no other archive with %v: "+
-				"start or reconnect one, and let it catch up", w.Name, w.Lost[0])
-		}
+// CheckArchives rejects a wipe for which no other archive is getting the blocks of a wiped one. Nothing overrides that.
+func CheckArchives(v archive.Verdict) error {
+	gap, isLost := v.Find(func(g archive.Gap) bool { return g.IsArchived && (!g.IsAwaited() || g.IsStalled) })
+	if !isLost {
+		return nil
 	}
-	return nil
+
+	return fmt.Errorf("the others cannot restore %s after wipe, because it reaches no other archive with %v: "+
+		"start or reconnect one, and let it catch up", gap.Node, gap.Blocks)
 }

@@ -1,4 +1,5 @@
-// Package archive finds the archive nodes that cannot continue their history, or soon will not.
+// Package archive protects the history of a chain. It has the rule for the last copy of a block, which all that delete the
+// data of a node ask: see PlanDeletion. It also finds the archive nodes that cannot continue their history, or soon will not.
 package archive
 
 import (
@@ -63,7 +64,7 @@ func Warnings(nodes []Node) []Warning {
 		if kind, text := checkBlocks(n, nodes); text != "" {
 			warnings = append(warnings, Warning{n.Name, kind, n.Name + ": " + text})
 		}
-		if s := n.Status; s != nil && s.Disk.Free < min(s.Disk.Size/lowSpaceDivisor, lowSpaceBytes) {
+		if s := n.Status; s != nil && isLowOnSpace(s.Disk) {
 			warnings = append(warnings, Warning{n.Name, LowSpace, fmt.Sprintf(
 				"%s: the archive has %d of %d MiB free, and never prunes: free some space or raise its storage.size",
 				n.Name, s.Disk.Free>>20, s.Disk.Size>>20)})

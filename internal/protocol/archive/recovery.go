@@ -12,10 +12,12 @@ type Range struct{ First, Last uint64 }
 
 func (r Range) String() string { return fmt.Sprintf("blocks %d to %d", r.First, r.Last) }
 
+func (r Range) size() uint64 { return r.Last + 1 - min(r.First, r.Last+1) }
+
 // Recovery is what becomes of the blocks of an archive whose data is deleted.
 type Recovery struct {
 	// IsComplete is true if it gets all of them back. A node without data executes blocks only from block 1 on. If its
-	// peers lack one, it begins at a snapshot. Backfill does not count, because it restores neither draws nor events.
+	// peers lack one, it begins at a snapshot. Backfill does not count, because it restores no events.
 	IsComplete bool
 	// Lost has the blocks that it does not get back, and that no other archive is known to keep.
 	Lost []Range

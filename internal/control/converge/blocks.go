@@ -1,0 +1,181 @@
+package converge
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// Package archive has the rule for the last copy of a block. This file applies it to moves and removals.
+
+// Holders returns the nodes of a network with their blocks, by its status. An operator up to 0.4.0 reports no oldest block.
+// A node then counts as having all that its spec lets it keep.
+func Holders(n *v1alpha1.PosNetwork) (holders []archive.Holder) {
+	for _, planned := range topology.Validators(&n.Spec) {
+		v, _ := findStatus(n, planned.Name)
+		h := archive.Holder{
+			Node:       archive.Node{Name: planned.Name, IsArchive: planned.KeepBlocks == 0, LastHeight: uint64(v.Height)},
+			LastOldest: uint64(v.OldestBlock), Backfill: reportedBackfill(v),
+		}
+		if v.Online {
+			h.Status = &message.Status{EarliestHeight: h.LastOldest, Height: h.LastHeight, KeepBlocks: planned.KeepBlocks, Ready: v.Voting}
+		}
+		holders = append(holders, h)
+	}
+
+	return holders
+}
+
+// reportedBackfill falls back on the version of the node, because an operator up to 0.6.0 does not report backfill.
+func reportedBackfill(v v1alpha1.ValidatorStatus) archive.Backfill {
+	switch {
+	case v.Backfill != "":
+		return archive.Backfill{State: archive.BackfillState(v.Backfill), Obstacle: v.BackfillObstacle}
+	case release.CanBackfill(v.Version):
+		return archive.Backfill{State: archive.Unreported}
+	}
+	return archive.Backfill{State: archive.Unsupported}
+}
+
+// WithBlocks returns the validator with the blocks in its status, which is nil if it has not responded.
+func (v Validator) WithBlocks(s *message.Status) Validator {
+	if s != nil {
+		v.Height = s.Height
+		v.OldestBlock = s.EarliestHeight
+		v.Backfill = s.Backfill
+		v.IsArchive = s.Archive != nil
+		v.LacksSpace = archive.LacksSpace(s)
+	}
+
+	return v
+}
+
+func (v Validator) hasResponded() bool { return v.Online || v.Height > 0 || v.Backfill != nil }
+
+// planDeletion asks the rule for the last copy about some nodes. isPeer selects the others whose blocks count.
+func (s *State) planDeletion(deleted []string, isPeer func(Validator) bool) archive.Verdict {
+	d := archive.Deletion{KeepBlocks: uint64(ptr.Deref(s.Spec.Storage.KeepBlocks, 0))}
+
+	isArchive := map[string]bool{}
+	for _, planned := range topology.Validators(s.Spec) {
+		isArchive[planned.Name] = planned.KeepBlocks == 0
+	}
+
+	for _, v := range s.Validators {
+		h := archive.Holder{
+			Node:       archive.Node{Name: v.Name, IsArchive: isArchive[v.Name] || (v.IsLeaving && v.IsArchive)},
+			LastOldest: v.OldestBlock, Backfill: archive.NewBackfill(v.Backfill, v.LacksSpace),
+		}
+		if v.hasResponded() {
+			h.Status = &message.Status{EarliestHeight: v.OldestBlock, Height: v.Height, KeepBlocks: d.KeepBlocks, Ready: v.Online}
+		}
+
+		switch {
+		case !slices.Contains(deleted, v.Name):
+			if isPeer(v) {
+				d.Peers = append(d.Peers, h)
+			}
+		case v.HasRun || h.IsArchive:
+			d.Nodes = append(d.Nodes, h)
+		}
+	}
+
+	if s.Stored != nil {
+		d.Head = uint64(s.Stored.Status.Height)
+	}
+	return archive.PlanDeletion(d)
+}
+
+// checkBlocks returns which blocks only one node has, or nil if a move may delete its volume.
+//
+// A drain needs no user, so it gives up blocks only if no node runs a release that could ever fetch them.
+func (s *State) checkBlocks(v Validator, isUp func(Validator) bool) *obstacle {
+	if len(s.Validators) == 1 {
+		const remedy = "add a node. If the chain may be lost with the disk, set spec.disruption.replaceOnDrain to false"
+		return &obstacle{cause: "no other node has the chain", remedy: remedy}
+	}
+	if !s.replacement(v, isUp).LeavesCopy() {
+		return routine("no other node that is online has the chain", adviseOnRepair)
+	}
+
+	gap, isHeld := s.planDeletion([]string{v.Name}, isUp).Find(func(g archive.Gap) bool {
+		return g.IsArchived || g.State != archive.Unsupported
+	})
+	if !isHeld {
+		return nil
+	}
+
+	// A peer that restarts or moves is back soon.
+	isRoutine := slices.ContainsFunc(s.Validators, func(other Validator) bool {
+		return other.Name != v.Name && (!isUp(other) || other.Backfill.IsActive())
+	})
+	if gap.IsArchived {
+		return &obstacle{
+			cause:     fmt.Sprintf("no other archive that is online has %s", gap.Blocks),
+			remedy:    "let another archive fetch them, or give them up by turning its storage.archive off",
+			isRoutine: isRoutine,
+		}
+	}
+	return &obstacle{
+		cause:     fmt.Sprintf("no other node that is online has %s%s", gap.Blocks, gap.QuoteObstacle()),
+		remedy:    "let another node fetch them, or give them up with a lower storage.keepBlocks",
+		isRoutine: isRoutine,
+	}
+}
+
+// removalMemory holds back the nodes that have left spec and chain while others fetch their blocks.
+type removalMemory struct {
+	watch    archive.Watch
+	released []string // the last result of release, whose losses are announced
+}
+
+// release returns those of the departed nodes that may be removed now.
+//
+// No flag can end the wait of a removal. So it also gives up the blocks for which the peers report a lasting obstacle.
+func (m *removalMemory) release(s *State, departed []string, a *Actions) (removed []string) {
+	if len(departed) == 0 || s.Spec.Paused { // a pause removes nothing
+		*m = removalMemory{}
+		return departed
+	}
+
+	isPeer := func(v Validator) bool { return v.VolumeLoss == "" }
+	verdict := m.watch.Update(s.planDeletion(departed, isPeer), s.Time)
+
+	for _, name := range departed {
+		gaps := slices.DeleteFunc(slices.Clone(verdict), func(g archive.Gap) bool { return g.Node != name })
+		gap, isAwaited := gaps.Find(func(g archive.Gap) bool {
+			isHopeless := g.IsStalled && g.State == archive.Blocked
+			return g.IsAwaited() && !isHopeless
+		})
+
+		switch {
+		case slices.Contains(m.released, name):
+			removed = append(removed, name)
+		case isAwaited:
+			a.holdRemoval(gap)
+		default:
+			removed = append(removed, name)
+			a.RemovedBlocks = append(a.RemovedBlocks, gaps...)
+		}
+	}
+
+	m.released = removed
+	return removed
+}
+
+func (a *Actions) holdRemoval(gap archive.Gap) {
+	text := gap.DescribeWait()
+	if gap.IsStalled {
+		text = gap.DescribeStall() + ": check its log"
+	}
+
+	a.report(gap.Node + " is leaving: " + text)
+	a.heldRemovals = append(a.heldRemovals, gap.Node)
+}

@@ -1,0 +1,92 @@
+package livefault
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/protocol/archive"
+)
+
+// WipeOptions are the choices of the user who wipes nodes.
+type WipeOptions struct {
+	// AcceptsLoss lets the wipe continue after archive.StallTimeout without progress. It does not shorten the wait.
+	AcceptsLoss bool
+	// Progress receives what the wipe waits for, and its warnings. It can be nil.
+	Progress func(string)
+}
+
+// Report passes a text to Progress, if there is one.
+func (o WipeOptions) Report(text string) {
+	if o.Progress != nil {
+		o.Progress(text)
+	}
+}
+
+// Wipe follows the blocks during one command. A driver repeats the admission until CheckDeletion permits the deletion,
+// announces the loss, deletes the data, and repeats CheckRestored.
+type Wipe struct {
+	WipeOptions
+
+	before, after archive.Watch
+	lost, lacking archive.Verdict
+}
+
+// CheckDeletion returns what the deletion waits for; empty: it may begin.
+func (w *Wipe) CheckDeletion(a Admission, now time.Time) (waiting string, err error) {
+	w.lost = w.before.Update(a.blocks, now)
+	if err := testfault.CheckArchives(w.lost); err != nil {
+		return "", err
+	}
+
+	switch gap, isAwaited := w.lost.Awaited(); {
+	case isAwaited && !gap.IsStalled:
+		return gap.DescribeWait(), nil
+	case isAwaited && !w.AcceptsLoss:
+		return "", fmt.Errorf("not wiped: %s: check its log, or give them up with --yes", gap.DescribeStall())
+	}
+	return "", nil
+}
+
+// Loss describes the blocks that end with the deletion that CheckDeletion has permitted.
+func (w *Wipe) Loss() (text string, isLossy bool) {
+	return w.lost.Describe(archive.Gap.DescribeLoss), len(w.lost) > 0
+}
+
+// CheckRestored is Admission.CheckRestored, and also waits for the older blocks that peers offer.
+func (w *Wipe) CheckRestored(a Admission, later *v1alpha1.PosNetwork, now time.Time) (waiting string, err error) {
+	waiting, err = a.CheckRestored(later)
+	if err != nil {
+		return "", err
+	}
+
+	w.lacking = w.after.Update(archive.PlanRestoration(Network{PosNetwork: later}.deletion(a.lasting)), now)
+	switch gap, isAwaited := w.lacking.Awaited(); {
+	case isAwaited && !gap.IsStalled:
+		return gap.DescribeWait(), nil
+	case isAwaited && waiting == "" && !w.AcceptsLoss:
+		return "", fmt.Errorf("the data is deleted, but %s: check its log; --yes accepts such a result", gap.DescribeStall())
+	}
+	return waiting, nil
+}
+
+// IsFetching reports whether the last CheckRestored has waited for older blocks, which has a time limit of its own.
+func (w *Wipe) IsFetching() bool {
+	gap, isAwaited := w.lacking.Awaited()
+
+	return isAwaited && !gap.IsStalled
+}
+
+// Status returns the result of a wipe for which CheckRestored has succeeded.
+func (w *Wipe) Status(a Admission) v1alpha1.FaultStatus {
+	status := a.WipeStatus()
+
+	switch loss, isLossy := w.Loss(); {
+	case isLossy:
+		status.Message = "restarted without data, and caught up; " + loss
+	case len(w.lacking) > 0:
+		status.Message = "restarted without data, and caught up; " + w.lacking.Describe(archive.Gap.DescribeLack)
+	}
+	return status
+}

@@ -1,0 +1,181 @@
+package archive
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// StallTimeout is how long a wait for blocks may last without progress. It covers the restart of a node, and several
+// requests that time out.
+const StallTimeout = time.Minute
+
+// prospects orders the states by how much they speak for a wait.
+var prospects = []BackfillState{Absent, Unsupported, NoSpace, Idle, Blocked, Unreported, Active}
+
+// Gap is some blocks that would end with the data of a node, or that the node has not got back.
+type Gap struct {
+	Node       string
+	Blocks     Range
+	IsArchived bool // only an archive counts as a copy
+
+	// Fetcher is the node with the best prospect to fetch the blocks, unless the state is Absent.
+	Fetcher string
+	Backfill
+	// Position falls when a node gets closer to having the blocks, but not because the chain grows.
+	Position uint64
+	// IsStalled is set by a Watch after StallTimeout without progress.
+	IsStalled bool
+}
+
+func newGap(node string, blocks Range, candidates []Holder) Gap {
+	gap := Gap{Node: node, Blocks: blocks, Backfill: Backfill{State: Absent}}
+
+	var nearest uint64
+	for _, c := range candidates {
+		position := c.Status.EarliestHeight
+		if isBehind := position <= blocks.Last; isBehind {
+			position = blocks.Last - min(c.Status.Height, blocks.Last)
+		}
+		gap.Position += position
+
+		advantage := slices.Index(prospects, c.Backfill.State) - slices.Index(prospects, gap.State)
+		if advantage > 0 || (advantage == 0 && position < nearest) {
+			gap.Fetcher = c.Name
+			gap.Backfill = c.Backfill
+			nearest = position
+		}
+	}
+	return gap
+}
+
+// IsAwaited reports whether a node may still fetch the blocks. An idle one gets StallTimeout to begin.
+func (g Gap) IsAwaited() bool {
+	if g.State == Idle {
+		return !g.IsStalled
+	}
+	return g.State == Active || g.State == Blocked || g.State == Unreported
+}
+
+// DescribeWait returns the progress of an awaited gap.
+func (g Gap) DescribeWait() string {
+	text := fmt.Sprintf("waiting until %s has fetched %s (%d left)", g.Fetcher, g.Blocks, g.Blocks.size())
+	if g.Fetcher != g.Node {
+		text += " from " + g.Node
+	}
+	return text + g.QuoteObstacle()
+}
+
+// DescribeStall returns why an awaited gap is stalled.
+func (g Gap) DescribeStall() string {
+	blocks := g.Blocks.String()
+	if g.Fetcher != g.Node {
+		blocks += ", which would be lost with " + g.Node
+	}
+	return fmt.Sprintf("for %.0f seconds, %s has fetched none of %s%s", StallTimeout.Seconds(), g.Fetcher, blocks, g.QuoteObstacle())
+}
+
+// QuoteObstacle returns a remark in parentheses if the fetcher has said why it gets no blocks.
+func (g Gap) QuoteObstacle() string {
+	if g.Obstacle == "" {
+		return ""
+	}
+	return fmt.Sprintf(" (%s reports: %s)", g.Fetcher, g.Obstacle)
+}
+
+// DescribeLoss announces a deletion in spite of a gap.
+func (g Gap) DescribeLoss() string {
+	if g.IsArchived {
+		return fmt.Sprintf("no other archive that responds has %s, which may be lost with %s", g.Blocks, g.Node)
+	}
+
+	text := fmt.Sprintf("the network loses %s with %s: no other node that responds has them", g.Blocks, g.Node)
+	if g.State == Absent {
+		return text
+	}
+	return text + ", and " + g.explain()
+}
+
+// DescribeLack is for a gap of PlanRestoration that remains.
+func (g Gap) DescribeLack() string {
+	return fmt.Sprintf("%s lacks %s, which only other nodes have: %s", g.Node, g.Blocks, g.explain())
+}
+
+func (g Gap) explain() string {
+	switch g.State {
+	case Unsupported:
+		return "releases before 0.6.0 cannot fetch older blocks"
+	case NoSpace:
+		return "the volume of " + g.Fetcher + " is too small"
+	default:
+		return g.Fetcher + " does not fetch them" + g.QuoteObstacle()
+	}
+}
+
+// Verdict is the result of the rule for the last copy. Without gaps, the caller proceeds. If one is awaited, it waits.
+// Otherwise it names the gaps, and then proceeds.
+type Verdict []Gap
+
+// Awaited returns the first gap that a node may still fetch.
+func (v Verdict) Awaited() (Gap, bool) { return v.Find(Gap.IsAwaited) }
+
+// Find returns the first gap for which a condition holds.
+func (v Verdict) Find(holds func(Gap) bool) (Gap, bool) {
+	if i := slices.IndexFunc(v, holds); i >= 0 {
+		return v[i], true
+	}
+	return Gap{}, false
+}
+
+// Describe joins a description of each gap.
+func (v Verdict) Describe(describe func(Gap) string) string {
+	var texts []string
+	for _, g := range v {
+		texts = append(texts, describe(g))
+	}
+	return strings.Join(texts, "; ")
+}
+
+// Watch finds the waits without progress in a series of verdicts. The zero value is ready for use. A caller without
+// memory can store the fields.
+type Watch struct {
+	Since    time.Time // of the last progress; zero while no gap is awaited
+	Position uint64    // the sum for the gaps
+	IsIdle   bool      // no node was known to be fetching
+}
+
+// Update returns the verdict with its stalled gaps marked.
+func (w *Watch) Update(v Verdict, now time.Time) Verdict {
+	v = slices.Clone(v)
+	next := Watch{Since: w.Since, IsIdle: true}
+
+	for i, g := range v {
+		// The peer for which the caller has waited may be restarting, or have missed one poll.
+		lacksFetcher := g.State == Absent || (g.State == Unsupported && g.Fetcher != g.Node)
+		if wasAwaited := !w.Since.IsZero() && !g.IsArchived; wasAwaited && lacksFetcher {
+			v[i].Fetcher = "another node"
+			v[i].State = Idle
+		}
+		if v[i].IsAwaited() {
+			next.Position += g.Position
+			next.IsIdle = next.IsIdle && v[i].State == Idle
+		}
+	}
+	if _, isAwaited := v.Awaited(); !isAwaited {
+		*w = Watch{}
+		return v
+	}
+
+	// An idle node ends the wait after the timeout, so it gets all of it, even if it was stalled before its restart.
+	hasBecomeIdle := next.IsIdle && !w.IsIdle
+	if w.Since.IsZero() || next.Position < w.Position || hasBecomeIdle {
+		next.Since = now
+	}
+	*w = next
+
+	for i := range v {
+		v[i].IsStalled = now.Sub(w.Since) >= StallTimeout
+	}
+	return v
+}
