@@ -91,6 +91,19 @@ func (h *history) hasLastCopy(i int) bool {
 	return first <= w.nodes[i].height && first < h.oldestOf(func(k int) bool { return k != i && w.cluster.members[k].hasSet() })
 }
 
+// isFetchedFrom reports whether some node backfills, and both it and another node were up when a decision was made.
+func (h *history) isFetchedFrom(i int, d decision) bool {
+	w := h.world
+	for k := range w.user.usedNames {
+		remains := k != i && findSpec(&d.manifest.Spec, nodeNames[k]) != nil
+		if remains && h.isBackfilling(k) && w.wasUpBefore(k, d.polled) && w.wasUpBefore(i, d.polled) {
+			return true
+		}
+	}
+
+	return false
+}
+
 // hasLastArchive reports whether an archive, by its pod and by a manifest, has an older block than all other nodes.
 func (h *history) hasLastArchive(i int, n *v1alpha1.PosNetwork) bool {
 	w := h.world

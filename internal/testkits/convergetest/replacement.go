@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 // maxStatusAge is the age from which no command may rely on a status: two heartbeats, and the lag of the cache.
@@ -24,7 +25,7 @@ func (a *statusAudit) checkStatusAge() {
 	}
 }
 
-// replaceVolume is kubectl posnet replace without --accept-risk. It checks invariant 7.
+// replaceVolume is kubectl posnet replace without --accept-risk. It checks invariants 6 and 7.
 func (u *user) replaceVolume() {
 	w := u.world
 	i := slices.IndexFunc(w.fleet.orphans[:], func(o orphan) bool { return o.host != nil })
@@ -44,9 +45,15 @@ func (u *user) replaceVolumeOf(i int) {
 	}
 
 	isRisky := r.Risk() != "" || r.HostRisk(m.pod.host.String(), u.readHeartbeats()) != ""
-	if converge.IsStale(w.network(), w.now.time()) || r.Check() != nil || isRisky {
+	gaps := archive.PlanDeletion(r.Deletion())
+	_, awaitsBlocks := gaps.Awaited()
+	if converge.IsStale(w.network(), w.now.time()) || r.Check() != nil || isRisky || awaitsBlocks {
 		w.log("refused replacement", nodeNames[i])
 		return
+	}
+
+	if len(gaps) == 0 && w.history.hasLastCopy(i) && w.safety.knew(w.operator.statusDecision, replaced) {
+		w.violate(6, "the volume of %s is replaced with the last copy of a block within keepBlocks, without a warning", nodeNames[i])
 	}
 
 	if h := w.fleet.orphans[i].host; h != nil && h != m.pod.host { // a pod there keeps the claim until the kubelet is back

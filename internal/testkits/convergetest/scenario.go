@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
+	"github.com/posnet/posnet/node/config"
 )
 
 // A scenario is one change of a small, healthy network. It must reach its result without a repair, whichever request of
@@ -21,13 +22,15 @@ const scenarioTimeout second = 240
 type Scenario struct {
 	Name string
 
-	stakes     []int64
-	hasStaking bool
-	isNew      bool // the change begins with the creation of the network, instead of when it is ready
-	hasFault   bool // the network may be reported as failed
-	change     func(*world)
-	effect     map[string]int // how often each of scenarioEffects must happen, if at all
-	mayVary    []string       // those of them that depend on the timing
+	stakes       []int64
+	hasStaking   bool
+	isNew        bool // the change begins with the creation of the network, instead of when it is ready
+	hasPruned    bool // the chain is longer than keepBlocks, and backfill is slow
+	hasOldImages bool // which cannot backfill
+	hasFault     bool // the network may be reported as failed
+	change       func(*world)
+	effect       map[string]int // how often each of scenarioEffects must happen, if at all
+	mayVary      []string       // those of them that depend on the timing
 }
 
 // scenarioEffects are the events of a trace that end a pod, a volume or a quorum, or change the chain.
@@ -114,10 +117,17 @@ func (s *Scenario) setup(f Failure) setup {
 		podDelay = slowPodDelay
 	}
 
-	return setup{
+	result := setup{
 		spec: spec, hosts: len(s.stakes) + 1, zones: 1, hasLocalVolumes: true, replacesOnDrain: true,
-		canBackfill: true, backfillRate: 100, minPodDelay: podDelay, maxPodDelay: podDelay, podEndDelays: []second{2}, maxDowntime: 1,
+		canBackfill: !s.hasOldImages, backfillRate: 100,
+		minPodDelay: podDelay, maxPodDelay: podDelay, podEndDelays: []second{2}, maxDowntime: 1,
 	}
+	if s.hasPruned {
+		spec.Storage.KeepBlocks = new(int64(config.MinKeepBlocks))
+		result.earlierBlocks = config.MinKeepBlocks + 2*snapshotBlocks
+		result.backfillRate = 8
+	}
+	return result
 }
 
 func (s *Scenario) play(w *world) {

@@ -5,8 +5,8 @@ import (
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 
-// The members that scenarios change. Unless stated otherwise, the first one, alice, has a quorum of her own.
-const bob, carol = 1, 2
+// The members that scenarios change. Unless stated otherwise, alice has a quorum of her own.
+const alice, bob, carol = 0, 1, 2
 
 // MainScenarios are the changes that create, restart, delete or protect the nodes of every network.
 var MainScenarios = []*Scenario{
@@ -143,6 +143,21 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
 	},
 	{
+		Name: "exchange of the only node with old blocks", stakes: []int64{1000}, hasPruned: true,
+		change: (*world).exchangeAlice,
+		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
+	},
+	{
+		Name: "the same without backfill", stakes: []int64{1000}, hasPruned: true, hasOldImages: true,
+		change: (*world).exchangeAlice,
+		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
+	},
+	{
+		Name: "replacement of each volume in turn", stakes: []int64{1000, 1000, 1000, 1000}, hasPruned: true, hasFault: true,
+		change: (*world).replaceInTurn,
+		effect: map[string]int{"lost volume": 4},
+	},
+	{
 		Name: "change of a role during a rollout", stakes: []int64{1000, 100},
 		change: func(w *world) {
 			w.user.changeImage()
@@ -190,6 +205,26 @@ var OtherScenarios = []*Scenario{
 		},
 		effect: map[string]int{string(scaledDown): 1},
 	},
+}
+
+// exchangeAlice replaces the only validator with bob, who begins at a snapshot.
+func (w *world) exchangeAlice() {
+	w.user.usedNames++
+	w.user.edit("exchange", func(s *v1alpha1.PosNetworkSpec) { s.Validators[alice].Name = nodeNames[bob] })
+	w.await(func() bool { return !w.cluster.members[alice].hasSecret && !w.cluster.members[alice].hasClaim })
+}
+
+// replaceInTurn repeats the command for each node until it is accepted, as soon as the previous node votes.
+func (w *world) replaceInTurn() {
+	for i := range w.Scenario.stakes {
+		w.await(func() bool {
+			w.user.replaceVolumeOf(i)
+			return w.cluster.members[i].claimDeletedAt != 0
+		})
+		w.await(func() bool { return !w.isUp(i) })
+		w.await(func() bool { return w.isUp(i) })
+		w.wait(statusDelay)
+	}
 }
 
 // moveBob cordons his host, changes that host when it is due, and waits for the end of the move.

@@ -3,6 +3,7 @@ package convergetest
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -21,8 +22,9 @@ import (
 type writeAudit struct {
 	world *world
 
-	isReplacingEmptyChain bool  // from its first deletion to the next genesis
-	unreportedLosses      []int // the members whose moves have ended blocks in this reconcile
+	isReplacingEmptyChain bool     // from its first deletion to the next genesis
+	unreportedLosses      []int    // the members whose moves have ended blocks in this reconcile
+	announcedLosses       []string // the messages of the Events BlocksLost of earlier reconciles
 }
 
 // check precedes the effect of a write. i is the member of the object, or -1.
@@ -149,7 +151,37 @@ func (a *writeAudit) checkDeletion(e memcluster.Event, i int, by *attempt) {
 		a.checkMove(i, by.decision)
 	case isOfMember:
 		w.safety.checkRemoval(i, e.Kind, by.decision)
+		if e.Kind == setKind {
+			a.checkRemovedBlocks(i, by)
+		}
 	}
+}
+
+// checkRemovedBlocks checks that a removal waits for the last copy of a block within keepBlocks, or announces its loss.
+func (a *writeAudit) checkRemovedBlocks(i int, by *attempt) {
+	w := a.world
+	if w.hasLostBlocks || !w.history.hasLastCopy(i) || !w.safety.knew(by.decision, removed) {
+		return
+	}
+
+	namesNode := func(message string) bool { return strings.Contains(message, "with "+nodeNames[i]) }
+	switch {
+	case w.history.isFetchedFrom(i, by.decision):
+		w.violate(6, "%s is removed with the last copy of a block within keepBlocks, which a peer is fetching", nodeNames[i])
+	case !slices.ContainsFunc(slices.Concat(a.announcedLosses, lossEvents(by)), namesNode):
+		w.violate(6, "%s is removed with the last copy of a block within keepBlocks, and no Event says so", nodeNames[i])
+	}
+}
+
+// lossEvents returns the messages of a reconcile about the blocks that end with a node.
+func lossEvents(by *attempt) (messages []string) {
+	for _, e := range by.events {
+		if e.Reason == converge.EventBlocksLost && e.isAboutValidator {
+			messages = append(messages, e.Message)
+		}
+	}
+
+	return messages
 }
 
 // isDiscarding reports whether the operator is deleting the whole chain.
@@ -252,7 +284,8 @@ func (a *writeAudit) checkMove(i int, d decision) {
 // checkReports follows each reconcile.
 func (a *writeAudit) checkReports(by *attempt) {
 	w := a.world
-	isReported := slices.ContainsFunc(by.events, func(e event) bool { return e.Reason == converge.EventBlocksLost && e.isAboutValidator })
+	a.announcedLosses = append(a.announcedLosses, lossEvents(by)...)
+	isReported := len(lossEvents(by)) > 0
 	isInterrupted := by.hasFailure || w.operator.process == nil
 
 	if len(a.unreportedLosses) > 0 && !isReported && !isInterrupted {
