@@ -30,7 +30,7 @@ spec:
   ledger: {devAccounts: {count: 2, balance: 1000}}
 `
 
-// historyTest has a chain with one old payment. alice runs release 0.5.0, and the program of bob changes.
+// historyTest has a chain with one old payment. The programs of its nodes change.
 type historyTest struct {
 	*network
 	t       *testing.T
@@ -48,13 +48,10 @@ func TestBackfillWithRelease(t *testing.T) {
 	check(t, programtest.Install(t.TempDir()))
 
 	oldNode, newNode := buildNode(t, releasetest.Source(t, releasetest.V050)), buildNode(t, root)
-	bobsNode := filepath.Join(t.TempDir(), "node")
-	useForBob := func(program string) {
-		check(t, os.WriteFile(bobsNode, fmt.Appendf(nil, "#!/bin/sh\nexec %q \"$@\"\n", program), 0o700))
-	}
+	alicesNode, useForAlice := switchable(t, oldNode)
+	bobsNode, useForBob := switchable(t, newNode)
 
-	useForBob(newNode)
-	h := &historyTest{t: t, network: startNetwork(t, backfillManifest, "--node=alice="+oldNode, "--node=bob="+bobsNode)}
+	h := &historyTest{t: t, network: startNetwork(t, backfillManifest, "--node=alice="+alicesNode, "--node=bob="+bobsNode)}
 	h.posnet("mine 500")
 	check(t, json.Unmarshal(h.posnet("send --from dev0 --to dev1 5 -o json"), &h.payment))
 	h.posnet("mine 600")
@@ -64,7 +61,7 @@ func TestBackfillWithRelease(t *testing.T) {
 	t.Log("a wipe")
 	h.posnet("fault wipe bob")
 	h.expectHistory()
-	h.expectSound(h.bobURL)
+	h.expectSound(h.bobURL, lacksDraws)
 
 	t.Log("a checkpoint")
 	h.posnet("checkpoint save restored")
@@ -80,15 +77,42 @@ func TestBackfillWithRelease(t *testing.T) {
 
 	t.Log("the next upgrade")
 	h.posnet("stop bob")
-	h.expectSound(".posnet/history/bob")
+	h.expectSound(".posnet/history/bob", lacksDraws)
 	useForBob(newNode)
 	h.posnet("start bob")
 	h.expectHistory()
+
+	t.Log("the upgrade of the peer")
+	useForAlice(newNode)
+	h.restart("alice")
+	h.awaitDraws()
+	h.expectSound(h.bobURL, hasDraws)
 }
 
-func buildNode(t *testing.T, source string) string {
-	path := filepath.Join(t.TempDir(), "node")
-	programtest.Program{Path: "go", Dir: source}.MustRun(t, "build", "-trimpath", "-o", path, "./cmd/node")
+// switchable returns the path of a program, and a function that sets what it runs at its next start.
+func switchable(t *testing.T, first string) (path string, use func(program string)) {
+	path = filepath.Join(t.TempDir(), "node")
+	use = func(program string) {
+		check(t, os.WriteFile(path, fmt.Appendf(nil, "#!/bin/sh\nexec %q \"$@\"\n", program), 0o700))
+	}
+
+	use(first)
+	return path, use
+}
+
+// awaitDraws waits until bob has all blocks that he should keep, with their draws.
+func (h *historyTest) awaitDraws() {
+	h.awaitBob("bob has his draws", func(s message.Status) bool {
+		hasBlocks := s.Height+1-s.EarliestHeight >= s.KeepBlocks
+		return hasBlocks && !s.Backfill.IsActive() && s.FirstDrawHeight() == s.EarliestHeight
+	})
+}
+
+func buildNode(t *testing.T, source string) string { return buildProgram(t, source, "node") }
+
+func buildProgram(t *testing.T, source, name string) string {
+	path := filepath.Join(t.TempDir(), name)
+	programtest.Program{Path: "go", Dir: source}.MustRun(t, "build", "-trimpath", "-o", path, "./cmd/"+name)
 
 	return path
 }
@@ -101,7 +125,10 @@ func (h *historyTest) posnet(args string) []byte {
 // restart returns the address of the node.
 func (h *historyTest) restart(name string) string {
 	h.posnet("stop " + name)
+	return h.start(name)
+}
 
+func (h *historyTest) start(name string) string {
 	var started struct{ Nodes []struct{ Name, URL string } }
 	check(h.t, json.Unmarshal(h.posnet("start "+name+" -o json"), &started))
 	for _, v := range started.Nodes {
@@ -155,11 +182,17 @@ func (h *historyTest) expectNoHistory() {
 	}
 }
 
-func (h *historyTest) expectSound(source string) {
+// The results for expectSound.
+const (
+	hasDraws   = true
+	lacksDraws = false
+)
+
+func (h *historyTest) expectSound(source string, withDraws bool) {
 	var report verify.Report
 	check(h.t, json.Unmarshal(h.posnet("verify -o json "+source), &report))
 
-	if c := report.Chains[0]; !report.Sound || c.From > h.payment.Height || c.Backfilled == 0 {
+	if c := report.Chains[0]; !report.Sound || c.From > h.payment.Height || (c.Backfilled == 0) != withDraws {
 		h.t.Errorf("the result is %+v", c)
 	}
 }
