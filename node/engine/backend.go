@@ -51,6 +51,9 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 	s.StartedAt = message.Timestamp(types.TimeOf(b.engine.health.StartedAt()))
 	s.RuleError = b.engine.builder.Rule.Failure()
 	s.RuleHolds = new(b.engine.builder.Rule.Holds())
+	if s.Height == 0 { // the builder may not have evaluated the next height yet
+		s.Awaited = b.engine.builder.Founders.Awaited()
+	}
 	if since := b.engine.admission.DecidingSince(); !since.IsZero() {
 		s.DecidingSince = message.Timestamp(types.TimeOf(since))
 	}

@@ -197,6 +197,6 @@ func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
 
 	// A laptop starts all processes at once. There, a missing validator is one that the user has stopped.
 	if isInCluster := o.Config.PeersFile != ""; isInCluster {
-		e.builder.Founders = &proposer.Founders{Self: e.self, Chain: e.chain, Peers: e.peers, Uptime: e.health.Uptime}
+		e.builder.Founders = &proposer.Founders{Self: e.self, Chain: e.chain, Peers: e.peers, Uptime: e.health.Uptime, Logger: e.log}
 	}
 }

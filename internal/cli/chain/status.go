@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -217,8 +218,16 @@ func (r *report) print(out io.Writer, now time.Time) error {
 			b.Round, b.Records, b.Hash.Short(), output.Age(b.Time, now))
 	}
 	fmt.Fprintf(w, "\nreported by %s at %s\n", s.Name, r.URL)
+	printAwaited(w, s)
 	printBackfill(w, s)
 	return w.Flush()
+}
+
+func printAwaited(w io.Writer, s message.Status) {
+	if len(s.Awaited) > 0 && s.Halt == nil { // without a quorum, the wait has no limit
+		names := printable.Line(strings.Join(s.Awaited, ", "), maxReasonBytes)
+		fmt.Fprintf(w, "the first block waits up to 30s for these validators to start, unless a record arrives: %s\n", names)
+	}
 }
 
 func printBackfill(w io.Writer, s message.Status) {

@@ -56,6 +56,17 @@ func TestAwaitPeerHeights(t *testing.T) {
 	}
 }
 
+func TestStatusNamesAwaitedValidators(t *testing.T) {
+	for _, halt := range []*message.Halt{nil, {Reason: message.HaltNoQuorum}} {
+		r := report{Status: message.Status{Ready: true, Awaited: []string{"dave"}, Halt: halt}}
+
+		var out strings.Builder
+		if err := r.print(&out, time.Now()); err != nil || strings.Contains(out.String(), "dave") != (halt == nil) {
+			t.Errorf("with the halt %v: %v\n%s", halt, err, &out)
+		}
+	}
+}
+
 func TestPrintBackfill(t *testing.T) {
 	for _, tt := range []struct {
 		progress *message.Backfill

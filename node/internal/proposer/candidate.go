@@ -38,8 +38,9 @@ func (b *Builder) Evaluate(force bool) {
 // shouldBuild reports whether there is a reason for a block of this validator: its builder rule,
 // guests that wait, or staking.
 func (b *Builder) shouldBuild() bool {
-	isEarly := b.Founders.AreAwaited() && b.Pool.Stats().Size == 0
-	holds := b.Rule.isSatisfied() && !isEarly && !b.yieldToFirstDrawn()
+	isSatisfied := b.Rule.isSatisfied()
+	isEarly := b.Founders.holdBack(isSatisfied && b.Pool.Stats().Size == 0)
+	holds := isSatisfied && !isEarly && !b.yieldToFirstDrawn()
 	if !holds && !b.guestsNeedBlock() && !b.Demand.IsBlockDue() || !b.canFillBlock() {
 		return false
 	}

@@ -1,6 +1,8 @@
 package proposer
 
 import (
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,11 +35,21 @@ func TestFirstEmptyBlockWaitsForTheFounders(t *testing.T) {
 	} {
 		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
 			start := time.Now()
+			var log strings.Builder
+			logger := slog.New(slog.NewTextHandler(&log, nil))
 			b := newBuilder(n, "true")
-			b.Founders = &Founders{Self: n.Self, Chain: n.Chain, Peers: n.Peers, Uptime: func() time.Duration { return time.Since(start) }}
+			b.Founders = &Founders{
+				Self: n.Self, Chain: n.Chain, Peers: n.Peers, Logger: logger, Uptime: func() time.Duration { return time.Since(start) },
+			}
 
 			tt.event(n)
 			b.Evaluate(true)
+			b.Evaluate(true)
+
+			lines := strings.Count(log.String(), "level=INFO")
+			if isExplained := lines == 1 && len(b.Founders.Awaited()) > 0; isExplained == tt.builds {
+				t.Errorf("%s: it awaits %q, and has logged %q", name, b.Founders.Awaited(), &log)
+			}
 
 			// If another validator begins the height, this one must not pass.
 			if b.HasCandidate() != tt.builds || !b.ShouldBuildFor(n.Self) {

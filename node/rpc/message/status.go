@@ -84,6 +84,9 @@ type Status struct {
 	Absent []Absence `json:"absent,omitempty"`
 	// Unheard are the names of validators whose first vote on their current connection is due, and has not arrived.
 	Unheard []string `json:"unheard,omitempty"`
+	// Awaited are the names of validators that do not vote yet, while the first block waits for them. That wait ends
+	// with the first record, and at the latest 30 s after the node's start.
+	Awaited []string `json:"awaited,omitempty"`
 	// VolumeFull is true while the node stores no blocks for lack of space.
 	VolumeFull bool `json:"volumeFull,omitempty"`
 

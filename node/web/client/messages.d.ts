@@ -952,6 +952,9 @@ export interface Status {
   }[];
   /** Unheard are the names of validators whose first vote on their current connection is due, and has not arrived. */
   unheard?: string[];
+  /** Awaited are the names of validators that do not vote yet, while the first block waits for them. That wait ends
+   * with the first record, and at the latest 30 s after the node's start. */
+  awaited?: string[];
   /** VolumeFull is true while the node stores no blocks for lack of space. */
   volumeFull?: boolean;
   /** Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.

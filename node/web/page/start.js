@@ -2,7 +2,7 @@
 import { Snippet } from "./connect.js";
 import { isHalted, status } from "./live.js";
 import { MakeBlocks, blocksPerClick, making } from "./makeblocks.js";
-import { t } from "./text.js";
+import { clean, t } from "./text.js";
 import { Card, html } from "./ui.js";
 
 /** @import { Plan } from "./makeblocks.js" */
@@ -17,8 +17,10 @@ export const Start = (props) => html`
 /** @param {Props} props */
 function FirstStep({ plan, inCluster, isLoading }) {
   const rule = status.value?.rule.trim();
+  const awaited = status.value?.awaited;
 
   if (isHalted.value && !making.value) return html`<p>${t("startHalted")}</p>`;
+  if (awaited && !making.value) return html`<p>${t("startAwaited", { names: awaited.map(clean).join(", ") })}</p>`;
   if (plan || making.value) return html`<${MakeBlocks} plan=${plan} />`;
   if (rule === "true") return html`<p>${t("startsByItself")}</p>`;
   if (isLoading) return null;
