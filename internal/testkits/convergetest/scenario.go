@@ -125,13 +125,17 @@ func (s *Scenario) setup(f Failure) setup {
 	if s.hasPruned {
 		spec.Storage.KeepBlocks = new(int64(config.MinKeepBlocks))
 		result.earlierBlocks = config.MinKeepBlocks + 2*snapshotBlocks
-		result.backfillRate = 8
+		result.backfillRate = 5
 	}
 	return result
 }
 
 func (s *Scenario) play(w *world) {
 	hasBlock := func() bool { return w.status.Height > 0 }
+	if s.hasPruned {
+		w.begin()
+		w.wait(statusDelay)
+	}
 	if !s.isNew {
 		w.awaitReady(hasBlock)
 	}

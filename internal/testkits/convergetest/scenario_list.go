@@ -148,7 +148,7 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
 	},
 	{
-		Name: "the same without backfill", stakes: []int64{1000}, hasPruned: true, hasOldImages: true,
+		Name: "the same without backfill", stakes: []int64{1000}, hasPruned: true, hasOldImages: true, hasFault: true,
 		change: (*world).exchangeAlice,
 		effect: map[string]int{"stake record": 2, string(removed): 1, "lost volume": 1},
 	},
