@@ -56,6 +56,8 @@ var actions = []action{
 	{"delay", []string{"fault delay"}, 6, hasRoom, addFault("delay")},
 	{"equivocate", []string{"fault equivocate"}, 3, hasPeers, equivocate},
 	{"wipe", []string{"fault wipe"}, 8, hasPeers, wipe},
+	{"wipe each node in turn", nil, 8, hasOldBlocks, wipeInTurn},
+	{"exchange all nodes", nil, 6, hasOldBlocks, exchangeNodes},
 	{"wipe under a fault", nil, 10, hasRoom, underFault(wipe)},
 	{"restart under a fault", nil, 6, hasRoom, underFault(restart)},
 	{"add validators under a fault", nil, 2, hasRoom, underFault(addValidators)},
@@ -96,6 +98,8 @@ func always(*model) bool       { return true }
 func hasPeers(m *model) bool   { return len(m.stakes) > 1 }
 func hasFaults(m *model) bool  { return len(m.faults) > 0 }
 func hasStaking(m *model) bool { return m.hasStaking }
+
+func hasOldBlocks(m *model) bool { return m.hasPruned && len(m.stakes) <= 4 }
 
 func isUndisturbed(m *model) bool { return m.disturbances() == 0 }
 

@@ -78,6 +78,7 @@ func removeValidators(u *user) {
 		return
 	}
 
+	before := u.look()
 	edit(u, func(m *manifest) {
 		for _, name := range group {
 			delete(m.stakes, name)
@@ -85,6 +86,7 @@ func removeValidators(u *user) {
 		}
 	})
 	maybeRest(u)
+	u.checkBlocksKept(before, u.shell.peek("posnet logs").stdout)
 }
 
 func changeStakes(u *user) {

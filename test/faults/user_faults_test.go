@@ -132,8 +132,9 @@ func underFault(do func(*user)) func(*user) {
 	}
 }
 
-func wipe(u *user) {
-	group := chooseMinority(u)
+func wipe(u *user) { wipeGroup(u, chooseMinority(u)) }
+
+func wipeGroup(u *user, group []string) {
 	if group == nil {
 		return
 	}
@@ -157,6 +158,8 @@ func wipe(u *user) {
 	switch {
 	case out.exitCode == 0:
 		u.checkCaughtUp(out, height, group...)
+		u.checkBlocksKept(before, out.stderr)
+		u.checkRestored(out, group)
 	case out.exitCode > 0 || timeout != interruptAfter:
 		checkRefusal(u, out)
 	}

@@ -45,6 +45,7 @@ const (
 //   - All nodes report the same hash for a height, and no honest validator is accused.
 //   - A confirmed payment is in exactly one block.
 //   - An archive keeps each block that it has served, unless the user wipes it.
+//   - A wipe or a removal deletes no last copy of a block within keepBlocks, unless it says so. A restored node has its blocks.
 //   - No validator moves to another address, unless a start says so. Console and metrics never move.
 //   - An edit does not halt a chain that continues without some validators.
 //   - A connected quorum makes a transfer final. No node stores a block that the listed faults rule out.
