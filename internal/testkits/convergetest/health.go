@@ -101,11 +101,11 @@ const healthyChanges = 5
 func (w *world) playHealthyChanges() {
 	u := w.user
 	changes := []func(){
-		u.changeImage, u.changeImage, u.changeStake, u.addValidator, u.removeValidator, u.toggleArchive, u.restartSets,
+		u.changeImage, u.changeImage, u.changeStake, u.addValidator, u.removeValidator, u.toggleArchive,
 		w.suspendAndResume, w.resetChain,
 	}
-	if w.setup.spec.Staking == nil { // a replacement counts as downtime, and the model jails after a few seconds
-		changes = append(changes, u.replaceVolume, u.replaceVolume, u.replaceVolume)
+	if w.setup.spec.Staking == nil { // the user's own restarts count as downtime, and the model jails after a few seconds
+		changes = append(changes, u.restartSets, u.replaceVolume, u.replaceVolume, u.replaceVolume)
 	}
 
 	u.edit("allow pauses", func(s *v1alpha1.PosNetworkSpec) { s.Disruption.AllowQuorumLoss = new(true) })
