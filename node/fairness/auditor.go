@@ -69,6 +69,12 @@ func (a *Auditor) AuditNext() bool {
 	if err != nil && a.nextHeight < a.history.EarliestHeight() {
 		return false // a state sync has deleted the block meanwhile, and Reset follows
 	}
+	if paused := a.replaced; err != nil && paused != nil {
+		a.log.Warn("fairness audit leaves out the backfilled draws", "height", a.nextHeight, "error", err)
+		a.audit, a.firstHeight, a.nextHeight = paused.audit, paused.firstHeight, paused.nextHeight
+		a.replaced = nil
+		return true
+	}
 	if a.err = err; err != nil {
 		a.log.Error("fairness audit failed", "height", a.nextHeight, "error", a.err)
 		return false

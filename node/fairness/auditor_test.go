@@ -62,3 +62,33 @@ func TestAuditFailure(t *testing.T) {
 		t.Errorf("%d draws, the first needed height is %d, the log: %s", report.Draws, a.FirstNeededHeight(), log.String())
 	}
 }
+
+// No count falls while the audit starts again, and a failure among the older draws does not end it.
+func TestExtend(t *testing.T) {
+	const head, first = 10, 6
+	blocks := testchain.TransferChain(head+1, 1)
+
+	for damaged, wantFirst := range map[uint64]uint64{0: 2, 4: first} {
+		c := chaintest.Open(t, blocks.Genesis)
+		chaintest.Commit(t, c, blocks.Blocks[:head]...)
+		a := NewAuditor(failingHistory{c, damaged}, slog.New(slog.DiscardHandler))
+		a.Reset(first)
+		for a.AuditNext() {
+		}
+
+		a.Extend(2)
+		if a.FirstNeededHeight() != 2 {
+			t.Errorf("the blocks may be pruned up to %d", a.FirstNeededHeight())
+		}
+		chaintest.Commit(t, c, blocks.Blocks[head])
+		for a.AuditNext() {
+			if report, from := a.Report(); from+report.Draws <= head {
+				t.Fatalf("the audit has only %d draws from height %d", report.Draws, from)
+			}
+		}
+
+		if report, from := a.Report(); from != wantFirst || from+report.Draws != head+2 {
+			t.Errorf("with block %d damaged: %d draws from height %d", damaged, report.Draws, from)
+		}
+	}
+}
