@@ -7,19 +7,17 @@ import (
 	"sync/atomic"
 
 	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/internal/piecewire"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
 )
 
-const (
-	// maxRunChanges limits the changes that wait in memory for their next page: 28 MB with 100 validators. An honest peer
-	// needs one page, as a rule.
-	maxRunChanges = 1024
-	// changesPerRead is the number of stored changes that are in memory during a search for gaps.
-	changesPerRead = 128
-)
+// maxRunChanges limits the changes that wait in memory for their next page: 28 MB with 100 validators. An honest peer needs
+// one page, as a rule.
+const maxRunChanges = 1024
 
 // changeFetcher fills gaps in the stored changes of the validator set. Pruning leaves such gaps, and state sync copies them.
 //
@@ -28,6 +26,9 @@ const (
 // changes from 101 on, and gets those up to 740. It stores this run only if a verifier accepts 100, the run, and then 900.
 // Pruning has kept 900 because each set in the gap endorses it, so that normally holds after each page. Otherwise the run
 // grows by another page.
+//
+// A peer that has pruned, too, sends changes that skip sets. As in state sync, the node can then check only that its own
+// last set endorses them.
 type changeFetcher struct {
 	requester[[]byte]
 	founders *types.ValidatorSet
@@ -54,40 +55,70 @@ func newChangeFetcher(c *Config, founders *types.ValidatorSet) (*changeFetcher, 
 		founders:  founders, network: c.Genesis.Network(),
 	}
 
-	return f, f.findUnproven()
+	marked, err := chain.NewHistory(c.Store).LastUnprovenHeight()
+	if err != nil {
+		return nil, err
+	}
+	return f, f.findUnproven(marked)
 }
 
-// findUnproven searches the backfilled blocks, and the block below them. The former have a gap only after a rollback to
-// release 0.5.0, which prunes their changes. They stay meanwhile, because they can be the last copy.
-func (f *changeFetcher) findUnproven() error {
-	db := f.config.Store
-	from := max(db.EarliestHeight()-1, 1)
-	first, err := loadEpoch(db, f.founders, from)
-	if err != nil {
-		return err
+// findUnproven searches the stored blocks from a height down, and then the block below them.
+//
+// Stored blocks are unproven only after a rollback to release 0.5.0, which prunes their changes. They stay, because they can
+// be the last copy. Until all are proven again, the mark of pruned changes stays above them, so that a restart finds them.
+func (f *changeFetcher) findUnproven(from uint64) error {
+	earliest := f.config.Store.EarliestHeight()
+
+	unproven, err := f.findAmongStored(from, earliest)
+	if err == nil && unproven == nil && from >= earliest {
+		err = f.writeWithMark(0)
+	}
+	if err == nil && unproven == nil {
+		unproven, err = f.findBelow(earliest)
 	}
 
-	var newest *types.Header
-	for proven, end := first.set.Hash(), db.FirstExecutedHeight(); from < end; {
-		changes, err := blockmeta.LoadValidatorSetChanges(db, from, changesPerRead)
+	f.unproven.Store(unproven)
+	return err
+}
+
+// findAmongStored reads each block, because the changes alone do not show a gap if the validators have returned to an
+// earlier set.
+func (f *changeFetcher) findAmongStored(from, earliest uint64) (*types.Header, error) {
+	history := chain.NewHistory(f.config.Store)
+	current := epoch{from: from + 1}
+
+	for height := from; height >= earliest; height-- {
+		block, _, err := history.Block(height)
+		if errdefs.KindOf(err) == errdefs.Pruned { // by a state sync
+			return nil, nil
+		}
+		if err == nil && height < current.from {
+			current, err = loadEpoch(f.config.Store, f.founders, height)
+		}
 		if err != nil {
-			return err
-		}
-		if len(changes) == 0 {
-			break
+			return nil, err
 		}
 
-		for _, c := range changes {
-			if c.Header.Height < end && c.Header.Validators != proven {
-				newest = c.Header
-			}
-			proven = c.Header.NextValidators
-			from = c.Header.Height + 1
+		if block.Header.Validators != current.set.Hash() {
+			return new(block.Header), nil
 		}
 	}
 
-	f.unproven.Store(newest)
-	return nil
+	return nil, nil
+}
+
+// findBelow saves the download of a block whose stored change already shows the gap.
+func (f *changeFetcher) findBelow(earliest uint64) (*types.Header, error) {
+	changes, err := blockmeta.LoadValidatorSetChanges(f.config.Store, earliest-1, 1)
+	if len(changes) == 0 || changes[0].Header.Height != earliest-1 {
+		return nil, err
+	}
+
+	last, err := loadEpoch(f.config.Store, f.founders, earliest-1)
+	if err != nil || last.set.Hash() == changes[0].Header.Validators {
+		return nil, err
+	}
+	return changes[0].Header, nil
 }
 
 // provenFrom returns the lowest height whose validators are not known to be missing.
@@ -193,6 +224,7 @@ func (r *run) add(page []byte, unproven *types.Header) error {
 		return err
 	}
 
+	before := len(r.changes)
 	for _, c := range changes {
 		if c.Header.Height > unproven.Height {
 			return fmt.Errorf("a change of the validators has height %d, expected at most %d", c.Header.Height, unproven.Height)
@@ -200,15 +232,20 @@ func (r *run) add(page []byte, unproven *types.Header) error {
 		if c.Header.Validators == c.Header.NextValidators {
 			return fmt.Errorf("the validators do not change after height %d", c.Header.Height)
 		}
+
+		// The last change replaces a stored one, so it needs a quorum. A skip would verify only a third.
+		if skipsToLast := c.Header.Height == unproven.Height && r.tracker.Validators().Hash() != unproven.Validators; skipsToLast {
+			break
+		}
 		if err := r.tracker.Advance(c.Header, c.Certificate, c.Validators); err != nil {
 			return err
 		}
 
 		slices.SortFunc(c.Certificate.Signatures, compareSigners)
+		r.changes = append(r.changes, c)
 	}
 
-	r.changes = append(r.changes, changes...)
-	if len(changes) == 0 || r.changes[0].Header.Height == unproven.Height {
+	if len(r.changes) == before {
 		return errNoChanges
 	}
 	return nil
@@ -230,13 +267,9 @@ func (r *run) leadsTo(following []blockmeta.ValidatorSetChange, unproven *types.
 	return hasLast && tracker.Advance(next.Header, next.Certificate, next.Validators) == nil
 }
 
-// store writes a run together with the lower mark of pruned changes.
+// store writes a run. If that closes the gap, it looks for the next one.
 func (f *changeFetcher) store(r *run, unproven *types.Header) error {
-	writes, err := f.config.Retention.KeepChangesAfter(r.after)
-	if err != nil {
-		return err
-	}
-	names, err := newNames(f.config.Store, r.changes)
+	writes, err := newNames(f.config.Store, r.changes)
 	if err != nil {
 		return err
 	}
@@ -247,7 +280,13 @@ func (f *changeFetcher) store(r *run, unproven *types.Header) error {
 			store.Change{Key: blockmeta.ValidatorSetKey(c.Validators.Hash()), Value: c.Validators.Encode()},
 			store.Change{Key: blockmeta.ValidatorSetChangeKey(c.Header.Height), Value: certified})
 	}
-	if err := f.config.Retention.Store().PutMeta(append(writes, names...)...); err != nil {
+
+	if isStored := unproven.Height >= f.config.Store.EarliestHeight(); isStored { // see findUnproven
+		err = f.config.Retention.Store().PutMeta(writes...)
+	} else {
+		err = f.writeWithMark(r.after, writes...)
+	}
+	if err != nil {
 		return err
 	}
 
@@ -255,7 +294,17 @@ func (f *changeFetcher) store(r *run, unproven *types.Header) error {
 	if isOpen := err != nil || last.set.Hash() != unproven.Validators; isOpen {
 		return err
 	}
-	return f.findUnproven()
+	return f.findUnproven(unproven.Height)
+}
+
+// writeWithMark lowers the mark of pruned changes to a height, in the same write as other changes of the store.
+func (f *changeFetcher) writeWithMark(height uint64, writes ...store.Change) error {
+	mark, err := f.config.Retention.KeepChangesAfter(height)
+	if err != nil {
+		return err
+	}
+
+	return f.config.Retention.Store().PutMeta(append(writes, mark...)...)
 }
 
 // newNames returns the writes for the validators of some changes that have no stored name yet, because they have left.

@@ -256,37 +256,66 @@ type olderStore struct{ store.Backfiller }
 func (s olderStore) EarliestHeight() uint64 { return s.FirstExecutedHeight() }
 
 func TestRollbackCostsNoBlock(t *testing.T) {
-	f := newFixture(t, archive)
-	f.run()
+	for name, c := range map[string]*testchain.Chain{"rewards": source(), "turnover": turnover(), "round trip": roundTrip()} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixtureOf(t, c, archive)
+			f.run()
 
-	db := f.db
-	f.db = olderStore{db}
-	f.pruneChanges()
-	firstProven := f.changeHeights()[0] + 1
+			db := f.db
+			f.db = olderStore{db}
+			f.pruneChanges()
 
-	f.db = db
-	f.restart(archive)
-	f.Peers.Disconnect(onlyPeer)
-	f.work(0)
-	if s, oldest := f.Status(); db.EarliestHeight() != 1 || oldest != firstProven || f.drawsFrom != firstProven {
-		t.Fatalf("without peers, the blocks begin at %d, and the status is %+v from block %d", db.EarliestHeight(), s, oldest)
+			f.db = db
+			f.restart(archive)
+			f.Peers.Disconnect(onlyPeer)
+			f.work(0)
+			f.expectProofs()
+			if s, oldest := f.Status(); db.EarliestHeight() != 1 || oldest == 1 || f.drawsFrom != oldest {
+				t.Fatalf("without peers, the blocks begin at %d, and the status is %+v from block %d", db.EarliestHeight(), s, oldest)
+			}
+
+			f.tamperPiece = tamperChanges(func(list changes) changes { return list[:1] })
+			f.connect(onlyPeer, 1)
+			f.work(0)
+			f.respond()
+			f.work(0)
+			f.restart(archive)
+			f.expectProofs()
+			if marked, err := f.chain.LastUnprovenHeight(); marked+1 < f.FirstProvenHeight() {
+				t.Errorf("the blocks are proven from %d on, but verify would begin after %d: %v", f.FirstProvenHeight(), marked, err)
+			}
+
+			f.requests = 0
+			f.run()
+			f.expect(1)
+			f.expectDraws(1)
+			f.expectLasting()
+			if _, oldest := f.Status(); oldest != 1 || f.requests > 0 {
+				t.Errorf("the oldest block is %d, after %d requests for blocks", oldest, f.requests)
+			}
+		})
 	}
+}
 
-	f.tamperPiece = tamperChanges(func(list changes) changes { return list[:1] })
-	f.connect(onlyPeer, 1)
+// The cut certificate is enough for a skip. A verifier that has the set of its block needs a quorum.
+func TestStoredCertificateIsNotWeakened(t *testing.T) {
+	f := newFixture(t, archive)
+	f.pruneChanges()
+	height := f.changeHeights()[0]
+
+	f.tamperPiece = tamperChanges(func(list changes) changes {
+		last := list[len(list)-1]
+		last.Certificate.Signatures = last.Certificate.Signatures[:2]
+		return changes{list[0], last}
+	})
 	f.work(0)
 	f.respond()
 	f.work(0)
-	f.restart(archive)
-	f.expectProofs()
 
-	f.requests = 0
-	f.run()
-	f.expect(1)
-	f.expectDraws(1)
-	f.expectLasting()
-	if _, oldest := f.Status(); oldest != 1 || f.requests > 0 {
-		t.Errorf("the oldest block is %d, after %d requests for blocks", oldest, f.requests)
+	stored, err := f.chain.ValidatorSetChanges(height, 1)
+	f.must(err)
+	if got, want := stored[0].Certificate.Signatures, source().Blocks[height-1].Certificate.Signatures; !slices.Equal(got, want) {
+		t.Errorf("the certificate has %d of %d signatures", len(got), len(want))
 	}
 }
 

@@ -70,9 +70,10 @@ func (g *gap) absorb(c, next blockmeta.ValidatorSetChange) bool {
 }
 
 // KeepChangesAfter returns the write that lowers the mark of pruned changes, so that the blocks after a stored change count as
-// proven. Height 0 stands for the genesis. There is no write if the mark is low enough.
+// proven. There is no write if the mark is low enough.
 //
-// The sets before that change are unknown, so it stays. The later ones are examined again.
+// The mark falls to the genesis, because only there are the sets before it known. The next collection examines all stored
+// changes again, and keeps those around a gap.
 func (p *Pruner) KeepChangesAfter(height uint64) ([]store.Change, error) {
 	key := []byte{blockmeta.KeyPrunedChanges}
 	raw, isMarked, err := p.store.Meta(key)
@@ -80,10 +81,7 @@ func (p *Pruner) KeepChangesAfter(height uint64) ([]store.Change, error) {
 		return nil, err
 	}
 
-	if height == 0 {
-		return []store.Change{{Key: key}}, nil
-	}
-	return []store.Change{{Key: key, Value: (&gap{next: height}).encode()}}, nil
+	return []store.Change{{Key: key}}, nil
 }
 
 func sharesOf(set *types.ValidatorSet) map[types.PublicKey]uint64 {
