@@ -24,6 +24,8 @@ type seedFetcher struct {
 	requester[[]byte]
 	history chain.History
 	window  seedWindow
+
+	pageSize uint64 // the most seeds in one request
 }
 
 // seedWindow is seeds that a peer has sent, and that are not verified yet.
@@ -31,6 +33,8 @@ type seedWindow struct {
 	peer   types.PublicKey
 	newest uint64         // the height of the first seed
 	seeds  []lottery.Seed // of falling heights
+
+	isComplete bool // the peer has sent all that were requested
 }
 
 func (w seedWindow) oldest() uint64 { return w.newest + 1 - uint64(len(w.seeds)) }
@@ -38,7 +42,9 @@ func (w seedWindow) oldest() uint64 { return w.newest + 1 - uint64(len(w.seeds))
 func (w seedWindow) covers(height uint64) bool { return w.oldest() <= height && height <= w.newest }
 
 func newSeedFetcher(c *Config) *seedFetcher {
-	return &seedFetcher{requester: newPieceRequester(c, "seeds", piecewire.KindSeeds), history: chain.NewHistory(c.Store)}
+	return &seedFetcher{
+		requester: newPieceRequester(c, "seeds", piecewire.KindSeeds), history: chain.NewHistory(c.Store), pageSize: piecewire.MaxSeeds,
+	}
 }
 
 // missing returns the stored blocks without seeds. It is safe for concurrent use.
@@ -61,7 +67,8 @@ func (f *seedFetcher) receive(r *response[[]byte]) {
 	}
 
 	seeds, err := piecewire.DecodeSeeds(r.content)
-	if wanted := r.to + 1 - r.from; err == nil && (len(seeds) == 0 || uint64(len(seeds)) > wanted) {
+	wanted := r.to + 1 - r.from
+	if err == nil && (len(seeds) == 0 || uint64(len(seeds)) > wanted) {
 		err = fmt.Errorf("the peer has sent %d seeds, expected 1 to %d", len(seeds), wanted)
 	}
 	if err != nil {
@@ -69,7 +76,10 @@ func (f *seedFetcher) receive(r *response[[]byte]) {
 		return
 	}
 
-	f.window = seedWindow{peer: r.peer, newest: r.to, seeds: seeds}
+	f.window = seedWindow{peer: r.peer, newest: r.to, seeds: seeds, isComplete: uint64(len(seeds)) == wanted}
+	if !f.window.isComplete { // the blocks must not wait for a peer that sends one seed at a time
+		f.skip(r.peer)
+	}
 }
 
 // requestNext asks the next peer for the newest seeds of a gap, unless the window has them.
@@ -84,7 +94,7 @@ func (f *seedFetcher) requestNext(g gap) {
 	}
 
 	if p, isFound := f.choose(g, f.config.Peers.Connected(), f.config.Clock.Now()); isFound {
-		f.send(p.Key, g.earliest-min(g.offeredBy(p), piecewire.MaxSeeds), g.earliest-1)
+		f.send(p.Key, g.earliest-min(g.offeredBy(p), f.pageSize), g.earliest-1)
 	}
 }
 
@@ -174,6 +184,8 @@ func (f *seedFetcher) verify(blocks []decodedBlock) (seeds []lottery.Seed, err e
 		next = seed
 	}
 
-	f.recordDelivery(w.peer)
+	if w.isComplete {
+		f.recordDelivery(w.peer)
+	}
 	return seeds, nil
 }

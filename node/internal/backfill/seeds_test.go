@@ -109,7 +109,7 @@ func TestRejectsWrongSeeds(t *testing.T) {
 
 func TestBlocksWaitForEachPageOfSeeds(t *testing.T) {
 	f := newFixture(t, archive)
-	f.tamperPiece = tamperSeeds(editSeeds(func(s []lottery.Seed) []lottery.Seed { return s[:min(len(s), 5)] }))
+	f.seeds.pageSize = 5
 	f.OnStored = func(int) {
 		if first, err := f.chain.FirstSeedHeight(); first != f.db.EarliestHeight() {
 			t.Errorf("the blocks begin at %d, and their seeds at %d: %v", f.db.EarliestHeight(), first, err)
@@ -118,6 +118,17 @@ func TestBlocksWaitForEachPageOfSeeds(t *testing.T) {
 
 	f.run()
 	f.expectDraws(1)
+}
+
+func TestFewSeedsDoNotSlowTheBlocks(t *testing.T) {
+	f := newFixture(t, archive)
+	f.tamperPiece = tamperSeeds(editSeeds(func(s []lottery.Seed) []lottery.Seed { return s[:1] }))
+
+	f.run()
+	f.expect(1)
+	if f.pieces > 1 {
+		t.Errorf("the blocks have waited for %d requests", f.pieces)
+	}
 }
 
 func TestWithheldSeedsDelayTheBlocksOnce(t *testing.T) {
