@@ -107,15 +107,15 @@ func (r *recordReader) readBlocks(ctx context.Context, c *client.Client, begin t
 }
 
 // findBlockBefore returns the height of the last block before a time; 0: there is none. A network in a cluster can be
-// much older than its test. A pruned block counts as earlier.
+// much older than its test. A block that the node has pruned, or is still fetching, counts as earlier.
 func findBlockBefore(ctx context.Context, c *client.Client, head uint64, at time.Time) (uint64, error) {
 	var failure error
 	count := sort.Search(int(head), func(i int) bool {
 		b, err := c.Block(ctx, int64(i+1), client.BlockArgs{Items: new(false)})
 
 		var rejection *client.Error
-		isPruned := errors.As(err, &rejection) && rejection.Status == message.StatusNotFound
-		if err != nil && !isPruned {
+		isMissing := errors.As(err, &rejection) && (rejection.Status == message.StatusNotFound || rejection.Reason == message.ReasonBackfilling)
+		if err != nil && !isMissing {
 			failure = err
 		}
 		return err == nil && !types.Time(b.Timestamp).Std().Before(at)
