@@ -40,7 +40,8 @@ type comparison struct {
 	chain             *testchain.Chain
 	rng               *rand.Rand
 	original, rebuilt *storedNode
-	retries           int // reads that were to be tried again
+	retries           int    // reads that were to be tried again
+	earliest          uint64 // of the rebuilt node, before the current read
 }
 
 // argumentsOf returns the reads of an operation that concern a block.
@@ -149,16 +150,19 @@ func (c *comparison) compareAll(when phase) {
 }
 
 func (c *comparison) compare(when phase, op message.Op, args object) {
+	c.earliest = c.rebuilt.node.Backend().EarliestHeight()
 	want, got := c.original.read(op, args), c.rebuilt.read(op, args)
 	c.dropOwnFields(when, op, want.result)
 	c.dropOwnFields(when, op, got.result)
 
 	isEqual := reflect.DeepEqual(want.result, got.result) && (want.rejection == nil || got.is(want.rejection.Reason))
-	mustRetry := when == duringBackfill && got.rejection != nil && got.rejection.IsTemporary()
+	usesIndex := op == message.OpHistory || args["empty"] == false
+	isIndexing := when == duringBackfill && usesIndex && got.is(message.ReasonServiceUnavailable)
+	isFetching := when == duringBackfill && got.is(message.ReasonBackfilling) && got.rejection.Status == message.StatusTooManyRequests
 
 	switch {
-	case isEqual:
-	case mustRetry && op != message.OpRecord:
+	case isEqual, isIndexing:
+	case isFetching && op != message.OpRecord:
 		c.retries++
 	case !c.isException(when, op, args, want, got):
 		c.t.Fatalf("%s %v, in phase %d:\n got %v\nwant %v", op, args, when, got, want)
@@ -215,7 +219,10 @@ func (c *comparison) isException(when phase, op message.Op, args object, want, g
 			return got.is(message.ReasonPruned)
 		}
 		index, _ := got.result["index"].(object)
-		return index["from"] == float64(executedFrom) && isPrefix(got.result["events"], want.result["events"])
+		if index["from"] != float64(executedFrom) {
+			return false
+		}
+		return op == message.OpSubscribe || isCutBelow(executedFrom, got.result["events"], want.result["events"])
 
 	// No header names the guests of a draw.
 	case op == message.OpDraw && got.result["participantsUnknown"] == true:
@@ -240,9 +247,10 @@ func (c *comparison) isException(when phase, op message.Op, args object, want, g
 func (c *comparison) isPartial(op message.Op, want, got object) bool {
 	switch op {
 	case message.OpWinners:
-		return isPrefix(got["winners"], want["winners"])
+		return isCutBelow(c.earliest, got["winners"], want["winners"])
 	case message.OpHistory:
-		return got["index"].(object)["building"] == true && isPrefix(got["records"], want["records"])
+		index := got["index"].(object)
+		return index["building"] == true && isCutBelow(uint64(index["from"].(float64)), got["records"], want["records"])
 	case message.OpValidatorSetChanges:
 		return true // see checkChanges
 	case message.OpStakes:
@@ -254,11 +262,14 @@ func (c *comparison) isPartial(op message.Op, want, got object) bool {
 	return false
 }
 
-func isPrefix(part, whole any) bool {
-	first, _ := part.([]any)
-	all, _ := whole.([]any)
+// isCutBelow reports whether a list, the newest first, equals another one at least down to a height.
+func isCutBelow(height uint64, part, whole any) bool {
+	first, all := part.([]any), whole.([]any)
+	if len(first) > len(all) || !reflect.DeepEqual(first, all[:len(first)]) {
+		return false
+	}
 
-	return len(first) == 0 || (len(first) <= len(all) && reflect.DeepEqual(first, all[:len(first)]))
+	return len(first) == len(all) || all[len(first)].(object)["height"].(float64) < float64(height)
 }
 
 func haveSame(a, b object, fields ...string) bool {
