@@ -20,7 +20,7 @@ func (s *Server) willHave(m pruned.Missing) bool {
 }
 
 // explainBackfill asks a client to try again if its request has failed for something that backfill brings. The status is
-// 429, because clients of all releases retry that on the same connection. They close it after a 503.
+// 429, because the retrying clients of all releases keep their connection for that. They close it after a 503.
 //
 // A search by id or hash keeps its 404: the node cannot know whether an older block has the match. Clients also rely on
 // that status to send a record again.

@@ -87,7 +87,7 @@ func (w *Simulation) replace(n *node) {
 		}
 
 		s, err := p.engine.Backend().Status(context.Background())
-		return err == nil && s.Voting && !s.Backfill.Active && s.FirstDrawHeight() == s.EarliestHeight
+		return err == nil && s.Voting && !s.Backfill.Active && s.FirstSeedHeight() == s.EarliestHeight
 	})
 
 	// The chain would also refill the window by itself.

@@ -104,7 +104,7 @@ func switchable(t *testing.T, first string) (path string, use func(program strin
 func (h *historyTest) awaitDraws() {
 	h.awaitBob("bob has his draws", func(s message.Status) bool {
 		hasBlocks := s.Height+1-s.EarliestHeight >= s.KeepBlocks
-		return hasBlocks && !s.Backfill.IsActive() && s.FirstDrawHeight() == s.EarliestHeight
+		return hasBlocks && !s.Backfill.IsActive() && s.FirstSeedHeight() == s.EarliestHeight
 	})
 }
 

@@ -120,7 +120,7 @@ func (n *Node) Read(ctx context.Context, yield func(*replay.Block) error) error 
 }
 
 // FirstSeedHeight implements Backfilled.
-func (n *Node) FirstSeedHeight() (uint64, error) { return n.status.FirstDrawHeight(), nil }
+func (n *Node) FirstSeedHeight() (uint64, error) { return n.status.FirstSeedHeight(), nil }
 
 // Seed implements Source.
 func (n *Node) Seed(ctx context.Context, height uint64) (lottery.Seed, error) {

@@ -26,8 +26,8 @@ func (s *Status) FirstExecutedHeight() uint64 {
 	return max(s.EarliestHeight, s.Backfill.ExecutedFrom)
 }
 
-// FirstDrawHeight returns the height of the oldest block that the node has with its draw, for any release.
-func (s *Status) FirstDrawHeight() uint64 {
+// FirstSeedHeight returns the height of the oldest block that the node has with its draw, for any release.
+func (s *Status) FirstSeedHeight() uint64 {
 	if s.Backfill == nil || s.Backfill.DrawsFrom == 0 {
 		return s.FirstExecutedHeight()
 	}

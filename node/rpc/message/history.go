@@ -16,7 +16,7 @@ type IndexStatus struct {
 	From     uint64 `json:"from"`     // height of the oldest indexed block
 	Head     uint64 `json:"head"`     // height of the newest indexed block
 	Complete bool   `json:"complete"` // the index begins with block 1
-	Building bool   `json:"building"` // the node has blocks below From, and is indexing them
+	Building bool   `json:"building"` // the node is fetching or indexing blocks below From
 }
 
 // History is the response of op history.

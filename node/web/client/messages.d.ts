@@ -442,7 +442,7 @@ export interface IndexStatus {
   head: number;
   /** the index begins with block 1 */
   complete: boolean;
-  /** the node has blocks below From, and is indexing them */
+  /** the node is fetching or indexing blocks below From */
   building: boolean;
 }
 
