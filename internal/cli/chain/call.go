@@ -111,7 +111,7 @@ func (c *caller) run(cmd *cobra.Command, args []string) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%s does not respond: increase --timeout, which is %v", nodeurl.Redact(c.url), c.timeout)
 	}
-	if endpoint.IsPruned(err) {
+	if endpoint.IsPruned(err) || endpoint.IsBackfilling(err) {
 		if node, dialErr := endpoint.Connect(ctx, &c.node); dialErr == nil {
 			defer node.Close()
 			return node.ExplainPruned(ctx, err, endpoint.Need{What: "the requested data", IsMet: c.isServedBy})
@@ -120,7 +120,7 @@ func (c *caller) run(cmd *cobra.Command, args []string) error {
 	return endpoint.WithHint(&c.node, err)
 }
 
-// isServedBy repeats the request that has failed as pruned, and that therefore only reads.
+// isServedBy repeats the request that has failed for lack of old blocks, and that therefore only reads.
 func (c *caller) isServedBy(ctx context.Context, archive *endpoint.Connection) bool {
 	if archive.Node.Archive.IsStranded() { // it responds with an empty list for the blocks above its own
 		return false

@@ -116,7 +116,13 @@ func (f *proofFlags) fetch(cmd *cobra.Command, record string) error {
 		return err
 	}
 	defer c.Close()
-	proof, verified, err := f.download(cmd, c, id)
+
+	var verified *light.VerifiedInclusion
+	download := endpoint.Read[*light.InclusionProof](func(_ context.Context, c *endpoint.Connection) (p *light.InclusionProof, err error) {
+		p, verified, err = f.download(cmd, c, id)
+		return p, err
+	})
+	proof, err := download.Await(cmd.Context(), c, cmd.ErrOrStderr())
 	if err != nil {
 		c.NoteLag(cmd.ErrOrStderr())
 		return c.ExplainUnknown(cmd.Context(), err, readProof(id).Need("the record"))

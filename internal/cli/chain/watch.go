@@ -101,7 +101,7 @@ func (w *watcher) follow(ctx context.Context, c *endpoint.Connection) error {
 	var reverts uint32
 
 	for {
-		err := w.stream(ctx, c.Client)
+		err := w.stream(ctx, c)
 		c.Client.Close()
 		if ctx.Err() != nil || errors.Is(err, errWatched) || errors.As(err, new(printError)) {
 			return err
@@ -143,12 +143,23 @@ func (w *watcher) readNext() endpoint.Read[[]message.Winner] {
 	}
 }
 
+// readMissed returns the request for the blocks that are not printed yet, up to a height.
+func (w *watcher) readMissed(to uint64) endpoint.Read[[]message.Winner] {
+	return func(ctx context.Context, c *endpoint.Connection) ([]message.Winner, error) {
+		// A list ends without an error at the oldest block, even if backfill will bring the others.
+		if _, err := w.readNext()(ctx, c); endpoint.IsBackfilling(err) {
+			return nil, err
+		}
+		return c.WinnersUpTo(ctx, to, int(to-w.height))
+	}
+}
+
 // winnersPerPage is the most that a node returns at once.
 const winnersPerPage = 1000
 
 // stream prints blocks until the connection ends, beginning with those since the last connection.
-func (w *watcher) stream(ctx context.Context, c *client.Client) error {
-	defer context.AfterFunc(ctx, c.Close)()
+func (w *watcher) stream(ctx context.Context, c *endpoint.Connection) error {
+	defer context.AfterFunc(ctx, c.Client.Close)()
 
 	requestCtx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
 	winners, err := c.Subscribe(requestCtx, message.TopicWinners)
@@ -163,12 +174,14 @@ func (w *watcher) stream(ctx context.Context, c *client.Client) error {
 
 	for w.height < winners.Height {
 		to := min(w.height+winnersPerPage, winners.Height)
-		requestCtx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
-		missed, err := c.WinnersUpTo(requestCtx, to, int(to-w.height))
-		cancel()
+		missed, err := w.readMissed(to).WithTimeout().Await(ctx, c, w.errs)
 		if err != nil {
 			return describeTimeout(err)
 		}
+		if lastSkipped := to - min(to, uint64(len(missed))); lastSkipped > w.height {
+			fmt.Fprintf(w.errs, "skipping the blocks %d to %d, which the node has pruned\n", w.height+1, lastSkipped)
+		}
+
 		slices.Reverse(missed)
 		for _, one := range missed {
 			if err := w.print(one); err != nil {
@@ -178,7 +191,7 @@ func (w *watcher) stream(ctx context.Context, c *client.Client) error {
 		w.height = to
 	}
 
-	return w.printEvents(ctx, c, winners.Events)
+	return w.printEvents(ctx, c.Client, winners.Events)
 }
 
 const (

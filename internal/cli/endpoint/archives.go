@@ -130,9 +130,10 @@ func IsPruned(err error) bool {
 	return ok && rejection.Reason == message.ReasonPruned
 }
 
-// ExplainPruned adds to an error how to use an archive, if the node has pruned what a command has requested.
+// ExplainPruned adds to an error how to use an archive, if the node has pruned what a command has requested,
+// or is still fetching it.
 func (c *Connection) ExplainPruned(ctx context.Context, err error, need Need) error {
-	if IsPruned(err) {
+	if IsPruned(err) || IsBackfilling(err) {
 		return c.withArchive(ctx, err, need)
 	}
 	return err
@@ -140,8 +141,7 @@ func (c *Connection) ExplainPruned(ctx context.Context, err error, need Need) er
 
 // ExplainUnknown is ExplainPruned for a request by a hash or an id. A node forgets those of the blocks that it prunes.
 func (c *Connection) ExplainUnknown(ctx context.Context, err error, need Need) error {
-	rejection, ok := errors.AsType[*client.Error](err)
-	if ok && rejection.Status == message.StatusNotFound && c.Node.EarliestHeight > 1 {
+	if isNotFound(err) && c.Node.EarliestHeight > 1 {
 		return c.withArchive(ctx, err, need)
 	}
 	return err

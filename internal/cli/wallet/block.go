@@ -59,18 +59,15 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
-	defer cancel()
-
-	c, err := endpoint.Connect(ctx, b.node)
+	c, err := endpoint.Connect(cmd.Context(), b.node)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
 
 	c.NoteLag(cmd.ErrOrStderr())
-	resolve := endpoint.Read[int64](wanted.resolve)
-	height, err := resolve(ctx, c)
+	resolve := endpoint.Read[int64](wanted.resolve).WithTimeout()
+	height, err := resolve.Await(cmd.Context(), c, cmd.ErrOrStderr())
 	if err != nil {
 		return c.ExplainUnknown(cmd.Context(), err, resolve.Need("the block"))
 	}
@@ -79,13 +76,16 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 			c.Node.Name, endpoint.FindControls(cmd, b.node, c.Node).Command("mine"))
 	}
 
-	block, err := readBlock(height)(ctx, c)
+	block, err := readBlock(height).WithTimeout().Await(cmd.Context(), c, cmd.ErrOrStderr())
 	if err != nil {
 		return c.ExplainPruned(cmd.Context(), err, readBlock(height).Need("the block"))
 	}
 	if b.format != "" {
 		return b.format.Print(cmd, block, "")
 	}
+
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
 
 	text := formatBlockHeader(block, time.Now())
 	if block.Count() > 0 {

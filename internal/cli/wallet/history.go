@@ -51,12 +51,16 @@ it reaches --limit, or when the node does not store all records.`,
 	cmd.Flags().StringVar(&page.Cursor, "cursor", "",
 		"print the next page of a long list; the previous page ends with the value to use")
 
-	query := func(ctx context.Context, c *endpoint.Connection, account types.Account) error {
+	query := func(_ context.Context, c *endpoint.Connection, account types.Account) error {
 		read := readHistory(account, page)
-		history, err := read(ctx, c)
+		history, err := read.WithTimeout().Await(cmd.Context(), c, cmd.ErrOrStderr())
 		if err != nil {
 			return c.ExplainPruned(cmd.Context(), err, read.Need("these records"))
 		}
+
+		ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout) // the wait can have been longer
+		defer cancel()
+
 		events, err := fetchHistoryEvents(ctx, c, history, page.Cursor == "")
 		if err != nil {
 			return err
@@ -169,7 +173,7 @@ func historyNote(h message.History) string {
 	case h.Next != "":
 		return "for older records, add --cursor=" + shell.Words(h.Next)
 	case h.Index.Building:
-		return fmt.Sprintf("the node is still indexing the blocks below %d: try again for older records", h.Index.From)
+		return fmt.Sprintf("the node is still fetching or indexing the blocks below %d: try again for older records", h.Index.From)
 	case !h.Index.Complete:
 		return fmt.Sprintf("the history of this node begins with block %d: it lacks older blocks", h.Index.From)
 	}

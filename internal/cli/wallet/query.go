@@ -22,14 +22,14 @@ func queryAccount(
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
-	defer cancel()
-
-	c, err := endpoint.Connect(ctx, node)
+	c, err := endpoint.Connect(cmd.Context(), node) // a port-forward ends with this context
 	if err != nil {
 		return err
 	}
 	defer c.Close()
+
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
 
 	c.NoteLag(cmd.ErrOrStderr())
 

@@ -44,6 +44,11 @@ func (e *OtherNetworkError) Error() string {
 // IsHealthy reports whether a node can commit blocks, as far as it knows.
 func IsHealthy(s message.Status) bool { return s.Ready && !nodestatus.IsBlocked(s) }
 
+// IsFetching reports whether a node lacks a block, and its backfill will bring it.
+func IsFetching(s message.Status, height uint64) bool {
+	return s.Backfill.IsActive() && height < s.EarliestHeight && s.EarliestHeight-height <= s.Backfill.Remaining
+}
+
 // Client is a connection to a node: a *client.Client.
 type Client interface {
 	Status(ctx context.Context) (message.Status, error)
@@ -82,7 +87,7 @@ func (d *Dialer[C, O]) KeepHistory(s message.Status) {
 // Preference selects among nodes. Of those that are equally good, the first one is used.
 type Preference struct {
 	After string // this URL is tried last
-	Block uint64 // prefer nodes that have not pruned this height; 0: any
+	Block uint64 // prefer nodes that have this height, and then those that are fetching it; 0: any
 
 	// NeedsEvents means that a backfilled Block does not count, because it lacks its events.
 	NeedsEvents bool
@@ -92,6 +97,7 @@ type Preference struct {
 const (
 	rankReady = 1 << iota
 	rankHealthy
+	rankFetchesBlock // instead of rankHasBlock
 	rankHasBlock
 
 	topRank = rankReady + rankHealthy + rankHasBlock
@@ -104,8 +110,12 @@ func (p Preference) rank(s message.Status) (rank int) {
 	if IsHealthy(s) {
 		rank += rankHealthy
 	}
-	if p.Block == 0 || p.firstUsefulHeight(s) <= p.Block {
+
+	switch {
+	case p.Block == 0 || p.firstUsefulHeight(s) <= p.Block:
 		rank += rankHasBlock
+	case !p.NeedsEvents && IsFetching(s, p.Block):
+		rank += rankFetchesBlock
 	}
 
 	return rank
@@ -166,6 +176,26 @@ func keepBetter[C Client](p Preference, best, next *Node[C]) *Node[C] {
 // Dial connects to one node, whether it is healthy or not.
 func (d *Dialer[C, O]) Dial(ctx context.Context, url string, o O) (*Node[C], error) {
 	return d.dialNode(ctx, url, o, false)
+}
+
+// TryOthers connects to each node but one, until try reports a success. It skips a node that does not respond soon.
+func (d *Dialer[C, O]) TryOthers(ctx context.Context, urls []string, except string, o O, try func(*Node[C]) bool) bool {
+	for _, url := range urls {
+		if url == except {
+			continue
+		}
+		n, err := d.dialNode(ctx, url, o, true)
+		if err != nil {
+			continue
+		}
+
+		hasSucceeded := try(n)
+		n.Client.Close()
+		if hasSucceeded {
+			return true
+		}
+	}
+	return false
 }
 
 // Identify sets Network to the id on which all responding nodes agree. Otherwise it would be a matter of chance on

@@ -29,6 +29,7 @@ var statuses = map[string]message.Status{
 	"foreign": {NetworkID: types.Hash{2}, Ready: true},
 
 	"backfilled": {NetworkID: network, Ready: true, EarliestHeight: 1, Backfill: &message.Backfill{ExecutedFrom: 10}},
+	"fetching":   {NetworkID: network, EarliestHeight: 10, Backfill: &message.Backfill{Active: true, Remaining: 5, ExecutedFrom: 10}},
 }
 
 // hosts maps URLs to kinds of nodes, and counts the open connections.
@@ -133,6 +134,25 @@ func TestOnlyTheLastResortGetsTheFullTimeout(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestFetchingNodeRanksBetweenOthers(t *testing.T) {
+	for _, tt := range []struct {
+		other      string
+		preference failover.Preference
+		want       string
+	}{
+		{"pruned", failover.Preference{Block: 5}, "fetching"},
+		{"pruned", failover.Preference{Block: 4}, "pruned"},
+		{"pruned", failover.Preference{Block: 5, NeedsEvents: true}, "pruned"},
+		{"syncing", failover.Preference{Block: 5}, "syncing"},
+	} {
+		h := &hosts{kinds: map[string]string{"fetching": "fetching", tt.other: tt.other}}
+		n, err := failover.New(dial, network).DialBest(t.Context(), []string{"fetching", tt.other}, h, tt.preference)
+		if err != nil || n.URL != tt.want {
+			t.Errorf("%+v: got %+v, %v", tt, n, err)
+		}
+	}
 }
 
 func TestBackfilledBlockHasNoEvents(t *testing.T) {
