@@ -28,7 +28,7 @@ type FollowOptions struct {
 	// Store the bookmark, so that pruning does not overtake a quiet account. An error ends the sequence.
 	OnHeight func(height uint64) error
 	// OnWait, if set, is called in the goroutine of the loop when it waits for more than the next block: no node
-	// responds, the node cannot commit blocks, or all nodes are behind the position (ErrBeyondHead).
+	// responds, the node cannot commit blocks or is fetching old ones, or all nodes are behind the position (ErrBeyondHead).
 	// Without a bookmark or NetworkOptions.ID, the last one ends the sequence instead.
 	OnWait func(reason error)
 }
@@ -40,7 +40,7 @@ const streamBuffer = 4
 // for as long as it takes. The loop may be slow, and may use the Network.
 //
 // The sequence ends with an error: that of ctx or OnHeight, ErrClosed, ErrOtherNetwork after a reset, ErrReverted, or an *Error.
-// Its status is 404 if all responding nodes have pruned the next block.
+// Its status is 404 if all responding nodes have pruned the next block. It waits while one of them is fetching that block.
 //
 // It waits for a position beyond the newest block. That skips records if the position is from before a reset, which
 // a bookmark or NetworkOptions.ID reveals. With OnWait or an Index, and without either, the sequence ends with ErrBeyondHead if no
@@ -148,6 +148,12 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 		err = f.followNode(ctx, c)
 		if errors.Is(err, errLoopEnded) || errors.Is(err, ErrBeyondHead) {
 			return err
+		}
+
+		if isBackfilling(err) {
+			clear(rejections) // those of other nodes must not end the wait for this one
+			f.waits.report(errBackfilling, "")
+			continue
 		}
 
 		// Another node may have the blocks, or a newer version. All have had their turn when one repeats.

@@ -20,6 +20,7 @@ var ErrBeyondHead = errors.New("the position is beyond the newest block")
 var (
 	errUnreachable = errors.New("no node responds")
 	errInterrupted = errors.New("connecting again")
+	errBackfilling = errors.New("the node is still fetching the next block from its peers")
 	errSilentNode  = errors.New("the node does not respond")
 	errNoProgress  = errors.New("the node cannot commit blocks")
 )

@@ -99,21 +99,46 @@ func (n *Network) Close() {
 }
 
 // Read calls read with a connection, and again if the node fails, is overloaded or takes more than ten seconds.
+// While the node is still fetching the requested blocks, read is also called with the other nodes.
 // The connection is shared: read must neither close it nor subscribe.
 func (n *Network) Read(ctx context.Context, read func(context.Context, *Client) error) error {
 	ctx, cancel := n.withTimeout(ctx)
 	defer cancel()
 
 	for {
-		retry, err := n.attempt(ctx, func(ctx context.Context, c *connection) error { return read(ctx, c.Client) })
+		var url string
+		retry, err := n.attempt(ctx, func(ctx context.Context, c *connection) error {
+			url = c.url
+			return read(ctx, c.Client)
+		})
 		if !retry {
 			return err
+		}
+		if isBackfilling(err) && n.readElsewhere(ctx, url, read) {
+			return nil
 		}
 
 		if pause(ctx, retryDelay, nil); ctx.Err() != nil {
 			return fmt.Errorf("%w: %w", context.Cause(ctx), err)
 		}
 	}
+}
+
+// readElsewhere reports whether a read has succeeded on another node. The errors of those nodes do not count: one that has
+// pruned a block must not end the wait for the one that is fetching it. The shared connection stays, with its payments.
+func (n *Network) readElsewhere(ctx context.Context, except string, read func(context.Context, *Client) error) bool {
+	urls, err := n.options.Discover(ctx)
+	if err != nil {
+		return false
+	}
+
+	return n.nodes.dialer.TryOthers(ctx, urls, except, Options{HeightTracker: &n.heights}, func(other *failover.Node[*Client]) bool {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+
+		other.Client.reverts.Store(n.heights.observeReverts(other.Status.Reverts))
+		return read(ctx, other.Client) == nil
+	})
 }
 
 // Balance is Client.Balance on any node.

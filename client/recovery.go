@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -142,6 +143,10 @@ func (s *submission) settleElsewhere(ctx context.Context, cause error) error {
 
 	if s.isAbandoned(c) {
 		return ErrReverted
+	}
+	if failover.IsFetching(c.status, first) {
+		return message.Errorf(message.StatusTooManyRequests, "it may be in the blocks from %d on, which the node is still fetching", first).
+			WithReason(message.ReasonBackfilling)
 	}
 	if oldest := c.status.EarliestHeight; oldest > first {
 		return fmt.Errorf("it may be in the pruned blocks %d to %d: use a node that keeps them", first, oldest-1)

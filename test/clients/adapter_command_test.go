@@ -28,13 +28,16 @@ func startCommand(t *testing.T) adapter {
 		if open.Env == nil {
 			args = append(args, "--url="+strings.Join(open.Addresses, ","))
 		}
-		if r.Op != "open" {
+		if r.Op != "open" && r.Op != "block" {
 			args = append(args, "--timeout="+open.timeout().String())
 		}
 
 		results := concurrently(r, func() result { return commandResult(posnet.Run(t.Context(), args...)) })
 		if r.Op == "open" && results[0].State == committed {
 			results[0].State = opened
+		}
+		if r.Op == "block" { // its index is its height
+			results[0].Height = uint64(results[0].Index)
 		}
 
 		return results
@@ -45,6 +48,8 @@ func commandArgs(r request) []string {
 	switch r.Op {
 	case "transfer":
 		return []string{"send", "--from", r.Key, "--to", r.Receiver, fmt.Sprint(r.Amount)}
+	case "block":
+		return []string{"block", "1"}
 	case "mint":
 		return []string{"mint", r.Receiver, fmt.Sprint(r.Amount)}
 	case "resolve":

@@ -37,6 +37,8 @@ func startGo(*testing.T) adapter {
 		switch r.Op {
 		case "first":
 			return []result{firstInGo(t.Context(), network, r)}
+		case "block":
+			return []result{blockInGo(t.Context(), network)}
 		case "print":
 			return []result{printInGo(t, r.Secret)}
 		case "follow":
@@ -114,6 +116,18 @@ func firstInGo(ctx context.Context, network *client.Network, r request) result {
 		return result{State: failed, Text: err.Error()}
 	}
 	return got
+}
+
+func blockInGo(ctx context.Context, network *client.Network) result {
+	var block message.Block
+	err := network.Read(ctx, func(ctx context.Context, c *client.Client) (err error) {
+		block, err = c.Block(ctx, 1, client.BlockArgs{})
+		return err
+	})
+	if err != nil {
+		return result{State: failed, Text: err.Error()}
+	}
+	return result{State: committed, Height: block.Index}
 }
 
 func printInGo(t *testing.T, secret string) result {

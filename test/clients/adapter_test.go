@@ -33,7 +33,8 @@ type adapter func(*testing.T, request) []result
 
 // request describes a call of a client.
 type request struct {
-	// Op is open, transfer, mint, resolve, follow, next, first or print.
+	// Op is open, transfer, mint, resolve, follow, next, first, print, block or history.
+	// block reads block 1. history returns the oldest record in the whole history of Receiver.
 	// open replaces the client by one for Addresses, and reads from it.
 	// next returns one more record of Receiver, from a loop that begins at height 1 and lasts as long as the client.
 	// follow begins that loop earlier, at the default position of the client.

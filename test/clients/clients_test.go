@@ -66,6 +66,17 @@ var situations = []struct {
 	{name: "bookmark: of a release", run: resumeAtReleasedBookmarks, except: librariesOnly},
 	{name: "bookmark: damaged", run: damagedBookmarks, except: librariesOnly},
 
+	{name: "backfill: a read waits", run: readDuringBackfill},
+	{name: "backfill: a read times out", run: timeoutDuringBackfill, except: differences{command: "it waits for a minute"}},
+	{name: "backfill: a loop waits", run: followDuringBackfill, except: librariesOnly},
+	{name: "backfill: another node has the block", run: otherNodeDuringBackfill, except: differences{command: "--url names one node"}},
+	{name: "backfill: another node has pruned it", run: prunedNodeDuringBackfill, except: differences{command: "--url names one node"}},
+	{name: "backfill: whole history", run: historyDuringBackfill, except: differences{
+		goClient: "it returns pages", javaScript: "it returns pages", command: "it prints a page with a note",
+	}},
+	{name: "backfill: payment", run: paymentDuringBackfill},
+	{name: "backfill: resolve", run: resolveDuringBackfill, except: alwaysWaits},
+
 	{name: "arguments: null", run: nullArguments, except: librariesOnly},
 	{name: "arguments: oversized", run: oversizedArguments, except: librariesOnly},
 	{name: "arguments: private key", run: printedKey, except: librariesOnly},

@@ -1,5 +1,5 @@
 // A connection that moves to another node when its node fails, and the errors that tell failures apart.
-/** @import { Client, connect } from "./client.js" */
+/** @import { Client, Status, connect } from "./client.js" */
 import { NewBlocks } from "./newblocks.js";
 import { isQuorum } from "./protocol.js";
 
@@ -85,6 +85,20 @@ export const hasStatus = (error, ...statuses) => error instanceof RejectedError 
 
 /** @param {unknown} error */
 export const isTemporary = (error) => error instanceof ConnectionError || hasStatus(error, 429, 503);
+
+/**
+ * Reports whether a node is still fetching the old blocks that a request needs.
+ * @param {unknown} error
+ */
+export const isBackfilling = (error) => error instanceof RejectedError && error.reason === "Backfilling";
+
+/**
+ * Reports whether a node lacks a block, and its backfill will bring it.
+ * @param {Status} status
+ * @param {number} height
+ */
+export const isFetching = ({ oldest, backfill }, height) =>
+  !!backfill?.active && height < oldest && oldest - height <= (backfill.remaining ?? 0);
 
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
@@ -179,11 +193,43 @@ export function confirmReverts(client) {
   return probe;
 }
 
+/** Leads a Failover to a node that has old blocks, or else to one that is fetching them. */
+export class BlockSearch {
+  #prunedNodes = 0;
+  #fetchingNodes = 0;
+
+  /**
+   * Reports whether a node has all blocks from a height on. If another one may have them, it closes the connection.
+   * It throws a temporary error while the node is fetching them, and a final one if all nodes have pruned them.
+   * @param {Client} client
+   * @param {number} height
+   * @param {Chain} chain
+   */
+  async hasBlocks(client, height, { urls }) {
+    const status = await client.call("status");
+    if (status.oldest <= height) return true;
+
+    if (isFetching(status, height)) {
+      this.#prunedNodes = 0;
+      if (++this.#fetchingNodes < urls.length) client.close();
+      throw new RejectedError(429, `the node is still fetching the blocks before ${status.oldest}`, "Backfilling");
+    }
+
+    if (++this.#prunedNodes >= urls.length) {
+      throw new Error(`the node has pruned the blocks before ${status.oldest}: ask one that has block ${height}`);
+    }
+    client.close();
+    return false;
+  }
+}
+
 export class Failover {
   /** @type {Promise<Client> | undefined} */
   #client;
   /** @type {NewBlocks | undefined} Of the node of the connection. */
   newBlocks;
+  /** @type {URL | undefined} Of the connection. */
+  #url;
   #attempts = 0;
   #closed = new AbortController();
 
@@ -230,6 +276,33 @@ export class Failover {
     throw replaced ?? new ConnectionError(errors.map(messageOf).join("; "));
   }
 
+  /**
+   * Reads from the node of the connection. While that one is fetching the requested blocks, any other node may serve
+   * them. Their errors do not count: one that has pruned a block must not end the wait.
+   * @template T
+   * @param {(client: Client) => Promise<T>} read
+   */
+  async read(read) {
+    const client = await this.client();
+    const used = this.#url;
+
+    try {
+      return await read(client);
+    } catch (error) {
+      for (const url of isBackfilling(error) ? this.chain.urls.filter((url) => url !== used) : []) {
+        const other = new Failover(this.chain); // the shared connection stays, with its payments
+        try {
+          return await abortable(other.#connect(url).then(read), this.#closed.signal);
+        } catch {
+          // the next node
+        } finally {
+          other.close();
+        }
+      }
+      throw error;
+    }
+  }
+
   /** Returns the network id and the height of all responding nodes. */
   async poll(timeout = identifyTimeout) {
     const results = await Promise.allSettled(this.chain.urls.map(async (url) => {
@@ -273,6 +346,7 @@ export class Failover {
 
     const newBlocks = new NewBlocks(connect);
     this.newBlocks = newBlocks;
+    this.#url = url;
 
     const timer = setInterval(() => this.#check(client), checkInterval);
     client.closed.then(() => {

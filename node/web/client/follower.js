@@ -6,8 +6,8 @@ import { parseAccount } from "./accounts.js";
 import { checkCallback } from "./arguments.js";
 import { formatBookmark, parseBookmark } from "./bookmark.js";
 import {
-  ConnectionError, Failover, ResetError, abortable, backoff, hasStatus, isTemporary, messageOf, observeHeight,
-  revertsOf,
+  ConnectionError, Failover, ResetError, abortable, backoff, hasStatus, isBackfilling, isTemporary, messageOf,
+  observeHeight, revertsOf,
 } from "./failover.js";
 
 /** @typedef {{ records: api.CommittedRecord, events: api.ChainEvent }} Items by topic */
@@ -204,6 +204,8 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
         yield { ...next.value, reverts };
       }
     } catch (error) {
+      if (isBackfilling(error)) refusals = 0; // those of other nodes must not end the wait for this one
+
       // Another node may have the pruned blocks, or a newer version.
       const tryNext = hasStatus(error, 400, 404) && ++refusals < chain.urls.length;
       if (signal.aborted) return;

@@ -332,7 +332,7 @@ export class Network {
     try {
       for (let attempt = 0; ; attempt++) {
         try {
-          return await abortable(this.#failover.client().then(read), signal);
+          return await abortable(this.#failover.read(read), signal);
         } catch (error) {
           if (!isTemporary(error)) throw error;
           reason = messageOf(error);

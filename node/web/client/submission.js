@@ -5,8 +5,8 @@
 /** @import * as api from "./client.js" */
 /** @import { Failover, Origin } from "./failover.js" */
 import {
-  ResetError, abortable, backoff, confirmReverts, hasStatus, isHeldByNonce, isTemporary, markStarts, messageOf,
-  observeHeight, revertsOf,
+  BlockSearch, ResetError, abortable, backoff, confirmReverts, hasStatus, isHeldByNonce, isTemporary, markStarts,
+  messageOf, observeHeight, revertsOf,
 } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
 import { TimeSearch, signedTime } from "./recordtime.js";
@@ -95,7 +95,7 @@ export class Submission {
   #reason = "no node has responded";
   #lastProgress = "";
   #times = new TimeSearch();
-  #prunedNodes = 0;
+  #search = new BlockSearch();
   /** @type {Promise<void> | undefined} The first block after the last request for the record. */
   #nextBlock;
 
@@ -393,14 +393,7 @@ export class Submission {
    * @param {api.Pending} pending
    */
   async #settle(client, pending) {
-    const { oldest } = await client.call("status");
-    if (oldest > pending.height + 1) {
-      if (++this.#prunedNodes < this.#failover.chain.urls.length) {
-        client.close();
-        return;
-      }
-      throw new Error(`the node has pruned the blocks before ${oldest}: ask one that has block ${pending.height + 1}`);
-    }
+    if (!(await this.#search.hasBlocks(client, pending.height + 1, this.#failover.chain))) return;
 
     // Backfill may have added the block between the last lookup and the status.
     if ((await lookUp(client, pending.id))?.state === "committed") return; // the next check reports it

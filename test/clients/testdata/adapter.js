@@ -55,6 +55,7 @@ async function call(request) {
 
   if (op === "first") return first(request);
   if (op === "print") return print(request);
+  if (op === "block") return { state: "committed", height: (await network.call("block", { height: 1 })).index };
 
   if (op === "transfer") return network.transfer(key, receiver, amount, options);
   if (op === "mint") return network.mint(receiver, amount, options);

@@ -43,6 +43,12 @@ class Adapter:
 
         return {"state": "committed", "height": item.height, "index": item.index, "bookmark": item.bookmark}
 
+    def block(self, _request: JSON) -> JSON:
+        return {"state": "committed", "height": self.client.block(1).height}
+
+    def history(self, request: JSON) -> JSON:
+        return {"state": "committed", "height": self.client.history(request["receiver"])[-1].height}
+
     def print(self, request: JSON) -> JSON:
         key = Key(request["secret"])
         text = f"{key} {key!r}"
@@ -98,8 +104,9 @@ class Adapter:
         return {"state": "committed", "id": sent.id, "height": sent.height}
 
     def result_of(self, request: JSON) -> JSON:
+        methods = {"first": self.first, "print": self.print, "block": self.block, "history": self.history}
         try:
-            return {"first": self.first, "print": self.print}.get(request["op"], self.call)(request)
+            return methods.get(request["op"], self.call)(request)
         except UnknownOutcomeError as error:
             return {"state": "unknown", "id": error.id, "pending": error.pending, "text": traceback.format_exc()}
         except (PosnetError, ValueError):

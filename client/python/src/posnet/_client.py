@@ -263,7 +263,10 @@ class Client:
         try:
             found = self.call("record", id=record_id, times=True)
         except NotFoundError as error:
-            if self.status()["oldest"] > 1:
+            status = self.status()
+            if status["oldest"] > 1 and status.get("backfill", {}).get("active"):
+                raise NotYetError("Backfilling", str(error)) from None
+            if status["oldest"] > 1:
                 raise RejectedError("Pruned", str(error)) from None
             raise
 
@@ -276,10 +279,18 @@ class Client:
 
     def history(self, account: Key | str, *, start: SupportsIndex | None = 1, limit: int | None = None) -> list[Record]:
         """Returns the records of an account since the height `start`, the newest first."""
-        start = check_start(start)
-        self._require_height(start - 1, self.status())
+        first = check_start(start)
+        self._require_height(first - 1, self.status())
+        key = self._find_account(account)
 
-        return list(islice(read_history(self.call, self._find_account(account), start), check_limit(limit)))
+        def attempt() -> list[Record]:
+            try:
+                return list(islice(read_history(self.call, key, first), check_limit(limit)))
+            except NotYetError:  # the node is still fetching or indexing older blocks
+                self._node.prefer_block(first)
+                raise
+
+        return retry(attempt, self.timeout)
 
     def validator(self, name_or_key: str) -> JSON:
         """Returns a validator's entry in the operation staking, or without staking in validators."""

@@ -8,7 +8,7 @@ import operator
 import os
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from http.client import HTTPException, responses
 from typing import Any, TypeVar
@@ -18,7 +18,7 @@ from urllib.request import OpenerDirector, ProxyHandler, Request, build_opener
 from ._address import Address
 from ._arguments import excerpt
 from ._clock import monotonic
-from ._errors import TEMPORARY, NotFoundError, NotYetError, RejectedError, ResetError, UnreachableError
+from ._errors import TEMPORARY, NotFoundError, NotYetError, PosnetError, RejectedError, ResetError, UnreachableError
 from ._process_local import ProcessLocal
 from ._results import JSON
 
@@ -102,6 +102,9 @@ class Node:
 
         return self._request(op, args, REQUEST_TIMEOUT)
 
+    def prefer_block(self, height: int) -> None:
+        """Selects a node that has this old block, if there is a choice."""
+
     def merge(self, record: JSON, reverts: int) -> None:
         """Sends a record, once. The node refuses it with the reason Forbidden if the chain was replaced meanwhile."""
         headers = {"Posnet-Chain": f"{self.network_id}:{reverts}"}
@@ -157,6 +160,39 @@ class HealthyNode(Node):
 
         self.address = max(self._addresses, key=self._rank)
         return super().status()
+
+    def prefer_block(self, height: int) -> None:
+        for address, status in self._poll_others():
+            if status["oldest"] <= height:
+                self.address = address
+                return
+
+    def _request(self, op: str, args: JSON, timeout: float) -> JSON:
+        """While the node is fetching the requested blocks, any other one may serve them."""
+        try:
+            return super()._request(op, args, timeout)
+        except NotYetError as error:
+            if error.reason != "Backfilling":
+                raise
+
+            for address, _ in self._poll_others():
+                with suppress(PosnetError):  # a node that has pruned the blocks must not end the wait
+                    response = self._post(address, encode_request(op, args), timeout)
+                    self.address = address
+                    return response
+            raise
+
+    def _poll_others(self) -> Iterator[tuple[Address, JSON]]:
+        """Yields the other nodes that are healthy and have the same history, each with its status."""
+        for address in [address for address in self._addresses if address is not self.address]:
+            try:
+                status = self._post(address, encode_request("status", {}), _PROBE_TIMEOUT)
+            except TEMPORARY:
+                continue
+
+            has_same_history = status["networkId"] == self.network_id and status.get("reverts", 0) <= self.reverts
+            if has_same_history and status["ready"] and "halt" not in status:
+                yield address, status
 
     def require_one_network(self) -> None:
         """Fails if the nodes have different chains, because chance would then select that of a payment."""

@@ -94,9 +94,11 @@ class Stream:
         while True:
             try:
                 yield from self._subscribe()
-            except TEMPORARY:
+            except TEMPORARY as error:
                 if monotonic() >= self._deadline:
                     raise
+                if error.reason == "Backfilling":
+                    self._node.prefer_block(self._position[0])
 
             time.sleep(MAX_DELAY)
 
